@@ -14,7 +14,7 @@ import {
 import { refusedResponse } from "./refused.js";
 import { withUnknownOutcome } from "./store-error.js";
 
-/** Tells Trimast's clients that another master serves, so they send the request there at once. Only for requests that stored nothing. */
+/** This header makes Trimast's clients retry on another master immediately. It is only set for requests that stored nothing. */
 const ASIDE_HEADERS = new Map([["trimast-aside", "true"]]);
 const RETRY_SECONDS = 1;
 const NO_SINK: ByteSink = { write: () => true, end: () => {}, queuedBytes: 0 };
@@ -28,8 +28,8 @@ interface Waiting {
 }
 
 /**
- * Refuses requests from sockets while this server has stepped aside for a healthy one. Probes, metrics and discovery are still answered.
- * Clients in this process do not pass here: their watches go on when the cache does.
+ * Rejects requests from sockets while this server has stepped aside for a healthy one. Probes, metrics and discovery are still served.
+ * In-process clients bypass the gate, and their watches continue when the cache does.
  */
 export class AsideGate {
   readonly #waiting = new Slots<Waiting>();
@@ -60,7 +60,7 @@ export class AsideGate {
   comeBack(): void {
     this.#why = undefined;
   }
-  /** Without an error, as at their timeout: clients resume from their resourceVersion, and do not list again. */
+  /** Ends all watches without an error, as at their timeout, so that clients resume from their resourceVersion and do not relist. */
   endWatches(): void {
     for (const end of [...this.#watches]) end();
   }
@@ -112,7 +112,7 @@ export class AsideGate {
 
 const infoOf = ({ method, url }: ApiRequest): RequestInfo => requestInfo(method, url);
 
-/** client-go repeats both. If that does not help, its reflector lists again after any refusal of a watch but 429. */
+/** client-go retries both errors. If the retries fail, its reflector relists after any watch error except 429. */
 function refusal(info: RequestInfo, why: string): StatusError {
   const message = `the store has no quorum or no leader at the moment for this master (${why}); another master is ready`;
   const details = { retryAfterSeconds: RETRY_SECONDS };

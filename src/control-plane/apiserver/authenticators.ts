@@ -25,13 +25,13 @@ import {
   usesMarker,
 } from "./tokens/index.js";
 
-/** What kube-apiserver's flags choose. Without them, the API authenticates as one that kubeadm has set up. */
+/** Holds the options that kube-apiserver's flags set. Without them, the API authenticates like one that kubeadm has set up. */
 export interface AuthenticationChoices {
   readonly tokenTerms?: TokenTerms | undefined;
   readonly staticTokens?: readonly StaticToken[] | undefined;
   readonly refusesBootstrapTokens?: boolean;
   readonly refusesAnonymous?: boolean;
-  /** The proxies that may name a user, instead of those of `frontProxy`. */
+  /** If set, these proxies are trusted to name a user instead of those of `frontProxy`. */
   readonly requestHeader?: FrontProxyTrust | undefined;
 }
 interface AuthenticationParts extends AuthenticationChoices {

@@ -9,7 +9,7 @@ import type { ServerAt } from "./webhooks/index.js";
 export type FileAuthorizer =
   | Exclude<AuthorizerConfig, { readonly kind: "Webhook" }>
   | (Extract<AuthorizerConfig, { readonly kind: "Webhook" }> & { readonly at: ServerAt });
-/** Only kube-apiserver's --authorization-mode names the last two. */
+/** AlwaysAllow and AlwaysDeny can only be set with kube-apiserver's --authorization-mode. */
 export type Configured = FileAuthorizer | { readonly kind: "AlwaysAllow" | "AlwaysDeny" };
 
 /** As kubeadm configures it. */

@@ -7,7 +7,7 @@ export interface HealthFacts {
   isReady(): boolean;
   /** The server is about to stop. */
   isStopping(): boolean;
-  /** The member of the store in this process knows that it cannot serve. */
+  /** Returns whether the store member in this process knows that it cannot serve. */
   readonly isSick?: (() => boolean) | undefined;
   /** The store answers, and in time. */
   storeAnswers(): Promise<boolean>;
@@ -115,7 +115,7 @@ const failed = (text: string): ApiResponse => textResponse(500, `${text}\n`, NOS
 async function health(root: Root, facts: HealthFacts, info: RequestInfo): Promise<ApiResponse> {
   const excluded = new Set(info.query.getAll("exclude"));
   const lines: string[] = [];
-  // Checks that share a function ask once: a store that does not answer would take its timeout for each.
+  // Checks that share a function run it once. Otherwise an unresponsive store would cost one timeout for each.
   const outcomes = new Map<Check, boolean>();
   let good = true;
   for (const { name, check } of healthChecks(root, facts)) {

@@ -10,7 +10,7 @@ export interface Issuer {
   readonly issuer: string;
   /** URL at which others reach this server: "https://10.0.0.1:6443". */
   readonly address: string;
-  /** Where the keys are published, if not at this server. */
+  /** The URL at which the keys are published, if it is not on this server. */
   readonly jwksUri?: string | undefined;
   readonly keys: { readonly keys: readonly { readonly alg: string }[] };
 }

@@ -133,7 +133,7 @@ async function dispatch(x: Exchange, found: Found): Promise<ApiResponse> {
   // Only list and watch may span all namespaces.
   if (found.row.namespaced && x.info.namespace === "" && verb !== "list" && verb !== "watch") {
     if (!NAMELESS_NAMESPACE.test(x.info.path)) throw methodNotAllowed();
-    // The path has an empty namespace segment. A create goes on, and fails in the validation of its metadata.
+    // The path has an empty namespace segment. A create continues, and fails in the validation of its metadata.
     if (verb !== "create") throw badRequest("Namespace parameter required.");
   }
   switch (verb) {

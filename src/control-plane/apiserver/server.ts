@@ -34,7 +34,7 @@ interface ServerOptions extends Omit<StageParts, "fairness"> {
   /** Absent: of its own, with the levels that every cluster has. */
   readonly fairness?: Fairness;
   readonly log: Log;
-  /** Absent: the server has its data from the beginning. */
+  /** If this is absent, the server has its data from the start. */
   readonly gate?: Pick<StartGate, "isOpen" | "wait">;
   /** Called for each request; the response goes through the returned function. */
   readonly begin?: (request: ApiRequest, info: RequestInfo) => (response: ApiResponse) => ApiResponse;
@@ -65,12 +65,12 @@ export class ApiServer {
   async mayRequest(user: User, method: string, path: string): Promise<boolean> {
     return (await decide(this.#parts.authorizers, attributesOf(requestInfo(method, path), user))).kind === "allow";
   }
-  /** Whether they allow a verb on a resource in all namespaces. */
+  /** Returns whether the user is authorized for a verb on a resource in all namespaces. */
   async mayEverywhere(user: User, right: Pick<Attributes, "verb" | "group" | "resource">): Promise<boolean> {
     const attributes = { ...right, user, isResource: true, path: "", version: "*", subresource: "", namespace: "", name: "" };
     return (await decide(this.#parts.authorizers, attributes)).kind === "allow";
   }
-  /** The `nonResourceURLs` of the user's rules that allow a request, as they are written. Webhooks show no rules. */
+  /** Returns the `nonResourceURLs`, as written, of the user's rules that allow a request. Webhook authorizers expose no rules. */
   async urlsAllowing(user: User, method: string, path: string): Promise<readonly string[]> {
     const all = await Promise.all(this.#parts.authorizers.map((authorizer) => authorizer.rulesFor(user, "")));
     return all
@@ -122,7 +122,7 @@ export class ApiServer {
   }
   async #pass(passage: Passage): Promise<ApiResponse> {
     try {
-      // It may have waited for this server's start.
+      // The request may have ended while it waited for this server to start.
       passage.work.check();
       for (const { run, isNeeded } of STAGES) {
         if (isNeeded !== undefined && !isNeeded(passage.request)) continue;
@@ -150,7 +150,7 @@ export class ApiServer {
 
   #failed(passage: Passage, error: unknown, headers?: Headers): ApiResponse {
     const status = this.#statusOf(asExpired(error));
-    // Parts of the request may still run, such as other webhooks: they must not store anything after this answer.
+    // Parts of the request, such as other webhooks, may still be running. They must not store anything after this response.
     passage.work.end(status);
     const known = passage.work.mayHaveStored ? withUnknownOutcome(status) : status;
     passage.why = known.message;

@@ -42,7 +42,7 @@ export interface StageParts extends RouteParts {
   readonly paths: readonly PathHandler[];
   /** What other rooms serve here. */
   readonly morePaths: readonly PathHandler[];
-  /** Undefined: no request is audited. */
+  /** If this is undefined, no request is audited. */
   readonly audit?: AuditParts | undefined;
   /** The response of another server; undefined: not its group. */
   readonly elsewhere?: (request: ApiRequest, info: RequestInfo, user: User, work: RequestWork) => Soon<ApiResponse | undefined>;
@@ -54,14 +54,14 @@ export class Passage {
   readonly info: RequestInfo;
   readonly auditId: string;
   readonly work: RequestWork;
-  /** Undefined: this request is not audited. */
+  /** This is undefined if the request is not audited. */
   trail: Trail | undefined;
   user: User = ANONYMOUS;
   /** About its credential. */
   notes: CredentialNotes | undefined;
   /** When its credential expires, which ends its streams. */
   untilMs: number | undefined;
-  /** Reports that its credential was revoked, which also ends them. */
+  /** Fires when the request's credential is revoked, which also ends its streams. */
   onRevoked: Ending | undefined;
   /** Its flow schema, whether it was let in or not. */
   flows: SchemaFlows | undefined;

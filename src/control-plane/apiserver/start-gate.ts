@@ -4,21 +4,21 @@ import { type ApiRequest, type ApiResponse, allowedMs, isImpersonating, isOpenPr
 import { isHealthPath } from "./health.js";
 import { refusedResponse } from "./refused.js";
 
-/** How often a waiting request looks whether its master has become sick. */
+/** A waiting request checks this often whether its master has become sick. */
 const SICKNESS_POLL_MS = 100;
 /**
- * A start can take any time, for example while a KMS plugin is away. This is less than the 32 s that kubectl allows for discovery, so it
- * gets the refusal and asks again. The master's loops wait for `ready` before they send anything, and so never meet this limit.
+ * A start can take arbitrarily long, for example while a KMS plugin is down. This is less than the 32 s that kubectl allows for discovery,
+ * so kubectl receives the error and retries. The master's controllers and scheduler wait for `ready` first, and never hit this limit.
  */
 export const GATE_WAIT_MS_MAX = 30_000;
 const NOT_LOADED =
   "this API has not loaded yet: the store has no quorum or no leader at the moment, or the server is still starting or is stopping";
-/** Trimast's own routes, among them those that show and repair the quorum. They read no cached object, and admission does not apply to them. */
+/** These are Trimast's own routes, including those that show and repair the quorum. They read no cached object, and bypass admission. */
 const TRIMAST_ROUTES = "/trimast/";
 
 export interface StartGateOptions {
   readonly clock: Clock;
-  /** Absent: the store is elsewhere, and the server is never sick. */
+  /** This is absent if the store is remote, in which case the server is never sick. */
   readonly isSick?: (() => boolean) | undefined;
 }
 
@@ -49,7 +49,7 @@ export class StartGate {
     this.#release();
   }
 
-  /** Resolves with a refusal, or with undefined when the request may go on. */
+  /** Resolves to an error response, or to undefined when the request may proceed. */
   async wait(request: ApiRequest, info: RequestInfo): Promise<ApiResponse | undefined> {
     if (needsNoData(request, info)) return undefined;
     if (this.#state === "loading" && !this.#options.isSick?.())
@@ -58,7 +58,7 @@ export class StartGate {
     return refusedResponse(request, info, failure("ServiceUnavailable", NOT_LOADED, { details: { retryAfterSeconds: 1 } }));
   }
 
-  /** Resolves when all requests are released, when the time is over, or when the client has gone. */
+  /** Resolves when all requests are released, when `forMs` has passed, or when the client disconnects. */
   #hold(gone: AbortSignal, forMs: number): Promise<void> {
     if (gone.aborted) return Promise.resolve();
     return new Promise((resolve) => {

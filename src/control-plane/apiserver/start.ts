@@ -60,11 +60,14 @@ import { WebhookClient, type Webhooks } from "./webhooks/index.js";
 export interface ApiServerOptions extends Omit<BootstrapFacts, "trust">, AuthenticationChoices {
   /** PEM of the authority of users' certificates. */
   readonly caPem: string;
-  /** PEM of the authority of nodes' certificates. Absent: that of users. */
+  /** The PEM of the CA for nodes' certificates. It defaults to the CA for users. */
   readonly nodeCaPem?: string;
-  /** Absent: 30000 to 32767. */
+  /** The default range is 30000 to 32767. */
   readonly nodePorts?: PortRange | undefined;
-  /** For discovery documents: this server's URL, and that of the tokens' keys if they are published elsewhere. Absent: by `advertise`. */
+  /**
+   * Discovery documents publish this server URL, and the URL of the token keys if they are hosted elsewhere. The default derives from
+   * `advertise`.
+   */
   readonly published?: { readonly address: string; readonly jwksUri?: string | undefined };
   /** The embedded member, a remote quorum, or a real etcd. */
   readonly etcd: StoreCalls;
@@ -75,7 +78,7 @@ export interface ApiServerOptions extends Omit<BootstrapFacts, "trust">, Authent
   /** How nodes, pods and services are reached. Default: directly. */
   readonly dial?: Dial;
   readonly localWebhook?: ConstructorParameters<typeof WebhookClient>[0]["localWebhook"];
-  /** How admission and conversion webhooks are called. Default: over HTTPS, through `dial`. */
+  /** Calls admission and conversion webhooks. By default they are called over HTTPS, through `dial`. */
   readonly webhooks?: Webhooks | undefined;
   readonly tls: ListenerOptions["tls"];
   readonly listen: readonly ListenAt[];
@@ -87,7 +90,7 @@ export interface ApiServerOptions extends Omit<BootstrapFacts, "trust">, Authent
   readonly authorization?: readonly Configured[] | undefined;
   /** Absent: Kubernetes' default plugins. */
   readonly admission?: Admission | undefined;
-  /** The store's election timeout, if it is known: deadlines follow it. */
+  /** The store's election timeout, if it is known. Deadlines are derived from it. */
   readonly electionMs?: number | undefined;
   /** How long old states of objects are kept. Absent: as Kubernetes does. */
   readonly historyMs?: number | undefined;
@@ -112,28 +115,28 @@ export interface ApiServerOptions extends Omit<BootstrapFacts, "trust">, Authent
   readonly frontProxy?: FrontProxyTls & { readonly ca?: string };
   /** Names the Lease that says that this apiserver runs. Absent: it holds none. */
   readonly identity?: ApiServerIdentity;
-  /** The server is not ready while this returns true. Absent: the store is elsewhere. */
+  /** The server is not ready while this returns true. It is absent if the store is remote. */
   readonly isSick?: (() => boolean) | undefined;
-  /** Faults that are aimed at clients. Absent: there can be none. */
+  /** Injects faults that are aimed at clients. Without it, no such fault can be set. */
   readonly injector?: Injector | undefined;
 }
 export type ApiKeys = Pick<ApiServerOptions, "caPem" | "tokenKey" | "frontProxy">;
 export interface RunningApiServer extends SteppingAside {
   /** Signs what a service account's token says. */
   readonly signToken: (claims: object) => string;
-  /** Its `handle` holds requests until the server has the data to judge them. */
+  /** The server's `handle` holds requests until the data for authorizing and admitting them is loaded. */
   readonly server: ApiServer;
-  /** False while it holds them. */
+  /** Returns false while requests are being held. */
   isAnswering(): boolean;
   readonly listeners: readonly Listener[];
-  /** Resolves when reads of all kinds but events can be answered, and the repairs of a start are done. */
+  /** Resolves when all kinds except events can be read, and the startup repairs are done. */
   readonly ready: Promise<void>;
   /** Serves more paths that are no resources, from now on. */
   serve(paths: PathHandler): void;
-  /** Serves an API group from now on, while no APIService has it. Undefined: no longer. */
+  /** Serves an API group as long as no APIService claims it. Pass undefined to stop serving it. */
   serveGroup(group: LocalGroup | undefined): void;
   /**
-   * Runs `task`, which must not reject, once requests are answered. Discovery and requests for metrics wait for it for a limited time, so
+   * Runs `task`, which must not reject, once requests are being served. Discovery and metrics requests wait for it for a limited time, so
    * that it can call `serveGroup` first.
    */
   beforeDiscovery(task: () => Promise<void>): void;
@@ -145,11 +148,11 @@ export interface RunningApiServer extends SteppingAside {
     /** Only where it began with some. Rejects if a KMS plugin is not well. */
     encryption(rules: readonly Rule[]): Promise<void>;
   };
-  /** Other CAs and keys of tokens, from now on. Listeners get theirs by `setTls`. */
+  /** Switches to other CAs and token keys. Listeners get theirs through `setTls`. */
   useKeys(keys: ApiKeys): void;
-  /** "deployments.apps" for any name that kubectl takes. Rejects if the cluster has no such resource. */
+  /** Resolves any name that kubectl accepts to a name such as "deployments.apps". Rejects if the cluster has no such resource. */
   resourceNamed(name: string, object?: string): Promise<string>;
-  /** The same for each prefix of keys in the store. */
+  /** Maps each key prefix in the store to its resource name. */
   storedResources(): ReadonlyMap<string, string>;
   /** The last requests: how many, how long, which were refused. */
   recent(): RecentRequests;
@@ -174,9 +177,9 @@ const othersIn = (remote: Aggregator, { families }: More, configured: () => read
 });
 /** Work that an apiserver does beside its requests, from when its cache is filled. */
 interface Follower {
-  /** Reads from the cache what requests depend on. It must send no request, because the gate is still closed. */
+  /** Loads the data that requests depend on from the cache. It must not send requests, because the gate is still closed. */
   load?(): Promise<void>;
-  /** May return the repairs that are made at a start only. The server is not ready before they are done. */
+  /** May return a promise for the startup repairs. The server is not ready until they are done. */
   start(): void | Promise<void>;
   stop(): void | Promise<void>;
 }
@@ -197,7 +200,7 @@ function versionOf(cacher: Cacher, life: Life, resources: readonly string[]): ()
     version++;
   };
   for (const resource of resources) cacher.subscribe(`/registry/${resource}/`, { change: grow, broken: grow });
-  // The first fill reports no changes, and what was derived from a partial cache must not outlast it.
+  // The first fill reports no changes, and results derived from a partial cache must not outlast it.
   return () => (life.isFilled ? version : -1);
 }
 
@@ -338,7 +341,7 @@ function rowsWith(eventTtlMs: number | undefined): readonly ResourceRow[] {
 /** Events: there may be a hundred thousand, of which a few are read. */
 const shortLived = builtinRows.flatMap(({ stored }) => (stored?.ttlSeconds === undefined ? [] : [stored.prefix]));
 
-/** Kinds that grow with the workload, and without which requests for others can be admitted. The largest comes last. */
+/** These kinds grow with the workload, and are not needed to admit requests for other kinds. The largest comes last. */
 const LATE = ["jobs", "controllerrevisions", "replicasets", "pods"].map((resource) => `/registry/${resource}/`);
 
 /** Puts all rooms together; nothing runs yet. */
@@ -426,12 +429,12 @@ function reportedTo(interceptor: Api["interceptor"], request: ApiRequest, pendin
   });
 }
 
-/** A repair may wait for a webhook whose pods need this master's controllers. After this time it goes on beside a ready server. */
+/** A repair may wait for a webhook whose pods need this master's controllers. After this time the server becomes ready, and the repair continues. */
 export const REPAIR_MS_MAX = 10_000;
 
 type Parts = ReturnType<typeof assemble>;
 
-/** Gives every stage of a request its data. Only a server that stops ends this early. */
+/** Loads the data that the request stages need. It returns early only if the server is stopping. */
 async function load({ api, cacher, definitions, followers }: Parts, options: ApiServerOptions, life: Life): Promise<void> {
   const logged = (what: string) => (error: Error) => options.log.error(what, { why: error.message });
   await fill(cacher, options, life);
@@ -441,13 +444,13 @@ async function load({ api, cacher, definitions, followers }: Parts, options: Api
   // If some of the cluster's initial objects cannot be created, the master serves nevertheless. The error is logged, and the next start
   // tries again.
   await bootstrap(api, factsOf(options)).catch(logged("cannot create the built-in objects"));
-  // The objects that this or another master has just created must reach the cache before requests are judged by it.
+  // The objects that this or another master has just created must reach the cache before it is used to authorize and admit requests.
   await cacher.current().catch(logged("cannot bring the cache up to date"));
-  // An object that cannot be decoded must not close the API, through which it would be deleted.
+  // An undecodable object must not keep the API closed, because the API is needed to delete it.
   for (const follower of followers) await follower.load?.().catch(logged("cannot read APIServices or flow schemas"));
 }
 
-/** From open ports to a ready server. */
+/** Takes a listening server through its startup until it is ready. */
 async function becomeReady(parts: Parts, options: ApiServerOptions, life: Life): Promise<void> {
   const { addresses, cacher, compactor, encryption, followers } = parts;
   compactor.start();
@@ -458,11 +461,11 @@ async function becomeReady(parts: Parts, options: ApiServerOptions, life: Life):
   await resolvesWithin(Promise.all(followers.map((follower) => follower.start())), REPAIR_MS_MAX, options.clock);
   for (const resource of LATE) await cacher.loading(resource);
   life.isReady = true;
-  // Its address brings clients that would wait for pods.
+  // Publish the address only now, because the clients that it attracts would wait for the pods to load.
   if (!life.isStopping) addresses.start();
 }
 
-/** Resolves when the server listens. It answers probes from then on; other requests wait at the start gate until it has loaded. */
+/** Resolves when the server is listening. Probes are served from then on, and other requests wait at the start gate until it has loaded. */
 export async function startApiServer(options: ApiServerOptions): Promise<RunningApiServer> {
   const life: Life = { isFilled: false, isReady: false, isStopping: false, startGate: new StartGate(options) };
   const more: More = { paths: [], families: [] };
@@ -477,7 +480,7 @@ export async function startApiServer(options: ApiServerOptions): Promise<Running
     handle: (request) => reportedTo(api.interceptor, request, asideGate.pass(request, handle)),
   };
   const listening = listen(serving, options.listen);
-  // Nothing runs before the ports are open, so a taken port leaves nothing to stop.
+  // Nothing runs before the ports are open, so there is nothing to stop if a port is in use.
   const ready = listening.then(() => becomeReady(parts, options, life).finally(() => life.startGate.abandon()));
   listening.catch(() => ready.catch(() => {}));
   const listeners = [...(await listening)];

@@ -2,16 +2,19 @@ import type { AsideGate } from "./aside-gate.js";
 import type { ApiAddresses } from "./bootstrap/index.js";
 import type { Listener } from "./listener/index.js";
 
-/** What a server can do when its store is sick. Its master decides when. */
+/** Lets a server shed its clients when its store is sick. Its master decides when. */
 export interface SteppingAside {
-  /** Leaves its clients to other masters until `comeBack`: ends their connections and watches, refuses requests, leaves the endpoints. */
+  /**
+   * Hands clients over to other masters until `comeBack`. It ends their connections and watches, rejects requests, and withdraws from the
+   * endpoints.
+   */
   stepAside(why: string): void;
   comeBack(): void;
-  /** Asks clients to connect again, but goes on serving. */
+  /** Asks clients to reconnect, but keeps serving. */
   sendAway(what: { readonly endsWatches: boolean }): void;
 }
 
-/** A listener that comes later is among `listeners` until it is closed. */
+/** Adds a listener that was opened later to `listeners`, until it is closed. */
 export function adopt(listener: Listener, listeners: Listener[], gate: AsideGate): Listener {
   listener.leaving.isLasting = gate.isAside;
   listeners.push(listener);

@@ -18,7 +18,7 @@ export function storeError(error: unknown): StatusError | undefined {
   }
   if (error.code === "requestTooLarge") return unreasoned(error.message);
   if (!PASSING.includes(error.code)) return internalError(error.message, error);
-  // The store's client has left a silent endpoint for a healthy one: a pause would only lengthen the outage.
+  // The store's client has already switched from a silent endpoint to a healthy one, so a delay would only lengthen the outage.
   const retryAfterSeconds = error.code === "timeoutConnectionLost" ? 0 : 1;
   return failure("ServiceUnavailable", `the store has no quorum or no leader at the moment: ${error.message}`, {
     details: { retryAfterSeconds },
@@ -27,8 +27,8 @@ export function storeError(error: unknown): StatusError | undefined {
 }
 
 /**
- * The error for a client whose request may have stored something. client-go sends any request again after 429 or 5xx with Retry-After,
- * so these promise that nothing was stored.
+ * Converts an error for a client whose request may have stored something. client-go retries any request after a 429, or a 5xx with
+ * Retry-After, so those responses promise that nothing was stored.
  */
 export function withUnknownOutcome(error: StatusError): StatusError {
   const { code = SERVER_ERROR, details, message } = error.status;

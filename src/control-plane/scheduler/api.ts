@@ -25,7 +25,7 @@ interface SchedulerApiOptions {
 /** The scheduler's writes to the apiserver. */
 export class SchedulerApi {
   readonly #o: SchedulerApiOptions;
-  /** By UID: settles when the pod's status patches under way have ended. */
+  /** Maps each pod's UID to a promise that settles when its in-flight status patches have finished. */
   readonly #patching = new Map<string, Promise<unknown>>();
   constructor(options: SchedulerApiOptions) {
     this.#o = options;
@@ -34,7 +34,7 @@ export class SchedulerApi {
     return this.#o.client.resource<ApiObject>(RESOURCES.pods, namespace);
   }
 
-  /** `extender`: it binds this pod in the scheduler's place. */
+  /** If `extender` is given, it binds the pod instead of the scheduler. */
   async bind(pod: PodInfo, node: string, extender?: Pick<Extender, "bind">): Promise<void> {
     // A patch that the binding overtakes would leave a running pod "Unschedulable".
     if (this.#patching.has(pod.uid)) await this.#patching.get(pod.uid);

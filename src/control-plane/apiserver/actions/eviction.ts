@@ -93,7 +93,7 @@ async function evictWithin(eviction: Eviction, pod: KubeObject): Promise<void> {
   }
 }
 
-/** The outcome of an eviction is that of its deletion: as in Kubernetes, a client may be told to repeat it after the writes before that. */
+/** Only the deletion determines an eviction's outcome. As in Kubernetes, a client may be asked to retry after the preparatory writes. */
 const preparing = (x: Exchange, dryRun: boolean): Writer => ({ ...writerOf(x, { dryRun, fieldManager: "" }), tally: undefined });
 
 /** Marks the pod, and deletes it. */

@@ -54,7 +54,7 @@ interface PluginParts extends Omit<OptionalParts, "settings"> {
 /** Those that are enabled, in Kubernetes' order: all admit in this order, then all validate in it. */
 export function admissionPlugins({ settings = USUAL_SETTINGS, ...parts }: PluginParts): readonly AdmissionPlugin[] {
   const all = [...defaultPlugins({ ...parts, settings }), ...optionalPlugins({ ...parts, settings })];
-  // Not plugins of Kubernetes, but rules of their own.
+  // Kubernetes enforces these rules outside its admission plugins, so they cannot be enabled or disabled by name.
   const rules = [deviceAdminAccess(parts.reader), ...(settings.refusesPrivileged ? [noPrivileged] : [])];
   return [...rules, ...inOrder(all.filter(({ name }) => isEnabled(settings, name)))];
 }

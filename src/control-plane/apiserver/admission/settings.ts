@@ -9,11 +9,11 @@ import type { PodSecuritySettings } from "./plugins/pod-security.js";
 
 /** Which plugins run, and what an AdmissionConfiguration says to each. */
 export interface AdmissionSettings extends ChosenPlugins {
-  /** A pod is admitted although the account `default` does not exist: for clusters without the controller that makes it. */
+  /** Admits pods even if the service account `default` does not exist. This is for clusters without the controller that creates it. */
   readonly assumesDefaultAccount?: boolean;
-  /** Of the tolerations that DefaultTolerationSeconds adds. */
+  /** Sets the durations of the tolerations that DefaultTolerationSeconds adds. */
   readonly tolerationSeconds?: TolerationSeconds;
-  /** As kube-apiserver without --allow-privileged. */
+  /** Rejects privileged containers, like kube-apiserver without --allow-privileged. */
   readonly refusesPrivileged?: boolean;
   readonly podSecurity?: PodSecuritySettings;
   readonly nodeSelectors?: NodeSelectorSettings;

@@ -28,12 +28,12 @@ export interface AdmissionRequest {
   readonly dryRun: boolean;
   readonly user: User;
   readonly nowMs: number;
-  /** The request's work: it ends calls and waits. Absent: nothing does. */
+  /** Calls and waits are canceled when this work ends. If it is absent, nothing cancels them. */
   readonly work?: AdmittedWork | undefined;
   warn(text: string): void;
   /** For the record of this request, where one is kept. */
   annotate?(key: string, value: string): void;
-  /** For a CREATE: the object is stored only while `parent` allows it, in the same transaction. Plugins read from a cache that may lag. */
+  /** Makes a CREATE conditional on `parent` in the same transaction, because plugins read from a cache that may lag. */
   createWithin?(parent: ParentObject): void;
 }
 
@@ -42,18 +42,18 @@ export interface AdmittedWork {
   readonly hasEnded: boolean;
   /** Throws if the request has ended. */
   check(): void;
-  /** Aborts with the same error. Costly: read it only for something that has to wait. */
+  /** Aborts with the error that `check` throws. Creating the signal is costly, so read it only before waiting. */
   readonly signal: AbortSignal;
 }
 
-/** An object of a cluster-wide kind that others must not outlive: their namespace, or the definition of their kind. */
+/** A cluster-scoped object that others must not outlive: their namespace or their CRD. */
 export interface ParentObject {
   readonly group: string;
   readonly resource: string;
   readonly name: string;
-  /** Its resourceVersion when the plugin accepted it. */
+  /** The parent's resourceVersion when the plugin accepted it. */
   readonly revision: number;
-  /** Called if it has changed since, with undefined if it is gone. Throws a StatusError to refuse. */
+  /** Called if the parent has changed since, with undefined if it was deleted. Throws a StatusError to reject the request. */
   check(current: KubeObject | undefined): void;
 }
 

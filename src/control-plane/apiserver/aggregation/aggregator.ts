@@ -61,7 +61,7 @@ interface Known {
 /** The first version of a group is the one that clients prefer. */
 const byPriority = ({ remote: a }: Known, { remote: b }: Known): number =>
   b.priority.version - a.priority.version || compareVersions(a.version, b.version);
-/** A new caBundle or priority leaves the server the same. */
+/** Identifies the backing server. A new caBundle or priority does not change it. */
 const routeOf = ({ object, remote }: Known): string => JSON.stringify([object?.metadata.uid, remote.service]);
 const OPENAPI = "/openapi/v3/apis/";
 const GROUP = "apiregistration.k8s.io";
@@ -83,7 +83,7 @@ export class Aggregator {
   #generation = 0;
   #shownGroups = "[]";
   readonly #beforeDiscovery: (() => Promise<void>)[] = [];
-  /** Pending until each server has been checked once and the tasks of `beforeDiscovery` are done, for at most `CHECK_MS_MAX`. */
+  /** This is pending until each server has been checked once and the tasks of `beforeDiscovery` are done, for at most `CHECK_MS_MAX`. */
   #firstChecks: Promise<void> | undefined;
   #next: { readonly atMs: number; readonly timer: Timer } | undefined;
   #unsubscribe: (() => void) | undefined;
@@ -93,7 +93,7 @@ export class Aggregator {
   constructor(parts: AggregatorParts) {
     this.#x = parts;
   }
-  /** Reads the routes from the filled cache. It contacts no server, since one may need this API to answer. */
+  /** Reads the routes from the filled cache. It contacts no aggregated server, because that may need this API in order to respond. */
   async load(): Promise<void> {
     this.#show(await this.#read());
   }
@@ -127,7 +127,7 @@ export class Aggregator {
 
   // ---------------------------------------------------------------- requests
 
-  /** Undefined: none any more. */
+  /** Serves this group in process. Pass undefined to stop serving it. */
   serveGroup(group: LocalGroup | undefined): void {
     this.#local = group;
     this.#noteGroups();
@@ -157,9 +157,9 @@ export class Aggregator {
     if (info.verb !== "watch") return passed;
     return passed.then((response) => endWhen(response, (end) => this.#routes.follow(known.remote.name, routeOf(known), end)));
   }
-  /** For watches that are served here. Calls `taken` once another server has their group and version; returns what unsubscribes. */
+  /** Calls `taken` once another server takes over this group and version, so that local watches can end. Returns a function that unsubscribes. */
   onTakenOver(group: string, version: string, taken: () => void): () => void {
-    // `answer` forwards nothing below /api. A watch that ended would begin here again, and end again at once.
+    // `answer` forwards nothing below /api, so an ended watch would restart here and end again immediately.
     if (group === "") return () => {};
     return this.#routes.follow(`${version}.${group}`, LOCAL, taken);
   }
@@ -274,7 +274,7 @@ export class Aggregator {
     this.#routes.set(new Map([...next].map(([name, known]) => [name, routeOf(known)])));
     this.#noteGroups();
   }
-  /** A check changes its entry in place, so the comparison is with what was shown last. */
+  /** A check modifies its entry in place, so this compares with the groups that were last published. */
   #noteGroups(): void {
     const groups = JSON.stringify(this.groups());
     if (groups !== this.#shownGroups) this.#generation++;

@@ -3,15 +3,15 @@ import { utf8 } from "../../../lib/base/index.js";
 import type { ApiRequest, ApiResponse } from "../chain/index.js";
 import type { RemoteGroup, RemoteResource } from "../discovery/index.js";
 
-/** A read-only API group that this process serves while no APIService has it. */
+/** A read-only API group that this process serves as long as no APIService claims it. */
 export interface LocalGroup {
   readonly group: string;
   readonly version: string;
   readonly resources: readonly RemoteResource[];
-  /** `url`: the path and query of a request that was authorized. */
+  /** `url` is the path and query of an authorized request. */
   read(url: string): Promise<{ readonly code: number; readonly body: unknown }>;
 }
-/** As metrics-server's APIService. */
+/** This is the priority of metrics-server's APIService. */
 const PRIORITY = 100;
 
 export const discoveryOf = ({ group, version, resources }: LocalGroup): RemoteGroup => ({

@@ -41,7 +41,7 @@ export class Registrar {
     const failed = (error: Error): void => parts.log.warn("cannot register served groups", { why: error.message });
     this.#looking = new DelayedTask({ clock: parts.clock, failed, againMs: REGISTRATION_AGAIN_MS, run: () => this.#look() });
   }
-  /** Call this when the definitions are read. Resolves after the first attempt, which also repairs the built-in APIServices. */
+  /** Call this once the CRDs are loaded. Resolves after the first attempt, which also repairs the built-in APIServices. */
   async start(): Promise<void> {
     const { table, cacher } = this.#x;
     const look = (): void => this.#looking.after(SETTLE_MS);

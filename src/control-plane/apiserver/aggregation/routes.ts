@@ -7,12 +7,12 @@ interface Follower {
   readonly moved: () => void;
 }
 
-/** Which server has each group and version. A watch that stayed with the former one would never hear of another change. */
+/** Tracks which server serves each group and version. A watch that stayed on the former server would never receive another change. */
 export class Routes {
   #byName: ReadonlyMap<string, string> = new Map();
   readonly #followers = new Set<Follower>();
 
-  /** `name`: "VERSION.GROUP". Equal texts mean the same server. */
+  /** `name` has the form "VERSION.GROUP". Equal results mean the same server. */
   of(name: string): string {
     return this.#byName.get(name) ?? LOCAL;
   }
@@ -23,7 +23,7 @@ export class Routes {
     for (const follower of [...this.#followers])
       if (this.of(follower.name) !== follower.route && this.#followers.delete(follower)) follower.moved();
   }
-  /** Calls `moved` once, when `name` has another route; at once if it has. Returns what unsubscribes. */
+  /** Calls `moved` once when the route of `name` changes, or immediately if it already has. Returns a function that unsubscribes. */
   follow(name: string, route: string, moved: () => void): () => void {
     const follower = { name, route, moved };
     if (this.of(name) === route) this.#followers.add(follower);

@@ -2,8 +2,8 @@ import type { KubeObject } from "../../../kube/meta/index.js";
 import type { Remote } from "./availability.js";
 
 /**
- * Hollow nodes serve metrics.k8s.io until a metrics server is installed. They write this Service and no APIService, because an installer would find its
- * own there already. It is only used for this group: otherwise a user with the right to write services could take over others.
+ * Hollow nodes serve metrics.k8s.io until a metrics server is installed. They create this Service but no APIService, which would conflict
+ * with the installer's. It is used only for this group: otherwise a user who may write Services could take over other groups.
  */
 export const STAND_IN = { namespace: "kube-system", name: "hollow-metrics" } as const;
 export const METRICS_GROUP = "metrics.k8s.io";

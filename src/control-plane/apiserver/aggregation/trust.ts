@@ -11,7 +11,7 @@ export interface TrustFacts {
   readonly caPem: string;
   /** PEMs of the certificate that aggregated servers are asked with, and of its authority. */
   readonly frontProxy?: { readonly ca?: string; readonly cert: string };
-  /** The authority and the names of all proxies, instead of those of `frontProxy`. */
+  /** If set, the CA and the names of all proxies come from here instead of from `frontProxy`. */
   readonly requestHeader?: { readonly ca: string; readonly names: readonly string[] } | undefined;
 }
 const CLIENT_CA = "client-ca-file";

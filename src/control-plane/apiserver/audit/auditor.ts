@@ -18,7 +18,7 @@ export interface AuditWebhook {
 }
 export interface AuditorParts {
   readonly policy: Policy;
-  /** Each event is a line in it. A function gets the lines instead. Undefined: there is no log. */
+  /** Each event is written as one line to this file, or passed to this function. If it is undefined, there is no audit log. */
   readonly file: string | ((line: string) => void) | undefined;
   readonly rotation?: Rotation;
   readonly webhook: AuditWebhook | undefined;

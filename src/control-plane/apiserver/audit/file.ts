@@ -3,7 +3,7 @@ import { isSpecialFile } from "../../../lib/host/folders/index.js";
 import { FILE_BYTES_MAX, OLD_FILES_MAX, WAITING_BYTES_MAX } from "./limits.js";
 import type { AuditMeasures } from "./measures.js";
 
-/** The size at which a file gets a successor, and how many older ones are kept. */
+/** Sets the size at which the file is rotated, and how many old files are kept. */
 export interface Rotation {
   readonly bytesMax: number;
   readonly oldFilesMax: number;

@@ -45,7 +45,7 @@ export class Trail {
     this.#x = parts;
     this.#verdict = verdict;
     this.#event = event;
-    // As in Kubernetes, what is sent to a path that is no resource is not recorded. That of `join` takes a secret, and answers with keys.
+    // As in Kubernetes, bodies sent to non-resource paths are not recorded. The `join` path receives a secret and returns keys.
     const hasObjects = event["objectRef"] !== undefined || event["verb"] === "get";
     this.#keepsBodies = hasObjects && (verdict.level === "Request" || verdict.level === "RequestResponse");
   }

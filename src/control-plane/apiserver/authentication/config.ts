@@ -20,7 +20,7 @@ export interface IssuerConfig {
   /** PEM; undefined: those that this machine trusts. */
   readonly ca: string | undefined;
   readonly audiences: readonly string[];
-  /** Signature algorithms that are accepted. Absent: all that fit its keys. */
+  /** Lists the accepted signature algorithms. By default, all that fit the issuer's keys are accepted. */
   readonly algorithms?: readonly string[];
   readonly required: readonly { readonly claim: string; readonly value: string }[];
   readonly claimChecks: readonly Check[];

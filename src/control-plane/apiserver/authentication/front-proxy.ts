@@ -5,7 +5,7 @@ import { type ApiRequest, type Authenticated, type Authenticator, headerLines, k
 export interface FrontProxyTrust {
   /** PEM of its authority, which signs nothing else. */
   readonly ca: string;
-  /** Common names of its clients. Empty: any. */
+  /** Lists the allowed common names of client certificates. An empty list allows any. */
   readonly names: readonly string[];
   /** Headers that are not read, because the proxy does not set them and so may pass on a client's. */
   readonly ignored?: readonly ("uid" | "group" | "extra")[];
@@ -33,7 +33,7 @@ export function frontProxyHeaders({ ca, names, ignored = [] }: FrontProxyTrust, 
     },
   };
 }
-/** Whether the verified chain of a request's certificate has a CA of this bundle. */
+/** Returns a function that checks whether a request's verified certificate chain contains a CA of this bundle. */
 export function issuedBy(ca: string): (request: ApiRequest) => boolean {
   const ids = authorityIds(ca);
   return ({ certificate }) => certificate?.authorities?.some((id) => ids.has(id)) === true;

@@ -6,7 +6,7 @@ import type { IssuerConfig } from "./config.js";
 import { readFromIssuer } from "./issuer-request.js";
 import { KEYS_MS_MAX, KEYS_PAUSE_MS } from "./limits.js";
 
-/** Only asymmetric algorithms: a secret that the issuer shared would let each of its clients sign. */
+/** Only asymmetric algorithms are accepted, because a shared secret would let each of the issuer's clients sign tokens. */
 const ALGORITHMS: ReadonlySet<string> = new Set(["RS256", "RS384", "RS512", "ES256", "ES384", "ES512", "PS256", "PS384", "PS512", "EdDSA"]);
 
 /** The signing keys of one issuer: read when a token needs them, and again when one names a key that is not known. */
@@ -39,7 +39,7 @@ export class IssuerKeys {
     const isValid = await isSignedBy(cachedKeys);
     const ageMs = this.#clock.monotonicMs() - this.#readMs;
     if (isValid) {
-      // In the background: an unreachable issuer must not lock out users whose keys are cached.
+      // Refresh in the background, so that an unreachable issuer does not lock out users whose keys are cached.
       if (ageMs >= KEYS_MS_MAX) this.refresh().catch(() => {});
       return true;
     }

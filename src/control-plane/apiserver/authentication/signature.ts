@@ -14,7 +14,7 @@ export async function isSignedByAny(keys: readonly JWK[], alg: string, jwt: Read
       await flattenedVerify(jws, await importJWK(publicKey, alg), { algorithms: [alg] });
       return true;
     } catch {
-      // A wrong signature, or a key of another type than the algorithm: the next key may fit.
+      // The signature is wrong, or the key's type does not fit the algorithm. Try the next key.
     }
   }
   return false;

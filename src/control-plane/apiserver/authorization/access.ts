@@ -46,7 +46,7 @@ export class WebhookAuthorizer implements Authorizer {
       attributes.work?.check();
       return await this.#decisionOn(attributes);
     } catch (error) {
-      // The failure policy is for the webhook's failures, and the end of a request is not one.
+      // The failure policy covers only the webhook's failures, not a request that has ended.
       attributes.work?.check();
       if (!deniesWithoutAnswer) measures.passedOver(name, error as Error);
       return this.#undecided(error as Error);

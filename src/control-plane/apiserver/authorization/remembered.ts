@@ -1,7 +1,7 @@
 import type { Clock } from "../../../lib/host/index.js";
 import { REMEMBERED_MAX } from "./limits.js";
 
-/** undefined: a call that has no request, and waits in any case. */
+/** Undefined stands for a caller without a request, which never stops waiting. */
 type Asker = { readonly hasEnded: boolean } | undefined;
 interface Entry<T> {
   readonly answer: Promise<T>;
@@ -19,8 +19,8 @@ export class Remembered<T> {
     this.#clock = clock;
   }
   /**
-   * `ttlMs`: how long an answer is cached; 0: it is shared by concurrent calls only. Failures are not cached.
-   * `isWanted` turns false when all requests that share the question have ended. A later request then starts its own.
+   * `ttlMs` returns how long a response is cached. With 0, only concurrent calls share it. Failures are not cached. `isWanted` turns false
+   * when all requests that share the call have ended. A later request then starts its own call.
    */
   of(question: string, ask: (isWanted: () => boolean) => Promise<T>, ttlMs: (answer: T) => number, asker?: Asker): Promise<T> {
     const known = this.#known.get(question);

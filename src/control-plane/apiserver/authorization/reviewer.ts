@@ -8,7 +8,7 @@ interface Patience {
   readonly timeoutMs: number;
   readonly clock: Pick<Clock, "after" | "monotonicMs">;
   readonly tried?: (seconds: number, error: Error | undefined) => void;
-  /** Checked before each attempt: false if no request waits for the answer any more. */
+  /** This is checked before each attempt, and returns false if no request is waiting for the response any more. */
   readonly isWanted: () => boolean;
   /** Before the second attempt. */
   readonly pauseMs?: number;

@@ -9,7 +9,7 @@ import { TOKEN_REVIEW_MS_MAX, TOKEN_TTL_MS } from "./limits.js";
 import { Remembered } from "./remembered.js";
 import { Reviewer } from "./reviewer.js";
 
-/** The way to such a server, the version of its TokenReviews (default: v1), and how long its responses are cached. */
+/** Configures a token webhook: its address, the version of its TokenReviews (v1 by default), and how long its responses are cached. */
 export type TokenReviewer = ServerAt & { readonly reviewVersion?: "v1" | "v1beta1"; readonly ttlMs?: number };
 
 /** Tokens that a server elsewhere knows: it is asked with a TokenReview. */

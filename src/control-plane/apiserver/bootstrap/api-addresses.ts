@@ -11,13 +11,13 @@ const MASTERS = "/registry/masterleases/";
 /** How the keys of its endpoints end. */
 const OWN = "/default/kubernetes";
 /**
- * TTL of a master's address, in election timeouts of at least a second: so long one that died or is cut off stays listed. Renewals come
- * every two, so one may wait for a whole election and still be in time. kube-apiserver: 15 s.
+ * The TTL of a master's address, in election timeouts of at least a second. A dead or partitioned master stays listed this long. Renewals
+ * come every two timeouts, so a renewal can wait for a whole election and still be in time. kube-apiserver uses 15 s.
  */
 const ADDRESS_TIMEOUTS = 6;
 const RENEW_TIMEOUTS = 2;
 const TIMEOUT_MS_MIN = 1_000;
-/** Until endpoints are first written, or written again after a foreign change: the other masters have registered by then. */
+/** The delay before the endpoints are first written, or rewritten after a foreign change. The other masters have registered by then. */
 const REPAIR_MS = 5_000;
 const SETTLE_MS = 50;
 const AGAIN_MS = 1_000;
@@ -32,7 +32,7 @@ export interface Advertised {
    * alone, and the address only looks like one.
    */
   readonly scope: "shared" | "own" | "none";
-  /** This master's own address, if the endpoints are to list those of living masters whatever `scope` says. */
+  /** This master's own address. If it is set, the endpoints list the addresses of live masters regardless of `scope`. */
   readonly own?: { readonly ip: string; readonly port: number } | undefined;
 }
 
@@ -95,7 +95,7 @@ export class ApiAddresses {
     for (const end of this.#unsubscribe) end();
     this.#withdraw();
   }
-  /** A master that has stepped aside is not among the addresses, and writes none: its cache may be old. */
+  /** A master that has stepped aside withdraws its address and stops writing the endpoints, because its cache may be stale. */
   setAside(isAside: boolean): void {
     this.#isAside = isAside;
     if (isAside) return this.#withdraw();
@@ -103,7 +103,7 @@ export class ApiAddresses {
     if (this.#x.advertise.scope === "own") this.#renewing.after(0);
     this.#writing.after(REPAIR_MS);
   }
-  /** The others hear of it at once if the store can be reached, or else when the lease expires. */
+  /** The other masters notice immediately if the store is reachable, and otherwise when the lease expires. */
   #withdraw(): void {
     if (this.#lease !== NO_LEASE) this.#x.store.etcd.leaseRevoke({}, this.#lease).catch(() => {});
     this.#lease = NO_LEASE;

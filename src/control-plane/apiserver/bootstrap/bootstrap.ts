@@ -32,9 +32,9 @@ const SERVICES_IPV6 = "fd00:10:96::/112";
 export interface BootstrapFacts {
   /** Services may have addresses of IPv6 too. A cluster that has them keeps them. */
   readonly dualStack?: boolean;
-  /** The ranges of a new cluster's services, IPv4 first. Absent: 10.96.0.0/16. */
+  /** The Service CIDRs of a new cluster, IPv4 first. The default is 10.96.0.0/16. */
   readonly serviceCidrs?: readonly string[] | undefined;
-  /** Leaves the built-in roles and bindings as they are. It is for an API that starts at a failover, which clients must not see as a start. */
+  /** Leaves the built-in roles and bindings unchanged. This is for an API server that starts at a failover, which must not look like a restart. */
   readonly keepsRoles?: boolean;
   /** Never loopback: Endpoints refuse that. */
   readonly advertise: Advertised;

@@ -52,7 +52,7 @@ export class ObjectKeeper {
     const failed = (error: Error): void => parts.log.warn("cannot reconcile built-in objects", { why: error.message });
     this.#looking = new DelayedTask({ clock: parts.clock, failed, againMs: AGAIN_MS, run: () => this.#look() });
   }
-  /** Call this when the first objects are made. Resolves after the first attempt to repair roles and bindings. */
+  /** Call this once the initial objects exist. Resolves after the first attempt to repair roles and bindings. */
   async start(): Promise<void> {
     const api = this.#x.api();
     const kept = new Map(
@@ -65,7 +65,7 @@ export class ObjectKeeper {
     };
     const prefixes = new Set([...kept.values()].map((object) => targetOf(api, object)?.row.stored?.prefix ?? ""));
     this.#unsubscribe = [...prefixes].map((prefix) => api.cacher.subscribe(prefix, { change, broken: look }));
-    // The next look repeats a failed attempt, and logs its error.
+    // The next pass retries a failed attempt, and logs its error.
     await this.#restoreAllRights().catch(() => {});
     look();
   }

@@ -7,14 +7,14 @@ import { tooLate } from "./work.js";
 
 /** Kubernetes --request-timeout. */
 export const REQUEST_MS_MAX = 60_000;
-/** Overdue requests are looked for at least this often while any request waits: a longer timer would outlive the server. Ours. */
+/** While any request waits, the scan for overdue ones runs at least this often. A longer timer would outlive the server. This is Trimast's choice. */
 const LOOK_MS_MAX = 1_000;
-/** And at most this often, because each look goes through all of them. Ours. */
+/** The scan runs at most this often, because it visits all waiting requests. This is Trimast's choice. */
 const LOOK_MS_MIN = 20;
 const NANOSECONDS = 1_000_000n;
 
 interface Waiting {
-  /** Infinite after it was refused: a call that is under way may still return. */
+  /** This becomes infinite once the request has timed out, because a call in flight may still return. */
   dueMs: number;
   readonly giveUp: () => void;
 }
@@ -28,7 +28,7 @@ export class Deadlines {
     this.#clock = clock;
   }
 
-  /** Settles as `answer` does. When the time is over, it ends `work` and rejects with 504. */
+  /** Settles with the result of `answer`. At the deadline, it ends `work` and rejects with 504. */
   async within(info: RequestInfo, work: RequestWork, answer: () => Promise<ApiResponse>): Promise<ApiResponse> {
     if (isLongRunning(info)) return answer();
     const nowMs = this.#clock.monotonicMs();

@@ -25,7 +25,7 @@ export const jsonText = (value: unknown, pretty: boolean): string =>
 
 export function statusResponse(status: Status, pretty: boolean, headers: Headers = new Map()): ApiResponse {
   const retry = status.details?.retryAfterSeconds;
-  // Zero means "absent" in Kubernetes. With 503 it asks for an immediate retry, which client-go makes only if the header is there.
+  // Kubernetes omits a zero. With 503, zero requests an immediate retry, which client-go makes only if the header is present.
   const isRetried = retry !== undefined && (retry !== 0 || status.reason === "ServiceUnavailable");
   const all = isRetried ? new Map([...headers, ["retry-after", String(retry)] as const]) : headers;
   return bytesResponse(status.code, JSON_TYPE, jsonText(status, pretty), all);

@@ -16,31 +16,31 @@ export interface ApiRequest extends IncomingRequest {
   readonly unread?: boolean;
   /** Called with the object in the body as soon as it is decoded, whatever format it came in. It may change afterwards. */
   readonly noteObject?: (object: KubeObject) => void;
-  /** Set by a gate before the server, which may have to end the request. Absent: the server keeps its own. */
+  /** A gate in front of the server sets this, so that it can end the request. Otherwise the server creates its own. */
   work?: RequestWork;
-  /** Set by that gate before it ends a watch, whose source could not tell this from the client's leaving. */
+  /** The gate sets this before it ends a watch, because the watch's source could not distinguish that from a client disconnect. */
   isEndedByServer?: true;
 }
 
 /**
- * What the server does for one request. It ends at the deadline, when the client goes away, or when the master steps aside. After that
- * nothing more is started for it, but clean-up.
+ * Tracks the server's work for one request. It ends at the deadline, when the client disconnects, or when the master steps aside. After
+ * that, only cleanup is started for the request.
  */
 export interface RequestWork {
-  /** On the monotonic clock; infinite for a long-running request. */
+  /** The deadline on the monotonic clock. It is infinite for a long-running request. */
   readonly dueMs: number;
   readonly hasEnded: boolean;
-  /** Throws a StatusError if it has ended. Cheap. */
+  /** Throws a StatusError if the work has ended. This call is cheap. */
   check(): void;
-  /** Aborts with that error. Costly: read it only for something that has to wait. */
+  /** Aborts with the error that `check` throws. Creating the signal is costly, so read it only before waiting. */
   readonly signal: AbortSignal;
   end(why: StatusError): void;
   endAt(dueMs: number, clock: { monotonicMs(): number }): void;
-  /** A write of the request leaves for the store, or for another server. */
+  /** Records that a write was sent to the store or to another server. */
   sent(): void;
-  /** That write is certainly not stored. */
+  /** Records that a write which was sent is certainly not stored. */
   refused(): void;
-  /** False is a proof, once the work has ended: nothing of the request is stored, now or later. */
+  /** If this is false after the work has ended, nothing of the request is stored, now or later. */
   readonly mayHaveStored: boolean;
 }
 
@@ -93,10 +93,10 @@ export interface CredentialNotes {
   /** For the audit log: key and value. */
   readonly annotation: readonly [key: string, value: string];
 }
-/** Calls `end` once, perhaps at once. Returns what cancels that. */
+/** Calls `end` once, possibly immediately. Returns a function that cancels the callback. */
 export type Ending = (end: () => void) => () => void;
 export type Authenticated =
-  /** `untilMs`: when the credential expires (milliseconds since 1970), which also ends its streams. So does `onRevoked`. */
+  /** `untilMs` is the credential's expiry in milliseconds since 1970. Its streams end at that time, or when `onRevoked` fires. */
   | { readonly kind: "user"; readonly user: User; readonly untilMs?: number; readonly onRevoked?: Ending; readonly notes?: CredentialNotes }
   /** The request has no credential for this authenticator: the next one is asked. */
   | { readonly kind: "none" }
@@ -119,7 +119,7 @@ export interface Attributes {
   readonly name: string;
   readonly fieldSelector?: string;
   readonly labelSelector?: string;
-  /** The request that asks. No webhook is called for it after its end. */
+  /** The request that is being authorized. No webhook is called after it has ended. */
   readonly work?: Pick<RequestWork, "hasEnded" | "check"> | undefined;
 }
 export type Decision =

@@ -7,17 +7,17 @@ type Client = Pick<ApiRequest, "signal" | "isGone">;
 type Watch = Pick<Clock, "monotonicMs">;
 
 export const tooLate = (): StatusError => new Terminated(timeout("request did not complete within the allotted timeout"));
-/** Nothing reads it but logs and metrics, which show 504 as Kubernetes' do. */
+/** Only logs and metrics see this error. They show 504, as in Kubernetes. */
 const clientGone = (): StatusError => timeout("the client went away before its request was complete");
 
-/** One is made for each request, so its signal is created only when something has to wait. */
+/** Every request has one of these, so the AbortSignal is created lazily, when something has to wait. */
 export class Work implements RequestWork {
   dueMs = Number.POSITIVE_INFINITY;
   readonly #client: Client;
   #clock: Watch | undefined;
   #why: StatusError | undefined;
   #controller: AbortController | undefined;
-  /** Writes that were sent, and are not known to have failed. */
+  /** Counts the writes that were sent and are not known to have failed. */
   #writes = 0;
 
   constructor(client: Client) {
@@ -58,7 +58,7 @@ export class Work implements RequestWork {
     return this.#controller.signal;
   }
 
-  /** Reads the clock: after a pause of this process, answers may be handled before the timer of the deadline. */
+  /** Checks the clock too, because after a pause of this process, responses may be handled before the deadline's timer fires. */
   #endedBy(): StatusError | undefined {
     if (this.#why !== undefined) return this.#why;
     if (this.#client.isGone ?? this.#client.signal.aborted) this.end(clientGone());

@@ -11,7 +11,7 @@ export const requestWith = (request: ApiRequest, members: Members): ApiRequest =
     },
   });
 
-/** A sink with another end. Writes skip the sinks in between: with a thousand watchers, those took a fifth of the time. */
+/** Wraps a sink with a different `end`. Writes bypass intermediate wrappers, which took a fifth of the time with a thousand watchers. */
 export class EndingSink implements ByteSink {
   readonly share?: NonNullable<ByteSink["share"]>;
   readonly end: () => void;

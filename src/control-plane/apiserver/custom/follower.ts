@@ -48,7 +48,7 @@ interface Known {
   readonly isTerminating: boolean;
   readonly revision: number;
   readonly row: ResourceRow | undefined;
-  /** Lasts as long as the shape: watches go on while the definition is terminating, and see its objects go. */
+  /** This lasts as long as the CRD's shape, so watches continue while the CRD is terminating, and see its objects deleted. */
   readonly retirement: Retirement;
 }
 
@@ -83,7 +83,7 @@ export class Definitions {
   stop(): void {
     this.#stopped = true;
   }
-  /** The definition of a kind as the cache has it; undefined once it is gone. */
+  /** Returns the cached state of a kind's CRD, or undefined once it is deleted. */
   stateOf(group: string, resource: string): Pick<Known, "name" | "revision" | "isTerminating"> | undefined {
     return this.#known.get(`${resource}.${group}`);
   }

@@ -2,7 +2,7 @@ import { forbidden, notFound } from "../../../kube/meta/index.js";
 import type { AdmissionPlugin } from "../admission/index.js";
 import { DEFINITIONS, type Definitions } from "./follower.js";
 
-/** Refuses new objects of a kind whose definition is being deleted, or is gone: nothing would delete them. */
+/** Rejects new objects of a kind whose CRD is terminating or deleted, because nothing would delete them. */
 export const terminatingKinds = (definitions: Definitions): AdmissionPlugin => ({
   name: "CustomResourceTerminating",
   concerns: ({ row }) => row.custom !== undefined,

@@ -26,7 +26,7 @@ const HTTP_SERVER_ERROR = 500;
 const isServerError = (code: number): boolean => code === HTTP_TOO_MANY || code >= HTTP_SERVER_ERROR;
 const codeOf = (error: unknown): number => (error instanceof StatusError ? error.status.code : undefined) ?? HTTP_SERVER_ERROR;
 
-/** Lets the requests and watches of a client meet the injector's faults, and tells the injector what the client did. */
+/** Applies the injector's faults to the requests and watches of clients, and reports the clients' activity to the injector. */
 export class FaultInterceptor implements Interceptor {
   readonly #injector: Injector;
   constructor(injector: Injector) {
@@ -41,7 +41,7 @@ export class FaultInterceptor implements Interceptor {
   watch: Interceptor["watch"] = (x, watch) => new GatedSink(this.#injector, x, watch);
   path: Interceptor["path"] = (path, user) => meetDiscoveryFaults(this.#injector, path, this.clientNameOf(user));
 
-  /** Probes and metrics are left out, because other programs than the client send them too. */
+  /** Probes and metrics requests are not counted, because programs other than the client send them too. */
   responded(request: ApiRequest, { code }: ApiResponse): void {
     const { onResponse } = this.#injector;
     if (onResponse === undefined || isFromCluster(request) || request.isGone) return;
@@ -78,7 +78,7 @@ export class FaultInterceptor implements Interceptor {
       isShown = !isServerError(codeOf(error));
       throw error;
     } finally {
-      // Not older than what the client got.
+      // The cache's version is at least as new as the one that the client received.
       const { cacher } = x.api;
       const found = cacher.get(`${prefixOf({ row: x.found.row, namespace: x.info.namespace })}${x.info.name}`);
       const shown: Shown = found
@@ -165,7 +165,7 @@ export class FaultInterceptor implements Interceptor {
     return response;
   }
 
-  /** Throws the refusal of a fault. */
+  /** Throws if a fault rejects the write. */
   async #beforeWrite(x: Exchange, subject: Subject): Promise<Armed | undefined> {
     const { verb, resource, user, name } = subject;
     const isChange = verb === "update" || verb === "patch";
@@ -184,7 +184,7 @@ export class FaultInterceptor implements Interceptor {
     const refusal = kind && REFUSALS[kind];
     if (refusal !== undefined) throw refusal();
     if (kind === "write-rival") await annotate(x);
-    // An update would be refused after a rival's write, and nothing would be left to come back late.
+    // `echo-late` adds a rival write only to patches. An update would be rejected, leaving no event to delay.
     if (kind === "write-conflict" || (kind === "echo-late" && verb === "patch")) await touch(x);
     if (kind === "echo-late" && delayMs !== undefined) {
       this.#injector.set({ kind: "watch-late", side: "api", user, target: resource, delayMs, forMs: delayMs }, `${armed?.id} ${resource}`);

@@ -3,7 +3,7 @@ import { isDiscoveryPath, type Subject } from "../../../faults/table/index.js";
 import { expired, failure, internalError } from "../../../kube/meta/index.js";
 import type { RequestInfo } from "../chain/index.js";
 
-/** Throws the refusal of a fault. */
+/** Throws if a fault rejects the read. */
 export function meetReadFaults(injector: Injector, subject: Subject, { query }: RequestInfo): void {
   const isLaterPage = subject.verb === "list" && Boolean(query.get("continue"));
   const kind = (injector.take("read", subject) ?? (isLaterPage ? injector.take("page", subject) : undefined))?.fault.kind;
@@ -11,7 +11,7 @@ export function meetReadFaults(injector: Injector, subject: Subject, { query }: 
   if (kind !== undefined) throw internalError(`injected by the fault ${kind}`);
 }
 
-/** A list with resourceVersion=0 comes whole from the cache. */
+/** A list with resourceVersion=0 is served from the cache without pagination. */
 export const acceptsPages = ({ query }: RequestInfo): boolean => Number(query.get("limit")) > 0 && query.get("resourceVersion") !== "0";
 
 export const SHORT_PAGE_ITEMS = 1;

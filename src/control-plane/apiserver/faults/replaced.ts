@@ -5,12 +5,12 @@ import { storedObjects } from "../registry/index.js";
 import type { StoredWrite } from "../storage/index.js";
 import type { Exchange } from "../verbs/index.js";
 
-/** Versions that are read to find where a content began. */
+/** At most this many versions are read to find the revision at which the content first appeared. */
 const VERSIONS_MAX = 16;
 
 /**
- * What a write has replaced: when the object was made, and, for an update, since when it had that content. Status and metadata are no content:
- * other controllers change them all the time. Undefined if the history does not tell.
+ * Returns when the replaced object was created and, for an update, since when it had that content. Status and metadata do not count as
+ * content, because other controllers change them all the time. Returns undefined if the history does not show it.
  */
 export async function replacedBy(
   x: Exchange,

@@ -5,10 +5,13 @@ import { EtcdError, putRequest } from "../../../store/etcd/api/index.js";
 import { keyOf, prefixOf, readSoon, storedObjects } from "../registry/index.js";
 import { type Api, type Exchange, targetOf } from "../verbs/index.js";
 
-/** A rival's write of the request's object. */
+/** Rewrites the request's object, as a rival writer would. */
 export const touch = (x: Exchange): Promise<void> => rewrite(x.api, keyOf(targetOf(x)));
 
-/** The same with an annotation. It bypasses admission: the client may be its own webhook, and is waiting. If another writer is faster, that is the rival. */
+/**
+ * Like `touch`, but adds an annotation. It bypasses admission, because the waiting client may be its own webhook. If another writer is
+ * faster, that one acts as the rival.
+ */
 export async function annotate(x: Exchange): Promise<void> {
   const [{ row }, { registry, cacher }] = [x.found, x.api];
   const { found } = await registry.store.get(keyOf(targetOf(x)));
@@ -28,13 +31,13 @@ export async function annotate(x: Exchange): Promise<void> {
   if (written.kind === "ok") await cacher.waitFor(written.revision);
 }
 
-/** Undefined: the body of the update does not show which version it was made from. It has not been validated yet. */
+/** Returns undefined if the update's body does not show which version it is based on. The body has not been validated yet. */
 export function showsRival({ metadata }: KubeObject): boolean | undefined {
   const entries = metadata?.managedFields;
   return Array.isArray(entries) && entries.length > 0 ? entries.some((entry) => entry?.manager === RIVAL.manager) : undefined;
 }
 
-/** A rival's write of the object that controls the one with these bytes, which makes a controller look at both again. */
+/** Rewrites the owner of the object in `value`, which makes a controller reconcile both again. */
 export async function touchOwner(x: Exchange, value: Bytes): Promise<void> {
   const { ownerReferences = [], namespace = "" } = storedObjects(x.found.row).decode(value).metadata;
   const owner = ownerReferences.find(({ controller }) => controller) ?? ownerReferences[0];

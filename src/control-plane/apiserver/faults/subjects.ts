@@ -6,7 +6,7 @@ import { prefixOf } from "../registry/index.js";
 import type { ResourceRow, ResourceTable } from "../resources/index.js";
 import type { Exchange } from "../verbs/index.js";
 
-/** "namespace/name" or "name", from a key of the request's resource. */
+/** Extracts "namespace/name" or "name" from a key of the request's resource. */
 export const nameIn = ({ found }: Exchange, key: string): string => key.slice(prefixOf({ row: found.row, namespace: "" }).length);
 
 /** A master calls its own API in its process. Over sockets, masters and nodes send a header, because they share users with other clients. */
@@ -28,7 +28,7 @@ export function subjectOf({ api, info, found, user, request }: Exchange): Subjec
   };
 }
 
-/** What an RBAC rule would have to allow: "update deployments.apps/status in namespace shop". */
+/** Describes what an RBAC rule would have to allow, such as "update deployments.apps/status in namespace shop". */
 export function ruleTextOf(info: Exchange["info"]): string {
   const { isResource, verb, path, subresource, namespace } = info;
   if (!isResource) return `${verb} ${path}`;
@@ -42,7 +42,7 @@ export function watchSubjectOf(x: Exchange): WatchSubject {
   return { ...subjectOf(x), selection, ...(after > 0 && { after }) };
 }
 
-/** The keys of the objects that a get, a list or a watch is about. */
+/** Returns the key range that a get, a list or a watch covers. */
 export function scopeOf({ found: { row }, info: { namespace, name, query } }: Exchange): Scope {
   const prefix = prefixOf({ row, namespace });
   const isSingle = name !== "" && (namespace !== "" || !row.namespaced);
@@ -54,7 +54,7 @@ export function scopeOf({ found: { row }, info: { namespace, name, query } }: Ex
 }
 
 const CLIENT_CHARS_MAX = 200;
-/** kubectl names each of its processes in a header. */
+/** kubectl identifies each of its processes in a header. */
 const clientOf = ({ request }: Exchange): string =>
   [request.header("kubectl-session"), request.header("user-agent")].filter(Boolean).join(" ").slice(0, CLIENT_CHARS_MAX);
 
@@ -68,7 +68,10 @@ export function watchStartOf(x: Exchange): WatchStart {
 const namesOf = (row: ResourceRow): readonly string[] =>
   [row.resource, row.singular, row.kind.toLowerCase(), ...row.shortNames].flatMap((name) => [name, `${name}.${row.group}`]);
 
-/** The resource as faults name it, from any name that kubectl takes. Throws if there is none, or if it can have no such object. */
+/**
+ * Resolves any name that kubectl accepts to the resource name that faults use. Throws if there is no such resource, or if `object` does
+ * not fit its scope.
+ */
 export function resourceNamed({ rows }: ResourceTable, name: string, object?: string): string {
   const stored = rows.filter((row) => row.stored !== undefined);
   const row = stored.find((one) => namesOf(one).includes(name.toLowerCase()));
@@ -82,6 +85,6 @@ export function resourceNamed({ rows }: ResourceTable, name: string, object?: st
   throw new Error(`the cluster has no resource named ${name}${near === undefined ? "" : `. Did you mean ${near}?`}`);
 }
 
-/** By the prefix of their keys. Of two resources that share their objects, the first. */
+/** Maps each key prefix to its resource. If two resources share their objects, the first one wins. */
 export const storedResources = ({ rows }: ResourceTable): ReadonlyMap<string, string> =>
   new Map(rows.flatMap((row) => (row.stored === undefined ? [] : [[row.stored.prefix, groupResourceText(row)] as const])).toReversed());

@@ -8,14 +8,14 @@ import { nameIn, watchStartOf, watchSubjectOf } from "./subjects.js";
 
 export const tooOld = ({ after = 0 }: WatchSubject, revision: number): string => `too old resource version: ${after} (${revision})`;
 
-/** The way from a watch to its client. While the injector is not active, it passes everything straight on. */
+/** Sits between a watch and its client. While the injector is inactive, it passes everything straight through. */
 export class GatedSink implements WatchOutlet {
   readonly share?: NonNullable<ByteSink["share"]>;
   readonly #injector: Injector;
   readonly #x: Exchange;
   readonly #sink: ByteSink;
   readonly #gate: WatchGate;
-  /** The events in the next write. */
+  /** Lists the events that the next write contains. */
   #shown: Shown[] = [];
   #isInitial = false;
   #isTimeout = false;
@@ -32,7 +32,7 @@ export class GatedSink implements WatchOutlet {
     };
     this.#gate = injector.openWatch(subject, {
       end: () => endWith(() => sink.end()),
-      // After the turn: the response's headers leave first.
+      // Defer the reset, so that the response headers are sent first.
       reset: () => endWith(() => x.api.clock.soon(() => (x.request.reset ? x.request.reset() : sink.end()))),
       expire: (revision) =>
         endWith(() => {
@@ -76,7 +76,7 @@ export class GatedSink implements WatchOutlet {
     this.#gate.close(this.#x.request.isEndedByServer ? "cleanly" : "by the client");
   }
 
-  /** What the gate holds counts as taken: it has a limit of its own. */
+  /** Events that the gate holds count as accepted, because the gate has its own limit. */
   #pass(bytes: number, write: () => boolean): boolean {
     let isTaken = true;
     const send = (): void => {

@@ -12,14 +12,14 @@ export const LIMITS: ListenerLimits = {
   idleMs: 90_000,
   silenceMs: 30_000,
   pingMs: 15_000,
-  /** As Go's servers: the command of `kubectl exec` is in the URL. */
+  /** This matches Go's servers. The command of `kubectl exec` is part of the URL. */
   headBytesMax: 1024 * 1024,
   bodyBytesMax: BODY_BYTES_MAX,
   bodyAheadBytes: 64 * 1024,
   gzipBytesMin: GZIP_BYTES_MIN,
 };
 
-/** One event of a watch over a WebSocket, which is buffered until it is complete. Source: the limit of client-go's stream decoder. */
+/** Limits one event of a watch over a WebSocket, which is buffered until it is complete. client-go's stream decoder has the same limit. */
 export const EVENT_BYTES_MAX = 16 * 1024 * 1024;
-/** After a watch over a WebSocket has ended, its client has so long to read the rest and to close the connection. Ours. */
+/** After a watch over a WebSocket has ended, its client has this long to read the rest and close the connection. This is Trimast's choice. */
 export const WATCH_SOCKET_LINGER_MS = 30_000;

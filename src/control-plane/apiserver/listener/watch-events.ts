@@ -7,13 +7,13 @@ export type Framing = "lines" | "lengths";
 const NEWLINE = 0x0a;
 const LENGTH_BYTES = 4;
 
-/** Cuts the bytes of a watch into events, wherever its writes end. A line keeps its newline, and a length is removed. */
+/** Splits a watch's byte stream into events, regardless of write boundaries. A line keeps its newline, and a length prefix is removed. */
 export class EventCutter {
   readonly #framing: Framing;
-  /** The beginning of an event that is not complete. */
+  /** Buffers the start of an incomplete event. */
   #parts: Bytes[] = [];
   #length = 0;
-  /** With lengths: no event is complete before so many bytes are there. */
+  /** With length prefixes, no event is complete until this many bytes have arrived. */
   #needed = LENGTH_BYTES;
 
   constructor(framing: Framing) {
@@ -41,7 +41,7 @@ export class EventCutter {
     return events;
   }
 
-  /** Where the event that begins at `at` ends; beyond the bytes if it is not complete. */
+  /** Returns the end of the event that starts at `at`. The result exceeds `bytes.length` if the event is incomplete. */
   #endOf(bytes: Bytes, at: number): number {
     if (this.#framing === "lines") return bytes.indexOf(NEWLINE, at) + 1 || bytes.length + 1;
     if (bytes.length - at < LENGTH_BYTES) return at + LENGTH_BYTES;

@@ -24,7 +24,7 @@ export function withWatchSockets(handle: Handle): Handle {
   return (request) => {
     const upgrade = isWebSocket(request) ? request.raw?.upgrade : undefined;
     if (upgrade === undefined || requestInfo(request.method, request.url).verb !== "watch") return handle(request);
-    // An aggregated server answers 101 itself.
+    // An aggregated server sends the 101 response itself.
     return handle(request).then((answer) =>
       answer.kind === "stream" && answer.code === 200 ? upgraded(request, upgrade, answer) : answer,
     );
@@ -37,7 +37,7 @@ interface Refusal {
   readonly why: string;
   readonly headers?: readonly (readonly [string, string])[];
 }
-/** In the order of golang.org/x/net/websocket, which gives no reason for the last two. */
+/** These checks are in the order of golang.org/x/net/websocket, which gives no reason for the last two. */
 const REFUSALS: readonly Refusal[] = [
   { applies: (request) => !request.header("sec-websocket-key"), code: 400, why: "mismatch challenge/response" },
   {
@@ -102,7 +102,7 @@ function forwardEvents(watch: Stream, { socket, head }: Upgrade, framing: Framin
     },
   });
   messages.on("drain", () => isOver || handlers.drained());
-  // The client's messages mean nothing.
+  // Messages from the client are ignored.
   messages.resume().once("end", () => abandon());
   return { drained: () => {}, closed: () => abandon() };
 }

@@ -59,13 +59,13 @@ const secretOfNode: Rule = async (node, a, parts) => {
   }
   return (await isIngressCertificate(a, parts.reader)) || direct;
 };
-/** Nodes serve the Ingresses of the class `trimast`. The selector keeps an Ingress from opening a Secret of another type to them. */
+/** Nodes serve the Ingresses of the class `trimast`. The required selector keeps an Ingress from exposing a Secret of another type to them. */
 async function isIngressCertificate(a: Attributes, reader: ObjectReader): Promise<boolean> {
   if (a.verb === "get" || !selects(a, "type", "kubernetes.io/tls")) return false;
   const ingresses = (await reader.list("networking.k8s.io", "ingresses", a.namespace)) as unknown as readonly Ingress[];
   return ingresses.some((ingress) => isOwnIngress(ingress) && ingress.spec.tls?.some(({ secretName }) => secretName === a.name));
 }
-/** Those of its pods, and the CA bundle that nodes follow. */
+/** A node may read the ConfigMaps of its pods, and the CA bundle that nodes watch. */
 const configMapOfNode: Rule = (node, a, parts) =>
   (a.namespace === NODE_TRUST.namespace && a.name === NODE_TRUST.name) || ofPods("configmaps")(node, a, parts);
 const volumeOfNode: Rule = async (node, a, { podsOf, reader }) => {

@@ -23,7 +23,7 @@ function followBindings(cacher: Cacher): (node: string, changed: () => void) => 
   };
 }
 
-/** Refuses the certificates of a node after `trimast remove`, also when another machine has taken its name, and ends their open streams. */
+/** Rejects a node's certificates after `trimast remove`, even if another machine has taken its name, and ends their open streams. */
 export function withoutRemovedNodes(certificates: Authenticator, reader: ObjectReader, cacher: Cacher): Authenticator {
   const isRevoked = (node: string, keyHash: string): Soon<boolean> => {
     const [{ namespace }, name] = [NODE_BINDINGS, bindingName(node)];
@@ -38,7 +38,7 @@ export function withoutRemovedNodes(certificates: Authenticator, reader: ObjectR
   const onRevoked =
     (node: string, keyHash: string): Ending =>
     (end) => {
-      // A binding that cannot be read ends the stream too: the node's next request is judged again.
+      // Also end the stream if the binding cannot be read. The node's next request is authenticated again.
       const look = (): void => {
         try {
           const ended = onceThere(isRevoked(node, keyHash), (is) => (is ? end() : undefined));

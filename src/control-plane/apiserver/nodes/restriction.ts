@@ -182,7 +182,7 @@ export function nodeRestriction(parts: RestrictionParts): AdmissionPlugin {
     name: "NodeRestriction",
     concerns: ({ row }) => `${row.group}/${row.resource}` in CHECKS,
     admit: (request) => (request.operation === "DELETE" && isSlices(request) ? undefined : check(request)),
-    // Only this phase has the object that is deleted, also for each one of a collection.
+    // Only the validation phase sees the deleted object, including each object of a collection.
     validate: (request) => (request.operation === "DELETE" && isSlices(request) ? check(request) : undefined),
   };
 }

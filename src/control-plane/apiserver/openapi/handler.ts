@@ -40,7 +40,7 @@ interface Made {
   readonly zipped: Bytes;
 }
 
-/** Shared by the servers of a process: tests and `trimast try` start hundreds, and kubectl makes each build all groups for the index. */
+/** All servers of a process share this cache. Tests and `trimast try` start hundreds, and kubectl makes each build all groups for the index. */
 const BUILT_IN = new Map<string, Kept>();
 const isBuiltIn = (of: Kept["of"]): boolean => of.every((row) => builtinRows.includes(row as ResourceRow));
 

@@ -14,12 +14,12 @@ export async function deleteObject(registry: Registry, target: Target, options: 
   const writer = tallied(by);
   let marked: KubeObject | undefined;
   return registry.onStored<Deleted>(target, writer, async (found): Promise<Once> => {
-    // A kubelet or a controller that saw the mark may remove the object first, and make another under its name. This request has deleted it all the same.
+    // A kubelet or controller that saw the mark may remove the object first, and even recreate it. This request still counts as deleting it.
     if (!found && marked) return { kind: "gone", object: marked };
     if (!found) throw notFound(groupResource(target), target.name);
     const old = await readSoon(target.row, found);
     if (marked && old.metadata.uid !== marked.metadata.uid) return { kind: "gone", object: marked };
-    // A refusal promises that nothing is stored, so none may follow the mark, which has itself spent a precondition on the version.
+    // A rejection promises that nothing was stored, so none may follow the mark. The mark has also used up any version precondition.
     const plan = planDeletion(target, old, marked ? { ...options, preconditions: {} } : options, writer.nowMs);
     if (plan.kind === "pending") return { kind: "pending", object: old };
     if (!marked) await admit({ operation: "DELETE", object: undefined, old });

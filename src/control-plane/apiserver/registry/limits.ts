@@ -2,7 +2,10 @@
 export const UPDATE_MS_MAX = 60_000;
 /** Each attempt loses to another write of the same object. Only a webhook that writes the object itself makes so many. */
 export const UPDATE_ATTEMPTS_MAX = 400;
-/** A write holds up the next one of its object so long at most: its webhook may be slow, or write the object itself. Ours. */
+/**
+ * A write delays the next write of its object by at most this long, because its webhook may be slow or write the object itself. This is
+ * Trimast's choice.
+ */
 export const TURN_MS_MAX = 250;
 /** Kubernetes: attempts to find a free generated name. */
 export const GENERATE_NAME_ATTEMPTS_MAX = 8;

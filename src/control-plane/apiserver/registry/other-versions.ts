@@ -44,7 +44,7 @@ function schemaOf(apiVersion: string, kind: string, today: KindSchema): KindSche
 }
 
 const JSON_HEAD_BYTES = 512;
-/** The first members, one after the other. Built-in kinds begin with these two; in a custom object, any field may have such members. */
+/** Matches only consecutive leading members. Built-in kinds begin with these two, and a custom object may nest the same names in any field. */
 const HEAD = /[{,]\s*"(apiVersion|kind)":\s*"([^"\\]*)"\s*/gy;
 /** The version of a built-in kind that no table here has; undefined: it can be read. Custom kinds may have any. */
 export function unknownVersion(value: Bytes): string | undefined {

@@ -108,7 +108,7 @@ export class Registry {
     const untilMs = clock.monotonicMs() + UPDATE_MS_MAX;
     let outcome = this.#turns.isTaken(key) ? undefined : await this.#firstAttempt(key, writer, once);
     if (outcome !== undefined && outcome.kind !== "lost") return outcome as T;
-    // What the lost attempt saw is outdated after the turns of others.
+    // The object that the lost attempt saw will be outdated after the other writers' turns.
     if (this.#turns.isTaken(key)) outcome = undefined;
     const endTurn = await this.#turns.take(key, writer.work?.signal);
     try {
@@ -130,7 +130,7 @@ export class Registry {
     try {
       outcome = await once(recent);
     } catch (error) {
-      // Only a verdict on the cached object is checked. If the write itself has changed the revision, it would be computed a second time.
+      // Only a rejection based on the cached object is rechecked. If the write itself changed the revision, it would be computed twice.
       if (tally.mayBeStored || isUnavailable(error)) throw error;
       work?.check();
       outcome = { kind: "failed", error };

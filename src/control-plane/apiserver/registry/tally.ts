@@ -1,7 +1,7 @@
 import type { WriteTally } from "../storage/index.js";
 import type { Writer } from "./types.js";
 
-/** Counts the transactions for one object, and passes them on to the request's count. */
+/** Counts the transactions for one object, and also adds them to the request's tally. */
 export class Tally implements WriteTally {
   readonly #request: WriteTally | undefined;
   #open = 0;

@@ -2,12 +2,13 @@ import { type Clock, unlessAborted } from "../../../lib/host/index.js";
 import { TURN_MS_MAX } from "./limits.js";
 
 /**
- * Writes that compete for one object take turns. Of n attempts at once only one can win, so together they would make n * n / 2, and fall
- * further behind with each. A turn is no lock: the store's comparison still decides. Priority and fairness bounds how many wait.
+ * Makes competing writes to one object take turns. Only one of n concurrent attempts can win, so together they would need n * n / 2
+ * attempts and fall ever further behind. A turn is not a lock: the store's comparison still decides. Priority and fairness bounds the
+ * number of waiters.
  */
 export class Turns {
   readonly #clock: Pick<Clock, "after">;
-  /** By key: resolves when the last in line is done. */
+  /** Maps each key to a promise that resolves when its last waiter is done. */
   readonly #lines = new Map<string, Promise<void>>();
 
   constructor(clock: Pick<Clock, "after">) {
@@ -16,7 +17,7 @@ export class Turns {
   isTaken(key: string): boolean {
     return this.#lines.has(key);
   }
-  /** Resolves with what ends the turn. If the signal aborts, it leaves the line and rejects. */
+  /** Resolves to a function that ends the turn. If the signal aborts, the caller leaves the queue and the promise rejects. */
   async take(key: string, signal?: AbortSignal): Promise<() => void> {
     const before = this.#lines.get(key);
     let next = (): void => {};

@@ -24,9 +24,9 @@ export interface Writer {
   /** The writes count only while this holds. */
   readonly fence?: WriteFence | undefined;
   readonly wrote?: ((write: StoredWrite) => void) | undefined;
-  /** Absent: the server's own write, which no request ends. */
+  /** This is absent for the server's own writes, which do not end with a request. */
   readonly work?: WriteWork | undefined;
-  /** Absent: the write does not count towards the outcome of a request. */
+  /** If this is absent, the write does not count towards the outcome of a request. */
   readonly tally?: WriteTally | undefined;
   warn(text: string): void;
 }

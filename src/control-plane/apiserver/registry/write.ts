@@ -24,7 +24,7 @@ export interface Change {
   /** Mutating admission, in the stored version. Changes `object`. */
   readonly mutate?: (object: KubeObject, live: KubeObject | undefined) => Soon<void>;
   readonly admit?: Admit;
-  /** By key: what admission found a new object to depend on. Filled by `mutate`. */
+  /** Holds the parents that admission found for a new object, by key. `mutate` fills it. */
   readonly parents?: ReadonlyMap<string, Parent>;
   /** For work on a large object: lets other requests run between two stages. */
   readonly pause?: (() => Promise<void>) | undefined;
@@ -130,10 +130,10 @@ const STAGES = [
   { name: "store", run: store, together: true },
 ] as const satisfies readonly { readonly name: string; readonly run: Stage; readonly together?: true }[];
 
-/** Tries the write once, from a stage on. What was reserved for it stays reserved only if it happened, or may have. */
+/** Attempts the write once, starting at stage `from`. Reservations are kept only if the write succeeded or may have. */
 export async function attempt(write: Write, parts: WriteParts, from: (typeof STAGES)[number]["name"] = "live"): Promise<Saved | Lost> {
   const outcome = await through(write, parts, from).catch(async (error: unknown) => {
-    // If the store cannot take it back either, the owner of the resource finds it later, and the first error is the one that counts.
+    // If the revert fails too, the resource's owner finds the reservation later. Report the first error.
     if (!write.writer.tally.mayBeStored) await write.reserved?.revert().catch(nothing);
     throw error;
   });

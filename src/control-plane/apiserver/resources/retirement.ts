@@ -1,15 +1,18 @@
-/** The end of a definition's form, which all rows that show this form share. */
+/** Signals that a CRD's shape is no longer served. All rows with that shape share one instance. */
 export class Retirement {
   readonly #listeners = new Set<() => void>();
   #isOver = false;
-  /** The revision of the definition in which this form was first seen. */
+  /** The CRD's revision at which this shape first appeared. */
   readonly sinceRevision: number;
 
   constructor(sinceRevision: number) {
     this.sinceRevision = sinceRevision;
   }
 
-  /** Calls `retired` once; at once if that has happened, since a request may hold a row while it waits. Returns what unsubscribes. */
+  /**
+   * Calls `retired` once, and immediately if the shape is already retired, since a waiting request may still hold a row. Returns a
+   * function that unsubscribes.
+   */
   subscribe(retired: () => void): () => void {
     if (this.#isOver) retired();
     else this.#listeners.add(retired);

@@ -143,7 +143,7 @@ export type AskConverter = (
   apiVersion: string,
   work?: Abortable,
 ) => Promise<readonly KubeObject[] | undefined>;
-/** The request that a webhook is called for. Its signal is read only if there is a call, and that ends with the signal's reason. */
+/** The request for which a webhook is called. Its signal is read only if there is a call, which then aborts with the signal's reason. */
 export interface Abortable {
   readonly signal?: AbortSignal | undefined;
 }
@@ -219,9 +219,9 @@ export interface CustomFacts {
   readonly stored: GroupVersionKind;
   /** Verbs that discovery tells of. */
   readonly shownVerbs: readonly Verb[];
-  /** What clients read before this revision may have had another schema: they cannot watch from there, and list again. */
+  /** Data read before this revision may have had another schema, so clients cannot watch from there and must relist. */
   readonly sinceRevision?: number;
-  /** `f` is called once the definition has another spec or other names, or is gone; at once if that is so. Watches then end. */
+  /** Calls `f` once the CRD's spec or names change or it is deleted, or immediately if that has happened. Watches then end. */
   onRetired(f: () => void): () => void;
 }
 export interface StoredAs {

@@ -14,7 +14,7 @@ const ALLOCATOR = "ipallocator.k8s.io";
 /** All are looked at when the start is over. */
 const FIRST_LOOK_MS = 5_000;
 const AGAIN_MS = 1_000;
-/** A claim is written before its service. Source: the limit of a request, after which Kubernetes' repair loop takes it for left behind. */
+/** A claim is written before its Service, which gets this long to appear. Kubernetes' repair loop also waits for the request timeout. */
 const BIRTH_MS_MAX = 60_000;
 
 export interface AddressKeeperParts {
@@ -27,8 +27,8 @@ export interface AddressKeeperParts {
 }
 
 /**
- * Keeps a claim for each address and node port of a service, since another service could get it otherwise, and releases claims without a
- * service. An IPAddress that is deleted is made again at once; all are looked at each minute. Masters do so together: only one can succeed.
+ * Keeps a claim for each address and node port of a Service, so that no other Service can get it, and releases claims without a Service. A
+ * deleted IPAddress is recreated immediately, and all claims are checked every minute. All masters do this, and only one can succeed.
  */
 export class AddressKeeper {
   readonly #x: AddressKeeperParts;
@@ -37,7 +37,7 @@ export class AddressKeeper {
   readonly #repairing: DelayedTask;
   /** Services that lost an address, as NAMESPACE/NAME. */
   readonly #robbed = new Set<string>();
-  /** Since when claims have had no service, by revision and key. */
+  /** Maps the revision and key of each claim without a Service to the time since which it has been unused. */
   #unused: ReadonlyMap<string, number> = new Map();
   #unsubscribe: (() => void) | undefined;
 
@@ -78,7 +78,7 @@ export class AddressKeeper {
   }
   async #lookAtAll(): Promise<boolean> {
     const { reader, cacher } = this.#x;
-    // A cache that lags may have a claim, and not yet its service.
+    // A lagging cache may have a claim but not yet its Service.
     if (this.#unused.size > 0 && !(await cacher.current())) return false;
     const services = await reader.list("", "services", "");
     for (const service of services) await this.#keepClaims(service);
@@ -96,7 +96,7 @@ export class AddressKeeper {
     });
     return [...addresses.map(ofAddress), ...cacher.below(PORTS)];
   }
-  /** The write of their service had an unknown outcome and did not land, or its master ended. */
+  /** A claim is abandoned if the write of its Service had an unknown outcome and was not stored, or if its master died. */
   async #releaseAbandoned(unused: readonly Claim[]): Promise<void> {
     const { clock, claims, log } = this.#x;
     const [before, nowMs] = [this.#unused, clock.monotonicMs()];

@@ -65,8 +65,9 @@ export class Claims {
     return this.#take(key, utf8(JSON.stringify(owner)), tally);
   }
   /**
-   * `tally`: of a request that asks for this very address or port. A claim of unknown outcome counts as its write, because a retry would be
-   * refused with "already allocated". One that succeeds does not: it is released if the service is not stored.
+   * `tally` is set if the request asks for this specific address or port. A claim with an unknown outcome counts as the request's write,
+   * because a retry would be rejected with "already allocated". A successful claim does not count: it is released if the Service is not
+   * stored.
    */
   async #take(key: string, value: Bytes, tally: WriteTally | undefined): Promise<boolean> {
     const isTaken = (await this.#store.create(key, value, { tally })).kind === "ok";
@@ -83,7 +84,7 @@ export class Claims {
   releasePort(port: number): Promise<void> {
     return this.#release(`${PORTS}${port}`);
   }
-  /** Unless it was taken anew since it was seen at this revision. */
+  /** Releases the claim, unless it has been taken again since this revision. */
   async releaseSeen({ key, revision }: Pick<Stored, "key" | "revision">): Promise<void> {
     await this.#store.delete(key, revision);
   }

@@ -30,11 +30,12 @@ export interface PortRange {
   readonly from: number;
   readonly to: number;
 }
-/** The address of the service `kubernetes`: the first one of the first range. */
+/** Returns the address of the Service `kubernetes`, which is the first address of the first range. */
 export const apiAddressIn = (cidrs?: readonly string[]): string => addressAt(serviceRange(cidrs?.[0] ?? "") ?? IPV4, 1);
 /**
- * In the order in which addresses are chosen from them. `objects`: all ServiceCIDRs. The cluster's own one counts before any loop has seen it.
- * `configured`: the ranges of kube-apiserver's flag, which count until the cluster's own object exists.
+ * Returns the ranges in the order in which addresses are allocated from them. `objects` holds all ServiceCIDRs, of which the cluster's own
+ * counts even before a controller has seen it. `configured` holds the ranges of kube-apiserver's flag, which apply until that object
+ * exists.
  */
 export function clusterRanges(objects: readonly KubeObject[], configured?: readonly string[]): readonly ServiceRange[] {
   const own = objects.find(({ metadata }) => metadata.name === OWN);

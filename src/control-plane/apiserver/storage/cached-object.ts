@@ -32,7 +32,7 @@ function revised(metadata: JsonObject, revision: number): JsonObject {
 
 /** What objects of one kind share. */
 export interface RetentionPolicy {
-  /** For objects of which there are many, and that are rarely read once their change is no longer recent. */
+  /** This is set for kinds with many objects that are rarely read once their change is no longer recent. */
   readonly packer?: Packer | undefined;
   /** Hears of what is decoded, and has large objects forgotten. */
   readonly large?: LargeObjects | undefined;
@@ -102,7 +102,7 @@ export class CachedObject implements Stored {
     return !(this.#value instanceof Uint8Array) || isComplete(this.#value);
   }
 
-  /** The JSON as it is written today, without a copy. undefined: it is stored in another form. */
+  /** Returns the JSON in the current storage format without copying it, or undefined if the object is stored in another form. */
   get searchable(): string | Buffer | undefined {
     return this.#text ?? (this.#isComplete ? asBuffer(this.value) : undefined);
   }
@@ -135,7 +135,7 @@ export class CachedObject implements Stored {
     this.#decodedBy = undefined;
     this.#today = undefined;
   }
-  /** True if already decoded, or packed: decoding ahead would gain nothing. */
+  /** Returns true if the object is already decoded or is packed, so that decoding ahead would gain nothing. */
   isDecoded(decode: DecodeStored): boolean {
     return this.#isPacked || (this.#object !== undefined && this.#decodedBy === decode);
   }

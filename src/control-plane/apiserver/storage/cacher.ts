@@ -40,9 +40,9 @@ export type UnknownVersion = (value: Bytes) => string | undefined;
 export interface CacherOptions {
   /** By default every value can be read. */
   readonly unknown?: UnknownVersion;
-  /** Resources, as prefixes of keys, that may be large: all others are served while these are loaded, one after the other. */
+  /** Lists the key prefixes of resources that may be large. They are loaded one after the other, while all other resources are already served. */
   readonly late?: readonly string[];
-  /** Resources that have many objects and are hardly read: they take little memory, and are loaded last. */
+  /** Lists resources that have many objects and are rarely read. They are stored compactly, and loaded last. */
   readonly packed?: readonly string[];
 }
 
@@ -54,7 +54,7 @@ export class Cacher {
   readonly #objects = new Map<string, CachedObject>();
   readonly #sorted = new SortedObjects();
   readonly #indexes: Indexes;
-  /** Kept separately, so that the selectors of one namespace cannot evict the index of all pods by node. */
+  /** These indexes are kept separately, so that the selectors of one namespace cannot evict the index of all pods by node. */
   readonly #namespaceIndexes: Indexes;
   /** By resource: every write lists several resources that are usually empty. */
   readonly #amounts = new Map<string, { objects: number; bytes: number }>();
@@ -66,13 +66,13 @@ export class Cacher {
   #stopped = false;
   /** The revision request in flight. */
   #inFlight: Promise<void> = Promise.resolve();
-  /** The next request, shared by reads that arrive meanwhile. */
+  /** Reads that arrive while a revision request is in flight share this next one. */
   #next: Promise<boolean> | undefined;
   readonly #locked: Locked;
   readonly #unknown: UnknownVersion;
-  /** One entry for each packed resource. */
+  /** Maps each packed resource to its retention policy. */
   readonly #packed: ReadonlyMap<string, RetentionPolicy>;
-  /** Resources that load late, in loading order; the next field has those that are still loading. */
+  /** Lists the resources that load late, in loading order. `#late` holds those that are still loading. */
   readonly #lateResources: readonly string[];
   readonly #late = new Map<string, LateLoad>();
   readonly #others: RetentionPolicy;
@@ -124,7 +124,7 @@ export class Cacher {
     this.#watch();
     while (!this.#stopped && !(await this.waitFor(now)));
   }
-  /** Pending while a lazily loaded resource loads. Await it before reading its objects. */
+  /** Returns a promise while a lazily loaded resource is loading. Await it before reading the resource's objects. */
   loading(resource: string): Promise<void> | undefined {
     return this.#late.get(resource)?.done;
   }
@@ -161,7 +161,7 @@ export class Cacher {
   tryKeys(): void {
     this.#locked.readSoon();
   }
-  /** These values were the newest versions when they were read. */
+  /** Caches values that can now be decrypted, unless a newer version has arrived since they were read. */
   #unlock(items: readonly Stored[]): void {
     const same = items.filter(({ key, revision }) => this.#objects.get(key)?.revision === revision);
     for (const item of same) this.#set(this.#cached(item));
@@ -176,7 +176,7 @@ export class Cacher {
   below(prefix: string, from?: string): Iterable<CachedObject> {
     return this.#amounts.has(resourceOf(prefix)) ? this.#sorted.below(prefix, from) : NONE;
   }
-  /** Await it before `now` or `snapshot` with this term: pending while its index is built. */
+  /** Returns a promise while the term's index is being built. Await it before calling `now` or `snapshot` with this term. */
   indexing(prefix: string, term: Term | undefined): Promise<void> | undefined {
     const resource = resourceOf(prefix);
     if (term === undefined || term.facet === KEY || this.#packed.has(resource)) return undefined;
@@ -216,7 +216,7 @@ export class Cacher {
     return this.#subscribers.add(prefix, subscriber, term);
   }
 
-  /** False if the cache does not reach the revision in time. */
+  /** Resolves to false if the cache does not reach the revision in time. */
   waitFor(revision: number, waitMs = CACHE_WAIT_MS): Promise<boolean> {
     if (this.#revision >= revision) return Promise.resolve(true);
     return new Promise((resolve) => {

@@ -28,7 +28,7 @@ export const isComplete = (value: Bytes): boolean => value[0] === 0x7b && value[
 
 const OPEN = Buffer.from("{");
 
-/** The object's JSON as a client sees it, or undefined when the bytes have another beginning than ours and must be decoded. */
+/** Returns the object's JSON as a client sees it, or undefined if the bytes do not begin as Trimast writes them and must be decoded. */
 export function withRevision(value: Bytes, revision: number): Bytes | undefined {
   const pieces = piecesFrom(value, revision, () => 0);
   return pieces && Buffer.concat(pieces);

@@ -3,7 +3,7 @@ const FIRST_PLACE = '"'.charCodeAt(0) + 1;
 /** JSON has no control characters, so a piece never begins with one of these. */
 const AS_KNOWN = "\u0001";
 const AS_UUID = "\u0002";
-/** Dictionary size: a one-byte index, and a linear search. */
+/** The dictionary is small, because it has a one-byte index and is searched linearly. */
 const KNOWN_MAX = 32;
 const UUID_CHARACTERS = 36;
 const UUID_BYTES = 16;

@@ -8,7 +8,7 @@ export class RevisionCompacted extends Error {
 export class RevisionInFuture extends Error {
   override readonly name = "RevisionInFuture";
 }
-/** The store's answer did not arrive within the call's time. */
+/** Returns whether the store did not respond before the call's deadline. */
 export const isDeadline = (error: unknown): error is Error =>
   (error instanceof RemoteError && error.code === GRPC.deadlineExceeded) ||
   (error instanceof EtcdError && error.grpc === GRPC.deadlineExceeded);

@@ -6,13 +6,13 @@ import { EMPTY, type Snapshot, union } from "./snapshot.js";
 import { SortedObjects } from "./sorted-objects.js";
 import { type Facet, type Term, UNKNOWN } from "./terms.js";
 
-/** The objects of one resource, or of one namespace of it, by the value of one facet. */
+/** Indexes the objects of one resource, or of one of its namespaces, by the value of one facet. */
 class Index {
   readonly prefix: string;
   readonly #facet: Facet;
   readonly #byValue = new Map<string, SortedObjects>();
   readonly #unknown = new SortedObjects();
-  /** Until it has all objects. */
+  /** This is set until the index contains all objects. */
   building: Promise<void> | undefined;
 
   constructor(prefix: string, facet: Facet) {
@@ -26,7 +26,7 @@ class Index {
   }
   #open(value: string): SortedObjects {
     const objects = new SortedObjects();
-    // A copy: a slice would keep the text of its object alive.
+    // Copy the string, because a slice would keep the whole object's JSON alive.
     this.#byValue.set(utf8Text(utf8(value)), objects);
     return objects;
   }
@@ -49,7 +49,7 @@ interface Source {
   isCurrent(object: CachedObject): boolean;
 }
 
-/** Indexes are made for the selectors that clients use. The one that was not used for the longest time gives way. */
+/** Builds indexes on demand for the selectors that clients use, and evicts the least recently used one. */
 export class Indexes {
   readonly #source: Source;
   /** In the order of their last use. */
@@ -59,7 +59,7 @@ export class Indexes {
     this.#source = source;
   }
 
-  /** `prefix` names a resource, or a namespace in it. Pending while the index is built, in steps. */
+  /** Returns a promise while the index is being built in steps. `prefix` names a resource, or a namespace in it. */
   prepare(prefix: string, facet: Facet): Promise<void> | undefined {
     const id = prefix + facet.id;
     const index = this.#all.get(id) ?? this.#begin(prefix, facet);
@@ -82,7 +82,7 @@ export class Indexes {
     let seen = 0;
     for (const object of all(index.prefix)) {
       if (++seen % INDEXED_AT_ONCE === 0) await turns.next();
-      // What has changed meanwhile came through `replace`.
+      // Objects that changed in the meantime were already indexed by `replace`.
       if (isCurrent(object)) index.add(object);
     }
   }
@@ -95,7 +95,7 @@ export class Indexes {
     }
   }
 
-  /** The objects that may have the term's value; undefined without a complete index that was prepared for `scope`. */
+  /** Returns the objects that may have the term's value, or undefined if no complete index was prepared for `scope`. */
   snapshot(scope: string, { facet, value }: Term, { prefix, from }: { prefix: string; from: string }): Snapshot | undefined {
     const index = this.#all.get(scope + facet.id);
     return index === undefined || index.building !== undefined ? undefined : index.snapshot(value, prefix, from);

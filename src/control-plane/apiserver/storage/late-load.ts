@@ -15,8 +15,8 @@ export interface LateParts {
 }
 
 /**
- * Loads a resource while the API already answers: pods and events are nearly all of a large cluster, and other kinds do not need them. Its
- * changes wait here meanwhile.
+ * Loads a resource while the API is already serving, and buffers its changes meanwhile. Pods and events make up nearly all of a large
+ * cluster, and other kinds do not need them.
  */
 export class LateLoad {
   readonly #parts: LateParts;

@@ -1,12 +1,15 @@
-/** Keys read from the store at a time: while their size is unknown, and at most. Ours. */
+/** These set the keys in a page while their size is unknown, and the maximum. Both are Trimast's choice. */
 export const PAGE_KEYS_FIRST = 16;
 export const PAGE_KEYS_MAX = 1_000;
-/** Bytes that a page is sized for: at first, and after several timeouts. Ours: the first take a third of a call's time at 10 Mbit/s. */
+/**
+ * Pages are sized for the maximum at first, and for the minimum after several timeouts. Trimast chose a maximum that takes a third of a
+ * call's timeout at 10 Mbit/s.
+ */
 export const PAGE_BYTES_MAX = 4 * 1024 * 1024;
 export const PAGE_BYTES_MIN = 64 * 1024;
-/** A page has at most so many times the keys of the one before, and a timeout divides its bytes by as much. */
+/** The number of keys grows by at most this factor from page to page, and a timeout divides the page's bytes by it. */
 export const PAGE_GROWTH = 8;
-/** After a timeout, the cache gives a single object the time of so many calls: enough for the largest at 250 kbit/s. */
+/** After a timeout, the cache allows a single object this many call timeouts, which is enough for the largest at 250 kbit/s. */
 export const PAGE_PATIENCE = 6;
 /** Values up to this size are kept as text on V8's heap. Larger ones have a buffer of their own, which young collections need not copy. Ours. */
 export const TEXT_BYTES_MAX = 16 * 1024;
@@ -24,7 +27,7 @@ export const NEWS_CHANGES_MAX = 512;
 export const NEWS_MS_MIN = 1_000;
 /** Revisions that a cache reads from the store's history when it starts, for watchers that come from elsewhere. Ours. */
 export const HISTORY_AT_START = 4_096;
-/** Changes that wait while their resource is loaded. With more, it is loaded again. Ours. */
+/** At most this many changes are buffered while their resource loads. With more, it is loaded again. This is Trimast's choice. */
 export const LATE_CHANGES_MAX = 50_000;
 /** Bytes of values in the history of changes. */
 export const HISTORY_BYTES_MAX = 16 * 1024 * 1024;
@@ -41,25 +44,28 @@ export const REWATCH_PAUSE_MS = 50;
 export const LEASE_REUSE_SECONDS = 60;
 /** Objects attached to one lease: a lease's end is one entry in the log. */
 export const LEASE_OBJECTS_MAX = 1_000;
-/** Kubernetes --request-timeout's share for one call to the store, with the default election timeout or an unknown one. */
+/** The share of Kubernetes' --request-timeout for one store call, if the election timeout is the default or unknown. */
 export const STORE_CALL_MS = 10_000;
-/** It must outlast the store's own request timeout, 5 s and two election timeouts, or a write fails while an election is still on time. */
+/** A call must outlast the store's own request timeout of 5 s plus two election timeouts, or a write would fail during a normal election. */
 export const storeCallMs = (electionMs = 0): number => Math.max(STORE_CALL_MS, 8_000 + 2 * electionMs);
 /** Kubernetes --etcd-compaction-interval. */
 export const COMPACT_EVERY_MS = 300_000;
 /** Retries of a fenced write whose Lease was renewed meanwhile, which happens every two seconds. Ours. */
 export const FENCE_TRIES_MAX = 5;
-/** A creation is repeated for this long while its namespace or definition changes between any two attempts. Half of a request's time. */
+/** A creation is retried for this long if its namespace or CRD keeps changing between attempts. This is half of the request timeout. */
 export const PARENT_CHANGES_MS_MAX = 30_000;
 /** Objects written here that the store's watch has not delivered yet. Above this, the oldest ones are decoded from their bytes. Ours. */
 export const HANDOVER_OBJECTS_MAX = 1_024;
 /** Number of keys per run in the sorted cache. */
 export const SORTED_RUN_MAX = 512;
-/** Selectors look through fewer objects than this without an index. Ours. */
+/** Below this many objects, selectors scan without an index. This is Trimast's choice. */
 export const INDEXED_OBJECTS_MIN = 256;
-/** Indexes of whole resources, and as many of single namespaces. Each takes a pointer for each object, and a microsecond of each change. Ours. */
+/**
+ * Limits the indexes of whole resources, and separately those of single namespaces. Each costs a pointer per object and a microsecond per
+ * change. This is Trimast's choice.
+ */
 export const INDEXES_MAX = 32;
-/** Objects that are indexed between two looks at the clock. */
+/** This many objects are indexed between two checks of the clock. */
 export const INDEXED_AT_ONCE = 256;
 /** Upper bounds of the times of requests to the store. Source: Kubernetes' etcd_request_duration_seconds. */
 export const REQUEST_BUCKETS_SECONDS: readonly number[] = [

@@ -5,17 +5,17 @@ import type { ObjectStore } from "./store.js";
 import type { Page, Stored } from "./types.js";
 
 export interface Paging {
-  /** What all keys begin with, for metrics. */
+  /** The common prefix of all keys, which is used for metrics. */
   readonly prefix?: string;
-  /** The reader may not want more than these. */
+  /** The reader may not need more keys than this. */
   readonly keysMax?: number;
-  /** Objects like those of the span, by which the first page is sized. */
+  /** The first page is sized from these totals of similar objects. */
   readonly like?: { readonly objects: number; readonly bytes: number };
-  /** No client waits, so a single object may take longer than a call usually does. */
+  /** This is set if no client is waiting, so that a single object may take longer than the usual call timeout. */
   readonly isPatient?: boolean;
 }
 
-/** A Range limits keys, but not bytes: the number of keys follows the sizes that were seen, and the time that the store took. */
+/** A Range request limits keys but not bytes, so the number of keys adapts to the observed object sizes and to timeouts. */
 class PageSize {
   readonly #keysMax: number;
   #bytes = PAGE_BYTES_MAX;
@@ -31,23 +31,26 @@ class PageSize {
   #fitting(meanBytes: number): number {
     return Math.max(1, Math.floor(this.#bytes / Math.max(1, meanBytes)));
   }
-  /** The next page has more of these. */
+  /** Sizes the next page for more objects like these. */
   saw(items: readonly Stored[]): void {
     const bytes = items.reduce((sum, { value }) => sum + value.length, 0);
     this.#keys = Math.min(this.keys * PAGE_GROWTH, this.#fitting(bytes / items.length));
   }
-  /** The next page has other resources, of unknown size. */
+  /** Resets the size, because the next page has other resources of unknown size. */
   forget(): void {
     this.#keys = Math.min(this.#keys, PAGE_KEYS_FIRST);
   }
-  /** Either the objects are larger than those before, or the link is slow. One key tells their size without another timeout. */
+  /** Either the objects are larger than before, or the link is slow. Reading one key reveals their size without another timeout. */
   timedOut(): void {
     this.#bytes = Math.max(PAGE_BYTES_MIN, this.#bytes / PAGE_GROWTH);
     this.#keys = 1;
   }
 }
 
-/** All of a span at one revision (0: now), each page with the keys that it covers. `more` and `count` of a page end with its resource. */
+/**
+ * Reads a span at one revision (0 for the newest), and yields each page with the range that it covers. A page's `more` and `count` refer
+ * only to its resource.
+ */
 export async function* pagesOf(
   store: ObjectStore,
   span: Span,

@@ -4,9 +4,9 @@ import type { StoreCalls } from "./types.js";
 
 const USUAL = "/registry";
 
-/** The store with its objects below `prefix`, which has no slash at its end. The API still sees them below /registry. */
+/** Wraps the store so that objects are stored below `prefix`, which has no trailing slash. The API still sees them below /registry. */
 export function prefixedStore(etcd: StoreCalls, prefix: string): StoreCalls {
-  // Keys are text. A range may end in bytes that are not, so the rest of a key is copied.
+  // Keys are UTF-8, but a range end may not be, so the rest of a key is copied as bytes.
   const replacing = (from: string, to: string) => {
     const [length, head] = [utf8(from).length, utf8(to)];
     return (key: Bytes): Bytes => (utf8Text(key.subarray(0, length)) === from ? Buffer.concat([head, key.subarray(length)]) : key);
@@ -28,7 +28,7 @@ export function prefixedStore(etcd: StoreCalls, prefix: string): StoreCalls {
     success: txn.success.map(moveOp),
     failure: txn.failure.map(moveOp),
   });
-  // Field by field: a key-value may also carry its encoded form, with the other key.
+  // Copy field by field, because a key-value may also carry its encoded form, which contains the stored key.
   const restore = ({ key, value, createRevision, modRevision, version, lease }: KeyValue): KeyValue => ({
     key: inward(key),
     value,
@@ -37,7 +37,7 @@ export function prefixedStore(etcd: StoreCalls, prefix: string): StoreCalls {
     version,
     lease,
   });
-  // The API asks for no previous values.
+  // Only range results need mapping, because the API never requests previous values.
   const restoreResult = (result: OpResult): OpResult => (result.kind === "range" ? { ...result, kvs: result.kvs.map(restore) } : result);
   const restoreEvents = (response: WatchResponse): WatchResponse => ({
     ...response,

@@ -1,7 +1,7 @@
 import type { CachedObject } from "./cached-object.js";
 import type { CacheChange } from "./history.js";
 
-/** Objects in the order of their keys, to be read once. Later changes do not show in it. */
+/** Holds objects in key order, and can be iterated only once. Later changes do not affect it. */
 export interface Snapshot {
   readonly objects: Iterable<CachedObject>;
   readonly count: number;
@@ -21,7 +21,7 @@ export function before(now: Snapshot, changes: readonly CacheChange[]): Snapshot
   return { objects: merged(without(now.objects, earlier), replaced), count };
 }
 
-/** They have no key in common. */
+/** The two snapshots must have no key in common. */
 export const union = (a: Snapshot, b: Snapshot): Snapshot =>
   b.count === 0 ? a : { objects: merged(a.objects, b.objects), count: a.count + b.count };
 

@@ -4,7 +4,7 @@ import { SORTED_RUN_MAX } from "./limits.js";
 import type { Snapshot } from "./snapshot.js";
 
 type Run = CachedObject[];
-/** Runs that a snapshot may still read. They are copied before they change. */
+/** A snapshot may still read these runs, so they are copied on write. */
 const SHARED = new WeakSet<Run>();
 
 /** Objects in key order, in runs that are split when full: an insertion moves only the rest of one run, however many objects there are. */
@@ -43,12 +43,12 @@ export class SortedObjects {
     return copy;
   }
 
-  /** The objects whose keys start with `prefix`, optionally from a key on. It holds until the next change. */
+  /** Returns the objects whose keys start with `prefix`, optionally beginning at a key. The result is valid until the next change. */
   below(prefix: string, from = prefix): Iterable<CachedObject> {
     const first = from < prefix ? prefix : from;
     return objectsOf(this.#runs, this.#runOf(first), { prefix, first });
   }
-  /** The same, whatever changes later. It costs a pointer for each run. */
+  /** Like `below`, but unaffected by later changes. It costs a pointer for each run. */
   snapshot(prefix: string, from = prefix): Snapshot {
     const first = from < prefix ? prefix : from;
     const { runs, count } = this.#between(first, behind(prefix));

@@ -42,7 +42,7 @@ export class ObjectStore {
   readonly handover = new Handover();
   readonly times = new StoreTimes();
   readonly clock: Clock;
-  /** Deadline of one call. */
+  /** The timeout of one call to the store. */
   readonly callMs: number;
   readonly #leases: LeasePool;
   readonly #fences = new Fences();
@@ -95,7 +95,7 @@ export class ObjectStore {
     await this.etcd.range(this.#context(), rangeRequest({ key: NO_OBJECT, revision, countOnly: true })).catch(asRevisionError);
   }
 
-  /** Rejects with what the check of one of `parents` throws. */
+  /** Rejects if the check of one of the `parents` throws. */
   create(key: string, value: Bytes, more: WriteOptions = {}, parents: readonly Parent[] = []): Promise<Written> {
     return this.#put(key, 0, value, more, parents);
   }
@@ -169,7 +169,7 @@ export class ObjectStore {
     }
   }
 
-  /** The store gets the request's deadline and learns of its end, so that it does not propose the write after either. */
+  /** Passes the request's deadline and cancellation to the store, so that it does not propose the write after either. */
   async #transact({ work, tally }: WriteOptions, request: TxnRequest): Promise<WithHeader<TxnResult>> {
     work?.check();
     const deadlineMonotonicMs = Math.min(this.clock.monotonicMs() + this.callMs, work?.dueMs ?? Number.POSITIVE_INFINITY);
@@ -180,7 +180,7 @@ export class ObjectStore {
       return result;
     } catch (error) {
       if (outcomeOf(error) === "notStored") tally?.refused();
-      // The store's own timeout and the request's are one event: 504, whichever is noticed first.
+      // The store's timeout is the request's own deadline, so report 504 whichever is noticed first.
       work?.check();
       throw error;
     }

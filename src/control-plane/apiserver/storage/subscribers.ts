@@ -12,15 +12,15 @@ interface Group {
   readonly facet: Facet;
   readonly byValue: Map<string, Set<Subscriber>>;
 }
-/** Of subscribers that want every change. */
+/** Subscribers that want every change are registered under this term. */
 const ANY: Term = { facet: { id: "any", read: () => "" }, value: "" };
 
-/** Finds those that a change concerns: among the watches of 5,000 nodes, a pod's change reaches one. */
+/** Routes each change to the subscribers that it concerns. Among the watches of 5,000 nodes, a pod's change reaches only one. */
 export class Subscribers {
-  /** By the prefix of a resource or of a namespace in it, then by facet. */
+  /** Groups subscribers by the prefix of a resource or namespace, and then by facet. */
   readonly #groups = new Map<string, Map<string, Group>>();
 
-  /** Returns what ends the subscription. */
+  /** Returns a function that unsubscribes. */
   add(prefix: string, subscriber: Subscriber, { facet, value } = ANY): () => void {
     const groups = this.#groups.get(prefix) ?? new Map<string, Group>();
     const group = groups.get(facet.id) ?? { facet, byValue: new Map<string, Set<Subscriber>>() };
@@ -53,7 +53,7 @@ export class Subscribers {
     }
   }
 
-  /** Without a resource: those of all. */
+  /** Terminates the subscribers of one resource, or of all resources by default. */
   terminate(resource = ""): void {
     const groups = [...this.#groups].flatMap(([prefix, byFacet]) => (prefix.startsWith(resource) ? [...byFacet.values()] : []));
     for (const subscriber of groups.flatMap(({ byValue }) => [...byValue.values()].flatMap((all) => [...all]))) subscriber.broken();

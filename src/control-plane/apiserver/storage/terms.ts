@@ -1,17 +1,17 @@
 import type { CachedObject } from "./cached-object.js";
 import { headOf, labelsIn } from "./head.js";
 
-/** The value cannot be told without decoding the object, so it may be any. */
+/** The value cannot be determined without decoding the object, so it may be anything. */
 export const UNKNOWN = Symbol("unknown");
-/** undefined: the object has none. */
+/** Undefined means that the object has no value. */
 export type Found = string | undefined | typeof UNKNOWN;
 
-/** What objects are told apart by without being decoded. An object that has a value is never said to have another one, or none. */
+/** A property that can be read without decoding the object. If an object has a value, `read` returns that value or UNKNOWN. */
 export interface Facet {
   readonly id: string;
   read(object: CachedObject): Found;
 }
-/** Every object that a selector wants has this value. Others may seem to have it too, so the selector still decides. */
+/** Every object that a selector matches has this value. Others may seem to have it too, so the selector still decides. */
 export interface Term {
   readonly facet: Facet;
   readonly value: string;
@@ -21,7 +21,7 @@ export const KEY: Facet = { id: "key", read: ({ key }) => key };
 const NODE: Facet = { id: "node", read: ({ searchable: json }) => (json === undefined ? UNKNOWN : nodeIn(json)) };
 
 export const keyTerm = (key: string): Term => ({ facet: KEY, value: key });
-/** For `spec.nodeName`, which must not be empty. */
+/** Selects by `spec.nodeName`, which must not be empty. */
 export const nodeTerm = (node: string): Term => ({ facet: NODE, value: node });
 export function labelTerm(key: string, value: string): Term {
   const field = `"${key}":"`;
@@ -32,7 +32,7 @@ type Json = string | Buffer;
 const LABELS = '"labels":{';
 const NODE_NAME = '"nodeName":"';
 
-/** A search only proves that there are no labels at all: those that it finds may be a template's, or any field of a custom object. */
+/** A substring search can only prove that there are no labels. A match may belong to a template, or to any field of a custom object. */
 function labelIn(json: Json, field: string): Found {
   const labels = labelsIn(typeof json === "string" ? json : headOf(json));
   if (labels === undefined) return json.includes(LABELS) ? UNKNOWN : undefined;
@@ -40,8 +40,8 @@ function labelIn(json: Json, field: string): Found {
   return at < 0 ? undefined : textUpTo('"', labels, at + field.length);
 }
 /**
- * Wherever `spec` stands, its node is among the members of that name: so if there is just one, the object has this node or none. Walking to
- * `spec` would mean reading all of managedFields.
+ * If the JSON has exactly one `nodeName` member, the object has that node or none, wherever `spec` is. Parsing up to `spec` would mean
+ * reading all of managedFields.
  */
 function nodeIn(json: Json): Found {
   const at = json.indexOf(NODE_NAME);

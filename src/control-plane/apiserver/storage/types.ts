@@ -17,7 +17,7 @@ export interface Stored {
   /** See `StoredKeyValue`. Only a read of the one object tells. */
   readonly isStale?: true;
 }
-/** A write that has happened. `from` 0: the key is new. `value` undefined: it was deleted. */
+/** A completed write. `from` is 0 if the key is new, and `value` is undefined if it was deleted. */
 export interface StoredWrite {
   readonly key: string;
   readonly from: number;
@@ -42,25 +42,25 @@ export interface WriteFence {
 /** An object that a new one depends on, such as its namespace. The creation compares its revision, so it cannot slip past a deletion. */
 export interface Parent {
   readonly key: string;
-  /** At which it was found to allow the creation. */
+  /** The revision at which the parent was found to allow the creation. */
   readonly revision: number;
-  /** Called if it has changed since; throws if it no longer allows the creation. */
+  /** Called if the parent has changed since. Throws if it no longer allows the creation. */
   check(current: Stored | undefined): Soon<void>;
 }
-/** The request that a write is made for. No transaction leaves after its end. */
+/** The request on whose behalf a write is made. No transaction is sent after it has ended. */
 export interface WriteWork {
   /** On the monotonic clock. */
   readonly dueMs: number;
   readonly hasEnded: boolean;
   /** Throws if the request has ended. */
   check(): void;
-  /** Aborts with the same error. Costly: read it only for something that has to wait. */
+  /** Aborts with the error that `check` throws. Creating the signal is costly, so read it only before waiting. */
   readonly signal: AbortSignal;
 }
 /** Counts the transactions of a request that may be stored. */
 export interface WriteTally {
   sent(): void;
-  /** That transaction is certainly not stored. */
+  /** Records that a transaction which was sent is certainly not stored. */
   refused(): void;
 }
 export type Written = { readonly kind: "ok"; readonly revision: number } | { readonly kind: "lost"; readonly current: Stored | undefined };

@@ -91,7 +91,7 @@ function forwardLog(log: IncomingMessage, { socket, head }: Upgrade, isText: boo
     messages.destroy();
   };
   messages.on("drain", () => source.drained());
-  // The client's messages mean nothing, but its close frame ends the log.
+  // Messages from the client are ignored, but its close frame ends the log.
   messages.resume().once("end", closed);
   return { drained: () => {}, closed };
 }

@@ -9,15 +9,15 @@ import { type MarkUsed, partsOf, SecretTokens } from "./secret-tokens.js";
 
 export const ISSUER = "https://kubernetes.default.svc.cluster.local";
 
-/** The terms of service account tokens, as kube-apiserver's --service-account-* flags and --api-audiences set them. */
+/** Configures service account tokens, like kube-apiserver's --service-account-* flags and --api-audiences. */
 export interface TokenTerms {
-  /** The first one is written into new tokens; all are accepted. */
+  /** New tokens name the first issuer, and all of them are accepted. */
   readonly issuers: readonly [string, ...string[]];
-  /** The API's own: a request's token must have one of them. */
+  /** A request's token must have one of these audiences, which are the API's own. */
   readonly audiences: readonly string[];
   /** Keys that are trusted besides the signing key. */
   readonly publicKeys?: readonly KeyObject[];
-  /** Longer requests are shortened to this. */
+  /** A longer requested lifetime is shortened to this. */
   readonly secondsMax?: number | undefined;
   /** Whether tokens that are injected into pods stay valid for a year. */
   readonly extendsInjected: boolean;

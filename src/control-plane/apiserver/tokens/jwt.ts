@@ -40,7 +40,7 @@ const REMEMBERED_MAX = 1_000;
 const REMEMBERED_BYTES_MAX = 4 * 1024;
 
 const ALGORITHM_OF_CURVE: Readonly<Record<string, string>> = { prime256v1: "ES256", secp384r1: "ES384", secp521r1: "ES512" };
-/** The algorithm that Kubernetes uses with such a key; undefined if it takes no such key. */
+/** Returns the algorithm that Kubernetes uses with such a key, or undefined if it does not support the key. */
 export const tokenAlgorithmOf = (key: KeyObject): string | undefined =>
   key.asymmetricKeyType === "rsa" ? "RS256" : ALGORITHM_OF_CURVE[key.asymmetricKeyDetails?.namedCurve ?? ""];
 
@@ -67,7 +67,7 @@ export class TokenKey {
   readonly #good = new Map<string, AnyClaims>();
   readonly id: string;
 
-  /** `pem`: the first key signs, and further ones are trusted. */
+  /** The first key in `pem` signs, and any further ones are only trusted. */
   constructor(pem: string, publicKeys: readonly KeyObject[] = []) {
     const key = createPrivateKey(pem);
     const own = toVerifier(createPublicKey(key));

@@ -2,7 +2,7 @@ import type { ApiRequest, Authenticated, Authenticator, CredentialNotes } from "
 import type { User } from "../resources/index.js";
 import { bearerToken, ISSUER, type TokenAnswer } from "./authenticator.js";
 
-/** One way to know tokens. `own`: the API's audiences. undefined: the token is none of its own. */
+/** One way to validate tokens. `own` holds the API's audiences. `check` resolves to undefined if this source does not recognize the token. */
 export interface TokenSource {
   check(token: string, audiences: readonly string[], own?: readonly string[]): Promise<TokenAnswer | undefined>;
 }
@@ -30,7 +30,7 @@ export class TokenSources implements Authenticator {
     this.#sources = sources;
   }
 
-  /** The first source that accepts the token decides. Without one, the last that refused it says why. No audiences: the API's own. */
+  /** The first source that accepts the token decides. If none does, the last rejection gives the reason. `audiences` defaults to the API's own. */
   async check(token: string, audiences: readonly string[]): Promise<TokenAnswer> {
     let why = "invalid bearer token";
     let notes: CredentialNotes | undefined;

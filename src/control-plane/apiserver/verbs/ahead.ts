@@ -6,7 +6,7 @@ import { type Exchange, hasSelectedName } from "./exchange.js";
 /** A webhook converts the objects of this kind. */
 export const isConverted = ({ found }: Exchange): boolean => found.row.stored?.convert?.asked !== undefined;
 
-/** Reads the objects below a prefix before a selector looks at each: decoded in small steps, or converted by the kind's webhook. */
+/** Prepares the objects below a prefix for a selector, by decoding them in small steps or converting them with the kind's webhook. */
 export async function readAhead(x: Exchange, prefix: string, term: Term | undefined): Promise<void> {
   if (isConverted(x)) return convertAhead(x, prefix, false);
   const { cacher, clock } = x.api;
@@ -14,10 +14,10 @@ export async function readAhead(x: Exchange, prefix: string, term: Term | undefi
   const candidates = [...cacher.now(prefix, prefix, term).objects].filter((object) => hasSelectedName(x, object));
   return decodeAhead(candidates, storedObjects(x.found.row).decode, clock);
 }
-/** `isFresh`: the webhook is asked also for what it answered before. */
+/** With `isFresh`, the webhook is called even for objects that it has already converted. */
 export async function convertAhead({ api: { cacher }, found: { row }, work }: Exchange, prefix: string, isFresh: boolean): Promise<void> {
   work.check();
-  // Objects may change while the webhook answers: those are asked for again. A call serves all readers, so one that ends only stops waiting.
+  // Objects that change during a call are converted again. All readers share a call, so a request that ends only stops waiting.
   for (let asked = convertedAhead(row, cacher.below(prefix), isFresh); asked; asked = convertedAhead(row, cacher.below(prefix)))
     await unlessAborted(asked, work.signal);
 }

@@ -116,7 +116,7 @@ export function keepEmptyOwners(value: Json | undefined, object: KubeObject): vo
   if (Array.isArray(given) && given.length === 0) object.metadata.managedFields = [];
 }
 
-/** The body of a built-in kind may leave out what it is; what it says must be this. Returns what a custom object says wrongly. */
+/** A built-in kind's body may omit its apiVersion and kind, but must not contradict them. For a custom object, the mismatch is returned. */
 function checkKind(
   body: Body,
   kind: KindSchema,
@@ -139,7 +139,7 @@ function checkKind(
   }
   throw mismatch(body.apiVersion, kind);
 }
-/** A custom object has no Go type that would say what it is. */
+/** A custom object has no Go type from which a missing kind could be inferred. */
 function customMismatch({ apiVersion, kind: given, value }: Body, kind: KindSchema): StatusError {
   if (given === "") throw new DecodeError("kind", kindMissing(value));
   if (!parseApiVersion(apiVersion)) throw new DecodeError("kind", `unexpected GroupVersion string: ${apiVersion}`);

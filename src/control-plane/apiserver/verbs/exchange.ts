@@ -20,9 +20,12 @@ export interface Api {
   readonly ownership: Ownership | undefined;
   /** Throws the refusal, when the user may not do that too: an apply or an update that turns out to create. */
   readonly authorize?: (x: Exchange, verb: string) => Promise<void>;
-  /** Absent: no faults can be aimed at clients. */
+  /** Without an interceptor, no faults can be aimed at clients. */
   readonly interceptor?: Interceptor | undefined;
-  /** Calls `taken` once an APIService sends this group and version to another server; at once if one does. Returns what unsubscribes. */
+  /**
+   * Calls `taken` once an APIService routes this group and version to another server, or immediately if one does. Returns a function that
+   * unsubscribes.
+   */
   readonly onTakenOver?: (group: string, version: string, taken: () => void) => () => void;
 }
 /** The field managers of an object across a write, in the version of the request. */
@@ -48,7 +51,7 @@ export interface Exchange {
   readonly warnings: Set<string>;
   /** For the audit log; undefined where nothing is recorded of the request. */
   readonly annotate?: ((key: string, value: string) => void) | undefined;
-  /** Set by an interceptor: they hear of what a list shows, of each write that is stored, and of the options of a deletion. */
+  /** An interceptor sets these hooks to observe the result of a list, each stored write, and the options of a deletion. */
   readonly listed?: (items: readonly CachedObject[], revision: number, hasMore: boolean) => void;
   readonly wrote?: (write: StoredWrite) => void;
   readonly deletes?: (options: { readonly isDryRun: boolean }) => void;
@@ -86,7 +89,7 @@ export function writerOf(x: Exchange, options: { readonly fieldManager: string; 
   };
 }
 
-/** False if the request selects another name. A key ends with its object's name, so nothing is decoded to find out. */
+/** Returns false if the request selects another name. A key ends with its object's name, so nothing has to be decoded. */
 export function hasSelectedName({ info: { name } }: Exchange, { key }: { readonly key: string }): boolean {
   return name === "" || (key.endsWith(name) && key.at(-name.length - 1) === "/");
 }

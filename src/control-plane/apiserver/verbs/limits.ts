@@ -30,10 +30,10 @@ export const CUT_WARNING_RUNES = 256;
 export const OWNER_CONVERSIONS_MAX = 100;
 /** Objects that a selector looks at between two looks at the clock: a few milliseconds, where all have to be decoded. */
 export const SELECTED_AT_ONCE = 64;
-/** A list whose stored objects are larger is encoded as its client reads it, in pieces of the second size. */
+/** A list whose stored objects exceed this size is encoded as its client reads it, in pieces of `LIST_PIECE_BYTES`. */
 export const WHOLE_LIST_BYTES_MAX = 256 * 1024;
 export const LIST_PIECE_BYTES = 64 * 1024;
-/** YAML from this size on is parsed in steps. Ours: below it that takes a few milliseconds. */
+/** YAML of at least this size is parsed in steps. Trimast chose it because smaller bodies take only a few milliseconds. */
 export const STEPPED_YAML_BYTES = 4 * 1024;
-/** Large YAML bodies that are parsed at a time, each of which may take 150 MB, and those that wait for them; others get 429. */
+/** Limits how many large YAML bodies are parsed at a time, at up to 150 MB each, and how many may wait. Further requests get 429. */
 export const LARGE_YAML_LIMITS = { runningMax: 2, waitingMax: 200 } as const;

@@ -7,19 +7,19 @@ import { LIST_PIECE_BYTES } from "./limits.js";
 import type { Output } from "./negotiation.js";
 import { jsonOf, kindOf } from "./respond.js";
 
-/** A list or table whose elements are made when they are encoded. */
+/** A list or table whose elements are built only when they are encoded. */
 export interface LazyList {
-  /** With an empty array as its last field: `items` or `rows`. */
+  /** The list without its elements. Its last field, `items` or `rows`, is an empty array. */
   readonly frame: KubeObject;
   readonly length: number;
   element(index: number): Json;
-  /** The element's JSON, where the cache has it. */
+  /** Returns the element's JSON if the cache has it. */
   readonly encoded?: (index: number) => string | readonly Bytes[] | undefined;
-  /** An object that is the same in every list that has the same element. */
+  /** Returns an object that identifies this element across all lists that contain it. */
   identity(index: number): object;
 }
 
-/** The same bytes as `encodeValue` makes of the whole list. Throws immediately if the list has no form in this format. */
+/** Yields the same bytes as `encodeValue` for the whole list. Throws immediately if the list cannot be encoded in this format. */
 export function listPieces(x: Exchange, list: LazyList, { format }: Output): Iterable<Bytes> {
   if (format === "protobuf") {
     const kind = kindOf(list.frame);
@@ -71,7 +71,7 @@ function* jsonPieces(x: Exchange, list: LazyList): Generator<Bytes> {
   yield piece.take();
 }
 
-/** The library is slow, so each element is a piece. Sequences are not indented: one within the list reads like one by itself. */
+/** The YAML library is slow, so each element is its own piece. Sequences are not indented, so an element encodes the same on its own. */
 function* yamlPieces(list: LazyList): Generator<Bytes> {
   const frame = encodeYaml(list.frame);
   const empty = " []\n";
@@ -81,12 +81,12 @@ function* yamlPieces(list: LazyList): Generator<Bytes> {
   yield utf8(frame.slice(at + empty.length));
 }
 
-/** Sizes of encoded items by the kind of list, so that only the first list encodes them twice. */
+/** Caches the sizes of encoded items for each kind of list, so that only the first list encodes them twice. */
 const SIZES = new WeakMap<KindSchema, WeakMap<object, number>>();
-/** What looking up a size counts towards a step. */
+/** Looking up a cached size counts as this many bytes of work. */
 const LOOKUP_BYTES = 16;
 
-/** The frame begins with the size of all items, so these are measured first, as by kube-apiserver. */
+/** The frame begins with the total size of the items, so they are measured first, as kube-apiserver does. */
 function* protobufPieces(list: LazyList, kind: KindSchema): Generator<Bytes> {
   const sizes = SIZES.get(kind) ?? new WeakMap<object, number>();
   SIZES.set(kind, sizes);

@@ -64,7 +64,7 @@ export async function listResponse(x: Exchange, listed: Listed, output: Output):
   const isLarge = x.request.takesPieces === true && bytes > WHOLE_LIST_BYTES_MAX;
   const shown = isJoined ? joinedList(x, items, meta) : await shownList(x, items, output, meta);
   if (isLarge) {
-    // Converted objects are this list's own; all others are the cache's.
+    // Only converted objects are held by this list. All others belong to the cache.
     const heldBytes = showsStored(row, version) ? items.length * ITEM_REFERENCE_BYTES : bytes;
     return { kind: "bytes", code: 200, headers, body: [], pieces: { ...listPieces(x, shown, output), heldBytes } };
   }
@@ -90,7 +90,7 @@ function asItem(x: Exchange, object: KubeObject): Json {
   return rest as Json;
 }
 
-/** The list as a concatenation of what the cache holds encoded. */
+/** Builds the list by concatenating the encoded objects from the cache. */
 function joinedList(x: Exchange, items: readonly CachedObject[], meta: ListMeta): LazyList {
   const { decode } = storedObjects(x.found.row);
   const at = (i: number) => items[i] as CachedObject;

@@ -95,8 +95,9 @@ async function computeWithAnswers<T>(compute: () => T): Promise<T> {
 }
 
 /**
- * The same for a write that is no apply, which its bookkeeping never fails: if a conversion webhook is down, users must still be able to
- * remove a finalizer. The owners then stay as they were stored. Source: `UpdateNoErrors` of Kubernetes 1.36; earlier releases drop them.
+ * Updates the field owners for a write other than an apply, which must never fail because of them: if a conversion webhook is down, users
+ * must still be able to remove a finalizer. The stored owners are then kept, as in `UpdateNoErrors` of Kubernetes 1.36. Earlier releases
+ * drop them.
  */
 export function keepingOwners(
   x: Exchange,
@@ -107,7 +108,7 @@ export function keepingOwners(
     x.work.check();
     const { managedFields: _, ...metadata } = object.metadata;
     const fields = { resource: x.found.row.resource, name: metadata.name, why: String(error) };
-    // A webhook that is down would fill the log; anything else is a bug.
+    // A webhook that is down would flood the log, so it is only logged at debug level. Any other error is a bug.
     x.api.log[error instanceof StatusError ? "debug" : "error"]("cannot update managedFields", fields);
     const managedFields = live?.metadata.managedFields;
     return { ...object, metadata: managedFields === undefined ? metadata : { ...metadata, managedFields } };

@@ -61,7 +61,7 @@ export function storedResponse(x: Exchange, stored: CachedObject, output: Output
 
 /** One object, in the version of the request, as the client wants it. */
 export async function objectResponse(x: Exchange, object: KubeObject, output: Output, code = 200): Promise<ApiResponse> {
-  // Custom kinds have no Go types, so their keys are sorted alphabetically, in metadata too. What a dry run creates has no revision.
+  // Custom kinds have no Go types, so their keys are sorted alphabetically, in metadata too. An object from a dry run has no revision.
   const own = object.metadata.resourceVersion === "" ? withoutRevision(object) : object;
   const whole = x.found.row.custom ? own : { ...object, metadata: ordered(object.metadata) };
   if (output.as === "PartialObjectMetadataList") {

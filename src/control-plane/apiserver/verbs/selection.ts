@@ -24,7 +24,7 @@ export function selected(x: Exchange, objects: readonly KubeObject[]): readonly 
 export interface Filter {
   /** No selector: nothing is decoded to find out. */
   readonly all: boolean;
-  /** By which the cache finds the objects that may match. */
+  /** The cache uses this term to find the objects that may match. */
   readonly term: Term | undefined;
   matches(item: CachedObject): boolean;
 }
@@ -47,7 +47,10 @@ export function filterOf(x: Exchange, options: { readonly labelSelector: string;
   };
 }
 
-/** The narrowest of what a selector demands. A conversion webhook may change labels, and a custom kind's defaults any field. */
+/**
+ * Returns the narrowest term that the selectors require. A conversion webhook may change labels, and a custom kind's defaults may change
+ * any field.
+ */
 function termOf(x: Exchange, labels: LabelSelector, fields: FieldSelector): Term | undefined {
   const { row } = x.found;
   if (row.stored === undefined || isConverted(x)) return undefined;

@@ -32,11 +32,11 @@ export interface Wanted {
 }
 const VIEWS = new WeakMap<Api, Map<string, WatchView>>();
 
-/** Which events a watch shows, and in what form. Equal watches have one view, so a change is selected and encoded once for all of them. */
+/** Selects and encodes the events of a watch. Identical watches share one view, so that each change is selected and encoded only once. */
 export class WatchView {
-  /** What the keys of the watched objects begin with. */
+  /** The key prefix of the watched objects. */
   readonly prefix: string;
-  /** Of the first of its watches. */
+  /** The exchange of the first watch that joined this view. */
   readonly #x: Exchange;
   readonly #output: Output;
   readonly #filter: Filter;
@@ -55,7 +55,7 @@ export class WatchView {
     this.#form = form;
     this.#forget = forget;
   }
-  /** To be followed by one `leave`. */
+  /** Each call must be paired with one call of `leave`. */
   static join(x: Exchange, wanted: Wanted): WatchView {
     const { row, version } = x.found;
     const { output, options } = wanted;
@@ -83,7 +83,7 @@ export class WatchView {
   shows(object: CachedObject | undefined): object is CachedObject {
     return object !== undefined && (this.#filter.all || this.#filter.matches(object));
   }
-  /** undefined: the change is of no concern here. */
+  /** Returns undefined if the change does not concern this view. */
   eventOf(change: CacheChange): ShownEvent | undefined {
     if (change === this.#lastChange) return this.#lastEvent;
     const event = this.#select(change);
@@ -98,7 +98,7 @@ export class WatchView {
     return this.shows(previous) ? eventOf("DELETED", previous, revision) : undefined;
   }
 
-  /** For a change, which other watches get too. */
+  /** Encodes a change once for all watches that receive it. */
   sharedBytes(event: ShownEvent): Bytes {
     event.bytes ??= event.object.memo(`${event.type} ${this.#form} ${event.revision}`, () => this.bytes(event));
     return event.bytes;
@@ -110,7 +110,7 @@ export class WatchView {
     if (stored) return concatBytes([utf8(`{"type":"${event.type}","object":`), stored, utf8("}\n")]);
     return this.#output.as === "Table" ? this.tableBytes(event, false) : this.frame(event.type, this.value(event));
   }
-  /** The same, if the cache has it as text. */
+  /** Returns the encoded event as a string if the cache holds the object as one. */
   storedText(event: ShownEvent): string | undefined {
     const text = this.#isStored(event) ? event.object.storedText : undefined;
     return text && eventText(event.type, text);

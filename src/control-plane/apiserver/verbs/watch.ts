@@ -69,21 +69,21 @@ class Watch {
   readonly #x: Exchange;
   readonly #plan: Plan;
   readonly #sink: ByteSink;
-  /** The same as the sink, if there is an interceptor. */
+  /** If there is an interceptor, this is the same object as `#sink`. */
   readonly #outlet: WatchOutlet | undefined;
   readonly #view: WatchView;
-  /** What the keys of all objects of the resource begin with. */
+  /** The key prefix of all objects of the resource. */
   readonly #resource: string;
   /** Where the client is in this process and wants what is stored: it takes it as it lies in the cache. */
   readonly #share: ByteSink["share"];
-  /** The first row of a table comes with them. */
+  /** Column definitions are sent only with the first row of a table. */
   #needsColumns: boolean;
   #timers: Timer[] = [];
   readonly #unsubscribe: (() => void)[] = [];
   #over = false;
   #isRetired = false;
   #sentRevision = 0;
-  /** Of the events that were sent. While the cache is filled anew, it has objects that are newer than its revision. */
+  /** The newest revision among the sent events. While the cache is refilled, it has objects that are newer than its own revision. */
   #newestRevision = 0;
   /** What was there when the watch began, then what happened since, as long as the client has not taken all of it. */
   #initial: readonly CachedObject[] = [];
@@ -154,14 +154,14 @@ class Watch {
     return handlers;
   }
 
-  /** The kind may have been replaced while the request waited: then the watch ends before it shows anything. */
+  /** The kind may have been replaced while the request waited. In that case the watch ends before it sends anything. */
   #followKind(): void {
     const { api, found } = this.#x;
     const retire = (): void => this.#retire();
     for (const stop of [found.row.custom?.onRetired(retire), api.onTakenOver?.(found.row.group, found.version.name, retire)])
       if (stop !== undefined) this.#unsubscribe.push(stop);
   }
-  /** The kind is no longer served like this. What happened before is still delivered: after a deletion, nobody could ask for it again. */
+  /** Ends the watch because the kind has changed. Earlier events are still delivered, since after a deletion they cannot be requested again. */
   #retire(): void {
     this.#isRetired = true;
     if (this.#behind === undefined) this.#end();
@@ -236,7 +236,7 @@ class Watch {
     for (const unsubscribe of this.#unsubscribe.splice(0)) unsubscribe();
   }
 
-  /** The initial objects are this watch's own: their bytes are not kept. */
+  /** Initial events are specific to this watch, so their bytes are not cached. */
   #show(object: CachedObject): void {
     if (!object.isReadable) return this.#failWith(object);
     if (this.#view.shows(object)) this.#send(eventOf("ADDED", object), true);

@@ -22,7 +22,7 @@ export async function createVerb(x: Exchange): Promise<ApiResponse> {
   const sent = await bodyObject(x, x.found.version.schema(), options.fieldValidation);
   wipeSystemFields(sent);
   checkNamespace(x, sent);
-  // A custom object may be posted to its own path. Kubernetes takes any other name too, although it has authorized this one.
+  // A custom object may be posted to its own path. Kubernetes also accepts any other name, although it authorized only this one.
   if (x.info.name !== "" && x.info.subresource === "") checkName(x, sent);
   dropRepeatedOwners(x, sent);
   return saved(x, await write(x, options, { on: "nothing", merge: () => owners(x, undefined, sent, options) }), output);

@@ -1,4 +1,7 @@
 import { posix } from "node:path";
 
-/** As Go's client cleans it: no double or final slash. envtest writes URLs such as https://host//validate, which Go's servers would redirect. */
+/**
+ * Removes double and trailing slashes, as Go's client does. envtest writes URLs such as https://host//validate, which Go's servers would
+ * redirect.
+ */
 export const cleanPath = (path: string): string => posix.resolve("/", path);

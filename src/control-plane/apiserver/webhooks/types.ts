@@ -33,7 +33,7 @@ export type Called =
 
 export interface CallOptions {
   readonly timeoutMs: number;
-  /** Ends the call with its reason, which is no CallError: no failure policy applies to it. */
+  /** Aborts the call with the signal's reason. That is not a CallError, so no failure policy applies to it. */
   readonly signal?: AbortSignal | undefined;
   /** The webhook's own of these are sent with the question. Absent: none. */
   readonly credentials?: NamedCredentials | undefined;

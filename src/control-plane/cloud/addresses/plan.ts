@@ -2,7 +2,7 @@ import type { EndpointSlice, Ingress, LoadBalancerIngress, Node, Service } from 
 import { isNodeReady, livePorts, type PortReport, portKey, reportsAddons } from "../../../kube/meta/index.js";
 import { isBackend, relayedPorts } from "../balancing/index.js";
 
-/** A node that can take clients of load balancers. */
+/** A node that can accept load balancer traffic. */
 export interface Entrance {
   readonly addresses: readonly string[];
   readonly report: PortReport;
@@ -12,7 +12,7 @@ export const entrancesOf = (nodes: readonly Node[]): readonly Entrance[] =>
     const report = livePorts(node, "load-balancer");
     return report === undefined ? [] : [{ addresses: report.addresses.map((ip) => addressForPods(ip, node)), report }];
   });
-/** A machine without a network has only its loopback address, which in a pod is the pod's own. The node's address in its pod CIDR stands for it. */
+/** A machine without a network has only its loopback address, which in a pod means the pod itself. The node's address in its pod CIDR replaces it. */
 function addressForPods(ip: string, { spec }: Node): string {
   const bytes = spec?.podCIDR?.split("/")[0]?.split(".") ?? [];
   return ip.startsWith("127.") && bytes.length === 4 ? bytes.with(3, String(Number(bytes[3]) + 1)).join(".") : ip;
@@ -21,28 +21,28 @@ function addressForPods(ip: string, { spec }: Node): string {
 export interface BalancerFacts {
   readonly entrances: readonly Entrance[];
   readonly nodes: readonly Node[];
-  /** The Service's own. */
+  /** Holds the Service's own EndpointSlices. */
   readonly slices: readonly EndpointSlice[];
-  /** The slice default/kubernetes. */
+  /** The EndpointSlice default/kubernetes. */
   readonly api: EndpointSlice | undefined;
 }
-/** The addresses of the machines that have all ports of the Service open, IPv4 first. */
+/** Returns the addresses of the machines that have all ports of the Service open, IPv4 first. */
 export function balancerAddresses(service: Service, { entrances, nodes, slices, api }: BalancerFacts): readonly LoadBalancerIngress[] {
   const asked = relayedPorts(service);
-  const hasSecond = service.spec.clusterIPs?.some(isSecond) === true;
+  const hasIpv6 = service.spec.clusterIPs?.some(isIpv6) === true;
   const open = entrances.flatMap(({ addresses, report }) => {
     const opened = report.balancers[service.metadata.uid] ?? {};
     const ports = asked.map((one) => ({ port: opened[portKey(one)] ?? 0, protocol: one.protocol ?? "TCP" }));
     if (ports.length === 0 || ports.some(({ port }) => port === 0)) return [];
     const ipMode = report.hasFilter ? ("VIP" as const) : ("Proxy" as const);
-    return addresses.filter((ip) => hasSecond || !isSecond(ip)).map((ip) => ({ ip, ipMode, ports }));
+    return addresses.filter((ip) => hasIpv6 || !isIpv6(ip)).map((ip) => ({ ip, ipMode, ports }));
   });
   // Every node routes these addresses to the Service, so a false report could otherwise cut the nodes off from a master.
   const takesApi = asked.some(({ port, protocol }) => protocol !== "UDP" && api?.ports?.some((one) => one.port === port));
   const masters = takesApi ? (api?.endpoints ?? []).flatMap(({ addresses }) => addresses) : [];
   const all = sortByAddress(open.filter(({ ip }) => !masters.includes(ip)));
   if (service.spec.externalTrafficPolicy !== "Local") return all;
-  // Machines without a pod drop the clients. While there is no pod at all, the addresses stay: installers wait for one.
+  // Machines without a pod drop the traffic. If there is no pod at all, keep all addresses, because installers wait for one.
   const near = addressesWithPods(nodes, slices);
   return all.some(({ ip }) => near.has(ip)) ? all.filter(({ ip }) => near.has(ip)) : all;
 }
@@ -54,7 +54,7 @@ function addressesWithPods(nodes: readonly Node[], slices: readonly EndpointSlic
 
 const HTTP_PORT = 80;
 type IngressAddress = NonNullable<NonNullable<NonNullable<Ingress["status"]>["loadBalancer"]>["ingress"]>[number];
-/** The addresses of the live nodes that serve Ingresses. Nodes of releases before 0.4.0 write their own, which stay while they are ready. */
+/** Returns the addresses of the live nodes that serve Ingresses. Nodes before 0.4.0 write their own, which are kept while they are ready. */
 export function ingressAddresses(ingress: Ingress, nodes: readonly Node[]): readonly IngressAddress[] {
   const reported = nodes.flatMap((node): readonly IngressAddress[] => {
     const { addresses: [ip] = [], ingress: open = [] } = livePorts(node, "ingress") ?? {};
@@ -65,10 +65,10 @@ export function ingressAddresses(ingress: Ingress, nodes: readonly Node[]): read
   return sortByAddress([...(ingress.status?.loadBalancer?.ingress ?? []).filter(({ ip = "" }) => earlier.has(ip)), ...reported]);
 }
 
-const isSecond = (ip: string): boolean => ip.includes(":");
+const isIpv6 = (ip: string): boolean => ip.includes(":");
 const addressesOf = ({ status }: Node): readonly string[] => (status?.addresses ?? []).map(({ address }) => address);
-/** Each address once: nodes may share a machine. */
+/** Also removes duplicates, because nodes may share a machine. */
 function sortByAddress<T extends { readonly ip?: string }>(entries: readonly T[]): readonly T[] {
-  const unique = new Map(entries.map((entry) => [`${isSecond(entry.ip ?? "") ? 6 : 4} ${entry.ip}`, entry]));
+  const unique = new Map(entries.map((entry) => [`${isIpv6(entry.ip ?? "") ? 6 : 4} ${entry.ip}`, entry]));
   return [...unique].sort(([a], [b]) => (a < b ? -1 : 1)).map(([, entry]) => entry);
 }

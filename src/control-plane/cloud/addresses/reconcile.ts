@@ -25,7 +25,7 @@ export const balancerAddressRow: ControllerRow = {
   reads: [RESOURCES.services, RESOURCES.nodes, RESOURCES.endpointSlices],
   create: followBalancers,
 };
-/** The same for Ingresses of the class `trimast`. */
+/** Writes the addresses of live nodes into the status of Ingresses of the class `trimast`. */
 export const ingressAddressRow: ControllerRow = {
   name: "node-ingress",
   account: "trimast-ingress",
@@ -34,7 +34,7 @@ export const ingressAddressRow: ControllerRow = {
   create: followIngresses,
 };
 
-/** Enqueues `keys` when a node comes, goes, dies, or reports other ports. */
+/** Enqueues `keys` when a node is added or removed, dies, or reports other ports. */
 export function watchingAddons(nodes: Informer<Node>, keys: () => Iterable<string>): Watch {
   const factsOf = (node: Node): string => `${isBackend(node)} ${addonFacts(node)}`;
   return watching(nodes, (node, { kind, old = node }) => {
@@ -66,7 +66,7 @@ function followBalancers({ client, informers, clock, events }: ControllerContext
       const service = services.lister.get(key);
       if (service === undefined) return undefined;
       const all = nodes.lister.list();
-      // Without such a node, hollow ones give addresses of their own.
+      // If no node reports add-ons, hollow nodes assign their own addresses.
       if (markReason(service) !== REASON && !all.some(reportsAddons)) return undefined;
       entrances ??= entrancesOf(all);
       const facts = { entrances, nodes: all, slices: slices.lister.by(BY_SERVICE, key), api: slices.lister.get("default/kubernetes") };

@@ -14,7 +14,7 @@ import type { Random } from "../../../lib/base/index.js";
 import type { Clock, Log } from "../../../lib/host/index.js";
 import { ingressStatus, isReal, serviceStatus } from "./addresses.js";
 
-/** Longest pause before a failed write is tried again, as for the controllers. */
+/** The maximum backoff before a failed write is retried. The controllers use the same. */
 const RETRY_MS_MAX = 30_000;
 
 export interface HollowAddressesOptions {

@@ -8,7 +8,7 @@ const CONNECTIONS_MAX = 4_096;
 
 /** The ports of one Service on this machine. */
 export interface Balancer {
-  /** By `portKey`: the port that is open for it. */
+  /** Maps each `portKey` to the port that is open for it. */
   readonly ports: Readonly<Record<string, number>>;
   close(): void;
 }

@@ -8,7 +8,7 @@ export interface LocalCloudOptions {
   readonly isFormer: (node: string) => boolean;
 }
 
-/** What a cluster beside its masters has in place of a cloud. Its nodes route to each other's pods, and open the ports of load balancers, themselves. */
+/** The cloud provider of a cluster whose nodes run beside its masters. The nodes themselves route pod traffic and open load balancer ports. */
 export const localCloud = ({ isFormer }: LocalCloudOptions): CloudProvider => ({
   owns: isLocalNode,
   instances: { find: async (node) => localInstance(node, isFormer) },

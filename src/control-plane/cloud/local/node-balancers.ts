@@ -9,7 +9,7 @@ import { type Balancer, openBalancer } from "./balancers.js";
 export interface NodeBalancersOptions {
   readonly clock: Clock;
   readonly log: Log;
-  /** Synced. */
+  /** The informers must already be synced. */
   readonly informers: InformerFactory;
   readonly events: EventRecorder;
   readonly network: NodeNetwork;
@@ -21,16 +21,16 @@ export interface NodeBalancersOptions {
 const GATHER_MS = 30;
 /** A port that another program has may become free: it is tried again after this time. */
 const AGAIN_MS = 10_000;
-/** Their report has to fit into the annotations of a Node, which hold 256 KiB. */
+/** Ports are limited because their report must fit into a Node's annotations, which hold 256 KiB. */
 const PORTS_MAX = 2_000;
 
 /** Keeps the ports of LoadBalancer Services open on this machine. It writes no status: the masters do, from the reports of all nodes. */
 export class NodeBalancers {
   readonly #options: NodeBalancersOptions;
   readonly #task: DelayedTask;
-  /** By the Service's uid. */
+  /** Holds the open balancers by Service UID. */
   readonly #open = new Map<string, { readonly facts: string; readonly balancer: Balancer }>();
-  /** Why a Service has no ports here: each reason is recorded once. */
+  /** Records why a Service has no ports on this machine, so that each reason is reported only once. */
   #problems = new Map<string, string>();
   readonly #stopListening: (() => void)[] = [];
   #isClosed = false;
@@ -40,7 +40,7 @@ export class NodeBalancers {
     const failed = ({ message }: Error): void => options.log.warn("cannot open the ports of load balancers", { why: message });
     this.#task = new DelayedTask({ clock: options.clock, failed, againMs: AGAIN_MS, run: () => this.#apply() });
   }
-  /** Resolves when the Services of this moment have their ports, or cannot have them. */
+  /** Resolves when the ports of all current Services are open or have failed to open. */
   async start(): Promise<void> {
     await this.#apply();
     if (this.#isClosed) return;
@@ -83,7 +83,10 @@ export class NodeBalancers {
     if (!this.#isClosed) this.#options.report(Object.fromEntries([...this.#open].map(([uid, { balancer }]) => [uid, balancer.ports])));
     return problems.size === 0;
   }
-  /** In the order of their right to a port: first those that have this machine's address, as after a restart, then the oldest. */
+  /**
+   * Returns the Services in order of their priority for a port: first those that already have this machine's address, as after a restart,
+   * then the oldest.
+   */
   #services(): readonly Service[] {
     const { informers, nodeName, address } = this.#options;
     const node = informers.of<Node>(RESOURCES.nodes).lister.get(nodeName);
@@ -106,5 +109,5 @@ export class NodeBalancers {
   }
 }
 const takesClients = (node: Node): boolean => isBackend(node) && !isSwitchedOff(node, "load-balancer");
-/** All that the listeners of a Service depend on. */
+/** Serializes all fields that a Service's listeners depend on. */
 const factsOf = ({ spec }: Service): string => JSON.stringify([spec.ports, spec.clusterIP, spec.loadBalancerSourceRanges]);

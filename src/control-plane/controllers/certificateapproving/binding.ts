@@ -12,7 +12,7 @@ import {
 import { certificatePems } from "../../../lib/pki/codec/index.js";
 import type { ControllerOptions } from "../framework/types.js";
 
-/** Kubernetes' kubelet makes a key for each renewal, and keeps its former one if the certificate does not arrive. */
+/** Several keys are kept, because Kubernetes' kubelet generates one for each renewal and keeps its former key if the certificate does not arrive. */
 const KEYS_MAX = 8;
 const USER_PREFIX = "system:node:";
 
@@ -20,13 +20,13 @@ const USER_PREFIX = "system:node:";
 export interface Claim {
   readonly node: string;
   readonly keyHash: string;
-  /** A `node` authenticated with a certificate for this name. */
+  /** `node` means that the requester authenticated with a certificate for this name. */
   readonly by: "token" | "node" | "administrator";
-  /** Kubernetes' kubelet and nodes of earlier releases state none. */
+  /** Kubernetes' kubelet and nodes of earlier releases do not report their current key. */
   readonly currentKey?: string | undefined;
 }
 export interface NameFacts {
-  /** `in use`: a master has the name, or a machine has reported on its Node. */
+  /** A name is `in use` if a master has it, or if a machine has reported status on its Node. */
   readonly state: "no node" | "prepared" | "in use";
   readonly isCaRotating: boolean;
 }
@@ -50,17 +50,17 @@ export function judgeClaim({ node, keyHash, by, currentKey }: Claim, binding: No
   const isFree = binding.keys.length === 0;
   if (by === "administrator") return bind;
   if (binding.revokedKeys.includes(keyHash)) return removed;
-  // Only the newest key: an older one may have been replaced because it leaked.
+  // Accept only the newest key, because an older one may have been replaced after a leak.
   if (by === "token") return (isFree ? facts.state !== "in use" : binding.keys[0] === keyHash) ? bind : taken;
   if (isFree && binding.wasRemoved) return removed;
-  // It would pass into the new CA without appearing in any list of nodes.
+  // Otherwise the node would get a certificate from the new CA without appearing in any list of nodes.
   if (facts.isCaRotating && facts.state === "no node") return deny(`there is no Node ${node}, and the CA is being replaced`);
   return isFree || currentKey === undefined || binding.keys.includes(currentKey) ? bind : taken;
 }
 const deny = (why: string): Verdict => ({ kind: "deny", why });
 
 const unlessMissing = (error: unknown): Promise<undefined> => (isNotFound(error) ? Promise.resolve(undefined) : Promise.reject(error));
-/** False for a Node that an administrator has created ahead of its kubelet. */
+/** Returns false for a Node that an administrator created before its kubelet started. */
 const hasReported = (node: Node | undefined): boolean => Boolean(node?.status?.nodeInfo?.kubeletVersion || node?.status?.addresses?.length);
 
 /** Judges a claim and stores its binding. Rejects if another claim was stored meanwhile. */

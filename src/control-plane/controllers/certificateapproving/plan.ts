@@ -47,10 +47,10 @@ export interface Addresses {
 const SERVING_MESSAGE = "Auto approving kubelet serving certificate for the addresses of the requesting node.";
 /** Names by which clients verify the API and services. */
 const RESERVED_NAME = /^(kubernetes|kubernetes\.default)$|(^|\.)localhost$|(^|\.)svc(\.|$)/;
-/** For canonical addresses. */
+/** This pattern applies only to canonical addresses. */
 const LOOPBACK = /^(127\.|0\.|::1?$)/;
 
-/** One spelling for the same bytes: clients take ::ffff:10.96.0.1 for 10.96.0.1. */
+/** Gives equal addresses one spelling, because clients treat ::ffff:10.96.0.1 as 10.96.0.1. */
 function canonicalHost(host: string): string {
   const ip = parseIp(host);
   return ip === undefined ? host.toLowerCase().replace(/\.$/, "") : formatIp(plainBytes(ip));

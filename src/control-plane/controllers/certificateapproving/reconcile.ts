@@ -21,7 +21,7 @@ type Decision = Readonly<Record<"type" | "reason" | "message", string>>;
 const approval = (message: string): Decision => ({ type: "Approved", reason: "AutoApproved", message });
 const denial = (message: string): Decision => ({ type: "Denied", reason: "NodeNameNotOwned", message });
 
-/** Approves kubelets' requests for certificates: as clients if the user has the permission and the name, as servers for a node's own addresses. */
+/** Approves kubelets' CSRs: client certificates if the user is authorized and owns the name, and serving certificates for a node's own addresses. */
 export const certificateApprovingRow: ControllerRow = {
   name: "certificatesigningrequest-approving",
   account: "certificate-controller",

@@ -9,8 +9,9 @@ interface Expected {
 }
 
 /**
- * A controller's own writes that its cache does not show yet: acting before that would repeat them. A cache may never show one, for example a pod that
- * came and went between two lists. So this is also a watch, which enqueues a key when its expectations expire.
+ * Tracks a controller's own writes that its cache does not show yet, because acting earlier would repeat them. A cache may never show a
+ * write, for example of a pod that was created and deleted between two lists. So this is also a watch, which enqueues a key when its
+ * expectations expire.
  */
 export class Expectations implements Watch {
   readonly #clock: Clock;
@@ -42,7 +43,7 @@ export class Expectations implements Watch {
     if (expected === undefined) return true;
     if (expected.adds === 0 && expected.deletions.size === 0) return true;
     const leftMs = expected.sinceMs + EXPECTATIONS_MS - this.#clock.monotonicMs();
-    // The queue keeps only a key's earliest delay, so the one that `expect` asked for may be gone.
+    // The queue keeps only a key's earliest delay, so the one that `expect` requested may have been dropped.
     if (leftMs > 0) this.#enqueue?.after(key, leftMs);
     return leftMs <= 0;
   }

@@ -9,7 +9,10 @@ export const SLOW_START_BATCH = 1;
 export const POD_WRITES_MAX = 64;
 /** Changes that a loop waits to see in its cache are given up after this. Kubernetes: 5 min. */
 export const EXPECTATIONS_MS = 300_000;
-/** So long after a takeover a cache may still lack the former leader's writes: twice an informer's longest pause between two watches. Ours. */
+/**
+ * For this long after a takeover, a cache may lack the former leader's writes. Trimast uses twice an informer's longest pause between two
+ * watches.
+ */
 export const TAKEOVER_MS = 60_000;
 /** Longest generated name: the base is cut so that the random end fits. */
 export const GENERATED_BASE_MAX = 58;

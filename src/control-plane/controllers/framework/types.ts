@@ -27,7 +27,7 @@ export interface ControllerContext {
 export interface ControllerOptions {
   /** PEM of the cluster's CA, published to every namespace. */
   readonly rootCa?: string;
-  /** Calls `run` when `rootCa` has changed. Returns what ends that. */
+  /** Calls `run` whenever `rootCa` changes. Returns a function that unsubscribes. */
   readonly onRootCa?: (run: () => void) => () => void;
   /** Signs what the token of a secret says, with the key that the API checks tokens with. */
   readonly signToken?: (claims: object) => string;
@@ -35,9 +35,12 @@ export interface ControllerOptions {
   readonly signContent?: (content: string, token: { readonly id: string; readonly secret: string }) => string;
   /** The cluster's authority; absent where its key is not. */
   readonly signer?: CertificateSigner;
-  /** Writes the bindings of nodes' names, for which Kubernetes' role of the approver has no rule. Absent: the approver's own client. */
+  /**
+   * This client writes the bindings of node names, which Kubernetes' role for the approver does not allow. It defaults to the approver's
+   * own client.
+   */
   readonly bindingClient?: RestClient;
-  /** What belongs to the masters, including those that are down. Throws if it cannot tell. */
+  /** Returns the names of all masters, including those that are down. Throws if they cannot be determined. */
   readonly masters?: () => MasterNames;
   readonly nodeMonitorGraceMs?: number;
   readonly terminatedPodsMax?: number;
@@ -48,7 +51,7 @@ export interface ControllerOptions {
 export interface MasterNames {
   /** DNS names and addresses at which clients expect the API. A name may begin with `*.`. */
   readonly hosts: readonly string[];
-  /** Their Nodes, which need no certificates of their own. */
+  /** Names the masters' Nodes, which need no certificates of their own. */
   readonly nodes: readonly string[];
 }
 
@@ -66,7 +69,7 @@ export interface CertificateAsk {
   readonly ips: readonly string[];
   readonly emails: readonly string[];
   readonly uris: readonly string[];
-  /** It has further common names, or alternative names of other types. */
+  /** The request has further common names, or subject alternative names of other types. */
   readonly hasOtherNames?: true;
 }
 
@@ -110,12 +113,12 @@ export interface ControllerRow {
   /** The source of its events where that is not the account. */
   readonly component?: string;
   readonly workers: number;
-  /** Collections, or parts of them, whose caches must be warm before it starts. Every master keeps these. */
+  /** Lists the collections, or parts of them, whose caches must be synced before the controller starts. Every master keeps these caches. */
   readonly reads: readonly (Resource | { readonly of: Resource; readonly scope: InformerScope })[];
   create(context: ControllerContext): RunningController;
 }
 
-/** These keys, whenever the cluster's CA bundle changes. */
+/** Enqueues these keys whenever the cluster's CA bundle changes. */
 export const watchingRootCa = ({ onRootCa }: ControllerOptions, keys: () => readonly string[]): Watch => ({
   start: (enqueue) =>
     onRootCa?.(() => {

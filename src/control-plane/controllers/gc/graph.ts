@@ -100,7 +100,7 @@ export class OwnerGraph {
       if (owner.blockOwnerDeletion && !now?.blockOwnerDeletion) look.push(owner.uid);
     }
     if (old === undefined) for (const dependent of this.dependents(node.uid)) this.#misplaced(dependent, node, look, elsewhere);
-    // On every change: a new list does not show that a finalizer was removed and set again meanwhile.
+    // Check on every change, because a relist does not show that a finalizer was removed and added again.
     if (isForeground(node) || isOrphaning(node)) look.push(node.uid);
     if (isForeground(node) && !(old !== undefined && isForeground(old))) {
       for (const dependent of this.dependents(node.uid)) look.push(dependent.uid);

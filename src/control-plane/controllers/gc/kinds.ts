@@ -2,9 +2,9 @@ import type { OwnerReference } from "../../../kube/meta/index.js";
 import type { Discovered } from "../shared/discovery.js";
 import { groupOf, type Node, type OwnerGraph, spellingsOf } from "./graph.js";
 
-/** What can be said about an owner without a request to the server. */
+/** The result of looking up an owner without a request to the server. */
 export type OwnerLookup =
-  /** The reference cannot be resolved now, which says nothing about its owner. */
+  /** The reference cannot be resolved now, so it is unknown whether its owner exists. */
   | { readonly kind: "unmapped" }
   | { readonly kind: "absent" }
   /** A cluster-scoped object cannot have a namespaced owner. */
@@ -16,7 +16,7 @@ const keyOfKind = (group: string, kind: string): string => `${group}/${kind}`;
 /** Resolves owner references as Kubernetes' REST mapper does: the kind may be in lower case, and must be served in the reference's version. */
 export class OwnerKinds {
   #served = new Map<string, Discovered>();
-  /** A kind that is no longer served keeps its last versions here, because owners that were seen to go may have gone with their CRD. */
+  /** A kind that is no longer served keeps its last versions here, because deleted owners may have been removed together with their CRD. */
   readonly #versions = new Map<string, readonly string[]>();
 
   set(resources: readonly Discovered[]): void {

@@ -21,7 +21,7 @@ const REDISCOVER_MS = 30_000;
 const DEFINITION_SETTLE_MS = 500;
 /** If a kind's server does not answer, the garbage collection of all other kinds continues after this time. */
 const MONITOR_SYNC_MS = 30_000;
-/** Pause after a failure of the first discovery. */
+/** The first discovery is retried after this delay if it fails. */
 const DISCOVER_AGAIN_MS = 1_000;
 /** An owner that exists but that no watch has shown is looked up this often. */
 const UNSEEN_OWNER_MS = 30_000;
@@ -74,12 +74,12 @@ class GarbageCollector implements RunningController {
     for (const { informer } of this.#monitors.values()) void informer.stop();
   }
 
-  /** Watches the kinds that are served now. Returns false if it could not find out which they are. */
+  /** Watches the kinds that are currently served. Returns false if discovery failed. */
   async #rediscover(): Promise<boolean> {
     if (this.#stopped) return false;
     try {
       const { resources, failures } = await discover(this.#x.client);
-      // Watches that began now would never be stopped.
+      // Watches started now would never be stopped.
       if (this.#stopped) return false;
       const wanted = resources.filter((r) => ["list", "watch", "delete"].every((v) => r.verbs.has(v)) && !isIgnored(r));
       this.#kinds.set(resources);

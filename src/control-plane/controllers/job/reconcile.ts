@@ -38,7 +38,7 @@ class JobController implements RunningController {
   readonly #ends = new Map<string, readonly End[]>();
   /** By uid: pods whose finalizer was removed, until the cache shows that. */
   readonly #released = new Set<string>();
-  /** By key: the version of a job that a write of its status has replaced, until the cache shows a later one. */
+  /** Maps each Job's key to the resourceVersion that a status write replaced, until the cache shows a later one. */
   readonly #replaced = new Map<string, string>();
 
   constructor(context: ControllerContext) {

@@ -18,7 +18,7 @@ export const namespaceRow: ControllerRow = {
 const FINALIZER = "kubernetes";
 /** Objects with finalizers are looked at again after this, in seconds. */
 const FINALIZERS_SECONDS = 15;
-/** Pause before the contents are listed. Correctness does not depend on it: the store refuses a creation after the namespace's deletion. */
+/** The delay before the contents are listed. Correctness does not depend on it, because the store rejects creations in a deleted namespace. */
 const SETTLE_MS = 100;
 /** Pause after each change, as in Kubernetes: a client that adds a finalizer again has this long for its work. */
 const CHANGED_MS = 5_000;

@@ -14,7 +14,7 @@ export const GRACE_MS = 50_000;
 export const STARTUP_GRACE_MS = 60_000;
 /** Source: --node-eviction-rate and its secondary, --unhealthy-zone-threshold, --large-cluster-size-threshold. */
 export const EVICTION: EvictionLimits = { perSecond: 0.1, secondaryPerSecond: 0.01, unhealthyShare: 0.55, largeZone: 50 };
-/** A change of taints that was delayed is tried again after this. */
+/** A deferred taint change is retried after this time. */
 export const HELD_MS = 1_000;
 /** Nodes that are written at the same time: concurrent writes share the store's syncs. Source: the range allocator's cidrUpdateWorkers. */
 export const NODE_WRITES = 30;

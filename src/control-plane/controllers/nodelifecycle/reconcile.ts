@@ -219,7 +219,7 @@ class NodeLifecycle implements RunningController {
     this.#done.set(name, { version: resourceVersion, isWritten: patch !== undefined });
     return held;
   }
-  /** True once in each period, and when the node's readiness changes: a node that recovers need not wait for the period's end. */
+  /** Returns true once per period, and when the node's readiness changes, so that a recovered node need not wait for the period to end. */
   #beginCheck(node: Node): boolean {
     const check = { atMs: this.#x.clock.monotonicMs(), isReady: readyOf(node) === "True" };
     const last = this.#checks.get(node.metadata.name);

@@ -20,7 +20,7 @@ const POD = "pod ";
 const CLAIM = "claim ";
 /** Source: kube-controller-manager. */
 const GONE_MAX = 500;
-/** All controllers share the pods' indexes, and the one called "claim" is of volumes. */
+/** All controllers share the pod indexes, and the name "claim" is already used for PVCs. */
 const BY_RESOURCE_CLAIM = "resource claim";
 
 class ResourceClaims implements RunningController {

@@ -29,7 +29,7 @@ const RESYNC_MS = 300_000;
 /** A pod hangs once its time has passed, not when it comes. */
 const LATE_MS = 100;
 
-/** Kinds that other controllers cache anyway. Others are watched only once a quota counts them. */
+/** These kinds are always watched, because other controllers cache them anyway. Others are watched only once a quota counts them. */
 const WATCHED: readonly Resource[] = [
   RESOURCES.pods,
   RESOURCES.services,
@@ -116,7 +116,7 @@ class ResourceQuotas implements RunningController {
     const list = await this.#x.client.metadata(served, namespace).listAll();
     return { of, objects: list.items };
   }
-  /** ConfigMaps are always served, so their cache can be trusted. Those of other kinds may outlive their CRD. */
+  /** ConfigMaps are always served, so their cache can be trusted. The caches of other kinds may outlive their CRD. */
   #onDemand(of: { readonly group: string; readonly resource: string }): Informer<ApiObject> | undefined {
     return nameOf(of) === nameOf(RESOURCES.configMaps) ? this.#watchToo(RESOURCES.configMaps) : undefined;
   }
@@ -127,7 +127,7 @@ class ResourceQuotas implements RunningController {
     if (enqueue === undefined || this.#others.has(nameOf(of))) return informer;
     const watch = watching(informer, (object, { kind }) => (kind === "delete" ? this.#around(object) : undefined));
     this.#others.set(nameOf(of), watch.start(enqueue));
-    // An object that is deleted between a count and the cache's first state causes no event.
+    // An object that is deleted between a count and the cache's initial sync causes no event.
     void informer.synced().then(() => {
       for (const quota of this.#quotas.lister.list()) if (this.#resourcesOf(quota).map(nameOf).includes(nameOf(of))) enqueue(keyOf(quota));
     });

@@ -6,7 +6,7 @@ import type { ControllerContext } from "../framework/types.js";
 type Owner = ApiObject & { readonly spec: { readonly template: PodTemplateSpec } };
 
 /**
- * A standby's caches may lack the last writes of the former leader when it wins the Lease, and no expectation stands for those. Acting on such a
+ * When a standby wins the Lease, its caches may lack the former leader's last writes, and no expectations cover those. Acting on such a
  * cache would create the same pods again.
  */
 export class Takeover {
@@ -21,7 +21,10 @@ export class Takeover {
     this.#endMs = context.clock.monotonicMs() + TAKEOVER_MS;
   }
 
-  /** Call it before creating pods. Throws if the former leader may have worked on the owner, and the server has more than the plan has seen. */
+  /**
+   * Call this before creating pods. Throws if the former leader may have worked on the owner and the server has changes that the plan did
+   * not see.
+   */
   async confirm(owner: Owner, seen: readonly Pod[]): Promise<void> {
     const { client, clock } = this.#x;
     const { namespace, name, uid, resourceVersion, creationTimestamp } = owner.metadata;

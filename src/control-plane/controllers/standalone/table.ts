@@ -5,8 +5,9 @@ import { claimProtectionRow } from "../volumeprotection/claims.js";
 import { podRemoverRow } from "./pod-remover.js";
 
 /**
- * What an API server can run where there is no controller manager and no kubelet, as in envtest. Each name brings what it needs to finish its
- * work: admission puts a finalizer on every PVC, which would keep a namespace, or an owner that is deleted in the foreground, forever.
+ * An API server can run these controllers without a controller manager or kubelet, as in envtest. Each name includes the controllers that
+ * it depends on: admission puts a finalizer on every PVC, which would block the deletion of a namespace, or a foreground deletion,
+ * forever.
  */
 export const STANDALONE_CONTROLLERS: ReadonlyMap<string, readonly ControllerRow[]> = new Map([
   ["garbage-collector", [garbageCollectorRow, claimProtectionRow]],

@@ -67,7 +67,7 @@ class ClaimProtection implements RunningController {
   }
 }
 
-/** The pods of a namespace according to the server. One list frees all claims whose deletion was seen before it was asked for. */
+/** Lists a namespace's pods from the server. One list can release all PVCs whose deletion was seen before the list was requested. */
 class LivePods {
   readonly #client: RestClient;
   /** Counts lists. */
@@ -88,7 +88,7 @@ class LivePods {
     const { namespace = "", uid } = claim.metadata;
     const hasUser = (pods: readonly Pod[]): boolean => pods.some((pod) => usesClaim(pod, claim));
     const last = this.#last;
-    // A user in an earlier list proves nothing: it may be gone by now, and then no further event comes for the claim.
+    // A pod in an earlier list proves nothing: it may be gone by now, and then no further event arrives for the PVC.
     if (last?.namespace === namespace && last.turn > (this.#seen.get(uid) ?? this.#turn) && !hasUser(last.pods)) return false;
     const turn = ++this.#turn;
     const { items } = await this.#client.resource<Pod>(RESOURCES.pods, namespace).list();

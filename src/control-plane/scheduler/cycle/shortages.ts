@@ -3,9 +3,9 @@ import type { Amounts } from "./amounts.js";
 import type { NodeInfo } from "./node-info.js";
 import type { PodInfo } from "./pod-info.js";
 
-/** The numbers behind "Insufficient cpu", as quantities. Kubernetes' own reasons have none. */
+/** Holds the quantities behind a reason such as "Insufficient cpu". Kubernetes' own reasons include no numbers. */
 export interface Shortage {
-  /** The reason that they belong to. */
+  /** The scheduling reason that these numbers explain. */
   readonly reason: string;
   readonly resource: string;
   readonly asked: string;
@@ -16,13 +16,13 @@ export interface Shortage {
   readonly share: number;
   /** The node would be too small without any other pod. */
   readonly exceedsNode: boolean;
-  /** "asks for 500m, has 200m free of 4" */
+  /** A summary such as "asks for 500m, has 200m free of 4". */
   readonly text: string;
 }
 
 const INSUFFICIENT = "Insufficient ";
 
-/** For those of the reasons that are about an amount. */
+/** Returns a shortage for each reason that concerns an amount. */
 export function shortagesOf(pod: PodInfo, node: NodeInfo, reasons: readonly string[]): readonly Shortage[] {
   return reasons.flatMap((reason) => {
     if (reason === "Too many pods") return [shortageOf(reason, "pods", [1, node.pods.size, node.maxPods])];

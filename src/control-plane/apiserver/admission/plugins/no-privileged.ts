@@ -4,7 +4,7 @@ import { listOf } from "../pods.js";
 import type { AdmissionPlugin } from "../types.js";
 
 const TEMPLATE = "spec.template.spec";
-/** Where each resource has the spec of a pod. */
+/** Maps each resource to the path of its pod spec. */
 const POD_SPECS: Readonly<Record<string, string>> = {
   "/pods": "spec",
   "/podtemplates": "template.spec",
@@ -21,7 +21,7 @@ const CONTAINERS = ["containers", "initContainers", "ephemeralContainers"];
 const childAt = (object: JsonObject, path: string): JsonObject =>
   path.split(".").reduce((at, key) => (at[key] ?? {}) as JsonObject, object);
 
-/** kube-apiserver without --allow-privileged. There it is a rule of validation, so the error has that form. */
+/** Acts like kube-apiserver without --allow-privileged. That enforces the rule in validation, so this returns a validation error. */
 export const noPrivileged: AdmissionPlugin = {
   name: "NoPrivileged",
   concerns: among(Object.keys(POD_SPECS), { operations: ["CREATE", "UPDATE"], subresources: ["", "ephemeralcontainers"] }),

@@ -55,7 +55,7 @@ export const certificateSubject: AdmissionPlugin = {
 function subjectFault(base64: string): string | undefined {
   const parsed = parseRequest(Buffer.from(base64, "base64").toString("latin1"));
   if (parsed.kind === "wrong") return `failed to parse CSR: ${parsed.why}`;
-  // In wider characters or in BER the group would be read as another one here.
+  // With wider string types or BER, the group could be misread here as a different one.
   if (!hasPlainSubject(parsed))
     return "the subject is not in DER, or has strings of another type than UTF8String, PrintableString, TeletexString and IA5String";
   if (!requestedNames(parsed).organizations.includes("system:masters")) return undefined;
