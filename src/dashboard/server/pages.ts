@@ -9,11 +9,11 @@ const TYPES: Readonly<Record<string, string>> = {
   ".css": "text/css; charset=utf-8",
   ".svg": "image/svg+xml",
 };
-/** Scripts come from here alone, so text of users that got into the page as markup could not run. */
+/** Scripts may only come from this origin, so that user input that reached the page as markup could not run. */
 const POLICY = [
   "default-src 'none'",
   "script-src 'self'",
-  // xterm.js writes style elements and attributes, and takes no nonce. Styles cannot load anything from other origins.
+  // xterm.js writes style elements and attributes, and does not support a nonce. Styles cannot load anything from other origins.
   "style-src 'self' 'unsafe-inline'",
   "img-src 'self' data:",
   "connect-src 'self'",

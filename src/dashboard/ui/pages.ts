@@ -3,7 +3,7 @@ import type { IconName } from "./parts/icon.jsx";
 
 /** One row a page: the navigation, the keys and the palette are made of it. */
 export interface Page {
-  /** Behind #/ in the address; more may follow it. Its icon has the same name. */
+  /** The path follows #/ in the URL, and may be followed by more segments. It also names the page's icon. */
   readonly path: IconName;
   readonly title: string;
   /** What it is for, in a few words. */

@@ -2,7 +2,7 @@ import type { Clock } from "../../lib/host/index.js";
 import type { Place } from "../network/index.js";
 import type { ServiceRule } from "../proxy/rules/index.js";
 
-/** Clients that are remembered, for all Services together. Above this, the one that has been silent longest is forgotten. */
+/** At most this many clients are remembered for all Services together. Beyond that, the least recently seen one is evicted. */
 const CLIENTS_MAX = 65_535;
 
 /** Keeps each client with one endpoint of a Service that has `sessionAffinity: ClientIP`. */

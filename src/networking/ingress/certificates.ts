@@ -13,18 +13,18 @@ export class Certificates {
   readonly #changed: () => void;
   readonly #named: NamedSecrets | undefined;
   #secrets: Informer<Secret> | undefined;
-  /** `named`: for a node that may not read all secrets. */
+  /** `named` is given for a node that may not read all Secrets. */
   constructor(informers: InformerFactory, changed: () => void, named?: NamedSecrets) {
     this.#informers = informers;
     this.#changed = changed;
     this.#named = named;
   }
-  /** Before anything is asked of these, by NAMESPACE/NAME. */
+  /** Call this before looking up these Secrets, which are given as NAMESPACE/NAME. */
   async follow(keys: readonly string[]): Promise<void> {
     if (this.#named !== undefined) await this.#named.follow(keys);
     else if (keys.length > 0) await this.load();
   }
-  /** Before anything is asked of any of them. */
+  /** Loads all TLS Secrets. Call this before looking up arbitrary ones. */
   async load(): Promise<void> {
     if (this.#secrets === undefined) {
       this.#secrets = this.#informers.of<Secret>(RESOURCES.secrets, { fieldSelector: TLS_SECRETS });

@@ -15,7 +15,7 @@ export async function ensureIngressClass(client: RestClient): Promise<void> {
     const { items } = await classes.listAll();
     const annotations = items.length === 0 ? { [DEFAULT_CLASS]: "true" } : {};
     await classes.create({ metadata: { name: INGRESS_CLASS, annotations }, spec: { controller: CONTROLLER } }).catch((failure: unknown) => {
-      // A master that has just lost its Lease may have been faster.
+      // A master that has just lost its Lease may have created it first.
       if (!isAlreadyExists(failure)) throw failure;
     });
   }

@@ -25,11 +25,11 @@ export interface IngressOptions extends ServicesOptions {
   readonly address: string;
   /** This node's address in its own network, where pods of all nodes reach it. */
   readonly ownAddress: string;
-  /** False: the node may read only the secrets that Ingresses name. */
+  /** If this is false, the node may read only the Secrets that Ingresses name. */
   readonly readsSecrets: boolean;
-  /** False: the node may not read the Gateway API, and serves only Ingresses. */
+  /** If this is false, the node may not read the Gateway API, and serves only Ingresses. */
   readonly readsGateways: boolean;
-  /** Takes the ports that are open. The masters write the status of Ingresses from them. */
+  /** Reports the open ports, from which the masters write the status of Ingresses. */
   report(ports: Pick<PortReport, "ingress" | "gateways">): void;
 }
 const GATHER_MS = 50;
@@ -65,7 +65,7 @@ export class IngressController {
   /** Waits for the next time that all is applied. */
   #applied = (): void => {};
   #isClosed = false;
-  /** The last problem that was logged for the pods' entrances. Without nftables it never ends, and must not fill the log. */
+  /** Remembers the last logged problem with the pods' entrances. Without nftables it is permanent, and must not flood the log. */
   #podsProblem = "";
 
   constructor(options: IngressOptions) {
@@ -177,8 +177,8 @@ export class IngressController {
     return this.#ownAddresses.has(gateway) || (isServedInternally && reportedPlace(gateway) !== "machine");
   }
   /**
-   * On a rootless node, the pods' network has the machine's address too, and no privileged ports. Pods reach a Gateway there at its listener's own
-   * port, which is all that its status can tell them. Returns false if a port could not be opened.
+   * On a rootless node, the pod network has the machine's address too, and no privileged ports. Pods reach a Gateway there at its
+   * listener's own port, which is the only one that its status shows. Returns false if a port could not be opened.
    */
   async #serveForPods(ports: Ports, atMachine: readonly PlannedGateway[], { open }: OpenPorts): Promise<boolean> {
     if (this.#open === undefined || this.#options.network.isMachine) return true;
@@ -230,7 +230,7 @@ export class IngressController {
     if (owner !== undefined) throw new Error(`the service ${owner} of the type LoadBalancer has it`);
     return listenOnMachine(network, { address: "0.0.0.0", port }, accept);
   }
-  /** Entrances in the node's own network. Their clients know the listener's port, whichever one is open here. */
+  /** Creates entrances in the node's own network. Their clients use the listener's port, whichever port is really open. */
   #innerEntrances(front: HttpFront, placeFor: (port: number) => Place): Entrances {
     return new Entrances({
       ...{ front, certificate: (at, host) => this.#certificate(at, host) },

@@ -2,12 +2,12 @@ import { RESOURCES, type Secret } from "../../kube/api/index.js";
 import { type Informer, InformerFactory, type InformerFactoryOptions, pause } from "../../kube/client/index.js";
 
 export const TLS_SECRETS = "type=kubernetes.io/tls";
-/** Each is a watch of its own. */
+/** The number is limited because each Secret needs its own watch. */
 export const NAMED_SECRETS_MAX = 500;
-/** A Secret that is not read by then holds up no route: its arrival is a change. */
+/** Routes wait at most this long for a Secret. If it arrives later, that counts as a change. */
 const READ_MS_MAX = 2_000;
 
-/** Watches TLS Secrets one by one: a node's certificate allows that for those that Ingresses name, and for no others. */
+/** Watches TLS Secrets individually, because a node's certificate allows access only to those that Ingresses name. */
 export class NamedSecrets {
   readonly #options: InformerFactoryOptions;
   readonly #changed: () => void;
@@ -18,7 +18,7 @@ export class NamedSecrets {
     this.#changed = changed;
   }
 
-  /** `keys`: NAMESPACE/NAME of all that are needed from now on. */
+  /** `keys` lists all Secrets that are needed from now on, as NAMESPACE/NAME. */
   async follow(keys: readonly string[]): Promise<void> {
     const wanted = new Set(this.#isClosed ? [] : [...new Set(keys)].slice(0, NAMED_SECRETS_MAX));
     for (const [key, { informers }] of this.#watched) {

@@ -13,7 +13,7 @@ export interface OwnAddressesOptions {
 const MANAGER = "trimast-gateway";
 const nameOf = ({ metadata }: Gateway): string => `gateway-${metadata.uid}`;
 
-/** Addresses in the cluster, by services without a selector, for Gateways that do not listen on the machine. They go with their Gateways. */
+/** Gives cluster IPs to Gateways that do not listen on the machine, using Services without a selector. These are deleted with their Gateways. */
 export class OwnAddresses {
   readonly #options: OwnAddressesOptions;
   /** What was written, by the name of the service. */

@@ -31,7 +31,7 @@ export const PORTS = { http: 80, https: 443 };
 /** Writes at a time. */
 const AT_ONCE = 8;
 
-/** Says in the status of Gateways and routes, and with events for Ingresses, what became of them. */
+/** Reports results in the status of Gateways and routes, and as events for Ingresses. */
 export class Reports {
   readonly #options: ReportsOptions;
   readonly #problems: Problems;
@@ -50,7 +50,7 @@ export class Reports {
     const { gateways, address, nodeName, ownAddresses } = this.#options;
     this.#problems.tell(ingresses.map((ingress) => [ingress, this.#problemsOf(ingress, machine)]));
     if (gateways.objects() === undefined) return;
-    // One node writes for all: several would overwrite each other's status without end.
+    // Only one node writes the status, because several would overwrite each other endlessly.
     const nodes = this.#gatewayNodes();
     if ((nodes[0]?.name ?? nodeName) !== nodeName) return;
     await gateways.reportClasses();
@@ -76,7 +76,7 @@ export class Reports {
       ...certificates.map((message) => ({ reason: "CertificateNotUsable", message }) as const),
     ];
   }
-  /** The live nodes that serve Gateways, by name. */
+  /** Returns the live nodes that serve Gateways, sorted by name. */
   #gatewayNodes(): readonly { readonly name: string; readonly address: string; readonly ports: readonly number[] }[] {
     const nodes = this.#options.informers.of<Node>(RESOURCES.nodes).lister.list();
     const serving = nodes.flatMap((node) => {

@@ -12,7 +12,7 @@ export interface ServicesOptions {
   readonly clock: Clock;
   readonly random: Random;
   readonly informers: InformerFactory;
-  /** The Services that this node answers itself. */
+  /** The Services that this node serves itself. */
   readonly ownServices: OwnServices;
   /** Returns the same object until something in it changes. */
   nodePlace(): NodePlace;
@@ -38,7 +38,7 @@ export class Services {
   readonly #options: ServicesOptions;
   readonly #slices: Lister<EndpointSlice>;
   readonly #affinity: SessionAffinity;
-  /** A Service may have thousands of endpoints, which are too many to go through for each request. */
+  /** Rules are cached, because a Service may have thousands of endpoints, which are too many to scan for each request. */
   readonly #rules = new WeakMap<ServicePort, CachedRule>();
 
   constructor(options: ServicesOptions) {
@@ -107,7 +107,7 @@ function withoutFailed(endpoints: readonly Place[], failed: readonly Place[]): r
 const isReady = ({ conditions }: Endpoint): boolean => conditions?.ready !== false;
 const isServing = ({ conditions }: Endpoint): boolean => conditions?.serving === true;
 
-/** The addresses whose endpoints passed `test` in the old slice, and no longer do. */
+/** Returns the addresses whose endpoints passed `test` in the old slice and no longer do. */
 function lostAddresses(old: EndpointSlice, now: EndpointSlice | undefined, test: (endpoint: Endpoint) => boolean): readonly string[] {
   const passing = (slice: EndpointSlice | undefined) => (slice?.endpoints ?? []).filter(test).flatMap(({ addresses }) => addresses);
   const remaining = new Set(passing(now));

@@ -2,27 +2,27 @@ import { type Clock, DelayedTask, type Log } from "../../lib/host/index.js";
 import type { NodeNetwork } from "./node-network.js";
 import { NFT_MS, Ruleset, Serial } from "./ruleset.js";
 
-/** Pause between two checks of what other programs may remove: it is back within kube-proxy's 30 s. */
+/** The interval between checks for state that other programs may remove. It is restored within kube-proxy's 30 s. */
 export const RECHECK_MS = 10_000;
 const LISTING = { timeoutMs: NFT_MS, outputBytesMax: 256 * 1024 * 1024 };
 
 interface Wanted {
   /** Commands that create the whole table, or replace it. */
   readonly commands: () => string;
-  /** How nft lists it, once that is known. */
+  /** Caches the table as nft lists it. */
   listing?: string;
 }
 
-/** A table of nftables that other programs may remove or change, as Debian's nftables.service does at each reload. */
+/** Maintains an nftables table that other programs may remove or change, as Debian's nftables.service does at each reload. */
 export class KeptTable {
-  /** Its family and name: `ip trimast`. */
+  /** The table's family and name, such as `ip trimast`. */
   readonly id: string;
   readonly #network: NodeNetwork;
   readonly #ruleset: Ruleset;
   readonly #serial = new Serial();
   #wanted: Wanted | undefined;
   #isAway = false;
-  /** The ruleset's `foreignTransactions` when the table was last written whole, or found to be right. */
+  /** The ruleset's `foreignTransactions` when the table was last replaced or verified. */
   #verifiedAt: number | undefined;
 
   constructor(network: NodeNetwork, id: string) {
@@ -31,11 +31,11 @@ export class KeptTable {
     this.id = id;
   }
 
-  /** The kernel is known not to have the wanted rules. */
+  /** Returns whether the desired rules are known to be missing from the kernel. */
   get isAway(): boolean {
     return this.#isAway;
   }
-  /** `changes` lead from the last call's table to this one. Without them, or if the kernel refuses them, the table is replaced. */
+  /** `changes` is the difference from the previous call's table. Without it, or if the kernel rejects it, the table is replaced. */
   write(commands: () => string, changes?: string): Promise<void> {
     return this.#serial.run(async () => {
       const canChange = changes !== undefined && this.#wanted !== undefined && !this.#isAway;
@@ -49,7 +49,7 @@ export class KeptTable {
     return this.#serial.run(async () => {
       this.#wanted = undefined;
       this.#isAway = false;
-      // It may not exist.
+      // The table may not exist.
       await this.#ruleset.load(`delete table ${this.id}\n`).catch(() => {});
     });
   }
@@ -57,14 +57,14 @@ export class KeptTable {
   /** Replaces the table if it differs from the wanted one, and returns whether it did. */
   async repair(): Promise<boolean> {
     if (this.#wanted === undefined) return false;
-    // With thousands of Services a comparison takes seconds, and their changes wait for the listing.
+    // Compare only after a foreign transaction: with thousands of Services it takes seconds, and their changes wait for the listing.
     const foreign = await this.#ruleset.foreignTransactions();
     if (foreign !== undefined && foreign === this.#verifiedAt && !this.#isAway) return false;
     const seen = await this.#serial.run(async () => this.#wanted && { wanted: this.#wanted, listing: await this.#list() });
     if (seen === undefined) return false;
     const { wanted, listing } = seen;
     if (listing !== undefined && !this.#isAway) {
-      // Not in turn: changes of Services need not wait for it.
+      // This runs outside the queue, so that changes of Services need not wait for it.
       wanted.listing ??= await this.#listInEmptyNetwork(wanted);
       if (listing === wanted.listing) {
         this.#verifiedAt = foreign;
@@ -82,7 +82,7 @@ export class KeptTable {
     const { exitCode, stdout } = await this.#network.try(["nft", `list table ${this.id}`], LISTING);
     return exitCode === 0 ? comparable(stdout) : undefined;
   }
-  /** nft prints rules in other words than it reads, and a listing after our own write could already have a foreign change. */
+  /** Computes the expected listing. nft prints rules differently than it reads them, and listing the real table could include a foreign change. */
   async #listInEmptyNetwork({ commands }: Wanted): Promise<string> {
     const command = ["unshare", "--net", "sh", "-c", 'nft -f - && nft "list table $0"', this.id];
     return comparable((await this.#network.run(command, { ...LISTING, input: commands() })).stdout);
@@ -100,7 +100,7 @@ export class KeptTable {
   }
 }
 
-/** Chains and sets are listed in the order of their creation, and the kernel fills the sets of session affinity. */
+/** Normalizes a listing: chains and sets are listed in creation order, and the kernel fills the sets for session affinity. */
 function comparable(listing: string): string {
   const blocks = listing.slice(listing.indexOf("\n") + 1, listing.lastIndexOf("\n}")).split("\n\n");
   const isDynamic = (block: string): boolean => block.includes("\n\t\tflags dynamic");

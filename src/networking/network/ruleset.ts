@@ -25,7 +25,7 @@ export class Serial {
   }
 }
 
-/** The nftables rules of one network. It counts this process's transactions, to tell whether another program has made any. */
+/** Wraps the nftables rules of one network. It counts this process's transactions, to detect those of other programs. */
 export class Ruleset {
   static readonly #all = new WeakMap<NodeNetwork, Ruleset>();
   readonly #network: NodeNetwork;
@@ -48,7 +48,7 @@ export class Ruleset {
       this.#ownTransactions++;
     });
   }
-  /** Stays the same while no other program changes a rule. Undefined if it cannot be read, as on a machine without Perl. */
+  /** The result stays the same while no other program changes a rule. It is undefined if it cannot be read, as on a machine without Perl. */
   foreignTransactions(): Promise<number | undefined> {
     return this.#serial.run(async () => {
       const printed = await this.#network.run(["perl", "-e", PRINT_GENERATION]).catch(() => undefined);

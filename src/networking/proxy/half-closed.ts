@@ -1,12 +1,12 @@
 import type { NodeNetwork } from "../network/index.js";
 
 const FILE = "/proc/sys/net/netfilter/nf_conntrack_tcp_timeout_close_wait";
-/** Source: kube-proxy. */
+/** kube-proxy sets the same value. */
 const CLOSE_WAIT_SECONDS = 3_600;
 
 /**
- * The kernel forgets a half-closed connection after a silent minute, and with it how its addresses are translated: an answer that comes later is lost.
- * An existing larger value is not lowered.
+ * The kernel forgets an idle half-closed connection after a minute, including its address translation, so a later response is lost. An
+ * existing larger value is not lowered.
  */
 export async function keepHalfClosed(network: NodeNetwork): Promise<void> {
   const { stdout } = await network.run(["cat", FILE]);

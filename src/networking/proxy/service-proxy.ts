@@ -36,9 +36,9 @@ export interface ServiceProxyOptions {
   readonly nodeName: string;
   /** The node's address. */
   readonly address: string;
-  /** Ports of the machine for the health of all this, and for its mode and metrics; undefined: there are none. */
+  /** The machine's ports for the proxy's health check, and for its mode and metrics. If this is undefined, none are opened. */
   readonly ports?: { readonly health: number; readonly status: number };
-  /** Rules of Services or NetworkPolicies are known to be missing from the kernel. */
+  /** Returns whether rules of Services or NetworkPolicies are known to be missing from the kernel. */
   readonly lacksRules: () => boolean;
   /** Stays as it is. */
   readonly own: OwnServices;
@@ -137,7 +137,7 @@ export class ServiceProxy {
     });
     const { ports, plane, network, log } = this.#options;
     const failed = ({ message }: Error): void => log.info("half-closed connections keep the kernel's time limit", { why: message });
-    // The kernel has the setting once a rule needs it.
+    // The sysctl exists only once a rule needs connection tracking.
     if (!plane.listens) await keepHalfClosed(network).catch(failed);
     if (ports === undefined || !this.#opensPorts) return;
     await Promise.all([this.#healthServer.open(ports.health), this.#statusServer.open(ports.status)]);
@@ -149,7 +149,7 @@ export class ServiceProxy {
   openPorts(): void {
     this.#opensPorts = true;
   }
-  /** The node as the current rules see it. It is the same object until something in it changes. */
+  /** Returns the node as the current rules see it. The object stays the same until something in it changes. */
   place(): NodePlace {
     return this.#here ?? this.#place();
   }

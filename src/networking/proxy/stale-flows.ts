@@ -6,7 +6,7 @@ const FLOWS_MAX = 256;
 
 type Rules = readonly ServiceRule[];
 interface Flow {
-  /** undefined: any of the node's, at a node port. */
+  /** Undefined stands for any of the node's addresses, at a node port. */
   readonly address: string | undefined;
   readonly port: number;
   readonly backend: Backend;
@@ -18,7 +18,10 @@ function flowsOf({ clusterIp, externalIps, balancerIps, port, nodePort, serving 
   ];
   return serving.flatMap((backend) => fronts.map((front) => ({ ...front, backend })));
 }
-/** Those that began before the service had the address, and so were never translated. A cluster IP has none: its whole range is dropped. */
+/**
+ * Returns the flows that began before the Service had the address, and so were never translated. A cluster IP has none: its whole range is
+ * dropped.
+ */
 function earlyFlowsOf({ externalIps, balancerIps, port, nodePort }: ServiceRule, nodeAddress: string): readonly Flow[] {
   const fronts = [
     ...[...externalIps, ...balancerIps].map((address) => ({ address, port })),
@@ -26,7 +29,7 @@ function earlyFlowsOf({ externalIps, balancerIps, port, nodePort }: ServiceRule,
   ];
   return fronts.map((front) => ({ ...front, backend: front }));
 }
-/** The UDP flows of `rules` that `others` lack. */
+/** Returns the UDP flows of `rules` that `others` lack. */
 function flowsOnlyOf(rules: Rules, others: Rules, of: (rule: ServiceRule) => readonly Flow[]): readonly Flow[] {
   const keyed = (some: Rules): ReadonlyMap<string, Flow> => {
     const flows = some.filter(({ protocol }) => protocol === "udp").flatMap(of);
@@ -37,8 +40,8 @@ function flowsOnlyOf(rules: Rules, others: Rules, of: (rule: ServiceRule) => rea
 }
 
 /**
- * What a change of the rules leaves behind. kube-proxy compares the kernel's whole table with its endpoints; here the table also has the flows of other
- * nodes and clusters on the machine, with the same service addresses.
+ * Returns the flows that a change of the rules makes stale. kube-proxy compares the whole conntrack table with its endpoints, but here the
+ * table also has the flows of other nodes and clusters on the machine, with the same Service addresses.
  */
 export const staleFlows = (before: Rules, now: Rules, nodeAddress: string): readonly Flow[] => [
   ...flowsOnlyOf(before, now, flowsOf),

@@ -14,7 +14,7 @@ export interface StatusServerOptions {
   families(): readonly Family[];
 }
 
-/** What kube-proxy serves at its `metricsBindAddress`. It asks for no credentials, so it listens on loopback alone. */
+/** Serves the same as kube-proxy's `metricsBindAddress`. It requires no credentials, so it listens only on loopback. */
 export class StatusServer {
   readonly #options: StatusServerOptions;
   readonly #sockets = new HttpSockets(

@@ -24,7 +24,7 @@ export interface NewContainer {
 }
 
 const USER_FILE_BYTES_MAX = 1024 * 1024;
-/** The runtime program mounts the kernel's file systems here first. They hide a volume's source in the root, and a volume would hide them. */
+/** The OCI runtime mounts the kernel's file systems here first. They hide a volume's source in the root, and a volume would hide them. */
 const KERNEL_DIRECTORIES: ReadonlySet<string> = new Set(["dev", "proc", "sys"]);
 
 /** The files of containers: their roots and what is mounted into them. */
@@ -152,9 +152,9 @@ async function seenBy(users: OciUsers, id: string, { podMounts, mounts }: SeenFi
 }
 
 /**
- * What an image declares as a volume is there, also if no layer has it. It can be written in a read-only root too: a mount of its own has its own flags. For a privileged container it lies outside of
- * the root's overlay, since engines in containers lay overlays there, and the kernel takes none on another. Elsewhere the root itself takes what is written.
- * Mounts of the pod cover these.
+ * Creates the volumes that an image declares, even if no layer contains them. They are writable in a read-only root too, because a
+ * separate mount has its own flags. For a privileged container they lie outside the root's overlay, since nested container engines mount
+ * overlays there and the kernel does not allow one on another. Otherwise writes go to the root itself. The pod's mounts take precedence.
  */
 function declaredVolumes(
   root: string,

@@ -41,7 +41,7 @@ const UNKNOWN_CODE = 255;
 const KILL_MS = 10_000;
 /** conmon creates this file in the directory of a container that ran out of memory. */
 const OOM_MARK = "oom";
-/** This file marks a container that its node's shutdown ends. It is empty, so that a disk without free blocks still takes it. */
+/** This file marks a container that its node's shutdown stops. It is empty, so that it can be created on a full disk. */
 const INTERRUPTED_MARK = "interrupted";
 
 /** Containers from their configuration to their removal. */
@@ -200,8 +200,8 @@ export class Containers {
     if (this.#parts.images.find(record.image.ref) === undefined) await this.#parts.images.collect();
   }
   /**
-   * Ends a container as the end of its machine would, and keeps nothing but its record. One that still ran counts as ended unseen whatever its exit
-   * code was: a job that exits with 0 on its stop signal has not done its work.
+   * Stops a container as a machine shutdown would, and keeps only its record. One that was still running counts as having ended unseen,
+   * whatever its exit code: a job that exits with 0 on its stop signal has not done its work.
    */
   async shutDown(id: string, timeoutSeconds: number): Promise<void> {
     const record = this.#records.get(id);
@@ -210,7 +210,7 @@ export class Containers {
     // An earlier call has left only the record. Releasing again would start several programs for nothing.
     if (record.end !== undefined && !existsSync(join(this.directory(id), "config.json"))) return;
     const ownEnd = this.endOf(record);
-    // The mark precedes the signal: if this process dies before it saves the record, the exit code must not decide.
+    // Write the mark before the signal, so that the exit code does not count if this process dies before it saves the record.
     if (ownEnd === undefined) await writeFile(join(this.directory(id), INTERRUPTED_MARK), "").catch(ignoreFullDisk);
     await this.stop(id, timeoutSeconds);
     // Releasing the writable layer first may make room for the record.

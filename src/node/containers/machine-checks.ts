@@ -48,7 +48,7 @@ export async function checkMachine(): Promise<readonly MachineCheck[]> {
 /** Those of ordinary users' nodes are in a network of their own. */
 const readRoutes = (): string => (existsSync(ROUTES) ? readFileSync(ROUTES, "utf8") : "");
 const ROUTES = "/proc/net/route";
-/** That file does not show what added a route. */
+/** Uses `ip route`, because /proc/net/route does not show which program added a route. */
 async function readOwnRanges(): Promise<readonly string[]> {
   const { stdout } = await tryProgram("ip", ["route", "show", "proto", ROUTE_PROTOCOL]).catch(() => ({ stdout: "" }));
   return stdout.split("\n").map((line) => line.split(" ")[0] ?? "");

@@ -18,7 +18,7 @@ export interface PodLink {
 }
 
 interface HostPorts extends Pick<PodLink, "id" | "ports"> {
-  /** Undefined for a pod in the node's network. */
+  /** This is undefined for a pod in the node's network. */
   readonly address: string | undefined;
   readonly secondAddress: string | undefined;
 }
@@ -36,7 +36,7 @@ export class PodNetwork {
   readonly #group: number;
   /** Ports of the machine, by the pod's id: relays where the node's network is another one, and held for the packet filter where it is the machine's. */
   readonly #machinePorts = new Map<string, readonly Listener[]>();
-  /** The rules of host ports, by the pod's id. */
+  /** Holds the rules for host ports by pod ID. */
   readonly #tables = new Map<string, readonly KeptTable[]>();
   #forwards = false;
   #forwardsSecond = false;
@@ -49,7 +49,7 @@ export class PodNetwork {
     return [...this.#tables.values()].flat();
   }
 
-  /** For pods that an earlier process made. A port that another program has by now stays without a holder. */
+  /** Restores the host ports of a pod that an earlier process created. A port that another program has taken meanwhile is not held. */
   async resume(pod: HostPorts): Promise<void> {
     const { id, ports } = pod;
     const hasIpv6 = pod.secondAddress !== undefined;

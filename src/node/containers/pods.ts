@@ -38,7 +38,7 @@ export class Pods {
   /** The pods' IPv6 range; undefined: they have IPv4 addresses only. */
   #second: SecondRange | undefined;
   #lastAddress: string | undefined;
-  /** A second call joins the first: both would write the same record, perhaps after it was removed. */
+  /** Concurrent stops share one promise. Otherwise both would write the same record, perhaps after it was removed. */
   readonly #stopping = new Map<string, Promise<void>>();
   /** Addresses of pods that are being made. */
   readonly #reserved = new Set<string>();

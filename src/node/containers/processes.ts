@@ -82,7 +82,7 @@ export class Processes {
     const { containers } = this.#parts;
     const record = this.#running(id);
     const directory = containers.directory(id);
-    // As with containerd: a client whose input has ended waits for more output only if the container's input has ended too.
+    // As in containerd, a client that has closed its input waits for more output only if the container's input is closed too.
     const input = streams.stdin === undefined ? "0" : record.config.stdinOnce && !record.config.tty ? "1" : "2";
     // Paths of sockets are short, so the program is started beside it.
     const bridge = await startBridge("attach", ["attach", input], { cwd: directory });

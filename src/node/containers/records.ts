@@ -81,7 +81,10 @@ export class Records<T extends { readonly id: string }> {
     await rename(`${path}.new`, path);
     this.#records.set(record.id, record);
   }
-  /** For what another process can find out or do again. On a full disk it is kept in memory alone: pods must end there to free it. Returns false then. */
+  /**
+   * Saves a record that another process could reconstruct. On a full disk it is kept only in memory, so that pods can still end and free
+   * space, and the result is false.
+   */
   async saveIfRoom(record: T): Promise<boolean> {
     const isSaved = await this.save(record).then(() => true, ignoreFullDisk);
     this.#records.set(record.id, record);

@@ -24,7 +24,7 @@ export const runtimeDirectory = (node: string): string | undefined =>
 export async function hasAbandonedPods(node: string): Promise<boolean> {
   const runtime = runtimeDirectory(node);
   if (runtime === undefined || (await isServed(imageSocket(runtime)))) return false;
-  // A container that has ended keeps its mounts and its configuration until it is shut down, also in a stopped sandbox.
+  // An exited container keeps its mounts and configuration until it is shut down, even in a stopped sandbox.
   const containers = await readdir(join(runtime, "containers")).catch(() => []);
   return containers.some((id) => existsSync(join(runtime, "containers", id, "config.json"))) || hasLivePods(runtime);
 }

@@ -16,8 +16,9 @@ const rangeText = (network: number, mask: number): string =>
 const startOf = (address: number, mask: number): number => (address & mask) >>> 0;
 
 /**
- * Other machines, behind a VPN for one, may have the same addresses: while a node with containers runs here, they are out of reach. `routes`: the
- * kernel's table. `ownRanges`: destinations of the routes that nodes added, to the pods of other machines.
+ * Other machines, for example behind a VPN, may use the same addresses, and are unreachable while a node with containers runs here.
+ * `routes` is the kernel's routing table. `ownRanges` holds the destinations of the routes that nodes added for the pods of other
+ * machines.
  */
 export function checkRoutes(routes: string, ownRanges: readonly string[] = []): readonly MachineCheck[] {
   const lines = routes.split("\n").slice(1);

@@ -62,7 +62,7 @@ export interface ContainerRuntimeOptions {
   readonly directory: string;
   readonly clock: Clock;
   readonly log?: Log;
-  /** The version that it reports. */
+  /** The version that the runtime reports. */
   readonly release?: string;
   /** `runc` or `crun`. Default: the one on the path that can work here. */
   readonly program?: string;
@@ -248,8 +248,8 @@ export class ContainerRuntime implements CriApi {
     await this.#removeSupervisorGroup(supervisors, pod.config.cgroupParent === "" ? undefined : dirname(supervisors));
   }
   /**
-   * Ends a pod as the end of its machine would. No process or mount is left, but the records stay: from them the next kubelet learns which containers
-   * have run. Containers get `timeoutSeconds` after their stop signal.
+   * Stops a pod as a machine shutdown would. No process or mount is left, but the records stay, so that the next kubelet knows which
+   * containers have run. Containers get `timeoutSeconds` after their stop signal.
    */
   async shutDownPodSandbox(id: string, timeoutSeconds: number): Promise<void> {
     if (!this.#pods.has(id)) return;

@@ -1,7 +1,7 @@
 import { ProgramError } from "../../lib/host/programs/index.js";
 import { asRootOfOwnIds } from "./volume-archive.js";
 
-// A rootless node's volumes belong to several user ids, so these steps of a restore run as root over all of them. Paths are absolute.
+// A rootless node's volumes belong to several UIDs, so these steps of a restore run as root over all of them. Paths are absolute.
 
 /** tar does not sync what it unpacks. One call for each file system is cheaper than one for each file. */
 export const syncVolumeFolders = (folders: readonly string[]): Promise<void> =>

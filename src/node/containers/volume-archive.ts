@@ -77,13 +77,13 @@ export async function readVolumeIndex(file: string): Promise<VolumeIndex> {
   return index;
 }
 
-/** node/NODE/claims/pvc-NAME: a volume, or the file beside it. */
+/** Accepts only node/NODE/claims/pvc-NAME, which is a volume or the file beside it. */
 function isVolumePath(path: unknown): boolean {
   if (typeof path !== "string" || /[\\\p{Cc}]/u.test(path)) return false;
   const [nodes, node = "", claims, volume = "", ...more] = path.split("/");
   return nodes === "node" && !["", ".", ".."].includes(node) && claims === "claims" && volume.startsWith("pvc-") && more.length === 0;
 }
-/** The archive may have been changed, and its paths are written to and, after a failure, deleted. */
+/** The archive may have been tampered with, and its paths are written to and, after a failure, deleted. */
 function checkPaths(file: string, paths: readonly unknown[]): void {
   // Without names tar would unpack everything.
   if (paths.length === 0) throw new VolumesUnreadable(`${file} names no volumes`);
@@ -122,7 +122,7 @@ export async function unpackVolumes(file: string, { base, paths }: ArchivedFolde
   throw new VolumesUnreadable(`${file}: ${fault}`);
 }
 
-/** A volume that is a link would give its pod whatever the link points to. */
+/** Rejects symbolic links, which would give a pod access to whatever they point to. */
 async function linkFault({ base, paths }: ArchivedFolders): Promise<string | undefined> {
   for (const path of paths) if ((await lstat(resolve(base, path))).isSymbolicLink()) return `${path} is a symbolic link, not a volume`;
   return undefined;

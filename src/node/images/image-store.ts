@@ -49,7 +49,7 @@ export interface NamedManifest {
   readonly replacedNames?: readonly string[];
 }
 export interface ImportedImage extends StoredImage {
-  /** The archive's own names, if it was imported under another. */
+  /** Lists the archive's own names if the image was imported under another name. */
   readonly replacedNames?: readonly string[];
 }
 export interface ImageStoreOptions {
@@ -112,7 +112,7 @@ export class ImageStore {
     return image?.archived.includes(taggedName(parseReference(name)) ?? "") ? image : undefined;
   }
 
-  /** Adds the images of an archive of OCI or Docker. `name` takes the place of the names in it. */
+  /** Adds the images of an OCI or Docker archive. `name` replaces the names in the archive. */
   async import(archive: ByteSource, name?: string): Promise<readonly ImportedImage[]> {
     return this.#arrive(async () => {
       // An archive names an image once for each of its tags.
@@ -158,7 +158,7 @@ export class ImageStore {
     const image = this.find(name);
     if (image === undefined) return;
     this.#images.delete(image.id);
-    // An image that is listed without its blobs is left out at the next start.
+    // A full disk is harmless here: an image that is listed without its blobs is skipped at the next start.
     await this.#save().catch(ignoreFullDisk);
     await this.collect();
   }
@@ -218,7 +218,7 @@ export class ImageStore {
     return merged;
   }
 
-  /** All that is not in the list of images comes from the blobs. Release 0.2.0 checked no types: what it has unpacked stays in use. */
+  /** Reads everything that the image list lacks from the blobs. Release 0.2.0 did not check types, so images that it unpacked stay usable. */
   async #read(named: NamedManifest, { isNew }: { readonly isNew: boolean }): Promise<StoredImage> {
     const { digest, config, layers } = await resolveManifest(this.blobs, named.manifest, this.#platform);
     const other = layers.find((layer) => !isLayer(layer));

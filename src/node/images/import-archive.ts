@@ -109,7 +109,7 @@ function tagsByConfig(images: readonly DockerArchiveImage[]): ReadonlyMap<string
 }
 const HEX_CHARS = 64;
 
-/** A given name takes the place of the archive's own, which need not be valid then. */
+/** An explicit name replaces the archive's own names, which then need not be valid. */
 function named(manifest: Digest, own: readonly string[], name: string | undefined): NamedManifest {
   if (name === undefined) return withNames(manifest, own);
   const given = withNames(manifest, [name]);

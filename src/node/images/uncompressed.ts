@@ -10,7 +10,7 @@ const MAGIC_BYTES = 4;
 /** A frame with more content than this goes through a stream, so that it neither blocks the process nor fills its memory. */
 const SMALL_FRAME_BYTES_MAX = 1024 * 1024;
 
-/** Node.js has this from 22.15 on. */
+/** These functions exist from Node.js 22.15 on. */
 interface NewerZlib {
   readonly createZstdDecompress?: (options: { readonly chunkSize: number }) => Transform;
   readonly zstdDecompressSync?: (frame: Bytes, options: { readonly maxOutputLength: number }) => Buffer;

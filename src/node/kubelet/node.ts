@@ -42,7 +42,7 @@ export interface KubeletOptions {
   readonly address: string;
   /** An absolute path: what the kubelet writes for its pods. */
   readonly root: string;
-  /** The folder in which the node makes volumes for the masters' provisioner. Default: there is none, and all volumes have the paths in their objects. */
+  /** The node creates volumes for the masters' provisioner in this folder. By default there is none, and volumes use the paths in their objects. */
   readonly claims?: string | undefined;
   /** Where containers' logs are, for collectors. Default: in `root`. */
   readonly logs?: LogChoices;
@@ -186,13 +186,13 @@ async function removeLeftovers({ groups, logs, root }: NodeContext, { usualRoot 
   await logs.comeHome();
   if (usualRoot !== undefined) await removeUsualFolders(usualRoot);
 }
-/** The same for a node that ran as root with the built-in runtime, after its process and its pods have ended. Its logs stay. */
+/** Removes the leftovers of a node that ran as root with the built-in runtime, after its process and pods have ended. Its logs are kept. */
 export async function removeMachineLeftovers(node: { readonly nodeName: string; readonly root: string }): Promise<void> {
   await removePodGroups(node);
   await releaseAllLoops(node.root);
   await removeUsualFolders(USUAL_ROOT);
 }
-/** Where exporters look for the sockets of a kubelet that runs as root. */
+/** Exporters look here for the sockets of a kubelet that runs as root. */
 export const USUAL_ROOT = "/var/lib/kubelet";
 /** At this port, or at a free one where another program has it. */
 const serveNear = (options: NodeServerOptions): Promise<NodeServer> =>

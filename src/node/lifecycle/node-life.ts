@@ -24,7 +24,7 @@ export async function startNode(dataDir: string, file: ClusterFile, node: Contai
   await process.ready.finally(() => process.release());
 }
 
-/** `down`: it was down before, and had left no pods. `restarts`: `up` starts its process again, which finds its containers running. */
+/** With `down`, the node was already down and had left no pods. With `restarts`, `up` restarts its process, which finds its containers running. */
 export type KillResult = "killed" | "restarts" | "down";
 /** Ends a node as when a machine loses power: its process is killed, and so are its containers, which would outlive that. */
 export async function killNode(dataDir: string, file: ClusterFile, node: ContainerNode): Promise<KillResult> {
@@ -49,8 +49,8 @@ export async function restartNode(dataDir: string, file: ClusterFile, node: Cont
 }
 
 /**
- * Ends all processes of the cluster that are not masters, and resolves when they are gone: a node shuts its pods down first. They start with the
- * cluster again.
+ * Stops all processes of the cluster except the masters, and resolves when they have exited. A node shuts its pods down first. They start
+ * again with the cluster.
  */
 export async function stopProcesses(dataDir: string): Promise<void> {
   let before: ClusterFile | undefined;
@@ -66,7 +66,7 @@ export async function stopProcesses(dataDir: string): Promise<void> {
   const plans = processPlans(before);
   for (const node of containerNodes(dataDir, before.spec)) {
     const plan = plans.find(({ name }) => name === node.processName);
-    // A process that did not end in order leaves packet filter rules even if it had no pods.
+    // A process that did not exit cleanly leaves packet filter rules behind, even if it had no pods.
     const hasCrashed = [...hadDied, ...killed].some(({ name }) => name === node.processName);
     if (plan !== undefined && (hasCrashed || (await hasLeftPods(dataDir, node)))) await endPods(dataDir, plan).catch(() => {});
   }

@@ -15,7 +15,7 @@ const AGAIN_MS = 2_000;
 const CLASSES_MS_MAX = 5_000;
 const CLASSES_AGAIN_MS = 50;
 
-/** Tells the masters, on the node's own Node, which add-ons it has and which ports it has opened for them. They write all other objects. */
+/** Reports the node's add-ons and their open ports on its own Node object. The masters write all other objects from that. */
 export class NodeAddons {
   readonly #options: NodeAddonsOptions;
   readonly #task: DelayedTask;
@@ -24,7 +24,7 @@ export class NodeAddons {
   #isComplete = false;
   #written = "";
 
-  /** The node is registered. */
+  /** The node must already be registered. */
   constructor(options: NodeAddonsOptions) {
     this.#options = options;
     const failed = ({ message }: Error): void => options.log.warn("cannot report the node's add-ons", { why: message });
@@ -38,7 +38,7 @@ export class NodeAddons {
     this.#ports = { ...this.#ports, ...ports };
     this.#task.after(0);
   }
-  /** All parts have reported. Until then the report of the last process stays, so that a restart takes no address from a Service. */
+  /** Call this once all parts have reported. Until then the previous process's report is kept, so that a restart takes no address from a Service. */
   complete(): void {
     this.#isComplete = true;
     this.#task.after(0);
@@ -48,7 +48,7 @@ export class NodeAddons {
     this.#task.stop();
   }
 
-  /** Resolves when the masters have made the default classes, or after a while: an Ingress that is created before its class gets none. */
+  /** Resolves when the masters have created the default classes, or after a timeout. An Ingress that is created before its class gets none. */
   async untilClassesExist(): Promise<void> {
     const { client, clock } = this.#options;
     const { signal } = this.#stopped;

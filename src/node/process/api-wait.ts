@@ -3,7 +3,7 @@ import { StatusError } from "../../kube/meta/index.js";
 import type { Clock, Log } from "../../lib/host/index.js";
 
 const AGAIN_MS = 50;
-/** Masters that start beside the node are ready by then. After it the wait is logged, and attempts are rarer. */
+/** Masters that start together with the node are ready within this time. After it, the wait is logged and retries slow down. */
 const EAGER_MS = 10_000;
 const LATER_AGAIN_MS = 1_000;
 
@@ -21,17 +21,17 @@ export interface ApiWait extends Wait {
 }
 /** Resolves when the API is ready; rejects with the last reason why it is not. A socket that listens already makes the request wait for its master. */
 export async function untilApiIsReady({ client, ...wait }: ApiWait): Promise<void> {
-  // An authorization mode may keep nodes from this page. A refusal shows that the API answers, too.
+  // An authorization mode may deny nodes this path. A 403 also shows that the API is serving.
   const unlessForbidden = (error: unknown): void => {
     if (!isForbidden(error)) throw error;
   };
   await repeat(wait, (signal) => client.text({ method: "GET", path: "/readyz", signal }).catch(unlessForbidden), isLasting);
 }
-/** Repeats `work` while it fails because no master answers or serves yet. */
+/** Retries `work` as long as it fails because no master is reachable or serving yet. */
 export const untilReachable = <T>(wait: Wait, work: () => Promise<T>): Promise<T> => repeat(wait, work, (error) => !isOutage(error));
 
 const codeOf = (error: unknown): string => String((error as NodeJS.ErrnoException).code ?? "");
-/** Wrong credentials, or another CA: waiting would hide it. */
+/** Wrong credentials or a different CA are permanent errors, which waiting would only hide. */
 const isLasting = (error: unknown): boolean =>
   error instanceof StatusError ? error.status.code === 401 : ["CERT", "SIGNATURE"].some((word) => codeOf(error).includes(word));
 const OUTAGES = ["ECONNREFUSED", "ECONNRESET", "EPIPE", "ETIMEDOUT", "EHOSTUNREACH", "ENETUNREACH", "ENETDOWN", "EAI_AGAIN", "ENOTFOUND"];

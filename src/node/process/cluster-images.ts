@@ -2,8 +2,8 @@ import type { HttpsOptions } from "../../kube/client/index.js";
 import type { Mirror } from "../images/index.js";
 
 /**
- * The masters serve images: those that are named after the address of any master, and, before any other registry is asked, those that people pushed
- * for it. A node shows the certificate or token that it has for the API.
+ * The masters serve the images that are named after any master's address. They also mirror other registries, for images that users pushed
+ * under those names. A node authenticates with its certificate or token for the API.
  */
 export function clusterMirrors(access: HttpsOptions): (registry: string) => readonly Mirror[] {
   const { server, token } = access;

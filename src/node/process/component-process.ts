@@ -38,7 +38,7 @@ async function run(file: string): Promise<void> {
   keepOwnLogShort(file);
   const args = JSON.parse(readFileSync(file, "utf8")) as ProcessArguments;
   if (args.socket !== undefined) await serveControl(args.socket, { "GET /ping": () => ({ pid: process.pid }) });
-  // As at `down`: a node shuts its pods down before it ends.
+  // Use SIGTERM, as `down` does, so that a node shuts its pods down before it exits.
   whenDirectoryIsGone(dirname(dirname(file)), () => process.kill(process.pid, "SIGTERM"));
   const ready = (): void => tell({ kind: "ready" });
   await STARTS[args.component](args as never, ready);

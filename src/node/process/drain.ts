@@ -32,7 +32,7 @@ export async function drainNode(access: HttpsOptions, name: string): Promise<str
   });
 }
 
-/** Resolves with false if the node already was as wanted. */
+/** Resolves to false if the node was already in the desired state. */
 export function setCordon(client: RestClient, name: string, isCordoned: boolean): Promise<boolean> {
   const nodes = client.resource<Node>(RESOURCES.nodes);
   return changeOnce({
@@ -67,9 +67,9 @@ async function evict(client: RestClient, { metadata: { name, namespace, uid, del
     await client.resource<Pod>(RESOURCES.pods, namespace).subresource("POST", name, "eviction", body);
     return undefined;
   } catch (error) {
-    // Gone, or another pod has its name.
+    // The pod is gone, or another pod has taken its name.
     if (isNotFound(error) || isConflict(error)) return undefined;
-    // The next round reads what became of it.
+    // The next round checks what happened to the pod.
     if (isTooManyRequests(error) || outcomeOf(error) === "unknown") return `${name}: ${(error as Error).message}`;
     throw error;
   }

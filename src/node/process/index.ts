@@ -37,7 +37,7 @@ const endpointOf = ({ address }: NodesArguments): Endpoint =>
 /** Kubelets of their own would each have one; with one for thousands, one master would do the work of all. */
 const NODE_CONNECTIONS = 6;
 
-/** Throws StageError. */
+/** Throws StageError for an invalid stages file. */
 export function stagesOf(group: Pick<NodeGroup, "stages">): { readonly stages: readonly Stage[]; readonly warnings: readonly string[] } {
   const files = group.stages.map(
     ({ name, text, isStrict }): StoredStages => (isStrict ? { stages: parseStages(text, name) } : parseStoredStages(text, name)),
@@ -88,7 +88,7 @@ export async function runNodes(args: NodesArguments, ready: () => void = () => {
   const names = Array.from({ length: args.count }, (_, i) => `node-${args.first + i}`);
   const trusted = (ca: string): void => {
     endpoint?.trust(ca);
-    // It reads the front proxy's CA again by itself.
+    // The metrics server reloads the front proxy's CA by itself.
     metrics?.trust(ca).catch(() => {});
   };
   new NodeTrust({ client, clock, random: createNodeRandom(), log, access, kubeconfig: args.kubeconfig, names, trusted });
@@ -132,7 +132,7 @@ export { answeringAddresses, type ServiceAddress } from "./service-address.js";
 export { withClient } from "./with-client.js";
 
 /**
- * Shuts down the pods of the nodes below a root directory, and removes their mounts, links, routes, packet filter rules and cgroups. It runs as root,
- * after their processes have ended. Rejects while one runs. Their files stay: `removeNodes` deletes those.
+ * Shuts down the pods of the nodes below a root directory, and removes their mounts, links, routes, packet filter rules and cgroups. It
+ * runs as root, and rejects if a node's process is still running. The nodes' files are left for `removeNodes` to delete.
  */
 export const clearNodes = async (root: string): Promise<void> => (await import("./clear-machine.js")).clearNodes(root);

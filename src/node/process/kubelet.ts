@@ -41,13 +41,13 @@ export interface KubeletArguments {
   /** Default: true. A machine that people work on may be as full as they like. */
   readonly guardsDisk?: boolean;
   /**
-   * Names of the cluster's nodes on this machine, this one among them. One of them opens the machine's ports for all, and runs the cluster's local
-   * cloud. Default: it opens its own ports.
+   * Returns the names of the cluster's nodes on this machine, including this one. One of them opens the machine's ports for all, and runs
+   * the cluster's local cloud. By default the node opens its own ports.
    */
   readonly machineNodes?: () => readonly string[];
   /** The manager of a cloud gives the node its addresses, id and labels. Default: false. */
   readonly isOfCloud?: boolean;
-  /** Add-ons that are left to other programs. Default: none, or load balancers with `isOfCloud`. */
+  /** These add-ons are left to other programs. The default is none, or load balancers with `isOfCloud`. */
   readonly disabled?: readonly Addon[];
   /** Containers that name no seccomp profile get the runtime's default one. Default: false. */
   readonly seccompDefault?: boolean;
@@ -59,7 +59,7 @@ export interface KubeletArguments {
   readonly credentialProviders?: KubeletOptions["credentialProviders"];
   /** A folder with files of static pods. Default: "manifests" below the node's root. */
   readonly manifests?: string | undefined;
-  /** Masters that start with the node may take so long; what needs no API is done meanwhile. */
+  /** The node waits this long for masters that start with it. Work that needs no API is done meanwhile. */
   readonly apiMsMax: number;
   /** Ends that wait, and with it the start. */
   readonly signal?: AbortSignal;
@@ -80,9 +80,9 @@ export type RuntimeChoice =
 export interface RunningKubelet {
   readonly name: string;
   readonly port: number;
-  /** Resolves when the cluster has its StorageClass and IngressClass, or after a while. */
+  /** Resolves when the cluster has its StorageClass and IngressClass, or after a timeout. */
   untilClassesExist(): Promise<void>;
-  /** Containers go on, unless `endsPods` is set for a node with the built-in runtime. */
+  /** Containers keep running, unless `endsPods` is set for a node with the built-in runtime. */
   stop(options?: { readonly endsPods: boolean }): Promise<void>;
 }
 
@@ -126,7 +126,7 @@ async function openRuntime(
   const { NoRoomError, seedImages } = await import("../images/index.js");
   const unseeded = ({ message }: Error): void => log.warn("cannot take over images from another node", { why: message });
   for (const from of choice.importedAt ?? []) await seedImages(join(options.directory, "images"), from).catch(unseeded);
-  // Under disk pressure a node may have removed all of its images, and must start all the same.
+  // Under disk pressure a node may have removed all of its images, and must still start.
   const hasRun = existsSync(join(options.directory, "images/images.json"));
   const runtime = await ContainerRuntime.open({
     ...options,
@@ -291,7 +291,7 @@ async function endAllPods(
 }
 /** Time for containers to end by themselves when their node stops. */
 const SHUTDOWN_SECONDS = 5;
-/** All of them at once, so that the slowest decides how long it takes. One that cannot be ended does not keep the others. */
+/** Shuts the pods down in parallel, so that only the slowest determines the duration. A failure of one does not block the others. */
 async function shutDownPods(runtime: ContainerRuntime, log: Log, isMeant: (uid: string) => boolean): Promise<void> {
   const pods = (await runtime.listPodSandboxes()).filter(({ identity }) => isMeant(identity.uid));
   const failed = ({ message }: Error): void => log.warn("cannot stop a pod", { why: message });

@@ -9,13 +9,13 @@ import { placeOfUrl } from "../../lib/base/index.js";
 
 const FILE = "masters.json";
 
-/** The addresses of the API for one node: that of its kubeconfig, those of the living masters, and the front, which outlasts them. */
+/** Tracks the API addresses for one node: its kubeconfig's, those of the live masters, and the front, which outlasts them. */
 export class Masters {
   readonly servers: ApiServers;
   readonly #server: string;
   readonly #file: string | undefined;
 
-  /** `directory` keeps the addresses, so that the node starts while the master of its kubeconfig is down. */
+  /** The addresses are saved in `directory`, so that the node can start while the master in its kubeconfig is down. */
   constructor(server: string, directory?: string) {
     this.#server = server;
     this.#file = directory === undefined ? undefined : join(directory, FILE);
@@ -24,7 +24,7 @@ export class Masters {
 
   follow(parts: InformerFactoryOptions): { stop(): Promise<void> } {
     const informers = new InformerFactory(parts);
-    // Masters on loopback publish an address that only looks like one, and a URL with a path is a proxy's.
+    // Masters on loopback publish only a placeholder address, and a URL with a path belongs to a proxy.
     if (isLoopback(placeOfUrl(this.#server).host) || new URL(this.#server).pathname !== "/") return informers;
     const learn = (slice: EndpointSlice): void => {
       try {
@@ -47,7 +47,7 @@ export class Masters {
     if (this.#file !== undefined && others.join() !== before)
       replaceFile(this.#file, `${JSON.stringify({ server: this.#server, others })}\n`);
   }
-  /** Nothing if the file is missing, damaged, or from a kubeconfig with another server: the addresses are learned again. */
+  /** Returns nothing if the file is missing, corrupt, or from a kubeconfig with another server. The addresses are then learned again. */
   #read(): readonly string[] {
     if (this.#file === undefined) return [];
     try {

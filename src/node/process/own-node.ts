@@ -32,7 +32,7 @@ export interface OwnNodePlace {
 export async function runOwnNode(args: OwnNodeArguments, place: OwnNodePlace): Promise<void> {
   const leaving = new AbortController();
   const starting = start(args, place, leaving.signal);
-  // Pods may run before all is started: they must be shut down then too. Without an API there are none.
+  // Pods may run before startup is complete, and must be shut down in that case too. Without an API there are none.
   let isStopping = false;
   // May be called again while pods end: `down` signals this process, and the `up` that it belongs to ends before it.
   const stop = (): void => {
@@ -53,7 +53,7 @@ export async function runOwnNode(args: OwnNodeArguments, place: OwnNodePlace): P
   if (args.attached || place.network !== undefined) process.once("disconnect", stop);
   const { ready } = await starting;
   await ready.catch((error: unknown) => {
-    // The masters stop at the same time: that is no failure, and the pods are being shut down.
+    // During a shutdown the masters stop too. That is not a failure, and the pods are being shut down.
     if (!leaving.signal.aborted) throw error;
     return new Promise(() => {});
   });

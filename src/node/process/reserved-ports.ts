@@ -5,8 +5,8 @@ import { portsOfCluster } from "../../cluster/processes/index.js";
 import type { ReservedPorts } from "../../networking/network/index.js";
 
 /**
- * The ports of masters whose data directory holds the node's root directory or its kubeconfig. A pod or Service would get those of a master
- * that is down, and it could not start again. They are read each time, because masters come and go.
+ * Reserves the ports of masters whose data directory holds the node's root directory or kubeconfig. Otherwise a pod or Service could take
+ * the ports of a master that is down, and keep it from restarting. They are read each time, because masters are added and removed.
  */
 export function mastersPorts({ root, kubeconfig }: { readonly root: string; readonly kubeconfig: string }): ReservedPorts {
   const directories = [...new Set([root, kubeconfig].map((path) => dirname(resolve(path))))];

@@ -13,7 +13,7 @@ interface ReportOptions extends InformerFactoryOptions {
   readonly nodeName: string;
 }
 
-/** Keeps the Node's annotations about this process right, and passes a request for a restart to the worker's service. */
+/** Keeps the Node's annotations about this process up to date, and forwards restart requests to the worker's service. */
 export function reportRun({ client, clock, log, informers, nodeName }: ReportOptions, hasOwnRuntime: boolean): { stop(): Promise<void> } {
   const run = process.env[WORKER_VARIABLE] === undefined ? null : randomUUID();
   const own = { [NODE_ANNOTATIONS.run]: run, [NODE_ANNOTATIONS.release]: hasOwnRuntime ? null : VERSION };
@@ -23,7 +23,7 @@ export function reportRun({ client, clock, log, informers, nodeName }: ReportOpt
     const annotations = nodes.lister.get(nodeName)?.metadata.annotations ?? {};
     if (Object.entries(own).some(([key, value]) => (annotations[key] ?? null) !== value))
       await client.json({ ...patch, body: { metadata: { annotations: own } } });
-    // It goes on: a restored backup brings back the annotations of an earlier run.
+    // Keep checking, because a restored backup brings back the annotations of an earlier run.
     return false;
   };
   const failed = ({ message }: Error): void => log.debug("cannot annotate the Node", { why: message });
@@ -36,7 +36,7 @@ export function reportRun({ client, clock, log, informers, nodeName }: ReportOpt
   return {
     stop: async () => {
       task.stop();
-      // An earlier release, which may start next, would leave it there.
+      // Remove the annotation, because an earlier release, which may start next, would leave it in place.
       const body = { metadata: { annotations: { [NODE_ANNOTATIONS.release]: null } } };
       if (!hasOwnRuntime) await client.json({ ...patch, body, signal: AbortSignal.timeout(WITHDRAW_MS_MAX) }).catch(failed);
     },

@@ -43,7 +43,7 @@ export class ServingCertificate {
   readonly #keeping: DelayedTask;
   #kept: Pair | undefined;
   #used: Pair | undefined;
-  /** The kept one is replaced although it has not expired. */
+  /** If set, the saved certificate is replaced although it has not expired. */
   #isOutdated = false;
   #use: (pair: Pair) => void = () => {};
   constructor(options: ServingOptions) {
@@ -64,11 +64,11 @@ export class ServingCertificate {
     this.#used ??= this.#kept ?? this.#selfSigned();
     return this.#used;
   }
-  /** PEM of the one that the cluster has issued, if there is one. */
+  /** Returns the PEM of the certificate that the cluster issued, if there is one. */
   get issued(): string | undefined {
     return this.#kept?.cert;
   }
-  /** Requests another one now. */
+  /** Requests a new certificate now. */
   replace(): void {
     this.#isOutdated = true;
     this.#keeping.after(0);

@@ -80,7 +80,7 @@ const OWNER: Holder = { kind: "user", name: "kubernetes-admin", groups: ["system
 
 interface Refused {
   readonly why: string;
-  /** Default: 401. */
+  /** The HTTP status defaults to 401. */
   readonly code?: number;
 }
 

@@ -1,6 +1,6 @@
 /** GET /trimast/about: what a report of a fault needs, without secrets. */
 export interface About {
-  /** The cluster's, as `trimast ls` shows it. */
+  /** The cluster's name, as `trimast ls` shows it. */
   readonly name: string;
   readonly version: string;
   readonly node: string;

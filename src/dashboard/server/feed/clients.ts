@@ -4,16 +4,16 @@ import type { ClientFault } from "../../../faults/table/index.js";
 /** The clients of all masters of this machine. */
 export interface ClientsFrame extends ClientsView {
   readonly atMs: number;
-  /** The cluster replays a recording, and takes no faults. */
+  /** This is true if the cluster replays a recording, and so accepts no faults. */
   readonly isReplay: boolean;
 }
 
-/** Below `/trimast/masters/`, so that the rule which allows killing any master allows this, and no narrower one does. */
+/** The path is below `/trimast/masters/`, so that only a rule that allows killing any master also allows this. */
 export const CLIENT_FAULTS_PATH = "/trimast/masters/all/client-faults";
-/** What is posted there. */
+/** The body of a POST to `CLIENT_FAULTS_PATH`. */
 export type FaultOrder = { readonly act: "set"; readonly fault: ClientFault } | { readonly act: "end"; readonly id: string };
 
-/** The arguments of `trimast fault` that set this fault. `more`: flags that are no part of the fault. */
+/** Returns the arguments of `trimast fault` that set this fault. `more` holds additional flags that are not part of the fault. */
 export function faultArguments(fault: ClientFault, more: readonly string[]): readonly string[] {
   const { kind, side, user, target, verb, name, skip, times, revision, delayMs, forMs } = fault;
   const duration = (ms: number | undefined): string | undefined =>

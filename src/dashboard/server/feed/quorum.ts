@@ -13,7 +13,7 @@ export interface QuorumFrame {
   /** Every fault, with the command that ends it. */
   readonly broken: readonly { readonly what: string; readonly fix: string; readonly remedy?: Remedy }[];
 }
-/** What the page can order in place of that command. */
+/** An action that the page can offer instead of the command in `fix`. */
 export type Remedy =
   | { readonly kind: "masters" | "nodes"; readonly act: Act; readonly name: string }
   | { readonly kind: "client"; readonly id: string; readonly user: string };
@@ -25,7 +25,7 @@ export interface NodeFrame {
 export interface MemberFrame {
   readonly name: string;
   readonly state: "running" | "paused" | "unreachable" | "down" | "removed" | "connected";
-  /** It runs on another machine: only connections to it are known, not its state. */
+  /** The member runs on another machine, so only the connections to it are known, not its state. */
   readonly isElsewhere?: boolean;
   /** Absent while it does not answer. */
   readonly now?: MemberNow;
@@ -43,9 +43,9 @@ export interface MemberNow {
   readonly upMs: number;
   readonly walBytes: number;
   readonly links: readonly LinkFrame[];
-  /** A fault was injected into its disk or its clock. */
+  /** A fault was injected into the member's disk or clock. */
   readonly hasOwnFault?: boolean;
-  /** It runs, but cannot serve. */
+  /** The member is running but cannot serve. */
   readonly isSick?: boolean;
 }
 /** From this member to another one. */

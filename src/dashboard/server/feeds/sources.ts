@@ -5,7 +5,7 @@ export interface Source<T> {
   readonly read: () => T | Promise<T>;
   /** Path that a user must be allowed to get, as a rule of RBAC names it. */
   readonly path: string;
-  /** Time between two frames, where a read costs more than the others. */
+  /** Overrides the time between two frames for a source that is expensive to read. */
   readonly frameMs?: number;
 }
 export type Sources = { readonly [T in keyof States]: Source<States[T]> };

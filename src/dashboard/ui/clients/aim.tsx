@@ -15,7 +15,7 @@ const DURATIONS_MS = [0, 5_000, 10_000, 30_000, 60_000, 600_000];
 const ADMIN = "kubernetes-admin";
 const BOTH_SIDES: readonly Side[] = ["api", "store"];
 
-/** A button for each fault of the table. */
+/** Shows a button for each fault that can be aimed at this client. */
 export function Aim({ client }: { readonly client: ClientView }) {
   const sides = client.sides.length > 0 ? client.sides : BOTH_SIDES;
   const [chosen, choose] = useState<Choice>({ user: client.user, side: "api", target: "", delayMs: 3_000, forMs: 0 });

@@ -17,7 +17,7 @@ interface ClientProps {
   readonly mayEnd: boolean;
 }
 
-/** One user: its counts, the faults that it meets, what it did wrong, and its watches. */
+/** Shows one user's counts, active faults, conduct violations and watches. */
 export function Client({ client, frame, mayEnd }: ClientProps) {
   const { user, sides, watches, faults, failedWrites, lastSeenMs } = client;
   const lagMs = lagOf(client);

@@ -1,17 +1,17 @@
 import { type ClientFault, FAULT_KINDS, type Moment, problemOf, rowOf, type Side } from "../../../faults/table/index.js";
 
-/** What the form above the buttons says. */
+/** Holds the values of the form above the buttons. */
 export interface Choice {
   readonly user: string;
   readonly side: Side;
-  /** "": all resources or keys. */
+  /** An empty target means all resources or keys. */
   readonly target: string;
   readonly delayMs: number;
   /** 0: no limit. */
   readonly forMs: number;
 }
 
-/** Faults of connections need a port for one client, which masters do not have. */
+/** Connection faults have no group: they need a dedicated port for the client, which masters do not provide. */
 const GROUPS: Readonly<Record<Moment, string | undefined>> = {
   watch: "Watches and lists",
   list: "Watches and lists",
@@ -26,12 +26,12 @@ const GROUPS: Readonly<Record<Moment, string | undefined>> = {
   connection: undefined,
 };
 
-/** Every fault of the table that the side has, by group, each with as much of the choice as it takes. */
+/** Returns the side's faults by group. Each includes those values of the form that it accepts. */
 export function offersFor({ user, side, target, delayMs, forMs }: Choice): readonly (readonly [string, readonly ClientFault[]])[] {
   const faults = FAULT_KINDS.filter((kind) => rowOf(kind)[side] !== undefined).map((kind): ClientFault => {
     const { needs } = rowOf(kind);
     const fault = { kind, side, user, ...(needs === "delay" && { delayMs }), ...(forMs > 0 && { forMs }) };
-    // The master adds the store's revision.
+    // The revision is only a placeholder for validation. The master fills in the store's revision.
     const takesTarget = problemOf({ ...fault, target, ...(needs === "revision" && { revision: 1 }) }) === undefined;
     return target !== "" && takesTarget ? { ...fault, target } : fault;
   });

@@ -22,13 +22,13 @@ const unseen = (user: string): ClientView => ({
   conduct: [],
 });
 
-/** The programs that use the cluster, and faults to aim at them. Masters observe them while this page is open. */
+/** Lists the cluster's clients and lets the user aim faults at them. The masters observe clients while this page is open. */
 export function Page() {
   const { frame, why } = useFrame("clients");
   const rights = useRights({ aim: { verb: "post", path: CLIENT_FAULTS_PATH } });
   const user = query.value.get("user") ?? "";
   const first = frame?.clients[0]?.user;
-  // The choice is written down: a client that comes later must not slip under the buttons.
+  // Pin the selection in the URL, so that a client that appears later does not become the target of the buttons.
   useEffect(() => {
     if (user === "" && first !== undefined) setQuery({ user: first });
   }, [user, first]);

@@ -1,4 +1,4 @@
-/** Strokes in a square of 16. */
+/** The icons are SVG strokes on a 16 by 16 grid. */
 const PATHS = {
   quorum:
     "M8 2a1.8 1.8 0 100 3.6A1.8 1.8 0 008 2M3 10.4a1.8 1.8 0 100 3.6 1.8 1.8 0 000-3.6M13 10.4a1.8 1.8 0 100 3.6 1.8 1.8 0 000-3.6M7 5.5l-3 5M9 5.5l3 5M5 12.2h6",
@@ -15,7 +15,7 @@ const PATHS = {
 } as const;
 export type IconName = keyof typeof PATHS;
 
-/** Beside a text that says the same. */
+/** Icons are hidden from screen readers, because each stands beside an equivalent label. */
 export const Icon = ({ name }: { readonly name: IconName }) => (
   <svg class="icon" viewBox="0 0 16 16" aria-hidden="true">
     <path d={PATHS[name]} />

@@ -1,6 +1,6 @@
 import type { MemberFrame, QuorumFrame } from "../../server/feed/index.js";
 
-/** A master's state in one word, as `trimast status` has it. */
+/** Returns a master's state in one word, as `trimast status` shows it. */
 export function shownState({ state, isElsewhere, now }: MemberFrame): string {
   if (now?.isSick) return "sick";
   return isElsewhere && state === "unreachable" ? "unknown" : state;
@@ -8,7 +8,7 @@ export function shownState({ state, isElsewhere, now }: MemberFrame): string {
 
 export const namesElsewhere = ({ members }: QuorumFrame): readonly string[] => members.filter((m) => m.isElsewhere).map((m) => m.name);
 
-/** Whether writes work, and what may still fail. Masters on other machines may be sick, or have a quorum among themselves. */
+/** Summarizes whether writes work and how many masters may still fail. Masters on other machines may be sick, or have a quorum among themselves. */
 export function summaryOf(frame: QuorumFrame): { readonly text: string; readonly count: string; readonly tone: "good" | "warn" | "bad" } {
   const { leader, up, voters, canLose, members } = frame;
   const count = `${up} of ${voters} masters`;

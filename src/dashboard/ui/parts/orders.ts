@@ -4,7 +4,7 @@ import { ask, askJson } from "../api.js";
 const RESUME_MS = 2_000;
 const RESUMES_MAX = 5;
 
-/** Without an answer the outcome is unknown; the browser's own "Failed to fetch" says neither. */
+/** Replaces the browser's "Failed to fetch", which explains neither that no response arrived nor that the outcome is unknown. */
 function explain(error: Error): never {
   throw error instanceof TypeError ? new Error("The master that was asked did not answer. The order may have been carried out.") : error;
 }

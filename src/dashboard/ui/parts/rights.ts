@@ -13,7 +13,7 @@ export interface Right {
   readonly namespace?: string;
   readonly name?: string;
 }
-/** For what is no object. */
+/** A permission for a non-resource path. */
 interface PathRight {
   readonly verb: string;
   readonly path: string;

@@ -59,7 +59,7 @@ export function useFill(box: Box, lowestPx: number, belowPx = 16): void {
   }, [box, lowestPx, belowPx]);
 }
 
-/** Of the box, in pixels; 0 until it is laid out. */
+/** Returns the box's width in pixels, or 0 until it is laid out. */
 export function useWidth(box: { readonly current: HTMLElement | null }): number {
   const [width, setWidth] = useState(0);
   useLayoutEffect(() => {

@@ -10,13 +10,13 @@ interface Offer {
   readonly act: Act;
   readonly text: string;
   readonly about: string;
-  /** Behind the master's name, when it is done. */
+  /** This text is shown after the master's name when the action has completed. */
   readonly done: string;
   readonly peer?: string;
 }
 type Offers = Readonly<Record<string, readonly Offer[]>>;
 
-/** All that can be done to a master that is stopped. The other groups keep their place, so that the card does not jump. */
+/** Lists the actions for a stopped master. The other groups keep their space, so that the card does not jump. */
 const STOPPED: Readonly<Record<string, Offers>> = {
   paused: { Process: [{ act: "resume", text: "Resume", about: "SIGCONT", done: "resumed" }] },
   down: { Process: [{ act: "start", text: "Start", about: "it catches up with what it missed", done: "started" }] },
@@ -52,14 +52,14 @@ interface Report {
 }
 const NO_REPORT: Report = { text: "", tone: "" };
 const STATE_AFTER: Readonly<Partial<Record<Act, MemberFrame["state"]>>> = { kill: "down", pause: "paused", restart: "down" };
-/** A master is briefly unreachable on its way to any state. */
+/** "unreachable" does not outdate a report, because a master is briefly unreachable on its way to any state. */
 const isOutdated = ({ act }: Report, state: MemberFrame["state"]): boolean =>
   act !== undefined && state !== "unreachable" && state !== (STATE_AFTER[act] ?? "running");
 
 interface ActsProps {
   readonly frame: QuorumFrame;
   readonly member: MemberFrame;
-  /** Keeps this master chosen: otherwise the card follows the leader. */
+  /** Keeps this master selected. Otherwise the card follows the leader. */
   readonly keep: () => void;
 }
 
@@ -69,25 +69,25 @@ export function Acts({ frame, member, keep }: ActsProps) {
   const stopped = STOPPED[state];
   const peers = frame.members.filter((m) => m.name !== name && m.state !== "removed").map((m) => m.name);
   const [asked, setAsked] = useState<string>();
-  const [said, setSaid] = useState(NO_REPORT);
+  const [report, setReport] = useState(NO_REPORT);
   // The master may be started or killed from elsewhere.
-  useEffect(() => setSaid((last) => (isOutdated(last, state) ? NO_REPORT : last)), [state]);
+  useEffect(() => setReport((last) => (isOutdated(last, state) ? NO_REPORT : last)), [state]);
   const act = async (offer: Offer): Promise<void> => {
     keep();
     if (frame.canLose === 0 && frame.leader !== null && STOP_WRITES.includes(offer.act) && asked !== offer.text) {
       setAsked(offer.text);
-      return setSaid({ text: `No other master may fail: this stops all writes. Press "${offer.text}" again to do it.`, tone: "warn" });
+      return setReport({ text: `No other master may fail: this stops all writes. Press "${offer.text}" again to do it.`, tone: "warn" });
     }
     setAsked(undefined);
-    setSaid({ text: "…", tone: "faint" });
+    setReport({ text: "…", tone: "faint" });
     lookClosely();
     const atMs = Date.now();
     try {
       await order(`masters/${name}`, offer.act, offer.peer);
       if (offer.act === "kill") markKill(name, atMs);
-      setSaid({ text: `${name} ${offer.done}`, tone: "", act: offer.act });
+      setReport({ text: `${name} ${offer.done}`, tone: "", act: offer.act });
     } catch (error) {
-      setSaid({ text: (error as Error).message, tone: "bad" });
+      setReport({ text: (error as Error).message, tone: "bad" });
     }
   };
   return (
@@ -96,8 +96,8 @@ export function Acts({ frame, member, keep }: ActsProps) {
         <h2>
           {name} <span class="faint">{roleOf(member)}</span>
         </h2>
-        <p role="status" class={said.tone}>
-          {said.text}
+        <p role="status" class={report.tone}>
+          {report.text}
         </p>
       </header>
       {isElsewhere ? (

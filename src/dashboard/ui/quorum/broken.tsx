@@ -4,7 +4,7 @@ import { order, orderFault } from "../parts/orders.js";
 import { linkToClient } from "../route.js";
 import { lookClosely } from "./pulse.js";
 
-/** Every fault, with a button that ends it where the page can. */
+/** Lists every fault, with a button that ends it if the page can do that. */
 export function Broken({ broken }: Pick<QuorumFrame, "broken">) {
   if (broken.length === 0) return null;
   return (

@@ -10,8 +10,8 @@ export interface LabelPlace {
 }
 
 /**
- * Places the labels of marks, given oldest first, so that none covers another. Kills win, because the other marks are their consequences, and
- * then newer ones. One without room gets `undefined`.
+ * Places the labels of marks, which are given oldest first, so that none overlaps another. Kills have priority, because the other marks
+ * are their consequences, and then newer marks. A label that does not fit gets `undefined`.
  */
 export function placeLabels(
   marks: readonly { readonly x: number; readonly text: string; readonly isKill?: boolean }[],

@@ -10,13 +10,13 @@ const MARGIN = { left: 54, right: 14, top: 50, bottom: 24 } as const;
 const FLOOR = HEIGHT - MARGIN.bottom;
 /** The axis is logarithmic: a usual write and a failover are a hundred times apart. */
 const DECADES = ["1 ms", "10 ms", "100 ms", "1 s", "10 s"] as const;
-/** A young page shows a shorter time, so that its first writes do not crowd in a corner. */
+/** A newly opened page shows a shorter span, so that its first writes are not crowded into a corner. */
 const SPANS_MS = [15_000, 30_000, SHOWN_MS] as const;
 const TICKS = [0, 1, 2, 3] as const;
 
 const yOf = (ms: number): number => FLOOR - (FLOOR - MARGIN.top) * Math.min(1, Math.log10(Math.max(1, ms)) / (DECADES.length - 1));
 
-/** How long this page waits for its own writes, with what happened to the masters meanwhile. */
+/** Charts the latency of this page's own writes, with marks for the masters' events. */
 export function Latency() {
   const place = useRef<HTMLDivElement>(null);
   const width = useWidth(place);
@@ -84,7 +84,7 @@ function Marked({ mark: { text, tone }, x, place }: { readonly mark: Mark; reado
   );
 }
 
-/** Of the very points that are drawn. */
+/** Summarizes exactly the points that are drawn. */
 function Summary({ shown }: { readonly shown: readonly Beat[] }) {
   const last = shown.at(-1);
   if (last === undefined) return <p class="faint">Measuring …</p>;

@@ -3,9 +3,9 @@ import { ask } from "../api.js";
 
 export interface Beat {
   readonly atMs: number;
-  /** How long a write took, with the attempts that failed before it; undefined: this attempt failed. */
+  /** How long a write took, including earlier failed attempts. It is undefined if this attempt failed. */
   readonly ms: number | undefined;
-  /** When the first of those attempts began. */
+  /** When the first of the failed attempts began. */
   readonly failedSinceMs?: number;
 }
 
@@ -38,17 +38,17 @@ const write = (): Promise<boolean> =>
  */
 export function measure(): () => void {
   let isOver = false;
-  // Nothing was measured while another page was open: a line across that time would say otherwise.
+  // Nothing was measured while another page was open, and a line across that gap would be misleading.
   beats.value = [];
   const turn = async (): Promise<void> => {
     let failedSinceMs: number | undefined;
-    // The first one measures how the page loads.
+    // Discard the first write, whose latency would reflect the loading of the page.
     await write();
     while (!isOver) {
       const began = Date.now();
       const isGood = await write();
       const atMs = Date.now();
-      // One beat stands for all failed attempts in a row.
+      // Consecutive failed attempts are merged into one beat.
       const kept = beats.value.filter((beat) => beat.atMs > atMs - SHOWN_MS && beat.ms !== undefined);
       if (!isGood) failedSinceMs ??= began;
       const ms = isGood ? atMs - (failedSinceMs ?? began) : undefined;

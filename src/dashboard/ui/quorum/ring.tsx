@@ -2,7 +2,7 @@ import { useEffect, useRef } from "preact/hooks";
 import type { LinkFrame, MemberFrame, QuorumFrame } from "../../server/feed/index.js";
 import { shownState } from "../parts/masters.js";
 
-/** An ellipse, since screens are wider than high. */
+/** The ring is an ellipse, since screens are wider than they are high. */
 const RADIUS = { x: 140, y: 92 } as const;
 const MARGIN = 48;
 const FLIGHT_MS = 450;

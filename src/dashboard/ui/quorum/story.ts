@@ -5,7 +5,7 @@ import { namesElsewhere, shownState } from "../parts/masters.js";
 export interface Happening {
   readonly atMs: number;
   readonly text: string;
-  /** The same in two words. */
+  /** A two-word version of `text`. */
   readonly label: string;
   readonly tone: "good" | "warn" | "bad";
 }
@@ -36,10 +36,10 @@ export function tell(before: QuorumFrame, now: QuorumFrame): void {
   for (const { label, tone } of [...events].reverse()) addMark(label, tone, Date.now());
 }
 
-/** A happening in the chart. Its time is the browser's, like that of the writes: a master's clock may have been moved. */
+/** An event in the chart. It uses the browser's clock, like the writes, because a master's clock may have been shifted. */
 export type Mark = Omit<Happening, "label"> & { readonly isKill: boolean };
 export const marks = signal<readonly Mark[]>([]);
-/** A kill and the frame that shows its master down are one mark if they are so close. */
+/** A kill and the frame that shows its master down are merged into one mark if they are within this time. */
 const SAME_MS = 5_000;
 
 function addMark(text: string, tone: Mark["tone"], atMs: number): void {

@@ -2,7 +2,7 @@ import { signal } from "@preact/signals";
 import type { About } from "../../server/feed/index.js";
 import { askJson } from "../api.js";
 
-/** The cluster's name and place; undefined for a user who may not read them. */
+/** Holds the cluster's name and location. It stays undefined for a user who may not read them. */
 export const about = signal<About | undefined>(undefined);
 
 export function readAbout(): void {

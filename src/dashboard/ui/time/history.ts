@@ -10,7 +10,7 @@ export interface Known {
   readonly oldest: number;
   readonly newest: number;
   readonly changes: readonly Change[];
-  /** False while there is more to read: `newest` is not the present then. */
+  /** This is false while there is more to read, in which case `newest` is not the current revision. */
   readonly isWhole: boolean;
 }
 export const known = signal<Known | undefined>(undefined);

@@ -21,7 +21,7 @@ const LEFT_OUT = new Set(["events", "leases", "endpointslices", "controllerrevis
 const SETTLED_MS = 150;
 const ROWS_MAX = 100;
 
-/** A namespace ("": all) at a moment, as kubectl get would have printed it then. */
+/** Shows a namespace ("" for all) at a past revision, as `kubectl get` would have printed it then. */
 export function Then({ namespace, moment }: { readonly namespace: string; readonly moment: number | undefined }) {
   const [lists, setLists] = useState<readonly Listed[]>();
   const [why, setWhy] = useState("");

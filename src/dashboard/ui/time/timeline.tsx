@@ -3,7 +3,7 @@ import { count } from "../parts/text.js";
 import { type Known, timeOf } from "./history.js";
 
 const BARS = 96;
-/** Changes know their time to the second. */
+/** The times of changes have a resolution of one second. */
 const BAR_MS_MIN = 1_000;
 
 interface TimelineProps {
@@ -13,7 +13,7 @@ interface TimelineProps {
   readonly choose: (revision: number | undefined) => void;
 }
 
-/** When the changes were made, and the slider that goes through their revisions. */
+/** Shows when the changes were made, with a slider over their revisions. */
 export function Timeline({ known, shown, moment, choose }: TimelineProps) {
   const { oldest, newest, isWhole } = known;
   const isNow = moment >= newest;
@@ -52,7 +52,7 @@ export function Timeline({ known, shown, moment, choose }: TimelineProps) {
   );
 }
 
-/** By time: each revision is one change, so that by revision all bars would be equal. */
+/** Bars are grouped by time. Each revision is one change, so grouping by revision would make all bars equal. */
 function Histogram({ known: { changes }, shown, moment }: Omit<TimelineProps, "choose">) {
   const fromMs = changes.find(({ atMs }) => atMs > 0)?.atMs ?? 0;
   const spanMs = (changes.at(-1)?.atMs ?? 0) - fromMs + 1;

@@ -1,4 +1,4 @@
-/** As `trimast why --json` prints them. */
+/** A shortage in the form that `trimast why --json` prints. */
 export interface Shortage {
   readonly reason: string;
   readonly resource: string;
@@ -43,13 +43,13 @@ function remedyOf({ resource, asked, free, missing, allocatable, share, exceedsN
   return `${lower}free ${missing} of ${resource} by deleting other pods there, or add a node`;
 }
 
-/** All that must change for one node, or for every node. */
+/** Lists everything that must change for one node, or for every node, to accept the pod. */
 export const stepsFor = (refusals: readonly Verdict[], node: string): readonly string[] =>
   refusals.flatMap(({ plugin, reasons, shortages = [] }) =>
     shortages.length > 0 ? shortages.map(remedyOf) : [REMEDIES[plugin]?.(node) ?? `${plugin} says: ${reasons.join(", ")}`],
   );
 
-/** The node with the fewest objections, and among those the one that lacks least. */
+/** Returns the node with the fewest objections and, among those, the smallest shortage. */
 export function closestOf(nodes: readonly NodeVerdict[]): NodeVerdict | undefined {
   const objections = ({ refusals }: NodeVerdict): number => refusals.flatMap(({ reasons }) => reasons).length;
   const lack = ({ refusals }: NodeVerdict): number =>

@@ -11,7 +11,7 @@ export interface ConnectionEvents {
 /** A connection over HTTP/1.1: one request at a time. */
 export class BackendConnection {
   readonly socket: Socket;
-  /** It takes no request after this time. */
+  /** The connection accepts no request after this time. */
   endMs: number;
   idleUntilMs: number;
   readonly #events: ConnectionEvents;

@@ -35,7 +35,7 @@ export class BackendConnections {
     this.#isClosed = true;
     for (const { socket } of this.#all) socket.destroy();
   }
-  /** Closes the idle connections now, and the others after their current requests. Requests that wait are rejected, and choose again. */
+  /** Closes the idle connections now, and the others after their current requests. Waiting requests are rejected, and choose another endpoint. */
   retire(): void {
     this.#retirements++;
     for (const { reject } of this.#waiting.splice(0)) reject(new Error("its endpoint is no longer ready"));

@@ -98,7 +98,7 @@ async function tryEndpoints<T>(first: Backend, connect: (to: Backend) => Promise
     }
   }
 }
-/** The protocol stays, because the request has already been prepared for it. */
+/** Chooses another endpoint but keeps the protocol, because the request has already been prepared for it. */
 function reselect(to: Backend, failed: readonly Place[]): Backend {
   if (to.reselect === undefined) return to;
   const next = to.reselect(failed);

@@ -26,13 +26,13 @@ export const REQUEST_MS_MAX = 0;
 /** HTTP/1.1 connections to one backend. */
 export const BACKEND_SOCKETS_MAX = 1_024;
 export const BACKEND_IDLE_SOCKETS_MAX = 256;
-/** After this, a connection over HTTP/1.1 gets no further requests. An endpoint may be a load balancer, which only spreads new connections. */
+/** An HTTP/1.1 connection gets no further requests after this time, because an endpoint may be a load balancer that only spreads new connections. */
 export const BACKEND_CONNECTION_MS = 60_000;
 /** Parts of a body up to this size are copied, so that they travel with what stands before them. */
 export const JOINED_BYTES_MAX = 64 * 1024;
-/** HTTP/2 connections to one backend. Another one is opened while all have streams, because a backend limits the streams of each. */
+/** Limits the HTTP/2 connections to one backend. Another is opened while all are in use, because a backend limits the streams of each. */
 export const BACKEND_SESSIONS_MAX = 16;
-/** After this, an HTTP/2 connection gets no further streams, for the same reason as over HTTP/1.1. */
+/** An HTTP/2 connection gets no further streams after this time, for the same reason as with HTTP/1.1. */
 export const BACKEND_SESSION_MS = 60_000;
-/** Attempts to connect for one request, each to another endpoint if the Service has enough of them. */
+/** A request tries to connect this many times, each time to another endpoint if the Service has enough. */
 export const CONNECT_TIMES = 3;

@@ -10,9 +10,9 @@ interface Session {
   readonly opening: Promise<ClientHttp2Session>;
   /** Also those that wait until it is open. */
   streams: number;
-  /** It takes no further streams, and is closed after its last one. */
+  /** A retired session accepts no further streams, and is closed after its last one. */
   isRetired: boolean;
-  /** Takes it out of the sessions that new streams may use. */
+  /** Removes the session from those that new streams may use. */
   forget(): void;
 }
 

@@ -14,14 +14,14 @@ export function exposureOf({ metadata }: Gateway): Exposure {
 }
 export const INVALID_EXPOSURE = `the annotation ${ANNOTATION} must be "internal" or "machine"`;
 
-/** Where the status places a Gateway. Unlike an annotation, the status survives `kubectl replace`. */
+/** Returns where the status places a Gateway. Unlike an annotation, the status survives `kubectl replace`. */
 export function reportedPlace({ status }: Gateway): "internal" | "machine" | undefined {
   const condition = status?.conditions?.find(({ type }) => type === CONDITION);
   if (condition === undefined) return undefined;
   return condition.status === "True" ? "internal" : "machine";
 }
 
-/** The condition that says whether a Gateway has only a cluster IP, and why. */
+/** Builds the condition that reports whether a Gateway has only a cluster IP, and why. */
 export function internalCondition(gateway: Gateway, isInternal: boolean): Said {
   if (!isInternal) return no(CONDITION, "OnMachine", "it listens on all addresses of the machine");
   switch (exposureOf(gateway)) {

@@ -15,9 +15,9 @@ interface Claim {
 }
 
 /**
- * Gateways share the machine's address with Ingress, and with each other as long as no two have the same host at the same port: a request would then
- * belong to both. The oldest ones keep it. `wasInternal` knows of Gateways whose status does not say that they are internal: it may not be
- * written yet, or be from a release without that condition.
+ * Gateways share the machine's address with Ingress, and with each other unless two have the same host and port, which would make a
+ * request ambiguous. The oldest ones keep the address. `wasInternal` identifies internal Gateways whose status does not show that, because
+ * it is not written yet or comes from a release without that condition.
  */
 export function placeGateways(
   gateways: readonly PlannedGateway[],
@@ -27,7 +27,7 @@ export function placeGateways(
   const claims = new Map<number, Claim>(others.map(({ port, isSecure }) => [port, { isSecure, hosts: new Set() }]));
   const atMachine = gateways.filter(({ gateway, listeners }) => {
     const exposure = exposureOf(gateway);
-    // Its routes may rely on being private, so only a declaration moves a Gateway outward.
+    // A Gateway's routes may rely on being private, so only an explicit annotation exposes an internal one.
     const mayBeExposed =
       exposure === "undeclared" ? reportedPlace(gateway) !== "internal" && !wasInternal(gateway) : exposure === "machine";
     if (!mayBeExposed) return false;

@@ -5,7 +5,7 @@ import type { PlannedGateway, PlannedRoute } from "./plan.js";
 import type { Gateway, GatewayClass, HttpRoute } from "./types.js";
 
 export const CONTROLLER = "trimast.dev/gateway";
-/** What the CRD allows in a status. */
+/** The CRD allows at most this many addresses in a status. */
 const ADDRESSES_MAX = 16;
 
 /** `now`: as conditions write times. */
@@ -15,7 +15,7 @@ export function classStatus({ metadata, status }: GatewayClass, now: string): Ga
 
 export interface GatewayPlace {
   readonly address: string | undefined;
-  /** Addresses of other machines that serve it. */
+  /** Lists the addresses of other machines that serve the Gateway. */
   readonly others?: readonly string[];
   /** The address is a cluster IP, and nothing listens on the machine. */
   readonly isInternal: boolean;

@@ -7,7 +7,10 @@ export type Fields = Readonly<Record<string, string | string[] | undefined>>;
 const LINES = /^(?:[!#$%&'*+\-.^_`|~0-9a-z]+:[\t\x20-\x7e\x80-\xff]*\r\n)*$/i;
 const NAME = /^[!#$%&'*+\-.^_`|~0-9a-z]+$/i;
 const VALUE = /^[\t\x20-\x7e\x80-\xff]*$/;
-/** Around a value (RFC 9110, 5.5). `trim()` would also remove the byte 0xA0, and so accept "chunked\xa0" or cut a character of UTF-8. */
+/**
+ * Only these may surround a value (RFC 9110, 5.5). `trim()` would also remove the byte 0xA0, and so accept "chunked\xa0" or cut a UTF-8
+ * character.
+ */
 const BLANKS = " \t";
 /** If one of these fields comes twice, the first counts, as in Node.js: their values are no lists. */
 const SINGLE: ReadonlySet<string> = new Set(

@@ -72,7 +72,7 @@ const clusterIpOf = ({ spec: { clusterIP = "", clusterIPs = [clusterIP] } }: Ser
   clusterIPs.find((ip) => isOf(family, ip));
 const isOf = (family: Family, address: string): boolean => address !== "" && address !== "None" && familyOf(address) === family;
 
-/** Slices of headless services are for names alone, whichever service they name. */
+/** Slices labelled as headless are only for DNS, whichever Service they name. */
 const isProxied = ({ metadata }: EndpointSlice): boolean => metadata.labels?.[HEADLESS_LABEL] === undefined;
 
 export function slicesByService(slices: readonly EndpointSlice[]): ReadonlyMap<string, readonly EndpointSlice[]> {

@@ -33,7 +33,7 @@ export interface ServiceRule {
   readonly outside: Target;
   /** For all other addresses, when this node or one of its pods asks. */
   readonly outsideFromHere: Target;
-  /** Of UDP alone: all that still answer, also those that get no new clients. Their flows go on, as connections of TCP do. */
+  /** For UDP only, this lists all serving backends, including those that get no new clients. Their flows continue, as TCP connections do. */
   readonly serving: readonly Backend[];
   /** False: backends see connections to the other addresses as the node's own, since only this node can translate their answers. */
   readonly keepsClient: boolean;

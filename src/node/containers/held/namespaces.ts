@@ -75,7 +75,7 @@ export async function releaseNamespaces(directory: string): Promise<void> {
   for (const name of ["holder", HOLDER, USERS]) await rm(join(directory, name), { force: true });
 }
 
-/** Each node has a folder there, and each pod of it one below. A stopped pod keeps its folder, but has nothing in the namespaces. */
+/** Each node has a folder in `directory`, with one for each pod below it. A stopped pod keeps its folder, but has nothing in the namespaces. */
 async function hasPods(directory: string): Promise<boolean> {
   for (const node of await readdir(directory)) if (await hasLivePods(join(directory, node, "runtime"))) return true;
   return false;
@@ -86,7 +86,7 @@ export async function hasLivePods(runtime: string): Promise<boolean> {
   for (const id of await readdir(pods).catch(() => [])) if (!(await isStopped(join(pods, id, "pod.json")))) return true;
   return false;
 }
-/** A pod without a readable record may be half made, and counts as running. */
+/** A pod without a readable record may be partly created, and counts as running. */
 const isStopped = (record: string): Promise<boolean> =>
   readRefs<{ readonly isStopped: boolean }>(record).then(
     (pod) => pod?.isStopped === true,

@@ -57,7 +57,7 @@ export class TarReader {
   #rest: Bytes = NO_BYTES;
   /** Extended records of the next entry. The work for an entry depends on its own records, not on those of the archive. */
   readonly #next: Extended = new Map();
-  /** GNU's long name and link of the next entry. As in Go's reader, they take precedence over the records. */
+  /** Holds GNU's long name and link for the next entry. As in Go's reader, they take precedence over the PAX records. */
   readonly #longNames: Extended = new Map();
   #attributes = new Map<string, Bytes>();
   #nextBytes = 0;
@@ -88,7 +88,7 @@ export class TarReader {
     return events;
   }
 
-  /** To be called at the end of the input: throws if an entry is incomplete. As in Go's reader, the last padding may be missing. */
+  /** Call this at the end of the input. Throws if an entry is incomplete, but as in Go's reader, the last padding may be missing. */
   finish(): void {
     const { kind } = this.#state;
     const isBetween = kind === "over" || kind === "padding" || (kind === "header" && this.#rest.length === 0);
@@ -168,7 +168,7 @@ function toHeader(block: Bytes, type: string, extended: Extended): Omit<TarHeade
 function ustarPath(block: Bytes): string {
   const name = textUntilNul(block.subarray(0, 100));
   const magic = latin1(block.subarray(257, 263));
-  // GNU's format has two times where POSIX has the prefix, but Go before 1.8 wrote a prefix there too.
+  // GNU's format has two timestamps where POSIX has the prefix, but Go before 1.8 wrote a prefix there too.
   const hasPrefix = magic === "ustar\0" || (magic === "ustar " && !(isTime(block, 345) && isTime(block, 357)));
   const prefix = hasPrefix ? textUntilNul(block.subarray(345, 500)) : "";
   return prefix === "" ? name : `${prefix}/${name}`;
@@ -230,7 +230,7 @@ function textUntilNul(bytes: Bytes): string {
   return nameText(end < 0 ? bytes : bytes.subarray(0, end));
 }
 
-/** The sum of all bytes, with blanks in place of the sum itself. Some old programs add them as signed bytes, which Go accepts too. */
+/** The checksum is the sum of all bytes, with spaces in place of its own field. Some old programs add signed bytes, which Go accepts too. */
 function checkSum(block: Bytes): void {
   let [sum, highBytes] = [8 * 0x20, 0];
   for (let i = 0; i < block.length; i++) {

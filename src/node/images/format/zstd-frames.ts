@@ -11,7 +11,7 @@ const FRAME = 0xfd2fb528;
 const SKIPPABLE = 0x184d2a50;
 const CHECKSUM_BYTES = 4;
 
-/** True for the first four bytes of a frame, which may be a skippable one. */
+/** Returns whether the first four bytes start a frame, which may be a skippable one. */
 export function beginsZstdFrame(bytes: Buffer): boolean {
   const magic = bytes.length < 4 ? 0 : bytes.readUInt32LE();
   return magic === FRAME || isSkippable(magic);

@@ -22,7 +22,7 @@ export interface RepositoryAccess {
   readonly credentials: RegistryCredentials | undefined;
 }
 
-/** How requests to one host are authorized, after its challenge. */
+/** Holds the authorization for one host, as negotiated after its challenge. */
 type Session = { readonly kind: "basic"; readonly authorization: string } | BearerSession;
 interface BearerSession {
   readonly kind: "bearer";
@@ -32,7 +32,7 @@ interface BearerSession {
   pending?: Promise<Token> | undefined;
 }
 
-/** Answers the challenges of each host separately. Only the repository's own host, and the token service that it names, get the login. */
+/** Handles each host's challenges separately. Only the repository's own host, and the token service that it names, receive the credentials. */
 export class Authorizer {
   readonly #exchange: Exchange;
   readonly #access: RepositoryAccess;
@@ -43,7 +43,7 @@ export class Authorizer {
     this.#access = access;
   }
 
-  /** Sends a request, and once more if the response is a challenge that can be answered. It does not follow redirects. */
+  /** Sends a request, and repeats it once if the response is a challenge that can be met. It does not follow redirects. */
   async send(request: RegistryRequest): Promise<Reply> {
     const authorization = await this.#authorize(request.url);
     const reply = await this.#exchange(request, authorization);

@@ -20,7 +20,7 @@ export class RegistryError extends Error {
   }
 }
 
-/** Timeouts and broken connections may pass. A refused connection, an unknown host or a bad certificate will be the same in a moment. */
+/** Timeouts and broken connections may be transient. A refused connection, an unknown host or a bad certificate would fail again. */
 const TRANSIENT_CODES: ReadonlySet<unknown> = new Set(["ETIMEDOUT", "ECONNRESET", "EPIPE", "EAI_AGAIN"]);
 
 export function toNetworkError(url: URL, error: unknown): RegistryError {

@@ -10,14 +10,14 @@ import { isSuccess, type Reply, readBody, readRegistryError } from "./responses.
 export interface RegistryClientOptions extends ConnectionOptions {
   /** Default: ATTEMPTS_MAX. */
   readonly attemptsMax?: number;
-  /** Default: RETRY_DELAY_MS. */
+  /** This defaults to RETRY_DELAY_MS. */
   readonly retryDelayMs?: number;
 }
 
 /** With these statuses users need the registry's explanation, such as a blocked address or a used-up quota. */
 const EXPLAINED_STATUSES: ReadonlySet<number | undefined> = new Set([403, 429]);
 
-/** Sends requests to a registry: it answers challenges, follows redirects and retries. All methods reject with RegistryError. */
+/** Sends requests to a registry, handling challenges, redirects and retries. All methods reject with RegistryError. */
 export class RegistryClient {
   readonly #options: RegistryClientOptions;
   readonly #authorizer: Authorizer;
@@ -66,7 +66,7 @@ export class RegistryClient {
     }
   }
 
-  /** A response to HEAD has no body. The error of one GET replaces it, if that fails with the same status. */
+  /** A response to HEAD has no body, so this sends one GET and uses its error if it fails with the same status. */
   async #explain(request: RegistryRequest, error: RegistryError): Promise<RegistryError> {
     if (!EXPLAINED_STATUSES.has(error.status)) return error;
     try {

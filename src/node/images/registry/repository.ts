@@ -22,7 +22,7 @@ export interface Mirror {
 }
 export interface Repository {
   readonly client: RegistryClient;
-  /** Ends with `/v2/NAME/`. */
+  /** The URL ends with `/v2/NAME/`. */
   readonly url: URL;
 }
 

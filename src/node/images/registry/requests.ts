@@ -10,7 +10,7 @@ export interface ConnectionOptions {
   readonly dial?: Dial;
   readonly tls?: ClientTls;
   readonly signal?: AbortSignal;
-  /** Default: SILENCE_MS, and UPLOAD_SILENCE_MS for a PUT. */
+  /** This defaults to SILENCE_MS, or to UPLOAD_SILENCE_MS for a PUT. */
   readonly silenceMs?: number;
 }
 export interface RegistryRequest {
@@ -79,7 +79,7 @@ export async function followRedirects(
 
 export const locationOf = ({ url, response }: Reply): URL | undefined => parseHttpUrl(response.headers.location ?? "", url);
 
-/** Returns undefined unless the text is a URL of HTTP or HTTPS. */
+/** Returns undefined unless the string is an HTTP or HTTPS URL. */
 export function parseHttpUrl(text: string, base?: URL): URL | undefined {
   const url = text !== "" && URL.canParse(text, base?.href) ? new URL(text, base) : undefined;
   return url?.protocol === "http:" || url?.protocol === "https:" ? url : undefined;

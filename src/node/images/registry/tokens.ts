@@ -18,7 +18,7 @@ export interface TokenRequest {
 export interface Token {
   /** The value for the header `Authorization`. */
   readonly authorization: string;
-  /** On the clock of `performance.now()`. */
+  /** The expiry time on the clock of `performance.now()`. */
   readonly expiresMs: number;
 }
 

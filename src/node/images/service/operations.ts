@@ -5,7 +5,7 @@ export type NodeImage = Pick<ImportedImage, "id" | "tags" | "digests" | "sizeByt
 /** What people do with the images of a node. */
 export interface NodeImages {
   list(): Promise<readonly NodeImage[]>;
-  /** An archive of OCI or Docker, compressed or not. `name` takes the place of the names in it. */
+  /** Imports an OCI or Docker archive, which may be compressed. `name` replaces the names in the archive. */
   import(archive: ByteSource, name?: string): Promise<readonly NodeImage[]>;
   /** Takes the name away, and the image with its last one. False: there is none. */
   remove(name: string): Promise<boolean>;

@@ -5,7 +5,7 @@ const AUTHENTICATED = "system:authenticated";
 
 /** An apiserver that forwards requests, and is trusted to name their user in headers. */
 export interface FrontProxy {
-  /** The `authorityId` of each of its CAs. */
+  /** Holds the `authorityId` of each of the proxy's CAs. */
   readonly authorities: ReadonlySet<string>;
   /** Common names of its certificates; none: any. */
   readonly allowedNames: readonly string[];

@@ -43,7 +43,7 @@ export class NodeAgent {
   #told = "";
   #toldMs = 0;
   #podCidr: string | undefined;
-  /** As the API has it. */
+  /** The Node's status as it is stored in the API. */
   #shown: Partial<Node["status"]> = {};
   #isReady = false;
   #runtime: (Pick<NodeFacts, "runtime" | "images"> & { readonly answeredMs: number }) | undefined;

@@ -61,7 +61,7 @@ const ownAddresses = (): readonly NetworkInterfaceInfo[] =>
 /** The first address of IPv6 beyond the link; undefined: it has none. */
 export function secondMachineAddress(): string | undefined {
   const all = ownAddresses().filter(({ family, internal, scopeid }) => family === "IPv6" && !internal && !scopeid);
-  // Linux lists the newest first, and one without a subnet may be a virtual address that moves between machines.
+  // Linux lists the newest address first, and a /128 may be a virtual address that moves between machines.
   return (all.find(({ cidr }) => !cidr?.endsWith("/128")) ?? all[0])?.address;
 }
 

@@ -49,8 +49,8 @@ export function capacityOf({ cpus, memoryBytes, diskBytes, hugePages }: Pick<Mac
 
 type Amounts = Readonly<Record<string, string>>;
 /**
- * Administrators advertise extended resources in a node's capacity, and the node makes them allocatable. Returns the changes for that, as a patch.
- * `own`: what the node counts itself.
+ * Administrators advertise extended resources in a node's capacity, and the node makes them allocatable. Returns the patch for that. `own`
+ * holds the resources that the node counts itself.
  */
 export function advertisedChanges(
   { capacity = {}, allocatable = {} }: { readonly capacity?: Amounts; readonly allocatable?: Amounts },

@@ -3,7 +3,7 @@ import { changedResources, containersOf, ownResources } from "../config/index.js
 import type { Rejection } from "./admit.js";
 import { nodeWith, shortageOf, shortageText } from "./room.js";
 
-/** By the names of containers, and under WHOLE_POD what the pod has as a whole. */
+/** Maps container names to their resources. The key WHOLE_POD holds the pod-level resources. */
 export type Allocation = ReadonlyMap<string, ResourceRequirements>;
 
 export const WHOLE_POD = "";
@@ -11,7 +11,7 @@ export const WHOLE_POD = "";
 const wishOf = (pod: Pod): Allocation =>
   new Map([[WHOLE_POD, pod.spec.resources ?? {}], ...containersOf(pod).map(({ name, resources = {} }) => [name, resources] as const)]);
 
-/** The status has sums of the containers too, for what the spec does not set. */
+/** Reads only the pod-level resources that the spec sets. For the others, the status shows the sums of the containers. */
 function wholeIn({ spec, status }: Pod): ResourceRequirements {
   const { requests, limits } = spec.resources ?? {};
   const told = (wish: Amounts, shown: Amounts = {}): Amounts =>

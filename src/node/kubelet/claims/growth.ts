@@ -14,17 +14,18 @@ export interface Grower {
 const IN_PROGRESS = "ControllerResizeInProgress";
 const FAILED = "ControllerResizeError";
 
-/** Whether a bound claim requests more than it has. */
+/** Returns whether a bound PVC requests more than its capacity. */
 export const isGrowing = ({ spec, status }: PersistentVolumeClaim): boolean =>
   status?.phase === "Bound" && Boolean(spec.volumeName) && bytesOf(spec.resources?.requests) > bytesOf(status.capacity);
 
 /**
- * Marks the claim, enlarges the storage, then the volume's capacity, then the claim's. Each step can be repeated, and the claim counts as
- * growing until the last one, so a start after a crash completes the work. Source: kubernetes-csi/external-resizer, expandAndRecover.
+ * Marks the PVC, enlarges the storage, and then updates the capacities of the PV and the PVC. Each step is idempotent, and the PVC counts
+ * as growing until the last, so a restart after a crash completes the work. This follows expandAndRecover in
+ * kubernetes-csi/external-resizer.
  */
 export async function grow(grower: Grower, claim: PersistentVolumeClaim): Promise<void> {
   const volumes = grower.client.resource<PersistentVolume>(RESOURCES.persistentVolumes);
-  // Not from a cache: an outdated capacity could end up in the claim.
+  // Bypass the cache, because an outdated capacity could end up in the PVC.
   const volume = await volumes.get(claim.spec.volumeName ?? "");
   if (!grower.places.made(volume) || volume.spec.claimRef?.uid !== claim.metadata.uid) return;
   // The request may have been lowered after the volume grew, and volumes never shrink.
@@ -45,7 +46,7 @@ export async function grow(grower: Grower, claim: PersistentVolumeClaim): Promis
   grower.events.event(about(claim), "Normal", "VolumeResizeSuccessful", "Resize volume succeeded");
 }
 
-/** Like `markFailed`, it writes only what is new: each write queues the claim again, which would defeat the pause between retries. */
+/** Like `markFailed`, this writes only changes, because each write requeues the PVC and would defeat the backoff between retries. */
 async function markResizing(grower: Grower, claim: PersistentVolumeClaim, storage: string): Promise<PersistentVolumeClaim | undefined> {
   const { allocatedResources, allocatedResourceStatuses } = claim.status ?? {};
   if (allocatedResourceStatuses?.["storage"] === IN_PROGRESS && bytesOf(allocatedResources) === bytesOf({ storage })) return claim;
@@ -65,7 +66,7 @@ async function markFailed(grower: Grower, claim: PersistentVolumeClaim, message:
   await patchStatus(grower, claim, { conditions: [{ ...condition(grower, FAILED), message }] });
 }
 
-/** Undefined: the claim has changed since it was read, and that change queues it again. */
+/** Returns undefined if the PVC has changed since it was read. That change requeues it. */
 async function patchStatus({ client }: Grower, claim: PersistentVolumeClaim, status: object): Promise<PersistentVolumeClaim | undefined> {
   const { name, namespace, resourceVersion } = claim.metadata;
   const claims = client.resource<PersistentVolumeClaim>(RESOURCES.persistentVolumeClaims, namespace);

@@ -24,7 +24,7 @@ export const isHollowClass = (found: StorageClass): boolean => isOwnClass(found)
 
 export const bytesOf = (amounts: Readonly<Record<string, string>> | undefined): bigint =>
   asWhole(parseQuantity(amounts?.["storage"] ?? "0"));
-/** A strategic patch for the status of a claim that has its new size. Source: pkg/volume/util, MarkFSResizeFinished. */
+/** Returns the strategic merge patch for the status of a resized PVC, like MarkFSResizeFinished in Kubernetes' pkg/volume/util. */
 export const grownStatus = (storage: string | undefined): object => ({
   capacity: { storage },
   allocatedResourceStatuses: { storage: null },

@@ -11,14 +11,14 @@ export interface Places {
   make(claim: PersistentVolumeClaim): Promise<Place | { readonly impossible: string }>;
   /** Whether `make` made it here: whatever path an object names, nothing else is removed. */
   made(volume: PersistentVolume): boolean;
-  /** Makes it hold at least `bytes`. Like `make`, it reserves no room. */
+  /** Grows the volume to at least `bytes`. Like `make`, it reserves no disk space. */
   grow(volume: PersistentVolume, bytes: bigint): Promise<void>;
   remove(volume: PersistentVolume): Promise<void>;
   /** Writes down whose volume it is, for one that an earlier release made. */
   note(volume: PersistentVolume): Promise<void>;
 }
 
-/** Volumes on the disks of nodes. `folderOf`: undefined for a node that has none, or cannot be asked now. */
+/** Places volumes on the disks of nodes. `folderOf` returns undefined for a node that has no volume folder or is unreachable. */
 export function nodePlaces(folderOf: (nodeName: string) => VolumeFolder | undefined): Places {
   const folderOn = (nodeName: string): VolumeFolder => {
     const folder = folderOf(nodeName);
@@ -51,7 +51,7 @@ export function nodePlaces(folderOf: (nodeName: string) => VolumeFolder | undefi
   };
 }
 const HOSTNAME = "kubernetes.io/hostname";
-/** A volume belongs to one node, by its name. */
+/** Returns the name of the one node that the volume's affinity selects. */
 function nodeOf({ spec }: PersistentVolume): string {
   const terms = spec.nodeAffinity?.required?.nodeSelectorTerms ?? [];
   return terms.flatMap(({ matchExpressions = [] }) => matchExpressions).find(({ key }) => key === HOSTNAME)?.values?.[0] ?? "";

@@ -28,16 +28,19 @@ export interface ProvisionerOptions {
   readonly hollow: boolean;
 }
 export interface Provisioner {
-  /** To be called when `places` has gained or lost a node. */
+  /** Call this when `places` has gained or lost a node. */
   recheck(): void;
   stop(): Promise<void>;
 }
 const WORKERS = 4;
 const RETRY_MS_MAX = 30_000;
-/** A node that restarts misses the first attempts. */
+/** The first failures are expected, because a restarting node misses the first attempts. */
 const QUIET_TRIES = 10;
 
-/** Makes volumes for claims whose pods run on these nodes, and grows and removes them with their claims. A cluster without storage classes gets one. */
+/**
+ * Provisions volumes for PVCs whose pods run on these nodes, and grows and removes them with their PVCs. A cluster without a StorageClass
+ * gets one.
+ */
 export async function startProvisioner(options: ProvisionerOptions): Promise<Provisioner> {
   const { client, clock, log, places } = options;
   await repeatIfUnknown(() => ensureClass(client, options.hollow));
@@ -105,11 +108,11 @@ async function ensureClass(client: RestClient, hollow: boolean): Promise<void> {
   const wanted = { ...(hollow ? HOLLOW_CLASS : STANDARD_CLASS), allowVolumeExpansion: replaced?.allowVolumeExpansion ?? true };
   await classes.create(wanted).catch(async (error: unknown) => {
     if (!isAlreadyExists(error)) throw error;
-    // Hollow nodes that start at the same time were faster.
+    // Hollow nodes that started at the same time created the class first.
     if (!hollow && replaced === undefined) await ensureClass(client, hollow);
   });
 }
-/** Releases before 0.4.0 left the field out. A value that is there, or that someone writes meanwhile, stays. */
+/** Releases before 0.4.0 omitted `allowVolumeExpansion`. An existing or concurrently written value is kept. */
 async function allowGrowth(client: RestClient, own: StorageClass | undefined): Promise<void> {
   if (own === undefined || own.allowVolumeExpansion !== undefined) return;
   const { name, resourceVersion } = own.metadata;

@@ -4,19 +4,19 @@ import { textResponse } from "../server/responses.js";
 import { isVolumeName, isVolumePath } from "./folder/index.js";
 import type { Made, VolumeFolder } from "./volume-folder.js";
 
-/** Removing a large volume may take longer: the node goes on, and the next attempt finds less to do. */
+/** Removing a large volume may take longer than this. The node then continues, and the next attempt has less to do. */
 const CALL_MS_MAX = 30_000;
 const BYTES_DIGITS_MAX = 30;
 
 /**
- * The volumes of a node, through its endpoint. The masters call the node, so that a node needs no permission for PVs: with that it could give
- * a pod any path of another machine.
+ * Manages a node's volumes through its endpoint. The masters call the node so that it needs no permission for PVs, with which it could
+ * give a pod any path on another machine.
  */
 export function remoteFolder(client: RestClient, nodeName: string): VolumeFolder {
   const call = async (name: string, action: string, query: Readonly<Record<string, string>> = {}): Promise<string> => {
     const path = `/api/v1/nodes/${nodeName}/proxy/volumes/${name}/${action}`;
     return client.text({ method: "POST", path, query, signal: AbortSignal.timeout(CALL_MS_MAX) }).catch((error: Error) => {
-      // Callers take NotFound for an object that is gone, and would not try again.
+      // Hide the status, because callers would take NotFound for a deleted object and not retry.
       throw reasonOf(error) === undefined ? error : new Error(error.message, { cause: error });
     });
   };
@@ -34,7 +34,7 @@ export function remoteFolder(client: RestClient, nodeName: string): VolumeFolder
   };
 }
 
-/** The node's side: POST /volumes/NAME/ACTION. Only the name of a volume is taken from the caller, never a path. */
+/** Serves POST /volumes/NAME/ACTION on the node. The caller supplies only a volume's name, never a path. */
 export async function answerVolumes(
   folder: VolumeFolder,
   [name = "", action]: readonly string[],

@@ -5,10 +5,10 @@ import { refreshLoops } from "../volumes/block.js";
 import { noteOf, noteText } from "./folder/index.js";
 
 export type Made = { readonly path: string } | { readonly impossible: string };
-/** The volumes on one node's disk, by their names. Each call can be repeated. `claim`: NAMESPACE/NAME. */
+/** Manages the volumes on one node's disk by name. Every call is idempotent. `claim` has the form NAMESPACE/NAME. */
 export interface VolumeFolder {
   make(name: string, wanted: { readonly claim: string; readonly bytes: bigint; readonly isDisk: boolean }): Promise<Made>;
-  /** For block devices: a folder has no size of its own. */
+  /** This affects only block devices, because a folder has no size of its own. */
   grow(name: string, bytes: bigint): Promise<void>;
   note(name: string, claim: string): Promise<void>;
   remove(name: string): Promise<void>;

@@ -21,7 +21,7 @@ interface Place {
 /** The part of an image's name that names its registry, and what follows. */
 function placeOf(image: string): Place {
   const [first = "", ...rest] = image.split("/");
-  // Runtimes take a first part with a capital letter for a host too, which must not get the login of Docker Hub.
+  // Runtimes also treat a first component with a capital letter as a host, which must not receive Docker Hub's credentials.
   const isHost = rest.length > 0 && (/[.:A-Z]/.test(first) || first === "localhost");
   const host = isHost ? first : DOCKER_HUB;
   return { host: HUB_NAMES.has(host) ? DOCKER_HUB : host, path: `/${isHost ? rest.join("/") : image}` };

@@ -10,7 +10,7 @@ export const RENEW_TOGETHER_MS = 100;
 export const FIRST_LEASE_MS = 10_000;
 /** A node's status is written this often although nothing changed. Source: the kubelet's nodeStatusReportFrequency. */
 export const NODE_STATUS_MS = 300_000;
-/** Longest pause before a failed write is tried again. A pause that grew with an outage would outlast it by as much again. Ours. */
+/** The maximum backoff for a failed write. Trimast caps it, because a backoff that grew with an outage would outlast it by as much again. */
 export const RETRY_MS_MAX = LEASE_RENEW_MS;
 /** Pods that are worked on at once, by all nodes of a process. Ours. */
 export const POD_WORKERS = 32;

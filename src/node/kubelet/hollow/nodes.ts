@@ -41,7 +41,7 @@ export interface HollowOptions {
   /** Default: localhost, for masters of the same machine. */
   readonly host?: string;
   readonly version: string;
-  /** Trimast's release, which they report as the version of their runtime. */
+  /** The nodes report this Trimast release as the version of their runtime. */
   readonly release?: string;
 }
 
@@ -251,7 +251,7 @@ export class HollowNodes {
     if (refusal !== undefined) return this.#carryOut(pod, key, { kind: "status", status: { ...refusal, startTime: timeText(nowMs) } });
     const { sinceMs, ip } = this.#look(pod, nowMs);
     const hostIp = this.#specs.get(pod.spec.nodeName ?? "")?.address ?? "";
-    // A write of the nodes' former process may land late, with another address. A patch would add ours to it, and be refused for ever.
+    // A write from the nodes' former process may land late, with another IP. A patch would add this one to it, and be rejected forever.
     const podIp = pod.status?.podIP ?? ip;
     const action = planPod(pod, this.#stages, { nowMs, sinceMs, now: timeText(nowMs), podIp, hostIp });
     await this.#carryOut(pod, key, action);

@@ -4,20 +4,20 @@ import { errorAt, expectKeys, expectMapping, readYamlDocuments, type YamlFile } 
 import { STAGES_MAX } from "./limits.js";
 import { type Next, POD_STATES, type Stage } from "./stages.js";
 
-/** A stage that cannot be read; the message has the file, line and column, and says what to write. */
+/** Reports an invalid stage. The message has the file, line and column, and explains how to fix it. */
 export class StageError extends Error {
   override readonly name = "StageError";
 }
 
 export const API_VERSION = "trimast.dev/v1alpha1";
 export const EXIT_CODE_MAX = 255;
-/** The keys of `spec.next`, and the keys of each. */
+/** Maps each key of `spec.next` to the keys that it may contain. */
 const NEXT_KEYS = { running: ["notReady"], waiting: ["reason", "message"], exited: ["code", "reason"], stays: [] } as const;
 export const NEXT_KINDS = ["running", "waiting", "exited", "stays"] as const;
-/** `stays: true`, also as YAML 1.1 spells it. */
+/** Matches the value of `stays: true`, including YAML 1.1's spellings. */
 const TRUE = /^(?:true|yes|y|on)$/i;
 
-/** Declared stages, one YAML document each; they go before the default ones, and the first that matches decides. Throws StageError. */
+/** Parses one stage from each YAML document. They take precedence over the default stages, and the first match wins. Throws StageError. */
 export function parseStages(text: string, file: string): readonly Stage[] {
   const error: YamlFile["error"] = ({ line, col }, message) => new StageError(`${file}:${line}:${col}: ${message}`);
   const read = readYamlDocuments(text);
@@ -101,7 +101,7 @@ function readExitCode(file: YamlFile, exited: YAMLMap): number {
 
 const isEmpty = (node: unknown): boolean => node === undefined || node === null || (isScalar(node) && node.value === null);
 
-/** The mapping under a key; an absent one is empty. Without `keys`, any key is allowed. */
+/** Reads the mapping under a key, or an empty one if it is absent. Without `keys`, any key is allowed. */
 function readSection(file: YamlFile, parent: YAMLMap, name: string, keys?: readonly string[]): YAMLMap {
   const node = parent.get(name, true);
   return isEmpty(node) ? new YAMLMap() : readMapping(file, node, `\`${name}\``, keys);
@@ -122,7 +122,7 @@ function readString(file: YamlFile, map: YAMLMap, name: string): string | undefi
   return isEmpty(node) ? undefined : stringOf(file, node, name);
 }
 
-/** A list, or one of its values alone, as in a cluster's file. */
+/** Accepts a list or a single value, as a cluster's file does. */
 function readStrings(file: YamlFile, map: YAMLMap, name: string): readonly string[] {
   const node: unknown = map.get(name, true);
   if (isEmpty(node)) return [];
@@ -137,7 +137,7 @@ function stringOf(file: YamlFile, node: unknown, name: string): string {
   throw errorAt(file, node, `${name}: YAML reads ${node.source} as ${value}; write it in quotes`);
 }
 
-/** Puts each anchored node in the place of its aliases, without copying it. */
+/** Replaces each alias with its anchored node, without copying it. */
 function resolveAliases(file: YamlFile, document: Document): void {
   const anchors = new Map<string, unknown>();
   const resolve = (node: unknown): unknown => {

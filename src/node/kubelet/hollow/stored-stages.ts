@@ -1,4 +1,4 @@
-// Releases up to 0.3.0 read stages by other rules, and clusters and backups still hold the texts that they took.
+// Releases up to 0.3.0 parsed stages by other rules, and clusters and backups still hold the files that they accepted.
 import { isObject, type Json, type JsonObject } from "../../../kube/meta/index.js";
 import { parseEarlierYaml } from "../../../kube/schema/index.js";
 import { STAGES_MAX } from "./limits.js";
@@ -7,13 +7,13 @@ import { API_VERSION, EXIT_CODE_MAX, NEXT_KINDS, parseStages } from "./stages-fi
 
 export interface StoredStages {
   readonly stages: readonly Stage[];
-  /** Absent if all releases read the text alike. */
+  /** This is absent if all releases interpret the stages in the same way. */
   readonly warning?: string;
 }
 
 /**
- * For a text that an earlier release stored, which nobody can correct. It does not say which release that was, so today's rules go first:
- * they are 0.4.0's too. Throws StageError if no release could read it.
+ * Parses stages that an earlier release stored, which users cannot correct. That release is unknown, so the current rules, which are also
+ * those of 0.4.0, are tried first. Throws StageError if no release could parse them.
  */
 export function parseStoredStages(text: string, file: string): StoredStages {
   const earlier = parseEarlier(text);
@@ -34,7 +34,7 @@ const meaningOf = (stages: readonly Stage[]): string =>
     return isObject(value as Json) ? Object.fromEntries(Object.entries(value as JsonObject).sort()) : value;
   });
 
-/** Undefined if those releases refused it. Their reason is of no use: today's reader reports its own. */
+/** Returns undefined if releases up to 0.3.0 rejected the text. Their error is dropped, because the current parser reports its own. */
 function parseEarlier(text: string): readonly Stage[] | undefined {
   const documents = text.split(/^---\s*$/m).filter((part) => part.trim() !== "");
   try {

@@ -111,8 +111,8 @@ export class LogFolders {
     if (this.#places.containers !== undefined) await rm(join(this.#places.containers, linkName(run)), { force: true });
   }
   /**
-   * Updates the links when the node starts: it creates those of `toLink`, and removes all that are not in `toKeep`. Pass the runs of stopped pods in
-   * `toKeep` only, because their logs may be about to move, and a new link would then lead nowhere.
+   * Updates the links when the node starts: it creates those of `toLink`, and removes all that are not in `toKeep`. Pass the runs of
+   * stopped pods in `toKeep` only, because their logs may be about to move, and a new link would then dangle.
    */
   async relink(toLink: readonly LoggedRun[], toKeep: readonly LoggedRun[] = toLink): Promise<void> {
     const { containers } = this.#places;

@@ -14,7 +14,7 @@ export interface DockerLoginsOptions {
   readonly log: Pick<Log, "warn">;
   /** The first of these folders that has a readable `config.json` is used. */
   readonly folders: readonly string[];
-  /** If there is none, these folders are searched for the older `.dockercfg`. */
+  /** If no `config.json` is found, these folders are searched for the older `.dockercfg`. */
   readonly legacyFolders: readonly string[];
 }
 /** What `docker login` writes. */
@@ -32,7 +32,7 @@ const NO_LOGIN = "credentials not found in native keychain";
 
 export const isUsable = ({ username, password, token }: RegistryCredentials): boolean => username !== "" || password !== "" || token !== "";
 
-/** The logins that `docker login` left, for a node and for the commands that pull and push. */
+/** Reads the credentials that `docker login` stored, for a node and for the commands that pull and push. */
 export class DockerLogins {
   readonly #o: DockerLoginsOptions;
   readonly #file: Memory<DockerFile>;
@@ -43,7 +43,7 @@ export class DockerLogins {
     this.#kept = new Memory(options.clock);
   }
 
-  /** Returns the logins in the order in which they are tried. A file or helper that fails is logged and has none. */
+  /** Returns the logins in the order in which they are tried. A failing file or helper is logged and skipped. */
   async for(image: string): Promise<readonly RegistryCredentials[]> {
     let file = this.#file.get("");
     if (file === undefined) {

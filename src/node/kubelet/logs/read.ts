@@ -57,7 +57,7 @@ async function* chunksOf(path: string, { follow, tailLines }: LogSelection, isAc
   try {
     const { size } = await file.stat();
     let position = tailLines === undefined ? 0 : await tailPosition(file, size, tailLines);
-    // A container may write faster than its log is read: the last three lines would become millions.
+    // Stop at the initial size: if the container writes faster than this reads, the last three lines would become millions.
     const end = follow ? Number.POSITIVE_INFINITY : size;
     let rest: Bytes = new Uint8Array(0);
     let isLeaving = false;

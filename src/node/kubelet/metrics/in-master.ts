@@ -5,10 +5,10 @@ import type { Clock, Log } from "../../../lib/host/index.js";
 import { asksForUsage, type Document, metricsDocument, metricsQuestion } from "./documents.js";
 import { Kubelets } from "./kubelets.js";
 
-/** From the apiserver's cache. */
+/** These lists are served from the API server's cache. */
 const CACHED = { resourceVersion: "0" };
 
-/** Answers requests for metrics.k8s.io that an apiserver has authorized. It keeps nothing but the kubelets' last answers, so every master can do it. */
+/** Serves authorized requests for metrics.k8s.io. Its only state is the kubelets' last responses, so every master can run it. */
 export function usageReader(parts: {
   readonly client: RestClient;
   readonly clock: Clock;
@@ -29,6 +29,6 @@ export function usageReader(parts: {
     return metricsDocument(url, { nodes: () => hollow, pods: () => pods, measured, now });
   };
 }
-/** Kubernetes' own kubelets too. A dead node would make each answer wait for its timeout. */
+/** This includes Kubernetes' own kubelets. Dead nodes are skipped, because every response would wait for their timeout. */
 const isMeasured = (node: Node): boolean =>
   !isHollowNode(node) && isNodeReady(node) && (reportsAddons(node) ? hasAddon(node, "metrics") : !isSwitchedOff(node, "metrics"));

@@ -25,7 +25,7 @@ export interface MetricsOptions {
   readonly name: string;
 }
 export interface MetricsServer {
-  /** Takes another CA bundle for its clients, and reads the front proxy's again. */
+  /** Switches to another CA bundle for clients, and reloads the front proxy's CA. */
   trust(ca: string): Promise<void>;
   close(): Promise<void>;
 }

@@ -8,7 +8,7 @@ export interface Standing {
   readonly init: readonly ContainerStatus[];
   readonly regular: readonly ContainerStatus[];
   readonly hasNetwork: boolean;
-  /** undefined: no rule can ask for it. */
+  /** This is undefined if no restart rule of the pod can restart all containers. */
   readonly restartingAll: boolean | undefined;
   readonly resize: Resize;
   /** Why the node ends the pod although it did nothing wrong. */
@@ -67,7 +67,7 @@ function initialization(pod: Pod, { phase, init, regular }: Standing): Verdict {
     const container = pod.spec.initContainers?.[i];
     return container !== undefined && isSidecar(container) ? status.started !== true : !status.ready;
   });
-  // It stays so while init containers run again, after a restart of all.
+  // A pod stays initialized while its init containers run again after a restart of all containers.
   const wasInitialized = pod.status?.conditions?.some(({ type, status }) => type === "Initialized" && status === "True");
   if (hasBegun || wasInitialized || incomplete.length === 0) return { status: "True" };
   return { status: "False", reason: "ContainersNotInitialized", message: `containers with incomplete status: ${namesText(incomplete)}` };

@@ -33,12 +33,12 @@ function refusalOf(pod: Pod, container: Container, observed: Observed, nowMs: nu
   return crashRefusal(pod, container.name, run);
 }
 
-/** Which resources a run does not have yet as the pod has them. It has the limits of the whole pod where it has none of its own. */
+/** Returns the resources in which a run differs from the pod's spec. A container without its own limits inherits the pod-level ones. */
 export function resizedOf({ spec }: Pod, { resources = {} }: Container, run: ContainerRun, { resize }: Observed): readonly string[] {
   const inForce = (own: ResourceRequirements, whole = spec.resources) => ({ ...own, limits: { ...whole?.limits, ...own.limits } });
   return changedResources(inForce(resources), inForce(resize.applied.get(run.id) ?? resources, resize.appliedWhole.get(run.id)));
 }
-/** The same, or the group of the whole pod is still to change. */
+/** Returns whether the container's resources, or those of the pod's cgroup, still have to change. */
 export function isResized(pod: Pod, container: Container, run: ContainerRun, observed: Observed): boolean {
   const { resources: whole = {} } = pod.spec;
   const isWholeResized = changedResources(whole, observed.resize.appliedWhole.get(run.id) ?? whole).length > 0;

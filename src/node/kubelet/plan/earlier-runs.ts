@@ -2,7 +2,7 @@ import type { ContainerState, ContainerStatus, Pod } from "../../../kube/api/ind
 import { allContainersOf } from "../config/index.js";
 import type { ContainerRun, Observed } from "./types.js";
 
-/** The end of a container that was reported as running and that the runtime does not know. Source: the kubelet. */
+/** The kubelet reports this termination for a container that was running and that the runtime no longer knows. */
 const LOST = {
   exitCode: 137,
   reason: "ContainerStatusUnknown",
@@ -12,9 +12,9 @@ const LOST = {
 const REPORTED_RUNS = 2;
 
 /**
- * Completes what the runtime knows of the time before a restart of the machine, or before the loss of its state. Runs that only the pod's status reports
- * are added, because a container that must run once would otherwise run again. Runs outside the current sandbox cause no back-off: Kubernetes keeps
- * that in memory, where a restart of the machine clears it.
+ * Fills in the runs that the runtime lost in a reboot or with its state. Runs that only the pod's status reports are added, because a
+ * container that must run once would otherwise run again. Runs outside the current sandbox cause no back-off: Kubernetes keeps that in
+ * memory, where a reboot clears it.
  */
 export function withEarlierRuns(pod: Pod, observed: Observed): Observed {
   const { initContainerStatuses = [], containerStatuses = [], ephemeralContainerStatuses = [] } = pod.status ?? {};
@@ -30,7 +30,7 @@ export function withEarlierRuns(pod: Pod, observed: Observed): Observed {
   return { ...observed, runs };
 }
 
-/** The runtime is right wherever it knows a run, and a container that is running is always the latest run. */
+/** The runtime's data wins for every run that it knows, and a running container is always the latest run. */
 function merged(known: readonly ContainerRun[], reported: readonly ContainerRun[]): readonly ContainerRun[] {
   const isLost = ({ id, attempt }: ContainerRun): boolean =>
     known.every((run) => run.id !== id && run.attempt !== attempt && (run.state === "exited" || run.attempt > attempt));

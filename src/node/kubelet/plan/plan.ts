@@ -20,7 +20,7 @@ export function planPod(pod: Pod, seen: Observed, nowMs: number): PodPlan {
   const status = quietMs === undefined ? statusOf(pod, observed, end, nowMs) : undefined;
   return { status, actions, wakeMs: earliest(earliest(wakeMs, quietMs), deadlineMs(pod, nowMs)) };
 }
-/** A kubelet replaces a container whose image has changed in one step, and reports no state in between. Here a replacement that takes long shows. */
+/** A kubelet replaces a container whose image has changed in one step, and reports no intermediate state. Here only a slow replacement is visible. */
 function replacingUntilMs(pod: Pod, observed: Observed, nowMs: number): number | undefined {
   const times = containersOf(pod).flatMap((c) => {
     const [run] = runsOf(observed, c.name);
@@ -210,7 +210,7 @@ function resizeActions(pod: Pod, container: Container, observed: Observed): read
   if (!isRunning(run) || resizing.has(run.id) || stopping.has(run.id) || !isResized(pod, container, run, observed)) return [];
   return [{ kind: "resize", container: container.name, id: run.id }];
 }
-/** Last: a group cannot allow less than one of the containers in it. */
+/** The pod's cgroup is resized last, because it cannot allow less than one of its containers. */
 function groupActions(pod: Pod, observed: Observed, id: string): readonly PodAction[] {
   const isDue = observed.resize.isGroupBehind && observed.operations.resizing.size === 0 && !hasResizedContainer(pod, observed);
   return isDue ? [{ kind: "resizeGroup", id }] : [];
@@ -312,7 +312,7 @@ function statusOf(pod: Pod, observed: Observed, end: End | undefined, nowMs: num
     ...(init.length === 0 ? {} : { initContainerStatuses: init }),
     containerStatuses: regular,
     ...resourcesOf(pod),
-    // What is in force, not what is to come.
+    // During a resize, report the resources that are in force, not the desired ones.
     ...(standing.resize.inProgress && pod.status?.resources && { resources: pod.status.resources }),
     ...(ephemeral.length === 0 ? {} : { ephemeralContainerStatuses: ephemeral }),
   };
@@ -337,7 +337,7 @@ function resourcesOf({ spec }: Pod): Pick<Pod["status"], "resources" | "allocate
   };
 }
 
-/** undefined: no rule can ask for it. */
+/** Returns undefined if no restart rule of the pod can restart all containers. */
 function restartingAll(pod: Pod, observed: Observed): boolean | undefined {
   const allMs = restartAllMs(pod, observed);
   return mayRestartAll(pod) ? containersOf(pod).some((c) => isOutdated(runsOf(observed, c.name)[0], allMs)) : undefined;

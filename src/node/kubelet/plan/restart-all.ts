@@ -16,11 +16,11 @@ export function restartAllMs(pod: Pod, { runs }: Pick<Observed, "runs">): number
 export const mayRestartAll = (pod: Pod): boolean =>
   containersOf(pod).some(({ restartPolicyRules = [] }) => restartPolicyRules.some(({ action }) => action === "RestartAllContainers"));
 
-/** Runs count no more if they were planned before that was known: one that was being started may have begun later. */
+/** A run is outdated if it was planned before the restart of all containers was known, even if it began afterwards. */
 export const isOutdated = (run: ContainerRun | undefined, allMs: number): boolean =>
   run !== undefined && (run.knownAllMs ?? (run.startedMs || run.finishedMs)) < allMs;
 
-/** A kubelet starts all regular containers in one go, so each has run once when the first of them restarts all. These have not had their turn. */
+/** Returns the containers that have not started yet. A kubelet starts all regular containers together, so each runs once before a restart of all. */
 export function leftOut(pod: Pod, observed: Observed): readonly Container[] {
   const allMs = restartAllMs(pod, observed);
   if (!pod.spec.containers.some(({ name }) => isOutdated(observed.runs.get(name)?.[0], allMs))) return [];

@@ -10,7 +10,7 @@ export interface ContainerRun {
   readonly crashes: number;
   /** It was started because all containers of the pod had to run again. */
   readonly isWithAll: boolean;
-  /** The last demand for that which was known when it was planned; 0: none. Releases before 0.4.0 did not note it. */
+  /** The time of the last restart of all containers that was known when this run was planned, or 0. Releases before 0.4.0 did not record it. */
   readonly knownAllMs: number | undefined;
   readonly state: "running" | "exited";
   readonly startedMs: number;
@@ -53,13 +53,13 @@ export interface Refused {
 export interface ResizeView {
   /** What each run was told to keep to, by container id; no entry: what the pod says. */
   readonly applied: ReadonlyMap<string, ResourceRequirements>;
-  /** The same of the resources of the whole pod. */
+  /** Holds the pod-level resources that were applied with each run, by container ID. */
   readonly appliedWhole: ReadonlyMap<string, ResourceRequirements>;
-  /** The group of the whole pod may still allow what the pod had before. */
+  /** The pod's cgroup may still have the limits from before a resize. */
   readonly isGroupBehind: boolean;
   /** Why the pod has not got what it asks for by now. */
   readonly pending: Refused | undefined;
-  /** Why the runtime could not change a container, or the node the group. */
+  /** If set, this explains why a container or the pod's cgroup could not be resized. */
   readonly error: string | undefined;
 }
 /** The node itself ends the pod: something is short, or the file that described it is gone. */
@@ -98,7 +98,7 @@ export interface Operations {
   readonly isPulling: boolean;
   /** Ids of containers that are being stopped, and the seconds that each was given. */
   readonly stopping: ReadonlyMap<string, number>;
-  /** Ids of containers whose limits are being changed, and that of the sandbox while its group's are. */
+  /** Holds the IDs of containers that are being resized, and the sandbox's ID while the pod's cgroup is. */
   readonly resizing: ReadonlySet<string>;
 }
 
@@ -115,7 +115,7 @@ export type PodAction =
   | { readonly kind: "stop"; readonly container: string; readonly id: string; readonly graceSeconds: number; readonly message: string }
   /** The container goes on with other limits. */
   | { readonly kind: "resize"; readonly container: string; readonly id: string }
-  /** All containers have their new limits: the group of the pod gets its own. `id`: of the sandbox. */
+  /** Resizes the pod's cgroup once all containers have their new limits. `id` is the sandbox's ID. */
   | { readonly kind: "resizeGroup"; readonly id: string }
   /** Told once for each key. */
   | { readonly kind: "tell"; readonly key: string; readonly event: PodEvent }

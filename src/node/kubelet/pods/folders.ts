@@ -9,8 +9,8 @@ const POD_FOLDERS = "pods";
 const LOG_FOLDERS = "logs";
 export const podFolder = (root: string, uid: string): string => join(root, POD_FOLDERS, uid);
 /**
- * The number of a container's next run when the runtime has forgotten the earlier ones, as after the loss of its state: counted on from their
- * logs, as a kubelet does. Two runs would write into one file otherwise. Only the last log stays.
+ * Returns the number of a container's next run if the runtime has forgotten the earlier ones, as after the loss of its state. As in a
+ * kubelet, it is derived from their logs, or two runs would write into one file. Only the last log is kept.
  */
 export async function nextAttempt(logs: string, container: string): Promise<number> {
   const folder = join(logs, container);

@@ -1,10 +1,10 @@
-/** undefined or 0: no limit. */
+/** A limit of undefined or 0 means unlimited. */
 export const isLowered = (before: number | undefined, limit: number | undefined): limit is number =>
   Boolean(limit) && (limit ?? 0) < (before || Number.POSITIVE_INFINITY);
 
 /**
- * Under cgroup v2 the kernel takes any limit, and kills processes to keep it. A kubelet also counts cached files as usage; here only those in active use
- * count, since the kernel drops the others.
+ * With cgroup v2 the kernel accepts any limit, and kills processes to enforce it. A kubelet counts all cached files as usage. Here only
+ * the active ones count, since the kernel reclaims the others.
  */
 export function checkUsage(whose: string, limitBytes: number, usedBytes: number | undefined): void {
   if (usedBytes !== undefined && usedBytes < limitBytes) return;

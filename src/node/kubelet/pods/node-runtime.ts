@@ -22,7 +22,7 @@ export function containerRuntime(context: NodeContext, pods: NodePods): Omit<Nod
   };
   const logPath = (pod: Pod, container: string, attempt: number): string =>
     join(context.logs.pathOf(pod.metadata), logName(container, attempt));
-  /** The number of the run whose log is requested. If the runtime has lost a container, the number comes from the pod's status. */
+  /** Returns the number of the run whose log is requested. If the runtime has lost the container, the number comes from the pod's status. */
   const attemptOf = (ref: ContainerRef, previous: boolean): number | undefined => {
     const run = runsOf(ref)[previous ? 1 : 0];
     if (run !== undefined) return run.attempt;

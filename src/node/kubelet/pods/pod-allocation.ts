@@ -38,7 +38,7 @@ export class PodAllocation {
     this.#context = context;
     this.#neighbours = neighbours;
     this.#given = allocationIn(pod);
-    // An earlier process may have ended before the last step.
+    // An earlier process may have exited before it resized the pod's cgroup.
     this.#isGroupBehind = pod.status?.conditions?.some(({ type }) => type === "PodResizeInProgress") === true;
     const { node, others } = isNew(pod) ? neighbours() : { node: undefined, others: [] };
     const pressure = node && refuseUnder(context.pressures(), pod);
@@ -111,9 +111,9 @@ export class PodAllocation {
     const known = new Set([...runs.values()].flatMap((list) => list.map(({ id }) => id)));
     for (const map of [this.#applied, this.#appliedWhole]) for (const id of map.keys()) if (!known.has(id)) map.delete(id);
   }
-  /** Before a container starts. One that was restarted for a resize may get more than the pod's group allows. */
+  /** Call this before a container starts. One that is restarted for a resize may get more than the pod's cgroup allows. */
   async makeRoom(given: Pod): Promise<void> {
-    // A refusal does not keep the container down: the last step meets it again, and reports it.
+    // A failure must not keep the container down. The last step of the resize hits it again, and reports it.
     if (this.#isGroupBehind) await this.#context.groups.widen(given).catch(() => {});
   }
   /** Changes the limits of a container that runs. */
@@ -139,7 +139,7 @@ export class PodAllocation {
     const usage = (await this.#context.cri.listContainerUsage()).find((one) => one.id === id);
     checkUsage(`container "${name}"`, limitBytes, usage?.memoryWorkingSetBytes);
   }
-  /** The last step of a resize. */
+  /** Resizes the pod's cgroup, which is the last step of a resize. */
   async applyToGroup(pod: Pod): Promise<void> {
     const [allocation, given] = [this.#given, this.of(pod)];
     const { groups } = this.#context;

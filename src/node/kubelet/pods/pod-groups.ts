@@ -59,7 +59,7 @@ export class PodGroups {
     return name in CLASSES ? this.#maker.pathIn(this.#root, CLASSES[name as keyof typeof CLASSES]) : this.#root;
   }
 
-  /** Makes the pod's group. */
+  /** Creates the pod's cgroup with its limits. */
   limit(pod: Pod): Promise<void> {
     if (!this.#isUsed && pod.spec.resources?.limits !== undefined)
       this.#o.log.warn("pod-level limits have no effect", { pod: pod.metadata.name, why: "there are no control groups" });
@@ -68,24 +68,24 @@ export class PodGroups {
       this.#o.log.warn("cannot apply pod-level limits", { pod: pod.metadata.name, why: error.message });
     });
   }
-  /** When its containers have their new limits. Rejects if the kernel refuses. */
+  /** Call this once the pod's containers have their new limits. Rejects if the kernel refuses. */
   resize(pod: Pod): Promise<void> {
     return this.#alone("update", async () => {
       const [path, limits] = [this.pathOf(pod), wholeLimitsOf(pod)];
       if (this.#maker.limits(path) === undefined) return;
-      // The group of a container that has ended stays until the container is removed.
+      // The cgroup of an exited container remains until the container is removed.
       if (limits.cpuQuotaMicros !== undefined) await cgroups.liftIdleQuotas(path, limits.cpuQuotaMicros);
       await this.#set(pod, limits);
     });
   }
-  /** Throws if the pod's new limit is lower than what its group uses. */
+  /** Throws if the pod's new memory limit is below its cgroup's usage. */
   checkMemory(pod: Pod): void {
     const has = this.#isUsed ? this.#maker.limits(this.pathOf(pod)) : undefined;
     const limit = wholeLimitsOf(pod).memoryBytes;
     if (has === undefined || !isLowered(has.memoryBytes, limit)) return;
     checkUsage("pod", limit, cgroups.usage(this.pathOf(pod))?.memoryWorkingSetBytes);
   }
-  /** Before its containers get more. Rejects if the kernel refuses. */
+  /** Call this before the limits of the pod's containers are raised. Rejects if the kernel refuses. */
   widen(pod: Pod): Promise<void> {
     return this.#alone("update", () => this.#widen(pod));
   }
@@ -147,7 +147,7 @@ function nodeGroup(maker: Pick<typeof cgroups, "pathIn">, { nodeName, root }: Pi
   const id = createHash("sha256").update(root).digest("hex").slice(0, ID_CHARS);
   return maker.pathIn(maker.pathIn(cgroups.base === "" ? "/" : cgroups.base, "trimast"), `${nodeName}-${id}`);
 }
-/** The empty groups of a node with the built-in runtime whose process has ended. */
+/** Removes the empty cgroups of a node with the built-in runtime after its process has exited. */
 export async function removePodGroups(node: Pick<PodGroupsOptions, "nodeName" | "root">): Promise<void> {
   const root = nodeGroup(cgroups, node);
   for (const path of [...Object.values(CLASSES).map((name) => cgroups.pathIn(root, name)), root]) {

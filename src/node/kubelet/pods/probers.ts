@@ -27,7 +27,7 @@ export class PodProbers {
   results(): ReadonlyMap<string, ProbeResults> {
     return new Map([...this.#probers].map(([id, prober]) => [id, prober.results]));
   }
-  /** Begins with those that were started, and ends with those that have ended. One that is being stopped may still say that it is not ready. */
+  /** Starts probing started containers, and stops probing exited ones. A container that is being stopped may still become unready. */
   follow(pod: Pod, runs: ReadonlyMap<string, readonly ContainerRun[]>, { starting, stopping, ip }: Situation): void {
     this.#ip = ip;
     const probed = containersOf(pod).filter((c) => c.startupProbe ?? c.readinessProbe ?? c.livenessProbe);

@@ -202,7 +202,7 @@ export class PodWorker {
     if (plan.wakeMs !== undefined && plan.wakeMs > nowMs) this.#wakeAfter(plan.wakeMs - nowMs);
     if (view.sandbox?.isReady) this.#refreshVolumes();
   }
-  /** Rejects with the pod's name. */
+  /** On failure, the error names the pod. */
   async renewVolumes(): Promise<void> {
     const { namespace, name } = this.#pod.metadata;
     const isNeeded = (): boolean => this.allocated !== undefined;
@@ -358,7 +358,7 @@ export class PodWorker {
     }
     await this.#removeEmptySandboxes(view);
   }
-  /** Each restart of the machine leaves a stopped sandbox. It is needed only while it holds a run that the status may report. */
+  /** Each reboot leaves a stopped sandbox. It is needed only while it holds a run that the status may report. */
   async #removeEmptySandboxes({ sandboxIds, runs }: RuntimeView): Promise<void> {
     const used = new Set([...runs.values()].flat().map(({ sandboxId }) => sandboxId));
     for (const id of sandboxIds) if (!used.has(id)) await this.#context.cri.removePodSandbox(id);

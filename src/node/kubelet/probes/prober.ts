@@ -28,7 +28,7 @@ export class Prober {
   readonly #streaks = new Map<Kind, { isFine: boolean; count: number }>();
   readonly #beganMs: number;
   #results: ProbeResults;
-  /** Those that are not run any more. */
+  /** Holds the kinds of probe that no longer run. */
   readonly #stopped = new Set<Kind>();
 
   constructor(options: ProberOptions) {

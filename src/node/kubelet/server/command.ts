@@ -184,7 +184,7 @@ function channelCommand(
   const gone = new AbortController();
   const resizes = new Resizes();
   const stdin = wanted.stdin ? new PassThrough() : undefined;
-  // What a client that has left does not take is dropped: the command may write until it is ended.
+  // Output for a disconnected client is dropped, because the command may keep writing until it is killed.
   const output = (channel: number): Writable =>
     new Writable({ write: (chunk: Bytes, _encoding, done) => void messages.write(tagged(channel, chunk, isBase64), () => done()) });
   const stdout = wanted.stdout ? output(CHANNEL.stdout) : undefined;

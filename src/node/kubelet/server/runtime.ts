@@ -31,7 +31,7 @@ export interface NodeDocument {
 export interface NodeRuntime {
   /** v1 Pods that are on this node. */
   pods(): readonly object[];
-  /** Where the endpoint serves one node: rights to that node are enough for all of its pages. */
+  /** This is set if the endpoint serves a single node. Authorization for that node then covers all of its paths. */
   readonly nodeName?: string;
   /** The node that a pod is on, where one endpoint serves several: rights may be for some nodes only. */
   nodeOf?(namespace: string, pod: string): string | undefined;
@@ -43,7 +43,7 @@ export interface NodeRuntime {
   readonly hasLogQuery?: boolean;
   /** Resolves with the path of the archive; rejects with the reason. undefined: no container can be written down. */
   checkpoint?(ref: ContainerRef, timeoutSeconds: number): Promise<string>;
-  /** Volumes of the class `standard`; undefined: the node has none. */
+  /** Manages the volumes of the class `standard`. It is undefined if the node has none. */
   readonly volumes?: VolumeFolder | undefined;
   /** Usage, metrics, configuration, by their path; undefined: there is none. */
   document?(path: string): Promise<NodeDocument> | undefined;

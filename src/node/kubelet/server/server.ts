@@ -89,7 +89,7 @@ async function refuseCaller(
   const page = caller.name === APISERVER ? undefined : judgePage(pageOf(request), NO_PAGES);
   if (page?.kind === "refused") return { code: page.status, message: page.message };
   const [kind = "", namespace = "", pod = ""] = parts;
-  // The other pages of an endpoint that serves several nodes show them all, and need rights to all nodes.
+  // On an endpoint that serves several nodes, the other paths show all of them, and so require authorization for all nodes.
   const node = runtime.nodeName ?? (OF_ONE_POD.has(kind) ? runtime.nodeOf?.(namespace, pod) : undefined);
   const questions = nodeQuestions(request.method, parts, node ?? "");
   const verb = questions[0]?.verb ?? "";

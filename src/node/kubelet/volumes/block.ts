@@ -9,7 +9,7 @@ const run = promisify(execFile);
 const LOOPS = "loops";
 
 let busy: Promise<unknown> = Promise.resolve();
-/** One after another: a pod must not find the device that another one is about to detach, or is formatting. */
+/** Serializes device operations, so that a pod never finds a device that another pod is detaching or formatting. */
 export function inTurn<T>(work: () => Promise<T>): Promise<T> {
   const next = busy.then(work);
   busy = next.catch(() => {});
@@ -26,7 +26,7 @@ async function attach(podFolder: string, name: string, path: string): Promise<st
   await writeFile(join(podFolder, LOOPS, name), path);
   return (await loopsOf(path))[0] ?? (await run("losetup", ["--find", "--show", path])).stdout.trim();
 }
-/** A loop device keeps the size that its file had when it was attached, until it is told to look again. */
+/** A loop device keeps the size that its file had when it was attached, until its capacity is refreshed. */
 export const refreshLoops = (path: string): Promise<void> =>
   inTurn(async () => {
     for (const device of await loopsOf(path)) await run("losetup", ["--set-capacity", device]);

@@ -17,13 +17,13 @@ export interface DiskOptions {
   readonly flags: readonly string[];
 }
 interface FileSystem {
-  /** Options of its `mkfs`. */
+  /** The options for this file system's `mkfs`. */
   readonly make: readonly string[];
-  /** The command that makes it fill its device while it is mounted. */
+  /** Returns the command that grows the mounted file system to fill its device. */
   grow(disk: Disk): readonly [string, ...string[]];
 }
 const EXT: FileSystem = { make: ["-F", "-m0"], grow: ({ device }) => ["resize2fs", device] };
-/** Others are made without options, and do not grow. Source: k8s.io/mount-utils. */
+/** Other file systems are created without options and cannot grow, as in k8s.io/mount-utils. */
 const FILE_SYSTEMS: ReadonlyMap<string, FileSystem> = new Map([
   ["ext3", EXT],
   ["ext4", EXT],
@@ -31,14 +31,14 @@ const FILE_SYSTEMS: ReadonlyMap<string, FileSystem> = new Map([
   ["btrfs", { make: [], grow: ({ folder }) => ["btrfs", "filesystem", "resize", "max", folder] }],
 ]);
 const DEFAULT_TYPE = "ext4";
-/** It becomes part of a program's name. */
+/** The type is validated because it becomes part of a program's name. */
 const TYPE_NAME = /^[a-z0-9]+$/;
 const BLKID_FOUND_NOTHING = 2;
 const FSCK_LEFT_ERRORS = 4;
 const PROBED_BYTES = 64 * 1024;
 const SLOWLY = { timeoutMs: FILE_SYSTEM_MS_MAX };
 
-/** Mounts the file system of a device, and makes one first if the device has nothing on it. It goes with the pod's other mounts. */
+/** Mounts a device's file system, and formats the device first if it is empty. It is unmounted with the pod's other mounts. */
 export const mountDisk = (disk: Disk, options: DiskOptions): Promise<void> => inTurn(() => mount(disk, options));
 async function mount({ device, folder }: Disk, { fsType, isReadOnly, flags }: DiskOptions): Promise<void> {
   if (await isMounted(folder)) return;
@@ -51,7 +51,7 @@ async function mount({ device, folder }: Disk, { fsType, isReadOnly, flags }: Di
   if (found === undefined) await format(device, type);
   else if (mode === "rw" && sharedMode === undefined) await repair(device);
   await mkdir(folder, { recursive: true, mode: 0o750 });
-  // All mounts of a device share one superblock, and a further one must name its mode. Containers get read-only binds in any case.
+  // All mounts of a device share one superblock, so a further mount must use its mode. Containers get read-only binds in any case.
   const options = [...(flags.length === 0 ? [] : ["-o", flags.join()]), (sharedMode ?? mode) === "ro" ? "-r" : "-w"];
   await runProgram("mount", ["-t", type, ...options, "--", device, folder], SLOWLY).catch((error: Error) => {
     const why = found === undefined || found === type ? error.message : `it holds ${found}, and the volume's fsType is ${type}`;
@@ -64,7 +64,7 @@ async function mount({ device, folder }: Disk, { fsType, isReadOnly, flags }: Di
   });
 }
 
-/** The mode of the device's superblock; undefined if it is not mounted. */
+/** Returns the mode of the device's superblock, or undefined if it is not mounted. */
 async function modeOfMounted(device: string): Promise<"ro" | "rw" | undefined> {
   const { stdout } = await tryProgram("findmnt", ["--noheadings", "--first-only", "--output", "FS-OPTIONS", "--source", device]);
   return (["ro", "rw"] as const).find((mode) => stdout.startsWith(mode));
@@ -79,9 +79,9 @@ async function format(device: string, type: string): Promise<void> {
   await runProgram(`mkfs.${type}`, [...(FILE_SYSTEMS.get(type)?.make ?? []), device], SLOWLY);
 }
 
-/** The kind of data on a device; undefined: none that is known. Rejects if it cannot tell. */
+/** Returns the kind of data on a device, or undefined if none is recognized. Rejects if that cannot be determined. */
 async function contentOf(device: string): Promise<string | undefined> {
-  // blkid finds nothing on a device that it cannot read, too.
+  // Test a read first, because blkid also finds nothing on an unreadable device.
   const file = await open(device);
   await file.read(Buffer.alloc(PROBED_BYTES)).finally(() => file.close());
   const { exitCode, stdout, stderr } = await tryProgram("blkid", ["-p", "-s", "TYPE", "-s", "PTTYPE", "-o", "export", device]);
@@ -92,14 +92,14 @@ async function contentOf(device: string): Promise<string | undefined> {
   return tags.has("PTTYPE") ? "partitions" : tags.get("TYPE");
 }
 
-/** Other results do not matter: fsck also fails for a device that is in use elsewhere. */
+/** Only uncorrected errors count, because fsck also fails for a device that is in use elsewhere. */
 async function repair(device: string): Promise<void> {
   if (findProgram("fsck") === undefined) return;
   const { exitCode, stdout } = await tryProgram("fsck", ["-a", device], SLOWLY);
   if (exitCode === FSCK_LEFT_ERRORS) throw new ConfigError(`${device} has errors that need a run of fsck by hand: ${stdout.trim()}`);
 }
 
-/** After the device has become larger. */
+/** Grows the file system after its device has been enlarged. */
 export const growDisk = (disk: Disk): Promise<void> => inTurn(() => grow(disk));
 async function grow(disk: Disk): Promise<void> {
   const type = (await contentOf(disk.device)) ?? "nothing";

@@ -15,9 +15,9 @@ interface Site {
   readonly bound?: PersistentVolume;
   /** Where the volumes are that were made on this machine, if any are. */
   readonly claims?: string | undefined;
-  /** The pod may not write to it. */
+  /** The pod may not write to the volume. */
   readonly isReadOnly?: boolean;
-  /** A running pod has it already, and could lose access with another group. */
+  /** A running pod already uses the volume, and could lose access if its group were changed. */
   readonly isInUse?: boolean;
 }
 type Sources = Pick<Volume, "configMap" | "downwardAPI" | "emptyDir" | "hostPath" | "nfs" | "projected" | "secret"> &

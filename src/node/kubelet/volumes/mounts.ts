@@ -64,9 +64,9 @@ export async function mountHugePages(path: string, pageSize: string): Promise<vo
 
 export const isMounted = async (path: string): Promise<boolean> => (await mountsBelow(path)).includes(path);
 
-/** The deepest first. The kernel names them without the links that lead to `root`: one that was missed would be emptied with the pod's folder. */
+/** Returns the mounts, deepest first. The kernel lists them with symlinks resolved, and a missed mount would be emptied with the pod's folder. */
 async function mountsBelow(root: string): Promise<readonly string[]> {
-  // Not `root` itself, which may be the mount of a server that does not answer.
+  // Do not resolve `root` itself, which may be the mount of an unresponsive server.
   const parent = await realpath(dirname(root)).catch(() => dirname(root));
   const real = join(parent, basename(root));
   const lines = (await readFile("/proc/self/mountinfo", "utf8")).split("\n");

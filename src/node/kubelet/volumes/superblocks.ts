@@ -4,7 +4,7 @@ import { runProgram } from "../../../lib/host/programs/index.js";
 const [KIB, MIB, GIB] = [2 ** 10, 2 ** 20, 2 ** 30];
 const READ_BYTES = 128;
 
-/** Where a file system that was made with default options keeps copies of its superblock. */
+/** Describes where a file system with default options keeps copies of its superblock. */
 interface Backups {
   readonly type: string;
   offsets(deviceBytes: number): readonly number[];
@@ -23,7 +23,7 @@ const BACKUPS: readonly Backups[] = [
   },
   {
     type: "XFS",
-    // The second allocation group: there are 4, or more with stripes or many CPUs, of less than 1 TiB each.
+    // Look for the second allocation group. There are 4 groups, or more with stripes or many CPUs, and each is smaller than 1 TiB.
     offsets: (deviceBytes) => {
       const blocks = Math.floor(deviceBytes / (4 * KIB));
       const sizes = Array.from({ length: 63 }, (_, i) => blocks / (i + 2)).flatMap((size) => [Math.floor(size), Math.ceil(size)]);
@@ -40,7 +40,7 @@ const BACKUPS: readonly Backups[] = [
   },
 ];
 
-/** A file system that blkid does not find because its beginning is damaged. Rejects if the device cannot be read. */
+/** Finds a file system that blkid misses because its beginning is damaged. Rejects if the device cannot be read. */
 export async function findBackupSuperblock(device: string): Promise<Pick<Backups, "type" | "repair"> | undefined> {
   const deviceBytes = Number((await runProgram("blockdev", ["--getsize64", device])).stdout);
   const file = await open(device);
@@ -52,6 +52,6 @@ export async function findBackupSuperblock(device: string): Promise<Pick<Backups
     await file.close();
   }
 }
-/** Zeros beyond the end. */
+/** Bytes beyond the end of the device are read as zeros. */
 const readAt = async (file: FileHandle, offset: number): Promise<Buffer> =>
   (await file.read(Buffer.alloc(READ_BYTES), 0, READ_BYTES, offset)).buffer;

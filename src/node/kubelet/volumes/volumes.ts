@@ -29,13 +29,13 @@ export interface PodVolumesOptions {
   /** Where the volumes are that were made on this machine, if any are. */
   readonly claims?: string | undefined;
   readonly node: () => NodeView;
-  /** The folders of the node's other pods that have not ended. */
+  /** Returns the folders of the node's other pods that have not ended. */
   readonly neighbours?: () => readonly string[];
   readonly drivers: Pick<DriverVolumes, "publish" | "grow">;
   readonly metrics: Pick<NodeMetrics, "mount">;
 }
 
-/** In a pod's folder: an empty folder for each local volume that was prepared for it. */
+/** This subfolder of a pod's folder holds an empty marker folder for each local volume that was prepared for the pod. */
 const IN_USE = "local-volumes";
 
 /** The volumes of one pod: folders of the node that its containers mount. */
@@ -47,8 +47,8 @@ export class PodVolumes {
   readonly #plugins = new Map<string, string>();
   /** Volumes that their drivers renew, or that may grow. */
   readonly #renewed = new Set<string>();
-  /** Volumes that nothing on this machine may change for this pod. */
-  readonly #fixed = new Set<string>();
+  /** Holds the read-only volumes, which nothing on this machine may modify on behalf of this pod. */
+  readonly #readOnlyVolumes = new Set<string>();
   /** Paths of people's data, which no start may replace by an empty folder. */
   readonly #data = new Set<string>();
   /** What the files of a volume were when they were written. */
@@ -76,7 +76,7 @@ export class PodVolumes {
     this.#busy = next.catch(() => {});
     return next;
   }
-  /** Writes the volumes that the API fills again, with new tokens: the cluster's keys are being replaced. */
+  /** Rewrites the volumes whose content comes from the API, with new tokens, because the cluster's keys are being rotated. */
   renew(pod: Pod, isNeeded: () => boolean): Promise<void> {
     const next = this.#busy.then(async () => {
       this.#tokens.expire();
@@ -121,9 +121,9 @@ export class PodVolumes {
   }
   /** A container gets its files with its own SELinux label. */
   isLabelled(volume: Volume): boolean {
-    return volume.image === undefined && !this.#fixed.has(volume.name) && !keepsLabels(this.#pluginOf(volume));
+    return volume.image === undefined && !this.#readOnlyVolumes.has(volume.name) && !keepsLabels(this.#pluginOf(volume));
   }
-  /** Where a part of a volume is mounted on the node for one container. It is made if it is missing, unless the volume is read-only. */
+  /** Returns the node's path at which a subPath is mounted for one container. A missing subPath is created, unless the volume is read-only. */
   async partOf({ volume, subPath, container, index, isShared }: VolumePart): Promise<string> {
     const root = await this.pathOf(volume);
     if (isAbsolute(subPath)) throw new ConfigError(`error SubPath \`${subPath}\` must not be an absolute path`);
@@ -133,7 +133,7 @@ export class PodVolumes {
     const isThere = (await stat(join(root, subPath)).catch(() => undefined)) !== undefined;
     try {
       // Write access to the volume includes its parts.
-      const part = await openInside(root, subPath, this.#fixed.has(volume) ? {} : { folderMode: folder.mode & 0o7777 });
+      const part = await openInside(root, subPath, this.#readOnlyVolumes.has(volume) ? {} : { folderMode: folder.mode & 0o7777 });
       try {
         // Mounts of such a container, which is privileged, have to reach the machine: that needs the original place.
         if (isShared) return await readlink(pathOfOpened(part));
@@ -222,16 +222,16 @@ export class PodVolumes {
     this.#plugins.set(volume.name, pluginOf(bound.spec));
     const mode = bound.spec.volumeMode ?? "Filesystem";
     checkMode(pod, volume.name, mode);
-    if (isOnlyRead(pod, volume)) this.#fixed.add(volume.name);
+    if (isOnlyRead(pod, volume)) this.#readOnlyVolumes.add(volume.name);
     const ofDriver = volumeOfClaim(bound);
     if (ofDriver !== undefined) {
-      const readOnly = ofDriver.readOnly || this.#fixed.has(volume.name);
+      const readOnly = ofDriver.readOnly || this.#readOnlyVolumes.has(volume.name);
       const path = await this.#ofDriver(pod, volume.name, { ...ofDriver, readOnly });
       if (!readOnly) await this.#grow(claim, bound, (bytes) => this.#o.drivers.grow(pod, { volume: ofDriver, path, bytes }));
       return path;
     }
     const path = this.#paths.get(volume.name) ?? (await this.#withoutDriver(pod, volume, bound));
-    // The masters grow the volumes that they made.
+    // The masters grow the volumes that they provisioned.
     if (bound.spec.local === undefined || isFolderVolume(bound) || isReadOnly(volume)) return path;
     this.#renewed.add(volume.name);
     const device = bound.spec.local.path;
@@ -252,7 +252,14 @@ export class PodVolumes {
     const folderOf = (plugin: string): string => this.#folderOf(plugin, bound.metadata.name);
     const markIn = (podFolder: string): string => join(podFolder, IN_USE, bound.metadata.name);
     const isInUse = [root, ...(neighbours?.() ?? [])].some((podFolder) => existsSync(markIn(podFolder)));
-    const prepared = await prepareKind(bound.spec, { pod, bound, claims, folderOf, isInUse, isReadOnly: this.#fixed.has(volume.name) });
+    const prepared = await prepareKind(bound.spec, {
+      pod,
+      bound,
+      claims,
+      folderOf,
+      isInUse,
+      isReadOnly: this.#readOnlyVolumes.has(volume.name),
+    });
     if (prepared === undefined) throw new ConfigError("this node has no driver for such volumes");
     if (!prepared.isData) return prepared.path;
     this.#data.add(prepared.path);
@@ -262,11 +269,11 @@ export class PodVolumes {
   async #ofDriver(pod: Pod, name: string, volume: DriverVolume): Promise<string> {
     const { path, needsGroup, isRenewed } = await this.#o.drivers.publish(pod, this.#o.root, volume);
     if (isRenewed) this.#renewed.add(name);
-    if (volume.readOnly) this.#fixed.add(name);
+    if (volume.readOnly) this.#readOnlyVolumes.add(name);
     if (needsGroup && !this.#paths.has(name)) await giveToGroup(path, pod);
     return path;
   }
-  /** A volume that became larger elsewhere: its file system follows here, and then the claim says so, unless `follow` returns false. */
+  /** If the PV was enlarged elsewhere, grows its file system with `follow` and then updates the PVC's status, unless `follow` returns false. */
   async #grow(claim: PersistentVolumeClaim, bound: PersistentVolume, follow: (bytes: number) => Promise<boolean>): Promise<void> {
     const [now, then] = [bound.spec.capacity, claim.status?.capacity].map((amounts) => wholeOf(amounts?.["storage"]));
     if (now === undefined || then === undefined || then === 0 || now <= then || !(await follow(now))) return;
@@ -315,7 +322,7 @@ const failureText = (name: string, error: Error): string =>
 /** What its containers cannot write to, whatever their mounts say. */
 export const isReadOnly = (volume: Volume): boolean =>
   isFilled(volume) || [volume.persistentVolumeClaim, volume.csi, volume.nfs].some((source) => source?.readOnly === true);
-/** A pod may name one claim in several volumes, which share its mount. */
+/** A pod may name one PVC in several volumes, which share its mount. */
 const isOnlyRead = ({ spec: { volumes = [] } }: Pod, { persistentVolumeClaim: claim }: Volume): boolean =>
   claim !== undefined && volumes.every((other) => other.persistentVolumeClaim?.claimName !== claim.claimName || isReadOnly(other));
 /** Kinds of volumes whose files come from the API. */

@@ -61,7 +61,7 @@ const ASK_MS = 500;
 /** Approval by hand takes longer: the pauses grow to this. */
 const ASK_MS_MAX = 15_000;
 const ASK_GROWTH = 1.1;
-/** The node names its request itself, so that it can send it again after an unknown outcome. */
+/** The node generates its CSR's name itself, so that it can resend the CSR after an unknown outcome. */
 const NAME_BYTES = 5;
 
 export class CertificateRefused extends Error {
@@ -72,7 +72,7 @@ export interface Wanted {
   readonly signerName: string;
   readonly names: Parameters<typeof makeRequest>[0];
   readonly purpose: "client auth" | "server auth";
-  /** Default: a new one. */
+  /** By default a new key is generated. */
   readonly key?: string;
   readonly annotations?: Readonly<Record<string, string>>;
   readonly waitMs: number;

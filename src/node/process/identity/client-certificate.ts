@@ -6,7 +6,7 @@ import { withClient } from "../with-client.js";
 import { CertificateRefused, keptPair, nodeSubject, type Pair, requestCertificate } from "./certificates.js";
 
 export const CLIENT = keptPair("node");
-/** A new key, until its certificate has arrived or was refused. */
+/** Holds a new key until its certificate has been issued or denied. */
 const NEXT = keptPair("node-next");
 /** Approval takes a moment where controllers do it; a person may be slower, and the node asks again when it is started again. */
 const ISSUED_MS_MAX = 120_000;
@@ -36,7 +36,7 @@ export async function requestPair(as: HttpsOptions, { name, directory }: NodePla
   return pair;
 }
 
-/** A join prefers a new key, which a free name takes. So does a node whose last request for one may have been approved. */
+/** A join prefers a new key, which a free name accepts. So does a node whose last request for a new key may have been approved. */
 export async function requestWithToken(as: HttpsOptions, place: NodePlace & { readonly isJoining?: boolean }): Promise<Pair> {
   const { directory, isJoining } = place;
   if (!isJoining && NEXT.readKey(directory) === undefined) return requestPair(as, place, "current");

@@ -22,9 +22,9 @@ export interface NodeCredentialsOptions {
   readonly name: string;
   /** Where its certificate is kept. */
   readonly directory: string;
-  /** Absent: the kubeconfig's server alone. */
+  /** By default, only the kubeconfig's server is used. */
   readonly servers?: ApiServers;
-  /** An operator joins the machine, so the token replaces a certificate that is refused. A restart must not undo `trimast remove`. */
+  /** Only when an operator joins the machine may the token replace a rejected certificate. A restart must not undo `trimast remove`. */
   readonly isJoining?: boolean;
 }
 
@@ -37,7 +37,7 @@ export async function nodeCredentials(options: NodeCredentialsOptions): Promise<
   const kept = CLIENT.read(directory, name);
   const left = kept === undefined ? 0 : shareLeft(kept.cert);
   const isOfOtherCa = kept !== undefined && findIssuer(new X509Certificate(kept.cert), readBundle(given.ca ?? "")) === undefined;
-  // The node has missed a rotation and got a new token, or the cluster has a separate CA for clients and the token may have ended.
+  // Either the node missed a rotation and got a new token, or the cluster has a separate client CA and the token may have expired.
   const replaced = isOfOtherCa ? await requestWithToken(given, options).catch(() => undefined) : undefined;
   if (replaced !== undefined) return { ...server, ...replaced };
   const asNode = kept !== undefined && left > 0 ? { ...server, ...kept } : undefined;
@@ -47,7 +47,7 @@ export async function nodeCredentials(options: NodeCredentialsOptions): Promise<
   return left > RENEW_SHARE ? asNode : { ...server, ...(await requestPair(asNode, options, "current")) };
 }
 
-/** Whether the API refuses the node's saved certificate, as it does after `trimast remove`. False if it does not answer. */
+/** Returns whether the API rejects the node's saved certificate, as after `trimast remove`. Returns false if the API does not respond. */
 export async function isSavedCertificateRefused({ kubeconfig, name, directory }: NodeCredentialsOptions): Promise<boolean> {
   const kept = CLIENT.read(directory, name);
   if (kept === undefined) return false;
@@ -58,7 +58,7 @@ const isRefused = (as: HttpsOptions): Promise<boolean> =>
   withClient(as, "kubelet", (client) => client.json({ method: "GET", path: "/version" })).then(() => false, isUnauthorized);
 const isUnauthorized = (error: unknown): boolean => error instanceof StatusError && error.status.code === 401;
 
-/** Writes another server into a kubeconfig with a token, once that has shown the cluster's CA and accepted the node's saved certificate. */
+/** Writes another server into a token kubeconfig, once that server has presented the cluster's CA and accepted the node's saved certificate. */
 export async function moveToServer(
   { kubeconfig, name, directory }: NodeCredentialsOptions,
   server: string,
@@ -74,7 +74,10 @@ export async function moveToServer(
 
 type BundlePlace = Pick<NodeCredentialsOptions, "kubeconfig" | "directory">;
 const bundleFile = (directory: string): string => join(directory, "pki", "ca.crt");
-/** The first line of that file. A bundle continues one kubeconfig: with a new token or CA, the kubeconfig is right again. */
+/**
+ * Returns the first line of the bundle file, which ties the bundle to one kubeconfig. With a new token or CA, the kubeconfig takes
+ * precedence again.
+ */
 function originOf(kubeconfig: string): string {
   const { ca, token } = readKubeconfig(kubeconfig);
   return `# ${createHash("sha256").update(`${ca} ${token?.()}`).digest("hex")}\n`;
@@ -117,7 +120,10 @@ export function keepRenewed(credentials: HttpsOptions, options: RenewalOptions):
   renewing.after(LOOK_MS);
   return renewing;
 }
-/** The masters renew their administrator's certificate, and people that of a node: `access` gets the file's, and its CA bundle if that changes. */
+/**
+ * Reloads the kubeconfig's certificate and any changed CA bundle into `access`. Masters renew the administrator's certificate, and users a
+ * node's.
+ */
 export function followKubeconfig(
   access: HttpsOptions,
   { kubeconfig, clock, log }: Pick<RenewalOptions, "kubeconfig" | "clock" | "log">,
@@ -155,11 +161,11 @@ export async function renewIfDue(
   if (credentials.cert === undefined || shareLeft(credentials.cert) > share) return;
   Object.assign(credentials, await requestPair(credentials, { name, directory }, "current"));
 }
-/** For a new CA: a key that has leaked must not fit the new certificate, which is no secret. */
+/** Requests a certificate for a new key during a CA rotation. A leaked key must not match the new certificate, which is public. */
 export async function replaceKey(credentials: HttpsOptions, place: NodePlace): Promise<void> {
   Object.assign(credentials, await requestPair(credentials, place, "new"));
 }
-/** The certificate is the node's own, and not a kubeconfig's. */
+/** Returns whether the certificate is the node's own rather than a kubeconfig's. */
 export const isKept = ({ cert }: HttpsOptions, { directory, name }: Pick<NodeCredentialsOptions, "name" | "directory">): boolean =>
   cert !== undefined && CLIENT.read(directory, name)?.cert === cert;
 

@@ -3,7 +3,7 @@ import type { HttpsOptions } from "../../../kube/client/index.js";
 import { takeNodeFolder } from "../node-folder.js";
 import { nodeCredentials } from "./credentials.js";
 
-/** Gets a node its certificate before its first start, which may come after the token has ended. */
+/** Obtains a node's certificate before its first start, which may come after the token has expired. */
 export function enrollNode({ kubeconfig, root, name }: Readonly<Record<"kubeconfig" | "root" | "name", string>>): Promise<HttpsOptions> {
   const directory = resolve(root, name);
   takeNodeFolder(directory);

@@ -11,7 +11,7 @@ const FILE = "join.kubeconfig";
 const CONNECT_MS_MAX = 10_000;
 const SHORT = /^([a-z0-9]{6}\.[a-z0-9]{16}):([0-9a-f]{64})$/;
 
-/** Names the signing CA of a bundle by its key, which a renewal keeps. */
+/** Identifies a bundle's signing CA by its key, which stays the same in a renewal. */
 export const pinOf = (bundle: string): string => publicKeyHash(new X509Certificate(bundle));
 /** Earlier releases pinned the whole certificate. */
 export const isPinned = (authority: X509Certificate, pin: string): boolean =>

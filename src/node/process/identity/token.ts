@@ -25,7 +25,7 @@ const SERVING = {
   roleRef: { apiGroup: RBAC, kind: "ClusterRole", name: "system:certificates.k8s.io:kubelet-serving-approver" },
   subjects: [{ kind: "ServiceAccount", name: "certificate-controller", namespace: "kube-system" }],
 };
-/** What nodes read to carry services and Ingresses and answer names, beside what kubelets may. */
+/** Beyond a kubelet's permissions, nodes need these to serve Services, Ingresses and DNS. */
 const TRAFFIC_RULES = [
   // Network policies name pods of all nodes by their labels.
   { apiGroups: [""], resources: ["services", "namespaces", "nodes", "pods"], verbs: ["get", "list", "watch"] },
@@ -38,7 +38,7 @@ const JOIN_RULES = [{ nonResourceURLs: [JOIN_PATH], verbs: ["post"] }];
 
 const random = (length: number): string => Array.from({ length }, () => ALPHABET[randomInt(ALPHABET.length)]).join("");
 
-/** Resolves with `ID.SECRET`. `fields` go into its Secret. */
+/** Resolves to `ID.SECRET`. `fields` are added to the token's Secret. */
 export async function createBootstrapToken(access: HttpsOptions, fields: Readonly<Record<string, string>>): Promise<string> {
   const [id, secret] = [random(ID_CHARS), random(SECRET_CHARS)];
   await withClient(access, MANAGER, async (client) => {

@@ -8,22 +8,22 @@ import type { ServingCertificate } from "../serving.js";
 import { withClient } from "../with-client.js";
 import { isKept, keepBundle, replaceKey } from "./credentials.js";
 
-/** Pauses between attempts double from the first to the second. */
+/** The delay between attempts doubles from `RETRY_MS` up to `RETRY_MS_MAX`. */
 const RETRY_MS = 500;
 const RETRY_MS_MAX = 15_000;
-/** The first attempts fail as a matter of course, while certificates are issued. */
+/** The first attempts are expected to fail while certificates are being issued. */
 const QUIET_ATTEMPTS = 3;
 const PATCHES_AT_ONCE = 20;
 
 export interface NodeTrustOptions extends InformerFactoryOptions {
-  /** Of `client`. Its CA bundle and certificate are replaced in place. */
+  /** The options that `client` uses. Their CA bundle and certificate are replaced in place. */
   readonly access: HttpsOptions;
   readonly kubeconfig: string;
-  /** The Nodes that this process confirms for. */
+  /** This process confirms a rotation on behalf of these Nodes. */
   readonly names: readonly string[];
-  /** `access.ca` has changed. */
+  /** Called when `access.ca` has changed. */
   readonly trusted: (ca: string) => void;
-  /** Absent for hollow nodes, which keep nothing. */
+  /** This is absent for hollow nodes, which persist nothing. */
   readonly real?: {
     readonly name: string;
     readonly directory: string;
@@ -33,13 +33,13 @@ export interface NodeTrustOptions extends InformerFactoryOptions {
   };
 }
 
-/** Follows the CA bundle that the cluster publishes, and does a node's part of `trimast rotate`. */
+/** Watches the CA bundle that the cluster publishes, and performs a node's part of `trimast rotate`. */
 export class NodeTrust {
   readonly #o: NodeTrustOptions;
   readonly #informers: InformerFactory;
   readonly #task: DelayedTask;
   #published: ConfigMap | undefined;
-  /** The last bundles that were taken from the ConfigMap, and given to `trusted`. */
+  /** These hold the last bundle that was taken from the ConfigMap, and the last that was passed to `trusted`. */
   #adopted: string | undefined;
   #announced: string | undefined;
   #confirmed: string | undefined;
@@ -87,7 +87,7 @@ export class NodeTrust {
     const ca = this.#published?.data?.["ca.crt"];
     if (access.ca === undefined) return;
     if (ca && ca !== this.#adopted && ca !== access.ca) {
-      // A bundle from a restored backup or a lagging master would lock this node out for good.
+      // Test the bundle first: one from a restored backup or a lagging master would lock this node out permanently.
       const { servers, ...rest } = access;
       // Without `servers`, a refused handshake does not count against the master.
       await withClient({ ...rest, ca, server: servers?.current ?? rest.server }, "kubelet", (client) =>

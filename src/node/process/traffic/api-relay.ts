@@ -6,18 +6,18 @@ import { type Listener, type NodeNetwork, openRelay, relayTo } from "../../../ne
 export const API_SERVICE = "default/kubernetes";
 /** Connections of pods to the API at a time. */
 const CONNECTIONS_MAX = 4_096;
-/** A machine without power refuses nothing, so the next master is tried after this time. The last one gets longer. */
+/** A machine without power does not refuse connections, so the next master is tried after this time. The last one gets longer. */
 const NEXT_MS = 1_000;
 const LAST_MS = 10_000;
 
 export interface ApiRelayOptions {
   readonly network: Pick<NodeNetwork, "listen">;
   readonly address: string;
-  /** Those of the node's own client, whose watches find out when a master fails. */
+  /** These are the servers of the node's own client, whose watches detect when a master fails. */
   readonly servers: Pick<ApiServers, "all" | "current" | "onChosen">;
 }
 
-/** Hands connections of pods on to the master that the node uses. Pods have no way to masters that listen on loopback. */
+/** Relays connections from pods to the master that the node uses. Pods cannot reach masters that listen on loopback. */
 export async function openApiRelay({ network, address, servers }: ApiRelayOptions): Promise<Listener> {
   const open = new Map<Socket, string>();
   const dialAny = async (): Promise<Socket> => {
@@ -34,7 +34,7 @@ export async function openApiRelay({ network, address, servers }: ApiRelayOption
   };
   const relay = relayTo(dialAny, { connectionsMax: CONNECTIONS_MAX });
   const listener = await openRelay(relay, (accept) => network.listen({ address, port: 0 }, accept));
-  // A paused master ends nothing, and client-go would wait 45 s for it.
+  // A paused master closes no connections, and client-go would wait 45 s for it.
   const observer = servers.onChosen((chosen) => {
     for (const [socket, server] of open) if (server !== chosen) socket.destroy();
   });

@@ -5,18 +5,18 @@ import { untilReachable } from "../api-wait.js";
 import type { TrafficOptions } from "./options.js";
 
 export interface EntrancePlace extends Pick<IngressOptions, "ownServices" | "nodePlace"> {
-  /** The machine's address as pods can answer it. */
+  /** The machine's address as pods can reach it. */
   readonly address: string;
   /** The machine's IPv6 address; undefined: it has none, or the packet filter does not handle packets to it. */
   secondAddress(): string | undefined;
   readonly hasFilter: boolean;
-  /** The node's address among its pods'. */
+  /** The node's address in its pod CIDR. */
   readonly gateway: string;
-  /** Closes it with the node. */
+  /** Registers a server to be closed with the node. */
   serve<T extends { close(): void }>(server: T): T;
 }
 
-/** The masters may lose their leader just now. */
+/** The wait is long because the masters may be losing their leader at this moment. */
 const RIGHTS_MS_MAX = 5 * 60_000;
 
 /** Opens the machine's ports for Ingresses and load balancers, and reports them. */
@@ -25,7 +25,7 @@ export async function openEntrances(options: TrafficOptions, place: EntrancePlac
   const { address, secondAddress, hasFilter, serve } = place;
   const addresses = (): readonly string[] => [options.address, secondAddress() ?? []].flat();
   addons.report({ addresses: addresses(), hasFilter });
-  // Before load balancers: those without an address would take ports that Ingresses had before a restart.
+  // Open Ingress first, or load balancers without an address would take ports that Ingresses had before a restart.
   if (addons.has("ingress")) await openIngress(options, place);
   if (addons.has("load-balancer")) {
     const events = new CoreEventRecorder({ ...options, component: "trimast-proxy", host: nodeName });

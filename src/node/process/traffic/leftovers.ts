@@ -9,13 +9,16 @@ import { DEVICE } from "./tunnel-plan.js";
 
 const fileIn = (folder: string): string => join(folder, "gateways.json");
 
-/** Records the addresses that a node gives to the loopback device. Unlike its routes and rules, they carry no mark. `folder`: the node's. */
+/**
+ * Records the addresses that a node adds to the loopback device, because unlike its routes and rules they carry no mark. `folder` is the
+ * node's folder.
+ */
 export function recordGateways(folder: string, addresses: readonly string[]): void {
-  // A restart must work on a full disk.
+  // Write only changes, because a restart must work on a full disk.
   if (readGateways(folder).join() !== addresses.join()) replaceFile(fileIn(folder), `${JSON.stringify(addresses)}\n`);
 }
 
-/** Undoes what a node whose process has ended changed in the machine's network. Routes and the tunnel belong to all nodes of the machine. */
+/** Undoes a node's changes to the machine's network after its process has exited. Routes and the tunnel belong to all nodes of the machine. */
 export async function removeTraffic(
   network: NodeNetwork,
   { folder, linkGroup }: { readonly folder: string; readonly linkGroup: number },
@@ -27,7 +30,7 @@ export async function removeTraffic(
   for (const address of readGateways(folder))
     await network.try(["ip", "address", "delete", `${address}/${isIP(address) === 6 ? 128 : 32}`, "dev", "lo"]);
 }
-/** None for a node that never had a pod CIDR. */
+/** Returns no addresses for a node that never had a pod CIDR. */
 function readGateways(folder: string): readonly string[] {
   try {
     return (JSON.parse(readFileSync(fileIn(folder), "utf8")) as readonly string[]).filter((address) => isIP(address) !== 0);

@@ -19,13 +19,13 @@ export interface TrafficOptions {
   readonly addons: Pick<NodeAddons, "has" | "report" | "complete">;
   /** The machine's address. */
   readonly address: string;
-  /** Where this process reaches the API. */
+  /** The addresses at which this process reaches the API. */
   readonly servers: ApiServers;
   /** Path of the socket by which masters reach pods; undefined where they are in the same network. */
   readonly door: string | undefined;
   /** The search path of this node's pod with an address. */
   searches(address: string): readonly string[];
-  /** The local cloud of nodes beside the masters. Of the nodes with the same key, one opens the machine's ports and runs it. */
+  /** The local cloud for nodes that run beside the masters. Of the nodes with the same key, one runs it and opens the machine's ports. */
   readonly cloud: (Pick<LocalCloudOptions, "isFormer"> & { readonly key: string }) | undefined;
 }
 

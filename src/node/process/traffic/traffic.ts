@@ -106,7 +106,7 @@ export class Traffic {
     const hasFilter = await hasNftables(network);
     if (!hasFilter) log.warn("proxying services in this process, which is slow and hides clients' addresses: apt-get install nftables");
     const others = otherServers(informers, machineServers(clock));
-    // Loaded while the node waits for its range.
+    // Register this informer now, so that it loads while the node waits for its pod CIDR.
     informers.of<EndpointSlice>(RESOURCES.endpointSlices);
     const findingRange = findNodeRange(informers.of<Node>(RESOURCES.nodes), nodeName, runtime);
     informers.start();

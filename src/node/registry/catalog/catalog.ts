@@ -291,7 +291,7 @@ export class Catalog {
     if (existing === undefined || utf8Text(existing.value) !== url)
       await this.#etcd.put(this.#context(), putRequest({ key: utf8(key), value: utf8(url) }));
   }
-  /** After the master was removed from the cluster. */
+  /** Call this after the master has been removed from the cluster. */
   async forget(name: string): Promise<void> {
     await this.#delete(`${PREFIX}/masters/${name}`);
   }

@@ -38,7 +38,7 @@ export function Overview({ kind, object }: TabProps) {
   );
 }
 
-/** What its status does not say: why it waits, or that it only seems to run. */
+/** Adds what the pod's status does not show: why it is pending, or that it is only simulated. */
 function PodNote({ pod: { metadata, spec, status } }: { readonly pod: Pod }) {
   if (status?.containerStatuses?.some(({ imageID }) => imageID?.startsWith("hollow://")))
     return <Hollow>Its node is simulated: no container runs, and its status says nothing about its command.</Hollow>;

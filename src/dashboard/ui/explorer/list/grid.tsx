@@ -11,7 +11,7 @@ import type { Column, Row } from "./rows.js";
 const ROW_PX = 32;
 /** Of a cell with its padding. */
 const CELL_PX = { least: 56, most: 340, name: 460, nameLeast: 225, padding: 30 } as const;
-/** A list that is narrower has room for two columns or three. */
+/** A list narrower than this has room for only two or three columns. */
 const PHONE_PX = 400;
 /** Enough rows to know how wide a column is. */
 const MEASURED_ROWS = 400;
@@ -175,7 +175,7 @@ function columnsFor(columns: readonly Column[], rows: readonly Row[], hasNamespa
   });
   return [...always, ...more];
 }
-/** On a phone the status follows the name, which is cut so that both are seen without scrolling. */
+/** On a phone, the status follows the name, which is truncated so that both are visible without scrolling. */
 function withStatusInSight(columns: readonly Shown[], widthPx: number): readonly Shown[] {
   const [first, ...others] = columns;
   const status = others.find(({ name }) => name === "Status");

@@ -3,7 +3,7 @@ import { type ITheme, Terminal } from "@xterm/xterm";
 import "@xterm/xterm/css/xterm.css";
 
 const SCROLLBACK_ROWS = 2_000;
-/** Output that waits to be drawn. A WebSocket cannot be paused, so a flood beyond this is dropped. */
+/** Limits the output that waits to be drawn. A WebSocket cannot be paused, so a flood beyond this is dropped. */
 const PENDING_CHARS_MAX = 8 * 1024 * 1024;
 const NAMES = ["Black", "Red", "Green", "Yellow", "Blue", "Magenta", "Cyan", "White"];
 /** xterm.js' names for --t-0 to --t-15 of `parts/ansi.css`. */
@@ -40,7 +40,7 @@ export class Screen {
     });
   }
 
-  /** Shows it in `parent`, at that size and in the page's colours, until the returned function is called. */
+  /** Shows the terminal in `parent`, at its size and in the page's colours, until the returned function is called. */
   mount(parent: HTMLElement): () => void {
     const scheme = matchMedia("(prefers-color-scheme: dark)");
     const applyTheme = (): void => {
@@ -60,7 +60,7 @@ export class Screen {
     };
   }
 
-  /** Without escape characters: pasted text could otherwise end a bracketed paste and run commands. */
+  /** Removes escape characters, because pasted text could otherwise end a bracketed paste and run commands. */
   #paste(event: ClipboardEvent): void {
     event.preventDefault();
     event.stopPropagation();
@@ -68,7 +68,7 @@ export class Screen {
   }
 }
 
-/** Leaving the terminal by keyboard, and copying. */
+/** The browser handles the keys that leave the terminal and copy a selection. */
 function isForBrowser({ key, ctrlKey, shiftKey }: KeyboardEvent, hasSelection: boolean): boolean {
   return (key === "Tab" && shiftKey) || (ctrlKey && key === "c" && hasSelection);
 }

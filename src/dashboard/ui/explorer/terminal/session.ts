@@ -7,7 +7,7 @@ export class Session {
   readonly container: Container;
   readonly command: readonly string[];
   readonly screen = new Screen();
-  /** Empty while the command runs. */
+  /** The status is empty while the command runs. */
   readonly status = signal("Connecting …");
   readonly #exec: Exec;
 
