@@ -193,16 +193,20 @@ A cluster's file lists its masters and their settings: [cluster-configs](../clus
 A flag (\`--roles\`) overrides the environment (\`TRIMAST_ROLES\`), which overrides the file. Next come the settings recorded in the data directory, and
 last the defaults. The masters' names and peer addresses are part of a cluster's identity, so a data directory that was created with different ones is refused.
 
-\`trimast up\` remembers where each setting came from. Without \`--config\` it changes only what flags say. With a file:
+\`trimast up\` remembers flags, and follows the file as it changes:
 
-| A key that the file lacks | At the next start |
-|---|---|
-| was set by an earlier file | It returns to its default, and the start says so. \`dualStack\` stays. |
-| was set by a flag | It stays. So do automatic ports, which replace the file's addresses. |
-| is \`encryptionConfig\` or \`tls\` | The start is refused. |
-| was stored by a release before 0.5.0 | It stays, with a warning. \`store\` and the \`allowed...\` keys always follow the file. |
+\`\`\`sh
+trimast up --config c.yaml --nodes 7    # c.yaml has history: 1m
+trimast up                              # nothing changes: 7 nodes, history 1m
+trimast up --config c.yaml              # with that line deleted: still 7 nodes, and history is back at its default, with a warning
+\`\`\`
 
-\`spec.unset: [KEY]\` returns a key to its default; only \`dualStack\` and automatic ports stay, with a warning. \`trimast master\` remembers no flags and follows its file; it refuses the same two removals.
+\`spec.unset: [nodes]\` returns a key to its default, whatever set it. Deleting \`encryptionConfig\` or \`tls\` is refused unless \`unset\` lists it. \`dualStack\` and
+automatic ports always stay. \`trimast master\` remembers no flags and follows its file.
+TLS between masters [changes only through a restore](security.md).
+
+Only your own file can weaken a protection: encryption, TLS, admission, auditing, authentication, authorization, seccomp and the \`allowed...\` keys. A start or an
+operation that would take weaker settings from a backup or from the defaults keeps the protection, or refuses before it changes the machine's settings or data.
 
 On machines of \`init\`, the file is [\`settings.yaml\`](across-machines.md#change-settings), without \`masters\` and \`tls\`.
 A key that you take out is again as at the founding, or as in the backup after \`recover\`; \`unset: [KEY]\` gives it its default.
