@@ -1,5 +1,6 @@
 import { resolve } from "node:path";
 import type { ClusterFile } from "../cluster/directory/index.js";
+import { clusterKindOf } from "../cluster/directory/index.js";
 import type { Resolved } from "../cluster/settings/index.js";
 import {
   CLUSTER_WIDE,
@@ -109,6 +110,12 @@ export async function settingsOfUp(flags: SettingFlags & { readonly ports?: stri
 }
 
 type Stored = Pick<ClusterFile, "spec" | "origin" | "provenance" | "startedBy">;
+
+/** Files of releases before 0.5.0 do not say which command started the cluster, and a rolling upgrade does not add that. */
+export const withStartedBy = (dataDir: string, stored: Stored): Stored => ({
+  ...stored,
+  startedBy: clusterKindOf(dataDir) === "up" ? "up" : "master",
+});
 
 /** Without a file, a master gets the shipped settings, unless its directory has a cluster of `up` or one with other masters. */
 export async function settingsOfMaster(flags: SettingFlags, stored?: Stored): Promise<Settled> {

@@ -29,7 +29,7 @@ import { quoted } from "../hints.js";
 import type { Out } from "../out.js";
 import { bare } from "../printers.js";
 import { ownDataDirOf } from "../resolve.js";
-import { type SettingFlags, type Settled, settingsOfMaster } from "../settings.js";
+import { type SettingFlags, type Settled, settingsOfMaster, withStartedBy } from "../settings.js";
 import { warnAll } from "../warnings.js";
 import { CLUSTER_TLS_FIX } from "./certs.js";
 
@@ -98,9 +98,7 @@ export async function startError(name: string, error: unknown): Promise<CliError
 async function plan(dataDir: string, flags: MasterFlags): Promise<Planned> {
   // The configuration is at hand: it stands in for a cluster.json that is lost.
   const stored = rememberedCluster(dataDir, true);
-  // Files of releases before 0.5.0 do not say which command started the cluster.
-  const startedBy = clusterKindOf(dataDir) === "up" ? "up" : "master";
-  const settled = await settingsOfMaster(flags, stored && { ...stored, startedBy });
+  const settled = await settingsOfMaster(flags, stored && withStartedBy(dataDir, stored));
   const { spec, origin: from } = settled;
   if (spec.loops !== undefined) await schedulerNotes(spec.schedulerConfig);
   const name = masterName(spec, flags.name);

@@ -70,8 +70,10 @@ const hasEffect = (command: readonly string[]) => () =>
   test("keys that are added later count, and an unknown one is refused", async () => {
     const { at, args, start } = await clusterOf(command);
     expect((await start({})).seen).toEqual([false, false, false]);
-    // The start after this one shows that no encryption has come on record.
+    // The start after these two shows that neither protection has come on record.
     expect(await at.run(args({ encryptionConfig: "c.yaml" }))).toMatchObject({ code: 1, stderr: expect.stringContaining("c.yaml") });
+    const mistyped = { tls: { client: { certFile: "none.crt", keyFile: "none.key" } } };
+    expect(await at.run(args(mistyped))).toMatchObject({ code: 1, stderr: expect.stringContaining("none.") });
     expect(await start({ ...SET, mirrorOf: "x" })).toEqual({
       seen: [true, true, true],
       stderr: expect.stringContaining("registry: mirrorOf"),
@@ -89,6 +91,7 @@ const isGone = (command: readonly string[]) => () =>
     const stderr = expect.stringContaining("tlsSan, encryptionConfig, disableAdmissionPlugins, allowedOrigins");
     expect(await start({ unset: "encryptionConfig" })).toEqual({ seen: [false, false, false], stderr });
     expect(await at.done("config", "print", ...D)).toMatch(/disableAdmissionPlugins +\(unset/);
+    expect(await at.done("config", "print", "--config", "c.yaml", "--show-origin", ...D)).toMatch(/dashboard +off +file \(c\.yaml\)/);
   });
 
 test("a master's --roles is not remembered, and the encryption that it adds to a directory is", async () => {

@@ -96,8 +96,8 @@ export class HttpFront {
 
   #plain({ http1, http2 }: Servers): Accept {
     return (socket) =>
-      peek(this.#clock, socket, isHttp2, (isSecond) => {
-        if (isSecond) serveHttp2(http2, socket);
+      peek(this.#clock, socket, isHttp2, (speaksHttp2) => {
+        if (speaksHttp2) serveHttp2(http2, socket);
         else http1(socket);
       });
   }

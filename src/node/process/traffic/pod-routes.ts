@@ -5,7 +5,7 @@ import { type Clock, DelayedTask, type Log } from "../../../lib/host/index.js";
 import { type NodeNetwork, RECHECK_MS, ROUTE_PROTOCOL } from "../../../networking/network/index.js";
 import { type PodRange, podRangesOf } from "./node-range.js";
 import { Tunnel } from "./tunnel.js";
-import { isSecond, type Peer, PORT } from "./tunnel-plan.js";
+import { isIpv6, type Peer, PORT } from "./tunnel-plan.js";
 
 export interface PodRoutesOptions {
   readonly clock: Clock;
@@ -72,14 +72,14 @@ export class PodRoutes {
   #peers(): ReadonlyMap<string, Peer> {
     const { nodes, address: own, second } = this.#options;
     const peers = nodes.lister.list().flatMap(peersAt);
-    const reached = peers.filter((peer) => peer.address !== own && (second !== undefined || !isSecond(peer)));
+    const reached = peers.filter((peer) => peer.address !== own && (second !== undefined || !isIpv6(peer)));
     return new Map(reached.map((peer) => [peer.range, peer]));
   }
   async #open(peer: Peer): Promise<boolean> {
     const { network, log } = this.#options;
     const { range, address } = peer;
     const isDirect =
-      !isSecond(peer) && (await network.try(["ip", "route", "replace", range, "via", address, "proto", ROUTE_PROTOCOL])).exitCode === 0;
+      !isIpv6(peer) && (await network.try(["ip", "route", "replace", range, "via", address, "proto", ROUTE_PROTOCOL])).exitCode === 0;
     const failure = isDirect ? undefined : await this.#openTunnel(peer);
     if (failure === undefined) this.#lost.delete(range);
     else if (!this.#lost.has(range)) {

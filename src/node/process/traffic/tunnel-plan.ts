@@ -16,7 +16,7 @@ export interface Peer {
   readonly address: string;
 }
 /** Pods' addresses of IPv6 always take the tunnel: machines need none of their own for it. */
-export const isSecond = ({ range }: Pick<Peer, "range">): boolean => range.includes(":");
+export const isIpv6 = ({ range }: Pick<Peer, "range">): boolean => range.includes(":");
 export interface TunnelEnd {
   readonly gateway: string;
   /** The node's gateway in the range of its pods' IPv6 addresses; undefined: they have none. */
@@ -52,5 +52,5 @@ export const forwardingEntry = (verb: "replace" | "delete", { address }: Peer): 
 /** For `ip`: the neighbour's entry, so that no packet has to wait for one, and the route through it. */
 export const peerCommands = (peer: Peer, { gateway, second }: Pick<TunnelEnd, "gateway" | "second">): readonly string[] => [
   `neighbour replace ${peer.gateway} lladdr ${hardwareAddress(peer.address)} dev ${DEVICE} nud permanent`,
-  `route replace ${peer.range} via ${peer.gateway} dev ${DEVICE} onlink src ${(isSecond(peer) && second?.gateway) || gateway}`,
+  `route replace ${peer.range} via ${peer.gateway} dev ${DEVICE} onlink src ${(isIpv6(peer) && second?.gateway) || gateway}`,
 ];
