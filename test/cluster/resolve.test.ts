@@ -146,7 +146,8 @@ describe("a directory of an earlier release", () => {
     const { masters, ...plain } = start({}).spec;
     const { tls } = start({ tls: { cluster: true } }).spec.masters[0] ?? {};
     const stored = { spec: { ...plain, masters: masters.map((one) => ({ ...one, tls: tls ?? {} })) } };
-    expect(start({ tls: { cluster: true } }, { stored, wantsAuto: true }).spec.masters[0]?.peerUrls).toEqual(masters[0]?.peerUrls);
+    const { spec, warnings } = start({ tls: { cluster: true } }, { stored, wantsAuto: true });
+    expect([spec.masters[0]?.peerUrls, warnings]).toEqual([masters[0]?.peerUrls, expect.stringContaining("in plain text")]);
   });
   test("does not get the defaults of a new cluster", () => {
     const { seccompDefault: _, nodes: __, ...old } = spec;
@@ -206,6 +207,15 @@ describe("the guard of protections", () => {
   test.each(Object.entries(CASES))("%s stays on record after one master has run with it", (_, [strong, weak]) => {
     const used = start(strong).spec;
     expect(guardProtections({ last: used, next: withProtectionsOf(used, start(weak).spec) })).toEqual([]);
+  });
+
+  test("one master's run never weakens the stored settings, nor moves their ports", () => {
+    const secure = { tls: { client: { auto: true } } };
+    const moved = start({ ...secure, allowedUsers: "*", masters: [{ ...master(2), name: "m1" }] }).spec;
+    const [m1] = withProtectionsOf(moved, start({}).spec).masters;
+    expect([m1?.clientUrls, m1?.serving]).toEqual([["https://127.0.0.1:7011"], undefined]);
+    const stored = start({ ...secure, allowedUsers: "*" }).spec;
+    expect(guardProtections({ last: stored, next: withProtectionsOf(start({}).spec, stored) })).toEqual([]);
   });
 
   test("a grant may shrink, and a protection may be added", () =>

@@ -18,7 +18,7 @@ interface Restart extends Pick<Provenance, "ports"> {
   readonly wantsAuto: boolean;
 }
 
-const hasSecurePeers = ({ masters }: ClusterSpec): boolean => masters.some((m) => m.peerUrls.some(isSecure));
+export const hasSecurePeers = ({ masters }: ClusterSpec): boolean => masters.some((m) => m.peerUrls.some(isSecure));
 
 const peerTlsRefusal = (hadTls: boolean): SettingsRefused =>
   new SettingsRefused(

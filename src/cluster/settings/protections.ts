@@ -1,6 +1,6 @@
-import { isSecure } from "../../lib/host/index.js";
+import { isSecure, type TlsSide } from "../../lib/host/index.js";
 import { SettingsRefused } from "./error.js";
-import type { ClusterSpec, ServingSettings } from "./spec.js";
+import type { ClusterSpec, MasterSpec, ServingSettings } from "./spec.js";
 
 interface Protection {
   /** Whether `next` protects less than `last`. */
@@ -98,14 +98,26 @@ export function guardProtections({ last, next, file }: SettingsChange): readonly
 export const protectingSettings = (spec: ClusterSpec): Partial<ClusterSpec> =>
   Object.fromEntries(Object.entries(spec).filter(([key, value]) => key in PROTECTIONS && key !== "disableAdmissionPlugins" && value));
 
-/** Adds the protections with which one master ran to the stored settings of its cluster. */
+const GRANTS = ["allowedUsers", "allowedHosts", "allowedOrigins"] as const;
+
+/** Adds the protections with which one master ran to the stored settings of its cluster. It never weakens those, and keeps their ports. */
 export function withProtectionsOf(used: ClusterSpec, stored: ClusterSpec): ClusterSpec {
-  const spec = { ...stored, ...protectingSettings(used) };
-  if (findWeakened({ last: used, next: spec }).length === 0) return spec;
-  const masters = spec.masters.map((master) => {
-    const { clientUrls, advertiseClientUrls, tls, serving = {} } = used.masters.find(({ name }) => name === master.name) ?? master;
-    return { ...master, clientUrls, advertiseClientUrls, serving, ...(tls && { tls }) };
+  const wider = GRANTS.filter((key) => whenGrantGrows(key)(used, stored));
+  const masters = stored.masters.map((master) => {
+    const ran = used.masters.find(({ name }) => name === master.name);
+    const grants = wider.map((key) => [key, commonItems(master.serving?.[key], ran?.serving?.[key])]);
+    const narrowed = grants.length === 0 ? master : { ...master, serving: { ...master.serving, ...Object.fromEntries(grants) } };
+    return clientTlsIsGone(used, stored) && ran?.tls?.client ? withClientTls(narrowed, ran.tls.client) : narrowed;
   });
-  const stillDisabled = spec.disableAdmissionPlugins?.filter((plugin) => used.disableAdmissionPlugins?.includes(plugin));
-  return { ...spec, masters, ...(stillDisabled && { disableAdmissionPlugins: stillDisabled }) };
+  const stillDisabled = stored.disableAdmissionPlugins?.filter((plugin) => used.disableAdmissionPlugins?.includes(plugin));
+  return { ...stored, ...protectingSettings(used), masters, ...(stillDisabled && { disableAdmissionPlugins: stillDisabled }) };
+}
+
+/** Returns what both grants allow, where "*" stands for everything. */
+const commonItems = (one: List = [], other: List = []): List => (one.includes("*") ? other : one.filter((item) => other.includes(item)));
+
+function withClientTls(master: MasterSpec, client: TlsSide): MasterSpec {
+  const secure = (urls: readonly string[]): readonly string[] => urls.map((url) => url.replace(/^http:/, "https:"));
+  const urls = { clientUrls: secure(master.clientUrls), advertiseClientUrls: secure(master.advertiseClientUrls) };
+  return { ...master, ...urls, tls: { ...master.tls, client } };
 }

@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from "node:util";
 import { placeOfUrl } from "../../lib/base/index.js";
-import { type Addresses, restartAddresses } from "./addresses.js";
+import { type Addresses, hasSecurePeers, restartAddresses } from "./addresses.js";
 import { COMPONENTS, ROLES } from "./components.js";
 import { changedKeys } from "./effective.js";
 import { SettingsRefused } from "./error.js";
@@ -179,6 +179,9 @@ function addressWarnings({ way, wanted }: SpecSources, spec: ClusterSpec, ports:
       !isLoopback(hostOf(front)) &&
       hostOf(front) !== hostOf(spec.front) &&
       "automatic ports replace front   fix: --listen ADDRESS",
+    hasSecurePeers(wanted) &&
+      !hasSecurePeers(spec) &&
+      "the masters still talk to each other in plain text   fix: trimast snapshot save, then snapshot restore with --config",
     length % 2 === 0 &&
       `${length} masters survive no more failures than ${length - 1}: ${way === "up" ? "a cluster of up keeps its number of masters, so begin with 1, 3 or 5" : "add another one"}`,
   ].filter((warning) => warning !== false);

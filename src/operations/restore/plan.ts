@@ -80,6 +80,7 @@ function compareWithBackup({ directory, backup, cluster, mayBeOtherCluster }: Pl
       `the directory's cluster may be another one than the backup's, and its settings would weaken the backup's ${weakened}`,
       "restore into a new --data-dir, which gets the backup's settings; or choose the settings with --config FILE",
     );
+  if (mayBeOtherCluster) guardProtections({ last: backup.spec, next, file });
   return [`the backup's cluster was more restricted than this one, in ${weakened}`];
 }
 

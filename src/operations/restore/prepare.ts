@@ -68,7 +68,8 @@ export async function prepareRestore(file: string, destination: Destination): Pr
   if (before && livingMasters(before).length > 0) throw new OperationError("clusterRunning", `masters run in ${dataDir}`);
   const backup = source && { ...source.backup, origin: source.path };
   const isOneMember = member !== undefined;
-  const mayBeOtherCluster = !existsSync(join(dataDir, "pki", "ca.crt"));
+  const authority = ["ca.crt", "etcd-ca.crt"].find((name) => backup?.keys[name] !== undefined);
+  const mayBeOtherCluster = authority !== undefined && !existsSync(join(dataDir, "pki", authority));
   const plan = planRestore({ directory: before, mayBeOtherCluster, backup, cluster, isOneMember, wantsAuto });
   const spec = wantsAuto && !isOneMember ? await withFreePorts(plan.spec) : plan.spec;
   const names = isOneMember ? [masterName(spec, member)] : spec.masters.map(({ name }) => name);

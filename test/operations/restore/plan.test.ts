@@ -80,5 +80,6 @@ test("a directory with weaker settings than the backup gets a warning, and is re
   const input = { directory: OPEN, backup: PROTECTED };
   expect(planRestore(input).warnings.join()).toContain("more restricted than this one, in tls, admissionConfig, auditPolicy, allowedUsers");
   expect(() => planRestore({ ...input, mayBeOtherCluster: true })).toThrow("would weaken the backup's tls, admissionConfig");
+  expect(() => planRestore({ ...input, mayBeOtherCluster: true, cluster: file({}) })).toThrow("the cluster has tls");
   expect(planRestore({ ...input, mayBeOtherCluster: true, cluster: file({ ...FILES, ...TLS }) }).spec.auditPolicy).toBe(FILES.auditPolicy);
 });
