@@ -9,7 +9,7 @@ import { planUp } from "../../src/cli/up/plan.js";
 import { updateClusterFile } from "../../src/cluster/directory/index.js";
 import { STORE_MEMBER } from "../../src/cluster/directory/paths.js";
 import * as CLUSTER_LIMITS from "../../src/cluster/limits/index.js";
-import { futureBeginning, keepCertificates, prepareCertificates, renewIfDue, waitForClock } from "../../src/cluster/pki/index.js";
+import { futureBeginning, prepareCertificates, renewIfDue, startCertificateRenewal, waitForClock } from "../../src/cluster/pki/index.js";
 import { createNodeLog } from "../../src/lib/host/node/index.js";
 import { askMemberOf } from "../../src/operations/observe/remote/ask-member.js";
 import { MovableClock } from "../kit/movable-clock.js";
@@ -108,7 +108,7 @@ describe("a wrong clock", () => {
   test("that jumps back changes nothing, and one that jumps past their end renews them", async () => {
     const cluster = await madeDaysAgo(10);
     const [before, parts] = [serials(), watch()];
-    const keeper = keepCertificates({ ...parts, cluster });
+    const keeper = startCertificateRenewal({ ...parts, cluster });
     shiftClock(-400);
     await parts.logged("waiting for the clock");
     vi.useRealTimers();

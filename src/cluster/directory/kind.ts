@@ -20,13 +20,14 @@ export function clusterKindOf(dataDir: string | undefined, ifNone: ClusterKind =
   }
 }
 
-/** Infers the kind for files that a restore or a release before 0.5.0 wrote. Only `up` and `start` leave a file of arguments for each master. */
+/** Infers the kind if cluster.json lacks `startedBy`: after a restore, or before 0.5.0. Only `up` and `start` write argument files for masters. */
 function inferKind(dataDir: string, { spec, masters }: ClusterFile): ClusterKind {
   if (spec.masters.some(({ name }) => existsSync(argumentsPath(dataDir, name)))) return "up";
   const hasAllData = spec.masters.every(({ name }) => existsSync(masterDirectory(dataDir, name)));
-  return masters.length > 0 || !hasAllData || isOnNetwork(spec) ? "master" : "up";
+  const runsMastersSeparately = masters.length > 0 || !hasAllData || isOnNetwork(spec);
+  return runsMastersSeparately ? "master" : "up";
 }
 
-/** If the working directory has no cluster, commands act on this machine's own, provided that `init` or `join` has made one. */
+/** Returns the data directory below the working directory. If that does not exist but `init` or `join` has created one, returns the latter. */
 export const defaultDataDir = (): string =>
   !existsSync(DEFAULT_DATA_DIR) && isMachineDirectory(MACHINE_DIRECTORY) ? MACHINE_DIRECTORY : DEFAULT_DATA_DIR;

@@ -14,7 +14,7 @@ export class DirectoryNotEmpty extends Error {
 
 const LOG = "wal";
 /** A refused start or the restore itself leaves these files. None of them holds data. */
-const NO_DATA = new RegExp(`^(LOCK|control\\.sock|${RESTORE_MARK}(\\.\\d+\\.tmp)?)$`);
+const NON_DATA_FILES = new RegExp(`^(LOCK|control\\.sock|${RESTORE_MARK}(\\.\\d+\\.tmp)?)$`);
 
 /**
  * One restore, import or replay into a directory. The steps, each durable before the next:
@@ -32,20 +32,20 @@ export class Restoration {
   readonly #root: string;
   #mark: RestoreMark;
   /** An earlier attempt was interrupted: the directory stays marked even if this one fails. */
-  readonly #isRepeat: boolean;
+  readonly #isRetry: boolean;
   /** Directories that this attempt created, outermost first. */
   readonly #created: string[] = [];
 
   private constructor(root: string, earlier: RestoreMark | undefined) {
     this.#root = root;
     this.#mark = earlier ?? EMPTY_MARK;
-    this.#isRepeat = earlier !== undefined;
+    this.#isRetry = earlier !== undefined;
   }
 
   /** `members` are directories below `root`, where "." is `root` itself. Throws DirectoryNotEmpty before it changes anything. */
   static begin(root: string, { command, members }: Pick<RestoreMark, "command" | "members">): Restoration {
     const earlier = interruptedAttempt(root);
-    for (const member of new Set([...members, ...(earlier?.members ?? [])])) refuseData(join(root, member), earlier?.logs[member]);
+    for (const member of new Set([...members, ...(earlier?.members ?? [])])) throwIfHoldsData(join(root, member), earlier?.logs[member]);
     const restoration = new Restoration(root, earlier);
     try {
       restoration.#markDirectory({ ...(command === undefined ? {} : { command }), members });
@@ -59,10 +59,10 @@ export class Restoration {
 
   #markDirectory(attempt: Pick<RestoreMark, "command" | "members">): void {
     const owner = refOf(process.pid);
-    if (this.#isRepeat) {
-      this.#note({ ...this.#mark, owner });
+    if (this.#isRetry) {
+      this.#saveMark({ ...this.#mark, owner });
       this.#discardMembers();
-      this.#note({ ...attempt, owner, logs: {}, volumes: this.#mark.volumes });
+      this.#saveMark({ ...attempt, owner, logs: {}, volumes: this.#mark.volumes });
     } else {
       this.#createDirectory(this.#root);
       this.#mark = { ...EMPTY_MARK, ...attempt, owner };
@@ -76,14 +76,14 @@ export class Restoration {
     return this.#mark.volumes;
   }
   noteVolumes(volumes: RestoreMark["volumes"]): void {
-    if (Object.keys({ ...volumes, ...this.#mark.volumes }).length > 0) this.#note({ ...this.#mark, volumes });
+    if (Object.keys({ ...volumes, ...this.#mark.volumes }).length > 0) this.#saveMark({ ...this.#mark, volumes });
   }
 
   publish(): void {
     const stagingOf = (member: string): string => join(this.#root, member, STAGING_FOLDER);
     const { members } = this.#mark;
     for (const member of members) syncTree(stagingOf(member));
-    this.#note({ ...this.#mark, logs: Object.fromEntries(members.map((member) => [member, fingerprintOf(stagingOf(member))])) });
+    this.#saveMark({ ...this.#mark, logs: Object.fromEntries(members.map((member) => [member, fingerprintOf(stagingOf(member))])) });
     for (const staging of members.map(stagingOf)) {
       // The log moves last: a directory with a log counts as a member's.
       const names = [...readdirSync(staging).filter((name) => name !== LOG), LOG];
@@ -105,7 +105,7 @@ export class Restoration {
     try {
       this.#discardMembers();
       const { owner: _owner, ...mark } = this.#mark;
-      if (this.#isRepeat || Object.keys(mark.volumes).length > 0) return this.#note({ ...mark, logs: {} });
+      if (this.#isRetry || Object.keys(mark.volumes).length > 0) return this.#saveMark({ ...mark, logs: {} });
       rmSync(markPath(this.#root), { force: true });
       for (const directory of this.#created.toReversed()) removeIfUnused(directory);
     } catch {
@@ -125,7 +125,7 @@ export class Restoration {
     }
   }
 
-  #note(mark: RestoreMark): void {
+  #saveMark(mark: RestoreMark): void {
     replaceMark(this.#root, mark);
     this.#mark = mark;
   }
@@ -152,10 +152,10 @@ function interruptedAttempt(root: string): RestoreMark | undefined {
 const PUBLISHED = ["backend", "identity.json", LOG];
 
 /** `log` is the fingerprint that an interrupted attempt recorded for this member, if it had begun to move files into place. */
-function refuseData(directory: string, log: string | undefined): void {
+function throwIfHoldsData(directory: string, log: string | undefined): void {
   if (!existsSync(directory)) return;
   const leftovers = [STAGING_FOLDER, ...(log !== undefined && isUntouched(directory, log) ? PUBLISHED : [])];
-  const isData = (name: string): boolean => !leftovers.includes(name) && !NO_DATA.test(name) && !isIgnoredFile(name);
+  const isData = (name: string): boolean => !leftovers.includes(name) && !NON_DATA_FILES.test(name) && !isIgnoredFile(name);
   if (readdirSync(directory).some(isData)) throw new DirectoryNotEmpty(`${directory} is not empty`);
 }
 

@@ -39,13 +39,14 @@ export function readMark(directory: string): RestoreMark | "absent" | "unreadabl
 function parse(text: string): RestoreMark | "unreadable" {
   try {
     const mark = JSON.parse(text) as RestoreMark;
-    const isWhole = mark.members.every(isOneName) && [mark.logs, mark.volumes].every((map) => typeof map === "object" && map !== null);
-    return isWhole ? mark : "unreadable";
+    const isValid =
+      mark.members.every(isSinglePathSegment) && [mark.logs, mark.volumes].every((map) => typeof map === "object" && map !== null);
+    return isValid ? mark : "unreadable";
   } catch {
     return "unreadable";
   }
 }
-const isOneName = (name: string): boolean => name !== ".." && name === basename(name);
+const isSinglePathSegment = (name: string): boolean => name !== ".." && name === basename(name);
 
 /** Creates the mark under its final name, so that the directory is marked from the first system call, and only one of two restores succeeds. */
 export function createMark(directory: string, mark: RestoreMark): void {

@@ -86,15 +86,15 @@ export function refuseLostData(dataDir: string, spec: ClusterSpec, names: readon
 
 export function lostDataRefusal(dataDir: string, spec: ClusterSpec, name: string, config?: string): StartRefused {
   const directory = masterDirectory(dataDir, name);
-  const mine = spec.masters.find((m) => m.name === name);
+  const master = spec.masters.find((m) => m.name === name);
   const hasOtherCopies =
-    (mine !== undefined && isSpread(spec, mine)) || spec.masters.some((m) => holdsOurLog(masterDirectory(dataDir, m.name)));
+    (master !== undefined && isSpread(spec, master)) || spec.masters.some((m) => holdsOurLog(masterDirectory(dataDir, m.name)));
   const kind = clusterKindOf(dataDir, "master");
   const startAfresh = kind === "init" ? "" : `; for a new, empty cluster delete ${quoted(dirname(startRecordPath(directory)))}`;
-  const alone = `${advise("allDataLost", kind, { dataDir })}${startAfresh}`;
+  const restoreAdvice = `${advise("allDataLost", kind, { dataDir })}${startAfresh}`;
   return new StartRefused({
     reason: "lostData",
     what: `${name} has run before, but ${directory} holds no data`,
-    fix: `put the directory back, or: ${hasOtherCopies ? advise("memberLost", kind, { name, dataDir, config }) : alone}`,
+    fix: `put the directory back, or: ${hasOtherCopies ? advise("memberLost", kind, { name, dataDir, config }) : restoreAdvice}`,
   });
 }

@@ -31,9 +31,9 @@ const CONNECTION_ADVICE: Partial<Record<FaultKind, string>> = {
   goaway: `${USER_UNTRACKED}. For all clients of a master: trimast partition NAME (its API sends GOAWAY), or trimast restart NAME`,
 };
 
-const ask = ({ process }: MemberView, request: InjectorRequest): Promise<InjectorAnswer> =>
+const sendToInjector = ({ process }: MemberView, request: InjectorRequest): Promise<InjectorAnswer> =>
   controlPost<InjectorAnswer>(process?.socket ?? "", "/clients", request);
-const running = ({ members }: ClusterView): readonly MemberView[] => members.filter(({ state }) => state === "running");
+const runningMembers = ({ members }: ClusterView): readonly MemberView[] => members.filter(({ state }) => state === "running");
 
 /** Returns the active client faults, merged over all masters. */
 export const clientFaultsIn = ({ members }: Pick<ClusterView, "members">): readonly FaultView[] =>
@@ -45,22 +45,22 @@ export function describeClientFault(fault: FaultView): string {
 }
 
 /** Sets the fault on all masters that run on this machine, or on none. */
-export async function setClientFault(view: ClusterView, asked: ClientFault): Promise<FaultView> {
+export async function setClientFault(view: ClusterView, requested: ClientFault): Promise<FaultView> {
   const revision = Math.max(1, ...view.members.map(({ status }) => status?.revision ?? 0));
-  const fault = isFaultKind(asked.kind) && rowOf(asked.kind).needs === "revision" ? { revision, ...asked } : asked;
+  const fault = isFaultKind(requested.kind) && rowOf(requested.kind).needs === "revision" ? { revision, ...requested } : requested;
   const problem = problemOf(fault) ?? ((fault.revision ?? 0) > revision ? `the store is only at revision ${revision}` : undefined);
   if (problem !== undefined) throw new ClientFaultRefused(problem);
   if (rowOf(fault.kind).at === "connection")
     throw new ClientFaultRefused(`${fault.kind} is only in trimast try and trimast/testing: ${CONNECTION_ADVICE[fault.kind]}`);
   const hasSide = ({ name }: MemberView): boolean =>
     fault.side === "store" || view.file.spec.masters.some((m) => m.name === name && m.apiUrl !== undefined);
-  const masters = running(view).filter(hasSide);
+  const masters = runningMembers(view).filter(hasSide);
   if (masters.length === 0) throw new ClientFaultRefused("no master with an API runs here; clients of the store need a fault of the store");
   // The same fault, set again, replaces the earlier one.
   const id = [fault.kind, fault.side, fault.user, fault.target, fault.verb, fault.name].filter(Boolean).join(" ");
   const file = masters.length > 1 && view.dataDir !== undefined ? resolve(view.dataDir, `fault-${randomUUID()}.tally`) : undefined;
   const answers = await Promise.allSettled(
-    masters.map((master, seat) => ask(master, { kind: "set", id, fault, ...(file !== undefined && { tally: { file, seat } }) })),
+    masters.map((master, seat) => sendToInjector(master, { kind: "set", id, fault, ...(file !== undefined && { tally: { file, seat } }) })),
   );
   // The masters keep the deleted file open until the fault ends.
   if (file !== undefined) await rm(file, { force: true });
@@ -83,14 +83,14 @@ function refusalText(master: string, error: unknown): string {
 }
 
 export async function endClientFault(view: ClusterView, id: string): Promise<void> {
-  await Promise.allSettled(running(view).map((master) => ask(master, { kind: "end", id })));
+  await Promise.allSettled(runningMembers(view).map((master) => sendToInjector(master, { kind: "end", id })));
 }
 
 /** Returns the clients' identities and requests. The masters record them from the first call until some minutes after the last. */
 export async function observeClients(view: ClusterView): Promise<ClientsView> {
   const masters = view.members.filter(({ state }) => state !== "removed");
   const reports = masters.map(async (master) => {
-    const answer = master.state === "running" ? await ask(master, { kind: "report" }).catch(() => undefined) : undefined;
+    const answer = master.state === "running" ? await sendToInjector(master, { kind: "report" }).catch(() => undefined) : undefined;
     return { master: master.name, reports: answer?.reports };
   });
   return viewOfClients(await Promise.all(reports));

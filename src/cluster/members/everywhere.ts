@@ -11,33 +11,33 @@ const ROUNDS_MAX = 3;
 const isRemote = (m: MemberView): boolean => m.state === "connected" || isUnknown(m);
 
 /** Completes this machine's view by querying every other member in the cluster's member list. */
-export async function askEverywhere(view: ClusterView, ask: AskMember): Promise<ClusterView> {
-  const asked = new Set<string>();
-  const answerOf = async (m: MemberView): Promise<MemberView> => {
-    if (!isRemote(m) || m.clientUrl === "" || asked.has(m.clientUrl)) return m;
-    asked.add(m.clientUrl);
-    const status = await ask(m.clientUrl);
+export async function askEverywhere(view: ClusterView, fetchStatus: AskMember): Promise<ClusterView> {
+  const queriedUrls = new Set<string>();
+  const withStatus = async (m: MemberView): Promise<MemberView> => {
+    if (!isRemote(m) || m.clientUrl === "" || queriedUrls.has(m.clientUrl)) return m;
+    queriedUrls.add(m.clientUrl);
+    const status = await fetchStatus(m.clientUrl);
     // An address such as localhost may lead to another member from here.
     return status?.name === m.name ? { ...m, state: "connected", status, rssBytes: status.rssBytes } : m;
   };
-  let members = withListed(await withClientUrls(view.members, ask));
-  for (let round = 0; round < ROUNDS_MAX; round++) members = withListed(await Promise.all(members.map(answerOf)));
+  let members = alignWithMemberList(await withClientUrls(view.members, fetchStatus));
+  for (let round = 0; round < ROUNDS_MAX; round++) members = alignWithMemberList(await Promise.all(members.map(withStatus)));
   return { ...view, members, quorum: quorumOf(members) };
 }
 
 /** Masters before 0.4.0 leave client addresses out of their list on the control socket. Their client port has them. */
-async function withClientUrls(members: readonly MemberView[], ask: AskMember): Promise<readonly MemberView[]> {
+async function withClientUrls(members: readonly MemberView[], fetchStatus: AskMember): Promise<readonly MemberView[]> {
   const isMissing = clusterMembers(members)?.some((one) => one.clientUrls === undefined && !members.some((m) => isSame(m, one)));
-  const here = isMissing ? members.find((m) => m.state === "running") : undefined;
-  const listed = here && (await ask(here.clientUrl))?.members;
+  const localMember = isMissing ? members.find((m) => m.state === "running") : undefined;
+  const listed = localMember && (await fetchStatus(localMember.clientUrl))?.members;
   return members.map((m) => (listed === undefined || m.status === undefined ? m : { ...m, status: { ...m.status, members: listed } }));
 }
 
 /** Adjusts the rows to the cluster's member list, which may be newer than this machine's file. */
-function withListed(members: readonly MemberView[]): readonly MemberView[] {
+function alignWithMemberList(members: readonly MemberView[]): readonly MemberView[] {
   const listed = clusterMembers(members);
   if (listed === undefined) return members;
-  const added = listed.filter((one) => !members.some((m) => isSame(m, one))).map(rowOf);
+  const added = listed.filter((one) => !members.some((m) => isSame(m, one))).map(toMemberView);
   return [...members, ...added].map((m): MemberView => {
     const own = listed.find((one) => isSame(m, one));
     if (own === undefined) return { ...m, state: "removed" };
@@ -47,6 +47,6 @@ function withListed(members: readonly MemberView[]): readonly MemberView[] {
   });
 }
 
-function rowOf({ name, peerUrls: [peerUrl = ""] }: ClusterMember): MemberView {
+function toMemberView({ name, peerUrls: [peerUrl = ""] }: ClusterMember): MemberView {
   return { name: name || peerUrl, process: undefined, state: "unreachable", status: undefined, clientUrl: "", peerUrl, rssBytes: 0 };
 }

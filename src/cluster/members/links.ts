@@ -23,12 +23,12 @@ export function brokenLink(from: MemberView, to: MemberView): LinkTrouble["kind"
 
 /** Returns each broken direction, and each slow pair once. */
 export function linkTroubles(members: readonly MemberView[]): readonly LinkTrouble[] {
-  return members.flatMap((from, at) =>
-    members.flatMap((to, toAt): LinkTrouble[] => {
+  return members.flatMap((from, fromIndex) =>
+    members.flatMap((to, toIndex): LinkTrouble[] => {
       const ends = { from: from.name, to: to.name };
       const kind = from === to ? undefined : brokenLink(from, to);
       if (kind !== undefined) return [{ ...ends, kind }];
-      const slow = at < toAt ? [peerOf(from, to), peerOf(to, from)].find((peer) => peer?.isSlow) : undefined;
+      const slow = fromIndex < toIndex ? [peerOf(from, to), peerOf(to, from)].find((peer) => peer?.isSlow) : undefined;
       return slow === undefined ? [] : [{ ...ends, kind: "slow", roundTripMs: slow.roundTripMs ?? 0 }];
     }),
   );
@@ -43,9 +43,9 @@ export function linkFaults(
   members: readonly MemberView[],
 ): readonly { readonly what: string; readonly fix: string }[] {
   return troubles.flatMap((link) => {
-    const alike = link.kind === "slow" ? [link] : troubles.filter(({ from, kind }) => from === link.from && kind === link.kind);
-    if (alike[0] !== link) return [];
-    const names = alike.map(({ to }) => to);
+    const sameKind = link.kind === "slow" ? [link] : troubles.filter(({ from, kind }) => from === link.from && kind === link.kind);
+    if (sameKind[0] !== link) return [];
+    const names = sameKind.map(({ to }) => to);
     const to = names.join(", ");
     if (!members.filter(({ name }) => names.includes(name)).every(isLocal))
       return [{ what: describeLink({ ...link, to }), fix: "check the network and the firewalls between them" }];

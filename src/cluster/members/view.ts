@@ -5,7 +5,7 @@ import type { NodeView } from "../processes/index.js";
 export interface Quorum {
   /** Voting members as the cluster reports them, not the number of configured masters. */
   readonly members: number;
-  /** The most of them that run and reach one that could lead. */
+  /** The size of the largest group of running voters that can reach one possible leader. */
   readonly up: number;
   /**
    * How many of the running voters may still fail, whichever they are. It is 0 without a quorum too. Members that are sick, under repair
@@ -16,8 +16,10 @@ export interface Quorum {
   readonly term: number;
 }
 
-/** `unreachable`: the process is there and does not answer; `removed`: no member of the cluster any more; `connected`: it runs on
- *  another machine, and it answered or another member has a connection to it; `unreachable` when not. */
+/**
+ * A member on another machine is `connected` if it responded or a peer has a connection to it, and otherwise `unreachable`. A local member
+ * is `unreachable` if its process exists but does not respond. `removed` means that it has left the cluster's member list.
+ */
 export type MemberState = "running" | "paused" | "unreachable" | "down" | "removed" | "connected";
 
 export interface MemberView {
@@ -31,14 +33,14 @@ export interface MemberView {
 }
 
 export interface ClusterView {
-  /** As it was named: commands that are printed name it too. */
+  /** The data directory as the user spelled it, for use in printed commands. */
   readonly dataDir?: string;
   readonly file: ClusterFile;
   readonly members: readonly MemberView[];
   readonly quorum: Quorum;
-  /** Those that run containers beside the masters of this machine. */
+  /** The nodes that run containers on this machine. */
   readonly nodes?: readonly NodeView[];
-  /** On the disk of the data directory; missing where the system does not tell. */
+  /** Free space on the data directory's disk. Absent if the operating system does not report it. */
   readonly freeBytes?: number;
   /** When the first of this machine's certificates expires, as an ISO time. Only `status` reads it. */
   readonly certificatesExpire?: string;

@@ -15,4 +15,12 @@ export {
 } from "./machine-pki.js";
 export { ensurePki, type Pki, readPki, signerOf, temporaryPki } from "./pki.js";
 export { isTimely, KeyDamaged, namesHost } from "./pki-files.js";
-export { firstExpiry, futureBeginning, keepCertificates, prepareOwnCertificates, renewIfDue, SET_CLOCK, waitForClock } from "./renewal.js";
+export {
+  firstExpiry,
+  futureBeginning,
+  prepareOwnCertificates,
+  renewIfDue,
+  SET_CLOCK,
+  startCertificateRenewal,
+  waitForClock,
+} from "./renewal.js";

@@ -9,36 +9,36 @@ import { prepareCertificates } from "./machine-pki.js";
 import { isTimely, readCertificate } from "./pki-files.js";
 
 /**
- * Makes certificates anew that end soon, for a cluster that goes on for a year without a start. Processes read the files again; all masters of a
- * directory may do this. `cluster`: what this process was started with.
+ * Renews certificates that expire soon, because a cluster may run for a year without a restart. Running processes reload the files. Any
+ * master of the directory may call this. `cluster` is the spec with which this process was started.
  */
 export function renewIfDue(dataDir: string, cluster: ClusterSpec): boolean {
-  const due = endingSoon(pkiDirectory(dataDir));
+  const due = countDueForRenewal(pkiDirectory(dataDir));
   if (due === 0) return false;
   prepareOwnCertificates(dataDir, cluster);
   // The directory may have files of former settings, which nothing renews.
-  return endingSoon(pkiDirectory(dataDir)) < due;
+  return countDueForRenewal(pkiDirectory(dataDir)) < due;
 }
 /** Prepares the certificates of the masters that have their data in this directory. */
 export function prepareOwnCertificates(dataDir: string, cluster: ClusterSpec): void {
-  const now = readClusterFile(dataDir)?.spec ?? cluster;
-  const own = now.masters.filter(({ name }) => existsSync(masterDirectory(dataDir, name)));
-  prepareCertificates(dataDir, now, own);
+  const spec = readClusterFile(dataDir)?.spec ?? cluster;
+  const own = spec.masters.filter(({ name }) => existsSync(masterDirectory(dataDir, name)));
+  prepareCertificates(dataDir, spec, own);
 }
 /** A damaged certificate appears as undefined. */
 function certificatesIn(directory: string): readonly (X509Certificate | undefined)[] {
   const files = existsSync(directory) ? readdirSync(directory).filter((name) => name.endsWith(".crt")) : [];
   return files.map((file) => readCertificate(readFileSync(join(directory, file), "utf8")));
 }
-/** Also those that are damaged: they are made anew too. */
-const endingSoon = (directory: string): number =>
+/** Damaged certificates count too, because they are also reissued. */
+const countDueForRenewal = (directory: string): number =>
   certificatesIn(directory).filter((one) => one === undefined || !isTimely(one, RENEW_BEFORE_MS)).length;
 
 /** Returns undefined if there are no certificates, or if they cannot be read. */
 export function firstExpiry(dataDir: string): Date | undefined {
   try {
-    const ends = certificatesIn(pkiDirectory(dataDir)).flatMap((one) => (one === undefined ? [] : [Date.parse(one.validTo)]));
-    return ends.length === 0 ? undefined : new Date(Math.min(...ends));
+    const expiries = certificatesIn(pkiDirectory(dataDir)).flatMap((one) => (one === undefined ? [] : [Date.parse(one.validTo)]));
+    return expiries.length === 0 ? undefined : new Date(Math.min(...expiries));
   } catch {
     return undefined;
   }
@@ -61,7 +61,10 @@ export const SET_CLOCK = "set the clock: timedatectl set-ntp true";
  * Waits for the clock to reach the certificates' validity, without changing anything on disk. A machine without a clock battery boots in
  * the past until NTP corrects it.
  */
-export async function waitForClock({ dataDir, clock, log }: Omit<KeepCertificates, "cluster">, signal?: AbortSignal): Promise<void> {
+export async function waitForClock(
+  { dataDir, clock, log }: Omit<CertificateRenewalOptions, "cluster">,
+  signal?: AbortSignal,
+): Promise<void> {
   const validFrom = futureBeginning(dataDir)?.toISOString();
   if (validFrom === undefined) return;
   log.warn("waiting for the clock: the certificates are not valid yet", { validFrom, atMostMs: CLOCK_WAIT_MS_MAX, fix: SET_CLOCK });
@@ -73,19 +76,19 @@ export async function waitForClock({ dataDir, clock, log }: Omit<KeepCertificate
   log.warn("the clock was not set: reissuing the certificates for both dates", { validFrom, fix: SET_CLOCK });
 }
 
-export interface KeepCertificates {
+export interface CertificateRenewalOptions {
   readonly dataDir: string;
   readonly cluster: ClusterSpec;
   readonly clock: Clock;
   readonly log: Log;
 }
-export function keepCertificates({ dataDir, cluster, clock, log }: KeepCertificates): { stop(): void } {
+export function startCertificateRenewal({ dataDir, cluster, clock, log }: CertificateRenewalOptions): { stop(): void } {
   const stopped = new AbortController();
   const readOffsetMs = (): number => clock.wallMs() - clock.monotonicMs();
   let checked = { atMs: clock.monotonicMs(), offsetMs: readOffsetMs() };
-  const renewing = new DelayedTask({
+  const renewalTask = new DelayedTask({
     clock,
-    // Where another machine has the authority's key, people make them: the reason says how.
+    // If the CA's key is on another machine, an operator must renew the certificates. The error explains how.
     failed: (error) => log.warn("certificates end soon and cannot be renewed", { why: error.message, fix: fixOf(error) }),
     againMs: CLOCK_LOOK_MS,
     run: async () => {
@@ -98,11 +101,11 @@ export function keepCertificates({ dataDir, cluster, clock, log }: KeepCertifica
       return false;
     },
   });
-  renewing.after(CLOCK_LOOK_MS);
+  renewalTask.after(CLOCK_LOOK_MS);
   return {
     stop: () => {
       stopped.abort();
-      renewing.stop();
+      renewalTask.stop();
     },
   };
 }

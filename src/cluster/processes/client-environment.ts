@@ -4,7 +4,7 @@ import { proxyExceptions } from "../../lib/host/proxy/index.js";
 /** A temporary cluster listens on loopback. */
 const LOOPBACK_NAMES = ["127.0.0.1", "localhost"];
 
-export interface ClientPlace {
+export interface ClientEnvironmentOptions {
   /** The path is set even if the file does not exist, so that kubectl does not fall back to the user's own cluster. */
   readonly kubeconfig: string;
   readonly endpoints: readonly string[];
@@ -13,7 +13,7 @@ export interface ClientPlace {
 }
 
 /** Returns this process's environment for a client of a temporary cluster, without the variables that would lead it to another one. */
-export function clientEnvironment({ kubeconfig, endpoints, temporary }: ClientPlace): NodeJS.ProcessEnv {
+export function clientEnvironment({ kubeconfig, endpoints, temporary }: ClientEnvironmentOptions): NodeJS.ProcessEnv {
   // ETCDCTL_ENDPOINTS is not set again either, because etcdctl then refuses --endpoints.
   const { ETCDCTL_ENDPOINTS, KUBERNETES_SERVICE_HOST, KUBERNETES_SERVICE_PORT, TRIMAST_NAME, ...inherited } = process.env;
   const direct = proxyExceptions(LOOPBACK_NAMES, inherited);

@@ -1,30 +1,30 @@
 import type { NodeRange } from "../directory/index.js";
 import type { OwnProcess } from "../settings/index.js";
 
-/** What the process of a component is started with, as JSON in a file, beside its own arguments. */
+/** The arguments that all component processes have. They are passed in a JSON file, with the component's own arguments. */
 export interface ProcessArguments {
   readonly component: OwnProcess;
   readonly kubeconfig: string;
-  /** It ends with the process that started it. */
+  /** True if the process exits when its parent does. */
   readonly attached: boolean;
-  /** Where it answers, so that it can be told from a later process with its pid; missing where the system tells. */
+  /** A socket that distinguishes the process from a later one with the same pid. Absent if the operating system can do that. */
   readonly socket?: string;
 }
 
-/** What it reports to the process that started it. */
+/** A message from a component's process to its parent. */
 export type ProcessMessage = { readonly kind: "ready" } | { readonly kind: "failed"; readonly message: string };
 
 /** One process of a component, before it is started. */
 export interface ProcessPlan {
   readonly component: OwnProcess;
-  /** Unique in the cluster. Its log and its arguments are named after it. */
+  /** The name is unique in the cluster. The log file and the argument file are named after it. */
   readonly name: string;
   readonly args: object;
-  /** The hollow nodes that it carries. */
+  /** The hollow nodes that the process runs. */
   readonly nodes?: NodeRange;
-  /** Printed when it is ready. */
+  /** The message to print when the process is ready. */
   readonly ready: string;
   readonly readyMs: number;
-  /** It waits for the API by itself, and has much to do before. */
+  /** True if the process starts before the API is ready, because its setup is slow. It then waits for the API itself. */
   readonly isEarly: boolean;
 }

@@ -1,6 +1,6 @@
-/** Quoted for a shell, because printed commands are pasted. */
+/** Quotes a word for a shell, because users paste printed commands. */
 export const quoted = (word: string): string => (/^[\w@%+=:,./-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`);
 
-/** A line to paste that makes `kubectl` use this file. Windows' shell is PowerShell. */
+/** Returns a shell command that makes `kubectl` use this file. On Windows it is for PowerShell. */
 export const useKubeconfig = (file: string, platform: string = process.platform): string =>
   platform === "win32" ? `$env:KUBECONFIG = '${file.replaceAll("'", "''")}'` : `export KUBECONFIG=${quoted(file)}`;

@@ -6,7 +6,7 @@ export interface Resolved<T> {
 }
 export type Env = Readonly<Record<string, string | undefined>>;
 
-/** Flag over environment over default; the file, where there is one, comes between the last two. */
+/** Returns the flag's value, or else that of its TRIMAST_ variable. If neither is set, callers use the file and then the default. */
 export function pick(flag: string | undefined, name: string, env: Env): Resolved<string> | undefined {
   if (flag !== undefined) return { value: flag, origin: "flag", from: `--${name}` };
   const variable = `TRIMAST_${name.toUpperCase().replaceAll("-", "_")}`;

@@ -20,7 +20,7 @@ const RETRY_SECONDS = 1;
 const NO_SINK: ByteSink = { write: () => true, end: () => {}, queuedBytes: 0 };
 
 type Stream = Extract<ApiResponse, { readonly kind: "stream" }>;
-interface Waiting {
+interface PendingRequest {
   readonly request: ApiRequest;
   readonly work: RequestWork;
   readonly resolve: (response: ApiResponse) => void;
@@ -32,24 +32,24 @@ interface Waiting {
  * In-process clients bypass the gate, and their watches continue when the cache does.
  */
 export class AsideGate {
-  readonly #waiting = new Slots<Waiting>();
+  readonly #pending = new Slots<PendingRequest>();
   readonly #watches = new Set<() => void>();
-  #why: string | undefined;
+  #asideReason: string | undefined;
 
   get isAside(): boolean {
-    return this.#why !== undefined;
+    return this.#asideReason !== undefined;
   }
   stepAside(why: string): void {
-    this.#why = why;
-    for (const waiting of this.#waiting) {
-      const info = infoOf(waiting.request);
+    this.#asideReason = why;
+    for (const pending of this.#pending) {
+      const info = infoOf(pending.request);
       // Logs, exec and proxies wait for a node or a pod, not for the store.
-      if (waiting.isRefused || !info.isResource || (isLongRunning(info) && info.verb !== "watch")) continue;
-      const { request, work } = waiting;
+      if (pending.isRefused || !info.isResource || (isLongRunning(info) && info.verb !== "watch")) continue;
+      const { request, work } = pending;
       const error = refusal(info, why);
-      waiting.isRefused = true;
+      pending.isRefused = true;
       work.end(error);
-      waiting.resolve(
+      pending.resolve(
         work.mayHaveStored
           ? refusedResponse(request, info, withUnknownOutcome(error))
           : refusedResponse(request, info, error, ASIDE_HEADERS),
@@ -58,7 +58,7 @@ export class AsideGate {
     this.endWatches();
   }
   comeBack(): void {
-    this.#why = undefined;
+    this.#asideReason = undefined;
   }
   /** Ends all watches without an error, as at their timeout, so that clients resume from their resourceVersion and do not relist. */
   endWatches(): void {
@@ -66,32 +66,32 @@ export class AsideGate {
   }
 
   pass(request: ApiRequest, handle: (request: ApiRequest) => Promise<ApiResponse>): Promise<ApiResponse> {
-    if (this.#why !== undefined) {
+    if (this.#asideReason !== undefined) {
       const info = infoOf(request);
-      if (info.isResource) return Promise.resolve(refusedResponse(request, info, refusal(info, this.#why), ASIDE_HEADERS));
+      if (info.isResource) return Promise.resolve(refusedResponse(request, info, refusal(info, this.#asideReason), ASIDE_HEADERS));
     }
     return new Promise((resolve, reject) => {
       const work = new Work(request);
       request.work = work;
-      const waiting: Waiting = { request, work, resolve, isRefused: false };
-      const slot = this.#waiting.add(waiting);
+      const pending: PendingRequest = { request, work, resolve, isRefused: false };
+      const slot = this.#pending.add(pending);
       handle(request).then(
         (response) => {
-          this.#waiting.remove(slot);
+          this.#pending.remove(slot);
           if (response.kind !== "stream") resolve(response);
           // A stream releases what it holds only after it has started.
-          else if (waiting.isRefused) response.start(NO_SINK).closed();
-          else resolve(infoOf(request).verb === "watch" ? this.#endable(request, response) : response);
+          else if (pending.isRefused) response.start(NO_SINK).closed();
+          else resolve(infoOf(request).verb === "watch" ? this.#trackWatch(request, response) : response);
         },
         (error: unknown) => {
-          this.#waiting.remove(slot);
+          this.#pending.remove(slot);
           reject(error);
         },
       );
     });
   }
 
-  #endable(request: ApiRequest, response: Stream): Stream {
+  #trackWatch(request: ApiRequest, response: Stream): Stream {
     const start: Stream["start"] = (sink) => {
       const close = (): boolean => {
         const wasOpen = this.#watches.delete(end);

@@ -59,18 +59,18 @@ export class StartGate {
   }
 
   /** Resolves when all requests are released, when `forMs` has passed, or when the client disconnects. */
-  #hold(gone: AbortSignal, forMs: number): Promise<void> {
-    if (gone.aborted) return Promise.resolve();
+  #hold(signal: AbortSignal, forMs: number): Promise<void> {
+    if (signal.aborted) return Promise.resolve();
     return new Promise((resolve) => {
-      const leave = (): void => {
-        late.cancel();
-        gone.removeEventListener("abort", leave);
-        this.#waiting.delete(leave);
+      const release = (): void => {
+        timer.cancel();
+        signal.removeEventListener("abort", release);
+        this.#waiting.delete(release);
         resolve();
       };
-      const late = this.#options.clock.after(forMs, leave);
-      gone.addEventListener("abort", leave);
-      this.#waiting.add(leave);
+      const timer = this.#options.clock.after(forMs, release);
+      signal.addEventListener("abort", release);
+      this.#waiting.add(release);
       this.#pollSickness();
     });
   }
@@ -86,7 +86,7 @@ export class StartGate {
   #release(): void {
     this.#poll?.cancel();
     this.#poll = undefined;
-    for (const leave of this.#waiting) leave();
+    for (const release of this.#waiting) release();
   }
 }
 

@@ -1,12 +1,12 @@
 import { failure, internalError, StatusError, timeout } from "../../kube/meta/index.js";
 import { EtcdError, GRPC, isUnavailable, RemoteError } from "../../store/etcd/api/index.js";
 
-const PASSING = ["noLeader", "timeout", "timeoutLeaderFail", "timeoutConnectionLost", "leaderChanged", "stopped"];
+const TRANSIENT_CODES = ["noLeader", "timeout", "timeoutLeaderFail", "timeoutConnectionLost", "leaderChanged", "stopped"];
 const TOO_MANY_REQUESTS = 429;
 const SERVER_ERROR = 500;
 
 /** Kubernetes passes errors of its store on without a reason of their own. */
-const unreasoned = (message: string): StatusError =>
+const errorWithoutReason = (message: string): StatusError =>
   new StatusError({ kind: "Status", apiVersion: "v1", metadata: {}, status: "Failure", message, code: SERVER_ERROR });
 
 /** Converts an error of the store to the error for a client whose request has stored nothing; undefined for any other error. */
@@ -16,8 +16,8 @@ export function storeError(error: unknown): StatusError | undefined {
     if (!isUnavailable(error)) return undefined;
     return failure("ServiceUnavailable", "the store cannot be reached at the moment", { details: { retryAfterSeconds: 1 }, cause: error });
   }
-  if (error.code === "requestTooLarge") return unreasoned(error.message);
-  if (!PASSING.includes(error.code)) return internalError(error.message, error);
+  if (error.code === "requestTooLarge") return errorWithoutReason(error.message);
+  if (!TRANSIENT_CODES.includes(error.code)) return internalError(error.message, error);
   // The store's client has already switched from a silent endpoint to a healthy one, so a delay would only lengthen the outage.
   const retryAfterSeconds = error.code === "timeoutConnectionLost" ? 0 : 1;
   return failure("ServiceUnavailable", `the store has no quorum or no leader at the moment: ${error.message}`, {
@@ -33,5 +33,5 @@ export function storeError(error: unknown): StatusError | undefined {
 export function withUnknownOutcome(error: StatusError): StatusError {
   const { code = SERVER_ERROR, details, message } = error.status;
   const invitesRetry = code === TOO_MANY_REQUESTS || (code >= SERVER_ERROR && details?.retryAfterSeconds !== undefined);
-  return invitesRetry ? unreasoned(`${message}; the write may or may not be stored: read before you send it again`) : error;
+  return invitesRetry ? errorWithoutReason(`${message}; the write may or may not be stored: read before you send it again`) : error;
 }

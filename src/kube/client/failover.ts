@@ -2,7 +2,7 @@ import { http1Transport } from "./http1.js";
 import { Http2Connections } from "./http2.js";
 import type { HttpsOptions } from "./https-options.js";
 import { FAILOVERS_MAX } from "./limits.js";
-import { Lookout } from "./lookout.js";
+import { ConnectionMonitor } from "./lookout.js";
 import { outcomeOf } from "./outcome.js";
 import { findReady } from "./readiness.js";
 import { ApiServers, type Doubt } from "./servers.js";
@@ -15,7 +15,7 @@ interface Route {
   readonly http1: Transport;
   /** Undefined without TLS. */
   readonly http2: Http2Connections | undefined;
-  readonly lookout: Lookout;
+  readonly monitor: ConnectionMonitor;
 }
 
 /** Sends each request to the current server. It is retried on another only if it was not sent, is a read, or the server requested that. */
@@ -40,31 +40,31 @@ export class FailoverTransport implements Transport {
   async request(request: TransportRequest): Promise<TransportResponse> {
     for (let failovers = 0; ; failovers++) {
       const server = this.#servers.current;
-      const { http1, http2, lookout } = this.#route(server);
-      const { cuts } = lookout;
+      const { http1, http2, monitor } = this.#route(server);
+      const { cuts } = monitor;
       try {
         const response = (await http2?.request(request)) ?? (await http1.request(request));
         // Fail over only once. If the address is the master's own, the caller then waits for Retry-After.
         if (failovers > 0 || response.header(ASIDE_HEADER) === undefined) return response;
         await response.bytes().catch(() => {});
-        await this.#doubt(server, "aside");
+        await this.#suspectServer(server, "aside");
       } catch (error) {
         if (!(error instanceof TransportError) || request.signal?.aborted || failovers >= FAILOVERS_MAX) throw error;
         const isUnsent = outcomeOf(error) === "notStored";
-        const wasCut = lookout.cuts !== cuts;
-        if (isUnsent && !wasCut) await this.#doubt(server, "unreachable");
-        const hasOtherWay = wasCut || this.#servers.current !== server;
-        if (!hasOtherWay || !(isUnsent || request.method === "GET")) throw error;
+        const wasDisconnected = monitor.cuts !== cuts;
+        if (isUnsent && !wasDisconnected) await this.#suspectServer(server, "unreachable");
+        const hasOtherRoute = wasDisconnected || this.#servers.current !== server;
+        if (!hasOtherRoute || !(isUnsent || request.method === "GET")) throw error;
       }
     }
   }
 
-  #doubt(server: string, why: Doubt): Promise<void> {
+  #suspectServer(server: string, why: Doubt): Promise<void> {
     return this.#servers.doubt(server, why, async (servers) => {
       const readiness = await findReady(servers, this.#options);
       // A server that has responded since was only slow. If all are slow, a client that failed over each time would never finish a request.
-      const hasSpoken = why === "silent" && this.#routes.get(server)?.lookout.hasSilent !== true;
-      return hasSpoken ? { ...readiness, ready: undefined } : readiness;
+      const hasResponded = why === "silent" && this.#routes.get(server)?.monitor.hasSilent !== true;
+      return hasResponded ? { ...readiness, ready: undefined } : readiness;
     });
   }
   #route(server: string): Route {
@@ -73,9 +73,9 @@ export class FailoverTransport implements Transport {
     // Drop the routes to servers that are no longer listed, or they would accumulate.
     for (const former of this.#routes.keys()) if (!this.#servers.all.includes(former)) this.#routes.delete(former);
     const options = { ...this.#options, server };
-    const lookout = new Lookout({ server, servers: this.#servers, doubt: (why) => void this.#doubt(server, why) });
-    const http2 = new URL(server).protocol === "https:" ? new Http2Connections(options, lookout) : undefined;
-    const route = { http1: http1Transport(options), http2, lookout };
+    const monitor = new ConnectionMonitor({ server, servers: this.#servers, doubt: (why) => void this.#suspectServer(server, why) });
+    const http2 = new URL(server).protocol === "https:" ? new Http2Connections(options, monitor) : undefined;
+    const route = { http1: http1Transport(options), http2, monitor };
     this.#routes.set(server, route);
     return route;
   }

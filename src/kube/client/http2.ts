@@ -16,7 +16,7 @@ import {
   SERVER_SILENCE_MS,
   SOCKETS_MAX,
 } from "./limits.js";
-import type { Lookout } from "./lookout.js";
+import type { ConnectionMonitor } from "./lookout.js";
 import { tunnelTo } from "./through-proxy.js";
 import { NotSentError, TransportError, type TransportRequest, type TransportResponse } from "./transport.js";
 
@@ -29,7 +29,7 @@ type Connected = HttpClientSession | "http/1.1";
 export class Http2Connections {
   readonly #options: HttpsOptions;
   readonly #base: URL;
-  readonly #lookout: Lookout;
+  readonly #monitor: ConnectionMonitor;
   readonly #sockets = new Http2Sockets({
     nowMs: () => performance.now(),
     keepAlive: { intervalMs: SERVER_SILENCE_MS, timeoutMs: SERVER_ANSWER_MS },
@@ -45,8 +45,8 @@ export class Http2Connections {
   /** Responses in progress, including watches. When there are none, the connections do not keep the process alive. */
   #underWay = 0;
 
-  constructor(options: HttpsOptions, lookout: Lookout) {
-    this.#lookout = lookout;
+  constructor(options: HttpsOptions, monitor: ConnectionMonitor) {
+    this.#monitor = monitor;
     this.#options = options;
     this.#base = new URL(options.server);
   }
@@ -83,7 +83,7 @@ export class Http2Connections {
 
   /** Idle ones end at once, others with their last request. */
   close(): void {
-    this.#lookout.closing();
+    this.#monitor.closing();
     for (const session of this.#open.keys()) session.connection.drain();
     this.#open.clear();
     if (this.#underWay > 0) return;
@@ -113,7 +113,7 @@ export class Http2Connections {
         // The connection accepts no more requests, or has just closed.
         if (sent === undefined) this.#forsake(connected);
         else {
-          this.#lookout.wake();
+          this.#monitor.wake();
           const begun = await answer.begin(sent);
           if (begun !== "refused" && isUnavailable(begun)) this.#forsake(connected);
           if (begun !== "refused") return begun;
@@ -167,7 +167,7 @@ export class Http2Connections {
   }
 
   async #connect(): Promise<Connected> {
-    const socket = await handshake(this.#base, this.#options, this.#lookout, this.#closing.signal);
+    const socket = await handshake(this.#base, this.#options, this.#monitor, this.#closing.signal);
     if (socket.alpnProtocol !== "h2") {
       this.#speaks1 = true;
       socket.destroy();
@@ -186,7 +186,7 @@ export class Http2Connections {
           },
         });
         this.#open.set(session, socket);
-        this.#lookout.connected(socket, session);
+        this.#monitor.connected(socket, session);
         resolve(session);
         return session;
       });
@@ -198,7 +198,7 @@ export class Http2Connections {
 const isUnavailable = (response: TransportResponse): boolean =>
   response.status === UNAVAILABLE && response.header("retry-after") !== undefined;
 
-async function handshake(base: URL, options: HttpsOptions, lookout: Lookout, closing: AbortSignal): Promise<TLSSocket> {
+async function handshake(base: URL, options: HttpsOptions, monitor: ConnectionMonitor, closing: AbortSignal): Promise<TLSSocket> {
   const tunnel = await tunnelTo(placeOfUrl(base), options);
   return new Promise((resolve, reject) => {
     const socket = connect({ ...placeOfUrl(base), ...tlsOf(options), ...tunnel, ALPNProtocols: ["h2", "http/1.1"] });
@@ -217,7 +217,7 @@ async function handshake(base: URL, options: HttpsOptions, lookout: Lookout, clo
       const { code } = error as NodeJS.ErrnoException;
       reject(new NotSentError(code ?? error.name, error.message, { cause: error }));
     };
-    lookout.add(socket);
+    monitor.add(socket);
     socket.setNoDelay(true);
     socket.once("error", failed);
     socket.once("secureConnect", () => {

@@ -6,69 +6,76 @@ import { TransportError } from "./transport.js";
 
 const PING_PAYLOAD = Buffer.from("trimast!");
 
-export interface LookoutOptions {
+export interface ConnectionMonitorOptions {
   readonly server: string;
   readonly servers: Pick<ApiServers, "onChosen">;
   readonly doubt: (why: Doubt) => void;
 }
-interface Watched {
+interface ConnectionState {
   /** Undefined during the handshake. */
   session: HttpClientSession | undefined;
   bytesRead: number;
   /** The socket's `bytesWritten` when data last arrived. */
   bytesWritten: number;
   /** Checks are counted instead of time, so that a pause of this process does not count as silence of the server. */
-  silentLooks: number;
+  silentChecks: number;
   isSilent: boolean;
   isLeaving: boolean;
 }
 
-const isStillSilent = (socket: Socket, { isSilent, bytesRead }: Watched): boolean => isSilent && socket.bytesRead === bytesRead;
+const isStillSilent = (socket: Socket, { isSilent, bytesRead }: ConnectionState): boolean => isSilent && socket.bytesRead === bytesRead;
 
 /** Monitors the busy connections to one server. Once another route is known to work, it closes the unresponsive ones, or all of them. */
-export class Lookout {
-  readonly #options: LookoutOptions;
-  readonly #watched = new Map<Socket, Watched>();
+export class ConnectionMonitor {
+  readonly #options: ConnectionMonitorOptions;
+  readonly #connections = new Map<Socket, ConnectionState>();
   #running: { readonly timer: NodeJS.Timeout; readonly observer: { stop(): void } } | undefined;
   /** The number of connections that this monitor has closed. */
   cuts = 0;
 
-  constructor(options: LookoutOptions) {
+  constructor(options: ConnectionMonitorOptions) {
     this.#options = options;
   }
 
   get hasSilent(): boolean {
-    return [...this.#watched].some(([socket, watched]) => isStillSilent(socket, watched));
+    return [...this.#connections].some(([socket, state]) => isStillSilent(socket, state));
   }
 
   add(socket: Socket): void {
-    this.#watched.set(socket, { session: undefined, bytesRead: 0, bytesWritten: 0, silentLooks: 0, isSilent: false, isLeaving: false });
-    socket.once("close", () => this.#watched.delete(socket));
+    this.#connections.set(socket, {
+      session: undefined,
+      bytesRead: 0,
+      bytesWritten: 0,
+      silentChecks: 0,
+      isSilent: false,
+      isLeaving: false,
+    });
+    socket.once("close", () => this.#connections.delete(socket));
     this.wake();
   }
   connected(socket: Socket, session: HttpClientSession): void {
-    const watched = this.#watched.get(socket);
-    if (watched !== undefined) Object.assign(watched, { session, silentLooks: 0, isSilent: false });
+    const state = this.#connections.get(socket);
+    if (state !== undefined) Object.assign(state, { session, silentChecks: 0, isSilent: false });
   }
   /** Called when the client closes its own connections, so that this is not blamed on the server. */
   closing(): void {
-    for (const watched of this.#watched.values()) watched.isLeaving = true;
+    for (const state of this.#connections.values()) state.isLeaving = true;
   }
   /** Called when a request was sent. */
   wake(): void {
     this.#running ??= {
-      timer: setInterval(() => this.#look(), LOOK_MS).unref(),
-      observer: this.#options.servers.onChosen((chosen) => this.#cut(chosen)),
+      timer: setInterval(() => this.#checkAll(), LOOK_MS).unref(),
+      observer: this.#options.servers.onChosen((chosen) => this.#closeAfterFailover(chosen)),
     };
   }
 
-  #look(): void {
+  #checkAll(): void {
     let isBusy = false;
-    for (const [socket, watched] of this.#watched) {
-      if (watched.session?.connection.streamCount === 0) Object.assign(watched, { silentLooks: 0, isSilent: false });
+    for (const [socket, state] of this.#connections) {
+      if (state.session?.connection.streamCount === 0) Object.assign(state, { silentChecks: 0, isSilent: false });
       else {
         isBusy = true;
-        this.#judge(socket, watched);
+        this.#checkConnection(socket, state);
       }
     }
     if (isBusy) return;
@@ -77,28 +84,28 @@ export class Lookout {
     this.#running = undefined;
   }
 
-  #judge(socket: Socket, watched: Watched): void {
-    const connection = watched.session?.connection;
-    if (connection?.canOpen === false && !watched.isLeaving) {
-      watched.isLeaving = true;
+  #checkConnection(socket: Socket, state: ConnectionState): void {
+    const connection = state.session?.connection;
+    if (connection?.canOpen === false && !state.isLeaving) {
+      state.isLeaving = true;
       this.#options.doubt("leaving");
     }
-    if (socket.bytesRead !== watched.bytesRead) {
-      Object.assign(watched, { bytesRead: socket.bytesRead, bytesWritten: socket.bytesWritten, silentLooks: 0, isSilent: false });
+    if (socket.bytesRead !== state.bytesRead) {
+      Object.assign(state, { bytesRead: socket.bytesRead, bytesWritten: socket.bytesWritten, silentChecks: 0, isSilent: false });
       return;
     }
-    if (++watched.silentLooks === PING_AFTER_LOOKS) connection?.ping(PING_PAYLOAD);
+    if (++state.silentChecks === PING_AFTER_LOOKS) connection?.ping(PING_PAYLOAD);
     // The PING queues behind the data that was sent before it.
-    const uploadLooks = Math.floor((socket.bytesWritten - watched.bytesWritten) / UPLOAD_BYTES_PER_LOOK);
-    watched.isSilent = watched.silentLooks >= (connection === undefined ? PING_AFTER_LOOKS : SILENT_AFTER_LOOKS + uploadLooks);
-    if (watched.isSilent) this.#options.doubt("silent");
+    const uploadChecks = Math.floor((socket.bytesWritten - state.bytesWritten) / UPLOAD_BYTES_PER_LOOK);
+    state.isSilent = state.silentChecks >= (connection === undefined ? PING_AFTER_LOOKS : SILENT_AFTER_LOOKS + uploadChecks);
+    if (state.isSilent) this.#options.doubt("silent");
   }
 
-  #cut(chosen: string): void {
-    for (const [socket, watched] of this.#watched) {
-      if (chosen === this.#options.server && !isStillSilent(socket, watched)) continue;
+  #closeAfterFailover(chosen: string): void {
+    for (const [socket, state] of this.#connections) {
+      if (chosen === this.#options.server && !isStillSilent(socket, state)) continue;
       this.cuts++;
-      watched.session?.connection.lost("another master is ready");
+      state.session?.connection.lost("another master is ready");
       socket.destroy(new TransportError("ETIMEDOUT", "no connection, while another master is ready"));
     }
   }

@@ -19,7 +19,7 @@ export function outcomeOf(error: unknown): FailedOutcome {
   return code < SERVER_ERROR || (code === UNAVAILABLE && details?.retryAfterSeconds !== undefined) ? "notStored" : "unknown";
 }
 
-const isOfRequest = (error: unknown): boolean => error instanceof StatusError || error instanceof TransportError;
+const isRequestError = (error: unknown): boolean => error instanceof StatusError || error instanceof TransportError;
 
 /**
  * Retries `write` after an unknown outcome, so it must be idempotent. If `mayBeStored` is true, a conflict, "exists" or "not found" may be
@@ -32,7 +32,7 @@ export async function repeatIfUnknown<T>(write: (mayBeStored: boolean) => Promis
     try {
       return await write(repeats > 0);
     } catch (error) {
-      if (!isOfRequest(error)) throw error;
+      if (!isRequestError(error)) throw error;
       if (outcomeOf(error) === "notStored") throw unknown ?? error;
       // An internal error, such as a failing webhook or a full store, would recur on the next attempt.
       if (reasonOf(error) === "InternalError" || repeats >= UNKNOWN_REPEATS_MAX) throw error;
@@ -79,11 +79,11 @@ export function createOnce<T>(create: () => Promise<T>, stored: () => T | Promis
 
 /** Deletes the object that has this name now, and never a later one with the same name. Resolves with false if there is none. */
 export async function deleteByName(objects: Pick<ResourceClient<ApiObject>, "get" | "delete">, name: string): Promise<boolean> {
-  const unlessGone = (error: unknown): undefined => {
+  const ignoreGone = (error: unknown): undefined => {
     if (!isNotFound(error) && !isConflict(error)) throw error;
   };
-  const existing = await objects.get(name).catch(unlessGone);
+  const existing = await objects.get(name).catch(ignoreGone);
   if (existing === undefined) return false;
-  await repeatIfUnknown(() => objects.delete(name, { preconditions: { uid: existing.metadata.uid } }).catch(unlessGone));
+  await repeatIfUnknown(() => objects.delete(name, { preconditions: { uid: existing.metadata.uid } }).catch(ignoreGone));
   return true;
 }

@@ -21,21 +21,21 @@ export interface Readiness {
  * electing.
  */
 export async function findReady(servers: readonly string[], access: Omit<HttpsOptions, "server">): Promise<Readiness> {
-  const over = new AbortController();
-  const late = setTimeout(() => over.abort(), READY_MS_MAX);
+  const done = new AbortController();
+  const timer = setTimeout(() => done.abort(), READY_MS_MAX);
   const silent = new Set(servers);
   const unready = new Set<string>();
   let ready: string | undefined;
   const awaited = new Set(servers);
-  const settle = (server: string, hasAnswered: boolean): void => {
-    if (hasAnswered) silent.delete(server);
+  const settle = (server: string, hasResponded: boolean): void => {
+    if (hasResponded) silent.delete(server);
     awaited.delete(server);
-    if (awaited.size === 0) over.abort();
+    if (awaited.size === 0) done.abort();
   };
-  const ask = async (server: string): Promise<void> => {
+  const pollServer = async (server: string): Promise<void> => {
     const transport = http1Transport({ ...access, server });
     // A signal for each server: Node warns of more than ten listeners.
-    const signal = AbortSignal.any([over.signal]);
+    const signal = AbortSignal.any([done.signal]);
     try {
       while (!(await isReady(transport, signal))) {
         unready.add(server);
@@ -44,15 +44,15 @@ export async function findReady(servers: readonly string[], access: Omit<HttpsOp
       }
       for (const others of [silent, unready]) others.delete(server);
       ready ??= server;
-      over.abort();
+      done.abort();
     } catch (error) {
       settle(server, error instanceof TransportError && error.code === "ECONNREFUSED");
     } finally {
       transport.close();
     }
   };
-  await Promise.all(servers.map(ask));
-  clearTimeout(late);
+  await Promise.all(servers.map(pollServer));
+  clearTimeout(timer);
   return { ready, unready: [...unready], silent: [...silent] };
 }
 

@@ -24,7 +24,7 @@ export class ApiServers {
   #others: readonly string[] = [];
   #current: string;
   #search: Promise<void> | undefined;
-  #again: NodeJS.Timeout | undefined;
+  #retryTimer: NodeJS.Timeout | undefined;
 
   constructor(first: string, others: readonly string[] = []) {
     this.#first = first;
@@ -58,12 +58,12 @@ export class ApiServers {
   doubt(server: string, why: Doubt, findReady: FindReady, searches = 1): Promise<void> {
     // With a single address, only silence needs a search, because just one of the masters behind that address may be silent.
     if (server !== this.#current || (why !== "silent" && this.all.length === 1)) return Promise.resolve();
-    clearTimeout(this.#again);
+    clearTimeout(this.#retryTimer);
     this.#search ??= this.#choose(why, findReady).then((isSettled) => {
       this.#search = undefined;
       // Other problems are reported again if they persist, but a server announces only once that it is leaving.
       if (isSettled || why !== "leaving" || searches >= SEARCHES_MAX) return;
-      this.#again = setTimeout(() => this.doubt(server, why, findReady, searches + 1), SEARCH_AGAIN_MS).unref();
+      this.#retryTimer = setTimeout(() => this.doubt(server, why, findReady, searches + 1), SEARCH_AGAIN_MS).unref();
     });
     return this.#search;
   }

@@ -19,7 +19,7 @@ function depthOf(value: Json): number {
   }
   return depth;
 }
-/** Numbers that keep their digits are objects of a class. */
+/** Class instances do not count, because they represent numbers with exact digits. */
 const isCollection = (value: Json | undefined): value is Json =>
   typeof value === "object" && value !== null && (Array.isArray(value) || [Object.prototype, null].includes(Object.getPrototypeOf(value)));
 

@@ -36,8 +36,8 @@ export class AfterSilence {
   defer(write: () => void): void {
     const last = this.#waiting.at(-1);
     if (last === undefined) this.#clock.soon(this.#nextTurn);
-    const isOnlyInLine = last !== undefined && this.#lastWriteMs >= this.#backlogEndMs;
-    this.#waiting.push({ untilTurn: isOnlyInLine ? last.untilTurn : this.#turn + DISCONNECT_TURNS, write });
+    const waitsOnlyForOrder = last !== undefined && this.#lastWriteMs >= this.#backlogEndMs;
+    this.#waiting.push({ untilTurn: waitsOnlyForOrder ? last.untilTurn : this.#turn + DISCONNECT_TURNS, write });
   }
 
   readonly #nextTurn = (): void => {

@@ -67,13 +67,13 @@ export class RoundRobin {
 
 /** Admits a few jobs at a time to a `RoundRobin`, for work whose memory grows while it runs. The others wait in order. */
 export class JobQueue {
-  readonly #turns: RoundRobin;
+  readonly #roundRobin: RoundRobin;
   readonly #limits: { readonly runningMax: number; readonly waitingMax: number };
   readonly #waiting: (() => void)[] = [];
   #running = 0;
 
   constructor(clock: Pick<Clock, "monotonicMs" | "soon">, limits: { readonly runningMax: number; readonly waitingMax: number }) {
-    this.#turns = new RoundRobin(clock);
+    this.#roundRobin = new RoundRobin(clock);
     this.#limits = limits;
   }
 
@@ -86,7 +86,7 @@ export class JobQueue {
     if (this.#running < this.#limits.runningMax) this.#running++;
     else await new Promise<void>((admit) => this.#waiting.push(admit));
     try {
-      return await this.#turns.finish(steps);
+      return await this.#roundRobin.finish(steps);
     } finally {
       const next = this.#waiting.shift();
       if (next === undefined) this.#running--;

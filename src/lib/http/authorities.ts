@@ -7,7 +7,7 @@ import type { ShownCertificate } from "./types.js";
 type Pems = string | readonly string[];
 
 /** Size of the cache of verified certificates. Verifying a chain takes longer than the handshake, and most clients reconnect. */
-const CERTIFICATES_KEPT = 1_000;
+const CERTIFICATE_CACHE_MAX = 1_000;
 
 const CERTIFICATES = new WeakMap<Socket, ShownCertificate>();
 const REVERIFIERS = new WeakMap<Socket, () => void>();
@@ -66,7 +66,7 @@ export class ClientAuthorities {
   }
 
   #verify(socket: TLSSocket, peer: PeerCertificate): ShownCertificate | undefined {
-    const byAuthority = lastingChains(this.#chains.verify(socket, this.#trusted, { nowMs: Date.now(), usage: "client" }));
+    const byAuthority = longestLivedChains(this.#chains.verify(socket, this.#trusted, { nowMs: Date.now(), usage: "client" }));
     const chains = [...byAuthority.values()].sort((a, b) => a.length - b.length);
     const [leaf, ...issuers] = chains.at(-1) ?? [];
     if (leaf === undefined) return undefined;
@@ -77,22 +77,22 @@ export class ClientAuthorities {
       keyHash: publicKeyHash(leaf),
       authorities: [...byAuthority.keys()],
       fromMs: Math.max(...chains.flat().map(({ validFrom }) => Date.parse(validFrom))),
-      untilMs: endOf(chains.flat()),
+      untilMs: expiryOf(chains.flat()),
     };
-    remember(this.#verified, [peer.fingerprint256, certificate], CERTIFICATES_KEPT);
+    remember(this.#verified, [peer.fingerprint256, certificate], CERTIFICATE_CACHE_MAX);
     return certificate;
   }
 }
 
-const endOf = (chain: Chain): number => Math.min(...chain.map(({ validTo }) => Date.parse(validTo)));
+const expiryOf = (chain: Chain): number => Math.min(...chain.map(({ validTo }) => Date.parse(validTo)));
 
 /** For each trusted CA, the chain to it that expires last. */
-function lastingChains(chains: readonly Chain[]): ReadonlyMap<string, Chain> {
+function longestLivedChains(chains: readonly Chain[]): ReadonlyMap<string, Chain> {
   const byAuthority = new Map<string, Chain>();
   for (const chain of chains) {
     const id = authorityId(chain.at(-1) as X509Certificate);
     const existing = byAuthority.get(id);
-    if (existing === undefined || endOf(chain) > endOf(existing)) byAuthority.set(id, chain);
+    if (existing === undefined || expiryOf(chain) > expiryOf(existing)) byAuthority.set(id, chain);
   }
   return byAuthority;
 }

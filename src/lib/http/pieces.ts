@@ -5,7 +5,7 @@ import type { StreamHandlers } from "./types.js";
 
 /** The response is aborted if the client reads no piece for this long. The value is kube-apiserver's --request-timeout. */
 const STALL_MS_MAX = 60_000;
-const TURNS = new RoundRobin({ monotonicMs: () => performance.now(), soon: (run) => void setImmediate(run) });
+const ROUND_ROBIN = new RoundRobin({ monotonicMs: () => performance.now(), soon: (run) => void setImmediate(run) });
 
 export interface PieceSink {
   /** Returns false if the next piece must wait for `drained`. */
@@ -20,7 +20,7 @@ export class PieceWriter implements StreamHandlers {
   readonly #sink: PieceSink;
   /** Undefined once the response has ended. */
   #pieces: Iterator<Bytes> | undefined;
-  readonly #stall = setTimeout(() => this.#abort(), STALL_MS_MAX).unref();
+  readonly #stallTimer = setTimeout(() => this.#abort(), STALL_MS_MAX).unref();
 
   constructor(pieces: Iterable<Bytes>, sink: PieceSink) {
     this.#pieces = pieces[Symbol.iterator]();
@@ -29,16 +29,16 @@ export class PieceWriter implements StreamHandlers {
   }
 
   drained(): void {
-    TURNS.add(this.#step);
+    ROUND_ROBIN.add(this.#step);
   }
   closed(): void {
     this.#pieces = undefined;
-    clearTimeout(this.#stall);
+    clearTimeout(this.#stallTimer);
   }
 
   readonly #step = (): boolean => {
     if (this.#pieces === undefined) return false;
-    this.#stall.refresh();
+    this.#stallTimer.refresh();
     try {
       const next = this.#pieces.next();
       if (!next.done) return next.value.length === 0 || this.#sink.write(next.value);

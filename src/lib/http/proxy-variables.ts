@@ -2,7 +2,7 @@ import { proxyFor, type Variables } from "../host/proxy/index.js";
 import { refuseProxy } from "../wire/socket/index.js";
 import { type Dial, dialTcp, dialThrough } from "./connect.js";
 
-/** Connects as the variables of this process say. */
+/** Connects directly or through a proxy, according to HTTP_PROXY, HTTPS_PROXY and NO_PROXY. */
 export const dialByVariables =
   (variables: Variables = process.env): Dial =>
   (target, signal) => {

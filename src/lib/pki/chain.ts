@@ -13,7 +13,7 @@ export const authorityIds = (bundle: string): ReadonlySet<string> => new Set(rea
 
 /** A chain begins with the leaf and ends with a trusted certificate. The trusted certificates in it are the caller's own objects. */
 export type Chain = readonly X509Certificate[];
-export interface ChainTerms {
+export interface ChainRequirements {
   /** If absent, validity periods are not checked. */
   readonly nowMs?: number;
   /** If absent, extended key usages are not checked. */
@@ -32,10 +32,10 @@ const ANY_PURPOSE = "2.5.29.37.0";
 export function verifyChains(
   presented: readonly X509Certificate[],
   trusted: readonly X509Certificate[],
-  terms: ChainTerms,
+  requirements: ChainRequirements,
 ): readonly Chain[] {
   const [leaf, ...others] = presented;
-  if (leaf === undefined || !meetsTerms(leaf, terms)) return [];
+  if (leaf === undefined || !meetsRequirements(leaf, requirements)) return [];
   const distinct = new Map([...others, ...trusted].map((one) => [one.fingerprint256, one]));
   const candidates = [...new Set([...trusted, ...distinct.values()])];
   const chains: Chain[] = [];
@@ -47,7 +47,7 @@ export function verifyChains(
     for (const issuer of candidates) {
       if (!last.checkIssued(issuer)) continue;
       if (++checks > SIGNATURE_CHECKS_MAX) return;
-      if (meetsTerms(issuer, terms) && maySign(issuer, chain) && isNextLink(issuer, chain, last)) extend(chain, issuer);
+      if (meetsRequirements(issuer, requirements) && maySign(issuer, chain) && isNextLink(issuer, chain, last)) extend(chain, issuer);
     }
   };
   extend([], trusted.find(({ raw }) => raw.equals(leaf.raw)) ?? leaf);
@@ -58,7 +58,7 @@ export const verifyChain = (presented: readonly X509Certificate[], trusted: read
   verifyChains(presented, trusted, {}).toSorted((a, b) => b.length - a.length)[0] ?? [];
 
 /** A CA's extended key usages restrict those of all certificates below it. */
-function meetsTerms(certificate: X509Certificate, { nowMs, usage, isRevoked }: ChainTerms): boolean {
+function meetsRequirements(certificate: X509Certificate, { nowMs, usage, isRevoked }: ChainRequirements): boolean {
   if (isRevoked?.(certificate)) return false;
   // Do not invert the condition: an invalid date is NaN, and must be refused.
   const isCurrent = nowMs === undefined || (Date.parse(certificate.validFrom) <= nowMs && nowMs <= Date.parse(certificate.validTo));

@@ -1,6 +1,6 @@
 import { X509Certificate } from "node:crypto";
 import type { DetailedPeerCertificate, TLSSocket } from "node:tls";
-import { type Chain, type ChainTerms, verifyChains } from "./chain.js";
+import { type Chain, type ChainRequirements, verifyChains } from "./chain.js";
 import { CHAIN_LENGTH_MAX, INTERMEDIATES_KEPT, OUT_OF_ORDER_READS_MAX, OUT_OF_ORDER_READS_PER_PEER_MAX } from "./limits.js";
 
 /**
@@ -24,13 +24,13 @@ export class PeerChains {
   readonly #readsByPeer = new Map<string, number>();
 
   /** On a client's socket, read the server's certificate before this call: it may be gone afterwards. */
-  verify(socket: TLSSocket, trusted: readonly X509Certificate[], terms: ChainTerms): readonly Chain[] {
+  verify(socket: TLSSocket, trusted: readonly X509Certificate[], requirements: ChainRequirements): readonly Chain[] {
     const presented = presentedChain(socket);
     const [leaf] = presented;
     if (leaf === undefined) return [];
-    let chains = verifyChains(presented, trusted, terms);
-    if (chains.length === 0) chains = verifyChains([...presented, ...this.#intermediates.values()], trusted, terms);
-    if (chains.length === 0) chains = verifyChains(this.#readAllSent(socket, leaf), trusted, terms);
+    let chains = verifyChains(presented, trusted, requirements);
+    if (chains.length === 0) chains = verifyChains([...presented, ...this.#intermediates.values()], trusted, requirements);
+    if (chains.length === 0) chains = verifyChains(this.#readAllSent(socket, leaf), trusted, requirements);
     for (const one of chains.flatMap((chain) => chain.slice(1))) if (!trusted.includes(one)) this.#remember(one);
     return chains;
   }

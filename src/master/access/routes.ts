@@ -1,7 +1,7 @@
 import type { Caller } from "./callers.js";
 
 /** A permission that applies in all namespaces. */
-interface Right {
+interface Permission {
   readonly verb: string;
   readonly group: string;
   readonly resource: string;
@@ -14,7 +14,7 @@ export interface Route {
   readonly paths: readonly string[];
   readonly purpose: string;
   /** The permissions that give equivalent access in Kubernetes. */
-  readonly needs: readonly Right[];
+  readonly needs: readonly Permission[];
   /** An authorization rule for the URL with this prefix is accepted instead of `needs`. */
   readonly orRuleFor?: string;
   /** Membership in this group is also accepted instead of `needs`. */
@@ -22,12 +22,12 @@ export interface Route {
   readonly admits: readonly Caller[];
 }
 
-const onAll = (verb: string): Right => ({ verb, group: "*", resource: "*" });
-const onCore = (verb: string, resource: string): Right => ({ verb, group: "", resource });
-const OWN = "/trimast/";
-const IMAGES = "/v2";
-const BY_URL: readonly Caller[] = ["wildcard URLs", "named URLs", "former master"];
-const BY_NAME: readonly Caller[] = ["named URLs", "former master"];
+const onAllResources = (verb: string): Permission => ({ verb, group: "*", resource: "*" });
+const onCoreResource = (verb: string, resource: string): Permission => ({ verb, group: "", resource });
+const TRIMAST_PREFIX = "/trimast/";
+const REGISTRY_PREFIX = "/v2";
+const WITH_ANY_URL_RULE: readonly Caller[] = ["wildcard URLs", "named URLs", "former master"];
+const WITH_NAMED_URL_RULE: readonly Caller[] = ["named URLs", "former master"];
 
 export const ROUTES: readonly Route[] = [
   {
@@ -35,46 +35,46 @@ export const ROUTES: readonly Route[] = [
     paths: ["/trimast/about", "/trimast/quorum", "/trimast/store"],
     purpose: "Settings, health and sizes",
     needs: [],
-    admits: BY_URL,
+    admits: WITH_ANY_URL_RULE,
   },
-  { methods: ["POST"], paths: ["/trimast/pulse"], purpose: "Times a write that changes nothing", needs: [], admits: BY_URL },
+  { methods: ["POST"], paths: ["/trimast/pulse"], purpose: "Times a write that changes nothing", needs: [], admits: WITH_ANY_URL_RULE },
   {
     methods: ["GET"],
     paths: ["/trimast/requests", "/trimast/clients", "/trimast/recorded"],
     purpose: "Other users' requests, with objects' names and error messages",
-    needs: [onAll("list")],
-    orRuleFor: OWN,
-    admits: BY_NAME,
+    needs: [onAllResources("list")],
+    orRuleFor: TRIMAST_PREFIX,
+    admits: WITH_NAMED_URL_RULE,
   },
   {
     methods: ["GET"],
     paths: ["/trimast/why"],
     purpose: "Why a pod fits a node or not",
-    needs: [onCore("list", "pods"), onCore("list", "nodes")],
-    orRuleFor: OWN,
-    admits: BY_NAME,
+    needs: [onCoreResource("list", "pods"), onCoreResource("list", "nodes")],
+    orRuleFor: TRIMAST_PREFIX,
+    admits: WITH_NAMED_URL_RULE,
   },
   {
     methods: ["GET"],
     paths: ["/trimast/key"],
     purpose: "Any stored value, including Secrets",
-    needs: [onAll("get")],
+    needs: [onAllResources("get")],
     admits: ["former master"],
   },
   {
     methods: ["GET"],
     paths: ["/trimast/keys", "/trimast/history", "/trimast/leases"],
     purpose: "All keys and their changes",
-    needs: [onAll("list")],
+    needs: [onAllResources("list")],
     admits: ["former master"],
   },
   {
     methods: ["POST"],
     paths: ["/trimast/masters/*", "/trimast/nodes/*"],
     purpose: "Faults of masters, nodes and clients",
-    needs: [onAll("*")],
-    orRuleFor: OWN,
-    admits: BY_NAME,
+    needs: [onAllResources("*")],
+    orRuleFor: TRIMAST_PREFIX,
+    admits: WITH_NAMED_URL_RULE,
   },
   {
     methods: ["POST"],
@@ -87,18 +87,18 @@ export const ROUTES: readonly Route[] = [
     methods: ["GET", "HEAD"],
     paths: ["/v2", "/v2/*"],
     purpose: "Pulls images",
-    needs: [onCore("create", "pods")],
-    orRuleFor: IMAGES,
+    needs: [onCoreResource("create", "pods")],
+    orRuleFor: REGISTRY_PREFIX,
     orGroup: "system:nodes",
-    admits: [...BY_NAME, "node"],
+    admits: [...WITH_NAMED_URL_RULE, "node"],
   },
   {
     methods: ["POST", "PUT", "PATCH", "DELETE"],
     paths: ["/v2/*"],
     purpose: "Pushes and deletes images, which any pod may run",
-    needs: [onCore("patch", "pods")],
-    orRuleFor: IMAGES,
-    admits: BY_NAME,
+    needs: [onCoreResource("patch", "pods")],
+    orRuleFor: REGISTRY_PREFIX,
+    admits: WITH_NAMED_URL_RULE,
   },
 ];
 

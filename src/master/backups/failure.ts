@@ -10,10 +10,11 @@ export class BackupFailed extends Error {
   }
 }
 
-export const ROOM_FIX = "free some space there, or set spec.backups.folder to another disk";
+export const DISK_SPACE_FIX = "free some space there, or set spec.backups.folder to another disk";
 
 export function toBackupFailed(error: unknown): BackupFailed {
   if (error instanceof BackupFailed) return error;
-  const fix = writeFailureOf(error) === "noRoom" ? ROOM_FIX : "check that folder and its disk, or set spec.backups.folder to another one";
+  const fix =
+    writeFailureOf(error) === "noRoom" ? DISK_SPACE_FIX : "check that folder and its disk, or set spec.backups.folder to another one";
   return new BackupFailed(error instanceof Error ? error.message : String(error), fix, { cause: error });
 }

@@ -94,6 +94,8 @@ async function removeParts(path: string): Promise<void> {
 /** Removes the partial files that a killed process left. A `.cluster` file without one is kept: its snapshot may have been compressed or moved. */
 export async function removeUnfinished(folder: string, name: string): Promise<void> {
   const files = await readFiles(folder);
-  const begun = files.flatMap((file) => (file.endsWith(PART) ? [file.slice(0, -PART.length)] : [])).filter((file) => !files.includes(file));
-  for (const backup of parseBackups(folder, begun)) if (backup.name === name) await removeParts(backup.path);
+  const unfinished = files
+    .flatMap((file) => (file.endsWith(PART) ? [file.slice(0, -PART.length)] : []))
+    .filter((file) => !files.includes(file));
+  for (const backup of parseBackups(folder, unfinished)) if (backup.name === name) await removeParts(backup.path);
 }

@@ -5,7 +5,7 @@ import { filled } from "../../lib/base/index.js";
 import { DelayedTask, type Host } from "../../lib/host/index.js";
 import { BackupFailed, toBackupFailed } from "./failure.js";
 import { findFolder, readBackups, removeUnfinished } from "./folder.js";
-import { LOOK_MS, OVERDUE_MS, RETRY_MS, STOP_MS_MAX } from "./limits.js";
+import { OVERDUE_MS, RETRY_MS, SCAN_INTERVAL_MS, STOP_MS_MAX } from "./limits.js";
 import { type BackupReason, findLast, type NextBackup, planNext, type SizedBackup } from "./plan.js";
 import { saveBackup } from "./save.js";
 import type { Chunks } from "./write.js";
@@ -37,8 +37,8 @@ export class BackupKeeper {
   #backups: readonly SizedBackup[] = [];
   #failure: BackupFailed | undefined;
   /** The last failure to read the folder. A successful read clears it, whereas other failures are cleared only by the next backup. */
-  #unreadable: BackupFailed | undefined;
-  #failures = 0;
+  #folderReadFailure: BackupFailed | undefined;
+  #failureCount = 0;
   /** Serializes access to the folder. */
   #queue: Promise<unknown> = Promise.resolve();
   /** Callers with the same reason share a backup, which bounds the queue. */
@@ -51,7 +51,12 @@ export class BackupKeeper {
     this.#startedAtMonotonicMs = clock.monotonicMs();
     // The failure has already been logged and recorded in the status.
     const failed = (): void => {};
-    this.#task = new DelayedTask({ clock, failed, againMs: Math.min(RETRY_MS, options.settings.intervalMs), run: () => this.#look() });
+    this.#task = new DelayedTask({
+      clock,
+      failed,
+      againMs: Math.min(RETRY_MS, options.settings.intervalMs),
+      run: () => this.#backUpIfDue(),
+    });
   }
 
   start(): void {
@@ -61,9 +66,9 @@ export class BackupKeeper {
     this.#isStopped = true;
     this.#task.stop();
     await new Promise<void>((resolve) => {
-      const late = this.#options.host.clock.after(STOP_MS_MAX, resolve);
+      const timeout = this.#options.host.clock.after(STOP_MS_MAX, resolve);
       void this.#queue.then(() => {
-        late.cancel();
+        timeout.cancel();
         resolve();
       });
     });
@@ -81,7 +86,7 @@ export class BackupKeeper {
     const last = findLast(this.#backups, nowMs);
     return {
       isOverdue: nowMs - this.#planNext().atMs > OVERDUE_MS,
-      failures: this.#failures,
+      failures: this.#failureCount,
       ...filled({
         last: last && {
           path: last.path,
@@ -103,17 +108,17 @@ export class BackupKeeper {
     return planNext({ backups: this.#backups, release: VERSION, intervalMs: settings.intervalMs, startedMs, nowMs });
   }
 
-  async #look(): Promise<boolean> {
+  async #backUpIfDue(): Promise<boolean> {
     const { host, source, settings } = this.#options;
     await this.#enqueue(() => this.#readFolder()).catch((failure: BackupFailed) => {
-      this.#unreadable = failure;
+      this.#folderReadFailure = failure;
       throw failure;
     });
-    if (this.#failure === this.#unreadable) this.#failure = undefined;
+    if (this.#failure === this.#folderReadFailure) this.#failure = undefined;
     const { reason, atMs } = this.#planNext();
     const waitMs = atMs - host.clock.wallMs();
     if (waitMs <= 0 && source.doubt() === undefined) await this.save(reason);
-    this.#task.after(Math.min(waitMs > 0 ? waitMs : settings.intervalMs, LOOK_MS));
+    this.#task.after(Math.min(waitMs > 0 ? waitMs : settings.intervalMs, SCAN_INTERVAL_MS));
     return true;
   }
 
@@ -125,7 +130,7 @@ export class BackupKeeper {
   #recordFailure(failure: BackupFailed): BackupFailed {
     if (this.#isStopped) return failure;
     this.#failure = failure;
-    this.#failures++;
+    this.#failureCount++;
     this.#options.host.log.warn("backup failed", { why: failure.message, fix: failure.fix });
     return failure;
   }
@@ -139,7 +144,7 @@ export class BackupKeeper {
 
   async #save(reason: BackupReason): Promise<{ readonly path: string }> {
     const { dataDir, name, cluster, settings, host } = this.#options;
-    this.#refuseToContinue();
+    this.#throwIfCannotSave();
     // Read the cluster file again, because it includes the masters and nodes that were added since the start.
     const { spec, addedNodes = [] } = readClusterFile(dataDir) ?? { spec: cluster };
     const file = { spec: { ...spec, ...((cluster.backups ?? spec.backups) && { backups: settings }) }, addedNodes };
@@ -152,11 +157,11 @@ export class BackupKeeper {
 
   async *#readChunks(): Chunks {
     for await (const chunk of this.#options.source.snapshot()) {
-      this.#refuseToContinue();
+      this.#throwIfCannotSave();
       yield chunk;
     }
   }
-  #refuseToContinue(): void {
+  #throwIfCannotSave(): void {
     if (this.#isStopped) throw new BackupFailed("the master is stopping", "start it again");
     const doubt = this.#options.source.doubt();
     if (doubt !== undefined) throw new BackupFailed(doubt, "trimast status shows the state of its data");

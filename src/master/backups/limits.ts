@@ -2,7 +2,7 @@ export const MEGABYTE = 1024 * 1024;
 /** Minimum delay of a scheduled backup after a start, so that the member can catch up and a new cluster can get its first objects. */
 export const SETTLE_MS = 30_000;
 /** Interval between scans of the folder. They are needed because the wall clock may jump and backups may be moved away. */
-export const LOOK_MS = 60_000;
+export const SCAN_INTERVAL_MS = 60_000;
 /** Delay after a failed backup. It is long because each attempt reads the whole store. */
 export const RETRY_MS = 5 * 60_000;
 /** A backup that has been due for this long is overdue. Saving a large store takes minutes. */

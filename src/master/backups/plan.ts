@@ -1,5 +1,5 @@
 import type { BackupSettings } from "../../cluster/settings/index.js";
-import { BackupFailed, ROOM_FIX } from "./failure.js";
+import { BackupFailed, DISK_SPACE_FIX } from "./failure.js";
 import { MEGABYTE, RESERVE_BYTES, SETTLE_MS } from "./limits.js";
 
 export type BackupReason = "scheduled" | "upgrade" | "recovery";
@@ -42,14 +42,15 @@ export const findLast = <B extends Backup>(backups: readonly B[], nowMs: number)
 export function planNext({ backups, release, intervalMs, startedMs, nowMs }: Schedule): NextBackup {
   const last = findLast(backups, nowMs);
   if (last !== undefined && last.release !== release) return { reason: "upgrade", atMs: startedMs };
-  const settledMs = startedMs + Math.min(SETTLE_MS, intervalMs);
-  return { reason: "scheduled", atMs: last === undefined ? settledMs : Math.max(settledMs, last.time.getTime() + intervalMs) };
+  const earliestMs = startedMs + Math.min(SETTLE_MS, intervalMs);
+  return { reason: "scheduled", atMs: last === undefined ? earliestMs : Math.max(earliestMs, last.time.getTime() + intervalMs) };
 }
 
-const shareOf = ({ totalBytes }: Disk, { diskPercent }: Pick<BackupSettings, "diskPercent">): number => (totalBytes * diskPercent) / 100;
+const allowedBytes = ({ totalBytes }: Disk, { diskPercent }: Pick<BackupSettings, "diskPercent">): number =>
+  (totalBytes * diskPercent) / 100;
 const megabytes = (bytes: number): string => `${Math.ceil(bytes / MEGABYTE)} MB`;
 
-export interface RoomRequest {
+export interface DiskSpaceRequest {
   readonly folder: string;
   readonly disk: Disk;
   readonly reason: BackupReason;
@@ -60,9 +61,9 @@ export interface RoomRequest {
 }
 
 /** Returns an error if the backup exceeds its share of the disk, or would leave too little space free. */
-export function refuseRoom(request: RoomRequest): BackupFailed | undefined {
+export function checkDiskSpace(request: DiskSpaceRequest): BackupFailed | undefined {
   const { folder, disk, reason, bytes, writtenBytes, diskPercent } = request;
-  if (reason !== "recovery" && bytes > shareOf(disk, request))
+  if (reason !== "recovery" && bytes > allowedBytes(disk, request))
     return new BackupFailed(
       `a backup of ${megabytes(bytes)} is more than ${diskPercent}% of the disk of ${folder}`,
       "raise spec.backups.diskPercent, or set spec.backups.folder to a larger disk",
@@ -71,7 +72,7 @@ export function refuseRoom(request: RoomRequest): BackupFailed | undefined {
   if (disk.freeBytes - (bytes - writtenBytes) >= reserve) return undefined;
   return new BackupFailed(
     `a backup of ${megabytes(bytes)} would leave less than ${megabytes(reserve)} free on the disk of ${folder}`,
-    ROOM_FIX,
+    DISK_SPACE_FIX,
   );
 }
 
@@ -96,6 +97,6 @@ export function selectExpired(retention: Retention): readonly SizedBackup[] {
     counts.set(backup.reason, count);
     if (count > keep) return true;
     bytes += backup.bytes;
-    return backup.path !== saved.path && bytes > shareOf(disk, retention);
+    return backup.path !== saved.path && bytes > allowedBytes(disk, retention);
   });
 }

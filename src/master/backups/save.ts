@@ -4,7 +4,7 @@ import { DEFAULT_BACKUPS, VERSION } from "../../cluster/settings/index.js";
 import { clusterBackupOf } from "./cluster-backup.js";
 import { toBackupFailed } from "./failure.js";
 import { createFolder, fileNameOf, findFolder, readBackups, readDisk, removeBackup, removeUnfinished } from "./folder.js";
-import { type BackupReason, refuseRoom, selectExpired } from "./plan.js";
+import { type BackupReason, checkDiskSpace, selectExpired } from "./plan.js";
 import { type Chunks, type WriteBackup, writeBackup } from "./write.js";
 
 export interface SaveBackup {
@@ -33,7 +33,7 @@ async function saveAndPrune({ dataDir, name, reason, chunks, file, time = new Da
   const named = { name, time, reason, release: VERSION };
   const path = join(folder, fileNameOf(named));
   const checkRoom: NonNullable<WriteBackup["checkRoom"]> = async (size) => {
-    const refusal = refuseRoom({ ...size, folder, reason, diskPercent, disk: await readDisk(folder) });
+    const refusal = checkDiskSpace({ ...size, folder, reason, diskPercent, disk: await readDisk(folder) });
     if (refusal !== undefined) throw refusal;
   };
   await writeBackup({ path, chunks, checkRoom, cluster: clusterBackupOf(dataDir, file) });

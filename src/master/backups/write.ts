@@ -29,7 +29,7 @@ export async function writeBackup(backup: WriteBackup): Promise<number> {
   const { path, cluster } = backup;
   const [part, clusterPart] = [`${path}${PART}`, `${clusterBackupPath(path)}${PART}`];
   try {
-    const { bytes, checksum } = await createFile(part, (handle) => receive(handle, backup));
+    const { bytes, checksum } = await createFile(part, (handle) => writeChunks(handle, backup));
     await verifySnapshot(part, { bytes, checksum });
     if (cluster !== undefined) {
       const text = clusterBackupText(cluster, checksum.toString("hex"));
@@ -60,49 +60,49 @@ async function createFile<T>(path: string, write: (handle: FileHandle) => Promis
   }
 }
 
-interface Received {
+interface WrittenSnapshot {
   readonly bytes: number;
   readonly checksum: Buffer;
 }
 
-async function receive(handle: FileHandle, { chunks, checkRoom }: WriteBackup): Promise<Received> {
+async function writeChunks(handle: FileHandle, { chunks, checkRoom }: WriteBackup): Promise<WrittenSnapshot> {
   const hash = createHash("sha256");
-  let [bytes, stepAt] = [0, 0];
-  let last: Uint8Array = new Uint8Array(0);
+  let [bytes, nextSyncAtBytes] = [0, 0];
+  let lastChunk: Uint8Array = new Uint8Array(0);
   for await (const { blob, remainingBytes } of chunks) {
-    if (bytes >= stepAt) {
-      stepAt = bytes + STEP_BYTES;
+    if (bytes >= nextSyncAtBytes) {
+      nextSyncAtBytes = bytes + STEP_BYTES;
       await handle.datasync();
       await checkRoom?.({ bytes: bytes + blob.length + remainingBytes, writtenBytes: bytes });
     }
-    hash.update(last);
-    last = blob;
+    hash.update(lastChunk);
+    lastChunk = blob;
     // Unlike `write`, `writeFile` continues after a short write.
     await handle.writeFile(blob);
     bytes += blob.length;
   }
   const checksum = hash.digest();
-  if (!checksum.equals(last)) throw new SnapshotDamaged(`what arrived does not match its SHA-256 (${bytes} bytes)`);
+  if (!checksum.equals(lastChunk)) throw new SnapshotDamaged(`what arrived does not match its SHA-256 (${bytes} bytes)`);
   return { bytes, checksum };
 }
 
-async function verifySnapshot(path: string, { bytes, checksum }: Received): Promise<void> {
+async function verifySnapshot(path: string, { bytes, checksum }: WrittenSnapshot): Promise<void> {
   const hash = createHash("sha256");
   const end = bytes - checksum.length;
   const tail: Buffer[] = [];
-  let at = 0;
+  let offset = 0;
   for await (const piece of createReadStream(path) as AsyncIterable<Buffer>) {
-    const body = piece.subarray(0, Math.max(0, end - at));
+    const body = piece.subarray(0, Math.max(0, end - offset));
     hash.update(body);
     if (body.length < piece.length) tail.push(piece.subarray(body.length));
-    at += piece.length;
+    offset += piece.length;
   }
   if (!hash.digest().equals(checksum) || !Buffer.concat(tail).equals(checksum))
     throw new SnapshotDamaged(`${path} does not read back as it was written`);
 }
 
 async function syncFolder(folder: string): Promise<void> {
-  // Windows opens no directories, and keeps names with their files.
+  // Windows cannot open a directory, and persists a file's name with the file.
   if (process.platform === "win32") return;
   const handle = await open(folder, "r");
   await handle.sync().finally(() => handle.close());

@@ -4,7 +4,7 @@ import { restartMasters, startMasters } from "../../cluster/members/index.js";
 import { containerNodes, viewOfNode } from "../../cluster/processes/index.js";
 import type { Act } from "../../dashboard/server/feed/index.js";
 import { killNode, restartNode, startNode } from "../../node/lifecycle/index.js";
-import { runApart } from "./command.js";
+import { runDetachedCli } from "./command.js";
 import { ANSWER_LEAVES_MS } from "./limits.js";
 
 /** What cannot be done, in words for the page. */
@@ -53,7 +53,7 @@ export async function actOn(dataDir: string, { act, name, delayMs = SLOW_MS, pee
     case "restart":
       // This master could stop itself but not start itself again, so a separate process restarts it.
       if (livingMasters(file).some((m) => m.name === name && m.pid === process.pid))
-        return void runApart(["restart", name, `--data-dir=${dataDir}`]);
+        return void runDetachedCli(["restart", name, `--data-dir=${dataDir}`]);
       return restartMasters(dataDir, { file, spec: file.spec }, [name]);
   }
 }

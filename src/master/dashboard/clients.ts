@@ -10,7 +10,7 @@ import {
 import { type ClientsFrame, type FaultOrder, faultArguments } from "../../dashboard/server/feed/index.js";
 import { type ClientFault, killsClient, problemOf } from "../../faults/table/index.js";
 import { ActRefused } from "./acts.js";
-import { runApart } from "./command.js";
+import { runDetachedCli } from "./command.js";
 import { COMMAND_START_MS_MAX } from "./limits.js";
 import { observeCluster } from "./quorum.js";
 
@@ -30,9 +30,9 @@ const FIELDS: Readonly<Record<string, string>> = {
   forMs: "number",
 };
 const FAULT_FIELDS = Object.entries(FIELDS).map(([name, type]) => `${name} (${type})`);
-export const FAULT_ORDER_FORM = `POST {"act": "end", "id": ID}, or {"act": "set", "fault": {...}} with ${FAULT_FIELDS.join(", ")}`;
+export const FAULT_COMMAND_USAGE = `POST {"act": "end", "id": ID}, or {"act": "set", "fault": {...}} with ${FAULT_FIELDS.join(", ")}`;
 
-export function faultOrderIn(text: string): FaultOrder | undefined {
+export function parseFaultCommand(text: string): FaultOrder | undefined {
   try {
     const { act, id, fault } = JSON.parse(text) as Readonly<Partial<Record<"act" | "id" | "fault", unknown>>>;
     if (act === "end") return typeof id === "string" ? { act, id } : undefined;
@@ -45,11 +45,11 @@ export function faultOrderIn(text: string): FaultOrder | undefined {
 }
 
 /** Sets a fault as `trimast fault` does, or ends one. `hits` is the number of open watches that the fault hit when it was set. */
-export async function orderFault(dataDir: string, order: FaultOrder): Promise<{ readonly hits?: number }> {
+export async function orderFault(dataDir: string, command: FaultOrder): Promise<{ readonly hits?: number }> {
   const view = await observeCluster(dataDir);
   if (view.file.recording !== undefined) throw new ActRefused("this cluster replays a recording, and takes no faults");
-  if (order.act === "end") return endClientFault(view, order.id).then(() => ({}));
-  const { fault } = order;
+  if (command.act === "end") return endClientFault(view, command.id).then(() => ({}));
+  const { fault } = command;
   if (killsClient(fault.kind))
     throw new ActRefused(`only the command line signals a client's process: trimast fault --user NAME ${fault.kind} --pid PID`);
   if (fault.kind === "kill-leader") return killLeaderAtWrite(dataDir, view, fault).then(() => ({}));
@@ -59,7 +59,7 @@ export async function orderFault(dataDir: string, order: FaultOrder): Promise<{ 
   return { hits };
 }
 
-const waitsToKill = (view: ClusterView): boolean => clientFaultsIn(view).some(({ kind }) => kind === "kill-leader");
+const hasPendingKillLeader = (view: ClusterView): boolean => clientFaultsIn(view).some(({ kind }) => kind === "kill-leader");
 let isStarting = false;
 
 /**
@@ -70,14 +70,16 @@ async function killLeaderAtWrite(dataDir: string, view: ClusterView, fault: Clie
   const problem = problemOf(fault);
   if (problem !== undefined) throw new ActRefused(problem);
   // Two faults that wait for the same write would kill two leaders.
-  if (isStarting || waitsToKill(view)) throw new ActRefused("another kill-leader waits for its write: end that one first");
+  if (isStarting || hasPendingKillLeader(view)) throw new ActRefused("another kill-leader waits for its write: end that one first");
   isStarting = true;
   try {
     let hasSucceeded: boolean | undefined;
-    void runApart(["fault", ...faultArguments(fault, [`--data-dir=${dataDir}`])]).then((result) => {
+    void runDetachedCli(["fault", ...faultArguments(fault, [`--data-dir=${dataDir}`])]).then((result) => {
       hasSucceeded = result;
     });
-    const isSet = await pollUntil(COMMAND_START_MS_MAX, async () => (waitsToKill(await observeCluster(dataDir)) ? true : hasSucceeded));
+    const isSet = await pollUntil(COMMAND_START_MS_MAX, async () =>
+      hasPendingKillLeader(await observeCluster(dataDir)) ? true : hasSucceeded,
+    );
     if (isSet !== true) throw new ActRefused("kill-leader was not set; trimast fault --user NAME kill-leader says why");
   } finally {
     isStarting = false;

@@ -3,7 +3,7 @@ import type { Disk, DiskFile } from "../../lib/host/index.js";
 import type { Backend } from "../../store/backend/index.js";
 
 /** Delays writes and syncs. Each writer awaits its call before making the next, so the number of writers bounds the pending calls. */
-export class DiskBrake {
+export class DiskFaultInjector {
   #fault: DiskFault | undefined;
   readonly #waiting = new Set<() => void>();
 
@@ -19,14 +19,14 @@ export class DiskBrake {
 
   disk(disk: Disk): Disk {
     return {
-      open: async (path, mode) => this.#file(await disk.open(path, mode)),
+      open: async (path, mode) => this.#wrapFile(await disk.open(path, mode)),
       readFile: (path) => disk.readFile(path),
-      replaceFile: (path, bytes) => this.#sync(() => disk.replaceFile(path, bytes)),
+      replaceFile: (path, bytes) => this.#afterFaultDelay(() => disk.replaceFile(path, bytes)),
       list: (directory) => disk.list(directory),
       makeDirectory: (path) => disk.makeDirectory(path),
       remove: (path) => disk.remove(path),
       rename: (from, to) => disk.rename(from, to),
-      syncDirectory: (directory) => this.#sync(() => disk.syncDirectory(directory)),
+      syncDirectory: (directory) => this.#afterFaultDelay(() => disk.syncDirectory(directory)),
       freeBytes: () => disk.freeBytes(),
       lock: (path) => disk.lock(path),
     };
@@ -36,24 +36,25 @@ export class DiskBrake {
   backend(backend: Backend): Backend {
     const checkpoint = backend.checkpoint.bind(backend);
     // Delay after the call and not before it, because the time of the call determines which changes belong to `meta`.
-    backend.checkpoint = (meta) => checkpoint(meta).then(() => this.#sync(() => Promise.resolve()));
+    backend.checkpoint = (meta) => checkpoint(meta).then(() => this.#afterFaultDelay(() => Promise.resolve()));
     return backend;
   }
 
-  #file(file: DiskFile): DiskFile {
+  #wrapFile(file: DiskFile): DiskFile {
     return {
       read: (offset, length) => file.read(offset, length),
       // Even on a slow disk, plain writes go to the page cache immediately.
-      write: (offset, bytes) => (this.#fault?.kind === "hang" ? this.#sync(() => file.write(offset, bytes)) : file.write(offset, bytes)),
-      writeDurably: (offset, bytes) => this.#sync(() => file.writeDurably(offset, bytes)),
-      sync: () => this.#sync(() => file.sync()),
+      write: (offset, bytes) =>
+        this.#fault?.kind === "hang" ? this.#afterFaultDelay(() => file.write(offset, bytes)) : file.write(offset, bytes),
+      writeDurably: (offset, bytes) => this.#afterFaultDelay(() => file.writeDurably(offset, bytes)),
+      sync: () => this.#afterFaultDelay(() => file.sync()),
       size: () => file.size(),
       truncate: (length) => file.truncate(length),
       close: () => file.close(),
     };
   }
 
-  #sync(run: () => Promise<void>): Promise<void> {
+  #afterFaultDelay(run: () => Promise<void>): Promise<void> {
     const fault = this.#fault;
     if (fault === undefined) return run();
     return new Promise<void>((resolve) => {

@@ -2,17 +2,17 @@ import type { DiskFault, OwnFaults } from "../../cluster/control/index.js";
 import { filled, type MemberId } from "../../lib/base/index.js";
 import type { PeerFault, Peers } from "../../store/etcd/peer/index.js";
 import { ClientFaults } from "./clients.js";
-import { DiskBrake } from "./disk.js";
+import { DiskFaultInjector } from "./disk.js";
 
 type Links = Pick<Peers, "setFault" | "views">;
 
 /** Holds injected faults and their expiry timers, so that a partition heals even if the command that created it has been killed. */
 export class MasterFaults {
-  readonly brake = new DiskBrake();
+  readonly brake = new DiskFaultInjector();
   readonly clients = new ClientFaults();
   /** The array has one element, and is shared with the API thread. */
   readonly clockOffsetMs = new Float64Array(new SharedArrayBuffer(Float64Array.BYTES_PER_ELEMENT));
-  readonly #ends = new Map<MemberId | "disk" | "clock", NodeJS.Timeout>();
+  readonly #expiryTimers = new Map<MemberId | "disk" | "clock", NodeJS.Timeout>();
 
   get own(): OwnFaults {
     return filled({ disk: this.brake.fault, clockOffsetMs: this.clockOffsetMs[0] || undefined });
@@ -20,18 +20,18 @@ export class MasterFaults {
 
   setDisk(fault: DiskFault | undefined, forMs?: number): void {
     this.brake.set(fault);
-    this.#endAfter("disk", forMs, () => this.setDisk(undefined));
+    this.#scheduleExpiry("disk", forMs, () => this.setDisk(undefined));
   }
 
   /** `offsetMs` is relative to the machine's time, not to an earlier jump. */
   setClock(offsetMs: number, forMs?: number): void {
     this.clockOffsetMs[0] = offsetMs;
-    this.#endAfter("clock", forMs, () => this.setClock(0));
+    this.#scheduleExpiry("clock", forMs, () => this.setClock(0));
   }
 
   setLink(links: Links, peer: MemberId, fault: PeerFault | undefined, forMs?: number): void {
     links.setFault(peer, fault);
-    this.#endAfter(peer, forMs, () => this.setLink(links, peer, undefined));
+    this.#scheduleExpiry(peer, forMs, () => this.setLink(links, peer, undefined));
   }
 
   heal(links: Links): void {
@@ -40,9 +40,9 @@ export class MasterFaults {
     for (const { id } of links.views()) this.setLink(links, id, undefined);
   }
 
-  #endAfter(what: MemberId | "disk" | "clock", forMs: number | undefined, end: () => void): void {
-    clearTimeout(this.#ends.get(what));
-    this.#ends.delete(what);
-    if (forMs !== undefined) this.#ends.set(what, setTimeout(end, forMs).unref());
+  #scheduleExpiry(target: MemberId | "disk" | "clock", forMs: number | undefined, end: () => void): void {
+    clearTimeout(this.#expiryTimers.get(target));
+    this.#expiryTimers.delete(target);
+    if (forMs !== undefined) this.#expiryTimers.set(target, setTimeout(end, forMs).unref());
   }
 }

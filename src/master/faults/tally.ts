@@ -13,7 +13,7 @@ const COUNTED_HITS_MAX = 10_000_000;
  */
 class FileTally implements Tally {
   readonly isShared = true;
-  readonly #mark: number;
+  readonly #ownMarker: number;
   readonly #buffer = new Uint8Array(READ_BYTES);
   #fd: number | undefined;
   #offset = 0;
@@ -21,11 +21,11 @@ class FileTally implements Tally {
   #stored = 0;
   #hasOpenWatches = false;
   /** The position of this master's latest claim among the claims of all masters. */
-  #claimed = 0;
+  #lastClaimPosition = 0;
 
   constructor({ file, seat }: TallyPlace) {
     this.#fd = openSync(file, "a+", OWNER_ONLY);
-    this.#mark = FIRST_SEAT + seat;
+    this.#ownMarker = FIRST_SEAT + seat;
   }
 
   get hits(): number {
@@ -38,8 +38,8 @@ class FileTally implements Tally {
   }
   claimHit(max: number): boolean {
     if (max === Number.POSITIVE_INFINITY && this.#hits >= COUNTED_HITS_MAX) return true;
-    this.#append(this.#mark);
-    return this.#claimed <= max;
+    this.#append(this.#ownMarker);
+    return this.#lastClaimPosition <= max;
   }
   countOpenWatches(): void {
     this.#append(OPEN_WATCHES);
@@ -52,27 +52,27 @@ class FileTally implements Tally {
     this.#fd = undefined;
   }
 
-  #append(mark: number): void {
-    if (this.#fd === undefined) return this.#count(mark);
+  #append(marker: number): void {
+    if (this.#fd === undefined) return this.#count(marker);
     try {
-      writeSync(this.#fd, Uint8Array.of(mark));
+      writeSync(this.#fd, Uint8Array.of(marker));
     } catch {
       // If the disk is full, this master counts locally.
-      this.#count(mark);
+      this.#count(marker);
     }
     this.#read();
   }
   #read(): void {
     for (let length = READ_BYTES; this.#fd !== undefined && length === READ_BYTES; this.#offset += length) {
       length = readSync(this.#fd, this.#buffer, 0, READ_BYTES, this.#offset);
-      for (const mark of this.#buffer.subarray(0, length)) this.#count(mark);
+      for (const marker of this.#buffer.subarray(0, length)) this.#count(marker);
     }
   }
-  #count(mark: number): void {
-    if (mark === STORED) this.#stored++;
-    else if (mark !== OPEN_WATCHES || !this.#hasOpenWatches) this.#hits++;
-    if (mark === OPEN_WATCHES) this.#hasOpenWatches = true;
-    if (mark === this.#mark) this.#claimed = this.#hits;
+  #count(marker: number): void {
+    if (marker === STORED) this.#stored++;
+    else if (marker !== OPEN_WATCHES || !this.#hasOpenWatches) this.#hits++;
+    if (marker === OPEN_WATCHES) this.#hasOpenWatches = true;
+    if (marker === this.#ownMarker) this.#lastClaimPosition = this.#hits;
   }
 }
 

@@ -12,7 +12,7 @@ export interface Link {
   readonly mac: string;
   readonly cidr: Cidr;
 }
-export interface FrontPlace {
+export interface FrontAddress {
   readonly ip: Ip;
   readonly link: Link;
 }
@@ -26,7 +26,7 @@ export interface Machine {
 
 const CAPABILITIES = { CAP_NET_ADMIN: 12n, CAP_NET_RAW: 13n } as const;
 const NO_MAC = "00:00:00:00:00:00";
-const WITHOUT = "or use a load balancer as spec.front, without spec.holdFront";
+const LOAD_BALANCER_ADVICEAddress = "or use a load balancer as spec.front, without spec.holdFront";
 
 /** Links without a carrier are not listed. */
 export const readLinks = (): readonly Link[] =>
@@ -72,7 +72,7 @@ function checkAddress({ front, masters }: FrontSpec): Ip {
   if (parsed === undefined || parsed.sloppy)
     throw new FrontRefused(
       host === undefined ? "spec.holdFront needs spec.front and masters with an API" : `the front ${host} is not an IP address`,
-      `name an unused IP address of the masters' subnet, ${WITHOUT}`,
+      `name an unused IP address of the masters' subnet, ${LOAD_BALANCER_ADVICEAddress}`,
     );
   const ip = { ...parsed, bytes: plainBytes(parsed) };
   const owner = masters.find((master) => hostsOf(master).some((own) => isSame(parseIp(own)?.bytes ?? [], ip.bytes)));
@@ -84,10 +84,11 @@ function checkAddress({ front, masters }: FrontSpec): Ip {
 }
 const isLoopbackUrl = (url: string): boolean => isLoopback(placeOfUrl(url).host);
 
-export function checkFrontOn(machine: Machine, spec: FrontSpec): FrontPlace {
+export function checkFrontOn(machine: Machine, spec: FrontSpec): FrontAddress {
   const ip = checkAddress(spec);
   const address = formatIp(ip.bytes);
-  if (machine.platform !== "linux") throw new FrontRefused("masters can hold the front only on Linux", `run them on Linux, ${WITHOUT}`);
+  if (machine.platform !== "linux")
+    throw new FrontRefused("masters can hold the front only on Linux", `run them on Linux, ${LOAD_BALANCER_ADVICEAddress}`);
   // An address with a full-length prefix was added by an earlier Trimast process, and is ignored.
   const own = machine.links.find(({ cidr }) => hostBitsOf(cidr) > 0 && isSame(cidr.ip.bytes, ip.bytes));
   if (own !== undefined)
@@ -101,7 +102,7 @@ export function checkFrontOn(machine: Machine, spec: FrontSpec): FrontPlace {
     const list = subnets.map(({ name, cidr }) => `${formatCidr(cidr)} on ${name}`).join(", ") || "none";
     throw new FrontRefused(
       `the front ${address} is in no subnet of this machine (${list})`,
-      `name an address of a subnet that all masters share, ${WITHOUT}`,
+      `name an address of a subnet that all masters share, ${LOAD_BALANCER_ADVICEAddress}`,
     );
   }
   if (isReserved(link.cidr, ip))
@@ -117,7 +118,7 @@ export function checkFrontOn(machine: Machine, spec: FrontSpec): FrontPlace {
 }
 
 /** Throws FrontRefused unless a master on this machine can hold `spec.front`. It changes nothing. */
-export const checkFront = (spec: FrontSpec): FrontPlace =>
+export const checkFront = (spec: FrontSpec): FrontAddress =>
   checkFrontOn(
     { platform: process.platform, links: readLinks(), capabilities: readCapabilities(), hasPerl: findProgram("perl") !== undefined },
     spec,

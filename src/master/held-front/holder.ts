@@ -4,15 +4,15 @@ import { formatIp } from "../../lib/base/ip/index.js";
 import type { Host, Timer } from "../../lib/host/index.js";
 import type { CallContext } from "../../store/etcd/api/index.js";
 import type { StoreMember } from "../../store/etcd/member/index.js";
-import { type FrontPlace, findLink, type Link, readLinks } from "./check.js";
+import { type FrontAddress, findLink, type Link, readLinks } from "./check.js";
 import { type LeaseStore, readLease, replaceLease } from "./lease.js";
 import { LinkAddress } from "./link-address.js";
 import {
   type Held,
+  INITIAL_LEASE_STATE,
   isAnnouncementDue,
+  type LeaseState,
   lifetimeOf,
-  type Memory,
-  NO_MEMORY,
   observe,
   planStep,
   SECOND_MS,
@@ -22,7 +22,7 @@ import {
 } from "./plan.js";
 
 /** Interval at which the member's local copy of the lease is polled. */
-const LOOK_MS = 50;
+const POLL_MS = 50;
 /** A master that fails to add the address leaves it to the others for this long. */
 const FAILED_PAUSE_MS = 5_000;
 /** The wait for a successor is limited, because all masters may be stopping. */
@@ -31,7 +31,7 @@ const AS_ROOT = { user: "root" } as const;
 
 export interface HolderOptions {
   /** The result of `checkFront`. */
-  readonly place: FrontPlace;
+  readonly place: FrontAddress;
   readonly member: Pick<StoreMember, "id" | "isLeader" | "isLearner" | "health" | "status" | "mvcc" | "hasState" | "observe" | "peers">;
   readonly store: LeaseStore;
   readonly host: Pick<Host, "clock" | "log">;
@@ -47,20 +47,20 @@ export class FrontHolder {
   readonly #options: HolderOptions;
   readonly #times: Times;
   readonly #address: LinkAddress;
-  readonly #text: string;
+  readonly #addressText: string;
   #link: Link;
-  #memory: Memory = NO_MEMORY;
+  #leaseState: LeaseState = INITIAL_LEASE_STATE;
   #held: Held | undefined;
   #failure: { readonly why: string; readonly atMs: number } | undefined;
   #phase: "starting" | "serving" | "stopped" = "starting";
-  #turn: Promise<void> = Promise.resolve();
+  #currentStep: Promise<void> = Promise.resolve();
   #timer: Timer | undefined;
 
   constructor(options: HolderOptions) {
     this.#options = options;
     this.#times = timesOf(options.electionMs);
     this.#address = new LinkAddress(options.place.ip);
-    this.#text = formatIp(options.place.ip.bytes);
+    this.#addressText = formatIp(options.place.ip.bytes);
     this.#link = options.place.link;
   }
 
@@ -69,17 +69,17 @@ export class FrontHolder {
     void ready.then(() => {
       if (this.#phase === "starting") this.#phase = "serving";
     });
-    this.#run(() => this.#address.remove(this.#link));
+    this.#runAndReschedule(() => this.#address.remove(this.#link));
   }
 
   /** Hands the address over. The member must still be running. */
   async stop(): Promise<void> {
     this.#phase = "stopped";
     this.#timer?.cancel();
-    await this.#turn;
+    await this.#currentStep;
     const wasHeld = this.#held !== undefined;
-    this.#memory = { ...this.#memory, askedMs: NO_MEMORY.askedMs };
-    await this.#step().catch((error: Error) => this.#fail(error));
+    this.#leaseState = { ...this.#leaseState, askedMs: INITIAL_LEASE_STATE.askedMs };
+    await this.#step().catch((error: Error) => this.#recordFailure(error));
     this.#address.close();
     if (wasHeld && this.#options.member.peers.views().some(({ up }) => up)) await this.#waitForSuccessor();
   }
@@ -87,26 +87,27 @@ export class FrontHolder {
   async #waitForSuccessor(): Promise<void> {
     const untilMs = this.#nowMs() + SUCCESSOR_MS_MAX;
     while (this.#nowMs() < untilMs && (await this.#readView()).lease === undefined)
-      await new Promise<void>((resolve) => this.#options.host.clock.after(LOOK_MS, resolve));
+      await new Promise<void>((resolve) => this.#options.host.clock.after(POLL_MS, resolve));
   }
 
   get status(): FrontStatus {
     const isHeld = this.#held !== undefined && this.#nowMs() < this.#held.untilMs;
-    return { address: this.#text, isHeld, ...filled({ failure: this.#failure?.why }) };
+    return { address: this.#addressText, isHeld, ...filled({ failure: this.#failure?.why }) };
   }
 
   #nowMs(): number {
     return this.#options.host.clock.monotonicMs();
   }
-  #run(work: () => Promise<void>): void {
-    this.#turn = work()
-      .catch((error: Error) => this.#fail(error))
+  #runAndReschedule(work: () => Promise<void>): void {
+    this.#currentStep = work()
+      .catch((error: Error) => this.#recordFailure(error))
       .then(() => {
-        if (this.#phase !== "stopped") this.#timer = this.#options.host.clock.after(LOOK_MS, () => this.#run(() => this.#step()));
+        if (this.#phase !== "stopped")
+          this.#timer = this.#options.host.clock.after(POLL_MS, () => this.#runAndReschedule(() => this.#step()));
       });
   }
-  #fail({ message: why }: Error): void {
-    if (why !== this.#failure?.why) this.#options.host.log.warn("cannot hold the front address", { address: this.#text, why });
+  #recordFailure({ message: why }: Error): void {
+    if (why !== this.#failure?.why) this.#options.host.log.warn("cannot hold the front address", { address: this.#addressText, why });
     this.#failure = { why, atMs: this.#nowMs() };
   }
 
@@ -131,18 +132,18 @@ export class FrontHolder {
   async #step(): Promise<void> {
     const { store, isListening } = this.#options;
     const view = await this.#readView();
-    const at = { ...this.#times, nowMs: this.#nowMs() };
-    this.#memory = observe(this.#memory, view, at);
-    const { modRevision } = this.#memory;
-    const step = planStep(this.#memory, view, at);
-    if (step === "drop" || step === "release" || at.nowMs >= (this.#held?.untilMs ?? 0)) await this.#drop();
-    if (step === "release") await this.#ask((context) => replaceLease(store, context, { modRevision }));
+    const timing = { ...this.#times, nowMs: this.#nowMs() };
+    this.#leaseState = observe(this.#leaseState, view, timing);
+    const { modRevision } = this.#leaseState;
+    const step = planStep(this.#leaseState, view, timing);
+    if (step === "drop" || step === "release" || timing.nowMs >= (this.#held?.untilMs ?? 0)) await this.#removeAddress();
+    if (step === "release") await this.#requestStore((context) => replaceLease(store, context, { modRevision }));
     if (step === "claim" || step === "confirm") {
-      const next = { holder: view.id, leaseMs: at.leaseMs };
-      const isGranted = await this.#ask((context) =>
-        step === "claim" ? replaceLease(store, context, { modRevision, next }) : this.#confirm(context, view),
+      const next = { holder: view.id, leaseMs: timing.leaseMs };
+      const isGranted = await this.#requestStore((context) =>
+        step === "claim" ? replaceLease(store, context, { modRevision, next }) : this.#confirmLeadership(context, view),
       );
-      if (isGranted) await this.#hold(at.nowMs);
+      if (isGranted) await this.#addAddress(timing.nowMs);
     }
     const nowMs = this.#nowMs();
     if (this.#held === undefined || nowMs >= this.#held.untilMs || !isAnnouncementDue(this.#held, { nowMs, isListening: isListening() }))
@@ -151,24 +152,24 @@ export class FrontHolder {
     await this.#address.announce(this.#link);
   }
 
-  async #confirm(context: CallContext, { fullInTerm }: View): Promise<boolean> {
+  async #confirmLeadership(context: CallContext, { fullInTerm }: View): Promise<boolean> {
     await readLease(this.#options.store, context, { ...this.#times, serializable: false });
     return this.#options.member.isLeader && this.#fullInTerm() === fullInTerm;
   }
 
   /** Resolves with false on a timeout. A request to a lost leader is abandoned and retried as soon as there is a new one. */
-  async #ask(request: (context: CallContext) => Promise<boolean>): Promise<boolean> {
+  async #requestStore(request: (context: CallContext) => Promise<boolean>): Promise<boolean> {
     const { member } = this.#options;
     const [askedMs, { leader }, abort] = [this.#nowMs(), member.status, new AbortController()];
     const watch = member.observe((status) => status.leader === leader || status.leader === 0n || abort.abort());
     const deadlineMonotonicMs = askedMs + this.#times.holdMs - SECOND_MS;
     const isDone = await request({ ...AS_ROOT, deadlineMonotonicMs, signal: abort.signal }).catch(() => false);
     watch.stop();
-    if (!abort.signal.aborted) this.#memory = { ...this.#memory, askedMs };
+    if (!abort.signal.aborted) this.#leaseState = { ...this.#leaseState, askedMs };
     return isDone;
   }
 
-  async #hold(askedMs: number): Promise<void> {
+  async #addAddress(askedMs: number): Promise<void> {
     const { place, host } = this.#options;
     if (this.#held === undefined) {
       // Look the link up again, because links can be renamed, replaced or readdressed while a master runs.
@@ -180,15 +181,15 @@ export class FrontHolder {
     const seconds = lifetimeOf(this.#times, nowMs - askedMs);
     if (seconds === 0) return;
     await this.#address.hold(this.#link, seconds);
-    if (this.#held === undefined) host.log.info("front address added", { address: this.#text, link: this.#link.name });
+    if (this.#held === undefined) host.log.info("front address added", { address: this.#addressText, link: this.#link.name });
     this.#held = { sinceMs: nowMs, announcedMs: undefined, ...this.#held, untilMs: nowMs + seconds * SECOND_MS };
   }
 
-  async #drop(): Promise<void> {
+  async #removeAddress(): Promise<void> {
     if (this.#held === undefined) return;
     // If this fails, the lease is not released until the address's lifetime has expired.
     if (this.#nowMs() < this.#held.untilMs) await this.#address.remove(this.#link);
     this.#held = undefined;
-    this.#options.host.log.info("front address removed", { address: this.#text, link: this.#link.name });
+    this.#options.host.log.info("front address removed", { address: this.#addressText, link: this.#link.name });
   }
 }

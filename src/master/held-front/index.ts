@@ -1,2 +1,2 @@
-export { checkFront, type FrontPlace } from "./check.js";
+export { checkFront, type FrontAddress } from "./check.js";
 export { FrontHolder, type HolderOptions } from "./holder.js";

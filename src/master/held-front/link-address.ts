@@ -78,11 +78,11 @@ remove_held();
 `;
 
 /** The program normally responds within a millisecond. It is replaced after this timeout. */
-const ANSWER_MS_MAX = 5_000;
+const RESPONSE_MS_MAX = 5_000;
 
 interface Helper {
   readonly child: PipedChild;
-  readonly answers: AsyncIterator<string>;
+  readonly responses: AsyncIterator<string>;
 }
 
 /** Manages one address on a link of this machine. Calls must not overlap. */
@@ -96,28 +96,28 @@ export class LinkAddress {
 
   /** Adds the address, or gives it a new lifetime. */
   hold(link: Link, seconds: number): Promise<void> {
-    return this.#ask("hold", link, seconds);
+    return this.#sendCommand("hold", link, seconds);
   }
   announce(link: Link): Promise<void> {
-    return this.#ask("announce", link);
+    return this.#sendCommand("announce", link);
   }
   /** Removes the address, and succeeds if it is already absent. */
   remove(link: Link): Promise<void> {
-    return this.#ask("remove", link);
+    return this.#sendCommand("remove", link);
   }
   close(): void {
     this.#helper?.child.stdin.end();
     this.#helper = undefined;
   }
 
-  async #ask(verb: "hold" | "announce" | "remove", { name, mac }: Link, seconds = 0): Promise<void> {
+  async #sendCommand(verb: "hold" | "announce" | "remove", { name, mac }: Link, seconds = 0): Promise<void> {
     if (this.#helper === undefined || hasEnded(this.#helper.child)) this.#helper = await this.#start();
-    const { child, answers } = this.#helper;
-    const late = setTimeout(() => signalChild(child, "SIGKILL"), ANSWER_MS_MAX);
+    const { child, responses } = this.#helper;
+    const killTimer = setTimeout(() => signalChild(child, "SIGKILL"), RESPONSE_MS_MAX);
     child.stdin.write(`${verb} ${name} ${mac.replaceAll(":", "")} ${seconds}\n`);
-    const answer = await answers.next().finally(() => clearTimeout(late));
-    if (answer.done === true) this.close();
-    if (answer.value !== "") throw new Error(`cannot ${verb} the address on ${name}: ${answer.value ?? "perl has ended"}`);
+    const response = await responses.next().finally(() => clearTimeout(killTimer));
+    if (response.done === true) this.close();
+    if (response.value !== "") throw new Error(`cannot ${verb} the address on ${name}: ${response.value ?? "perl has ended"}`);
   }
 
   async #start(): Promise<Helper> {
@@ -125,6 +125,6 @@ export class LinkAddress {
     // The program's exit is detected by the end of its output.
     child.stdin.on("error", () => {});
     child.stderr.resume();
-    return { child, answers: createInterface({ input: child.stdout })[Symbol.asyncIterator]() };
+    return { child, responses: createInterface({ input: child.stdout })[Symbol.asyncIterator]() };
   }
 }

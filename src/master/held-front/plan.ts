@@ -35,7 +35,7 @@ export interface View {
 }
 
 /** All times are from the monotonic clock. */
-export interface Memory {
+export interface LeaseState {
   readonly modRevision: number;
   readonly changedMs: number;
   readonly fullInTerm: number | undefined;
@@ -48,16 +48,26 @@ export interface Memory {
   readonly askedMs: number;
 }
 const NEVER = Number.NEGATIVE_INFINITY;
-export const NO_MEMORY: Memory = { modRevision: 0, changedMs: NEVER, fullInTerm: undefined, blockedUntilMs: NEVER, askedMs: NEVER };
+export const INITIAL_LEASE_STATE: LeaseState = {
+  modRevision: 0,
+  changedMs: NEVER,
+  fullInTerm: undefined,
+  blockedUntilMs: NEVER,
+  askedMs: NEVER,
+};
 
-export function observe(memory: Memory, { lease, fullInTerm }: View, { nowMs, leaseMs }: Times & { readonly nowMs: number }): Memory {
+export function observe(
+  state: LeaseState,
+  { lease, fullInTerm }: View,
+  { nowMs, leaseMs }: Times & { readonly nowMs: number },
+): LeaseState {
   const modRevision = lease?.modRevision ?? 0;
   return {
-    ...memory,
+    ...state,
     modRevision,
     fullInTerm,
-    changedMs: modRevision === memory.modRevision ? memory.changedMs : nowMs,
-    blockedUntilMs: fullInTerm === memory.fullInTerm ? memory.blockedUntilMs : nowMs + Math.max(leaseMs, lease?.leaseMs ?? 0),
+    changedMs: modRevision === state.modRevision ? state.changedMs : nowMs,
+    blockedUntilMs: fullInTerm === state.fullInTerm ? state.blockedUntilMs : nowMs + Math.max(leaseMs, lease?.leaseMs ?? 0),
   };
 }
 
@@ -73,18 +83,18 @@ export type Step =
   /** Prove by a read that this member still leads a full store, and then hold the address. */
   | "confirm";
 
-export function planStep(memory: Memory, view: View, { nowMs, renewMs }: Times & { readonly nowMs: number }): Step {
+export function planStep(state: LeaseState, view: View, { nowMs, renewMs }: Times & { readonly nowMs: number }): Step {
   const { lease, isFit } = view;
-  const isDue = nowMs - memory.askedMs >= renewMs;
+  const isDue = nowMs - state.askedMs >= renewMs;
   const isMine = lease?.holder === view.id;
-  if (nowMs < memory.blockedUntilMs) return "drop";
+  if (nowMs < state.blockedUntilMs) return "drop";
   if (view.fullInTerm !== undefined) {
     if (!isFit || !view.isLeader) return "drop";
     return isDue ? "confirm" : "wait";
   }
   if (!isFit) return isMine && isDue ? "release" : "drop";
   if (isMine) return isDue ? "claim" : "wait";
-  const isFree = lease === undefined || nowMs - memory.changedMs >= lease.leaseMs;
+  const isFree = lease === undefined || nowMs - state.changedMs >= lease.leaseMs;
   return isFree && isDue ? "claim" : "drop";
 }
 
@@ -92,8 +102,8 @@ export function planStep(memory: Memory, view: View, { nowMs, renewMs }: Times &
 export const lifetimeOf = ({ holdMs }: Times, tookMs: number): number => Math.max(0, Math.floor((holdMs - tookMs) / SECOND_MS));
 
 /** Announcements are repeated, because one may be lost, and because a master that was frozen may reply for the address once more. */
-const EAGER_MS = 3_000;
-const ANNOUNCE_EAGER_MS = 500;
+const FREQUENT_ANNOUNCE_PERIOD_MS = 3_000;
+const FREQUENT_ANNOUNCE_MS = 500;
 const ANNOUNCE_MS = 10_000;
 /** The API listens at a new address within a tenth of a second. One that listens at all addresses never reports it. */
 const LISTEN_MS_MAX = 300;
@@ -110,5 +120,5 @@ export function isAnnouncementDue(
   { nowMs, isListening }: { readonly nowMs: number; readonly isListening: boolean },
 ): boolean {
   if (announcedMs === undefined) return isListening || nowMs - sinceMs >= LISTEN_MS_MAX;
-  return nowMs - announcedMs >= (announcedMs - sinceMs < EAGER_MS ? ANNOUNCE_EAGER_MS : ANNOUNCE_MS);
+  return nowMs - announcedMs >= (announcedMs - sinceMs < FREQUENT_ANNOUNCE_PERIOD_MS ? FREQUENT_ANNOUNCE_MS : ANNOUNCE_MS);
 }

@@ -12,7 +12,7 @@ export interface AddonsOptions extends Omit<ControllersOptions, "client"> {
   /** Reads nodes before the API is ready, because discovery waits for them. */
   readonly nodesClient: RestClient;
 }
-const AGAIN_MS = 10_000;
+const RETRY_MS = 10_000;
 
 /**
  * Provides volumes, addresses and metrics for Trimast's nodes. Many clusters have none, so the code is loaded and the Lease is acquired
@@ -25,7 +25,7 @@ export function startAddons({ api, client, nodesClient, ...options }: AddonsOpti
   let controllers: RunningControllers | undefined;
   let metrics: LocalGroup | undefined;
   let isStopped = false;
-  const follow = async (): Promise<boolean> => {
+  const syncAddons = async (): Promise<boolean> => {
     const { metricsGroup, startAddonControllers } = await import("../addons/index.js");
     if (isStopped) return true;
     controllers ??= startAddonControllers({ ...options, client: () => client, election: { ...options.election, name: ADDONS_LEASE } });
@@ -34,8 +34,8 @@ export function startAddons({ api, client, nodesClient, ...options }: AddonsOpti
     return true;
   };
   const failed = ({ message }: Error): void => log.warn("cannot start the controllers for nodes' add-ons", { why: message });
-  const following = new DelayedTask({ clock, failed, againMs: AGAIN_MS, run: follow });
-  const changed = (): void => following.after(0);
+  const syncTask = new DelayedTask({ clock, failed, againMs: RETRY_MS, run: syncAddons });
+  const changed = (): void => syncTask.after(0);
   nodes.addHandlers({
     add: changed,
     delete: changed,
@@ -45,13 +45,13 @@ export function startAddons({ api, client, nodesClient, ...options }: AddonsOpti
     if (isStopped) return;
     informers.start();
     await nodes.synced();
-    if (nodes.lister.list().length > 0) await follow().catch(failed);
+    if (nodes.lister.list().length > 0) await syncAddons().catch(failed);
   });
   return {
     nudge: () => controllers?.nudge(),
     stop: async () => {
       isStopped = true;
-      following.stop();
+      syncTask.stop();
       await Promise.all([informers.stop(), controllers?.stop()]);
     },
   };

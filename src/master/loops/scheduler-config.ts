@@ -13,38 +13,38 @@ export function readSchedulerConfig(file: string): Profiles {
   try {
     return parseSchedulerConfig(text, file);
   } catch (error) {
-    const earlier = isSchedulerCopy(file) ? parseEarlier(text, file) : undefined;
-    if (earlier === undefined) throw error;
-    return { ...earlier, notes: [`${(error as Error).message}. The stored text is read as by release 0.2.0`, ...(earlier.notes ?? [])] };
+    const legacy = isSchedulerCopy(file) ? parseLegacyConfig(text, file) : undefined;
+    if (legacy === undefined) throw error;
+    return { ...legacy, notes: [`${(error as Error).message}. The stored text is read as by release 0.2.0`, ...(legacy.notes ?? [])] };
   }
 }
 
 /** Returns undefined if release 0.2.0 would have refused the file too. */
-function parseEarlier(text: string, file: string): Profiles | undefined {
+function parseLegacyConfig(text: string, file: string): Profiles | undefined {
   try {
-    const profiles = changeList(parseEarlierYaml(text), "profiles", (list) => list.map(earlierProfile));
-    return parseSchedulerConfig(encodeJson(changeList(profiles, "extenders", (list) => list.map(earlierExtender))), file);
+    const profiles = changeList(parseEarlierYaml(text), "profiles", (list) => list.map(convertLegacyProfile));
+    return parseSchedulerConfig(encodeJson(changeList(profiles, "extenders", (list) => list.map(convertLegacyExtender))), file);
   } catch {
     return undefined;
   }
 }
 
 /** Release 0.2.0 ignored the arguments of these plugins. */
-const UNREAD_PLUGINS: readonly Json[] = ["DefaultPreemption", "VolumeBinding", "DynamicResources"];
+const PLUGINS_WITH_IGNORED_ARGS: readonly Json[] = ["DefaultPreemption", "VolumeBinding", "DynamicResources"];
 
 /** In release 0.2.0 the last entry for a plugin won, and arguments that were not a mapping were ignored. */
-function earlierProfile(profile: Json): Json {
+function convertLegacyProfile(profile: Json): Json {
   return changeList(profile, "pluginConfig", (configs) => {
     const byName = new Map(configs.filter(isObject).map((config) => [config["name"] ?? "", config["args"]]));
     return [...byName]
-      .filter(([name]) => !UNREAD_PLUGINS.includes(name))
+      .filter(([name]) => !PLUGINS_WITH_IGNORED_ARGS.includes(name))
       .map(([name, args]) => ({ name, args: isObject(args) ? without(args, "ignorePreferredTermsOfExistingPods") : {} }));
   });
 }
 
-function earlierExtender(extender: Json): Json {
-  const read = without(extender, "preemptVerb", "enableHTTPS", "tlsConfig");
-  return changeList(read, "managedResources", (list) => list.map((managed) => without(managed, "ignoredByScheduler")));
+function convertLegacyExtender(extender: Json): Json {
+  const supported = without(extender, "preemptVerb", "enableHTTPS", "tlsConfig");
+  return changeList(supported, "managedResources", (list) => list.map((managed) => without(managed, "ignoredByScheduler")));
 }
 
 function changeList(value: Json, key: string, change: (list: Json[]) => Json[]): Json {

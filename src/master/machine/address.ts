@@ -8,7 +8,7 @@ export interface LinkAddress {
 }
 
 /** Name prefixes of the interfaces that belong to pods, tunnels and container engines. */
-const INNER_LINKS = ["tri", "docker", "cni", "veth", "virbr", "br-", "flannel"];
+const VIRTUAL_LINK_PREFIXES = ["tri", "docker", "cni", "veth", "virbr", "br-", "flannel"];
 const isLinkLocal = (address: string): boolean => address.startsWith("169.254.") || address.startsWith("fe80:");
 
 /** Addresses of links that are up, except loopback and link-local ones. */
@@ -18,10 +18,12 @@ export const ownAddresses = (): readonly LinkAddress[] =>
   );
 
 /** Returns the address at which other machines most likely reach this one. It prefers the link of the default route, and then IPv4. */
-export function usualAddress(own: readonly LinkAddress[] = ownAddresses(), routed = defaultLink()): LinkAddress | undefined {
-  const rank = ({ link, address }: LinkAddress): number => (link === routed ? 0 : 2) + (isIP(address) === 4 ? 0 : 1);
-  const outer = own.filter(({ link }) => link === routed || !INNER_LINKS.some((start) => link.startsWith(start)));
-  return outer.toSorted((a, b) => rank(a) - rank(b))[0];
+export function usualAddress(own: readonly LinkAddress[] = ownAddresses(), defaultRouteLink = defaultLink()): LinkAddress | undefined {
+  const rank = ({ link, address }: LinkAddress): number => (link === defaultRouteLink ? 0 : 2) + (isIP(address) === 4 ? 0 : 1);
+  const candidates = own.filter(
+    ({ link }) => link === defaultRouteLink || !VIRTUAL_LINK_PREFIXES.some((prefix) => link.startsWith(prefix)),
+  );
+  return candidates.toSorted((a, b) => rank(a) - rank(b))[0];
 }
 
 function defaultLink(): string | undefined {

@@ -5,7 +5,13 @@ import { admit, type Candidate } from "./join/admission.js";
 import { CHANGE_MS_MAX, CHANGE_RETRY_MS } from "./limits.js";
 
 /** These errors are transient. A new ID is derived from the address and the current second, so it may be that of a member that was just removed. */
-const PASSING: ReadonlySet<EtcdCode> = new Set(["unhealthy", "learnerNotReady", "notForLearner", "memberNotFound", "peerUrlExists"]);
+const TRANSIENT_CODES: ReadonlySet<EtcdCode> = new Set([
+  "unhealthy",
+  "learnerNotReady",
+  "notForLearner",
+  "memberNotFound",
+  "peerUrlExists",
+]);
 
 /**
  * Retries a membership change until it is accepted. `change` must reread the list each time, because an attempt that timed out may have
@@ -16,8 +22,8 @@ export async function untilAccepted<T>(change: (context: CallContext) => Promise
     try {
       return await change({ deadlineMonotonicMs: performance.now() + attemptMs });
     } catch (error) {
-      const isPassing = isUnavailable(error) || (error instanceof EtcdError && PASSING.has(error.code));
-      if (!isPassing || performance.now() > deadlineMs) throw error;
+      const isTransient = isUnavailable(error) || (error instanceof EtcdError && TRANSIENT_CODES.has(error.code));
+      if (!isTransient || performance.now() > deadlineMs) throw error;
     }
   }
 }

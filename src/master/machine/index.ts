@@ -3,7 +3,7 @@ export { AdmissionRefused, admitMember, untilAccepted } from "./changes.js";
 export { isAt } from "./join/admission.js";
 export { freeName, isNameBound } from "./join/node-names.js";
 export { type JoinRequest, type MasterAnswer, refuseName, type WorkerAnswer } from "./join/protocol.js";
-export { answerJoin, type JoinParts } from "./join/route.js";
+export { handleJoin, type JoinParts } from "./join/route.js";
 export { type JoinToken, masterProof, parseJoinToken, TOKEN_KEYS, TOKEN_SECRETS, type TokenSecret, tokenField } from "./join/token.js";
 export { MembershipKeeper } from "./keeper.js";
 export * as MACHINE_LIMITS from "./limits.js";

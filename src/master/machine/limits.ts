@@ -13,7 +13,7 @@ export const CHANGE_MS_MAX = 20_000;
 export const CHANGE_RETRY_MS = 500;
 
 /** How often a master compares its vote and address with the member list. */
-export const KEEP_EVERY_MS = 500;
+export const MEMBERSHIP_RECONCILE_MS = 500;
 /** A master counts as caught up if at most this many committed entries are unapplied. */
 export const BEHIND_ENTRIES_MAX = 1_000;
 /** An even number of voters is tolerated for this long before one is demoted, because a replacement removes a member just before it adds one. */
@@ -22,7 +22,7 @@ export const EVEN_MS_MAX = 3_000;
 export const EVEN_WITH_LEARNER_MS_MAX = 60_000;
 
 /** How often a master with a missing link queries the reachable masters for the addresses of the others. */
-export const FIND_EVERY_MS = 3_000;
+export const ADDRESS_SEARCH_MS = 3_000;
 export const ADDRESS_LOOK_MS = 1_000;
 
 /** With less free space, a master would exit at its next log segment (16 MiB). ext4 reports up to 16 MiB as free that not even root may use. */

@@ -3,23 +3,23 @@ import type { Member } from "../../store/etcd/api/index.js";
 import { urlAt } from "./address.js";
 import { hostOf } from "./settings.js";
 
-type Listed = Pick<Member, "id" | "peerUrls">;
+type MemberEntry = Pick<Member, "id" | "peerUrls">;
 /** A placeholder port on which no master listens. */
-const PARKING_PORT = 1;
+const PLACEHOLDER_PORT = 1;
 
 /**
  * Returns the URLs that a master that now listens at `present` writes into its member entry, or undefined if they are unchanged. The list
  * refuses duplicate addresses, so masters that have swapped addresses would wait for each other. A master whose old address is in use by
- * another (`linked`) therefore releases it first.
+ * another (`connectedUrls`) therefore releases it first.
  */
 export function nextPeerUrls(
   own: { readonly id: MemberId; readonly present: readonly string[] },
-  members: readonly Listed[],
-  linked: readonly string[],
+  members: readonly MemberEntry[],
+  connectedUrls: readonly string[],
 ): readonly string[] | undefined {
-  const listed = members.find(({ id }) => id === own.id)?.peerUrls ?? [];
-  if (listed.join() === own.present.join()) return undefined;
+  const listedUrls = members.find(({ id }) => id === own.id)?.peerUrls ?? [];
+  if (listedUrls.join() === own.present.join()) return undefined;
   const isTaken = members.some(({ id, peerUrls }) => id !== own.id && peerUrls.some((url) => own.present.includes(url)));
-  const isInTheWay = listed.some((url) => linked.includes(url));
-  return isTaken && isInTheWay ? own.present.map((url) => urlAt(hostOf(url), PARKING_PORT)) : own.present;
+  const isOldUrlInUse = listedUrls.some((url) => connectedUrls.includes(url));
+  return isTaken && isOldUrlInUse ? own.present.map((url) => urlAt(hostOf(url), PLACEHOLDER_PORT)) : own.present;
 }

@@ -1,6 +1,6 @@
 import type { MasterStatus } from "../../cluster/control/index.js";
 
-type Answer = Pick<
+type SurvivorStatus = Pick<
   MasterStatus,
   "name" | "role" | "leader" | "raftIndex" | "lastTerm" | "members" | "sickness" | "repairing" | "outOfService"
 >;
@@ -8,12 +8,13 @@ type Answer = Pick<
 /** Queries these client addresses, and then any further ones that the responses list. */
 export async function askForMembers(
   urls: readonly string[],
-  ask: (clientUrl: string) => Promise<MasterStatus | undefined>,
+  fetchStatus: (clientUrl: string) => Promise<MasterStatus | undefined>,
 ): Promise<readonly MasterStatus[]> {
-  const askAll = async (some: Iterable<string>) => (await Promise.all([...some].map(ask))).filter((status) => status !== undefined);
-  const first = await askAll(urls);
-  const named = first.flatMap(({ members = [] }) => members.flatMap(({ clientUrls = [] }) => clientUrls.slice(0, 1)));
-  const all = [...first, ...(await askAll(new Set(named.filter((url) => !urls.includes(url)))))];
+  const fetchAll = async (clientUrls: Iterable<string>) =>
+    (await Promise.all([...clientUrls].map(fetchStatus))).filter((status) => status !== undefined);
+  const first = await fetchAll(urls);
+  const listedUrls = first.flatMap(({ members = [] }) => members.flatMap(({ clientUrls = [] }) => clientUrls.slice(0, 1)));
+  const all = [...first, ...(await fetchAll(new Set(listedUrls.filter((url) => !urls.includes(url)))))];
   return all.filter((status, at) => all.findIndex(({ name }) => name === status.name) === at);
 }
 
@@ -23,28 +24,28 @@ export interface Survivors {
   /** False if the cluster is recovered from a backup. */
   readonly usesOwnData: boolean;
   /** The masters' responses, including this master's own if it is running. */
-  readonly answers: readonly Answer[];
+  readonly answers: readonly SurvivorStatus[];
 }
 
 /** A member whose data is in doubt does not count toward a majority. */
-const isWhole = ({ repairing, outOfService }: Answer): boolean => repairing === undefined && outOfService === undefined;
+const hasIntactData = ({ repairing, outOfService }: SurvivorStatus): boolean => repairing === undefined && outOfService === undefined;
 
 /** A truncated log is still correct up to its end, and may be longer than an intact one. */
-const hasUsableLog = ({ repairing, outOfService }: Answer): boolean => repairing !== "state" && outOfService === undefined;
+const hasUsableLog = ({ repairing, outOfService }: SurvivorStatus): boolean => repairing !== "state" && outOfService === undefined;
 
 /**
  * Sorts by term and then index, as Raft does, because a deposed leader may have a long uncommitted tail. Releases before 0.5.0 report only
  * the index.
  */
-function newestFirst(answers: readonly Answer[]): readonly Answer[] {
+function newestFirst(answers: readonly SurvivorStatus[]): readonly SurvivorStatus[] {
   const hasTerms = answers.every(({ lastTerm }) => lastTerm !== undefined);
   return answers.toSorted((a, b) => (hasTerms ? (b.lastTerm ?? 0) - (a.lastTerm ?? 0) : 0) || b.raftIndex - a.raftIndex);
 }
 
 /** Returns why a recovery would do harm, or undefined if no response gives a reason against it. */
 export function refuseRecovery({ name, usesOwnData, answers }: Survivors): { readonly why: string; readonly fix: string } | undefined {
-  const whole = answers.filter(isWhole);
-  const names = whole.map((one) => one.name);
+  const intact = answers.filter(hasIntactData);
+  const names = intact.map((one) => one.name);
   const isMajority = (present: readonly string[]): boolean =>
     answers.some(({ members = [] }) => {
       const voters = members.filter((m) => !m.isLearner);

@@ -23,15 +23,15 @@ interface MachineSources {
   readonly last?: ClusterSpec | undefined;
 }
 
-export async function resolveMachine(founded: MasterSettings, file: string, sources: MachineSources = {}): Promise<Resolution> {
-  const { masters = [masterAt(founded, "", "127.0.0.1")], last } = sources;
-  const { cluster, serving = founded.serving ?? {} } = existsSync(file) ? await readSettingsFile(file) : { cluster: {} };
-  const { name, store } = founded.cluster;
+export async function resolveMachine(initialSettings: MasterSettings, file: string, sources: MachineSources = {}): Promise<Resolution> {
+  const { masters = [masterAt(initialSettings, "", "127.0.0.1")], last } = sources;
+  const { cluster, serving = initialSettings.serving ?? {} } = existsSync(file) ? await readSettingsFile(file) : { cluster: {} };
+  const { name, store } = initialSettings.cluster;
   return resolveSpec({
     way: "master",
     isFile: true,
     wanted: { name, store, ...cluster, masters: masters.map((master) => ({ ...master, serving })) },
-    inherited: storedLayer({ ...founded.cluster, masters: [masterAt(founded, "", "127.0.0.1")] }),
+    inherited: storedLayer({ ...initialSettings.cluster, masters: [masterAt(initialSettings, "", "127.0.0.1")] }),
     stored: last && { spec: last },
   });
 }
@@ -41,9 +41,9 @@ export async function readUnset(file: string): Promise<Pick<ClusterSpec, "unset"
   return existsSync(file) ? filled({ unset: (await readSettingsFile(file)).cluster.unset }) : {};
 }
 
-export async function withSettingsFile(founded: MasterSettings, file: string): Promise<MasterSettings> {
-  const { masters, ...cluster } = (await resolveMachine(founded, file)).spec;
-  return { ...founded, cluster, ...filled({ serving: masters[0]?.serving }) };
+export async function withSettingsFile(initialSettings: MasterSettings, file: string): Promise<MasterSettings> {
+  const { masters, ...cluster } = (await resolveMachine(initialSettings, file)).spec;
+  return { ...initialSettings, cluster, ...filled({ serving: masters[0]?.serving }) };
 }
 
 export const hostOf = (url: string): string => placeOfUrl(url).host;
@@ -56,7 +56,7 @@ export function masterAt({ ports, tls, serving }: MasterSettings, name: string, 
 }
 
 export interface ListedMaster {
-  /** "" until it has started. */
+  /** The name is "" until the master has started. */
   readonly name: string;
   readonly peerUrls: readonly string[];
   readonly clientUrls: readonly string[];

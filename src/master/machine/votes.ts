@@ -1,7 +1,7 @@
 import { EVEN_MS_MAX, EVEN_WITH_LEARNER_MS_MAX, VOTERS_MAX } from "./limits.js";
 
 /** A member, as one master sees it. */
-export interface Seat {
+export interface VoterState {
   readonly id: bigint;
   readonly isLearner: boolean;
   readonly isLeader: boolean;
@@ -18,23 +18,23 @@ export type VoteChange = { readonly kind: "promote" | "demote"; readonly id: big
 const neededLearners = (voters: number): number => (voters >= VOTERS_MAX ? Number.POSITIVE_INFINITY : voters % 2 === 0 ? 1 : 2);
 
 /** Whether the member list alone allows a change. If it does not, no member has to be queried. */
-export function mayChange(members: readonly Pick<Seat, "isLearner">[]): boolean {
+export function mayChange(members: readonly Pick<VoterState, "isLearner">[]): boolean {
   const learners = members.filter((m) => m.isLearner).length;
   const voters = members.length - learners;
   return voters % 2 === 0 || learners >= neededLearners(voters);
 }
 
-/** The next step towards the largest odd number of voters. `seats` are in the order of their ids, so all masters choose the same member. */
-export function nextVoteChange(seats: readonly Seat[]): VoteChange | undefined {
-  const voters = seats.filter((seat) => !seat.isLearner);
-  const learners = seats.filter((seat) => seat.isLearner);
-  const ready = learners.filter((seat) => seat.followsRule && seat.state === "ready");
-  const [first] = ready;
-  if (first !== undefined && ready.length >= neededLearners(voters.length)) return { kind: "promote", id: first.id, afterMs: 0 };
+/** The next step towards the largest odd number of voters. `members` are in the order of their ids, so all masters choose the same member. */
+export function nextVoteChange(members: readonly VoterState[]): VoteChange | undefined {
+  const voters = members.filter((member) => !member.isLearner);
+  const learners = members.filter((member) => member.isLearner);
+  const ready = learners.filter((member) => member.followsRule && member.state === "ready");
+  const [toPromote] = ready;
+  if (toPromote !== undefined && ready.length >= neededLearners(voters.length)) return { kind: "promote", id: toPromote.id, afterMs: 0 };
   // While a voter is missing, a demotion might remove the vote that the majority needs next.
-  if (voters.length % 2 === 1 || voters.some((seat) => seat.state !== "ready")) return undefined;
-  const isComing = voters.length < VOTERS_MAX && learners.some((seat) => seat.followsRule && seat.state === "behind");
-  const last = voters.findLast((seat) => seat.followsRule && !seat.isLeader);
-  if (isComing || last === undefined) return undefined;
-  return { kind: "demote", id: last.id, afterMs: learners.length > 0 ? EVEN_WITH_LEARNER_MS_MAX : EVEN_MS_MAX };
+  if (voters.length % 2 === 1 || voters.some((member) => member.state !== "ready")) return undefined;
+  const isLearnerCatchingUp = voters.length < VOTERS_MAX && learners.some((member) => member.followsRule && member.state === "behind");
+  const toDemote = voters.findLast((member) => member.followsRule && !member.isLeader);
+  if (isLearnerCatchingUp || toDemote === undefined) return undefined;
+  return { kind: "demote", id: toDemote.id, afterMs: learners.length > 0 ? EVEN_WITH_LEARNER_MS_MAX : EVEN_MS_MAX };
 }

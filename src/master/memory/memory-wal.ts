@@ -1,6 +1,6 @@
 import type { Wal, WalContents, WalEntry, WalHardState, WalStart } from "../../store/wal/types.js";
 
-const NO_TIME = Promise.resolve();
+const RESOLVED = Promise.resolve();
 
 type Head = Pick<WalContents, "identity" | "start" | "hardState">;
 
@@ -9,7 +9,7 @@ export class MemoryLog {
   #head: Head | undefined;
   #entries: WalEntry[] = [];
   /** Incremented by each kill, so that a killed member can no longer write. */
-  #life = 0;
+  #generation = 0;
 
   /** `head` makes the log start after a checkpoint. Without it, the log does not exist yet. */
   constructor(head?: Head) {
@@ -26,15 +26,15 @@ export class MemoryLog {
     return this.#writer();
   }
   kill(): void {
-    this.#life++;
+    this.#generation++;
   }
 
   #writer(): Wal {
-    const life = ++this.#life;
+    const generation = ++this.#generation;
     const write = (change: (head: Head) => Head): Promise<void> => {
-      if (life !== this.#life || this.#head === undefined) return new Promise(() => {});
+      if (generation !== this.#generation || this.#head === undefined) return new Promise(() => {});
       this.#head = change(this.#head);
-      return NO_TIME;
+      return RESOLVED;
     };
     return {
       append: ({ entries, hardState }) => write((head) => this.#append(head, entries, hardState)),
@@ -46,7 +46,7 @@ export class MemoryLog {
         }),
       position: () => ({ segment: 1, batch: 1 }),
       sizeBytes: () => 0,
-      close: () => NO_TIME,
+      close: () => RESOLVED,
     };
   }
   /** Entries replace those from their first index on. */

@@ -37,7 +37,7 @@ function restartRefusal(name: string, { message, fix }: Error & { readonly fix?:
 /** Trimast's own methods on the client port. Reflection does not list them: its answer stays that of etcd's services. */
 export function adminMethods(member: StoreMember, api: MemberApi, parts: AdminParts): readonly RpcMethod[] {
   const { status, restart, checkNextStart, backups } = parts;
-  const raise = (context: CallContext): Promise<boolean> =>
+  const raiseClusterVersion = (context: CallContext): Promise<boolean> =>
     api.finishUpgrade(context).catch((error: unknown) => {
       throw error instanceof UpgradeRefused ? new RpcError(GRPC.failedPrecondition, error.message) : error;
     });
@@ -65,7 +65,7 @@ export function adminMethods(member: StoreMember, api: MemberApi, parts: AdminPa
       if (member.outOfService !== undefined) throw new EtcdError(member.outOfService);
       await member.gate.admin(context);
       await member.readable(context);
-      const raised = !dryRun && (await raise(context));
+      const raised = !dryRun && (await raiseClusterVersion(context));
       const { cluster, newest, blockers } = member.versions;
       return { clusterVersion: cluster, newestVersion: newest, raised, blockers: [...blockers] };
     }),

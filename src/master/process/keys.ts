@@ -1,4 +1,4 @@
-import { keepCertificates, prepareOwnCertificates } from "../../cluster/pki/index.js";
+import { prepareOwnCertificates, startCertificateRenewal } from "../../cluster/pki/index.js";
 import type { ClusterSpec } from "../../cluster/settings/index.js";
 import { hexId, utf8 } from "../../lib/base/index.js";
 import type { Disposers, Host } from "../../lib/host/index.js";
@@ -9,7 +9,7 @@ import { KEYS_PREFIX, KeyFollower } from "../rotation/index.js";
 import type { ApiThread } from "./api/api-thread-host.js";
 import type { Security } from "./security.js";
 
-export interface KeepKeys {
+export interface KeyMaintenanceOptions {
   readonly dataDir: string;
   readonly cluster: ClusterSpec;
   readonly member: StoreMember;
@@ -20,19 +20,22 @@ export interface KeepKeys {
   readonly host: Pick<Host, "clock" | "log">;
 }
 
-const RECORD = rangeRequest({ key: utf8(KEYS_PREFIX), rangeEnd: prefixEnd(utf8(KEYS_PREFIX)), keysOnly: true });
+const KEY_RECORD_RANGE = rangeRequest({ key: utf8(KEYS_PREFIX), rangeEnd: prefixEnd(utf8(KEYS_PREFIX)), keysOnly: true });
 const recordStampOf = ({ hasState, mvcc }: StoreMember): string =>
   hasState
     ? mvcc
-        .peek(RECORD)
+        .peek(KEY_RECORD_RANGE)
         .kvs.map(({ modRevision }) => modRevision)
         .join()
     : "";
 
 /** Renews this master's certificates before they expire, and takes part in rotations. */
-export function keepKeys({ dataDir, cluster, member, api, thread, security, backups, host }: KeepKeys, disposers: Disposers): void {
+export function startKeyMaintenance(
+  { dataDir, cluster, member, api, thread, security, backups, host }: KeyMaintenanceOptions,
+  disposers: Disposers,
+): void {
   const { clock, log } = host;
-  disposers.use(keepCertificates({ dataDir, cluster, clock, log }));
+  disposers.use(startCertificateRenewal({ dataDir, cluster, clock, log }));
   disposers.use(
     new KeyFollower({
       ...{ dataDir, clock, log },

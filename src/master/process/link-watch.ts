@@ -15,17 +15,17 @@ interface Link {
   downRounds: number;
   tripsMs: readonly number[];
   /** The problem that was last logged for this link. */
-  trouble: string | undefined;
+  loggedProblem: string | undefined;
   clockAheadMs?: number | undefined;
 }
 
-/** Returns how far a peer's clock is ahead, if that exceeds the limit. If the round trip was too slow to measure it, returns `beforeMs`. */
-export function judgeClock({ roundTripMs, wallMs }: Ping, ownWallMs: number, beforeMs: number | undefined): number | undefined {
+/** Returns how far a peer's clock is ahead, if that exceeds the limit. If the round trip was too slow to measure it, returns `previousMs`. */
+export function estimateClockDrift({ roundTripMs, wallMs }: Ping, ownWallMs: number, previousMs: number | undefined): number | undefined {
   if (wallMs === undefined) return undefined;
   const errorMs = roundTripMs / 2;
   const aheadMs = Math.round(wallMs + errorMs - ownWallMs);
   const excessMs = Math.abs(aheadMs) - CLUSTER_LIMITS.CLOCK_DRIFT_MS_MAX;
-  if (Math.abs(excessMs) <= errorMs) return beforeMs;
+  if (Math.abs(excessMs) <= errorMs) return previousMs;
   return excessMs > 0 ? aheadMs : undefined;
 }
 
@@ -44,7 +44,7 @@ export class LinkWatch {
   constructor(member: StoreMember) {
     this.#member = member;
     this.#roundMs = member.parts.config.electionMs / 2;
-    this.#timer = member.parts.host.clock.after(this.#roundMs, () => this.#round());
+    this.#timer = member.parts.host.clock.after(this.#roundMs, () => this.#runRound());
   }
 
   /** False during the first rounds of a process, when the peers may not have noticed yet that it is back. */
@@ -71,43 +71,43 @@ export class LinkWatch {
     this.#timer?.cancel();
   }
 
-  #round(): void {
+  #runRound(): void {
     const member = this.#member;
     if (member.stopped) return;
     this.#rounds++;
     const views = member.peers.views();
     for (const id of this.#links.keys()) if (!views.some((view) => view.id === id)) this.#links.delete(id);
     for (const view of views) {
-      const link = this.#links.get(view.id) ?? { heardFrames: 0, silentRounds: 0, downRounds: 0, tripsMs: [], trouble: undefined };
+      const link = this.#links.get(view.id) ?? { heardFrames: 0, silentRounds: 0, downRounds: 0, tripsMs: [], loggedProblem: undefined };
       this.#links.set(view.id, link);
       link.silentRounds = view.heardFrames === link.heardFrames ? link.silentRounds + 1 : 0;
       link.downRounds = view.up ? 0 : link.downRounds + 1;
       link.heardFrames = view.heardFrames;
-      this.#log(view.id, link, this.stateOf(view));
+      this.#logChange(view.id, link, this.stateOf(view));
       void pingPeer(member, view.id).then((ping) => this.#measure(view.id, link, ping));
     }
-    this.#timer = member.parts.host.clock.after(this.#roundMs, () => this.#round());
+    this.#timer = member.parts.host.clock.after(this.#roundMs, () => this.#runRound());
   }
 
   #measure(id: MemberId, link: Link, ping: Ping | undefined): void {
     const { clock, log } = this.#member.parts.host;
-    const beforeMs = link.clockAheadMs;
+    const previousMs = link.clockAheadMs;
     link.tripsMs = ping === undefined ? [] : [...link.tripsMs, ping.roundTripMs].slice(-SLOW_TRIPS);
-    link.clockAheadMs = ping && judgeClock(ping, clock.wallMs(), beforeMs);
-    if (ping === undefined || (beforeMs === undefined) === (link.clockAheadMs === undefined)) return;
+    link.clockAheadMs = ping && estimateClockDrift(ping, clock.wallMs(), previousMs);
+    if (ping === undefined || (previousMs === undefined) === (link.clockAheadMs === undefined)) return;
     if (link.clockAheadMs === undefined) log.info("clock drift has ended", { peer: hexId(id) });
     else log.warn("prober found high clock drift", { peer: hexId(id), peerAheadMs: link.clockAheadMs });
   }
 
-  #log(id: MemberId, link: Link, { isSilent, cannotConnect, isSlow, roundTripMs: ms }: LinkState): void {
-    const trouble = cannotConnect ? "no connection" : isSilent ? "silent" : isSlow ? "slow" : undefined;
-    if (trouble === link.trouble) return;
-    link.trouble = trouble;
+  #logChange(id: MemberId, link: Link, { isSilent, cannotConnect, isSlow, roundTripMs: ms }: LinkState): void {
+    const loggedProblem = cannotConnect ? "no connection" : isSilent ? "silent" : isSlow ? "slow" : undefined;
+    if (loggedProblem === link.loggedProblem) return;
+    link.loggedProblem = loggedProblem;
     const { log } = this.#member.parts.host;
     const peer = hexId(id);
     // The messages start like etcd's, because operators search for those.
-    if (trouble === undefined) log.info("peer became active", { peer });
-    else if (trouble === "slow") log.warn("prober found high round-trip time", { peer, roundTripMs: ms, expectedMs: this.#roundMs });
-    else log.warn("peer became inactive", { peer, why: trouble });
+    if (loggedProblem === undefined) log.info("peer became active", { peer });
+    else if (loggedProblem === "slow") log.warn("prober found high round-trip time", { peer, roundTripMs: ms, expectedMs: this.#roundMs });
+    else log.warn("peer became inactive", { peer, why: loggedProblem });
   }
 }

@@ -31,7 +31,7 @@ import { createRaft } from "../../store/raft/index.js";
 import { createWal, openWal } from "../../store/wal/index.js";
 import type { BackupKeeper } from "../backups/index.js";
 import { MasterFaults, offsetClock } from "../faults/index.js";
-import { checkFront, FrontHolder, type FrontPlace, type HolderOptions } from "../held-front/index.js";
+import { checkFront, type FrontAddress, FrontHolder, type HolderOptions } from "../held-front/index.js";
 import { MACHINE_LIMITS } from "../machine/index.js";
 import { adminMethods } from "./admin-methods.js";
 import type { ApiArguments } from "./api/api-messages.js";
@@ -41,17 +41,17 @@ import { openClientPorts, servingOf } from "./client-ports/ports.js";
 import { statusOf, type WatchedMember } from "./control.js";
 import { MasterApi } from "./former-api.js";
 import { handleHttp } from "./http.js";
-import { keepKeys } from "./keys.js";
+import { startKeyMaintenance } from "./keys.js";
 import { LinkWatch } from "./link-watch.js";
 import { Metrics, sumOf } from "./metrics.js";
-import { keepBackups } from "./own-backups.js";
+import { createBackupKeeper } from "./own-backups.js";
 import { securityOf } from "./security.js";
 import { slowRequests } from "./slow-requests.js";
 import { warnOfEtcd } from "./start/foreign.js";
 import { guardParts } from "./start/guard-parts.js";
 import { sha1 } from "./start/ids.js";
 import { OldMasters } from "./start/old-masters.js";
-import { publishWhenPossible, refuseBeyondLimits, withinLogLimit } from "./start/publish.js";
+import { checkPublishLimits, publishWhenPossible, withinLogLimit } from "./start/publish.js";
 import { type StartFields, type StartKind, serviceOf, startKindOf } from "./start/start-kind.js";
 
 export function lockedError(directory: string, { heldBy, doubtful }: DiskLockHeld): DirectoryLocked {
@@ -108,7 +108,7 @@ export async function startMaster(given: MasterOptions): Promise<RunningMaster> 
   if (!spec)
     throw new Error(`no master named ${options.name}: the configuration has ${options.cluster.masters.map((m) => m.name).join(", ")}`);
   refuseUnfinishedRestore(options.dataDir);
-  refuseBeyondLimits(spec, options.cluster.store);
+  checkPublishLimits(spec, options.cluster.store);
   const frontPlace = options.cluster.holdFront ? checkFront(options.cluster) : undefined;
   const disk = options.faults.brake.disk(await createNodeDisk(options.dataDir));
   const lock = await disk.lock(".");
@@ -142,7 +142,7 @@ interface Opened {
   readonly disk: Host["disk"];
   readonly disposers: Disposers;
   readonly thread: ApiThread | undefined;
-  readonly frontPlace: FrontPlace | undefined;
+  readonly frontPlace: FrontAddress | undefined;
 }
 
 /** Undefined unless this master has an API and may hold the front's address. */
@@ -190,7 +190,7 @@ async function run(options: StartOptions, spec: MasterSpec, at: Opened): Promise
   if (options.cluster.store.initialCorruptCheck && member.state.appliedIndex > 0) await member.compareData();
   const api = new MasterApi(member);
   const inside = new MasterApi(member, { learnersMax: MACHINE_LIMITS.MASTERS_MAX });
-  const backups = keepBackups(options, { member, api, metrics, host });
+  const backups = createBackupKeeper(options, { member, api, metrics, host });
   const isContested = (): boolean => oldMasters.isContested;
   const front = createFrontHolder(at, { member, store: api, host, electionMs: config.electionMs, isContested });
   // The thread started before the member, but needs it to release its Leases.
@@ -217,7 +217,7 @@ async function run(options: StartOptions, spec: MasterSpec, at: Opened): Promise
   metrics.traffic = () => sumOf(clientPorts.map((p) => p.traffic()));
   const kube = await thread?.begin({ member, methods: etcdMethods(inside), nowMs: () => host.clock.monotonicMs() }, options.mayServe);
   if (start.clusterDir !== undefined)
-    keepKeys({ thread, dataDir: start.clusterDir, cluster, member, api: inside, security, backups, host }, disposers);
+    startKeyMaintenance({ thread, dataDir: start.clusterDir, cluster, member, api: inside, security, backups, host }, disposers);
   backups?.start();
   if (kube !== undefined) front?.start(kube.ready);
   return {

@@ -13,22 +13,24 @@ interface BackupParts {
 }
 
 /** Returns undefined for a master that saves no automatic backups. The keeper does nothing until its `start` is called. */
-export function keepBackups(
+export function createBackupKeeper(
   { cluster, name, start }: Pick<MasterArguments, "cluster" | "name"> & { readonly start: StartKind },
   { member, api, metrics, host }: BackupParts,
 ): BackupKeeper | undefined {
   const settings = cluster.backups ?? (start.kind === "service" ? DEFAULT_BACKUPS : undefined);
   if (start.clusterDir === undefined || settings?.enabled !== true) return undefined;
-  const source = { snapshot: () => api.snapshot({ user: "root" }), doubt: () => findDoubt(member) };
+  const source = { snapshot: () => api.snapshot({ user: "root" }), doubt: () => findDataProblem(member) };
   const keeper = new BackupKeeper({ dataDir: start.clusterDir, name, cluster, settings, source, host });
   metrics.backups = () => keeper.status;
   return keeper;
 }
 
-function findDoubt(member: StoreMember): string | undefined {
+function findDataProblem(member: StoreMember): string | undefined {
   if (member.repairing !== undefined || !member.hasState || member.state.appliedIndex === 0)
     return "it is getting its data from the others";
   // An alarm for member 0 means that no majority agrees on the data.
-  const isAccused = member.mvcc.alarms().some(({ alarm, memberId }) => alarm === "corrupt" && (memberId === member.id || memberId === 0n));
-  return isAccused || member.outOfService !== undefined ? "its data differs from the others'" : undefined;
+  const hasCorruptAlarm = member.mvcc
+    .alarms()
+    .some(({ alarm, memberId }) => alarm === "corrupt" && (memberId === member.id || memberId === 0n));
+  return hasCorruptAlarm || member.outOfService !== undefined ? "its data differs from the others'" : undefined;
 }

@@ -34,19 +34,19 @@ export interface FollowerOptions {
  * one lookup.
  */
 export class KeyFollower {
-  readonly #o: FollowerOptions;
+  readonly #options: FollowerOptions;
   readonly #record: KeyRecord;
   readonly #task: DelayedTask;
   #recipient: Recipient | undefined;
   /** The stamps that were last handled without a failure. */
-  #handled = { files: "", record: "" };
+  #handledStamps = { files: "", record: "" };
   #lastFailure = "";
   /** The phase that this process has applied last. */
-  #applied = "";
+  #appliedPhase = "";
 
   constructor(options: FollowerOptions) {
     const { etcd, clock, log } = options;
-    this.#o = options;
+    this.#options = options;
     this.#record = new KeyRecord(etcd, () => ({ user: "root", deadlineMonotonicMs: clock.monotonicMs() + CALL_MS_MAX }));
     const failed = (error: Error): void => {
       const { message } = error;
@@ -61,38 +61,38 @@ export class KeyFollower {
   }
 
   async #check(): Promise<void> {
-    const { dataDir, recordStamp, reissue, reload } = this.#o;
+    const { dataDir, recordStamp, reissue, reload } = this.#options;
     // Files are replaced by renaming, which changes their directory.
     const files = String(statSync(pkiDirectory(dataDir), { throwIfNoEntry: false })?.mtimeMs ?? "");
     const stamps = { files, record: recordStamp() };
-    if (stamps.files === this.#handled.files && stamps.record === this.#handled.record) return;
-    const seen = stamps.record === "" && !hasRenewedAuthority(dataDir) ? undefined : await this.#record.read();
-    if (seen !== undefined && (await exchangeRenewed(dataDir, this.#record, seen))) reissue();
-    await (seen?.rotation === undefined ? reload() : this.#answer(seen, seen.rotation));
-    if (seen?.rotation === undefined && this.#applied !== "") {
-      this.#applied = "";
-      this.#o.finished();
+    if (stamps.files === this.#handledStamps.files && stamps.record === this.#handledStamps.record) return;
+    const recorded = stamps.record === "" && !hasRenewedAuthority(dataDir) ? undefined : await this.#record.read();
+    if (recorded !== undefined && (await exchangeRenewed(dataDir, this.#record, recorded))) reissue();
+    await (recorded?.rotation === undefined ? reload() : this.#applyAndReport(recorded, recorded.rotation));
+    if (recorded?.rotation === undefined && this.#appliedPhase !== "") {
+      this.#appliedPhase = "";
+      this.#options.finished();
     }
-    this.#handled = stamps;
+    this.#handledStamps = stamps;
     this.#lastFailure = "";
   }
 
-  async #answer(seen: Recorded, rotation: Rotation): Promise<void> {
-    const { member, log, reload } = this.#o;
+  async #applyAndReport(recorded: Recorded, rotation: Rotation): Promise<void> {
+    const { member, log, reload } = this.#options;
     const { kind, phase } = rotation;
-    const isReported = (report: Report): boolean => JSON.stringify(report) === JSON.stringify(seen.reports.get(member));
-    const send = async (report: Report): Promise<boolean> => !isReported(report) && this.#record.report(seen, member, report);
+    const isReported = (report: Report): boolean => JSON.stringify(report) === JSON.stringify(recorded.reports.get(member));
+    const send = async (report: Report): Promise<boolean> => !isReported(report) && this.#record.report(recorded, member, report);
     // Applying takes the directory's lock, which changes the stamp: it must not be repeated for that reason alone.
-    if (isReported({ phase, kind: "confirmed" }) && this.#applied === `${rotation.id}/${phase}`) return reload();
-    const report = await this.#apply(seen, rotation).catch(async (error: Error) => {
+    if (isReported({ phase, kind: "confirmed" }) && this.#appliedPhase === `${rotation.id}/${phase}`) return reload();
+    const report = await this.#apply(recorded, rotation).catch(async (error: Error) => {
       await send({ phase, kind: "failed", problem: error.message });
       throw error;
     });
     if ((await send(report)) && report.kind === "confirmed") log.info("key rotation: phase confirmed", { keys: kind, phase });
   }
 
-  async #apply(seen: Recorded, { id, kind, phase, next }: Rotation): Promise<Report> {
-    const { dataDir, reissue, reload, dropped } = this.#o;
+  async #apply(recorded: Recorded, { id, kind, phase, next }: Rotation): Promise<Report> {
+    const { dataDir, reissue, reload, dropped } = this.#options;
     const rings = KINDS[kind].map((name) => new KeyRing(dataDir, name)).filter((ring) => ring.isUsed);
     const nextKeys = rings.map((ring) => {
       const key = next[ring.name];
@@ -103,7 +103,7 @@ export class KeyFollower {
     for (const { ring, key } of nextKeys) {
       if (ring.find(key) !== undefined) continue;
       this.#recipient ??= new Recipient();
-      const sealed = seen.deliveries.get(this.#o.member);
+      const sealed = recorded.deliveries.get(this.#options.member);
       const opened = sealed && this.#recipient.open(sealed);
       if (opened === undefined) return { phase, kind: "needsKeys", publicKey: this.#recipient.publicKey };
       const delivered = (JSON.parse(opened) as NewKeys)[ring.name];
@@ -115,7 +115,7 @@ export class KeyFollower {
     if (kind === "authority") reissue();
     await reload();
     if (kind === "authority" && phase === "drop") dropped();
-    this.#applied = `${id}/${phase}`;
+    this.#appliedPhase = `${id}/${phase}`;
     return { phase, kind: "confirmed" };
   }
 }

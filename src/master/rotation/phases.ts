@@ -44,7 +44,7 @@ export interface Progress {
   /** The last phase to run. */
   readonly until: Phase;
   readonly masters: readonly Pending[];
-  /** Undefined if they have not been examined yet. */
+  /** `objects` and `nodes` are undefined until they have been examined. */
   readonly objects?: readonly Pending[];
   readonly nodes?: readonly Pending[];
   readonly isGraceOver?: boolean;

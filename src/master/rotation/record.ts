@@ -43,9 +43,9 @@ const REPORTS = `${PARTS}reports/`;
 const DELIVERIES = `${PARTS}deliveries/`;
 const RENEWED = `${KEYS_PREFIX}renewed/`;
 
-const below = (prefix: string) => ({ key: utf8(prefix), rangeEnd: prefixEnd(utf8(prefix)) });
+const prefixRange = (prefix: string) => ({ key: utf8(prefix), rangeEnd: prefixEnd(utf8(prefix)) });
 const put = (key: string, value: unknown) => putRequest({ key: utf8(key), value: utf8(JSON.stringify(value)) });
-const remove = (prefix: string): RequestOp => ({ kind: "deleteRange", ...below(prefix), prevKv: false });
+const remove = (prefix: string): RequestOp => ({ kind: "deleteRange", ...prefixRange(prefix), prevKv: false });
 
 /** Reads a member's local copy, which needs no quorum but may be stale. */
 export function peekRotation(
@@ -76,7 +76,7 @@ export class KeyRecord {
 
   /** The read is linearizable, because a master that is replaying its log must not act on a past phase. */
   async read(): Promise<Recorded> {
-    const { header, kvs } = await this.#etcd.range(this.#context(), rangeRequest(below(KEYS_PREFIX)));
+    const { header, kvs } = await this.#etcd.range(this.#context(), rangeRequest(prefixRange(KEYS_PREFIX)));
     const entries = kvs.map(({ key, value, modRevision }) => ({ key: utf8Text(key), text: utf8Text(value), modRevision }));
     const valuesBelow = <T>(prefix: string): ReadonlyMap<string, T> =>
       new Map(entries.flatMap(({ key, text }) => (key.startsWith(prefix) ? [[key.slice(prefix.length), JSON.parse(text) as T]] : [])));

@@ -15,9 +15,9 @@ const authoritiesOf = (dataDir: string) =>
     const ring = new KeyRing(dataDir, name);
     return ring.certificates().map((certificate) => ({ ring, certificate }));
   });
-const isWorthSharing = (certificate: X509Certificate): boolean => isRenewedCa(certificate) && isTimely(certificate, 0);
+const isValidRenewedCa = (certificate: X509Certificate): boolean => isRenewedCa(certificate) && isTimely(certificate, 0);
 export const hasRenewedAuthority = (dataDir: string): boolean =>
-  authoritiesOf(dataDir).some(({ certificate }) => isWorthSharing(certificate));
+  authoritiesOf(dataDir).some(({ certificate }) => isValidRenewedCa(certificate));
 
 /** Adopts the CA certificates that other masters have renewed, and publishes those that were renewed here. Returns whether a file has changed. */
 export async function exchangeRenewed(dataDir: string, record: KeyRecord, { renewed }: Recorded): Promise<boolean> {
@@ -30,7 +30,7 @@ export async function exchangeRenewed(dataDir: string, record: KeyRecord, { rene
     if (shared !== undefined && isNewer(shared, certificate)) {
       ring.replaceCertificate(shared);
       hasChanged = true;
-    } else if (isWorthSharing(certificate) && (shared === undefined || isNewer(certificate, shared))) {
+    } else if (isValidRenewedCa(certificate) && (shared === undefined || isNewer(certificate, shared))) {
       await record.shareRenewed(id, certificate.toString());
     }
   }

@@ -14,10 +14,10 @@ export interface ServicesOptions {
   readonly informers: InformerFactory;
   /** The Services that this node serves itself. */
   readonly ownServices: OwnServices;
-  /** Returns the same object until something in it changes. */
+  /** Returns this node's topology, for routing. The result is compared by identity, so it must be the same object until it changes. */
   nodePlace(): NodePlace;
 }
-export type FoundBackend = { readonly kind: "place"; readonly backend: Backend } | { readonly kind: "missing" | "empty" };
+export type BackendLookup = { readonly kind: "place"; readonly backend: Backend } | { readonly kind: "missing" | "empty" };
 type Request = Pick<Received, "method" | "headers" | "address">;
 
 interface CachedRule {
@@ -51,23 +51,23 @@ export class Services {
     this.#affinity = new SessionAffinity(clock);
   }
 
-  /** Calls `left` with the addresses that stop being ready, or stop serving, in an EndpointSlice. Returns a function that ends the subscription. */
-  onEndpointsLeft(left: (addresses: ReadonlySet<string>) => void): () => void {
-    const compare = (old: EndpointSlice, now?: EndpointSlice): void => {
-      const addresses = new Set([...lostAddresses(old, now, isReady), ...lostAddresses(old, now, isServing)]);
-      if (addresses.size > 0) left(addresses);
+  /** Calls `onLeft` with the addresses that stop being ready, or stop serving, in an EndpointSlice. Returns a function that ends the subscription. */
+  onEndpointsLeft(onLeft: (addresses: ReadonlySet<string>) => void): () => void {
+    const compare = (old: EndpointSlice, current?: EndpointSlice): void => {
+      const addresses = new Set([...lostAddresses(old, current, isReady), ...lostAddresses(old, current, isServing)]);
+      if (addresses.size > 0) onLeft(addresses);
     };
     return this.#options.informers
       .of<EndpointSlice>(RESOURCES.endpointSlices)
       .addHandlers({ update: compare, delete: (slice) => compare(slice) });
   }
 
-  /** Avoids the endpoints in `failed`, unless there are no others. */
-  find(route: RouteBackend, request: Request, failed: readonly Place[] = []): FoundBackend {
+  /** Chooses a backend for the request. Endpoints in `failed` are avoided, unless there are no others. */
+  find(route: RouteBackend, request: Request, failed: readonly Place[] = []): BackendLookup {
     const service = this.services.named(route.namespace, route.service);
     const port = service?.spec.ports?.find((one) => (one.port === route.port || one.name === route.port) && one.protocol === "TCP");
     if (service === undefined || port === undefined) return { kind: "missing" };
-    const endpoint = this.#choose(this.#ruleFor(service, port), request.address, failed);
+    const endpoint = this.#chooseEndpoint(this.#ruleFor(service, port), request.address, failed);
     if (endpoint === undefined) return { kind: "empty" };
     const { isSecure, isHttp2 } = protocolOf(port.appProtocol, request);
     const reselect = (avoided: readonly Place[]): Backend | undefined => {
@@ -77,18 +77,20 @@ export class Services {
     return { kind: "place", backend: { address: endpoint.address, port: endpoint.port, isSecure, isHttp2, reselect } };
   }
 
-  #choose(rule: ServiceRule, client: string, failed: readonly Place[]): Place | undefined {
+  #chooseEndpoint(rule: ServiceRule, client: string, failed: readonly Place[]): Place | undefined {
     if (rule.inside.kind !== "to") return undefined;
     const candidates = withoutFailed(rule.inside.backends, failed);
-    const any = candidates[this.#options.random.below(candidates.length)];
-    return any === undefined || rule.affinitySeconds === 0 ? any : this.#affinity.choose(rule, client, candidates, any);
+    const randomEndpoint = candidates[this.#options.random.below(candidates.length)];
+    return randomEndpoint === undefined || rule.affinitySeconds === 0
+      ? randomEndpoint
+      : this.#affinity.choose(rule, client, candidates, randomEndpoint);
   }
   #ruleFor(service: Service, port: ServicePort): ServiceRule {
     const { metadata, spec } = service;
     const slices = this.#slices.by(BY_SERVICE, `${metadata.namespace}/${metadata.name}`);
     const here = this.#options.nodePlace();
     const cached = this.#rules.get(port);
-    if (cached?.service === service && cached.here === here && areSame(cached.slices, slices)) return cached.rule;
+    if (cached?.service === service && cached.here === here && haveSameElements(cached.slices, slices)) return cached.rule;
     const family = spec.ipFamilies?.[0] === "IPv6" ? "IPv6" : "IPv4";
     const rule = ruleFor(service, port, { slices, here, own: this.#options.ownServices, family });
     this.#rules.set(port, { service, slices, here, rule });
@@ -96,7 +98,7 @@ export class Services {
   }
 }
 
-const areSame = <T>(a: readonly T[], b: readonly T[]): boolean => a.length === b.length && a.every((one, i) => one === b[i]);
+const haveSameElements = <T>(a: readonly T[], b: readonly T[]): boolean => a.length === b.length && a.every((one, i) => one === b[i]);
 
 function withoutFailed(endpoints: readonly Place[], failed: readonly Place[]): readonly Place[] {
   if (failed.length === 0) return endpoints;
@@ -107,9 +109,14 @@ function withoutFailed(endpoints: readonly Place[], failed: readonly Place[]): r
 const isReady = ({ conditions }: Endpoint): boolean => conditions?.ready !== false;
 const isServing = ({ conditions }: Endpoint): boolean => conditions?.serving === true;
 
-/** Returns the addresses whose endpoints passed `test` in the old slice and no longer do. */
-function lostAddresses(old: EndpointSlice, now: EndpointSlice | undefined, test: (endpoint: Endpoint) => boolean): readonly string[] {
-  const passing = (slice: EndpointSlice | undefined) => (slice?.endpoints ?? []).filter(test).flatMap(({ addresses }) => addresses);
-  const remaining = new Set(passing(now));
-  return passing(old).filter((address) => !remaining.has(address));
+/** Returns the addresses whose endpoints passed `predicate` in the old slice and no longer do. */
+function lostAddresses(
+  old: EndpointSlice,
+  current: EndpointSlice | undefined,
+  predicate: (endpoint: Endpoint) => boolean,
+): readonly string[] {
+  const matchingAddresses = (slice: EndpointSlice | undefined) =>
+    (slice?.endpoints ?? []).filter(predicate).flatMap(({ addresses }) => addresses);
+  const remaining = new Set(matchingAddresses(current));
+  return matchingAddresses(old).filter((address) => !remaining.has(address));
 }

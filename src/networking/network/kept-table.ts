@@ -6,7 +6,7 @@ import { NFT_MS, Ruleset, Serial } from "./ruleset.js";
 export const RECHECK_MS = 10_000;
 const LISTING = { timeoutMs: NFT_MS, outputBytesMax: 256 * 1024 * 1024 };
 
-interface Wanted {
+interface DesiredTable {
   /** Commands that create the whole table, or replace it. */
   readonly commands: () => string;
   /** Caches the table as nft lists it. */
@@ -20,8 +20,8 @@ export class KeptTable {
   readonly #network: NodeNetwork;
   readonly #ruleset: Ruleset;
   readonly #serial = new Serial();
-  #wanted: Wanted | undefined;
-  #isAway = false;
+  #desired: DesiredTable | undefined;
+  #isMissing = false;
   /** The ruleset's `foreignTransactions` when the table was last replaced or verified. */
   #verifiedAt: number | undefined;
 
@@ -33,22 +33,22 @@ export class KeptTable {
 
   /** Returns whether the desired rules are known to be missing from the kernel. */
   get isAway(): boolean {
-    return this.#isAway;
+    return this.#isMissing;
   }
   /** `changes` is the difference from the previous call's table. Without it, or if the kernel rejects it, the table is replaced. */
   write(commands: () => string, changes?: string): Promise<void> {
     return this.#serial.run(async () => {
-      const canChange = changes !== undefined && this.#wanted !== undefined && !this.#isAway;
+      const canChange = changes !== undefined && this.#desired !== undefined && !this.#isMissing;
       if (canChange && changes === "") return;
-      const wanted = { commands };
-      this.#wanted = wanted;
-      await (canChange ? this.#ruleset.load(changes).catch(() => this.#replace(wanted)) : this.#replace(wanted));
+      const desired = { commands };
+      this.#desired = desired;
+      await (canChange ? this.#ruleset.load(changes).catch(() => this.#replace(desired)) : this.#replace(desired));
     });
   }
   remove(): Promise<void> {
     return this.#serial.run(async () => {
-      this.#wanted = undefined;
-      this.#isAway = false;
+      this.#desired = undefined;
+      this.#isMissing = false;
       // The table may not exist.
       await this.#ruleset.load(`delete table ${this.id}\n`).catch(() => {});
     });
@@ -56,52 +56,52 @@ export class KeptTable {
 
   /** Replaces the table if it differs from the wanted one, and returns whether it did. */
   async repair(): Promise<boolean> {
-    if (this.#wanted === undefined) return false;
+    if (this.#desired === undefined) return false;
     // Compare only after a foreign transaction: with thousands of Services it takes seconds, and their changes wait for the listing.
     const foreign = await this.#ruleset.foreignTransactions();
-    if (foreign !== undefined && foreign === this.#verifiedAt && !this.#isAway) return false;
-    const seen = await this.#serial.run(async () => this.#wanted && { wanted: this.#wanted, listing: await this.#list() });
+    if (foreign !== undefined && foreign === this.#verifiedAt && !this.#isMissing) return false;
+    const seen = await this.#serial.run(async () => this.#desired && { desired: this.#desired, listing: await this.#list() });
     if (seen === undefined) return false;
-    const { wanted, listing } = seen;
-    if (listing !== undefined && !this.#isAway) {
+    const { desired, listing } = seen;
+    if (listing !== undefined && !this.#isMissing) {
       // This runs outside the queue, so that changes of Services need not wait for it.
-      wanted.listing ??= await this.#listInEmptyNetwork(wanted);
-      if (listing === wanted.listing) {
+      desired.listing ??= await this.#listInEmptyNetwork(desired);
+      if (listing === desired.listing) {
         this.#verifiedAt = foreign;
         return false;
       }
     }
     await this.#serial.run(async () => {
-      this.#isAway = this.#wanted !== undefined;
-      if (this.#wanted !== undefined) await this.#replace(this.#wanted);
+      this.#isMissing = this.#desired !== undefined;
+      if (this.#desired !== undefined) await this.#replace(this.#desired);
     });
     return true;
   }
 
   async #list(): Promise<string | undefined> {
     const { exitCode, stdout } = await this.#network.try(["nft", `list table ${this.id}`], LISTING);
-    return exitCode === 0 ? comparable(stdout) : undefined;
+    return exitCode === 0 ? normalizeListing(stdout) : undefined;
   }
   /** Computes the expected listing. nft prints rules differently than it reads them, and listing the real table could include a foreign change. */
-  async #listInEmptyNetwork({ commands }: Wanted): Promise<string> {
+  async #listInEmptyNetwork({ commands }: DesiredTable): Promise<string> {
     const command = ["unshare", "--net", "sh", "-c", 'nft -f - && nft "list table $0"', this.id];
-    return comparable((await this.#network.run(command, { ...LISTING, input: commands() })).stdout);
+    return normalizeListing((await this.#network.run(command, { ...LISTING, input: commands() })).stdout);
   }
-  async #replace({ commands }: Wanted): Promise<void> {
+  async #replace({ commands }: DesiredTable): Promise<void> {
     const foreign = await this.#ruleset.foreignTransactions();
     try {
       await this.#ruleset.load(commands());
       this.#verifiedAt = foreign;
-      this.#isAway = false;
+      this.#isMissing = false;
     } catch (error) {
-      this.#isAway = true;
+      this.#isMissing = true;
       throw error;
     }
   }
 }
 
 /** Normalizes a listing: chains and sets are listed in creation order, and the kernel fills the sets for session affinity. */
-function comparable(listing: string): string {
+function normalizeListing(listing: string): string {
   const blocks = listing.slice(listing.indexOf("\n") + 1, listing.lastIndexOf("\n}")).split("\n\n");
   const isDynamic = (block: string): boolean => block.includes("\n\t\tflags dynamic");
   return blocks

@@ -1,7 +1,7 @@
 import type { NodeNetwork } from "../network/index.js";
 import { type Backend, familyOf, type ServiceRule } from "./rules/index.js";
 
-/** Removed in one go; more than that wait for the kernel to forget them. */
+/** At most this many conntrack entries are deleted at a time. The rest expire in the kernel. */
 const FLOWS_MAX = 256;
 
 type Rules = readonly ServiceRule[];
@@ -12,25 +12,25 @@ interface Flow {
   readonly backend: Backend;
 }
 function flowsOf({ clusterIp, externalIps, balancerIps, port, nodePort, serving }: ServiceRule): readonly Flow[] {
-  const fronts = [
+  const frontends = [
     ...[clusterIp, ...externalIps, ...balancerIps].map((address) => ({ address, port })),
     ...(nodePort === undefined ? [] : [{ address: undefined, port: nodePort }]),
   ];
-  return serving.flatMap((backend) => fronts.map((front) => ({ ...front, backend })));
+  return serving.flatMap((backend) => frontends.map((frontend) => ({ ...frontend, backend })));
 }
 /**
  * Returns the flows that began before the Service had the address, and so were never translated. A cluster IP has none: its whole range is
  * dropped.
  */
-function earlyFlowsOf({ externalIps, balancerIps, port, nodePort }: ServiceRule, nodeAddress: string): readonly Flow[] {
-  const fronts = [
+function untranslatedFlowsOf({ externalIps, balancerIps, port, nodePort }: ServiceRule, nodeAddress: string): readonly Flow[] {
+  const frontends = [
     ...[...externalIps, ...balancerIps].map((address) => ({ address, port })),
     ...(nodePort === undefined ? [] : [{ address: nodeAddress, port: nodePort }]),
   ];
-  return fronts.map((front) => ({ ...front, backend: front }));
+  return frontends.map((frontend) => ({ ...frontend, backend: frontend }));
 }
 /** Returns the UDP flows of `rules` that `others` lack. */
-function flowsOnlyOf(rules: Rules, others: Rules, of: (rule: ServiceRule) => readonly Flow[]): readonly Flow[] {
+function flowsMissingFrom(rules: Rules, others: Rules, of: (rule: ServiceRule) => readonly Flow[]): readonly Flow[] {
   const keyed = (some: Rules): ReadonlyMap<string, Flow> => {
     const flows = some.filter(({ protocol }) => protocol === "udp").flatMap(of);
     return new Map(flows.map((flow) => [`${flow.address} ${flow.port} ${flow.backend.address} ${flow.backend.port}`, flow]));
@@ -44,20 +44,20 @@ function flowsOnlyOf(rules: Rules, others: Rules, of: (rule: ServiceRule) => rea
  * table also has the flows of other nodes and clusters on the machine, with the same Service addresses.
  */
 export const staleFlows = (before: Rules, now: Rules, nodeAddress: string): readonly Flow[] => [
-  ...flowsOnlyOf(before, now, flowsOf),
-  ...flowsOnlyOf(now, before, (rule) => earlyFlowsOf(rule, nodeAddress)),
+  ...flowsMissingFrom(before, now, flowsOf),
+  ...flowsMissingFrom(now, before, (rule) => untranslatedFlowsOf(rule, nodeAddress)),
 ];
 
 /**
- * The kernel goes on sending a client's packets to where the first one went. UDP clients do not notice a lost backend, so its flows are
- * forgotten here. Without `conntrack` they last for as long as the client speaks.
+ * Deletes conntrack entries. The kernel keeps sending a flow's packets to its first backend, and UDP clients do not notice when that is
+ * gone. If the `conntrack` program is missing, the entries last as long as the client keeps sending.
  */
 export async function forgetFlows(network: NodeNetwork, flows: readonly Flow[]): Promise<void> {
   for (const { address, port, backend } of flows.slice(0, FLOWS_MAX)) {
     const family = familyOf(backend.address).toLowerCase();
-    const front = [...(address === undefined ? [] : ["--orig-dst", address]), "--orig-port-dst", `${port}`];
+    const frontend = [...(address === undefined ? [] : ["--orig-dst", address]), "--orig-port-dst", `${port}`];
     const reply = ["--reply-src", backend.address, "--reply-port-src", `${backend.port}`];
-    const command = ["conntrack", "--delete", "--family", family, "--proto", "udp", ...front, ...reply];
+    const command = ["conntrack", "--delete", "--family", family, "--proto", "udp", ...frontend, ...reply];
     const result = await network.try(command).catch(() => undefined);
     if (result === undefined) return;
   }

@@ -8,7 +8,7 @@ const MB = 1024 * 1024;
 afterEach(() => void vi.useRealTimers());
 
 function holderOf(memory: SharedMemory, heldBytes: number) {
-  const holder = { heldBytes, sentBytes: 0, notedBytes: 0, letGo: vi.fn() };
+  const holder = { heldBytes, sentBytes: 0, lastReportedBytes: 0, disconnect: vi.fn() };
   memory.add(holder);
   memory.note(holder);
   return holder;
@@ -73,14 +73,14 @@ describe("large responses", () => {
   test("take the memory of a stalled reader", async () => {
     const { holder, small, begun } = blocked();
     await vi.advanceTimersByTimeAsync(STALLED_MS_MAX + ROOM_LOOK_MS);
-    expect([holder.letGo, small.letGo, begun].map((f) => f.mock.calls.length)).toEqual([1, 0, RESPONSES_RUNNING_MAX]);
+    expect([holder.disconnect, small.disconnect, begun].map((f) => f.mock.calls.length)).toEqual([1, 0, RESPONSES_RUNNING_MAX]);
   });
 
   test("leave a slow reader open, and begin one by one beside it", async () => {
     const { holder, begun } = blocked();
     setInterval(() => holder.sentBytes++, STALLED_MS_MAX / 2);
     await vi.advanceTimersByTimeAsync(ROOM_WAIT_MS_MAX + ROOM_LOOK_MS);
-    expect([holder.letGo, begun].map((f) => f.mock.calls.length)).toEqual([0, 1]);
+    expect([holder.disconnect, begun].map((f) => f.mock.calls.length)).toEqual([0, 1]);
   });
 });
 
@@ -91,8 +91,8 @@ test("two threads have one limit, and the one that uses most closes a connection
   api.shareWith(new ThreadTotals("api", totals.buffer));
   const large = holderOf(store, 90 * MB);
   vi.advanceTimersByTime(ROOM_LOOK_MS);
-  expect(large.letGo).not.toHaveBeenCalled();
+  expect(large.disconnect).not.toHaveBeenCalled();
   const modest = holderOf(api, 20 * MB);
   vi.advanceTimersByTime(ROOM_LOOK_MS);
-  expect([large.letGo, modest.letGo].map((f) => f.mock.calls.length)).toEqual([1, 0]);
+  expect([large.disconnect, modest.disconnect].map((f) => f.mock.calls.length)).toEqual([1, 0]);
 });

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { type BackupReason, planNext, refuseRoom, type SizedBackup, selectExpired } from "../../../src/master/backups/plan.js";
+import { type BackupReason, checkDiskSpace, planNext, type SizedBackup, selectExpired } from "../../../src/master/backups/plan.js";
 
 const [HOUR, MB] = [3_600_000, 1024 * 1024];
 const at = (hour: number, reason: BackupReason = "scheduled", more: Partial<SizedBackup> = {}): SizedBackup => ({
@@ -46,6 +46,6 @@ test.each([
   { name: "but not the reserve", reason: "recovery", size: 101, written: 0, free: 300, why: "would leave less" },
 ] as const)("room: $name", ({ reason, size, written, free, why }) => {
   const disk = { totalBytes: 1_000 * MB, freeBytes: free * MB };
-  const refusal = refuseRoom({ folder: "/b", disk, reason, bytes: size * MB, writtenBytes: written * MB, diskPercent: 10 });
+  const refusal = checkDiskSpace({ folder: "/b", disk, reason, bytes: size * MB, writtenBytes: written * MB, diskPercent: 10 });
   expect(refusal?.message).toEqual(why && expect.stringContaining(why));
 });

@@ -3,7 +3,7 @@ import { shippedCluster } from "../../../src/cluster/settings/index.js";
 import { present } from "../../../src/lib/base/index.js";
 import { parseCidr } from "../../../src/lib/base/ip/index.js";
 import { checkFrontOn, type Link, type Machine } from "../../../src/master/held-front/check.js";
-import { lifetimeOf, NO_MEMORY, observe, planStep, type Step, timesOf, type View } from "../../../src/master/held-front/plan.js";
+import { INITIAL_LEASE_STATE, lifetimeOf, observe, planStep, type Step, timesOf, type View } from "../../../src/master/held-front/plan.js";
 
 const TIMES = timesOf(1_000);
 const of = (holder: string, modRevision = 1, leaseMs = TIMES.leaseMs) => ({ lease: { holder, modRevision, leaseMs } });
@@ -57,7 +57,7 @@ const stories: Readonly<Record<string, readonly (readonly [nowMs: number, view: 
 };
 
 test.each(Object.entries(stories))("%s", (_, story) => {
-  let memory = NO_MEMORY;
+  let memory = INITIAL_LEASE_STATE;
   const steps = story.map(([nowMs, more]) => {
     const view = { id: "me", isFit: true, isLeader: false, lease: undefined, fullInTerm: undefined, ...more };
     memory = observe(memory, view, { ...TIMES, nowMs });

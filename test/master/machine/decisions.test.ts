@@ -4,13 +4,13 @@ import { movedAddress, usualAddress } from "../../../src/master/machine/address.
 import { admit } from "../../../src/master/machine/join/admission.js";
 import { readJoinRequest, refuseName } from "../../../src/master/machine/join/protocol.js";
 import { refuseRecovery } from "../../../src/master/machine/recovery.js";
-import { mayChange, nextVoteChange, type Seat } from "../../../src/master/machine/votes.js";
+import { mayChange, nextVoteChange, type VoterState } from "../../../src/master/machine/votes.js";
 import { unitText } from "../../../src/operations/service/systemd.js";
 import { IS_WINDOWS } from "../../kit/systems.js";
 
 describe("votes", () => {
   /** `L` leads, `V` votes, `l` learns. After it: `-` silent, `~` behind, `x` not run by `serve`. Ids count from 1. */
-  const seatsOf = (text: string): Seat[] =>
+  const seatsOf = (text: string): VoterState[] =>
     text.split(" ").map(([role, mark], at) => ({
       id: BigInt(at + 1),
       isLearner: role === "l",

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { judgeClock } from "../../../src/master/process/link-watch.js";
+import { estimateClockDrift } from "../../../src/master/process/link-watch.js";
 
 test.each([
   { name: "agree again", wallMs: 99_999, roundTripMs: 2, beforeMs: 5_000, aheadMs: undefined },
@@ -9,5 +9,5 @@ test.each([
   { name: "nor does it end one", wallMs: 96_000, roundTripMs: 9_000, beforeMs: 2_000, aheadMs: 2_000 },
   { name: "an earlier release", wallMs: undefined, roundTripMs: 2, beforeMs: undefined, aheadMs: undefined },
 ])("clocks: $name", ({ beforeMs, aheadMs, ...ping }) => {
-  expect(judgeClock(ping, 100_000, beforeMs)).toBe(aheadMs);
+  expect(estimateClockDrift(ping, 100_000, beforeMs)).toBe(aheadMs);
 });

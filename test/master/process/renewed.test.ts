@@ -7,7 +7,7 @@ import { expect, test, vi } from "vitest";
 import { ensurePki, readPki } from "../../../src/cluster/pki/index.js";
 import { createNodeClock, createNodeLog } from "../../../src/lib/host/node/index.js";
 import { listen } from "../../../src/lib/http/index.js";
-import { followCertificates, UsedKeys } from "../../../src/master/process/api/renewed.js";
+import { ActiveKeys, reloadCertificatesPeriodically } from "../../../src/master/process/api/renewed.js";
 import { until } from "../../kit/until.js";
 import { ERRORS, LIMITS, textResponse } from "../../lib/http/field.js";
 
@@ -19,7 +19,7 @@ test("an API has certificates that were renewed on disk for new connections, and
   vi.useFakeTimers({ toFake: ["Date"], now: Date.now() - 340 * DAY_MS });
   const pki = ensurePki(clusterDir, WANTS);
   vi.useRealTimers();
-  const used = new UsedKeys(pki);
+  const used = new ActiveKeys(pki);
   const { tls, nodeClient, frontProxy } = used;
   const clock = createNodeClock();
   const listeners = await listen({ tls, clock, limits: LIMITS, errors: ERRORS, handle: async () => textResponse(200, "here") }, [
@@ -32,12 +32,12 @@ test("an API has certificates that were renewed on disk for new connections, and
     await new Promise((done, fail) => socket.once("secureConnect", done).once("error", fail));
     return (socket.getPeerX509Certificate() as X509Certificate).toString();
   };
-  const following = followCertificates({
-    read: () => readPki(clusterDir),
-    used,
+  const following = reloadCertificatesPeriodically({
+    readPki: () => readPki(clusterDir),
+    keys: used,
     api: { listeners, useKeys: () => {} },
     host: { clock, log: createNodeLog({}) },
-    lookMs: 10,
+    intervalMs: 10,
   });
   try {
     expect(await opened()).toBe(new X509Certificate(pki.serverCert).toString());

@@ -28,7 +28,7 @@ import {
   withVerdict,
 } from "./availability.js";
 import { CHECK_MS, CHECK_MS_MAX, LOSSES_MAX, SETTLE_MS } from "./limits.js";
-import { answerLocally, discoveryOf, type LocalGroup } from "./local-group.js";
+import { type LocalGroup, serveLocalGroup, toDiscoveryGroup } from "./local-group.js";
 import { ask, type FrontProxyTls, type Incoming, passOn, passUpgradeOn } from "./outgoing.js";
 import { authorizedPath } from "./path.js";
 import { LOCAL, Routes } from "./routes.js";
@@ -146,7 +146,7 @@ export class Aggregator {
     const local = this.#servedLocally();
     if (local !== undefined && segments[0] === "apis" && segments[1] === local.group && segments[2] === local.version) {
       const url = authorizedPath(request.url, info);
-      return url === undefined ? Promise.resolve(NO_PAGE) : answerLocally(local, request, url);
+      return url === undefined ? Promise.resolve(NO_PAGE) : serveLocalGroup(local, request, url);
     }
     const [root, group, version] = info.path.startsWith(OPENAPI) ? segments.slice(2) : segments;
     const known = root === "apis" ? this.#known.get(`${version}.${group}`) : undefined;
@@ -197,7 +197,7 @@ export class Aggregator {
     const groups = new Map<string, { priority: number; readonly versions: RemoteGroup["versions"][number][] }>();
     const local = this.#servedLocally();
     if (local !== undefined) {
-      const { name, priority, versions } = discoveryOf(local);
+      const { name, priority, versions } = toDiscoveryGroup(local);
       groups.set(name, { priority, versions: [...versions] });
     }
     const shown = [...this.#known.values()].filter(

@@ -11,16 +11,16 @@ export interface LocalGroup {
   /** `url` is the path and query of an authorized request. */
   read(url: string): Promise<{ readonly code: number; readonly body: unknown }>;
 }
-/** This is the priority of metrics-server's APIService. */
+/** Local groups get the same discovery priority as metrics-server's APIService. */
 const PRIORITY = 100;
 
-export const discoveryOf = ({ group, version, resources }: LocalGroup): RemoteGroup => ({
+export const toDiscoveryGroup = ({ group, version, resources }: LocalGroup): RemoteGroup => ({
   name: group,
   priority: PRIORITY,
   versions: [{ version, isCurrent: true, resources }],
 });
 
-export async function answerLocally(group: LocalGroup, { method }: ApiRequest, url: string): Promise<ApiResponse> {
+export async function serveLocalGroup(group: LocalGroup, { method }: ApiRequest, url: string): Promise<ApiResponse> {
   if (method !== "GET" && method !== "HEAD")
     throw failure("MethodNotAllowed", "the server does not allow this method on the requested resource");
   const { code, body } = await group.read(url);

@@ -1,16 +1,16 @@
 /** The route of a group and version that no APIService sends elsewhere. */
 export const LOCAL = "";
 
-interface Follower {
+interface Subscriber {
   readonly name: string;
   readonly route: string;
-  readonly moved: () => void;
+  readonly onMoved: () => void;
 }
 
 /** Tracks which server serves each group and version. A watch that stayed on the former server would never receive another change. */
 export class Routes {
   #byName: ReadonlyMap<string, string> = new Map();
-  readonly #followers = new Set<Follower>();
+  readonly #subscribers = new Set<Subscriber>();
 
   /** `name` has the form "VERSION.GROUP". Equal results mean the same server. */
   of(name: string): string {
@@ -20,14 +20,14 @@ export class Routes {
     const before = this.#byName;
     this.#byName = byName;
     if (before.size === byName.size && [...before].every(([name, route]) => byName.get(name) === route)) return;
-    for (const follower of [...this.#followers])
-      if (this.of(follower.name) !== follower.route && this.#followers.delete(follower)) follower.moved();
+    for (const subscriber of [...this.#subscribers])
+      if (this.of(subscriber.name) !== subscriber.route && this.#subscribers.delete(subscriber)) subscriber.onMoved();
   }
-  /** Calls `moved` once when the route of `name` changes, or immediately if it already has. Returns a function that unsubscribes. */
-  follow(name: string, route: string, moved: () => void): () => void {
-    const follower = { name, route, moved };
-    if (this.of(name) === route) this.#followers.add(follower);
-    else moved();
-    return () => void this.#followers.delete(follower);
+  /** Calls `onMoved` once when the route of `name` changes, or immediately if it already has. Returns a function that unsubscribes. */
+  follow(name: string, route: string, onMoved: () => void): () => void {
+    const subscriber = { name, route, onMoved };
+    if (this.of(name) === route) this.#subscribers.add(subscriber);
+    else onMoved();
+    return () => void this.#subscribers.delete(subscriber);
   }
 }

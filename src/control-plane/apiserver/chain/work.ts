@@ -4,7 +4,7 @@ import { Terminated } from "./terminated.js";
 import type { ApiRequest, RequestWork } from "./types.js";
 
 type Client = Pick<ApiRequest, "signal" | "isGone">;
-type Watch = Pick<Clock, "monotonicMs">;
+type MonotonicClock = Pick<Clock, "monotonicMs">;
 
 export const tooLate = (): StatusError => new Terminated(timeout("request did not complete within the allotted timeout"));
 /** Only logs and metrics see this error. They show 504, as in Kubernetes. */
@@ -14,8 +14,8 @@ const clientGone = (): StatusError => timeout("the client went away before its r
 export class Work implements RequestWork {
   dueMs = Number.POSITIVE_INFINITY;
   readonly #client: Client;
-  #clock: Watch | undefined;
-  #why: StatusError | undefined;
+  #clock: MonotonicClock | undefined;
+  #endReason: StatusError | undefined;
   #controller: AbortController | undefined;
   /** Counts the writes that were sent and are not known to have failed. */
   #writes = 0;
@@ -34,35 +34,35 @@ export class Work implements RequestWork {
     this.#writes--;
   }
 
-  endAt(dueMs: number, clock: Watch): void {
+  endAt(dueMs: number, clock: MonotonicClock): void {
     this.dueMs = dueMs;
     this.#clock = clock;
   }
-  end(why: StatusError): void {
-    this.#why ??= why;
-    this.#controller?.abort(this.#why);
+  end(reason: StatusError): void {
+    this.#endReason ??= reason;
+    this.#controller?.abort(this.#endReason);
   }
   get hasEnded(): boolean {
-    return this.#endedBy() !== undefined;
+    return this.#findEndReason() !== undefined;
   }
   check(): void {
-    const why = this.#endedBy();
-    if (why !== undefined) throw why;
+    const reason = this.#findEndReason();
+    if (reason !== undefined) throw reason;
   }
   get signal(): AbortSignal {
-    const why = this.#endedBy();
+    const reason = this.#findEndReason();
     if (this.#controller !== undefined) return this.#controller.signal;
     this.#controller = new AbortController();
-    if (why === undefined) this.#client.signal.addEventListener("abort", () => this.end(clientGone()), { once: true });
-    else this.#controller.abort(why);
+    if (reason === undefined) this.#client.signal.addEventListener("abort", () => this.end(clientGone()), { once: true });
+    else this.#controller.abort(reason);
     return this.#controller.signal;
   }
 
   /** Checks the clock too, because after a pause of this process, responses may be handled before the deadline's timer fires. */
-  #endedBy(): StatusError | undefined {
-    if (this.#why !== undefined) return this.#why;
+  #findEndReason(): StatusError | undefined {
+    if (this.#endReason !== undefined) return this.#endReason;
     if (this.#client.isGone ?? this.#client.signal.aborted) this.end(clientGone());
     else if (this.#clock !== undefined && this.#clock.monotonicMs() >= this.dueMs) this.end(tooLate());
-    return this.#why;
+    return this.#endReason;
   }
 }

@@ -6,7 +6,7 @@ import { type ApiRequest, type ApiResponse, isLongRunning, requestInfo, requestW
 import { prefixOf, storedObjects } from "../registry/index.js";
 import { RevisionCompacted, type StoredWrite } from "../storage/index.js";
 import type { Exchange, Interceptor } from "../verbs/index.js";
-import { acceptsPages, meetDiscoveryFaults, meetReadFaults, SHORT_PAGE_ITEMS, withShortPage } from "./reads.js";
+import { acceptsPages, injectDiscoveryFaults, injectReadFaults, SHORT_PAGE_ITEMS, withShortPage } from "./reads.js";
 import { replacedBy } from "./replaced.js";
 import { annotate, showsRival, touch, touchOwner } from "./rival.js";
 import { isFromCluster, nameIn, ruleTextOf, scopeOf, subjectOf, watchSubjectOf } from "./subjects.js";
@@ -39,7 +39,7 @@ export class FaultInterceptor implements Interceptor {
   clientNameOf: Interceptor["clientNameOf"] = (user) => this.#injector.clientNameOf(user);
   denied: Interceptor["denied"] = (user, info) => this.#injector.onDenied?.(this.clientNameOf(user), ruleTextOf(info));
   watch: Interceptor["watch"] = (x, watch) => new GatedSink(this.#injector, x, watch);
-  path: Interceptor["path"] = (path, user) => meetDiscoveryFaults(this.#injector, path, this.clientNameOf(user));
+  path: Interceptor["path"] = (path, user) => injectDiscoveryFaults(this.#injector, path, this.clientNameOf(user));
 
   /** Probes and metrics requests are not counted, because programs other than the client send them too. */
   responded(request: ApiRequest, { code }: ApiResponse): void {
@@ -55,7 +55,7 @@ export class FaultInterceptor implements Interceptor {
     const subject = subjectOf(x);
     if (subject.verb === "watch") return this.#beginWatch(x, serve);
     if (isLongRunning(x.info)) return serve(x);
-    if (subject.verb === "list" || subject.verb === "get") meetReadFaults(this.#injector, subject, x.info);
+    if (subject.verb === "list" || subject.verb === "get") injectReadFaults(this.#injector, subject, x.info);
     if (subject.verb === "list") return this.#list(x, subject, serve);
     return subject.verb === "get" ? this.#get(x, subject, serve) : this.#write(x, subject, serve);
   }
@@ -63,7 +63,7 @@ export class FaultInterceptor implements Interceptor {
   async #beginWatch(x: Exchange, serve: Serve): Promise<ApiResponse> {
     const subject = watchSubjectOf(x);
     // Informers use such a watch in place of a list.
-    if (x.info.query.get("sendInitialEvents") === "true") meetReadFaults(this.#injector, { ...subject, verb: "list" }, x.info);
+    if (x.info.query.get("sendInitialEvents") === "true") injectReadFaults(this.#injector, { ...subject, verb: "list" }, x.info);
     const armed = this.#injector.expiredFor(subject, x.api.cacher.revision);
     if (armed?.fault.kind !== "watch-gone") return serve(x);
     this.#injector.hit(armed, subject);
@@ -124,13 +124,13 @@ export class FaultInterceptor implements Interceptor {
 
   async #write(x: Exchange, subject: Subject, serve: Serve): Promise<ApiResponse> {
     const writes: StoredWrite[] = [];
-    const own = prefixOf({ row: x.found.row, namespace: "" });
-    let before: Armed | undefined;
-    let isBlind = subject.verb === "delete";
+    const resourcePrefix = prefixOf({ row: x.found.row, namespace: "" });
+    let faultBeforeWrite: Armed | undefined;
+    let isUnconditional = subject.verb === "delete";
     let knowsRival: boolean | undefined;
     const noteObject = (object: KubeObject): void => {
       if (subject.verb === "update") knowsRival = showsRival(object);
-      isBlind = subject.verb === "update" && subject.subresource === "" && !object.metadata?.resourceVersion;
+      isUnconditional = subject.verb === "update" && subject.subresource === "" && !object.metadata?.resourceVersion;
       x.request.noteObject?.(object);
     };
     let isDryRun = x.info.query.has("dryRun");
@@ -138,11 +138,11 @@ export class FaultInterceptor implements Interceptor {
     const attempt = () => ({ tookMs: x.api.clock.monotonicMs() - beganMs, ...(isDryRun && { isDryRun }) });
     let response: ApiResponse;
     try {
-      before = await this.#beforeWrite(x, subject);
+      faultBeforeWrite = await this.#beforeWrite(x, subject);
       response = await serve({
         ...x,
         request: requestWith(x.request, { noteObject }),
-        wrote: (write) => void (write.key.startsWith(own) && writes.push(write)),
+        wrote: (write) => void (write.key.startsWith(resourcePrefix) && writes.push(write)),
         deletes: (options) => {
           isDryRun = options.isDryRun;
         },
@@ -157,10 +157,14 @@ export class FaultInterceptor implements Interceptor {
       .map(({ key, revision, value }): Shown => ({ name: nameIn(x, key), revision, ...(value === undefined && { isGone: true }) }));
     const last = writes.at(-1)?.value;
     const holder = subject.resource === LEASES && last !== undefined ? holderIn(x, last) : undefined;
-    const known = filled({ holder, knowsRival, replaced: isBlind && writes[0] !== undefined ? await replacedBy(x, writes[0]) : undefined });
+    const known = filled({
+      holder,
+      knowsRival,
+      replaced: isUnconditional && writes[0] !== undefined ? await replacedBy(x, writes[0]) : undefined,
+    });
     const result = writes.length > 0 ? ({ outcome: "stored" } as const) : ({ outcome: "unchanged", ...attempt() } as const);
     this.#injector.record(subject, { kind: "write", ...result, changed, ...known });
-    if (before?.fault.kind === "echo-late" && last !== undefined) await touchOwner(x, last);
+    if (faultBeforeWrite?.fault.kind === "echo-late" && last !== undefined) await touchOwner(x, last);
     if (writes.length > 0) await this.#afterStored(x, subject);
     return response;
   }

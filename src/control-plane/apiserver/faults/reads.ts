@@ -4,7 +4,7 @@ import { expired, failure, internalError } from "../../../kube/meta/index.js";
 import type { RequestInfo } from "../chain/index.js";
 
 /** Throws if a fault rejects the read. */
-export function meetReadFaults(injector: Injector, subject: Subject, { query }: RequestInfo): void {
+export function injectReadFaults(injector: Injector, subject: Subject, { query }: RequestInfo): void {
   const isLaterPage = subject.verb === "list" && Boolean(query.get("continue"));
   const kind = (injector.take("read", subject) ?? (isLaterPage ? injector.take("page", subject) : undefined))?.fault.kind;
   if (kind === "page-expire") throw expired("The provided continue parameter is too old, injected by the fault page-expire");
@@ -22,7 +22,7 @@ export function withShortPage(info: RequestInfo): RequestInfo {
   return { ...info, query };
 }
 
-export function meetDiscoveryFaults(injector: Injector, path: string, user: string): void {
+export function injectDiscoveryFaults(injector: Injector, path: string, user: string): void {
   const resource = path.endsWith("/") ? path.slice(0, -1) : path;
   if (!isDiscoveryPath(resource) || !injector.observes(user)) return;
   const subject: Subject = { side: "api", user, verb: "get", resource, subresource: "", name: "" };

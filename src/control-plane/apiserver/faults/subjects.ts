@@ -16,14 +16,14 @@ export const isFromCluster = (request: ApiRequest): boolean =>
 export function subjectOf({ api, info, found, user, request }: Exchange): Subject {
   const { verb, subresource, namespace, name } = info;
   const isCollection = name === "" || verb === "list" || verb === "watch";
-  const own = isCollection ? "" : namespace === "" ? name : `${namespace}/${name}`;
+  const objectName = isCollection ? "" : namespace === "" ? name : `${namespace}/${name}`;
   return {
     side: "api",
     user: api.interceptor?.clientNameOf(user) ?? user.name,
     verb,
     resource: groupResourceText(found.row),
     subresource,
-    name: own,
+    name: objectName,
     ...(isFromCluster(request) && { isOwn: true }),
   };
 }
@@ -78,11 +78,11 @@ export function resourceNamed({ rows }: ResourceTable, name: string, object?: st
   if (row !== undefined && object !== undefined && object.includes("/") !== row.namespaced)
     throw new Error(`an object of ${row.resource} is named as ${row.namespaced ? "NAMESPACE/NAME" : "NAME"}, not as ${object}`);
   if (row !== undefined) return groupResourceText(row);
-  const near = nearest(
+  const suggestion = nearest(
     name,
     stored.map(({ resource }) => resource),
   );
-  throw new Error(`the cluster has no resource named ${name}${near === undefined ? "" : `. Did you mean ${near}?`}`);
+  throw new Error(`the cluster has no resource named ${name}${suggestion === undefined ? "" : `. Did you mean ${suggestion}?`}`);
 }
 
 /** Maps each key prefix to its resource. If two resources share their objects, the first one wins. */

@@ -12,7 +12,7 @@ export const tooOld = ({ after = 0 }: WatchSubject, revision: number): string =>
 export class GatedSink implements WatchOutlet {
   readonly share?: NonNullable<ByteSink["share"]>;
   readonly #injector: Injector;
-  readonly #x: Exchange;
+  readonly #exchange: Exchange;
   readonly #sink: ByteSink;
   readonly #gate: WatchGate;
   /** Lists the events that the next write contains. */
@@ -23,7 +23,7 @@ export class GatedSink implements WatchOutlet {
 
   constructor(injector: Injector, x: Exchange, { sink, stop, errorFrame }: InterceptedWatch) {
     this.#injector = injector;
-    this.#x = x;
+    this.#exchange = x;
     this.#sink = sink;
     const subject = watchSubjectOf(x);
     const endWith = (last: () => void): void => {
@@ -49,11 +49,11 @@ export class GatedSink implements WatchOutlet {
     return this.#sink.queuedBytes;
   }
   begin(): void {
-    if (this.#injector.isActive) this.#injector.begin(this.#gate, watchStartOf(this.#x));
+    if (this.#injector.isActive) this.#injector.begin(this.#gate, watchStartOf(this.#exchange));
   }
   announce(key: string, revision: number, type: string, isInitial: boolean): void {
     if (!this.#injector.isActive) return;
-    this.#shown.push({ name: nameIn(this.#x, key), revision, ...(type === "DELETED" && { isGone: true }) });
+    this.#shown.push({ name: nameIn(this.#exchange, key), revision, ...(type === "DELETED" && { isGone: true }) });
     this.#isInitial ||= isInitial;
   }
   announceBookmark(revision: number): void {
@@ -73,18 +73,18 @@ export class GatedSink implements WatchOutlet {
     this.#gate.pass({ shown: [], isInitial: false, bytes: 0, send });
   }
   closed(): void {
-    this.#gate.close(this.#x.request.isEndedByServer ? "cleanly" : "by the client");
+    this.#gate.close(this.#exchange.request.isEndedByServer ? "cleanly" : "by the client");
   }
 
   /** Events that the gate holds count as accepted, because the gate has its own limit. */
   #pass(bytes: number, write: () => boolean): boolean {
-    let isTaken = true;
+    let isAccepted = true;
     const send = (): void => {
-      isTaken = write();
+      isAccepted = write();
     };
     const delivery = { shown: this.#shown, isInitial: this.#isInitial, progress: this.#progress, bytes, send };
     [this.#shown, this.#isInitial, this.#progress] = [[], false, undefined];
     this.#gate.pass(delivery);
-    return isTaken;
+    return isAccepted;
   }
 }

@@ -8,13 +8,13 @@ const NEWLINE = 0x0a;
 const LENGTH_BYTES = 4;
 
 /** Splits a watch's byte stream into events, regardless of write boundaries. A line keeps its newline, and a length prefix is removed. */
-export class EventCutter {
+export class WatchEventSplitter {
   readonly #framing: Framing;
   /** Buffers the start of an incomplete event. */
   #parts: Bytes[] = [];
   #length = 0;
   /** With length prefixes, no event is complete until this many bytes have arrived. */
-  #needed = LENGTH_BYTES;
+  #neededBytes = LENGTH_BYTES;
 
   constructor(framing: Framing) {
     this.#framing = framing;
@@ -23,19 +23,19 @@ export class EventCutter {
   push(chunk: Bytes): readonly Bytes[] | "too large" {
     this.#parts.push(chunk);
     this.#length += chunk.length;
-    const isAnyComplete = this.#framing === "lines" ? chunk.includes(NEWLINE) : this.#length >= this.#needed;
-    const events = isAnyComplete ? this.#cut(this.#parts.length === 1 ? chunk : concatBytes(this.#parts)) : [];
+    const isAnyComplete = this.#framing === "lines" ? chunk.includes(NEWLINE) : this.#length >= this.#neededBytes;
+    const events = isAnyComplete ? this.#split(this.#parts.length === 1 ? chunk : concatBytes(this.#parts)) : [];
     return this.#length > EVENT_BYTES_MAX ? "too large" : events;
   }
 
-  #cut(bytes: Bytes): readonly Bytes[] {
+  #split(bytes: Bytes): readonly Bytes[] {
     const events: Bytes[] = [];
     let at = 0;
     for (let end = this.#endOf(bytes, at); end <= bytes.length; end = this.#endOf(bytes, at)) {
       events.push(bytes.subarray(this.#framing === "lines" ? at : at + LENGTH_BYTES, end));
       at = end;
     }
-    this.#needed = this.#endOf(bytes, at) - at;
+    this.#neededBytes = this.#endOf(bytes, at) - at;
     this.#length = bytes.length - at;
     this.#parts = this.#length === 0 ? [] : [bytes.subarray(at)];
     return events;

@@ -12,7 +12,7 @@ import {
 } from "../chain/index.js";
 import { WATCH_SOCKET_LINGER_MS } from "./limits.js";
 import type { Handle } from "./types.js";
-import { EventCutter, type Framing } from "./watch-events.js";
+import { type Framing, WatchEventSplitter } from "./watch-events.js";
 
 type Stream = Extract<ApiResponse, { readonly kind: "stream" }>;
 
@@ -25,8 +25,8 @@ export function withWatchSockets(handle: Handle): Handle {
     const upgrade = isWebSocket(request) ? request.raw?.upgrade : undefined;
     if (upgrade === undefined || requestInfo(request.method, request.url).verb !== "watch") return handle(request);
     // An aggregated server sends the 101 response itself.
-    return handle(request).then((answer) =>
-      answer.kind === "stream" && answer.code === 200 ? upgraded(request, upgrade, answer) : answer,
+    return handle(request).then((response) =>
+      response.kind === "stream" && response.code === 200 ? upgradeToWebSocket(request, upgrade, response) : response,
     );
   };
 }
@@ -61,7 +61,7 @@ const protocolsOf = (request: ApiRequest): string => withoutToken(request.header
 
 const NO_SINK: ByteSink = { write: () => true, end: () => {}, queuedBytes: 0 };
 
-function upgraded(request: ApiRequest, upgrade: Upgrade, watch: Stream): ApiResponse {
+function upgradeToWebSocket(request: ApiRequest, upgrade: Upgrade, watch: Stream): ApiResponse {
   const refusal = REFUSALS.find(({ applies }) => applies(request));
   if (refusal !== undefined) {
     // A stream releases what it holds only after it has started.
@@ -77,31 +77,31 @@ function upgraded(request: ApiRequest, upgrade: Upgrade, watch: Stream): ApiResp
 
 function forwardEvents(watch: Stream, { socket, head }: Upgrade, framing: Framing): StreamHandlers {
   const messages = new WebSocketStream(socket, head, { text: framing === "lines", lingerMs: WATCH_SOCKET_LINGER_MS });
-  const cutter = new EventCutter(framing);
-  let isOver = false;
+  const splitter = new WatchEventSplitter(framing);
+  let hasEnded = false;
   const end = (code?: number): void => {
-    if (!isOver) messages.close(code);
-    isOver = true;
+    if (!hasEnded) messages.close(code);
+    hasEnded = true;
   };
   /** Ends a watch that has not ended by itself. It may still be starting. */
   const abandon = (code?: number): void => {
-    if (!isOver) queueMicrotask(() => handlers.closed());
+    if (!hasEnded) queueMicrotask(() => handlers.closed());
     end(code);
   };
   const handlers = watch.start({
     write: (bytes) => {
-      const events = isOver ? [] : cutter.push(bytes);
+      const events = hasEnded ? [] : splitter.push(bytes);
       if (events === "too large") abandon(CLOSE.tooLarge);
       else for (const event of events) messages.write(event);
       noteUnsent(socket);
-      return !isOver && !messages.writableNeedDrain;
+      return !hasEnded && !messages.writableNeedDrain;
     },
     end: () => end(),
     get queuedBytes() {
       return messages.writableLength;
     },
   });
-  messages.on("drain", () => isOver || handlers.drained());
+  messages.on("drain", () => hasEnded || handlers.drained());
   // Messages from the client are ignored.
   messages.resume().once("end", () => abandon());
   return { drained: () => {}, closed: () => abandon() };

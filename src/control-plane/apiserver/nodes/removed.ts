@@ -9,7 +9,7 @@ const CONFIG_MAPS = `/registry/configmaps/${NODE_BINDINGS.namespace}/`;
 const keyOf = (node: string): string => `${CONFIG_MAPS}${bindingName(node)}`;
 
 /** Returns a function that follows one node's binding. One subscription serves all, so a change does not visit the streams of other nodes. */
-function followBindings(cacher: Cacher): (node: string, changed: () => void) => () => void {
+function subscribeToBindings(cacher: Cacher): (node: string, changed: () => void) => () => void {
   const byKey = new Map<string, Set<() => void>>();
   const notify = (key: string): void => {
     for (const changed of [...(byKey.get(key) ?? [])]) changed();
@@ -34,23 +34,23 @@ export function withoutRemovedNodes(certificates: Authenticator, reader: ObjectR
       return wasRemoved && !keys.includes(keyHash);
     });
   };
-  const follow = followBindings(cacher);
+  const subscribe = subscribeToBindings(cacher);
   const onRevoked =
     (node: string, keyHash: string): Ending =>
     (end) => {
       // Also end the stream if the binding cannot be read. The node's next request is authenticated again.
-      const look = (): void => {
+      const endIfRevoked = (): void => {
         try {
-          const ended = onceThere(isRevoked(node, keyHash), (is) => (is ? end() : undefined));
+          const ended = onceThere(isRevoked(node, keyHash), (revoked) => (revoked ? end() : undefined));
           if (ended instanceof Promise) ended.catch(end);
         } catch {
           end();
         }
       };
-      const unfollow = follow(node, look);
+      const unsubscribe = subscribe(node, endIfRevoked);
       // The node may have been removed since its request was authenticated.
-      queueMicrotask(look);
-      return unfollow;
+      queueMicrotask(endIfRevoked);
+      return unsubscribe;
     };
   const check = (authenticated: Authenticated, keyHash: string): Soon<Authenticated> => {
     const node = authenticated.kind === "user" ? nodeOf(authenticated.user) : undefined;

@@ -9,35 +9,35 @@ import { TURN_MS_MAX } from "./limits.js";
 export class Turns {
   readonly #clock: Pick<Clock, "after">;
   /** Maps each key to a promise that resolves when its last waiter is done. */
-  readonly #lines = new Map<string, Promise<void>>();
+  readonly #queueTails = new Map<string, Promise<void>>();
 
   constructor(clock: Pick<Clock, "after">) {
     this.#clock = clock;
   }
   isTaken(key: string): boolean {
-    return this.#lines.has(key);
+    return this.#queueTails.has(key);
   }
   /** Resolves to a function that ends the turn. If the signal aborts, the caller leaves the queue and the promise rejects. */
   async take(key: string, signal?: AbortSignal): Promise<() => void> {
-    const before = this.#lines.get(key);
+    const previous = this.#queueTails.get(key);
     let next = (): void => {};
     const own = new Promise<void>((resolve) => {
       next = resolve;
     });
-    this.#lines.set(key, own);
-    const pass = (): void => {
-      if (this.#lines.get(key) === own) this.#lines.delete(key);
+    this.#queueTails.set(key, own);
+    const releaseNext = (): void => {
+      if (this.#queueTails.get(key) === own) this.#queueTails.delete(key);
       next();
     };
     try {
-      await (before === undefined || signal === undefined ? before : unlessAborted(before, signal));
+      await (previous === undefined || signal === undefined ? previous : unlessAborted(previous, signal));
     } catch (error) {
-      void before?.then(pass);
+      void previous?.then(releaseNext);
       throw error;
     }
     const end = (): void => {
       timer.cancel();
-      pass();
+      releaseNext();
     };
     const timer = this.#clock.after(TURN_MS_MAX, end);
     return end;

@@ -1,7 +1,7 @@
 /** Signals that a CRD's shape is no longer served. All rows with that shape share one instance. */
 export class Retirement {
   readonly #listeners = new Set<() => void>();
-  #isOver = false;
+  #isRetired = false;
   /** The CRD's revision at which this shape first appeared. */
   readonly sinceRevision: number;
 
@@ -14,13 +14,13 @@ export class Retirement {
    * function that unsubscribes.
    */
   subscribe(retired: () => void): () => void {
-    if (this.#isOver) retired();
+    if (this.#isRetired) retired();
     else this.#listeners.add(retired);
     return () => void this.#listeners.delete(retired);
   }
   retire(): void {
-    if (this.#isOver) return;
-    this.#isOver = true;
+    if (this.#isRetired) return;
+    this.#isRetired = true;
     for (const retired of [...this.#listeners]) retired();
   }
 }

@@ -22,9 +22,9 @@ class Index {
   add(object: CachedObject): void {
     const value = this.#facet.read(object);
     if (value === undefined) return;
-    (value === UNKNOWN ? this.#unknown : (this.#byValue.get(value) ?? this.#open(value))).set(object);
+    (value === UNKNOWN ? this.#unknown : (this.#byValue.get(value) ?? this.#createBucket(value))).set(object);
   }
-  #open(value: string): SortedObjects {
+  #createBucket(value: string): SortedObjects {
     const objects = new SortedObjects();
     // Copy the string, because a slice would keep the whole object's JSON alive.
     this.#byValue.set(utf8Text(utf8(value)), objects);
@@ -52,7 +52,7 @@ interface Source {
 /** Builds indexes on demand for the selectors that clients use, and evicts the least recently used one. */
 export class Indexes {
   readonly #source: Source;
-  /** In the order of their last use. */
+  /** The indexes, least recently used first. */
   readonly #all = new Map<string, Index>();
 
   constructor(source: Source) {
@@ -62,14 +62,14 @@ export class Indexes {
   /** Returns a promise while the index is being built in steps. `prefix` names a resource, or a namespace in it. */
   prepare(prefix: string, facet: Facet): Promise<void> | undefined {
     const id = prefix + facet.id;
-    const index = this.#all.get(id) ?? this.#begin(prefix, facet);
+    const index = this.#all.get(id) ?? this.#startBuild(prefix, facet);
     this.#all.delete(id);
     this.#all.set(id, index);
     const [oldest] = this.#all.keys();
     if (this.#all.size > INDEXES_MAX && oldest !== undefined) this.#all.delete(oldest);
     return index.building;
   }
-  #begin(prefix: string, facet: Facet): Index {
+  #startBuild(prefix: string, facet: Facet): Index {
     const index = new Index(prefix, facet);
     index.building = this.#build(index).then(() => {
       index.building = undefined;
@@ -78,10 +78,10 @@ export class Indexes {
   }
   async #build(index: Index): Promise<void> {
     const { clock, all, isCurrent } = this.#source;
-    const turns = new TimeSlicer(clock);
+    const slicer = new TimeSlicer(clock);
     let seen = 0;
     for (const object of all(index.prefix)) {
-      if (++seen % INDEXED_AT_ONCE === 0) await turns.next();
+      if (++seen % INDEXED_AT_ONCE === 0) await slicer.next();
       // Objects that changed in the meantime were already indexed by `replace`.
       if (isCurrent(object)) index.add(object);
     }

@@ -23,21 +23,21 @@ class PageSize {
 
   constructor({ keysMax = PAGE_KEYS_MAX, like }: Paging) {
     this.#keysMax = Math.min(keysMax, PAGE_KEYS_MAX);
-    if (like !== undefined && like.objects > 0) this.#keys = this.#fitting(like.bytes / like.objects);
+    if (like !== undefined && like.objects > 0) this.#keys = this.#keysThatFit(like.bytes / like.objects);
   }
   get keys(): number {
     return Math.min(this.#keys, this.#keysMax);
   }
-  #fitting(meanBytes: number): number {
+  #keysThatFit(meanBytes: number): number {
     return Math.max(1, Math.floor(this.#bytes / Math.max(1, meanBytes)));
   }
   /** Sizes the next page for more objects like these. */
-  saw(items: readonly Stored[]): void {
+  adaptTo(items: readonly Stored[]): void {
     const bytes = items.reduce((sum, { value }) => sum + value.length, 0);
-    this.#keys = Math.min(this.keys * PAGE_GROWTH, this.#fitting(bytes / items.length));
+    this.#keys = Math.min(this.keys * PAGE_GROWTH, this.#keysThatFit(bytes / items.length));
   }
   /** Resets the size, because the next page has other resources of unknown size. */
-  forget(): void {
+  reset(): void {
     this.#keys = Math.min(this.#keys, PAGE_KEYS_FIRST);
   }
   /** Either the objects are larger than before, or the link is slow. Reading one key reveals their size without another timeout. */
@@ -55,30 +55,30 @@ export async function* pagesOf(
   store: ObjectStore,
   span: Span,
   at: number,
-  how: Paging = {},
+  paging: Paging = {},
 ): AsyncGenerator<Page & { readonly span: Span }> {
-  const size = new PageSize(how);
+  const size = new PageSize(paging);
   for (let { from, to } = span, revision = at; ; ) {
-    const page = await fittingPage(store, { from, to, revision }, size, how);
+    const page = await readPage(store, { from, to, revision }, size, paging);
     const last = page.more ? page.items.at(-1) : undefined;
     const next = last === undefined ? to : `${last.key}\0`;
     yield { ...page, span: { from, to: next } };
     if (next === span.to) return;
     // Sizes differ by resource: a page that has grown on leases must not run into Secrets.
     const resource = last === undefined ? "" : resourceOf(last.key);
-    if (last === undefined) size.forget();
-    else size.saw(page.items.filter(({ key }) => key.startsWith(resource)));
+    if (last === undefined) size.reset();
+    else size.adaptTo(page.items.filter(({ key }) => key.startsWith(resource)));
     [from, to, revision] = [next, resource !== "" && behind(resource) < span.to ? behind(resource) : span.to, page.revision];
   }
 }
 
-async function fittingPage(store: ObjectStore, range: Span & { readonly revision: number }, size: PageSize, how: Paging): Promise<Page> {
-  const read = (callMs: number): Promise<Page> => store.page(how.prefix ?? ROOT, { ...range, limit: size.keys, callMs });
+async function readPage(store: ObjectStore, range: Span & { readonly revision: number }, size: PageSize, paging: Paging): Promise<Page> {
+  const read = (callMs: number): Promise<Page> => store.page(paging.prefix ?? ROOT, { ...range, limit: size.keys, callMs });
   try {
     return await read(store.callMs);
   } catch (error) {
     if (!isDeadline(error)) throw error;
     size.timedOut();
-    return read(how.isPatient ? store.callMs * PAGE_PATIENCE : store.callMs);
+    return read(paging.isPatient ? store.callMs * PAGE_PATIENCE : store.callMs);
   }
 }

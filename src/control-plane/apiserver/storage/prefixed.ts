@@ -2,35 +2,35 @@ import { type Bytes, utf8, utf8Text } from "../../../lib/base/index.js";
 import type { KeyValue, OpResult, RequestOp, TxnRequest, WatchResponse } from "../../../store/etcd/api/index.js";
 import type { StoreCalls } from "./types.js";
 
-const USUAL = "/registry";
+const DEFAULT_PREFIX = "/registry";
 
 /** Wraps the store so that objects are stored below `prefix`, which has no trailing slash. The API still sees them below /registry. */
 export function prefixedStore(etcd: StoreCalls, prefix: string): StoreCalls {
   // Keys are UTF-8, but a range end may not be, so the rest of a key is copied as bytes.
-  const replacing = (from: string, to: string) => {
+  const prefixReplacer = (from: string, to: string) => {
     const [length, head] = [utf8(from).length, utf8(to)];
     return (key: Bytes): Bytes => (utf8Text(key.subarray(0, length)) === from ? Buffer.concat([head, key.subarray(length)]) : key);
   };
-  const [outward, inward] = [replacing(USUAL, prefix), replacing(`${prefix}/`, `${USUAL}/`)];
-  const moveRange = <T extends { readonly key: Bytes; readonly rangeEnd: Bytes }>(range: T): T => ({
+  const [toStoredKey, toApiKey] = [prefixReplacer(DEFAULT_PREFIX, prefix), prefixReplacer(`${prefix}/`, `${DEFAULT_PREFIX}/`)];
+  const mapRange = <T extends { readonly key: Bytes; readonly rangeEnd: Bytes }>(range: T): T => ({
     ...range,
-    key: outward(range.key),
-    rangeEnd: outward(range.rangeEnd),
+    key: toStoredKey(range.key),
+    rangeEnd: toStoredKey(range.rangeEnd),
   });
-  const moveOp = (op: RequestOp): RequestOp => {
+  const mapOp = (op: RequestOp): RequestOp => {
     if (op.kind === "empty") return op;
-    if (op.kind === "put") return { ...op, key: outward(op.key) };
-    return op.kind === "txn" ? moveTxn(op) : moveRange(op);
+    if (op.kind === "put") return { ...op, key: toStoredKey(op.key) };
+    return op.kind === "txn" ? mapTxn(op) : mapRange(op);
   };
-  const moveTxn = (txn: TxnRequest): TxnRequest => ({
+  const mapTxn = (txn: TxnRequest): TxnRequest => ({
     ...txn,
-    compare: txn.compare.map(moveRange),
-    success: txn.success.map(moveOp),
-    failure: txn.failure.map(moveOp),
+    compare: txn.compare.map(mapRange),
+    success: txn.success.map(mapOp),
+    failure: txn.failure.map(mapOp),
   });
   // Copy field by field, because a key-value may also carry its encoded form, which contains the stored key.
   const restore = ({ key, value, createRevision, modRevision, version, lease }: KeyValue): KeyValue => ({
-    key: inward(key),
+    key: toApiKey(key),
     value,
     createRevision,
     modRevision,
@@ -45,18 +45,18 @@ export function prefixedStore(etcd: StoreCalls, prefix: string): StoreCalls {
   });
   return {
     range: async (context, request) => {
-      const response = await etcd.range(context, moveRange(request));
+      const response = await etcd.range(context, mapRange(request));
       return { ...response, kvs: response.kvs.map(restore) };
     },
-    put: (context, request) => etcd.put(context, { ...request, key: outward(request.key) }),
+    put: (context, request) => etcd.put(context, { ...request, key: toStoredKey(request.key) }),
     txn: async (context, request) => {
-      const response = await etcd.txn(context, moveTxn(request));
+      const response = await etcd.txn(context, mapTxn(request));
       return { ...response, responses: response.responses.map(restoreResult) };
     },
     watch: (context, sink) => {
       const stream = etcd.watch(context, { deliver: (response) => sink.deliver(restoreEvents(response)), closed: (e) => sink.closed(e) });
       return {
-        create: (request) => stream.create(moveRange(request)),
+        create: (request) => stream.create(mapRange(request)),
         cancel: (id) => stream.cancel(id),
         requestProgress: () => stream.requestProgress(),
         pause: () => stream.pause(),

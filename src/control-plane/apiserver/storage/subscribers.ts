@@ -42,14 +42,14 @@ export class Subscribers {
   }
   #dispatchTo(prefix: string, change: CacheChange): void {
     for (const { facet, byValue } of this.#groups.get(prefix)?.values() ?? []) {
-      const is = change.object && facet.read(change.object);
-      const was = change.previous && facet.read(change.previous);
-      if (is === UNKNOWN || was === UNKNOWN) {
+      const newValue = change.object && facet.read(change.object);
+      const oldValue = change.previous && facet.read(change.previous);
+      if (newValue === UNKNOWN || oldValue === UNKNOWN) {
         for (const all of byValue.values()) deliver(all, change);
         continue;
       }
-      if (is !== undefined) deliver(byValue.get(is), change);
-      if (was !== undefined && was !== is) deliver(byValue.get(was), change);
+      if (newValue !== undefined) deliver(byValue.get(newValue), change);
+      if (oldValue !== undefined && oldValue !== newValue) deliver(byValue.get(oldValue), change);
     }
   }
 

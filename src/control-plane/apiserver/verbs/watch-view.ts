@@ -37,30 +37,30 @@ export class WatchView {
   /** The key prefix of the watched objects. */
   readonly prefix: string;
   /** The exchange of the first watch that joined this view. */
-  readonly #x: Exchange;
+  readonly #exchange: Exchange;
   readonly #output: Output;
   readonly #filter: Filter;
   /** Views with the same form share the bytes of an event. */
-  readonly #form: string;
-  readonly #forget: () => void;
-  #watches = 0;
+  readonly #encodingKey: string;
+  readonly #unregister: () => void;
+  #watchCount = 0;
   #lastChange: CacheChange | undefined;
   #lastEvent: ShownEvent | undefined;
 
-  private constructor(x: Exchange, { output, filter }: Wanted, form: string, forget: () => void) {
+  private constructor(x: Exchange, { output, filter }: Wanted, encodingKey: string, unregister: () => void) {
     this.prefix = prefixOf(targetOf(x));
-    this.#x = x;
+    this.#exchange = x;
     this.#output = output;
     this.#filter = filter;
-    this.#form = form;
-    this.#forget = forget;
+    this.#encodingKey = encodingKey;
+    this.#unregister = unregister;
   }
   /** Each call must be paired with one call of `leave`. */
   static join(x: Exchange, wanted: Wanted): WatchView {
     const { row, version } = x.found;
     const { output, options } = wanted;
     const included = x.info.query.get("includeObject") ?? "";
-    const form = listKey([
+    const encodingKey = listKey([
       row.group,
       version.name,
       output.format,
@@ -69,15 +69,15 @@ export class WatchView {
       included,
       String(row.custom?.serial ?? ""),
     ]);
-    const key = listKey([form, prefixOf(targetOf(x)), x.info.name, options.labelSelector, options.fieldSelector]);
+    const key = listKey([encodingKey, prefixOf(targetOf(x)), x.info.name, options.labelSelector, options.fieldSelector]);
     const views = VIEWS.get(x.api) ?? new Map<string, WatchView>();
-    const view = views.get(key) ?? new WatchView(x, wanted, form, () => views.delete(key));
+    const view = views.get(key) ?? new WatchView(x, wanted, encodingKey, () => views.delete(key));
     VIEWS.set(x.api, views.set(key, view));
-    view.#watches++;
+    view.#watchCount++;
     return view;
   }
   leave(): void {
-    if (--this.#watches === 0) this.#forget();
+    if (--this.#watchCount === 0) this.#unregister();
   }
 
   shows(object: CachedObject | undefined): object is CachedObject {
@@ -88,7 +88,7 @@ export class WatchView {
     if (change === this.#lastChange) return this.#lastEvent;
     const event = this.#select(change);
     // A view with one watch would keep the objects alive for nothing.
-    if (this.#watches > 1) [this.#lastChange, this.#lastEvent] = [change, event];
+    if (this.#watchCount > 1) [this.#lastChange, this.#lastEvent] = [change, event];
     return event;
   }
   /** An object that enters or leaves the selection is added or deleted for these clients. */
@@ -100,13 +100,13 @@ export class WatchView {
 
   /** Encodes a change once for all watches that receive it. */
   sharedBytes(event: ShownEvent): Bytes {
-    event.bytes ??= event.object.memo(`${event.type} ${this.#form} ${event.revision}`, () => this.bytes(event));
+    event.bytes ??= event.object.memo(`${event.type} ${this.#encodingKey} ${event.revision}`, () => this.bytes(event));
     return event.bytes;
   }
   bytes(event: ShownEvent): Bytes {
     const text = this.storedText(event);
     if (text !== undefined) return utf8(text);
-    const stored = this.#isStored(event) ? event.object.storedJson(storedObjects(this.#x.found.row).decode) : undefined;
+    const stored = this.#isStored(event) ? event.object.storedJson(storedObjects(this.#exchange.found.row).decode) : undefined;
     if (stored) return concatBytes([utf8(`{"type":"${event.type}","object":`), stored, utf8("}\n")]);
     return this.#output.as === "Table" ? this.tableBytes(event, false) : this.frame(event.type, this.value(event));
   }
@@ -116,27 +116,27 @@ export class WatchView {
     return text && eventText(event.type, text);
   }
   #isStored({ object, revision }: ShownEvent): boolean {
-    const { row, version } = this.#x.found;
+    const { row, version } = this.#exchange.found;
     return this.#output.as === "object" && this.#output.format === "json" && showsStored(row, version) && revision === object.revision;
   }
   tableBytes(event: ShownEvent, hasColumns: boolean): Bytes {
-    return this.frame(event.type, this.#table(this.#shown(event), hasColumns));
+    return this.frame(event.type, this.#table(this.#decodeForClient(event), hasColumns));
   }
   bookmark(metadata: KubeObject["metadata"], hasColumns: boolean): Bytes {
-    const { row, version } = this.#x.found;
+    const { row, version } = this.#exchange.found;
     const object: KubeObject = { kind: row.kind, apiVersion: apiVersionOf({ group: row.group, version: version.name }), metadata };
-    return this.frame("BOOKMARK", this.#output.as === "Table" ? this.#table(object, hasColumns) : this.#asAsked(object));
+    return this.frame("BOOKMARK", this.#output.as === "Table" ? this.#table(object, hasColumns) : this.#inRequestedForm(object));
   }
   value(event: ShownEvent): KubeObject {
-    return this.#asAsked(this.#shown(event));
+    return this.#inRequestedForm(this.#decodeForClient(event));
   }
   frame(type: EventType, object: KubeObject | Json): Bytes {
     if (this.#output.format !== "protobuf") return utf8(eventText(type, encodeJson(object)));
     return lengthPrefixed(encodeWatchEvent(type, encodeProtobuf(object as KubeObject, kindOf(object as KubeObject))));
   }
 
-  /** The object, or its metadata alone. */
-  #asAsked(object: KubeObject): KubeObject {
+  /** Returns the object, or only its metadata if the client requested that. */
+  #inRequestedForm(object: KubeObject): KubeObject {
     return this.#output.as === "object" ? object : partial(object, this.#metaVersion());
   }
   #metaVersion(): string {
@@ -144,11 +144,11 @@ export class WatchView {
   }
   #table(object: KubeObject, hasColumns: boolean): KubeObject {
     // Ages are those of the moment at which the event is sent, not of the request.
-    const now = { ...this.#x, nowMs: this.#x.api.clock.wallMs() };
+    const now = { ...this.#exchange, nowMs: this.#exchange.api.clock.wallMs() };
     return table(now, [object], this.#metaVersion(), { resourceVersion: object.metadata.resourceVersion ?? "" }, hasColumns);
   }
-  #shown({ object, revision }: ShownEvent): KubeObject {
-    const { row, version } = this.#x.found;
+  #decodeForClient({ object, revision }: ShownEvent): KubeObject {
+    const { row, version } = this.#exchange.found;
     // If a webhook converts the kind, the object is in the client's version already.
     const stored = object.object(storedObjects(row).decode);
     const at = revision === object.revision ? stored : { ...stored, metadata: { ...stored.metadata, resourceVersion: String(revision) } };

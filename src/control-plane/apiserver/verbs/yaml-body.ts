@@ -14,13 +14,13 @@ export function parseYamlInTurn(x: Exchange, body: Bytes | string): Soon<ParsedY
   const { clock } = x.api;
   const parsers = PARSERS.get(clock) ?? { ordinary: new RoundRobin(clock), large: new JobQueue(clock, LARGE_YAML_LIMITS) };
   PARSERS.set(clock, parsers);
-  const steps = whileWanted(parseYamlSteps(body), x.work);
+  const steps = untilRequestEnds(parseYamlSteps(body), x.work);
   if (body.length < LARGE_BODY_BYTES) return parsers.ordinary.finish(steps);
   if (parsers.large.isFull) throw tooManyRequests("Too many requests, please try again later.", 1);
   return parsers.large.finish(steps);
 }
 
-function* whileWanted<T>(steps: Steps<T>, work: Exchange["work"]): Steps<T> {
+function* untilRequestEnds<T>(steps: Steps<T>, work: Exchange["work"]): Steps<T> {
   for (;;) {
     work.check();
     const next = steps.next();

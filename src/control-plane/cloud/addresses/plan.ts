@@ -28,23 +28,23 @@ export interface BalancerFacts {
 }
 /** Returns the addresses of the machines that have all ports of the Service open, IPv4 first. */
 export function balancerAddresses(service: Service, { entrances, nodes, slices, api }: BalancerFacts): readonly LoadBalancerIngress[] {
-  const asked = relayedPorts(service);
+  const servicePorts = relayedPorts(service);
   const hasIpv6 = service.spec.clusterIPs?.some(isIpv6) === true;
   const open = entrances.flatMap(({ addresses, report }) => {
     const opened = report.balancers[service.metadata.uid] ?? {};
-    const ports = asked.map((one) => ({ port: opened[portKey(one)] ?? 0, protocol: one.protocol ?? "TCP" }));
+    const ports = servicePorts.map((one) => ({ port: opened[portKey(one)] ?? 0, protocol: one.protocol ?? "TCP" }));
     if (ports.length === 0 || ports.some(({ port }) => port === 0)) return [];
     const ipMode = report.hasFilter ? ("VIP" as const) : ("Proxy" as const);
     return addresses.filter((ip) => hasIpv6 || !isIpv6(ip)).map((ip) => ({ ip, ipMode, ports }));
   });
   // Every node routes these addresses to the Service, so a false report could otherwise cut the nodes off from a master.
-  const takesApi = asked.some(({ port, protocol }) => protocol !== "UDP" && api?.ports?.some((one) => one.port === port));
-  const masters = takesApi ? (api?.endpoints ?? []).flatMap(({ addresses }) => addresses) : [];
+  const usesApiPort = servicePorts.some(({ port, protocol }) => protocol !== "UDP" && api?.ports?.some((one) => one.port === port));
+  const masters = usesApiPort ? (api?.endpoints ?? []).flatMap(({ addresses }) => addresses) : [];
   const all = sortByAddress(open.filter(({ ip }) => !masters.includes(ip)));
   if (service.spec.externalTrafficPolicy !== "Local") return all;
   // Machines without a pod drop the traffic. If there is no pod at all, keep all addresses, because installers wait for one.
-  const near = addressesWithPods(nodes, slices);
-  return all.some(({ ip }) => near.has(ip)) ? all.filter(({ ip }) => near.has(ip)) : all;
+  const withPods = addressesWithPods(nodes, slices);
+  return all.some(({ ip }) => withPods.has(ip)) ? all.filter(({ ip }) => withPods.has(ip)) : all;
 }
 function addressesWithPods(nodes: readonly Node[], slices: readonly EndpointSlice[]): ReadonlySet<string> {
   const ready = slices.flatMap(({ endpoints }) => endpoints ?? []).filter(({ conditions }) => conditions?.ready !== false);
@@ -61,8 +61,8 @@ export function ingressAddresses(ingress: Ingress, nodes: readonly Node[]): read
     if (ip === undefined || open.length === 0) return [];
     return [open[0] === HTTP_PORT ? { ip } : { ip, ports: open.map((port) => ({ port, protocol: "TCP" })) }];
   });
-  const earlier = new Set(nodes.filter((node) => !reportsAddons(node) && isNodeReady(node)).flatMap(addressesOf));
-  return sortByAddress([...(ingress.status?.loadBalancer?.ingress ?? []).filter(({ ip = "" }) => earlier.has(ip)), ...reported]);
+  const legacyAddresses = new Set(nodes.filter((node) => !reportsAddons(node) && isNodeReady(node)).flatMap(addressesOf));
+  return sortByAddress([...(ingress.status?.loadBalancer?.ingress ?? []).filter(({ ip = "" }) => legacyAddresses.has(ip)), ...reported]);
 }
 
 const isIpv6 = (ip: string): boolean => ip.includes(":");

@@ -23,7 +23,7 @@ export const balancerAddressRow: ControllerRow = {
   account: "service-controller",
   workers: WORKERS,
   reads: [RESOURCES.services, RESOURCES.nodes, RESOURCES.endpointSlices],
-  create: followBalancers,
+  create: createBalancerController,
 };
 /** Writes the addresses of live nodes into the status of Ingresses of the class `trimast`. */
 export const ingressAddressRow: ControllerRow = {
@@ -31,19 +31,19 @@ export const ingressAddressRow: ControllerRow = {
   account: "trimast-ingress",
   workers: WORKERS,
   reads: [RESOURCES.ingresses, RESOURCES.nodes],
-  create: followIngresses,
+  create: createIngressController,
 };
 
 /** Enqueues `keys` when a node is added or removed, dies, or reports other ports. */
 export function watchingAddons(nodes: Informer<Node>, keys: () => Iterable<string>): Watch {
-  const factsOf = (node: Node): string => `${isBackend(node)} ${addonFacts(node)}`;
+  const fingerprintOf = (node: Node): string => `${isBackend(node)} ${addonFacts(node)}`;
   return watching(nodes, (node, { kind, old = node }) => {
-    const isChanged = kind === "update" ? factsOf(old) !== factsOf(node) : reportsAddons(node);
+    const isChanged = kind === "update" ? fingerprintOf(old) !== fingerprintOf(node) : reportsAddons(node);
     return isChanged ? keys() : undefined;
   });
 }
 
-function followBalancers({ client, informers, clock, events }: ControllerContext): RunningController {
+function createBalancerController({ client, informers, clock, events }: ControllerContext): RunningController {
   const services = informers.of<Service>(RESOURCES.services);
   const nodes = informers.of<Node>(RESOURCES.nodes);
   const slices = informers.of<EndpointSlice>(RESOURCES.endpointSlices);
@@ -75,14 +75,14 @@ function followBalancers({ client, informers, clock, events }: ControllerContext
       if (status === undefined) return undefined;
       const { name, namespace, resourceVersion } = service.metadata;
       const writes = client.resource<Service>(RESOURCES.services, namespace).unread;
-      await writes.patch(name, "merge", { metadata: { resourceVersion }, status }, { subresource: "status" }).catch(unlessGone);
+      await writes.patch(name, "merge", { metadata: { resourceVersion }, status }, { subresource: "status" }).catch(ignoreNotFound);
       if (addresses.length > 0) events.event(service, "Normal", "EnsuredLoadBalancer", "Ensured load balancer");
       return undefined;
     },
   };
 }
 
-function followIngresses({ client, informers }: ControllerContext): RunningController {
+function createIngressController({ client, informers }: ControllerContext): RunningController {
   const ingresses = informers.of<Ingress>(RESOURCES.ingresses);
   const nodes = informers.of<Node>(RESOURCES.nodes);
   return {
@@ -99,11 +99,11 @@ function followIngresses({ client, informers }: ControllerContext): RunningContr
       const { name, namespace, resourceVersion } = ingress.metadata;
       const patch = { metadata: { resourceVersion }, status: { loadBalancer: { ingress: addresses } } };
       const writes = client.resource<Ingress>(RESOURCES.ingresses, namespace).unread;
-      await writes.patch(name, "merge", patch, { subresource: "status" }).catch(unlessGone);
+      await writes.patch(name, "merge", patch, { subresource: "status" }).catch(ignoreNotFound);
       return undefined;
     },
   };
 }
-function unlessGone(error: unknown): void {
+function ignoreNotFound(error: unknown): void {
   if (!isNotFound(error)) throw error;
 }

@@ -6,43 +6,43 @@ import { relayedPorts } from "../balancing/index.js";
 
 const CONNECTIONS_MAX = 4_096;
 
-/** The ports of one Service on this machine. */
+/** The listeners that this machine has open for one LoadBalancer Service. */
 export interface Balancer {
   /** Maps each `portKey` to the port that is open for it. */
   readonly ports: Readonly<Record<string, number>>;
   close(): void;
 }
 
-/** Opens all ports or none. */
+/** Opens the Service's ports on this machine. If one fails, the others are closed again. */
 export async function openBalancer(network: NodeNetwork, service: Service): Promise<Balancer> {
   const listeners = new Map<string, Listener>();
   const close = (): void => {
     for (const listener of listeners.values()) listener.close();
   };
-  for (const one of relayedPorts(service)) {
-    const listener = await openPort(network, service, one).catch((error: NodeJS.ErrnoException) => error);
+  for (const servicePort of relayedPorts(service)) {
+    const listener = await openPort(network, service, servicePort).catch((error: NodeJS.ErrnoException) => error);
     if (!(listener instanceof Error)) {
-      listeners.set(portKey(one), listener);
+      listeners.set(portKey(servicePort), listener);
       continue;
     }
     close();
-    // One that stands for a port below 1024 is named by the message.
-    const usedPort = listener.syscall === "listen" ? "something else uses it" : listener.message;
-    const why = listener.code === "EADDRINUSE" ? `${usedPort}; free it, or give the service another port` : listener.message;
-    throw new Error(`port ${one.port} of this machine cannot be opened: ${why}`);
+    // If a substitute for a privileged port (below 1024) is in use, the original message is kept because it names that port.
+    const inUseReason = listener.syscall === "listen" ? "something else uses it" : listener.message;
+    const reason = listener.code === "EADDRINUSE" ? `${inUseReason}; free it, or give the service another port` : listener.message;
+    throw new Error(`port ${servicePort.port} of this machine cannot be opened: ${reason}`);
   }
   return { ports: Object.fromEntries([...listeners].map(([key, { port }]) => [key, port])), close };
 }
 
 async function openPort(network: NodeNetwork, { spec }: Service, { port, protocol }: ServicePort): Promise<Listener> {
-  const [at, to] = [
+  const [listenAddress, serviceAddress] = [
     { address: "0.0.0.0", port },
     { address: spec.clusterIP ?? "", port },
   ];
-  const isAllowed = clientsOf(spec.loadBalancerSourceRanges ?? []);
-  if (protocol === "UDP") return openDatagramPort(network, at, (client) => (isAllowed(client) ? to : undefined));
-  const relay = relayTo(() => network.connect(to), { connectionsMax: CONNECTIONS_MAX });
-  const listener = await listenOnMachine(network, at, (socket) => {
+  const isAllowed = sourceRangeFilter(spec.loadBalancerSourceRanges ?? []);
+  if (protocol === "UDP") return openDatagramPort(network, listenAddress, (client) => (isAllowed(client) ? serviceAddress : undefined));
+  const relay = relayTo(() => network.connect(serviceAddress), { connectionsMax: CONNECTIONS_MAX });
+  const listener = await listenOnMachine(network, listenAddress, (socket) => {
     if (isAllowed(socket.remoteAddress ?? "")) relay.accept(socket);
     else socket.destroy();
   });
@@ -53,8 +53,8 @@ async function openPort(network: NodeNetwork, { spec }: Service, { port, protoco
   return { port: listener.port, close };
 }
 
-/** Without ranges every source is allowed. */
-function clientsOf(ranges: readonly string[]): (address: string) => boolean {
+/** Returns a predicate for `loadBalancerSourceRanges`. An empty list allows every source address. */
+function sourceRangeFilter(ranges: readonly string[]): (address: string) => boolean {
   if (ranges.length === 0) return () => true;
   const list = new BlockList();
   for (const range of ranges) {

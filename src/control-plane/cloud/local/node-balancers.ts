@@ -18,9 +18,9 @@ export interface NodeBalancersOptions {
   readonly address: string;
   report(balancers: PortReport["balancers"]): void;
 }
-const GATHER_MS = 30;
-/** A port that another program has may become free: it is tried again after this time. */
-const AGAIN_MS = 10_000;
+const DEBOUNCE_MS = 30;
+/** A port that is in use is retried after this time, because the other program may release it. */
+const RETRY_MS = 10_000;
 /** Ports are limited because their report must fit into a Node's annotations, which hold 256 KiB. */
 const PORTS_MAX = 2_000;
 
@@ -29,7 +29,7 @@ export class NodeBalancers {
   readonly #options: NodeBalancersOptions;
   readonly #task: DelayedTask;
   /** Holds the open balancers by Service UID. */
-  readonly #open = new Map<string, { readonly facts: string; readonly balancer: Balancer }>();
+  readonly #open = new Map<string, { readonly fingerprint: string; readonly balancer: Balancer }>();
   /** Records why a Service has no ports on this machine, so that each reason is reported only once. */
   #problems = new Map<string, string>();
   readonly #stopListening: (() => void)[] = [];
@@ -38,16 +38,16 @@ export class NodeBalancers {
   constructor(options: NodeBalancersOptions) {
     this.#options = options;
     const failed = ({ message }: Error): void => options.log.warn("cannot open the ports of load balancers", { why: message });
-    this.#task = new DelayedTask({ clock: options.clock, failed, againMs: AGAIN_MS, run: () => this.#apply() });
+    this.#task = new DelayedTask({ clock: options.clock, failed, againMs: RETRY_MS, run: () => this.#reconcile() });
   }
   /** Resolves when the ports of all current Services are open or have failed to open. */
   async start(): Promise<void> {
-    await this.#apply();
+    await this.#reconcile();
     if (this.#isClosed) return;
     const { informers, nodeName } = this.#options;
-    const changed = (): void => this.#task.after(GATHER_MS);
+    const changed = (): void => this.#task.after(DEBOUNCE_MS);
     const nodeChanged = (old: Node, now: Node): void => {
-      if (now.metadata.name === nodeName && takesClients(old) !== takesClients(now)) changed();
+      if (now.metadata.name === nodeName && servesLoadBalancers(old) !== servesLoadBalancers(now)) changed();
     };
     this.#stopListening.push(
       informers.of<Service>(RESOURCES.services).addHandlers({ add: changed, update: changed, delete: changed }),
@@ -62,11 +62,11 @@ export class NodeBalancers {
     for (const { balancer } of this.#open.values()) balancer.close();
   }
 
-  async #apply(): Promise<boolean> {
+  async #reconcile(): Promise<boolean> {
     const services = this.#services();
-    const wanted = new Map(services.map((service) => [service.metadata.uid, factsOf(service)]));
-    for (const [uid, { facts, balancer }] of this.#open) {
-      if (wanted.get(uid) === facts) continue;
+    const desired = new Map(services.map((service) => [service.metadata.uid, fingerprintOf(service)]));
+    for (const [uid, { fingerprint, balancer }] of this.#open) {
+      if (desired.get(uid) === fingerprint) continue;
       balancer.close();
       this.#open.delete(uid);
     }
@@ -90,7 +90,7 @@ export class NodeBalancers {
   #services(): readonly Service[] {
     const { informers, nodeName, address } = this.#options;
     const node = informers.of<Node>(RESOURCES.nodes).lister.get(nodeName);
-    if (node === undefined || !takesClients(node)) return [];
+    if (node === undefined || !servesLoadBalancers(node)) return [];
     const isHere = ({ status }: Service): number => Number(status?.loadBalancer?.ingress?.some(({ ip }) => ip === address) ?? false);
     const services = informers.of<Service>(RESOURCES.services).lister.list().filter(wantsBalancer);
     return services.filter((service) => relayedPorts(service).length > 0).sort((a, b) => isHere(b) - isHere(a) || byAge(a, b));
@@ -100,14 +100,14 @@ export class NodeBalancers {
     if (used + relayedPorts(service).length > PORTS_MAX) throw new Error(`a node opens at most ${PORTS_MAX} ports for load balancers`);
     const balancer = await openBalancer(this.#options.network, service);
     if (this.#isClosed) balancer.close();
-    else this.#open.set(service.metadata.uid, { facts: factsOf(service), balancer });
+    else this.#open.set(service.metadata.uid, { fingerprint: fingerprintOf(service), balancer });
   }
   #recordProblem(service: Service, why: string): void {
     const { events, nodeName } = this.#options;
-    const about = referenceTo({ ...service, apiVersion: "v1", kind: "Service" });
-    events.event(about, "Warning", "SyncLoadBalancerFailed", `Error syncing load balancer on node ${nodeName}: ${why}`);
+    const reference = referenceTo({ ...service, apiVersion: "v1", kind: "Service" });
+    events.event(reference, "Warning", "SyncLoadBalancerFailed", `Error syncing load balancer on node ${nodeName}: ${why}`);
   }
 }
-const takesClients = (node: Node): boolean => isBackend(node) && !isSwitchedOff(node, "load-balancer");
+const servesLoadBalancers = (node: Node): boolean => isBackend(node) && !isSwitchedOff(node, "load-balancer");
 /** Serializes all fields that a Service's listeners depend on. */
-const factsOf = ({ spec }: Service): string => JSON.stringify([spec.ports, spec.clusterIP, spec.loadBalancerSourceRanges]);
+const fingerprintOf = ({ spec }: Service): string => JSON.stringify([spec.ports, spec.clusterIP, spec.loadBalancerSourceRanges]);

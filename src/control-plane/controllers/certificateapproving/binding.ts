@@ -59,7 +59,7 @@ export function judgeClaim({ node, keyHash, by, currentKey }: Claim, binding: No
 }
 const deny = (why: string): Verdict => ({ kind: "deny", why });
 
-const unlessMissing = (error: unknown): Promise<undefined> => (isNotFound(error) ? Promise.resolve(undefined) : Promise.reject(error));
+const ignoreNotFound = (error: unknown): Promise<undefined> => (isNotFound(error) ? Promise.resolve(undefined) : Promise.reject(error));
 /** Returns false for a Node that an administrator created before its kubelet started. */
 const hasReported = (node: Node | undefined): boolean => Boolean(node?.status?.nodeInfo?.kubeletVersion || node?.status?.addresses?.length);
 
@@ -68,8 +68,8 @@ export async function bindName(client: RestClient, claim: Claim, { masters, root
   const { node } = claim;
   if (!canBind(node)) return deny("a node's name is a lower-case DNS name of at most 240 characters");
   const bindings = client.resource<ConfigMap>(RESOURCES.configMaps, NODE_BINDINGS.namespace);
-  const existing = await bindings.get(bindingName(node)).catch(unlessMissing);
-  const registered = await client.resource<Node>(RESOURCES.nodes).get(node).catch(unlessMissing);
+  const existing = await bindings.get(bindingName(node)).catch(ignoreNotFound);
+  const registered = await client.resource<Node>(RESOURCES.nodes).get(node).catch(ignoreNotFound);
   const isInUse = masters?.().nodes.includes(node) || hasReported(registered);
   const state = isInUse ? "in use" : registered === undefined ? "no node" : "prepared";
   const verdict = judgeClaim(claim, readBinding(existing), { state, isCaRotating: certificatePems(rootCa).length > 1 });

@@ -10,12 +10,12 @@ type Owner = ApiObject & { readonly spec: { readonly template: PodTemplateSpec }
  * cache would create the same pods again.
  */
 export class Takeover {
-  readonly #x: ControllerContext;
+  readonly #context: ControllerContext;
   readonly #resource: Resource;
   readonly #beganWallMs: number;
   readonly #endMs: number;
   constructor(context: ControllerContext, ownerResource: Resource) {
-    this.#x = context;
+    this.#context = context;
     this.#resource = ownerResource;
     this.#beganWallMs = context.clock.wallMs();
     this.#endMs = context.clock.monotonicMs() + TAKEOVER_MS;
@@ -26,7 +26,7 @@ export class Takeover {
    * not see.
    */
   async confirm(owner: Owner, seen: readonly Pod[]): Promise<void> {
-    const { client, clock } = this.#x;
+    const { client, clock } = this.#context;
     const { namespace, name, uid, resourceVersion, creationTimestamp } = owner.metadata;
     if (clock.monotonicMs() > this.#endMs || Date.parse(creationTimestamp) > this.#beganWallMs) return;
     const labels = Object.entries(owner.spec.template.metadata?.labels ?? {});

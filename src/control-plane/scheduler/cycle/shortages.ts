@@ -33,15 +33,15 @@ export function shortagesOf(pod: PodInfo, node: NodeInfo, reasons: readonly stri
   });
 }
 
-function shortageOf(reason: string, resource: string, [wanted, used, most]: readonly [number, number, number]): Shortage {
-  const left = Math.max(0, most - used);
+function shortageOf(reason: string, resource: string, [requested, used, capacity]: readonly [number, number, number]): Shortage {
+  const left = Math.max(0, capacity - used);
   const isBytes = resource === "memory" || resource === "ephemeral-storage" || resource.startsWith("hugepages-");
   const format = (amount: number): string =>
     formatQuantity(quantityOf(amount, resource === "cpu" ? -3 : 0, isBytes && amount % 1_024 === 0 ? "BinarySI" : "DecimalSI"));
-  const [asked, free, allocatable] = [format(wanted), format(left), format(most)];
-  const text = `asks for ${asked}, has ${most === 0 ? "none" : `${free} free of ${allocatable}`}`;
-  const missing = format(wanted + used - most);
-  return { reason, resource, asked, free, missing, allocatable, share: left / wanted, exceedsNode: wanted > most, text };
+  const [asked, free, allocatable] = [format(requested), format(left), format(capacity)];
+  const text = `asks for ${asked}, has ${capacity === 0 ? "none" : `${free} free of ${allocatable}`}`;
+  const missing = format(requested + used - capacity);
+  return { reason, resource, asked, free, missing, allocatable, share: left / requested, exceedsNode: requested > capacity, text };
 }
 
 function amountOf({ milliCpu, memory, ephemeralStorage, others }: Amounts, resource: string): number {

@@ -16,9 +16,9 @@ const PROOF_BYTES = TIME_BYTES + 32;
 /** An HTTP/2 frame of an unassigned type on stream 0, which earlier releases ignore. It ends the dialler's first write. */
 const FRAME_HEAD = Buffer.from([0, 0, PROOF_BYTES, 0xf7, 0, 0, 0, 0, 0]);
 
-const endOf = (address = "", port = 0): string => `${address.replace("::ffff:", "")} ${port}`;
-const localEnd = (socket: Socket): string => endOf(socket.localAddress, socket.localPort);
-const remoteEnd = (socket: Socket): string => endOf(socket.remoteAddress, socket.remotePort);
+const formatEndpoint = (address = "", port = 0): string => `${address.replace("::ffff:", "")} ${port}`;
+const localEnd = (socket: Socket): string => formatEndpoint(socket.localAddress, socket.localPort);
+const remoteEnd = (socket: Socket): string => formatEndpoint(socket.remoteAddress, socket.remotePort);
 
 /** Addresses and monotonic times are comparable only within the same namespaces. Older kernels have no time namespaces. */
 const namespaces = (): readonly string[] =>
@@ -45,14 +45,14 @@ export function connectWithProof(options: NetConnectOpts): Socket {
   });
 }
 
-function hasProof(socket: Socket, first: Buffer, boundNs: bigint): boolean {
-  const at = first.indexOf(FRAME_HEAD);
+function hasProof(socket: Socket, firstChunk: Buffer, boundNs: bigint): boolean {
+  const at = firstChunk.indexOf(FRAME_HEAD);
   const end = at + FRAME_HEAD.length + PROOF_BYTES;
-  if (at < 0 || end > first.length) return false;
-  const dialledNs = first.readBigUInt64BE(at + FRAME_HEAD.length);
+  if (at < 0 || end > firstChunk.length) return false;
+  const dialledNs = firstChunk.readBigUInt64BE(at + FRAME_HEAD.length);
   if (dialledNs <= boundNs || dialledNs > process.hrtime.bigint()) return false;
   const expected = proofFrame(remoteEnd(socket), localEnd(socket), dialledNs);
-  return expected !== undefined && timingSafeEqual(expected, first.subarray(at, end));
+  return expected !== undefined && timingSafeEqual(expected, firstChunk.subarray(at, end));
 }
 
 /** Admits a connection by its proof, or else as `admit` decides. Call it after the port is bound. The socket keeps what it has received. */
@@ -71,10 +71,10 @@ export function admitByProof(admit: AdmitSocket): AdmitSocket {
         isLookedUp = true;
       };
       const peek = (): void => {
-        const first = socket.read() as Buffer | null;
-        if (first === null) return decide("the connection is gone");
-        socket.unshift(first);
-        if (hasProof(socket, first, boundNs)) decide(undefined);
+        const firstChunk = socket.read() as Buffer | null;
+        if (firstChunk === null) return decide("the connection is gone");
+        socket.unshift(firstChunk);
+        if (hasProof(socket, firstChunk, boundNs)) decide(undefined);
         else lookUp();
       };
       const timer = setTimeout(lookUp, PROOF_WAIT_MS).unref();

@@ -74,19 +74,19 @@ function isExcepted(host: string, port: number, list: string): boolean {
       if (entry === "" || entry === "*") return entry === "*";
       const range = parseCidr(entry);
       if (range !== undefined) return ip !== undefined && contains(range, ip);
-      const { name, only } = placeOf(entry);
-      if (only !== undefined && Number(only) !== port) return false;
-      const wanted = name.startsWith("*") ? name.slice(1) : name;
-      return wanted.startsWith(".") ? host.endsWith(wanted) : host === wanted || (ip === undefined && host.endsWith(`.${wanted}`));
+      const { name, entryPort } = splitHostPort(entry);
+      if (entryPort !== undefined && Number(entryPort) !== port) return false;
+      const pattern = name.startsWith("*") ? name.slice(1) : name;
+      return pattern.startsWith(".") ? host.endsWith(pattern) : host === pattern || (ip === undefined && host.endsWith(`.${pattern}`));
     });
 }
 
 /** `host`, `host:port`, `[address]:port`, or an address with colons of its own. */
-function placeOf(entry: string): { readonly name: string; readonly only?: string | undefined } {
+function splitHostPort(entry: string): { readonly name: string; readonly entryPort?: string | undefined } {
   if (entry.startsWith("[")) {
     const end = entry.indexOf("]");
-    return { name: entry.slice(1, end), only: entry.slice(end + 2) || undefined };
+    return { name: entry.slice(1, end), entryPort: entry.slice(end + 2) || undefined };
   }
-  const [name = "", only, ...more] = entry.split(":");
-  return more.length > 0 ? { name: entry } : { name, only };
+  const [name = "", entryPort, ...more] = entry.split(":");
+  return more.length > 0 ? { name: entry } : { name, entryPort };
 }

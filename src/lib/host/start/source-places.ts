@@ -3,7 +3,7 @@ import { SourceMap } from "node:module";
 import { join } from "node:path";
 
 /** Matches a bundle's file name, line and column at the end of a stack frame. The folder before it is removed separately. */
-const PLACE = /([\w-]{1,100}-[0-9A-Z]{8}\.js):(\d{1,7}):(\d{1,5})/y;
+const BUNDLE_POSITION = /([\w-]{1,100}-[0-9A-Z]{8}\.js):(\d{1,7}):(\d{1,5})/y;
 
 /** A decoded map takes megabytes, so it may be collected between two errors. */
 const maps = new Map<string, WeakRef<SourceMap>>();
@@ -14,7 +14,7 @@ function mapOf(file: string): SourceMap {
   return map;
 }
 
-function sourcePlaceOf(folder: string, [, part = "", line, column]: RegExpExecArray): string | undefined {
+function sourcePositionOf(folder: string, [, part = "", line, column]: RegExpExecArray): string | undefined {
   try {
     const entry = mapOf(join(folder, part)).findEntry(Number(line) - 1, Number(column) - 1);
     if (!("originalSource" in entry)) return undefined;
@@ -31,10 +31,10 @@ export function withSourcePlaces(text: string, folder: string = import.meta.dirn
   if (!text.includes(prefix)) return text;
   const [first, ...frames] = text.split(prefix);
   const mapped = frames.map((frame) => {
-    PLACE.lastIndex = 0;
-    const match = PLACE.exec(frame);
-    const place = match === null ? undefined : sourcePlaceOf(folder, match);
-    return place === undefined ? prefix + frame : place + frame.slice(match?.[0].length);
+    BUNDLE_POSITION.lastIndex = 0;
+    const match = BUNDLE_POSITION.exec(frame);
+    const position = match === null ? undefined : sourcePositionOf(folder, match);
+    return position === undefined ? prefix + frame : position + frame.slice(match?.[0].length);
   });
   return first + mapped.join("");
 }

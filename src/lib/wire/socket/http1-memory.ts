@@ -5,22 +5,22 @@ import { ParserSlots, scrubLastParser } from "./http1-parser.js";
 import { COUNTED_BYTES_MIN, ITEM_OVERHEAD_BYTES, PARSER_BYTES_MAX, REQUEST_OVERHEAD_BYTES, TRAILER_BYTES_MAX } from "./limits.js";
 import { type Holder, type SharedMemory, UNCOUNTED } from "./memory.js";
 
-/** A connection that has sent less cannot have left much in its parser. */
+/** The parser is cleared only if the client sent at least this much. Less input cannot leave much memory in it. */
 const SCRUBBED_BYTES_MIN = 1024;
 
 /** Tracks the memory of an HTTP/1.1 connection: request heads, bodies that are being read or not sent yet, and its socket's write buffer. */
-class Http1Holder implements Holder {
+class Http1MemoryAccount implements Holder {
   readonly memory: SharedMemory;
   readonly #socket: Socket;
   readonly #slots = new ParserSlots();
-  notedBytes = UNCOUNTED;
-  /** The buffers of the protocol after an upgrade. */
+  lastReportedBytes = UNCOUNTED;
+  /** The protocol (such as WebSocket) that took over after an upgrade. Its buffers are charged too. */
   upgraded: { readonly heldBytes: number } | undefined;
   #requestBytes = 0;
   #upgradeBytes = 0;
   #bodyBytes = 0;
-  /** The bytes received since the last head, excluding bodies of a known length. */
-  #arrivingBytes = 0;
+  /** The bytes of an incomplete request head or of possible trailers: all input since the last head, except bodies of a known length. */
+  #partialHeadBytes = 0;
   #lastChunkBytes = 0;
   /** The last request whose head was complete, until it has ended. */
   #request: IncomingMessage | undefined;
@@ -29,138 +29,139 @@ class Http1Holder implements Holder {
     this.#socket = socket;
     this.memory = memory;
   }
-  get keptBytes(): number {
-    return this.#requestBytes + this.#upgradeBytes + this.#arrivingBytes;
+  get requestStateBytes(): number {
+    return this.#requestBytes + this.#upgradeBytes + this.#partialHeadBytes;
   }
   /** The socket's write buffer is mostly part of a body that is already counted, so only the larger of the two is charged. */
   get heldBytes(): number {
     const buffered = Math.max(this.#bodyBytes, this.#socket.writableLength) + (this.upgraded?.heldBytes ?? 0);
-    return this.keptBytes + buffered;
+    return this.requestStateBytes + buffered;
   }
   get sentBytes(): number {
     return this.#socket.bytesWritten;
   }
   readonly countChunk = ({ length }: Buffer): void => {
     const request = this.#request;
-    if (request?.complete !== false) this.#arrivingBytes += length;
-    else if (isChunked(request)) this.#arrivingBytes = Math.min(this.#arrivingBytes + length, TRAILER_BYTES_MAX);
+    if (request?.complete !== false) this.#partialHeadBytes += length;
+    else if (isChunked(request)) this.#partialHeadBytes = Math.min(this.#partialHeadBytes + length, TRAILER_BYTES_MAX);
     this.#lastChunkBytes = length;
-    if (this.#arrivingBytes >= COUNTED_BYTES_MIN) this.memory.note(this);
+    if (this.#partialHeadBytes >= COUNTED_BYTES_MIN) this.memory.note(this);
   };
   readonly scrubParser = (): void => {
     if (this.#socket.bytesRead >= SCRUBBED_BYTES_MIN) scrubLastParser();
   };
 
   beginRequest(request: IncomingMessage, response: ServerResponse): void {
-    const bytes = this.#endHead(request);
+    const bytes = this.#finishHead(request);
     this.#request = request;
-    this.keep(bytes);
+    this.chargeRequestState(bytes);
     // The parser's memory stays charged until the connection is closed.
     if (this.#slots.bytes > PARSER_BYTES_MAX) {
       response.shouldKeepAlive = false;
       return;
     }
-    const end = (): void => {
+    const releaseRequest = (): void => {
       if (request.rawTrailers.length > 0) return this.#socket.destroySoon();
-      if (this.#request === request && isChunked(request)) this.#arrivingBytes = 0;
+      if (this.#request === request && isChunked(request)) this.#partialHeadBytes = 0;
       if (this.#request === request) this.#request = undefined;
-      this.keep(-bytes);
+      this.chargeRequestState(-bytes);
     };
     // The request's body may still be arriving after the response has ended.
-    response.on("close", () => (request.complete ? end() : request.once("end", end)));
+    response.on("close", () => (request.complete ? releaseRequest() : request.once("end", releaseRequest)));
   }
   beginUpgrade(request: IncomingMessage): void {
-    this.#upgradeBytes = this.#endHead(request);
+    this.#upgradeBytes = this.#finishHead(request);
     this.memory.note(this);
   }
   /** Returns the memory to charge for the request. */
-  #endHead({ url = "", rawHeaders }: IncomingMessage): number {
+  #finishHead({ url = "", rawHeaders }: IncomingMessage): number {
     let textBytes = url.length;
     for (const text of rawHeaders) textBytes += text.length;
-    // Node drops lines beyond its limit, and answers some requests without an event. The last chunk may have a body.
-    const bytes = Math.max(textBytes, this.#arrivingBytes - this.#lastChunkBytes);
+    // `rawHeaders` can be too small: Node drops excess lines, and answers some requests without an event. So use the received bytes if they
+    // are more, except for the last chunk, which may contain a body.
+    const bytes = Math.max(textBytes, this.#partialHeadBytes - this.#lastChunkBytes);
     const lines = rawHeaders.length / 2;
     this.#slots.note(lines, bytes);
-    this.#arrivingBytes = 0;
+    this.#partialHeadBytes = 0;
     // The head is stored twice: in the parser, and as strings.
     return 2 * bytes + lines * ITEM_OVERHEAD_BYTES + REQUEST_OVERHEAD_BYTES;
   }
-  keep(bytes: number): void {
+  chargeRequestState(bytes: number): void {
     this.#requestBytes += bytes;
     this.memory.note(this);
   }
-  holdUntilClosed(message: IncomingMessage | ServerResponse, bytes: number): void {
-    message.once("close", () => this.#hold(-bytes));
-    this.#hold(bytes);
+  chargeBodyUntilClosed(message: IncomingMessage | ServerResponse, bytes: number): void {
+    message.once("close", () => this.#chargeBody(-bytes));
+    this.#chargeBody(bytes);
   }
-  #hold(bytes: number): void {
+  #chargeBody(bytes: number): void {
     this.#bodyBytes += bytes;
     this.memory.note(this);
   }
-  letGo(): void {
+  disconnect(): void {
     this.#socket.destroy();
   }
 }
-const HOLDERS = new WeakMap<Duplex, Http1Holder>();
+const ACCOUNTS = new WeakMap<Duplex, Http1MemoryAccount>();
 const isChunked = ({ headers }: IncomingMessage): boolean => headers["transfer-encoding"] !== undefined;
 
 /** Starts charging the connection to `memory`. The functions below do nothing for sockets that are not registered here. */
 export function countHttp1(socket: Socket, memory: SharedMemory): void {
   if (socket.destroyed) return;
-  const holder = new Http1Holder(socket, memory);
-  HOLDERS.set(socket, holder);
-  memory.add(holder);
-  socket.on("close", () => memory.forget(holder));
+  const account = new Http1MemoryAccount(socket, memory);
+  ACCOUNTS.set(socket, account);
+  memory.add(account);
+  socket.on("close", () => memory.forget(account));
 }
 
 /** Counts the heads of a server's requests, from their first byte until nothing refers to them. Call it after adding the server's listeners. */
 export function countRequests(server: Server): void {
   server.on("connection", (socket: Duplex) => {
-    const holder = HOLDERS.get(socket);
+    const account = ACCOUNTS.get(socket);
     // Chunks are counted before Node parses them, and the parser is scrubbed after Node has released it.
-    if (holder !== undefined) socket.prependListener("data", holder.countChunk).on("close", holder.scrubParser);
+    if (account !== undefined) socket.prependListener("data", account.countChunk).on("close", account.scrubParser);
   });
-  server.prependListener("request", (request, response) => HOLDERS.get(request.socket)?.beginRequest(request, response));
+  server.prependListener("request", (request, response) => ACCOUNTS.get(request.socket)?.beginRequest(request, response));
   // Without a listener, Node serves an upgrade as an ordinary request.
   if (server.listenerCount("upgrade") === 0) return;
   server.prependListener("upgrade", (request, socket) => {
-    const holder = HOLDERS.get(socket);
-    if (holder === undefined) return;
-    socket.off("data", holder.countChunk).off("close", holder.scrubParser);
-    holder.scrubParser();
-    holder.beginUpgrade(request);
+    const account = ACCOUNTS.get(socket);
+    if (account === undefined) return;
+    socket.off("data", account.countChunk).off("close", account.scrubParser);
+    account.scrubParser();
+    account.beginUpgrade(request);
   });
 }
 
 /** Counts the buffers of the protocol that a connection was upgraded to. */
 export function countUpgraded(socket: Duplex, protocol: { readonly heldBytes: number }): void {
-  const holder = HOLDERS.get(socket);
-  if (holder !== undefined) holder.upgraded = protocol;
+  const account = ACCOUNTS.get(socket);
+  if (account !== undefined) account.upgraded = protocol;
 }
 /** Adjusts the memory that is charged for a request's state other than buffers, such as watchers. `bytes` may be negative. */
-export const keepFor = (socket: Duplex, bytes: number): void => HOLDERS.get(socket)?.keep(bytes);
+export const keepFor = (socket: Duplex, bytes: number): void => ACCOUNTS.get(socket)?.chargeRequestState(bytes);
 
 /** Call it when a write has returned false, or the buffers of an upgraded connection have grown. */
 export function noteUnsent(socket: Duplex): void {
-  const holder = HOLDERS.get(socket);
-  holder?.memory.note(holder);
+  const account = ACCOUNTS.get(socket);
+  account?.memory.note(account);
 }
 
 /** Counts bytes until the response has been sent. */
 export function holdUntilSent(response: ServerResponse, bytes: number): void {
-  if (bytes >= COUNTED_BYTES_MIN) HOLDERS.get(response.req.socket)?.holdUntilClosed(response, bytes);
+  if (bytes >= COUNTED_BYTES_MIN) ACCOUNTS.get(response.req.socket)?.chargeBodyUntilClosed(response, bytes);
 }
 
 /** Calls `read` when there is room for the request's body, which is counted from then on. Meanwhile TCP holds the client back. */
 export function whenRoomForBody(response: ServerResponse, bytesMax: number, read: () => void): void {
   const request = response.req;
-  const isUnknown = isChunked(request) && !request.complete;
-  const bytes = isUnknown ? bytesMax : Math.min(Number(request.headers["content-length"] ?? request.readableLength), bytesMax);
-  const holder = bytes < COUNTED_BYTES_MIN ? undefined : HOLDERS.get(request.socket);
-  if (holder === undefined) return read();
-  holder.memory.whenRoom(bytes, () => {
+  const isLengthUnknown = isChunked(request) && !request.complete;
+  const bytes = isLengthUnknown ? bytesMax : Math.min(Number(request.headers["content-length"] ?? request.readableLength), bytesMax);
+  const account = bytes < COUNTED_BYTES_MIN ? undefined : ACCOUNTS.get(request.socket);
+  if (account === undefined) return read();
+  account.memory.whenRoom(bytes, () => {
     // A chunked body is charged at the maximum size only while it arrives: most are small, and a watch's response lasts for hours.
-    if (!response.writableEnded) holder.holdUntilClosed(isUnknown ? request : response, bytes);
+    if (!response.writableEnded) account.chargeBodyUntilClosed(isLengthUnknown ? request : response, bytes);
     read();
   });
 }

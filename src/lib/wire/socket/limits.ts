@@ -2,7 +2,7 @@
 export const HANDSHAKE_TIMEOUT_MS = 10_000;
 /** Time for the peer to read our last frame and close. */
 export const LINGER_MS = 2_000;
-/** The same for a WebSocket, whose last messages may still be on their way. */
+/** Time for a WebSocket peer to read our last messages and close. */
 export const WEBSOCKET_LINGER_MS = 5_000;
 /** Memory limit for all connections of a process together. It covers incomplete requests and unsent responses. */
 export const CONNECTIONS_BYTES_MAX = 512 * 1024 * 1024;

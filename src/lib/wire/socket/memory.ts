@@ -5,13 +5,13 @@ import type { ThreadTotals } from "./thread-totals.js";
 export interface Holder {
   readonly heldBytes: number;
   /** The part of `heldBytes` that stays while requests are open, however fast the client reads: heads and watchers. */
-  readonly keptBytes?: number;
+  readonly requestStateBytes?: number;
   /** Shows progress, for a holder whose `heldBytes` stay the same while its client reads. */
   readonly sentBytes?: number;
   /** Its size at the last `note`, or UNCOUNTED. Stored in the holder, because a map would be written with every request. */
-  notedBytes: number;
+  lastReportedBytes: number;
   /** Closes the connection with a reason that the client can read. */
-  letGo(): void;
+  disconnect(): void;
 }
 
 /** For a holder that is not registered (yet, or any more). */
@@ -45,7 +45,7 @@ export class SharedMemory {
     return this.#total;
   }
 
-  /** The total, less the `keptBytes` that the last `recount` found. */
+  /** The total, less the `requestStateBytes` that the last `recount` found. */
   get buffered(): number {
     return this.#total - this.#kept;
   }
@@ -86,24 +86,24 @@ export class SharedMemory {
   }
 
   add(holder: Holder): void {
-    holder.notedBytes = 0;
+    holder.lastReportedBytes = 0;
     this.#holders.add(holder);
   }
 
   /** Called when a connection has received or written something. */
   note(holder: Holder): void {
     const now = holder.heldBytes;
-    if (now === holder.notedBytes || holder.notedBytes === UNCOUNTED) return;
-    this.#count(now - holder.notedBytes);
-    holder.notedBytes = now;
+    if (now === holder.lastReportedBytes || holder.lastReportedBytes === UNCOUNTED) return;
+    this.#count(now - holder.lastReportedBytes);
+    holder.lastReportedBytes = now;
     if (this.#isOver) this.#cutLargest();
     this.#watch();
   }
 
   forget(holder: Holder): void {
     if (!this.#holders.delete(holder)) return;
-    this.#count(-holder.notedBytes);
-    holder.notedBytes = UNCOUNTED;
+    this.#count(-holder.lastReportedBytes);
+    holder.lastReportedBytes = UNCOUNTED;
   }
 
   /**
@@ -136,10 +136,10 @@ export class SharedMemory {
     for (const holder of this.#holders) {
       // Sockets that were drained meanwhile did not call `note`.
       const now = holder.heldBytes;
-      this.#count(now - holder.notedBytes);
-      holder.notedBytes = now;
-      kept += holder.keptBytes ?? 0;
-      if (now > (largest?.notedBytes ?? 0)) largest = holder;
+      this.#count(now - holder.lastReportedBytes);
+      holder.lastReportedBytes = now;
+      kept += holder.requestStateBytes ?? 0;
+      if (now > (largest?.lastReportedBytes ?? 0)) largest = holder;
     }
     this.#kept = kept;
     return largest;
@@ -148,7 +148,7 @@ export class SharedMemory {
     const largest = this.recount();
     if (largest === undefined || !this.#isOver) return;
     this.forget(largest);
-    largest.letGo();
+    largest.disconnect();
   }
 }
 

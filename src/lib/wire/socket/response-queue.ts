@@ -43,8 +43,8 @@ export class ResponseQueue {
       this.#blockedMs = 0;
       this.#waiting.shift()?.();
     }
-    if (this.#waiting.length > 0) this.#timer ??= setInterval(() => this.#look(), ROOM_LOOK_MS).unref();
-    else this.#stopLooking();
+    if (this.#waiting.length > 0) this.#timer ??= setInterval(() => this.#poll(), ROOM_LOOK_MS).unref();
+    else this.#stopPolling();
   }
   /** Clients that read very slowly never count as stalled, so after ROOM_WAIT_MS_MAX one response starts even without free memory. */
   #mayBegin(): boolean {
@@ -54,13 +54,13 @@ export class ResponseQueue {
     return this.#memory.buffered < this.#memory.bytesMax * RESPONSES_SHARE;
   }
 
-  #look(): void {
+  #poll(): void {
     if (this.#running === 0) this.#blockedMs += ROOM_LOOK_MS;
     this.#memory.recount();
     this.#closeStalled();
     this.#admit();
   }
-  #stopLooking(): void {
+  #stopPolling(): void {
     clearInterval(this.#timer);
     this.#timer = undefined;
     this.#progress.clear();
@@ -70,14 +70,14 @@ export class ResponseQueue {
     const previous = this.#progress;
     this.#progress = new Map();
     for (const holder of this.#memory.holders) {
-      if (holder.notedBytes - (holder.keptBytes ?? 0) < STALLED_BYTES_MIN) continue;
+      if (holder.lastReportedBytes - (holder.requestStateBytes ?? 0) < STALLED_BYTES_MIN) continue;
       const { heldBytes, sentBytes } = holder;
       const last = previous.get(holder);
       const stalledMs = last?.heldBytes === heldBytes && last.sentBytes === sentBytes ? last.stalledMs + ROOM_LOOK_MS : 0;
       if (stalledMs < STALLED_MS_MAX || this.#hasRoom) this.#progress.set(holder, { heldBytes, sentBytes, stalledMs });
       else {
         this.#memory.forget(holder);
-        holder.letGo();
+        holder.disconnect();
       }
     }
   }

@@ -125,7 +125,7 @@ export class Http2Socket implements Holder {
   /** Streams that wait until the socket drains. */
   readonly #waiting = new Set<Drained>();
   #below: { readonly bytes: number; readonly run: () => void } | undefined;
-  notedBytes = UNCOUNTED;
+  lastReportedBytes = UNCOUNTED;
   #dirty = false;
   #ending = false;
   /** Whether data arrived since the last check; when the silence began; when we sent a PING. */
@@ -173,9 +173,9 @@ export class Http2Socket implements Holder {
   }
 
   get heldBytes(): number {
-    return this.#session.heldBytes + this.unsentBytes + this.keptBytes;
+    return this.#session.heldBytes + this.unsentBytes + this.requestStateBytes;
   }
-  get keptBytes(): number {
+  get requestStateBytes(): number {
     return this.#session.connection.keptBytes;
   }
   /** Bytes of answers that wait for flow control or for the kernel. */
@@ -193,7 +193,7 @@ export class Http2Socket implements Holder {
     this.#below = undefined;
     setImmediate(below.run);
   }
-  letGo(): void {
+  disconnect(): void {
     // A client that does not read its responses would not read the reason either.
     if (this.#socket.writableLength > 0) return this.destroy();
     this.#session.connection.cut(ERROR.enhanceYourCalm, "this connection keeps the most while all together keep too much");

@@ -29,14 +29,14 @@ const BOOTSTRAP_USER = "system:bootstrap:";
 const NEW_TOKEN = "trimast token create, on a master";
 
 /** Handles a request to JOIN_PATH that the API has authenticated and authorized. Throws StatusError. */
-export async function answerJoin(parts: JoinParts, user: string, body: Uint8Array): Promise<MasterAnswer | WorkerAnswer> {
+export async function handleJoin(parts: JoinParts, user: string, body: Uint8Array): Promise<MasterAnswer | WorkerAnswer> {
   const request = readJoinRequest(parseJson(body));
   if (request === undefined) throw badRequest("the request to join is malformed");
   if (!user.startsWith(BOOTSTRAP_USER)) throw failure("Forbidden", `a machine joins with a token: ${NEW_TOKEN}`);
   if (request.role === "worker") return admitWorker(parts, request);
-  const secret = await provenToken(parts, user.slice(BOOTSTRAP_USER.length), request);
+  const secret = await verifyMasterToken(parts, user.slice(BOOTSTRAP_USER.length), request);
   const settings = readMachineFile(parts.dataDir)?.settings ?? configuredSettings(parts.dataDir);
-  const entry = await enter(parts, { request, secret, peerUrl: urlAt(request.address, settings.ports.peer) });
+  const entry = await admitMaster(parts, { request, secret, peerUrl: urlAt(request.address, settings.ports.peer) });
   const [settingsFile, specInForce] = [settingsText(parts.dataDir), readClusterFile(parts.dataDir)?.spec];
   return { ...entry, settings, ...filled({ settingsFile, specInForce }), keys: sharedKeys(parts.dataDir) };
 }
@@ -71,9 +71,9 @@ async function refuseRunningNode(parts: JoinParts, { name, address }: JoinReques
   const node = await parts.client.resource<Node>(RESOURCES.nodes).get(name).catch(unlessMissing);
   if (node === undefined) return;
   const isReady = node.status?.conditions?.some(({ type, status }) => type === "Ready" && status === "True") === true;
-  const at = node.status?.addresses?.filter(({ type }) => type === "InternalIP").map((one) => one.address) ?? [];
-  if (isReady && !at.includes(address) && !(await isStale(parts, node)))
-    throw failure("Conflict", `a node named ${name} is running at ${at.join()}: choose another --name`);
+  const nodeAddresses = node.status?.addresses?.filter(({ type }) => type === "InternalIP").map((one) => one.address) ?? [];
+  if (isReady && !nodeAddresses.includes(address) && !(await isStale(parts, node)))
+    throw failure("Conflict", `a node named ${name} is running at ${nodeAddresses.join()}: choose another --name`);
 }
 
 /** A recovery restores Nodes as Ready, and bumps the revision. A node that is really running has renewed its Lease since that bump. */
@@ -92,47 +92,47 @@ async function refuseWorkersName(parts: JoinParts, request: MasterRequest): Prom
 
 const secretPath = (name: string): string => `/api/v1/namespaces/${TOKEN_SECRETS.namespace}/secrets/${name}`;
 /** Only a hash is stored, because the Secret is readable by users that may not join. */
-const hashOf = ({ claim, name }: MasterRequest): string => createHash("sha256").update(`${name} ${claim}`).digest("hex");
+const claimHashOf = ({ claim, name }: MasterRequest): string => createHash("sha256").update(`${name} ${claim}`).digest("hex");
 
-async function provenToken({ client, dataDir }: JoinParts, id: string, request: MasterRequest): Promise<TokenSecret> {
+async function verifyMasterToken({ client, dataDir }: JoinParts, id: string, request: MasterRequest): Promise<TokenSecret> {
   const secret = await client.json<TokenSecret>({ method: "GET", path: secretPath(`${TOKEN_SECRETS.prefix}${id}`) });
   const facts = { bearer: `${id}.${tokenField(secret, "token-secret")}`, expiration: tokenField(secret, "expiration") };
   if (!isMasterProof(dataDir, facts, request.proof)) throw failure("Forbidden", `the token ${id} is not one for masters: ${NEW_TOKEN}`);
-  if (![hashOf(request), ""].includes(tokenField(secret, TOKEN_KEYS.claim)))
+  if (![claimHashOf(request), ""].includes(tokenField(secret, TOKEN_KEYS.claim)))
     throw failure("Forbidden", `the token ${id} was used by ${tokenField(secret, TOKEN_KEYS.usedBy)}: ${NEW_TOKEN}`);
   return secret;
 }
 
 /** If two machines use the same token, the second gets a conflict here. */
-async function useToken({ client }: JoinParts, secret: TokenSecret, request: MasterRequest): Promise<void> {
+async function consumeToken({ client }: JoinParts, secret: TokenSecret, request: MasterRequest): Promise<void> {
   const { name, resourceVersion } = secret.metadata;
-  const stringData = { [TOKEN_KEYS.usedBy]: request.name, [TOKEN_KEYS.claim]: hashOf(request) };
+  const stringData = { [TOKEN_KEYS.usedBy]: request.name, [TOKEN_KEYS.claim]: claimHashOf(request) };
   const body = { metadata: { resourceVersion }, stringData };
   await repeatIfUnknown(async (mayBeStored) => {
     try {
       await client.json({ method: "PATCH", path: secretPath(name), contentType: "application/merge-patch+json", body });
     } catch (error) {
       if (!mayBeStored || !isConflict(error)) throw error;
-      const now = await client.json<TokenSecret>({ method: "GET", path: secretPath(name) });
-      if (tokenField(now, TOKEN_KEYS.claim) !== hashOf(request)) throw error;
+      const current = await client.json<TokenSecret>({ method: "GET", path: secretPath(name) });
+      if (tokenField(current, TOKEN_KEYS.claim) !== claimHashOf(request)) throw error;
     }
   });
 }
 
-interface Entering {
+interface MasterAdmission {
   readonly request: MasterRequest;
   readonly secret: TokenSecret;
   readonly peerUrl: string;
 }
-type Entry = Pick<MasterAnswer, "isMember" | "hasReplaced" | "memberId" | "clusterId" | "masters">;
+type AdmissionResult = Pick<MasterAnswer, "isMember" | "hasReplaced" | "memberId" | "clusterId" | "masters">;
 
-async function enter(parts: JoinParts, { request, secret, peerUrl }: Entering): Promise<Entry> {
+async function admitMaster(parts: JoinParts, { request, secret, peerUrl }: MasterAdmission): Promise<AdmissionResult> {
   const { etcd, links, log } = parts;
-  let isUsed = false;
+  let isTokenConsumed = false;
   const approve = async (hasNewName: boolean): Promise<void> => {
     if (hasNewName) await refuseWorkersName(parts, request);
-    if (!isUsed) await useToken(parts, secret, request);
-    isUsed = true;
+    if (!isTokenConsumed) await consumeToken(parts, secret, request);
+    isTokenConsumed = true;
   };
   const admitting = admitMember({ ...request, peerUrls: [peerUrl] }, { etcd, approve, isSilent: (name) => links.isDown(name) });
   const { id, clusterId, members, replaced } = await admitting.catch((error: unknown) => {

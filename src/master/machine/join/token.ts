@@ -27,19 +27,19 @@ export interface TokenSecret {
 }
 export const tokenField = ({ data = {} }: TokenSecret, key: string): string => Buffer.from(data[key] ?? "", "base64").toString("utf8");
 
-export interface ProvenFacts {
+export interface MasterProofInput {
   /** The bootstrap token, as `ID.SECRET`. */
   readonly bearer: string;
   readonly expiration: string;
 }
 
 /** Only a master's machine has the key that is needed for the proof. Returns undefined if this machine lacks it. */
-export function masterProof(dataDir: string, { bearer, expiration }: ProvenFacts): string | undefined {
+export function masterProof(dataDir: string, { bearer, expiration }: MasterProofInput): string | undefined {
   const key = sharedKeys(dataDir)["etcd-ca.key"];
   return key && createHmac("sha256", key).update(`join a master\n${bearer}\n${expiration}`).digest("hex").slice(0, PROOF_CHARS);
 }
 
-export function isMasterProof(dataDir: string, facts: ProvenFacts, proof: string): boolean {
-  const [expected, given] = [Buffer.from(masterProof(dataDir, facts) ?? ""), Buffer.from(proof)];
+export function isMasterProof(dataDir: string, input: MasterProofInput, proof: string): boolean {
+  const [expected, given] = [Buffer.from(masterProof(dataDir, input) ?? ""), Buffer.from(proof)];
   return expected.length > 0 && expected.length === given.length && timingSafeEqual(expected, given);
 }

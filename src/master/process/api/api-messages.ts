@@ -16,7 +16,7 @@ export interface ApiAddresses {
   readonly mayGrow?: boolean;
 }
 
-/** What the thread of the API is started with. */
+/** The arguments with which the API thread is started. */
 export interface ApiArguments extends Pick<MasterArguments, "name" | "frontFd" | "joinsFront" | "apiFd"> {
   readonly settings: ApiSettings;
   readonly spec: ApiAddresses;
@@ -34,9 +34,9 @@ export interface LinkState {
   readonly isLearner: boolean;
 }
 
-/** To the thread. */
-export type ApiOrder =
-  /** The store answers: the paths of its methods, in their order. */
+/** A message from the main thread to the API thread. */
+export type ApiThreadCommand =
+  /** The store is ready for calls. `paths` lists its methods in order. */
   | ({ readonly kind: "begin"; readonly paths: readonly string[] } & LinkState)
   /** The store's health has changed. The store counts as healthy until it reports otherwise. */
   | { readonly kind: "health"; readonly sickness: Sickness | undefined }
@@ -48,9 +48,9 @@ export type ApiOrder =
   | { readonly kind: "keys"; readonly serial: number }
   | { readonly kind: "stop" };
 
-/** From the thread. */
-export type ApiNews =
-  /** `loaded`: its program is. */
+/** A message from the API thread to the main thread. */
+export type ApiThreadEvent =
+  /** `loaded` means that the thread's code has been loaded. */
   | { readonly kind: "loaded" | "listening" | "ready" | "stopped" }
   | { readonly kind: "failed"; readonly message: string }
   /** The thread has bound the front's socket itself or, if `fd` is undefined, has closed it. */

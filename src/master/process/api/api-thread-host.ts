@@ -9,7 +9,7 @@ import type { StoreMember } from "../../../store/etcd/member/index.js";
 import { type RpcMethod, statusOf } from "../../../store/etcd/rpc/index.js";
 import { serveThread } from "../../../store/etcd/thread/index.js";
 import type { ApiInjector } from "../../faults/index.js";
-import type { ApiArguments, ApiNews, ApiOrder, LinkState } from "./api-messages.js";
+import type { ApiArguments, ApiThreadCommand, ApiThreadEvent, LinkState } from "./api-messages.js";
 
 export interface ApiThreadOptions {
   readonly args: ApiArguments;
@@ -55,13 +55,13 @@ function startWorker(args: ApiArguments, store: MessagePort): Worker {
 export function startApiThread({ args, log, loaded, fatal }: ApiThreadOptions): ApiThread {
   const { port1: own, port2: store } = new MessageChannel();
   const worker = startWorker(args, store);
-  const order = (message: ApiOrder): void => worker.postMessage(message);
+  const order = (message: ApiThreadCommand): void => worker.postMessage(message);
   const [listening, ready, stopped] = [deferred(), deferred(), deferred()];
   let { frontFd } = args;
   let isStopping = false;
   const injector = new InjectorCalls(order);
   const reloads = new KeyReloads(order);
-  const news: { readonly [K in ApiNews["kind"]]: (news: Extract<ApiNews, { readonly kind: K }>) => void } = {
+  const news: { readonly [K in ApiThreadEvent["kind"]]: (news: Extract<ApiThreadEvent, { readonly kind: K }>) => void } = {
     loaded,
     listening: () => listening.resolve(),
     ready: () => ready.resolve(),
@@ -75,7 +75,7 @@ export function startApiThread({ args, log, loaded, fatal }: ApiThreadOptions): 
     faults: ({ faults }) => injector.reported(faults),
     log: ({ level, message, fields }) => log[level](message, fields),
   };
-  worker.on("message", (message: ApiNews) => news[message.kind](message as never));
+  worker.on("message", (message: ApiThreadEvent) => news[message.kind](message as never));
   worker.on("error", fatal);
   worker.on("exit", () => {
     stopped.resolve();
@@ -117,7 +117,7 @@ export function startApiThread({ args, log, loaded, fatal }: ApiThreadOptions): 
 const linkStateOf = (member: StoreMember): LinkState => ({ down: mastersDown(member), isLearner: member.isLearner });
 
 /** Reports the member's health now, and each change of its health, links and role from now on. */
-function mirrorMember(member: StoreMember, order: (message: ApiOrder) => void): readonly { stop(): void }[] {
+function mirrorMember(member: StoreMember, order: (message: ApiThreadCommand) => void): readonly { stop(): void }[] {
   let { isLearner } = member;
   const tellRole = (): void => {
     if (isLearner === member.isLearner) return;
@@ -135,13 +135,13 @@ function mirrorMember(member: StoreMember, order: (message: ApiOrder) => void): 
 
 /** Requests to the thread's injector. */
 class InjectorCalls implements ApiInjector {
-  readonly #order: (message: ApiOrder) => void;
+  readonly #order: (message: ApiThreadCommand) => void;
   readonly #waiting = new Map<number, (answer: InjectorAnswer | { readonly refused: string }) => void>();
   #serial = 0;
   #faults: readonly FaultView[] = [];
   #reportedMs = 0;
 
-  constructor(order: (message: ApiOrder) => void) {
+  constructor(order: (message: ApiThreadCommand) => void) {
     this.#order = order;
   }
   ask: ApiInjector["ask"] = (request) =>
@@ -153,7 +153,7 @@ class InjectorCalls implements ApiInjector {
     const ageMs = Math.round(performance.now() - this.#reportedMs);
     return this.#faults.map((fault) => (fault.leftMs === undefined ? fault : { ...fault, leftMs: Math.max(0, fault.leftMs - ageMs) }));
   }
-  answered({ serial, answer }: Extract<ApiNews, { readonly kind: "clients" }>): void {
+  answered({ serial, answer }: Extract<ApiThreadEvent, { readonly kind: "clients" }>): void {
     this.#waiting.get(serial)?.(answer);
     this.#waiting.delete(serial);
   }
@@ -164,11 +164,11 @@ class InjectorCalls implements ApiInjector {
 }
 
 class KeyReloads {
-  readonly #order: (message: ApiOrder) => void;
+  readonly #order: (message: ApiThreadCommand) => void;
   readonly #waiting = new Map<number, Deferred>();
   #serial = 0;
 
-  constructor(order: (message: ApiOrder) => void) {
+  constructor(order: (message: ApiThreadCommand) => void) {
     this.#order = order;
   }
   ask(): Promise<void> {
@@ -177,7 +177,7 @@ class KeyReloads {
     this.#order({ kind: "keys", serial: this.#serial });
     return answer.promise;
   }
-  answered({ serial, problem }: Extract<ApiNews, { readonly kind: "keys" }>): void {
+  answered({ serial, problem }: Extract<ApiThreadEvent, { readonly kind: "keys" }>): void {
     if (problem === undefined) this.#waiting.get(serial)?.resolve();
     else this.#waiting.get(serial)?.reject(new Error(problem));
     this.#waiting.delete(serial);

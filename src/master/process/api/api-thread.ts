@@ -11,7 +11,7 @@ import { EtcdStub } from "../../../store/etcd/rpc/stub/index.js";
 import { ThreadCalls } from "../../../store/etcd/thread/index.js";
 import { offsetClock, openTally } from "../../faults/index.js";
 import { type ServeApi, type ServedApi, serveApi } from "./api.js";
-import type { ApiArguments, ApiNews, ApiOrder, LinkState } from "./api-messages.js";
+import type { ApiArguments, ApiThreadCommand, ApiThreadEvent, LinkState } from "./api-messages.js";
 
 /**
  * The thread of a master in which the API and the loops run. The store has the main thread to itself: reading a large object may take a second,
@@ -28,7 +28,7 @@ interface Given {
 const { args, store, totals } = workerData as Given;
 sharedMemory().shareWith(new ThreadTotals("api", totals));
 const orders = parentPort as MessagePort;
-const tell = (news: ApiNews): void => orders.postMessage(news);
+const tell = (news: ApiThreadEvent): void => orders.postMessage(news);
 
 /** Written by the main thread, with the master's other lines. */
 function forwardedLog(context: LogFields = {}): Log {
@@ -63,7 +63,7 @@ class MirroredLinks implements Links {
     this.#lost.add(run);
     return { stop: () => this.#lost.delete(run) };
   }
-  changed({ down, isLearner, lost }: Extract<ApiOrder, { readonly kind: "links" }>): void {
+  changed({ down, isLearner, lost }: Extract<ApiThreadCommand, { readonly kind: "links" }>): void {
     this.#down = down;
     this.#isLearner = isLearner;
     if (lost) for (const run of this.#lost) run();
@@ -109,7 +109,7 @@ async function askInjector(request: InjectorRequest): Promise<InjectorAnswer> {
   const target = await api.resourceNamed(request.fault.target, request.fault.name);
   return answerRequest(injector, { ...request, fault: { ...request.fault, target } }, openTally);
 }
-async function answerClients({ serial, request }: Extract<ApiOrder, { readonly kind: "clients" }>): Promise<void> {
+async function answerClients({ serial, request }: Extract<ApiThreadCommand, { readonly kind: "clients" }>): Promise<void> {
   const answer = await askInjector(request).catch((error: Error) => ({ refused: error.message }));
   reportFaults();
   tell({ kind: "clients", serial, answer });
@@ -119,7 +119,7 @@ let links: MirroredLinks | undefined;
 let running: Promise<ServedApi> | undefined;
 const waitingForBegin: ((api: Promise<ServedApi>) => void)[] = [];
 
-function begin({ paths, ...state }: Extract<ApiOrder, { readonly kind: "begin" }>): Promise<ServedApi> {
+function begin({ paths, ...state }: Extract<ApiThreadCommand, { readonly kind: "begin" }>): Promise<ServedApi> {
   const clock = offsetClock(createNodeClock(), args.clockOffsetMs ?? new Float64Array(1));
   links = new MirroredLinks(state);
   const options: ServeApi = {
@@ -152,7 +152,7 @@ async function stop(): Promise<void> {
   tell({ kind: "stopped" });
 }
 
-orders.on("message", (order: ApiOrder) => {
+orders.on("message", (order: ApiThreadCommand) => {
   switch (order.kind) {
     case "begin":
       running = begin(order);

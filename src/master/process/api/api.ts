@@ -24,7 +24,7 @@ import { serveJoin } from "./join-page.js";
 import { masterNames } from "./master-names.js";
 import { OtherMasters } from "./other-masters.js";
 import { dialPods } from "./pods-door.js";
-import { followCertificates, UsedKeys } from "./renewed.js";
+import { ActiveKeys, reloadCertificatesPeriodically } from "./renewed.js";
 import { StepAside } from "./step-aside.js";
 
 export interface ServeApi extends ApiArguments {
@@ -38,7 +38,7 @@ export interface ServeApi extends ApiArguments {
 }
 
 /** Webhooks, nodes and servers in a recording belong to the cluster that was recorded. */
-const dialNothing = (): Promise<never> => Promise.reject(new Error("this cluster replays a recording and calls no other servers"));
+const refuseDial = (): Promise<never> => Promise.reject(new Error("this cluster replays a recording and calls no other servers"));
 
 export interface ServedApi extends RunningApiServer {
   /** Uses the keys and certificates that the data directory has now. */
@@ -54,7 +54,7 @@ interface ClusterApi {
 }
 
 /** Builds the configuration of an API from a cluster's settings and keys, whether its store is in this process or remote. */
-export function configureClusterApi({ settings, spec, host, clusterDir, auditLog }: ClusterApi, pki: UsedKeys) {
+export function configureClusterApi({ settings, spec, host, clusterDir, auditLog }: ClusterApi, pki: ActiveKeys) {
   const advertise = { ...advertisedBy(addressOf(spec.url), spec.front), own: ownEndpoint(spec) };
   const { allowedHosts = [], allowedOrigins = [] } = settings.serving ?? {};
   const isReplay = clusterDir !== undefined && readClusterFile(clusterDir)?.recording !== undefined;
@@ -62,7 +62,7 @@ export function configureClusterApi({ settings, spec, host, clusterDir, auditLog
     ...readApiSettings(settings, host, auditLog),
     ...(clusterDir !== undefined && { dial: dialPods(clusterDir) }),
     // The bindings of a recording are those of another cluster: administrators alone have rights.
-    ...(isReplay && { dial: dialNothing, authorization: [] }),
+    ...(isReplay && { dial: refuseDial, authorization: [] }),
     clock: host.clock,
     log: host.log,
     tokenKey: pki.serviceAccountKey,
@@ -79,16 +79,16 @@ export function configureClusterApi({ settings, spec, host, clusterDir, auditLog
   } satisfies Partial<ApiConfig>;
 }
 
-/** The apiserver of one master: its own address, and the front that all share. */
+/** Starts a master's apiserver at its own address, and at the front address that all masters share. */
 export async function serveApi(options: ServeApi, disposers: Disposers): Promise<ServedApi> {
   const { name, settings, etcd, health, injector, links, host, spec, clusterDir, frontFd, joinsFront = false, apiFd, dashboard } = options;
-  const pki = new UsedKeys(readPki(clusterDir));
+  const pki = new ActiveKeys(readPki(clusterDir));
   const config = configureClusterApi(options, pki);
   const own = apiFd === undefined ? addressOf(spec.url) : { fd: apiFd };
   const listen = [own, ...(frontFd === undefined || joinsFront ? [] : [{ fd: frontFd }])];
   const isSick = (): boolean => health.sickness !== undefined;
   const api = await assembleApi({ ...config, electionMs: settings.store?.electionMs, etcd, listen, injector, isSick }, disposers);
-  disposers.use(followCertificates({ read: () => readPki(clusterDir), used: pki, api, host }));
+  disposers.use(reloadCertificatesPeriodically({ readPki: () => readPki(clusterDir), keys: pki, api, host }));
   serveJoin(api, { etcd, links, dataDir: clusterDir, host });
   const key = (): string => pki.serviceAccountKey;
   disposers.use(dashboard && serveDashboard({ ...dashboard, name, api, etcd, host, version: VERSION, dataDir: clusterDir, key }));
@@ -96,21 +96,21 @@ export async function serveApi(options: ServeApi, disposers: Disposers): Promise
   const at = spec.front === undefined ? undefined : addressOf(spec.front);
   const front = disposers.use(new Front({ api, host, at, fd: frontFd, joins: joinsFront, held: options.holdsFront }));
   const retryMs = CLUSTER_LIMITS.FRONT_NAME_RETRY_MS;
-  const further = furtherAddresses(options).map((to) => disposers.use(new Front({ api, host, at: to, retryMs })));
+  const extraListeners = extraListenAddresses(options).map((to) => disposers.use(new Front({ api, host, at: to, retryMs })));
   const listedAs = listedUrl(config.advertise);
   const others = new OtherMasters({ api, clock: host.clock, configured: spec.others ?? [], listedAs, tls: pki.nodeClient });
-  disposers.use(stepAsideWhenSick(options, { api, fronts: [front, ...further], others, loops }));
+  disposers.use(stepAsideWhenSick(options, { api, fronts: [front, ...extraListeners], others, loops }));
   return { ...api, reloadKeys: () => pki.use(readPki(clusterDir), api) };
 }
 
 /** These addresses are bound like the front, because one may appear later (as a VPN's does) or belong to another master. Loopback is for tunnels. */
-function furtherAddresses({ settings: { tlsSan = [] }, spec: { url, front = url }, clusterDir }: ServeApi): readonly Address[] {
+function extraListenAddresses({ settings: { tlsSan = [] }, spec: { url, front = url }, clusterDir }: ServeApi): readonly Address[] {
   const { port } = addressOf(isLoopback(hostIn(url)) ? front : url);
   const hosts = new Set([...tlsSan, ...(isMachineDirectory(clusterDir) ? ["127.0.0.1"] : [])]);
   return [...hosts].filter((host) => isIP(host) !== 0 && ![url, front].map(hostIn).includes(host)).map((host) => ({ host, port }));
 }
 
-function startMasterLoops({ name, settings, spec, clusterDir, etcd, links, host }: ServeApi, api: RunningApiServer, pki: UsedKeys) {
+function startMasterLoops({ name, settings, spec, clusterDir, etcd, links, host }: ServeApi, api: RunningApiServer, pki: ActiveKeys) {
   const { loops = [], mirrorOf = [], schedulerConfig, bootstrapSigner } = settings;
   return startLoops({
     loops,
@@ -124,7 +124,7 @@ function startMasterLoops({ name, settings, spec, clusterDir, etcd, links, host 
     get caPem() {
       return pki.ca;
     },
-    onCaPem: (run) => pki.onAuthority(run),
+    onCaPem: (run) => pki.onCaChanged(run),
     signer: signerOf(pki),
     ...filled({ schedulerConfig }),
     ...(bootstrapSigner && { signContent: detachedSignature }),
@@ -138,7 +138,7 @@ interface AsideParts {
   readonly loops: RunningLoops;
 }
 function stepAsideWhenSick({ name, health, host }: ServeApi, { api, fronts, others, loops }: AsideParts): StepAside {
-  const notReleased = ({ message }: Error): void => host.log.warn("cannot hand over the scheduler and controllers", { why: message });
+  const logReleaseFailure = ({ message }: Error): void => host.log.warn("cannot hand over the scheduler and controllers", { why: message });
   return new StepAside({
     health,
     host,
@@ -149,7 +149,7 @@ function stepAsideWhenSick({ name, health, host }: ServeApi, { api, fronts, othe
       for (const front of fronts) front.setAside(true);
       api.stepAside(why);
       loops.setAside(true);
-      others.through((client) => releaseLeases(client, name)).catch(notReleased);
+      others.through((client) => releaseLeases(client, name)).catch(logReleaseFailure);
     },
     comeBack: () => {
       api.comeBack();
@@ -170,7 +170,7 @@ export const addressOf = (url: string): Address => {
 };
 const hostIn = (url: string): string => addressOf(url).host;
 
-/** Where pods find the API: at the shared address if that is one, or else at each master's own. */
+/** Returns the API address for pods: the shared address if pods can reach it, and otherwise this master's own. */
 export function advertisedBy(own: Address, front: string | undefined): Advertised {
   const shared = front === undefined ? undefined : addressOf(front);
   if (shared !== undefined && isReachable(shared.host)) return { ip: shared.host, port: shared.port, scope: "shared" };
@@ -182,8 +182,10 @@ export function advertisedBy(own: Address, front: string | undefined): Advertise
  */
 export function ownEndpoint({ url, reachedAt = url, others = [], mayGrow = false }: ApiAddresses): Advertised["own"] {
   const { host, port } = addressOf(reachedAt);
-  const isAlike = (other: Address): boolean => isReachable(other.host) && other.port === port;
-  return (mayGrow || others.length > 0) && [reachedAt, ...others].map(addressOf).every(isAlike) ? { ip: host, port } : undefined;
+  const isReachableOnSamePort = (other: Address): boolean => isReachable(other.host) && other.port === port;
+  return (mayGrow || others.length > 0) && [reachedAt, ...others].map(addressOf).every(isReachableOnSamePort)
+    ? { ip: host, port }
+    : undefined;
 }
 function listedUrl(advertise: Advertised): string | undefined {
   const own = advertise.own ?? (advertise.scope === "own" ? advertise : undefined);
@@ -196,7 +198,7 @@ export const identityOf = ({ scope, ip, port }: Advertised, url: string): ApiSer
 });
 const isReachable = (host: string): boolean => isIP(host) !== 0 && advertisedIp(host) === host;
 
-/** Endpoints may not be loopback addresses: one of this machine's others, or a documentation address when it has none. */
+/** Endpoints must not be loopback addresses. Falls back to another address of this machine, and then to a documentation address. */
 function advertisedIp(host: string): string {
   if (isIP(host) !== 0 && !/^(127\.|::1$|0\.0\.0\.0$|::$)/.test(host)) return host;
   const others = Object.values(networkInterfaces()).flatMap((all) => all ?? []);

@@ -5,7 +5,7 @@ import type { Host } from "../../../lib/host/index.js";
 import type { Listener } from "../../../lib/http/index.js";
 
 /** Grace period for the last responses on a socket that is being released. */
-const LAST_ANSWERS_MS = 100;
+const RELEASE_GRACE_MS = 100;
 
 export interface FrontOptions {
   readonly api: Pick<RunningApiServer, "listen" | "ready" | "listeners">;
@@ -34,7 +34,7 @@ export class Front {
     this.#options = options;
     const { api, fd, joins } = options;
     if (fd === undefined) this.#bind();
-    else if (joins) void this.#join(fd);
+    else if (joins) void this.#listenOnInherited(fd);
     else this.#listener = api.listeners.find((listener) => listener.fd === fd);
   }
   stop(): void {
@@ -45,13 +45,13 @@ export class Front {
     const { fd, host } = this.#options;
     this.#isAside = isAside;
     if (fd === undefined) {
-      if (isAside) host.clock.after(LAST_ANSWERS_MS, () => this.#release());
+      if (isAside) host.clock.after(RELEASE_GRACE_MS, () => this.#release());
       else this.#bind();
     } else if (this.#listener?.setAccepting(!isAside) === false)
       host.log.error(`cannot ${isAside ? "stop" : "resume"} accepting at the front address`);
   }
 
-  async #join(fd: number): Promise<void> {
+  async #listenOnInherited(fd: number): Promise<void> {
     const { api, host } = this.#options;
     await api.ready;
     if (this.#isStopped) return;

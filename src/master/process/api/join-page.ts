@@ -3,7 +3,7 @@ import type { RunningApiServer } from "../../../control-plane/apiserver/index.js
 import { loopbackTransport, loopbackUser, RestClient } from "../../../kube/client/index.js";
 import { utf8 } from "../../../lib/base/index.js";
 import type { Host } from "../../../lib/host/index.js";
-import { answerJoin, type JoinParts } from "../../machine/index.js";
+import { handleJoin, type JoinParts } from "../../machine/index.js";
 import { serveRoutes } from "../../routes/index.js";
 
 const HEADERS = new Map([
@@ -20,7 +20,7 @@ export function serveJoin(
   const transport = loopbackTransport({ handle: (request) => api.server.handle(request), identity });
   const client = new RestClient({ transport, clock: host.clock, userAgent: "kube-apiserver" });
   serveRoutes(api, JOIN_PATH, async (request, _info, user) => {
-    const answer = await answerJoin({ ...parts, client, log: host.log }, user.name, await request.body());
+    const answer = await handleJoin({ ...parts, client, log: host.log }, user.name, await request.body());
     return { kind: "bytes", code: 200, headers: HEADERS, body: [utf8(JSON.stringify(answer))] };
   });
 }

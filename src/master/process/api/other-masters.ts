@@ -28,7 +28,7 @@ const AGENT = "kube-apiserver";
 /** Contacts the other masters' APIs at their own addresses, because a partitioned master learns nothing over its peer links. */
 export class OtherMasters {
   readonly #options: OtherMastersOptions;
-  #ready: string | undefined;
+  #lastReadyUrl: string | undefined;
 
   constructor(options: OtherMastersOptions) {
     this.#options = options;
@@ -36,25 +36,25 @@ export class OtherMasters {
 
   async ask(): Promise<Others> {
     const { configured, tls } = this.#options;
-    const servers = [...new Set([...configured, ...(await this.#listed())])];
+    const servers = [...new Set([...configured, ...(await this.#readEndpointUrls())])];
     if (servers.length === 0) return "alone";
     // Each request costs a handshake, so one is enough while that master stays ready.
-    if (this.#ready !== undefined && (await findReady([this.#ready], tls)).ready !== undefined) return "ready";
+    if (this.#lastReadyUrl !== undefined && (await findReady([this.#lastReadyUrl], tls)).ready !== undefined) return "ready";
     const { ready, silent } = await findReady(servers, tls);
-    this.#ready = ready;
+    this.#lastReadyUrl = ready;
     if (ready !== undefined) return "ready";
     return silent.length > 0 ? "unknown" : "none";
   }
 
   /** Runs `work` through the master that was most recently ready. Does nothing if there is none. */
   async through(work: (client: RestClient) => Promise<void>): Promise<void> {
-    if (this.#ready === undefined) return;
+    if (this.#lastReadyUrl === undefined) return;
     const { tls, clock } = this.#options;
-    const client = new RestClient({ transport: componentTransport({ ...tls, server: this.#ready }), clock, userAgent: AGENT });
+    const client = new RestClient({ transport: componentTransport({ ...tls, server: this.#lastReadyUrl }), clock, userAgent: AGENT });
     await work(client).finally(() => client.close());
   }
 
-  async #listed(): Promise<readonly string[]> {
+  async #readEndpointUrls(): Promise<readonly string[]> {
     const { api, clock, listedAs } = this.#options;
     // An API that has not loaded would refuse, and the client's retries would delay stepping aside.
     if (listedAs === undefined || !api.isAnswering()) return [];

@@ -8,7 +8,7 @@ import type { RemoteTls } from "../../../store/etcd/rpc/client/index.js";
 import { assembleApi } from "../api-assembly/index.js";
 import { addressOf, configureClusterApi } from "./api.js";
 import type { ApiSettings } from "./api-settings.js";
-import { followCertificates, UsedKeys } from "./renewed.js";
+import { ActiveKeys, reloadCertificatesPeriodically } from "./renewed.js";
 import { connectStore } from "./store-wait.js";
 
 export interface ServeRemote {
@@ -16,22 +16,23 @@ export interface ServeRemote {
   readonly tls: RemoteTls | undefined;
   readonly url: string;
   readonly pki: Pki;
-  /** The same again, or what took its place because it ends soon. */
+  /** Reads the current keys and certificates. It is called periodically, so that renewed certificates are used without a restart. */
   readonly renewed?: () => Pki;
-  /** Called when the store is not there yet, with the reason. */
+  /** Called with the reason if the store is not reachable yet, and the start has to wait for it. */
   readonly waits?: (why: string) => void;
   /** The cluster whose encryption, audit and other settings apply. If it is absent, the defaults apply. */
   readonly cluster?: { readonly settings: ApiSettings; readonly clusterDir: string; readonly auditLog: string };
 }
-/** An apiserver without a member: its store is elsewhere, and may be started after it. */
-export function serveRemote({ endpoints, tls, url, pki, renewed, waits, cluster }: ServeRemote): Promise<RunningApiServer> {
+/** Starts an apiserver that uses a remote store. The store may be started after the apiserver. */
+export function serveRemote({ endpoints, tls, url, pki, cluster, ...callbacks }: ServeRemote): Promise<RunningApiServer> {
+  const { renewed: readPki, waits: onWaitingForStore } = callbacks;
   return startOrUnwind(async (disposers) => {
     const host = { clock: createNodeClock(), log: createNodeLog({ level: "warn" }), random: createNodeRandom() };
-    const used = new UsedKeys(pki);
-    const config = configureOrRefuse({ settings: {}, ...cluster, spec: { url }, host }, used);
-    const etcd = await connectStore({ endpoints, ...filled({ tls }) }, { clock: host.clock, waits }, disposers);
+    const keys = new ActiveKeys(pki);
+    const config = configureOrRefuse({ settings: {}, ...cluster, spec: { url }, host }, keys);
+    const etcd = await connectStore({ endpoints, ...filled({ tls }) }, { clock: host.clock, waits: onWaitingForStore }, disposers);
     const api = await assembleApi({ ...config, etcd, listen: [addressOf(url)] }, disposers);
-    disposers.use(renewed && followCertificates({ read: renewed, used, api, host }));
+    disposers.use(readPki && reloadCertificatesPeriodically({ readPki, keys, api, host }));
     return api;
   });
 }

@@ -6,8 +6,8 @@ import { DelayedTask, type Host } from "../../../lib/host/index.js";
 
 type Api = Pick<RunningApiServer, "listeners" | "useKeys">;
 
-/** The keys and certificates of a running apiserver. Its parts keep these objects, and read them each time that they open a connection. */
-export class UsedKeys {
+/** The keys and certificates of a running apiserver. They are updated in place, because components read them for each new connection. */
+export class ActiveKeys {
   readonly tls: { key: string; cert: string; ca: readonly string[] };
   readonly nodeClient: Pki["kubeletClient"] & { readonly ca: string };
   readonly frontProxy: FrontProxy;
@@ -29,28 +29,28 @@ export class UsedKeys {
   get serviceAccountKey(): string {
     return this.#pki.serviceAccountKey;
   }
-  /** Calls `run` when the CA bundle has changed. Returns a function that unsubscribes. */
-  onAuthority(run: () => void): () => void {
-    this.#observers.add(run);
-    return () => this.#observers.delete(run);
+  /** Calls `listener` when the CA bundle has changed. Returns a function that unsubscribes. */
+  onCaChanged(listener: () => void): () => void {
+    this.#observers.add(listener);
+    return () => this.#observers.delete(listener);
   }
 
   /** Applies `pki` to new connections. Throws, and changes nothing, if the files were read while another process was replacing them. */
   use(pki: Pki, api: Api): void {
-    const before = this.#pki;
-    if (JSON.stringify(pki) === JSON.stringify(before)) return;
-    checkPairs(pki);
+    const previous = this.#pki;
+    if (JSON.stringify(pki) === JSON.stringify(previous)) return;
+    checkKeyPairs(pki);
     api.useKeys({ caPem: pki.ca, tokenKey: pki.serviceAccountKey, frontProxy: { ...this.frontProxy, ...pki.frontProxy } });
     this.#pki = pki;
     Object.assign(this.nodeClient, pki.kubeletClient, { ca: pki.ca });
     Object.assign(this.frontProxy, pki.frontProxy);
     Object.assign(this.tls, { key: pki.serverKey, cert: pki.serverCert, ca: [pki.ca, this.frontProxy.ca] });
     for (const listener of api.listeners) listener.setTls(this.tls);
-    if (pki.ca !== before.ca) for (const run of this.#observers) run();
+    if (pki.ca !== previous.ca) for (const listener of this.#observers) listener();
   }
 }
 
-function checkPairs({ ca, caKey, serverCert, serverKey, kubeletClient }: Pki): void {
+function checkKeyPairs({ ca, caKey, serverCert, serverKey, kubeletClient }: Pki): void {
   const pairs = {
     ca: [ca, caKey],
     apiserver: [serverCert, serverKey],
@@ -61,26 +61,26 @@ function checkPairs({ ca, caKey, serverCert, serverKey, kubeletClient }: Pki): v
       throw new Error(`${name}.key does not belong to ${name}.crt`);
 }
 
-export interface FollowCertificates {
-  readonly read: () => Pki;
-  readonly used: UsedKeys;
+export interface CertificateReloadOptions {
+  readonly readPki: () => Pki;
+  readonly keys: ActiveKeys;
   readonly api: Api;
   readonly host: Pick<Host, "clock" | "log">;
-  readonly lookMs?: number;
+  readonly intervalMs?: number;
 }
 
-/** A certificate that was renewed on disk is used for new connections. Those that are open go on. */
-export function followCertificates(options: FollowCertificates): { stop(): void } {
-  const { read, used, api, host, lookMs = CLUSTER_LIMITS.CERTIFICATE_LOOK_MS } = options;
-  const look = new DelayedTask({
+/** Applies certificates that were renewed on disk to new connections. Open connections are not affected. */
+export function reloadCertificatesPeriodically(options: CertificateReloadOptions): { stop(): void } {
+  const { readPki, keys, api, host, intervalMs = CLUSTER_LIMITS.CERTIFICATE_LOOK_MS } = options;
+  const reloadTask = new DelayedTask({
     clock: host.clock,
     failed: ({ message }) => host.log.warn("cannot read the API's certificates again", { why: message }),
-    againMs: lookMs,
+    againMs: intervalMs,
     run: async () => {
-      used.use(read(), api);
+      keys.use(readPki(), api);
       return false;
     },
   });
-  look.after(lookMs);
-  return look;
+  reloadTask.after(intervalMs);
+  return reloadTask;
 }

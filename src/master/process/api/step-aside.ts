@@ -32,7 +32,7 @@ export interface StepAsideOptions {
 /** Decides when a master leaves its clients to the others, which is while it is unhealthy and one of them is ready. */
 export class StepAside {
   readonly #options: StepAsideOptions;
-  readonly #asking: DelayedTask;
+  readonly #probeTask: DelayedTask;
   readonly #observer: { stop(): void };
   #episode: { watchesEndedMs: number; goaway: Timer | undefined } | undefined;
   #isAside = false;
@@ -41,17 +41,17 @@ export class StepAside {
     this.#options = options;
     const { clock, log } = options.host;
     const failed = ({ message }: Error): void => log.error("cannot step aside", { why: message });
-    this.#asking = new DelayedTask({ clock, failed, againMs: ASK_AGAIN_MS, run: () => this.#ask() });
-    this.#observer = options.health.onChange(() => this.#changed());
-    this.#changed();
+    this.#probeTask = new DelayedTask({ clock, failed, againMs: ASK_AGAIN_MS, run: () => this.#probeOthers() });
+    this.#observer = options.health.onChange(() => this.#onHealthChanged());
+    this.#onHealthChanged();
   }
   stop(): void {
     this.#observer.stop();
-    this.#asking.stop();
+    this.#probeTask.stop();
     this.#endEpisode();
   }
 
-  #changed(): void {
+  #onHealthChanged(): void {
     const { health, host } = this.#options;
     if (health.sickness === undefined) {
       this.#endEpisode();
@@ -59,14 +59,14 @@ export class StepAside {
       return;
     }
     this.#episode ??= { watchesEndedMs: host.clock.monotonicMs(), goaway: undefined };
-    this.#asking.after(health.sickness === "diskStalled" ? DISK_GRACE_MS : 0);
+    this.#probeTask.after(health.sickness === "diskStalled" ? DISK_GRACE_MS : 0);
   }
   #endEpisode(): void {
     this.#episode?.goaway?.cancel();
     this.#episode = undefined;
   }
 
-  async #ask(): Promise<boolean> {
+  async #probeOthers(): Promise<boolean> {
     const { health, host, askOthers, sendAway } = this.#options;
     const episode = this.#episode;
     if (episode === undefined) return true;

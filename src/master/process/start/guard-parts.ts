@@ -12,7 +12,7 @@ import { openWal } from "../../../store/wal/index.js";
 import { clusterIdOf, foundersOf, memberIdOf } from "./ids.js";
 import { machineOf } from "./machine.js";
 import type { StartKind } from "./start-kind.js";
-import { adviseMaster, enclosingCluster, type StartPlace } from "./start-place.js";
+import { adviseMaster, enclosingClusterDir, type MasterStartContext } from "./start-place.js";
 
 export interface GuardOptions extends Pick<GuardParts, "fatal" | "removed"> {
   readonly initialState: "new" | "existing";
@@ -24,20 +24,20 @@ export interface GuardHost extends Pick<Host, "clock" | "disk" | "log"> {
   readonly security: PeerSecurity | undefined;
 }
 
-/** Implements the guard's ports for a real machine. */
-export function guardParts(place: StartPlace, options: GuardOptions, host: GuardHost): GuardParts {
-  const { cluster, dataDir } = place;
+/** Builds the start guard's dependencies for a real machine. */
+export function guardParts(context: MasterStartContext, options: GuardOptions, host: GuardHost): GuardParts {
+  const { cluster, dataDir } = context;
   const { disk, log, security } = host;
   return {
     host,
-    flags: flagsOf(place, options),
+    flags: flagsOf(context, options),
     times: timesOf(cluster.store),
     calls: {
       ask: (url, call) => callPeerPort(url, { ...call, security }),
       askEtcdVersion: (url, timeoutMs) => askEtcdVersion(url, { security, timeoutMs }),
     },
-    machine: machineOf(place),
-    wording: wordingOf(place),
+    machine: machineOf(context),
+    wording: wordingOf(context),
     surveyParts: ({ id, clusterId, members: seeds, founder }) => ({
       host,
       config: { ...cluster.store, id, clusterId, seeds, initialMembers: founder ? seeds : [], forceNewCluster: false },
@@ -53,36 +53,36 @@ export function guardParts(place: StartPlace, options: GuardOptions, host: Guard
   };
 }
 
-function flagsOf(place: StartPlace, { initialState, start, forceNewCluster = false }: GuardOptions): Flags {
-  const members = foundersOf(place.cluster);
-  const peerUrls = place.spec.advertisePeerUrls;
+function flagsOf(context: MasterStartContext, { initialState, start, forceNewCluster = false }: GuardOptions): Flags {
+  const members = foundersOf(context.cluster);
+  const peerUrls = context.spec.advertisePeerUrls;
   return {
-    id: memberIdOf(peerUrls, place.cluster.store.token),
+    id: memberIdOf(peerUrls, context.cluster.store.token),
     clusterId: clusterIdOf(members.map((m) => m.id)),
     members,
     peerUrls,
     initialState,
     identityFromData: start.identityFromData,
     forceNewCluster,
-    refusesSpentForce: enclosingCluster(place) !== undefined,
+    refusesSpentForce: enclosingClusterDir(context) !== undefined,
   };
 }
 
-function wordingOf(place: StartPlace): Wording {
-  const { spec, dataDir } = place;
+function wordingOf(context: MasterStartContext): Wording {
+  const { spec, dataDir } = context;
   return {
     name: spec.name,
     dataDir,
     pathOf: (file) => quoted(join(dataDir, file)),
-    rejoinFix: adviseMaster("memberLost", place),
-    forceFix: adviseMaster("majorityLost", place),
-    ranBefore: () => ranBeforeRefusal(place),
+    rejoinFix: adviseMaster("memberLost", context),
+    forceFix: adviseMaster("majorityLost", context),
+    ranBefore: () => ranBeforeRefusal(context),
   };
 }
 
 /** `trimast etcd` and `open` may be given a master's directory, and know nothing of the cluster around it. */
-function ranBeforeRefusal({ dataDir, clusterDir, cluster, advice }: StartPlace): StartRefused {
+function ranBeforeRefusal({ dataDir, clusterDir, cluster, advice }: MasterStartContext): StartRefused {
   const parent = dirname(resolve(dataDir));
-  const around = clusterDir === undefined ? readClusterFile(parent)?.spec : undefined;
-  return lostDataRefusal(parent, around ?? cluster, basename(resolve(dataDir)), advice?.config);
+  const enclosingSpec = clusterDir === undefined ? readClusterFile(parent)?.spec : undefined;
+  return lostDataRefusal(parent, enclosingSpec ?? cluster, basename(resolve(dataDir)), advice?.config);
 }

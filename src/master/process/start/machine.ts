@@ -19,40 +19,41 @@ import type { Machine } from "../../../store/etcd/guard/index.js";
 import { MemberApi, readMemberIdentity, type StoreMember } from "../../../store/etcd/member/index.js";
 import { type RecoveryRecord, readRecovery } from "../../machine/index.js";
 import { isSuccessor } from "./ids.js";
-import { enclosingCluster, type StartPlace } from "./start-place.js";
+import { enclosingClusterDir, type MasterStartContext } from "./start-place.js";
 
 /** Gives access to this machine's records of a master outside its directory. The directory must be locked. */
-export function machineOf(place: StartPlace): Machine {
-  const { dataDir, clusterDir } = place;
-  const record = startRecordOf(place);
+export function machineOf(context: MasterStartContext): Machine {
+  const { dataDir, clusterDir } = context;
+  const record = startRecordOf(context);
   return {
     record,
     hasData: holdsMemberData(dataDir),
     hasLogDisk: hasLogDisk(dataDir),
-    readSiblings: async () => (await Promise.all(siblingDirectories(place).map(readSibling))).flat(),
+    readSiblings: async () => (await Promise.all(siblingDirectories(context).map(readSibling))).flat(),
     recordStart: ({ id, clusterId }) => {
-      if (enclosingCluster(place) !== undefined || record !== undefined)
+      if (enclosingClusterDir(context) !== undefined || record !== undefined)
         writeStartRecord(dataDir, { id: hexId(id), clusterId: hexId(clusterId) });
     },
     // Otherwise `up` would start the other masters of this directory, and they could continue as the old cluster.
     recordForce: () => {
-      for (const directory of siblingDirectories(place)) {
+      for (const directory of siblingDirectories(context)) {
         if (existsSync(directory)) replaceFile(join(directory, REMOVED_FILE), "removed from its cluster\n");
         recordRemoval(directory);
       }
     },
     recordRemoval: () => recordRemoval(dataDir),
-    readRecovery: (member) => readOwnRecovery(place, member),
+    readRecovery: (member) => readOwnRecovery(context, member),
     // A master for which `recover` has not finished lacks the record of its own recovery.
-    trustsRecoveries: () => usesClusterKeys(place) && (clusterDir === undefined || readMachineFile(clusterDir)?.phase.kind !== "founding"),
+    trustsRecoveries: () =>
+      usesClusterKeys(context) && (clusterDir === undefined || readMachineFile(clusterDir)?.phase.kind !== "founding"),
     isRecoveredId: isSuccessor,
   };
 }
 
 /** Outside a cluster's directory, a file of that name may belong to another program, so it counts only if it has an ID. */
-function startRecordOf(place: StartPlace): StartRecord | undefined {
-  const record = readStartRecord(place.dataDir);
-  return enclosingCluster(place) !== undefined || record?.clusterId !== undefined ? record : undefined;
+function startRecordOf(context: MasterStartContext): StartRecord | undefined {
+  const record = readStartRecord(context.dataDir);
+  return enclosingClusterDir(context) !== undefined || record?.clusterId !== undefined ? record : undefined;
 }
 
 function recordRemoval(memberDirectory: string): void {
@@ -60,9 +61,9 @@ function recordRemoval(memberDirectory: string): void {
   if (record !== undefined) writeStartRecord(memberDirectory, { ...record, removed: true });
 }
 
-function siblingDirectories(place: StartPlace): readonly string[] {
-  const clusterDir = enclosingCluster(place);
-  const others = place.cluster.masters.filter(({ name }) => name !== place.spec.name);
+function siblingDirectories(context: MasterStartContext): readonly string[] {
+  const clusterDir = enclosingClusterDir(context);
+  const others = context.cluster.masters.filter(({ name }) => name !== context.spec.name);
   return clusterDir === undefined ? [] : others.map(({ name }) => masterDirectory(clusterDir, name));
 }
 
@@ -78,11 +79,12 @@ async function readSibling(directory: string): Promise<readonly Sibling[]> {
 }
 
 /** Only with the cluster's own keys does a connection to the peer port prove that the other side comes from this cluster. */
-export const usesClusterKeys = ({ spec }: StartPlace): boolean => spec.tls?.peer?.kind === "cluster" && spec.peerUrls.every(isSecure);
+export const usesClusterKeys = ({ spec }: MasterStartContext): boolean =>
+  spec.tls?.peer?.kind === "cluster" && spec.peerUrls.every(isSecure);
 
 /** Resolves with undefined unless `recover` created this cluster. Rejects while the member cannot serve reads. */
-export async function readOwnRecovery(place: StartPlace, member: StoreMember): Promise<RecoveryRecord | undefined> {
-  if (!usesClusterKeys(place) || !member.hasState) return undefined;
+export async function readOwnRecovery(context: MasterStartContext, member: StoreMember): Promise<RecoveryRecord | undefined> {
+  if (!usesClusterKeys(context) || !member.hasState) return undefined;
   const record = await readRecovery(new MemberApi(member), { user: "root" });
   return record?.clusterId === hexId(member.parts.config.clusterId) ? record : undefined;
 }

@@ -6,14 +6,14 @@ import type { StartGuard } from "../../../store/etcd/guard/index.js";
 import { MemberApi, type StoreMember } from "../../../store/etcd/member/index.js";
 import { asOldMasters, changeRecovery, hostOf, type RecoveryRecord, withoutMembers } from "../../machine/index.js";
 import { readOwnRecovery, usesClusterKeys } from "./machine.js";
-import type { StartPlace } from "./start-place.js";
+import type { MasterStartContext } from "./start-place.js";
 
 /** The interval is short because old masters that come back keep serving until they are notified. */
 const NOTIFY_EVERY_MS = 1_000;
 
 /** Keeps notifying the old masters' addresses after `recover`, because the old masters may not know any address of this cluster. */
 export class OldMasters {
-  readonly #start: StartPlace;
+  readonly #context: MasterStartContext;
   readonly #member: StoreMember;
   readonly #guard: StartGuard;
   /** Addresses with a notice in flight. They are tracked so that an unresponsive one does not delay the others. */
@@ -22,13 +22,13 @@ export class OldMasters {
   #untried: Set<string> | undefined;
   /** Undefined until the record is read. */
   #masters: readonly OldMaster[] | undefined;
-  #failure = "";
+  #lastErrorMessage = "";
 
-  constructor(start: StartPlace, member: StoreMember, guard: StartGuard) {
-    this.#start = start;
+  constructor(context: MasterStartContext, member: StoreMember, guard: StartGuard) {
+    this.#context = context;
     this.#member = member;
     this.#guard = guard;
-    if (!usesClusterKeys(start)) this.#masters = [];
+    if (!usesClusterKeys(context)) this.#masters = [];
   }
 
   /** The masters of other clusters. Old masters that kept serving count even if they are unreachable now. */
@@ -50,20 +50,20 @@ export class OldMasters {
   /** Resolves when the member has stopped, or no address is left. */
   async keepNotifying(): Promise<void> {
     while (!this.#member.stopped && this.#masters?.length !== 0) {
-      if (this.#member.hasState) await this.#beginRound().catch((error: unknown) => this.#report(error));
+      if (this.#member.hasState) await this.#beginRound().catch((error: unknown) => this.#logFailure(error));
       await sleep(NOTIFY_EVERY_MS, undefined, { ref: false });
     }
   }
 
   async #beginRound(): Promise<void> {
-    const record = await readOwnRecovery(this.#start, this.#member);
+    const record = await readOwnRecovery(this.#context, this.#member);
     this.#masters = record?.oldMasters ?? [];
     if (record === undefined) return;
     this.#untried ??= new Set(record.oldMasters.map(({ peerUrl }) => peerUrl));
     for (const master of record.oldMasters.filter(({ peerUrl }) => !this.#pending.has(peerUrl))) {
       this.#pending.add(master.peerUrl);
       void this.#notify(master, record)
-        .catch((error: unknown) => this.#report(error))
+        .catch((error: unknown) => this.#logFailure(error))
         .finally(() => {
           this.#pending.delete(master.peerUrl);
           this.#untried?.delete(master.peerUrl);
@@ -76,14 +76,14 @@ export class OldMasters {
     if (this.#memberUrls().includes(peerUrl)) return this.#update(record, (masters) => masters);
     const answer = await asker.list(peerUrl, "members");
     if (answer === undefined || answer.clusterId === identity.clusterId) return;
-    const theirs = await succession.meet({ ...answer, name, url: peerUrl });
-    if (theirs === undefined) {
+    const theirStanding = await succession.meet({ ...answer, name, url: peerUrl });
+    if (theirStanding === undefined) {
       // An earlier release cannot be stopped from here.
       if ((await asker.list(peerUrl, "quorum")) !== undefined) succession.report({ kind: "predecessor", at: name });
-    } else if (theirs.overruled.includes(record.clusterId))
+    } else if (theirStanding.overruled.includes(record.clusterId))
       await this.#update(record, (masters) => masters.map((m) => (m.peerUrl === peerUrl ? { ...m, goesOn: true } : m)));
     // The old master may know of masters that joined or moved after the backup.
-    else if (succeeds(await succession.standing(), theirs))
+    else if (succeeds(await succession.standing(), theirStanding))
       await this.#update(record, (masters) => [...masters, ...asOldMasters(answer.members)]);
   }
 
@@ -100,9 +100,10 @@ export class OldMasters {
     return this.#member.state.members.list().flatMap(({ name, peerUrls }) => (name === "" ? [] : peerUrls));
   }
 
-  #report(error: unknown): void {
+  #logFailure(error: unknown): void {
     const why = String(error);
-    if (why !== this.#failure && !this.#member.stopped) this.#start.log.warn("cannot update the list of old masters, retrying", { why });
-    this.#failure = why;
+    if (why !== this.#lastErrorMessage && !this.#member.stopped)
+      this.#context.log.warn("cannot update the list of old masters, retrying", { why });
+    this.#lastErrorMessage = why;
   }
 }

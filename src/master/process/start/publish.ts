@@ -17,7 +17,7 @@ const URL_OVERHEAD_BYTES = 3;
 const RETRY_MS = 100;
 
 /** Throws for settings with which a member could not publish itself. */
-export function refuseBeyondLimits({ name, advertiseClientUrls }: MasterSpec, { requestBytesMax }: StoreSettings): void {
+export function checkPublishLimits({ name, advertiseClientUrls }: MasterSpec, { requestBytesMax }: StoreSettings): void {
   const nameBytes = Buffer.byteLength(name);
   const urlBytes = Buffer.byteLength(advertiseClientUrls.join(""));
   const entryBytes = nameBytes + urlBytes + advertiseClientUrls.length * URL_OVERHEAD_BYTES + ENTRY_OVERHEAD_BYTES;
@@ -46,10 +46,11 @@ export async function publishWhenPossible(member: StoreMember, spec: MasterSpec)
   await retryWhileRunning(member, "cannot publish name and client URLs, retrying", () => member.propose({ kind: "publish", publish }, {}));
   if (!member.isLearner) return;
   // A learner serves requests only through its master's internal API.
-  const inside = new MemberApi(member, member.parts.config);
+  const internalApi = new MemberApi(member, member.parts.config);
   await retryWhileRunning(member, "cannot become a voter, retrying", async () => {
     const identity = await readIdentityFile(member.parts.host.disk);
-    if (typeof identity === "object" && identity.wantsVote && member.isLearner) await inside.memberPromote({ user: "root" }, member.id);
+    if (typeof identity === "object" && identity.wantsVote && member.isLearner)
+      await internalApi.memberPromote({ user: "root" }, member.id);
   });
 }
 

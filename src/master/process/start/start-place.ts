@@ -3,8 +3,8 @@ import { clusterKindOf } from "../../../cluster/directory/index.js";
 import { advise, type ClusterSpec, type MasterArguments, type MasterSpec, type Problem } from "../../../cluster/settings/index.js";
 import type { Log } from "../../../lib/host/index.js";
 
-/** A master that is starting, and where its files are. */
-export interface StartPlace extends Pick<MasterArguments, "advice"> {
+/** The configuration and directories of a master that is starting. */
+export interface MasterStartContext extends Pick<MasterArguments, "advice"> {
   readonly cluster: ClusterSpec;
   readonly spec: MasterSpec;
   /** The master's own directory. */
@@ -14,13 +14,14 @@ export interface StartPlace extends Pick<MasterArguments, "advice"> {
   readonly log: Log;
 }
 
-/** The cluster's directory, if the master's lies in it as `up` and `master` lay them out. */
-export const enclosingCluster = ({ dataDir, clusterDir }: StartPlace): string | undefined =>
+/** Returns the cluster's directory if it is the parent of the master's directory, as with `trimast up` and `trimast master`. */
+export const enclosingClusterDir = ({ dataDir, clusterDir }: MasterStartContext): string | undefined =>
   clusterDir !== undefined && resolve(clusterDir) === dirname(resolve(dataDir)) ? clusterDir : undefined;
 
-export function adviseMaster(problem: Problem, place: StartPlace): string {
-  const { spec, dataDir, advice } = place;
-  const clusterDir = enclosingCluster(place);
+/** Returns the fix for a problem, with the commands that fit the way in which this master was started. */
+export function adviseMaster(problem: Problem, context: MasterStartContext): string {
+  const { spec, dataDir, advice } = context;
+  const clusterDir = enclosingClusterDir(context);
   const kind = advice?.kind ?? (clusterDir === undefined ? "etcd" : clusterKindOf(clusterDir, "master"));
   return advise(problem, kind, { ...advice, name: spec.name, dataDir: clusterDir ?? dataDir, peerUrls: spec.advertisePeerUrls });
 }

@@ -2,7 +2,7 @@ import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { type ApiResponse, type ByteSink, textResponse } from "../../../../src/control-plane/apiserver/chain/index.js";
 import { listen } from "../../../../src/control-plane/apiserver/listener/index.js";
 import { EVENT_BYTES_MAX } from "../../../../src/control-plane/apiserver/listener/limits.js";
-import { EventCutter } from "../../../../src/control-plane/apiserver/listener/watch-events.js";
+import { WatchEventSplitter } from "../../../../src/control-plane/apiserver/listener/watch-events.js";
 import { type Bytes, utf8, utf8Text } from "../../../../src/lib/base/index.js";
 import { createNodeClock } from "../../../../src/lib/host/node/index.js";
 import type { Listener } from "../../../../src/lib/http/index.js";
@@ -18,14 +18,14 @@ describe("cutting a stream into events", () => {
   ] as const)("$framing: the same events wherever writes end", ({ framing, stream, events }) => {
     const bytes = utf8(stream);
     for (let size = 1; size <= bytes.length; size++) {
-      const cutter = new EventCutter(framing);
+      const cutter = new WatchEventSplitter(framing);
       const got: Bytes[] = [];
       for (let at = 0; at < bytes.length; at += size) got.push(...(cutter.push(bytes.subarray(at, at + size)) as Bytes[]));
       expect(got.map((event) => utf8Text(event))).toEqual(events);
     }
   });
   test("an event that does not end is refused", () => {
-    expect(new EventCutter("lines").push(new Uint8Array(EVENT_BYTES_MAX + 1))).toBe("too large");
+    expect(new WatchEventSplitter("lines").push(new Uint8Array(EVENT_BYTES_MAX + 1))).toBe("too large");
   });
 });
 

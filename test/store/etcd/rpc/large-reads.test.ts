@@ -100,7 +100,7 @@ test("the gateway writes a large nested transaction in pieces", async () => {
 
 test("long reads wait for memory, and short ranges pass", async () => {
   const memory = new SharedMemory(100);
-  const unread = { heldBytes: 50, notedBytes: 0, letGo: () => {} };
+  const unread = { heldBytes: 50, lastReportedBytes: 0, disconnect: () => {} };
   memory.add(unread);
   memory.note(unread);
   const queue = new ResponseQueue(memory);

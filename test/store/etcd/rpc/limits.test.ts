@@ -205,14 +205,14 @@ test("a large response arrives whole through windows that never close, after the
 test("a large upload waits for its window while memory is short, and is not cut", async () => {
   const connectionsBytesMax = 16 * 1024 * 1024;
   const [field, memory] = [await open({ connectionsBytesMax }), sharedMemory(connectionsBytesMax)];
-  const other = { heldBytes: connectionsBytesMax - 1_500_000, notedBytes: 0, letGo: vi.fn() };
+  const other = { heldBytes: connectionsBytesMax - 1_500_000, lastReportedBytes: 0, disconnect: vi.fn() };
   memory.add(other);
   memory.note(other);
   const client = field.client();
   const echo = call(client, "/t.T/Echo", Buffer.alloc(2_000_000), soon());
   await until("its first window has arrived", async () => memory.total - other.heldBytes > 1_000_000);
   await call(client, "/t.T/Echo", "small", soon());
-  expect([field.counts.contexts.length, other.letGo.mock.calls.length]).toEqual([1, 0]);
+  expect([field.counts.contexts.length, other.disconnect.mock.calls.length]).toEqual([1, 0]);
   memory.forget(other);
   expect((await echo).length).toBe(2_000_000);
   client.close();
@@ -222,7 +222,7 @@ test("what was kept and is not any more counts no more", () => {
   const cut: string[] = [];
   const memory = new SharedMemory(100);
   const holder = (name: string, bytes: number) => {
-    const one = { heldBytes: bytes, notedBytes: 0, letGo: () => void cut.push(name) };
+    const one = { heldBytes: bytes, lastReportedBytes: 0, disconnect: () => void cut.push(name) };
     memory.add(one);
     return one;
   };
