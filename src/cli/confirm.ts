@@ -5,9 +5,9 @@ import { warn } from "./style.js";
 
 /** Asks on the terminal. The caller has checked that there is one. */
 export async function isConfirmed(question: string): Promise<boolean> {
-  const asking = createInterface({ input: process.stdin, output: process.stderr });
-  const answer = await asking.question(`  ${question} [y/N] `);
-  asking.close();
+  const readline = createInterface({ input: process.stdin, output: process.stderr });
+  const answer = await readline.question(`  ${question} [y/N] `);
+  readline.close();
   return /^y(es)?$/i.test(answer.trim());
 }
 

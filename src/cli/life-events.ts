@@ -9,7 +9,7 @@ import { quorumLines } from "./printers.js";
 import { ok, warn } from "./style.js";
 
 /** Prints the events of every operation that starts masters or nodes. */
-export const printLifeEvents =
+export const printStartEvents =
   (dataDir: string, out: Out): Report<StartEvent> =>
   (event) => {
     switch (event.kind) {

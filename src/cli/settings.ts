@@ -35,9 +35,9 @@ const EXAMPLES = {
   tlsSan: "k8s.example.com",
 } as const;
 type FlagKey = keyof typeof EXAMPLES;
-const ALL = Object.keys(EXAMPLES) as readonly FlagKey[];
-const OF_MASTER: readonly FlagKey[] = ["roles", "schedulerConfig", "grpcServer"];
-const WITHOUT_VARIABLE: readonly FlagKey[] = ["images", "dualStack", "tlsSan"];
+const ALL_FLAGS = Object.keys(EXAMPLES) as readonly FlagKey[];
+const MASTER_FLAGS: readonly FlagKey[] = ["roles", "schedulerConfig", "grpcServer"];
+const FLAGS_WITHOUT_VARIABLE: readonly FlagKey[] = ["images", "dualStack", "tlsSan"];
 
 export interface ClusterFlags {
   readonly masters?: string;
@@ -47,15 +47,15 @@ export type SettingFlags = ClusterFlags & Readonly<Partial<Record<FlagKey, strin
 
 export const flagName = (key: string): string => key.replace(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`);
 
-export function flagLayer(flags: SettingFlags, keys = ALL, env = process.env): Layer {
+export function flagLayer(flags: SettingFlags, keys = ALL_FLAGS, env = process.env): Layer {
   const entries = keys.flatMap((key) => {
     const name = flagName(key);
-    const variable = flags[key] !== undefined || WITHOUT_VARIABLE.includes(key) ? undefined : pick(undefined, name, env);
-    const written = flags[key] ?? variable?.value;
+    const variable = flags[key] !== undefined || FLAGS_WITHOUT_VARIABLE.includes(key) ? undefined : pick(undefined, name, env);
+    const rawValue = flags[key] ?? variable?.value;
     const type = key === "grpcServer" ? oneOf(...GRPC_ADAPTERS) : CLUSTER_WIDE[key].type;
-    if (written === undefined || !("read" in type)) return [];
+    if (rawValue === undefined || !("read" in type)) return [];
     // The reader resolves relative paths beside a file, so a flag gets a made-up one in the working directory.
-    const value = type.read(written, resolve(name));
+    const value = type.read(rawValue, resolve(name));
     if (value instanceof Refusal)
       throw new CliError("TE0002", `${variable?.from ?? `--${name}`} ${value.why}`, { fix: `leave it out, or --${name} ${EXAMPLES[key]}` });
     return [[key, value]];
@@ -101,9 +101,12 @@ export async function wantedCluster(flags: ClusterFlags, stored?: Pick<ClusterFi
   return { wanted, isFile: true, origin: config.value };
 }
 
-export type Settled = Resolution & Pick<WantedCluster, "origin">;
+export type ResolvedSettings = Resolution & Pick<WantedCluster, "origin">;
 
-export async function settingsOfUp(flags: SettingFlags & { readonly ports?: string }, stored: ClusterFile | undefined): Promise<Settled> {
+export async function settingsOfUp(
+  flags: SettingFlags & { readonly ports?: string },
+  stored: ClusterFile | undefined,
+): Promise<ResolvedSettings> {
   const { origin, ...cluster } = await wantedCluster(flags, stored);
   const wantsAuto = isAutoPorts(pick(flags.ports, "ports", process.env));
   return { origin, ...resolveSpec({ way: "up", ...cluster, flags: flagLayer(flags), wantsAuto, stored }) };
@@ -118,9 +121,9 @@ export const withStartedBy = (dataDir: string, stored: Stored): Stored => ({
 });
 
 /** Without a file, a master gets the shipped settings, unless its directory has a cluster of `up` or one with other masters. */
-export async function settingsOfMaster(flags: SettingFlags, stored?: Stored): Promise<Settled> {
-  const isOther = stored !== undefined && (stored.startedBy === "up" || peersOf(stored.spec) !== peersOf(shippedCluster(3)));
-  const { origin, wanted, isFile } = await wantedCluster(flags, isOther ? stored : undefined);
-  const sources = { wanted, isFile: wanted !== stored?.spec, isShipped: !isFile, flags: flagLayer(flags, OF_MASTER), stored };
+export async function settingsOfMaster(flags: SettingFlags, stored?: Stored): Promise<ResolvedSettings> {
+  const keepsStoredSettings = stored !== undefined && (stored.startedBy === "up" || peersOf(stored.spec) !== peersOf(shippedCluster(3)));
+  const { origin, wanted, isFile } = await wantedCluster(flags, keepsStoredSettings ? stored : undefined);
+  const sources = { wanted, isFile: wanted !== stored?.spec, isShipped: !isFile, flags: flagLayer(flags, MASTER_FLAGS), stored };
   return { origin, ...resolveSpec({ way: "master", ...sources }) };
 }

@@ -1,7 +1,7 @@
 import { resolve } from "node:path";
 import { expect, test } from "vitest";
 import { flagLayer, settingsOfUp } from "../../src/cli/settings.js";
-import { waitingSettings } from "../../src/cli/up/plan.js";
+import { findPendingSettings } from "../../src/cli/up/plan.js";
 
 test("a flag overrides its variable, and paths begin in the working directory", () => {
   const env = { TRIMAST_GRPC_SERVER: "grpc-js", TRIMAST_NODES: "2", TRIMAST_ROLES: "" };
@@ -33,5 +33,5 @@ test.each([
   ],
 ])("settings that a running cluster does not follow: %j", async (flags, waiting) => {
   const { spec, origin } = await settingsOfUp({}, undefined);
-  expect(await waitingSettings({ formatVersion: 1, spec, origin, masters: [] }, flags)).toEqual(waiting);
+  expect(await findPendingSettings({ formatVersion: 1, spec, origin, masters: [] }, flags)).toEqual(waiting);
 });

@@ -11,7 +11,7 @@ import { STORE_MEMBER } from "../../src/cluster/directory/paths.js";
 import * as CLUSTER_LIMITS from "../../src/cluster/limits/index.js";
 import { futureBeginning, prepareCertificates, renewIfDue, startCertificateRenewal, waitForClock } from "../../src/cluster/pki/index.js";
 import { createNodeLog } from "../../src/lib/host/node/index.js";
-import { askMemberOf } from "../../src/operations/observe/remote/ask-member.js";
+import { createStatusFetcher } from "../../src/operations/observe/remote/ask-member.js";
 import { MovableClock } from "../kit/movable-clock.js";
 import { until } from "../kit/until.js";
 
@@ -131,7 +131,7 @@ describe("a wrong clock", () => {
     const [cert, key] = ["crt", "key"].map((ending) => readFileSync(join(pki(), `${STORE_MEMBER}.${ending}`)));
     server.setSecureContext({ cert, key });
     const untimely: string[] = [];
-    const ask = askMemberOf(directory, { formatVersion: 1, spec, origin: "", masters: [] }, (one) => untimely.push(one));
+    const ask = createStatusFetcher(directory, { formatVersion: 1, spec, origin: "", masters: [] }, (one) => untimely.push(one));
     await until("the certificate is named", () => ask(url).then(() => untimely.includes(url)), 20_000).finally(() => server.close());
   });
 

@@ -2,28 +2,29 @@ import { resolve } from "node:path";
 import { MACHINE_DIRECTORY, readMachineFile } from "../../cluster/directory/index.js";
 import { pick } from "../../cluster/settings/index.js";
 import { present } from "../../lib/base/index.js";
-import type { PlaceOptions } from "../../operations/machine/index.js";
+import type { MachineSetupOptions } from "../../operations/machine/index.js";
 import { EXIT } from "../errors.js";
 import { flagLayer } from "../settings.js";
 
-export interface PlaceFlags {
+/** The flags that `init`, `join` and `recover` share. */
+export interface MachineSetupFlags {
   readonly dataDir?: string;
   readonly name?: string;
   readonly address?: string;
   readonly images?: readonly string[];
-  /** It is false with `--no-node`. */
+  /** Whether the machine runs a node. `--no-node` turns it off. */
   readonly node: boolean;
-  /** It is false with `--no-service`. */
+  /** Whether to install a systemd unit. `--no-service` turns it off. */
   readonly service: boolean;
 }
 
-export const machineDirOf = ({ dataDir }: Pick<PlaceFlags, "dataDir">): string =>
+export const machineDirOf = ({ dataDir }: Pick<MachineSetupFlags, "dataDir">): string =>
   resolve(pick(dataDir, "data-dir", process.env)?.value ?? MACHINE_DIRECTORY);
 
-export function readPlaceFlags(flags: PlaceFlags): PlaceOptions {
+export function readMachineSetupFlags(flags: MachineSetupFlags): MachineSetupOptions {
   const dataDir = machineDirOf(flags);
   const phase = readMachineFile(dataDir)?.phase.kind;
-  // A machine that is set up only compares the paths with its own, so the archives need not exist any more.
+  // After setup, the --images paths are only compared with the stored ones, so the archives need not exist any more.
   const isSetUp = phase !== undefined && phase !== "founding" && phase !== "joining";
   const images = isSetUp ? flags.images?.map((file) => resolve(file)) : flagLayer(flags, ["images"]).images;
   const unit = { node: process.execPath, program: present(process.argv[1], "the path of the program"), stayDownCode: EXIT.stayDown };

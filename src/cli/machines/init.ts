@@ -4,20 +4,20 @@ import { inDirectory } from "../hints.js";
 import type { Out } from "../out.js";
 import { flagLayer } from "../settings.js";
 import { ok } from "../style.js";
-import { type PlaceFlags, readPlaceFlags } from "./flags.js";
+import { type MachineSetupFlags, readMachineSetupFlags } from "./flags.js";
 import { printInvitations, printSetupEvent, rethrowStartError } from "./print.js";
 
-export interface InitFlags extends PlaceFlags {
+export interface InitFlags extends MachineSetupFlags {
   readonly config?: string;
   readonly front?: string;
   readonly tlsSan?: readonly string[];
 }
 
 export async function init(flags: InitFlags, out: Out): Promise<ExitCode> {
-  const place = readPlaceFlags(flags);
-  const { dataDir } = place;
+  const setup = readMachineSetupFlags(flags);
+  const { dataDir } = setup;
   const { tlsSan } = flagLayer(flags, ["tlsSan"]);
-  const options = { ...place, config: flags.config, front: flags.front, ...(flags.tlsSan ? { tlsSan } : { defaultTlsSan: tlsSan }) };
+  const options = { ...setup, config: flags.config, front: flags.front, ...(flags.tlsSan ? { tlsSan } : { defaultTlsSan: tlsSan }) };
   const invitations = await initMachine(options, (event) => printEvent(event, dataDir, out)).catch(rethrowStartError);
   if (invitations === undefined) out.print(inDirectory("    next: trimast status, or trimast token create", dataDir));
   else printInvitations(dataDir, invitations, out);

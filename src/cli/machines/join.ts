@@ -13,10 +13,10 @@ import { CliError, EXIT, type ExitCode } from "../errors.js";
 import type { Out } from "../out.js";
 import { secretOf } from "../secrets.js";
 import { ok, warn } from "../style.js";
-import { machineDirOf, type PlaceFlags, readPlaceFlags } from "./flags.js";
+import { type MachineSetupFlags, machineDirOf, readMachineSetupFlags } from "./flags.js";
 import { printSetupEvent, printVoters } from "./print.js";
 
-export interface JoinFlags extends PlaceFlags {
+export interface JoinFlags extends MachineSetupFlags {
   readonly master: string;
   readonly token?: string;
   readonly tokenFile?: string;
@@ -39,7 +39,7 @@ export async function join(flags: JoinFlags, out: Out): Promise<ExitCode> {
 const readOptions = (flags: JoinFlags): Omit<JoinOptions, "token"> => ({
   server: parseServer(flags.master),
   role: flags.worker ? "worker" : "master",
-  ...readPlaceFlags(flags),
+  ...readMachineSetupFlags(flags),
 });
 
 function readToken(flags: JoinFlags): JoinToken {

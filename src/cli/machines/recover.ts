@@ -6,10 +6,10 @@ import { CliError, EXIT, type ExitCode } from "../errors.js";
 import { wholeNumber } from "../kv/values.js";
 import type { Out } from "../out.js";
 import { ok, warn } from "../style.js";
-import { type PlaceFlags, readPlaceFlags } from "./flags.js";
+import { type MachineSetupFlags, readMachineSetupFlags } from "./flags.js";
 import { printInvitations, printSetupEvent, rethrowStartError } from "./print.js";
 
-export interface RecoverFlags extends PlaceFlags {
+export interface RecoverFlags extends MachineSetupFlags {
   readonly from?: string;
   readonly front?: string | false;
   readonly bumpRevision?: string;
@@ -18,7 +18,12 @@ export interface RecoverFlags extends PlaceFlags {
 
 export async function recover(flags: RecoverFlags, out: Out): Promise<ExitCode> {
   const bump = parseBump(flags.bumpRevision);
-  const options = { ...readPlaceFlags(flags), from: flags.from === undefined ? undefined : resolve(flags.from), front: flags.front, bump };
+  const options = {
+    ...readMachineSetupFlags(flags),
+    from: flags.from === undefined ? undefined : resolve(flags.from),
+    front: flags.front,
+    bump,
+  };
   const confirm = (plan: RecoveryPlan): Promise<boolean> => {
     for (const line of describeLosses(plan)) out.print(warn(out.style, line));
     return confirmOrRefuse(flags, "recover", out);

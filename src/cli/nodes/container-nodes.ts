@@ -8,7 +8,7 @@ import { explainNodeFailure, startNodes } from "../../operations/lifecycle/index
 import { clusterIn } from "../../operations/observe/index.js";
 import { CliError, EXIT, type ExitCode } from "../errors.js";
 import { inDirectory } from "../hints.js";
-import { printLifeEvents } from "../life-events.js";
+import { printStartEvents } from "../life-events.js";
 import type { Out } from "../out.js";
 import { bad, ok, warn } from "../style.js";
 import { refuseContainerNodes } from "./count.js";
@@ -35,7 +35,7 @@ export async function startMissing(dataDir: string, out: Out): Promise<boolean> 
   // Such an `up` starts them again by itself.
   if (livingSupervisor(file)?.restart === true || livingMasters(file).length === 0) return true;
   const down = containerNodes(dataDir, file.spec).filter((node) => viewOfNode(file, node).state !== "running");
-  return startNodes(dataDir, down, printLifeEvents(dataDir, out)).then(
+  return startNodes(dataDir, down, printStartEvents(dataDir, out)).then(
     () => true,
     ({ message }: Error) => {
       out.complain(warn(out.errorStyle, message));
@@ -61,7 +61,7 @@ export async function changeNumber(dataDir: string, file: ClusterFile, count: nu
   });
   if (changed === undefined) return;
   if (left.length === 0)
-    return void (await startNodes(dataDir, containerNodes(dataDir, changed.spec).slice(nodes.length), printLifeEvents(dataDir, out)));
+    return void (await startNodes(dataDir, containerNodes(dataDir, changed.spec).slice(nodes.length), printStartEvents(dataDir, out)));
   await Promise.all(left.map((node) => explainNodeFailure(node, stopNode(dataDir, file, node))));
   const { deleteFormerNodes } = await import("../../node/process/index.js");
   const machineNodes = nodes.slice(0, count).map(({ name }) => name);

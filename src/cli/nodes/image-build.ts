@@ -1,14 +1,14 @@
 import { fullName } from "../../node/images/index.js";
-import { buildImages, chooseEngine, ENGINES, type Engine, findNodes, type NodePlace } from "../../operations/images/index.js";
+import { buildImages, chooseEngine, ENGINES, type Engine, findNodes, type NodeLocation } from "../../operations/images/index.js";
 import { CliError, EXIT, type ExitCode } from "../errors.js";
-import { runOwnCommand } from "../terminal/index.js";
-import { type NodeImagesFlags, placeOf } from "./node-images.js";
+import { runTrimastCommand } from "../terminal/index.js";
+import { type NodeImagesFlags, nodeLocationOf } from "./node-images.js";
 
 export interface BuildFlags extends NodeImagesFlags {
   readonly engine?: string;
 }
 
-/** Has the folder built by the program that this machine has for it, and brings the image to the cluster's nodes. */
+/** Builds an image with an installed engine such as docker, and imports it into the cluster's nodes. */
 export async function imageBuild(args: readonly string[], flags: BuildFlags): Promise<ExitCode> {
   const tags = tagsIn(args);
   if (tags.length === 0)
@@ -16,11 +16,11 @@ export async function imageBuild(args: readonly string[], flags: BuildFlags): Pr
       fix: `trimast image build -t NAME ${args.join(" ")}`.trimEnd(),
     });
   for (const tag of tags) checkName(tag);
-  const place = placeOf(flags);
+  const location = nodeLocationOf(flags);
   // A build can take minutes, so a missing node is reported first.
-  await findNodes(place);
+  await findNodes(location);
   const engine = await chooseEngine(parseEngine(flags.engine));
-  return buildImages({ engine, args, tags }, (files) => importFiles(files, place));
+  return buildImages({ engine, args, tags }, (files) => importFiles(files, location));
 }
 
 function checkName(tag: string): void {
@@ -40,17 +40,17 @@ export function tagsIn(args: readonly string[]): readonly string[] {
   });
 }
 
-function parseEngine(wanted: string | undefined): Engine | undefined {
-  const named = ENGINES.find((engine) => engine === wanted);
-  if (wanted !== undefined && named === undefined)
-    throw new CliError("TE0002", `--engine ${wanted}: it is ${ENGINES.join(", ")}`, {
+function parseEngine(requested: string | undefined): Engine | undefined {
+  const match = ENGINES.find((engine) => engine === requested);
+  if (requested !== undefined && match === undefined)
+    throw new CliError("TE0002", `--engine ${requested}: it is ${ENGINES.join(", ")}`, {
       fix: "leave it out: the one that is there is taken",
     });
-  return named;
+  return match;
 }
 
 /** The import runs in a process of its own, because the images of a rootless node are changed in a namespace. */
-async function importFiles(files: readonly string[], place: NodePlace): Promise<ExitCode> {
-  const flags = "rootDir" in place ? ["--root-dir", place.rootDir] : ["--data-dir", place.dataDir];
-  return ((await runOwnCommand(["image", "import", ...files, ...flags])) ?? EXIT.failed) as ExitCode;
+async function importFiles(files: readonly string[], location: NodeLocation): Promise<ExitCode> {
+  const flags = "rootDir" in location ? ["--root-dir", location.rootDir] : ["--data-dir", location.dataDir];
+  return ((await runTrimastCommand(["image", "import", ...files, ...flags])) ?? EXIT.failed) as ExitCode;
 }

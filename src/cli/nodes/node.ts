@@ -51,13 +51,13 @@ export async function addNodes(flags: NodeFlags, out: Out): Promise<ExitCode> {
   return EXIT.done;
 }
 
-interface Joining extends Pick<NodeGroup, "count" | "stages"> {
+interface JoinContext extends Pick<NodeGroup, "count" | "stages"> {
   readonly kubeconfig: string;
   readonly first: number | undefined;
 }
 
 /** Hollow nodes of a cluster on other machines, in the foreground: this machine has no record of that cluster, so no command could end them later. */
-async function carryNodes({ first, ...joining }: Joining, out: Out): Promise<ExitCode> {
+async function carryNodes({ first, ...joining }: JoinContext, out: Out): Promise<ExitCode> {
   const { findPlace, runNodes } = await import("../../node/process/index.js");
   try {
     const place = await findPlace(joining.kubeconfig);

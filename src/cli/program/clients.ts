@@ -6,9 +6,9 @@ import { choosesCluster } from "../which-cluster.js";
 type Done = (code: ExitCode) => void;
 const output = (): Option => new Option("-o, --output <format>", "text or json").choices(["text", "json"]);
 
-/** The commands with which people test their own programs. `describesCluster` adds the flags that `run` shares with `up`. */
-export function addClients(program: Command, out: Out, done: Done, describesCluster: (command: Command) => Command): void {
-  describesCluster(program.command("run <command...>").usage("[options] -- COMMAND [ARGS...]"))
+/** The commands with which people test their own programs. `addClusterFlags` adds the flags that `run` shares with `up`. */
+export function addClients(program: Command, out: Out, done: Done, addClusterFlags: (command: Command) => Command): void {
+  addClusterFlags(program.command("run <command...>").usage("[options] -- COMMAND [ARGS...]"))
     .option("--chaos [seed]", "kill, pause, cut and slow a minority of the masters meanwhile; exit code 1 if a write is lost")
     .option("--strict", "with --chaos: also exit with 1 if a watch skips events or stays away, or a rule of conduct is broken")
     .option("--recording <file>", "where the recording goes if the command fails (default: trimast-TIME.recording.gz)")
@@ -33,7 +33,7 @@ export function addClients(program: Command, out: Out, done: Done, describesClus
 }
 
 function addTry(program: Command, out: Out, done: Done): void {
-  const more = (value: string, before: readonly string[] = []): readonly string[] => [...before, value];
+  const collect = (value: string, before: readonly string[] = []): readonly string[] => [...before, value];
   program
     .command("try <program...>")
     .usage("[options] -- PROGRAM [ARGS...]")
@@ -48,7 +48,7 @@ function addTry(program: Command, out: Out, done: Done): void {
     .option("--as-pod", "with --for: append the container's arguments, and restart the program whenever it exits")
     .option("--as <account>", "run the program as this service account, NAME or NAMESPACE/NAME (default: it may do everything)")
     .option("--plan <file>", "play one plan again, with the steps and settings in its file")
-    .option("--invariant <cel>", "must hold at every revision, such as 'pods.size() <= 3'; may be repeated", more)
+    .option("--invariant <cel>", "must hold at every revision, such as 'pods.size() <= 3'; may be repeated", collect)
     .option("--time-limit <duration>", "stop playing plans after this time, the most promising first; an alarm still gets its verdict")
     .option("--fail-fast", "begin no plan after one has failed")
     .option("--only <faults>", "only plans with these faults, separated by commas")
@@ -59,7 +59,7 @@ function addTry(program: Command, out: Out, done: Done): void {
       "give each run a network namespace that reaches only its cluster, so that fixed ports do not matter; with --for, volumes and the token have their real paths (Linux)",
     )
     .option("--shard <i/n>", "play one of n parts of the plans, such as 1/4")
-    .option("--ignore <resource:path>", "do not compare this field, such as databases:status.attempts; may be repeated", more)
+    .option("--ignore <resource:path>", "do not compare this field, such as databases:status.attempts; may be repeated", collect)
     .option("--accept <file>", "alarms that do not fail the search: lines from the alarms.txt of an earlier one")
     .option("--restart", "start the program again when it dies, instead of failing the plan")
     .option("--quiet <duration>", "so long without a change counts as rest (default: 1s)")

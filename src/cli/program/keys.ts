@@ -15,13 +15,13 @@ export function addKeys(program: Command, out: Out, done: Done): void {
     .option("--server <url>", "the API's address in the kubeconfig (default: the cluster's)")
     .action(async (flags) => done(await (await import("../verbs/kubeconfig.js")).kubeconfig(flags, out)));
   const rotate = program.command("rotate");
-  const more = (value: string, before: readonly string[] = []): readonly string[] => [...before, value];
+  const collect = (value: string, before: readonly string[] = []): readonly string[] => [...before, value];
   for (const kind of ["tokens", "authority"] as const)
     choosesCluster(rotate.command(kind))
       .addOption(new Option("--until <phase>", "pause after this phase; repeat the command to go on").choices(["trust", "sign"]))
       .option("--grace <duration>", "time for pods to read new tokens or CAs (default: 90s if there are real nodes)")
       .option("--timeout <duration>", "how long a phase waits for a master or node", "10m")
-      .option("--skip-node <name>", "do not wait for this node; may be repeated", more)
+      .option("--skip-node <name>", "do not wait for this node; may be repeated", collect)
       .option("--user <name[:password]>", "user of the store, if authentication is on (or TRIMAST_USER)")
       .option("--password-file <file>", "read the password from a file; - is standard input")
       .action(async (flags) => done(await (await import("../verbs/rotate.js")).rotate(kind, flags, out)));

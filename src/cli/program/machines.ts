@@ -6,11 +6,11 @@ import { choosesCluster } from "../which-cluster.js";
 
 type Done = (code: ExitCode) => void;
 
-const inMachine = (command: Command): Command =>
+const addDataDirFlag = (command: Command): Command =>
   command.option("--data-dir <dir>", `this machine's data directory (default: ${MACHINE_DIRECTORY}, or TRIMAST_DATA_DIR)`);
 
-const describesMachine = (command: Command, address: string): Command =>
-  inMachine(command)
+const addMachineSetupFlags = (command: Command, address: string): Command =>
+  addDataDirFlag(command)
     .option("--name <name>", "name of the master and the node (default: the machine's)")
     .option("--address <ip>", `address at which the others reach this machine (default: ${address})`)
     .option("--images <files...>", "archives of images that pods may use")
@@ -19,30 +19,30 @@ const describesMachine = (command: Command, address: string): Command =>
 
 /** The commands of clusters that `init` founds. */
 export function addMachines(program: Command, out: Out, done: Done): void {
-  describesMachine(program.command("init"), "that of the default route")
+  addMachineSetupFlags(program.command("init"), "that of the default route")
     .option("--front <ip>", "a free address of the masters' subnet, which one healthy master at a time holds for clients")
     .option("--tls-san <names...>", "more host names and IP addresses of the API")
     .option("--config <file>", "a cluster configuration without masters; machines that join get a copy")
     .action(async (flags) => done(await (await import("../machines/init.js")).init(flags, out)));
-  describesMachine(program.command("join <address> [token]"), "the one from which it reaches the master")
+  addMachineSetupFlags(program.command("join <address> [token]"), "the one from which it reaches the master")
     .option("--token-file <file>", "read the token from a file; - is standard input")
     .option("--worker", "join as a node alone, without a master")
     .action(async (address, token, flags) =>
       done(await (await import("../machines/join.js")).join({ ...flags, master: address, token }, out)),
     );
-  inMachine(program.command("serve")).action(async (flags) => done(await (await import("../machines/serve.js")).serve(flags)));
+  addDataDirFlag(program.command("serve")).action(async (flags) => done(await (await import("../machines/serve.js")).serve(flags)));
   addTokens(program.command("token"), out, done);
   choosesCluster(program.command("remove <machine>"))
     .option("--force", "also if its pods or volumes cannot be moved elsewhere")
     .action(async (name, flags) => done(await (await import("../machines/remove.js")).remove(name, flags, out)));
-  describesMachine(program.command("recover"), "that of the default route")
+  addMachineSetupFlags(program.command("recover"), "that of the default route")
     .option("--from <backup>", "go on from this backup, not from this master's data")
     .option("--front <ip>", "another shared address, such as for a new site")
     .option("--no-front", "go on without a shared address")
     .option("--bump-revision <n>", "go so far above the highest revision that this machine knows (default: 1000000000)")
     .option("-y, --yes", "do not ask")
     .action(async (flags) => done(await (await import("../machines/recover.js")).recover(flags, out)));
-  inMachine(program.command("uninstall"))
+  addDataDirFlag(program.command("uninstall"))
     .option("--keep-data", "remove only the service and the pods")
     .option("-y, --yes", "do not ask")
     .action(async (flags) => done(await (await import("../machines/uninstall.js")).uninstall(flags, out)));

@@ -31,7 +31,7 @@ export async function restore(file: string, flags: RestoreFlags, out: Out): Prom
   const bumpRevision = flags.bumpRevision === undefined ? undefined : requested;
   const restored = await restoreSnapshot({ ...(await destinationOf(flags)), file, bumpRevision });
   for (const [name, member] of restored.members)
-    out.print(ok(out.style, `${name} restored at revision ${member.revision}: ${factsOf(member)}`));
+    out.print(ok(out.style, `${name} restored at revision ${member.revision}: ${describeMember(member)}`));
   const raised = `a Kubernetes: revision raised by ${restored.bumpRevision} and marked compacted, so that its clients list again (off: --bump-revision 0)`;
   if (restored.bumpRevision !== requested) out.print(ok(out.style, raised));
   return printRestored(restored, flags, out);
@@ -39,14 +39,14 @@ export async function restore(file: string, flags: RestoreFlags, out: Out): Prom
 
 export async function importData(
   etcdDirectory: string,
-  typed: Partial<RestoreFlags> & { readonly walDir?: string },
+  rawFlags: Partial<RestoreFlags> & { readonly walDir?: string },
   out: Out,
 ): Promise<ExitCode> {
-  const flags = { ...typed, dataDir: ownDataDirOf(typed.dataDir, {}) };
+  const flags = { ...rawFlags, dataDir: ownDataDirOf(rawFlags.dataDir, {}) };
   const imported = await importEtcdDirectory({ ...(await destinationOf(flags)), etcdDirectory, etcdWalDirectory: flags.walDir });
   for (const [name, member] of imported.members) {
     const log = member.entries === 0 ? "" : `, ${member.entries} entries of its log`;
-    out.print(ok(out.style, `${name} has the data of ${etcdDirectory} at revision ${member.revision}: ${factsOf(member)}${log}`));
+    out.print(ok(out.style, `${name} has the data of ${etcdDirectory} at revision ${member.revision}: ${describeMember(member)}${log}`));
   }
   return printRestored(imported, flags, out);
 }
@@ -63,7 +63,7 @@ const destinationOf = async (flags: RestoreFlags): Promise<Destination> => ({
 /** The command includes its working directory, because its paths may be relative and a service reports it from elsewhere. */
 export const typedCommand = (): string => `cd ${quoted(process.cwd())} && trimast ${process.argv.slice(2).map(quoted).join(" ")}`;
 
-const factsOf = ({ pairs, clusterId }: Restored): string => `${pairs} pairs, cluster ${clusterId}`;
+const describeMember = ({ pairs, clusterId }: Restored): string => `${pairs} pairs, cluster ${clusterId}`;
 
 function printRestored(restored: RestoredCluster, flags: RestoreFlags, out: Out): ExitCode {
   const { dataDir } = flags;

@@ -44,10 +44,10 @@ function reportText(style: Style, { verdict, checks }: VerifyReport, dataDir: st
     ...(fix === undefined ? [] : [`    ${" ".repeat(partWidth)}  fix: ${inDirectory(fix, dataDir)}`]),
   ];
   const blocks = subjects.flatMap((subject) => [subject, ...checks.filter((check) => check.subject === subject).flatMap(linesOf)]);
-  const named = (kind: Check["verdict"], label: string): readonly string[] => {
+  const summaryFor = (kind: Check["verdict"], label: string): readonly string[] => {
     const names = subjects.filter((subject) => checks.some((check) => check.subject === subject && check.verdict === kind));
     return names.length === 0 ? [] : [`${label}: ${names.join(", ")}.`];
   };
-  const summary = verdict === "sound" ? ["All is sound."] : [...named("unsound", "Not sound"), ...named("unknown", "Unknown")];
+  const summary = verdict === "sound" ? ["All is sound."] : [...summaryFor("unsound", "Not sound"), ...summaryFor("unknown", "Unknown")];
   return [...blocks, "", MARKS[verdict](style, [...summary, "Nothing was changed."].join(" "))].join("\n");
 }

@@ -1,20 +1,22 @@
 import { startProgram, waitForEnd } from "../../lib/host/programs/index.js";
 
 /** The exit code of a program that had the terminal. It is undefined if a signal ended the program. */
-type Ended = Promise<number | undefined>;
+type ExitCodePromise = Promise<number | undefined>;
 
-async function handOver(program: string, args: readonly string[], variables: NodeJS.ProcessEnv): Ended {
+async function runInForeground(program: string, args: readonly string[], variables: NodeJS.ProcessEnv): ExitCodePromise {
   const child = await startProgram(program, args, { stdio: "inherit", env: { ...process.env, ...variables } });
   await waitForEnd(child);
   return child.exitCode ?? undefined;
 }
 
 /** Runs the kubectl on the PATH. It rejects only if kubectl cannot be started. */
-export const runKubectl = (args: readonly string[], variables: NodeJS.ProcessEnv): Ended => handOver("kubectl", args, variables);
+export const runKubectl = (args: readonly string[], variables: NodeJS.ProcessEnv): ExitCodePromise =>
+  runInForeground("kubectl", args, variables);
 
 /** Runs another command of this program in a process of its own. */
-export const runOwnCommand = (args: readonly string[]): Ended => handOver(process.execPath, [process.argv[1] ?? "", ...args], {});
+export const runTrimastCommand = (args: readonly string[]): ExitCodePromise =>
+  runInForeground(process.execPath, [process.argv[1] ?? "", ...args], {});
 
 /** Runs the current command again, in the namespaces that these options of `unshare` create. */
-export const rerunInNamespaces = (options: readonly string[], variables: NodeJS.ProcessEnv): Ended =>
-  handOver("unshare", [...options, process.execPath, ...process.argv.slice(1)], variables);
+export const rerunInNamespaces = (options: readonly string[], variables: NodeJS.ProcessEnv): ExitCodePromise =>
+  runInForeground("unshare", [...options, process.execPath, ...process.argv.slice(1)], variables);

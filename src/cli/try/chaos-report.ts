@@ -90,10 +90,10 @@ function watchLines(style: Style, report: ChaosReport): readonly string[] {
     [verdicts["not judged"], "not judged"],
   ] as const;
   const counts = parts.filter(([count]) => count > 0).map(([count, what]) => `${count} ${what}`);
-  const sign = verdicts.skipped + verdicts.deaf > 0 ? bad : verdicts.fine + verdicts.repeated === ended && isComplete ? ok : warn;
+  const mark = verdicts.skipped + verdicts.deaf > 0 ? bad : verdicts.fine + verdicts.repeated === ended && isComplete ? ok : warn;
   const shown = findings.toSorted((a, b) => rankOf(a) - rankOf(b)).slice(0, FINDINGS_SHOWN);
   return [
-    sign(style, `watches: faults ended ${ended}; ${counts.join(", ")}`),
+    mark(style, `watches: faults ended ${ended}; ${counts.join(", ")}`),
     ...shown.map((finding) => `      ${findingText(finding, report)}`),
     ...(findings.length > shown.length ? [`      and ${findings.length - shown.length} more`] : []),
     ...interrupted,

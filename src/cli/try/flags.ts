@@ -68,7 +68,7 @@ export interface TryRequest {
   readonly saved: PlanFile | undefined;
 }
 
-async function read<T>(file: string | undefined, flag: string, parse: (text: string) => T | Promise<T>): Promise<T | undefined> {
+async function parseFlagFile<T>(file: string | undefined, flag: string, parse: (text: string) => T | Promise<T>): Promise<T | undefined> {
   try {
     return file === undefined ? undefined : await parse(readText(file));
   } catch (error) {
@@ -76,16 +76,16 @@ async function read<T>(file: string | undefined, flag: string, parse: (text: str
   }
 }
 
-function wholeNumber(text: string | undefined, flag: string, [least, most]: readonly [number, number]): number | undefined {
+function wholeNumber(text: string | undefined, flag: string, [min, max]: readonly [number, number]): number | undefined {
   if (text === undefined) return undefined;
   const value = text.trim() === "" ? Number.NaN : Number(text);
-  if (!Number.isInteger(value) || value < least || value > most)
-    throw new CliError("TE0002", `${flag} ${text} is not a number from ${least} to ${most}`);
+  if (!Number.isInteger(value) || value < min || value > max)
+    throw new CliError("TE0002", `${flag} ${text} is not a number from ${min} to ${max}`);
   return value;
 }
 
 async function readScript(file: string | undefined, flag: string, warnings: string[]) {
-  return read(file, flag, async (text) => {
+  return parseFlagFile(file, flag, async (text) => {
     const [shell, other] = [shellFor(text), otherInterpreterOf(text)];
     if (shell !== undefined && other !== undefined)
       warnings.push(`${flag} ${file} names ${other} in its first line, but is run by ${shell}`);
@@ -171,7 +171,7 @@ function kindsIn(list: string | undefined, flag: string): readonly string[] | un
   return kinds?.flatMap(kindsNamed);
 }
 
-function chooser(flags: TryFlags): TryRequest["choose"] {
+function createPlanFilter(flags: TryFlags): TryRequest["choose"] {
   const [only, except = []] = [kindsIn(flags.only, "--only"), kindsIn(flags.except, "--except")];
   const isInShard = shardFilter(flags.shard);
   return (plans) => plans.filter(isInShard).filter(({ kind }) => (only?.includes(kind) ?? true) && !except.includes(kind));
@@ -179,8 +179,8 @@ function chooser(flags: TryFlags): TryRequest["choose"] {
 
 /** With --plan the file has the scenario. Flags may change its times and add invariants, but other steps would be another plan. */
 export async function tryRequestOf(flags: TryFlags): Promise<TryRequest> {
-  const saved = await read(flags.plan, "--plan", parsePlanFile);
-  const ofSearch = {
+  const saved = await parseFlagFile(flags.plan, "--plan", parsePlanFile);
+  const searchOnlyFlags = {
     "--steps": flags.steps,
     "--only": flags.only,
     "--except": flags.except,
@@ -189,15 +189,15 @@ export async function tryRequestOf(flags: TryFlags): Promise<TryRequest> {
     "--time-limit": flags.timeLimit,
     "--fail-fast": flags.failFast,
   };
-  const [surplus] = Object.entries(ofSearch).find(([, value]) => value !== undefined) ?? [];
-  if (saved !== undefined && surplus !== undefined)
-    throw new CliError("TE0001", `--plan plays one plan with the steps in its file, and takes no ${surplus}`, {
-      fix: `leave ${surplus} out`,
+  const [conflictingFlag] = Object.entries(searchOnlyFlags).find(([, value]) => value !== undefined) ?? [];
+  if (saved !== undefined && conflictingFlag !== undefined)
+    throw new CliError("TE0001", `--plan plays one plan with the steps in its file, and takes no ${conflictingFlag}`, {
+      fix: `leave ${conflictingFlag} out`,
     });
   // A plan that is played again gets new file names, so that the original files are kept.
-  const again = flags.plan === undefined ? undefined : `${basename(flags.plan, ".json").replace(/-again$/, "")}-again`;
+  const replayName = flags.plan === undefined ? undefined : `${basename(flags.plan, ".json").replace(/-again$/, "")}-again`;
   const directory = flags.out ?? (flags.plan === undefined ? TRY_DEFAULTS.out : dirname(flags.plan));
-  const alarmsFile = join(directory, again === undefined ? "alarms.txt" : `${again}.alarms.txt`);
+  const alarmsFile = join(directory, replayName === undefined ? "alarms.txt" : `${replayName}.alarms.txt`);
   if (flags.accept !== undefined && resolve(flags.accept) === resolve(alarmsFile))
     throw new CliError("TE0002", `--accept ${flags.accept} would be replaced by the next alarms`, {
       fix: "copy its lines to a file of your own",
@@ -209,13 +209,13 @@ export async function tryRequestOf(flags: TryFlags): Promise<TryRequest> {
     warnings,
     hasDeadline: flags.patience !== undefined || saved !== undefined,
     offer: (plans) => plans.filter(({ kind }) => !ON_REQUEST.includes(kind) || requested.includes(kind)),
-    choose: chooser(flags),
+    choose: createPlanFilter(flags),
     saved,
-    accepted: (await read(flags.accept, "--accept", (text) => new AcceptedAlarms(text))) ?? new AcceptedAlarms(),
+    accepted: (await parseFlagFile(flags.accept, "--accept", (text) => new AcceptedAlarms(text))) ?? new AcceptedAlarms(),
     alarmsFile,
     jobs: jobsOf(flags.jobs),
     limitMs: durationOf(flags.timeLimit, "--time-limit") ?? Number.POSITIVE_INFINITY,
-    stemOf: (number) => join(directory, again ?? String(number)),
+    stemOf: (number) => join(directory, replayName ?? String(number)),
     referenceFiles: join(directory, "without-faults"),
   };
 }

@@ -24,9 +24,9 @@ function reportFailure(error: unknown): void {
 
 keepDirectory<UpFlags>({
   up: async (flags, dataDir, signal) => {
-    const own = { ...flags, dataDir, ports: "auto", context: false, json: true };
+    const upFlags = { ...flags, dataDir, ports: "auto", context: false, json: true };
     const joined = (nodes: Promise<void>): void => void nodes.then(() => tellParent({ kind: "ready" }), reportFailure);
-    await (await import("../up/up.js")).up(own, out, { signal, joined }).catch(reportFailure);
+    await (await import("../up/up.js")).up(upFlags, out, { signal, joined }).catch(reportFailure);
   },
   reset: async (dataDir) => (await import("../verbs/lifecycle.js")).reset({ dataDir, yes: true }, out),
 });

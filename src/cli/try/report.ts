@@ -47,7 +47,7 @@ function referenceFacts(reference: Reference) {
   return { runs: runs.length, writes, watches: watchesOf(reference).length, maskedFields: masked.length, masked };
 }
 
-export const CARRIED_LINE = `  compared with the runs without faults in the plan's file; remove its "reference" to learn them again`;
+export const SAVED_REFERENCE_LINE = `  compared with the runs without faults in the plan's file; remove its "reference" to learn them again`;
 
 export function referenceLine(style: Style, reference: Reference): string {
   const { runs, writes, watches, maskedFields } = referenceFacts(reference);
@@ -60,12 +60,12 @@ export function referenceLine(style: Style, reference: Reference): string {
   return [head, ...names.map((name) => `    ${paint(style, "dim", name)}`)].join("\n");
 }
 
-const short = (value: string): string =>
+const truncate = (value: string): string =>
   (value.length > VALUE_CHARS_MAX ? `${value.slice(0, VALUE_CHARS_MAX)}...` : value).replaceAll("\n", "\\n");
 
 function differenceLines({ object, path, expected, actual }: Difference): readonly string[] {
   const place = `${object}  ${path === "" ? "" : `${path}: `}`;
-  return [`without faults  ${place}${short(expected)}`, `with the fault  ${place}${short(actual)}`];
+  return [`without faults  ${place}${truncate(expected)}`, `with the fault  ${place}${truncate(actual)}`];
 }
 
 /** Describes what went wrong in a plan, without the plan's own line. */
@@ -107,10 +107,10 @@ export function resultText(
   return [(verdict === "failed" ? bad : warn)(style, head), ...lines.map((line) => `      ${line}`)].join("\n");
 }
 
-const playedToEnd = ({ results }: TryReport): number => results.filter(({ isCutShort }) => !isCutShort).length;
-const isPartial = (report: TryReport): boolean => playedToEnd(report) < report.allPlans;
-function shareText(report: TryReport): string {
-  const played = playedToEnd(report);
+const countCompletedPlans = ({ results }: TryReport): number => results.filter(({ isCutShort }) => !isCutShort).length;
+const isPartial = (report: TryReport): boolean => countCompletedPlans(report) < report.allPlans;
+function partialRunText(report: TryReport): string {
+  const played = countCompletedPlans(report);
   return `partial run: ${played} of ${count(report.allPlans, "plan")} played (${Math.floor((100 * played) / report.allPlans)} %)`;
 }
 /** Estimates the time for this many plans from those played so far. Returns undefined before the first has ended. */
@@ -122,7 +122,7 @@ function partialLines(style: Style, report: TryReport): readonly string[] {
   const stopped = report.stopped.map(({ number, plan, log }) => `      plan ${number} was stopped: ${plan.text}      output: ${log}`);
   const allMs = estimateMs(report, report.allPlans);
   const estimate = allMs === undefined ? "" : `; all would take about ${age(allMs)} with ${count(report.jobs, "job")}`;
-  return isPartial(report) ? [warn(style, `${shareText(report)}${estimate}`), ...stopped] : [];
+  return isPartial(report) ? [warn(style, `${partialRunText(report)}${estimate}`), ...stopped] : [];
 }
 
 const REPEATED: Partial<Record<PlanResult["verdict"], string>> = {
@@ -150,7 +150,7 @@ function racesOf(report: TryReport): readonly Race[] {
 function raceLines(style: Style, report: TryReport): readonly string[] {
   const races = racesOf(report);
   const lineOf = ({ object, path, values }: Race): string =>
-    warn(style, `a race in the program: ${object} ${path} ends as ${values.map(short).join(" or ")}, even without faults`);
+    warn(style, `a race in the program: ${object} ${path} ends as ${values.map(truncate).join(" or ")}, even without faults`);
   const more = races.length > MASKS_SHOWN ? [`      and ${races.length - MASKS_SHOWN} more; -o json has all`] : [];
   return [...races.slice(0, MASKS_SHOWN).map(lineOf), ...more];
 }
@@ -242,7 +242,7 @@ export function reportJson(report: TryReport) {
 
 /** XML 1.0, 2.2: it has no way to write most control characters, U+FFFE and U+FFFF. */
 const isXmlCharacter = (c: string): boolean => (c >= " " || c === "\n" || c === "\t") && c !== "\uFFFE" && c !== "\uFFFF";
-const xml = (text: string): string =>
+const escapeXml = (text: string): string =>
   [...text].map((c) => ('<>&"'.includes(c) ? `&#${c.charCodeAt(0)};` : isXmlCharacter(c) ? c : "\uFFFD")).join("");
 const seconds = (ms: number): string => (ms / 1_000).toFixed(3);
 
@@ -254,24 +254,24 @@ export function junitText(report: TryReport): string {
   const cases = results.map((result) => {
     const { number, plan, verdict, outcome, files } = result;
     const lines = [...findingLines(result, Number.POSITIVE_INFINITY), ...(files ? [`trimast try --plan ${quoted(files.plan)}`] : [])];
-    const failure = `<failure type="${outcome.kind === "failed" ? outcome.finding.kind : ""}" message="${xml(lines[0] ?? "")}">${xml(lines.join("\n"))}</failure>`;
-    const note = `<system-out>${xml([verdict, ...lines].join("\n"))}</system-out>`;
-    const skipped = `<skipped message="${xml([verdict, lines[0]].filter(Boolean).join(": "))}"/>`;
+    const failure = `<failure type="${outcome.kind === "failed" ? outcome.finding.kind : ""}" message="${escapeXml(lines[0] ?? "")}">${escapeXml(lines.join("\n"))}</failure>`;
+    const note = `<system-out>${escapeXml([verdict, ...lines].join("\n"))}</system-out>`;
+    const skipped = `<skipped message="${escapeXml([verdict, lines[0]].filter(Boolean).join(": "))}"/>`;
     const inner = verdict === "failed" ? failure : verdict === "passed" ? "" : isSurvived(result) ? note : skipped;
-    return `    <testcase classname="${plan.kind}" name="${xml(`plan ${number}: ${plan.text}`)}" time="${seconds(result.tookMs)}">${inner}</testcase>`;
+    return `    <testcase classname="${plan.kind}" name="${escapeXml(`plan ${number}: ${plan.text}`)}" time="${seconds(result.tookMs)}">${inner}</testcase>`;
   });
   const failures = withVerdict(report, "failed").length;
   const skipped = results.length - failures - results.filter(isSurvived).length;
   return junitSuite(
     command,
     `tests="${results.length}" failures="${failures}" errors="0" skipped="${skipped}" time="${seconds(tookMs)}"`,
-    isPartial(report) ? [...cases, `    <system-out>${shareText(report)}</system-out>`] : cases,
+    isPartial(report) ? [...cases, `    <system-out>${partialRunText(report)}</system-out>`] : cases,
   );
 }
 
 /** A search without a verdict writes a report too, so that a build server shows the reason instead of an earlier run's results. */
 export function junitOfNoVerdict(command: readonly string[], message: string): string {
-  const error = `<error message="${xml(message.split("\n")[0] ?? "")}">${xml(message)}</error>`;
+  const error = `<error message="${escapeXml(message.split("\n")[0] ?? "")}">${escapeXml(message)}</error>`;
   return junitSuite(command, 'tests="1" failures="0" errors="1" skipped="0"', [
     `    <testcase classname="reference" name="runs without faults">${error}</testcase>`,
   ]);
@@ -281,7 +281,7 @@ const junitSuite = (command: readonly string[], counts: string, cases: readonly 
   [
     '<?xml version="1.0" encoding="UTF-8"?>',
     `<testsuites ${counts}>`,
-    `  <testsuite name="${xml(`trimast try: ${command.join(" ")}`)}" ${counts}>`,
+    `  <testsuite name="${escapeXml(`trimast try: ${command.join(" ")}`)}" ${counts}>`,
     ...cases,
     "  </testsuite>",
     "</testsuites>\n",

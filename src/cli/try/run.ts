@@ -40,13 +40,13 @@ export async function run(
     const env = { ...environmentOf(spec, dataDir, cleanup.directory), ...chaos?.prepareCommand(spec, dataDir, cleanup.directory) };
     // The cluster stays until the command has ended, also after a signal, so that the command can clean up.
     const options = { command, env, keeper: cleanup, signals: process, hasTerminal: isatty(0) };
-    const { ended } = await startCommand(options).catch(notStarted);
-    const { hasLoss = false, hasBrokenRule = false } = (await chaos?.during(ended, dataDir, cleanup.directory)) ?? {};
+    const { ended } = await startCommand(options).catch(throwStartError);
+    const { hasLoss = false, hasBrokenRule = false } = (await chaos?.injectFaultsUntil(ended, dataDir, cleanup.directory)) ?? {};
     const { code, wasInterrupted } = await ended;
     const finding = hasLoss ? "a write was lost" : strict && hasBrokenRule && code === 0 ? "the command broke a rule" : undefined;
     const failed = code === 0 ? finding : `the command ended with ${code}`;
     if (failed !== undefined && !wasInterrupted && recording !== false)
-      await keepRecording({ dataDir, file: recording ?? recordingName(new Date()), failed }, out);
+      await saveRecording({ dataDir, file: recording ?? recordingName(new Date()), failed }, out);
     return finding === undefined ? (code as ExitCode) : EXIT.failed;
   } finally {
     await cleanup.end();
@@ -68,13 +68,13 @@ function environmentOf({ masters }: ClusterSpec, dataDir: string, temporary: str
   return { ...clientEnvironment({ kubeconfig: kubeconfigPath(dataDir), endpoints, temporary }), TRIMAST_DATA_DIR: dataDir };
 }
 
-function notStarted(error: unknown): never {
+function throwStartError(error: unknown): never {
   if (!(error instanceof CommandNotStarted)) throw error;
   const exit = error.exitCode as ExitCode;
   throw new CliError("TE0901", error.message, { exit, fix: "name a program on the PATH, or a file that is executable, such as ./e2e.sh" });
 }
 
-async function keepRecording(
+async function saveRecording(
   { dataDir, file, failed }: { readonly dataDir: string; readonly file: string; readonly failed: string },
   out: Out,
 ): Promise<void> {

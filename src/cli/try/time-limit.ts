@@ -3,27 +3,27 @@ import { TRY_LEARNING_GRACE_MS, TRY_LIMIT_CHECK_MS, TRY_VERDICT_GRACE_MS } from 
 
 /** Enforces `--time-limit`, which counts from this object's construction. */
 export class TimeLimit {
-  readonly #overdue = new AbortController();
-  readonly #over = new AbortController();
+  readonly #graceExpired = new AbortController();
+  readonly #limitReached = new AbortController();
   /** This aborts everything that still runs when the grace period after the limit is over. */
-  readonly signal: AbortSignal = this.#overdue.signal;
+  readonly signal: AbortSignal = this.#graceExpired.signal;
   /** This aborts the plans when the limit is reached. */
-  readonly stop: AbortSignal = this.#over.signal;
-  readonly #untilMs: number;
-  readonly #log: string;
+  readonly stop: AbortSignal = this.#limitReached.signal;
+  readonly #deadlineMs: number;
+  readonly #logPath: string;
 
   /** `log` is the file to name if a run without faults has to be stopped. */
   constructor(limitMs: number, log: string) {
-    this.#untilMs = performance.now() + limitMs;
-    this.#log = log;
+    this.#deadlineMs = performance.now() + limitMs;
+    this.#logPath = log;
   }
   get leftMs(): number {
-    return this.#untilMs - performance.now();
+    return this.#deadlineMs - performance.now();
   }
   duringPlans<T>(work: () => Promise<T>): Promise<T> {
-    return this.#abortIfOver(this.#overdue, () => this.#abortIfOver(this.#over, work, 0), TRY_VERDICT_GRACE_MS);
+    return this.#runWithDeadline(this.#graceExpired, () => this.#runWithDeadline(this.#limitReached, work, 0), TRY_VERDICT_GRACE_MS);
   }
-  #abortIfOver<T>(controller: AbortController, work: () => Promise<T>, graceMs: number): Promise<T> {
+  #runWithDeadline<T>(controller: AbortController, work: () => Promise<T>, graceMs: number): Promise<T> {
     const check = (): void => void (this.leftMs + graceMs <= 0 && controller.abort());
     const timer = setInterval(check, TRY_LIMIT_CHECK_MS);
     check();
@@ -32,10 +32,10 @@ export class TimeLimit {
   /** Limits the runs without faults, whose steps otherwise have no deadline while the cluster keeps changing. Throws NoVerdict. */
   async beforePlans<T>(work: () => Promise<T>): Promise<T> {
     try {
-      return await this.#abortIfOver(this.#overdue, work, TRY_LEARNING_GRACE_MS);
+      return await this.#runWithDeadline(this.#graceExpired, work, TRY_LEARNING_GRACE_MS);
     } catch (error) {
       if (!this.signal.aborted) throw error;
-      const fix = `raise it, or look for a step that does not end in ${this.#log}`;
+      const fix = `raise it, or look for a step that does not end in ${this.#logPath}`;
       throw new NoVerdict("reference", "the setup and the runs without faults did not end within --time-limit", fix);
     }
   }

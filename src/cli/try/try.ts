@@ -17,19 +17,19 @@ import { warn } from "../style.js";
 import { type Cleanup, startCleanup } from "./cleanup.js";
 import { type TryFlags, type TryRequest, tryRequestOf } from "./flags.js";
 import {
-  CARRIED_LINE,
   junitOfNoVerdict,
   junitText,
   progressText,
   referenceLine,
   reportJson,
   resultText,
+  SAVED_REFERENCE_LINE,
   summaryText,
   type TryReport,
 } from "./report.js";
 import { TimeLimit } from "./time-limit.js";
 
-const CODES = { start: "TE0901", reference: "TE0902", input: "TE0002" } as const satisfies Record<NoVerdict["about"], ErrorCode>;
+const ERROR_CODES = { start: "TE0901", reference: "TE0902", input: "TE0002" } as const satisfies Record<NoVerdict["about"], ErrorCode>;
 
 /** Searches for faults that the program does not survive. */
 export async function tryProgram(command: readonly string[], flags: TryFlags, out: Out): Promise<ExitCode> {
@@ -56,15 +56,16 @@ export async function tryProgram(command: readonly string[], flags: TryFlags, ou
     if (interrupted.aborted) return EXIT.interrupted;
     if (!(error instanceof NoVerdict)) throw error;
     saveJunit(junitOfNoVerdict(command, error.message));
-    if (flags.output === "json") out.print(JSON.stringify({ verdict: "none", code: CODES[error.about], why: error.message }, undefined, 2));
-    throw new CliError(CODES[error.about], error.message, { fix: error.fix });
+    if (flags.output === "json")
+      out.print(JSON.stringify({ verdict: "none", code: ERROR_CODES[error.about], why: error.message }, undefined, 2));
+    throw new CliError(ERROR_CODES[error.about], error.message, { fix: error.fix });
   } finally {
     screen.progress("");
     await cleanup.end();
   }
 }
 
-interface Search {
+interface SearchContext {
   readonly command: readonly string[];
   readonly request: TryRequest;
   readonly flags: TryFlags;
@@ -73,7 +74,7 @@ interface Search {
   readonly signal: AbortSignal;
 }
 
-function choosePlans(all: readonly Plan[], { request, flags }: Search): readonly Plan[] {
+function choosePlans(all: readonly Plan[], { request, flags }: SearchContext): readonly Plan[] {
   const plans = request.choose(all);
   if (plans.length > 0) return plans;
   if (all.length === 0)
@@ -83,8 +84,8 @@ function choosePlans(all: readonly Plan[], { request, flags }: Search): readonly
   throw new NoVerdict("input", "--only and --except leave no plan for this program", faults);
 }
 
-async function search(given: Search): Promise<TryReport> {
-  const { command, request, flags, cleanup, screen, signal } = given;
+async function search(context: SearchContext): Promise<TryReport> {
+  const { command, request, flags, cleanup, screen, signal } = context;
   const { scenario, saved, jobs, limitMs, stemOf, referenceFiles, accepted, alarmsFile, hasDeadline } = request;
   const limit = new TimeLimit(limitMs, `${referenceFiles}.log`);
   const beganMs = performance.now();
@@ -105,25 +106,25 @@ async function search(given: Search): Promise<TryReport> {
       },
     }),
   );
-  const sofar = { command, jobs, hasDeadline, plans: 1, allPlans: 1, results: [] as PlanResult[], stopped: [] as StoppedPlan[] };
-  const showProgress = (): void => screen.progress(progressText(sofar, limit.leftMs));
+  const progress = { command, jobs, hasDeadline, plans: 1, allPlans: 1, results: [] as PlanResult[], stopped: [] as StoppedPlan[] };
+  const showProgress = (): void => screen.progress(progressText(progress, limit.leftMs));
   const finished = (result: PlanResult): void => {
-    sofar.results.push(result);
-    const text = resultText(screen.style, result, sofar);
+    progress.results.push(result);
+    const text = resultText(screen.style, result, progress);
     if (text !== undefined) screen.print(text);
     showProgress();
   };
   const failuresMax = flags.failFast ? 1 : Number.POSITIVE_INFINITY;
-  const stopped = (plan: StoppedPlan): void => void sofar.stopped.push(plan);
+  const stopped = (plan: StoppedPlan): void => void progress.stopped.push(plan);
   const options: SearchOptions = { jobs, failuresMax, hasDeadline, stop: limit.stop, stemOf, accepted, finished, stopped };
   const report = (played: Pick<TryReport, "reference" | "results" | "isCarried">): TryReport => {
     const unusedAccepted = saved === undefined ? accepted.unused : [];
-    return { ...sofar, ...played, scenario, denied: [...denied], alarmsFile, unusedAccepted, tookMs: performance.now() - beganMs };
+    return { ...progress, ...played, scenario, denied: [...denied], alarmsFile, unusedAccepted, tookMs: performance.now() - beganMs };
   };
 
   const carried = saved && (await playCarried(prepared, saved, options));
   if (carried !== undefined) {
-    screen.print(CARRIED_LINE);
+    screen.print(SAVED_REFERENCE_LINE);
     carried.results.forEach(finished);
     return report({ ...carried, isCarried: true });
   }
@@ -133,8 +134,8 @@ async function search(given: Search): Promise<TryReport> {
   const { reference } = prepared;
   screen.print(referenceLine(screen.style, reference));
   const all = saved === undefined ? request.offer(plansFor(reference, scenario.endpoints)) : [saved.plan];
-  const plans = choosePlans(all, given);
-  [sofar.plans, sofar.allPlans] = [plans.length, all.length];
+  const plans = choosePlans(all, context);
+  [progress.plans, progress.allPlans] = [plans.length, all.length];
   showProgress();
   const results = await limit.duringPlans(() => playPlans(prepared, plans, options));
   // An alarm may have led to more runs without faults.
@@ -146,7 +147,7 @@ class Screen {
   readonly style: Out["style"];
   readonly #out: Out;
   readonly #isJson: boolean;
-  #shownMs = performance.now();
+  #lastProgressMs = performance.now();
 
   constructor(out: Out, isJson: boolean) {
     this.#out = out;
@@ -163,8 +164,8 @@ class Screen {
   }
   progress(text: string): void {
     if (process.stderr.isTTY) process.stderr.write(`\r\u001b[K${text}`);
-    else if (text !== "" && performance.now() - this.#shownMs > TRY_PROGRESS_MS) {
-      this.#shownMs = performance.now();
+    else if (text !== "" && performance.now() - this.#lastProgressMs > TRY_PROGRESS_MS) {
+      this.#lastProgressMs = performance.now();
       this.#out.complain(text);
     }
   }

@@ -15,10 +15,10 @@ import {
 import { type ClusterSpec, changedKeys, pick } from "../../cluster/settings/index.js";
 import { OperationError } from "../../operations/base/index.js";
 import { copyError } from "../../operations/observe/index.js";
-import { checkNewSettings, schedulerNotes } from "../../operations/start/index.js";
+import { checkNewSettings, readSchedulerWarnings } from "../../operations/start/index.js";
 import { refuseContainerNodes } from "../nodes/count.js";
 import { bare } from "../printers.js";
-import { flagLayer, flagName, isAutoPorts, type SettingFlags, type Settled, settingsOfUp } from "../settings.js";
+import { flagLayer, flagName, isAutoPorts, type ResolvedSettings, type SettingFlags, settingsOfUp } from "../settings.js";
 
 export interface UpFlags extends SettingFlags {
   readonly dataDir?: string;
@@ -27,40 +27,47 @@ export interface UpFlags extends SettingFlags {
   readonly ports?: string;
   readonly listen?: string;
   readonly restart?: boolean;
-  /** False: people's own kubeconfig stays as it is. */
+  /** If false, no context is added to the user's kubeconfig. */
   readonly context?: boolean;
 }
 
-export interface Plan extends Settled {
+export interface Plan extends ResolvedSettings {
   readonly dataDir: string;
 }
 
 /** Resolves the settings of `up`, and completes them with this machine's free ports and addresses. */
-export async function planUp(dataDir: string, before: ClusterFile | undefined, flags: UpFlags): Promise<Plan> {
-  const settled = await settingsOfUp(flags, before);
+export async function planUp(dataDir: string, previous: ClusterFile | undefined, flags: UpFlags): Promise<Plan> {
+  const resolved = await settingsOfUp(flags, previous);
   const wantsAuto = isAutoPorts(pick(flags.ports, "ports", process.env));
-  const needsFreePorts = before?.spec.masters[0]?.apiUrl === undefined && (wantsAuto || settled.ports === "auto");
-  const placed = needsFreePorts ? await (before === undefined ? withFreePorts : withFreeApiPorts)(settled.spec) : settled.spec;
-  const listening = withListen(placed, flags);
-  const spec = before !== undefined && wantsAuto ? await withoutTakenPorts(listening) : listening;
-  const outside = offLoopback(spec.masters).find((url) => !offLoopback(before?.spec.masters ?? []).includes(url));
-  if (outside !== undefined) throw new OperationError("notLoopback", `${bare(outside)} in ${settled.origin} is not a loopback address`);
+  const needsFreePorts = previous?.spec.masters[0]?.apiUrl === undefined && (wantsAuto || resolved.ports === "auto");
+  const specWithPorts = needsFreePorts ? await (previous === undefined ? withFreePorts : withFreeApiPorts)(resolved.spec) : resolved.spec;
+  const specWithListen = withListen(specWithPorts, flags);
+  const spec = previous !== undefined && wantsAuto ? await withoutTakenPorts(specWithListen) : specWithListen;
+  const nonLoopbackUrl = offLoopback(spec.masters).find((url) => !offLoopback(previous?.spec.masters ?? []).includes(url));
+  if (nonLoopbackUrl !== undefined)
+    throw new OperationError("notLoopback", `${bare(nonLoopbackUrl)} in ${resolved.origin} is not a loopback address`);
   if (spec.front !== undefined) refuseContainerNodes(dataDir, spec);
   if (flags.images !== undefined && spec.runtime === undefined)
     throw new OperationError("wrongValue", "--images is for nodes that run containers", { fix: "add --runtime containers" });
   // A file that the directory already knows is not checked, because its copy is used if it is gone.
-  if (spec.schedulerConfig !== before?.spec.schedulerConfig) await schedulerNotes(spec.schedulerConfig);
-  await checkNewSettings(spec, before?.spec);
-  const keepsPorts = wantsAuto && settled.ports === "fixed" && !needsFreePorts && spec === listening;
+  if (spec.schedulerConfig !== previous?.spec.schedulerConfig) await readSchedulerWarnings(spec.schedulerConfig);
+  await checkNewSettings(spec, previous?.spec);
+  const keepsPorts = wantsAuto && resolved.ports === "fixed" && !needsFreePorts && spec === specWithListen;
   const warnings = [
-    ...settled.warnings,
+    ...resolved.warnings,
     ...(keepsPorts ? ["--ports auto: the directory remembers its ports, and they are free; they stay"] : []),
   ];
-  return { ...settled, dataDir, spec, warnings, origins: { ...settled.origins, ...(listening !== placed && { front: "flag" }) } };
+  return {
+    ...resolved,
+    dataDir,
+    spec,
+    warnings,
+    origins: { ...resolved.origins, ...(specWithListen !== specWithPorts && { front: "flag" }) },
+  };
 }
 
 /** Returns the flags and keys in which a new start would differ from the running cluster. */
-export async function waitingSettings(running: ClusterFile, flags: UpFlags): Promise<readonly string[]> {
+export async function findPendingSettings(running: ClusterFile, flags: UpFlags): Promise<readonly string[]> {
   try {
     const { spec, origins } = await settingsOfUp(flags, running);
     const changed = changedKeys({ nodes: 0, ...running.spec }, { nodes: 0, ...withListen(spec, flags) }).map(({ key }) => key);
@@ -73,11 +80,11 @@ export async function waitingSettings(running: ClusterFile, flags: UpFlags): Pro
   }
 }
 
-export async function refuseTakenPorts({ spec }: Plan, before: ClusterFile | undefined): Promise<void> {
+export async function refuseTakenPorts({ spec }: Plan, previous: ClusterFile | undefined): Promise<void> {
   const taken = (await portsTaken(spec.masters))[0] ?? (await frontTaken(spec));
   if (taken === undefined) return;
-  const error = portError(taken, before !== undefined);
-  throw before?.copiedFrom === undefined ? error : copyError(error.reason, error.message, before.copiedFrom);
+  const error = portError(taken, previous !== undefined);
+  throw previous?.copiedFrom === undefined ? error : copyError(error.reason, error.message, previous.copiedFrom);
 }
 
 export function checkFlags(flags: UpFlags): void {
@@ -89,7 +96,7 @@ export function checkFlags(flags: UpFlags): void {
     });
 }
 
-/** The API at an address of this machine that others reach, besides the masters' own on loopback. */
+/** Applies `--listen`: the API also gets an address that other machines can reach, while the masters stay on loopback. */
 function withListen(spec: ClusterSpec, flags: UpFlags): ClusterSpec {
   const requested = pick(flags.listen, "listen", process.env);
   if (requested === undefined || spec.front === undefined) return spec;
@@ -98,22 +105,22 @@ function withListen(spec: ClusterSpec, flags: UpFlags): ClusterSpec {
   if (!addresses.includes(value))
     throw new OperationError(
       "wrongValue",
-      `${from} ${value}: it is an address of this machine: ${addresses.filter(isForOthers).join(", ")}`,
+      `${from} ${value}: it is an address of this machine: ${addresses.filter(isRoutable).join(", ")}`,
       {
-        fix: `trimast up --listen ${addresses.find(isForOthers) ?? "127.0.0.1"}`,
+        fix: `trimast up --listen ${addresses.find(isRoutable) ?? "127.0.0.1"}`,
       },
     );
   const url = new URL(spec.front);
   return { ...spec, front: `https://${isIP(value) === 6 ? `[${value}]` : value}:${url.port || "443"}` };
 }
-const isForOthers = (address: string): boolean => !/^(127\.|::1$|fe80:)/.test(address);
+const isRoutable = (address: string): boolean => !/^(127\.|::1$|fe80:)/.test(address);
 
-function portError(taken: PortTaken, remembers: boolean): OperationError {
+function portError(taken: PortTaken, hasStoredPorts: boolean): OperationError {
   if (taken.code !== "EADDRINUSE")
     return new OperationError("cannotListen", `${bare(taken.url)} (${taken.use} address of ${taken.member}): ${taken.code}`);
   const owner = ownerOfPort(taken.port);
   const end = owner ? `end it (kill ${owner.pid})` : "end it";
-  const fix = !remembers
+  const fix = !hasStoredPorts
     ? "trimast up --ports auto     or other ports with --config"
     : taken.use === "peer"
       ? `${end}: a member is known to the others by this address; or trimast up --data-dir OTHER --ports auto`

@@ -25,10 +25,10 @@ import { observe, Started } from "../../operations/observe/index.js";
 import {
   keepSchedulerConfig,
   prepareUndo,
+  readSchedulerWarnings,
   refuseForeignFiles,
   refuseFullDisk,
   rememberedCluster,
-  schedulerNotes,
 } from "../../operations/start/index.js";
 import { CliError, EXIT, type ExitCode, toCliError } from "../errors.js";
 import { inDirectory, quoted } from "../hints.js";
@@ -41,7 +41,7 @@ import { bad, ok, warn } from "../style.js";
 import { warnAll, warnOfStored } from "../warnings.js";
 import { Beside } from "./beside.js";
 import { bindKeys } from "./hot-keys.js";
-import { checkFlags, type Plan, planUp, refuseTakenPorts, type UpFlags, waitingSettings } from "./plan.js";
+import { checkFlags, findPendingSettings, type Plan, planUp, refuseTakenPorts, type UpFlags } from "./plan.js";
 import { createReport, type Report } from "./report.js";
 
 /** A program that runs `up` in its own process, and stops it through `signal` instead of an OS signal. */
@@ -82,7 +82,7 @@ export async function up(typed: UpFlags, out: Out, owner?: UpOwner): Promise<Exi
 
 async function warnOfSettings({ dataDir, spec, warnings }: Plan, out: Out): Promise<void> {
   const { schedulerConfig, ...others } = spec;
-  warnAll([...warnings, ...(await schedulerNotes(schedulerConfig))], out);
+  warnAll([...warnings, ...(await readSchedulerWarnings(schedulerConfig))], out);
   await warnOfStored({ spec: others, addedNodes: readClusterFile(dataDir)?.addedNodes ?? [] }, out);
 }
 
@@ -94,7 +94,7 @@ function onlyThese({ dataDir, spec }: Plan, out: Out): void {
 
 async function alreadyRuns(dataDir: string, file: ClusterFile, flags: UpFlags, out: Out): Promise<ExitCode> {
   await contextFor({ dataDir, spec: { ...file.spec, name: claimName(dataDir, file.spec.name) } }, flags, out);
-  const waiting = await waitingSettings(file, flags);
+  const waiting = await findPendingSettings(file, flags);
   if (waiting.length > 0)
     out.complain(
       warn(

@@ -4,7 +4,15 @@ import { resolveMachine, settingsPath } from "../../master/machine/index.js";
 import { EXIT, type ExitCode } from "../errors.js";
 import type { Out } from "../out.js";
 import { dataDirOf } from "../resolve.js";
-import { type ClusterFlags, flagName, namesCluster, type Settled, settingsOfMaster, settingsOfUp, wantedCluster } from "../settings.js";
+import {
+  type ClusterFlags,
+  flagName,
+  namesCluster,
+  type ResolvedSettings,
+  settingsOfMaster,
+  settingsOfUp,
+  wantedCluster,
+} from "../settings.js";
 import { paint, table } from "../style.js";
 import { warnAll } from "../warnings.js";
 
@@ -45,7 +53,7 @@ export async function configPrint(flags: ConfigFlags, out: Out): Promise<ExitCod
   return EXIT.done;
 }
 
-async function nextStart(dataDir: string, flags: ConfigFlags): Promise<Settled> {
+async function nextStart(dataDir: string, flags: ConfigFlags): Promise<ResolvedSettings> {
   const stored = readClusterFile(dataDir);
   const founded = readMachineFile(dataDir)?.settings;
   if (stored && founded && !namesCluster(flags)) return nextStartOfMachine(settingsPath(dataDir), founded, stored.spec);
@@ -62,7 +70,7 @@ async function nextStart(dataDir: string, flags: ConfigFlags): Promise<Settled> 
   }
 }
 
-async function nextStartOfMachine(file: string, founded: MasterSettings, last: ClusterSpec): Promise<Settled> {
+async function nextStartOfMachine(file: string, founded: MasterSettings, last: ClusterSpec): Promise<ResolvedSettings> {
   const { masters } = last;
   try {
     return { ...(await resolveMachine(founded, file, { masters, last })), origin: file };

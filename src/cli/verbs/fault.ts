@@ -10,7 +10,7 @@ import {
   rowOf,
 } from "../../faults/table/index.js";
 import { filled, nearest } from "../../lib/base/index.js";
-import { actAtHit, findVictim, killVictim, type Victim } from "../../operations/client-fault/index.js";
+import { findVictim, killVictim, runOnFaultHit, type Victim } from "../../operations/client-fault/index.js";
 import { CliError, EXIT, type ExitCode } from "../errors.js";
 import { inDirectory } from "../hints.js";
 import type { Out } from "../out.js";
@@ -37,18 +37,19 @@ const ADMINISTRATOR = "kubernetes-admin";
 /** Aims one fault at one user of a running cluster. Without arguments, it lists the faults. */
 export async function fault(args: readonly string[], flags: ClientFaultFlags, out: Out): Promise<ExitCode> {
   if (args.length === 0) return listFaults(flags, out);
-  const asked = faultOf(args, flags);
-  const victim = victimOf(asked.kind, flags.pid);
+  const requestedFault = parseFault(args, flags);
+  const victim = victimOf(requestedFault.kind, flags.pid);
   const { view, dataDir } = await running(flags);
   // A fault that kills must be removed when this command is interrupted, so the handlers are installed before it is set.
-  const signal = killsClient(asked.kind) || asked.kind === "kill-leader" ? listenForInterrupt() : undefined;
-  const set = await setClientFault(view, asked).catch((error: unknown) => {
+  const signal = killsClient(requestedFault.kind) || requestedFault.kind === "kill-leader" ? listenForInterrupt() : undefined;
+  const set = await setClientFault(view, requestedFault).catch((error: unknown) => {
     throw error instanceof ClientFaultRefused ? new CliError("TE0002", error.message, { fix: "trimast fault   lists the faults" }) : error;
   });
-  const lasts = flags.for === undefined ? "" : `, for ${flags.for}`;
-  out.print(ok(out.style, `${set.user}: ${faultText(set)}${lasts}: ${rowOf(set.kind)[set.side]}`));
-  const missed = view.members.filter(({ state }) => state !== "running" && state !== "removed").map(({ name }) => name);
-  if (missed.length > 0) out.print(warn(out.style, `not on ${missed.join(",")}: only masters that run on this machine now have it`));
+  const durationNote = flags.for === undefined ? "" : `, for ${flags.for}`;
+  out.print(ok(out.style, `${set.user}: ${faultText(set)}${durationNote}: ${rowOf(set.kind)[set.side]}`));
+  const skippedMasters = view.members.filter(({ state }) => state !== "running" && state !== "removed").map(({ name }) => name);
+  if (skippedMasters.length > 0)
+    out.print(warn(out.style, `not on ${skippedMasters.join(",")}: only masters that run on this machine now have it`));
   if (set.side === "api" && set.user === ADMINISTRATOR && (view.file.nodes ?? []).length > 0)
     out.print(
       warn(
@@ -76,7 +77,7 @@ function listFaults(flags: ClientFaultFlags, out: Out): ExitCode {
 }
 
 /** Parses the arguments FAULT [RESOURCE or KEY] [DELAY]. */
-function faultOf([kind = "", ...rest]: readonly string[], flags: ClientFaultFlags): ClientFault {
+function parseFault([kind = "", ...rest]: readonly string[], flags: ClientFaultFlags): ClientFault {
   if (!isFaultKind(kind)) {
     const near = nearest(kind, FAULT_KINDS);
     throw new CliError("TE0002", `${kind} is no fault${near === undefined ? "" : `. Did you mean ${near}?`}`, { fix: "trimast fault" });
@@ -88,9 +89,9 @@ function faultOf([kind = "", ...rest]: readonly string[], flags: ClientFaultFlag
   if (more !== undefined)
     throw new CliError("TE0001", `${kind} takes one resource or key, and ${more} is a second`, { fix: "trimast fault --help" });
   const counts = {
-    skip: countOf(flags.skip, "--skip"),
-    times: countOf(flags.times, "--times"),
-    revision: countOf(flags.revision, "--revision"),
+    skip: parseCount(flags.skip, "--skip"),
+    times: parseCount(flags.times, "--times"),
+    revision: parseCount(flags.revision, "--revision"),
   };
   return {
     kind,
@@ -100,14 +101,14 @@ function faultOf([kind = "", ...rest]: readonly string[], flags: ClientFaultFlag
   };
 }
 
-function countOf(text: string | undefined, flag: string): number | undefined {
+function parseCount(text: string | undefined, flag: string): number | undefined {
   if (text === undefined) return undefined;
   if (text.trim() === "" || !Number.isSafeInteger(Number(text))) throw new CliError("TE0002", `${flag} ${text} is not a whole number`);
   return Number(text);
 }
 
 function victimOf(kind: FaultKind, text: string | undefined): Victim | undefined {
-  const pid = countOf(text, "--pid");
+  const pid = parseCount(text, "--pid");
   if (!killsClient(kind) && pid === undefined) return undefined;
   const fix = `trimast fault --user NAME ${killsClient(kind) ? kind : "kill"} --pid PID`;
   if (!killsClient(kind)) throw new CliError("TE0001", `--pid is for the fault kill or kill-before, not for ${kind}`, { fix });
@@ -117,7 +118,7 @@ function victimOf(kind: FaultKind, text: string | undefined): Victim | undefined
   return victim;
 }
 
-interface Waiting {
+interface KillOptions {
   readonly view: ClusterView;
   readonly dataDir: string;
   readonly set: FaultView;
@@ -125,13 +126,13 @@ interface Waiting {
   readonly signal: AbortSignal;
 }
 
-async function killAtHit({ victim, ...waiting }: Waiting, out: Out): Promise<ExitCode> {
+async function killAtHit({ victim, ...options }: KillOptions, out: Out): Promise<ExitCode> {
   out.print("    waiting for its write; Ctrl-C ends the fault");
-  const code = await actAtHit(waiting, async () => {
-    if (victim === undefined) return kill("leader", { dataDir: waiting.dataDir }, out);
+  const code = await runOnFaultHit(options, async () => {
+    if (victim === undefined) return kill("leader", { dataDir: options.dataDir }, out);
     killVictim(victim);
-    const fate = waiting.set.kind === "kill-before" ? "is not stored" : "is stored";
-    out.print(bad(out.style, `process ${victim.pid} killed (SIGKILL): its write ${fate}, and was never answered`));
+    const writeOutcome = options.set.kind === "kill-before" ? "is not stored" : "is stored";
+    out.print(bad(out.style, `process ${victim.pid} killed (SIGKILL): its write ${writeOutcome}, and was never answered`));
     return EXIT.done;
   });
   return code ?? EXIT.interrupted;

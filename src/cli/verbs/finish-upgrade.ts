@@ -13,7 +13,7 @@ export interface FinishUpgradeFlags extends KvFlags {
   readonly yes?: boolean;
 }
 
-const NO_WAY_BACK = "release 0.3.0 and earlier ones can no longer open this cluster's data";
+const NO_ROLLBACK_NOTICE = "release 0.3.0 and earlier ones can no longer open this cluster's data";
 
 export async function finishUpgrade(flags: FinishUpgradeFlags, out: Out): Promise<ExitCode> {
   // This cannot be undone, so etcd's default address is not tried: it may be another cluster's.
@@ -25,7 +25,7 @@ export async function finishUpgrade(flags: FinishUpgradeFlags, out: Out): Promis
   const result = await raiseClusterVersion({
     members,
     timeoutMs,
-    confirm: async () => flags.yes === true || confirmed(),
+    confirm: async () => flags.yes === true || askForConfirmation(),
     report: (event) => {
       if (event.kind === "warning") out.complain(warn(out.errorStyle, event.text));
       else if (flags.output !== "json") out.print(ok(out.style, `${event.name} saved ${event.path}`));
@@ -36,14 +36,14 @@ export async function finishUpgrade(flags: FinishUpgradeFlags, out: Out): Promis
   return EXIT.failed;
 }
 
-async function confirmed(): Promise<boolean> {
-  if (!process.stdin.isTTY) throw new CliError("TE0205", `after finish-upgrade, ${NO_WAY_BACK}`, { fix: "repeat it with --yes" });
-  return isConfirmed(`afterwards ${NO_WAY_BACK}. Finish the upgrade?`);
+async function askForConfirmation(): Promise<boolean> {
+  if (!process.stdin.isTTY) throw new CliError("TE0205", `after finish-upgrade, ${NO_ROLLBACK_NOTICE}`, { fix: "repeat it with --yes" });
+  return isConfirmed(`afterwards ${NO_ROLLBACK_NOTICE}. Finish the upgrade?`);
 }
 
 function printVersion({ clusterVersion, raised }: Versions, flags: FinishUpgradeFlags, out: Out): ExitCode {
   const text = raised
-    ? `the cluster's version is now ${clusterVersion}: ${NO_WAY_BACK}`
+    ? `the cluster's version is now ${clusterVersion}: ${NO_ROLLBACK_NOTICE}`
     : `the cluster's version is ${clusterVersion} already`;
   out.print(flags.output === "json" ? JSON.stringify({ clusterVersion, raised }) : ok(out.style, text));
   return EXIT.done;

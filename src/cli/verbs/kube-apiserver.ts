@@ -16,7 +16,7 @@ export async function kubeApiserver(args: readonly string[], out: Out): Promise<
     else await serve(flags);
     return EXIT.done;
   } catch (error) {
-    throw explained(error);
+    throw toStartError(error);
   }
 }
 
@@ -35,7 +35,7 @@ async function serve(flags: Flags): Promise<void> {
   await running.stop();
 }
 
-function explained(error: unknown): unknown {
+function toStartError(error: unknown): unknown {
   if (error instanceof FlagError)
     return new CliError(error.kind === "usage" ? "TE0001" : "TE0002", error.message, {
       fix: "trimast kube-apiserver --help",

@@ -28,29 +28,29 @@ const DAY_MS = 86_400_000;
 /** The certificate is backdated by this much because clocks differ, as Kubernetes' signer does. */
 const BACKDATE_MS = 5 * 60_000;
 /** A common name has at most 64 characters (RFC 5280). Without colons, no name is one of Kubernetes' own. */
-const USER = /^[A-Za-z0-9][\w.@+-]{0,63}$/;
+const USER_NAME_PATTERN = /^[A-Za-z0-9][\w.@+-]{0,63}$/;
 const ADMINISTRATOR = "kubernetes-admin";
 const GROUP_BYTES = 5;
 
-/** Prints a kubeconfig whose rights come from one binding. Only that goes to standard output, so that it can be written to a file. */
+/** Prints a kubeconfig whose rights come from one binding. Nothing else goes to standard output, so it can be redirected to a file. */
 export async function kubeconfig(flags: KubeconfigFlags, out: Out): Promise<ExitCode> {
   const dataDir = dataDirOf(flags.dataDir, process.env);
   const user = checkUser(flags.for, dataDir);
-  const untilMs = Date.now() + parseTtl(flags.ttl);
+  const expiresMs = Date.now() + parseTtl(flags.ttl);
   if (flags.server !== undefined && !(URL.canParse(flags.server) && /^https:\/\/\S+$/.test(flags.server)))
     throw new CliError("TE0002", `--server ${flags.server}: it is a URL such as https://192.0.2.10:6443`);
   const access = adminAccess(dataDir, clusterIn(dataDir).spec);
   if (access === undefined) throw new CliError("TE0001", `no API is served in ${dataDir}`, { fix: fixFor("noApi") });
   if (flags.server !== undefined) checkServer(dataDir, flags.server);
-  const authority = readAuthority(dataDir, untilMs);
+  const authority = readCa(dataDir, expiresMs);
   // Each kubeconfig has its own group: a binding of the name would also revive every earlier certificate with that name.
   const id = randomBytes(GROUP_BYTES).toString("hex");
   const [group, binding] = [`trimast:kubeconfig:${id}`, `trimast:kubeconfig:${user}:${id}`];
   const notBefore = new Date(Date.now() - BACKDATE_MS);
-  const days = (untilMs - notBefore.getTime()) / DAY_MS;
+  const days = (expiresMs - notBefore.getTime()) / DAY_MS;
   const admin = issue(authority, { commonName: user, organizations: [group], usages: ["client"], notBefore, days });
-  const until = new Date(untilMs).toISOString();
-  await bind({ ...flags, dataDir, group, binding, until });
+  const until = new Date(expiresMs).toISOString();
+  await createRoleBinding({ ...flags, dataDir, group, binding, until });
   out.print(kubeconfigText({ ...access, server: flags.server ?? access.server, admin, name: `${user}@${access.name}` }).trimEnd());
   const { role, namespace } = flags;
   const what = namespace === undefined ? `clusterrolebinding ${binding}` : `rolebinding -n ${namespace} ${binding}`;
@@ -76,7 +76,8 @@ function checkUser(user: string | undefined, dataDir: string): string {
     throw new CliError("TE0001", `--for names the user; the administrator's own kubeconfig is ${kubeconfigPath(dataDir)}`, { fix });
   if (user.startsWith("system:") || user === ADMINISTRATOR)
     throw new CliError("TE0002", `--for ${user}: the name is reserved, and may have rights that cannot be taken back`, { fix });
-  if (!USER.test(user)) throw new CliError("TE0002", `--for ${user}: a name has up to 64 letters, digits and . _ @ + -`, { fix });
+  if (!USER_NAME_PATTERN.test(user))
+    throw new CliError("TE0002", `--for ${user}: a name has up to 64 letters, digits and . _ @ + -`, { fix });
   return user;
 }
 
@@ -87,12 +88,12 @@ function parseTtl(text: string): number {
   return ms;
 }
 
-function readAuthority(dataDir: string, untilMs: number): { readonly certPem: string; readonly keyPem: string } {
+function readCa(dataDir: string, expiresMs: number): { readonly certPem: string; readonly keyPem: string } {
   const { ca, caKey } = readPki(dataDir);
   if (caKey === undefined)
     throw new CliError("TE0112", `${pkiDirectory(dataDir)} has no ca.key to sign with`, { fix: "run it on a master that has the key" });
   const endMs = Date.parse(new X509Certificate(ca).validTo);
-  if (untilMs > endMs)
+  if (expiresMs > endMs)
     throw new CliError("TE0002", `--ttl: the cluster's CA expires before that, on ${new Date(endMs).toISOString()}`, {
       fix: `--ttl ${Math.max(1, Math.floor((endMs - Date.now()) / DAY_MS))}d or less`,
     });
@@ -105,7 +106,7 @@ interface Binding extends KubeconfigFlags {
   readonly binding: string;
   readonly until: string;
 }
-async function bind({ dataDir, role, namespace, group, binding, until }: Binding): Promise<void> {
+async function createRoleBinding({ dataDir, role, namespace, group, binding, until }: Binding): Promise<void> {
   const access = readKubeconfig(runningKubeconfig(dataDir));
   const client = new RestClient({ transport: httpsTransport(access), clock: createNodeClock(), userAgent: "trimast" });
   const mustExist = async (kind: string, collection: string, name: string): Promise<void> => {

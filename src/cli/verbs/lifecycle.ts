@@ -6,7 +6,7 @@ import { type DeleteOptions, deleteClusterFiles, resetCluster, startCluster, sto
 import { isConfirmed } from "../confirm.js";
 import { CliError, EXIT, type ExitCode } from "../errors.js";
 import { inDirectory } from "../hints.js";
-import { printLifeEvents } from "../life-events.js";
+import { printStartEvents } from "../life-events.js";
 import type { Out } from "../out.js";
 import { ownDataDirOf } from "../resolve.js";
 import { ok, warn } from "../style.js";
@@ -22,13 +22,13 @@ const dataDirIn = (flags: LifeFlags): string => ownDataDirOf(flags.dataDir, proc
 
 export async function start(names: readonly string[], flags: LifeFlags, out: Out): Promise<ExitCode> {
   const dataDir = dataDirIn(flags);
-  await startCluster({ dataDir, names, all: flags.all === true, report: printLifeEvents(dataDir, out) });
+  await startCluster({ dataDir, names, all: flags.all === true, report: printStartEvents(dataDir, out) });
   return EXIT.done;
 }
 
 export async function down(flags: LifeFlags, out: Out): Promise<ExitCode> {
   const dataDir = dataDirIn(flags);
-  const stopped = await stopCluster(dataDir, printLifeEvents(dataDir, out));
+  const stopped = await stopCluster(dataDir, printStartEvents(dataDir, out));
   if (stopped === 0) out.print(ok(out.style, `nothing runs in ${dataDir}`));
   else out.print(ok(out.style, `${stopped} master${stopped === 1 ? "" : "s"} stopped, data kept in ${dataDir}`));
   out.print(inDirectory(`    next: ${advise("stopped", clusterKindOf(dataDir))}`, dataDir));

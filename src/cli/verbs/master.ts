@@ -19,17 +19,17 @@ import { masterName } from "../../operations/observe/index.js";
 import {
   checkNewSettings,
   keepSchedulerConfig,
+  readSchedulerWarnings,
   refuseForeignFiles,
   refuseForeignMember,
   rememberedCluster,
-  schedulerNotes,
 } from "../../operations/start/index.js";
 import { CliError, type ExitCode, OF_FAILURE, toCliError } from "../errors.js";
 import { quoted } from "../hints.js";
 import type { Out } from "../out.js";
 import { bare } from "../printers.js";
 import { ownDataDirOf } from "../resolve.js";
-import { type SettingFlags, type Settled, settingsOfMaster, withStartedBy } from "../settings.js";
+import { type ResolvedSettings, type SettingFlags, settingsOfMaster, withStartedBy } from "../settings.js";
 import { warnAll } from "../warnings.js";
 import { CLUSTER_TLS_FIX } from "./certs.js";
 
@@ -40,7 +40,7 @@ export interface MasterFlags extends SettingFlags {
   readonly forceNewCluster?: boolean;
 }
 
-interface Planned extends Settled {
+interface Planned extends ResolvedSettings {
   readonly mine: MasterSpec;
   /** Other masters run on other machines. */
   readonly spread: boolean;
@@ -100,7 +100,7 @@ async function plan(dataDir: string, flags: MasterFlags): Promise<Planned> {
   const stored = rememberedCluster(dataDir, true);
   const settled = await settingsOfMaster(flags, stored && withStartedBy(dataDir, stored));
   const { spec, origin: from } = settled;
-  if (spec.loops !== undefined) await schedulerNotes(spec.schedulerConfig);
+  if (spec.loops !== undefined) await readSchedulerWarnings(spec.schedulerConfig);
   const name = masterName(spec, flags.name);
   const mine = present(
     spec.masters.find((m) => m.name === name),

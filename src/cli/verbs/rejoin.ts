@@ -4,7 +4,7 @@ import { type RejoinEvent, rejoinMaster } from "../../operations/rejoin/index.js
 import { EXIT, type ExitCode } from "../errors.js";
 import { quoted } from "../hints.js";
 import { type KvFlags, userOf } from "../kv/kv.js";
-import { printLifeEvents } from "../life-events.js";
+import { printStartEvents } from "../life-events.js";
 import { KV_TIMEOUT_MS } from "../limits.js";
 import type { Out } from "../out.js";
 import { ownDataDirOf } from "../resolve.js";
@@ -44,5 +44,5 @@ function printEvent(event: RejoinEvent, { name, dataDir }: { readonly name: stri
     if (event.removedId !== undefined) out.print(ok(out.style, `removed member ${event.removedId}`));
     if (event.setAside !== undefined) out.print(ok(out.style, `the earlier data of ${name} is kept in ${event.setAside}`));
     out.print(ok(out.style, `${name} is member ${event.id} of cluster ${event.clusterId}`));
-  } else printLifeEvents(dataDir, out)(event);
+  } else printStartEvents(dataDir, out)(event);
 }

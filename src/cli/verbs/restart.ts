@@ -1,6 +1,6 @@
 import { type RestartEvent, restartCluster } from "../../operations/restart/index.js";
 import { EXIT, type ExitCode } from "../errors.js";
-import { printLifeEvents } from "../life-events.js";
+import { printStartEvents } from "../life-events.js";
 import type { Out } from "../out.js";
 import { quorumLines } from "../printers.js";
 import { dataDirOf } from "../resolve.js";
@@ -18,5 +18,5 @@ function printEvent(event: RestartEvent, dataDir: string, out: Out): void {
     const runs = event.release === null ? "" : `, and runs ${event.release}`;
     out.print(ok(out.style, `${event.name} restarted${runs}   ${Math.round(event.tookMs)} ms`));
   } else if (event.kind === "restartsDone") for (const line of quorumLines(out.style, event.view)) out.print(line);
-  else printLifeEvents(dataDir, out)(event);
+  else printStartEvents(dataDir, out)(event);
 }

@@ -38,7 +38,7 @@ export async function rotate(kind: Kind, flags: RotateFlags, out: Out): Promise<
   const [graceMs, timeoutMs = 0] = [durationOf(flags.grace, "--grace"), durationOf(flags.timeout, "--timeout")];
   clusterIn(dataDir);
   const endpoints = endpointsOf(flags);
-  const again = inDirectory(`trimast rotate ${kind}`, flags.dataDir);
+  const resumeCommand = inDirectory(`trimast rotate ${kind}`, flags.dataDir);
   const outcome = await rotateKeys({
     ...{ dataDir, kind, graceMs, timeoutMs, endpoints },
     until: flags.until ?? "drop",
@@ -54,8 +54,9 @@ export async function rotate(kind: Kind, flags: RotateFlags, out: Out): Promise<
   if (outcome.kind === "paused" && kind === "authority" && outcome.phase === "trust")
     out.print("    now restart pods that read ca.crt only once, as client-go does: they then trust both CAs");
   if (outcome.kind === "paused")
-    out.print(warn(out.style, `paused after ${outcome.phase}, and the old keys are still trusted; to go on: ${again}`));
-  else out.print(["", "  What is left to you:", ...listDuties(outcome.rotated, dataDir).map((duty) => `  - ${duty}`)].join("\n"));
+    out.print(warn(out.style, `paused after ${outcome.phase}, and the old keys are still trusted; to go on: ${resumeCommand}`));
+  else
+    out.print(["", "  What is left to you:", ...listFollowUps(outcome.rotated, dataDir).map((followUp) => `  - ${followUp}`)].join("\n"));
   return EXIT.done;
 }
 
@@ -90,8 +91,8 @@ function describeWait(wait: Wait): { readonly what: string; readonly fix: string
   };
 }
 
-function listDuties(rotated: readonly RingName[], dataDir: string): readonly string[] {
-  const duties: Readonly<Record<RingName, readonly string[]>> = {
+function listFollowUps(rotated: readonly RingName[], dataDir: string): readonly string[] {
+  const followUps: Readonly<Record<RingName, readonly string[]>> = {
     sa: [
       "Replace tokens that were copied out of the cluster, from Secrets or from kubectl create token.",
       "Restart pods that read their token only once.",
@@ -107,7 +108,7 @@ function listDuties(rotated: readonly RingName[], dataDir: string): readonly str
     "etcd-ca": ["Delete the output of trimast certs, and run it again here: the store's clients need new certificates."],
   };
   return [
-    ...rotated.flatMap((name) => duties[name]),
+    ...rotated.flatMap((name) => followUps[name]),
     "Save a backup: earlier ones contain the old keys. Masters with automatic backups save one now.",
   ];
 }

@@ -1,5 +1,5 @@
 /** The feature gates of Kubernetes 1.36, by their defaults. Source: kube_features.go of Kubernetes and its libraries. */
-const ON = `
+const ON_BY_DEFAULT = `
   APIResponseCompression APIServerIdentity APIServerTracing AggregatedDiscoveryRemoveBetaType AllowParsingUserUIDFromCertAuth
   AllowServiceExternalIPs AnonymousAuthConfigurableEndpoints AnyVolumeDataSource AuthorizeNodeWithSelectors
   AuthorizePodWebsocketUpgradeCreatePermission AuthorizeWithSelectors BtreeWatchCache CPUManagerPolicyBetaOptions CPUManagerPolicyOptions
@@ -36,7 +36,7 @@ const ON = `
   SystemdWatchdog TokenRequestServiceAccountUIDValidation TopologyManagerPolicyBetaOptions TopologyManagerPolicyOptions
   TranslateStreamCloseWebsocketRequests UnauthenticatedHTTP2DOSMitigation UnknownVersionInteroperabilityProxy UserNamespacesSupport
   VolumeAttributesClass WatchCacheInitializationPostStartHook WatchList WinDSR WinOverlay WindowsGracefulNodeShutdown`;
-const OFF = `
+const OFF_BY_DEFAULT = `
   APIServingWithRoutine AllowDNSOnlyNodeCSR AllowInsecureKubeletCertificateSigningRequests AllowOverwriteTerminationGracePeriodSeconds
   AllowUnsafeMalformedObjectDeletion CBORServingAndStorage CPUManagerPolicyAlphaOptions CRIListStreaming CSIVolumeHealth
   ChangeContainerStatusOnKubeletRestart CloudControllerManagerWatchBasedRoutesReconciliation CloudControllerManagerWebhook
@@ -79,12 +79,12 @@ const GROUPS: ReadonlyMap<string, string> = new Map([
 export function gateSwitch(gate: string, isOn: boolean | undefined): Switch {
   const name = gate.startsWith("kube:") ? gate.slice("kube:".length) : gate;
   const refused = (why: string): Switch => ({ kind: "refused", why });
-  const byDefault = namesIn(ON).includes(name);
-  if (!byDefault && !GROUPS.has(name) && !namesIn(OFF).includes(name)) return refused(`unrecognized feature gate: ${name}`);
+  const byDefault = namesIn(ON_BY_DEFAULT).includes(name);
+  if (!byDefault && !GROUPS.has(name) && !namesIn(OFF_BY_DEFAULT).includes(name)) return refused(`unrecognized feature gate: ${name}`);
   if (isOn === undefined) return refused(`write ${name}=true or ${name}=false`);
   if (name === "AllBeta" && !isOn) return refused("gates cannot be switched off, and most beta gates are on");
   if (isOn === byDefault) return { kind: "unchanged" };
   if (!isOn) return refused(`gates cannot be switched off, and ${name} is on, as by default in 1.36`);
-  const lost = RESTRICTING_GATES.get(name);
-  return lost === undefined ? { kind: "missing", what: GROUPS.get(name) ?? name } : refused(`${name} is off, so ${lost}`);
+  const consequence = RESTRICTING_GATES.get(name);
+  return consequence === undefined ? { kind: "missing", what: GROUPS.get(name) ?? name } : refused(`${name} is off, so ${consequence}`);
 }

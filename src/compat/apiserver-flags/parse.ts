@@ -48,7 +48,7 @@ export function splitCsv(line: string): readonly string[] | undefined {
 
 const toNumber = (text: string): number => (text.trim() === "" ? Number.NaN : Number(text));
 /** Each type has a description for errors, and a test of its values. */
-const TYPES: Readonly<Record<FlagType, readonly [expected: string, fits: (text: string) => boolean]>> = {
+const TYPES: Readonly<Record<FlagType, readonly [expected: string, isValid: (text: string) => boolean]>> = {
   bool: ["true or false", (text) => readBoolean(text) !== undefined],
   int: ["a whole number", (text) => Number.isSafeInteger(toNumber(text))],
   float: ["a number", (text) => Number.isFinite(toNumber(text))],
@@ -74,13 +74,13 @@ function splitArgument(argument: string): readonly [name: string, value: string 
 }
 
 /** All values of each flag, in order. */
-function collect(args: readonly string[]): ReadonlyMap<string, readonly string[]> {
+function collectValues(args: readonly string[]): ReadonlyMap<string, readonly string[]> {
   const values = new Map<string, readonly string[]>();
-  const others: string[] = [];
+  const positionals: string[] = [];
   const rest = [...args];
   for (let argument = rest.shift(); argument !== undefined; argument = rest.shift()) {
-    if (argument === "--") others.push(...rest.splice(0));
-    else if (!argument.startsWith("-") || argument === "-") others.push(argument);
+    if (argument === "--") positionals.push(...rest.splice(0));
+    else if (!argument.startsWith("-") || argument === "-") positionals.push(argument);
     else {
       const [name, attached] = splitArgument(argument);
       const value = attached ?? (ROWS.get(name)?.type === "bool" ? "true" : rest.shift());
@@ -89,14 +89,14 @@ function collect(args: readonly string[]): ReadonlyMap<string, readonly string[]
     }
   }
   // envtest's templates leave empty arguments, which kube-apiserver allows.
-  if (others.some((other) => other !== ""))
-    throw new FlagError(`"kube-apiserver" does not take any arguments, got ${JSON.stringify(others)}`, "usage");
+  if (positionals.some((other) => other !== ""))
+    throw new FlagError(`"kube-apiserver" does not take any arguments, got ${JSON.stringify(positionals)}`, "usage");
   return values;
 }
 
-function check(name: string, row: FlagRow, values: readonly string[]): void {
-  const [expected, fits] = TYPES[row.type];
-  const wrong = values.find((value) => !fits(value) && !(name === "version" && value === "raw"));
+function checkFlag(name: string, row: FlagRow, values: readonly string[]): void {
+  const [expected, isValid] = TYPES[row.type];
+  const wrong = values.find((value) => !isValid(value) && !(name === "version" && value === "raw"));
   if (wrong !== undefined) throw new FlagError(`invalid argument ${JSON.stringify(wrong)} for "--${name}" flag: expected ${expected}`);
   if (row.fate !== "refused") return;
   // For a flag that is not a list, only the last value counts.
@@ -129,9 +129,9 @@ export function missingGates(flags: Flags): readonly string[] {
 
 /** Reads arguments as pflag does. Throws FlagError. */
 export function parseFlags(args: readonly string[]): Flags {
-  const values = collect(args);
+  const values = collectValues(args);
   const rows = [...values].map(([name, all]) => ({ name, all, row: ROWS.get(name) as FlagRow }));
-  for (const { name, row, all } of rows) check(name, row, all);
+  for (const { name, row, all } of rows) checkFlag(name, row, all);
   const valuesOf = (name: FlagName): readonly string[] => values.get(name) ?? (FLAGS[name].byDefault === "" ? [] : [FLAGS[name].byDefault]);
   const text = (name: FlagName): string => valuesOf(name).at(-1) ?? "";
   const flags: Flags = {

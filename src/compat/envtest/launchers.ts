@@ -36,7 +36,7 @@ export function writeLaunchers(options: EnvtestOptions, report: Report<Warning>)
   const directory = resolve(options.directory || defaultDirectory(trimast, options.env));
   const launchers = new Map(["etcd", "kube-apiserver"].map((verb) => [join(directory, verb), [...trimast, verb]]));
   makeDirectory(directory);
-  for (const path of launchers.keys()) if (ownerOf(path) === "other") throw foreign(path);
+  for (const path of launchers.keys()) if (ownerOf(path) === "other") throw foreignFileError(path);
   const kubectl = join(directory, "kubectl");
   if (ownerOf(kubectl) !== "other") {
     const program = findKubectl(options.env);
@@ -65,7 +65,7 @@ function makeDirectory(directory: string): void {
   }
 }
 
-const foreign = (path: string): OperationError =>
+const foreignFileError = (path: string): OperationError =>
   new OperationError("wrongValue", `${path} was not written by trimast envtest, so it stays`, {
     fix: "trimast envtest --dir EMPTY_FOLDER",
   });
@@ -98,7 +98,7 @@ function writeLauncher(path: string, command: readonly string[]): void {
   const temporary = `${path}.${randomUUID()}.tmp`;
   try {
     writeFileSync(temporary, `${HEADER}exec ${command.map(quote).join(" ")} "$@"\n`, { mode: 0o755, flag: "wx" });
-    if (ownerOf(path) === "other") throw foreign(path);
+    if (ownerOf(path) === "other") throw foreignFileError(path);
     renameSync(temporary, path);
   } finally {
     rmSync(temporary, { force: true });

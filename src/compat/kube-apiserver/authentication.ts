@@ -10,7 +10,7 @@ import { readKubeconfig } from "../../kube/client/index.js";
 import { readText } from "../../lib/host/text/index.js";
 import { certificatePems } from "../../lib/pki/codec/index.js";
 import { FLAGS, FlagError, type FlagName, type Flags, splitCsv } from "../apiserver-flags/index.js";
-import { between, blame, fromFile, oneOf, readCertificates } from "./values.js";
+import { attributeToFlag, between, fromFile, oneOf, readCertificates } from "./values.js";
 
 type AuthenticationConfig = NonNullable<ApiServerOptions["authentication"]>;
 
@@ -24,8 +24,9 @@ export function authenticationOf(flags: Flags, file: AuthenticationConfig | unde
     throw new FlagError("--authentication-config and the --oidc-* flags are mutually exclusive");
   const authentication = file ?? oidc;
   const tokenTerms = tokenTermsOf(flags);
-  const own = authentication?.issuers.find(({ url }) => tokenTerms.issuers.includes(url));
-  if (own !== undefined) throw new FlagError(`--service-account-issuer=${own.url}: an OpenID issuer has this URL too`);
+  const conflictingIssuer = authentication?.issuers.find(({ url }) => tokenTerms.issuers.includes(url));
+  if (conflictingIssuer !== undefined)
+    throw new FlagError(`--service-account-issuer=${conflictingIssuer.url}: an OpenID issuer has this URL too`);
   return {
     caPem,
     authentication,
@@ -84,7 +85,7 @@ function tokenTermsOf(flags: Flags): TokenTerms {
   return {
     issuers,
     audiences: audiences.length === 0 ? issuers : audiences,
-    publicKeys: blame("service-account-key-file", () => flags.list("service-account-key-file").flatMap(readPublicKeys)),
+    publicKeys: attributeToFlag("service-account-key-file", () => flags.list("service-account-key-file").flatMap(readPublicKeys)),
     secondsMax: isLimited ? Math.floor(lifeMs() / 1_000) : undefined,
     extendsInjected: flags.isOn("service-account-extend-token-expiration"),
   };
@@ -127,7 +128,7 @@ function oidcOf(flags: Flags): AuthenticationConfig | undefined {
     }),
   };
   const text = JSON.stringify({ apiVersion: "apiserver.config.k8s.io/v1", kind: "AuthenticationConfiguration", jwt: [jwt] });
-  const config = blame("oidc-issuer-url", () => parseAuthentication(text, "the --oidc-* flags"));
+  const config = attributeToFlag("oidc-issuer-url", () => parseAuthentication(text, "the --oidc-* flags"));
   return { ...config, issuers: config.issuers.map((issuer) => ({ ...issuer, algorithms })) };
 }
 

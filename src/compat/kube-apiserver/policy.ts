@@ -13,7 +13,7 @@ import type { Host } from "../../lib/host/index.js";
 import { readText } from "../../lib/host/text/index.js";
 import { admissionOf } from "../../master/process/index.js";
 import { FLAGS, FlagError, type FlagName, type Flags } from "../apiserver-flags/index.js";
-import { between, blame, fromFile, oneOf } from "./values.js";
+import { attributeToFlag, between, fromFile, oneOf } from "./values.js";
 
 const MODE_FLAGS = (Object.keys(FLAGS) as FlagName[]).filter(
   (name) => name === "authorization-mode" || name.startsWith("authorization-webhook-"),
@@ -45,7 +45,7 @@ function webhookAuthorizerOf(flags: Flags): Configured {
     kind: "Webhook",
     name: "default",
     kubeconfig,
-    at: blame("authorization-webhook-config-file", () => readKubeconfig(kubeconfig)),
+    at: attributeToFlag("authorization-webhook-config-file", () => readKubeconfig(kubeconfig)),
     reviewVersion: oneOf(flags, "authorization-webhook-version", ["v1", "v1beta1"]),
     timeoutMs: WEBHOOK_MS_MAX,
     allowedMs: flags.number("authorization-webhook-cache-authorized-ttl"),
@@ -76,7 +76,7 @@ function chosenPlugins(flags: Flags): { readonly enabled: readonly string[]; rea
 export function admissionFrom(flags: Flags): Admission {
   const config = flags.text("admission-control-config-file");
   const { enabled, disabled } = chosenPlugins(flags);
-  const admission = blame("admission-control-config-file", () =>
+  const admission = attributeToFlag("admission-control-config-file", () =>
     admissionOf({
       enableAdmissionPlugins: enabled,
       disableAdmissionPlugins: disabled,
@@ -98,10 +98,10 @@ const MEGABYTE = 1024 * 1024;
 export function auditorOf(flags: Flags, host: Pick<Host, "clock" | "log" | "random">): Auditor | undefined {
   const policy = fromFile(flags, "audit-policy-file", (path) => parsePolicy(readText(path), path));
   const webhook = fromFile(flags, "audit-webhook-config-file", (path) => auditWebhookOf(flags, path));
-  const hasPlace = webhook !== undefined || flags.text("audit-log-path") !== "";
-  if ((policy !== undefined) !== hasPlace)
+  const hasDestination = webhook !== undefined || flags.text("audit-log-path") !== "";
+  if ((policy !== undefined) !== hasDestination)
     host.log.warn("no audit events are recorded: that needs --audit-policy-file, and --audit-log-path or --audit-webhook-config-file");
-  if (policy === undefined || !hasPlace) return undefined;
+  if (policy === undefined || !hasDestination) return undefined;
   const rotation = {
     bytesMax: between(flags, "audit-log-maxsize", 0) * MEGABYTE || Number.POSITIVE_INFINITY,
     oldFilesMax: between(flags, "audit-log-maxbackup", 0, OLD_FILES_MAX) || OLD_FILES_MAX,

@@ -13,7 +13,7 @@ import { authenticationOf } from "./authentication.js";
 import { admissionFrom, auditorOf, authorizersOf } from "./policy.js";
 import { addressesOf, checkSwitches, nodePortsOf, protocolOf, serviceCidrsOf, servingCertificate } from "./serving.js";
 import { privilegedClient, standaloneControllers } from "./standalone.js";
-import { between, blame, fromFile, type KeyPair, oneOf, pairOf, readCertificates } from "./values.js";
+import { attributeToFlag, between, fromFile, type KeyPair, oneOf, pairOf, readCertificates } from "./values.js";
 
 export interface KubeApiserver {
   readonly ready: Promise<void>;
@@ -24,12 +24,12 @@ export interface KubeApiserver {
 /** klog's level from which Kubernetes' components write debug lines. */
 const DEBUG_LEVEL = 4;
 /** The serving certificate is read again this often. */
-const CERTIFICATE_LOOK_MS = 5_000;
+const CERTIFICATE_POLL_MS = 5_000;
 const EVENT_TTL_MS_MIN = 1_000;
 /** Controllers release their Lease when they stop, which never ends if the store has gone first. */
 const RELEASE_MS_MAX = 2_000;
 
-function logOf(flags: Flags): Log {
+function createLog(flags: Flags): Log {
   const level = flags.number("v") >= DEBUG_LEVEL ? "debug" : "info";
   const log = createNodeLog({ level, format: oneOf(flags, "logging-format", ["text", "json"]) });
   for (const note of flags.notes) log.warn("flag has no effect", note);
@@ -39,7 +39,7 @@ function logOf(flags: Flags): Log {
 function storeOf(flags: Flags) {
   const endpoints = flags.list("etcd-servers");
   if (endpoints.length === 0) throw new FlagError("--etcd-servers must be specified");
-  blame("etcd-servers", () => endpoints.map(endpointOf));
+  attributeToFlag("etcd-servers", () => endpoints.map(endpointOf));
   const pems = { ca: fromFile(flags, "etcd-cafile", readCertificates), ...pairOf(flags, "etcd-certfile", "etcd-keyfile") };
   const files = Object.entries(pems).flatMap(([name, pem]) => (pem === undefined ? [] : [[name, Buffer.from(pem)] as const]));
   return { endpoints, ...(files.length === 0 ? {} : { tls: Object.fromEntries(files) }) };
@@ -108,11 +108,11 @@ function configure(flags: Flags, host: ApiHost) {
 }
 
 /** New connections get a serving certificate that was replaced on disk. */
-function followCertificate(read: () => KeyPair, tls: ApiServerOptions["tls"], api: RunningApiServer, { clock, log }: ApiHost): DelayedTask {
+function watchCertificate(read: () => KeyPair, tls: ApiServerOptions["tls"], api: RunningApiServer, { clock, log }: ApiHost): DelayedTask {
   let { cert } = tls;
-  const look = new DelayedTask({
+  const pollTask = new DelayedTask({
     clock,
-    againMs: CERTIFICATE_LOOK_MS,
+    againMs: CERTIFICATE_POLL_MS,
     failed: ({ message }) => log.warn("cannot read the serving certificate again", { why: message }),
     run: async () => {
       const pair = read();
@@ -121,8 +121,8 @@ function followCertificate(read: () => KeyPair, tls: ApiServerOptions["tls"], ap
       return false;
     },
   });
-  look.after(CERTIFICATE_LOOK_MS);
-  return look;
+  pollTask.after(CERTIFICATE_POLL_MS);
+  return pollTask;
 }
 
 /** As in Kubernetes, a cluster keeps the ranges that it began with. */
@@ -144,7 +144,7 @@ export const serveKubeApiserver = (flags: Flags, controllers: readonly string[])
   startOrUnwind((disposers) => start(flags, controllers, disposers));
 
 async function start(flags: Flags, controllers: readonly string[], disposers: Disposers): Promise<KubeApiserver> {
-  const host = { clock: createNodeClock(), log: logOf(flags), random: createNodeRandom() };
+  const host = { clock: createNodeClock(), log: createLog(flags), random: createNodeRandom() };
   const { clock, log } = host;
   const startControllers = standaloneControllers(controllers);
   const store = storeOf(flags);
@@ -155,7 +155,7 @@ async function start(flags: Flags, controllers: readonly string[], disposers: Di
   const etcd = prefix === undefined ? remote : prefixedStore(remote, prefix);
   let isStopping = false;
   const api = await assembleApi({ ...options, etcd, clock, log, isSick: () => isStopping }, disposers);
-  disposers.use(followCertificate(readServing, options.tls, api, host));
+  disposers.use(watchCertificate(readServing, options.tls, api, host));
   const running = startControllers(api, host);
   disposers.defer(() => Promise.race([running.stop(), pause(clock, RELEASE_MS_MAX, new AbortController().signal)]));
   const ready = api.ready.then(async () => {

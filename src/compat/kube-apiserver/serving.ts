@@ -10,7 +10,7 @@ import { hostPort } from "../../lib/http/index.js";
 import { selfSigned } from "../../lib/pki/index.js";
 import { advertisedBy, identityOf } from "../../master/process/index.js";
 import { FlagError, type Flags, missingGates, missingOf, readBoolean, type Switch } from "../apiserver-flags/index.js";
-import { between, blame, type KeyPair, oneOf, pairOf, readPair } from "./values.js";
+import { attributeToFlag, between, type KeyPair, oneOf, pairOf, readPair } from "./values.js";
 
 const PORT_MAX = 65_535;
 /** Kubernetes requires a Service range of at least eight addresses. */
@@ -19,11 +19,12 @@ const HOST_BITS_MIN = 3;
 /** Returns the address on which the server listens, and the one that it advertises. */
 export function addressesOf(flags: Flags) {
   const at = { host: flags.text("bind-address") || "0.0.0.0", port: between(flags, "secure-port", 1, PORT_MAX) };
-  const usual = advertisedBy({ host: flags.text("advertise-address") || at.host, port: at.port }, undefined);
-  if (isIP(usual.ip) === 6) throw new FlagError(`${usual.ip} cannot be advertised, since Services are IPv4 first: set --advertise-address`);
+  const defaultAdvertise = advertisedBy({ host: flags.text("advertise-address") || at.host, port: at.port }, undefined);
+  if (isIP(defaultAdvertise.ip) === 6)
+    throw new FlagError(`${defaultAdvertise.ip} cannot be advertised, since Services are IPv4 first: set --advertise-address`);
   // A server that listens on all addresses is reached at the machine's own.
-  const isEverywhere = ["0.0.0.0", "::"].includes(at.host) && flags.text("advertise-address") === "";
-  const advertise: Advertised = isEverywhere ? { ...usual, scope: "own" } : usual;
+  const bindsAllAddresses = ["0.0.0.0", "::"].includes(at.host) && flags.text("advertise-address") === "";
+  const advertise: Advertised = bindsAllAddresses ? { ...defaultAdvertise, scope: "own" } : defaultAdvertise;
   const host = flags.text("external-hostname") || (advertise.scope === "none" ? at.host : advertise.ip);
   const address = `https://${hostPort({ host, port: at.port })}`;
   const jwksUri = flags.text("service-account-jwks-uri") || undefined;
@@ -36,11 +37,11 @@ export function addressesOf(flags: Flags) {
 export function serviceCidrsOf(flags: Flags): readonly string[] {
   const text = flags.text("service-cluster-ip-range");
   const cidrs = text.split(",").map((cidr) => cidr.trim());
-  const fits = (cidr: string, i: number): boolean => {
+  const isValidRange = (cidr: string, i: number): boolean => {
     const block = parseCidr(cidr);
     return block !== undefined && isV6(block.ip) === (i === 1) && block.ip.bytes.length * 8 - block.bits >= HOST_BITS_MIN;
   };
-  if (cidrs.length > 2 || !cidrs.every(fits))
+  if (cidrs.length > 2 || !cidrs.every(isValidRange))
     throw new FlagError(
       `--service-cluster-ip-range=${text}: write an IPv4 range of at least 8 addresses, and optionally an IPv6 range after it`,
     );
@@ -77,7 +78,8 @@ export function servingCertificate(flags: Flags, hosts: readonly string[], servi
   if (named() !== undefined) return () => named() as KeyPair;
   const directory = flags.text("cert-dir");
   const [certFile, keyFile] = [join(directory, "apiserver.crt"), join(directory, "apiserver.key")];
-  if (directory !== "" && (existsSync(certFile) || existsSync(keyFile))) return () => blame("cert-dir", () => readPair(certFile, keyFile));
+  if (directory !== "" && (existsSync(certFile) || existsSync(keyFile)))
+    return () => attributeToFlag("cert-dir", () => readPair(certFile, keyFile));
   const names = [
     "localhost",
     "127.0.0.1",
@@ -92,7 +94,7 @@ export function servingCertificate(flags: Flags, hosts: readonly string[], servi
   const { certPem: cert, keyPem: key } = selfSigned({ commonName: "kube-apiserver", dnsNames, ips, usages: ["server"] });
   // As in kube-apiserver, an empty --cert-dir keeps the certificate in memory.
   if (directory === "") return () => ({ cert, key });
-  blame("cert-dir", () => {
+  attributeToFlag("cert-dir", () => {
     mkdirSync(directory, { recursive: true });
     replaceFile(keyFile, key);
     replaceFile(certFile, cert);

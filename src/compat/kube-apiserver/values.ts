@@ -5,7 +5,7 @@ import { certificatePems } from "../../lib/pki/codec/index.js";
 import { FlagError, type FlagName, type Flags } from "../apiserver-flags/index.js";
 
 /** Whatever `read` throws is reported as a fault of the flag. */
-export function blame<T>(name: FlagName, read: () => T): T {
+export function attributeToFlag<T>(name: FlagName, read: () => T): T {
   try {
     return read();
   } catch (error) {
@@ -16,7 +16,7 @@ export function blame<T>(name: FlagName, read: () => T): T {
 /** Applies `read` to the file that a flag names. Returns undefined if the flag is empty. */
 export function fromFile<T>(flags: Flags, name: FlagName, read: (path: string) => T): T | undefined {
   const path = flags.text(name);
-  return path === "" ? undefined : blame(name, () => read(path));
+  return path === "" ? undefined : attributeToFlag(name, () => read(path));
 }
 
 export function oneOf<const T extends string>(flags: Flags, name: FlagName, values: readonly T[]): T {

@@ -5,10 +5,10 @@ export {
   hollowPlaces,
   isHollowClass,
   nodePlaces,
-  type Places,
   type Provisioner,
   remoteFolder,
   startProvisioner,
+  type VolumeBackend,
   type VolumeFolder,
   volumeFolder,
 } from "./claims/index.js";

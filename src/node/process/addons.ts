@@ -11,9 +11,9 @@ export interface NodeAddonsOptions {
   readonly nodeName: string;
   readonly addons: readonly Addon[];
 }
-const AGAIN_MS = 2_000;
+const RETRY_MS = 2_000;
 const CLASSES_MS_MAX = 5_000;
-const CLASSES_AGAIN_MS = 50;
+const CLASSES_POLL_MS = 50;
 
 /** Reports the node's add-ons and their open ports on its own Node object. The masters write all other objects from that. */
 export class NodeAddons {
@@ -22,13 +22,13 @@ export class NodeAddons {
   readonly #stopped = new AbortController();
   #ports: PortReport = { addresses: [], hasFilter: false, balancers: {}, ingress: [] };
   #isComplete = false;
-  #written = "";
+  #lastWrittenJson = "";
 
   /** The node must already be registered. */
   constructor(options: NodeAddonsOptions) {
     this.#options = options;
     const failed = ({ message }: Error): void => options.log.warn("cannot report the node's add-ons", { why: message });
-    this.#task = new DelayedTask({ clock: options.clock, failed, againMs: AGAIN_MS, run: () => this.#write() });
+    this.#task = new DelayedTask({ clock: options.clock, failed, againMs: RETRY_MS, run: () => this.#write() });
     this.#task.after(0);
   }
   has(addon: Addon): boolean {
@@ -52,26 +52,26 @@ export class NodeAddons {
   async untilClassesExist(): Promise<void> {
     const { client, clock } = this.#options;
     const { signal } = this.#stopped;
-    const exist = async (): Promise<boolean> => {
+    const classesExist = async (): Promise<boolean> => {
       if (this.has("ingress")) await client.resource(RESOURCES.ingressClasses).get(INGRESS_CLASS, { signal });
       if (!this.has("volumes")) return true;
       const { items } = await client.resource(RESOURCES.storageClasses).list({ signal });
       return items.length > 0 && !items.some(isHollowClass);
     };
     const deadline = clock.monotonicMs() + CLASSES_MS_MAX;
-    while (!signal.aborted && clock.monotonicMs() < deadline && !(await exist().catch(() => false)))
-      await pause(clock, CLASSES_AGAIN_MS, signal);
+    while (!signal.aborted && clock.monotonicMs() < deadline && !(await classesExist().catch(() => false)))
+      await pause(clock, CLASSES_POLL_MS, signal);
   }
 
   async #write(): Promise<boolean> {
     const { client, nodeName, addons } = this.#options;
     const annotations = { [ADDONS_KEY]: addons.join(), ...(this.#isComplete && { [OPEN_PORTS_KEY]: JSON.stringify(this.#ports) }) };
     const text = JSON.stringify(annotations);
-    if (text === this.#written) return true;
+    if (text === this.#lastWrittenJson) return true;
     await client
       .resource<Node>(RESOURCES.nodes)
       .unread.patch(nodeName, "merge", { metadata: { labels: { [ADDONS_KEY]: "true" }, annotations } });
-    this.#written = text;
+    this.#lastWrittenJson = text;
     return true;
   }
 }

@@ -2,17 +2,17 @@ import { isForbidden, pause, type RestClient, TransportError } from "../../kube/
 import { StatusError } from "../../kube/meta/index.js";
 import type { Clock, Log } from "../../lib/host/index.js";
 
-const AGAIN_MS = 50;
+const RETRY_MS = 50;
 /** Masters that start together with the node are ready within this time. After it, the wait is logged and retries slow down. */
-const EAGER_MS = 10_000;
-const LATER_AGAIN_MS = 1_000;
+const FAST_RETRY_PERIOD_MS = 10_000;
+const SLOW_RETRY_MS = 1_000;
 
 export interface Wait {
   readonly clock: Clock;
-  /** For the message. */
+  /** The API's URL, used only in logs and errors. */
   readonly server: string;
   readonly msMax: number;
-  /** Ends the wait before. */
+  /** Aborts the wait early. */
   readonly signal?: AbortSignal | undefined;
   readonly log?: Log;
 }
@@ -22,46 +22,56 @@ export interface ApiWait extends Wait {
 /** Resolves when the API is ready; rejects with the last reason why it is not. A socket that listens already makes the request wait for its master. */
 export async function untilApiIsReady({ client, ...wait }: ApiWait): Promise<void> {
   // An authorization mode may deny nodes this path. A 403 also shows that the API is serving.
-  const unlessForbidden = (error: unknown): void => {
+  const ignoreForbidden = (error: unknown): void => {
     if (!isForbidden(error)) throw error;
   };
-  await repeat(wait, (signal) => client.text({ method: "GET", path: "/readyz", signal }).catch(unlessForbidden), isLasting);
+  await retry(wait, (signal) => client.text({ method: "GET", path: "/readyz", signal }).catch(ignoreForbidden), isPermanent);
 }
 /** Retries `work` as long as it fails because no master is reachable or serving yet. */
-export const untilReachable = <T>(wait: Wait, work: () => Promise<T>): Promise<T> => repeat(wait, work, (error) => !isOutage(error));
+export const untilReachable = <T>(wait: Wait, work: () => Promise<T>): Promise<T> => retry(wait, work, (error) => !isOutage(error));
 
 const codeOf = (error: unknown): string => String((error as NodeJS.ErrnoException).code ?? "");
 /** Wrong credentials or a different CA are permanent errors, which waiting would only hide. */
-const isLasting = (error: unknown): boolean =>
+const isPermanent = (error: unknown): boolean =>
   error instanceof StatusError ? error.status.code === 401 : ["CERT", "SIGNATURE"].some((word) => codeOf(error).includes(word));
-const OUTAGES = ["ECONNREFUSED", "ECONNRESET", "EPIPE", "ETIMEDOUT", "EHOSTUNREACH", "ENETUNREACH", "ENETDOWN", "EAI_AGAIN", "ENOTFOUND"];
+const OUTAGE_CODES = [
+  "ECONNREFUSED",
+  "ECONNRESET",
+  "EPIPE",
+  "ETIMEDOUT",
+  "EHOSTUNREACH",
+  "ENETUNREACH",
+  "ENETDOWN",
+  "EAI_AGAIN",
+  "ENOTFOUND",
+];
 function isOutage(error: unknown): boolean {
   if (error instanceof StatusError) return error.status.code >= 500 || error.status.code === 429;
-  return OUTAGES.includes(codeOf(error)) || (error instanceof TransportError && !isLasting(error));
+  return OUTAGE_CODES.includes(codeOf(error)) || (error instanceof TransportError && !isPermanent(error));
 }
 
-async function repeat<T>(wait: Wait, work: (signal: AbortSignal) => Promise<T>, isFinal: (error: unknown) => boolean): Promise<T> {
+async function retry<T>(wait: Wait, work: (signal: AbortSignal) => Promise<T>, isFinal: (error: unknown) => boolean): Promise<T> {
   const { clock, server, msMax, signal, log } = wait;
-  const late = new AbortController();
+  const timeout = new AbortController();
   let why = "no answer";
-  let againMs = AGAIN_MS;
+  let retryMs = RETRY_MS;
   const timers = [
-    clock.after(msMax, () => late.abort()),
-    clock.after(EAGER_MS, () => {
-      againMs = LATER_AGAIN_MS;
+    clock.after(msMax, () => timeout.abort()),
+    clock.after(FAST_RETRY_PERIOD_MS, () => {
+      retryMs = SLOW_RETRY_MS;
       log?.warn("waiting for the API", { server, why });
     }),
   ];
-  const over = signal === undefined ? late.signal : AbortSignal.any([late.signal, signal]);
+  const abortSignal = signal === undefined ? timeout.signal : AbortSignal.any([timeout.signal, signal]);
   try {
-    while (!over.aborted) {
+    while (!abortSignal.aborted) {
       try {
-        return await work(over);
+        return await work(abortSignal);
       } catch (error) {
-        if (over.aborted) break;
+        if (abortSignal.aborted) break;
         if (isFinal(error)) throw error;
         why = (error as Error).message;
-        await pause(clock, againMs, over);
+        await pause(clock, retryMs, abortSignal);
       }
     }
   } finally {

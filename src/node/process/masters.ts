@@ -26,23 +26,23 @@ export class Masters {
     const informers = new InformerFactory(parts);
     // Masters on loopback publish only a placeholder address, and a URL with a path belongs to a proxy.
     if (isLoopback(placeOfUrl(this.#server).host) || new URL(this.#server).pathname !== "/") return informers;
-    const learn = (slice: EndpointSlice): void => {
+    const onSlice = (slice: EndpointSlice): void => {
       try {
-        this.#learn([...serversOf(slice), slice.metadata.annotations?.[FRONT_ANNOTATION]]);
+        this.#updateServers([...serversOf(slice), slice.metadata.annotations?.[FRONT_ANNOTATION]]);
       } catch (error) {
         parts.log.warn("cannot save the masters' addresses", { why: (error as Error).message });
       }
     };
     informers
       .of<EndpointSlice>(RESOURCES.endpointSlices, { namespace: "default", fieldSelector: "metadata.name=kubernetes" })
-      .addHandlers({ add: learn, update: (_before, slice) => learn(slice) });
+      .addHandlers({ add: onSlice, update: (_before, slice) => onSlice(slice) });
     informers.start();
     return informers;
   }
 
-  #learn(listed: readonly (string | undefined)[]): void {
+  #updateServers(urls: readonly (string | undefined)[]): void {
     const before = this.servers.others.join();
-    this.servers.learn(listed.filter(isUrl));
+    this.servers.learn(urls.filter(isUrl));
     const { others } = this.servers;
     if (this.#file !== undefined && others.join() !== before)
       replaceFile(this.#file, `${JSON.stringify({ server: this.#server, others })}\n`);

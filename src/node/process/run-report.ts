@@ -16,13 +16,13 @@ interface ReportOptions extends InformerFactoryOptions {
 /** Keeps the Node's annotations about this process up to date, and forwards restart requests to the worker's service. */
 export function reportRun({ client, clock, log, informers, nodeName }: ReportOptions, hasOwnRuntime: boolean): { stop(): Promise<void> } {
   const run = process.env[WORKER_VARIABLE] === undefined ? null : randomUUID();
-  const own = { [NODE_ANNOTATIONS.run]: run, [NODE_ANNOTATIONS.release]: hasOwnRuntime ? null : VERSION };
+  const desired = { [NODE_ANNOTATIONS.run]: run, [NODE_ANNOTATIONS.release]: hasOwnRuntime ? null : VERSION };
   const nodes = informers.of<Node>(RESOURCES.nodes, { fieldSelector: `metadata.name=${nodeName}` });
   const patch = { method: "PATCH", path: `/api/v1/nodes/${nodeName}`, contentType: "application/merge-patch+json" } as const;
   const report = async (): Promise<boolean> => {
     const annotations = nodes.lister.get(nodeName)?.metadata.annotations ?? {};
-    if (Object.entries(own).some(([key, value]) => (annotations[key] ?? null) !== value))
-      await client.json({ ...patch, body: { metadata: { annotations: own } } });
+    if (Object.entries(desired).some(([key, value]) => (annotations[key] ?? null) !== value))
+      await client.json({ ...patch, body: { metadata: { annotations: desired } } });
     // Keep checking, because a restored backup brings back the annotations of an earlier run.
     return false;
   };

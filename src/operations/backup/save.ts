@@ -36,8 +36,8 @@ export async function saveBackup({ store, file, dataDir, withVolumes }: SaveOpti
       fix: "--data-dir DIR, on the machine that has the volumes",
     });
   const beganMs = performance.now();
-  const own = dataDir === undefined ? undefined : readClusterFile(dataDir);
-  const cluster = dataDir === undefined || own === undefined ? undefined : clusterBackupOf(dataDir, own);
+  const storedCluster = dataDir === undefined ? undefined : readClusterFile(dataDir);
+  const cluster = dataDir === undefined || storedCluster === undefined ? undefined : clusterBackupOf(dataDir, storedCluster);
   const bytes = await writeBackup({ path: file, chunks: store.snapshot({}), cluster }).catch((error: unknown) => {
     throw error instanceof SnapshotDamaged ? new OperationError("snapshotUnreadable", error.message) : error;
   });

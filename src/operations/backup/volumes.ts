@@ -19,10 +19,10 @@ export type SavedVolumes =
     };
 
 /** Archives the volumes beside the snapshot if they are wanted, and otherwise lists them. */
-export async function saveVolumes(snapshot: string, dataDir: string, isWanted: boolean): Promise<SavedVolumes> {
+export async function saveVolumes(snapshot: string, dataDir: string, shouldArchive: boolean): Promise<SavedVolumes> {
   const volumes = localVolumes(dataDir);
   if (volumes.length === 0) return { kind: "none" };
-  if (!isWanted) return { kind: "leftOut", volumes };
+  if (!shouldArchive) return { kind: "leftOut", volumes };
   const file = volumesBackupPath(snapshot);
   const { archiveVolumes } = await import("../../node/containers/index.js");
   const { bytes, isChanged } = await archiveVolumes(file, foldersOf(dataDir, volumes), checksumOf(snapshot)).catch(throwVolumesError);

@@ -25,19 +25,21 @@ export interface Issued {
 /** Writes the certificates that each machine's master needs. A repeat with the same folder keeps the CAs and adds what is missing. */
 export function issueCertificates({ spec, folder, dataDir }: IssueOptions): Issued {
   mkdirSync(folder, { recursive: true, mode: CLUSTER_LIMITS.DIRECTORY_MODE });
-  const earlier = readdirSync(folder);
-  const source = makeMachineFolders(spec, { out: folder, from: [...earlier.map((name) => join(folder, name)), dataDir] });
+  const existingNames = readdirSync(folder);
+  const source = makeMachineFolders(spec, { out: folder, from: [...existingNames.map((name) => join(folder, name)), dataDir] });
   const names = spec.masters.map(({ name }) => name);
-  const first = join(folder, names[0] ?? "");
+  const firstMasterDir = join(folder, names[0] ?? "");
   const write = (name: string, text: string): string => {
     replaceFile(join(folder, name), text);
     return join(folder, name);
   };
-  const client = storeClient(first);
+  const client = storeClient(firstMasterDir);
   return {
     source,
-    added: source === undefined ? [] : names.filter((name) => !earlier.includes(name)),
-    kubeconfig: existsSync(kubeconfigPath(first)) ? write("kubeconfig", readFileSync(kubeconfigPath(first), "utf8")) : undefined,
+    added: source === undefined ? [] : names.filter((name) => !existingNames.includes(name)),
+    kubeconfig: existsSync(kubeconfigPath(firstMasterDir))
+      ? write("kubeconfig", readFileSync(kubeconfigPath(firstMasterDir), "utf8"))
+      : undefined,
     storeClient: client && {
       ca: write("etcd-ca.crt", client.caPem),
       cert: write("etcd-client.crt", client.certPem),

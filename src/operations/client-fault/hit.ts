@@ -20,7 +20,7 @@ export function killVictim(victim: Victim): void {
   if (!signal(victim, "SIGKILL")) throw new OperationError("wrongValue", `process ${victim.pid} is gone already, or is another user's`);
 }
 
-interface Waiting {
+interface HitWaitOptions {
   readonly view: ClusterView;
   readonly dataDir: string;
   readonly set: FaultView;
@@ -28,7 +28,10 @@ interface Waiting {
 }
 
 /** Runs `action` when the fault has hit a write, and always ends the fault. Returns undefined if the signal aborts first. */
-export async function actAtHit<T>({ view, dataDir, set, signal: interrupted }: Waiting, action: () => Promise<T>): Promise<T | undefined> {
+export async function runOnFaultHit<T>(
+  { view, dataDir, set, signal: interrupted }: HitWaitOptions,
+  action: () => Promise<T>,
+): Promise<T | undefined> {
   try {
     for (; !interrupted.aborted; await pause(HIT_POLL_MS)) {
       const current = clientFaultsIn(await observe(dataDir)).find(({ id }) => id === set.id);

@@ -1,1 +1,1 @@
-export { actAtHit, findVictim, killVictim, type Victim } from "./hit.js";
+export { findVictim, killVictim, runOnFaultHit, type Victim } from "./hit.js";

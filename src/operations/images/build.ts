@@ -10,7 +10,7 @@ export const ENGINES = ["docker", "podman", "nerdctl", "buildah"] as const;
 export type Engine = (typeof ENGINES)[number];
 
 /** These arguments write an image to a file. podman and buildah call `shop:1` localhost/shop:1, where pods look for docker.io/library/shop:1. */
-const SAVE: Readonly<Record<Engine, (tag: string, file: string) => readonly string[]>> = {
+const SAVE_ARGS: Readonly<Record<Engine, (tag: string, file: string) => readonly string[]>> = {
   docker: (tag, file) => ["save", "-o", file, tag],
   nerdctl: (tag, file) => ["save", "-o", file, tag],
   podman: (tag, file) => ["push", tag, `docker-archive:${file}:${fullName(tag)}`],
@@ -27,7 +27,7 @@ export interface BuildOptions {
 
 /** Builds with the engine, which inherits the standard streams. `use` gets one archive for each tag, and they are deleted after it. */
 export async function buildImages<T>({ engine, args, tags }: BuildOptions, use: (archives: readonly string[]) => Promise<T>): Promise<T> {
-  const child = await startProgram(engine, ["build", ...folderLast(args)], { stdio: "inherit" });
+  const child = await startProgram(engine, ["build", ...moveFolderToEnd(args)], { stdio: "inherit" });
   await waitForEnd(child);
   const exitCode = child.exitCode ?? 1;
   if (exitCode !== 0) throw new OperationError("buildFailed", `${engine} build: exit code ${exitCode}`, { fix: "its own words are above" });
@@ -35,13 +35,13 @@ export async function buildImages<T>({ engine, args, tags }: BuildOptions, use: 
   try {
     const files = tags.map((_, i) => join(folder, `${i}.tar`));
     for (const [i, tag] of tags.entries())
-      await runProgram(engine, SAVE[engine](tag, files[i] ?? ""), { timeoutMs: SAVE_MS_MAX }).catch(notSaved);
+      await runProgram(engine, SAVE_ARGS[engine](tag, files[i] ?? ""), { timeoutMs: SAVE_MS_MAX }).catch(throwSaveError);
     return await use(files);
   } finally {
     rmSync(folder, { recursive: true, force: true });
   }
 }
-function notSaved(error: Error): never {
+function throwSaveError(error: Error): never {
   throw new OperationError("buildFailed", error.message, {
     cause: error,
     fix: "trimast image import FILE, with an archive that the program writes",
@@ -49,20 +49,21 @@ function notSaved(error: Error): never {
 }
 
 /** buildah reads no options after the folder. */
-function folderLast(args: readonly string[]): readonly string[] {
+function moveFolderToEnd(args: readonly string[]): readonly string[] {
   const [first, ...rest] = args;
   return first === undefined || first.startsWith("-") || rest.length === 0 ? args : [...rest, first];
 }
 
-export async function chooseEngine(named: Engine | undefined): Promise<Engine> {
-  const installed = (named === undefined ? ENGINES : [named]).filter((engine) => findProgram(engine) !== undefined);
+export async function chooseEngine(requested: Engine | undefined): Promise<Engine> {
+  const installed = (requested === undefined ? ENGINES : [requested]).filter((engine) => findProgram(engine) !== undefined);
   const [first, ...others] = installed;
   if (first === undefined)
-    throw new OperationError("buildFailed", `neither ${(named === undefined ? ENGINES : [named]).join(" nor ")} is installed`);
+    throw new OperationError("buildFailed", `neither ${(requested === undefined ? ENGINES : [requested]).join(" nor ")} is installed`);
   // The clients of docker and nerdctl are often installed without a running daemon.
-  for (const engine of others.length === 0 ? [] : installed) if (!hasDaemon(engine) || (await answers(engine))) return engine;
+  for (const engine of others.length === 0 ? [] : installed) if (!hasDaemon(engine) || (await isDaemonRunning(engine))) return engine;
   return first;
 }
 const hasDaemon = (engine: Engine): boolean => engine === "docker" || engine === "nerdctl";
-const answers = async (engine: Engine): Promise<boolean> => (await tryProgram(engine, ["info"], { timeoutMs: INFO_MS_MAX })).exitCode === 0;
+const isDaemonRunning = async (engine: Engine): Promise<boolean> =>
+  (await tryProgram(engine, ["info"], { timeoutMs: INFO_MS_MAX })).exitCode === 0;
 const INFO_MS_MAX = 5_000;

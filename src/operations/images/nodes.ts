@@ -8,7 +8,7 @@ import { OperationError } from "../base/index.js";
 const ROOT_DIR = "/var/lib/trimast";
 
 /** Nodes are found by their cluster's data directory, or by the folder that they were started with. */
-export type NodePlace = { readonly dataDir: string } | { readonly rootDir: string };
+export type NodeLocation = { readonly dataDir: string } | { readonly rootDir: string };
 
 export interface LocalNode {
   readonly directory: string;
@@ -16,7 +16,7 @@ export interface LocalNode {
 }
 
 /** Returns the nodes on this machine, beginning with one that runs. A changed host name is tolerated. */
-export async function findNodes(place: NodePlace): Promise<readonly LocalNode[]> {
+export async function findNodes(place: NodeLocation): Promise<readonly LocalNode[]> {
   const roots = "rootDir" in place ? [place.rootDir] : [...new Set([join(place.dataDir, "node"), join(ROOT_DIR, "node"), ROOT_DIR])];
   let stopped: readonly LocalNode[] | undefined;
   for (const directories of roots.map(runtimesIn).filter((group) => group.length > 0)) {
@@ -42,18 +42,18 @@ export const needsNamespace = (nodes: readonly LocalNode[]): boolean =>
 /** Opens each node's images for `work`: through the node if it runs, or else in its directory. */
 export async function withImages<T>(nodes: readonly LocalNode[], work: (images: readonly NodeImages[]) => Promise<T>): Promise<T> {
   const images: NodeImages[] = [];
-  const closing: (() => void)[] = [];
+  const closers: (() => void)[] = [];
   try {
     for (const { directory, isRunning } of nodes) {
       if (isRunning) images.push(remoteImages(imageSocket(directory)));
       else {
         const stopped = await openStoppedImages(directory);
-        closing.push(stopped.close);
+        closers.push(stopped.close);
         images.push(stopped.images);
       }
     }
     return await work(images);
   } finally {
-    for (const close of closing) close();
+    for (const close of closers) close();
   }
 }

@@ -16,24 +16,24 @@ import { readText } from "../../lib/host/text/index.js";
 import { MACHINE_LIMITS, masterAt, settingsPath, withSettingsFile } from "../../master/machine/index.js";
 import { OperationError, type Report, type Warning } from "../base/index.js";
 import {
-  alreadySetUp,
+  alreadySetUpError,
   checkSettings,
-  choosePlace,
+  chooseMachineSetup,
   finishFounding,
   frontSettings,
   type LaunchEvent,
   launch,
-  type PlaceOptions,
-  refuseOtherPlace,
-  refuseSettings,
+  type MachineSetupOptions,
+  refuseChangedSetup,
   refuseTakenPorts,
   refuseUnfitMachine,
   refuseUninstalled,
+  refuseUnusableSettings,
 } from "../machine/index.js";
 import { checkNewSettings } from "../start/index.js";
 import type { Invitation } from "../tokens/index.js";
 
-export interface InitOptions extends PlaceOptions {
+export interface InitOptions extends MachineSetupOptions {
   /** A cluster file, which becomes the machine's settings.yaml. */
   readonly config?: string | undefined;
   /** A virtual IP that the masters hold. */
@@ -59,18 +59,18 @@ const NEW_CLUSTER: MasterSettings = {
 export async function initMachine(options: InitOptions, report: Report<InitEvent>): Promise<readonly Invitation[] | undefined> {
   const { dataDir, unit } = options;
   const existing = readMachineFile(dataDir);
-  const isBegun =
+  const canResume =
     existing !== undefined && (existing.phase.kind !== "founding" || holdsMemberData(masterDirectory(dataDir, existing.name)));
-  const machine = isBegun ? await resume(existing, options, report) : await begin(options);
+  const machine = canResume ? await checkRepeatedInit(existing, options, report) : await createMachineFile(options);
   const invitations = machine.phase.kind === "founding" ? await finishFounding(dataDir, machine) : undefined;
   report({ kind: invitations ? "founded" : "foundedEarlier", machine });
   await launch({ dataDir, machine, unit }, report);
   return invitations;
 }
 
-async function begin(options: InitOptions): Promise<MachineFile> {
+async function createMachineFile(options: InitOptions): Promise<MachineFile> {
   const { dataDir, front, tlsSan = options.defaultTlsSan } = options;
-  const place = choosePlace(options);
+  const setup = chooseMachineSetup(options);
   const cluster = { ...NEW_CLUSTER.cluster, ...(front !== undefined && frontSettings(front, NEW_CLUSTER.ports)), ...filled({ tlsSan }) };
   const settings = { ...NEW_CLUSTER, cluster };
   const text = options.config === undefined ? undefined : await settingsFileText(options.config, dataDir);
@@ -79,16 +79,16 @@ async function begin(options: InitOptions): Promise<MachineFile> {
     throw new OperationError("wrongValue", `--front and ${options.config} both set the shared address`, { fix: "leave one of them out" });
   if (options.tlsSan !== undefined && !isDeepStrictEqual(effective.cluster.tlsSan, settings.cluster.tlsSan))
     throw new OperationError("wrongValue", `--tls-san and ${options.config} both set tlsSan`, { fix: "leave one of them out" });
-  const master = masterAt(effective, place.name, place.address);
-  refuseSettings({ ...effective.cluster, masters: [master] });
-  await refuseUnfitMachine(dataDir, place, options.unit);
+  const master = masterAt(effective, setup.name, setup.address);
+  refuseUnusableSettings({ ...effective.cluster, masters: [master] });
+  await refuseUnfitMachine(dataDir, setup, options.unit);
   await refuseTakenPorts(master);
   await checkNewSettings({ ...effective.cluster, masters: [master] }, undefined);
   const machine = writeMachineFile(dataDir, {
     formatVersion: MACHINE_FORMAT,
     phase: { kind: "founding" },
     role: "master",
-    ...place,
+    ...setup,
     settings,
   });
   if (text !== undefined) replaceFile(settingsPath(dataDir), text);
@@ -102,7 +102,7 @@ async function settingsFileText(file: string, dataDir: string): Promise<string> 
   throw new OperationError("wrongSettings", `${file} has relative paths, and is copied to each master`, { fix: "write absolute paths" });
 }
 
-async function resume(machine: MachineFile, options: InitOptions, report: Report<Warning>): Promise<MachineFile> {
+async function checkRepeatedInit(machine: MachineFile, options: InitOptions, report: Report<Warning>): Promise<MachineFile> {
   const { dataDir } = options;
   const { phase, role, name, token } = machine;
   if (phase.kind === "recovering")
@@ -113,13 +113,13 @@ async function resume(machine: MachineFile, options: InitOptions, report: Report
       "wrongMachineState",
       `this machine ${phase.kind === "ready" ? "has joined" : "is joining"} a cluster as the ${role} ${name}`,
     );
-  refuseOtherPlace(options, machine);
+  refuseChangedSetup(options, machine);
   if (options.front !== undefined && frontSettings(options.front, NEW_CLUSTER.ports).front !== machine.settings?.cluster.front)
-    throw alreadySetUp(machine, "--front");
-  const kept = existsSync(settingsPath(dataDir)) ? readFileSync(settingsPath(dataDir), "utf8") : undefined;
-  const hasOtherNames = options.tlsSan && !isDeepStrictEqual(options.tlsSan, machine.settings?.cluster.tlsSan);
-  if (hasOtherNames || (options.config !== undefined && (await settingsFileText(options.config, dataDir)) !== kept))
-    throw new OperationError("wrongMachineState", alreadySetUp(machine, hasOtherNames ? "--tls-san" : "--config").message, {
+    throw alreadySetUpError(machine, "--front");
+  const storedSettingsText = existsSync(settingsPath(dataDir)) ? readFileSync(settingsPath(dataDir), "utf8") : undefined;
+  const hasOtherTlsSan = options.tlsSan && !isDeepStrictEqual(options.tlsSan, machine.settings?.cluster.tlsSan);
+  if (hasOtherTlsSan || (options.config !== undefined && (await settingsFileText(options.config, dataDir)) !== storedSettingsText))
+    throw new OperationError("wrongMachineState", alreadySetUpError(machine, hasOtherTlsSan ? "--tls-san" : "--config").message, {
       fix: `edit ${settingsPath(dataDir)} on each master, then: trimast restart --rolling`,
     });
   await refuseUnfitMachine(dataDir, machine, options.unit);

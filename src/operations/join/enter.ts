@@ -14,21 +14,21 @@ import { filled, hexId } from "../../lib/base/index.js";
 import { type JoinToken, type MasterAnswer, settingsPath, type WorkerAnswer } from "../../master/machine/index.js";
 import { enrollNode } from "../../node/process/index.js";
 import { OperationError, type Report, type Warning } from "../base/index.js";
-import { guardSettings, lastSpec, ownMaster, refuseSettings, refuseTakenPorts, rememberSpec } from "../machine/index.js";
+import { guardSettings, lastSpec, readOwnMaster, recordSpec, refuseTakenPorts, refuseUnusableSettings } from "../machine/index.js";
 import { joinKubeconfigPath, nodeRoot, stopService } from "../service/index.js";
 import { checkNewSettings } from "../start/index.js";
-import { askToJoin, type Inviter } from "./inviter.js";
+import { type JoinEndpoint, sendJoinRequest } from "./inviter.js";
 import { guardJoinedSettings } from "./protections.js";
 
-export interface Joining {
+export interface JoinContext {
   readonly dataDir: string;
   /** The next machine.json, still without the settings that the cluster sends. */
   readonly machine: MachineFile & Required<Pick<MachineFile, "token">>;
   readonly token: JoinToken;
-  readonly inviter: Inviter;
+  readonly endpoint: JoinEndpoint;
 }
 
-export type EnterEvent =
+export type JoinStepEvent =
   | Warning
   | { readonly kind: "workerJoined"; readonly machine: MachineFile }
   | {
@@ -40,9 +40,9 @@ export type EnterEvent =
       readonly setAside: string | undefined;
     };
 
-export async function enterAsWorker({ dataDir, machine, inviter }: Joining, report: Report<EnterEvent>): Promise<MachineFile> {
+export async function joinAsWorker({ dataDir, machine, endpoint }: JoinContext, report: Report<JoinStepEvent>): Promise<MachineFile> {
   const { name, address, node } = machine;
-  const settings = await askToJoin<WorkerAnswer>(inviter, { role: "worker", name, address });
+  const settings = await sendJoinRequest<WorkerAnswer>(endpoint, { role: "worker", name, address });
   if (node?.seccompDefault && !settings.seccompDefault)
     report({
       kind: "warning",
@@ -50,7 +50,7 @@ export async function enterAsWorker({ dataDir, machine, inviter }: Joining, repo
     });
   writeMachineFile(dataDir, machine);
   await stopService(dataDir);
-  replaceFile(joinKubeconfigPath(dataDir), inviter.kubeconfig);
+  replaceFile(joinKubeconfigPath(dataDir), endpoint.kubeconfig);
   await enroll(dataDir, machine);
   report({ kind: "workerJoined", machine });
   return writeMachineFile(dataDir, { ...machine, phase: { kind: "ready" }, node: { ...settings, images: node?.images ?? [] } });
@@ -62,24 +62,27 @@ export const enroll = (dataDir: string, { name }: MachineFile): Promise<HttpsOpt
   });
 
 /** The crash protocol of a master's join. The README says what a repeat does after each write. */
-export async function enterAsMaster({ dataDir, machine, token, inviter }: Joining, report: Report<EnterEvent>): Promise<MachineFile> {
+export async function joinAsMaster(
+  { dataDir, machine, token, endpoint }: JoinContext,
+  report: Report<JoinStepEvent>,
+): Promise<MachineFile> {
   const { name, address } = machine;
   const { becomeMember } = await import("../member-data/index.js");
   const directory = masterDirectory(dataDir, name);
   const memberId = await findUsableMemberId(directory);
-  const before = readMachineFile(dataDir);
+  const previous = readMachineFile(dataDir);
   // Without a settings.yaml the machine gets the cluster's, which is compared with its last start.
-  const current = before?.settings && existsSync(settingsPath(dataDir)) ? await guardSettings(dataDir, before) : undefined;
-  const inForce = current?.spec ?? (before?.settings && lastSpec(dataDir));
+  const current = previous?.settings && existsSync(settingsPath(dataDir)) ? await guardSettings(dataDir, previous) : undefined;
+  const specInForce = current?.spec ?? (previous?.settings && lastSpec(dataDir));
 
   // 1. The claim is stored before it is sent. A running master keeps its phase, and so keeps running until the cluster has responded.
   writeMachineFile(
     dataDir,
-    before?.settings === undefined ? machine : { ...before, token: { ...machine.token, id: before.token?.id ?? "" } },
+    previous?.settings === undefined ? machine : { ...previous, token: { ...machine.token, id: previous.token?.id ?? "" } },
   );
   const request = { role: "master", name, address, proof: token.proof ?? "", claim: machine.token.claim } as const;
-  const answer = await askToJoin<MasterAnswer>(inviter, { ...request, ...filled({ memberId }) });
-  const warnings = [...(current?.warnings ?? []), ...(await guardJoinedSettings(dataDir, answer, inForce))];
+  const answer = await sendJoinRequest<MasterAnswer>(endpoint, { ...request, ...filled({ memberId }) });
+  const warnings = [...(current?.warnings ?? []), ...(await guardJoinedSettings(dataDir, answer, specInForce))];
   for (const text of warnings) report({ kind: "warning", text });
 
   // 2. From here on the service does not start, so settings, keys and data can be replaced.
@@ -110,11 +113,11 @@ async function findUsableMemberId(directory: string): Promise<string | undefined
 async function writeSettingsAndKeys(dataDir: string, machine: MachineFile, { settingsFile, keys, masters }: MasterAnswer): Promise<void> {
   // An existing file may have settings that are meant for this machine alone.
   if (settingsFile !== undefined && !existsSync(settingsPath(dataDir))) replaceFile(settingsPath(dataDir), settingsFile);
-  const { spec, master } = await ownMaster(dataDir, machine, masters);
-  refuseSettings(spec);
+  const { spec, master } = await readOwnMaster(dataDir, machine, masters);
+  refuseUnusableSettings(spec);
   await refuseTakenPorts(master);
   await checkNewSettings({ ...spec, masters: [master] }, lastSpec(dataDir));
   placeSharedKeys(dataDir, keys);
   prepareCertificates(dataDir, spec, [master]);
-  rememberSpec(dataDir, spec);
+  recordSpec(dataDir, spec);
 }

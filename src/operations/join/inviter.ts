@@ -9,7 +9,7 @@ import { OperationError } from "../base/index.js";
 import { inTemporaryDirectory } from "../machine/index.js";
 
 /** The master that a machine joins at, after it has shown the CA that the token names. */
-export interface Inviter {
+export interface JoinEndpoint {
   /** Requests are authenticated with the bootstrap token. */
   readonly access: HttpsOptions;
   readonly kubeconfig: string;
@@ -31,8 +31,8 @@ export function parseServer(address: string): string {
   return parsed.port === "" && !url.endsWith(":443") ? `https://${parsed.hostname}:${api}` : parsed.origin;
 }
 
-export async function reachInviter(server: string, token: JoinToken): Promise<Inviter> {
-  const ownAddress = await addressTowards(server).catch((error: Error) => {
+export async function connectToJoinEndpoint(server: string, token: JoinToken): Promise<JoinEndpoint> {
+  const ownAddress = await findLocalAddress(server).catch((error: Error) => {
     const fix = `start that master's service, and open its port ${placeOfUrl(server).port} to this machine`;
     throw new OperationError("cannotJoin", `${server} cannot be reached: ${error.message}`, { fix });
   });
@@ -47,7 +47,7 @@ export async function reachInviter(server: string, token: JoinToken): Promise<In
   });
 }
 
-function addressTowards(server: string): Promise<string> {
+function findLocalAddress(server: string): Promise<string> {
   return new Promise((resolve, reject) => {
     const socket = connect({ ...placeOfUrl(server), timeout: CONNECT_MS_MAX });
     socket.once("timeout", () => socket.destroy(new Error("no response")));
@@ -59,14 +59,14 @@ function addressTowards(server: string): Promise<string> {
   });
 }
 
-export function askToJoin<Answer>({ access }: Inviter, request: JoinRequest): Promise<Answer> {
+export function sendJoinRequest<Answer>({ access }: JoinEndpoint, request: JoinRequest): Promise<Answer> {
   const signal = AbortSignal.timeout(3 * MACHINE_LIMITS.CHANGE_MS_MAX);
   return withClient(access, "trimast", (client) => client.json<Answer>({ method: "POST", path: JOIN_PATH, body: request, signal })).catch(
-    (error: unknown) => Promise.reject(refusalOf(access.server, error)),
+    (error: unknown) => Promise.reject(toJoinError(access.server, error)),
   );
 }
 
-function refusalOf(server: string, error: unknown): OperationError {
+function toJoinError(server: string, error: unknown): OperationError {
   const { message } = error as Error;
   const code = error instanceof StatusError ? error.status.code : undefined;
   const refuse = (what: string, fix?: string): OperationError =>

@@ -10,22 +10,22 @@ import { type JoinToken, ownAddresses } from "../../master/machine/index.js";
 import { isSavedCertificateRefused, pinOf } from "../../node/process/index.js";
 import { OperationError, type Report, type Warning } from "../base/index.js";
 import {
-  alreadySetUp,
-  choosePlace,
+  alreadySetUpError,
+  chooseMachineSetup,
   type LaunchEvent,
   launch,
-  type PlaceOptions,
-  refuseOtherPlace,
+  type MachineSetupOptions,
+  refuseChangedSetup,
   refuseUnfitMachine,
   refuseUninstalled,
   waitForVoters,
 } from "../machine/index.js";
 import { joinKubeconfigPath, nodeRoot, serviceProcesses } from "../service/index.js";
 import { deleteToken } from "../tokens/index.js";
-import { type EnterEvent, enroll, enterAsMaster, enterAsWorker, type Joining } from "./enter.js";
-import { type Inviter, reachInviter } from "./inviter.js";
+import { enroll, type JoinContext, type JoinStepEvent, joinAsMaster, joinAsWorker } from "./enter.js";
+import { connectToJoinEndpoint, type JoinEndpoint } from "./inviter.js";
 
-export interface JoinOptions extends PlaceOptions {
+export interface JoinOptions extends MachineSetupOptions {
   /** The URL of a master's API. */
   readonly server: string;
   readonly token: JoinToken;
@@ -33,7 +33,7 @@ export interface JoinOptions extends PlaceOptions {
 }
 
 export type JoinEvent =
-  | EnterEvent
+  | JoinStepEvent
   | LaunchEvent
   | { readonly kind: "joinedEarlier"; readonly name: string }
   | { readonly kind: "votersSettled"; readonly view: ClusterView };
@@ -43,10 +43,10 @@ export async function joinMachine(options: JoinOptions, report: Report<JoinEvent
   const { dataDir, token, unit } = options;
   const existing = readEstablishedMachine(options);
   const isDone = existing?.phase.kind === "ready" && existing.token?.id === token.id && !(await isRemoved(dataDir, existing));
-  const enter = options.role === "master" ? enterAsMaster : enterAsWorker;
-  const machine = isDone ? existing : await enter(await prepare(options, existing), report);
+  const joinInRole = options.role === "master" ? joinAsMaster : joinAsWorker;
+  const machine = isDone ? existing : await joinInRole(await prepareJoin(options, existing), report);
   if (isDone) report({ kind: "joinedEarlier", name: machine.name });
-  if (machine.role === "master") await endToken(options, report);
+  if (machine.role === "master") await deleteUsedToken(options, report);
   const access = machine.role === "worker" ? await enroll(dataDir, machine) : undefined;
   const isUp = await launch({ dataDir, machine, unit, ...filled({ access }) }, report);
   if (isUp && machine.role === "master") report({ kind: "votersSettled", view: await waitForVoters(dataDir) });
@@ -63,39 +63,39 @@ function readEstablishedMachine(options: JoinOptions): MachineFile | undefined {
   const machine = readMachineFile(options.dataDir);
   if (machine === undefined || (machine.phase.kind === "joining" && machine.settings === undefined)) return undefined;
   refuseUninstalled(machine);
-  if (machine.role !== options.role) throw alreadySetUp(machine, "--worker");
-  const { address: _mayHaveChanged, ...lasting } = options;
-  refuseOtherPlace(lasting, machine);
+  if (machine.role !== options.role) throw alreadySetUpError(machine, "--worker");
+  const { address: _mayHaveChanged, ...fixedOptions } = options;
+  refuseChangedSetup(fixedOptions, machine);
   return machine;
 }
 
-async function prepare(options: JoinOptions, existing: MachineFile | undefined): Promise<Joining> {
+async function prepareJoin(options: JoinOptions, existing: MachineFile | undefined): Promise<JoinContext> {
   const { dataDir, token, server, role } = options;
-  const inviter = await reachInviter(server, token);
-  if (existing !== undefined) refuseOtherCluster(dataDir, existing, inviter);
-  const kept = existing && { name: existing.name, hasNode: existing.node !== undefined };
+  const endpoint = await connectToJoinEndpoint(server, token);
+  if (existing !== undefined) refuseOtherCluster(dataDir, existing, endpoint);
+  const existingSetup = existing && { name: existing.name, hasNode: existing.node !== undefined };
   const hasOldAddress = ownAddresses().some(({ address }) => address === existing?.address);
-  const place = choosePlace({ ...options, ...kept }, hasOldAddress ? existing?.address : inviter.ownAddress);
-  await refuseUnfitMachine(dataDir, place, options.unit);
-  const earlier = readMachineFile(dataDir)?.token;
+  const setup = chooseMachineSetup({ ...options, ...existingSetup }, hasOldAddress ? existing?.address : endpoint.ownAddress);
+  await refuseUnfitMachine(dataDir, setup, options.unit);
+  const previousToken = readMachineFile(dataDir)?.token;
   const machine = {
     formatVersion: MACHINE_FORMAT,
     phase: { kind: "joining" },
     role,
-    ...place,
+    ...setup,
     ...filled({ settings: existing?.settings, node: existing?.node }),
-    token: { id: token.id, claim: earlier?.claim ?? randomUUID() },
+    token: { id: token.id, claim: previousToken?.claim ?? randomUUID() },
   } as const;
-  return { dataDir, machine, token, inviter };
+  return { dataDir, machine, token, endpoint };
 }
 
-/** A command that is pasted on the wrong machine must not take it out of its cluster. One that missed a CA rotation may still join. */
-function refuseOtherCluster(dataDir: string, { role, name, phase }: MachineFile, { access }: Inviter): void {
+/** A command that is pasted on the wrong machine must not take it out of its cluster. A machine that missed a CA rotation may still join. */
+function refuseOtherCluster(dataDir: string, { role, name, phase }: MachineFile, { access }: JoinEndpoint): void {
   const kubeconfig = role === "master" ? kubeconfigPath(dataDir) : joinKubeconfigPath(dataDir);
   if (!existsSync(kubeconfig) || phase.kind === "joining" || isRemovedMaster(dataDir, name)) return;
   if (pinOf(readKubeconfig(kubeconfig).ca ?? "") === pinOf(access.ca ?? "")) return;
-  const isFellow = readClusterFile(dataDir)?.spec.masters.some((m) => m.name !== name && m.apiUrl === access.server) === true;
-  if (role === "master" ? isFellow : serviceProcesses(dataDir).service === undefined) return;
+  const isKnownMaster = readClusterFile(dataDir)?.spec.masters.some((m) => m.name !== name && m.apiUrl === access.server) === true;
+  if (role === "master" ? isKnownMaster : serviceProcesses(dataDir).service === undefined) return;
   throw new OperationError(
     "wrongMachineState",
     `this machine is the ${role} ${name}, and has joined with another CA than that of ${access.server}`,
@@ -108,7 +108,7 @@ function refuseOtherCluster(dataDir: string, { role, name, phase }: MachineFile,
   );
 }
 
-async function endToken({ dataDir, server, token }: JoinOptions, report: Report<Warning>): Promise<void> {
+async function deleteUsedToken({ dataDir, server, token }: JoinOptions, report: Report<Warning>): Promise<void> {
   const admin = { ...readKubeconfig(kubeconfigPath(dataDir)), server };
   await deleteToken(admin, token.id).catch(({ message }: Error) =>
     report({ kind: "warning", text: `the token is used up, but still listed: ${message}   fix: trimast token rm ${token.id}` }),

@@ -6,7 +6,7 @@ import { inTemporaryDirectory } from "../machine/index.js";
 
 type OfferedSettings = Pick<MasterAnswer, "settings" | "settingsFile" | "specInForce">;
 
-const GIVE_UP = "The cluster already lists this machine: to give up, run trimast remove NAME on a master";
+const ABORT_HINT = "The cluster already lists this machine: to give up, run trimast remove NAME on a master";
 
 /** Each machine may grant access to its own users, host names and origins. */
 const PER_MACHINE_KEYS = ["allowedUsers", "allowedHosts", "allowedOrigins"];
@@ -23,21 +23,21 @@ export function guardJoinedSettings(dataDir: string, offer: OfferedSettings, cur
     const file = hasOwnFile ? ownFile : offeredFile;
     const next = (await resolveMachine(offer.settings, file)).spec;
     const { unset = [] } = await readUnset(file);
-    const lostFrom = (last: ClusterSpec): readonly string[] => findWeakened({ last, next, file: { unset } });
+    const findWeakerThan = (last: ClusterSpec): readonly string[] => findWeakened({ last, next, file: { unset } });
 
-    const ofCluster = lostFrom(offer.specInForce ?? (await resolveMachine(offer.settings, offeredFile)).spec);
-    const refused = ofCluster.filter((key) => !(hasOwnFile && PER_MACHINE_KEYS.includes(key)));
+    const weakerThanCluster = findWeakerThan(offer.specInForce ?? (await resolveMachine(offer.settings, offeredFile)).spec);
+    const refused = weakerThanCluster.filter((key) => !(hasOwnFile && PER_MACHINE_KEYS.includes(key)));
     if (refused.length > 0)
       throw new OperationError("wrongSettings", `this master would weaken the cluster's ${refused.join(", ")}`, {
         fix: hasOwnFile
-          ? `update ${ownFile} from that of a master, or delete it to get a copy; then again. ${GIVE_UP}`
-          : `the master's settings.yaml was edited since its start: undo that, or run trimast restart --rolling there; then again. ${GIVE_UP}`,
+          ? `update ${ownFile} from that of a master, or delete it to get a copy; then again. ${ABORT_HINT}`
+          : `the master's settings.yaml was edited since its start: undo that, or run trimast restart --rolling there; then again. ${ABORT_HINT}`,
       });
-    const ofMachine = current === undefined ? [] : lostFrom(current);
-    if (ofMachine.length > 0)
-      throw new OperationError("wrongSettings", `the cluster's settings would weaken this machine's ${ofMachine.join(", ")}`, {
-        fix: `set that in ${ownFile} on each master; if the loss is meant, add \`unset: [${ofMachine.join(", ")}]\` to its spec here. ${GIVE_UP}`,
+    const weakerThanCurrent = current === undefined ? [] : findWeakerThan(current);
+    if (weakerThanCurrent.length > 0)
+      throw new OperationError("wrongSettings", `the cluster's settings would weaken this machine's ${weakerThanCurrent.join(", ")}`, {
+        fix: `set that in ${ownFile} on each master; if the loss is meant, add \`unset: [${weakerThanCurrent.join(", ")}]\` to its spec here. ${ABORT_HINT}`,
       });
-    return ofCluster.map((key) => `${ownFile} has a wider ${key} than the master at which this machine joins`);
+    return weakerThanCluster.map((key) => `${ownFile} has a wider ${key} than the master at which this machine joins`);
   });
 }

@@ -6,16 +6,16 @@ import { StatusError } from "../../kube/client/index.js";
 import { hostOf, urlAt } from "../../master/machine/index.js";
 import { moveToServer } from "../../node/process/index.js";
 import { OperationError } from "../base/index.js";
-import { alreadySetUp, refuseOtherPlace } from "../machine/index.js";
+import { alreadySetUpError, refuseChangedSetup } from "../machine/index.js";
 import { clusterIn } from "../observe/index.js";
-import { askMemberOf } from "../observe/remote/index.js";
+import { createStatusFetcher } from "../observe/remote/index.js";
 import { joinKubeconfigPath, nodeRoot, serviceProcesses, UNIT } from "../service/index.js";
 import type { JoinOptions } from "./join.js";
 
 /** Each step may take this long, because both services may be restarting with their new addresses. */
 const STEP_MS_MAX = 20_000;
 const POLL_MS = 300;
-const WITH_TOKEN = "after trimast recover, remove or a missed rotation, join with a token: trimast token create, on a master";
+const JOIN_WITH_TOKEN_HINT = "after trimast recover, remove or a missed rotation, join with a token: trimast token create, on a master";
 
 export type Reconnected =
   /** The address is this machine's own, so there was nothing to do. */
@@ -25,52 +25,54 @@ export type Reconnected =
 
 /** Tells a machine of the cluster where one master is now. It authenticates with its own certificates, and no data changes. */
 export async function reconnectMachine(options: Omit<JoinOptions, "token">, machine: MachineFile): Promise<Reconnected> {
-  if (options.role === "worker" && machine.role !== "worker") throw alreadySetUp(machine, "--worker");
-  refuseOtherPlace(options, machine);
-  const move = { dataDir: options.dataDir, name: machine.name, server: options.server };
-  return machine.settings === undefined ? reconnectWorker(move) : reconnectMaster(move, machine.settings);
+  if (options.role === "worker" && machine.role !== "worker") throw alreadySetUpError(machine, "--worker");
+  refuseChangedSetup(options, machine);
+  const target = { dataDir: options.dataDir, name: machine.name, server: options.server };
+  return machine.settings === undefined ? reconnectWorker(target) : reconnectMaster(target, machine.settings);
 }
 
-interface Move {
+interface ReconnectTarget {
   readonly dataDir: string;
   readonly name: string;
   readonly server: string;
 }
 
-async function reconnectMaster({ dataDir, name, server }: Move, { ports }: MasterSettings): Promise<Reconnected> {
+async function reconnectMaster({ dataDir, name, server }: ReconnectTarget, { ports }: MasterSettings): Promise<Reconnected> {
   const [host, socket] = [hostOf(server), controlSocketPath(dataDir, name)];
-  const ask = askMemberOf(dataDir, clusterIn(dataDir));
-  const other = await pollUntil(STEP_MS_MAX, () => ask(urlAt(host, ports.client)), POLL_MS);
+  const fetchStatus = createStatusFetcher(dataDir, clusterIn(dataDir));
+  const other = await pollUntil(STEP_MS_MAX, () => fetchStatus(urlAt(host, ports.client)), POLL_MS);
   if (other === undefined)
     throw new OperationError("cannotJoin", `no master with this cluster's certificates answers at ${urlAt(host, ports.client)}`, {
-      fix: `name a master's present IP address, and start its service; ${WITH_TOKEN}`,
+      fix: `name a master's present IP address, and start its service; ${JOIN_WITH_TOKEN_HINT}`,
     });
   if (other.name === name) return { kind: "ownAddress", host };
   const request: PeerAddressRequest = { id: other.id, url: urlAt(host, ports.peer) };
-  const isLinked = async (): Promise<true | undefined> => {
+  const tryLink = async (): Promise<true | undefined> => {
     await controlPost(socket, "/peer-address", request).catch((error: unknown) => {
       if (error instanceof ControlRefused)
         throw new OperationError("cannotJoin", `${name} does not take the address of ${other.name}: ${error.message}`, {
-          fix: `after an upgrade: systemctl restart ${UNIT}; ${WITH_TOKEN}`,
+          fix: `after an upgrade: systemctl restart ${UNIT}; ${JOIN_WITH_TOKEN_HINT}`,
         });
     });
     return (await statusOf({ socket }))?.peers.some((peer) => peer.name === other.name && peer.up) || undefined;
   };
-  if (await pollUntil(STEP_MS_MAX, isLinked, POLL_MS)) return { kind: "master", peer: other.name, host };
+  if (await pollUntil(STEP_MS_MAX, tryLink, POLL_MS)) return { kind: "master", peer: other.name, host };
   if ((await statusOf({ socket })) === undefined)
     throw new OperationError("cannotJoin", `the master ${name} does not run`, {
-      fix: `systemctl start ${UNIT}, then again; ${WITH_TOKEN}`,
+      fix: `systemctl start ${UNIT}, then again; ${JOIN_WITH_TOKEN_HINT}`,
     });
   throw new OperationError("cannotJoin", `${name} gets no link to ${other.name} at ${request.url}`, {
-    fix: `open that port; journalctl -u ${UNIT} shows a refusal; ${WITH_TOKEN}`,
+    fix: `open that port; journalctl -u ${UNIT} shows a refusal; ${JOIN_WITH_TOKEN_HINT}`,
   });
 }
 
-async function reconnectWorker({ dataDir, name, server }: Move): Promise<Reconnected> {
-  const place = { kubeconfig: joinKubeconfigPath(dataDir), name, directory: resolve(nodeRoot(dataDir), name) };
-  await moveToServer(place, server, AbortSignal.timeout(STEP_MS_MAX)).catch((error: Error) => {
+async function reconnectWorker({ dataDir, name, server }: ReconnectTarget): Promise<Reconnected> {
+  const credentials = { kubeconfig: joinKubeconfigPath(dataDir), name, directory: resolve(nodeRoot(dataDir), name) };
+  await moveToServer(credentials, server, AbortSignal.timeout(STEP_MS_MAX)).catch((error: Error) => {
     const isRefused = error instanceof StatusError && error.status.code === 401;
-    const fix = isRefused ? WITH_TOKEN : `name a master's present address, and connect the masters first; ${WITH_TOKEN}`;
+    const fix = isRefused
+      ? JOIN_WITH_TOKEN_HINT
+      : `name a master's present address, and connect the masters first; ${JOIN_WITH_TOKEN_HINT}`;
     throw new OperationError("cannotJoin", `${name} cannot use ${server}: ${error.message}`, { fix, cause: error });
   });
   const { service, node } = serviceProcesses(dataDir);

@@ -12,7 +12,7 @@ import {
 import { type ClusterView, hasQuorum, linkTroubles, pollUntil, startMasters } from "../../cluster/members/index.js";
 import { ProcessLate, processPlans, startProcess } from "../../cluster/processes/index.js";
 import { OperationError, type Report, type Warning } from "../base/index.js";
-import { clusterIn, masterNames, observe, refuseBesideOriginal, Started } from "../observe/index.js";
+import { clusterIn, masterNames, observe, refuseIfOriginalRuns, Started } from "../observe/index.js";
 import { keepSchedulerConfig, storedWarnings } from "../start/index.js";
 import { explainMasterFailure } from "./master-errors.js";
 import { type NodeEvent, splitNames, startNodes } from "./nodes.js";
@@ -37,27 +37,27 @@ export interface StartOptions {
 /** Starts what is down, with the recorded settings. An attached `up` becomes the masters' parent; otherwise they run as daemons. */
 export async function startCluster({ dataDir, names, all, report }: StartOptions): Promise<void> {
   refuseUnfinishedRestore(dataDir);
-  refuseBesideOriginal(dataDir);
+  refuseIfOriginalRuns(dataDir);
   const file = clusterIn(dataDir);
   const alive = new Set(livingMasters(file).map((m) => m.name));
   const { nodes, masters } = splitNames(dataDir, file, names);
-  const wanted = all ? file.spec.masters.map((m) => m.name) : masterNames(file.spec, masters);
-  if (wanted.length + nodes.length === 0)
+  const requested = all ? file.spec.masters.map((m) => m.name) : masterNames(file.spec, masters);
+  if (requested.length + nodes.length === 0)
     throw new OperationError("usage", "start needs the name of a master or node, or --all", { fix: "trimast start --all" });
-  for (const name of wanted) if (alive.has(name)) report({ kind: "alreadyRunning", name });
-  const missing = membersAmong(dataDir, file, wanted, { named: !all }).filter((n) => !alive.has(n));
-  const began = performance.now();
-  const withData = missing.filter((name) => !hasLostData(dataDir, name));
-  const from = await readStartSettings(dataDir, file);
-  for (const text of await storedWarnings({ ...file, spec: from.spec })) report({ kind: "warning", text });
+  for (const name of requested) if (alive.has(name)) report({ kind: "alreadyRunning", name });
+  const stoppedNames = selectLocalMembers(dataDir, file, requested, { named: !all }).filter((n) => !alive.has(n));
+  const beganMs = performance.now();
+  const withData = stoppedNames.filter((name) => !hasLostData(dataDir, name));
+  const startSettings = await readStartSettings(dataDir, file);
+  for (const text of await storedWarnings({ ...file, spec: startSettings.spec })) report({ kind: "warning", text });
   const started = new Started(dataDir);
-  await explainMasterFailure(dataDir, startMasters(dataDir, from, withData));
+  await explainMasterFailure(dataDir, startMasters(dataDir, startSettings, withData));
   started.add(...withData);
   started.check();
-  for (const name of withData) report({ kind: "masterStarted", name, tookMs: performance.now() - began });
-  refuseLostData(dataDir, file.spec, missing);
+  for (const name of withData) report({ kind: "masterStarted", name, tookMs: performance.now() - beganMs });
+  refuseLostData(dataDir, file.spec, stoppedNames);
   if (!all) started.add(...(await startNodes(dataDir, nodes, report)));
-  if (all && (await hasQuorumOnceConnected(dataDir, report))) await startWhatIsDown(dataDir, started, report);
+  if (all && (await hasQuorumOnceConnected(dataDir, report))) await startStoppedComponents(dataDir, started, report);
   report({ kind: "startsDone", view: await observe(dataDir) });
   started.check();
 }
@@ -67,27 +67,27 @@ const CONNECT_POLL_MS = 500;
 
 /** On a busy machine, masters answer here before they have links to each other. */
 async function hasQuorumOnceConnected(dataDir: string, report: Report<StartEvent>): Promise<boolean> {
-  const decide = async (): Promise<{ readonly isThere: boolean } | undefined> => {
+  const checkQuorum = async (): Promise<{ readonly hasQuorum: boolean } | undefined> => {
     const { quorum, members } = await observe(dataDir);
     const isConnecting = !hasQuorum(quorum) && linkTroubles(members).some(({ kind }) => kind === "noConnection");
-    return isConnecting ? undefined : { isThere: hasQuorum(quorum) };
+    return isConnecting ? undefined : { hasQuorum: hasQuorum(quorum) };
   };
-  const first = await decide();
+  const first = await checkQuorum();
   if (first === undefined) report({ kind: "connecting" });
-  return (first ?? (await pollUntil(CONNECT_MS_MAX, decide, CONNECT_POLL_MS)))?.isThere === true;
+  return (first ?? (await pollUntil(CONNECT_MS_MAX, checkQuorum, CONNECT_POLL_MS)))?.hasQuorum === true;
 }
 
 /** Leaves out masters that were removed or run on other machines. If the user has `named` such a master, it throws. */
-export function membersAmong(
+export function selectLocalMembers(
   dataDir: string,
   { spec }: ClusterFile,
   names: readonly string[],
   { named }: { readonly named: boolean },
 ): readonly string[] {
   const elsewhere = new Set(spec.masters.filter((m) => isElsewhere(dataDir, m)).map((m) => m.name));
-  const away = names.find((name) => elsewhere.has(name));
-  if (named && away !== undefined)
-    throw new OperationError("wrongMasterState", `${away} runs on another machine`, { fix: "repeat the command there" });
+  const remoteName = names.find((name) => elsewhere.has(name));
+  if (named && remoteName !== undefined)
+    throw new OperationError("wrongMasterState", `${remoteName} runs on another machine`, { fix: "repeat the command there" });
   const removed = names.find((name) => isRemovedMaster(dataDir, name));
   if (named && removed !== undefined)
     throw new OperationError("wrongMasterState", `${removed} was removed from the cluster: it is no member that could run`, {
@@ -97,7 +97,7 @@ export function membersAmong(
 }
 
 /** Starts the components that have processes of their own and are down. An attached `up` does that itself. */
-export async function startWhatIsDown(dataDir: string, started: Started, report: Report<StartEvent>): Promise<void> {
+export async function startStoppedComponents(dataDir: string, started: Started, report: Report<StartEvent>): Promise<void> {
   const file = clusterIn(dataDir);
   if (livingSupervisor(file) !== undefined) return;
   const running = new Set(livingProcesses(file).map(({ name }) => name));

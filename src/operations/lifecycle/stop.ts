@@ -17,18 +17,18 @@ import { explainMasterFailure } from "./master-errors.js";
 
 /** Stops everything that runs in the directory, and keeps the data. Resolves with the number of masters that were running. */
 export function stopCluster(dataDir: string, report: Report<Warning>): Promise<number> {
-  for (const text of doubtfulProcesses(readClusterFile(dataDir))) report({ kind: "warning", text });
+  for (const text of ambiguousPidWarnings(readClusterFile(dataDir))) report({ kind: "warning", text });
   return stopAll(dataDir);
 }
 
 /** After a crash, other programs may have the PIDs of the cluster's processes. If the system cannot tell, they are left alone. */
-function doubtfulProcesses(file: ClusterFile | undefined): readonly string[] {
+function ambiguousPidWarnings(file: ClusterFile | undefined): readonly string[] {
   if (file === undefined) return [];
   const up = file.supervisor === undefined ? [] : [{ ...file.supervisor, name: "up" }];
-  const end = process.platform === "win32" ? "taskkill /F /PID" : "kill";
+  const killCommand = process.platform === "win32" ? "taskkill /F /PID" : "kill";
   return [...file.masters, ...(file.nodes ?? []), ...up]
     .filter((entry) => isDoubtful(entry))
-    .map(({ name, pid }) => `process ${pid} may be ${name} or another program: left alone. If it is Trimast's: ${end} ${pid}`);
+    .map(({ name, pid }) => `process ${pid} may be ${name} or another program: left alone. If it is Trimast's: ${killCommand} ${pid}`);
 }
 
 export async function stopAll(dataDir: string): Promise<number> {
@@ -42,8 +42,8 @@ export async function stopAll(dataDir: string): Promise<number> {
     const gone = accepted && (await pollUntil(EXIT_TIMEOUT_MS, () => (processState(supervisor) === "gone" ? true : undefined)));
     if (!gone) signal(supervisor, "SIGKILL");
   }
-  const left = masters.filter((m) => processState(m) !== "gone");
-  await explainMasterFailure(dataDir, endMasters(dataDir, left, { transfer: false }));
+  const remaining = masters.filter((m) => processState(m) !== "gone");
+  await explainMasterFailure(dataDir, endMasters(dataDir, remaining, { transfer: false }));
   await processesEnded;
   updateIfRoom(dataDir, (f) => f && { ...withoutSupervisor(f), masters: [] });
   return masters.length;

@@ -7,7 +7,7 @@ import { SILENT } from "../../lib/host/index.js";
 import { changeRecovery, untilAccepted } from "../../master/machine/index.js";
 import { OperationError } from "../base/index.js";
 import { type Invitation, invite } from "../tokens/index.js";
-import { ownMaster, rememberSpec } from "./settings.js";
+import { readOwnMaster, recordSpec } from "./settings.js";
 
 const POLL_MS = 200;
 const API_READY_MS_MAX = 120_000;
@@ -19,15 +19,15 @@ const INVITATIONS = 2;
  * If it has no log yet, this start founds the cluster; a start by the service never does.
  */
 export async function finishFounding(dataDir: string, { recovery, ...machine }: MachineFile): Promise<readonly Invitation[]> {
-  const { spec, master } = await ownMaster(dataDir, machine, []);
+  const { spec, master } = await readOwnMaster(dataDir, machine, []);
   const { name, apiUrl: server = "" } = master;
   prepareCertificates(dataDir, spec, [master]);
-  rememberSpec(dataDir, spec);
+  recordSpec(dataDir, spec);
   const { startMaster } = await import("../../master/process/index.js");
   let fail: (error: unknown) => void = () => {};
-  const { front: _front, holdFront: _held, backups: _backups, ...alone } = spec;
+  const { front: _front, holdFront: _held, backups: _backups, ...foundingSpec } = spec;
   const running = await startMaster({
-    cluster: { ...alone, loops: [], dashboard: "off" },
+    cluster: { ...foundingSpec, loops: [], dashboard: "off" },
     ...{ name, dataDir: masterDirectory(dataDir, name), clusterDir: dataDir, initialState: "new", dataDecides: true },
     ...{ log: SILENT, fatal: (error) => fail(error) },
   }).catch((error: unknown) => Promise.reject(new MasterNotStarted(name, error)));
@@ -41,7 +41,7 @@ export async function finishFounding(dataDir: string, { recovery, ...machine }: 
     const record = recovery && { ...recovery, clusterId: hexId(running.member.parts.config.clusterId) };
     if (record !== undefined) await untilAccepted((context) => changeRecovery(running.api, { ...context, user: "root" }, () => record));
     const access = { ...readKubeconfig(kubeconfigPath(dataDir)), server };
-    while (invitations.length < INVITATIONS) invitations.push(await inviteWhenServed(dataDir, access));
+    while (invitations.length < INVITATIONS) invitations.push(await inviteWithRetry(dataDir, access));
   } finally {
     await running.stop({ transfer: false });
   }
@@ -50,15 +50,15 @@ export async function finishFounding(dataDir: string, { recovery, ...machine }: 
 }
 
 /** On a slow machine the API is busy with its first objects for a while after it is ready. */
-async function inviteWhenServed(dataDir: string, access: HttpsOptions): Promise<Invitation> {
-  let why = "";
+async function inviteWithRetry(dataDir: string, access: HttpsOptions): Promise<Invitation> {
+  let lastError = "";
   const attempt = (): Promise<Invitation | undefined> =>
     invite(dataDir, access, "master").catch(({ message }: Error) => {
-      why = message;
+      lastError = message;
       return undefined;
     });
   const invitation = await pollUntil(API_READY_MS_MAX, attempt, POLL_MS);
-  if (invitation === undefined) throw new OperationError("notReady", `no token could be made: ${why}`, { fix: "repeat the command" });
+  if (invitation === undefined) throw new OperationError("notReady", `no token could be made: ${lastError}`, { fix: "repeat the command" });
   return invitation;
 }
 

@@ -1,15 +1,15 @@
 export { finishFounding, MasterNotStarted } from "./founding.js";
 export { isNodeReady, type LaunchEvent, launch } from "./launch.js";
 export {
-  alreadySetUp,
-  atPresentAddress,
-  choosePlace,
-  type PlaceOptions,
-  refuseOtherPlace,
+  alreadySetUpError,
+  chooseMachineSetup,
+  type MachineSetupOptions,
+  refuseChangedSetup,
   refuseTakenPorts,
   refuseUnfitMachine,
   refuseUninstalled,
   type UnitCommand,
+  withCurrentAddress,
 } from "./place.js";
 export {
   checkNextStart,
@@ -18,9 +18,9 @@ export {
   guardSettings,
   lastSpec,
   type OwnMaster,
-  ownMaster,
-  refuseSettings,
-  rememberSpec,
+  readOwnMaster,
+  recordSpec,
+  refuseUnusableSettings,
 } from "./settings.js";
 export { waitForVoters } from "./settled.js";
 export { inTemporaryDirectory } from "./temporary.js";

@@ -18,7 +18,7 @@ export type LaunchEvent =
   | { readonly kind: "serviceNeeded" }
   | { readonly kind: "ready"; readonly part: "master" | "node"; readonly name: string };
 
-export interface Launch {
+export interface LaunchOptions {
   readonly dataDir: string;
   readonly machine: MachineFile;
   readonly unit: UnitCommand | undefined;
@@ -27,7 +27,7 @@ export interface Launch {
 }
 
 /** Starts the service, and waits until its master and node are ready. Returns false if the user has to start the service. */
-export async function launch({ dataDir, machine, unit, access }: Launch, report: Report<LaunchEvent>): Promise<boolean> {
+export async function launch({ dataDir, machine, unit, access }: LaunchOptions, report: Report<LaunchEvent>): Promise<boolean> {
   if (unit !== undefined && hasSystemd()) {
     await installUnit({ dataDir, ...unit }).catch((error: Error) => {
       throw new OperationError("startFailed", `the service cannot be started: ${error.message}`, { fix: `systemctl status ${UNIT}` });
@@ -50,19 +50,19 @@ export async function launch({ dataDir, machine, unit, access }: Launch, report:
 }
 
 /** A service that has not run steadily for this long has stopped, or crashes at each start. */
-const ABSENT_MS_MAX = 60_000;
+const UNSTABLE_MS_MAX = 60_000;
 
 async function waitFor(dataDir: string, what: string, isReady: () => Promise<boolean>): Promise<void> {
-  let seen = { pid: 0, sinceMs: performance.now() };
-  let steadyMs = performance.now();
+  let lastProcess = { pid: 0, sinceMs: performance.now() };
+  let lastStableMs = performance.now();
   const outcome = await pollUntil(
     READY_MS_MAX,
     async () => {
       const [pid, nowMs] = [serviceProcesses(dataDir).service?.pid ?? 0, performance.now()];
-      if (pid !== seen.pid) seen = { pid, sinceMs: nowMs };
-      if (pid !== 0 && nowMs - seen.sinceMs > ABSENT_MS_MAX / 2) steadyMs = nowMs;
+      if (pid !== lastProcess.pid) lastProcess = { pid, sinceMs: nowMs };
+      if (pid !== 0 && nowMs - lastProcess.sinceMs > UNSTABLE_MS_MAX / 2) lastStableMs = nowMs;
       if (await isReady()) return "ready";
-      return nowMs - steadyMs > ABSENT_MS_MAX ? "absent" : undefined;
+      return nowMs - lastStableMs > UNSTABLE_MS_MAX ? "absent" : undefined;
     },
     POLL_MS,
   );

@@ -10,7 +10,7 @@ import { hasSystemd, UNIT_PATH, type UnitFacts, unitOf } from "../service/index.
 import { refuseForeignFiles, refuseFullDisk } from "../start/index.js";
 
 /** What the user chose for a machine. Whatever is absent is detected, or stays as it was set up. */
-export interface PlaceOptions {
+export interface MachineSetupOptions {
   readonly dataDir: string;
   readonly name?: string | undefined;
   readonly address?: string | undefined;
@@ -21,10 +21,10 @@ export interface PlaceOptions {
   readonly unit: UnitCommand | undefined;
 }
 export type UnitCommand = Omit<UnitFacts, "dataDir">;
-export type Place = Pick<MachineFile, "name" | "address" | "link" | "node">;
+export type MachineSetup = Pick<MachineFile, "name" | "address" | "link" | "node">;
 
 /** Chooses the name, address and node of a new machine. An address in the options takes precedence over `detectedAddress`. */
-export function choosePlace(options: PlaceOptions, detectedAddress?: string): Place {
+export function chooseMachineSetup(options: MachineSetupOptions, detectedAddress?: string): MachineSetup {
   const { name = hostname().toLowerCase(), images = [], hasNode } = options;
   const why = refuseName(name);
   if (why !== undefined) throw new OperationError("wrongValue", `${name} cannot be the machine's name: ${why}`, { fix: "add --name NAME" });
@@ -45,7 +45,7 @@ function addressOf(address: string | undefined): LinkAddress {
 }
 
 /** A repeated command finishes what the first one began, so it must not ask for another name, address or node. */
-export function refuseOtherPlace({ name, address, images, hasNode }: PlaceOptions, machine: MachineFile): void {
+export function refuseChangedSetup({ name, address, images, hasNode }: MachineSetupOptions, machine: MachineFile): void {
   const differences = {
     "--name": name !== undefined && name !== machine.name,
     "--address": address !== undefined && address !== machine.address,
@@ -53,9 +53,9 @@ export function refuseOtherPlace({ name, address, images, hasNode }: PlaceOption
     "--no-node": !hasNode && machine.node !== undefined,
   };
   const [flag] = Object.entries(differences).find(([, differs]) => differs) ?? [];
-  if (flag !== undefined) throw alreadySetUp(machine, flag);
+  if (flag !== undefined) throw alreadySetUpError(machine, flag);
 }
-export const alreadySetUp = ({ role, name, address }: MachineFile, flag: string): OperationError =>
+export const alreadySetUpError = ({ role, name, address }: MachineFile, flag: string): OperationError =>
   new OperationError(
     "wrongMachineState",
     `this machine is the ${role} ${name} at ${address} already, and was set up with another ${flag}`,
@@ -65,7 +65,7 @@ export const alreadySetUp = ({ role, name, address }: MachineFile, flag: string)
   );
 
 /** Returns the machine with its interface's new address, if that has changed. The cluster's virtual IP does not count. */
-export function atPresentAddress(machine: MachineFile, front = machine.settings?.cluster.front): MachineFile {
+export function withCurrentAddress(machine: MachineFile, front = machine.settings?.cluster.front): MachineFile {
   const address = movedAddress(machine, front && hostOf(front));
   return address === undefined ? machine : { ...machine, address };
 }
@@ -76,7 +76,7 @@ export function refuseUninstalled({ phase, name }: MachineFile): void {
 }
 
 /** Checks the directory, the disk, systemd and the container runtime. Call it before anything is written. */
-export async function refuseUnfitMachine(dataDir: string, place: Place, unit: UnitCommand | undefined): Promise<void> {
+export async function refuseUnfitMachine(dataDir: string, setup: MachineSetup, unit: UnitCommand | undefined): Promise<void> {
   if (!isMachineDirectory(dataDir)) {
     if (readClusterFile(dataDir) !== undefined)
       throw new OperationError("wrongMachineState", `${dataDir} holds a cluster of trimast up or trimast master`, {
@@ -85,11 +85,11 @@ export async function refuseUnfitMachine(dataDir: string, place: Place, unit: Un
     refuseForeignFiles(dataDir, { masters: [] });
   }
   refuseFullDisk(dataDir);
-  if (unit !== undefined && hasSystemd()) refuseUnit(dataDir, unit);
-  if (place.node !== undefined) await refuseNode();
+  if (unit !== undefined && hasSystemd()) checkCanInstallUnit(dataDir, unit);
+  if (setup.node !== undefined) await checkCanRunNode();
 }
 
-function refuseUnit(dataDir: string, { program }: UnitCommand): void {
+function checkCanInstallUnit(dataDir: string, { program }: UnitCommand): void {
   if (unitOf(dataDir) === "other")
     throw new OperationError("machineUnfit", `${UNIT_PATH} exists, and was not written for ${dataDir}`, {
       fix: "remove it, or add --no-service",
@@ -100,7 +100,7 @@ function refuseUnit(dataDir: string, { program }: UnitCommand): void {
     });
 }
 
-async function refuseNode(): Promise<void> {
+async function checkCanRunNode(): Promise<void> {
   if (process.platform !== "linux" || process.getuid?.() !== 0)
     throw new OperationError("machineUnfit", "the machine's node needs root on Linux", {
       fix: "repeat the command with sudo, or add --no-node",

@@ -15,10 +15,10 @@ import {
   withSettingsFile,
 } from "../../master/machine/index.js";
 import { OperationError } from "../base/index.js";
-import { checkNewSettings, rememberedCluster, schedulerNotes } from "../start/index.js";
+import { checkNewSettings, readSchedulerWarnings, rememberedCluster } from "../start/index.js";
 
 /** Throws if this machine cannot hold the virtual IP, or lacks a file that the settings name. */
-export function refuseSettings(spec: ClusterSpec): void {
+export function refuseUnusableSettings(spec: ClusterSpec): void {
   if (spec.holdFront) checkFront(spec);
   const missing = namedSettingFiles(spec).find((file) => !existsSync(file));
   if (missing !== undefined)
@@ -35,7 +35,7 @@ export interface OwnMaster {
 }
 
 /** Reads the settings of this machine's master. Without `listed`, the other masters are those in cluster.json. */
-export async function ownMaster(dataDir: string, machine: MachineFile, listed?: readonly ListedMaster[]): Promise<OwnMaster> {
+export async function readOwnMaster(dataDir: string, machine: MachineFile, listed?: readonly ListedMaster[]): Promise<OwnMaster> {
   const settings = await withSettingsFile(present(machine.settings, "a master's settings"), settingsPath(dataDir));
   const master = masterAt(settings, machine.name, machine.address);
   return { settings, master, spec: specOf(settings, master, listed ?? listedIn(lastSpec(dataDir) ?? { masters: [] })) };
@@ -43,8 +43,11 @@ export async function ownMaster(dataDir: string, machine: MachineFile, listed?: 
 
 /** Passes settings.yaml through the guard, against the settings of the last start. The result lists only this machine's master. */
 export async function guardSettings(dataDir: string, { settings, name, address }: MachineFile): Promise<Resolution> {
-  const founded = present(settings, "a master's settings");
-  return resolveMachine(founded, settingsPath(dataDir), { masters: [masterAt(founded, name, address)], last: lastSpec(dataDir) });
+  const foundingSettings = present(settings, "a master's settings");
+  return resolveMachine(foundingSettings, settingsPath(dataDir), {
+    masters: [masterAt(foundingSettings, name, address)],
+    last: lastSpec(dataDir),
+  });
 }
 
 /** Throws if the master must not start with settings.yaml or with a new file that it names. Returns warnings. */
@@ -57,16 +60,16 @@ export async function checkSettings(dataDir: string, machine: MachineFile): Prom
 /** Checks a running master's next start. All files are read, since one that was in use may have been edited since. */
 export async function checkNextStart(dataDir: string, machine: MachineFile): Promise<void> {
   const { spec } = await guardSettings(dataDir, machine);
-  refuseSettings(spec);
+  refuseUnusableSettings(spec);
   await checkNewSettings(spec, undefined);
-  if (spec.loops?.includes("scheduler")) await schedulerNotes(spec.schedulerConfig);
+  if (spec.loops?.includes("scheduler")) await readSchedulerWarnings(spec.schedulerConfig);
 }
 
 /** Returns the settings of the last start. A damaged cluster.json is set aside, and the next start writes it again. */
 export const lastSpec = (dataDir: string): ClusterSpec | undefined => rememberedCluster(dataDir, true)?.spec;
 
 /** Records the settings that the guard compares the next ones with. The caller must have passed them through the guard. */
-export function rememberSpec(dataDir: string, spec: ClusterSpec): void {
+export function recordSpec(dataDir: string, spec: ClusterSpec): void {
   updateClusterFile(dataDir, (file) => ({ formatVersion: 1, masters: [], ...file, spec, origin: machineFilePath(dataDir) }));
 }
 

@@ -2,25 +2,28 @@ import { type ClusterView, clusterMembers, pollUntil } from "../../cluster/membe
 import { mayChange } from "../../master/machine/index.js";
 import { observeEverywhere } from "../observe/index.js";
 
-/** Masters take and give up votes within seconds, if they can. */
-const SETTLE_MS_MAX = 20_000;
+/** Promotions and demotions take only seconds, unless something blocks them. */
+const SETTLE_TIMEOUT_MS = 20_000;
 const POLL_MS = 300;
 
-/** Waits until the number of voters has followed a membership change, and returns the cluster's state, also after a timeout. */
+/** Waits for the promotions and demotions that follow a membership change. Returns the cluster's state, even after a timeout. */
 export async function waitForVoters(dataDir: string): Promise<ClusterView> {
-  const settled = await pollUntil(
-    SETTLE_MS_MAX,
+  const settledView = await pollUntil(
+    SETTLE_TIMEOUT_MS,
     async () => {
       const view = await observeEverywhere(dataDir);
-      return isSettled(view) ? view : undefined;
+      return isVoterCountSettled(view) ? view : undefined;
     },
     POLL_MS,
   );
-  return settled ?? observeEverywhere(dataDir);
+  return settledView ?? observeEverywhere(dataDir);
 }
 
-function isSettled({ members, quorum }: ClusterView): boolean {
-  const listed = clusterMembers(members);
-  const takesPart = members.some(({ status }) => status?.service === "serve");
-  return listed !== undefined && quorum.leader !== null && !(takesPart && mayChange(listed));
+function isVoterCountSettled({ members, quorum }: ClusterView): boolean {
+  const memberList = clusterMembers(members);
+  // Only masters that run under `trimast serve` promote and demote themselves.
+  const adjustsVoters = members.some(({ status }) => status?.service === "serve");
+  if (memberList === undefined || quorum.leader === null) return false;
+  const isChangePending = adjustsVoters && mayChange(memberList);
+  return !isChangePending;
 }

@@ -35,9 +35,9 @@ export async function rejoinMember(options: RejoinOptions): Promise<Rejoined> {
   const { dataDir } = options;
   return whileLocked(dataDir, async () => {
     const { id, clusterId, replaced } = (await findUnusedEntry(options)) ?? (await replaceEntry(options));
-    const aside = setAside(dataDir);
+    const setAsideDir = setAside(dataDir);
     await writeIdentity(await createNodeDisk(dataDir), { id, clusterId, wantsVote: true });
-    return { id: hexId(id), clusterId: hexId(clusterId), removedId: replaced && hexId(replaced.id), setAside: aside };
+    return { id: hexId(id), clusterId: hexId(clusterId), removedId: replaced && hexId(replaced.id), setAside: setAsideDir };
   });
 }
 
@@ -66,9 +66,9 @@ async function replaceEntry({ api, master, timeoutMs }: RejoinOptions): Promise<
   const peerUrls = master.advertisePeerUrls;
   const { members } = await api.memberList({ deadlineMonotonicMs: performance.now() + timeoutMs }, { linearizable: true });
   const stopped = members.find((m) => isAt(m, peerUrls));
-  const namesake = members.find((m) => m.name === master.name && m !== stopped);
-  if (namesake !== undefined)
-    throw new AdmissionRefused(`the cluster has a ${master.name} at ${namesake.peerUrls.join()}, member ${hexId(namesake.id)}`);
+  const sameNameMember = members.find((m) => m.name === master.name && m !== stopped);
+  if (sameNameMember !== undefined)
+    throw new AdmissionRefused(`the cluster has a ${master.name} at ${sameNameMember.peerUrls.join()}, member ${hexId(sameNameMember.id)}`);
   const isSilent = (name: string): boolean => name === stopped?.name;
   return admitMember({ name: stopped?.name || master.name, peerUrls }, { etcd: api, isSilent, attemptMs: timeoutMs });
 }

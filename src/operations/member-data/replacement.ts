@@ -34,11 +34,11 @@ export interface StoppedMaster {
 }
 
 /** These files stay when data is set aside, because they do not belong to one member ID. */
-const STAYS = /^(LOCK|control\.sock|images|fixtures|audit\.log.*|before-rejoin-\d+)$/;
+const FILES_NOT_SET_ASIDE = /^(LOCK|control\.sock|images|fixtures|audit\.log.*|before-rejoin-\d+)$/;
 
 /** Moves a member's data into a folder inside the directory, which may be a mount point. */
 export function setAside(dataDir: string): string | undefined {
-  const names = readdirSync(dataDir).filter((name) => !STAYS.test(name) && !isIgnoredFile(name));
+  const names = readdirSync(dataDir).filter((name) => !FILES_NOT_SET_ASIDE.test(name) && !isIgnoredFile(name));
   if (names.length === 0) return undefined;
   let number = 1;
   while (existsSync(join(dataDir, `before-rejoin-${number}`))) number++;
@@ -66,17 +66,17 @@ export function becomeMember(
   ids: { readonly memberId: string; readonly clusterId: string },
 ): Promise<string | undefined> {
   return whileLocked(directory, async () => {
-    const aside = setAside(directory);
+    const setAsideDir = setAside(directory);
     await writeIdentity(await createNodeDisk(directory), {
       id: memberId(BigInt(`0x${ids.memberId}`)),
       clusterId: clusterId(BigInt(`0x${ids.clusterId}`)),
     });
-    return aside;
+    return setAsideDir;
   });
 }
 
 /** Runs `work` in a folder of the recovery, which holds only copies and is empty before and after. */
-async function inScratch<T>(dataDir: string, name: "old" | "new", work: (directory: string) => Promise<T>): Promise<T> {
+async function inScratchDirectory<T>(dataDir: string, name: "old" | "new", work: (directory: string) => Promise<T>): Promise<T> {
   const parent = join(dataDir, "recovering");
   const clear = (): void => void removeOwned(parent, { files: /^$/, folders: [[/^(old|new)$/, MEMBER_FOLDER]] }, "LOCK");
   clear();
@@ -111,7 +111,7 @@ export function snapshotAlone<T>(stopped: StoppedMaster, save: (chunks: AsyncIte
     });
     return saved.finally(() => member.stop({ transfer: false }));
   };
-  return whileLocked(directory, () => inScratch(stopped.dataDir, "old", copyAndSave));
+  return whileLocked(directory, () => inScratchDirectory(stopped.dataDir, "old", copyAndSave));
 }
 
 export interface Recovered extends Restored {
@@ -134,12 +134,12 @@ export function recoverMember(
     const alone = { cluster: { ...cluster, masters: [master] }, name: master.name, dataDir: staged, log };
     const newId = successorClusterId(clusterId(BigInt(`0x${replaces}`)));
     const restored = await restoreBackup({ ...alone, file: backup, bumpRevision, clusterId: newId });
-    const aside = setAside(directory);
+    const setAsideDir = setAside(directory);
     // The log moves last: a directory with a log counts as a member's.
     for (const name of ["backend", IDENTITY_FILE, WAL_DIRECTORY]) renameSync(join(staged, name), join(directory, name));
     syncDirectory(directory);
     writeStartRecord(directory, { id: restored.memberId, clusterId: hexId(newId) });
-    return { ...restored, setAside: aside };
+    return { ...restored, setAside: setAsideDir };
   };
-  return whileLocked(directory, () => inScratch(dataDir, "new", restoreAndMove));
+  return whileLocked(directory, () => inScratchDirectory(dataDir, "new", restoreAndMove));
 }

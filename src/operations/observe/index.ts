@@ -7,7 +7,7 @@ export {
   observe,
   observeEverywhere,
   refOfMember,
-  refuseBesideOriginal,
+  refuseIfOriginalRuns,
   runningKubeconfig,
   withRemoteMembers,
 } from "./view.js";

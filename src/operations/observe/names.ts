@@ -1,7 +1,7 @@
 import type { ClusterSpec } from "../../cluster/settings/index.js";
 import { nearest } from "../../lib/base/index.js";
 import { OperationError } from "../base/index.js";
-/** "leader" or a master's name; a wrong one names the nearest. `nodes`: names that would do too. */
+/** Returns `name` if a master has it. Otherwise it throws, and suggests the closest of the masters, `nodes` and "leader". */
 export function masterName(
   spec: { readonly masters: readonly { readonly name: string }[] },
   name: string,

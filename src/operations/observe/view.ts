@@ -17,16 +17,16 @@ import type { ProcessRef } from "../../lib/host/process/index.js";
 import type { Reason } from "../base/index.js";
 import { OperationError } from "../base/index.js";
 
-/** The cluster that the data directory names, or the error that nothing was started there. */
+/** Reads the directory's cluster.json. Throws if no cluster was started there. */
 export function clusterIn(dataDir: string): ClusterFile {
   const file = readClusterFile(dataDir);
   if (file !== undefined) return file;
-  if (isMachineDirectory(dataDir)) throw withoutMaster(dataDir);
+  if (isMachineDirectory(dataDir)) throw noMasterError(dataDir);
   const name = givenName(dataDir);
   if (name === undefined) throw new OperationError("notRunning", `no cluster in ${dataDir}`);
-  const known = namedDirectories().flatMap((one) => (one.name === name ? [] : [one.name]));
+  const otherNames = namedDirectories().flatMap((one) => (one.name === name ? [] : [one.name]));
   // Every short name is near to every other.
-  const near = name.length < NAME_LETTERS_MIN ? undefined : nearest(name, known);
+  const near = name.length < NAME_LETTERS_MIN ? undefined : nearest(name, otherNames);
   throw new OperationError("notRunning", `no cluster is named ${name}${near === undefined ? "" : `. Did you mean ${near}?`}`, {
     fix: near === undefined ? `trimast up --name ${name}` : "trimast ls",
   });
@@ -51,17 +51,17 @@ export const copyError = (reason: Reason, what: string, original: string): Opera
   });
 
 /** A copy has the original's addresses and keys. Its requests would reach the original's cluster, and its masters would join it. */
-export function refuseBesideOriginal(dataDir: string): void {
+export function refuseIfOriginalRuns(dataDir: string): void {
   const file = readClusterFile(dataDir);
   if (file?.copiedFrom === undefined) return;
   const original = readClusterFile(file.copiedFrom);
   if (original === undefined || livingMasters(original).length === 0) return;
-  const ours = file.spec.masters.flatMap(({ peerUrls }) => peerUrls);
-  if (original.spec.masters.some(({ peerUrls }) => peerUrls.some((url) => ours.includes(url))))
+  const ownPeerUrls = file.spec.masters.flatMap(({ peerUrls }) => peerUrls);
+  if (original.spec.masters.some(({ peerUrls }) => peerUrls.some((url) => ownPeerUrls.includes(url))))
     throw copyError("wrongMasterState", "the original's masters are running", file.copiedFrom);
 }
 
-const withoutMaster = (dataDir: string): OperationError =>
+const noMasterError = (dataDir: string): OperationError =>
   readMachineFile(dataDir)?.role === "worker"
     ? new OperationError("wrongMachineState", "this machine is a worker", { fix: fixFor("noApi") })
     : new OperationError("wrongMachineState", `the master of ${dataDir} has not started yet`, {
@@ -71,10 +71,12 @@ const withoutMaster = (dataDir: string): OperationError =>
 export const observe = async (dataDir: string): Promise<ClusterView> => observeMembers(dataDir, clusterIn(dataDir));
 
 /** Adds the reports of members on other machines. gRPC is loaded only if there is such a member. */
-export async function withRemoteMembers(dataDir: string, here: ClusterView): Promise<ClusterView> {
+export async function withRemoteMembers(dataDir: string, localView: ClusterView): Promise<ClusterView> {
   const untimelyUrls: string[] = [];
-  const untimely = (url: string): void => void untimelyUrls.push(url);
-  const view = await askEverywhere(here, async (url) => (await import("./remote/index.js")).askMemberOf(dataDir, here.file, untimely)(url));
+  const onCertTimeError = (url: string): void => void untimelyUrls.push(url);
+  const view = await askEverywhere(localView, async (url) =>
+    (await import("./remote/index.js")).createStatusFetcher(dataDir, localView.file, onCertTimeError)(url),
+  );
   return { ...view, untimelyUrls };
 }
 

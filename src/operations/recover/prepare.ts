@@ -5,23 +5,23 @@ import { type ClusterBackup, readClusterBackup } from "../../master/backups/inde
 import { listedIn, readUnset, settingsOf, settingsPath } from "../../master/machine/index.js";
 import { OperationError, type Report, type Warning } from "../base/index.js";
 import {
-  atPresentAddress,
   checkSettings,
-  choosePlace,
+  chooseMachineSetup,
   frontSettings,
+  type MachineSetupOptions,
   type OwnMaster,
-  ownMaster,
-  type PlaceOptions,
-  refuseOtherPlace,
-  refuseSettings,
+  readOwnMaster,
+  refuseChangedSetup,
   refuseUnfitMachine,
   refuseUninstalled,
+  refuseUnusableSettings,
   type UnitCommand,
+  withCurrentAddress,
 } from "../machine/index.js";
 import { readOrigin } from "../member-data/index.js";
 import { unitOf } from "../service/index.js";
 
-export interface RecoverOptions extends PlaceOptions {
+export interface RecoverOptions extends MachineSetupOptions {
   /** The absolute path of a backup. Without it, the cluster continues with this master's own data. */
   readonly from?: string | undefined;
   /** Another virtual IP, or false for none. */
@@ -57,7 +57,11 @@ export async function prepareRecovery(options: RecoverOptions, report: Report<Wa
   const machine = withFront(existing === undefined ? newMachine(options, source) : survivingMachine(existing, options), options);
   const unit = existing === undefined || unitOf(dataDir) === "own" ? options.unit : undefined;
   await refuseUnfitMachine(dataDir, machine, unit);
-  const own = await ownMaster(dataDir, machine, existing === undefined ? listedIn(source?.cluster?.spec ?? { masters: [] }) : undefined);
+  const own = await readOwnMaster(
+    dataDir,
+    machine,
+    existing === undefined ? listedIn(source?.cluster?.spec ?? { masters: [] }) : undefined,
+  );
   refuseUnfitSettings(options, machine, own);
   const warnings = [...(await checkSettings(dataDir, machine)), ...(await guardBackupSettings(dataDir, own.spec, source?.cluster?.spec))];
   for (const text of warnings) report({ kind: "warning", text });
@@ -100,8 +104,8 @@ function survivingMachine(machine: MachineFile, options: RecoverOptions): Machin
     throw new OperationError("wrongMachineState", `${machine.name} is no master`, {
       fix: "repeat the command on a master, or with --from on a new machine",
     });
-  const moved = atPresentAddress(machine);
-  refuseOtherPlace(options, moved);
+  const moved = withCurrentAddress(machine);
+  refuseChangedSetup(options, moved);
   return moved;
 }
 
@@ -120,7 +124,7 @@ function newMachine(options: RecoverOptions, source: Source | undefined): Machin
     throw new OperationError("wrongMachineState", `the backup's cluster cannot go on here: ${settings}`, {
       fix: `trimast snapshot restore ${quoted(source.path)} --data-dir DIR`,
     });
-  return { formatVersion: MACHINE_FORMAT, phase: { kind: "recovering" }, role: "master", ...choosePlace(options), settings };
+  return { formatVersion: MACHINE_FORMAT, phase: { kind: "recovering" }, role: "master", ...chooseMachineSetup(options), settings };
 }
 
 function withFront(machine: MachineFile, { front }: RecoverOptions): MachineFile {
@@ -138,7 +142,7 @@ function refuseUnfitSettings(options: RecoverOptions, machine: MachineFile, { sp
       fix: "leave one of them out",
     });
   try {
-    refuseSettings(spec);
+    refuseUnusableSettings(spec);
   } catch (error) {
     if (!(error instanceof FrontRefused)) throw error;
     throw new OperationError("cannotHoldFront", error.message, {

@@ -5,7 +5,7 @@ import { finishFounding, type LaunchEvent, launch } from "../machine/index.js";
 import type { Invitation } from "../tokens/index.js";
 import { prepareRecovery, type RecoverOptions, type Recovery } from "./prepare.js";
 import { noDataError, type ReplaceEvent, replaceCluster } from "./replace.js";
-import { refuseSurvivors } from "./survivors.js";
+import { refuseUnneededRecovery } from "./survivors.js";
 
 /** What the user must agree to. */
 export interface RecoveryPlan {
@@ -49,7 +49,7 @@ async function confirmAndReplace(recovery: Recovery, confirm: Confirm, report: R
   const directory = masterDirectory(dataDir, machine.name);
   if (source === undefined && !holdsMemberData(directory)) throw noDataError(recovery, `${directory} holds no data`);
   const keys = existing === undefined ? source?.cluster : undefined;
-  const statuses = await refuseSurvivors({ dataDir, own, keys, usesOwnData: source === undefined });
+  const statuses = await refuseUnneededRecovery({ dataDir, own, keys, usesOwnData: source === undefined });
   return (await confirm(describePlan(recovery))) ? replaceCluster(recovery, statuses, report) : undefined;
 }
 

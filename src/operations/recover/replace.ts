@@ -14,7 +14,7 @@ import { SILENT } from "../../lib/host/index.js";
 import { listBackups, placeKeys, saveBackup } from "../../master/backups/index.js";
 import { asOldMasters, listedIn } from "../../master/machine/index.js";
 import { OperationError, type Report, type Warning } from "../base/index.js";
-import { rememberSpec } from "../machine/index.js";
+import { recordSpec } from "../machine/index.js";
 import { readOrigin, recoverMember, type StoppedMaster, snapshotAlone, storedIds } from "../member-data/index.js";
 import { stopService } from "../service/index.js";
 import { inheritFromBackups } from "./inheritance.js";
@@ -43,22 +43,22 @@ export async function replaceCluster(
 ): Promise<MachineFile> {
   const { dataDir, machine, own, source, bump } = recovery;
   const replaces = await findReplacedCluster(recovery);
-  const known = gatherFacts(recovery, statuses, replaces);
+  const gathered = gatherFacts(recovery, statuses, replaces);
 
   // 1. From here on the service does not start, so the data stays as it is while it is saved.
-  writeMachineFile(dataDir, { ...machine, ...known, phase: { kind: "recovering", ...filled({ backup: source?.path, replaces }) } });
+  writeMachineFile(dataDir, { ...machine, ...gathered, phase: { kind: "recovering", ...filled({ backup: source?.path, replaces }) } });
   await stopService(dataDir);
   if (source?.cluster !== undefined) placeKeys(dataDir, source.cluster);
   const backup = await saveOwnData(recovery, report);
   const origin = await readOrigin(backup);
-  const inherited = await inheritFromBackups({ dataDir, own, facts: known.recovery, source: origin }, report);
-  const highest = Math.max(known.knownRevision, inherited.revision);
+  const inherited = await inheritFromBackups({ dataDir, own, facts: gathered.recovery, source: origin }, report);
+  const highest = Math.max(gathered.knownRevision, inherited.revision);
   const planned = { ...machine, recovery: inherited.facts, knownRevision: highest + bump };
 
   // 2. From here on the member's directory may be half replaced, so a repeat reads the backup instead.
   writeMachineFile(dataDir, { ...planned, phase: { kind: "recovering", backup, ...filled({ replaces }) } });
   const member = await recoverMember(stoppedMaster(recovery), backup, replaces, planned.knownRevision - origin.revision);
-  rememberSpec(dataDir, { ...own.spec, masters: [own.master] });
+  recordSpec(dataDir, { ...own.spec, masters: [own.master] });
 
   // 3. The data is complete, so a repeat only starts the new cluster.
   const founding = writeMachineFile(dataDir, { ...planned, phase: { kind: "founding" } });
@@ -85,13 +85,16 @@ function gatherFacts(
   replaces: string | undefined,
 ): { readonly recovery: RecoveryFacts; readonly knownRevision: number } {
   const { ancestors = [], oldMasters = [] } = machine.recovery ?? {};
-  const listed = [...[own.spec, source?.cluster?.spec ?? own.spec].flatMap(listedIn), ...statuses.flatMap(({ members = [] }) => members)];
+  const listedMasters = [
+    ...[own.spec, source?.cluster?.spec ?? own.spec].flatMap(listedIn),
+    ...statuses.flatMap(({ members = [] }) => members),
+  ];
   return {
     knownRevision: Math.max(machine.knownRevision ?? 0, ...statuses.map(({ revision }) => revision)),
     recovery: {
       beganWallMs: Date.now(),
       ancestors: replaces === undefined ? ancestors : [replaces, ...ancestors],
-      oldMasters: [...asOldMasters(listed), ...oldMasters],
+      oldMasters: [...asOldMasters(listedMasters), ...oldMasters],
     },
   };
 }

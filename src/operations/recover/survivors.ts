@@ -5,9 +5,9 @@ import { type ClusterBackup, placeKeys } from "../../master/backups/index.js";
 import { askForMembers, refuseRecovery } from "../../master/machine/index.js";
 import { OperationError } from "../base/index.js";
 import { inTemporaryDirectory, type OwnMaster } from "../machine/index.js";
-import { askMemberOf } from "../observe/remote/index.js";
+import { createStatusFetcher } from "../observe/remote/index.js";
 
-interface Survey {
+interface SurvivorCheck {
   readonly dataDir: string;
   readonly own: OwnMaster;
   /** The backup whose keys are used if the machine has none yet. */
@@ -16,15 +16,20 @@ interface Survey {
 }
 
 /** Asks all masters that this machine knows of, and throws if the cluster can go on without a recovery, or better from another machine. */
-export async function refuseSurvivors({ dataDir, own: { spec, master }, keys, usesOwnData }: Survey): Promise<readonly MasterStatus[]> {
+export async function refuseUnneededRecovery({
+  dataDir,
+  own: { spec, master },
+  keys,
+  usesOwnData,
+}: SurvivorCheck): Promise<readonly MasterStatus[]> {
   const file: ClusterFile = { formatVersion: 1, spec, origin: "", masters: [] };
   const urls = spec.masters.flatMap((m) => m.advertiseClientUrls.slice(0, 1));
-  const ask = (directory: string): Promise<readonly MasterStatus[]> => {
+  const fetchStatuses = (directory: string): Promise<readonly MasterStatus[]> => {
     // With an expired or missing certificate, every master would seem to be down.
     prepareCertificates(directory, spec, [master]);
-    return askForMembers(urls, askMemberOf(directory, file));
+    return askForMembers(urls, createStatusFetcher(directory, file));
   };
-  const answers = keys === undefined ? await ask(dataDir) : await withKeys(keys, ask);
+  const answers = keys === undefined ? await fetchStatuses(dataDir) : await withKeys(keys, fetchStatuses);
   const refusal = refuseRecovery({ name: master.name, usesOwnData, answers });
   if (refusal !== undefined) throw new OperationError("recoveryNotNeeded", refusal.why, { fix: refusal.fix });
   return answers;

@@ -21,7 +21,7 @@ import { RemoteEtcd, type RemoteOptions } from "../../store/etcd/rpc/client/inde
 import { OperationError, type Report } from "../base/index.js";
 import { type StartEvent, startCluster } from "../lifecycle/index.js";
 import type { Rejoined } from "../member-data/index.js";
-import { clusterIn, masterName, refuseBesideOriginal, Started } from "../observe/index.js";
+import { clusterIn, masterName, refuseIfOriginalRuns, Started } from "../observe/index.js";
 import { explainStoreError, isQuorumLost } from "../observe/remote/index.js";
 import { checkNewSettings, keepSchedulerConfig } from "../start/index.js";
 import { type TlsFlags, tlsFor } from "../store-tls/index.js";
@@ -62,17 +62,19 @@ export async function rejoinMaster(options: RejoinOptions): Promise<{ readonly i
   const started = new Started(dataDir);
   if (isLocal) await startOthers(target, started, report);
   const { rejoinMember } = await import("../member-data/index.js");
-  const clients = clientsOf(target, options);
+  const clients = createClients(target, options);
   try {
     const { api, endpoint } = await chooseMember(target, clients);
-    const done = await rejoinMember({ api, master, dataDir: masterDirectory(dataDir, name), timeoutMs }).catch(async (error: unknown) => {
-      throw await explain(target, clients, explainStoreError(error, [endpoint], timeoutMs));
-    });
-    report({ kind: "rejoined", ...done });
+    const rejoined = await rejoinMember({ api, master, dataDir: masterDirectory(dataDir, name), timeoutMs }).catch(
+      async (error: unknown) => {
+        throw await toRejoinError(target, clients, explainStoreError(error, [endpoint], timeoutMs));
+      },
+    );
+    report({ kind: "rejoined", ...rejoined });
     if (!isLocal) return { isStarted: false };
     await startCluster({ dataDir, names: [name], all: false, report });
     started.check();
-    await promote(api, done.id, report);
+    await promote(api, rejoined.id, report);
     return { isStarted: true };
   } finally {
     for (const { api } of clients) api.close();
@@ -92,7 +94,7 @@ async function promote(api: RemoteEtcd, id: string, report: Report<RejoinEvent>)
 
 async function checkTarget({ dataDir, name, configured, timeoutMs }: RejoinOptions): Promise<Target> {
   refuseUnfinishedRestore(dataDir);
-  refuseBesideOriginal(dataDir);
+  refuseIfOriginalRuns(dataDir);
   const spec = configured ?? clusterIn(dataDir).spec;
   masterName(spec, name);
   const master = present(
@@ -153,7 +155,7 @@ interface Client {
   readonly options: Omit<RemoteOptions, "endpoints">;
 }
 
-function clientsOf({ dataDir, spec, master }: Target, { endpoints: named, tls, user }: RejoinOptions): readonly Client[] {
+function createClients({ dataDir, spec, master }: Target, { endpoints: named, tls, user }: RejoinOptions): readonly Client[] {
   const endpoints = named ?? spec.masters.flatMap((m) => (m === master ? [] : m.advertiseClientUrls.slice(0, 1)));
   const file: ClusterFile = { formatVersion: 1, spec, origin: "", masters: [] };
   const options = filled({ tls: tlsFor(tls, endpoints, { dataDir, file }), user, ignoreProxy: named === undefined });
@@ -182,10 +184,10 @@ async function chooseMember(target: Target, clients: readonly Client[]): Promise
     failure = outcomes.find((outcome) => outcome.status === "rejected")?.reason;
   }
   const endpoints = clients.map(({ endpoint }) => endpoint);
-  throw await explain(target, clients, explainStoreError(failure, endpoints, target.timeoutMs));
+  throw await toRejoinError(target, clients, explainStoreError(failure, endpoints, target.timeoutMs));
 }
 
-async function explain({ dataDir, master, timeoutMs }: Target, clients: readonly Client[], error: unknown): Promise<unknown> {
+async function toRejoinError({ dataDir, master, timeoutMs }: Target, clients: readonly Client[], error: unknown): Promise<unknown> {
   if (error instanceof DirectoryLocked)
     return new OperationError("locked", error.message, { fix: `stop ${master.name}, then again`, cause: error });
   if (error instanceof AdmissionRefused)

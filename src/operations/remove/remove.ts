@@ -14,7 +14,7 @@ import type { CallContext, Member } from "../../store/etcd/api/index.js";
 import { RemoteEtcd } from "../../store/etcd/rpc/client/index.js";
 import { OperationError, type Report, type Warning } from "../base/index.js";
 import { isNodeReady, waitForVoters } from "../machine/index.js";
-import { adminOf } from "../observe/api/index.js";
+import { findAdminAccess } from "../observe/api/index.js";
 import { observeEverywhere } from "../observe/index.js";
 import { tlsFor } from "../store-tls/index.js";
 
@@ -47,35 +47,35 @@ interface Removal extends RemoveOptions {
 export async function removeMachine(options: RemoveOptions, report: Report<RemoveEvent>): Promise<Removed> {
   const { dataDir, name } = options;
   const view = await observeEverywhere(dataDir);
-  refuseCluster(dataDir, view, name);
+  checkClusterAllowsRemoval(dataDir, view, name);
   // A member that never started has no name, and is shown with its address.
   const master = view.members.find(
     (m) => m.state !== "removed" && (m.name === name || (m.name === m.peerUrl && hostOf(m.peerUrl) === name)),
   );
-  if (master !== undefined) refuseLoss(view, master);
-  const admin = await adminOf(
+  if (master !== undefined) refuseQuorumLoss(view, master);
+  const admin = await findAdminAccess(
     dataDir,
     view.members.filter((m) => m !== master),
   );
   const { items } = await withClient(admin, "trimast", (client) => client.resource<Node>(RESOURCES.nodes).listAll());
   const nodes = items.map(({ metadata }) => metadata.name);
   const isBound = await withClient(admin, "trimast", (client) => isNameBound(client, name));
-  const wasOld = master === undefined && (await endNotices(dataDir, view, name));
-  if (wasOld) report({ kind: "oldMasterForgotten", name });
+  const wasOldMaster = master === undefined && (await forgetIfOldMaster(dataDir, view, name));
+  if (wasOldMaster) report({ kind: "oldMasterForgotten", name });
   if (master === undefined && !nodes.includes(name) && !isBound) {
-    if (wasOld) return "oldMaster";
-    throw unknownMachine(name, [...view.members.map((m) => m.name), ...nodes]);
+    if (wasOldMaster) return "oldMaster";
+    throw unknownMachineError(name, [...view.members.map((m) => m.name), ...nodes]);
   }
   const volumes = await withClient(admin, "trimast", (client) => client.resource<PersistentVolume>(RESOURCES.persistentVolumes).listAll());
-  refuseStranding(options, findStrandedClaims(name, items, volumes.items), report);
-  await takeOut({ ...options, view, master, admin, hasNode: nodes.includes(name), isBound }, report);
+  checkStrandedClaims(options, findStrandedClaims(name, items, volumes.items), report);
+  await runRemoval({ ...options, view, master, admin, hasNode: nodes.includes(name), isBound }, report);
   if (readMachineFile(dataDir)?.name === name) return "thisMachine";
   if (master !== undefined) report({ kind: "votersSettled", view: await waitForVoters(dataDir) });
   return "otherMachine";
 }
 
 /** The crash protocol of a removal. Each step can be repeated, and the Node goes last, so that a repeat still finds the machine. */
-async function takeOut(removal: Removal, report: Report<RemoveEvent>): Promise<void> {
+async function runRemoval(removal: Removal, report: Report<RemoveEvent>): Promise<void> {
   const { dataDir, name, view, master, admin, hasNode, isBound } = removal;
   const isRunning = master === undefined ? await isNodeReady(admin, name) : master.status !== undefined;
   if (isRunning && hasNode) await drain(removal, report);
@@ -101,7 +101,7 @@ const startedByUp = (dataDir: string, { file, members }: ClusterView): readonly 
   ...nodeGroupsOf(file).flatMap(({ first, count }) => Array.from({ length: count }, (_, i) => `node-${first + i}`)),
 ];
 
-function refuseCluster(dataDir: string, view: ClusterView, name: string): void {
+function checkClusterAllowsRemoval(dataDir: string, view: ClusterView, name: string): void {
   if (!isOnNetwork(view.file.spec) && startedByUp(dataDir, view).includes(name))
     throw new OperationError("wrongMachineState", `the masters of ${dataDir} are all on this machine, and ${name} starts with them`, {
       fix: "for a node: kubectl delete node NAME",
@@ -118,7 +118,7 @@ function refuseCluster(dataDir: string, view: ClusterView, name: string): void {
 
 const isVoter = ({ status }: MemberView): boolean => status !== undefined && status.role !== "learner";
 
-function refuseLoss({ members, quorum }: ClusterView, leaving: MemberView): void {
+function refuseQuorumLoss({ members, quorum }: ClusterView, leaving: MemberView): void {
   if (!isVoter(leaving)) return;
   const healthy = members.filter((m) => m !== leaving && isHealthy(m.status));
   if (quorum.members === 1 && healthy.length === 0)
@@ -132,7 +132,7 @@ function refuseLoss({ members, quorum }: ClusterView, leaving: MemberView): void
   });
 }
 
-function refuseStranding({ name, force }: RemoveOptions, claims: readonly string[], report: Report<Warning>): void {
+function checkStrandedClaims({ name, force }: RemoveOptions, claims: readonly string[], report: Report<Warning>): void {
   if (claims.length === 0) return;
   const what = `only ${name} has the volumes of these PVCs, so their pods cannot run elsewhere: ${claims.join(", ")}`;
   if (!force)
@@ -142,7 +142,7 @@ function refuseStranding({ name, force }: RemoveOptions, claims: readonly string
   report({ kind: "warning", text: what });
 }
 
-function unknownMachine(name: string, known: readonly string[]): OperationError {
+function unknownMachineError(name: string, known: readonly string[]): OperationError {
   const near = nearest(name, known);
   return new OperationError("noSuchMaster", `no master or node is named ${name}${near === undefined ? "" : `. Did you mean ${near}?`}`);
 }
@@ -157,7 +157,7 @@ async function drain({ admin, name, force }: Removal, report: Report<RemoveEvent
 
 type ClientOf = (members: readonly MemberView[]) => RemoteEtcd;
 
-const endNotices = (dataDir: string, view: ClusterView, name: string): Promise<boolean> =>
+const forgetIfOldMaster = (dataDir: string, view: ClusterView, name: string): Promise<boolean> =>
   withStoreOf(dataDir, view, (clientOf) => untilAccepted((context) => forgetOldMaster(clientOf(view.members), context, name)));
 
 async function withStoreOf<T>(dataDir: string, { file }: ClusterView, work: (clientOf: ClientOf) => Promise<T>): Promise<T> {
@@ -178,14 +178,14 @@ async function withStoreOf<T>(dataDir: string, { file }: ClusterView, work: (cli
 /** Before the only voter is removed, a learner is promoted. A leader that is removed transfers its leadership by itself. */
 async function removeMember({ members, quorum }: ClusterView, master: MemberView, clientOf: ClientOf): Promise<void> {
   const others = clientOf(members.filter((m) => m !== master));
-  const heir = quorum.members === 1 && isVoter(master) ? members.find((m) => m !== master && isHealthy(m.status)) : undefined;
-  const only = clientOf([master]);
-  const entryOf = async (context: CallContext, client: RemoteEtcd, { name, peerUrl }: MemberView): Promise<Member | undefined> =>
+  const successor = quorum.members === 1 && isVoter(master) ? members.find((m) => m !== master && isHealthy(m.status)) : undefined;
+  const leavingClient = clientOf([master]);
+  const findMember = async (context: CallContext, client: RemoteEtcd, { name, peerUrl }: MemberView): Promise<Member | undefined> =>
     (await client.memberList(context, { linearizable: true })).members.find((m) => m.name === name || m.peerUrls.includes(peerUrl));
   await untilAccepted(async (context) => {
-    const learner = heir && (await entryOf(context, only, heir));
-    if (learner?.isLearner) await only.memberPromote(context, learner.id);
-    const member = await entryOf(context, others, master);
+    const learner = successor && (await findMember(context, leavingClient, successor));
+    if (learner?.isLearner) await leavingClient.memberPromote(context, learner.id);
+    const member = await findMember(context, others, master);
     if (member !== undefined) await others.memberRemove(context, member.id);
   });
 }

@@ -5,10 +5,10 @@ import { observeEverywhere } from "../observe/index.js";
 
 /** A large store takes long to load. */
 const SILENT_MS_MAX = 120_000;
-/** For a master that responds again, and is still catching up or filling its API's cache. */
-const BACK_MS_MAX = 600_000;
+/** The time limit for a master that responds again, but is still catching up or filling its API's cache. */
+const READY_MS_MAX = 600_000;
 /** After a restart the others need a moment to report their links as healthy. */
-const SPARE_MS_MAX = 30_000;
+const SAFE_TO_STOP_MS_MAX = 30_000;
 const POLL_MS = 250;
 
 export interface Restarted {
@@ -19,17 +19,17 @@ export interface Restarted {
   readonly tookMs: number;
 }
 
-type End = "deleted" | { readonly release: string | null };
+type RestartOutcome = "deleted" | { readonly release: string | null };
 
 /** A way to restart one process: by this command, by a master's service, or by a worker's. */
 export interface Restartable {
   readonly name: string;
   readonly restart: () => Promise<unknown>;
   /** Polled until it returns the new process's release, or null for an unknown one. Without it, `restart` has waited. */
-  readonly progress?: (beganMs: number) => Promise<"silent" | "starting" | End>;
+  readonly progress?: (beganMs: number) => Promise<"silent" | "starting" | RestartOutcome>;
 }
 
-interface Run {
+interface RestartContext {
   readonly dataDir: string;
   readonly keepsQuorum: boolean;
   readonly started: Started;
@@ -37,25 +37,25 @@ interface Run {
 }
 
 /** Each process is back before the next one stops. */
-export async function restartInTurn(processes: readonly Restartable[], run: Run): Promise<void> {
-  const { report } = run;
-  for (const one of processes) {
-    if (run.keepsQuorum) await waitUntilSpare(one.name, run);
+export async function restartSequentially(processes: readonly Restartable[], context: RestartContext): Promise<void> {
+  const { report } = context;
+  for (const target of processes) {
+    if (context.keepsQuorum) await waitUntilSafeToStop(target.name, context);
     const beganMs = performance.now();
-    await one.restart();
-    const end = await waitUntilBack(one, beganMs, run);
-    if (end === "deleted") report({ kind: "warning", text: `${one.name} was deleted meanwhile` });
-    else report({ kind: "restarted", name: one.name, release: end.release, tookMs: performance.now() - beganMs });
+    await target.restart();
+    const outcome = await waitUntilReady(target, beganMs, context);
+    if (outcome === "deleted") report({ kind: "warning", text: `${target.name} was deleted meanwhile` });
+    else report({ kind: "restarted", name: target.name, release: outcome.release, tookMs: performance.now() - beganMs });
   }
 }
 
-async function waitUntilSpare(name: string, { dataDir, started, report }: Run): Promise<void> {
-  const judge = async () => {
+async function waitUntilSafeToStop(name: string, { dataDir, started, report }: RestartContext): Promise<void> {
+  const checkStop = async () => {
     const verdict = judgeStop((await observeEverywhere(dataDir)).members, name);
     started.check();
     return verdict === "notYet" ? undefined : verdict;
   };
-  const verdict = await pollUntil(SPARE_MS_MAX, judge, POLL_MS);
+  const verdict = await pollUntil(SAFE_TO_STOP_MS_MAX, checkStop, POLL_MS);
   if (verdict === "onlyVoter") report({ kind: "warning", text: `${name} is the only voter: writes wait while it restarts` });
   else if (verdict !== "safe")
     throw new OperationError("machineNeeded", `${name} was not restarted: the quorum would be lost`, {
@@ -63,15 +63,15 @@ async function waitUntilSpare(name: string, { dataDir, started, report }: Run): 
     });
 }
 
-async function waitUntilBack({ name, progress }: Restartable, beganMs: number, { started }: Run): Promise<End> {
-  let heardMs = performance.now();
+async function waitUntilReady({ name, progress }: Restartable, beganMs: number, { started }: RestartContext): Promise<RestartOutcome> {
+  let lastResponseMs = performance.now();
   const poll = async () => {
     started.check();
     const state = (await progress?.(beganMs)) ?? { release: null };
-    if (state === "starting") heardMs = performance.now();
-    return (state !== "silent" && state !== "starting") || performance.now() - heardMs > SILENT_MS_MAX ? state : undefined;
+    if (state === "starting") lastResponseMs = performance.now();
+    return (state !== "silent" && state !== "starting") || performance.now() - lastResponseMs > SILENT_MS_MAX ? state : undefined;
   };
-  const state = await pollUntil(BACK_MS_MAX, poll, POLL_MS);
+  const state = await pollUntil(READY_MS_MAX, poll, POLL_MS);
   if (typeof state === "object" || state === "deleted") return state;
   throw new OperationError("notReady", `${name} has not come back: those after it were not restarted`, {
     fix: "see its log: journalctl -u trimast on its machine, or the folder logs of the data directory",

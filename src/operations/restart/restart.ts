@@ -18,18 +18,18 @@ import { RemoteAdmin, RemoteError } from "../../store/etcd/rpc/client/index.js";
 import { OperationError, type Report } from "../base/index.js";
 import {
   explainMasterFailure,
-  membersAmong,
   readStartSettings,
   restartNodes,
   type StartEvent,
+  selectLocalMembers,
   splitNames,
-  startWhatIsDown,
+  startStoppedComponents,
 } from "../lifecycle/index.js";
-import { apiUrlOf, readAdmin } from "../observe/api/index.js";
-import { clusterIn, masterName, masterNames, observe, observeEverywhere, refuseBesideOriginal, Started } from "../observe/index.js";
+import { apiUrlOf, readAdminAccess } from "../observe/api/index.js";
+import { clusterIn, masterName, masterNames, observe, observeEverywhere, refuseIfOriginalRuns, Started } from "../observe/index.js";
 import { checkNewSettings, storedWarnings } from "../start/index.js";
 import { tlsFor } from "../store-tls/index.js";
-import { type Restartable, type Restarted, restartInTurn } from "./in-turn.js";
+import { type Restartable, type Restarted, restartSequentially } from "./in-turn.js";
 import { findWorkers } from "./workers.js";
 
 export type RestartEvent = StartEvent | Restarted | { readonly kind: "restartsDone"; readonly view: ClusterView };
@@ -51,29 +51,29 @@ export async function restartCluster({ dataDir, names, rolling, report }: Restar
   const { nodes, masters } = splitNames(dataDir, file, names);
   const named = names.length > 0;
   const chosen = named ? masters.map((name) => findMaster(view, name)) : view.members.filter((m) => m.state !== "removed");
-  if (rolling || isRunByServices(dataDir, view)) chosen.sort((a, b) => rank(a) - rank(b));
+  if (rolling || isRunByServices(dataDir, view)) chosen.sort((a, b) => restartPriority(a) - restartPriority(b));
   const started = new Started(dataDir);
   const run = { dataDir, started, report };
   if (isRunByServices(dataDir, view)) {
     const wanted = chosen.filter((m) => rolling || named || file.masters.some((own) => own.name === m.name));
-    await restartInTurn(
-      wanted.map((m) => asRestartable(dataDir, m, byService(dataDir, m))),
+    await restartSequentially(
+      wanted.map((m) => asRestartable(dataDir, m, prepareServiceRestart(dataDir, m))),
       { ...run, keepsQuorum: rolling || wanted.length > 1 },
     );
   } else {
     const own = chosen.map((m) => m.name).filter((name) => named || file.spec.masters.some((m) => m.name === name));
-    const wanted = membersAmong(dataDir, file, masterNames(file.spec, own), { named });
+    const wanted = selectLocalMembers(dataDir, file, masterNames(file.spec, own), { named });
     const { spec } = await readStartSettings(dataDir, file);
     // A running master has read its files already. If one is missing or broken now, the master would stay down.
     if (wanted.length > 0) await checkNewSettings({ ...spec, masters: spec.masters.filter((m) => wanted.includes(m.name)) }, undefined);
     for (const text of await storedWarnings({ ...file, spec })) report({ kind: "warning", text });
-    const each = wanted.map((name) => asRestartable(dataDir, findMaster(view, name), () => restartHere(dataDir, [name], started)));
-    const together = { name: wanted.join(","), restart: () => restartHere(dataDir, wanted, started) };
-    if (wanted.length > 0) await restartInTurn(rolling ? each : [together], { ...run, keepsQuorum: rolling });
+    const each = wanted.map((name) => asRestartable(dataDir, findMaster(view, name), () => restartLocalMasters(dataDir, [name], started)));
+    const together = { name: wanted.join(","), restart: () => restartLocalMasters(dataDir, wanted, started) };
+    if (wanted.length > 0) await restartSequentially(rolling ? each : [together], { ...run, keepsQuorum: rolling });
     started.add(...(await restartNodes(dataDir, nodes, report)));
     if (!named) await restartProcesses(dataDir, started, report);
   }
-  if (rolling && !named) await restartInTurn(await findWorkers(dataDir, view, report), { ...run, keepsQuorum: false });
+  if (rolling && !named) await restartSequentially(await findWorkers(dataDir, view, report), { ...run, keepsQuorum: false });
   report({ kind: "restartsDone", view: await observeEverywhere(dataDir) });
   started.check();
 }
@@ -88,7 +88,7 @@ function findMaster({ members }: ClusterView, name: string): MemberView {
 }
 
 /** Unreachable and unhealthy masters go first, as that may strengthen the quorum. The leader goes last, so that there is only one election. */
-function rank({ status }: MemberView): number {
+function restartPriority({ status }: MemberView): number {
   if (status === undefined) return -2;
   return isHealthy(status) ? ["learner", "follower", "leader"].indexOf(status.role) : -1;
 }
@@ -96,9 +96,9 @@ function rank({ status }: MemberView): number {
 /** If services run the masters, a master that this command started would run beside the service's own. */
 function isRunByServices(dataDir: string, { file, members }: ClusterView): boolean {
   // Releases before 0.4.0 do not report what runs them, but only masters that a command has started have a file of arguments.
-  const isOfService = ({ name, state, status }: MemberView): boolean =>
+  const isRunByService = ({ name, state, status }: MemberView): boolean =>
     state === "running" && (status?.service !== undefined || !existsSync(argumentsPath(dataDir, name)));
-  return isMachineDirectory(dataDir) || (isOnNetwork(file.spec) && members.some(isOfService));
+  return isMachineDirectory(dataDir) || (isOnNetwork(file.spec) && members.some(isRunByService));
 }
 
 /** A master is back when it is healthy and serves the API. Without a quorum it cannot become healthy, so responding is enough. */
@@ -106,27 +106,28 @@ function asRestartable(dataDir: string, before: MemberView, restart: () => Promi
   const { name } = before;
   const progress: Restartable["progress"] = async (beganMs) => {
     const { file, members } = await observeEverywhere(dataDir);
-    const needsOthers = !isHealthy(before.status) && !members.some((m) => isHealthy(m.status));
+    const lacksQuorum = !isHealthy(before.status) && !members.some((m) => isHealthy(m.status));
     const status = members.find((m) => m.name === name)?.status;
     if (status === undefined || status.upMs >= performance.now() - beganMs) return "silent";
     const api = apiUrlOf(file.spec, before);
-    const serves = async (): Promise<boolean> => api === undefined || (await findReady([api], readAdmin(dataDir))).ready !== undefined;
-    return needsOthers || (isHealthy(status) && (await serves())) ? { release: status.version ?? null } : "starting";
+    const isApiReady = async (): Promise<boolean> =>
+      api === undefined || (await findReady([api], readAdminAccess(dataDir))).ready !== undefined;
+    return lacksQuorum || (isHealthy(status) && (await isApiReady())) ? { release: status.version ?? null } : "starting";
   };
   return { name, restart, progress };
 }
 
-const FORMER_UNIT = "; with the unit from the manual of 0.3.0: systemctl restart trimast";
+const LEGACY_UNIT_HINT = "; with the unit from the manual of 0.3.0: systemctl restart trimast";
 
 /** The master ends itself, and its service starts what is installed there. Throws now if it could not, before any other is stopped. */
-function byService(dataDir: string, { name, status, clientUrl }: MemberView): () => Promise<void> {
+function prepareServiceRestart(dataDir: string, { name, status, clientUrl }: MemberView): () => Promise<void> {
   if (status === undefined)
     throw new OperationError("wrongMasterState", `${name} does not answer: nothing was restarted`, {
       fix: `${advise("mastersDown", clusterKindOf(dataDir))}; for one that is gone for good, trimast status shows what to do`,
     });
   if (status.service === undefined)
     throw new OperationError("wrongMasterState", `${name} runs an earlier release, or not under a service: nothing was restarted`, {
-      fix: `${advise("needsRestart", isMachineDirectory(dataDir) ? "init" : "master")}, on one machine after the other${isMachineDirectory(dataDir) ? "" : FORMER_UNIT}`,
+      fix: `${advise("needsRestart", isMachineDirectory(dataDir) ? "init" : "master")}, on one machine after the other${isMachineDirectory(dataDir) ? "" : LEGACY_UNIT_HINT}`,
     });
   return async () => {
     const tls = tlsFor({}, [clientUrl], { dataDir, file: clusterIn(dataDir) });
@@ -148,8 +149,8 @@ function toRestartError(name: string, error: Error): OperationError {
   });
 }
 
-async function restartHere(dataDir: string, names: readonly string[], started: Started): Promise<void> {
-  refuseBesideOriginal(dataDir);
+async function restartLocalMasters(dataDir: string, names: readonly string[], started: Started): Promise<void> {
+  refuseIfOriginalRuns(dataDir);
   await explainMasterFailure(dataDir, restartMasters(dataDir, await readStartSettings(dataDir, clusterIn(dataDir)), names));
   started.add(...names);
   const supervisor = livingSupervisor(clusterIn(dataDir));
@@ -174,5 +175,5 @@ async function restartProcesses(dataDir: string, started: Started, report: Repor
   const file = clusterIn(dataDir);
   if (livingSupervisor(file) !== undefined) return;
   await endForSuccessors(file);
-  await startWhatIsDown(dataDir, started, report);
+  await startStoppedComponents(dataDir, started, report);
 }

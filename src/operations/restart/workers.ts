@@ -4,20 +4,20 @@ import { type Node, RESOURCES } from "../../kube/api/index.js";
 import { type HttpsOptions, isNotFound, repeatIfUnknown } from "../../kube/client/index.js";
 import { withClient } from "../../node/process/index.js";
 import type { Report, Warning } from "../base/index.js";
-import { adminOf, isReady, REAL_NODES, releaseOf } from "../observe/api/index.js";
+import { findAdminAccess, isReady, REAL_NODES, releaseOf } from "../observe/api/index.js";
 import type { Restartable } from "./in-turn.js";
 
 /** Masters that were down before the restart may still be starting their API. */
 const API_MS_MAX = 30_000;
 const POLL_MS = 500;
 
-const runOf = ({ metadata }: Node): string | undefined => metadata.annotations?.[NODE_ANNOTATIONS.run];
+const runIdOf = ({ metadata }: Node): string | undefined => metadata.annotations?.[NODE_ANNOTATIONS.run];
 
 /** Returns why a node cannot be restarted from here, with what to do. */
 export function whyNotRestartable(node: Node): string | undefined {
   if (!isReady(node)) return "it is off, or not ready   fix: start its machine, or there: systemctl restart trimast";
   if (releaseOf(node) === null) return "it runs an earlier release, or another kubelet   fix: on its machine, systemctl restart trimast";
-  return runOf(node) === undefined ? "no worker's service runs it   fix: on its machine, end its process and start it again" : undefined;
+  return runIdOf(node) === undefined ? "no worker's service runs it   fix: on its machine, end its process and start it again" : undefined;
 }
 
 /** Returns the nodes that do not restart with a master, and warns of each that cannot be restarted from here. */
@@ -27,24 +27,25 @@ export async function findWorkers(
   report: Report<Warning>,
 ): Promise<readonly Restartable[]> {
   if (file.spec.masters.every((m) => m.apiUrl === undefined)) return [];
-  const admin = (await pollUntil(API_MS_MAX, () => adminOf(dataDir).catch(() => undefined), POLL_MS)) ?? (await adminOf(dataDir));
+  const admin =
+    (await pollUntil(API_MS_MAX, () => findAdminAccess(dataDir).catch(() => undefined), POLL_MS)) ?? (await findAdminAccess(dataDir));
   const { items } = await withClient(admin, "trimast", (client) =>
     client.resource<Node>(RESOURCES.nodes).listAll({ labelSelector: REAL_NODES }),
   );
-  const withMasters = [...nodes, ...members.filter(({ status }) => status?.service === "serve")].map(({ name }) => name);
+  const restartedWithMasters = [...nodes, ...members.filter(({ status }) => status?.service === "serve")].map(({ name }) => name);
   const workers: Restartable[] = [];
-  for (const node of items.filter(({ metadata }) => !withMasters.includes(metadata.name))) {
+  for (const node of items.filter(({ metadata }) => !restartedWithMasters.includes(metadata.name))) {
     const why = whyNotRestartable(node);
-    if (why === undefined) workers.push(byAnnotation(admin, node));
+    if (why === undefined) workers.push(restartableByAnnotation(admin, node));
     else report({ kind: "warning", text: `node ${node.metadata.name} is not restarted: ${why}` });
   }
   return workers;
 }
 
 /** The request needs the right to patch the Node, with which its pods could be evicted too. */
-function byAnnotation(admin: HttpsOptions, before: Node): Restartable {
+function restartableByAnnotation(admin: HttpsOptions, before: Node): Restartable {
   const { name } = before.metadata;
-  const patch = { metadata: { annotations: { [NODE_ANNOTATIONS.restart]: runOf(before) } } };
+  const patch = { metadata: { annotations: { [NODE_ANNOTATIONS.restart]: runIdOf(before) } } };
   return {
     name,
     restart: () =>
@@ -58,7 +59,7 @@ function byAnnotation(admin: HttpsOptions, before: Node): Restartable {
       if (node === undefined) return "deleted";
       const release = releaseOf(node);
       // After a rollback the annotation stays as it was.
-      if (runOf(node) === runOf(before) && release !== null) return "silent";
+      if (runIdOf(node) === runIdOf(before) && release !== null) return "silent";
       return isReady(node) ? { release } : "starting";
     },
   };

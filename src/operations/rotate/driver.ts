@@ -26,7 +26,7 @@ import { GRPC, type Member, RemoteError } from "../../store/etcd/api/index.js";
 import { RemoteAdmin, RemoteEtcd, type RemoteOptions } from "../../store/etcd/rpc/client/index.js";
 import { OperationError, type Report } from "../base/index.js";
 import { explainStoreError } from "../observe/remote/index.js";
-import { type AskedNodes, askNodes, withdrawRequest } from "./nodes.js";
+import { type NodeRotationStatus, requestNodeRotation, withdrawRequest } from "./nodes.js";
 import { deleteJoinTokens, publishBundles, renewTokenSecrets } from "./objects.js";
 
 /** Unlike other errors of a round, a refusal is not retried. */
@@ -79,20 +79,20 @@ interface Store {
 const nameOf = ({ name, id }: Member): string => name || hexId(id);
 
 class Driver {
-  readonly #o: DriverOptions;
+  readonly #options: DriverOptions;
   #endpoints: readonly string[];
-  #nodes: AskedNodes | undefined;
+  #nodes: NodeRotationStatus | undefined;
   /** When the current phase was confirmed. */
   #confirmedMs: number | undefined;
   constructor(options: DriverOptions) {
-    this.#o = options;
+    this.#options = options;
     this.#endpoints = options.endpoints;
   }
 
   async run(): Promise<Outcome> {
-    const { clock, timeoutMs, report } = this.#o;
-    let rotation = await this.#withStore((store) => this.#open(store));
-    let [sinceMs, told] = [clock.monotonicMs(), ""];
+    const { clock, timeoutMs, report } = this.#options;
+    let rotation = await this.#withStore((store) => this.#beginOrResume(store));
+    let [sinceMs, lastReported] = [clock.monotonicMs(), ""];
     for (;;) {
       const result = await this.#withStore((store) => this.#advance(store, rotation)).catch((error: Error): Wait => {
         if (error instanceof RotationRefused) throw error;
@@ -102,11 +102,11 @@ class Driver {
       const nowMs = clock.monotonicMs();
       if (result.kind === "going") [rotation, sinceMs] = [result.rotation, nowMs];
       else {
-        const news = { phase: rotation.phase, wait: result };
-        if (nowMs - sinceMs >= timeoutMs) return { kind: "timedOut", ...news };
-        if (nowMs - sinceMs >= LIMITS.QUIET_MS && told !== JSON.stringify(news)) {
-          told = JSON.stringify(news);
-          report({ kind: "waiting", ...news });
+        const waitState = { phase: rotation.phase, wait: result };
+        if (nowMs - sinceMs >= timeoutMs) return { kind: "timedOut", ...waitState };
+        if (nowMs - sinceMs >= LIMITS.QUIET_MS && lastReported !== JSON.stringify(waitState)) {
+          lastReported = JSON.stringify(waitState);
+          report({ kind: "waiting", ...waitState });
         }
       }
       await pause(clock, LIMITS.POLL_MS);
@@ -114,10 +114,10 @@ class Driver {
   }
 
   #context() {
-    return { deadlineMonotonicMs: this.#o.clock.monotonicMs() + LIMITS.CALL_MS_MAX };
+    return { deadlineMonotonicMs: this.#options.clock.monotonicMs() + LIMITS.CALL_MS_MAX };
   }
   async #withStore<T>(work: (store: Store) => Promise<T>): Promise<T> {
-    const etcd = new RemoteEtcd(this.#o.remote(this.#endpoints));
+    const etcd = new RemoteEtcd(this.#options.remote(this.#endpoints));
     try {
       const record = new KeyRecord(etcd, () => this.#context());
       const seen = await record.read();
@@ -133,14 +133,14 @@ class Driver {
   }
   /** Resolves with undefined in a cluster without an API. `work` may run twice, so it must be idempotent. */
   async #withApi<T>(work: (client: RestClient) => Promise<T>): Promise<T | undefined> {
-    const { dataDir, clock } = this.#o;
+    const { dataDir, clock } = this.#options;
     if (!new KeyRing(dataDir, "ca").isUsed) return undefined;
     const client = new RestClient({ transport: httpsTransport(readKubeconfig(kubeconfigPath(dataDir))), clock, userAgent: "trimast" });
     return repeatIfUnknown(() => work(client)).finally(() => client.close());
   }
 
-  async #open({ record, seen, members }: Store): Promise<Rotation> {
-    const { dataDir, kind, report } = this.#o;
+  async #beginOrResume({ record, seen, members }: Store): Promise<Rotation> {
+    const { dataDir, kind, report } = this.#options;
     const rings = KINDS[kind].map((name) => new KeyRing(dataDir, name)).filter((ring) => ring.isUsed);
     this.#checkDirectory(rings, members);
     await this.#checkReleases(members);
@@ -166,10 +166,10 @@ class Driver {
     return rotation;
   }
   #checkDirectory(rings: readonly KeyRing[], members: readonly Member[]): void {
-    const { dataDir, kind } = this.#o;
-    const isHere = ({ name }: Member): boolean =>
+    const { dataDir, kind } = this.#options;
+    const hasLocalData = ({ name }: Member): boolean =>
       name !== "" && existsSync(masterDirectory(dataDir, name)) && !existsSync(join(masterDirectory(dataDir, name), REMOVED_FILE));
-    if (!members.some(isHere))
+    if (!members.some(hasLocalData))
       throw new RotationRefused(`no member of the cluster has its data in ${dataDir}`, "run the command on a master");
     if (rings.length === 0)
       throw new RotationRefused(
@@ -185,14 +185,14 @@ class Driver {
   }
   /** A master that does not respond is no reason to refuse. It just delays the first phase until it confirms. */
   async #checkReleases(members: readonly Member[]): Promise<void> {
-    const isEarlier = async ({ clientUrls }: Member): Promise<boolean> => {
+    const runsEarlierRelease = async ({ clientUrls }: Member): Promise<boolean> => {
       if (clientUrls.length === 0) return false;
-      const admin = new RemoteAdmin(this.#o.remote(clientUrls));
+      const admin = new RemoteAdmin(this.#options.remote(clientUrls));
       const failure: unknown = await admin.status(this.#context()).catch((error: unknown) => error);
       admin.close();
       return failure instanceof RemoteError && failure.code === GRPC.unimplemented;
     };
-    const earlier = (await Promise.all(members.map(async (member) => ((await isEarlier(member)) ? [nameOf(member)] : [])))).flat();
+    const earlier = (await Promise.all(members.map(async (member) => ((await runsEarlierRelease(member)) ? [nameOf(member)] : [])))).flat();
     if (earlier.length > 0)
       throw new RotationRefused(
         `an earlier release, which cannot change its keys, runs on ${earlier.join(", ")}`,
@@ -201,19 +201,19 @@ class Driver {
   }
   #readKeys({ kind, next }: Rotation): NewKeys | undefined {
     const names = KINDS[kind].filter((name) => next[name] !== undefined);
-    const keys = names.map((name) => [name, new KeyRing(this.#o.dataDir, name).find(next[name] ?? "")] as const);
+    const keys = names.map((name) => [name, new KeyRing(this.#options.dataDir, name).find(next[name] ?? "")] as const);
     return keys.every(([, key]) => key !== undefined) ? Object.fromEntries(keys) : undefined;
   }
 
   /** Runs one round of the rotation. */
-  async #advance(store: Store, known: Rotation): Promise<Wait | Exclude<Outcome, { kind: "timedOut" }> | Going> {
+  async #advance(store: Store, expected: Rotation): Promise<Wait | Exclude<Outcome, { kind: "timedOut" }> | InProgress> {
     const { record, seen } = store;
     const { rotation } = seen;
-    const finished = { kind: "finished", rotated: KINDS[known.kind].filter((name) => known.next[name] !== undefined) } as const;
+    const finished = { kind: "finished", rotated: KINDS[expected.kind].filter((name) => expected.next[name] !== undefined) } as const;
     // Another command, or a write whose response was lost, may have advanced the rotation.
     if (rotation === undefined) return finished;
-    if (rotation.id !== known.id) throw new RotationRefused("another command has begun a new rotation", "let that one finish");
-    if (rotation.phase !== known.phase) {
+    if (rotation.id !== expected.id) throw new RotationRefused("another command has begun a new rotation", "let that one finish");
+    if (rotation.phase !== expected.phase) {
       [this.#confirmedMs, this.#nodes] = [undefined, undefined];
       return { kind: "going", rotation };
     }
@@ -222,7 +222,7 @@ class Driver {
       this.#confirmedMs = undefined;
       return decision;
     }
-    this.#noteConfirmed(rotation.phase, decision);
+    this.#recordConfirmation(rotation.phase, decision);
     if (decision.kind === "pause") return { kind: "paused", phase: rotation.phase };
     if (decision.kind === "begin" && this.#hasWaited(rotation.kind === "authority" ? LIMITS.SETTLE_MS : 0)) {
       if (rotation.kind === "authority" && decision.phase === "sign") await this.#withApi(deleteJoinTokens);
@@ -233,25 +233,25 @@ class Driver {
     await this.#withApi(withdrawRequest);
     return (await record.finish(seen)) ? finished : { kind: "going", rotation };
   }
-  #noteConfirmed(phase: Phase, decision: Decision): void {
+  #recordConfirmation(phase: Phase, decision: Decision): void {
     if (this.#confirmedMs !== undefined) return;
-    this.#confirmedMs = this.#o.clock.monotonicMs();
-    this.#o.report({ kind: "confirmed", phase });
-    if (decision.kind === "grace" && this.#graceMs() > 0) this.#o.report({ kind: "grace", phase, ms: this.#graceMs() });
+    this.#confirmedMs = this.#options.clock.monotonicMs();
+    this.#options.report({ kind: "confirmed", phase });
+    if (decision.kind === "grace" && this.#graceMs() > 0) this.#options.report({ kind: "grace", phase, ms: this.#graceMs() });
   }
   #hasWaited(ms: number): boolean {
-    return this.#confirmedMs !== undefined && this.#o.clock.monotonicMs() - this.#confirmedMs >= ms;
+    return this.#confirmedMs !== undefined && this.#options.clock.monotonicMs() - this.#confirmedMs >= ms;
   }
   #graceMs(): number {
     const { count = 0, hasReal = false } = this.#nodes ?? {};
-    return this.#o.graceMs ?? (hasReal ? LIMITS.PODS_GRACE_MS : count > 0 ? LIMITS.HOLLOW_GRACE_MS : 0);
+    return this.#options.graceMs ?? (hasReal ? LIMITS.PODS_GRACE_MS : count > 0 ? LIMITS.HOLLOW_GRACE_MS : 0);
   }
 
   /** Gathers the facts that `decide` requests, until it has decided. */
   async #observe(store: Store, rotation: Rotation): Promise<Exclude<Decision, { readonly kind: "rewrite" | "ask" }>> {
-    const { dataDir, until, skippedNodes: skipped } = this.#o;
+    const { dataDir, until, skippedNodes: skipped } = this.#options;
     const bundle = (name: RingName): string => writeBundle(new KeyRing(dataDir, name).certificates());
-    const masters = await this.#askMasters(store, rotation);
+    const masters = await this.#deliverKeys(store, rotation);
     let progress: Progress = { ...rotation, until, masters, isGraceOver: this.#hasWaited(this.#graceMs()) };
     for (;;) {
       const decision = decide(progress);
@@ -263,13 +263,15 @@ class Driver {
         );
         progress = { ...progress, objects: objects ?? [] };
       } else if (decision.kind === "ask") {
-        this.#nodes = await this.#withApi((client) => askNodes(client, { rotation, which: decision.nodes, skipped, ca: bundle("ca") }));
+        this.#nodes = await this.#withApi((client) =>
+          requestNodeRotation(client, { rotation, which: decision.nodes, skipped, ca: bundle("ca") }),
+        );
         progress = { ...progress, nodes: this.#nodes?.pending ?? [] };
       } else return decision;
     }
   }
   /** Seals the new keys for each master that asks for them, and returns those that have not confirmed. */
-  async #askMasters({ record, seen, members }: Store, rotation: Rotation): Promise<readonly Pending[]> {
+  async #deliverKeys({ record, seen, members }: Store, rotation: Rotation): Promise<readonly Pending[]> {
     const pending: Pending[] = [];
     for (const member of members) {
       const id = hexId(member.id);
@@ -279,13 +281,13 @@ class Driver {
       pending.push({ name: nameOf(member), problem: report?.kind === "failed" ? report.problem : undefined });
       if (report?.kind !== "needsKeys" || seen.deliveries.get(id)?.to === report.publicKey) continue;
       const keys = this.#readKeys(rotation);
-      if (keys === undefined) throw new Error(`the new keys are no longer in ${this.#o.dataDir}`);
+      if (keys === undefined) throw new Error(`the new keys are no longer in ${this.#options.dataDir}`);
       await record.deliver(seen, id, seal(JSON.stringify(keys), report.publicKey));
     }
     return pending;
   }
 }
-interface Going {
+interface InProgress {
   readonly kind: "going";
   readonly rotation: Rotation;
 }

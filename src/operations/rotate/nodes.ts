@@ -5,12 +5,12 @@ import type { Pending, Rotation } from "../../master/rotation/index.js";
 
 const trustMaps = (client: RestClient) => client.resource<ConfigMap>(RESOURCES.configMaps, NODE_TRUST.namespace);
 
-export interface AskedNodes {
+export interface NodeRotationStatus {
   readonly pending: readonly Pending[];
   readonly count: number;
   readonly hasReal: boolean;
 }
-interface Asking {
+interface NodeRotationOptions {
   readonly rotation: Rotation;
   readonly which: "real" | "all";
   readonly skipped: readonly string[];
@@ -19,12 +19,15 @@ interface Asking {
 }
 
 /** Publishes the phase where nodes watch for it, and returns those that have not confirmed it. */
-export async function askNodes(client: RestClient, { rotation, which, skipped, ca }: Asking): Promise<AskedNodes> {
+export async function requestNodeRotation(
+  client: RestClient,
+  { rotation, which, skipped, ca }: NodeRotationOptions,
+): Promise<NodeRotationStatus> {
   const { id, phase, next } = rotation;
   const request: RotationRequest = { step: `${id}/${phase}`, phase, ...(next.ca === undefined ? {} : { authority: next.ca }) };
   const annotations = { [ROTATION_ANNOTATION]: JSON.stringify(request) };
   const maps = trustMaps(client);
-  const map = await maps.get(NODE_TRUST.name).catch(unlessMissing);
+  const map = await maps.get(NODE_TRUST.name).catch(ignoreNotFound);
   if (map === undefined) await maps.create({ metadata: { ...NODE_TRUST, annotations }, data: { "ca.crt": ca } });
   else if (map.metadata.annotations?.[ROTATION_ANNOTATION] !== annotations[ROTATION_ANNOTATION])
     await maps.patch(NODE_TRUST.name, "merge", { metadata: { annotations } });
@@ -39,10 +42,10 @@ export async function askNodes(client: RestClient, { rotation, which, skipped, c
 export async function withdrawRequest(client: RestClient): Promise<void> {
   await trustMaps(client)
     .patch(NODE_TRUST.name, "merge", { metadata: { annotations: { [ROTATION_ANNOTATION]: null } } })
-    .catch(unlessMissing);
+    .catch(ignoreNotFound);
 }
 
-export function unlessMissing(error: unknown): undefined {
+export function ignoreNotFound(error: unknown): undefined {
   if (!isNotFound(error)) throw error;
   return undefined;
 }

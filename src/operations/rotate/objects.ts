@@ -4,7 +4,7 @@ import { FORMER_TOKEN_ANNOTATION, NODE_TRUST, tokenMark } from "../../kube/meta/
 import { readJwt } from "../../lib/pki/codec/index.js";
 import { publicKeyHash, readBundle } from "../../lib/pki/index.js";
 import type { Pending, Rotation } from "../../master/rotation/index.js";
-import { unlessMissing } from "./nodes.js";
+import { ignoreNotFound } from "./nodes.js";
 
 const SYSTEM = "kube-system";
 const CA = "ca.crt";
@@ -18,7 +18,7 @@ async function listTokenSecrets(client: RestClient): Promise<readonly Secret[]> 
   return items.filter(({ data }) => data?.["token"]);
 }
 /** An immutable Secret can be changed only by creating it again, so the rotation waits for the user. */
-const toImmutable = ({ metadata }: Secret): Pending => ({
+const immutableSecretProblem = ({ metadata }: Secret): Pending => ({
   name: `Secret ${metadata.namespace}/${metadata.name}`,
   problem: "it is immutable: delete it, and create it again",
 });
@@ -31,11 +31,11 @@ export async function renewTokenSecrets(client: RestClient, { next }: Rotation):
     const { name, namespace, annotations } = secret.metadata;
     const token = decode(secret.data?.["token"]);
     if (readJwt(token, { spelling: "canonical" })?.header["kid"] === keyId) continue;
-    pending.push(secret.immutable ? toImmutable(secret) : { name: `Secret ${namespace}/${name}` });
+    pending.push(secret.immutable ? immutableSecretProblem(secret) : { name: `Secret ${namespace}/${name}` });
     const mark = tokenMark(token);
     if (secret.immutable || annotations?.[FORMER_TOKEN_ANNOTATION] === mark) continue;
     const patch = { metadata: { annotations: { [FORMER_TOKEN_ANNOTATION]: mark } } };
-    await secretsIn(client, namespace).patch(name, "merge", patch).catch(unlessMissing);
+    await secretsIn(client, namespace).patch(name, "merge", patch).catch(ignoreNotFound);
   }
   return pending;
 }
@@ -54,16 +54,16 @@ export async function publishBundles(client: RestClient, { phase, next }: Rotati
   };
   if (!isCurrent(bundles.ca)) throw new Error("the data directory has not followed the rotation: its master does not run");
   const rewrite = ({ metadata }: ConfigMap, data: object): Promise<unknown> =>
-    mapsIn(client, metadata.namespace).patch(metadata.name, "merge", { data }).catch(unlessMissing);
+    mapsIn(client, metadata.namespace).patch(metadata.name, "merge", { data }).catch(ignoreNotFound);
   const { items: roots } = await mapsIn(client, "").listAll({ fieldSelector: `metadata.name=${NODE_TRUST.name}` });
   for (const map of roots) if (!isCurrent(map.data?.[CA])) await rewrite(map, { [CA]: bundles.ca });
 
   const [clientCa, proxyCa] = ["client-ca-file", "requestheader-client-ca-file"];
-  const aggregated = await mapsIn(client, SYSTEM).get("extension-apiserver-authentication").catch(unlessMissing);
+  const aggregated = await mapsIn(client, SYSTEM).get("extension-apiserver-authentication").catch(ignoreNotFound);
   if (aggregated && !(isCurrent(aggregated.data?.[clientCa]) && isCurrent(aggregated.data?.[proxyCa], next["front-proxy-ca"])))
     await rewrite(aggregated, { [clientCa]: bundles.ca, [proxyCa]: bundles.frontProxyCa });
 
-  const info = await mapsIn(client, "kube-public").get("cluster-info").catch(unlessMissing);
+  const info = await mapsIn(client, "kube-public").get("cluster-info").catch(ignoreNotFound);
   const kubeconfig = info?.data?.["kubeconfig"] ?? "";
   const embedded = /certificate-authority-data: (\S+)/.exec(kubeconfig)?.[1];
   if (info !== undefined && embedded !== undefined && !isCurrent(decode(embedded)))
@@ -73,10 +73,10 @@ export async function publishBundles(client: RestClient, { phase, next }: Rotati
   for (const { metadata } of outdated.filter(({ immutable }) => !immutable))
     await secretsIn(client, metadata.namespace)
       .patch(metadata.name, "merge", { data: { [CA]: encode(bundles.ca) } })
-      .catch(unlessMissing);
-  // One that was created again during the rotation contains both CAs, which is good enough.
-  const lacksNew = ({ data }: Secret): boolean => !readBundle(decode(data?.[CA])).some((one) => publicKeyHash(one) === next.ca);
-  return outdated.filter((secret) => secret.immutable && lacksNew(secret)).map(toImmutable);
+      .catch(ignoreNotFound);
+  // A Secret that was created again during the rotation contains both CAs, which is good enough.
+  const lacksNewCa = ({ data }: Secret): boolean => !readBundle(decode(data?.[CA])).some((one) => publicKeyHash(one) === next.ca);
+  return outdated.filter((secret) => secret.immutable && lacksNewCa(secret)).map(immutableSecretProblem);
 }
 
 /** A removed worker knows one join token, and a former master all of them. With one it could get a node's certificate from the new CA. */

@@ -20,16 +20,16 @@ import { refOf } from "../../lib/host/process/index.js";
 import { MACHINE_LIMITS, MembershipKeeper, specOf } from "../../master/machine/index.js";
 import { OperationError } from "../base/index.js";
 import {
-  atPresentAddress,
   checkNextStart,
   checkSettings,
   MasterNotStarted,
   type OwnMaster,
-  ownMaster,
-  rememberSpec,
+  readOwnMaster,
+  recordSpec,
+  withCurrentAddress,
 } from "../machine/index.js";
 import { clusterIn } from "../observe/index.js";
-import { isDiskFull, keepNode, nodeArguments, recordProcess, serviceProcesses, waitForRoom } from "../service/index.js";
+import { isDiskFull, nodeArguments, recordProcess, serviceProcesses, superviseNode, waitForDiskSpace } from "../service/index.js";
 
 /**
  * Turns this process into the machine's service: the master runs in it, and the node in a child. It never founds a cluster or adds a member.
@@ -39,22 +39,22 @@ export async function serveMachine(dataDir: string, log: Log): Promise<never> {
   const { service } = serviceProcesses(dataDir);
   if (service !== undefined)
     throw new OperationError("locked", `process ${service.pid} serves ${dataDir}`, { fix: "systemctl status trimast" });
-  const machine = readyMachine(dataDir);
+  const machine = readReadyMachine(dataDir);
   recordProcess(dataDir, "service", process.pid);
   if (machine.node !== undefined && isDiskFull(dataDir) && !(await isMasterNeeded(dataDir, machine)))
-    await outlastFullDisk(dataDir, machine, log, 0);
+    await runNodeUntilDiskHasSpace(dataDir, machine, log, 0);
   if (machine.role === "master")
     await serveMaster(dataDir, machine, log).catch(async (error: unknown) => {
       if (error instanceof OperationError ? error.reason === "diskFull" : writeFailureOf(error) === "noRoom") {
         log.error("the master cannot start", { why: (error as Error).message });
-        await outlastFullDisk(dataDir, machine, log, MACHINE_LIMITS.FULL_DISK_RETRY_MS);
+        await runNodeUntilDiskHasSpace(dataDir, machine, log, MACHINE_LIMITS.FULL_DISK_RETRY_MS);
       }
       throw new MasterNotStarted(machine.name, error);
     });
   else {
     const moved = followAddress(dataDir, machine, log);
     for (const name of ["SIGTERM", "SIGINT"]) process.on(name, () => process.exit(0));
-    await keepNode(dataDir, () => nodeArguments(dataDir, moved), log);
+    await superviseNode(dataDir, () => nodeArguments(dataDir, moved), log);
   }
   return new Promise(() => {});
 }
@@ -62,11 +62,11 @@ export async function serveMachine(dataDir: string, log: Log): Promise<never> {
 /** Without a quorum the node can free nothing, so the master tries to start on the room that is left. */
 async function isMasterNeeded(dataDir: string, machine: MachineFile): Promise<boolean> {
   if (machine.role !== "master") return false;
-  const { spec } = await ownMaster(dataDir, machine);
-  const { askMemberOf } = await import("../observe/remote/index.js");
-  const ask = askMemberOf(dataDir, { formatVersion: 1, spec, origin: "", masters: [] });
+  const { spec } = await readOwnMaster(dataDir, machine);
+  const { createStatusFetcher } = await import("../observe/remote/index.js");
+  const fetchStatus = createStatusFetcher(dataDir, { formatVersion: 1, spec, origin: "", masters: [] });
   const urls = spec.masters.flatMap(({ name, advertiseClientUrls }) => (name === machine.name ? [] : advertiseClientUrls.slice(0, 1)));
-  const answers = await Promise.all(urls.map((url) => ask(url)));
+  const answers = await Promise.all(urls.map((url) => fetchStatus(url)));
   return !answers.some((status) => status !== undefined && status.leader !== "");
 }
 
@@ -74,21 +74,21 @@ async function isMasterNeeded(dataDir: string, machine: MachineFile): Promise<bo
  * Runs the node alone, which evicts pods and deletes volumes through the other masters. With room the process ends, and its next start is an
  * ordinary one: on a full disk the node cannot probe what its file system supports. Returns only if a node cannot help.
  */
-async function outlastFullDisk(dataDir: string, stored: MachineFile, log: Log, atLeastMs: number): Promise<void> {
-  const spec = stored.role === "master" ? (await ownMaster(dataDir, stored)).spec : undefined;
+async function runNodeUntilDiskHasSpace(dataDir: string, stored: MachineFile, log: Log, atLeastMs: number): Promise<void> {
+  const spec = stored.role === "master" ? (await readOwnMaster(dataDir, stored)).spec : undefined;
   if (stored.node === undefined || spec?.masters.length === 1 || isRemovedMaster(dataDir, stored.name)) return;
   log.warn("the disk is full: only the node runs until there is room", {
     dataDir,
     fix: "delete the pod and the PVC that filled it, or other files",
   });
   for (const name of ["SIGTERM", "SIGINT"]) process.on(name, () => process.exit(0));
-  void keepNode(dataDir, () => nodeArguments(dataDir, atPresentAddress(stored, spec?.front), spec), log);
-  await waitForRoom(dataDir, atLeastMs);
+  void superviseNode(dataDir, () => nodeArguments(dataDir, withCurrentAddress(stored, spec?.front), spec), log);
+  await waitForDiskSpace(dataDir, atLeastMs);
   log.info("the disk has room: ending for a restart", { dataDir });
   process.exit(0);
 }
 
-function readyMachine(dataDir: string): MachineFile {
+function readReadyMachine(dataDir: string): MachineFile {
   const machine = readMachineFile(dataDir);
   if (machine?.phase.kind === "ready") return machine;
   const { what, fix } = findUnfinishedSetup(dataDir) ?? {
@@ -100,13 +100,13 @@ function readyMachine(dataDir: string): MachineFile {
 
 /** Records and returns the machine's current address. If it changes later, the process exits, and its next start uses the new one. */
 function followAddress(dataDir: string, stored: MachineFile, log: Log, front?: string): MachineFile {
-  const machine = atPresentAddress(stored, front);
+  const machine = withCurrentAddress(stored, front);
   if (machine !== stored) {
     writeMachineFile(dataDir, machine);
     log.warn("the machine has another address", { from: stored.address, to: machine.address });
   }
   const watch = setInterval(() => {
-    if (atPresentAddress(machine, front) === machine) return;
+    if (withCurrentAddress(machine, front) === machine) return;
     clearInterval(watch);
     log.warn("the machine's address has changed: ending for a restart", { from: machine.address });
     process.kill(process.pid, "SIGTERM");
@@ -115,49 +115,49 @@ function followAddress(dataDir: string, stored: MachineFile, log: Log, front?: s
 }
 
 async function serveMaster(dataDir: string, stored: MachineFile, log: Log): Promise<void> {
-  const { front } = (await ownMaster(dataDir, stored)).spec;
+  const { front } = (await readOwnMaster(dataDir, stored)).spec;
   const machine = followAddress(dataDir, stored, log, front);
-  const own = await ownMaster(dataDir, machine);
+  const own = await readOwnMaster(dataDir, machine);
   const { spec, master, settings } = own;
   const { name } = master;
   const { runMaster } = await import("../../master/process/index.js");
   const { storedIds } = await import("../member-data/index.js");
   const directory = masterDirectory(dataDir, name);
-  refuseOutsider(dataDir, own);
+  checkMembership(dataDir, own);
   if (!holdsMemberData(directory) && (await storedIds(directory)) === undefined) throw lostDataRefusal(dataDir, spec, name);
   await waitForClock({ dataDir, clock: createNodeClock(), log });
   for (const warning of await checkSettings(dataDir, machine)) log.warn(warning);
   prepareCertificates(dataDir, spec, [master]);
-  rememberSpec(dataDir, spec);
+  recordSpec(dataDir, spec);
   const socket = controlSocketPath(dataDir, name);
-  const controlled = (): void => {
+  const onControlSocketReady = (): void => {
     updateClusterFile(dataDir, (file) => file && withMaster(file, { ...refOf(process.pid), name, socket }));
-    if (machine.node !== undefined) void keepNode(dataDir, () => nodeArguments(dataDir, machine, spec), log);
+    if (machine.node !== undefined) void superviseNode(dataDir, () => nodeArguments(dataDir, machine, spec), log);
   };
-  const where = { dataDir: directory, clusterDir: dataDir, controlSocket: socket };
+  const paths = { dataDir: directory, clusterDir: dataDir, controlSocket: socket };
   const { member } = await runMaster(
     {
       cluster: spec,
       name,
-      ...where,
+      ...paths,
       initialState: "existing",
       dataDecides: true,
       service: "serve",
       checkNextStart: () => checkNextStart(dataDir, machine),
     },
     log,
-    controlled,
+    onControlSocketReady,
   );
   // This is loaded now, because an upgrade of the package deletes this release's files.
-  const { askMemberOf } = await import("../observe/remote/index.js");
+  const { createStatusFetcher } = await import("../observe/remote/index.js");
   new MembershipKeeper({
     member,
-    ask: (url) => askMemberOf(dataDir, clusterIn(dataDir))(url),
-    listed: (members) => rememberSpec(dataDir, specOf(settings, master, members)),
+    ask: (url) => createStatusFetcher(dataDir, clusterIn(dataDir))(url),
+    listed: (members) => recordSpec(dataDir, specOf(settings, master, members)),
   });
 }
 
-function refuseOutsider(dataDir: string, { master }: OwnMaster): void {
+function checkMembership(dataDir: string, { master }: OwnMaster): void {
   if (isRemovedMaster(dataDir, master.name))
     throw new OperationError("wrongMachineState", `${master.name} was removed from its cluster`, {
       fix: `trimast uninstall; or, to bring it back: ${advise("memberLost", "init")}`,

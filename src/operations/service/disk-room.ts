@@ -9,7 +9,7 @@ export function isDiskFull(dataDir: string): boolean {
 }
 
 /** Waits for as long as the disk is full, because giving up would also end the node that frees space. */
-export async function waitForRoom(dataDir: string, atLeastMs: number): Promise<void> {
+export async function waitForDiskSpace(dataDir: string, atLeastMs: number): Promise<void> {
   await sleep(atLeastMs);
   while (isDiskFull(dataDir)) await sleep(ROOM_LOOK_MS);
 }

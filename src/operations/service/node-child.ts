@@ -39,16 +39,16 @@ export function nodeArguments(dataDir: string, { role, name, address, node }: Ma
   ];
 }
 
-let keeping: Promise<never> | undefined;
+let supervisionLoop: Promise<never> | undefined;
 
 /** Keeps the node running for as long as this process does. The node ends when its channel to this process closes. */
-export function keepNode(dataDir: string, args: () => readonly string[], log: Log): Promise<never> {
+export function superviseNode(dataDir: string, args: () => readonly string[], log: Log): Promise<never> {
   // A master's start can fail on a full disk before or after it has started the node.
-  keeping ??= restartNode(dataDir, args, log);
-  return keeping;
+  supervisionLoop ??= runNodeWithRestarts(dataDir, args, log);
+  return supervisionLoop;
 }
 
-async function restartNode(dataDir: string, args: () => readonly string[], log: Log): Promise<never> {
+async function runNodeWithRestarts(dataDir: string, args: () => readonly string[], log: Log): Promise<never> {
   // The node of the service's last run may still be ending.
   while (serviceProcesses(dataDir).node !== undefined) await sleep(NODE_RESTART_MS_MIN / 10);
   // A master is restarted only through the store's port: the right to patch Nodes must not reach the quorum.

@@ -12,12 +12,13 @@ const UNIT_MODE = 0o644;
 /** This detects systemd as sd_booted(3) does. Only root can add a system unit. */
 export const hasSystemd = (): boolean => existsSync("/run/systemd/system") && process.getuid?.() === 0;
 
-const markOf = (dataDir: string): string => `# Written by trimast for ${JSON.stringify(resolve(dataDir))}; trimast uninstall removes it.`;
+const unitHeader = (dataDir: string): string =>
+  `# Written by trimast for ${JSON.stringify(resolve(dataDir))}; trimast uninstall removes it.`;
 
 /** Returns whether the unit runs this data directory. An `other` unit was written by hand or for another directory, and is never touched. */
 export function unitOf(dataDir: string): "absent" | "own" | "other" {
   if (!existsSync(UNIT_PATH)) return "absent";
-  return readFileSync(UNIT_PATH, "utf8").startsWith(`${markOf(dataDir)}\n`) ? "own" : "other";
+  return readFileSync(UNIT_PATH, "utf8").startsWith(`${unitHeader(dataDir)}\n`) ? "own" : "other";
 }
 
 export interface UnitFacts {
@@ -36,7 +37,7 @@ export function unitText({ dataDir, node, program, stayDownCode }: UnitFacts): s
   const directory = resolve(dataDir);
   const command = [node, ...ENGINE_FLAGS, program, "serve", ...(directory === MACHINE_DIRECTORY ? [] : ["--data-dir", directory])];
   const environment = Object.entries(MASTER_ENVIRONMENT).map(([name, value]) => `${name}=${value}`);
-  return `${markOf(dataDir)}
+  return `${unitHeader(dataDir)}
 # For changes of your own: systemctl edit trimast
 [Unit]
 Description=Trimast

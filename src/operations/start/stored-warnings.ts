@@ -1,5 +1,5 @@
 import { type ClusterFile, isSchedulerCopy, rangeText, requestLimitWarning } from "../../cluster/directory/index.js";
-import { schedulerNotes } from "./scheduler-config.js";
+import { readSchedulerWarnings } from "./scheduler-config.js";
 
 type Cluster = Pick<ClusterFile, "spec" | "addedNodes">;
 
@@ -11,8 +11,8 @@ export async function storedWarnings(cluster: Cluster): Promise<readonly string[
   const { store, schedulerConfig } = cluster.spec;
   const isCopy = schedulerConfig !== undefined && isSchedulerCopy(schedulerConfig);
   // A master that cannot read it fails with the same error; one that runs is not affected.
-  const ofScheduler = isCopy ? await schedulerNotes(schedulerConfig).catch((error: Error) => [error.message]) : [];
-  return [requestLimitWarning(store) ?? [], ...ofScheduler, ...(await stagesWarnings(cluster))].flat();
+  const schedulerWarnings = isCopy ? await readSchedulerWarnings(schedulerConfig).catch((error: Error) => [error.message]) : [];
+  return [requestLimitWarning(store) ?? [], ...schedulerWarnings, ...(await stagesWarnings(cluster))].flat();
 }
 
 async function stagesWarnings({ addedNodes = [] }: Cluster): Promise<readonly string[]> {

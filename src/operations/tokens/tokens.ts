@@ -13,7 +13,7 @@ import {
 } from "../../master/machine/index.js";
 import { createBootstrapToken, kubeconfigText, pinOf, withClient } from "../../node/process/index.js";
 import { OperationError, type Report } from "../base/index.js";
-import { adminOf, readAdmin } from "../observe/api/index.js";
+import { findAdminAccess, readAdminAccess } from "../observe/api/index.js";
 import { clusterIn } from "../observe/index.js";
 
 export interface Invitation {
@@ -33,8 +33,14 @@ export async function invite(dataDir: string, access: HttpsOptions, role: Invita
   const token = [bearer, pinOf(access.ca ?? ""), ...proof].join(":");
   const { host, hostname, port } = new URL(access.server);
   const address = Number(port) === PORTS.api && !hostname.startsWith("[") ? hostname : host;
-  const shown = address.startsWith("[") ? `'${address}'` : address;
-  return { address, token, role, expires: expiration, command: `trimast join ${shown} ${token}${role === "worker" ? " --worker" : ""}` };
+  const quotedAddress = address.startsWith("[") ? `'${address}'` : address;
+  return {
+    address,
+    token,
+    role,
+    expires: expiration,
+    command: `trimast join ${quotedAddress} ${token}${role === "worker" ? " --worker" : ""}`,
+  };
 }
 
 export interface TokenOptions {
@@ -49,8 +55,8 @@ export async function createToken(
   role: Invitation["role"],
 ): Promise<{ readonly invitation: Invitation; readonly server: string }> {
   const { spec } = clusterIn(dataDir);
-  if (role === "master") refuseMasters(dataDir, settingsOf(spec));
-  const access = await adminOf(dataDir);
+  if (role === "master") checkMastersCanJoin(dataDir, settingsOf(spec));
+  const access = await findAdminAccess(dataDir);
   // Other machines reach the masters of `up --listen` only at their shared address.
   const server = (isLoopback(hostOf(access.server)) ? spec.front : undefined) ?? access.server;
   return { invitation: await invite(dataDir, { ...access, server }, role, ttlMs), server };
@@ -66,7 +72,7 @@ export interface NodeToken {
 
 /** Creates a token for a kubelet. A kubelet uses a single address, so it gets the one in the administrator's kubeconfig. */
 export async function createNodeToken({ dataDir, ttlMs }: TokenOptions): Promise<NodeToken> {
-  const access = readAdmin(dataDir);
+  const access = readAdminAccess(dataDir);
   const { server, ca = "" } = access;
   const { token } = await invite(dataDir, access, "worker", ttlMs).catch((error: Error) => {
     throw new OperationError("apiUnreachable", `the API does not answer at ${server}: ${error.message}`, { fix: "trimast status" });
@@ -75,7 +81,7 @@ export async function createNodeToken({ dataDir, ttlMs }: TokenOptions): Promise
   return { server, token, kubeconfig: kubeconfigText(server, ca, bearer), seccompDefault: clusterIn(dataDir).spec.seccompDefault === true };
 }
 
-function refuseMasters(dataDir: string, settings: ReturnType<typeof settingsOf>): void {
+function checkMastersCanJoin(dataDir: string, settings: ReturnType<typeof settingsOf>): void {
   const hasKey = masterProof(dataDir, { bearer: "", expiration: "" }) !== undefined;
   const why = typeof settings === "string" ? settings : hasKey ? undefined : "this machine lacks pki/etcd-ca.key";
   if (why !== undefined)
@@ -95,7 +101,7 @@ export interface ListedToken {
 
 export async function listTokens(dataDir: string): Promise<readonly ListedToken[]> {
   const query = { fieldSelector: `type=${TOKEN_SECRETS.type}` };
-  const { items } = await withClient(await adminOf(dataDir), "trimast", (client) =>
+  const { items } = await withClient(await findAdminAccess(dataDir), "trimast", (client) =>
     client.json<{ readonly items: readonly TokenSecret[] }>({ method: "GET", path: SECRETS, query }),
   );
   return items.map((secret) => ({
@@ -119,7 +125,7 @@ export async function removeTokens(
   ids: readonly string[],
   report: Report<{ readonly kind: "removed"; readonly id: string }>,
 ): Promise<void> {
-  const access = await adminOf(dataDir);
+  const access = await findAdminAccess(dataDir);
   const unknown: string[] = [];
   for (const id of ids) {
     if (await deleteToken(access, id)) report({ kind: "removed", id });

@@ -52,7 +52,7 @@ export async function uninstallMachine(options: UninstallOptions, report: Report
   if (machine === undefined) return { kind: "noMachine", hadUnit: await removeUnit(dataDir) };
   const { name } = machine;
   const view = readClusterFile(dataDir) && (await observeEverywhere(dataDir));
-  if (view !== undefined) refuseLoss(view, machine);
+  if (view !== undefined) refuseQuorumLoss(view, machine);
   if (!(await options.confirm({ machine, data: keepData ? [] : listData(dataDir, machine) }))) return { kind: "declined" };
 
   // From here on the service does not start, and only a repeat of this operation is accepted.
@@ -73,7 +73,7 @@ async function removePods(dataDir: string): Promise<void> {
   if (existsSync(nodeRoot(dataDir))) await (await import("../../node/process/index.js")).clearNodes(nodeRoot(dataDir));
 }
 
-function refuseLoss({ members, quorum }: ClusterView, { name }: MachineFile): void {
+function refuseQuorumLoss({ members, quorum }: ClusterView, { name }: MachineFile): void {
   const own = members.find((m) => m.name === name)?.status;
   const hasOthers = members.some((m) => m.name !== name && m.status !== undefined);
   if (isHealthy(own) && own.role !== "learner" && hasOthers && hasQuorum(quorum) && quorum.canLose === 0)
@@ -83,8 +83,8 @@ function refuseLoss({ members, quorum }: ClusterView, { name }: MachineFile): vo
 }
 
 function isListedElsewhere(view: ClusterView | undefined, { name, role }: MachineFile): boolean {
-  const listed = view && clusterMembers(view.members);
-  return role === "worker" || (listed !== undefined && listed.length > 1 && listed.some((m) => m.name === name));
+  const memberList = view && clusterMembers(view.members);
+  return role === "worker" || (memberList !== undefined && memberList.length > 1 && memberList.some((m) => m.name === name));
 }
 
 function listData(dataDir: string, { name }: MachineFile): readonly StoredData[] {

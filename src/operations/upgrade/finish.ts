@@ -26,13 +26,14 @@ export interface UpgradeOptions {
 export async function raiseClusterVersion({ members, timeoutMs, confirm, report }: UpgradeOptions): Promise<Versions | "declined"> {
   const { member, versions } = await findMember(members, timeoutMs ?? REQUEST_TIMEOUT_MS);
   if (versions.clusterVersion >= versions.newestVersion) return versions;
-  if (versions.blockers.length > 0) throw refused(`not running this release, or not reachable: ${versions.blockers.join(", ")}`);
+  if (versions.blockers.length > 0)
+    throw upgradeBlockedError(`not running this release, or not reachable: ${versions.blockers.join(", ")}`);
   if (!(await confirm())) return "declined";
   const backups = await backUpAll(members, { required: member, timeoutMs: timeoutMs ?? BACKUP_TIMEOUT_MS }, report);
   for (const { name, path } of backups) report({ kind: "backupSaved", name, path });
   const raiseMs = timeoutMs ?? RAISE_TIMEOUT_MS;
   return callFinishUpgrade(member, { dryRun: false, timeoutMs: raiseMs }).catch((error: unknown) => {
-    if (error instanceof RemoteError && error.code === GRPC.failedPrecondition) throw refused(error.message);
+    if (error instanceof RemoteError && error.code === GRPC.failedPrecondition) throw upgradeBlockedError(error.message);
     throw explainStoreError(error, member.endpoints, raiseMs);
   });
 }
@@ -57,11 +58,11 @@ async function backUpAll(
 ): Promise<readonly { readonly name: string; readonly path: string }[]> {
   const backUp = async (member: RemoteOptions) => {
     const admin = new RemoteAdmin(member);
-    const within = (ms: number) => ({ deadlineMonotonicMs: performance.now() + ms });
+    const deadlineIn = (ms: number) => ({ deadlineMonotonicMs: performance.now() + ms });
     try {
       // A backup may take minutes; an endpoint that is silent must not.
-      await admin.status(within(Math.min(timeoutMs, REQUEST_TIMEOUT_MS)));
-      return [await admin.backUpForUpgrade(within(timeoutMs))];
+      await admin.status(deadlineIn(Math.min(timeoutMs, REQUEST_TIMEOUT_MS)));
+      return [await admin.backUpForUpgrade(deadlineIn(timeoutMs))];
     } catch (error) {
       if (member === required) throw explainStoreError(error, member.endpoints, timeoutMs);
       report({ kind: "warning", text: `no backup at ${member.endpoints.join()}: ${(error as Error).message}` });
@@ -88,13 +89,14 @@ async function findMember(
   } catch (failure) {
     const errors: readonly unknown[] = (failure as AggregateError).errors;
     const endpoints = members.flatMap((member) => member.endpoints);
-    const isEarlier = (error: unknown): boolean => error instanceof RemoteError && error.code === GRPC.unimplemented;
-    const earlier = endpoints.filter((_, at) => isEarlier(errors[at]));
+    const isUnimplemented = (error: unknown): boolean => error instanceof RemoteError && error.code === GRPC.unimplemented;
+    const outdatedEndpoints = endpoints.filter((_, at) => isUnimplemented(errors[at]));
     const refusal = errors.find((error) => error instanceof EtcdError && !isUnavailable(error));
-    if (refusal === undefined && earlier.length > 0) throw refused(`not running this release: ${earlier.join(", ")}`);
-    const isAway = (error: unknown): boolean => error instanceof RemoteError && error.code === GRPC.unavailable;
-    throw explainStoreError(refusal ?? errors.find((error) => !isAway(error)) ?? errors[0], endpoints, timeoutMs);
+    if (refusal === undefined && outdatedEndpoints.length > 0)
+      throw upgradeBlockedError(`not running this release: ${outdatedEndpoints.join(", ")}`);
+    const isUnreachable = (error: unknown): boolean => error instanceof RemoteError && error.code === GRPC.unavailable;
+    throw explainStoreError(refusal ?? errors.find((error) => !isUnreachable(error)) ?? errors[0], endpoints, timeoutMs);
   }
 }
 
-const refused = (why: string): OperationError => new OperationError("upgradeBlocked", why);
+const upgradeBlockedError = (why: string): OperationError => new OperationError("upgradeBlocked", why);

@@ -27,7 +27,7 @@ export function inspectClusterFile(dataDir: string): { readonly file?: ClusterFi
     const file = readClusterFile(dataDir);
     if (file === undefined) return {};
     // A damaged or missing file has been rebuilt in memory from the arguments of the last start, so its text is compared.
-    if (isTextOf(file, text, dataDir)) return { file, finding: sound("configuration", `${path} is intact`) };
+    if (matchesStoredText(file, text, dataDir)) return { file, finding: sound("configuration", `${path} is intact`) };
     return {
       file,
       finding: unsound(
@@ -43,12 +43,12 @@ export function inspectClusterFile(dataDir: string): { readonly file?: ClusterFi
   }
 }
 
-function isTextOf(file: ClusterFile, text: string | undefined, dataDir: string): boolean {
-  const stored = parsed(() => withOwnProcesses(JSON.parse(text ?? "") as ClusterFile, dataDir));
+function matchesStoredText(file: ClusterFile, text: string | undefined, dataDir: string): boolean {
+  const stored = tryParse(() => withOwnProcesses(JSON.parse(text ?? "") as ClusterFile, dataDir));
   return JSON.stringify(stored) === JSON.stringify(file);
 }
 
-function parsed<T>(parse: () => T): T | undefined {
+function tryParse<T>(parse: () => T): T | undefined {
   try {
     return parse();
   } catch {
@@ -70,7 +70,7 @@ export function inspectKeys(dataDir: string): readonly Finding[] {
   try {
     const names = readdirSync(directory).filter((name) => /\.(key|crt)$/.test(name));
     const faults = names.flatMap((name) => {
-      const fault = faultOf(join(directory, name));
+      const fault = findPemProblem(join(directory, name));
       return fault === undefined ? [] : [unsound("keys", `${join(directory, name)} ${fault}`, fixFor(name))];
     });
     return faults.length > 0 ? faults : [sound("keys", `the ${names.length} keys and certificates in ${directory} are intact`)];
@@ -79,17 +79,17 @@ export function inspectKeys(dataDir: string): readonly Finding[] {
   }
 }
 
-function faultOf(path: string): string | undefined {
+function findPemProblem(path: string): string | undefined {
   const pem = readFileSync(path, "utf8");
   if (path.endsWith(".crt")) {
-    const certificate = parsed(() => new X509Certificate(pem));
+    const certificate = tryParse(() => new X509Certificate(pem));
     if (certificate === undefined) return "is damaged";
     return Date.parse(certificate.validTo) < Date.now() ? `expired on ${certificate.validTo}` : undefined;
   }
-  const key = parsed(() => createPrivateKey(pem));
+  const key = tryParse(() => createPrivateKey(pem));
   if (key === undefined) return "is damaged";
   const certificateFile = path.replace(/key$/, "crt");
   const certificatePem = existsSync(certificateFile) ? readFileSync(certificateFile, "utf8") : "";
-  const fits = parsed(() => new X509Certificate(certificatePem))?.checkPrivateKey(key) ?? true;
+  const fits = tryParse(() => new X509Certificate(certificatePem))?.checkPrivateKey(key) ?? true;
   return fits ? undefined : `does not belong to ${certificateFile}`;
 }

@@ -34,13 +34,13 @@ export function comparePairs(replicas: readonly Replica[]): Promise<readonly Pai
 function withCache(replica: Replica): Replica {
   const hashes = new Map<number, Promise<HashKvResult>>();
   const hashAt = (revision: number): Promise<HashKvResult> => {
-    const hash = hashes.get(revision) ?? replica.hashAt(revision).catch((error) => Promise.reject(noHash(replica, revision, error)));
+    const hash = hashes.get(revision) ?? replica.hashAt(revision).catch((error) => Promise.reject(hashError(replica, revision, error)));
     hashes.set(revision, hash);
     return hash;
   };
   return { ...replica, hashAt };
 }
-const noHash = ({ name }: Replica, revision: number, cause: unknown): Error =>
+const hashError = ({ name }: Replica, revision: number, cause: unknown): Error =>
   new Error(`${name} gives no hash of revision ${revision}: ${messageOf(cause)}`, { cause });
 
 /** A member that skipped the newest writes has the others' hash at every revision that it knows. */
@@ -64,10 +64,10 @@ async function comparePair(a: Replica, b: Replica): Promise<Outcome> {
   }
 }
 
-const has = ({ a, b }: Pair, name: string): boolean => a.name === name || b.name === name;
+const includesMember = ({ a, b }: Pair, name: string): boolean => a.name === name || b.name === name;
 const othersWith = (pairs: readonly Pair[], name: string, kind: Outcome["kind"]): readonly string[] =>
   pairs
-    .filter((pair) => has(pair, name) && pair.outcome.kind === kind)
+    .filter((pair) => includesMember(pair, name) && pair.outcome.kind === kind)
     .map(({ a, b }) => (a.name === name ? b.name : a.name))
     .sort();
 
@@ -88,28 +88,28 @@ const COMPARE_FIX = "verify again while all members run";
 /** `voters` counts all voters of the cluster, including those that were not compared. */
 export function judge(replicas: readonly Replica[], pairs: readonly Pair[], voters: number): readonly Check[] {
   const outvoted = new Set(replicas.map(({ name }) => name).filter((name) => majorityAgainst(pairs, name, voters) !== undefined));
-  const amongRest = pairs.filter(({ a, b }) => !outvoted.has(a.name) && !outvoted.has(b.name));
-  const undecided = whys(amongRest, "different");
+  const remainingPairs = pairs.filter(({ a, b }) => !outvoted.has(a.name) && !outvoted.has(b.name));
+  const undecided = reasonsFor(remainingPairs, "different");
   if (undecided.length > 0)
     return about(CLUSTER, unsound("data", `the members' data differ, and no majority agrees: ${undecided.join("; ")}`, NO_MAJORITY_FIX));
   return replicas.flatMap((replica) => {
     const majority = majorityAgainst(pairs, replica.name, voters);
-    if (majority === undefined) return about(replica.name, agreement(replica.name, amongRest));
-    const [why] = whys(
-      pairs.filter((pair) => has(pair, replica.name)),
+    if (majority === undefined) return about(replica.name, agreementFinding(replica.name, remainingPairs));
+    const [why] = reasonsFor(
+      pairs.filter((pair) => includesMember(pair, replica.name)),
       "different",
     );
     return about(replica.name, unsound("data", `differs from the majority (${majority.join(", ")}): ${why}`, rebuildFix(replica)));
   });
 }
 
-const whys = (pairs: readonly Pair[], kind: "different" | "unknown"): readonly string[] =>
+const reasonsFor = (pairs: readonly Pair[], kind: "different" | "unknown"): readonly string[] =>
   pairs.flatMap(({ outcome }) => (outcome.kind === kind ? [outcome.why] : []));
 
-function agreement(name: string, pairs: readonly Pair[]): Finding {
-  const own = pairs.filter((pair) => has(pair, name));
+function agreementFinding(name: string, pairs: readonly Pair[]): Finding {
+  const own = pairs.filter((pair) => includesMember(pair, name));
   const revisions = own.flatMap(({ outcome }) => (outcome.kind === "same" ? [outcome.revision] : []));
-  const [why = "no other member's data is at hand"] = whys(own, "unknown");
+  const [why = "no other member's data is at hand"] = reasonsFor(own, "unknown");
   if (revisions.length === 0) return unknown("data", `not compared: ${why}`, COMPARE_FIX);
   const upTo = Math.max(...revisions);
   const newest = own.filter(({ outcome }) => outcome.kind === "same" && outcome.revision === upTo);
@@ -117,11 +117,11 @@ function agreement(name: string, pairs: readonly Pair[]): Finding {
 }
 
 /** A single member has no peer to compare with, but hashing it still reads every record. */
-export async function readAlone(replica: Replica): Promise<readonly Check[]> {
+export async function checkSingleReplica(replica: Replica): Promise<readonly Check[]> {
   try {
     await replica.hashAt(0);
     return about(replica.name, sound("data", "all records are readable; there is no other member to compare with"));
   } catch (error) {
-    return about(replica.name, unknown("data", messageOf(noHash(replica, replica.upTo, error)), "remove the cause, and verify again"));
+    return about(replica.name, unknown("data", messageOf(hashError(replica, replica.upTo, error)), "remove the cause, and verify again"));
   }
 }

@@ -3,17 +3,17 @@ import { type Finding, sound, unknown, unsound } from "./checks.js";
 
 /** This file turns a survey of a directory into findings, and says what a start would do about each. */
 
-export type Advised = Parameters<typeof adviceFor>[1];
+export type AdviceTarget = Parameters<typeof adviceFor>[1];
 type Resume = Extract<OpenPlan, { kind: "resume" }>;
 
-export interface Described {
-  readonly member: Advised;
+export interface DescribeOptions {
+  readonly member: AdviceTarget;
   /** The configuration of the next start is known. For `trimast etcd` it is in flags that no file keeps. */
   readonly isConfigured: boolean;
   readonly hasLogDisk?: boolean;
 }
 
-export function describeSurvey(survey: Survey, { member, isConfigured, hasLogDisk }: Described): readonly Finding[] {
+export function describeSurvey(survey: Survey, { member, isConfigured, hasLogDisk }: DescribeOptions): readonly Finding[] {
   const { findings } = survey;
   const plan = planOpen(isConfigured ? findings : withFlags(findings, { hasConfiguredPeers: true }));
   if (plan.kind === "bootstrap") return [noData(member)];
@@ -35,7 +35,7 @@ const withFlags = (findings: Findings, flags: Pick<Findings, "hasConfiguredPeers
   founders: findings.founders === "unknown" ? "configured" : findings.founders,
 });
 
-export const noData = (member: Advised): Finding =>
+export const noData = (member: AdviceTarget): Finding =>
   unsound("directory", "holds no data", `if ${member.name} has never run, start it. Otherwise: ${adviceFor("oldCopy", member)}`);
 
 function recordFinding({ copies }: Survey): Finding {
@@ -50,13 +50,14 @@ function logFinding({ log }: Findings, plan: OpenPlan): Finding {
   if (log.kind === "damaged") return unsound("log", log.why);
   if (plan.kind === "refuse" && (plan.refusal === "onlyLogLost" || plan.refusal === "votesUnknown") && !plan.why.includes("promise record"))
     return unsound("log", plan.why);
-  if (plan.kind === "resume" && plan.floor?.isProven) return unsound("log", `acknowledged entries are missing: ${lossOf(plan)}`);
+  if (plan.kind === "resume" && plan.floor?.isProven) return unsound("log", `acknowledged entries are missing: ${describeLogLoss(plan)}`);
   if (plan.kind === "resume" && plan.floor !== undefined)
-    return unknown("log", `entries may be missing, as after a power cut: ${lossOf(plan)}`, "start the member, and verify again");
+    return unknown("log", `entries may be missing, as after a power cut: ${describeLogLoss(plan)}`, "start the member, and verify again");
   const last = log.runs.at(-1)?.entries.at(-1) ?? log.start;
   return sound("log", `all checksums match, up to index ${last?.index ?? 0}`);
 }
-const lossOf = ({ logDamage }: Resume): string => logDamage ?? "an earlier start found that, and the member has not caught up since";
+const describeLogLoss = ({ logDamage }: Resume): string =>
+  logDamage ?? "an earlier start found that, and the member has not caught up since";
 
 function stateFinding({ findings: { state: found }, state }: Survey, plan: OpenPlan): Finding {
   if (found.kind === "damaged") return unsound("state", found.why);
@@ -67,7 +68,7 @@ function stateFinding({ findings: { state: found }, state }: Survey, plan: OpenP
   return sound("state", `all checksums match: ${mvcc.keyCount()} keys, revision ${mvcc.revision()}, index ${appliedIndex}`);
 }
 
-function startFinding(plan: OpenPlan, member: Advised, parts: readonly Finding[]): Finding {
+function startFinding(plan: OpenPlan, member: AdviceTarget, parts: readonly Finding[]): Finding {
   if (plan.kind === "bootstrap") return noData(member);
   if (plan.kind === "refuse") return unsound("start", `the next start refuses: ${plan.why}`, adviceFor(plan.refusal, member));
   const isRecordRewritten = parts.some(({ part, verdict }) => part === "record" && verdict !== "sound");

@@ -22,7 +22,7 @@ import { beginLoad, MVCC_FROM, MVCC_TO } from "../../store/mvcc/index.js";
 import { openWal, WalCorrupt, WalTooNew } from "../../store/wal/index.js";
 import { type Finding, unknown, unreadable, unsound } from "./checks.js";
 import type { Replica } from "./compare.js";
-import { type Advised, alarmFinding, describeSurvey, noData } from "./findings.js";
+import { type AdviceTarget, alarmFinding, describeSurvey, noData } from "./findings.js";
 import { type BackendCopies, readOnlyDisk, writeStamp } from "./read-only.js";
 
 export interface MemberDirectory {
@@ -49,10 +49,10 @@ const WAL_DIRECTORY = "wal";
 type LoadedState = NonNullable<Survey["state"]>;
 
 /** Reads a directory as a start does, and writes nothing there. The replica can be hashed until `copies` is closed. */
-export async function inspectStopped(at: MemberDirectory, copies: BackendCopies): Promise<StoppedMember> {
-  const { name, directory } = at;
+export async function inspectStopped(memberDir: MemberDirectory, copies: BackendCopies): Promise<StoppedMember> {
+  const { name, directory } = memberDir;
   const before = await writeStamp(directory);
-  const inspected = await inspect(at, copies).catch((error: unknown) => ({ name, findings: [failureFinding(error)] }));
+  const inspected = await inspect(memberDir, copies).catch((error: unknown) => ({ name, findings: [failureFinding(error)] }));
   if ((await writeStamp(directory)) === before) return inspected;
   const fix = "stop the member that uses it, or ask it: trimast verify --endpoints URL";
   return { name, findings: [unknown("directory", `${directory} changed while it was read`, fix)] };
@@ -66,33 +66,33 @@ function failureFinding(error: unknown): Finding {
   return unreadable("directory", error);
 }
 
-async function inspect(at: MemberDirectory, copies: BackendCopies): Promise<StoppedMember> {
-  const { name, directory, configured } = at;
+async function inspect(memberDir: MemberDirectory, copies: BackendCopies): Promise<StoppedMember> {
+  const { name, directory, configured } = memberDir;
   refuseUnfinishedRestore(directory);
   if (configured !== undefined) refuseLostData(dirname(directory), configured.cluster, [name]);
   // Opening a disk would create the directory.
   if (statSync(directory, { throwIfNoEntry: false }) === undefined)
-    return { name, findings: [noData(advised(at, configuredIds(at)?.id ?? memberId(0n)))] };
+    return { name, findings: [noData(toAdviceTarget(memberDir, configuredIds(memberDir)?.id ?? memberId(0n)))] };
   const disk = readOnlyDisk(await createNodeDisk(directory));
-  const ids = await idsOf(at, disk);
+  const ids = await idsOf(memberDir, disk);
   if (ids === undefined) return { name, findings: [unsound("directory", NO_OWNER, NO_OWNER_FIX)] };
-  const survey = await surveyOf(at, { disk, ids, copies });
+  const survey = await surveyOf(memberDir, { disk, ids, copies });
   await survey.wal?.close();
   const { state } = survey;
-  const member = advised(at, ids.id, state?.members.get(ids.id));
+  const member = toAdviceTarget(memberDir, ids.id, state?.members.get(ids.id));
   const findings = [
     ...describeSurvey(survey, { member, isConfigured: configured !== undefined, hasLogDisk: hasLogDisk(directory) }),
     ...(await setAsideFindings(disk)),
     ...(state === undefined ? [] : alarmFindings(state)),
   ];
-  const loaded = state && { replica: replicaOf({ ...at, name: member.name }, state), members: state.members.list() };
+  const loaded = state && { replica: replicaOf({ ...memberDir, name: member.name }, state), members: state.members.list() };
   return { name: member.name, findings, ids, ...(loaded === undefined ? {} : { loaded }) };
 }
 
 const NO_OWNER = "neither a promise record nor a log says which member this is";
 const NO_OWNER_FIX = "with other members: remove this one, move its directory away and add it again. Without: restore a snapshot";
 
-function advised({ name, directory, configured }: MemberDirectory, id: MemberId, stored?: Member): Advised {
+function toAdviceTarget({ name, directory, configured }: MemberDirectory, id: MemberId, stored?: Member): AdviceTarget {
   const advertisePeerUrls = configured?.master.advertisePeerUrls ?? stored?.peerUrls ?? ["PEER-URL"];
   if (configured === undefined) return { id, name: stored?.name || name, advertisePeerUrls };
   const dataDir = dirname(directory);
@@ -116,10 +116,11 @@ function configuredIds({ configured }: MemberDirectory): Ids | undefined {
 }
 
 /** Returns the IDs with which a start would open the directory. Founders on one machine must match their configuration. */
-async function idsOf(at: MemberDirectory, disk: Disk): Promise<Ids | undefined> {
+async function idsOf(memberDir: MemberDirectory, disk: Disk): Promise<Ids | undefined> {
   const hasOwnIds = (await disk.readFile(IDENTITY_FILE)) !== undefined;
-  const identityFromData = at.configured === undefined || isSpread(at.configured.cluster, at.configured.master) || hasOwnIds;
-  const expected = hasOwnIds ? undefined : configuredIds(at);
+  const identityFromData =
+    memberDir.configured === undefined || isSpread(memberDir.configured.cluster, memberDir.configured.master) || hasOwnIds;
+  const expected = hasOwnIds ? undefined : configuredIds(memberDir);
   if (!identityFromData) return expected;
   const owner = await readMemberIdentity(disk, WAL_DIRECTORY).catch((error: unknown) => {
     if (error instanceof WalCorrupt) return undefined;
@@ -128,20 +129,23 @@ async function idsOf(at: MemberDirectory, disk: Disk): Promise<Ids | undefined> 
   return owner === undefined ? expected : { id: memberId(owner.memberId), clusterId: clusterId(owner.clusterId) };
 }
 
-function surveyOf(at: MemberDirectory, from: { readonly disk: Disk; readonly ids: Ids; readonly copies: BackendCopies }): Promise<Survey> {
+function surveyOf(
+  memberDir: MemberDirectory,
+  from: { readonly disk: Disk; readonly ids: Ids; readonly copies: BackendCopies },
+): Promise<Survey> {
   const { disk, ids, copies } = from;
-  const own = configuredIds(at);
-  const founders = at.configured === undefined ? [] : foundersOf(at.configured.cluster);
+  const own = configuredIds(memberDir);
+  const founders = memberDir.configured === undefined ? [] : foundersOf(memberDir.configured.cluster);
   const isFounder = own?.id === ids.id && own.clusterId === ids.clusterId;
   const seeds = founders.filter((m) => m.id !== own?.id);
-  const store = at.configured?.cluster.store ?? DEFAULT_STORE;
+  const store = memberDir.configured?.cluster.store ?? DEFAULT_STORE;
   return surveyMember(
     {
       host: { disk, log: SILENT },
       config: { ...store, ...ids, initialMembers: isFounder ? founders : [], seeds, forceNewCluster: false },
       walDirectory: WAL_DIRECTORY,
       openWal,
-      openBackend: () => copies.open(join(at.directory, "backend")),
+      openBackend: () => copies.open(join(memberDir.directory, "backend")),
       discardBackend: () => disk.remove("backend"),
       beginLoad,
       mvccRange: { from: MVCC_FROM, to: MVCC_TO },

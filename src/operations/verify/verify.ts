@@ -7,12 +7,12 @@ import { isDirectoryLocked } from "../../lib/host/node/index.js";
 import type { Member } from "../../store/etcd/api/index.js";
 import { about, type Check, CLUSTER, sound, unknown, unreadable, unsound, type Verdict, verdictOf } from "./checks.js";
 import { inspectClusterFile, inspectKeys } from "./cluster-files.js";
-import { comparePairs, judge, type Replica, readAlone } from "./compare.js";
+import { checkSingleReplica, comparePairs, judge, type Replica } from "./compare.js";
 import { BackendCopies } from "./read-only.js";
-import { inspectRunning, type Reach, type RunningCluster, replicasOf } from "./running.js";
+import { type ConnectOptions, inspectRunning, type RunningCluster, replicasOf } from "./running.js";
 import { inspectStopped, looksLikeMember, type MemberDirectory, type StoppedMember } from "./stopped.js";
 
-export interface VerifyOptions extends Reach {
+export interface VerifyOptions extends ConnectOptions {
   /** A cluster's directory or one member's. */
   readonly dataDir: string | undefined;
   /** These replace the addresses in the cluster's file. */
@@ -36,7 +36,7 @@ interface Endpoint {
   readonly name: string;
   readonly url: string;
 }
-const NOTHING: Layout = { checks: [], directories: [], elsewhere: [], isOneMember: false };
+const EMPTY_LAYOUT: Layout = { checks: [], directories: [], elsewhere: [], isOneMember: false };
 
 /** A comparison is tried this often, because a compaction can invalidate it, and etcd's status may show a revision older than its index. */
 const COMPARISONS_MAX = 3;
@@ -46,7 +46,7 @@ const COMPARISONS_MAX = 3;
  * Trimast was found.
  */
 export async function verifyStore(options: VerifyOptions): Promise<VerifyReport> {
-  const layout = options.dataDir === undefined ? NOTHING : layoutOf(options.dataDir);
+  const layout = options.dataDir === undefined ? EMPTY_LAYOUT : layoutOf(options.dataDir);
   const copies = new BackendCopies();
   try {
     const { stopped, inUse } = await inspectDirectories(layout.directories, copies);
@@ -56,7 +56,7 @@ export async function verifyStore(options: VerifyOptions): Promise<VerifyReport>
     const checks = [
       ...layout.checks,
       ...stopped.flatMap(({ name, findings }) => about(name, ...findings)),
-      ...(options.endpoints === undefined ? inUse.filter((at) => endpointOf(at).length === 0).flatMap(unasked) : []),
+      ...(options.endpoints === undefined ? inUse.filter((memberDir) => endpointOf(memberDir).length === 0).flatMap(inUseChecks) : []),
       ...running.checks,
       ...(await compareMembers({ layout, stopped, running }, options)),
     ];
@@ -71,20 +71,20 @@ function layoutOf(dataDir: string): Layout {
     const { file, finding } = inspectClusterFile(dataDir);
     const checks = finding === undefined ? [] : about(CLUSTER, finding, ...inspectKeys(dataDir));
     if (file !== undefined) return clusterLayout(dataDir, file.spec, checks);
-    if (!existsSync(dataDir)) return { ...NOTHING, checks };
+    if (!existsSync(dataDir)) return { ...EMPTY_LAYOUT, checks };
     const below = readdirSync(dataDir).map((name) => ({ name, directory: masterDirectory(dataDir, name) }));
     const directories = below.filter(({ directory }) => looksLikeMember(directory));
     const isOneMember = looksLikeMember(dataDir) || (directories.length === 0 && readMark(dataDir) !== "absent");
-    if (isOneMember) return { ...NOTHING, isOneMember, directories: [{ name: basename(resolve(dataDir)), directory: dataDir }] };
-    if (finding !== undefined || directories.length === 0) return { ...NOTHING, checks, directories };
+    if (isOneMember) return { ...EMPTY_LAYOUT, isOneMember, directories: [{ name: basename(resolve(dataDir)), directory: dataDir }] };
+    if (finding !== undefined || directories.length === 0) return { ...EMPTY_LAYOUT, checks, directories };
     const missing = unsound(
       "configuration",
       `${dataDir} has no cluster.json`,
       advise("clusterFileLost", clusterKindOf(dataDir, "unknown")),
     );
-    return { ...NOTHING, checks: about(CLUSTER, missing), directories };
+    return { ...EMPTY_LAYOUT, checks: about(CLUSTER, missing), directories };
   } catch (error) {
-    return { ...NOTHING, checks: about(CLUSTER, unreadable("directory", error)) };
+    return { ...EMPTY_LAYOUT, checks: about(CLUSTER, unreadable("directory", error)) };
   }
 }
 
@@ -96,7 +96,7 @@ function clusterLayout(dataDir: string, cluster: ClusterSpec, checks: readonly C
   const remote = all.filter(({ configured }) => isElsewhere(dataDir, configured.master));
   return {
     checks: [...checks, ...removed.flatMap(({ name }) => about(name, sound("directory", "not read: it was removed from the cluster")))],
-    directories: all.filter((at) => !remote.includes(at)),
+    directories: all.filter((memberDir) => !remote.includes(memberDir)),
     elsewhere: remote.flatMap(endpointOf),
     isOneMember: false,
   };
@@ -105,7 +105,7 @@ function clusterLayout(dataDir: string, cluster: ClusterSpec, checks: readonly C
 const endpointOf = ({ name, configured }: MemberDirectory): readonly Endpoint[] =>
   configured?.master.advertiseClientUrls.slice(0, 1).map((url) => ({ name, url })) ?? [];
 
-const unasked = ({ name, directory }: MemberDirectory): readonly Check[] =>
+const inUseChecks = ({ name, directory }: MemberDirectory): readonly Check[] =>
   about(
     name,
     unknown("directory", `${directory} is in use, so it was not read`, "ask the member: trimast verify --endpoints URL; or stop it first"),
@@ -115,12 +115,12 @@ const unasked = ({ name, directory }: MemberDirectory): readonly Check[] =>
 async function inspectDirectories(directories: readonly MemberDirectory[], copies: BackendCopies) {
   const stopped: StoppedMember[] = [];
   const inUse: MemberDirectory[] = [];
-  for (const at of directories) {
+  for (const memberDir of directories) {
     try {
-      if (await isDirectoryLocked(at.directory)) inUse.push(at);
-      else stopped.push(await inspectStopped(at, copies));
+      if (await isDirectoryLocked(memberDir.directory)) inUse.push(memberDir);
+      else stopped.push(await inspectStopped(memberDir, copies));
     } catch (error) {
-      stopped.push({ name: at.name, findings: [unreadable("directory", error)] });
+      stopped.push({ name: memberDir.name, findings: [unreadable("directory", error)] });
     }
   }
   return { stopped, inUse };
@@ -132,7 +132,7 @@ interface Inspected {
   readonly running: RunningCluster;
 }
 
-async function compareMembers({ layout, stopped, running }: Inspected, reach: Reach): Promise<readonly Check[]> {
+async function compareMembers({ layout, stopped, running }: Inspected, connectOptions: ConnectOptions): Promise<readonly Check[]> {
   const loaded = stopped.flatMap((member) => member.loaded ?? []).sort((a, b) => b.replica.appliedIndex - a.replica.appliedIndex);
   const clusterIds = new Set(
     [running.clusterId, ...stopped.map((member) => member.loaded && member.ids?.clusterId)].flatMap((id) => id ?? []),
@@ -143,13 +143,16 @@ async function compareMembers({ layout, stopped, running }: Inspected, reach: Re
   }
   const members = running.members ?? loaded[0]?.members ?? [];
   const voters = members.filter((member) => !member.isLearner).length;
-  const directoryOf = (name: string): string | undefined => layout.directories.find((at) => at.name === name)?.directory;
+  const directoryOf = (name: string): string | undefined => layout.directories.find((memberDir) => memberDir.name === name)?.directory;
   for (let attempt = 1; ; attempt++) {
-    const live = (await replicasOf(running.comparable, reach)).map((replica) => ({ ...replica, directory: directoryOf(replica.name) }));
+    const live = (await replicasOf(running.comparable, connectOptions)).map((replica) => ({
+      ...replica,
+      directory: directoryOf(replica.name),
+    }));
     const replicas: readonly Replica[] = [...live, ...loaded.map(({ replica }) => replica)];
     const [only] = replicas;
     if (only === undefined) return [];
-    if (replicas.length === 1 && members.length === 1) return readAlone(only);
+    if (replicas.length === 1 && members.length === 1) return checkSingleReplica(only);
     if (layout.isOneMember && live.length === 0) return [];
     const pairs = await comparePairs(replicas);
     const isSettled = live.length === 0 || pairs.every(({ outcome }) => outcome.kind === "same");

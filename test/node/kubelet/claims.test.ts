@@ -12,9 +12,9 @@ import { claimsFolder, nodesFolder, volumesIn } from "../../../src/node/kubelet/
 import {
   hollowPlaces,
   nodePlaces,
-  type Places,
   type Provisioner,
   startProvisioner,
+  type VolumeBackend,
   volumeFolder,
 } from "../../../src/node/kubelet/index.js";
 import { openSecureApi, type SecureApi } from "../../kit/secure-api.js";
@@ -26,7 +26,7 @@ let api: SecureApi;
 let client: RestClient;
 let provisioner: Provisioner;
 let hollow: Provisioner;
-const provision = (places: Places, isHollow: boolean): Promise<Provisioner> =>
+const provision = (places: VolumeBackend, isHollow: boolean): Promise<Provisioner> =>
   startProvisioner({ client, clock: createNodeClock(), random: seededRandom(1), log: SILENT, places, hollow: isHollow });
 beforeAll(async () => {
   api = await openSecureApi();

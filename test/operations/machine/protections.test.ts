@@ -6,7 +6,7 @@ import { MACHINE_FORMAT, type MachineFile, type MasterSettings } from "../../../
 import { type ClusterSpec, DEFAULT_STORE, LOOPS } from "../../../src/cluster/settings/index.js";
 import { MACHINE_LIMITS, masterAt, settingsPath } from "../../../src/master/machine/index.js";
 import { guardJoinedSettings } from "../../../src/operations/join/protections.js";
-import { checkNextStart, rememberSpec } from "../../../src/operations/machine/index.js";
+import { checkNextStart, recordSpec } from "../../../src/operations/machine/index.js";
 import { guardBackupSettings } from "../../../src/operations/recover/prepare.js";
 
 const settings: MasterSettings = {
@@ -62,7 +62,7 @@ test("the check before a restart reads files that are in use already", async () 
     settings,
   };
   writeSettings({ auditPolicy });
-  rememberSpec(dataDir, specWith({ auditPolicy }));
+  recordSpec(dataDir, specWith({ auditPolicy }));
   await expect(checkNextStart(dataDir, machine)).rejects.toThrow("which this machine lacks");
   writeFileSync(auditPolicy, "kind: Other\n");
   await expect(checkNextStart(dataDir, machine)).rejects.toMatchObject({ reason: "startFailed" });

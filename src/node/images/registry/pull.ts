@@ -18,7 +18,7 @@ import {
 import type { NamedManifest } from "../image-store.js";
 import { resolveManifest } from "../platform-manifest.js";
 import { RegistryError } from "./errors.js";
-import { credentialsOf, type Mirror, openRepository, type PullOptions, type Repository, registryItself } from "./repository.js";
+import { credentialsOf, type Mirror, openRepository, originRegistry, type PullOptions, type Repository } from "./repository.js";
 
 type PullContext = PullOptions & { readonly platform: Platform };
 
@@ -32,7 +32,7 @@ const STUCK_MAX = 2;
 export async function pullImage(blobs: BlobStore, reference: Reference, context: PullContext): Promise<NamedManifest> {
   const mirrors = context.mirrors?.(reference.registry) ?? [];
   let failure: unknown;
-  for (const place of mirrors.some(({ isRegistry }) => isRegistry) ? mirrors : [...mirrors, registryItself(reference)]) {
+  for (const place of mirrors.some(({ isRegistry }) => isRegistry) ? mirrors : [...mirrors, originRegistry(reference)]) {
     try {
       return await pullFrom(place, { blobs, reference, context });
     } catch (error) {

@@ -3,12 +3,12 @@ import type { ClientTls } from "../../../lib/http/index.js";
 import type { BlobStore } from "../blob-store.js";
 import { type Descriptor, type Digest, decodeManifest, ImageFormatError, isDigest, manifestType, type Reference } from "../format/index.js";
 import { RegistryError } from "./errors.js";
-import { credentialsOf, openRepository, type PullOptions, type Repository, registryItself } from "./repository.js";
+import { credentialsOf, openRepository, originRegistry, type PullOptions, type Repository } from "./repository.js";
 import { isDowngrade, locationOf, type RegistryRequest } from "./requests.js";
 
 /** Sends an image for one platform: first the blobs that the registry lacks, then the manifest, which makes it visible. */
 export async function pushImage(blobs: BlobStore, digest: Digest, to: Reference, options: PullOptions): Promise<void> {
-  const place = options.mirrors?.(to.registry).find(({ isRegistry }) => isRegistry) ?? registryItself(to);
+  const place = options.mirrors?.(to.registry).find(({ isRegistry }) => isRegistry) ?? originRegistry(to);
   // A certificate would win over the credentials, and a node's must not push.
   const ownTls = place.tls ?? options.tls;
   const tls = options.credentials !== undefined && ownTls !== undefined ? { tls: withoutCertificate(ownTls) } : {};

@@ -12,12 +12,12 @@ export interface PullOptions extends RegistryClientOptions {
   readonly mirrors?: (registry: string) => readonly Mirror[];
 }
 export interface Mirror {
-  /** Without a path. */
+  /** The mirror's base URL, without a path. */
   readonly url: string;
   readonly tls?: ClientTls;
-  /** A token that it takes. Asked before every pull, so that a rotated one is used. */
+  /** Returns the mirror's bearer token. It is called before every pull, so that a rotated token is used. */
   readonly token?: () => string | undefined;
-  /** It is the registry itself, under another address or with its own certificate: no other is asked. */
+  /** Set if this is the registry itself, under another address or with its own certificate. No other endpoint is tried then. */
   readonly isRegistry?: boolean;
 }
 export interface Repository {
@@ -26,7 +26,7 @@ export interface Repository {
   readonly url: URL;
 }
 
-export const registryItself = ({ registry }: Reference): Mirror => ({ url: registryUrl(registry), isRegistry: true });
+export const originRegistry = ({ registry }: Reference): Mirror => ({ url: registryUrl(registry), isRegistry: true });
 
 export function credentialsOf({ token }: Mirror): RegistryCredentials | undefined {
   const registryToken = token?.();
@@ -34,11 +34,11 @@ export function credentialsOf({ token }: Mirror): RegistryCredentials | undefine
 }
 
 /** Pulls and pushes reach a registry in the same way: through the machine's proxy, and trusting its CAs. */
-export function openRepository(place: Mirror, access: Omit<RepositoryAccess, "url">, options: RegistryClientOptions): Repository {
-  const { tls = options.tls ?? { secureContext: machineTrust() }, isRegistry = false } = place;
-  // Mirrors are the cluster's own, which no proxy leads to.
+export function openRepository(endpoint: Mirror, access: Omit<RepositoryAccess, "url">, options: RegistryClientOptions): Repository {
+  const { tls = options.tls ?? { secureContext: machineTrust() }, isRegistry = false } = endpoint;
+  // Mirrors run inside the cluster, so they are dialed without a proxy.
   const dial = options.dial ?? (isRegistry ? dialByVariables() : undefined);
   const attempts = isRegistry ? {} : { attemptsMax: MIRROR_ATTEMPTS_MAX };
-  const url = new URL(`/v2/${access.name}/`, place.url);
+  const url = new URL(`/v2/${access.name}/`, endpoint.url);
   return { url, client: new RegistryClient({ ...options, ...(dial && { dial }), tls, ...attempts }, { ...access, url }) };
 }

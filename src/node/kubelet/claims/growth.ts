@@ -3,12 +3,12 @@ import { type CoreEventRecorder, isConflict, type RestClient, referenceTo } from
 import { secondsText } from "../../../kube/meta/index.js";
 import type { Clock } from "../../../lib/host/index.js";
 import { bytesOf, grownStatus } from "./objects.js";
-import type { Places } from "./places.js";
+import type { VolumeBackend } from "./places.js";
 
-export interface Grower {
+export interface ResizeContext {
   readonly client: RestClient;
   readonly clock: Clock;
-  readonly places: Places;
+  readonly places: VolumeBackend;
   readonly events: CoreEventRecorder;
 }
 const IN_PROGRESS = "ControllerResizeInProgress";
@@ -23,51 +23,63 @@ export const isGrowing = ({ spec, status }: PersistentVolumeClaim): boolean =>
  * as growing until the last, so a restart after a crash completes the work. This follows expandAndRecover in
  * kubernetes-csi/external-resizer.
  */
-export async function grow(grower: Grower, claim: PersistentVolumeClaim): Promise<void> {
-  const volumes = grower.client.resource<PersistentVolume>(RESOURCES.persistentVolumes);
+export async function grow(context: ResizeContext, claim: PersistentVolumeClaim): Promise<void> {
+  const volumes = context.client.resource<PersistentVolume>(RESOURCES.persistentVolumes);
   // Bypass the cache, because an outdated capacity could end up in the PVC.
   const volume = await volumes.get(claim.spec.volumeName ?? "");
-  if (!grower.places.made(volume) || volume.spec.claimRef?.uid !== claim.metadata.uid) return;
+  if (!context.places.made(volume) || volume.spec.claimRef?.uid !== claim.metadata.uid) return;
   // The request may have been lowered after the volume grew, and volumes never shrink.
   const isSmaller = bytesOf(volume.spec.capacity) < bytesOf(claim.spec.resources?.requests);
   const storage = (isSmaller ? claim.spec.resources?.requests : volume.spec.capacity)?.["storage"] ?? "0";
-  const marked = await markResizing(grower, claim, storage);
+  const marked = await markResizing(context, claim, storage);
   if (marked === undefined) return;
   try {
-    await grower.places.grow(volume, bytesOf({ storage }));
+    await context.places.grow(volume, bytesOf({ storage }));
   } catch (error) {
     const why = error instanceof Error ? error.message : String(error);
-    await markFailed(grower, marked, `Cannot grow volume ${volume.metadata.name} to ${storage} on ${grower.places.hostOf(volume)}: ${why}`);
+    await markFailed(
+      context,
+      marked,
+      `Cannot grow volume ${volume.metadata.name} to ${storage} on ${context.places.hostOf(volume)}: ${why}`,
+    );
     throw error;
   }
   const { name, resourceVersion } = volume.metadata;
   if (isSmaller) await volumes.patch(name, "merge", { metadata: { resourceVersion }, spec: { capacity: { storage } } });
-  if ((await patchStatus(grower, marked, grownStatus(storage))) === undefined) return;
-  grower.events.event(about(claim), "Normal", "VolumeResizeSuccessful", "Resize volume succeeded");
+  if ((await patchStatus(context, marked, grownStatus(storage))) === undefined) return;
+  context.events.event(claimReference(claim), "Normal", "VolumeResizeSuccessful", "Resize volume succeeded");
 }
 
 /** Like `markFailed`, this writes only changes, because each write requeues the PVC and would defeat the backoff between retries. */
-async function markResizing(grower: Grower, claim: PersistentVolumeClaim, storage: string): Promise<PersistentVolumeClaim | undefined> {
+async function markResizing(
+  context: ResizeContext,
+  claim: PersistentVolumeClaim,
+  storage: string,
+): Promise<PersistentVolumeClaim | undefined> {
   const { allocatedResources, allocatedResourceStatuses } = claim.status ?? {};
   if (allocatedResourceStatuses?.["storage"] === IN_PROGRESS && bytesOf(allocatedResources) === bytesOf({ storage })) return claim;
-  const marked = await patchStatus(grower, claim, {
+  const marked = await patchStatus(context, claim, {
     allocatedResources: { storage },
     allocatedResourceStatuses: { storage: IN_PROGRESS },
-    conditions: [condition(grower, "Resizing")],
+    conditions: [condition(context, "Resizing")],
   });
   if (marked !== undefined)
-    grower.events.event(about(claim), "Normal", "Resizing", `Resizing volume ${claim.spec.volumeName} to ${storage}`);
+    context.events.event(claimReference(claim), "Normal", "Resizing", `Resizing volume ${claim.spec.volumeName} to ${storage}`);
   return marked;
 }
 
-async function markFailed(grower: Grower, claim: PersistentVolumeClaim, message: string): Promise<void> {
-  grower.events.event(about(claim), "Warning", "VolumeResizeFailed", message);
+async function markFailed(context: ResizeContext, claim: PersistentVolumeClaim, message: string): Promise<void> {
+  context.events.event(claimReference(claim), "Warning", "VolumeResizeFailed", message);
   if (claim.status?.conditions?.some((known) => known.type === FAILED && known.message === message)) return;
-  await patchStatus(grower, claim, { conditions: [{ ...condition(grower, FAILED), message }] });
+  await patchStatus(context, claim, { conditions: [{ ...condition(context, FAILED), message }] });
 }
 
 /** Returns undefined if the PVC has changed since it was read. That change requeues it. */
-async function patchStatus({ client }: Grower, claim: PersistentVolumeClaim, status: object): Promise<PersistentVolumeClaim | undefined> {
+async function patchStatus(
+  { client }: ResizeContext,
+  claim: PersistentVolumeClaim,
+  status: object,
+): Promise<PersistentVolumeClaim | undefined> {
   const { name, namespace, resourceVersion } = claim.metadata;
   const claims = client.resource<PersistentVolumeClaim>(RESOURCES.persistentVolumeClaims, namespace);
   try {
@@ -78,5 +90,5 @@ async function patchStatus({ client }: Grower, claim: PersistentVolumeClaim, sta
   }
 }
 
-const condition = ({ clock }: Grower, type: string) => ({ type, status: "True", lastTransitionTime: secondsText(clock.wallMs()) });
-const about = (claim: PersistentVolumeClaim) => referenceTo({ ...claim, apiVersion: "v1", kind: "PersistentVolumeClaim" });
+const condition = ({ clock }: ResizeContext, type: string) => ({ type, status: "True", lastTransitionTime: secondsText(clock.wallMs()) });
+const claimReference = (claim: PersistentVolumeClaim) => referenceTo({ ...claim, apiVersion: "v1", kind: "PersistentVolumeClaim" });

@@ -2,25 +2,25 @@ import type { PersistentVolume, PersistentVolumeClaim } from "../../../kube/api/
 import { bytesOf, isFolderVolume, type Place, volumeNameOf, wantedNode } from "./objects.js";
 import type { VolumeFolder } from "./volume-folder.js";
 
-/** Where the volumes of one or many nodes are made. */
-export interface Places {
-  /** For events. */
+/** Creates, resizes and deletes the volumes of one or many nodes. */
+export interface VolumeBackend {
+  /** Returns the name of the volume's host, for use in events. */
   hostOf(volume: PersistentVolume): string;
-  /** "": no node was chosen, since the claim's class does not wait for one. */
+  /** Returns whether this backend serves the node. The name is "" if the PVC's class binds before a node is selected. */
   has(nodeName: string): boolean;
   make(claim: PersistentVolumeClaim): Promise<Place | { readonly impossible: string }>;
-  /** Whether `make` made it here: whatever path an object names, nothing else is removed. */
+  /** Returns whether this backend created the volume. No other volume is removed, whatever path its PV names. */
   made(volume: PersistentVolume): boolean;
   /** Grows the volume to at least `bytes`. Like `make`, it reserves no disk space. */
   grow(volume: PersistentVolume, bytes: bigint): Promise<void>;
   remove(volume: PersistentVolume): Promise<void>;
-  /** Writes down whose volume it is, for one that an earlier release made. */
+  /** Records the PVC of a volume that an earlier release created without that record. */
   note(volume: PersistentVolume): Promise<void>;
 }
 
 /** Places volumes on the disks of nodes. `folderOf` returns undefined for a node that has no volume folder or is unreachable. */
-export function nodePlaces(folderOf: (nodeName: string) => VolumeFolder | undefined): Places {
-  const folderOn = (nodeName: string): VolumeFolder => {
+export function nodePlaces(folderOf: (nodeName: string) => VolumeFolder | undefined): VolumeBackend {
+  const requireFolder = (nodeName: string): VolumeFolder => {
     const folder = folderOf(nodeName);
     if (folder === undefined) throw new Error(`node ${nodeName} is not ready`);
     return folder;
@@ -31,23 +31,24 @@ export function nodePlaces(folderOf: (nodeName: string) => VolumeFolder | undefi
     make: async (claim) => {
       const { metadata, spec } = claim;
       const nodeName = wantedNode(claim) ?? "";
-      const wanted = {
+      const request = {
         claim: `${metadata.namespace}/${metadata.name}`,
         bytes: bytesOf(spec.resources?.requests),
         isDisk: spec.volumeMode === "Block",
       };
-      const made = await folderOn(nodeName).make(volumeNameOf(claim), wanted);
+      const made = await requireFolder(nodeName).make(volumeNameOf(claim), request);
       return "impossible" in made ? made : { path: made.path, label: [HOSTNAME, nodeName] };
     },
     made: (volume) => isFolderVolume(volume) && folderOf(nodeOf(volume)) !== undefined,
     grow: async (volume, bytes) => {
-      if (volume.spec.volumeMode === "Block") await folderOn(nodeOf(volume)).grow(volume.metadata.name, bytes);
+      if (volume.spec.volumeMode === "Block") await requireFolder(nodeOf(volume)).grow(volume.metadata.name, bytes);
     },
     note: async (volume) => {
       const { namespace, name } = volume.spec.claimRef ?? {};
-      if (namespace !== undefined && name !== undefined) await folderOn(nodeOf(volume)).note(volume.metadata.name, `${namespace}/${name}`);
+      if (namespace !== undefined && name !== undefined)
+        await requireFolder(nodeOf(volume)).note(volume.metadata.name, `${namespace}/${name}`);
     },
-    remove: async (volume) => folderOn(nodeOf(volume)).remove(volume.metadata.name),
+    remove: async (volume) => requireFolder(nodeOf(volume)).remove(volume.metadata.name),
   };
 }
 const HOSTNAME = "kubernetes.io/hostname";
@@ -58,8 +59,8 @@ function nodeOf({ spec }: PersistentVolume): string {
 }
 
 const HOLLOW_ROOT = "/hollow";
-/** Hollow nodes store nothing: a volume is its object, and pods of all of them can use it. */
-export const hollowPlaces = (isOwn: (nodeName: string) => boolean): Places => ({
+/** Hollow nodes store nothing: a volume exists only as a PV, which pods on any hollow node can use. */
+export const hollowPlaces = (isOwn: (nodeName: string) => boolean): VolumeBackend => ({
   hostOf: () => "hollow",
   has: (name) => name === "" || isOwn(name),
   make: async (claim) => ({ path: `${HOLLOW_ROOT}/${volumeNameOf(claim)}`, label: ["trimast.dev/hollow", "true"] }),

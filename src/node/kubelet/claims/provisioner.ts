@@ -15,7 +15,7 @@ import type { Random } from "../../../lib/base/index.js";
 import type { Clock, Log } from "../../../lib/host/index.js";
 import { grow, isGrowing } from "./growth.js";
 import { HOLLOW_CLASS, isHollowClass, isOwnClass, isReleased, STANDARD_CLASS, volumeFor, volumeNameOf, wantedNode } from "./objects.js";
-import type { Places } from "./places.js";
+import type { VolumeBackend } from "./places.js";
 
 export interface ProvisionerOptions {
   /** May write volumes and storage classes, which nodes may not. */
@@ -23,7 +23,7 @@ export interface ProvisionerOptions {
   readonly clock: Clock;
   readonly random: Random;
   readonly log: Log;
-  readonly places: Places;
+  readonly places: VolumeBackend;
   /** Whether the nodes are hollow. */
   readonly hollow: boolean;
 }

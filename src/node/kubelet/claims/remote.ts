@@ -2,7 +2,7 @@ import { type RestClient, reasonOf } from "../../../kube/client/index.js";
 import type { HttpResponse } from "../../../lib/http/types.js";
 import { textResponse } from "../server/responses.js";
 import { isVolumeName, isVolumePath } from "./folder/index.js";
-import type { Made, VolumeFolder } from "./volume-folder.js";
+import type { CreateVolumeResult, VolumeFolder } from "./volume-folder.js";
 
 /** Removing a large volume may take longer than this. The node then continues, and the next attempt has less to do. */
 const CALL_MS_MAX = 30_000;
@@ -35,7 +35,7 @@ export function remoteFolder(client: RestClient, nodeName: string): VolumeFolder
 }
 
 /** Serves POST /volumes/NAME/ACTION on the node. The caller supplies only a volume's name, never a path. */
-export async function answerVolumes(
+export async function handleVolumeRequest(
   folder: VolumeFolder,
   [name = "", action]: readonly string[],
   query: URLSearchParams,
@@ -44,7 +44,7 @@ export async function answerVolumes(
   const [claim, size] = [query.get("claim") ?? "", query.get("bytes") ?? "0"];
   const isNumber = size !== "" && size.length <= BYTES_DIGITS_MAX && [...size].every((digit) => digit >= "0" && digit <= "9");
   if (!isNumber) return textResponse(400, "bytes is a whole number");
-  const respond = (work: Promise<Made> | Promise<void>): Promise<HttpResponse> =>
+  const respond = (work: Promise<CreateVolumeResult> | Promise<void>): Promise<HttpResponse> =>
     work.then(
       (result) => textResponse(200, JSON.stringify(result ?? {}), "application/json"),
       ({ message }: Error) => textResponse(500, message),

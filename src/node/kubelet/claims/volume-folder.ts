@@ -4,10 +4,10 @@ import { join } from "node:path";
 import { refreshLoops } from "../volumes/block.js";
 import { noteOf, noteText } from "./folder/index.js";
 
-export type Made = { readonly path: string } | { readonly impossible: string };
+export type CreateVolumeResult = { readonly path: string } | { readonly impossible: string };
 /** Manages the volumes on one node's disk by name. Every call is idempotent. `claim` has the form NAMESPACE/NAME. */
 export interface VolumeFolder {
-  make(name: string, wanted: { readonly claim: string; readonly bytes: bigint; readonly isDisk: boolean }): Promise<Made>;
+  make(name: string, request: { readonly claim: string; readonly bytes: bigint; readonly isDisk: boolean }): Promise<CreateVolumeResult>;
   /** This affects only block devices, because a folder has no size of its own. */
   grow(name: string, bytes: bigint): Promise<void>;
   note(name: string, claim: string): Promise<void>;
@@ -18,13 +18,13 @@ export interface VolumeFolder {
 export const volumeFolder = (root: string): VolumeFolder => ({
   make: async (name, { claim, bytes, isDisk }) => {
     const path = join(root, name);
-    if (isDisk && !(await hasLoops())) return { impossible: NO_LOOPS };
+    if (isDisk && !(await hasLoopDevices())) return { impossible: NO_LOOP_DEVICES };
     await mkdir(root, { recursive: true });
     await writeFile(noteOf(path), noteText(claim), { mode: 0o600 });
     if (isDisk) await makeDisk(path, bytes);
     else {
       await mkdir(path, { recursive: true });
-      // Whatever user the pod runs as; the folder around it is the node's alone.
+      // The pod may run as any user. Only the node can enter the parent folder.
       await chmod(path, 0o777);
     }
     return { path };
@@ -32,7 +32,7 @@ export const volumeFolder = (root: string): VolumeFolder => ({
   grow: (name, bytes) => growDisk(join(root, name), bytes),
   note: async (name, claim) => {
     const path = join(root, name);
-    if ((await isThere(path)) && !(await isThere(noteOf(path)))) await writeFile(noteOf(path), noteText(claim), { mode: 0o600 });
+    if ((await exists(path)) && !(await exists(noteOf(path)))) await writeFile(noteOf(path), noteText(claim), { mode: 0o600 });
   },
   remove: async (name) => {
     const path = join(root, name);
@@ -40,19 +40,19 @@ export const volumeFolder = (root: string): VolumeFolder => ({
     await rm(noteOf(path), { force: true });
   },
 });
-const isThere = (path: string): Promise<boolean> =>
+const exists = (path: string): Promise<boolean> =>
   lstat(path).then(
     () => true,
     () => false,
   );
 
-const NO_LOOPS = "block devices need a node that runs as root, and loop devices (modprobe loop)";
-const hasLoops = (): Promise<boolean> =>
+const NO_LOOP_DEVICES = "block devices need a node that runs as root, and loop devices (modprobe loop)";
+const hasLoopDevices = (): Promise<boolean> =>
   access("/dev/loop-control", constants.R_OK | constants.W_OK).then(
     () => true,
     () => false,
   );
-/** A file that takes room only where it was written. */
+/** Creates a sparse file. */
 async function makeDisk(path: string, bytes: bigint): Promise<void> {
   const file = await open(path, "a", 0o600);
   await file.truncate(Number(bytes)).finally(() => file.close());

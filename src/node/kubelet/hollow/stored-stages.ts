@@ -16,26 +16,26 @@ export interface StoredStages {
  * those of 0.4.0, are tried first. Throws StageError if no release could parse them.
  */
 export function parseStoredStages(text: string, file: string): StoredStages {
-  const earlier = parseEarlier(text);
+  const legacyStages = parseLegacyStages(text);
   try {
     const stages = parseStages(text, file);
-    if (earlier === undefined || meaningOf(earlier) === meaningOf(stages)) return { stages };
+    if (legacyStages === undefined || canonicalJson(legacyStages) === canonicalJson(stages)) return { stages };
     return { stages, warning: `${file} is read as by release 0.4.0; earlier ones took yes and on for true, and notReady only as a list` };
   } catch (error) {
-    if (earlier === undefined) throw error;
-    return { stages: earlier, warning: `${(error as Error).message}. The stored text is read as by release 0.3.0` };
+    if (legacyStages === undefined) throw error;
+    return { stages: legacyStages, warning: `${(error as Error).message}. The stored text is read as by release 0.3.0` };
   }
 }
 
 /** The two readers round durations differently. */
-const meaningOf = (stages: readonly Stage[]): string =>
+const canonicalJson = (stages: readonly Stage[]): string =>
   JSON.stringify(stages, (key, value: unknown) => {
     if (key === "delayMs") return Math.round(Number(value));
     return isObject(value as Json) ? Object.fromEntries(Object.entries(value as JsonObject).sort()) : value;
   });
 
 /** Returns undefined if releases up to 0.3.0 rejected the text. Their error is dropped, because the current parser reports its own. */
-function parseEarlier(text: string): readonly Stage[] | undefined {
+function parseLegacyStages(text: string): readonly Stage[] | undefined {
   const documents = text.split(/^---\s*$/m).filter((part) => part.trim() !== "");
   try {
     return documents.length > STAGES_MAX ? undefined : documents.map((document) => readStage(parseEarlierYaml(document)));

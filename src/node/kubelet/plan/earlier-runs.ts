@@ -3,7 +3,7 @@ import { allContainersOf } from "../config/index.js";
 import type { ContainerRun, Observed } from "./types.js";
 
 /** The kubelet reports this termination for a container that was running and that the runtime no longer knows. */
-const LOST = {
+const LOST_TERMINATION = {
   exitCode: 137,
   reason: "ContainerStatusUnknown",
   message: "The container could not be located when the pod was terminated",
@@ -22,21 +22,21 @@ export function withEarlierRuns(pod: Pod, observed: Observed): Observed {
   const sandboxId = observed.sandbox?.isReady ? observed.sandbox.id : undefined;
   const runs = new Map(observed.runs);
   for (const { name, image = "" } of allContainersOf(pod)) {
-    const known = (runs.get(name) ?? []).map((run) => (run.sandboxId === sandboxId ? run : { ...run, crashes: 0 }));
+    const runtimeRuns = (runs.get(name) ?? []).map((run) => (run.sandboxId === sandboxId ? run : { ...run, crashes: 0 }));
     const status = statuses.find((one) => one.name === name);
-    const all = merged(known, status === undefined ? [] : reportedRuns(status, image));
+    const all = mergeRuns(runtimeRuns, status === undefined ? [] : reportedRuns(status, image));
     if (all.length > 0) runs.set(name, all);
   }
   return { ...observed, runs };
 }
 
 /** The runtime's data wins for every run that it knows, and a running container is always the latest run. */
-function merged(known: readonly ContainerRun[], reported: readonly ContainerRun[]): readonly ContainerRun[] {
+function mergeRuns(runtimeRuns: readonly ContainerRun[], reported: readonly ContainerRun[]): readonly ContainerRun[] {
   const isLost = ({ id, attempt }: ContainerRun): boolean =>
-    known.every((run) => run.id !== id && run.attempt !== attempt && (run.state === "exited" || run.attempt > attempt));
-  const all = [...known, ...reported.filter(isLost)].sort((a, b) => b.attempt - a.attempt);
+    runtimeRuns.every((run) => run.id !== id && run.attempt !== attempt && (run.state === "exited" || run.attempt > attempt));
+  const all = [...runtimeRuns, ...reported.filter(isLost)].sort((a, b) => b.attempt - a.attempt);
   // An outdated status may name runs that the kubelet has removed since, because they were too old.
-  return all.filter((run, i) => i < REPORTED_RUNS || known.includes(run));
+  return all.filter((run, i) => i < REPORTED_RUNS || runtimeRuns.includes(run));
 }
 
 function reportedRuns(status: ContainerStatus, requestedImage: string): readonly ContainerRun[] {
@@ -63,7 +63,7 @@ function endOf({ running, terminated }: ContainerState = {}, status: ContainerSt
   const id = (running === undefined ? terminated?.containerID : status.containerID)?.split("://")[1];
   if (id === undefined) return undefined;
   const startedMs = Date.parse((running ?? terminated)?.startedAt ?? "") || 0;
-  if (terminated === undefined) return { id, startedMs, finishedMs: startedMs, ...LOST };
+  if (terminated === undefined) return { id, startedMs, finishedMs: startedMs, ...LOST_TERMINATION };
   const { exitCode, reason = "", message = "" } = terminated;
   return { id, startedMs, finishedMs: Date.parse(terminated.finishedAt ?? "") || startedMs, exitCode, reason, message };
 }

@@ -3,7 +3,7 @@ import type { HttpResponse, IncomingRequest } from "../../../lib/http/types.js";
 import { judgePage, type PagePolicy, type PageRequest } from "../../../lib/wire/http/index.js";
 import { APISERVER, apiserverAlone } from "../access/apiserver-alone.js";
 import type { Access } from "../access/types.js";
-import { answerVolumes } from "../claims/remote.js";
+import { handleVolumeRequest } from "../claims/remote.js";
 import { listenForClients } from "../listener.js";
 import { serveCommand, type Wanted } from "./command.js";
 import { COMMAND_WORDS_MAX } from "./limits.js";
@@ -127,7 +127,7 @@ function answer(
       return method === "POST" ? checkpoint(runtime, refOf(parts), query) : NOT_ALLOWED;
     case "volumes":
       if (runtime.volumes === undefined) return NOT_FOUND;
-      return method === "POST" ? answerVolumes(runtime.volumes, parts.slice(1), query) : NOT_ALLOWED;
+      return method === "POST" ? handleVolumeRequest(runtime.volumes, parts.slice(1), query) : NOT_ALLOWED;
     case "containerLogs":
       return logs(runtime, refOf(parts), query);
     case "exec":

@@ -8,7 +8,7 @@ import { findBackupSuperblock } from "./superblocks.js";
 
 export interface Disk {
   readonly device: string;
-  /** Where the pod has it. */
+  /** The mount point among the pod's volumes. */
   readonly folder: string;
 }
 export interface DiskOptions {
@@ -36,7 +36,7 @@ const TYPE_NAME = /^[a-z0-9]+$/;
 const BLKID_FOUND_NOTHING = 2;
 const FSCK_LEFT_ERRORS = 4;
 const PROBED_BYTES = 64 * 1024;
-const SLOWLY = { timeoutMs: FILE_SYSTEM_MS_MAX };
+const LONG_TIMEOUT = { timeoutMs: FILE_SYSTEM_MS_MAX };
 
 /** Mounts a device's file system, and formats the device first if it is empty. It is unmounted with the pod's other mounts. */
 export const mountDisk = (disk: Disk, options: DiskOptions): Promise<void> => inTurn(() => mount(disk, options));
@@ -44,24 +44,27 @@ async function mount({ device, folder }: Disk, { fsType, isReadOnly, flags }: Di
   if (await isMounted(folder)) return;
   const type = fsType || DEFAULT_TYPE;
   if (!TYPE_NAME.test(type)) throw new ConfigError(`fsType "${type}" is not the name of a file system`);
-  const found = await contentOf(device);
-  if (found === undefined && isReadOnly) throw new ConfigError(`${device} has no file system, and a read-only volume gets none`);
+  const contentType = await detectContentType(device);
+  if (contentType === undefined && isReadOnly) throw new ConfigError(`${device} has no file system, and a read-only volume gets none`);
   const mode = isReadOnly || flags.includes("ro") ? "ro" : "rw";
   const sharedMode = await modeOfMounted(device);
-  if (found === undefined) await format(device, type);
+  if (contentType === undefined) await format(device, type);
   else if (mode === "rw" && sharedMode === undefined) await repair(device);
   await mkdir(folder, { recursive: true, mode: 0o750 });
   // All mounts of a device share one superblock, so a further mount must use its mode. Containers get read-only binds in any case.
   const options = [...(flags.length === 0 ? [] : ["-o", flags.join()]), (sharedMode ?? mode) === "ro" ? "-r" : "-w"];
-  await runProgram("mount", ["-t", type, ...options, "--", device, folder], SLOWLY).catch((error: Error) => {
-    const why = found === undefined || found === type ? error.message : `it holds ${found}, and the volume's fsType is ${type}`;
+  await runProgram("mount", ["-t", type, ...options, "--", device, folder], LONG_TIMEOUT).catch((error: Error) => {
+    const why =
+      contentType === undefined || contentType === type ? error.message : `it holds ${contentType}, and the volume's fsType is ${type}`;
     throw new ConfigError(`cannot mount ${device}: ${why}`, { cause: error });
   });
   if (sharedMode === undefined || sharedMode === mode) return;
-  await runProgram("mount", ["-o", mode === "ro" ? "remount,bind,ro" : "remount,rw", "--", folder], SLOWLY).catch(async (error: Error) => {
-    await runProgram("umount", [folder], SLOWLY);
-    throw new ConfigError(`cannot mount ${device}: ${error.message}`, { cause: error });
-  });
+  await runProgram("mount", ["-o", mode === "ro" ? "remount,bind,ro" : "remount,rw", "--", folder], LONG_TIMEOUT).catch(
+    async (error: Error) => {
+      await runProgram("umount", [folder], LONG_TIMEOUT);
+      throw new ConfigError(`cannot mount ${device}: ${error.message}`, { cause: error });
+    },
+  );
 }
 
 /** Returns the mode of the device's superblock, or undefined if it is not mounted. */
@@ -76,11 +79,11 @@ async function format(device: string, type: string): Promise<void> {
     throw new ConfigError(
       `${device} has a backup superblock of ${damaged.type}, and is not formatted: repair it with ${damaged.repair}, or run mkfs.${type} on it if its data may go`,
     );
-  await runProgram(`mkfs.${type}`, [...(FILE_SYSTEMS.get(type)?.make ?? []), device], SLOWLY);
+  await runProgram(`mkfs.${type}`, [...(FILE_SYSTEMS.get(type)?.make ?? []), device], LONG_TIMEOUT);
 }
 
 /** Returns the kind of data on a device, or undefined if none is recognized. Rejects if that cannot be determined. */
-async function contentOf(device: string): Promise<string | undefined> {
+async function detectContentType(device: string): Promise<string | undefined> {
   // Test a read first, because blkid also finds nothing on an unreadable device.
   const file = await open(device);
   await file.read(Buffer.alloc(PROBED_BYTES)).finally(() => file.close());
@@ -95,15 +98,15 @@ async function contentOf(device: string): Promise<string | undefined> {
 /** Only uncorrected errors count, because fsck also fails for a device that is in use elsewhere. */
 async function repair(device: string): Promise<void> {
   if (findProgram("fsck") === undefined) return;
-  const { exitCode, stdout } = await tryProgram("fsck", ["-a", device], SLOWLY);
+  const { exitCode, stdout } = await tryProgram("fsck", ["-a", device], LONG_TIMEOUT);
   if (exitCode === FSCK_LEFT_ERRORS) throw new ConfigError(`${device} has errors that need a run of fsck by hand: ${stdout.trim()}`);
 }
 
 /** Grows the file system after its device has been enlarged. */
 export const growDisk = (disk: Disk): Promise<void> => inTurn(() => grow(disk));
 async function grow(disk: Disk): Promise<void> {
-  const type = (await contentOf(disk.device)) ?? "nothing";
+  const type = (await detectContentType(disk.device)) ?? "nothing";
   const command = FILE_SYSTEMS.get(type)?.grow(disk);
   if (command === undefined) throw new ConfigError(`${disk.device} holds ${type}, which cannot grow`);
-  await runProgram(command[0], command.slice(1), SLOWLY);
+  await runProgram(command[0], command.slice(1), LONG_TIMEOUT);
 }

@@ -5,13 +5,13 @@ const [KIB, MIB, GIB] = [2 ** 10, 2 ** 20, 2 ** 30];
 const READ_BYTES = 128;
 
 /** Describes where a file system with default options keeps copies of its superblock. */
-interface Backups {
+interface SuperblockLayout {
   readonly type: string;
   offsets(deviceBytes: number): readonly number[];
   isSuperblock(bytes: Buffer): boolean;
   readonly repair: string;
 }
-const BACKUPS: readonly Backups[] = [
+const LAYOUTS: readonly SuperblockLayout[] = [
   {
     type: "ext2, ext3 or ext4",
     // A group has eight blocks for each byte of a block. With blocks of 1 KiB, groups begin one block later.
@@ -41,12 +41,12 @@ const BACKUPS: readonly Backups[] = [
 ];
 
 /** Finds a file system that blkid misses because its beginning is damaged. Rejects if the device cannot be read. */
-export async function findBackupSuperblock(device: string): Promise<Pick<Backups, "type" | "repair"> | undefined> {
+export async function findBackupSuperblock(device: string): Promise<Pick<SuperblockLayout, "type" | "repair"> | undefined> {
   const deviceBytes = Number((await runProgram("blockdev", ["--getsize64", device])).stdout);
   const file = await open(device);
   try {
-    for (const backups of BACKUPS)
-      for (const offset of backups.offsets(deviceBytes)) if (backups.isSuperblock(await readAt(file, offset))) return backups;
+    for (const layout of LAYOUTS)
+      for (const offset of layout.offsets(deviceBytes)) if (layout.isSuperblock(await readAt(file, offset))) return layout;
     return undefined;
   } finally {
     await file.close();

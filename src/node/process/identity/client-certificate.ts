@@ -7,41 +7,43 @@ import { CertificateRefused, keptPair, nodeSubject, type Pair, requestCertificat
 
 export const CLIENT = keptPair("node");
 /** Holds a new key until its certificate has been issued or denied. */
-const NEXT = keptPair("node-next");
-/** Approval takes a moment where controllers do it; a person may be slower, and the node asks again when it is started again. */
-const ISSUED_MS_MAX = 120_000;
+const PENDING_PAIR = keptPair("node-next");
+/** Controllers approve a CSR quickly. Manual approval may take longer; the node then repeats the request at its next start. */
+const ISSUE_TIMEOUT_MS = 120_000;
 
-export interface NodePlace {
+export interface NodeIdentity {
   readonly name: string;
   readonly directory: string;
 }
 
 /** Requests a certificate for the node's current key, or for a new one, and saves it. */
-export async function requestPair(as: HttpsOptions, { name, directory }: NodePlace, which: "current" | "new"): Promise<Pair> {
+export async function requestPair(as: HttpsOptions, { name, directory }: NodeIdentity, which: "current" | "new"): Promise<Pair> {
   const current = which === "current" ? CLIENT.readKey(directory) : undefined;
-  const wanted = {
+  const request = {
     signerName: "kubernetes.io/kube-apiserver-client-kubelet",
     names: nodeSubject(name),
     purpose: "client auth",
-    key: current ?? NEXT.readKey(directory) ?? NEXT.createKey(directory),
+    key: current ?? PENDING_PAIR.readKey(directory) ?? PENDING_PAIR.createKey(directory),
     annotations: as.key === undefined ? {} : { [CURRENT_KEY_ANNOTATION]: publicKeyHash(as.key) },
-    waitMs: ISSUED_MS_MAX,
+    waitMs: ISSUE_TIMEOUT_MS,
   } as const;
-  const pair = await withClient(as, "kubelet", (client) => requestCertificate(client, wanted)).catch((error: unknown) => {
-    if (error instanceof CertificateRefused && current === undefined) NEXT.removeKey(directory);
+  const pair = await withClient(as, "kubelet", (client) => requestCertificate(client, request)).catch((error: unknown) => {
+    if (error instanceof CertificateRefused && current === undefined) PENDING_PAIR.removeKey(directory);
     throw error;
   });
   CLIENT.write(directory, pair);
-  NEXT.removeKey(directory);
+  PENDING_PAIR.removeKey(directory);
   return pair;
 }
 
 /** A join prefers a new key, which a free name accepts. So does a node whose last request for a new key may have been approved. */
-export async function requestWithToken(as: HttpsOptions, place: NodePlace & { readonly isJoining?: boolean }): Promise<Pair> {
+export async function requestWithToken(as: HttpsOptions, place: NodeIdentity & { readonly isJoining?: boolean }): Promise<Pair> {
   const { directory, isJoining } = place;
-  if (!isJoining && NEXT.readKey(directory) === undefined) return requestPair(as, place, "current");
+  if (!isJoining && PENDING_PAIR.readKey(directory) === undefined) return requestPair(as, place, "current");
   return requestPair(as, place, "new").catch((error: unknown) => {
     if (!(error instanceof CertificateRefused) || CLIENT.readKey(directory) === undefined) throw error;
-    return requestPair(as, place, "current").catch((again: unknown) => Promise.reject(again instanceof CertificateRefused ? error : again));
+    return requestPair(as, place, "current").catch((retryError: unknown) =>
+      Promise.reject(retryError instanceof CertificateRefused ? error : retryError),
+    );
   });
 }

@@ -8,7 +8,7 @@ import { type Clock, DelayedTask, type Log } from "../../../lib/host/index.js";
 import { findIssuer, readBundle } from "../../../lib/pki/index.js";
 import { withClient } from "../with-client.js";
 import { shareLeft } from "./certificates.js";
-import { CLIENT, type NodePlace, requestPair, requestWithToken } from "./client-certificate.js";
+import { CLIENT, type NodeIdentity, requestPair, requestWithToken } from "./client-certificate.js";
 import { kubeconfigText } from "./token.js";
 
 const TOKEN = /^[a-z0-9]{6}\.[a-z0-9]{16}$/;
@@ -20,7 +20,7 @@ export interface NodeCredentialsOptions {
   readonly kubeconfig: string;
   /** The node's name. */
   readonly name: string;
-  /** Where its certificate is kept. */
+  /** The directory in which the node's certificate is saved. */
   readonly directory: string;
   /** By default, only the kubeconfig's server is used. */
   readonly servers?: ApiServers;
@@ -28,31 +28,32 @@ export interface NodeCredentialsOptions {
   readonly isJoining?: boolean;
 }
 
-/** How a node reaches the API: as the kubeconfig says, or, with a token, by a certificate of its own that the token buys. */
+/** Returns the node's API credentials: the kubeconfig's or, if that has a bootstrap token, a client certificate requested with it. */
 export async function nodeCredentials(options: NodeCredentialsOptions): Promise<HttpsOptions> {
   const { kubeconfig, name, directory, servers } = options;
-  const given = Object.assign(readKubeconfig(kubeconfig), servers && { servers }, readKeptBundle({ kubeconfig, directory }));
-  if (!TOKEN.test(given.token?.() ?? "")) return given;
-  const { token: _token, ...server } = given;
-  const kept = CLIENT.read(directory, name);
-  const left = kept === undefined ? 0 : shareLeft(kept.cert);
-  const isOfOtherCa = kept !== undefined && findIssuer(new X509Certificate(kept.cert), readBundle(given.ca ?? "")) === undefined;
+  const configured = Object.assign(readKubeconfig(kubeconfig), servers && { servers }, readSavedCaBundle({ kubeconfig, directory }));
+  if (!TOKEN.test(configured.token?.() ?? "")) return configured;
+  const { token: _token, ...server } = configured;
+  const savedPair = CLIENT.read(directory, name);
+  const lifetimeLeft = savedPair === undefined ? 0 : shareLeft(savedPair.cert);
+  const isOfOtherCa =
+    savedPair !== undefined && findIssuer(new X509Certificate(savedPair.cert), readBundle(configured.ca ?? "")) === undefined;
   // Either the node missed a rotation and got a new token, or the cluster has a separate client CA and the token may have expired.
-  const replaced = isOfOtherCa ? await requestWithToken(given, options).catch(() => undefined) : undefined;
+  const replaced = isOfOtherCa ? await requestWithToken(configured, options).catch(() => undefined) : undefined;
   if (replaced !== undefined) return { ...server, ...replaced };
-  const asNode = kept !== undefined && left > 0 ? { ...server, ...kept } : undefined;
+  const asNode = savedPair !== undefined && lifetimeLeft > 0 ? { ...server, ...savedPair } : undefined;
   if (asNode === undefined || (options.isJoining && (await isRefused(asNode))))
-    return { ...server, ...(await requestWithToken(given, options)) };
-  // A node renews in its own name: the token may have ended long ago.
-  return left > RENEW_SHARE ? asNode : { ...server, ...(await requestPair(asNode, options, "current")) };
+    return { ...server, ...(await requestWithToken(configured, options)) };
+  // A renewal authenticates with the current certificate, because the token may have expired.
+  return lifetimeLeft > RENEW_SHARE ? asNode : { ...server, ...(await requestPair(asNode, options, "current")) };
 }
 
 /** Returns whether the API rejects the node's saved certificate, as after `trimast remove`. Returns false if the API does not respond. */
 export async function isSavedCertificateRefused({ kubeconfig, name, directory }: NodeCredentialsOptions): Promise<boolean> {
-  const kept = CLIENT.read(directory, name);
-  if (kept === undefined) return false;
-  const { token: _token, ...server } = { ...readKubeconfig(kubeconfig), ...readKeptBundle({ kubeconfig, directory }) };
-  return isRefused({ ...server, ...kept });
+  const savedPair = CLIENT.read(directory, name);
+  if (savedPair === undefined) return false;
+  const { token: _token, ...server } = { ...readKubeconfig(kubeconfig), ...readSavedCaBundle({ kubeconfig, directory }) };
+  return isRefused({ ...server, ...savedPair });
 }
 const isRefused = (as: HttpsOptions): Promise<boolean> =>
   withClient(as, "kubelet", (client) => client.json({ method: "GET", path: "/version" })).then(() => false, isUnauthorized);
@@ -64,61 +65,61 @@ export async function moveToServer(
   server: string,
   signal: AbortSignal,
 ): Promise<void> {
-  const kept = CLIENT.read(directory, name);
-  if (kept === undefined) throw new Error("the node has no certificate");
+  const savedPair = CLIENT.read(directory, name);
+  if (savedPair === undefined) throw new Error("the node has no certificate");
   const { token, ...stored } = readKubeconfig(kubeconfig);
-  const access = { ...stored, ...readKeptBundle({ kubeconfig, directory }), ...kept, server };
+  const access = { ...stored, ...readSavedCaBundle({ kubeconfig, directory }), ...savedPair, server };
   await withClient(access, "kubelet", (client) => client.json({ method: "GET", path: "/version", signal }));
   replaceFile(kubeconfig, kubeconfigText(server, stored.ca ?? "", token?.() ?? ""));
 }
 
-type BundlePlace = Pick<NodeCredentialsOptions, "kubeconfig" | "directory">;
+type BundleLocation = Pick<NodeCredentialsOptions, "kubeconfig" | "directory">;
 const bundleFile = (directory: string): string => join(directory, "pki", "ca.crt");
 /**
  * Returns the first line of the bundle file, which ties the bundle to one kubeconfig. With a new token or CA, the kubeconfig takes
  * precedence again.
  */
-function originOf(kubeconfig: string): string {
+function bundleHeader(kubeconfig: string): string {
   const { ca, token } = readKubeconfig(kubeconfig);
   return `# ${createHash("sha256").update(`${ca} ${token?.()}`).digest("hex")}\n`;
 }
 /** Saves the CA bundle that the cluster has published, for the node's next start. */
-export function keepBundle({ kubeconfig, directory }: BundlePlace, ca: string): void {
+export function saveCaBundle({ kubeconfig, directory }: BundleLocation, ca: string): void {
   mkdirSync(dirname(bundleFile(directory)), { recursive: true, mode: CLUSTER_LIMITS.DIRECTORY_MODE });
-  replaceFile(bundleFile(directory), originOf(kubeconfig) + ca);
+  replaceFile(bundleFile(directory), bundleHeader(kubeconfig) + ca);
 }
-function readKeptBundle({ kubeconfig, directory }: BundlePlace): Pick<HttpsOptions, "ca"> {
+function readSavedCaBundle({ kubeconfig, directory }: BundleLocation): Pick<HttpsOptions, "ca"> {
   if (!existsSync(bundleFile(directory))) return {};
-  const [text, origin] = [readFileSync(bundleFile(directory), "utf8"), originOf(kubeconfig)];
-  return text.startsWith(origin) && readBundle(text).length > 0 ? { ca: text.slice(origin.length) } : {};
+  const [text, header] = [readFileSync(bundleFile(directory), "utf8"), bundleHeader(kubeconfig)];
+  return text.startsWith(header) && readBundle(text).length > 0 ? { ca: text.slice(header.length) } : {};
 }
 
 /** How often a kubeconfig is checked for changes. A rotation waits for that. */
-const KUBECONFIG_MS = 1_000;
-/** How often a node that goes on for long looks at its certificate. */
-const LOOK_MS = 60 * 60_000;
+const KUBECONFIG_POLL_MS = 1_000;
+/** How often a running node checks whether its certificate is due for renewal. */
+const RENEWAL_CHECK_MS = 60 * 60_000;
 
 export interface RenewalOptions extends NodeCredentialsOptions {
   readonly clock: Clock;
   readonly log: Log;
-  /** A certificate could not be renewed. */
+  /** Called when a renewal fails. */
   readonly failed?: () => void;
 }
-/** Renews the certificate in `credentials`, with which connections are opened from then on. One of a kubeconfig is renewed by others. */
+/** Renews the certificate in `credentials`, which new connections then use. A kubeconfig's certificate is only reloaded. */
 export function keepRenewed(credentials: HttpsOptions, options: RenewalOptions): { stop(): void } {
-  if (!isKept(credentials, options)) return followKubeconfig(credentials, options);
+  if (!hasOwnCertificate(credentials, options)) return followKubeconfig(credentials, options);
   const failed = ({ message }: Error): void => {
     options.failed?.();
     options.log.warn("cannot renew the node's certificate", { why: message });
   };
-  const renewing = new DelayedTask({
+  const renewalTask = new DelayedTask({
     clock: options.clock,
     failed,
-    againMs: LOOK_MS,
+    againMs: RENEWAL_CHECK_MS,
     run: () => renewIfDue(credentials, options, RENEW_SHARE).then(() => false),
   });
-  renewing.after(LOOK_MS);
-  return renewing;
+  renewalTask.after(RENEWAL_CHECK_MS);
+  return renewalTask;
 }
 /**
  * Reloads the kubeconfig's certificate and any changed CA bundle into `access`. Masters renew the administrator's certificate, and users a
@@ -127,32 +128,32 @@ export function keepRenewed(credentials: HttpsOptions, options: RenewalOptions):
 export function followKubeconfig(
   access: HttpsOptions,
   { kubeconfig, clock, log }: Pick<RenewalOptions, "kubeconfig" | "clock" | "log">,
-  lookMs = KUBECONFIG_MS,
+  pollMs = KUBECONFIG_POLL_MS,
 ): { stop(): void } {
-  let seen = { text: "", ca: access.cert === undefined ? undefined : readKubeconfig(kubeconfig).ca };
+  let lastRead = { text: "", ca: access.cert === undefined ? undefined : readKubeconfig(kubeconfig).ca };
   let lastFailure = "";
-  const look = new DelayedTask({
+  const pollTask = new DelayedTask({
     clock,
     failed: ({ message }) => {
       if (message !== lastFailure) log.warn("cannot read the kubeconfig again", { file: kubeconfig, why: message });
       lastFailure = message;
     },
-    againMs: lookMs,
+    againMs: pollMs,
     run: async () => {
       const text = readFileSync(kubeconfig, "utf8");
       // With `credentials`, the certificate is in other files.
-      if (text === seen.text && access.credentials === undefined) return false;
+      if (text === lastRead.text && access.credentials === undefined) return false;
       const { cert, key, ca } = readKubeconfig(kubeconfig);
       if (cert !== undefined && key !== undefined) Object.assign(access, { cert, key });
-      if (ca !== undefined && ca !== seen.ca) Object.assign(access, { ca });
-      seen = { text, ca };
+      if (ca !== undefined && ca !== lastRead.ca) Object.assign(access, { ca });
+      lastRead = { text, ca };
       return false;
     },
   });
-  if (access.cert !== undefined) look.after(lookMs);
-  return look;
+  if (access.cert !== undefined) pollTask.after(pollMs);
+  return pollTask;
 }
-/** `share`: of its life that has to be left. */
+/** Renews the certificate unless more than the fraction `share` of its lifetime is left. */
 export async function renewIfDue(
   credentials: HttpsOptions,
   { name, directory }: Pick<NodeCredentialsOptions, "name" | "directory">,
@@ -162,12 +163,14 @@ export async function renewIfDue(
   Object.assign(credentials, await requestPair(credentials, { name, directory }, "current"));
 }
 /** Requests a certificate for a new key during a CA rotation. A leaked key must not match the new certificate, which is public. */
-export async function replaceKey(credentials: HttpsOptions, place: NodePlace): Promise<void> {
+export async function replaceKey(credentials: HttpsOptions, place: NodeIdentity): Promise<void> {
   Object.assign(credentials, await requestPair(credentials, place, "new"));
 }
 /** Returns whether the certificate is the node's own rather than a kubeconfig's. */
-export const isKept = ({ cert }: HttpsOptions, { directory, name }: Pick<NodeCredentialsOptions, "name" | "directory">): boolean =>
-  cert !== undefined && CLIENT.read(directory, name)?.cert === cert;
+export const hasOwnCertificate = (
+  { cert }: HttpsOptions,
+  { directory, name }: Pick<NodeCredentialsOptions, "name" | "directory">,
+): boolean => cert !== undefined && CLIENT.read(directory, name)?.cert === cert;
 
 /** Adds the cause and the fix to the 401 that a removed node gets at its start. */
 export function explainRefusal(error: unknown, { name, directory }: Pick<NodeCredentialsOptions, "name" | "directory">): unknown {

@@ -6,7 +6,7 @@ import { DelayedTask } from "../../../lib/host/index.js";
 import { findIssuer, publicKeyHash, readBundle } from "../../../lib/pki/index.js";
 import type { ServingCertificate } from "../serving.js";
 import { withClient } from "../with-client.js";
-import { isKept, keepBundle, replaceKey } from "./credentials.js";
+import { hasOwnCertificate, replaceKey, saveCaBundle } from "./credentials.js";
 
 /** The delay between attempts doubles from `RETRY_MS` up to `RETRY_MS_MAX`. */
 const RETRY_MS = 500;
@@ -35,21 +35,21 @@ export interface NodeTrustOptions extends InformerFactoryOptions {
 
 /** Watches the CA bundle that the cluster publishes, and performs a node's part of `trimast rotate`. */
 export class NodeTrust {
-  readonly #o: NodeTrustOptions;
+  readonly #options: NodeTrustOptions;
   readonly #informers: InformerFactory;
   readonly #task: DelayedTask;
   #published: ConfigMap | undefined;
   /** These hold the last bundle that was taken from the ConfigMap, and the last that was passed to `trusted`. */
-  #adopted: string | undefined;
-  #announced: string | undefined;
-  #confirmed: string | undefined;
+  #adoptedBundle: string | undefined;
+  #announcedBundle: string | undefined;
+  #confirmedRequest: string | undefined;
   #failures = 0;
 
   constructor(options: NodeTrustOptions) {
-    this.#o = options;
+    this.#options = options;
     const failed = ({ message }: Error): void => options.log.debug("cannot report a problem with the cluster's keys", { why: message });
-    this.#task = new DelayedTask({ clock: options.clock, failed, againMs: RETRY_MS_MAX, run: () => this.#attempt() });
-    const see = (map: ConfigMap): void => {
+    this.#task = new DelayedTask({ clock: options.clock, failed, againMs: RETRY_MS_MAX, run: () => this.#reconcile() });
+    const onConfigMap = (map: ConfigMap): void => {
       this.#published = map;
       this.#failures = 0;
       this.#task.after(0);
@@ -57,7 +57,7 @@ export class NodeTrust {
     this.#informers = new InformerFactory(options);
     this.#informers
       .of<ConfigMap>(RESOURCES.configMaps, { namespace: NODE_TRUST.namespace, fieldSelector: `metadata.name=${NODE_TRUST.name}` })
-      .addHandlers({ add: see, update: (_before, map) => see(map) });
+      .addHandlers({ add: onConfigMap, update: (_before, map) => onConfigMap(map) });
     this.#informers.start();
   }
   stop(): Promise<void> {
@@ -65,13 +65,13 @@ export class NodeTrust {
     return this.#informers.stop();
   }
 
-  async #attempt(): Promise<boolean> {
-    const { log, names } = this.#o;
+  async #reconcile(): Promise<boolean> {
+    const { log, names } = this.#options;
     const requested = this.#published?.metadata.annotations?.[ROTATION_ANNOTATION];
     try {
       await this.#followBundle();
-      if (requested !== undefined && requested !== this.#confirmed) await this.#confirm(JSON.parse(requested) as RotationRequest);
-      this.#confirmed = requested;
+      if (requested !== undefined && requested !== this.#confirmedRequest) await this.#confirm(JSON.parse(requested) as RotationRequest);
+      this.#confirmedRequest = requested;
     } catch (error) {
       const { message } = error as Error;
       this.#task.after(Math.min(RETRY_MS_MAX, RETRY_MS * 2 ** this.#failures));
@@ -83,26 +83,26 @@ export class NodeTrust {
   }
 
   async #followBundle(): Promise<void> {
-    const { access, kubeconfig, real, trusted } = this.#o;
+    const { access, kubeconfig, real, trusted } = this.#options;
     const ca = this.#published?.data?.["ca.crt"];
     if (access.ca === undefined) return;
-    if (ca && ca !== this.#adopted && ca !== access.ca) {
+    if (ca && ca !== this.#adoptedBundle && ca !== access.ca) {
       // Test the bundle first: one from a restored backup or a lagging master would lock this node out permanently.
       const { servers, ...rest } = access;
       // Without `servers`, a refused handshake does not count against the master.
       await withClient({ ...rest, ca, server: servers?.current ?? rest.server }, "kubelet", (client) =>
         client.json({ method: "GET", path: "/version" }),
       );
-      if (real !== undefined) keepBundle({ kubeconfig, directory: real.directory }, ca);
+      if (real !== undefined) saveCaBundle({ kubeconfig, directory: real.directory }, ca);
       Object.assign(access, { ca });
     }
-    this.#adopted = ca;
-    if (access.ca !== this.#announced) trusted(access.ca);
-    this.#announced = access.ca;
+    this.#adoptedBundle = ca;
+    if (access.ca !== this.#announcedBundle) trusted(access.ca);
+    this.#announcedBundle = access.ca;
   }
 
   async #confirm({ step, phase, authority }: RotationRequest): Promise<void> {
-    const { access, names, real } = this.#o;
+    const { access, names, real } = this.#options;
     if (authority !== undefined) {
       const bundle = readBundle(access.ca ?? "");
       const next = bundle.filter((one) => publicKeyHash(one) === authority);
@@ -115,16 +115,16 @@ export class NodeTrust {
     await this.#annotate(names, { [ROTATION_ANNOTATION]: step, [ROTATION_PROBLEM_ANNOTATION]: null });
   }
   async #replaceCertificates(next: readonly X509Certificate[]): Promise<void> {
-    const { access, kubeconfig, real } = this.#o;
+    const { access, kubeconfig, real } = this.#options;
     const isOld = (cert: string | undefined): boolean => cert !== undefined && findIssuer(new X509Certificate(cert), next) === undefined;
     if (isOld(real?.serving.issued)) real?.serving.replace();
-    if (isOld(access.cert) && real !== undefined && isKept(access, real)) await replaceKey(access, real);
+    if (isOld(access.cert) && real !== undefined && hasOwnCertificate(access, real)) await replaceKey(access, real);
     if (isOld(access.cert)) throw new Error(`its certificate is of the old CA: replace ${kubeconfig} with a master's kubeconfig`);
     if (isOld(real?.serving.issued)) throw new Error("it waits for a serving certificate: kubectl get csr");
   }
 
   async #annotate(names: readonly string[], annotations: Readonly<Record<string, string | null>>): Promise<void> {
-    const nodes = this.#o.client.resource(RESOURCES.nodes);
+    const nodes = this.#options.client.resource(RESOURCES.nodes);
     const patch = (name: string): Promise<unknown> =>
       nodes.patch(name, "merge", { metadata: { annotations } }).catch((error: unknown) => {
         if (!isNotFound(error)) throw error;

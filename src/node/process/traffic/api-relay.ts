@@ -4,44 +4,45 @@ import { placeOfUrl } from "../../../lib/base/index.js";
 import { type Listener, type NodeNetwork, openRelay, relayTo } from "../../../networking/network/index.js";
 
 export const API_SERVICE = "default/kubernetes";
-/** Connections of pods to the API at a time. */
+/** The limit on concurrent connections from pods to the API. */
 const CONNECTIONS_MAX = 4_096;
-/** A machine without power does not refuse connections, so the next master is tried after this time. The last one gets longer. */
-const NEXT_MS = 1_000;
-const LAST_MS = 10_000;
+/** A machine without power does not refuse connections, so the next master is tried after this time. */
+const FAILOVER_TIMEOUT_MS = 1_000;
+/** The last untried master gets more time, because there is no other to fail over to. */
+const LAST_SERVER_TIMEOUT_MS = 10_000;
 
 export interface ApiRelayOptions {
   readonly network: Pick<NodeNetwork, "listen">;
   readonly address: string;
-  /** These are the servers of the node's own client, whose watches detect when a master fails. */
+  /** The API servers of the node's own client. Its watches detect a failed master, and the relay follows its choice. */
   readonly servers: Pick<ApiServers, "all" | "current" | "onChosen">;
 }
 
 /** Relays connections from pods to the master that the node uses. Pods cannot reach masters that listen on loopback. */
 export async function openApiRelay({ network, address, servers }: ApiRelayOptions): Promise<Listener> {
-  const open = new Map<Socket, string>();
-  const dialAny = async (): Promise<Socket> => {
+  const serverBySocket = new Map<Socket, string>();
+  const dialAnyServer = async (): Promise<Socket> => {
     const untried = new Set(servers.all);
     for (;;) {
       const server = untried.has(servers.current) ? servers.current : ([...untried][0] as string);
       untried.delete(server);
       const socket = connect({ ...addressOf(server), allowHalfOpen: true });
-      open.set(socket, server);
-      socket.once("close", () => open.delete(socket));
-      if (await isConnected(socket, untried.size === 0 ? LAST_MS : NEXT_MS)) return socket;
+      serverBySocket.set(socket, server);
+      socket.once("close", () => serverBySocket.delete(socket));
+      if (await waitForConnect(socket, untried.size === 0 ? LAST_SERVER_TIMEOUT_MS : FAILOVER_TIMEOUT_MS)) return socket;
       if (untried.size === 0) throw new Error("no master accepts connections");
     }
   };
-  const relay = relayTo(dialAny, { connectionsMax: CONNECTIONS_MAX });
+  const relay = relayTo(dialAnyServer, { connectionsMax: CONNECTIONS_MAX });
   const listener = await openRelay(relay, (accept) => network.listen({ address, port: 0 }, accept));
-  // A paused master closes no connections, and client-go would wait 45 s for it.
-  const observer = servers.onChosen((chosen) => {
-    for (const [socket, server] of open) if (server !== chosen) socket.destroy();
+  // After a failover, drop connections to other masters: a paused master closes none, and client-go would wait 45 s.
+  const subscription = servers.onChosen((chosen) => {
+    for (const [socket, server] of serverBySocket) if (server !== chosen) socket.destroy();
   });
   return {
     port: listener.port,
     close: () => {
-      observer.stop();
+      subscription.stop();
       listener.close();
     },
   };
@@ -52,14 +53,14 @@ function addressOf(server: string): { readonly host: string; readonly port: numb
   return { host, port };
 }
 
-function isConnected(socket: Socket, msMax: number): Promise<boolean> {
+function waitForConnect(socket: Socket, timeoutMs: number): Promise<boolean> {
   return new Promise((resolve) => {
-    const late = setTimeout(() => socket.destroy(), msMax);
+    const timer = setTimeout(() => socket.destroy(), timeoutMs);
     const settle = (isOpen: boolean) => (): void => {
-      clearTimeout(late);
+      clearTimeout(timer);
       resolve(isOpen);
     };
-    // `close` follows an error.
+    // Errors need no handling here, because `close` always follows.
     socket.on("error", () => {});
     socket.once("connect", settle(true));
     socket.once("close", settle(false));

@@ -4,7 +4,7 @@ import { IngressController, type IngressOptions } from "../../../networking/ingr
 import { untilReachable } from "../api-wait.js";
 import type { TrafficOptions } from "./options.js";
 
-export interface EntrancePlace extends Pick<IngressOptions, "ownServices" | "nodePlace"> {
+export interface IngressAndBalancerContext extends Pick<IngressOptions, "ownServices" | "nodePlace"> {
   /** The machine's address as pods can reach it. */
   readonly address: string;
   /** The machine's IPv6 address; undefined: it has none, or the packet filter does not handle packets to it. */
@@ -17,16 +17,16 @@ export interface EntrancePlace extends Pick<IngressOptions, "ownServices" | "nod
 }
 
 /** The wait is long because the masters may be losing their leader at this moment. */
-const RIGHTS_MS_MAX = 5 * 60_000;
+const ACCESS_REVIEW_MS_MAX = 5 * 60_000;
 
 /** Opens the machine's ports for Ingresses and load balancers, and reports them. */
-export async function openEntrances(options: TrafficOptions, place: EntrancePlace): Promise<void> {
+export async function openIngressAndBalancers(options: TrafficOptions, context: IngressAndBalancerContext): Promise<void> {
   const { addons, nodeName, runtime } = options;
-  const { address, secondAddress, hasFilter, serve } = place;
+  const { address, secondAddress, hasFilter, serve } = context;
   const addresses = (): readonly string[] => [options.address, secondAddress() ?? []].flat();
   addons.report({ addresses: addresses(), hasFilter });
   // Open Ingress first, or load balancers without an address would take ports that Ingresses had before a restart.
-  if (addons.has("ingress")) await openIngress(options, place);
+  if (addons.has("ingress")) await openIngress(options, context);
   if (addons.has("load-balancer")) {
     const events = new CoreEventRecorder({ ...options, component: "trimast-proxy", host: nodeName });
     serve({ close: () => void events.stop() });
@@ -36,9 +36,9 @@ export async function openEntrances(options: TrafficOptions, place: EntrancePlac
   addons.complete();
 }
 
-async function openIngress(options: TrafficOptions, { gateway, serve, ownServices, nodePlace }: EntrancePlace): Promise<void> {
+async function openIngress(options: TrafficOptions, { gateway, serve, ownServices, nodePlace }: IngressAndBalancerContext): Promise<void> {
   const { client, log, addons, runtime } = options;
-  const wait = { clock: options.clock, server: options.servers.current, msMax: RIGHTS_MS_MAX };
+  const wait = { clock: options.clock, server: options.servers.current, msMax: ACCESS_REVIEW_MS_MAX };
   const [readsIngresses, readsSecrets, readsGateways] = await untilReachable(wait, () =>
     Promise.all([
       mayWatch(client, "networking.k8s.io", "ingresses"),
@@ -50,11 +50,11 @@ async function openIngress(options: TrafficOptions, { gateway, serve, ownService
     return log.warn(
       "this node may not read Ingresses, and serves none: run trimast node token once, which updates the nodes' role, and restart the node",
     );
-  const rights = { readsSecrets, readsGateways: readsGateways && readsSecrets };
+  const permissions = { readsSecrets, readsGateways: readsGateways && readsSecrets };
   const ingress = serve(
     new IngressController({
       ...options,
-      ...rights,
+      ...permissions,
       ownServices,
       nodePlace,
       network: runtime.network,

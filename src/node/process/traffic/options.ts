@@ -10,7 +10,7 @@ export interface TrafficOptions {
   readonly clock: Clock;
   readonly random: Random;
   readonly log: Log;
-  /** Stopped by their owner before `close`. */
+  /** The caller stops these informers before `close`. */
   readonly informers: InformerFactory;
   readonly runtime: PodsNetwork;
   readonly nodeName: string;
@@ -23,14 +23,14 @@ export interface TrafficOptions {
   readonly servers: ApiServers;
   /** Path of the socket by which masters reach pods; undefined where they are in the same network. */
   readonly door: string | undefined;
-  /** The search path of this node's pod with an address. */
+  /** Returns the DNS search path of the local pod that has this address. */
   searches(address: string): readonly string[];
   /** The local cloud for nodes that run beside the masters. Of the nodes with the same key, one runs it and opens the machine's ports. */
   readonly cloud: (Pick<LocalCloudOptions, "isFormer"> & { readonly key: string }) | undefined;
 }
 
-/** Where pods' links end, whichever runtime made them. */
+/** The network on the node's side of the pods' links, for any runtime. */
 export interface PodsNetwork extends Pick<ContainerRuntime, "network" | "linkGroup" | "hasIpv6"> {
-  /** An engine made the links: they lack their group. */
+  /** Set if an external container engine created the links, which then have no link group. */
   readonly lacksGroups?: true;
 }

@@ -28,7 +28,7 @@ import {
 import { secondMachineAddress } from "../../kubelet/index.js";
 import { API_SERVICE, openApiRelay } from "./api-relay.js";
 import { DNS_SERVICE, dnsServiceBeside, publishDns } from "./dns-service.js";
-import { type EntrancePlace, openEntrances } from "./entrances.js";
+import { type IngressAndBalancerContext, openIngressAndBalancers } from "./entrances.js";
 import { openExit } from "./exit.js";
 import { letPodsThrough } from "./forward-rules.js";
 import { recordGateways } from "./leftovers.js";
@@ -167,14 +167,18 @@ export class Traffic {
   }
 
   /** What only one of this machine's nodes can do. */
-  async #openPorts(proxy: ServiceProxy, own: NodeRange, place: Omit<EntrancePlace, "gateway" | "serve" | "nodePlace">): Promise<void> {
+  async #openPorts(
+    proxy: ServiceProxy,
+    own: NodeRange,
+    place: Omit<IngressAndBalancerContext, "gateway" | "serve" | "nodePlace">,
+  ): Promise<void> {
     const { door, cloud } = this.#options;
     const { network } = this.#options.runtime;
     if (network.isMachine) await this.#routeServices(own);
     if (door !== undefined) this.#serve(await openDoor(door, network, (ip) => this.#isPodHere(ip) || this.#isService(ip)));
     proxy.openPorts();
     await proxy.ready();
-    await openEntrances(this.#options, {
+    await openIngressAndBalancers(this.#options, {
       ...place,
       nodePlace: () => proxy.place(),
       gateway: own.gateway,

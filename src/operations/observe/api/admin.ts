@@ -5,7 +5,7 @@ import { fixFor } from "../../../cluster/settings/index.js";
 import { findReady, type HttpsOptions, readKubeconfig } from "../../../kube/client/index.js";
 import { placeOfUrl } from "../../../lib/base/index.js";
 import { OperationError } from "../../base/index.js";
-import { clusterIn, observeEverywhere, refuseBesideOriginal } from "../index.js";
+import { clusterIn, observeEverywhere, refuseIfOriginalRuns } from "../index.js";
 
 /**
  * Returns a master's API address, or undefined if the cluster serves no API. A master that joined later is in no configuration, but uses
@@ -18,20 +18,20 @@ export function apiUrlOf({ masters }: ClusterSpec, { name, clientUrl }: MemberVi
   return other === undefined || clientUrl === "" ? undefined : `https://${new URL(clientUrl).hostname}:${placeOfUrl(other).port}`;
 }
 
-export function readAdmin(dataDir: string): HttpsOptions {
+export function readAdminAccess(dataDir: string): HttpsOptions {
   if (clusterIn(dataDir).spec.masters.every((m) => m.apiUrl === undefined))
     throw new OperationError("usage", `no API is served in ${dataDir}`, { fix: fixFor("noApi") });
-  refuseBesideOriginal(dataDir);
+  refuseIfOriginalRuns(dataDir);
   return readKubeconfig(kubeconfigPath(dataDir));
 }
 
-/** Returns the administrator's access through a ready master, preferably one on this machine. `among` restricts the choice. */
-export async function adminOf(dataDir: string, among?: readonly MemberView[]): Promise<HttpsOptions> {
+/** Returns the administrator's access through a ready master, preferably one on this machine. `candidates` restricts the choice. */
+export async function findAdminAccess(dataDir: string, candidates?: readonly MemberView[]): Promise<HttpsOptions> {
   const { spec } = clusterIn(dataDir);
-  const access = readAdmin(dataDir);
-  const members = (among ?? (await observeEverywhere(dataDir)).members).filter((m) => m.state !== "removed");
-  const urlsOf = (isHere: boolean): readonly string[] =>
-    members.flatMap((m) => ((m.state === "running") === isHere ? (apiUrlOf(spec, m) ?? []) : []));
+  const access = readAdminAccess(dataDir);
+  const members = (candidates ?? (await observeEverywhere(dataDir)).members).filter((m) => m.state !== "removed");
+  const urlsOf = (isLocal: boolean): readonly string[] =>
+    members.flatMap((m) => ((m.state === "running") === isLocal ? (apiUrlOf(spec, m) ?? []) : []));
   const server = (await findReady(urlsOf(true), access)).ready ?? (await findReady(urlsOf(false), access)).ready;
   if (server !== undefined) return { ...access, server };
   throw new OperationError("notServed", `no master's API is ready (asked: ${members.map((m) => m.name).join(", ")})`);

@@ -4,7 +4,7 @@ import { NODE_ANNOTATIONS } from "../../../cluster/processes/index.js";
 import type { Node } from "../../../kube/api/index.js";
 import { httpsTransport, RestClient } from "../../../kube/client/index.js";
 import { createNodeClock } from "../../../lib/host/node/index.js";
-import { apiUrlOf, readAdmin } from "./admin.js";
+import { apiUrlOf, readAdminAccess } from "./admin.js";
 
 /** A null field is unknown. Without a quorum nodes cannot report, so it is unknown whether they are ready. */
 export interface NodeReleases {
@@ -31,7 +31,7 @@ export async function listNodeReleases(dataDir: string, { file, members }: Clust
   const rank = ({ state, status }: MemberView): number => (isHealthy(status) ? 0 : 2) + (state === "running" ? 0 : 1);
   const [master] = members.filter((m) => m.status !== undefined && apiUrlOf(file.spec, m) !== undefined).sort((a, b) => rank(a) - rank(b));
   if (master === undefined) throw new Error("no master with an API responds");
-  const transport = httpsTransport({ ...readAdmin(dataDir), server: apiUrlOf(file.spec, master) ?? "" });
+  const transport = httpsTransport({ ...readAdminAccess(dataDir), server: apiUrlOf(file.spec, master) ?? "" });
   const client = new RestClient({ transport, clock: createNodeClock(), userAgent: "trimast" });
   const list = { method: "GET", path: "/api/v1/nodes", signal: AbortSignal.timeout(LIST_MS_MAX) } as const;
   const [{ items }, { rows }] = await Promise.all([

@@ -7,31 +7,31 @@ import { RemoteAdmin, RemoteEtcd, type RemoteOptions } from "../../../store/etcd
 import { tlsFor } from "../../store-tls/index.js";
 
 /** This matches OpenSSL's message, because grpc-js passes on no error code of a failed handshake. */
-const UNTIMELY = /certificate (has expired|is not yet valid)/;
+const CERT_VALIDITY_ERROR = /certificate (has expired|is not yet valid)/;
 
 /**
- * Returns a function that queries a member's client port with the data directory's certificates. `untimely` is called if the member's
+ * Returns a function that queries a member's client port with the data directory's certificates. `onCertTimeError` is called if the member's
  * certificate is not valid by this clock.
  */
-export function askMemberOf(dataDir: string, file: ClusterFile, untimely?: (url: string) => void): AskMember {
+export function createStatusFetcher(dataDir: string, file: ClusterFile, onCertTimeError?: (url: string) => void): AskMember {
   return async (url) => {
     const context = { deadlineMonotonicMs: performance.now() + STATUS_TIMEOUT_MS };
     try {
       const tls = tlsFor({}, [url], { dataDir, file });
       const options = { endpoints: [url], ignoreProxy: true, ...(tls === undefined ? {} : { tls }) };
-      return await ownStatus(options, context).catch((error: unknown) => {
-        if (error instanceof RemoteError && error.code === GRPC.unimplemented) return etcdStatus(options, context);
+      return await fetchAdminStatus(options, context).catch((error: unknown) => {
+        if (error instanceof RemoteError && error.code === GRPC.unimplemented) return fetchEtcdStatus(options, context);
         throw error;
       });
     } catch (error) {
-      if (UNTIMELY.test(String(error))) untimely?.(url);
+      if (CERT_VALIDITY_ERROR.test(String(error))) onCertTimeError?.(url);
       // After any failure, including credentials that are missing here, the member's state is unknown.
       return undefined;
     }
   };
 }
 
-async function ownStatus(options: RemoteOptions, context: CallContext): Promise<MasterStatus> {
+async function fetchAdminStatus(options: RemoteOptions, context: CallContext): Promise<MasterStatus> {
   const admin = new RemoteAdmin(options);
   try {
     return JSON.parse((await admin.status(context)).json) as MasterStatus;
@@ -41,7 +41,7 @@ async function ownStatus(options: RemoteOptions, context: CallContext): Promise<
 }
 
 /** Builds a status from etcd's own calls, because releases before 0.4.0 lack the admin service. */
-async function etcdStatus(options: RemoteOptions, context: CallContext): Promise<MasterStatus> {
+async function fetchEtcdStatus(options: RemoteOptions, context: CallContext): Promise<MasterStatus> {
   const api = new RemoteEtcd(options);
   try {
     const [status, { members }] = await Promise.all([api.status(context), api.memberList(context, { linearizable: false })]);

@@ -6,27 +6,27 @@ import { RemoteEtcd, type RemoteOptions } from "../../../store/etcd/rpc/client/i
 const DIAGNOSIS_TIMEOUT_MS = 1_000;
 
 type Remotes = (endpoints: readonly string[]) => RemoteOptions;
-interface Asking {
+interface ProbeOptions {
   readonly remotes: Remotes;
   readonly timeoutMs: number;
 }
-type Finding = "hasLeader" | "noLeader" | "down" | "unknown";
+type ProbeResult = "hasLeader" | "noLeader" | "down" | "unknown";
 
 /** Returns true only if so many voters report no leader, or refuse connections, that the rest is no majority. A silent member is no evidence. */
 export async function isQuorumLost(endpoints: readonly string[], remotes: Remotes, timeoutMs = DIAGNOSIS_TIMEOUT_MS): Promise<boolean> {
-  const asking = { remotes, timeoutMs: Math.max(timeoutMs, DIAGNOSIS_TIMEOUT_MS) };
-  const lists = endpoints.map((url) => ask([url], asking, (api, context) => api.memberList(context, { linearizable: false })));
+  const probeOptions = { remotes, timeoutMs: Math.max(timeoutMs, DIAGNOSIS_TIMEOUT_MS) };
+  const lists = endpoints.map((url) => callMember([url], probeOptions, (api, context) => api.memberList(context, { linearizable: false })));
   const list = await Promise.any(lists).catch(() => undefined);
   if (list === undefined) return false;
-  const findings = await Promise.all(list.members.filter((m) => !m.isLearner).map((m) => findingOf(m, asking)));
-  if (findings.includes("hasLeader") || !findings.includes("noLeader")) return false;
-  return findings.filter((finding) => finding === "unknown").length < majority(findings.length);
+  const results = await Promise.all(list.members.filter((m) => !m.isLearner).map((m) => probeMember(m, probeOptions)));
+  if (results.includes("hasLeader") || !results.includes("noLeader")) return false;
+  return results.filter((result) => result === "unknown").length < majority(results.length);
 }
 
-async function findingOf({ id, clientUrls }: Member, asking: Asking): Promise<Finding> {
+async function probeMember({ id, clientUrls }: Member, probeOptions: ProbeOptions): Promise<ProbeResult> {
   if (clientUrls.length === 0) return "unknown";
   try {
-    const { header, leader } = await ask(clientUrls.slice(0, 1), asking, (api, context) => api.status(context));
+    const { header, leader } = await callMember(clientUrls.slice(0, 1), probeOptions, (api, context) => api.status(context));
     if (header.memberId !== id) return "unknown";
     return leader === 0n ? "noLeader" : "hasLeader";
   } catch (error) {
@@ -34,9 +34,9 @@ async function findingOf({ id, clientUrls }: Member, asking: Asking): Promise<Fi
   }
 }
 
-async function ask<T>(
+async function callMember<T>(
   urls: readonly string[],
-  { remotes, timeoutMs }: Asking,
+  { remotes, timeoutMs }: ProbeOptions,
   call: (api: RemoteEtcd, context: CallContext) => Promise<T>,
 ): Promise<T> {
   const api = new RemoteEtcd(remotes(urls));
