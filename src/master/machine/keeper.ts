@@ -11,9 +11,9 @@ import { mayChange, nextVoteChange, type VoterState } from "./votes.js";
 export interface KeeperOptions {
   readonly member: StoreMember;
   /** Requests a member's status from its client port. Resolves with undefined if there is no response. */
-  readonly ask: (clientUrl: string) => Promise<MasterStatus | undefined>;
+  readonly fetchStatus: (clientUrl: string) => Promise<MasterStatus | undefined>;
   /** Called with the initial member list, and whenever it has changed. */
-  readonly listed: (members: readonly Member[]) => void;
+  readonly onMembersChanged: (members: readonly Member[]) => void;
 }
 
 const AS_ROOT = { user: "root" } as const;
@@ -55,7 +55,7 @@ export class MembershipKeeper {
   }
 
   async #reconcile(): Promise<void> {
-    const { member, listed: onMembersChanged } = this.#options;
+    const { member, onMembersChanged } = this.#options;
     const members = member.state.members.list();
     const self = member.state.members.get(member.id);
     if (self === undefined || member.stopped) return;
@@ -73,7 +73,7 @@ export class MembershipKeeper {
    * Raft log does not reach a master whose address the leader lacks. A third master may be connected to both.
    */
   async #findMovedPeers(): Promise<void> {
-    const { member, ask: fetchStatus } = this.#options;
+    const { member, fetchStatus } = this.#options;
     const views = member.peers.views();
     if (views.every(({ up }) => up)) return;
     for (const { id, url } of views) {
@@ -114,7 +114,7 @@ export class MembershipKeeper {
   }
 
   async #voterStateOf({ id, name, isLearner, clientUrls: [url] }: Member): Promise<VoterState> {
-    const { member, ask: fetchStatus } = this.#options;
+    const { member, fetchStatus } = this.#options;
     const { commit, leader } = member.status;
     const status = url === undefined ? undefined : await fetchStatus(url);
     const identity = { id, isLearner, isLeader: id === leader };

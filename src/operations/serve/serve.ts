@@ -152,8 +152,8 @@ async function serveMaster(dataDir: string, stored: MachineFile, log: Log): Prom
   const { createStatusFetcher } = await import("../observe/remote/index.js");
   new MembershipKeeper({
     member,
-    ask: (url) => createStatusFetcher(dataDir, clusterIn(dataDir))(url),
-    listed: (members) => recordSpec(dataDir, specOf(settings, master, members)),
+    fetchStatus: (url) => createStatusFetcher(dataDir, clusterIn(dataDir))(url),
+    onMembersChanged: (members) => recordSpec(dataDir, specOf(settings, master, members)),
   });
 }
 
