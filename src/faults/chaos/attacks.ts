@@ -41,22 +41,22 @@ export function shuffled<T>(random: Random, list: readonly T[]): T[] {
   return copy;
 }
 
-type Choose = (context: AttackContext) => Promise<readonly string[]>;
+type ChooseVictims = (context: AttackContext) => Promise<readonly string[]>;
 /** Draws no random number even if there is no leader, because the cluster's state must not change what a seed does next. */
-const chooseLeader: Choose = async ({ masters }) => [(await masters.leader()) ?? present(masters.names[0], "a master")];
-const chooseOne: Choose = async ({ masters: { names }, random }) => [present(names[random.below(names.length)], "a master")];
-const chooseMinority: Choose = async ({ masters: { names }, random }) =>
+const chooseLeader: ChooseVictims = async ({ masters }) => [(await masters.leader()) ?? present(masters.names[0], "a master")];
+const chooseOne: ChooseVictims = async ({ masters: { names }, random }) => [present(names[random.below(names.length)], "a master")];
+const chooseMinority: ChooseVictims = async ({ masters: { names }, random }) =>
   shuffled(random, names).slice(0, 1 + random.below(Math.max(1, Math.floor((names.length - 1) / 2))));
 
 const defineAttack =
-  (length: number, harm: (context: AttackContext, victims: readonly string[]) => unknown) =>
-  (name: string, weight: number, choose: Choose): Attack => ({
+  (length: number, inject: (context: AttackContext, victims: readonly string[]) => unknown) =>
+  (name: string, weight: number, choose: ChooseVictims): Attack => ({
     name,
     weight,
     length,
     perform: async (context) => {
       const victims = await choose(context);
-      await harm(context, victims);
+      await inject(context, victims);
       await context.wait(context.harmMs);
       return victims;
     },

@@ -17,15 +17,15 @@ export interface AuditResult {
   readonly unknown: readonly string[];
 }
 
-const placeOf = ({ side, resource, name, revision }: AuditedWrite): string => `${revision} ${side === "api" ? resource : ""} ${name}`;
+const writeKeyOf = ({ side, resource, name, revision }: AuditedWrite): string => `${revision} ${side === "api" ? resource : ""} ${name}`;
 
 /** Finds lost writes whose revision was reused for the same name. In that case the history alone looks complete. */
 function* findReplaced(writes: readonly AuditedWrite[]): Generator<AuditedWrite> {
   const latest = new Map<string, AuditedWrite>();
   for (const write of writes) {
-    const existing = latest.get(placeOf(write));
+    const existing = latest.get(writeKeyOf(write));
     if (existing !== undefined) yield existing;
-    latest.set(placeOf(write), write);
+    latest.set(writeKeyOf(write), write);
   }
 }
 
@@ -42,7 +42,7 @@ export class WriteAudit {
   readonly #examples: AuditResult["examples"][number][] = [];
   readonly #unknown = new Set<string>();
   #pending: AuditedWrite[] = [];
-  #previous = new Set<AuditedWrite>();
+  #lastVerified = new Set<AuditedWrite>();
   #lost = 0;
 
   constructor(masters: readonly string[], read: ReadHistory) {
@@ -55,14 +55,14 @@ export class WriteAudit {
   }
   /** Adds the changes of one request. Several may have the same name, because long keys and ranges are truncated. */
   add(changes: readonly AuditedWrite[]): void {
-    if (this.#pending.length < PENDING_MAX) this.#pending.push(...new Map(changes.map((write) => [placeOf(write), write])).values());
+    if (this.#pending.length < PENDING_MAX) this.#pending.push(...new Map(changes.map((write) => [writeKeyOf(write), write])).values());
     else this.#unknown.add(`more than ${PENDING_MAX} writes came between two checks`);
   }
 
   async check(): Promise<void> {
     const fresh = this.#pending;
     this.#pending = [];
-    const writes = [...this.#previous, ...fresh].sort((a, b) => a.revision - b.revision);
+    const writes = [...this.#lastVerified, ...fresh].sort((a, b) => a.revision - b.revision);
     const lost = new Map<AuditedWrite, string>();
     for (const master of this.#masters) {
       try {
@@ -74,21 +74,21 @@ export class WriteAudit {
     for (const write of findReplaced(writes)) if (!lost.has(write)) lost.set(write, "any master");
     this.#lost += lost.size;
     for (const [write, master] of lost) if (this.#examples.length < EXAMPLES_MAX) this.#examples.push({ ...write, master });
-    this.#previous = new Set((fresh.length > 0 ? fresh : writes).filter((write) => !lost.has(write)));
+    this.#lastVerified = new Set((fresh.length > 0 ? fresh : writes).filter((write) => !lost.has(write)));
   }
 
   async *#findMissing(master: string, writes: readonly AuditedWrite[]): AsyncGenerator<AuditedWrite> {
-    for (let rest = writes; rest[0] !== undefined; ) {
-      const from = rest[0].revision;
-      const to = Math.min(from + PAGE_REVISIONS_MAX - 1, rest.at(-1)?.revision ?? from);
+    for (let remaining = writes; remaining[0] !== undefined; ) {
+      const from = remaining[0].revision;
+      const to = Math.min(from + PAGE_REVISIONS_MAX - 1, remaining.at(-1)?.revision ?? from);
       const page = await this.#read(master, { from, to });
       const end = page.kind === "compacted" ? Math.max(from, page.revision) : to;
-      const covered = rest.filter(({ revision }) => revision <= end);
-      rest = rest.slice(covered.length);
+      const covered = remaining.filter(({ revision }) => revision <= end);
+      remaining = remaining.slice(covered.length);
       if (page.kind === "changes") {
         const log = new Log(page.changes);
         yield* covered.filter((write) => !log.has(write));
-      } else if (covered.some((write) => !this.#previous.has(write)))
+      } else if (covered.some((write) => !this.#lastVerified.has(write)))
         this.#unknown.add("some writes were compacted before they were checked");
     }
   }

@@ -8,7 +8,7 @@ export type Finding = {
   readonly text: string;
 };
 
-/** The final log, as every master tells it, and the state at each revision. */
+/** Indexes the final log, on which all masters agree, to look up each key's value at any revision. */
 export class Log {
   readonly changes: readonly Change[];
   readonly last: number;
@@ -26,7 +26,7 @@ export class Log {
     }
   }
 
-  /** What the key held right after `revision`. */
+  /** Returns the key's value right after `revision`. */
   at(key: string, revision: number): string | undefined {
     const list = this.#byKey.get(key) ?? [];
     let low = 0;
@@ -41,7 +41,7 @@ export class Log {
   puts(key: string, value: string): readonly Change[] {
     return this.#byValue.get(`${key}=${value}`) ?? [];
   }
-  /** The revisions at which the key was deleted. */
+  /** Returns the revisions at which the key was deleted. */
   deletes(key: string): readonly number[] {
     return (this.#byKey.get(key) ?? []).filter((c) => c.value === undefined).map((c) => c.revision);
   }
@@ -60,12 +60,14 @@ export class Log {
   }
 }
 
-/** Every promise of the store that a recorded history can show broken; revisions are taken for the order, and real time must agree. */
+/**
+ * Checks a recorded history against the store's guarantees. Operations are ordered by revision, and that order must agree with real time.
+ */
 export function checkHistory(history: History, log: Log): Finding[] {
   const writes = history.operations.filter((op): op is Write => op.kind === "write");
   return [
     ...writes.flatMap((w) => checkWrite(w, log)),
-    ...checkOneEach(writes),
+    ...checkUniqueRevisions(writes),
     ...checkInvented(writes, log),
     ...history.operations.flatMap((op) => (op.kind === "read" ? checkRead(op, log) : [])),
     ...checkRealTime(history.operations, log),
@@ -74,32 +76,34 @@ export function checkHistory(history: History, log: Log): Finding[] {
   ];
 }
 
-/** The masters' own tellings of the log are one. */
+/** Checks that all masters report the same log. */
 export function checkMembersAgree(logs: ReadonlyMap<string, readonly Change[]>): Finding[] {
   const [first, ...others] = [...logs];
   if (first === undefined) return [];
-  const expected = first[1].map(told);
+  const expected = first[1].map(formatChange);
   return others.flatMap(([name, changes]): Finding[] => {
-    const difference = firstDifference(expected, changes.map(told));
+    const difference = firstDifference(expected, changes.map(formatChange));
     return difference === undefined ? [] : [{ rule: "members", text: `${first[0]} and ${name} tell different histories: ${difference}` }];
   });
 }
 
 function checkWrite(w: Write, log: Log): Finding[] {
   const out = w.outcome;
-  const places = w.changes.map((c) => (c.value === undefined ? [] : log.puts(c.key, c.value)));
+  const occurrences = w.changes.map((c) => (c.value === undefined ? [] : log.puts(c.key, c.value)));
   const label = describe(w);
-  const twice = places.find((p) => p.length > 1);
-  if (twice)
-    return [{ rule: "invented", text: `${label} took place ${twice.length} times: at ${twice.map((c) => c.revision).join(", ")}` }];
+  const duplicated = occurrences.find((p) => p.length > 1);
+  if (duplicated)
+    return [
+      { rule: "invented", text: `${label} took place ${duplicated.length} times: at ${duplicated.map((c) => c.revision).join(", ")}` },
+    ];
   if (out.kind === "conditionFailed" || out.kind === "refused") {
-    const done = places.find((p) => p.length > 0);
-    if (done) return [{ rule: "invented", text: `${label} was answered with ${out.kind} and took place at ${done[0]?.revision}` }];
+    const applied = occurrences.find((p) => p.length > 0);
+    if (applied) return [{ rule: "invented", text: `${label} was answered with ${out.kind} and took place at ${applied[0]?.revision}` }];
   }
-  const torn = new Set(w.changes.flatMap((c, i) => (c.value === undefined ? [] : [places[i]?.[0]?.revision])));
-  if (torn.size > 1) return [{ rule: "lost", text: `${label} took place in part: ${[...torn].join(", ")}` }];
+  const revisions = new Set(w.changes.flatMap((c, i) => (c.value === undefined ? [] : [occurrences[i]?.[0]?.revision])));
+  if (revisions.size > 1) return [{ rule: "lost", text: `${label} took place in part: ${[...revisions].join(", ")}` }];
   if (out.kind === "conditionFailed") return checkFailedCondition(w, out, log);
-  const revision = out.kind === "done" ? out.revision : places.find((p) => p.length > 0)?.[0]?.revision;
+  const revision = out.kind === "done" ? out.revision : occurrences.find((p) => p.length > 0)?.[0]?.revision;
   return [...checkAcknowledged(w, log), ...(revision === undefined ? [] : checkCondition(w, revision, log))];
 }
 
@@ -115,22 +119,20 @@ function checkAcknowledged(w: Write, log: Log): Finding[] {
   });
 }
 
-function checkDeletion(
-  w: Write,
-  told: { readonly key: string; readonly revision: number; readonly changed: boolean },
-  log: Log,
-): Finding[] {
-  const { key, revision, changed } = told;
+function checkDeletion(w: Write, ack: { readonly key: string; readonly revision: number; readonly changed: boolean }, log: Log): Finding[] {
+  const { key, revision, changed } = ack;
   if (changed)
     return log.has({ side: "store", name: key, revision, isGone: true })
       ? []
       : [{ rule: "lost", text: `acknowledged ${describe(w)} at revision ${revision} is not in the log` }];
-  const held = log.at(key, revision);
-  return held === undefined ? [] : [{ rule: "read", text: `${describe(w)} found nothing at ${revision}, the log says ${held}` }];
+  const storedValue = log.at(key, revision);
+  return storedValue === undefined
+    ? []
+    : [{ rule: "read", text: `${describe(w)} found nothing at ${revision}, the log says ${storedValue}` }];
 }
 
 /** A revision belongs to one write: two acknowledgements with one revision mean that one of them did not take place. */
-function checkOneEach(writes: readonly Write[]): Finding[] {
+function checkUniqueRevisions(writes: readonly Write[]): Finding[] {
   const owners = new Map<number, Write>();
   return writes.flatMap((w): Finding[] => {
     if (w.outcome.kind !== "done" || !w.outcome.changed) return [];
@@ -157,51 +159,55 @@ function checkCondition(w: Write, revision: number, log: Log): Finding[] {
 
 function checkFailedCondition(w: Write, out: { readonly revision: number; readonly found: string | undefined }, log: Log): Finding[] {
   if (w.condition === undefined) return [];
-  const held = log.at(w.condition.key, out.revision);
-  if (held !== out.found) return [{ rule: "read", text: `${describe(w)} found ${out.found} at ${out.revision}, the log says ${held}` }];
-  return held === w.condition.value
+  const storedValue = log.at(w.condition.key, out.revision);
+  if (storedValue !== out.found)
+    return [{ rule: "read", text: `${describe(w)} found ${out.found} at ${out.revision}, the log says ${storedValue}` }];
+  return storedValue === w.condition.value
     ? [{ rule: "read", text: `${describe(w)} was refused at ${out.revision} though its condition held` }]
     : [];
 }
 
-/** Nothing is in the log that nobody asked for. Deletions carry no mark of who did them: they are counted. */
+/** Checks that every change in the log was requested by a client. Deletions have no unique value, so only their counts are compared. */
 function checkInvented(writes: readonly Write[], log: Log): Finding[] {
-  const asked = new Set<string>();
+  const requestedPuts = new Set<string>();
   const deletes = new Map<string, number>();
   for (const { key, value } of writes.flatMap((w) => (w.outcome.kind === "refused" ? [] : w.changes))) {
     if (value === undefined) deletes.set(key, (deletes.get(key) ?? 0) + 1);
-    else asked.add(`${key}=${value}`);
+    else requestedPuts.add(`${key}=${value}`);
   }
-  const found: Finding[] = [];
+  const findings: Finding[] = [];
   for (const c of log.changes) {
-    if (c.value !== undefined && !asked.has(`${c.key}=${c.value}`)) found.push({ rule: "invented", text: `nobody wrote ${told(c)}` });
+    if (c.value !== undefined && !requestedPuts.has(`${c.key}=${c.value}`))
+      findings.push({ rule: "invented", text: `nobody wrote ${formatChange(c)}` });
   }
   for (const key of log.keys()) {
     const count = log.deletes(key).length;
     if (!key.startsWith(LEASED) && count > (deletes.get(key) ?? 0))
-      found.push({ rule: "invented", text: `${key} was deleted ${count} times, asked for ${deletes.get(key) ?? 0} times` });
+      findings.push({ rule: "invented", text: `${key} was deleted ${count} times, asked for ${deletes.get(key) ?? 0} times` });
   }
-  return found;
+  return findings;
 }
 
 function checkRead(read: Read, log: Log): Finding[] {
   return read.found.flatMap(({ key, value }): Finding[] => {
-    const held = log.at(key, read.revision);
-    return held === value
+    const storedValue = log.at(key, read.revision);
+    return storedValue === value
       ? []
-      : [{ rule: "read", text: `a read of ${key} at revision ${read.revision} gave ${value}, the log says ${held}` }];
+      : [{ rule: "read", text: `a read of ${key} at revision ${read.revision} gave ${value}, the log says ${storedValue}` }];
   });
 }
 
-/** What ended before something began has no higher revision than it. An unknown write that took place began at some time, too. */
+/**
+ * Checks that no operation has a lower revision than one that ended before it began. This includes applied writes with an unknown outcome.
+ */
 function checkRealTime(operations: readonly Operation[], log: Log): Finding[] {
-  const placed = operations.flatMap((op) => {
-    const at = placeOf(op, log);
+  const positioned = operations.flatMap((op) => {
+    const at = logPositionOf(op, log);
     return at === undefined ? [] : [{ op, ...at }];
   });
-  const byEnd = placed.filter((p) => p.known).sort((a, b) => a.op.endMs - b.op.endMs);
-  const byStart = [...placed].sort((a, b) => a.op.startMs - b.op.startMs);
-  const found: Finding[] = [];
+  const byEnd = positioned.filter((p) => p.isAcknowledged).sort((a, b) => a.op.endMs - b.op.endMs);
+  const byStart = [...positioned].sort((a, b) => a.op.startMs - b.op.startMs);
+  const findings: Finding[] = [];
   let highest = 0;
   let at = 0;
   for (const { op, revision, changed } of byStart) {
@@ -209,57 +215,60 @@ function checkRealTime(operations: readonly Operation[], log: Log): Finding[] {
       highest = Math.max(highest, (byEnd[at] as { revision: number }).revision);
     }
     if (revision < (changed ? highest + 1 : highest)) {
-      found.push({
+      findings.push({
         rule: "order",
         text: `${describe(op)} began at ${op.startMs.toFixed(1)} ms and is at revision ${revision}, though ${highest} was answered before`,
       });
     }
   }
-  return found;
+  return findings;
 }
 
-function placeOf(op: Operation, log: Log): { readonly revision: number; readonly changed: boolean; readonly known: boolean } | undefined {
-  if (op.kind === "read") return op.serializable ? undefined : { revision: op.revision, changed: false, known: true };
+function logPositionOf(
+  op: Operation,
+  log: Log,
+): { readonly revision: number; readonly changed: boolean; readonly isAcknowledged: boolean } | undefined {
+  if (op.kind === "read") return op.serializable ? undefined : { revision: op.revision, changed: false, isAcknowledged: true };
   const out = op.outcome;
   switch (out.kind) {
     case "done":
-      return { revision: out.revision, changed: out.changed, known: true };
+      return { revision: out.revision, changed: out.changed, isAcknowledged: true };
     case "conditionFailed":
-      return { revision: out.revision, changed: false, known: true };
+      return { revision: out.revision, changed: false, isAcknowledged: true };
     case "refused":
       return undefined;
     case "unknown": {
       const put = op.changes.find((c) => c.value !== undefined);
-      const place = put?.value === undefined ? undefined : log.puts(put.key, put.value)[0];
-      return place && { revision: place.revision, changed: true, known: false };
+      const storedPut = put?.value === undefined ? undefined : log.puts(put.key, put.value)[0];
+      return storedPut && { revision: storedPut.revision, changed: true, isAcknowledged: false };
     }
   }
 }
 
 function checkWatch(watch: WatchRecord, log: Log): Finding[] {
   const expected = log.changes.filter((c) => c.revision >= watch.from && c.revision <= watch.upTo && c.key.startsWith(watch.prefix));
-  const difference = firstDifference(expected.map(told), watch.heard.map(told));
+  const difference = firstDifference(expected.map(formatChange), watch.heard.map(formatChange));
   const name = `client ${watch.client}'s watch of "${watch.prefix}" from ${watch.from}`;
   if (difference !== undefined) return [{ rule: "watch", text: `${name}: ${difference}` }];
-  const wrong = watch.heard.find((h) => h.before !== log.at(h.key, h.revision - 1));
-  return wrong
+  const mismatch = watch.heard.find((h) => h.before !== log.at(h.key, h.revision - 1));
+  return mismatch
     ? [
         {
           rule: "watch",
-          text: `${name}: ${told(wrong)} came with the previous value ${wrong.before}, the log says ${log.at(wrong.key, wrong.revision - 1)}`,
+          text: `${name}: ${formatChange(mismatch)} came with the previous value ${mismatch.before}, the log says ${log.at(mismatch.key, mismatch.revision - 1)}`,
         },
       ]
     : [];
 }
 
-function firstDifference(expected: readonly string[], heard: readonly string[]): string | undefined {
-  const length = Math.max(expected.length, heard.length);
+function firstDifference(expected: readonly string[], actual: readonly string[]): string | undefined {
+  const length = Math.max(expected.length, actual.length);
   for (let i = 0; i < length; i++)
-    if (expected[i] !== heard[i]) return `"${heard[i] ?? "nothing"}" where "${expected[i] ?? "nothing"}" is due`;
+    if (expected[i] !== actual[i]) return `"${actual[i] ?? "nothing"}" where "${expected[i] ?? "nothing"}" is due`;
   return undefined;
 }
 
-const told = (c: Change): string => `${c.revision} ${c.key}${c.value === undefined ? " deleted" : `=${c.value}`}`;
+const formatChange = (c: Change): string => `${c.revision} ${c.key}${c.value === undefined ? " deleted" : `=${c.value}`}`;
 const leaseFinding = (l: { readonly key: string; readonly endMs: number; readonly aliveUntilMs: number }): Finding => ({
   rule: "lease",
   text: `${l.key} was gone at ${l.endMs.toFixed(0)} ms, its lease was renewed until ${l.aliveUntilMs.toFixed(0)} ms`,

@@ -5,11 +5,11 @@ export interface Receipt extends Shown {
   readonly side: Side;
 }
 
-/** What clients did and heard, and what the store says happened. Times are milliseconds on the recorder's monotonic clock. */
+/** One put or deletion in the store's log. */
 export interface Change {
   readonly revision: number;
   readonly key: string;
-  /** undefined: deleted. */
+  /** The value is undefined for a deletion. */
   readonly value: string | undefined;
 }
 
@@ -18,7 +18,9 @@ export interface Write {
   readonly kind: "write";
   readonly client: number;
   readonly changes: readonly { readonly key: string; readonly value: string | undefined }[];
-  /** The key holds this value (undefined: nothing) when the write takes place; otherwise nothing is written and the value is read. */
+  /**
+   * The write is applied only if the key has this value, or is absent if the value is undefined. Otherwise the current value is returned.
+   */
   readonly condition: { readonly key: string; readonly value: string | undefined } | undefined;
   readonly startMs: number;
   endMs: number;
@@ -35,7 +37,7 @@ export type WriteOutcome =
 export interface Read {
   readonly kind: "read";
   readonly client: number;
-  /** One read of several keys is one point in time. */
+  /** All keys of one read are read at the same revision. */
   readonly found: readonly { readonly key: string; readonly value: string | undefined }[];
   readonly serializable: boolean;
   readonly startMs: number;
@@ -44,7 +46,7 @@ export interface Read {
 }
 export type Operation = Write | Read;
 
-/** Everything that one client heard of a prefix, over all its reconnections. */
+/** Records all events that one client received for a prefix, across all its reconnections. */
 export interface WatchRecord {
   readonly client: number;
   readonly prefix: string;
@@ -53,7 +55,7 @@ export interface WatchRecord {
   upTo: number;
 }
 
-/** A renewal says: alive at least until `startMs` plus the time to live. */
+/** An acknowledged renewal guarantees that the lease lives at least until `renewedMs` plus its TTL. */
 export interface LeaseRecord {
   readonly key: string;
   readonly value: string;
@@ -68,6 +70,7 @@ export interface LeaseLoss {
   readonly aliveUntilMs: number;
 }
 
+/** Records the clients' operations and watch events. Times are milliseconds on the recorder's monotonic clock. */
 export interface History {
   readonly operations: Operation[];
   readonly watches: WatchRecord[];
@@ -76,5 +79,5 @@ export interface History {
 
 export const emptyHistory = (): History => ({ operations: [], watches: [], leaseLosses: [] });
 
-/** Keys that the store deletes by itself, when their lease ends. */
+/** The store itself deletes the keys with this prefix when their lease ends. */
 export const LEASED = "lease/";

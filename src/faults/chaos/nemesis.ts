@@ -38,11 +38,11 @@ export class Nemesis {
   /** Goes through every kind once, in a random order, then draws by weight. */
   async run(): Promise<void> {
     const { attacks, random, calmMs, wait, beforeFault } = this.#options;
-    const first = shuffled(random, attacks);
+    const untried = shuffled(random, attacks);
     while (!this.#isStopped) {
       await wait(calmMs / 2 + random.below(calmMs));
       if (!this.#isStopped) await beforeFault?.();
-      if (!this.#isStopped) await this.#attack(first.pop() ?? drawAttack(random, attacks));
+      if (!this.#isStopped) await this.#attack(untried.pop() ?? drawAttack(random, attacks));
     }
   }
   /** Makes `run` return once the current fault is healed. */
@@ -82,10 +82,10 @@ export const faultsDuring = (faults: readonly FaultRecord[], gap: Gap): readonly
   faults.filter(({ startMs, healedMs }) => startMs < gap.endMs && healedMs > gap.startMs);
 
 function drawAttack(random: Random, list: readonly Attack[]): Attack {
-  let left = random.below(list.reduce((sum, a) => sum + a.weight, 0));
-  for (const a of list) {
-    left -= a.weight;
-    if (left < 0) return a;
+  let remainingWeight = random.below(list.reduce((sum, attack) => sum + attack.weight, 0));
+  for (const attack of list) {
+    remainingWeight -= attack.weight;
+    if (remainingWeight < 0) return attack;
   }
   return list[0] as Attack;
 }

@@ -34,9 +34,9 @@ export interface MasterReport {
 /** Merges a fault that is set on several masters into one, with the hits of all of them. */
 export function mergeFaults(faults: readonly FaultView[]): readonly FaultView[] {
   return [...new Map(faults.map((fault) => [fault.id, fault])).values()].map(({ isTotal: _, ...fault }) => {
-    const same = faults.filter(({ id }) => id === fault.id);
-    const shared = Math.max(...same.map(({ isTotal, hits }) => (isTotal ? hits : 0)));
-    return { ...fault, hits: same.reduce((sum, { isTotal, hits }) => sum + (isTotal ? 0 : hits), shared) };
+    const copies = faults.filter(({ id }) => id === fault.id);
+    const sharedHits = Math.max(...copies.map(({ isTotal, hits }) => (isTotal ? hits : 0)));
+    return { ...fault, hits: copies.reduce((sum, { isTotal, hits }) => sum + (isTotal ? 0 : hits), sharedHits) };
   });
 }
 
@@ -52,7 +52,7 @@ export function viewOfClients(masters: readonly MasterReport[]): ClientsView {
   const faults = mergeFaults(reports.flatMap((report) => report.faults));
   const users = [...new Set([...events, ...watches, ...faults].map(({ user }) => user))].sort();
   const clients = users.map((user) => {
-    const own = <T extends { readonly user: string }>(all: readonly T[]): readonly T[] => all.filter((one) => one.user === user);
+    const own = <T extends { readonly user: string }>(all: readonly T[]): readonly T[] => all.filter((item) => item.user === user);
     return viewOfClient(user, own(events), { watches: own(watches), faults: own(faults), conduct: latestCases(own(conduct)) });
   });
   const watchesLeftOut = reports.reduce((sum, report) => sum + report.watchesLeftOut, 0);
@@ -75,9 +75,9 @@ function viewOfClient(user: string, events: readonly ClientEvent[], rest: Pick<C
 
 export function latestCases(cases: readonly Misconduct[]): ClientView["conduct"] {
   const latest = new Map<string, ClientView["conduct"][number]>();
-  for (const one of cases) {
-    const key = `${one.rule} ${one.resource}`;
-    latest.set(key, { ...one, count: (latest.get(key)?.count ?? 0) + 1 });
+  for (const item of cases) {
+    const key = `${item.rule} ${item.resource}`;
+    latest.set(key, { ...item, count: (latest.get(key)?.count ?? 0) + 1 });
   }
   return [...latest.values()];
 }

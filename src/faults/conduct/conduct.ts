@@ -22,16 +22,16 @@ export interface Misconduct {
 export const RETRIES_MAX = 20;
 export const RETRIES_MS = 1_000;
 
-type Of<Kind extends ClientEvent["kind"]> = Extract<ClientEvent, { readonly kind: Kind }>;
+type EventOf<Kind extends ClientEvent["kind"]> = Extract<ClientEvent, { readonly kind: Kind }>;
 
 /** Tracks what one client has seen and done, according to the journal. */
-class Client {
+class ClientState {
   /** Maps each resource and name to the newest version that the client has received. */
   readonly shown = new Map<string, { readonly revision: number; readonly isGone?: true }>();
   /** Maps each resource to the revision of the client's newest list. */
-  readonly listed = new Map<string, number>();
+  readonly listRevisions = new Map<string, number>();
   /** Holds the watches that ended and have not been followed by a read or a resumption. */
-  ended: Of<"watch ended">[] = [];
+  endedWatches: EventOf<"watch ended">[] = [];
   /** Maps each write to the times of its latest failures. */
   readonly failures = new Map<string, number[]>();
   /** Maps each Lease to the holder that the client last wrote into it. */
@@ -42,64 +42,65 @@ class Client {
 
 /** Judges clients by their events alone, in order. A violation is reported only if the events prove it. */
 export class ConductJudge {
-  readonly #clients = new Map<string, Client>();
+  readonly #clients = new Map<string, ClientState>();
   /** Maps each Lease to its holder, the user who wrote that holder, and the time since which it has been held. */
   readonly #holders = new Map<string, { readonly holder: string; readonly user: string; readonly sinceMs: number }>();
 
   judge(event: ClientEvent): Misconduct | undefined {
     const { user, resource, atMs } = event;
     if (event.kind === "restarted") this.#clients.delete(user);
-    const client = this.#clients.get(user) ?? new Client();
+    const client = this.#clients.get(user) ?? new ClientState();
     this.#clients.set(user, client);
-    const found =
+    const violation =
       event.kind === "write" ? this.#judgeWrite(client, event) : event.kind === "watch opened" ? judgeResumption(client, event) : undefined;
-    this.#learn(client, event);
-    return found && { rule: found[0], text: found[1], user, resource, atMs };
+    this.#updateState(client, event);
+    return violation && { rule: violation[0], text: violation[1], user, resource, atMs };
   }
 
-  #judgeWrite(client: Client, event: Of<"write">): Found {
+  #judgeWrite(client: ClientState, event: EventOf<"write">): Violation {
     const { outcome } = event;
-    const found = outcome === "failed" ? judgeRetry(client, event) : outcome === "stored" ? judgeUnseen(client, event) : undefined;
-    return found ?? this.#judgeLease(client, event);
+    const violation = outcome === "failed" ? judgeRetry(client, event) : outcome === "stored" ? judgeStaleWrite(client, event) : undefined;
+    return violation ?? this.#judgeLease(client, event);
   }
 
   /**
    * An attempted write counts too, because only a race with the new holder decides whether it is stored. A client with one Lease for each
    * shard may continue as long as it holds any of them.
    */
-  #judgeLease({ leases, candidateWrites }: Client, event: Of<"write">): Found {
+  #judgeLease({ leases, candidateWrites }: ClientState, event: EventOf<"write">): Violation {
     if (leases.size === 0 || isHousekeeping(event) || event.isDryRun) return undefined;
     const isStored = event.outcome === "stored";
     if (!isStored && candidateWrites.has(requestOf(event))) return undefined;
-    const rivals = [...leases].map(([name, own]) => {
+    const otherHolders = [...leases].map(([name, ownHolder]) => {
       const { holder = "", user = event.user, sinceMs = 0 } = this.#holders.get(name) ?? {};
       // A write that was sent in time and stored nothing did no harm, however late its response is.
       const wasInTime = !isStored && event.atMs - (event.tookMs ?? 0) < sinceMs;
-      return holder === "" || holder === own || user === event.user || wasInTime ? undefined : { name, holder };
+      return holder === "" || holder === ownHolder || user === event.user || wasInTime ? undefined : { name, holder };
     });
-    const [first] = rivals;
-    if (first === undefined || rivals.includes(undefined)) return undefined;
+    const [first] = otherHolders;
+    if (first === undefined || otherHolders.includes(undefined)) return undefined;
     return [
       "wrote without its Lease",
-      `${isStored ? "wrote" : "tried to write"} ${placeOf(event)} while ${first.holder} held its Lease ${first.name}`,
+      `${isStored ? "wrote" : "tried to write"} ${objectPathOf(event)} while ${first.holder} held its Lease ${first.name}`,
     ];
   }
 
-  #learn(client: Client, event: ClientEvent): void {
+  #updateState(client: ClientState, event: ClientEvent): void {
     const versions = event.kind === "write" ? event.changed : "shown" in event ? event.shown : [];
     for (const { name, ...version } of versions) {
       const key = `${event.resource} ${name}`;
       if (version.revision >= (client.shown.get(key)?.revision ?? 0)) client.shown.set(key, version);
     }
     if (event.kind === "read" && event.revision !== undefined) {
-      client.listed.set(event.resource, Math.max(event.revision, client.listed.get(event.resource) ?? 0));
+      client.listRevisions.set(event.resource, Math.max(event.revision, client.listRevisions.get(event.resource) ?? 0));
     }
-    if (event.kind === "read") client.ended = client.ended.filter((end) => !isSameResource(event.side, end.resource, event.resource));
-    if (event.kind === "watch ended" && event.how !== "by the client") client.ended.push(event);
-    if (event.kind === "write") this.#learnLeases(client, event);
+    if (event.kind === "read")
+      client.endedWatches = client.endedWatches.filter((end) => !isSameResource(event.side, end.resource, event.resource));
+    if (event.kind === "watch ended" && event.how !== "by the client") client.endedWatches.push(event);
+    if (event.kind === "write") this.#updateLeases(client, event);
   }
 
-  #learnLeases({ leases, candidateWrites }: Client, event: Of<"write">): void {
+  #updateLeases({ leases, candidateWrites }: ClientState, event: EventOf<"write">): void {
     const { resource, holder, user, atMs } = event;
     if (leases.size === 0) candidateWrites.add(requestOf(event));
     if (resource !== LEASES || holder === undefined) return;
@@ -111,55 +112,59 @@ export class ConductJudge {
   }
 }
 
-type Found = readonly [Rule, string] | undefined;
+type Violation = readonly [Rule, string] | undefined;
 
-const placeOf = ({ resource, name, changed }: Of<"write">): string => [resource, name || changed[0]?.name].filter(Boolean).join("/");
+const objectPathOf = ({ resource, name, changed }: EventOf<"write">): string =>
+  [resource, name || changed[0]?.name].filter(Boolean).join("/");
 
 /** Only a client that has seen an older version acts on stale data. One that has seen nothing writes blindly on purpose. */
-function judgeUnseen({ shown, listed }: Client, event: Of<"write">): Found {
+function judgeStaleWrite({ shown, listRevisions }: ClientState, event: EventOf<"write">): Violation {
   const { replaced, resource, name, verb } = event;
-  const believed = shown.get(`${resource} ${name}`);
-  if (replaced === undefined || believed === undefined || believed.isGone) return undefined;
-  const known = Math.max(believed.revision, listed.get(resource) ?? 0);
-  if (verb === "delete" && known < replaced.createdAt) {
-    const text = `deleted ${placeOf(event)}, which was made anew at revision ${replaced.createdAt}; it knew only the object before that`;
+  const lastSeen = shown.get(`${resource} ${name}`);
+  if (replaced === undefined || lastSeen === undefined || lastSeen.isGone) return undefined;
+  const knownRevision = Math.max(lastSeen.revision, listRevisions.get(resource) ?? 0);
+  if (verb === "delete" && knownRevision < replaced.createdAt) {
+    const text = `deleted ${objectPathOf(event)}, which was made anew at revision ${replaced.createdAt}; it knew only the object before that`;
     return ["deleted unseen", `${text}, and sent no UID as a precondition`];
   }
-  if (verb !== "update" || known >= replaced.revision) return undefined;
+  if (verb !== "update" || knownRevision >= replaced.revision) return undefined;
   return [
     "overwrote unseen",
-    `overwrote version ${replaced.revision} of ${placeOf(event)} without a resourceVersion; it knew only version ${believed.revision}`,
+    `overwrote version ${replaced.revision} of ${objectPathOf(event)} without a resourceVersion; it knew only version ${lastSeen.revision}`,
   ];
 }
 
-function judgeRetry({ failures }: Client, event: Of<"write">): Found {
+function judgeRetry({ failures }: ClientState, event: EventOf<"write">): Violation {
   // Creations and keys have no name, so many of them at once are not retries of a single write.
   if (event.side === "api" && event.name === "") return undefined;
-  const key = `${event.verb} ${placeOf(event)} ${event.subresource}`;
+  const key = `${event.verb} ${objectPathOf(event)} ${event.subresource}`;
   const times = [...(failures.get(key) ?? []).filter((atMs) => atMs > event.atMs - RETRIES_MS), event.atMs];
   failures.set(key, times.length < RETRIES_MAX ? times : []);
   if (times.length < RETRIES_MAX) return undefined;
-  return ["retried without waiting", `repeated "${event.verb} ${placeOf(event)}" ${RETRIES_MAX} times within a second while it failed`];
+  return [
+    "retried without waiting",
+    `repeated "${event.verb} ${objectPathOf(event)}" ${RETRIES_MAX} times within a second while it failed`,
+  ];
 }
 
 /** After a reset it is unknown which events arrived, so only a clean end proves that the client received an event. */
-function judgeResumption(client: Client, event: Of<"watch opened">): Found {
+function judgeResumption(client: ClientState, event: EventOf<"watch opened">): Violation {
   const { side, resource, selection, after } = event;
-  const before = client.ended.filter((end) => end.side === side && end.resource === resource && end.selection === selection);
-  const problems = before.map((end): Found => {
+  const predecessors = client.endedWatches.filter((end) => end.side === side && end.resource === resource && end.selection === selection);
+  const problems = predecessors.map((end): Violation => {
     if (after !== undefined && end.how === "cleanly" && end.sent !== undefined && after < end.sent)
       return [
         "resumed too early",
         `resumed its watch of ${resource} after revision ${after}, though it had been sent ${end.sent}: it gets old events again`,
       ];
     // Without a revision, an API watch starts with the whole state, but a store watch starts with nothing.
-    const isPast = end.unsent !== undefined && (after === undefined ? side === "store" : after >= end.unsent);
-    if (!isPast) return undefined;
+    const skipsUnsentEvent = end.unsent !== undefined && (after === undefined ? side === "store" : after >= end.unsent);
+    if (!skipsUnsentEvent) return undefined;
     const from = after === undefined ? "at the present" : `after revision ${after}`;
     return ["resumed too late", `resumed its watch of ${resource} ${from} without reading again, and missed the change at ${end.unsent}`];
   });
   // If several identical watches ended, assume that this one resumes the one that it fits.
-  const continued = before[Math.max(0, problems.indexOf(undefined))];
-  client.ended = client.ended.filter((end) => end !== continued);
+  const resumed = predecessors[Math.max(0, problems.indexOf(undefined))];
+  client.endedWatches = client.endedWatches.filter((end) => end !== resumed);
   return problems.includes(undefined) ? undefined : problems[0];
 }

@@ -2,26 +2,27 @@ import { filled } from "../../lib/base/index.js";
 import { type ClientFault, type FaultView, isAimedAt, rowOf, type Subject, timesOf } from "../table/index.js";
 import type { Tally } from "./tally.js";
 
-/** An active fault with its counters. */
+/** A client fault that has been set (armed). It counts its hits (the requests that it affected) and notifies listeners when it ends. */
 export class Armed {
   readonly id: string;
   readonly fault: ClientFault;
   readonly tally: Tally;
-  readonly #untilMs: number | undefined;
-  #waiting: Set<() => void> | undefined = new Set();
+  readonly #expiresAtMs: number | undefined;
+  /** This is undefined once the fault has ended. */
+  #endListeners: Set<() => void> | undefined = new Set();
 
   constructor(id: string, fault: ClientFault, nowMs: number, tally: Tally) {
     this.tally = tally;
     this.id = id;
     this.fault = fault;
-    this.#untilMs = fault.forMs === undefined ? undefined : nowMs + fault.forMs;
+    this.#expiresAtMs = fault.forMs === undefined ? undefined : nowMs + fault.forMs;
   }
 
-  /** The count is capped, because a shared tally also includes claims that came too late. */
+  /** The count is capped at the fault's limit, because the tally that masters share also counts attempts made after the last hit. */
   get hits(): number {
     return Math.min(this.tally.hits, timesOf(this.fault));
   }
-  /** Programs written for 0.4.0 can assign both counters through `MasterFaults`. The faults that they set have a local tally. */
+  /** The two setters exist for compatibility: release 0.4.0 let programs assign these counters through `MasterFaults`, on a local tally. */
   set hits(count: number) {
     this.tally.hits = count;
   }
@@ -32,6 +33,7 @@ export class Armed {
   set skipped(count: number) {
     this.tally.stored = count;
   }
+  /** Returns whether the fault is still letting its first `skip` matching writes pass. */
   get isSkipping(): boolean {
     return this.skipped < (this.fault.skip ?? 0);
   }
@@ -39,45 +41,47 @@ export class Armed {
   claimHit(): boolean {
     return this.tally.claimHit(timesOf(this.fault));
   }
+  /** Returns whether the fault has used all of its hits. */
   get isSpent(): boolean {
     return this.hits >= timesOf(this.fault);
   }
-  /** Returns whether the fault can no longer hit or hold anything. */
+  /** Returns whether the fault can be removed: it has no hits left, and its kind does not hold back events or responses. */
   get isUseless(): boolean {
     return this.isSpent && !rowOf(this.fault.kind).holds;
   }
+  /** Returns whether the fault should hit this request now. */
   isDue(subject: Subject): boolean {
     return isAimedAt(this.fault, subject) && !this.isSpent && !this.isSkipping;
   }
 
   /** Calls `run` when the fault ends, or immediately if it already has. Returns a function that cancels the callback. */
   whenEnded(run: () => void): () => void {
-    if (this.#waiting === undefined) run();
-    this.#waiting?.add(run);
-    return () => void this.#waiting?.delete(run);
+    if (this.#endListeners === undefined) run();
+    this.#endListeners?.add(run);
+    return () => void this.#endListeners?.delete(run);
   }
   /** Resolves when the fault ends, or the client gives up. */
   ended(signal?: AbortSignal): Promise<void> {
     return new Promise((resolve) => {
-      if (signal?.aborted || this.#waiting === undefined) return resolve();
+      if (signal?.aborted || this.#endListeners === undefined) return resolve();
       const done = (): void => {
-        forget();
+        unsubscribe();
         signal?.removeEventListener("abort", done);
         resolve();
       };
-      const forget = this.whenEnded(done);
+      const unsubscribe = this.whenEnded(done);
       signal?.addEventListener("abort", done);
     });
   }
   end(): void {
-    const waiting = this.#waiting ?? [];
-    this.#waiting = undefined;
+    const listeners = this.#endListeners ?? [];
+    this.#endListeners = undefined;
     this.tally.close();
-    for (const run of waiting) run();
+    for (const listener of listeners) listener();
   }
 
   view(nowMs: number): FaultView {
-    const leftMs = this.#untilMs === undefined ? undefined : Math.max(0, Math.round(this.#untilMs - nowMs));
+    const leftMs = this.#expiresAtMs === undefined ? undefined : Math.max(0, Math.round(this.#expiresAtMs - nowMs));
     return { ...this.fault, id: this.id, hits: this.hits, ...filled({ leftMs, isTotal: this.tally.isShared || undefined }) };
   }
 }

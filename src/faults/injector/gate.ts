@@ -31,7 +31,7 @@ export interface GateHost {
   closed(gate: WatchGate): void;
 }
 
-interface Held {
+interface HeldDelivery {
   readonly delivery: Delivery;
   readonly atMs: number;
 }
@@ -44,11 +44,11 @@ export class WatchGate {
   readonly #host: GateHost;
   readonly #openedMs: number;
   /** Maps each fault that holds this watch to the function that unsubscribes the gate from it. */
-  #holders: Map<Armed, () => void> | undefined;
-  #held: Held[] | undefined;
+  #holdingFaults: Map<Armed, () => void> | undefined;
+  #held: HeldDelivery[] | undefined;
   #heldBytes = 0;
   #timer: Timer | undefined;
-  #sent: number | undefined;
+  #lastSentRevision: number | undefined;
   #isOver = false;
 
   constructor(id: number, subject: WatchSubject, controls: WatchControls, host: GateHost) {
@@ -67,7 +67,7 @@ export class WatchGate {
   }
   /** Returns whether a fault of this kind has hit the watch and is still active. */
   isHitBy(kind: Armed["fault"]["kind"]): boolean {
-    return [...(this.#holders?.keys() ?? [])].some(({ fault }) => fault.kind === kind);
+    return [...(this.#holdingFaults?.keys() ?? [])].some(({ fault }) => fault.kind === kind);
   }
 
   pass(delivery: Delivery): void {
@@ -76,8 +76,8 @@ export class WatchGate {
     this.#held ??= [];
     this.#held.push({ delivery, atMs: this.#host.clock.monotonicMs() });
     this.#heldBytes += delivery.bytes;
-    if (this.#heldBytes > HELD_BYTES_MAX) this.#break("reset", () => this.#controls.reset());
-    else if (this.#held.length === 1) this.#release();
+    if (this.#heldBytes > HELD_BYTES_MAX) this.#terminate("reset", () => this.#controls.reset());
+    else if (this.#held.length === 1) this.#flushDue();
   }
 
   noteProgress(revision: number): void {
@@ -87,15 +87,15 @@ export class WatchGate {
   apply(armed: Armed): void {
     const { kind, revision = 0 } = armed.fault;
     if (this.#isOver) return;
-    if (kind === "watch-end" || kind === "watch-gone") return this.#break("cleanly", () => this.#controls.end());
-    if (kind === "watch-reset") return this.#break("reset", () => this.#controls.reset());
-    if (kind === "watch-expire") return this.#break("expired", () => this.#controls.expire(revision));
-    const letGo = (): void => {
-      this.#holders?.delete(armed);
-      this.#release();
+    if (kind === "watch-end" || kind === "watch-gone") return this.#terminate("cleanly", () => this.#controls.end());
+    if (kind === "watch-reset") return this.#terminate("reset", () => this.#controls.reset());
+    if (kind === "watch-expire") return this.#terminate("expired", () => this.#controls.expire(revision));
+    const onFaultEnded = (): void => {
+      this.#holdingFaults?.delete(armed);
+      this.#flushDue();
     };
-    this.#holders ??= new Map();
-    this.#holders.set(armed, armed.whenEnded(letGo));
+    this.#holdingFaults ??= new Map();
+    this.#holdingFaults.set(armed, armed.whenEnded(onFaultEnded));
   }
 
   /** Ends the watch, and drops any held events. */
@@ -103,9 +103,9 @@ export class WatchGate {
     if (this.#isOver) return;
     this.#isOver = true;
     this.#timer?.cancel();
-    for (const forget of this.#holders?.values() ?? []) forget();
+    for (const unsubscribe of this.#holdingFaults?.values() ?? []) unsubscribe();
     const unsent = this.#held?.find(({ delivery }) => !delivery.isInitial && delivery.shown.length > 0)?.delivery.shown[0]?.revision;
-    [this.#held, this.#holders] = [undefined, undefined];
+    [this.#held, this.#holdingFaults] = [undefined, undefined];
     this.#host.closed(this);
     const { selection } = this.subject;
     this.#host.record(this.subject, {
@@ -113,7 +113,7 @@ export class WatchGate {
       watch: this.id,
       selection,
       how,
-      ...filled({ sent: this.#sent, unsent, isTimeout: isTimeout || undefined }),
+      ...filled({ sent: this.#lastSentRevision, unsent, isTimeout: isTimeout || undefined }),
     });
   }
 
@@ -133,15 +133,15 @@ export class WatchGate {
     };
   }
 
-  #break(how: WatchEnd, tell: () => void): void {
+  #terminate(how: WatchEnd, notifyClient: () => void): void {
     this.close(how);
-    tell();
+    notifyClient();
   }
 
   /** Initial events are not delayed, because even a master with a lagging cache has an initial state to send. */
   #delayOf({ isInitial }: Delivery): number {
     let delayMs = 0;
-    for (const { fault } of this.#holders?.keys() ?? []) {
+    for (const { fault } of this.#holdingFaults?.keys() ?? []) {
       if (fault.kind === "watch-silent" || fault.kind === "no-leader") return Number.POSITIVE_INFINITY;
       if (!isInitial) delayMs = Math.max(delayMs, fault.delayMs ?? 0);
     }
@@ -149,13 +149,13 @@ export class WatchGate {
   }
 
   /** Sends the held events that are due, and sets a timer for the next. */
-  #release(): void {
+  #flushDue(): void {
     this.#timer?.cancel();
     for (let next = this.#held?.[0]; next !== undefined; next = this.#held?.[0]) {
       const leftMs = next.atMs + this.#delayOf(next.delivery) - this.#host.clock.monotonicMs();
       if (leftMs === Number.POSITIVE_INFINITY) return;
       if (leftMs > 0) {
-        this.#timer = this.#host.clock.after(leftMs, () => this.#release());
+        this.#timer = this.#host.clock.after(leftMs, () => this.#flushDue());
         return;
       }
       this.#held?.shift();
@@ -166,13 +166,13 @@ export class WatchGate {
   }
 
   #send({ shown, isInitial, progress, send }: Delivery): void {
-    if (!isInitial) this.#sent = shown.at(-1)?.revision ?? this.#sent;
+    if (!isInitial) this.#lastSentRevision = shown.at(-1)?.revision ?? this.#lastSentRevision;
     // Record large batches in chunks, because an omitted name would look as if it had never been sent.
-    for (let at = 0; at < shown.length; at += SHOWN_MAX)
+    for (let offset = 0; offset < shown.length; offset += SHOWN_MAX)
       this.#host.record(this.subject, {
         kind: "sent",
         watch: this.id,
-        shown: shown.slice(at, at + SHOWN_MAX),
+        shown: shown.slice(offset, offset + SHOWN_MAX),
         ...(isInitial && { isInitial }),
       });
     if (progress !== undefined) this.noteProgress(progress);

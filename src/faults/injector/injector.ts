@@ -50,23 +50,23 @@ export class Injector {
   readonly #listeners = new Set<(event: ClientEvent) => void>();
   readonly #setListeners = new Set<(armed: Armed) => void>();
   readonly #host: GateHost;
-  readonly #changed: () => void;
-  #serial = 0;
-  #watchSerial = 0;
+  readonly #onChange: () => void;
+  #lastFaultId = 0;
+  #lastWatchId = 0;
   #isStopped = false;
 
   /** `changed` is called whenever the result of `faults()` changes. */
   constructor(clock: Clock, changed: () => void = () => {}) {
     this.#clock = clock;
-    this.#changed = changed;
-    this.#journal = new Journal(clock, () => this.#update());
+    this.#onChange = changed;
+    this.#journal = new Journal(clock, () => this.#updateIsActive());
     this.#host = { clock, record: (subject, what) => this.record(subject, what), closed: (gate) => this.#gates.delete(gate) };
   }
 
   // ---------------------------------------------------------------- for the owner
 
   /** Sets a fault, which hits open watches immediately. It replaces any fault with the same ID. */
-  set(fault: ClientFault, id = `fault-${++this.#serial}`, tally: Tally = new LocalTally()): Armed {
+  set(fault: ClientFault, id = `fault-${++this.#lastFaultId}`, tally: Tally = new LocalTally()): Armed {
     const isFull = this.#armed.size >= FAULTS_MAX && !this.#armed.has(id);
     const problem = this.#isStopped ? "the cluster is stopped" : problemOf(fault);
     if (problem !== undefined || isFull) {
@@ -75,7 +75,7 @@ export class Injector {
     }
     this.end(id);
     const armed = new Armed(id, fault, this.#clock.monotonicMs(), tally);
-    if (tally.isShared) this.#followTally(armed);
+    if (tally.isShared) this.#pollSharedTally(armed);
     this.#armed.set(id, armed);
     this.#journal.observe(fault.user);
     const timer = fault.forMs === undefined ? undefined : this.#clock.after(fault.forMs, () => this.end(id));
@@ -88,7 +88,7 @@ export class Injector {
     const armed = this.#armed.get(id);
     this.#armed.delete(id);
     armed?.end();
-    this.#update();
+    this.#updateIsActive();
   }
   heal(): void {
     for (const id of [...this.#armed.keys()]) this.end(id);
@@ -106,11 +106,11 @@ export class Injector {
   /** Calls the listener for every event of every user, as it happens. */
   listen(listener: (event: ClientEvent) => void): { stop(): void } {
     this.#listeners.add(listener);
-    this.#update();
+    this.#updateIsActive();
     return {
       stop: () => {
         this.#listeners.delete(listener);
-        this.#update();
+        this.#updateIsActive();
       },
     };
   }
@@ -144,11 +144,11 @@ export class Injector {
   }
   /** Returns the first fault that hits this call now. `can` checks whether a kind of fault would have an effect. */
   take(at: Moment, subject: Subject, can: (kind: FaultKind) => boolean = () => true): Armed | undefined {
-    return this.#due(at, subject).find((armed) => can(armed.fault.kind) && this.hit(armed, subject));
+    return this.#dueFaults(at, subject).find((armed) => can(armed.fault.kind) && this.hit(armed, subject));
   }
   /** Returns whether a fault would hit this call at the given moment. */
   awaits(at: Moment, subject: Subject): boolean {
-    return this.#due(at, subject).length > 0;
+    return this.#dueFaults(at, subject).length > 0;
   }
   /** Like `take`, for a write that changed something. The write is also counted by faults that skip their first matches. */
   takeStored(subject: Subject): Armed | undefined {
@@ -167,8 +167,8 @@ export class Injector {
     const { after } = subject;
     if (!this.isActive || after === undefined) return undefined;
     // etcd keeps the events of the revision at which it compacts; the API's cache keeps those after its oldest.
-    const needed = subject.side === "store" ? after + 1 : after;
-    return this.#due("watch", subject).find(({ fault }) => needed < Math.min(fault.revision ?? 0, present));
+    const neededRevision = subject.side === "store" ? after + 1 : after;
+    return this.#dueFaults("watch", subject).find(({ fault }) => neededRevision < Math.min(fault.revision ?? 0, present));
   }
   /** Calls the listener for each fault as it is set, before open watches are hit. */
   onSet(listener: (armed: Armed) => void): () => void {
@@ -178,7 +178,7 @@ export class Injector {
 
   /** Every watch has a gate from its start, because a fault may be set while it is open. Call `begin` when `controls` can be used. */
   openWatch(subject: WatchSubject, controls: WatchControls): WatchGate {
-    const gate = new WatchGate(++this.#watchSerial, subject, controls, this.#host);
+    const gate = new WatchGate(++this.#lastWatchId, subject, controls, this.#host);
     this.#gates.add(gate);
     return gate;
   }
@@ -198,7 +198,7 @@ export class Injector {
     });
     // A watch of the store may wait for a revision that its member has not reached.
     const expired = this.expiredFor(subject, subject.side === "api" ? start.present : undefined);
-    for (const armed of [...this.#due("watch", subject), ...this.#due("call", subject)]) {
+    for (const armed of [...this.#dueFaults("watch", subject), ...this.#dueFaults("call", subject)]) {
       if (gate.isOver || (armed.fault.revision !== undefined && armed !== expired) || !armed.claimHit()) continue;
       gate.apply(armed);
       this.#reportHit(armed, subject);
@@ -216,25 +216,25 @@ export class Injector {
   #reportHit(armed: Armed, subject: Subject): void {
     this.record(subject, { kind: "fault", fault: armed.id });
     if (armed.isUseless) this.end(armed.id);
-    this.#changed();
+    this.#onChange();
   }
-  #followTally(armed: Armed): void {
-    let reported = 0;
-    const look = (): void => {
+  #pollSharedTally(armed: Armed): void {
+    let reportedHits = 0;
+    const poll = (): void => {
       if (armed.isUseless) return this.end(armed.id);
       const { hits } = armed;
-      if (hits !== reported) this.#changed();
-      reported = hits;
-      timer = this.#clock.after(TALLY_POLL_MS, look);
+      if (hits !== reportedHits) this.#onChange();
+      reportedHits = hits;
+      timer = this.#clock.after(TALLY_POLL_MS, poll);
     };
-    let timer = this.#clock.after(TALLY_POLL_MS, look);
+    let timer = this.#clock.after(TALLY_POLL_MS, poll);
     armed.whenEnded(() => timer.cancel());
   }
-  #due(at: Moment, subject: Subject): readonly Armed[] {
+  #dueFaults(at: Moment, subject: Subject): readonly Armed[] {
     return [...this.#armed.values()].filter((armed) => rowOf(armed.fault.kind).at === at && armed.isDue(subject));
   }
-  #update(): void {
+  #updateIsActive(): void {
     this.isActive = this.#armed.size > 0 || this.#listeners.size > 0 || this.#journal.isOn;
-    this.#changed();
+    this.#onChange();
   }
 }

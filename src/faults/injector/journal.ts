@@ -2,50 +2,50 @@ import type { Clock, Timer } from "../../lib/host/index.js";
 import { type ClientEvent, type ClientsReport, isOwnComponent } from "../table/index.js";
 import { JOURNAL_EVENTS_MAX, JOURNAL_NAMES_MAX, OBSERVE_MS } from "./limits.js";
 
-const namesIn = (event: ClientEvent): number => ("shown" in event ? event.shown.length : "changed" in event ? event.changed.length : 0);
+const countNames = (event: ClientEvent): number => ("shown" in event ? event.shown.length : "changed" in event ? event.changed.length : 0);
 
 /** Keeps the latest events of observed clients. Recording stops a while after it was last requested. */
 export class Journal {
   readonly #clock: Clock;
-  readonly #changed: () => void;
+  readonly #onChange: () => void;
   /** Names the cluster's own components that are observed too. */
-  readonly #named = new Set<string>();
+  readonly #observedComponents = new Set<string>();
   #events: ClientEvent[] = [];
-  #names = 0;
+  #nameCount = 0;
   #sinceMs: number | undefined;
-  #end: Timer | undefined;
+  #stopTimer: Timer | undefined;
 
-  constructor(clock: Clock, changed: () => void) {
+  constructor(clock: Clock, onChange: () => void) {
     this.#clock = clock;
-    this.#changed = changed;
+    this.#onChange = onChange;
   }
 
   get isOn(): boolean {
     return this.#sinceMs !== undefined;
   }
   observes(user: string): boolean {
-    return this.isOn && (!isOwnComponent(user) || this.#named.has(user));
+    return this.isOn && (!isOwnComponent(user) || this.#observedComponents.has(user));
   }
   observe(user?: string): void {
-    if (user !== undefined && isOwnComponent(user)) this.#named.add(user);
+    if (user !== undefined && isOwnComponent(user)) this.#observedComponents.add(user);
     this.#sinceMs ??= this.#clock.wallMs();
-    this.#end?.cancel();
-    this.#end = this.#clock.after(OBSERVE_MS, () => this.stop());
-    this.#changed();
+    this.#stopTimer?.cancel();
+    this.#stopTimer = this.#clock.after(OBSERVE_MS, () => this.stop());
+    this.#onChange();
   }
   stop(): void {
-    this.#end?.cancel();
-    this.#named.clear();
-    [this.#events, this.#names, this.#sinceMs] = [[], 0, undefined];
-    this.#changed();
+    this.#stopTimer?.cancel();
+    this.#observedComponents.clear();
+    [this.#events, this.#nameCount, this.#sinceMs] = [[], 0, undefined];
+    this.#onChange();
   }
 
   add(event: ClientEvent): void {
     this.#events.push(event);
-    this.#names += namesIn(event);
-    if (this.#events.length <= JOURNAL_EVENTS_MAX && this.#names <= JOURNAL_NAMES_MAX) return;
+    this.#nameCount += countNames(event);
+    if (this.#events.length <= JOURNAL_EVENTS_MAX && this.#nameCount <= JOURNAL_NAMES_MAX) return;
     const dropped = this.#events.splice(0, Math.ceil(this.#events.length / 2));
-    for (const old of dropped) this.#names -= namesIn(old);
+    for (const old of dropped) this.#nameCount -= countNames(old);
     this.#sinceMs = (dropped.at(-1)?.atMs ?? 0) + 1;
   }
   read(): Pick<ClientsReport, "events" | "sinceMs"> {

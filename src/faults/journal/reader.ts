@@ -23,7 +23,7 @@ export class JournalReader {
   readonly #folder: string;
   readonly #cursors = new Map<string, Cursor>();
   readonly #chunk = Buffer.allocUnsafe(CHUNK_BYTES);
-  #held: JournalEntry[] = [];
+  #pending: JournalEntry[] = [];
 
   constructor(folder: string) {
     this.#folder = folder;
@@ -31,20 +31,20 @@ export class JournalReader {
 
   /** Returns new events in order. Those from `beforeMs` on are held for the next call, because another master may still write an earlier one. */
   read(beforeMs: number): readonly JournalEntry[] {
-    this.#attempt(() => {
+    this.#catchProblem(() => {
       for (const name of readdirSync(this.#folder)) {
         if (name.endsWith(BROKEN_SUFFIX)) this.problem ??= "a master's journal, or its disk, was full";
         else if (!this.#cursors.has(name))
           this.#cursors.set(name, { writer: refOf(Number.parseInt(name, 10)), offset: 0, partial: Buffer.alloc(0), aliveMs: 0 });
       }
     });
-    for (const [name, cursor] of this.#cursors) this.#attempt(() => this.#readFile(name, cursor));
-    const events = this.#held.sort((a, b) => a.atMs - b.atMs);
-    this.#held = events.filter(({ atMs }) => atMs >= beforeMs);
-    return events.slice(0, events.length - this.#held.length);
+    for (const [name, cursor] of this.#cursors) this.#catchProblem(() => this.#readFile(name, cursor));
+    const events = this.#pending.sort((a, b) => a.atMs - b.atMs);
+    this.#pending = events.filter(({ atMs }) => atMs >= beforeMs);
+    return events.slice(0, events.length - this.#pending.length);
   }
 
-  #attempt(work: () => void): void {
+  #catchProblem(work: () => void): void {
     try {
       work();
     } catch (error) {
@@ -55,8 +55,8 @@ export class JournalReader {
   #readFile(name: string, cursor: Cursor): void {
     const path = join(this.#folder, name);
     const checkedMs = Date.now();
-    const isComplete = stateOf(cursor.writer) === "gone";
-    if (!isComplete) cursor.aliveMs = checkedMs;
+    const isWriterGone = stateOf(cursor.writer) === "gone";
+    if (!isWriterGone) cursor.aliveMs = checkedMs;
     const file = openSync(path, "r");
     try {
       for (let bytes = CHUNK_BYTES; bytes === CHUNK_BYTES; ) {
@@ -68,14 +68,14 @@ export class JournalReader {
         for (const line of data.toString("utf8", 0, end).split("\n").slice(0, -1)) {
           const entry = { ...(JSON.parse(line) as JournalLine), source: name };
           cursor.aliveMs = Math.max(cursor.aliveMs, entry.atMs);
-          this.#held.push(entry);
+          this.#pending.push(entry);
         }
       }
     } finally {
       closeSync(file);
     }
-    if (!isComplete) return;
-    this.#held.push({ kind: "journal ended", source: name, atMs: cursor.aliveMs, noticedMs: Date.now() });
+    if (!isWriterGone) return;
+    this.#pending.push({ kind: "journal ended", source: name, atMs: cursor.aliveMs, noticedMs: Date.now() });
     rmSync(path);
     this.#cursors.delete(name);
   }

@@ -14,7 +14,7 @@ export function keepJournalFile(injector: Injector, side: Side, folder = process
   const path = join(folder, `${process.pid}-${Date.now()}-${side}`);
   const file = openSync(path, "ax");
   let bytes = 0;
-  const append = (line: Buffer): boolean => {
+  const tryAppend = (line: Buffer): boolean => {
     bytes += line.length;
     try {
       if (bytes <= bytesMax) appendFileSync(file, line);
@@ -24,8 +24,8 @@ export function keepJournalFile(injector: Injector, side: Side, folder = process
     }
   };
   const write = (line: JournalLine): void => {
-    if (append(Buffer.from(`${JSON.stringify(line)}\n`))) return;
-    listening.stop();
+    if (tryAppend(Buffer.from(`${JSON.stringify(line)}\n`))) return;
+    subscription.stop();
     injector.onResponse = undefined;
     try {
       renameSync(path, `${path}${BROKEN_SUFFIX}`);
@@ -34,7 +34,7 @@ export function keepJournalFile(injector: Injector, side: Side, folder = process
       // The file was deleted, which the reader notices too. The client's request must not fail for it.
     }
   };
-  const listening = injector.listen((event) => {
+  const subscription = injector.listen((event) => {
     // The writes of masters and nodes are checked for loss too.
     if (!event.isOwn || (event.kind === "write" && event.changed.length > 0)) write(event);
   });

@@ -23,7 +23,7 @@ function rankOf(ended: EndedWatch, { opening: { after, atMs, client } }: Watch):
   return 2 * fit + Number(ended.end.atMs > atMs);
 }
 /** Returns the best match. On a tie, the watch that ended last wins. */
-function bestOf(candidates: readonly EndedWatch[], next: Watch): EndedWatch | undefined {
+function bestPredecessorOf(candidates: readonly EndedWatch[], next: Watch): EndedWatch | undefined {
   let best: { readonly watch: EndedWatch; readonly rank: number } | undefined;
   for (const watch of candidates) {
     const rank = rankOf(watch, next);
@@ -31,18 +31,18 @@ function bestOf(candidates: readonly EndedWatch[], next: Watch): EndedWatch | un
   }
   return best?.watch;
 }
-const isIdentified = (ended: EndedWatch, next: Watch): boolean => rankOf(ended, next) < 2;
+const isExactMatch = (ended: EndedWatch, next: Watch): boolean => rankOf(ended, next) < 2;
 
 /** Holds the watches of one user with one scope. They are indistinguishable, so ends and openings are matched by count. */
 export class Group {
   /** The group's first opening, which identifies the user and the scope. */
   readonly subject: Opening;
   /** Ended watches that have no successor yet. */
-  waiting: EndedWatch[] = [];
+  awaitingSuccessor: EndedWatch[] = [];
   /** Holds the latest reads of the group's keys. */
   readonly reads: Read[] = [];
   /** Reads up to this time were dropped. */
-  forgottenMs = Number.NEGATIVE_INFINITY;
+  readsDroppedUntilMs = Number.NEGATIVE_INFINITY;
   /** The last time at which a watch was opened that resumes no other. */
   unrelatedOpeningMs = Number.NEGATIVE_INFINITY;
   /** The time of the latest read that looks like polling: it came long after the last opening, while a watch was open. */
@@ -61,7 +61,7 @@ export class Group {
   }
 
   get isIdle(): boolean {
-    return this.#openCount + this.waiting.length + this.#pairs.length + this.#unmatched.length === 0;
+    return this.#openCount + this.awaitingSuccessor.length + this.#pairs.length + this.#unmatched.length === 0;
   }
 
   open(watch: Watch): void {
@@ -74,13 +74,13 @@ export class Group {
   }
   close(watch: EndedWatch): void {
     this.#openCount--;
-    this.waiting.push(watch);
+    this.awaitingSuccessor.push(watch);
   }
   read(read: Read): void {
     this.#notePoll(read.atMs);
     if (this.#openCount > 0 && read.atMs - this.#openedMs > READ_AFTER_OPEN_MS) this.#possiblePollMs ??= read.atMs;
     this.reads.push(read);
-    if (this.reads.length > RECENT_MAX) this.forgottenMs = this.reads.splice(0, RECENT_MAX / 2).at(-1)?.atMs ?? read.atMs;
+    if (this.reads.length > RECENT_MAX) this.readsDroppedUntilMs = this.reads.splice(0, RECENT_MAX / 2).at(-1)?.atMs ?? read.atMs;
   }
 
   /** Matches the new openings. Call it between two faults, when all ends are known. Returns the pairs that no later event can change. */
@@ -98,18 +98,18 @@ export class Group {
     this.#possiblePollMs = undefined;
   }
   #dropAbandoned(nowMs: number): void {
-    this.waiting = this.waiting.filter((watch) => isEndedByFault(watch) || watch.end.atMs + REOPEN_MS >= nowMs);
+    this.awaitingSuccessor = this.awaitingSuccessor.filter((watch) => isEndedByFault(watch) || watch.end.atMs + REOPEN_MS >= nowMs);
   }
 
   #match(next: Watch): void {
     const { atMs } = next.opening;
     this.#dropAbandoned(atMs);
-    const candidates = this.waiting.filter((watch) => watch !== next && watch.end.fromMs <= atMs && watch.opening.atMs <= atMs);
-    const ended = bestOf(candidates, next);
+    const candidates = this.awaitingSuccessor.filter((watch) => watch !== next && watch.end.fromMs <= atMs && watch.opening.atMs <= atMs);
+    const ended = bestPredecessorOf(candidates, next);
     if (ended === undefined) {
       this.unrelatedOpeningMs = atMs;
       for (const pair of this.#pairs)
-        pair.isAmbiguous ||= pair.next.opening.atMs + SUCCESSOR_DOUBT_MS >= atMs && !isIdentified(pair.ended, pair.next);
+        pair.isAmbiguous ||= pair.next.opening.atMs + SUCCESSOR_DOUBT_MS >= atMs && !isExactMatch(pair.ended, pair.next);
       return;
     }
     const hasOtherCandidate = candidates.some((other) => other.end.atMs < atMs && isEndedByFault(other) !== isEndedByFault(ended));
@@ -117,8 +117,8 @@ export class Group {
     this.hasShortWatches ||= ended.end.how === "by the client" && ended.end.fault === undefined;
     ended.successor = next;
     next.followsFault = isEndedByFault(ended);
-    this.waiting.splice(this.waiting.indexOf(ended), 1);
-    const isDoubtful = hasOtherCandidate || atMs - ended.end.atMs > ended.patienceMs || ended.opening.client !== next.opening.client;
-    this.#pairs.push({ ended, next, isAmbiguous: isDoubtful && !isIdentified(ended, next) });
+    this.awaitingSuccessor.splice(this.awaitingSuccessor.indexOf(ended), 1);
+    const isDoubtful = hasOtherCandidate || atMs - ended.end.atMs > ended.reopenTimeoutMs || ended.opening.client !== next.opening.client;
+    this.#pairs.push({ ended, next, isAmbiguous: isDoubtful && !isExactMatch(ended, next) });
   }
 }

@@ -41,7 +41,7 @@ class UserGroups {
   /** A watch that was not reopened may have been replaced by one with other keys or selectors. */
   noteUnrelatedWatches(): void {
     const groups = [...this.all.values()];
-    for (const watch of groups.flatMap(({ waiting }) => waiting)) {
+    for (const watch of groups.flatMap(({ awaitingSuccessor }) => awaitingSuccessor)) {
       const { scope } = watch.opening;
       const mayContinue = ({ unrelatedOpeningMs, subject }: Group): boolean =>
         unrelatedOpeningMs >= watch.end.fromMs && scope !== undefined && subject.scope !== undefined && overlaps(subject.scope, scope);
@@ -49,10 +49,10 @@ class UserGroups {
     }
   }
   dropIdle(): void {
-    const kept = [...this.all].filter(([, group]) => !group.isIdle);
+    const active = [...this.all].filter(([, group]) => !group.isIdle);
     this.all.clear();
     this.#bySingleKey.clear();
-    for (const [key, group] of kept) this.add(key, group);
+    for (const [key, group] of active) this.add(key, group);
   }
   touchedBy(scope: Scope): Iterable<Group> {
     return isSingleKey(scope) ? (this.#bySingleKey.get(scope.start) ?? []) : this.all.values();
@@ -72,7 +72,7 @@ export class WatchLedger {
   readonly #open = new Map<string, Map<number, readonly [Watch, Group | undefined]>>();
   /** The gaps of these watches are counted once it is known whether the client had left before they ended. */
   #ended: EndedWatch[] = [];
-  #unfollowed: EndedWatch[] = [];
+  #untracked: EndedWatch[] = [];
 
   constructor(faults: () => readonly FaultSpan[]) {
     this.#faults = faults;
@@ -114,19 +114,19 @@ export class WatchLedger {
   settle(nowMs: number): readonly Case[] {
     const cases = this.#groups.flatMap((group) => group.settle(nowMs).flatMap((pair) => this.#caseOfPair(group, pair) ?? []));
     const tooMany = notJudged(`the command has watches of more than ${GROUPS_MAX} different scopes`);
-    const unfollowed = this.#unfollowed.splice(0).map((watch) => caseOf(watch, { after: 0, through: 0, decide: () => tooMany }));
+    const untracked = this.#untracked.splice(0).map((watch) => caseOf(watch, { after: 0, through: 0, decide: () => tooMany }));
     for (const watch of this.#ended.splice(0)) this.#countGaps(watch);
     for (const groups of this.#users.values()) {
       groups.noteUnrelatedWatches();
       groups.dropIdle();
     }
-    return [...cases, ...unfollowed];
+    return [...cases, ...untracked];
   }
   /** Returns all remaining cases. Call it when the command has exited. */
   finish(endMs: number): readonly Case[] {
     const cases = this.settle(Number.POSITIVE_INFINITY);
     for (const open of this.#open.values()) for (const [watch] of open.values()) this.#countGaps(watch);
-    const absent = this.#groups.flatMap((group) => group.waiting.map((watch) => this.#caseOfAbsence(group, watch, endMs)));
+    const absent = this.#groups.flatMap((group) => group.awaitingSuccessor.map((watch) => this.#caseOfAbsence(group, watch, endMs)));
     return [...cases, ...absent];
   }
 
@@ -156,8 +156,8 @@ export class WatchLedger {
       if (watched === undefined || !overlaps(scope, watched)) continue;
       // The last page of a read of the store begins at a later key than the first.
       const isLastPage = event.kind === "read" && event.isPaged === true && event.side === "store";
-      const isWhole = !isPartial && covers(isLastPage ? { ...scope, start: watched.start } : scope, watched);
-      group.read({ atMs: event.atMs, revision, ...(!isWhole && { isPartial: true }) });
+      const isComplete = !isPartial && covers(isLastPage ? { ...scope, start: watched.start } : scope, watched);
+      group.read({ atMs: event.atMs, revision, ...(!isComplete && { isPartial: true }) });
     }
   }
   #addDelivery(watch: Watch, { shown, atMs }: Extract<ClientEvent, { readonly kind: "sent" }>): void {
@@ -174,10 +174,10 @@ export class WatchLedger {
     { how, atMs, isTimeout }: Pick<End, "how" | "atMs"> & { readonly isTimeout?: true },
     noticedMs = atMs,
   ): void {
-    const [during] = this.#faultsDuring(atMs, noticedMs).slice(-1);
+    const [overlappingFault] = this.#faultsDuring(atMs, noticedMs).slice(-1);
     // If a client closes a watch that it opened during the same fault, it uses short watches, and the fault is not the cause.
-    const isShort = how === "by the client" && watch.opening.atMs > (this.#faults()[during ?? -1]?.startMs ?? 0);
-    const fault = isTimeout || isShort ? undefined : during;
+    const isShort = how === "by the client" && watch.opening.atMs > (this.#faults()[overlappingFault ?? -1]?.startMs ?? 0);
+    const fault = isTimeout || isShort ? undefined : overlappingFault;
     const span = this.#faults()[fault ?? -1];
     const { startMs = 0, isPause = false } = span ?? {};
     const endMs = Math.max(atMs, startMs);
@@ -185,7 +185,7 @@ export class WatchLedger {
     const ended = Object.assign(watch, { end: { how, fault, span, fromMs, atMs: endMs } });
     this.#ended.push(ended);
     if (group !== undefined) group.close(ended);
-    else if (isEndedByFault(ended)) this.#unfollowed.push(ended);
+    else if (isEndedByFault(ended)) this.#untracked.push(ended);
   }
 
   #noteGap(gapsMs: Map<number, number>, fromMs: number, toMs: number): void {
@@ -193,8 +193,10 @@ export class WatchLedger {
     for (const fault of this.#faultsDuring(fromMs, toMs)) gapsMs.set(fault, Math.max(gapsMs.get(fault) ?? 0, toMs - fromMs));
   }
   #countGaps({ gapsMs, end, successor }: Watch): void {
-    const leftDuring = end !== undefined && successor !== undefined && successor.opening.atMs < end.atMs ? end.fault : undefined;
-    for (const [fault, ms] of gapsMs) if (fault !== leftDuring) this.gapsMs.set(fault, Math.max(this.gapsMs.get(fault) ?? 0, ms));
+    const faultDuringWhichClientLeft =
+      end !== undefined && successor !== undefined && successor.opening.atMs < end.atMs ? end.fault : undefined;
+    for (const [fault, ms] of gapsMs)
+      if (fault !== faultDuringWhichClientLeft) this.gapsMs.set(fault, Math.max(this.gapsMs.get(fault) ?? 0, ms));
   }
 
   /** Returns undefined if no fault was involved. */

@@ -63,9 +63,9 @@ export class EventCounter {
     }
     if (!isSelected && !wasSelected) return;
     const first = { key: utf8Text(kv.key.subarray(0, COMPARED_BYTES_MAX)), revision: kv.modRevision };
-    const counted = (sofar: EventCount): EventCount => ({ first, ...sofar, count: sofar.count + 1 });
+    const increment = (previous: EventCount): EventCount => ({ first, ...previous, count: previous.count + 1 });
     const { all, deletions } = this.result;
-    this.result = { ...this.result, all: counted(all), deletions: isSelected ? deletions : counted(deletions) };
+    this.result = { ...this.result, all: increment(all), deletions: isSelected ? deletions : increment(deletions) };
   }
 
   /** Returns undefined if the value is missing or encrypted, or if a selected field is not stored as a string. */
@@ -74,15 +74,15 @@ export class EventCounter {
     const object = value && parseObject(value);
     if (object === undefined) return undefined;
     if (!matchesLabels(this.#labels, valueAt(object, "metadata.labels") as Record<string, string> | undefined)) return false;
-    const terms = this.#fields.map(({ label, equal, value: wanted }) => {
+    const terms = this.#fields.map(({ label, equal, value: expected }) => {
       const actual = valueAt(object, label) ?? (PLAIN_FIELDS.includes(label) ? "" : undefined);
-      return typeof actual === "string" ? (actual === wanted) === equal : undefined;
+      return typeof actual === "string" ? (actual === expected) === equal : undefined;
     });
     return terms.includes(false) ? false : terms.includes(undefined) ? undefined : true;
   }
 }
 
-interface Counting {
+interface QueryCounter {
   readonly query: EventsQuery;
   readonly counter: EventCounter;
 }
@@ -90,20 +90,20 @@ interface Counting {
 /** Evaluates many queries in one pass over the history. Single keys are indexed, because a client with many watches mostly watches those. */
 export class EventCounters {
   /** The counters are in the order of the queries. */
-  readonly all: readonly Counting[];
-  readonly #ofRanges: readonly Counting[];
-  readonly #byKey = new Map<string, readonly Counting[]>();
+  readonly all: readonly QueryCounter[];
+  readonly #rangeCounters: readonly QueryCounter[];
+  readonly #byKey = new Map<string, readonly QueryCounter[]>();
 
   constructor(queries: readonly EventsQuery[]) {
     this.all = queries.map((query) => ({ query, counter: new EventCounter(query.scope) }));
-    this.#ofRanges = this.all.filter(({ query }) => !isSingleKey(query.scope));
-    for (const one of this.all.filter(({ query }) => isSingleKey(query.scope)))
-      this.#byKey.set(one.query.scope.start, [...(this.#byKey.get(one.query.scope.start) ?? []), one]);
+    this.#rangeCounters = this.all.filter(({ query }) => !isSingleKey(query.scope));
+    for (const entry of this.all.filter(({ query }) => isSingleKey(query.scope)))
+      this.#byKey.set(entry.query.scope.start, [...(this.#byKey.get(entry.query.scope.start) ?? []), entry]);
   }
 
   add(event: StoredEvent): void {
     const { key, modRevision } = event.kv;
-    for (const { query, counter } of [...this.#ofRanges, ...(this.#byKey.get(latin1(key.subarray(0, COMPARED_BYTES_MAX))) ?? [])])
+    for (const { query, counter } of [...this.#rangeCounters, ...(this.#byKey.get(latin1(key.subarray(0, COMPARED_BYTES_MAX))) ?? [])])
       if (modRevision > query.after && modRevision <= query.through) counter.add(event);
   }
 }

@@ -21,9 +21,9 @@ export const notJudged = (why: string): Verdict => ({ kind: "not judged", why })
 export const OTHER_CLIENT = notJudged("it cannot be told from another client of that user");
 
 /** Proven events decide the verdict even if the count may be incomplete. */
-function verdictOf(kind: "repeated" | "skipped" | "deaf", events: EventCount, { unknown }: MatchingEvents, otherwise: Verdict): Verdict {
+function verdictOf(kind: "repeated" | "skipped" | "deaf", events: EventCount, { unknown }: MatchingEvents, fallback: Verdict): Verdict {
   if (events.count > 0) return { kind, ...events };
-  return unknown === undefined ? otherwise : notJudged(unknown);
+  return unknown === undefined ? fallback : notJudged(unknown);
 }
 
 /** Returns the reads that may belong to a resumption: from the end of one watch until shortly after the opening of the next. */
@@ -38,27 +38,28 @@ export function judgeResumption(group: Group, pair: Pair): PendingVerdict {
   const { ended, next } = pair;
   const { after, initial, atMs } = next.opening;
   const { sent, position } = ended.progressAt(atMs);
-  const regardless = (verdict: Verdict): PendingVerdict => ({ after: position, through: next.start, decide: () => verdict });
+  const fixedVerdict = (verdict: Verdict): PendingVerdict => ({ after: position, through: next.start, decide: () => verdict });
   const reads = readsOf(group, pair);
-  const whole = reads.filter(({ isPartial }) => !isPartial);
-  if (pair.isAmbiguous) return regardless(OTHER_CLIENT);
-  if (initial === "marked") return regardless(FINE);
-  const isFromRead = whole.some(({ revision }) => revision === after);
+  const completeReads = reads.filter(({ isPartial }) => !isPartial);
+  if (pair.isAmbiguous) return fixedVerdict(OTHER_CLIENT);
+  if (initial === "marked") return fixedVerdict(FINE);
+  const isFromRead = completeReads.some(({ revision }) => revision === after);
   if (after !== undefined && after <= position)
-    return isFromRead ? regardless(FINE) : { after, through: sent, decide: (events) => verdictOf("repeated", events.all, events, FINE) };
-  if (group.forgottenMs >= ended.end.fromMs || (reads.length > 0 && group.polledMs > ended.opening.atMs)) return regardless(OTHER_CLIENT);
+    return isFromRead ? fixedVerdict(FINE) : { after, through: sent, decide: (events) => verdictOf("repeated", events.all, events, FINE) };
+  if (group.readsDroppedUntilMs >= ended.end.fromMs || (reads.length > 0 && group.polledMs > ended.opening.atMs))
+    return fixedVerdict(OTHER_CLIENT);
   // Without a revision, only a read after the opening is certain to close the gap.
-  const closesHole = (read: Read): boolean => read.revision >= next.start && (after !== undefined || read.atMs >= atMs);
-  if (whole.some(closesHole)) return regardless(FINE);
-  if (reads.length > whole.length) return regardless(notJudged("it read only a part of its keys again"));
+  const closesGap = (read: Read): boolean => read.revision >= next.start && (after !== undefined || read.atMs >= atMs);
+  if (completeReads.some(closesGap)) return fixedVerdict(FINE);
+  if (reads.length > completeReads.length) return fixedVerdict(notJudged("it read only a part of its keys again"));
   if (ended.end.how === "by the client" && group.hasShortWatches)
-    return regardless(notJudged("it also ends its watches without any fault"));
-  const known = Math.max(position, ...whole.map(({ revision }) => revision));
-  const otherwise: Verdict = after === undefined ? { kind: "would skip" } : FINE;
+    return fixedVerdict(notJudged("it also ends its watches without any fault"));
+  const knownRevision = Math.max(position, ...completeReads.map(({ revision }) => revision));
+  const fallback: Verdict = after === undefined ? { kind: "would skip" } : FINE;
   return {
-    after: known,
+    after: knownRevision,
     through: next.start,
-    decide: (events) => verdictOf("skipped", initial === "unmarked" ? events.deletions : events.all, events, otherwise),
+    decide: (events) => verdictOf("skipped", initial === "unmarked" ? events.deletions : events.all, events, fallback),
   };
 }
 
@@ -72,12 +73,13 @@ interface Absence {
 export function judgeAbsence(group: Group, ended: EndedWatch, absence: Absence): PendingVerdict {
   const { atMs, fromMs } = ended.end;
   const { position } = ended.progressAt(atMs);
-  const regardless = (verdict: Verdict): PendingVerdict => ({ after: position, through: position, decide: () => verdict });
-  const hasRead = group.forgottenMs >= fromMs || group.reads.some((read) => read.atMs >= fromMs && read.atMs < atMs + ended.patienceMs);
-  if (ended.mayBeContinued) return regardless(OTHER_CLIENT);
-  if (absence.endMs - atMs < ended.patienceMs) return regardless(notJudged("the command ended before it came back"));
-  if (hasRead) return regardless(notJudged("it read again, and opened no new watch"));
-  if (ended.end.span?.isPause) return regardless(notJudged("it did not come back, but may have left while its master was paused"));
-  const otherwise = notJudged("it did not come back, but no event has happened since");
-  return { after: position, through: absence.revision, decide: (events) => verdictOf("deaf", events.all, events, otherwise) };
+  const fixedVerdict = (verdict: Verdict): PendingVerdict => ({ after: position, through: position, decide: () => verdict });
+  const hasRead =
+    group.readsDroppedUntilMs >= fromMs || group.reads.some((read) => read.atMs >= fromMs && read.atMs < atMs + ended.reopenTimeoutMs);
+  if (ended.mayBeContinued) return fixedVerdict(OTHER_CLIENT);
+  if (absence.endMs - atMs < ended.reopenTimeoutMs) return fixedVerdict(notJudged("the command ended before it came back"));
+  if (hasRead) return fixedVerdict(notJudged("it read again, and opened no new watch"));
+  if (ended.end.span?.isPause) return fixedVerdict(notJudged("it did not come back, but may have left while its master was paused"));
+  const fallback = notJudged("it did not come back, but no event has happened since");
+  return { after: position, through: absence.revision, decide: (events) => verdictOf("deaf", events.all, events, fallback) };
 }

@@ -58,7 +58,7 @@ export class Watch {
   }
 
   /** Returns how long the client may take to reopen this watch after it ends. */
-  get patienceMs(): number {
+  get reopenTimeoutMs(): number {
     return this.followsFault ? DEAF_AFTER_BACKOFF_MS : DEAF_MS;
   }
 

@@ -35,7 +35,7 @@ function ownerChainOf(item: Item, snapshot: Snapshot, depth = 0): readonly Item[
 }
 
 /** Returns the IDs of the objects that the program created. Server-side apply creates with a patch, so any write of a whole owned object counts. */
-function madeBy(events: readonly ClientEvent[], snapshot: Snapshot): ReadonlySet<string> {
+function idsCreatedBy(events: readonly ClientEvent[], snapshot: Snapshot): ReadonlySet<string> {
   const hasOwner = (item: Item | undefined): boolean => item !== undefined && bodyOf(item).metadata?.ownerReferences !== undefined;
   const writes = workOf(events, new Set()).filter(({ side, subresource }) => side === "api" && subresource === "");
   return new Set(
@@ -49,10 +49,10 @@ function madeBy(events: readonly ClientEvent[], snapshot: Snapshot): ReadonlySet
 
 /** Returns the running pods that the program created, directly or through another controller. */
 export function podsOf(events: readonly ClientEvent[], snapshot: Snapshot): readonly Item[] {
-  const made = madeBy(events, snapshot);
+  const createdIds = idsCreatedBy(events, snapshot);
   return [...snapshot.values()].filter((item) => {
-    const line = item.resource === "pods" && readyField(item) !== undefined ? ownerChainOf(item, snapshot) : [];
-    return line.some((one) => made.has(idOf(one))) && !line.some(({ resource }) => resource === "jobs.batch");
+    const ownerChain = item.resource === "pods" && readyField(item) !== undefined ? ownerChainOf(item, snapshot) : [];
+    return ownerChain.some((one) => createdIds.has(idOf(one))) && !ownerChain.some(({ resource }) => resource === "jobs.batch");
   });
 }
 
@@ -73,7 +73,7 @@ function driftPlans(reference: Reference): readonly Plan[] {
     lens,
   } = reference;
   const children = run.flatMap(({ events, snapshot }, step) =>
-    [...madeBy(events, snapshot)]
+    [...idsCreatedBy(events, snapshot)]
       .flatMap((id) => (lens.isFixed(id) && !run[step - 1]?.snapshot.has(id) ? (snapshot.get(id) ?? []) : []))
       .filter((item) => bodyOf(item).metadata?.ownerReferences !== undefined && !NOT_REPLACED.includes(item.resource))
       .filter((item) => checkpoints[step]?.watches.some(({ resource }) => resource === item.resource))
@@ -106,14 +106,14 @@ function unreadyPlan({ runs: [run = []], lens, locks }: Reference, step: number)
   if (before === undefined || added.length === 0) return undefined;
   const isFirst = podsAt(step - 1).length === 0;
   const isReady = (item: Item | undefined): boolean => item !== undefined && readyField(item) !== undefined;
-  const made = madeBy(events, snapshot);
+  const createdIds = idsCreatedBy(events, snapshot);
   const written = new Set(workOf(events, locks).map((write) => writtenId(write, write.name)));
-  const above = added.flatMap((pod) => ownerChainOf(pod, snapshot).map(idOf));
-  const isTurned = (id: string): boolean => isReady(snapshot.get(id)) && !isReady(before.get(id));
+  const ownerIds = added.flatMap((pod) => ownerChainOf(pod, snapshot).map(idOf));
+  const becameReady = (id: string): boolean => isReady(snapshot.get(id)) && !isReady(before.get(id));
   const candidates = [...written].filter(
-    (id) => lens.isFixed(id) && !made.has(id) && (isFirst ? isTurned(id) : claimsAllPods(snapshot.get(id))),
+    (id) => lens.isFixed(id) && !createdIds.has(id) && (isFirst ? becameReady(id) : claimsAllPods(snapshot.get(id))),
   );
-  const owners = candidates.filter((id) => candidates.length === 1 || above.includes(id));
+  const owners = candidates.filter((id) => candidates.length === 1 || ownerIds.includes(id));
   return {
     kind: "pod-unready",
     text: `its ${isFirst ? "" : "new "}pods stay pending during step ${step}`,
@@ -131,9 +131,9 @@ function podPlans(reference: Reference): readonly Plan[] {
   const phase = run[step];
   if (phase === undefined) return [];
   const unready = [...run.keys()].flatMap((at) => unreadyPlan(reference, at) ?? []);
-  const made = madeBy(phase.events, phase.snapshot);
+  const createdIds = idsCreatedBy(phase.events, phase.snapshot);
   const watchesPods = reference.checkpoints[step]?.watches.some(({ resource }) => resource === "pods");
-  if (podsOf(phase.events, phase.snapshot).some((pod) => made.has(idOf(pod))) && !watchesPods) return unready;
+  if (podsOf(phase.events, phase.snapshot).some((pod) => createdIds.has(idOf(pod))) && !watchesPods) return unready;
   return [
     ...unready,
     { kind: "pod-fails", text: "one of its pods fails", actions: [{ before: step + 1, do: "fail pod" }] },
@@ -151,7 +151,7 @@ export function earlyReadiness(
   snapshot: Snapshot,
 ): Finding | undefined {
   const running = podsOf(events, snapshot).length;
-  const share = running === 0 ? "no pod runs" : `only ${running} of ${pods} run`;
+  const runningText = running === 0 ? "no pod runs" : `only ${running} of ${pods} run`;
   const differences = owners.flatMap((object) => {
     const item = snapshot.get(object);
     const field = item && (running === 0 || claimsAllPods(item)) ? readyField(item) : undefined;
@@ -162,7 +162,7 @@ export function earlyReadiness(
             object,
             path: field[0],
             expected: `${field[1]}, and its pods run`,
-            actual: `${field[1]}, and ${share}`,
+            actual: `${field[1]}, and ${runningText}`,
             breaksRule: true as const,
           },
         ];

@@ -1,9 +1,9 @@
-import { fieldsOf, isBookkeeping, isLooseGeneration, parsed } from "./fields.js";
+import { fieldsOf, isBookkeeping, isGenerationUnchecked, parsed } from "./fields.js";
 import { isCounter, withoutFormerTemplates } from "./traces.js";
 import { type Difference, type Item, idOf, type Snapshot } from "./types.js";
 
 /** Holds the comparison rules that were learned from the runs without faults. */
-export interface Lens {
+export interface ComparisonRules {
   /** Returns whether the ID is the same in every run. Other items are matched by resource, namespace, generateName and owner. */
   readonly isFixed: (id: string) => boolean;
   /** A field that races between a few words is masked only for those values. */
@@ -35,23 +35,23 @@ function metaOf(item: Item): Meta {
 const OWNERS_MAX = 4;
 
 /** Wraps a snapshot and gives its items names that are the same in every run. */
-class Named {
+class NormalizedSnapshot {
   readonly #snapshot: Snapshot;
-  readonly #lens: Lens;
+  readonly #lens: ComparisonRules;
   #byUid: ReadonlyMap<string | undefined, Item> | undefined;
 
-  constructor(snapshot: Snapshot, lens: Lens) {
+  constructor(snapshot: Snapshot, lens: ComparisonRules) {
     this.#snapshot = snapshot;
     this.#lens = lens;
   }
 
   /** Groups by name the items that are missing or different in the other snapshot. */
-  groupsBeside(other: Snapshot): ReadonlyMap<string, readonly Item[]> {
+  groupsDifferingFrom(other: Snapshot): ReadonlyMap<string, readonly Item[]> {
     const groups = new Map<string, Item[]>();
     for (const [id, item] of this.#snapshot) {
-      const twin = other.get(id);
-      if ((twin?.text === item.text && twin.isLeased === item.isLeased) || isBookkeeping(item)) continue;
-      if (twin !== undefined && isBookkeeping(twin)) continue;
+      const counterpart = other.get(id);
+      if ((counterpart?.text === item.text && counterpart.isLeased === item.isLeased) || isBookkeeping(item)) continue;
+      if (counterpart !== undefined && isBookkeeping(counterpart)) continue;
       const name = this.#nameOf(item);
       groups.set(name, [...(groups.get(name) ?? []), item]);
     }
@@ -71,17 +71,17 @@ class Named {
   #nameOf(item: Item, depth = 0): string {
     if (!item.isLeased && this.#lens.isFixed(idOf(item))) return idOf(item);
     const { generateName = "", ownerReferences: [reference] = [] } = metaOf(item);
-    const owner = reference && depth < OWNERS_MAX ? this.#withUid(reference.uid) : undefined;
+    const owner = reference && depth < OWNERS_MAX ? this.#itemByUid(reference.uid) : undefined;
     // generateName derives from the owner's name, so omit it if that name is random too.
     const start = owner !== undefined && !this.#lens.isFixed(idOf(owner)) ? "" : generateName;
     const name = `${item.name.slice(0, item.name.lastIndexOf("/") + 1)}${start}*`;
     return `${idOf({ resource: item.resource, name })}${item.isLeased ? LEASED : ""}${owner ? ` of ${this.#nameOf(owner, depth + 1)}` : ""}`;
   }
   #uidText(uid: string): string {
-    const item = this.#withUid(uid);
+    const item = this.#itemByUid(uid);
     return item === undefined ? "<UID of no present object>" : `<UID of ${this.#nameOf(item)}>`;
   }
-  #withUid(uid: string): Item | undefined {
+  #itemByUid(uid: string): Item | undefined {
     this.#byUid ??= new Map([...this.#snapshot.values()].map((item) => [metaOf(item).uid, item]));
     return this.#byUid.get(uid);
   }
@@ -98,22 +98,22 @@ const countDifference = (object: string, expected: number, actual: number): Diff
 });
 
 /** Lists missing and surplus objects first, then fields. Data that only records how a state was reached is ignored. */
-export const differences = (expected: Snapshot, actual: Snapshot, lens: Lens): readonly Difference[] =>
+export const differences = (expected: Snapshot, actual: Snapshot, lens: ComparisonRules): readonly Difference[] =>
   allDifferences(withoutFormerTemplates(expected), withoutFormerTemplates(actual), lens).filter(({ path }) => !isCounter(path));
 
 /** Also compares the data that `differences` ignores. If only this function finds any, they are traces of another history. */
-export function allDifferences(expected: Snapshot, actual: Snapshot, lens: Lens): readonly Difference[] {
-  const [want, have] = [new Named(expected, lens), new Named(actual, lens)];
-  const [wanted, had] = [want.groupsBeside(actual), have.groupsBeside(expected)];
-  const found = [...new Set([...wanted.keys(), ...had.keys()])].sort().flatMap((object): readonly Difference[] => {
-    const [left = [], right = []] = [wanted.get(object), had.get(object)];
-    if (left.length !== right.length) return [countDifference(object, want.countOf(object), have.countOf(object))];
-    const [one, other] = [want.fieldsOf(left), have.fieldsOf(right)];
+export function allDifferences(expected: Snapshot, actual: Snapshot, lens: ComparisonRules): readonly Difference[] {
+  const [expectedView, actualView] = [new NormalizedSnapshot(expected, lens), new NormalizedSnapshot(actual, lens)];
+  const [expectedGroups, actualGroups] = [expectedView.groupsDifferingFrom(actual), actualView.groupsDifferingFrom(expected)];
+  const found = [...new Set([...expectedGroups.keys(), ...actualGroups.keys()])].sort().flatMap((object): readonly Difference[] => {
+    const [left = [], right = []] = [expectedGroups.get(object), actualGroups.get(object)];
+    if (left.length !== right.length) return [countDifference(object, expectedView.countOf(object), actualView.countOf(object))];
+    const [one, other] = [expectedView.fieldsOf(left), actualView.fieldsOf(right)];
     const paths = [...new Set([...one.keys(), ...other.keys()])].filter(
       (path) =>
         one.get(path) !== other.get(path) &&
         !lens.isMasked(object, path, other.get(path) ?? ABSENT) &&
-        !isLooseGeneration(path, one.get(path)),
+        !isGenerationUnchecked(path, one.get(path)),
     );
     return paths.map((path) => ({ object, path, expected: one.get(path) ?? ABSENT, actual: other.get(path) ?? ABSENT }));
   });

@@ -19,12 +19,12 @@ const timesText = (count: number): string => (count === 0 ? "never deleted" : co
 
 /** A key is the program's own lock if, at each deletion, it had a lease and the program had written it last. It would have expired anyway. */
 function isOwnLock(id: string, events: readonly ClientEvent[], changes: readonly Change[]): boolean {
-  const own = new Set(
+  const ownRevisions = new Set(
     workOf(events, new Set()).flatMap(({ side, changed }) => (side === "store" ? changed.map(({ revision }) => revision) : [])),
   );
-  const ofKey = changes.filter(({ item }) => item.resource === "" && item.name === id);
-  const replaced = ofKey.flatMap(({ isGone, revision }, i) => (isGone && own.has(revision) ? [ofKey[i - 1]] : []));
-  return replaced.length > 0 && replaced.every((put) => put?.item.isLeased && own.has(put.revision));
+  const keyChanges = changes.filter(({ item }) => item.resource === "" && item.name === id);
+  const replaced = keyChanges.flatMap(({ isGone, revision }, i) => (isGone && ownRevisions.has(revision) ? [keyChanges[i - 1]] : []));
+  return replaced.length > 0 && replaced.every((put) => put?.item.isLeased && ownRevisions.has(put.revision));
 }
 
 /** An object is scratch data if, without faults, it never outlasts the phase that created it. */
@@ -49,9 +49,9 @@ export function surplusDeletions(
     ),
   );
   const found = [...deletionsIn(events, locks)].flatMap(([object, count]): readonly Difference[] => {
-    const most = Math.max(...allowed.map((counts) => counts.get(object) ?? 0));
-    const difference = { object, path: "", expected: timesText(most), actual: timesText(count) };
-    return lens.isFixed(object) && count > most && !isIgnored(difference) ? [difference] : [];
+    const allowedCount = Math.max(...allowed.map((counts) => counts.get(object) ?? 0));
+    const difference = { object, path: "", expected: timesText(allowedCount), actual: timesText(count) };
+    return lens.isFixed(object) && count > allowedCount && !isIgnored(difference) ? [difference] : [];
   });
   const trace = found.filter(({ object }) => isOwnLock(object, events, changes) || isScratch(object, reference));
   const differences = found.filter((one) => !trace.includes(one));

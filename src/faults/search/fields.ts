@@ -2,7 +2,7 @@ import { isRecord } from "../../lib/base/index.js";
 import type { Item } from "./types.js";
 
 /** The cluster assigns or counts these fields, at any depth. Runs may agree on them by chance, and a fault may change them harmlessly. */
-const ASSIGNED = new Set([
+const CLUSTER_ASSIGNED_FIELDS = new Set([
   "resourceVersion",
   "generation",
   "observedGeneration",
@@ -23,14 +23,14 @@ const ASSIGNED = new Set([
   "topology.kubernetes.io/region",
 ]);
 /** These resources consist of assigned values, so only the number of objects is compared. */
-const COUNTED = new Set(["endpoints", "endpointslices.discovery.k8s.io", "persistentvolumes", "nodes"]);
-const IGNORED = new Set(["events", "leases.coordination.k8s.io", "ipaddresses.networking.k8s.io"]);
+const COUNT_ONLY_RESOURCES = new Set(["endpoints", "endpointslices.discovery.k8s.io", "persistentvolumes", "nodes"]);
+const IGNORED_RESOURCES = new Set(["events", "leases.coordination.k8s.io", "ipaddresses.networking.k8s.io"]);
 /** Marks a ConfigMap or Endpoints object that is a leader lock, as before there were Leases. */
 export const LEADER_ANNOTATION = "control-plane.alpha.kubernetes.io/leader";
 
 /** Returns whether the item only records leadership or progress, and so is not part of the compared state. */
 export const isBookkeeping = ({ resource, text }: Item): boolean =>
-  IGNORED.has(resource) || ((resource === "configmaps" || resource === "endpoints") && text.includes(`"${LEADER_ANNOTATION}"`));
+  IGNORED_RESOURCES.has(resource) || ((resource === "configmaps" || resource === "endpoints") && text.includes(`"${LEADER_ANNOTATION}"`));
 
 const TIME = /\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(?:\.\d{1,9})?(?:Z|[+-]\d\d:\d\d)?/g;
 const UUID = /[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}/g;
@@ -57,7 +57,7 @@ function withSortedKeys(text: string): string {
 const OBSERVED = "observedGeneration";
 const CURRENT = "equal to metadata.generation";
 /** An observedGeneration must be current after a fault only if it is current without faults. */
-export const isLooseGeneration = (path: string, expected: string | undefined): boolean =>
+export const isGenerationUnchecked = (path: string, expected: string | undefined): boolean =>
   path.endsWith(`.${OBSERVED}`) && expected !== CURRENT;
 
 /** Maps each path of an item to its value. `nameOfUid` replaces a UID with its object's name, which exposes references to deleted objects. */
@@ -69,14 +69,15 @@ export function fieldsOf(item: Item, nameOfUid: (uid: string) => string): Readon
     if (Array.isArray(value)) for (const [key, inner] of elementsOf(value, path)) visit(inner, `${path}[${key}]`);
     else if (isRecord(value)) {
       // Elsewhere in a status it may be another object's generation.
-      const isOwn = path === "status" || (path.startsWith("status.") && path.includes("onditions["));
-      if (isOwn && generation !== undefined && OBSERVED in value)
+      const isOwnStatus = path === "status" || (path.startsWith("status.") && path.includes("onditions["));
+      if (isOwnStatus && generation !== undefined && OBSERVED in value)
         fields.set(`${path}.${OBSERVED}`, value[OBSERVED] === generation ? CURRENT : "behind metadata.generation");
-      for (const [key, inner] of Object.entries(value)) if (!ASSIGNED.has(key)) visit(inner, path === "" ? key : `${path}.${key}`);
+      for (const [key, inner] of Object.entries(value))
+        if (!CLUSTER_ASSIGNED_FIELDS.has(key)) visit(inner, path === "" ? key : `${path}.${key}`);
     } else fields.set(path || "value", withSortedKeys(String(value)).replace(TIME, "<time>").replace(UUID, nameOfUid));
   };
   // After a fault, any of several candidates may hold a leased key.
-  if (!item.isLeased && !COUNTED.has(item.resource)) visit(body, "");
+  if (!item.isLeased && !COUNT_ONLY_RESOURCES.has(item.resource)) visit(body, "");
   if (item.resource !== "") for (const own of ["metadata.name", "metadata.uid"]) fields.delete(own);
   return fields;
 }

@@ -1,5 +1,5 @@
 export { bodyOf, earlyReadiness, isUnrepaired, podsOf } from "./children.js";
-export { ABSENT, allDifferences, differences, isSecondHolder, type Lens, leasedKeysIn } from "./compare.js";
+export { ABSENT, allDifferences, type ComparisonRules, differences, isSecondHolder, leasedKeysIn } from "./compare.js";
 export { surplusDeletions } from "./deletions.js";
 export { acceptedFailures, OpenFailures } from "./failures.js";
 export { isBookkeeping, LEADER_ANNOTATION } from "./fields.js";
@@ -16,7 +16,7 @@ export {
   learnReference,
   omissionsOf,
   type Reference,
-  watchesOwed,
+  requiredWatches,
   workOf,
 } from "./reference.js";
 export { brokenRelations } from "./relations.js";

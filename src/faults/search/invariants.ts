@@ -24,8 +24,8 @@ export function compileInvariants(expressions: readonly string[], resources: rea
   const variables = new Map([...names.toReversed(), [KEYS, ""]]);
   const declared = environment({ variables: Object.fromEntries([...variables.keys()].map((name) => [name, DYN_DECL])) });
   const compiled = expressions.map((expression) => compile(expression, declared));
-  const wrong = compiled.find((one) => one.kind === "errors");
-  return wrong?.text ?? { programs: compiled.flatMap((one) => (one.kind === "program" ? [one.program] : [])), variables };
+  const failed = compiled.find((one) => one.kind === "errors");
+  return failed?.text ?? { programs: compiled.flatMap((one) => (one.kind === "program" ? [one.program] : [])), variables };
 }
 
 /** Follows the history, and evaluates the invariants after each revision that changed what they read. */

@@ -9,7 +9,7 @@ export type Family = (typeof FAMILIES)[number];
  */
 const row = (family: Family, spacing: number) => ({ family, spacing });
 
-const OF_SERVERS = {
+const SERVER_FAULT_KINDS = {
   kill: row("life", 1),
   "kill-before": row("life", 2),
   "watch-expire": row("watches", 1),
@@ -43,7 +43,7 @@ const OF_SERVERS = {
 } satisfies Record<FaultKind, unknown>;
 
 /** No server injects these: they need the program's process, the steps, or a plain request. */
-const OF_TRY = {
+const RUNNER_FAULT_KINDS = {
   down: row("life", 1),
   restart: row("life", 2),
   pause: row("life", 6),
@@ -55,7 +55,7 @@ const OF_TRY = {
   "pod-evicted": row("children", 4),
 };
 
-export const PLAN_KINDS = { ...OF_SERVERS, ...OF_TRY };
+export const PLAN_KINDS = { ...SERVER_FAULT_KINDS, ...RUNNER_FAULT_KINDS };
 export type PlanKind = keyof typeof PLAN_KINDS;
 export const isPlanKind = (text: string): text is PlanKind => Object.hasOwn(PLAN_KINDS, text);
 

@@ -14,10 +14,10 @@ function grantsIn(events: readonly ClientEvent[]): readonly Omit<GrantedLease, "
   return events.flatMap((event) => (event.kind === "lease granted" ? [{ id: event.lease, ttlSeconds: event.ttlSeconds ?? 0 }] : []));
 }
 
-/** `known` holds all events of the program, from any run. */
-export function leasesIn(events: readonly ClientEvent[], known: readonly ClientEvent[] = events): readonly GrantedLease[] {
-  const renewed = new Set(known.flatMap((event) => (event.kind === "lease renewal" ? [event.lease] : [])));
-  const ttls = new Set(grantsIn(known).flatMap(({ id, ttlSeconds }) => (renewed.has(id) ? [ttlSeconds] : [])));
+/** `allEvents` holds all events of the program, from any run. */
+export function leasesIn(events: readonly ClientEvent[], allEvents: readonly ClientEvent[] = events): readonly GrantedLease[] {
+  const renewed = new Set(allEvents.flatMap((event) => (event.kind === "lease renewal" ? [event.lease] : [])));
+  const ttls = new Set(grantsIn(allEvents).flatMap(({ id, ttlSeconds }) => (renewed.has(id) ? [ttlSeconds] : [])));
   return grantsIn(events).map((grant) => ({ ...grant, isRenewed: ttls.has(grant.ttlSeconds) }));
 }
 

@@ -3,8 +3,8 @@ import { parsed } from "./fields.js";
 import { leasesIn } from "./leases.js";
 import type { Reference } from "./reference.js";
 import { DOWNTIME_SECONDS, type Item, type Phase, type Plan } from "./types.js";
-import { cancellingPairs, faultOf, stepsHeard, watchesOf } from "./watch-plans.js";
-import { type Aim, aimsOf } from "./write-plans.js";
+import { cancellingPairs, faultOf, stepsWithEvents, watchesOf } from "./watch-plans.js";
+import { type WriteTarget, writeTargetsOf } from "./write-plans.js";
 
 const downDuring = (from: number, to: number): Plan => ({
   kind: "down",
@@ -16,11 +16,11 @@ const downDuring = (from: number, to: number): Plan => ({
 });
 
 /** Returns the first write with which the program reacts to each step. */
-function reactions(reference: Reference): readonly (Aim & { readonly step: number })[] {
-  const aims = aimsOf(reference);
+function firstWritesPerStep(reference: Reference): readonly (WriteTarget & { readonly step: number })[] {
+  const writeTargets = writeTargetsOf(reference);
   return (reference.runs[0] ?? []).flatMap(({ events }, step) => {
-    const aim = step === 0 ? undefined : aims.find(({ write }) => events.includes(write));
-    return aim === undefined ? [] : [{ ...aim, step }];
+    const writeTarget = step === 0 ? undefined : writeTargets.find(({ write }) => events.includes(write));
+    return writeTarget === undefined ? [] : [{ ...writeTarget, step }];
   });
 }
 
@@ -28,11 +28,13 @@ function reactions(reference: Reference): readonly (Aim & { readonly step: numbe
  * The program resumes after the next step, so that its remaining work is outdated. Each plan waits for the Lease to expire, so a step gets
  * only one.
  */
-function pauses(reference: Reference): readonly Plan[] {
+function pausePlans(reference: Reference): readonly Plan[] {
   const [run = []] = reference.runs;
-  const leads = run.findIndex(({ events }) => events.some((event) => event.kind === "write" && event.resource === LEASES && event.holder));
-  return reactions(reference)
-    .filter(({ step, isInside }) => leads >= 0 && step > leads && isInside)
+  const leaderStep = run.findIndex(({ events }) =>
+    events.some((event) => event.kind === "write" && event.resource === LEASES && event.holder),
+  );
+  return firstWritesPerStep(reference)
+    .filter(({ step, isIntermediate }) => leaderStep >= 0 && step > leaderStep && isIntermediate)
     .map(({ step, trigger, text }) => ({
       kind: "pause",
       text: `it is paused at its ${text}, until a second copy has taken over and acted`,
@@ -47,7 +49,7 @@ const durationSecondsOf = (lease: Item): number =>
   (parsed(lease) as { readonly spec?: { readonly leaseDurationSeconds?: number } }).spec?.leaseDurationSeconds ?? 0;
 
 /** Other plans expire the program's locks while it is down. Here it has to wait for them, which is slow, so there is only one such plan. */
-function quickRestart({ runs: [run = []], checkpoints }: Reference): readonly Plan[] {
+function quickRestartPlans({ runs: [run = []], checkpoints }: Reference): readonly Plan[] {
   const holdsLock = ({ events, snapshot }: Phase): boolean =>
     events.some((event) => event.kind === "write" && event.resource === LEASES && event.holder) ||
     (leasesIn(events).length > 0 && [...snapshot.values()].some(({ isLeased }) => isLeased));
@@ -55,8 +57,8 @@ function quickRestart({ runs: [run = []], checkpoints }: Reference): readonly Pl
   const events = run.flatMap((phase) => phase.events);
   const written = events.flatMap((event) => (event.kind === "write" && event.resource === LEASES ? event.changed : []));
   const items = [...new Set(written.map(({ name }) => name))].flatMap((name) => run.at(-1)?.snapshot.get(`${LEASES}/${name}`) ?? []);
-  const lives = [...leasesIn(events).map(({ ttlSeconds }) => ttlSeconds), ...items.map(durationSecondsOf)];
-  if (step < 0 || lives.some((seconds) => seconds > DOWNTIME_SECONDS)) return [];
+  const ttlsSeconds = [...leasesIn(events).map(({ ttlSeconds }) => ttlSeconds), ...items.map(durationSecondsOf)];
+  if (step < 0 || ttlsSeconds.some((seconds) => seconds > DOWNTIME_SECONDS)) return [];
   const next = checkpoints.findIndex(({ hasReacted }, i) => hasReacted && i > step);
   const actions = [{ before: next < 0 ? step + 1 : next, do: "restart", keepsLocks: true }] as const;
   return [{ kind: "restart", text: "it is restarted while its old locks still exist", actions, graceMs: DOWNTIME_SECONDS * 1_000 }];
@@ -70,8 +72,8 @@ export function lifePlans(reference: Reference): readonly Plan[] {
   } = reference;
   if (isJob) return [];
   const watches = watchesOf(reference);
-  const heard = watches.flatMap((watch) => stepsHeard(watch, reference));
-  const busy = [...run.keys()].filter((step) => checkpoints[step]?.hasReacted || heard.includes(step));
+  const eventSteps = watches.flatMap((watch) => stepsWithEvents(watch, reference));
+  const activeSteps = [...run.keys()].filter((step) => checkpoints[step]?.hasReacted || eventSteps.includes(step));
   const restart = (step: number): Plan => ({
     kind: "restart",
     text: `it is restarted at rest ${step === 0 ? "after its start" : `after step ${step}`}`,
@@ -79,21 +81,21 @@ export function lifePlans(reference: Reference): readonly Plan[] {
   });
   return [
     // Deletions tend to come last.
-    ...busy
+    ...activeSteps
       .filter((step) => step > 0)
       .toReversed()
       .map((step) => downDuring(step, step)),
     ...watches.flatMap((watch) => cancellingPairs(run, watch)).map(([from, to]) => downDuring(from, to)),
-    ...busy.map(restart),
-    ...quickRestart(reference),
-    ...pauses(reference),
+    ...activeSteps.map(restart),
+    ...quickRestartPlans(reference),
+    ...pausePlans(reference),
   ];
 }
 
 /** Returns plans that inject a second fault while the program recovers from the first. */
 export function recoveryPlans(reference: Reference): readonly Plan[] {
-  const ofWatches = watchesOf(reference).flatMap((watch) =>
-    stepsHeard(watch, reference)
+  const watchRecoveryPlans = watchesOf(reference).flatMap((watch) =>
+    stepsWithEvents(watch, reference)
       .slice(-1)
       .flatMap((step) =>
         (["watch-end", "watch-expire"] as const).map(
@@ -108,7 +110,7 @@ export function recoveryPlans(reference: Reference): readonly Plan[] {
         ),
       ),
   );
-  const ofWrites = (reference.isJob ? [] : reactions(reference)).flatMap(({ step, trigger, text }) => {
+  const writeRecoveryPlans = (reference.isJob ? [] : firstWritesPerStep(reference)).flatMap(({ step, trigger, text }) => {
     const down = downDuring(step, step);
     return (["write-error", "kill"] as const).map(
       (kind): Plan => ({
@@ -118,5 +120,5 @@ export function recoveryPlans(reference: Reference): readonly Plan[] {
       }),
     );
   });
-  return [...ofWatches, ...ofWrites];
+  return [...watchRecoveryPlans, ...writeRecoveryPlans];
 }

@@ -3,14 +3,14 @@ import type { Reference } from "./reference.js";
 import type { Plan } from "./types.js";
 
 /** Models a server restart. A client's backoff has reached a few seconds by its end. */
-const SHORT = { forMs: 3_000, graceMs: 10_000 };
+const SHORT_OUTAGE = { forMs: 3_000, graceMs: 10_000 };
 /** This outage outlasts the usual timeouts and Leases. client-go's backoff reaches 30 s, and its jitter may double that. */
-const LONG = { forMs: 35_000, graceMs: 60_000 };
+const LONG_OUTAGE = { forMs: 35_000, graceMs: 60_000 };
 /** client-go notices a dead connection after 45 s, and may then back off. */
 const DEAD_GRACE_MS = 75_000;
 
 /** Returns the first step in which the program uses this side. If there is none, returns the end, provided that it still watches then. */
-function busyStep(side: Side, { runs: [run = []], checkpoints }: Reference): number | undefined {
+function firstActiveStep(side: Side, { runs: [run = []], checkpoints }: Reference): number | undefined {
   const steps = [...run.keys()].filter((step) => step > 0 && run[step]?.events.some((event) => event.side === side));
   const end = checkpoints.at(-1)?.watches.some((watch) => watch.side === side) ? run.length : undefined;
   return steps.find((step) => checkpoints[step]?.hasReacted) ?? steps[0] ?? end;
@@ -21,27 +21,32 @@ function plansOf(side: Side, reference: Reference, endpoints: number): readonly 
   const events = run.flatMap((phase) => phase.events).filter((event) => event.side === side);
   if (events.length === 0) return [];
   const server = side === "api" ? "the API" : "the store";
-  const step = busyStep(side, reference);
+  const step = firstActiveStep(side, reference);
   const planOf = (kind: FaultKind, before: number, what: string, forMs?: number): Plan => {
     const when = before === 0 ? "at its start" : before === run.length ? "at the end" : `at step ${before}`;
     // At the start the time counts from the first connection: a program that starts slowly would miss the fault.
     const timed = forMs === undefined ? {} : before === 0 ? { lastsMs: forMs } : { fault: { kind, side, forMs } };
-    return { kind, text: `${what} ${when}`, actions: [{ before, do: "set", fault: { kind, side }, ...timed }], graceMs: SHORT.graceMs };
+    return {
+      kind,
+      text: `${what} ${when}`,
+      actions: [{ before, do: "set", fault: { kind, side }, ...timed }],
+      graceMs: SHORT_OUTAGE.graceMs,
+    };
   };
-  const away = (before: number, { forMs, graceMs }: typeof SHORT): Plan => ({
+  const serverAwayPlan = (before: number, { forMs, graceMs }: typeof SHORT_OUTAGE): Plan => ({
     ...planOf("server-away", before, `${server} is away for ${durationText(forMs)}`, forMs),
     graceMs,
     excusesExit: true,
   });
-  const oneDown = (before: number): readonly Plan[] =>
+  const endpointDownPlans = (before: number): readonly Plan[] =>
     side === "store" && endpoints > 1 ? [planOf("endpoint-down", before, `one of its ${endpoints} endpoints goes down`)] : [];
-  if (step === undefined) return [away(0, SHORT), ...oneDown(0)];
+  if (step === undefined) return [serverAwayPlan(0, SHORT_OUTAGE), ...endpointDownPlans(0)];
   return [
-    away(step, SHORT),
-    away(0, SHORT),
-    away(step, LONG),
-    ...oneDown(step),
-    ...oneDown(0),
+    serverAwayPlan(step, SHORT_OUTAGE),
+    serverAwayPlan(0, SHORT_OUTAGE),
+    serverAwayPlan(step, LONG_OUTAGE),
+    ...endpointDownPlans(step),
+    ...endpointDownPlans(0),
     planOf("goaway", step, `${server} sends GOAWAY`),
     // A leader is right to exit if it cannot renew its Lease.
     { ...planOf("connection-dead", step, `its connections to ${server} go dead`), graceMs: DEAD_GRACE_MS, excusesExit: true },

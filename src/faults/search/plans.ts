@@ -16,7 +16,7 @@ const NO_LEADER_MS = 1_500;
 const LEASES_MAX = 8;
 
 /** Only a list with `resourceVersion=0` may be stale: a client that reads consistently cannot be sent back in time. */
-function timeTravels({ runs: [run = []], locks }: Reference): readonly Plan[] {
+function staleListPlans({ runs: [run = []], locks }: Reference): readonly Plan[] {
   const events = run.flatMap((phase) => phase.events);
   if (!events.some((event) => event.kind === "read" && event.acceptsStale)) return [];
   const deletions = workOf(events, locks).filter(({ side, verb }) => side === "api" && verb === "delete");
@@ -29,10 +29,12 @@ function timeTravels({ runs: [run = []], locks }: Reference): readonly Plan[] {
   }));
 }
 
-function secondCopy({ runs: [run = []], checkpoints }: Reference): readonly Plan[] {
-  const leads = run.findIndex(({ events }) => events.some((event) => event.kind === "write" && event.resource === LEASES && event.holder));
-  if (leads < 0) return [];
-  const step = checkpoints.findIndex(({ hasReacted }, i) => hasReacted && i > leads);
+function secondCopyPlans({ runs: [run = []], checkpoints }: Reference): readonly Plan[] {
+  const leaderStep = run.findIndex(({ events }) =>
+    events.some((event) => event.kind === "write" && event.resource === LEASES && event.holder),
+  );
+  if (leaderStep < 0) return [];
+  const step = checkpoints.findIndex(({ hasReacted }, i) => hasReacted && i > leaderStep);
   const text = "the renewals of its Lease are withheld, and a second copy takes over";
   return [{ kind: "renewals-withheld", text, actions: [{ before: step < 0 ? run.length : step, do: "second copy" }] }];
 }
@@ -45,10 +47,10 @@ function storePlans({ runs: [run = []] }: Reference): readonly Plan[] {
       return mayExpire(lease) ? [{ kind: "lease-end", text: `its lease ${nth + 1} of ${grants.length} ends`, actions }] : [];
     })
     .slice(0, LEASES_MAX);
-  const busy = [...run.keys()].filter((step) =>
+  const activeSteps = [...run.keys()].filter((step) =>
     run[step]?.events.some(({ side, kind }) => side === "store" && kind !== "lease renewal" && kind !== "progress"),
   );
-  const elections = busy.map((step): Plan => {
+  const elections = activeSteps.map((step): Plan => {
     const text = `its member has no leader for ${durationText(NO_LEADER_MS)} ${step === 0 ? "at its start" : `during step ${step}`}`;
     const fault = { kind: "no-leader", side: "store" } as const;
     // At the start the time counts from the first call: a program that starts slowly would miss the fault.
@@ -66,8 +68,8 @@ export function plansFor(reference: Reference, endpoints = 1): readonly Plan[] {
   const all = [
     ...writePlans(reference),
     ...watchPlans(reference),
-    ...timeTravels(reference),
-    ...secondCopy(reference),
+    ...staleListPlans(reference),
+    ...secondCopyPlans(reference),
     ...storePlans(reference),
     ...lifePlans(reference),
     ...recoveryPlans(reference),
@@ -76,12 +78,12 @@ export function plansFor(reference: Reference, endpoints = 1): readonly Plan[] {
   // These plans would show nothing for a program that neither writes nor watches.
   if (all.length > 0) all.push(...readPlans(reference), ...outagePlans(reference, endpoints));
   const counts = new Map<PlanKind, number>();
-  const placed = [...new Map(all.map((plan) => [JSON.stringify(plan.actions), plan])).values()].map((plan) => {
+  const ranked = [...new Map(all.map((plan) => [JSON.stringify(plan.actions), plan])).values()].map((plan) => {
     counts.set(plan.kind, (counts.get(plan.kind) ?? 0) + 1);
-    return { plan, place: (counts.get(plan.kind) ?? 0) * PLAN_KINDS[plan.kind].spacing };
+    return { plan, rank: (counts.get(plan.kind) ?? 0) * PLAN_KINDS[plan.kind].spacing };
   });
-  const ordered = placed.sort((a, b) => a.place - b.place).map(({ plan }) => plan);
-  const firsts = new Map<Family, Plan>();
-  for (const plan of ordered) if (!firsts.has(PLAN_KINDS[plan.kind].family)) firsts.set(PLAN_KINDS[plan.kind].family, plan);
-  return [...new Set([...firsts.values(), ...ordered])];
+  const ordered = ranked.sort((a, b) => a.rank - b.rank).map(({ plan }) => plan);
+  const firstPerFamily = new Map<Family, Plan>();
+  for (const plan of ordered) if (!firstPerFamily.has(PLAN_KINDS[plan.kind].family)) firstPerFamily.set(PLAN_KINDS[plan.kind].family, plan);
+  return [...new Set([...firstPerFamily.values(), ...ordered])];
 }

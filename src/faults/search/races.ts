@@ -13,18 +13,25 @@ const GENERATED_SUFFIX = /-[bcdfghj-np-tv-z2-9]{5}\b/;
 const looksRandom = (text: string): boolean =>
   GENERATED_SUFFIX.test(text) || /^\d{4}/.test(text) || (text.length >= RANDOM_CHARS_MIN && /\d/.test(text));
 
-/** `found` holds each later run's differences from the first. Long values that never repeat count as random, however they look. */
-export function racesIn(found: readonly (readonly Difference[])[]): readonly Race[] {
-  const places = new Map(found.flat().map((one) => [`${one.object} ${one.path}`, one]));
-  return [...places.values()].flatMap(({ object, path, expected }) => {
-    const all = [expected, ...found.map((run) => run.find((one) => one.object === object && one.path === path)?.actual ?? expected)];
+/**
+ * `differencesByRun` holds each later run's differences from the first. Long values that never repeat count as random, however they look.
+ */
+export function racesIn(differencesByRun: readonly (readonly Difference[])[]): readonly Race[] {
+  const byField = new Map(differencesByRun.flat().map((difference) => [`${difference.object} ${difference.path}`, difference]));
+  return [...byField.values()].flatMap(({ object, path, expected }) => {
+    const all = [
+      expected,
+      ...differencesByRun.map(
+        (run) => run.find((difference) => difference.object === object && difference.path === path)?.actual ?? expected,
+      ),
+    ];
     const values = [...new Set(all)].sort();
-    const isDrawn = values.length === all.length && values.every((value) => value.length >= RANDOM_CHARS_MIN);
+    const neverRepeats = values.length === all.length && values.every((value) => value.length >= RANDOM_CHARS_MIN);
     // The cluster numbers its writes, and programs copy those numbers.
     const isRevision = /version|revision/i.test(path) && values.every((value) => /^\d+$/.test(value));
-    return isDrawn || isRevision || [...path.split(/[.[\]]/), ...values].some(looksRandom) ? [] : [{ object, path, values }];
+    return neverRepeats || isRevision || [...path.split(/[.[\]]/), ...values].some(looksRandom) ? [] : [{ object, path, values }];
   });
 }
 
 /** The next run may have yet another number or list. But a new word means a state that only the fault has caused. */
-export const isBetweenWords = ({ values }: Race): boolean => values.every((value) => /^[A-Za-z]+$/.test(value));
+export const hasEnumValues = ({ values }: Race): boolean => values.every((value) => /^[A-Za-z]+$/.test(value));

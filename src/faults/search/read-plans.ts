@@ -11,10 +11,10 @@ const RETRY_GRACE_MS = 10_000;
 const READS_MAX = 6;
 const DOCUMENTS_MAX = 4;
 
-type Event = Extract<ClientEvent, { readonly kind: "read" }>;
+type ReadEvent = Extract<ClientEvent, { readonly kind: "read" }>;
 interface Read {
   readonly step: number;
-  readonly event: Event;
+  readonly event: ReadEvent;
   readonly fault: PlannedFault;
   readonly text: string;
 }
@@ -25,9 +25,9 @@ function firstOfEach<T>(all: readonly T[], keyOf: (one: T) => string): readonly 
   return [...firsts.values()];
 }
 const whenText = (step: number): string => (step === 0 ? "at its start" : `in step ${step}`);
-const hasFound = ({ event }: Read): boolean => event.shown.some(({ isGone }) => !isGone);
+const hasResults = ({ event }: Read): boolean => event.shown.some(({ isGone }) => !isGone);
 
-function readOf(event: Event, step: number, { lens }: Reference): Read {
+function readOf(event: ReadEvent, step: number, { lens }: Reference): Read {
   const { side, verb, resource } = event;
   const target = side === "api" || resource.endsWith("*") || lens.isFixed(resource) ? resource : folderOf(resource);
   const name = side === "api" && lens.isFixed(idOf(event)) ? event.name : undefined;
@@ -48,7 +48,7 @@ function readsOf(reference: Reference): readonly Read[] {
   return first.flatMap((reads, step) =>
     firstOfEach(reads, ({ text, event }) => `${text} ${event.isPaged}`)
       .filter((read) => others.every((run) => run[step]?.some(({ text }) => text === read.text)))
-      .toSorted((a, b) => Number(hasFound(b)) - Number(hasFound(a)))
+      .toSorted((a, b) => Number(hasResults(b)) - Number(hasResults(a)))
       .slice(0, READS_MAX),
   );
 }
@@ -59,20 +59,23 @@ const failOnce = (fault: PlannedFault, step: number, what: string): Plan => ({
   actions: [{ before: step, do: "set", fault: { ...fault, times: 1 } }],
   ...(step === 0 && { excusesExit: true, graceMs: RETRY_GRACE_MS }),
 });
-const failAWhile = (fault: PlannedFault, step: number, what: string): Plan => ({
+const failTemporarily = (fault: PlannedFault, step: number, what: string): Plan => ({
   ...failOnce(fault, step, `${what} for ${durationText(FAILING_MS)}`),
   actions: [{ before: step, do: "set", fault, lastsMs: FAILING_MS }],
   graceMs: RETRY_GRACE_MS,
 });
 
-/** Fails a read after a restart, because reads at the first start find little. Returns no plan if there are never `least` objects to read. */
-function failAfterRestart(fault: PlannedFault, what: string, least: number, { checkpoints, isJob }: Reference): readonly Plan[] {
+/**
+ * Fails a read after a restart, because reads at the first start find little. Returns no plan if there are never `minObjects` objects to
+ * read.
+ */
+function failAfterRestart(fault: PlannedFault, what: string, minObjects: number, { checkpoints, isJob }: Reference): readonly Plan[] {
   const { side, target = "" } = fault;
   const prefix = side === "api" ? `${target}/${fault.name ?? ""}` : target.replace("*", "");
   const counts = checkpoints.map(({ snapshot }) => [...snapshot.keys()].filter((id) => id.startsWith(prefix)).length);
-  const most = Math.max(...counts);
-  const step = counts.lastIndexOf(most);
-  if (isJob || step === 0 || most < least) return [];
+  const maxCount = Math.max(...counts);
+  const step = counts.lastIndexOf(maxCount);
+  if (isJob || step === 0 || maxCount < minObjects) return [];
   const actions: Plan["actions"] = [
     { before: step + 1, do: "stop" },
     { before: step + 1, do: "set", fault: { ...fault, times: 1 } },
@@ -107,24 +110,26 @@ function discoveryPlans({ runs: [run = []] }: Reference): readonly Plan[] {
     .slice(-DOCUMENTS_MAX)
     .toReversed()
     .map(({ step, path }) => failOnce({ ...fault, target: path }, step, `its discovery of ${path} fails`));
-  return [...single, failAWhile(fault, all[0].step, "its discovery fails")];
+  return [...single, failTemporarily(fault, all[0].step, "its discovery fails")];
 }
 
 /** Reads that find something come first, because only for them does an error differ from "not found". */
 export function readPlans(reference: Reference): readonly Plan[] {
   const reads = readsOf(reference);
-  const found = reads.filter(hasFound);
+  const found = reads.filter(hasResults);
   const once = ({ fault, step, text }: Read): Plan => failOnce(fault, step, `its ${text} fails`);
   const kindOf = ({ fault }: Read): string => `${fault.verb} ${fault.side === "api" ? fault.target : folderOf(fault.target ?? "")}`;
-  const ofStart = reads.filter(({ step }) => step === 0);
-  const sides = [...new Set([...ofStart.map(({ event }) => event), ...(reference.checkpoints[0]?.watches ?? [])].map(({ side }) => side))];
+  const startupReads = reads.filter(({ step }) => step === 0);
+  const sides = [
+    ...new Set([...startupReads.map(({ event }) => event), ...(reference.checkpoints[0]?.watches ?? [])].map(({ side }) => side)),
+  ];
   const later = [...found, ...reads].filter(({ step }) => step > 0);
   return [
     ...found.map(once),
-    ...ofStart.flatMap(({ fault, text }) => failAfterRestart(fault, `its ${text} fails`, 1, reference)),
+    ...startupReads.flatMap(({ fault, text }) => failAfterRestart(fault, `its ${text} fails`, 1, reference)),
     ...firstOfEach(reads, kindOf).map(once),
-    ...firstOfEach(later, kindOf).map(({ fault, step, text }) => failAWhile(fault, step, `its ${text} fails`)),
-    ...sides.map((side) => failAWhile({ kind: "read-error", side }, 0, `its reads of the ${side === "api" ? "API" : "store"} fail`)),
+    ...firstOfEach(later, kindOf).map(({ fault, step, text }) => failTemporarily(fault, step, `its ${text} fails`)),
+    ...sides.map((side) => failTemporarily({ kind: "read-error", side }, 0, `its reads of the ${side === "api" ? "API" : "store"} fail`)),
     ...pagePlans(reads, reference),
     ...discoveryPlans(reference),
   ];

@@ -1,7 +1,7 @@
 import { type ClientEvent, isHousekeeping, isSameResource } from "../table/index.js";
-import { ABSENT, differences, type Lens } from "./compare.js";
+import { ABSENT, type ComparisonRules, differences } from "./compare.js";
 import { isBookkeeping } from "./fields.js";
-import { isBetweenWords, type Race, racesIn } from "./races.js";
+import { hasEnumValues, type Race, racesIn } from "./races.js";
 import { learnRelations, type Relations } from "./relations.js";
 import { type Difference, idOf, type Phase, type Plan, type WatchTarget } from "./types.js";
 
@@ -17,7 +17,7 @@ export interface Checkpoint extends Pick<Phase, "snapshot" | "watches" | "longes
 export interface Reference {
   readonly runs: readonly (readonly Phase[])[];
   readonly checkpoints: readonly Checkpoint[];
-  readonly lens: Lens;
+  readonly lens: ComparisonRules;
   /** Returns whether a difference should not raise an alarm. */
   readonly isIgnored: (difference: Difference) => boolean;
   /** The fields that differ between the runs, as "OBJECT PATH". */
@@ -54,7 +54,7 @@ export function learnReference(runs: readonly (readonly Phase[])[], isIgnored: R
   const ids = runs.map(idsOf);
   const masks = new Map<string, Set<string>>();
   const races = new Map<string, Race>();
-  const lens: Lens = {
+  const lens: ComparisonRules = {
     isFixed: (id) => ids.every((own) => own.has(id)),
     isMasked: (object, path, value) =>
       races.get(`${object} ${path}`)?.values.some((seen) => seen === (value ?? seen)) ||
@@ -72,8 +72,8 @@ export function learnReference(runs: readonly (readonly Phase[])[], isIgnored: R
       const earlier = races.get(`${object} ${path}`)?.values ?? [];
       races.set(`${object} ${path}`, { object, path, values: [...new Set([...earlier, ...values])].sort() });
     }
-    const words = new Set(racing.filter(isBetweenWords).map(({ object, path }) => `${object} ${path}`));
-    for (const difference of found.filter(({ object, path }) => !words.has(`${object} ${path}`)))
+    const enumFields = new Set(racing.filter(hasEnumValues).map(({ object, path }) => `${object} ${path}`));
+    for (const difference of found.filter(({ object, path }) => !enumFields.has(`${object} ${path}`)))
       masks.set(difference.object, (masks.get(difference.object) ?? new Set<string>()).add(maskOf(difference)));
   }
   const locks = new Set(
@@ -81,13 +81,15 @@ export function learnReference(runs: readonly (readonly Phase[])[], isIgnored: R
   );
   const checkpoints = first.map((phase, i) =>
     checkpointOf(
-      { ...phase, watches: phase.watches.map((watch) => inEveryRun(watch, lens)) },
+      { ...phase, watches: phase.watches.map((watch) => withStableResource(watch, lens)) },
       runs.flatMap((run) => run[i] ?? []),
       locks,
     ),
   );
-  const ofWords = [...races].filter(([, race]) => isBetweenWords(race)).map(([place]) => place);
-  const masked = [...new Set([...[...masks].flatMap(([object, paths]) => [...paths].map((path) => `${object} ${path}`)), ...ofWords])];
+  const enumRaceFields = [...races].filter(([, race]) => hasEnumValues(race)).map(([place]) => place);
+  const masked = [
+    ...new Set([...[...masks].flatMap(([object, paths]) => [...paths].map((path) => `${object} ${path}`)), ...enumRaceFields]),
+  ];
   const isJob = runs.some((run) => run.at(-1)?.hasExited);
   return {
     kind: "agreed",
@@ -107,7 +109,7 @@ export function learnReference(runs: readonly (readonly Phase[])[], isIgnored: R
 
 /** A key with a random part, such as a lock's, is identified by its folder. */
 export const folderOf = (key: string): string => key.slice(0, key.lastIndexOf("/") + 1);
-const inEveryRun = ({ side, resource }: WatchTarget, lens: Lens): WatchTarget => ({
+const withStableResource = ({ side, resource }: WatchTarget, lens: ComparisonRules): WatchTarget => ({
   side,
   resource: side === "api" || resource.endsWith("*") || lens.isFixed(resource) ? resource : `${folderOf(resource)}*`,
 });
@@ -138,24 +140,25 @@ export function omissionsOf({ runs: [run = []] }: Reference, { actions }: Plan):
     (action.do === "release" || action.do === "start") && "after" in action ? [action.after] : [],
   );
   const before = run[from - 1]?.snapshot;
-  const made = run.slice(from, to).flatMap(({ snapshot }) => [...snapshot].filter(([id]) => !before?.has(id)));
-  const places = [...new Set(made.map(([, { resource, name }]) => (resource === "" ? folderOf(name) : `${resource}/`)))];
-  return ({ object, isMissing }) => isMissing === true && places.some((place) => object.startsWith(place));
+  const created = run.slice(from, to).flatMap(({ snapshot }) => [...snapshot].filter(([id]) => !before?.has(id)));
+  const prefixes = [...new Set(created.map(([, { resource, name }]) => (resource === "" ? folderOf(name) : `${resource}/`)))];
+  return ({ object, isMissing }) => isMissing === true && prefixes.some((place) => object.startsWith(place));
 }
 
 /**
- * Returns the watches that must be open after the last step. `life` holds the events of the current process. A watch that it never had is
- * not required: it may be opened on demand, and after a fault another candidate may wait for a lock.
+ * Returns the watches that must be open after the last step. `processEvents` holds the events of the current process. A watch that it
+ * never had is not required: it may be opened on demand, and after a fault another candidate may wait for a lock.
  */
-export function watchesOwed({ checkpoints }: Reference, life: readonly ClientEvent[]): readonly WatchTarget[] {
+export function requiredWatches({ checkpoints }: Reference, processEvents: readonly ClientEvent[]): readonly WatchTarget[] {
   const last = checkpoints.at(-1);
-  const owed = [
+  const expectedWatches = [
     ...(checkpoints[0]?.watches ?? []),
-    ...life.filter((event) => event.kind === "watch ended" && event.how !== "by the client"),
+    ...processEvents.filter((event) => event.kind === "watch ended" && event.how !== "by the client"),
   ];
   const leased = [...(last?.snapshot.values() ?? [])].filter(({ isLeased }) => isLeased);
   return (last?.watches ?? []).filter(
     (watch) =>
-      owed.some((other) => isSameWatch(watch, other)) && !leased.some(({ name }) => isSameWatch(watch, { side: "store", resource: name })),
+      expectedWatches.some((other) => isSameWatch(watch, other)) &&
+      !leased.some(({ name }) => isSameWatch(watch, { side: "store", resource: name })),
   );
 }

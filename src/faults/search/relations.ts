@@ -2,15 +2,15 @@ import { LEASES } from "../table/index.js";
 import { fieldsOf, isBookkeeping, parsed } from "./fields.js";
 import { type Difference, type Item, idOf, type Phase, type Snapshot } from "./types.js";
 
-type Place = Pick<Difference, "object" | "path">;
+type FieldRef = Pick<Difference, "object" | "path">;
 type Runs = readonly (readonly Phase[])[];
 
 /** Relations between random values that hold in every run without faults, although the values themselves cannot be compared. */
 export interface Relations {
   /** Lists, for each phase, the groups of fields that have equal values. */
-  readonly equal: readonly (readonly (readonly Place[])[])[];
+  readonly equal: readonly (readonly (readonly FieldRef[])[])[];
   /** These fields keep their value for as long as their object exists. */
-  readonly constant: readonly Place[];
+  readonly constant: readonly FieldRef[];
 }
 
 /** Shorter values would match by chance. */
@@ -24,16 +24,16 @@ function fromBase64(text: string): string {
   }
 }
 
-const read = new WeakMap<Item, ReadonlyMap<string, string>>();
+const valuesCache = new WeakMap<Item, ReadonlyMap<string, string>>();
 /** A Secret's data is decoded, so that it matches the same string elsewhere. */
 function valuesOf(item: Item): ReadonlyMap<string, string> {
   const decode = ([path, value]: readonly [string, string]) =>
     [path, item.resource === "secrets" && path.startsWith("data.") ? fromBase64(value) : value] as const;
-  const values = read.get(item) ?? new Map([...fieldsOf(item, (uid) => uid)].map(decode));
-  read.set(item, values);
+  const values = valuesCache.get(item) ?? new Map([...fieldsOf(item, (uid) => uid)].map(decode));
+  valuesCache.set(item, values);
   return values;
 }
-function valueAt(snapshot: Snapshot | undefined, { object, path }: Place): string | undefined {
+function valueAt(snapshot: Snapshot | undefined, { object, path }: FieldRef): string | undefined {
   const item = snapshot?.get(object);
   return item && valuesOf(item).get(path);
 }
@@ -48,7 +48,7 @@ const uidOf = (item: Item): string => partsOf(item).metadata?.uid ?? "";
 const mayBeTime = (value: string): boolean => (Number.isFinite(Number(value)) && !value.startsWith("0.")) || /\d\d:\d\d:\d\d/.test(value);
 
 /** UIDs and Lease holders are excluded: UIDs are compared by their objects, and a holder's name is expected to change with the process. */
-function randomPlaces(snapshots: readonly Snapshot[]): readonly (Place & { readonly values: readonly string[] })[] {
+function randomFields(snapshots: readonly Snapshot[]): readonly (FieldRef & { readonly values: readonly string[] })[] {
   const [first = new Map<string, Item>(), second] = snapshots;
   const changed = [...first.values()].filter((item) => second?.get(idOf(item))?.text !== item.text);
   const names = changed
@@ -59,11 +59,11 @@ function randomPlaces(snapshots: readonly Snapshot[]): readonly (Place & { reado
   return changed
     .filter((item) => second !== undefined && !isBookkeeping(item))
     .flatMap((item) => [...valuesOf(item).keys()].map((path) => ({ object: idOf(item), path })))
-    .map((place) => ({ ...place, values: snapshots.map((snapshot) => valueAt(snapshot, place) ?? "") }))
+    .map((field) => ({ ...field, values: snapshots.map((snapshot) => valueAt(snapshot, field) ?? "") }))
     .filter(({ values }) => new Set(values).size === values.length && values.every(isRandom));
 }
 
-function neverChanges(run: readonly Phase[], { object, path }: Place): boolean {
+function neverChanges(run: readonly Phase[], { object, path }: FieldRef): boolean {
   const versions = run.flatMap(({ snapshot, changes }) => [...changes.map(({ item }) => item), snapshot.get(object) ?? []].flat());
   const byUid = new Map<string, string>();
   for (const item of versions.filter((one) => idOf(one) === object)) {
@@ -74,41 +74,41 @@ function neverChanges(run: readonly Phase[], { object, path }: Place): boolean {
   return true;
 }
 
-const keyOf = ({ object, path }: Place): string => `${object} ${path}`;
+const keyOf = ({ object, path }: FieldRef): string => `${object} ${path}`;
 
 export function learnRelations(runs: Runs, isIgnored: (difference: Difference) => boolean): Relations {
-  const counts = (place: Place): boolean => !isIgnored({ ...place, expected: "", actual: "" });
-  const phases = (runs[0] ?? []).map((_, i) => randomPlaces(runs.flatMap((run) => run[i]?.snapshot ?? [])));
-  const equal = phases.map((places) => {
-    const groups = new Map<string, readonly Place[]>();
-    for (const { values, ...place } of places.filter(counts)) groups.set(values.join(), [...(groups.get(values.join()) ?? []), place]);
+  const isRelevant = (field: FieldRef): boolean => !isIgnored({ ...field, expected: "", actual: "" });
+  const phases = (runs[0] ?? []).map((_, i) => randomFields(runs.flatMap((run) => run[i]?.snapshot ?? [])));
+  const equal = phases.map((fields) => {
+    const groups = new Map<string, readonly FieldRef[]>();
+    for (const { values, ...field } of fields.filter(isRelevant)) groups.set(values.join(), [...(groups.get(values.join()) ?? []), field]);
     return [...groups.values()].filter((group) => group.length > 1);
   });
   // A value that the program generates at its start, such as its webhook's certificate, may be regenerated at each start.
-  const ofStart = new Set(phases[0]?.map(({ values }) => values.join()));
-  const later = phases.flat().filter(({ values }) => !ofStart.has(values.join()));
-  const places = new Map(later.map(({ object, path }) => [keyOf({ object, path }), { object, path }]));
-  return { equal, constant: [...places.values()].filter((place) => runs.every((run) => neverChanges(run, place))) };
+  const startupValues = new Set(phases[0]?.map(({ values }) => values.join()));
+  const later = phases.flat().filter(({ values }) => !startupValues.has(values.join()));
+  const fields = new Map(later.map(({ object, path }) => [keyOf({ object, path }), { object, path }]));
+  return { equal, constant: [...fields.values()].filter((field) => runs.every((run) => neverChanges(run, field))) };
 }
 
-/** `rested` is this run's state at its previous rest. The values may be passwords, so they are not shown. */
+/** `previousRest` is this run's state at its previous rest. The values may be passwords, so they are not shown. */
 export function brokenRelations(
   { equal, constant }: Relations,
   phase: number,
   present: Snapshot,
-  rested: Snapshot | undefined,
+  previousRest: Snapshot | undefined,
 ): readonly Difference[] {
   const unequal = (equal[phase] ?? []).flatMap((group) => {
     const [first, ...others] = group.filter(({ object }) => present.has(object));
     if (first === undefined) return [];
-    const wrong = others.filter((place) => valueAt(present, place) !== valueAt(present, first));
-    return wrong.map((place) => ({ ...place, expected: `equal to ${keyOf(first)}`, actual: "another value" }));
+    const mismatched = others.filter((field) => valueAt(present, field) !== valueAt(present, first));
+    return mismatched.map((field) => ({ ...field, expected: `equal to ${keyOf(first)}`, actual: "another value" }));
   });
-  const changed = constant.filter((place) => {
-    const [before, now] = [rested?.get(place.object), present.get(place.object)];
-    const value = valueAt(rested, place);
-    return before && now && uidOf(before) === uidOf(now) && value !== undefined && value !== valueAt(present, place);
+  const changed = constant.filter((field) => {
+    const [before, now] = [previousRest?.get(field.object), present.get(field.object)];
+    const value = valueAt(previousRest, field);
+    return before && now && uidOf(before) === uidOf(now) && value !== undefined && value !== valueAt(present, field);
   });
-  const broken = [...unequal, ...changed.map((place) => ({ ...place, expected: "never changes", actual: "has changed" }))];
+  const broken = [...unequal, ...changed.map((field) => ({ ...field, expected: "never changes", actual: "has changed" }))];
   return broken.map((difference) => ({ ...difference, breaksRule: true }));
 }

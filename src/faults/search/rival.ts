@@ -3,7 +3,7 @@ import { ABSENT } from "./compare.js";
 import { parsed } from "./fields.js";
 import { type Change, type Finding, type Item, idOf } from "./types.js";
 
-function isMarked(item: Item): boolean {
+function hasRivalAnnotation(item: Item): boolean {
   if (item.resource === "" || !item.text.includes(RIVAL.annotation)) return false;
   const { metadata } = parsed(item) as {
     readonly metadata: { readonly uid: string; readonly annotations?: Readonly<Record<string, string>> };
@@ -20,7 +20,7 @@ export type RivalVerdict = { readonly kind: "open" | "passed" } | { readonly kin
  * object from scratch.
  */
 export function judgeRival(changes: readonly Change[], events: readonly ClientEvent[]): RivalVerdict {
-  const marked = changes.find(({ item }) => isMarked(item));
+  const marked = changes.find(({ item }) => hasRivalAnnotation(item));
   if (marked === undefined) return { kind: "open" };
   const object = idOf(marked.item);
   const writes = events
@@ -28,11 +28,11 @@ export function judgeRival(changes: readonly Change[], events: readonly ClientEv
     .filter(({ resource, changed }) => changed.some(({ name }) => idOf({ resource, name }) === object));
   const writeOf = (change: Change) => writes.find(({ changed }) => changed.some(({ revision }) => revision === change.revision));
   const later = changes.filter(({ item, revision }) => revision > marked.revision && idOf(item) === object);
-  const loss = later.find(({ item, isGone }) => isGone || !isMarked(item));
+  const loss = later.find(({ item, isGone }) => isGone || !hasRivalAnnotation(item));
   if (loss === undefined) return { kind: later.some((change) => writeOf(change)?.subresource === "") ? "passed" : "open" };
   const write = writeOf(loss);
-  const isOwn = writes.some(({ verb }) => verb === "create");
-  if (loss.isGone || write?.verb !== "update" || (write.knowsRival ?? isOwn)) return { kind: "passed" };
+  const isCreatedByProgram = writes.some(({ verb }) => verb === "create");
+  if (loss.isGone || write?.verb !== "update" || (write.knowsRival ?? isCreatedByProgram)) return { kind: "passed" };
   const difference = {
     object,
     path: `metadata.annotations.${RIVAL.annotation}`,

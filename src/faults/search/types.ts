@@ -7,7 +7,7 @@ export interface Item {
   readonly resource: string;
   /** "namespace/name", "name", or the key. */
   readonly name: string;
-  /** As it is stored. */
+  /** The value exactly as it is stored. */
   readonly text: string;
   readonly isLeased: boolean;
 }

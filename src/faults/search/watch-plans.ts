@@ -22,7 +22,7 @@ const sentIn = (phase: Phase | undefined, watch: WatchTarget): readonly Shown[] 
   (phase?.events ?? []).flatMap((event) => (event.kind === "sent" && isSameWatch(event, watch) ? event.shown : []));
 
 /** Breaks the watch once, and twice in a row: the second break hits a client that has just reconnected. */
-function breaks(watch: WatchTarget, step: number): readonly Plan[] {
+function breakPlans(watch: WatchTarget, step: number): readonly Plan[] {
   const when = step === 0 ? "at its start" : `before step ${step}`;
   return (["watch-end", "watch-reset"] as const).flatMap((kind) =>
     [1, 2].map((times) => ({
@@ -33,7 +33,7 @@ function breaks(watch: WatchTarget, step: number): readonly Plan[] {
   );
 }
 
-function hold(watch: WatchTarget, [from, to]: readonly [number, number], ending: Ending): Plan {
+function holdPlan(watch: WatchTarget, [from, to]: readonly [number, number], ending: Ending): Plan {
   const steps = from === to ? `step ${from}` : `steps ${from} to ${to}`;
   return {
     kind: ending === "watch-end" || ending === "watch-reset" ? "watch-silent" : ending,
@@ -61,7 +61,7 @@ export function cancellingPairs(run: readonly Phase[], watch: WatchTarget): read
 }
 
 /** Returns the steps during which this watch was already open and delivered events. */
-export const stepsHeard = (watch: WatchTarget, { runs: [run = []], checkpoints }: Reference): readonly number[] =>
+export const stepsWithEvents = (watch: WatchTarget, { runs: [run = []], checkpoints }: Reference): readonly number[] =>
   [...run.keys()].filter(
     (step) => checkpoints[step - 1]?.watches.some((open) => isSameWatch(open, watch)) && sentIn(run[step], watch).length > 0,
   );
@@ -71,20 +71,22 @@ function plansOf(watch: WatchTarget, reference: Reference): readonly Plan[] {
     runs: [run = []],
     checkpoints,
   } = reference;
-  const steps = stepsHeard(watch, reference);
+  const steps = stepsWithEvents(watch, reference);
   const pairs = cancellingPairs(run, watch).filter(([from]) => steps.includes(from));
-  const late = (step: number): Plan => ({
+  const delayPlan = (step: number): Plan => ({
     kind: "watch-late",
     text: `its watch of ${watch.resource} is ${durationText(SKEW_MS)} late during step ${step}`,
     actions: [{ before: step, do: "set", fault: { ...faultOf("watch-late", watch), delayMs: SKEW_MS, forMs: SKEW_MS } }],
   });
   const endings: readonly Ending[] = ["watch-expire", "watch-gone", watch.side === "api" ? "watch-reset" : "watch-end"];
   return [
-    ...pairs.flatMap((pair) => [hold(watch, pair, "watch-expire"), hold(watch, pair, "watch-gone")]),
+    ...pairs.flatMap((pair) => [holdPlan(watch, pair, "watch-expire"), holdPlan(watch, pair, "watch-gone")]),
     // The later the step, the more events a wrong point of resumption repeats.
-    ...steps.toReversed().flatMap((step) => [...breaks(watch, step), ...endings.map((ending) => hold(watch, [step, step], ending))]),
-    ...breaks(watch, 0),
-    ...steps.filter((step) => (checkpoints[step - 1]?.watches.length ?? 0) > 1).map(late),
+    ...steps
+      .toReversed()
+      .flatMap((step) => [...breakPlans(watch, step), ...endings.map((ending) => holdPlan(watch, [step, step], ending))]),
+    ...breakPlans(watch, 0),
+    ...steps.filter((step) => (checkpoints[step - 1]?.watches.length ?? 0) > 1).map(delayPlan),
   ].filter(({ actions }) => actions.every((action) => !("fault" in action) || rowOf(action.fault.kind)[watch.side] !== undefined));
 }
 

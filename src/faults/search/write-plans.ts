@@ -9,16 +9,16 @@ export const LATE_MS = 3_000;
 const OUTAGE_MS = 1_000;
 
 type Trigger = Omit<PlannedFault, "kind">;
-export interface Aim {
+export interface WriteTarget {
   readonly write: Write;
   /** Identifies the write as "the n-th update of this object". An index among all requests would not hit the same write in every run. */
   readonly trigger: Trigger;
   readonly text: string;
   /** More writes follow in the same step, so this write leaves an intermediate state. */
-  readonly isInside: boolean;
+  readonly isIntermediate: boolean;
 }
 
-const TEXTS: Partial<Record<FaultKind, (write: string) => string>> = {
+const PLAN_TEXTS: Partial<Record<FaultKind, (write: string) => string>> = {
   kill: (write) => `killed after its ${write}`,
   "kill-before": (write) => `killed before its ${write}, is stored`,
   "write-timeout": (write) => `its ${write}, is stored and answered with a timeout`,
@@ -40,7 +40,7 @@ function triggerOf(write: Write, { lens }: Reference): Trigger {
 }
 
 /** Returns the writes of the first run that the other runs made too. */
-export function aimsOf(reference: Reference): readonly Aim[] {
+export function writeTargetsOf(reference: Reference): readonly WriteTarget[] {
   const { runs, locks } = reference;
   const stored = runs.map((run) =>
     run.flatMap(({ events }) => events).filter((event) => event.kind === "write" && event.outcome === "stored"),
@@ -56,11 +56,11 @@ export function aimsOf(reference: Reference): readonly Aim[] {
         ? [write.resource, write.name || write.changed[0]?.name, write.subresource].filter(Boolean).join("/")
         : write.resource;
     const text = `write ${i + 1}, "${write.verb} ${object}"`;
-    return [{ write, trigger: { ...trigger, skip }, text, isInside: !phases.some((writes) => writes.at(-1) === write) }];
+    return [{ write, trigger: { ...trigger, skip }, text, isIntermediate: !phases.some((writes) => writes.at(-1) === write) }];
   });
 }
 
-function canHit(kind: FaultKind, { write }: Aim, { checkpoints }: Reference): boolean {
+function canHit(kind: FaultKind, { write }: WriteTarget, { checkpoints }: Reference): boolean {
   if (rowOf(kind)[write.side] === undefined) return false;
   if (kind === "write-rival") return write.verb === "update" && write.subresource === "";
   if (kind === "write-conflict") return write.verb === "update" || write.verb === "patch" || write.comparesVersion === true;
@@ -68,16 +68,18 @@ function canHit(kind: FaultKind, { write }: Aim, { checkpoints }: Reference): bo
 }
 
 /** Ranks deletions and creations first, because they cannot simply be repeated, and then writes that have more to follow. */
-const priorityOf = ({ write, isInside }: Aim): number =>
-  (write.verb.startsWith("delete") ? 4 : write.verb === "create" ? 2 : 0) + (isInside ? 1 : 0) - (write.subresource === "status" ? 1 : 0);
+const priorityOf = ({ write, isIntermediate }: WriteTarget): number =>
+  (write.verb.startsWith("delete") ? 4 : write.verb === "create" ? 2 : 0) +
+  (isIntermediate ? 1 : 0) -
+  (write.subresource === "status" ? 1 : 0);
 
 export function writePlans(reference: Reference): readonly Plan[] {
-  const aims = aimsOf(reference).toSorted((a, b) => priorityOf(b) - priorityOf(a));
-  const single = Object.entries(TEXTS).flatMap(([name, textOf]) => {
+  const writeTargets = writeTargetsOf(reference).toSorted((a, b) => priorityOf(b) - priorityOf(a));
+  const single = Object.entries(PLAN_TEXTS).flatMap(([name, textOf]) => {
     const kind = name as FaultKind;
     const delay = rowOf(kind).needs === "delay" && { delayMs: LATE_MS };
-    return aims
-      .filter((aim) => canHit(kind, aim, reference))
+    return writeTargets
+      .filter((writeTarget) => canHit(kind, writeTarget, reference))
       .map(
         ({ trigger, text }): Plan => ({
           kind,
@@ -86,10 +88,11 @@ export function writePlans(reference: Reference): readonly Plan[] {
         }),
       );
   });
-  const firsts = aims.filter(
-    ({ write }, i) => aims.findIndex((aim) => aim.write.resource === write.resource && aim.write.verb === write.verb) === i,
+  const firstPerResourceAndVerb = writeTargets.filter(
+    ({ write }, i) =>
+      writeTargets.findIndex((writeTarget) => writeTarget.write.resource === write.resource && writeTarget.write.verb === write.verb) === i,
   );
-  const outages = firsts.map(({ trigger, text }): Plan => {
+  const outages = firstPerResourceAndVerb.map(({ trigger, text }): Plan => {
     const fault = { kind: "write-error", ...trigger } as const;
     return {
       kind: fault.kind,

@@ -12,49 +12,49 @@ export function withClientFaults(parts: StoreParts): EtcdApi {
   const calls = new FaultyCalls(parts, tokens);
   const responses = new ResponseCounter(injector);
   /** Returns the user if it is observed. Otherwise the call goes straight to the store. */
-  const observed = (context: CallContext): string | undefined => {
+  const observedUserOf = (context: CallContext): string | undefined => {
     if (!injector.isActive) return undefined;
     const user = userOf(parts, context);
     return injector.observes(user) ? user : undefined;
   };
-  const write: FaultyCalls["write"] = (user, context, request, carryOut) =>
-    responses.follow(context, firstWritten(request) !== undefined, calls.write(user, context, request, carryOut));
+  const write: FaultyCalls["write"] = (user, context, request, execute) =>
+    responses.follow(context, firstWritten(request) !== undefined, calls.write(user, context, request, execute));
   return {
-    ...unchanged(api),
+    ...passThroughMethods(api),
     range: (context, request) => {
-      const user = observed(context);
+      const user = observedUserOf(context);
       return user === undefined ? api.range(context, request) : responses.follow(context, false, calls.range(user, context, request));
     },
     put: (context, request) => {
-      const user = observed(context);
+      const user = observedUserOf(context);
       return user === undefined ? api.put(context, request) : write(user, context, request, () => api.put(context, request));
     },
     deleteRange: (context, request) => {
-      const user = observed(context);
+      const user = observedUserOf(context);
       return user === undefined
         ? api.deleteRange(context, request)
         : write(user, context, request, () => api.deleteRange(context, request));
     },
     txn: (context, request) => {
-      const user = observed(context);
+      const user = observedUserOf(context);
       return user === undefined ? api.txn(context, request) : write(user, context, request, () => api.txn(context, request));
     },
     leaseGrant: (context, request) => {
-      const user = observed(context);
+      const user = observedUserOf(context);
       return user === undefined ? api.leaseGrant(context, request) : responses.follow(context, true, calls.grant(user, context, request));
     },
     leaseKeepAlive: (context, id) => {
-      const user = observed(context);
+      const user = observedUserOf(context);
       return user === undefined ? api.leaseKeepAlive(context, id) : responses.follow(context, false, calls.renew(user, context, id));
     },
     leaseRevoke: (context, id) => {
-      const user = observed(context);
+      const user = observedUserOf(context);
       if (user === undefined) return api.leaseRevoke(context, id);
       const revocation = calls.admit(storeSubject(user, "revoke"), context).then(() => api.leaseRevoke(context, id));
       return responses.follow(context, true, revocation);
     },
     watch: (context, sink) => {
-      const user = observed(context);
+      const user = observedUserOf(context);
       // With an invalid token, the store itself rejects each watcher of the stream with its usual error.
       const isRefused = user !== undefined && tokens.refuses(user, context);
       return responses.openStream(() => new GatedStream(parts, isRefused ? { ...context, token: "expired" } : context, sink));
@@ -78,7 +78,7 @@ function openKeepAlive(parts: StoreParts, context: CallContext, end: (error: Err
   };
 }
 
-const unchanged = (api: EtcdApi) =>
+const passThroughMethods = (api: EtcdApi) =>
   ({
     auth: api.auth,
     rangeStream: api.rangeStream.bind(api),

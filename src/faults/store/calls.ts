@@ -45,7 +45,7 @@ export function userOf({ gate, portUser = ANONYMOUS_USER }: StoreParts, context:
 
 /** How long etcd lets a request wait for a leader, with its default election timeout. */
 const LEADER_WAIT_MS = 7_000;
-const REFUSALS: Partial<Record<FaultKind, EtcdCode>> = {
+const ERROR_CODES: Partial<Record<FaultKind, EtcdCode>> = {
   "kill-before": "timeout",
   "write-error": "timeoutLeaderFail",
   "write-throttle": "tooManyRequests",
@@ -69,7 +69,7 @@ export class FaultyCalls {
     const subject = storeSubject(user, "range", rangeText(request));
     const { injector } = this.#parts;
     this.#checkToken(subject, context);
-    if (!request.serializable) await this.#needLeader(subject, context);
+    if (!request.serializable) await this.#injectNoLeader(subject, context);
     const isPaged = request.limit > 0 && request.revision > 0;
     const armed = injector.take("read", subject) ?? (isPaged ? injector.take("page", subject) : undefined);
     if (armed !== undefined) throw new EtcdError(armed.fault.kind === "page-expire" ? "compacted" : "timeout");
@@ -84,17 +84,17 @@ export class FaultyCalls {
     user: string,
     context: CallContext,
     request: Write,
-    carryOut: () => Promise<WithHeader<T>>,
+    execute: () => Promise<WithHeader<T>>,
   ): Promise<WithHeader<T>> {
     const { injector, clock } = this.#parts;
-    const beganMs = clock.monotonicMs();
-    const attempt = () => ({ tookMs: clock.monotonicMs() - beganMs });
-    const written = firstWritten(request);
-    const subject = storeSubject(user, request.kind === "deleteRange" ? "delete" : request.kind, written && rangeText(written));
-    const result = await this.#before(subject, context, written && request)
-      .then(carryOut)
+    const startMs = clock.monotonicMs();
+    const elapsed = () => ({ tookMs: clock.monotonicMs() - startMs });
+    const writtenRange = firstWritten(request);
+    const subject = storeSubject(user, request.kind === "deleteRange" ? "delete" : request.kind, writtenRange && rangeText(writtenRange));
+    const result = await this.#injectBeforeWrite(subject, context, writtenRange && request)
+      .then(execute)
       .catch((error: unknown) => {
-        injector.record(subject, { kind: "write", outcome: isServerError(error) ? "failed" : "refused", changed: [], ...attempt() });
+        injector.record(subject, { kind: "write", outcome: isServerError(error) ? "failed" : "refused", changed: [], ...elapsed() });
         throw error;
       });
     const { revision } = result.header;
@@ -102,18 +102,18 @@ export class FaultyCalls {
       const coverage = read && coverageOf(range, read, revision);
       injector.record(storeSubject(user, "txn", rangeText(range)), { kind: "read", shown: [], revision, ...coverage });
     }
-    if (written === undefined) return result;
+    if (writtenRange === undefined) return result;
     const changed = changesOf(request, result, revision);
     injector.record(subject, {
       kind: "write",
       outcome: changed.length > 0 ? "stored" : "unchanged",
       changed,
-      ...(changed.length === 0 && attempt()),
-      ...(comparedIn(request) && { comparesVersion: true }),
+      ...(changed.length === 0 && elapsed()),
+      ...(versionComparisonOf(request) && { comparesVersion: true }),
     });
     const armed = changed.length > 0 ? injector.takeStored(subject) : undefined;
     if (armed?.fault.kind === "write-timeout") throw new EtcdError("timeout");
-    if (armed !== undefined) await this.#hold(armed, context);
+    if (armed !== undefined) await this.#waitForFaultEnd(armed, context);
     return result;
   }
 
@@ -129,7 +129,7 @@ export class FaultyCalls {
     const { api, injector } = this.#parts;
     const subject = storeSubject(user, "renew");
     injector.record(subject, { kind: "lease renewal", lease: hexId(id) });
-    await this.#needLeader(subject, context);
+    await this.#injectNoLeader(subject, context);
     const armed = injector.take("renewal", subject);
     // Ignore errors: the renewal itself reports a lease that is already gone or belongs to another user.
     if (armed?.fault.kind === "lease-end") await api.leaseRevoke(context, id).catch(() => undefined);
@@ -139,46 +139,46 @@ export class FaultyCalls {
 
   async admit(subject: Subject, context: CallContext): Promise<void> {
     this.#checkToken(subject, context);
-    await this.#needLeader(subject, context);
+    await this.#injectNoLeader(subject, context);
   }
   #checkToken({ user }: Subject, context: CallContext): void {
     if (this.#tokens.refuses(user, context)) throw new EtcdError("invalidAuthToken");
   }
   /** Acts like a member without a leader: rejects a call that requires a leader, and makes any other call wait. */
-  async #needLeader(subject: Subject, context: CallContext): Promise<void> {
+  async #injectNoLeader(subject: Subject, context: CallContext): Promise<void> {
     const armed = this.#parts.injector.take("call", subject);
     if (armed === undefined) return;
     if (context.requireLeader) throw new EtcdError("noLeader");
-    await this.#hold(armed, context, LEADER_WAIT_MS);
+    await this.#waitForFaultEnd(armed, context, LEADER_WAIT_MS);
   }
 
   /** `write` is undefined for a read-only transaction. */
-  async #before(subject: Subject, context: CallContext, write: Write | undefined): Promise<void> {
+  async #injectBeforeWrite(subject: Subject, context: CallContext, write: Write | undefined): Promise<void> {
     await this.admit(subject, context);
     if (write === undefined) return;
-    const compared = comparedIn(write);
-    const armed = this.#parts.injector.take("write", subject, (kind) => kind !== "write-conflict" || compared !== undefined);
-    if (armed?.fault.kind === "kill-before") await this.#hold(armed, context);
-    const refusal = armed && REFUSALS[armed.fault.kind];
-    if (refusal !== undefined) throw new EtcdError(refusal);
-    if (armed === undefined || compared === undefined) return;
+    const comparison = versionComparisonOf(write);
+    const armed = this.#parts.injector.take("write", subject, (kind) => kind !== "write-conflict" || comparison !== undefined);
+    if (armed?.fault.kind === "kill-before") await this.#waitForFaultEnd(armed, context);
+    const errorCode = armed && ERROR_CODES[armed.fault.kind];
+    if (errorCode !== undefined) throw new EtcdError(errorCode);
+    if (armed === undefined || comparison === undefined) return;
     // The rival write uses the client's own permissions, and keeps the value and lease. A deleted key needs no rival.
     const { encoded: _, ...credentials } = context;
-    const again = putRequest({ key: compared.key, value: NO_BYTES, ignoreValue: true, ignoreLease: true });
-    await this.#parts.api.put(credentials, again).catch(() => undefined);
+    const conflictingPut = putRequest({ key: comparison.key, value: NO_BYTES, ignoreValue: true, ignoreLease: true });
+    await this.#parts.api.put(credentials, conflictingPut).catch(() => undefined);
   }
 
   /** Waits until the fault ends. Rejects if the call times out first. */
-  #hold(armed: Armed, context: CallContext, waitMs = Number.POSITIVE_INFINITY): Promise<void> {
+  #waitForFaultEnd(armed: Armed, context: CallContext, waitMs = Number.POSITIVE_INFINITY): Promise<void> {
     const { clock } = this.#parts;
     const leftMs = Math.min(waitMs, (context.deadlineMonotonicMs ?? Number.POSITIVE_INFINITY) - clock.monotonicMs());
     return new Promise((resolve, reject) => {
-      const giveUp = (): void => {
-        forget();
+      const onTimeout = (): void => {
+        unsubscribe();
         reject(new EtcdError("timeout"));
       };
-      const timer = Number.isFinite(leftMs) ? clock.after(Math.max(0, leftMs), giveUp) : undefined;
-      const forget = armed.whenEnded(() => {
+      const timer = Number.isFinite(leftMs) ? clock.after(Math.max(0, leftMs), onTimeout) : undefined;
+      const unsubscribe = armed.whenEnded(() => {
         timer?.cancel();
         resolve();
       });
@@ -186,7 +186,7 @@ export class FaultyCalls {
   }
 }
 
-const comparedIn = (write: Write): TxnRequest["compare"][number] | undefined =>
+const versionComparisonOf = (write: Write): TxnRequest["compare"][number] | undefined =>
   write.kind === "txn"
     ? write.compare.find(({ target }) => (target.kind === "mod" || target.kind === "version") && target.number > 0)
     : undefined;

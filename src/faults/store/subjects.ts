@@ -9,10 +9,11 @@ export function rangeText({ key, rangeEnd }: KeyRange): string {
   if (rangeEnd.length === 0) return keyText(key);
   // A single zero byte means "no end", so there is no end key to share a prefix with.
   if (rangeEnd.length === 1 && rangeEnd[0] === 0) return "*";
-  let shared = 0;
-  while (shared < key.length && key[shared] === rangeEnd[shared]) shared++;
-  const isPrefix = shared === key.length - 1 && rangeEnd.length === key.length && rangeEnd[shared] === (key[shared] ?? 0) + 1;
-  return `${keyText(isPrefix ? key : key.subarray(0, shared))}*`;
+  let prefixLength = 0;
+  while (prefixLength < key.length && key[prefixLength] === rangeEnd[prefixLength]) prefixLength++;
+  const isPrefix =
+    prefixLength === key.length - 1 && rangeEnd.length === key.length && rangeEnd[prefixLength] === (key[prefixLength] ?? 0) + 1;
+  return `${keyText(isPrefix ? key : key.subarray(0, prefixLength))}*`;
 }
 
 /** Returns undefined if a key is too long for the journal. */
@@ -22,12 +23,12 @@ export function scopeOf({ key, rangeEnd }: KeyRange): Scope | undefined {
   return rangeEnd.length === 1 && rangeEnd[0] === 0 ? { start: latin1(key) } : { start: latin1(key), end: latin1(rangeEnd) };
 }
 
-/** `present` is the revision in the response's header. A count-only read covers no keys. */
-export function coverageOf(request: RangeRequest, { more }: RangeResult, present: number): { readonly covers?: Coverage } {
+/** `currentRevision` is the revision in the response's header. A count-only read covers no keys. */
+export function coverageOf(request: RangeRequest, { more }: RangeResult, currentRevision: number): { readonly covers?: Coverage } {
   const scope = request.countOnly ? undefined : scopeOf(request);
   const bounds = [request.minModRevision, request.maxModRevision, request.minCreateRevision, request.maxCreateRevision];
   const isPartial = more || bounds.some((revision) => revision > 0);
-  const revision = request.revision > 0 ? request.revision : present;
+  const revision = request.revision > 0 ? request.revision : currentRevision;
   return scope === undefined ? {} : { covers: { scope, revision, ...(isPartial && { isPartial }) } };
 }
 

@@ -6,7 +6,7 @@ import { storeSubject } from "./subjects.js";
 export class ExpiredTokens {
   readonly #injector: Injector;
   readonly #expired = new Set<string>();
-  #latest: string | undefined;
+  #lastToken: string | undefined;
 
   constructor(injector: Injector) {
     this.#injector = injector;
@@ -16,8 +16,8 @@ export class ExpiredTokens {
     if (token === undefined) return false;
     if (this.#expired.has(token)) return true;
     const subject = storeSubject(user, "authenticate");
-    if (token !== this.#latest) this.#injector.record(subject, { kind: "new token" });
-    this.#latest = token;
+    if (token !== this.#lastToken) this.#injector.record(subject, { kind: "new token" });
+    this.#lastToken = token;
     const armed = this.#injector.take("token", subject);
     if (armed === undefined) return false;
     this.#expired.add(token);

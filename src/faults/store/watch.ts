@@ -27,11 +27,11 @@ const EVENT_BYTES = 64;
 const shownBy = (event: WatchEvent): Shown => ({ ...shownOf(event.kv), ...(event.type === "delete" && { isGone: true }) });
 const bytesOf = ({ kv, prevKv }: WatchEvent): number => EVENT_BYTES + kv.key.length + kv.value.length + (prevKv?.value.length ?? 0);
 
-function startOf(request: WatchCreateRequest, present: number): WatchStart {
+function startOf(request: WatchCreateRequest, currentRevision: number): WatchStart {
   const keys = scopeOf(request);
   const omits = request.filters.map((filter) => (filter === "noPut" ? "put" : "delete"));
   return {
-    present,
+    present: currentRevision,
     ...(keys && { scope: omits.length > 0 ? { ...keys, omits } : keys }),
     ...(request.fragment && { acceptsFragments: true }),
   };
@@ -49,7 +49,7 @@ export class GatedStream implements WatchStream {
   /** A fault canceled these watchers, so the store's own confirmation must not reach the client. */
   readonly #expired = new Set<bigint>();
   readonly #stopListening: (() => void) | undefined;
-  #isOver = false;
+  #isClosed = false;
 
   constructor(parts: StoreParts, context: CallContext, sink: WatchSink) {
     const { api, injector } = parts;
@@ -63,7 +63,8 @@ export class GatedStream implements WatchStream {
       ...(sink.deliverAlike && { deliverAlike: (response, ids) => this.#deliverAlike(response, ids) }),
       closed: (error) => void (this.#finish("reset") && sink.closed(error)),
     });
-    if (context.requireLeader && !this.#isOver) this.#stopListening = onNoLeader(parts, this.#user, () => this.#fail("noLeader", "reset"));
+    if (context.requireLeader && !this.#isClosed)
+      this.#stopListening = onNoLeader(parts, this.#user, () => this.#fail("noLeader", "reset"));
   }
 
   create(request: WatchCreateRequest): void {
@@ -97,12 +98,12 @@ export class GatedStream implements WatchStream {
     for (const watchId of ids) this.#deliver({ ...response, watchId });
   }
   #deliver(response: WatchResponse): void {
-    if (this.#isOver) return;
-    if (response.created) return this.#created(response);
-    if (response.canceled) return this.#cancelled(response);
+    if (this.#isClosed) return;
+    if (response.created) return this.#onCreated(response);
+    if (response.canceled) return this.#onCanceled(response);
     if (!this.#parts.injector.isActive) return this.#sink.deliver(response);
     const watcher = this.#watchers.get(response.watchId);
-    if (watcher !== undefined) return this.#pass(watcher, response);
+    if (watcher !== undefined) return this.#sendThroughGate(watcher, response);
     // A progress notification for the whole stream would promise that no older event follows.
     const isBehind = this.#expired.has(response.watchId) || [...this.#watchers.values()].some(({ gate }) => gate.isHolding);
     if (isBehind) return;
@@ -110,29 +111,29 @@ export class GatedStream implements WatchStream {
     this.#sink.deliver(response);
   }
 
-  #created(response: WatchResponse): void {
-    const asked = this.#pendingCreates.shift();
+  #onCreated(response: WatchResponse): void {
+    const pending = this.#pendingCreates.shift();
     this.#sink.deliver(response);
     const { injector } = this.#parts;
     injector.onResponse?.({ kind: "response", isWrite: false, isError: false });
-    if (asked === undefined || response.canceled || this.#isOver) return;
-    const gate = injector.openWatch(asked.subject, {
+    if (pending === undefined || response.canceled || this.#isClosed) return;
+    const gate = injector.openWatch(pending.subject, {
       end: () => this.#fail("stopped", "cleanly"),
       reset: () => this.#fail("stopped", "reset"),
       expire: (revision) => this.#expire(response, revision),
       unreadBytes: () => 0,
     });
-    this.#watchers.set(response.watchId, { gate, acceptsFragments: asked.request.fragment });
-    if (injector.isActive) injector.begin(gate, startOf(asked.request, response.header.revision));
+    this.#watchers.set(response.watchId, { gate, acceptsFragments: pending.request.fragment });
+    if (injector.isActive) injector.begin(gate, startOf(pending.request, response.header.revision));
   }
-  #cancelled(response: WatchResponse): void {
+  #onCanceled(response: WatchResponse): void {
     if (this.#expired.delete(response.watchId)) return;
     this.#watchers.get(response.watchId)?.gate.close(response.compactRevision > 0 ? "expired" : "by the client");
     this.#watchers.delete(response.watchId);
     this.#sink.deliver(response);
   }
 
-  #pass({ gate, acceptsFragments }: Watcher, response: WatchResponse): void {
+  #sendThroughGate({ gate, acceptsFragments }: Watcher, response: WatchResponse): void {
     const { events } = response;
     const send = (): void => {
       const isSplit = acceptsFragments && events.length > 1 && gate.isHitBy("watch-fragments");
@@ -151,17 +152,17 @@ export class GatedStream implements WatchStream {
     this.#expired.add(watchId);
     this.#sink.deliver({ ...created, header: { ...header, revision: 0 }, created: false, canceled: true, compactRevision: revision });
     // Cancel later, because the store's current call is still creating the watcher.
-    this.#parts.clock.soon(() => void (this.#isOver || this.#source.cancel(watchId)));
+    this.#parts.clock.soon(() => void (this.#isClosed || this.#source.cancel(watchId)));
   }
   #fail(code: EtcdCode, how: WatchEnd): void {
     if (!this.#finish(how)) return;
     this.#sink.closed(new EtcdError(code));
     this.#parts.clock.soon(() => this.#source.close());
   }
-  /** False: it was over before. */
+  /** Closes the gates of all watchers. Returns false if the stream was already closed. */
   #finish(how: WatchEnd): boolean {
-    if (this.#isOver) return false;
-    this.#isOver = true;
+    if (this.#isClosed) return false;
+    this.#isClosed = true;
     this.#stopListening?.();
     for (const { gate } of this.#watchers.values()) gate.close(how);
     this.#watchers.clear();

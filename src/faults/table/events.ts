@@ -38,7 +38,7 @@ export interface Coverage {
   readonly isPartial?: true;
 }
 
-/** How a watch begins. */
+/** Describes a watch's scope and starting point. */
 export interface WatchStart {
   /** This is absent if a key is too long for the journal. */
   readonly scope?: Scope;

@@ -67,12 +67,12 @@ const WRITE_VERBS: Readonly<Record<Side, readonly string[]>> = {
   store: ["put", "delete", "txn"],
 };
 const SIDE_NAMES = { api: "the API", store: "the store" } as const;
-const isCount = (value: number | undefined, least: number): boolean =>
-  value === undefined || (Number.isSafeInteger(value) && value >= least);
-const isTime = (ms: number | undefined): boolean => ms === undefined || (Number.isFinite(ms) && ms >= 1 && ms <= FAULT_MS_MAX);
-const isText = (value: unknown): boolean => value === undefined || typeof value === "string";
+const isOptionalCount = (value: number | undefined, min: number): boolean =>
+  value === undefined || (Number.isSafeInteger(value) && value >= min);
+const isOptionalDuration = (ms: number | undefined): boolean => ms === undefined || (Number.isFinite(ms) && ms >= 1 && ms <= FAULT_MS_MAX);
+const isOptionalString = (value: unknown): boolean => value === undefined || typeof value === "string";
 /** The writes that a rival can make fail. */
-const RIVALLED: Readonly<Record<Side, readonly string[]>> = { api: ["update", "patch", "delete"], store: ["txn"] };
+const CONFLICTABLE_VERBS: Readonly<Record<Side, readonly string[]>> = { api: ["update", "patch", "delete"], store: ["txn"] };
 
 /** Returns why the fault cannot be set, or undefined if it can. Types are checked too, because it may come from a file or from JavaScript. */
 export function problemOf(fault: ClientFault): string | undefined {
@@ -84,13 +84,15 @@ export function problemOf(fault: ClientFault): string | undefined {
   if (typeof user !== "string" || user === "") return "a fault is aimed at a user, and none is named";
   if ((row.needs === "delay") !== (delayMs !== undefined)) return `${kind} ${delayMs === undefined ? "needs a" : "takes no"} delay`;
   if ((row.needs === "revision") !== (revision !== undefined)) return `${kind} ${revision === undefined ? "needs a" : "takes no"} revision`;
-  if (!isTime(delayMs) || !isTime(forMs)) return "a delay or a duration is between 1 ms and 24 days";
-  if (!isCount(skip, 0) || !isCount(times, 1) || !isCount(revision, 1)) return "a count or a revision is a whole number, at least 1";
-  if (![fault.target, fault.verb, fault.subresource, fault.name].every(isText)) return "a resource, a key, a verb or a name is a text";
-  return narrowingProblem(fault) ?? targetProblem(fault) ?? effectProblem(fault);
+  if (!isOptionalDuration(delayMs) || !isOptionalDuration(forMs)) return "a delay or a duration is between 1 ms and 24 days";
+  if (!isOptionalCount(skip, 0) || !isOptionalCount(times, 1) || !isOptionalCount(revision, 1))
+    return "a count or a revision is a whole number, at least 1";
+  if (![fault.target, fault.verb, fault.subresource, fault.name].every(isOptionalString))
+    return "a resource, a key, a verb or a name is a text";
+  return filterProblem(fault) ?? targetProblem(fault) ?? effectProblem(fault);
 }
 
-function narrowingProblem({ kind, side, target, verb, subresource, name, skip }: ClientFault): string | undefined {
+function filterProblem({ kind, side, target, verb, subresource, name, skip }: ClientFault): string | undefined {
   const { at } = rowOf(kind);
   const isWrite = at === "write" || at === "stored write";
   const isNamedRead = at === "read" && side === "api" && skip === undefined;
@@ -113,25 +115,25 @@ function targetProblem({ kind, side, target }: ClientFault): string | undefined 
 
 /** Rejects settings that would never have an effect. */
 function effectProblem({ kind, side, verb, name, times, forMs }: ClientFault): string | undefined {
-  if ((kind === "write-conflict" || kind === "write-rival") && verb !== undefined && !RIVALLED[side].includes(verb))
-    return `no rival can make a ${verb} fail; ${kind} hits ${RIVALLED[side].join(", ")}`;
+  if ((kind === "write-conflict" || kind === "write-rival") && verb !== undefined && !CONFLICTABLE_VERBS[side].includes(verb))
+    return `no rival can make a ${verb} fail; ${kind} hits ${CONFLICTABLE_VERBS[side].join(", ")}`;
   if (name !== undefined && (verb === "deletecollection" || verb === "list")) return `a ${verb} has no name`;
   if (kind === "goaway" && (times ?? forMs) !== undefined) return `${kind} hits once, and has neither a count nor a duration`;
   if ((killsClient(kind) || kind === "kill-leader") && (times ?? 1) > 1) return `${kind} hits once`;
-  const lasts = kind === "no-leader" || kind === "watch-expire" || kind === "watch-gone" || rowOf(kind).at === "connection";
-  return lasts && times !== undefined ? `${kind} lasts until it is healed, and has no count` : undefined;
+  const lastsUntilHealed = kind === "no-leader" || kind === "watch-expire" || kind === "watch-gone" || rowOf(kind).at === "connection";
+  return lastsUntilHealed && times !== undefined ? `${kind} lasts until it is healed, and has no count` : undefined;
 }
 
 export const durationText = (ms: number): string => (ms < 1_000 ? `${Math.round(ms)} ms` : `${Number((ms / 1_000).toFixed(1))} s`);
 
 /** Formats a fault, for example as "watch-late secrets 3 s". */
 export function faultText({ kind, side, target, verb, subresource, name, delayMs, revision }: ClientFault): string {
-  const place = [target, name, subresource].filter(Boolean).join("/");
+  const targetPath = [target, name, subresource].filter(Boolean).join("/");
   const parts = [
     kind,
     side === "store" && "in the store",
     verb,
-    place,
+    targetPath,
     delayMs && durationText(delayMs),
     revision && `at revision ${revision}`,
   ];

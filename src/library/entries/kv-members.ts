@@ -23,14 +23,14 @@ export function judgeWithoutPeers(members: readonly (Listed & Pick<Member, "isLe
 export function judgePeers(plan: Pick<OpenPlan, "cluster" | "name">, own: Listed, members: readonly Listed[]): PeersVerdict {
   const peerUrls = plan.cluster.masters.find((m) => m.name === plan.name)?.peerUrls ?? [];
   const refuse = (why: string): PeersVerdict => ({ kind: "refused", why });
-  const isAlone = members.length === 1;
+  const isSingleMember = members.length === 1;
   // The other peers would bootstrap a second store next to this one.
-  if (isAlone && plan.cluster.masters.length > 1)
+  if (isSingleMember && plan.cluster.masters.length > 1)
     return refuse(
       "a store with one member: open it with only that one in peers, then add each other with api.memberAdd. Only their new, empty directories take join: true",
     );
   if (own.peerUrls.some((url) => peerUrls.includes(url))) return { kind: "fits" };
-  if (isAlone && [plan.name, SINGLE, ""].includes(own.name)) return { kind: "moved", peerUrls };
+  if (isSingleMember && [plan.name, SINGLE, ""].includes(own.name)) return { kind: "moved", peerUrls };
   // The others may have recorded its new address while it was down.
   if (own.name === plan.name && listedUrls(members).some((url) => configuredUrls(plan).includes(url))) return { kind: "fits" };
   return refuse(`the member ${own.name} at ${own.peerUrls.join()}: use another data directory, or that name and address`);

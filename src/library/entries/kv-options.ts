@@ -55,11 +55,11 @@ function readPeers(value: unknown, path: string): ReadonlyMap<string, string> {
   return peers;
 }
 
-const FIRST_FIELDS = {
+const ORIGINAL_FIELDS = {
   dataDir: (value: unknown, path: string) => text(value, path) || refuse(path, "the path of a directory", value),
   listen: optional((value, path) => (/:\d{1,5}\/?$/.test(text(value, path)) ? text(value, path) : refuse(path, "host:port", value))),
 };
-const LATER_FIELDS = {
+const NEWER_FIELDS = {
   name: optional(readName),
   peers: optional(readPeers),
   tls: optional(optionsOf({ certFile: readPath, keyFile: readPath, trustedCaFile: readPath })),
@@ -67,16 +67,16 @@ const LATER_FIELDS = {
   history: optional((value, path) => parseDuration(text(value, path)) || refuse(path, 'a duration such as "1h"', value)),
   signal: readSignal,
 };
-const readAll = optionsOf({ ...FIRST_FIELDS, ...LATER_FIELDS });
+const readAll = optionsOf({ ...ORIGINAL_FIELDS, ...NEWER_FIELDS });
 type Options = ReturnType<typeof readAll>;
 
 /** If only `dataDir` and `listen` are used, an unknown field causes just a warning, as in earlier releases. */
 function readOptions(options: unknown): Options {
-  const isFirstForm = Object.keys(fieldsOf(options, PATH)).every((field) => !Object.hasOwn(LATER_FIELDS, field));
-  return readAll(isFirstForm ? record(FIRST_FIELDS)(options, PATH) : options, PATH);
+  const usesOnlyOriginalFields = Object.keys(fieldsOf(options, PATH)).every((field) => !Object.hasOwn(NEWER_FIELDS, field));
+  return readAll(usesOnlyOriginalFields ? record(ORIGINAL_FIELDS)(options, PATH) : options, PATH);
 }
 
-const exposedText = (url: string): string =>
+const insecureUrlMessage = (url: string): string =>
   `open: ${url.replace("http://", "")} is not a loopback address, and without TLS anybody on the network could read and change everything: add tls: { certFile, keyFile, trustedCaFile }`;
 
 function mastersOf({ name, peers, listen, tls, join }: Options): readonly MasterSpec[] {
@@ -88,10 +88,10 @@ function mastersOf({ name, peers, listen, tls, join }: Options): readonly Master
     if (name !== undefined || join) throw new TypeError(`${PATH}.${join ? "join" : "name"} is for a replicated store: add peers`);
     if (tls !== undefined && listen === undefined) throw new TypeError(`${PATH}.tls has nothing to protect: add peers or listen`);
     const peerSide = { peerUrls: [], advertisePeerUrls: ["http://localhost:2380"] };
-    const alone = [{ name: SINGLE, clientUrls, advertiseClientUrls: clientUrls, ...peerSide, ...security }];
+    const singleMaster = [{ name: SINGLE, clientUrls, advertiseClientUrls: clientUrls, ...peerSide, ...security }];
     // Only warn, because earlier releases accepted this.
-    for (const url of offLoopback(alone)) process.emitWarning(exposedText(url), "TrimastWarning");
-    return alone;
+    for (const url of offLoopback(singleMaster)) process.emitWarning(insecureUrlMessage(url), "TrimastWarning");
+    return singleMaster;
   }
   if (name === undefined || !peers.has(name)) refuse(`${PATH}.name`, `one of the peers (${[...peers.keys()].join(", ")})`, name);
   const masters = [...peers].map(([peer, address]): MasterSpec => {
@@ -102,7 +102,7 @@ function mastersOf({ name, peers, listen, tls, join }: Options): readonly Master
     return { ...common, clientUrls, advertiseClientUrls: clientUrls.length > 0 ? clientUrls : peerUrls };
   });
   const [exposed] = offLoopback(masters);
-  if (exposed !== undefined) throw new TypeError(exposedText(exposed));
+  if (exposed !== undefined) throw new TypeError(insecureUrlMessage(exposed));
   return masters;
 }
 

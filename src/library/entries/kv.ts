@@ -68,7 +68,7 @@ export type { OpenOptions } from "./kv-options.js";
 /** A store member that runs in this process. It has the same interface as a remote store. */
 export interface EmbeddedStore {
   readonly api: KvApi;
-  /** Ports that the system gave, where `listen` asked for them. */
+  /** The ports on which the store listens for clients, if `listen` is set. */
   readonly clientPorts: readonly number[];
   close(): Promise<void>;
 }
@@ -155,11 +155,11 @@ async function start(
     });
   let opened: { readonly member: StoreMember; readonly verdict: PeersVerdict } | undefined;
   const inspect = async (member: StoreMember): Promise<void> => {
-    opened = { member, verdict: await refuseOtherMember(plan, member) };
+    opened = { member, verdict: await checkMemberIdentity(plan, member) };
   };
   const warning = setTimeout(() => {
     log.warn("waiting for a majority of the peers to start", { peers });
-    if (opened !== undefined) warnOfOtherPeers(plan, opened.member, log);
+    if (opened !== undefined) warnIfPeersDiffer(plan, opened.member, log);
   }, WAIT_WARNING_MS);
   const removed = (): void => fatal(new Error(`${plan.name} was removed from the store's members`));
   // A joining member waits inside startMaster, until it has a state or is stopped.
@@ -175,7 +175,7 @@ async function start(
     await awaitMajority(master, signal);
     if (opened?.verdict.kind === "moved")
       await master.api.memberUpdate({ user: "root" }, { id: master.member.id, peerUrls: opened.verdict.peerUrls });
-    warnOfOtherPeers(plan, master.member, log);
+    warnIfPeersDiffer(plan, master.member, log);
     return master;
   } finally {
     clearTimeout(warning);
@@ -196,7 +196,7 @@ async function judgeAfterReplay(plan: Plan, member: StoreMember): Promise<PeersV
   }
 }
 
-async function refuseOtherMember(plan: Plan, member: StoreMember): Promise<PeersVerdict> {
+async function checkMemberIdentity(plan: Plan, member: StoreMember): Promise<PeersVerdict> {
   // Earlier releases also opened a store with `join`, or with the peers that bootstrapped it, however its membership had changed since.
   const isTrusted = plan.initialState === "existing" || member.parts.config.initialMembers.length > 0;
   const verdict = await judgeAfterReplay(plan, member);
@@ -211,7 +211,7 @@ function throwIfRefused(plan: Plan, verdict: PeersVerdict): void {
   if (verdict.kind === "refused") throw new WrongDirectory(`${plan.dataDir} belongs to ${verdict.why}`);
 }
 
-function warnOfOtherPeers(plan: Plan, member: StoreMember, log: Log): void {
+function warnIfPeersDiffer(plan: Plan, member: StoreMember, log: Log): void {
   const [peers, members] = [configuredUrls(plan).join(), listedUrls(member.state.members.list()).join()];
   const fix = "correct peers, or change the members with api.memberAdd, api.memberRemove or api.memberUpdate";
   if (members !== "" && members !== peers) log.warn("peers differs from the store's members, which are used", { peers, members, fix });

@@ -33,10 +33,10 @@ export function checkHolder(name: string, entry: Entry): Entry {
 }
 
 /** Resolves when the key that was created at `createRevision` is gone. */
-async function awaitDeletion(session: Session, key: Bytes, at: { createRevision: number; after: number }, signal: AbortSignal) {
-  for await (const batch of follow(session, oneKey(key), at.after, signal))
+async function awaitDeletion(session: Session, key: Bytes, position: { createRevision: number; after: number }, signal: AbortSignal) {
+  for await (const batch of follow(session, oneKey(key), position.after, signal))
     for (const change of batch)
-      if (change.type === "delete" || (change.type === "reset" && change.entries[0]?.createRevision !== at.createRevision)) return;
+      if (change.type === "delete" || (change.type === "reset" && change.entries[0]?.createRevision !== position.createRevision)) return;
 }
 
 /** The transaction is safe to retry, because a second attempt finds the key that the first one created. */
@@ -53,12 +53,12 @@ async function enqueue(session: Session, lease: KeptLease, { name, value }: Clai
   const fence = result.succeeded ? result.header.revision : present(firstKeyOf(result.responses[0]), "a key that exists").createRevision;
   const oldest = checkHolder(name, toEntry(present(firstKeyOf(result.responses[1]), "a key in the queue")));
   const held = new Scope();
-  const lost = (cause: unknown): unknown =>
+  const toLockLost = (cause: unknown): unknown =>
     cause === session.closing.reason ? cause : new LockLost(`"${name}" is not held any more: ${messageOf(cause)}`, { cause });
-  held.follow(lease.signal, lost);
+  held.follow(lease.signal, toLockLost);
   awaitDeletion(session, keyBytes, { createRevision: fence, after: result.header.revision }, held.signal).then(
     () => held.abort(new LockLost(`"${name}" is not held any more: its key was deleted`)),
-    (error: unknown) => held.abort(lost(error)),
+    (error: unknown) => held.abort(toLockLost(error)),
   );
   const claim: Claim = { key, fence, signal: held.signal, lease };
   return { claim, isFirst: oldest.createRevision === fence };
@@ -72,24 +72,24 @@ async function awaitTurn(session: Session, name: string, { key, fence }: Claim, 
   for (;;) {
     const { succeeded, responses, header } = await session.repeat(call, (context) => session.api.txn(context, request));
     if (!succeeded) throw new LockLost(`"${key}" was deleted while it waited`);
-    const ahead = firstKeyOf(responses[0]);
-    if (ahead === undefined) return;
-    checkHolder(name, toEntry(ahead));
-    await awaitDeletion(session, ahead.key, { createRevision: ahead.createRevision, after: header.revision }, signal);
+    const predecessor = firstKeyOf(responses[0]);
+    if (predecessor === undefined) return;
+    checkHolder(name, toEntry(predecessor));
+    await awaitDeletion(session, predecessor.key, { createRevision: predecessor.createRevision, after: header.revision }, signal);
   }
 }
 
-/** Resolves with undefined if the place in the queue was lost, or if there is a holder and `waits` is false. */
-async function claimOnce(session: Session, claiming: Claiming, waits: boolean): Promise<Claim | undefined> {
-  const limitMs = waits ? Number.POSITIVE_INFINITY : CALL_MS_MAX;
+/** Resolves with undefined if the place in the queue was lost, or if there is a holder and `shouldWait` is false. */
+async function claimOnce(session: Session, claiming: Claiming, shouldWait: boolean): Promise<Claim | undefined> {
+  const limitMs = shouldWait ? Number.POSITIVE_INFINITY : CALL_MS_MAX;
   const lease = await grantLease(session, { ttl: claiming.ttl, signal: claiming.signal, limitMs });
   const waiting = new Scope(claiming.signal, lease.signal);
   try {
     const { claim, isFirst } = await enqueue(session, lease, claiming, { signal: waiting.signal, limitMs });
     waiting.follow(claim.signal);
-    if (!isFirst && waits) await awaitTurn(session, claiming.name, claim, waiting.signal);
+    if (!isFirst && shouldWait) await awaitTurn(session, claiming.name, claim, waiting.signal);
     waiting.signal.throwIfAborted();
-    if (isFirst || waits) return claim;
+    if (isFirst || shouldWait) return claim;
     await lease.release();
     return undefined;
   } catch (error) {
@@ -98,7 +98,7 @@ async function claimOnce(session: Session, claiming: Claiming, waits: boolean): 
     const isPlaceLost = error instanceof LeaseLost || error instanceof LockLost || hasCode(error, "leaseNotFound");
     // If the store refused a request, such as a watch that is not permitted, queueing again would not help.
     const isRefused = error instanceof LockLost && error.cause !== undefined && !(error.cause instanceof LeaseLost);
-    if (!waits || !isPlaceLost || isRefused || claiming.signal?.aborted) throw error;
+    if (!shouldWait || !isPlaceLost || isRefused || claiming.signal?.aborted) throw error;
     return undefined;
   } finally {
     waiting.detach();

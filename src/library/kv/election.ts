@@ -23,9 +23,9 @@ function toLeadership(session: Session, claim: Claim): Leadership {
 /** Evaluates the candidates only at revision boundaries, because one that is deleted together with the leader never led. */
 async function* eachLeader(name: string, batches: Batches): AsyncGenerator<Entry | undefined> {
   const candidates = new Map<string, Entry>();
-  let reported: string | undefined;
+  let lastReported: string | undefined;
   for await (const batch of batches)
-    for (const [at, change] of batch.entries()) {
+    for (const [index, change] of batch.entries()) {
       if (change.type === "reset") {
         candidates.clear();
         for (const entry of change.entries) candidates.set(entry.key, entry);
@@ -33,12 +33,12 @@ async function* eachLeader(name: string, batches: Batches): AsyncGenerator<Entry
         const { type: _, ...entry } = change;
         candidates.set(entry.key, entry);
       } else candidates.delete(change.key);
-      if (batch[at + 1]?.revision === change.revision) continue;
+      if (batch[index + 1]?.revision === change.revision) continue;
       let leader: Entry | undefined;
       for (const entry of candidates.values()) if (leader === undefined || entry.createRevision < leader.createRevision) leader = entry;
       const state = `${leader?.revision} ${leader?.key}`;
-      if (state !== reported) yield leader && checkHolder(name, leader);
-      reported = state;
+      if (state !== lastReported) yield leader && checkHolder(name, leader);
+      lastReported = state;
     }
 }
 

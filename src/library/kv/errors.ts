@@ -49,14 +49,14 @@ export class LockLost extends Error {
 
 export const messageOf = (error: unknown): string => (error instanceof Error ? error.message : String(error));
 
-const grpcOf = (error: unknown): number | undefined =>
+const grpcCodeOf = (error: unknown): number | undefined =>
   error instanceof EtcdError ? error.grpc : error instanceof RemoteError ? error.code : undefined;
 export const hasCode = (error: unknown, code: EtcdError["code"]): boolean => error instanceof EtcdError && error.code === code;
 
 /** Statuses that are not caused by the request itself. etcd's client reconnects after the first two. */
-const INTERRUPTIONS: readonly (number | undefined)[] = [GRPC.unavailable, GRPC.internal, GRPC.deadlineExceeded, GRPC.cancelled];
+const TRANSIENT_CODES: readonly (number | undefined)[] = [GRPC.unavailable, GRPC.internal, GRPC.deadlineExceeded, GRPC.cancelled];
 /** True if a retry may succeed. */
-export const isTransient = (error: unknown): boolean => INTERRUPTIONS.includes(grpcOf(error)) || hasCode(error, "tooManyRequests");
+export const isTransient = (error: unknown): boolean => TRANSIENT_CODES.includes(grpcCodeOf(error)) || hasCode(error, "tooManyRequests");
 /** These statuses report a condition of the store or a limit that the caller has to fix, which matters more than the write's outcome. */
-const CONDITIONS: readonly (number | undefined)[] = [GRPC.resourceExhausted, GRPC.dataLoss, GRPC.unimplemented];
-export const isCondition = (error: unknown): boolean => CONDITIONS.includes(grpcOf(error));
+const STORE_CONDITION_CODES: readonly (number | undefined)[] = [GRPC.resourceExhausted, GRPC.dataLoss, GRPC.unimplemented];
+export const isCondition = (error: unknown): boolean => STORE_CONDITION_CODES.includes(grpcCodeOf(error));

@@ -61,12 +61,13 @@ function lockMethods(session: Session): Pick<Kv, "lock" | "tryLock"> {
     value: NO_BYTES,
     ...read.readHoldOptions(options, `${verb}: options`),
   });
-  const handOver = (claim: Claim): Lock => {
+  const toCallerOwnedLock = (claim: Claim): Lock => {
     claim.lease.releaseOnClose();
     return toLock(claim);
   };
   const lock = async (name: unknown, second?: unknown, third?: unknown): Promise<unknown> => {
-    if (typeof second !== "function" && third === undefined) return handOver(await awaitClaim(session, readClaiming("lock", name, second)));
+    if (typeof second !== "function" && third === undefined)
+      return toCallerOwnedLock(await awaitClaim(session, readClaiming("lock", name, second)));
     const work = callback<(hold: Hold) => unknown>(second, "lock: work");
     const claiming = readClaiming("lock", name, third);
     const claim = await awaitClaim(session, claiming);
@@ -78,7 +79,7 @@ function lockMethods(session: Session): Pick<Kv, "lock" | "tryLock"> {
     lock: lock as Kv["lock"],
     tryLock: async (name, options) => {
       const claim = await tryClaim(session, readClaiming("tryLock", name, options));
-      return claim && handOver(claim);
+      return claim && toCallerOwnedLock(claim);
     },
   };
 }

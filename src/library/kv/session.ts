@@ -59,7 +59,7 @@ export class Session {
     try {
       return await this.#retry(call, (signal) =>
         this.#try(send, signal, TRY_MS_MAX, VERDICT_MS).catch((error: unknown) => {
-          mayBeStored ||= isUnknown(error, signal);
+          mayBeStored ||= isOutcomeUnknown(error, signal);
           throw error;
         }),
       );
@@ -80,7 +80,7 @@ export class Session {
       try {
         return await this.#try(send, signal, leftMs, VERDICT_MS);
       } catch (error) {
-        throw isUnknown(error, signal) && !isCondition(error) ? new OutcomeUnknown(call.what, error) : error;
+        throw isOutcomeUnknown(error, signal) && !isCondition(error) ? new OutcomeUnknown(call.what, error) : error;
       }
     });
   }
@@ -140,10 +140,10 @@ export class Session {
 }
 
 /** An abort reason is not a response from the store, whatever its class, so the outcome is unknown. */
-const isUnknown = (error: unknown, signal: AbortSignal): boolean => error === signal.reason || outcomeOf(error) === "unknown";
+const isOutcomeUnknown = (error: unknown, signal: AbortSignal): boolean => error === signal.reason || outcomeOf(error) === "unknown";
 
 function keepWhilePending(set: Set<Promise<unknown>>, promise: Promise<unknown>): void {
-  const forget = (): void => void set.delete(promise);
+  const remove = (): void => void set.delete(promise);
   set.add(promise);
-  promise.then(forget, forget);
+  promise.then(remove, remove);
 }

@@ -18,13 +18,13 @@ import type { Change, Watch } from "./types.js";
 
 /** Each batch holds whole revisions, in order. */
 export type Batches = AsyncGenerator<readonly Change[], void>;
-const FOREVER = { what: "watch", limitMs: Number.POSITIVE_INFINITY } as const;
+const UNLIMITED_CALL = { what: "watch", limitMs: Number.POSITIVE_INFINITY } as const;
 
 const toChange = ({ type, kv }: WatchEvent): Change =>
   type === "put" ? { type, ...toEntry(kv) } : { type, key: toText(kv.key), keyBytes: Buffer.from(kv.key), revision: kv.modRevision };
 
 async function readReset(session: Session, range: KeyRange, signal: AbortSignal): Promise<Change> {
-  return { type: "reset", ...(await readRange(session, range, { ...FOREVER, signal })) };
+  return { type: "reset", ...(await readRange(session, range, { ...UNLIMITED_CALL, signal })) };
 }
 
 /** The responses of one stream, until it ends. */
@@ -77,29 +77,34 @@ async function* streamFrom(session: Session, range: KeyRange, startRevision: num
 }
 
 /** A server puts its own prefix before the text of the error. */
-function refusalOf(reason: string): Error {
+function cancelErrorOf(reason: string): Error {
   const code = etcdCodeOf(reason.slice(Math.max(0, reason.indexOf("etcdserver: "))));
   return code === undefined ? new RemoteError(GRPC.unknown, `the store ended the watch: ${reason}`) : new EtcdError(code);
 }
 
 /** Yields the changes after a revision, reopening the stream as needed. It ends only by throwing the signal's reason or a refusal. */
 export async function* follow(session: Session, range: KeyRange, after: number, signal: AbortSignal): Batches {
-  let seen = after;
+  let lastRevision = after;
   for (;;) {
     signal.throwIfAborted();
     let isCompacted = false;
-    for await (const { created, canceled, compactRevision, cancelReason, events, header } of streamFrom(session, range, seen + 1, signal)) {
+    for await (const { created, canceled, compactRevision, cancelReason, events, header } of streamFrom(
+      session,
+      range,
+      lastRevision + 1,
+      signal,
+    )) {
       isCompacted = compactRevision > 0;
-      if (canceled && !isCompacted && cancelReason !== "") throw refusalOf(cancelReason);
+      if (canceled && !isCompacted && cancelReason !== "") throw cancelErrorOf(cancelReason);
       if (canceled || isCompacted) break;
       // The header of a creation, or of a response with events, may be ahead of what was delivered.
       if (created) continue;
-      seen = Math.max(seen, events.at(-1)?.kv.modRevision ?? header.revision);
+      lastRevision = Math.max(lastRevision, events.at(-1)?.kv.modRevision ?? header.revision);
       if (events.length > 0) yield events.map(toChange);
     }
     if (isCompacted) {
       const reset = await readReset(session, range, signal);
-      seen = reset.revision;
+      lastRevision = reset.revision;
       yield [reset];
     } else await sleep(session.clock, RETRY_PAUSE_MS, signal);
   }
@@ -116,7 +121,7 @@ async function readStart(session: Session, range: KeyRange, { initial, after }: 
   if (initial) return readReset(session, range, signal);
   if (after !== undefined) return after;
   const request = rangeRequest({ key: range.key, countOnly: true });
-  return (await session.repeat({ ...FOREVER, signal }, (context) => session.api.range(context, request))).header.revision;
+  return (await session.repeat({ ...UNLIMITED_CALL, signal }, (context) => session.api.range(context, request))).header.revision;
 }
 
 /** Starts the watch immediately, not at the first `next`. `select` maps the changes to the values that the reader gets. */

@@ -6,8 +6,8 @@ import { type ClientSummary, ClientTally } from "./client.js";
 import { ClusterMasters } from "./masters.js";
 
 /** A pause or a partition lasts 2 to 4 s, which is longer than the default election timeout. */
-const HARM_MS = 2_000;
-const CALM_MS = 1_500;
+const FAULT_MS = 2_000;
+const BETWEEN_FAULTS_MS = 1_500;
 const READ_EVERY_MS = 250;
 
 export interface ChaosOptions {
@@ -41,9 +41,9 @@ export async function runChaos({ dataDir, journals, seed, ended, givenUp }: Chao
   const masters = new ClusterMasters(dataDir);
   const audit = new WriteAudit(masters.names, (name, range) => masters.history(name, range));
   const [reader, stopping] = [new JournalReader(journals), new AbortController()];
-  let readMs = startMs;
+  let readUntilMs = startMs;
   const readJournals = (beforeMs: number): void => {
-    readMs = beforeMs;
+    readUntilMs = beforeMs;
     for (const entry of reader.read(beforeMs)) {
       tally.add(entry);
       if (entry.kind === "write") audit.add(entry.changed.map((change) => ({ ...change, side: entry.side, resource: entry.resource })));
@@ -53,38 +53,38 @@ export async function runChaos({ dataDir, journals, seed, ended, givenUp }: Chao
     masters,
     attacks: MINORITY_ATTACKS,
     random: seededRandom(seed),
-    harmMs: HARM_MS,
-    calmMs: CALM_MS,
+    harmMs: FAULT_MS,
+    calmMs: BETWEEN_FAULTS_MS,
     nowMs: Date.now,
     wait: (ms) => sleep(ms, undefined, { signal: stopping.signal }).catch(() => {}),
     // Heal first: the command may have killed a master itself, and one more failure would cost the quorum.
     beforeFault: async () => {
       await masters.heal();
       await audit.check();
-      if (!stopping.signal.aborted) await tally.judgeWatches(readMs);
+      if (!stopping.signal.aborted) await tally.judgeWatches(readUntilMs);
     },
   });
   const tally: ClientTally = new ClientTally(nemesis.done, (queries) => masters.matchingEvents(queries));
   const troubles: string[] = [];
   readJournals(startMs);
-  const reading = setInterval(() => readJournals(Date.now() - READ_EVERY_MS), READ_EVERY_MS);
-  const attacking = nemesis.run().catch((error: Error) => troubles.push(`the faults ended early: ${error.message}`));
+  const readTimer = setInterval(() => readJournals(Date.now() - READ_EVERY_MS), READ_EVERY_MS);
+  const nemesisRun = nemesis.run().catch((error: Error) => troubles.push(`the faults ended early: ${error.message}`));
   await ended;
   const endMs = Date.now();
-  clearInterval(reading);
+  clearInterval(readTimer);
   nemesis.stop();
   stopping.abort();
   readJournals(Number.POSITIVE_INFINITY);
-  const checkLast = async (): Promise<readonly string[]> => {
-    await attacking;
+  const runFinalCheck = async (): Promise<readonly string[]> => {
+    await nemesisRun;
     if (troubles.length === 0) await masters.heal().catch((error: Error) => troubles.push(error.message));
     await audit.check();
     await tally.judgeLastWatches(endMs);
     return [];
   };
-  const unchecked = await Promise.race([checkLast(), givenUp.then(() => ["the last check was interrupted"])]);
+  const unchecked = await Promise.race([runFinalCheck(), givenUp.then(() => ["the last check was interrupted"])]);
   masters.release();
-  if (masters.endedOtherwise.size > 0) troubles.push(`${[...masters.endedOtherwise].join(",")} ended without a fault of --chaos`);
+  if (masters.exitedUnexpectedly.size > 0) troubles.push(`${[...masters.exitedUnexpectedly].join(",")} ended without a fault of --chaos`);
   return {
     seed,
     startMs,

@@ -5,17 +5,17 @@ import type { ClusterSpec } from "../../cluster/settings/index.js";
 import { JOURNALS_VARIABLE } from "../../faults/journal/index.js";
 import { commandKubeconfig } from "./client.js";
 
-export const journalsIn = (temporary: string): string => join(temporary, "journals");
+export const journalsIn = (tempDir: string): string => join(tempDir, "journals");
 
 /** Creates the folder for the masters' journals, and returns the variables that point the masters to it. */
-export function prepareJournals(temporary: string): NodeJS.ProcessEnv {
-  mkdirSync(journalsIn(temporary));
-  return { [JOURNALS_VARIABLE]: journalsIn(temporary) };
+export function prepareJournals(tempDir: string): NodeJS.ProcessEnv {
+  mkdirSync(journalsIn(tempDir));
+  return { [JOURNALS_VARIABLE]: journalsIn(tempDir) };
 }
 
 /** Writes the kubeconfig of the command under test, and returns the variables that point the command to it. */
-export function writeCommandKubeconfig(spec: ClusterSpec, dataDir: string, temporary: string): NodeJS.ProcessEnv {
-  const [text, path] = [commandKubeconfig(dataDir, spec), join(temporary, "kubeconfig")];
+export function writeCommandKubeconfig(spec: ClusterSpec, dataDir: string, tempDir: string): NodeJS.ProcessEnv {
+  const [text, path] = [commandKubeconfig(dataDir, spec), join(tempDir, "kubeconfig")];
   if (text === undefined) return {};
   writeFileSync(path, text, { mode: FILE_MODE });
   return { KUBECONFIG: path };

@@ -6,7 +6,7 @@ import type { ChangesPage, Masters, RevisionRange } from "../../faults/chaos/ind
 import type { EventsQuery, MatchingEvents } from "../../faults/resumption/index.js";
 import { requireApiReady } from "./api-ready.js";
 
-const ANSWER_MS_MAX = 30_000;
+const RESPONSE_MS_MAX = 30_000;
 const HEAL_MS_MAX = 60_000;
 const HEAL_RETRY_MS = 200;
 /** Ends only the faults between masters. `clear` would also end the faults that the command has aimed at clients. */
@@ -16,7 +16,7 @@ const END_LINK_FAULTS: FaultRequest = { peers: "all", drop: false, delayMs: 0, f
 export class ClusterMasters implements Masters {
   readonly names: readonly string[];
   /** Names the masters that were found down although this class had not killed them. */
-  readonly endedOtherwise = new Set<string>();
+  readonly exitedUnexpectedly = new Set<string>();
   readonly #dataDir: string;
   readonly #killed = new Set<string>();
   #isReleased = false;
@@ -54,16 +54,16 @@ export class ClusterMasters implements Masters {
   }
 
   async heal(): Promise<void> {
-    let why = "";
+    let lastError = "";
     const attempt = () =>
       this.#healOnce(this.#requireRunning()).then(
         () => true,
         (error: Error) => {
-          why = error.message;
+          lastError = error.message;
           return undefined;
         },
       );
-    if (!(await pollUntil(HEAL_MS_MAX, attempt, HEAL_RETRY_MS))) throw new Error(`the masters did not recover: ${why}`);
+    if (!(await pollUntil(HEAL_MS_MAX, attempt, HEAL_RETRY_MS))) throw new Error(`the masters did not recover: ${lastError}`);
     this.#killed.clear();
   }
   /** Prevents a `heal` that is still in progress from starting more masters. */
@@ -78,11 +78,11 @@ export class ClusterMasters implements Masters {
     return file;
   }
   async #healOnce(file: ClusterFile): Promise<void> {
-    const living = livingMasters(file);
-    for (const master of living) signal(master, "SIGCONT");
-    await Promise.all(living.map(({ name }) => this.#setLinks(name, END_LINK_FAULTS)));
-    const down = this.names.filter((name) => !living.some((master) => master.name === name));
-    for (const name of down) if (!this.#killed.has(name)) this.endedOtherwise.add(name);
+    const running = livingMasters(file);
+    for (const master of running) signal(master, "SIGCONT");
+    await Promise.all(running.map(({ name }) => this.#setLinks(name, END_LINK_FAULTS)));
+    const down = this.names.filter((name) => !running.some((master) => master.name === name));
+    for (const name of down) if (!this.#killed.has(name)) this.exitedUnexpectedly.add(name);
     this.#requireRunning();
     await startMasters(this.#dataDir, { file, spec: file.spec }, down);
     for (const name of this.names) await this.#post(name, "/probe", {});
@@ -97,12 +97,12 @@ export class ClusterMasters implements Masters {
     return file;
   }
   #processOf(name: string): MasterProcess {
-    const master = livingMasters(this.#readFile()).find((one) => one.name === name);
+    const master = livingMasters(this.#readFile()).find((candidate) => candidate.name === name);
     if (master === undefined) throw new Error(`${name} is down`);
     return master;
   }
   async #post<T>(name: string, path: string, body: object): Promise<T> {
-    return controlPost<T>(this.#processOf(name).socket, path, body, { timeoutMs: ANSWER_MS_MAX });
+    return controlPost<T>(this.#processOf(name).socket, path, body, { timeoutMs: RESPONSE_MS_MAX });
   }
   #setLinks(name: string, request: FaultRequest): Promise<void> {
     return this.#post(name, "/faults", request);

@@ -83,18 +83,18 @@ export class WatchTally {
     // Deduplicate the queries: identical watches that one kill ends have the same query.
     const queries = [...new Map(cases.flatMap(({ query }) => (query ? [[JSON.stringify(query), query] as const] : []))).values()];
     const responses = new Map<string, MatchingEvents | undefined>();
-    const untilMs = performance.now() + ROUND_MS_MAX;
+    const deadlineMs = performance.now() + ROUND_MS_MAX;
     let unknown = "there was no time to read its history";
     try {
-      while (queries.length > 0 && performance.now() < untilMs) {
+      while (queries.length > 0 && performance.now() < deadlineMs) {
         const batch = queries.splice(0, QUERIES_MAX);
         for (const [i, events] of (await this.#countEvents(batch)).entries()) responses.set(JSON.stringify(batch[i]), events);
       }
     } catch (error) {
       unknown = `the history could not be read: ${(error as Error).message}`;
     }
-    const unread: MatchingEvents = { all: { count: 0 }, deletions: { count: 0 }, unknown };
-    for (const { query, conclude } of cases) this.#add(conclude(query && (responses.get(JSON.stringify(query)) ?? unread)));
+    const unknownResult: MatchingEvents = { all: { count: 0 }, deletions: { count: 0 }, unknown };
+    for (const { query, conclude } of cases) this.#add(conclude(query && (responses.get(JSON.stringify(query)) ?? unknownResult)));
   }
   async finish(endMs: number): Promise<void> {
     await this.judge((ledger) => ledger.finish(endMs));

@@ -12,7 +12,7 @@ import { viewOfClients } from "./clients.js";
 import { setFault } from "./faults.js";
 import { apiFront, storeFront } from "./front.js";
 import { Masters } from "./masters.js";
-import { MortalClock } from "./mortal-clock.js";
+import { KillableClock } from "./mortal-clock.js";
 import { dialNodes, type RunningNodes, startNodes } from "./nodes.js";
 import { checkOptions } from "./options.js";
 import { Ports } from "./ports.js";
@@ -23,44 +23,49 @@ import { millisecondsOf, realWorld, type World } from "./world.js";
 
 const ADMIN = loopbackUser("kubernetes-admin", ["system:masters"]);
 /** The nodes have their own user, so that a fault aimed at the test's client, the administrator, does not hit them. */
-const NODES = loopbackUser("system:hollow-nodes", ["system:masters"]);
+const NODES_USER = loopbackUser("system:hollow-nodes", ["system:masters"]);
 
 /** The initial state of a clone. The member list is part of the store. */
 export interface Image {
   readonly store: MemoryStore;
   readonly masters: number;
 }
-/** A cluster, and what its maker may need besides. */
-export interface Started {
+/** A started cluster, with the internals that its creator may need. */
+export interface StartedCluster {
   readonly cluster: Omit<TestCluster, "clone" | "until" | "eventually" | typeof Symbol.asyncDispose>;
   readonly masters: Masters;
   readonly injector: Injector;
   image(): Promise<Image>;
 }
 
-/** In the machine's time. */
-export async function startReal(options: ClusterOptions, keys = temporaryPki(), from?: Image): Promise<TestCluster> {
+/** Starts a cluster that runs on the system clock. */
+export async function startInRealTime(options: ClusterOptions, keys = temporaryPki(), sourceImage?: Image): Promise<TestCluster> {
   checkOptions(options);
   const world = realWorld(keys);
-  const { cluster, image } = await startIn(world, options, from);
+  const { cluster, image } = await startIn(world, options, sourceImage);
   return {
     ...cluster,
     ...waitingMethods(realWaiting(world.clock)),
-    clone: async (more = {}) => startReal(more, keys, await image()),
+    clone: async (cloneOptions = {}) => startInRealTime(cloneOptions, keys, await image()),
     [Symbol.asyncDispose]: cluster.stop,
   };
 }
 
-export const startIn = (world: World, options: ClusterOptions, from: Image | undefined): Promise<Started> =>
-  startOrUnwind((disposers) => assemble(world, options, from, disposers));
+export const startIn = (world: World, options: ClusterOptions, sourceImage: Image | undefined): Promise<StartedCluster> =>
+  startOrUnwind((disposers) => assemble(world, options, sourceImage, disposers));
 
-async function assemble(world: World, options: ClusterOptions, from: Image | undefined, disposers: Disposers): Promise<Started> {
+async function assemble(
+  world: World,
+  options: ClusterOptions,
+  sourceImage: Image | undefined,
+  disposers: Disposers,
+): Promise<StartedCluster> {
   const { clock, during } = world;
   const manifests = readManifests(options.apply ?? []);
   const injector = new Injector(clock);
   let nodes: RunningNodes | undefined;
   const loops = options.loops === true ? LOOPS : options.loops || [];
-  const masters = await Masters.start(mastersOf(options, from), from?.store, {
+  const masters = await Masters.start(masterCountOf(options, sourceImage), sourceImage?.store, {
     world,
     loops,
     injector,
@@ -70,9 +75,9 @@ async function assemble(world: World, options: ClusterOptions, from: Image | und
   const ports = new Ports({ world, masters, injector, handle, etcd });
   const clientOf = (transport: Transport, own = clock): RestClient =>
     new RestClient({ transport, clock: own, userAgent: "trimast-testing" });
-  const as = (identity: LoopbackUser): RestClient => clientOf(awaited(loopbackTransport({ handle, identity }), world));
+  const as = (identity: LoopbackUser): RestClient => clientOf(withTimeAdvance(loopbackTransport({ handle, identity }), world));
   const client = as(ADMIN);
-  const nodesClock = new MortalClock(clock);
+  const nodesClock = new KillableClock(clock);
   let stopping: Promise<void> | undefined;
   disposers.defer(() => nodesClock.die());
   disposers.defer(async () => {
@@ -82,10 +87,10 @@ async function assemble(world: World, options: ClusterOptions, from: Image | und
     await Promise.all([nodesStopped, masters.stop()]);
   });
   disposers.use(injector);
-  const nodesClient = clientOf(loopbackTransport({ handle, identity: NODES }), nodesClock);
+  const nodesClient = clientOf(loopbackTransport({ handle, identity: NODES_USER }), nodesClock);
   nodes = await startOrUnwind((own) => startNodes(options, { ...world, clock: nodesClock }, nodesClient, own));
-  for (const { file, text } of manifests) await client.apply(text).catch((error: Error) => Promise.reject(withFile(error, file)));
-  const cluster: Started["cluster"] = {
+  for (const { file, text } of manifests) await client.apply(text).catch((error: Error) => Promise.reject(prefixWithFile(error, file)));
+  const cluster: StartedCluster["cluster"] = {
     client,
     as: (user, groups) => as(loopbackUser(user, groups)),
     etcd: world.ownsStore ? asRoot(etcd) : etcd,
@@ -105,9 +110,9 @@ async function assemble(world: World, options: ClusterOptions, from: Image | und
 const faultMethods = ({ during }: World, masters: Masters, injector: Injector, ports: Ports) =>
   ({
     leader: () => masters.leader?.name,
-    kill: (who) => during(masters.kill(who)),
+    kill: (nameOrRole) => during(masters.kill(nameOrRole)),
     start: (name) => during(masters.restart(name)),
-    partition: async (who, lasts) => masters.partition(who, lasts === undefined ? undefined : millisecondsOf(lasts)),
+    partition: async (nameOrRole, duration) => masters.partition(nameOrRole, duration === undefined ? undefined : millisecondsOf(duration)),
     fault: (options) => during(setFault(options, injector, masters, ports)),
     heal: () => {
       injector.heal();
@@ -122,14 +127,14 @@ async function imageOf(masters: Masters): Promise<Image> {
   return { store: await source.store.image(), masters: masters.count };
 }
 
-function mastersOf({ masters }: ClusterOptions, from: Image | undefined): number {
-  if (from !== undefined && masters !== undefined && masters !== from.masters)
-    throw new RangeError(`a clone has the ${from.masters} masters of its original`);
-  return from?.masters ?? masters ?? 1;
+function masterCountOf({ masters }: ClusterOptions, sourceImage: Image | undefined): number {
+  if (sourceImage !== undefined && masters !== undefined && masters !== sourceImage.masters)
+    throw new RangeError(`a clone has the ${sourceImage.masters} masters of its original`);
+  return sourceImage?.masters ?? masters ?? 1;
 }
 
-/** While the test waits for an answer, time passes as far as the answer needs it. */
-const awaited = (transport: Transport, { during }: World): Transport => ({
+/** Wraps a transport so that virtual time advances while the test waits for a response. */
+const withTimeAdvance = (transport: Transport, { during }: World): Transport => ({
   ...transport,
   close: () => transport.close(),
   request: (request) => during(transport.request(request)),
@@ -147,7 +152,7 @@ function readManifests(paths: readonly string[]): readonly { readonly file: stri
   return paths.flatMap(filesOf).map((file) => ({ file, text: readText(file) }));
 }
 
-function withFile(error: Error, file: string): Error {
+function prefixWithFile(error: Error, file: string): Error {
   error.message = `${file}: ${error.message}`;
   return error;
 }

@@ -27,15 +27,15 @@ export interface FaultHandle {
 const FIELDS = ["kind", "user", "target", "verb", "subresource", "skip", "times", "revision", "store", "object", "delay", "for", "kill"];
 
 export async function setFault(options: FaultOptions, injector: Injector, masters: Masters, ports: Ports): Promise<FaultHandle> {
-  const unknown = Object.keys(options).find((field) => !FIELDS.includes(field));
-  if (unknown !== undefined) throw new TypeError(`a fault has no field "${unknown}": its fields are ${FIELDS.join(", ")}`);
-  const { store, object: name, delay, for: lasts, kill, ...rest } = options;
+  const unknownField = Object.keys(options).find((field) => !FIELDS.includes(field));
+  if (unknownField !== undefined) throw new TypeError(`a fault has no field "${unknownField}": its fields are ${FIELDS.join(", ")}`);
+  const { store, object: name, delay, for: duration, kill, ...rest } = options;
   if (killsClient(options.kind) !== (kill !== undefined))
     throw new TypeError('the fault "kill" or "kill-before" needs a function `kill` that ends the client, and no other takes one');
   const { api, needs, at } = isFaultKind(options.kind) ? rowOf(options.kind) : { api: "", needs: undefined, at: undefined };
   const side = store || api === undefined ? "store" : "api";
-  const [relays, option] = rest.kind === "endpoint-down" ? [3, "endpoints: 3"] : [1, "outages: true"];
-  if (at === "connection" && ports.relaysOf(side, rest.user) < relays)
+  const [relaysNeeded, option] = rest.kind === "endpoint-down" ? [3, "endpoints: 3"] : [1, "outages: true"];
+  if (at === "connection" && ports.relaysOf(side, rest.user) < relaysNeeded)
     throw new FaultRefused(`${rest.kind} needs ports for this client alone: first call env, https or grpc with { user, ${option} }`);
   const { serving } = masters;
   if (serving === undefined) throw new Error("no master is running");
@@ -43,13 +43,13 @@ export async function setFault(options: FaultOptions, injector: Injector, master
     side === "api" && rest.target !== undefined && !targetsPath(rest.kind)
       ? await (await serving.ready()).resourceNamed(rest.target, name)
       : rest.target;
-  const present = serving.store.member.mvcc.revision();
-  if ((rest.revision ?? 0) > present) throw new FaultRefused(`the store is only at revision ${present}`);
-  const revision = rest.revision ?? (needs === "revision" ? present : undefined);
-  const [delayMs, forMs] = [delay, lasts].map((time) => (time === undefined ? undefined : millisecondsOf(time)));
+  const currentRevision = serving.store.member.mvcc.revision();
+  if ((rest.revision ?? 0) > currentRevision) throw new FaultRefused(`the store is only at revision ${currentRevision}`);
+  const revision = rest.revision ?? (needs === "revision" ? currentRevision : undefined);
+  const [delayMs, forMs] = [delay, duration].map((time) => (time === undefined ? undefined : millisecondsOf(time)));
   const armed = injector.set({ ...rest, side, ...filled({ target, revision, name, delayMs, forMs }) });
-  if (kill !== undefined) atHit(injector, armed, kill);
-  if (options.kind === "kill-leader") atHit(injector, armed, () => masters.kill("leader"));
+  if (kill !== undefined) onFirstHit(injector, armed, kill);
+  if (options.kind === "kill-leader") onFirstHit(injector, armed, () => masters.kill("leader"));
   return {
     get hits() {
       return armed.hits;
@@ -58,15 +58,15 @@ export async function setFault(options: FaultOptions, injector: Injector, master
   };
 }
 
-/** Runs `work` at the fault's first hit, and then ends the fault. */
-export function atHit(injector: Injector, armed: Armed, work: () => unknown): void {
-  const listening = injector.listen((event) => {
+/** Runs `action` at the fault's first hit, and then ends the fault. */
+export function onFirstHit(injector: Injector, armed: Armed, action: () => unknown): void {
+  const subscription = injector.listen((event) => {
     if (event.kind !== "fault" || event.fault !== armed.id) return;
-    listening.stop();
+    subscription.stop();
     // Defer the work until the request has begun to wait. A rejection is left unhandled, so that the test sees it.
     void Promise.resolve()
-      .then(work)
+      .then(action)
       .finally(() => injector.end(armed.id));
   });
-  armed.whenEnded(() => listening.stop());
+  armed.whenEnded(() => subscription.stop());
 }

@@ -7,83 +7,83 @@ import {
   type WatchSink,
   type WatchStream,
 } from "../../store/etcd/api/index.js";
-import type { MasterLife } from "./master.js";
+import type { MasterInstance } from "./master.js";
 import type { Masters } from "./masters.js";
 import type { World } from "./world.js";
 
 /** No client sees this response, because its request has already been reset. */
-const NO_ANSWER: ApiResponse = { kind: "bytes", code: 503, headers: new Map(), body: [] };
+const ABORTED_RESPONSE: ApiResponse = { kind: "bytes", code: 503, headers: new Map(), body: [] };
 
 /** Gives the API a single address. A request goes to the serving master, and is reset if that master dies or steps aside. */
 export function apiFront(masters: Masters): (request: ApiRequest) => Promise<ApiResponse> {
   return (request) =>
     new Promise((resolve, reject) => {
-      let isBrokenOff = false;
-      const breakOff = (): void => {
-        isBrokenOff = true;
-        late?.cancel();
+      let isAborted = false;
+      const abort = (): void => {
+        isAborted = true;
+        startTimer?.cancel();
         request.reset?.();
-        resolve(NO_ANSWER);
+        resolve(ABORTED_RESPONSE);
       };
-      const life = masters.serving;
-      const late = life !== undefined && life.api === undefined ? life.whenOverdue(breakOff) : undefined;
-      if (life === undefined) return breakOff();
-      const forget = life.track(breakOff);
-      const answered = (response: ApiResponse): void => {
-        if (response.kind === "bytes") forget();
-        resolve(response.kind === "stream" ? whenEnded(response, forget) : response);
+      const instance = masters.serving;
+      const startTimer = instance !== undefined && instance.api === undefined ? instance.onStartTimeout(abort) : undefined;
+      if (instance === undefined) return abort();
+      const untrack = instance.trackCall(abort);
+      const onResponse = (response: ApiResponse): void => {
+        if (response.kind === "bytes") untrack();
+        resolve(response.kind === "stream" ? whenEnded(response, untrack) : response);
       };
-      const whenReady = async (): Promise<ApiResponse> => {
-        const api = await life.serve();
-        late?.cancel();
+      const handleWhenReady = async (): Promise<ApiResponse> => {
+        const api = await instance.serve();
+        startTimer?.cancel();
         // A request that was reset before it started must not be executed long after its client gave up.
-        return isBrokenOff ? NO_ANSWER : api.server.handle(request);
+        return isAborted ? ABORTED_RESPONSE : api.server.handle(request);
       };
-      (life.api?.server.handle(request) ?? whenReady()).then(answered, reject);
+      (instance.api?.server.handle(request) ?? handleWhenReady()).then(onResponse, reject);
     });
 }
 
 /** Gives the store a single address. A call whose master dies fails as if its connection were lost. */
 export function storeFront(masters: Masters, { during }: World): EtcdApi {
-  const serving = (): MasterLife => {
+  const serving = (): MasterInstance => {
     if (masters.serving === undefined) throw new EtcdError("stopped");
     return masters.serving;
   };
-  const unary = async (call: (life: MasterLife) => unknown): Promise<unknown> => {
-    const life = serving();
+  const unary = async (call: (instance: MasterInstance) => unknown): Promise<unknown> => {
+    const instance = serving();
     return new Promise((resolve, reject) => {
-      const forget = life.track(() => reject(new EtcdError("timeoutConnectionLost")));
-      Promise.resolve(call(life)).then(resolve, reject).finally(forget);
+      const untrack = instance.trackCall(() => reject(new EtcdError("timeoutConnectionLost")));
+      Promise.resolve(call(instance)).then(resolve, reject).finally(untrack);
     });
   };
-  /** Forwards every method that `own` lacks as a unary call. A proxy avoids listing them all again. */
-  const forward = <T extends object>(pick: (life: MasterLife) => T, own: Partial<T>): T =>
-    new Proxy(own as T, {
+  /** Forwards every method that `overrides` lacks as a unary call. A proxy avoids listing them all again. */
+  const forward = <T extends object>(pick: (instance: MasterInstance) => T, overrides: Partial<T>): T =>
+    new Proxy(overrides as T, {
       get: (target, name) => {
         if (name in target) return Reflect.get(target, name);
         if (typeof name === "symbol" || name === "then") return undefined;
         return (...args: readonly unknown[]) =>
-          during(unary((life) => Reflect.apply(Reflect.get(pick(life), name) as () => unknown, pick(life), args)));
+          during(unary((instance) => Reflect.apply(Reflect.get(pick(instance), name) as () => unknown, pick(instance), args)));
       },
     });
   return forward<EtcdApi>(({ store }) => store.api, {
     auth: forward(({ store }) => store.api.auth, {}),
     rangeStream: (context, request) => serving().store.api.rangeStream(context, request),
     snapshot: (context) => serving().store.api.snapshot(context),
-    watch: (context, sink) => watchOn(serving(), context, sink),
-    openKeepAlive: (context, end) => keepAliveOn(serving(), context, end),
+    watch: (context, sink) => openWatch(serving(), context, sink),
+    openKeepAlive: (context, end) => monitorKeepAlive(serving(), context, end),
   });
 }
 
-function watchOn(life: MasterLife, context: CallContext, sink: WatchSink): WatchStream {
-  const forget = life.track(() => {
+function openWatch(instance: MasterInstance, context: CallContext, sink: WatchSink): WatchStream {
+  const untrack = instance.trackCall(() => {
     stream.close();
     sink.closed(new EtcdError("stopped"));
   });
-  const stream = life.store.api.watch(context, {
+  const stream = instance.store.api.watch(context, {
     deliver: (response) => sink.deliver(response),
     closed: (error) => {
-      forget();
+      untrack();
       sink.closed(error);
     },
   });
@@ -94,50 +94,50 @@ function watchOn(life: MasterLife, context: CallContext, sink: WatchSink): Watch
     pause: () => stream.pause(),
     resume: () => stream.resume(),
     close: () => {
-      forget();
+      untrack();
       stream.close();
     },
   };
 }
 
-function keepAliveOn(life: MasterLife, context: CallContext, end: (error: Error) => void): { stop(): void } {
-  const monitor = life.store.api.openKeepAlive(context, end);
-  const forget = life.track(() => end(new EtcdError("stopped")));
+function monitorKeepAlive(instance: MasterInstance, context: CallContext, end: (error: Error) => void): { stop(): void } {
+  const monitor = instance.store.api.openKeepAlive(context, end);
+  const untrack = instance.trackCall(() => end(new EtcdError("stopped")));
   return {
     stop: () => {
-      forget();
+      untrack();
       monitor?.stop();
     },
   };
 }
 
 const ALL_KEYS = { key: Uint8Array.of(0), rangeEnd: Uint8Array.of(0) };
-const RESUME_MS = 5;
+const RETRY_MS = 5;
 
 /** Delivers every change after a revision exactly once and in order, even if masters die. */
 export function followStore(
   etcd: EtcdApi,
   { clock }: Pick<World, "clock">,
   after: number,
-  take: (events: WatchResponse["events"]) => void,
+  onEvents: (events: WatchResponse["events"]) => void,
 ): { stop(): void } {
-  let last = after;
+  let lastRevision = after;
   let end: () => void;
-  const later = (): void => {
-    const timer = clock.after(RESUME_MS, open);
+  const scheduleRetry = (): void => {
+    const timer = clock.after(RETRY_MS, open);
     end = () => timer.cancel();
   };
   const deliver = ({ events }: WatchResponse): void => {
-    last = events.at(-1)?.kv.modRevision ?? last;
-    if (events.length > 0) take(events);
+    lastRevision = events.at(-1)?.kv.modRevision ?? lastRevision;
+    if (events.length > 0) onEvents(events);
   };
   function open(): void {
     try {
-      const stream = etcd.watch({}, { deliver, closed: later });
+      const stream = etcd.watch({}, { deliver, closed: scheduleRetry });
       end = () => stream.close();
       stream.create({
         ...ALL_KEYS,
-        startRevision: last + 1,
+        startRevision: lastRevision + 1,
         progressNotify: false,
         filters: [],
         prevKv: false,
@@ -146,7 +146,7 @@ export function followStore(
       });
     } catch {
       // All masters are down, so retry later.
-      later();
+      scheduleRetry();
     }
   }
   open();

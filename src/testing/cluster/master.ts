@@ -8,11 +8,11 @@ import { type RunningLoops, startLoops } from "../../master/loops/index.js";
 import type { MemoryMember } from "../../master/memory/index.js";
 import { assembleApi } from "../../master/process/api-assembly/index.js";
 import { asRoot } from "./as-root.js";
-import type { MortalClock } from "./mortal-clock.js";
+import type { KillableClock } from "./mortal-clock.js";
 import { tlsOf, type World } from "./world.js";
 
 /** The masters of one cluster share these dependencies. */
-export interface Shared {
+export interface SharedDependencies {
   readonly world: World;
   readonly loops: readonly Loop[];
   readonly injector: Injector;
@@ -27,24 +27,24 @@ export interface Shared {
 const LOAD_MS_MAX = 10_000;
 /** The timeout for a loaded API server to become ready. A webhook may delay its repairs for their whole time limit. */
 const FINISH_MS_MAX = REPAIR_MS_MAX + LOAD_MS_MAX;
-/** Documentation's address (RFC 5737): endpoints must not be loopback. */
+/** The API advertises an address reserved for documentation (RFC 5737), because endpoints must not be loopback addresses. */
 const ADVERTISED = { ip: "192.0.2.1", port: 6443, scope: "none" } as const;
 
 /** Represents a master from its start to its death. Its API server, controllers and scheduler start when it first has to serve. */
-export class MasterLife {
+export class MasterInstance {
   readonly name: string;
   readonly store: MemoryMember;
   /** This is undefined until the API server is ready. */
   api: RunningApiServer | undefined;
-  readonly #clock: MortalClock;
-  readonly #shared: Shared;
+  readonly #clock: KillableClock;
+  readonly #shared: SharedDependencies;
   /** Each function aborts one in-flight request or stream of a client. */
-  readonly #calls = new Set<() => void>();
+  readonly #abortCallbacks = new Set<() => void>();
   #starting: Promise<RunningApiServer> | undefined;
   #assembled: RunningApiServer | undefined;
   #loops: RunningLoops | undefined;
 
-  constructor(name: string, store: MemoryMember, clock: MortalClock, shared: Shared) {
+  constructor(name: string, store: MemoryMember, clock: KillableClock, shared: SharedDependencies) {
     this.name = name;
     this.store = store;
     this.#clock = clock;
@@ -55,9 +55,9 @@ export class MasterLife {
     return this.store.member.health.sickness === undefined;
   }
   /** Registers a call to abort if this master dies or steps aside. Returns a function that unregisters the call. */
-  track(breakOff: () => void): () => void {
-    this.#calls.add(breakOff);
-    return () => void this.#calls.delete(breakOff);
+  trackCall(abort: () => void): () => void {
+    this.#abortCallbacks.add(abort);
+    return () => void this.#abortCallbacks.delete(abort);
   }
 
   serve(): Promise<RunningApiServer> {
@@ -69,29 +69,29 @@ export class MasterLife {
   ready(): Promise<RunningApiServer> {
     if (this.api !== undefined) return Promise.resolve(this.api);
     return new Promise((resolve, reject) => {
-      const giveUp = (): void => reject(new Error(`the API of ${this.name} does not start: it has no quorum, or was killed`));
-      const [late, forget] = [this.whenOverdue(giveUp), this.track(giveUp)];
-      const done = (): void => {
-        late.cancel();
-        forget();
+      const fail = (): void => reject(new Error(`the API of ${this.name} does not start: it has no quorum, or was killed`));
+      const [startTimer, untrack] = [this.onStartTimeout(fail), this.trackCall(fail)];
+      const cleanUp = (): void => {
+        startTimer.cancel();
+        untrack();
       };
-      this.serve().then(resolve, reject).finally(done);
+      this.serve().then(resolve, reject).finally(cleanUp);
     });
   }
-  /** Calls `giveUp` if the API server takes too long to start. Cancel the returned timer when it is ready. */
-  whenOverdue(giveUp: () => void): Timer {
+  /** Calls `fail` if the API server takes too long to start. Cancel the returned timer when it is ready. */
+  onStartTimeout(fail: () => void): Timer {
     let timer = this.#clock.after(LOAD_MS_MAX, () => {
-      if (this.#assembled?.isAnswering()) timer = this.#clock.after(FINISH_MS_MAX, giveUp);
-      else giveUp();
+      if (this.#assembled?.isAnswering()) timer = this.#clock.after(FINISH_MS_MAX, fail);
+      else fail();
     });
     return { cancel: () => timer.cancel() };
   }
   /** Aborts all calls, so that the clients reconnect to another master. */
   stepAside(): void {
     this.#loops?.setAside(true);
-    const calls = [...this.#calls];
-    this.#calls.clear();
-    for (const breakOff of calls) breakOff();
+    const callbacks = [...this.#abortCallbacks];
+    this.#abortCallbacks.clear();
+    for (const abort of callbacks) abort();
   }
   die(): void {
     this.#clock.die();

@@ -3,52 +3,56 @@ import type { Timer } from "../../lib/host/index.js";
 import { SimNet } from "../../lib/host/sim/index.js";
 import { MemoryFiles, openMember } from "../../master/memory/index.js";
 import type { MemoryStore } from "../../store/backend/index.js";
-import { MasterLife, type Shared } from "./master.js";
-import { MortalClock } from "./mortal-clock.js";
+import { MasterInstance, type SharedDependencies } from "./master.js";
+import { KillableClock } from "./mortal-clock.js";
 
-interface Seat {
+interface MasterSlot {
   readonly name: string;
   readonly number: number;
   readonly files: MemoryFiles;
-  life: MasterLife | undefined;
-  lives: number;
+  instance: MasterInstance | undefined;
+  startCount: number;
 }
 
 /** The timeout for a failover: an election and the start of an API server. */
 const FAILOVER_MS_MAX = 30_000;
-const LOOK_MS = 2;
+const POLL_MS = 2;
 /** A master that cannot stop gracefully, for lack of a quorum, is killed after this time. */
 const STOP_MS_MAX = 5_000;
 
 /** Runs a cluster's masters in one process, as real members on an in-memory network. One of them serves all clients while it is healthy. */
 export class Masters {
-  readonly #shared: Shared;
-  readonly #seats: readonly Seat[];
+  readonly #shared: SharedDependencies;
+  readonly #slots: readonly MasterSlot[];
   readonly #net: SimNet;
   readonly #partitions = new Map<string, Timer | undefined>();
-  #serving: MasterLife | undefined;
+  #serving: MasterInstance | undefined;
   #hasStarted = false;
   #isStopped = false;
 
-  private constructor(count: number, image: MemoryStore | undefined, shared: Omit<Shared, "serving" | "isFailover">) {
+  private constructor(count: number, image: MemoryStore | undefined, shared: Omit<SharedDependencies, "serving" | "isFailover">) {
     const { clock, random } = shared.world;
     this.#shared = { ...shared, serving: () => this.#serving?.name, isFailover: () => count > 1 && this.#hasStarted };
-    this.#seats = Array.from({ length: count }, (_, i) => ({
+    this.#slots = Array.from({ length: count }, (_, i) => ({
       name: `m${i + 1}`,
       number: i + 1,
       files: new MemoryFiles(image, i + 1),
-      life: undefined,
-      lives: 0,
+      instance: undefined,
+      startCount: 0,
     }));
     // Frames are delivered in order and without latency.
     const soon = (_ms: number, run: () => void): void => clock.soon(run);
     this.#net = new SimNet({ schedule: { nowMs: 0, at: soon, after: soon }, random: random.fork("net"), latencyMs: { min: 0, max: 0 } });
   }
-  static async start(count: number, image: MemoryStore | undefined, shared: Omit<Shared, "serving" | "isFailover">): Promise<Masters> {
+  static async start(
+    count: number,
+    image: MemoryStore | undefined,
+    shared: Omit<SharedDependencies, "serving" | "isFailover">,
+  ): Promise<Masters> {
     const masters = new Masters(count, image, shared);
     try {
-      await Promise.all(masters.#seats.map((seat) => masters.#open(seat)));
-      await masters.#settle();
+      await Promise.all(masters.#slots.map((slot) => masters.#open(slot)));
+      await masters.#waitUntilServing();
       masters.#hasStarted = true;
     } catch (error) {
       await masters.stop();
@@ -58,156 +62,161 @@ export class Masters {
   }
 
   get count(): number {
-    return this.#seats.length;
+    return this.#slots.length;
   }
   /** Returns undefined while all masters are down. */
-  get serving(): MasterLife | undefined {
+  get serving(): MasterInstance | undefined {
     return this.#serving;
   }
   /** If several members consider themselves leader, returns the one with the highest term. */
-  get leader(): MasterLife | undefined {
-    const leaders = this.#living.filter(({ store }) => store.member.isLeader);
+  get leader(): MasterInstance | undefined {
+    const leaders = this.#running.filter(({ store }) => store.member.isLeader);
     return leaders.sort((a, b) => b.store.member.status.term - a.store.member.status.term)[0];
   }
 
   /** Resolves to the killed master's name once the others serve again, or immediately if they have no quorum. */
-  async kill(who: string): Promise<string> {
-    const seat = this.#seatOf(who);
-    if (seat.life === undefined) throw new Error(`${seat.name} is down already`);
-    this.#kill(seat);
-    await this.#settle();
-    return seat.name;
+  async kill(nameOrRole: string): Promise<string> {
+    const slot = this.#resolveSlot(nameOrRole);
+    if (slot.instance === undefined) throw new Error(`${slot.name} is down already`);
+    this.#kill(slot);
+    await this.#waitUntilServing();
+    return slot.name;
   }
   async restart(name: string): Promise<void> {
-    const seat = this.#seatOf(name);
-    if (seat.life !== undefined) throw new Error(`${seat.name} is running`);
-    await this.#open(seat);
-    await this.#settle();
+    const slot = this.#resolveSlot(name);
+    if (slot.instance !== undefined) throw new Error(`${slot.name} is running`);
+    await this.#open(slot);
+    await this.#waitUntilServing();
   }
-  partition(who: string, forMs: number | undefined): string {
+  partition(nameOrRole: string, forMs: number | undefined): string {
     if (this.count === 1) throw new Error("a partition needs more than one master: startCluster({ masters: 3 })");
-    const { name } = this.#seatOf(who);
+    const { name } = this.#resolveSlot(nameOrRole);
     this.#partitions.get(name)?.cancel();
     const end = (): void => {
       this.#partitions.delete(name);
-      this.#setHoles();
+      this.#applyPartitions();
     };
     this.#partitions.set(name, forMs === undefined ? undefined : this.#shared.world.clock.after(forMs, end));
-    this.#setHoles();
+    this.#applyPartitions();
     return name;
   }
   /** Ends all partitions. */
   async heal(): Promise<void> {
     this.#endPartitions();
-    await this.#settle();
+    await this.#waitUntilServing();
   }
 
   async stop(): Promise<void> {
     this.#isStopped = true;
     this.#endPartitions();
-    const orderly = async (): Promise<void> => {
-      await Promise.all(this.#living.map((life) => life.stopServing()));
-      await Promise.all(this.#living.map(({ store }) => store.stop()));
+    const stopGracefully = async (): Promise<void> => {
+      await Promise.all(this.#running.map((instance) => instance.stopServing()));
+      await Promise.all(this.#running.map(({ store }) => store.stop()));
     };
-    let late: Timer | undefined;
-    const isLate = new Promise<void>((resolve) => {
-      late = this.#shared.world.clock.after(this.#hasQuorum ? STOP_MS_MAX : 0, resolve);
+    let timer: Timer | undefined;
+    const timeout = new Promise<void>((resolve) => {
+      timer = this.#shared.world.clock.after(this.#hasQuorum ? STOP_MS_MAX : 0, resolve);
     });
-    await Promise.race([orderly(), isLate]).finally(() => {
-      late?.cancel();
-      for (const seat of this.#seats) this.#kill(seat);
+    await Promise.race([stopGracefully(), timeout]).finally(() => {
+      timer?.cancel();
+      for (const slot of this.#slots) this.#kill(slot);
     });
   }
 
-  get #living(): readonly MasterLife[] {
-    return this.#seats.flatMap(({ life }) => life ?? []);
+  get #running(): readonly MasterInstance[] {
+    return this.#slots.flatMap(({ instance }) => instance ?? []);
   }
-  get #connected(): readonly MasterLife[] {
-    return this.#living.filter(({ name }) => !this.#partitions.has(name));
+  get #connected(): readonly MasterInstance[] {
+    return this.#running.filter(({ name }) => !this.#partitions.has(name));
   }
   get #hasQuorum(): boolean {
     return this.#connected.length > this.count / 2;
   }
 
-  #seatOf(who: string): Seat {
+  #resolveSlot(nameOrRole: string): MasterSlot {
     if (this.#isStopped) throw new Error("the cluster is stopped");
     const { leader } = this;
-    if (who === "leader" && leader === undefined) throw new Error("there is no leader now");
-    const name = who === "leader" ? leader?.name : who === "follower" ? this.#living.find((life) => life !== leader)?.name : who;
-    const seat = this.#seats.find((one) => one.name === name);
-    if (seat !== undefined) return seat;
+    if (nameOrRole === "leader" && leader === undefined) throw new Error("there is no leader now");
+    const name =
+      nameOrRole === "leader"
+        ? leader?.name
+        : nameOrRole === "follower"
+          ? this.#running.find((instance) => instance !== leader)?.name
+          : nameOrRole;
+    const slot = this.#slots.find((candidate) => candidate.name === name);
+    if (slot !== undefined) return slot;
     throw new Error(
-      who === "follower"
+      nameOrRole === "follower"
         ? "no follower is running"
-        : `no master is named ${who}: there are ${this.#seats.map((one) => one.name).join(", ")}`,
+        : `no master is named ${nameOrRole}: there are ${this.#slots.map((candidate) => candidate.name).join(", ")}`,
     );
   }
 
-  async #open(seat: Seat): Promise<void> {
+  async #open(slot: MasterSlot): Promise<void> {
     const { world } = this.#shared;
-    const clock = new MortalClock(world.clock);
-    const random = world.random.fork(`store ${seat.name} ${++seat.lives}`);
+    const clock = new KillableClock(world.clock);
+    const random = world.random.fork(`store ${slot.name} ${++slot.startCount}`);
     const store = await openMember(
-      seat.files,
-      { clock, random, net: this.#net.host(seat.name, clock) },
-      { number: seat.number, of: this.count },
+      slot.files,
+      { clock, random, net: this.#net.host(slot.name, clock) },
+      { number: slot.number, of: this.count },
     );
-    seat.life = new MasterLife(seat.name, store, clock, this.#shared);
-    if (this.#isStopped) return this.#kill(seat);
+    slot.instance = new MasterInstance(slot.name, store, clock, this.#shared);
+    if (this.#isStopped) return this.#kill(slot);
     store.member.health.onChange(() => this.#serving && this.#chooseServing());
   }
-  #kill(seat: Seat): void {
-    const { life } = seat;
-    seat.life = undefined;
-    seat.files.kill();
-    this.#net.kill(seat.name);
-    if (life === this.#serving) this.#serving = undefined;
-    life?.die();
+  #kill(slot: MasterSlot): void {
+    const { instance } = slot;
+    slot.instance = undefined;
+    slot.files.kill();
+    this.#net.kill(slot.name);
+    if (instance === this.#serving) this.#serving = undefined;
+    instance?.die();
     // Pick a successor now, so that clients wait during the election instead of being refused.
     if (this.#serving === undefined) this.#chooseServing();
   }
 
   /** Picks the serving master. The leader is preferred, so that killing it also affects the clients. */
   #chooseServing(): void {
-    const before = this.#serving;
-    if (this.#isStopped || before?.isHealthy) return;
-    const healthy = this.#connected.filter((life) => life.isHealthy);
-    const next = healthy.find((life) => life === this.leader) ?? healthy[0] ?? before ?? this.#living[0];
-    if (next === before) return;
+    const previous = this.#serving;
+    if (this.#isStopped || previous?.isHealthy) return;
+    const healthy = this.#connected.filter((instance) => instance.isHealthy);
+    const next = healthy.find((instance) => instance === this.leader) ?? healthy[0] ?? previous ?? this.#running[0];
+    if (next === previous) return;
     this.#serving = next;
-    before?.stepAside();
+    previous?.stepAside();
     // The error is not lost: callers that need the API receive it.
     next?.serve().catch(() => undefined);
   }
 
   /** Waits for a leader and an API server, provided that the connected masters form a quorum. */
-  async #settle(): Promise<void> {
+  async #waitUntilServing(): Promise<void> {
     const { clock } = this.#shared.world;
-    const untilMs = clock.monotonicMs() + FAILOVER_MS_MAX;
+    const deadlineMs = clock.monotonicMs() + FAILOVER_MS_MAX;
     const hasLeader = (): boolean =>
-      this.#connected.some((life) => life === this.leader) && this.#connected.every((life) => life.isHealthy);
+      this.#connected.some((instance) => instance === this.leader) && this.#connected.every((instance) => instance.isHealthy);
     while (this.count > 1 && this.#hasQuorum && !this.#isStopped && !hasLeader()) {
-      if (clock.monotonicMs() > untilMs) throw new Error(`the masters have no leader after ${FAILOVER_MS_MAX / 1_000} s`);
-      await new Promise<void>((resolve) => clock.after(LOOK_MS, resolve));
+      if (clock.monotonicMs() > deadlineMs) throw new Error(`the masters have no leader after ${FAILOVER_MS_MAX / 1_000} s`);
+      await new Promise<void>((resolve) => clock.after(POLL_MS, resolve));
     }
     this.#chooseServing();
     if (!this.#hasQuorum || this.#isStopped) return;
     const serving = present(this.#serving, "one of a quorum serves");
     // Also stop waiting if this master is killed meanwhile, or is the partitioned one.
     await new Promise<unknown>((resolve, reject) => {
-      const forget = serving.track(() => resolve(undefined));
-      serving.serve().then(resolve, reject).finally(forget);
+      const untrack = serving.trackCall(() => resolve(undefined));
+      serving.serve().then(resolve, reject).finally(untrack);
     });
   }
 
   #endPartitions(): void {
     for (const timer of this.#partitions.values()) timer?.cancel();
     this.#partitions.clear();
-    this.#setHoles();
+    this.#applyPartitions();
   }
-  #setHoles(): void {
+  #applyPartitions(): void {
     const isCut = (name: string): boolean => this.#partitions.has(name);
-    for (const from of this.#seats)
-      for (const to of this.#seats) this.#net.setHole(from.name, to.name, from !== to && (isCut(from.name) || isCut(to.name)));
+    for (const from of this.#slots)
+      for (const to of this.#slots) this.#net.setHole(from.name, to.name, from !== to && (isCut(from.name) || isCut(to.name)));
   }
 }

@@ -1,7 +1,7 @@
 import type { Clock, Timer } from "../../lib/host/index.js";
 
 /** A clock that stops when its master is killed. Timers and peer links drive all of a master's work, so ending both simulates a crash. */
-export class MortalClock implements Clock {
+export class KillableClock implements Clock {
   readonly #clock: Clock;
   readonly #timers = new Set<Timer>();
   #isAlive = true;

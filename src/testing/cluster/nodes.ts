@@ -15,7 +15,7 @@ import {
 import { nodeCountOf } from "./options.js";
 import type { World } from "./world.js";
 
-/** The port of all nodes, as their status names it: a kubelet's. Where they really listen is another one each time, which no history needs. */
+/** Every node reports the standard kubelet port in its status. The real port is random, and is kept out of the stored objects. */
 const NODE_PORT = 10_250;
 const NODE_HOST = "127.0.0.1";
 const NODE_NAMES = [NODE_HOST, "localhost"];
@@ -33,15 +33,18 @@ export interface RunningNodes {
   stop(): Promise<void>;
 }
 export async function startNodes(
-  { nodes: wanted, stages = [] }: { readonly nodes?: number; readonly stages?: readonly Stage[] },
+  { nodes: requestedCount, stages = [] }: { readonly nodes?: number; readonly stages?: readonly Stage[] },
   { clock, random, keys }: World,
   client: RestClient,
   disposers: Disposers,
 ): Promise<RunningNodes | undefined> {
-  const count = nodeCountOf(wanted);
+  const count = nodeCountOf(requestedCount);
   if (count === 0) return undefined;
-  let carried: HollowNodes | undefined;
-  const runtime = hollowRuntime({ pod: (namespace, name) => carried?.pod(namespace, name), pods: () => carried?.pods() ?? [] }, clock);
+  let hollowNodes: HollowNodes | undefined;
+  const runtime = hollowRuntime(
+    { pod: (namespace, name) => hollowNodes?.pod(namespace, name), pods: () => hollowNodes?.pods() ?? [] },
+    clock,
+  );
   const access = new ApiAccess({ client, clock });
   const endpoint = await serveNode({ runtime, access, tls: { ...keys.node, ca: keys.ca }, host: NODE_HOST, port: 0 });
   disposers.defer(() => endpoint.close());
@@ -55,12 +58,12 @@ export async function startNodes(
     version: KUBERNETES_VERSION,
     port: NODE_PORT,
   });
-  carried = nodes;
-  let claims: { stop(): unknown } | undefined;
-  disposers.defer(() => Promise.all([nodes.stop(), claims?.stop()]));
+  hollowNodes = nodes;
+  let provisioner: { stop(): unknown } | undefined;
+  disposers.defer(() => Promise.all([nodes.stop(), provisioner?.stop()]));
   nodes.start();
   await nodes.registered();
   const places = hollowPlaces((name) => nodes.has(name));
-  claims = await startProvisioner({ client, clock, random: random.fork("claims"), log: SILENT, places, hollow: true });
+  provisioner = await startProvisioner({ client, clock, random: random.fork("claims"), log: SILENT, places, hollow: true });
   return { port: endpoint.port, stop: disposers.dispose };
 }

@@ -3,7 +3,7 @@ import { nearest } from "../../lib/base/index.js";
 import type { ClusterOptions } from "./types.js";
 
 const OPTIONS = ["masters", "loops", "nodes", "stages", "apply"] as const satisfies readonly (keyof ClusterOptions)[];
-const OF_VIRTUAL_TIME = ["time", "seed", "startsAt"];
+const VIRTUAL_TIME_OPTIONS = ["time", "seed", "startsAt"];
 
 /** Throws for an invalid value. An unknown option only causes a warning, because programs pass objects with fields of their own. */
 export function checkOptions(options: ClusterOptions): void {
@@ -16,7 +16,7 @@ export function checkOptions(options: ClusterOptions): void {
   if (options.stages?.length && nodeCountOf(nodes) === 0)
     process.emitWarning("the option stages has no effect without nodes", "TrimastWarning");
   for (const [name, value] of Object.entries(options))
-    if (value !== undefined && !OPTIONS.some((known) => known === name)) process.emitWarning(ignoredText(name), "TrimastWarning");
+    if (value !== undefined && !OPTIONS.some((known) => known === name)) process.emitWarning(ignoredOptionWarning(name), "TrimastWarning");
 }
 
 /** Programs written for 0.3.0 pass `Number(process.env.N)` or `n / 2`. As in that release, NaN means no nodes and a fraction is rounded down. */
@@ -28,9 +28,9 @@ function checkNodes(nodes: number): void {
 }
 export const nodeCountOf = (nodes = 0): number => (nodes > 0 ? Math.floor(nodes) : 0);
 
-function ignoredText(name: string): string {
-  if (OF_VIRTUAL_TIME.includes(name))
+function ignoredOptionWarning(name: string): string {
+  if (VIRTUAL_TIME_OPTIONS.includes(name))
     return `the option ${name} has no effect: it is for startCluster({ time: "virtual" }), and not for clones`;
-  const near = nearest(name, [...OPTIONS, ...OF_VIRTUAL_TIME]);
-  return `a cluster has no option ${name}${near === undefined ? "" : `. Did you mean ${near}?`}`;
+  const suggestion = nearest(name, [...OPTIONS, ...VIRTUAL_TIME_OPTIONS]);
+  return `a cluster has no option ${name}${suggestion === undefined ? "" : `. Did you mean ${suggestion}?`}`;
 }

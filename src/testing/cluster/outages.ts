@@ -27,36 +27,36 @@ async function assemble(server: Port, { injector, side, user, endpoints }: Clien
   const subject: Subject = { side, user, verb: "connect", resource: "", subresource: "", name: "" };
   const relays: Relay[] = [];
   /** A refused connection cannot be observed, so a fault for a disconnected client stays here until the client connects. */
-  const waiting = new Set<Armed>();
-  let latest: Relay | undefined;
-  const strike = (armed: Armed): void => {
+  const pendingFaults = new Set<Armed>();
+  let lastUsedRelay: Relay | undefined;
+  const inject = (armed: Armed): void => {
     const { kind } = armed.fault;
-    waiting.delete(armed);
+    pendingFaults.delete(armed);
     if (kind === "goaway") server.sendAway();
     for (const relay of relays) {
       if (kind === "connection-dead") armed.whenEnded(relay.silence());
-      if (kind === "server-away" || (kind === "endpoint-down" && relay === latest)) armed.whenEnded(relay.refuse());
+      if (kind === "server-away" || (kind === "endpoint-down" && relay === lastUsedRelay)) armed.whenEnded(relay.refuse());
       if (kind === "server-away" || kind === "endpoint-down") relay.reset();
     }
     injector.hit(armed, subject);
   };
-  const used = (relay: Relay): void => {
-    latest = relay;
-    for (const armed of waiting) strike(armed);
+  const onActivity = (relay: Relay): void => {
+    lastUsedRelay = relay;
+    for (const armed of pendingFaults) inject(armed);
   };
   disposers.defer(() => server.close());
   const admit = side === "store" ? admitOwner([]) : undefined;
   while (relays.length < endpoints) {
-    const relay = await Relay.open({ serverPort: server.port, admit, used });
+    const relay = await Relay.open({ serverPort: server.port, admit, onActivity });
     relays.push(relay);
     disposers.defer(() => relay.close());
   }
   const stopListening = injector.onSet((armed) => {
     if (rowOf(armed.fault.kind).at !== "connection" || !isAimedAt(armed.fault, subject)) return;
-    if (latest !== undefined && relays.some(({ hasClients }) => hasClients)) return strike(armed);
+    if (lastUsedRelay !== undefined && relays.some(({ hasClients }) => hasClients)) return inject(armed);
     if (armed.fault.kind === "goaway") return injector.end(armed.id);
-    waiting.add(armed);
-    armed.whenEnded(() => waiting.delete(armed));
+    pendingFaults.add(armed);
+    armed.whenEnded(() => pendingFaults.delete(armed));
   });
   disposers.defer(stopListening);
   return { ports: relays.map(({ port }) => port), close: () => disposers.dispose() };

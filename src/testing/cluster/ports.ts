@@ -26,7 +26,7 @@ export interface Credentials {
   readonly endpoints?: number;
 }
 
-interface Served {
+interface PortsOptions {
   readonly world: World;
   readonly masters: Masters;
   readonly injector: Injector;
@@ -39,22 +39,22 @@ const keyOf = (side: Side, user: string, relays: number): string => `${side} ${r
 
 /** Holds a cluster's sockets and files. Each is created on first use. */
 export class Ports {
-  readonly #served: Served;
+  readonly #options: PortsOptions;
   /** The store does not identify users, so each gets its own port. In the API, all users without `outages` share one. */
   readonly #opened = new Map<string, Promise<Endpoints>>();
   #directory: string | undefined;
-  #files = 0;
+  #fileCount = 0;
   #isClosed = false;
 
-  constructor(served: Served) {
-    this.#served = served;
+  constructor(options: PortsOptions) {
+    this.#options = options;
   }
 
   async https({ user, groups, outages }: Credentials = {}): Promise<{ readonly server: string; readonly kubeconfig: string }> {
     if (outages && user === undefined) throw new TypeError("outages are aimed at a user: give `user` too");
     const { ports } = await (outages && user !== undefined ? this.#open("api", user, 1) : this.#open("api", "", 0));
     const server = `https://${HOST}:${ports[0]}`;
-    return { server, kubeconfig: this.#served.world.keys.kubeconfig(server, user, groups) };
+    return { server, kubeconfig: this.#options.world.keys.kubeconfig(server, user, groups) };
   }
 
   async grpc({ user = ANONYMOUS_USER, outages, endpoints = 1 }: Credentials = {}): Promise<string> {
@@ -71,9 +71,9 @@ export class Ports {
   /** Returns this process's environment without the variables that would point a client to another cluster. */
   async env(credentials: Credentials = {}): Promise<NodeJS.ProcessEnv> {
     const [{ kubeconfig }, endpoint] = await Promise.all([this.https(credentials), this.grpc(credentials)]);
-    this.#refuseIfClosed();
-    this.#directory ??= mkdtempSync(join(this.#served.world.temporary ?? tmpdir(), "trimast-testing-"));
-    const file = join(this.#directory, `kubeconfig-${++this.#files}`);
+    this.#throwIfClosed();
+    this.#directory ??= mkdtempSync(join(this.#options.world.temporary ?? tmpdir(), "trimast-testing-"));
+    const file = join(this.#directory, `kubeconfig-${++this.#fileCount}`);
     writeFileSync(file, kubeconfig, { mode: OWNER_ONLY });
     return clientEnvironment({ kubeconfig: file, endpoints: [endpoint], temporary: this.#directory });
   }
@@ -85,32 +85,32 @@ export class Ports {
     if (this.#directory !== undefined) rmSync(this.#directory, { recursive: true, force: true });
   }
 
-  #refuseIfClosed(): void {
+  #throwIfClosed(): void {
     if (this.#isClosed) throw new Error("the cluster is stopped");
   }
   #open(side: Side, user: string, relays: number): Promise<Endpoints> {
-    this.#refuseIfClosed();
+    this.#throwIfClosed();
     const open = async (): Promise<Endpoints> => {
       const server = await (side === "api" ? this.#openApi() : this.#openStore(user));
       if (relays === 0) return { ports: [server.port], close: () => server.close() };
-      return openEndpoints(server, { injector: this.#served.injector, side, user, endpoints: relays });
+      return openEndpoints(server, { injector: this.#options.injector, side, user, endpoints: relays });
     };
     const opened = this.#opened.get(keyOf(side, user, relays)) ?? open();
     this.#opened.set(keyOf(side, user, relays), opened);
     return opened;
   }
   async #openApi(): Promise<Port> {
-    const { world } = this.#served;
+    const { world } = this.#options;
     const handle = withPasswords((request) => {
       world.heard?.();
-      return this.#served.handle(request);
+      return this.#options.handle(request);
     });
     const [listener] = await listen({ handle, clock: world.clock, tls: tlsOf(world.keys) }, [{ host: HOST, port: 0 }]);
     const { port, leaving, close } = present(listener, "a listener");
     return { port, sendAway: () => leaving.sendAway(), close };
   }
   #openStore(portUser: string): Promise<Port> {
-    const { world, masters, injector, etcd } = this.#served;
+    const { world, masters, injector, etcd } = this.#options;
     const member = () => {
       if (masters.serving === undefined) throw new EtcdError("stopped");
       return masters.serving.store.member;

@@ -10,7 +10,7 @@ interface RelayOptions {
   /** The server sees only this process as its client, so the relay checks the connecting user instead. */
   readonly admit: AdmitSocket | undefined;
   /** Called when a client connects or sends data. */
-  readonly used: (relay: Relay) => void;
+  readonly onActivity: (relay: Relay) => void;
 }
 
 /** A TCP proxy on a loopback port that can simulate failures of a machine or a network. */
@@ -20,7 +20,7 @@ export class Relay {
   readonly #listener = createServer({ noDelay: true });
   readonly #clients = new Set<Socket>();
   /** Maps each client that is not silenced to its server connection, which exists once the client is admitted. */
-  readonly #live = new Map<Socket, Socket | undefined>();
+  readonly #upstreams = new Map<Socket, Socket | undefined>();
   /** Both ends of a connection to the relay itself. They keep the OS from giving the port to another server while the relay is not listening. */
   #placeholder: readonly Socket[] = [];
   #refusals = 0;
@@ -35,12 +35,12 @@ export class Relay {
     listener.maxConnections = CONNECTIONS_MAX;
     await once(listener.listen(0, HOST), "listening");
     relay.port = (listener.address() as AddressInfo).port;
-    const own = connect(relay.port, HOST);
-    const [[accepted]] = await Promise.all([once(listener, "connection"), once(own, "connect")]).catch((error: unknown) => {
+    const selfConnection = connect(relay.port, HOST);
+    const [[accepted]] = await Promise.all([once(listener, "connection"), once(selfConnection, "connect")]).catch((error: unknown) => {
       listener.close();
       throw error;
     });
-    relay.#placeholder = [own, accepted as Socket].map((socket) => socket.on("error", () => {}));
+    relay.#placeholder = [selfConnection, accepted as Socket].map((socket) => socket.on("error", () => {}));
     listener.on("connection", (client) => void relay.#accept(client).catch(() => client.destroy()));
     listener.on("error", (error) => {
       relay.#failure = error;
@@ -49,7 +49,7 @@ export class Relay {
   }
 
   get hasClients(): boolean {
-    return this.#live.size > 0;
+    return this.#upstreams.size > 0;
   }
   reset(clients: readonly Socket[] = [...this.#clients]): void {
     for (const client of clients) {
@@ -66,7 +66,7 @@ export class Relay {
   }
   /** Makes the open connections discard their input and send nothing. The returned function resets them. */
   silence(): () => void {
-    const clients = [...this.#live.keys()];
+    const clients = [...this.#upstreams.keys()];
     for (const client of clients) {
       this.#detach(client);
       client.resume();
@@ -82,26 +82,26 @@ export class Relay {
   }
 
   async #accept(client: Socket): Promise<void> {
-    const { serverPort, admit, used } = this.#options;
+    const { serverPort, admit, onActivity } = this.#options;
     this.#clients.add(client);
-    this.#live.set(client, undefined);
+    this.#upstreams.set(client, undefined);
     client.on("error", () => client.destroy());
     client.on("close", () => {
       this.#detach(client);
       this.#clients.delete(client);
     });
     if ((await admit?.(client)) !== undefined) return this.reset([client]);
-    used(this);
-    if (!this.#live.has(client)) return;
+    onActivity(this);
+    if (!this.#upstreams.has(client)) return;
     const server = connect({ port: serverPort, host: HOST, noDelay: true });
-    this.#live.set(client, server);
-    server.on("error", () => this.#live.has(client) && this.reset([client]));
+    this.#upstreams.set(client, server);
+    server.on("error", () => this.#upstreams.has(client) && this.reset([client]));
     client.pipe(server).pipe(client);
-    client.on("data", () => this.#live.has(client) && used(this));
+    client.on("data", () => this.#upstreams.has(client) && onActivity(this));
   }
   #detach(client: Socket): void {
-    const server = this.#live.get(client);
-    this.#live.delete(client);
+    const server = this.#upstreams.get(client);
+    this.#upstreams.delete(client);
     client.unpipe();
     server?.unpipe().destroy();
   }

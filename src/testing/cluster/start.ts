@@ -1,5 +1,5 @@
 import type { FaultKind } from "../../faults/table/index.js";
-import { startReal } from "./cluster.js";
+import { startInRealTime } from "./cluster.js";
 import { recordFailure } from "./recording.js";
 import type { ClusterOptions, TestCluster } from "./types.js";
 import { startVirtual, type VirtualCluster, type VirtualOptions } from "./virtual.js";
@@ -8,7 +8,7 @@ import { startVirtual, type VirtualCluster, type VirtualOptions } from "./virtua
 export function startCluster<_Kind extends FaultKind = never>(options: VirtualOptions): Promise<VirtualCluster>;
 export function startCluster<_Kind extends FaultKind = never>(options?: ClusterOptions): Promise<TestCluster>;
 export function startCluster(options: ClusterOptions | VirtualOptions = {}): Promise<TestCluster> {
-  return "time" in options && options.time !== undefined ? startVirtual(options) : startReal(options);
+  return "time" in options && options.time !== undefined ? startVirtual(options) : startInRealTime(options);
 }
 
 export interface Recordings {

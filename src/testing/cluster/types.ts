@@ -11,24 +11,24 @@ import type { Duration } from "./world.js";
 export interface ClusterOptions {
   /** The number of masters: 1 (the default), 3 or 5. They are named m1, m2 and so on. A clone has as many as its original. */
   readonly masters?: number;
-  /** What acts beside the apiserver; none by default, so that nothing changes but by the test. true: all. */
+  /** Selects whether the controllers and the scheduler run; `true` starts all. By default none run, so only the test changes objects. */
   readonly loops?: boolean | readonly Loop[];
-  /** Hollow nodes, named node-1 and so on. They need the loops to be of use. */
+  /** The number of hollow (simulated) nodes, named node-1 and so on. Pods are only scheduled to them if `loops` includes the scheduler. */
   readonly nodes?: number;
-  /** What becomes of their pods, before the default: they run and are ready. */
+  /** Lifecycle rules for pods on the hollow nodes. They take precedence over the default, in which a pod runs and becomes ready. */
   readonly stages?: readonly Stage[];
   /** Manifests to apply at the start: YAML or JSON files, or folders of them. CRDs are established before the start resolves. */
   readonly apply?: readonly string[];
 }
 
 /**
- * A whole cluster in this process: the real apiserver on the real store, in memory. Nothing is left behind.
+ * A whole cluster in this process: the real apiserver on the real store, in memory. Stopping it releases all of its resources.
  * The type argument has no effect, and is kept for programs that pass one.
  */
 export interface TestCluster<_Kind extends FaultKind = never> {
-  /** As an administrator, without a socket. */
+  /** An in-process API client with the administrator's permissions. */
   readonly client: RestClient;
-  /** As another user, with the permissions that RBAC gives. */
+  /** Returns an in-process API client for another user, with the permissions that RBAC grants that user. */
   as(user: string, groups?: readonly string[]): RestClient;
   /** Gives direct access to the cluster's store. No fault hits these calls. */
   readonly etcd: EtcdApi;
@@ -36,10 +36,10 @@ export interface TestCluster<_Kind extends FaultKind = never> {
   https(credentials?: Credentials): Promise<{ readonly server: string; readonly kubeconfig: string }>;
   /** Opens a loopback socket for clients of the store, and resolves to its URL. */
   grpc(credentials?: Credentials): Promise<string>;
-  /** The environment for a child process, with KUBECONFIG and ETCD_ENDPOINTS. */
+  /** Returns the environment for a child process, with KUBECONFIG and ETCD_ENDPOINTS. */
   env(credentials?: Credentials): Promise<Record<string, string | undefined>>;
 
-  /** The name of the Raft leader; undefined while there is none. */
+  /** Returns the name of the Raft leader, or undefined while there is none. */
   leader(): string | undefined;
   /**
    * Kills a master, given by name or as "leader" or "follower". Resolves to its name once the others serve, or immediately if they have no
@@ -62,9 +62,9 @@ export interface TestCluster<_Kind extends FaultKind = never> {
   /** Waits until the assertions hold. On timeout, it rejects with the last assertion error. */
   eventually(assertions: () => unknown, within: Duration): Promise<void>;
 
-  /** Writes what the store remembers into a file that `trimast replay` reads. Values of Secrets are left out. */
+  /** Writes the store's retained history to a file that `trimast replay` reads. Values of Secrets are left out. */
   record(file: string): Promise<void>;
-  /** Another cluster with everything that is stored in this one, with its own life from now on. */
+  /** Starts an independent cluster from a copy of this cluster's store. */
   clone(options?: ClusterOptions): Promise<TestCluster>;
   stop(): Promise<void>;
   [Symbol.asyncDispose](): Promise<void>;

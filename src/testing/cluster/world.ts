@@ -7,7 +7,7 @@ import type { LoopsOptions } from "../../master/loops/index.js";
 
 export type Keys = ReturnType<typeof temporaryPki>;
 
-/** What a cluster gets from outside: the machine's, or a simulated one. */
+/** Holds a cluster's external dependencies, such as its clock and randomness, which are either real or simulated. */
 export interface World extends Pick<Host, "clock" | "random">, Pick<ApiServerOptions, "ids" | "dial" | "localWebhook"> {
   readonly keys: Keys;
   readonly election?: LoopsOptions["election"];
@@ -34,7 +34,7 @@ export const tlsOf = ({ server, ca }: Keys) => ({
   ca,
 });
 
-/** Milliseconds, or a text such as "90s" and "1h30m". */
+/** A number of milliseconds, or a string such as "90s" or "1h30m". */
 export type Duration = number | string;
 
 export function millisecondsOf(time: Duration): number {

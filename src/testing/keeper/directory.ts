@@ -44,15 +44,15 @@ export function abandonedDirectories(): readonly string[] {
   return names.map((name) => join(tmpdir(), name)).filter(isAbandoned);
 }
 
-const RENEW_MS = 10_000;
-const IDLE_MS = 6 * RENEW_MS;
-export function showInUse(directory: string): void {
-  const renew = (): void => {
+const HEARTBEAT_MS = 10_000;
+const IDLE_MS = 6 * HEARTBEAT_MS;
+export function startHeartbeat(directory: string): void {
+  const touch = (): void => {
     try {
       utimesSync(join(directory, OWNER_FILE), new Date(), new Date());
     } catch {
       // The directory was deleted from outside.
     }
   };
-  setInterval(renew, RENEW_MS).unref();
+  setInterval(touch, HEARTBEAT_MS).unref();
 }

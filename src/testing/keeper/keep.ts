@@ -1,6 +1,6 @@
 import { join, sep } from "node:path";
 import { descendantsOf, isAlive, signal, signalGroup, startedWith } from "../../lib/host/process/index.js";
-import { abandonedDirectories, makeDirectory, removeDirectory, showInUse } from "./directory.js";
+import { abandonedDirectories, makeDirectory, removeDirectory, startHeartbeat } from "./directory.js";
 import { CLUSTER_FOLDER, type CleanupEvent, type CleanupRequest, type Guarded } from "./messages.js";
 
 /** The keeper's entry point supplies these, because it starts and removes a cluster as the commands `up` and `reset` do. */
@@ -20,20 +20,20 @@ export function keepDirectory<Flags>({ up, reset }: ClusterCommands<Flags>): voi
   // Signals for a whole process tree arrive here too. They are ignored, because the parent decides when the command is over.
   for (const name of ["SIGINT", "SIGTERM", "SIGHUP"]) process.on(name, ignore);
   const directory = makeDirectory();
-  const ending = new AbortController();
+  const shutdown = new AbortController();
   let guarded: readonly Guarded[] = [];
   let isParentDone = false;
   let cluster: Promise<unknown> = Promise.resolve();
 
   const cleanUp = async (): Promise<void> => {
-    ending.abort();
+    shutdown.abort();
     killAll(isParentDone ? guarded : [...guarded, ...findUnreported(directory)]);
     await cluster;
     await removeDirectory(directory, reset);
     for (const abandoned of abandonedDirectories()) await removeDirectory(abandoned, reset).catch(ignore);
   };
   const exitAfterCleanup = (): void => {
-    if (ending.signal.aborted) return;
+    if (shutdown.signal.aborted) return;
     cleanUp().then(
       () => process.exit(0),
       () => process.exit(1),
@@ -45,11 +45,11 @@ export function keepDirectory<Flags>({ up, reset }: ClusterCommands<Flags>): voi
     else if (request.kind === "done") isParentDone = true;
     else {
       Object.assign(process.env, request.env);
-      cluster = up(request.flags, join(directory, CLUSTER_FOLDER), ending.signal);
+      cluster = up(request.flags, join(directory, CLUSTER_FOLDER), shutdown.signal);
     }
   });
   process.on("disconnect", exitAfterCleanup);
-  showInUse(directory);
+  startHeartbeat(directory);
   tellParent({ kind: "directory", path: directory });
   if (!process.connected) exitAfterCleanup();
 }
@@ -59,9 +59,9 @@ const findUnreported = (directory: string): readonly Guarded[] =>
   startedWith(`KUBECACHEDIR=${directory}${sep}`).map((ref) => ({ ...ref, isGroup: false }));
 
 function killAll(processes: readonly Guarded[]): void {
-  for (const one of processes.filter((ref) => isAlive(ref))) {
-    const descendants = descendantsOf(one.pid);
-    if (one.isGroup) signalGroup(one.pid, "SIGKILL");
-    for (const ref of [one, ...descendants]) signal(ref, "SIGKILL");
+  for (const target of processes.filter((ref) => isAlive(ref))) {
+    const descendants = descendantsOf(target.pid);
+    if (target.isGroup) signalGroup(target.pid, "SIGKILL");
+    for (const ref of [target, ...descendants]) signal(ref, "SIGKILL");
   }
 }

@@ -27,7 +27,7 @@ export class CleanupProcess<Flags, Code> {
   }
   static async start<Flags, Code>(options: CleanupOptions<Code>): Promise<CleanupProcess<Flags, Code>> {
     const cleanup = new CleanupProcess<Flags, Code>(options);
-    cleanup.#directory = (await cleanup.#next("directory")).path;
+    cleanup.#directory = (await cleanup.#waitForEvent("directory")).path;
     return cleanup;
   }
 
@@ -37,32 +37,32 @@ export class CleanupProcess<Flags, Code> {
   }
   /** Starts a cluster in the directory, and returns its data directory when its nodes have joined. */
   async up(flags: Flags, env: NodeJS.ProcessEnv = {}): Promise<string> {
-    this.#order({ kind: "up", flags, env });
-    await this.#next("ready");
+    this.#send({ kind: "up", flags, env });
+    await this.#waitForEvent("ready");
     return join(this.#directory, CLUSTER_FOLDER);
   }
   /** Ensures that the child is killed if this process exits first. */
   guard(child: Child, isGroup: boolean): void {
     if (child.pid === undefined) return;
     const guarded = { ...refOf(child.pid), isGroup };
-    const changed = (): void => this.#order({ kind: "guard", processes: [...this.#guarded] });
+    const sendGuardedList = (): void => this.#send({ kind: "guard", processes: [...this.#guarded] });
     this.#guarded.add(guarded);
-    changed();
-    child.once("exit", () => this.#guarded.delete(guarded) && changed());
+    sendGuardedList();
+    child.once("exit", () => this.#guarded.delete(guarded) && sendGuardedList());
   }
   /** Resolves when the cleanup is complete. */
   async end(): Promise<void> {
-    this.#order({ kind: "done" });
+    this.#send({ kind: "done" });
     if (this.#child.connected) this.#child.disconnect();
     await waitForEnd(this.#child);
     if (this.#child.exitCode === 0 || this.#directory === "") return;
     this.#options.report({ kind: "warning", text: `${this.#directory} could not be removed; a later run tries again` });
   }
 
-  #order(order: CleanupRequest<Flags>): void {
-    if (this.#child.connected) this.#child.send(order, () => {});
+  #send(request: CleanupRequest<Flags>): void {
+    if (this.#child.connected) this.#child.send(request, () => {});
   }
-  #next<Kind extends CleanupEvent<Code>["kind"]>(kind: Kind): Promise<Extract<CleanupEvent<Code>, { readonly kind: Kind }>> {
+  #waitForEvent<Kind extends CleanupEvent<Code>["kind"]>(kind: Kind): Promise<Extract<CleanupEvent<Code>, { readonly kind: Kind }>> {
     return new Promise((resolve, reject) => {
       this.#child.on("message", (event: CleanupEvent<Code>) => {
         if (event.kind === kind) resolve(event as Extract<CleanupEvent<Code>, { readonly kind: Kind }>);

@@ -8,7 +8,7 @@ export function refuseExistingFile(path: string): void {
   if (existsSync(path)) throw new OperationError("wrongValue", `${path} exists`, { fix: "name another file" });
 }
 
-/** Throws if a recording cannot begin. One that follows the cluster can wait for a quorum, but one of the past alone cannot. */
+/** Throws if a recording cannot begin. A live recording can wait for a quorum, but a recording of only the history needs one now. */
 export async function checkRecordable(dataDir: string, file: string, { needsQuorum }: { readonly needsQuorum: boolean }): Promise<void> {
   const { quorum } = await observe(dataDir);
   if (!needsQuorum && quorum.up === 0)

@@ -17,17 +17,17 @@ export class Copy {
   restarts = 0;
   readonly #stage: Stage;
   /** The index in the stage's events at which the current process started. */
-  #firstEvent = 0;
+  #firstEventIndex = 0;
   /** The index of the first event whose locks have not been released. */
-  #firstLockEvent = 0;
+  #firstLockEventIndex = 0;
   /** Maps the ID of each lease that `expire` revoked to the names under which its keys are counted. */
-  readonly #expired = new Map<string, readonly string[]>();
+  readonly #revokedLeases = new Map<string, readonly string[]>();
   /** Holds the long leases of this copy's dead processes, which have not been revoked. */
-  #lingering: GrantedLease[] = [];
+  #lingeringLeases: GrantedLease[] = [];
   readonly #eventsWithoutFaults: readonly ClientEvent[];
   #exits = 0;
   #startedMs = 0;
-  #hasAsked = false;
+  #hasMadeRequest = false;
   #requestsBefore = 0;
   #firstContactMs: number | undefined;
 
@@ -39,22 +39,22 @@ export class Copy {
 
   /** Detects the program's first request. */
   poll(): void {
-    if (this.isRestarting || this.#hasAsked) return;
+    if (this.isRestarting || this.#hasMadeRequest) return;
     const { requests, nowMs, base } = this.#stage;
     if (requests > this.#requestsBefore) this.#firstContactMs ??= nowMs;
     // A program that reached the API a while ago but has requested no resource may be waiting for a CRD that a step creates.
-    const waitsForKind = this.#firstContactMs !== undefined && nowMs - this.#firstContactMs > RETURN_FACTOR * base.scenario.quietMs;
-    this.#hasAsked = waitsForKind || this.events.some(isRequest);
-    if (this.#hasAsked) this.#stage.beginPauses();
+    const waitsForCrd = this.#firstContactMs !== undefined && nowMs - this.#firstContactMs > RETURN_FACTOR * base.scenario.quietMs;
+    this.#hasMadeRequest = waitsForCrd || this.events.some(isRequest);
+    if (this.#hasMadeRequest) this.#stage.resetPauseTracking();
   }
   /** The program is running but had made no request at the last poll. */
   get isStarting(): boolean {
-    return this.isRestarting || (!this.#hasAsked && this.process?.hasEnded === false);
+    return this.isRestarting || (!this.#hasMadeRequest && this.process?.hasEnded === false);
   }
-  get hasAsked(): boolean {
-    return !this.isRestarting && this.#hasAsked;
+  get hasMadeRequest(): boolean {
+    return !this.isRestarting && this.#hasMadeRequest;
   }
-  get isLate(): boolean {
+  get isStartOverdue(): boolean {
     return !this.isRestarting && this.isStarting && performance.now() - this.#startedMs > START_MS_MAX;
   }
   get mayRestart(): boolean {
@@ -67,26 +67,26 @@ export class Copy {
   }
 
   async start(): Promise<void> {
-    this.#firstEvent = this.#stage.events.length;
+    this.#firstEventIndex = this.#stage.events.length;
     this.#startedMs = performance.now();
-    this.#hasAsked = false;
+    this.#hasMadeRequest = false;
     this.#requestsBefore = this.#stage.requests;
     this.#firstContactMs = undefined;
     this.process = await this.#stage.startCopy(this.user);
   }
   /** Kills the process, which stays down until the next `restart`. */
-  async stop(why: string, { keepsLocks = false } = {}): Promise<void> {
+  async stop(reason: string, { keepsLocks = false } = {}): Promise<void> {
     this.isDown = true;
     await this.process?.kill();
-    this.#stage.disturb(`${this.user} ${why}`);
+    this.#stage.disturb(`${this.user} ${reason}`);
     if (!keepsLocks) await this.#releaseLocks();
   }
   /** `between` runs after the old process has died and before the new one starts. */
-  async restart(why: string, { between = (): void => {}, keepsLocks = false, delayMs = 0 } = {}): Promise<void> {
+  async restart(reason: string, { between = (): void => {}, keepsLocks = false, delayMs = 0 } = {}): Promise<void> {
     this.isRestarting = true;
     this.restarts++;
     try {
-      await this.stop(`${why}, and starts again`, { keepsLocks });
+      await this.stop(`${reason}, and starts again`, { keepsLocks });
       if (delayMs > 0) await sleep(delayMs, undefined, { signal: this.#stage.base.signal });
       between();
       this.#stage.injector.record(subjectOf(this.user), { kind: "restarted" });
@@ -103,7 +103,7 @@ export class Copy {
     try {
       const { keys } = await etcd.leaseTimeToLive({}, { id, keys: true });
       await etcd.leaseRevoke({}, id);
-      this.#expired.set(hex, keys.map(utf8Text).map(folderOf).map(leasedKeysIn));
+      this.#revokedLeases.set(hex, keys.map(utf8Text).map(folderOf).map(leasedKeysIn));
       return true;
     } catch {
       return false;
@@ -111,11 +111,11 @@ export class Copy {
   }
   /** Lists the keys whose lease `expire` revoked, unless the program has renewed a similar lease. Such keys may be meant to expire. */
   get unrenewedKeys(): readonly string[] {
-    return this.#leasesIn(this.#stage.events).flatMap(({ id, isRenewed }) => (isRenewed ? [] : (this.#expired.get(id) ?? [])));
+    return this.#leasesIn(this.#stage.events).flatMap(({ id, isRenewed }) => (isRenewed ? [] : (this.#revokedLeases.get(id) ?? [])));
   }
   /** Revokes the leases that dead processes left, as a longer wait would. Returns undefined if there are none. */
   expireLingering(): Promise<unknown> | undefined {
-    const leases = this.#lingering.splice(0);
+    const leases = this.#lingeringLeases.splice(0);
     if (leases.length === 0) return undefined;
     this.#stage.disturb(`the leases of ${this.user}'s earlier processes expire`);
     return Promise.all(leases.map((lease) => this.expire(lease)));
@@ -126,7 +126,7 @@ export class Copy {
 
   /** Returns the events of the current process. */
   get events() {
-    return this.#stage.events.slice(this.#firstEvent).filter(({ user }) => user === this.user);
+    return this.#stage.events.slice(this.#firstEventIndex).filter(({ user }) => user === this.user);
   }
 
   /**
@@ -135,14 +135,14 @@ export class Copy {
    */
   async #releaseLocks(): Promise<void> {
     const { cluster, history } = this.#stage;
-    const events = this.#stage.events.slice(this.#firstLockEvent).filter(({ user }) => user === this.user);
-    this.#firstLockEvent = this.#stage.events.length;
+    const events = this.#stage.events.slice(this.#firstLockEventIndex).filter(({ user }) => user === this.user);
+    this.#firstLockEventIndex = this.#stage.events.length;
     const written = events.flatMap((event) =>
       event.kind === "write" && event.side === "api" ? event.changed.map(({ name }) => `${event.resource}/${name}`) : [],
     );
     const items = [...new Set(written)].flatMap((id) => history.present.get(id) ?? []);
-    for (const { resource, name: place, text } of items) {
-      const [namespace = "", name = ""] = place.split("/");
+    for (const { resource, name: qualifiedName, text } of items) {
+      const [namespace = "", name = ""] = qualifiedName.split("/");
       if (resource === LEASES)
         await cluster.client.resource(RESOURCES.leases, namespace).patch(name, "merge", { spec: { holderIdentity: "" } });
       if (!text.includes(`"${LEADER_ANNOTATION}"`) || (resource !== "configmaps" && resource !== "endpoints")) continue;
@@ -151,7 +151,7 @@ export class Copy {
     }
     for (const lease of this.#leasesIn(events)) {
       if (mayExpire(lease)) await this.expire(lease);
-      else this.#lingering.push(lease);
+      else this.#lingeringLeases.push(lease);
     }
   }
 }

@@ -10,7 +10,7 @@ export interface Damage {
 }
 
 /** A kubelet reports this status for a pod that it evicted for lack of memory. */
-const FAILED = { status: { phase: "Failed", reason: "Evicted", conditions: [{ type: "Ready", status: "False" }] } };
+const EVICTED_STATUS = { status: { phase: "Failed", reason: "Evicted", conditions: [{ type: "Ready", status: "False" }] } };
 
 function pathOf(item: Item): string {
   const { apiVersion = "v1" } = bodyOf(item);
@@ -26,7 +26,7 @@ export async function damageChild(stage: Stage, action: DamageAction): Promise<D
   if (victim === undefined) return undefined;
   const path = pathOf(victim);
   const patch = { method: "PATCH", contentType: "application/merge-patch+json" } as const;
-  if (action.do === "fail pod") await cluster.client.json({ ...patch, path: `${path}/status`, body: FAILED });
+  if (action.do === "fail pod") await cluster.client.json({ ...patch, path: `${path}/status`, body: EVICTED_STATUS });
   else if (action.do === "edit child")
     await cluster.client.json({ ...patch, path, body: { [action.path[0]]: { [action.path[1]]: action.value } } });
   else await cluster.client.json({ method: "DELETE", path });
@@ -36,9 +36,10 @@ export async function damageChild(stage: Stage, action: DamageAction): Promise<D
 
 /** Omits the damaged child: a failed or terminating object may linger, and must not count as its own replacement. */
 export function withoutVictim(present: Snapshot, { action, victim }: Damage): Snapshot {
-  const left = present.get(idOf(victim));
-  if (action.do === "edit child" || left === undefined || bodyOf(left).metadata?.uid !== bodyOf(victim).metadata?.uid) return present;
-  return new Map([...present].filter(([, item]) => item !== left));
+  const remaining = present.get(idOf(victim));
+  if (action.do === "edit child" || remaining === undefined || bodyOf(remaining).metadata?.uid !== bodyOf(victim).metadata?.uid)
+    return present;
+  return new Map([...present].filter(([, item]) => item !== remaining));
 }
 
 export async function cordonNodes(stage: Stage, unschedulable: boolean): Promise<void> {

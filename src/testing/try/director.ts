@@ -10,7 +10,7 @@ import {
   type PlannedFault,
 } from "../../faults/search/index.js";
 import { killsClient, LEASES, rowOf } from "../../faults/table/index.js";
-import { atHit } from "../cluster/inside/index.js";
+import { onFirstHit } from "../cluster/inside/index.js";
 import { Copy } from "./copies.js";
 import { cordonNodes, type Damage, damageChild } from "./damage.js";
 import { SECOND_FAULT_MS, STALE_MS, TAKEOVER_MS_MAX } from "./limits.js";
@@ -38,21 +38,21 @@ export class Director {
   /** The plan may keep the program down or the nodes cordoned past the end of a step. */
   withheld: "program" | "nodes" | undefined;
   /** If set, this explains why the run is inconclusive. */
-  spoiled: string | undefined;
+  inconclusiveReason: string | undefined;
   readonly #stage: Stage;
   readonly #copy: Copy;
   readonly #plan: Plan | undefined;
   readonly #armed: Armed[] = [];
   /** Lists the faults that end after a duration. */
-  readonly #timed: Armed[] = [];
-  readonly #work = new Set<Promise<unknown>>();
-  #held: Armed | undefined;
+  readonly #timedFaults: Armed[] = [];
+  readonly #pendingTasks = new Set<Promise<unknown>>();
+  #holdFault: Armed | undefined;
   /** The timer of this fault starts only when the step begins. */
-  #delay: { readonly armed: Armed; readonly forMs: number } | undefined;
+  #deferredTimer: { readonly armed: Armed; readonly forMs: number } | undefined;
   /** The watch is still held, so that the reopened watch meets the second fault before it receives any event. */
-  #secondFault: { readonly held: Armed; readonly fault: PlannedFault; readonly atMs: number; readonly isBack: boolean } | undefined;
+  #secondFault: { readonly held: Armed; readonly fault: PlannedFault; readonly atMs: number; readonly hasReopened: boolean } | undefined;
   #hasActed = false;
-  #takeoverMs: number | undefined;
+  #takeoverDeadlineMs: number | undefined;
 
   constructor(stage: Stage, copy: Copy, plan: Plan | undefined) {
     this.#stage = stage;
@@ -67,16 +67,19 @@ export class Director {
   }
   /** Returns whether events, the program or its pods are held back past the end of a step. */
   get isHolding(): boolean {
-    return (this.#held ?? this.withheld) !== undefined;
+    return (this.#holdFault ?? this.withheld) !== undefined;
   }
   /** Returns whether a fault is in progress that will end by itself. */
   get isBusy(): boolean {
     return (
-      this.#work.size > 0 || this.rival?.isOpen === true || (this.#takeoverMs ?? this.#secondFault) !== undefined || this.#hasRunningTimer
+      this.#pendingTasks.size > 0 ||
+      this.rival?.isOpen === true ||
+      (this.#takeoverDeadlineMs ?? this.#secondFault) !== undefined ||
+      this.#hasRunningTimer
     );
   }
   get hasTimedFault(): boolean {
-    return this.#delay !== undefined || this.#hasRunningTimer;
+    return this.#deferredTimer !== undefined || this.#hasRunningTimer;
   }
   get #hasRunningTimer(): boolean {
     return this.#stage.injector.faults().some(({ leftMs }) => leftMs !== undefined);
@@ -84,7 +87,7 @@ export class Director {
   /** A step may lose its own connection from the kill of the leader until the other masters serve. */
   get leaderKill(): "none" | "under way" | "over" {
     if (this.#plan?.kind !== "kill-leader" || !this.hasHit) return "none";
-    return this.#work.size > 0 || this.#stage.injector.faults().length > 0 ? "under way" : "over";
+    return this.#pendingTasks.size > 0 || this.#stage.injector.faults().length > 0 ? "under way" : "over";
   }
 
   /** Returns whether the program loses its connections just before that step. It may take long to notice. */
@@ -93,12 +96,12 @@ export class Director {
   }
   /** Counts the program's failed reads, because its webhook is right to reject a step if it cannot read. */
   get failedReads(): number {
-    const ofReads = this.#armed.filter(({ fault }) => ["read", "page", "discovery"].includes(rowOf(fault.kind).at));
-    return ofReads.reduce((sum, { hits }) => sum + hits, 0);
+    const readFaults = this.#armed.filter(({ fault }) => ["read", "page", "discovery"].includes(rowOf(fault.kind).at));
+    return readFaults.reduce((sum, { hits }) => sum + hits, 0);
   }
   /** Ends the timed faults. A pod would restart repeatedly until the server is back, which shows nothing new, and restarts are limited. */
   programHasExited(): void {
-    if (this.#plan?.graceMs !== undefined) for (const { id, hits } of this.#timed) if (hits > 0) this.#stage.injector.end(id);
+    if (this.#plan?.graceMs !== undefined) for (const { id, hits } of this.#timedFaults) if (hits > 0) this.#stage.injector.end(id);
   }
 
   /** Carries out the plan's actions for this cue, and returns whether there were any. */
@@ -106,34 +109,34 @@ export class Director {
     const isDue = (action: Cue): boolean =>
       "before" in cue ? "before" in action && action.before === cue.before : "after" in action && action.after === cue.after;
     const actions = this.#plan?.actions.filter(isDue) ?? [];
-    for (const action of actions) await this.#carryOut(action);
+    for (const action of actions) await this.#execute(action);
     return actions.length > 0;
   }
   /** Call this once the step has reached the cluster, or is no longer expected to. */
   stepHasBegun(): void {
-    if (this.#delay === undefined) return;
-    const { armed, forMs } = this.#delay;
-    this.#delay = undefined;
+    if (this.#deferredTimer === undefined) return;
+    const { armed, forMs } = this.#deferredTimer;
+    this.#deferredTimer = undefined;
     void this.#track(this.#endAfter(armed, forMs));
   }
   /** Ends the hold early, because a step is waiting for the program, which cannot see the step's changes. */
   async releaseEarly(): Promise<void> {
     const release = this.#plan?.actions.find((action) => ["release", "start", "uncordon"].includes(action.do));
-    if (release !== undefined) await this.#carryOut(release);
+    if (release !== undefined) await this.#execute(release);
   }
   async finish(): Promise<void> {
     this.#stage.injector.heal();
-    await Promise.allSettled(this.#work);
+    await Promise.allSettled(this.#pendingTasks);
   }
 
-  async #carryOut(action: Cue & Action): Promise<void> {
+  async #execute(action: Cue & Action): Promise<void> {
     switch (action.do) {
       case "set":
         if (isOutage(action)) await this.#stage.openPorts();
-        if (this.#delaysStep(action)) return this.#armDelay(action.fault);
-        return this.#arm(action.fault, action.lastsMs);
+        if (this.#delaysStep(action)) return this.#setFaultWithDeferredTimer(action.fault);
+        return this.#setFaultWithHandlers(action.fault, action.lastsMs);
       case "hold":
-        this.#held = this.#set({ kind: "watch-silent", side: action.watch.side, target: action.watch.resource });
+        this.#holdFault = this.#setFault({ kind: "watch-silent", side: action.watch.side, target: action.watch.resource });
         return;
       case "release":
         return this.#release(action);
@@ -149,7 +152,7 @@ export class Director {
         this.#hasActed = true;
         return this.#copy.restart("is killed", { keepsLocks: action.keepsLocks === true });
       case "pause":
-        return atHit(this.#stage.injector, this.#set(action.fault), () => this.#track(this.#pause()));
+        return onFirstHit(this.#stage.injector, this.#setFault(action.fault), () => this.#track(this.#pause()));
       case "resume":
         return this.#setPaused(false);
       case "delete child":
@@ -159,31 +162,31 @@ export class Director {
         await this.#track(damageChild(this.#stage, action).then((damage) => (this.damage = damage)));
         return;
       case "time travel":
-        return this.#travel(action.resource, action.nth);
+        return this.#restartWithStaleList(action.resource, action.nth);
       case "second copy":
-        return this.#startSecond();
+        return this.#startSecondCopy();
       case "end lease":
         return this.#endLease(action.nth);
     }
   }
 
   #release({ fault, again }: Extract<Action, { readonly do: "release" }>): void {
-    const held = this.#held;
+    const held = this.#holdFault;
     if (held === undefined) return;
-    this.#held = undefined;
-    this.#set(fault);
+    this.#holdFault = undefined;
+    this.#setFault(fault);
     const { nowMs, base, injector } = this.#stage;
     if (again === undefined) injector.end(held.id);
-    else this.#secondFault = { held, fault: again, atMs: nowMs + base.scenario.patienceMs, isBack: false };
+    else this.#secondFault = { held, fault: again, atMs: nowMs + base.scenario.patienceMs, hasReopened: false };
   }
   #pollSecondFault(): void {
     if (this.#secondFault === undefined) return;
-    const { held, fault, atMs, isBack } = this.#secondFault;
+    const { held, fault, atMs, hasReopened } = this.#secondFault;
     const { nowMs, watches, injector } = this.#stage;
-    if (!isBack && watches.some((watch) => isSameWatch(watch, { side: fault.side, resource: fault.target ?? "*" })))
-      this.#secondFault = { held, fault, atMs: nowMs + SECOND_FAULT_MS, isBack: true };
+    if (!hasReopened && watches.some((watch) => isSameWatch(watch, { side: fault.side, resource: fault.target ?? "*" })))
+      this.#secondFault = { held, fault, atMs: nowMs + SECOND_FAULT_MS, hasReopened: true };
     else if (nowMs >= atMs) {
-      this.#set(fault);
+      this.#setFault(fault);
       injector.end(held.id);
       this.#secondFault = undefined;
     }
@@ -200,7 +203,7 @@ export class Director {
   async #pause(): Promise<void> {
     this.#stage.excusedRule = "wrote without its Lease";
     this.#setPaused(true);
-    await this.#startSecond();
+    await this.#startSecondCopy();
   }
   #setPaused(isPaused: boolean): void {
     if (this.isPaused === isPaused) return;
@@ -209,16 +212,17 @@ export class Director {
     this.#stage.disturb(`${PROGRAM} is ${isPaused ? "paused" : "resumed"}`);
   }
 
-  #set(fault: PlannedFault, revision = this.#stage.history.revision): Armed {
+  #setFault(fault: PlannedFault, revision = this.#stage.history.revision): Armed {
     const armed = this.#stage.injector.set({ ...fault, user: PROGRAM, ...(rowOf(fault.kind).needs === "revision" && { revision }) });
     this.#armed.push(armed);
     if (fault.forMs !== undefined) this.#noteTimed(armed);
-    if (fault.kind === "endpoint-down" && this.#stage.base.scenario.endpoints !== 3) this.spoiled = "endpoint-down needs --endpoints 3";
+    if (fault.kind === "endpoint-down" && this.#stage.base.scenario.endpoints !== 3)
+      this.inconclusiveReason = "endpoint-down needs --endpoints 3";
     return armed;
   }
   /** The grace period covers a client's backoff, so it counts from the end of the fault. */
   #noteTimed(armed: Armed): void {
-    this.#timed.push(armed);
+    this.#timedFaults.push(armed);
     if (this.#plan?.graceMs !== undefined) armed.whenEnded(() => this.#stage.disturb(`${armed.fault.kind} is over`));
   }
   async #endAfter(armed: Armed, ms: number): Promise<void> {
@@ -234,18 +238,18 @@ export class Director {
       (kind === "watch-late" || kind === "server-away") &&
       forMs !== undefined &&
       action.lastsMs === undefined &&
-      this.#delay === undefined
+      this.#deferredTimer === undefined
     );
   }
   /** Defers the fault's timer. Otherwise the fault could end before a slow step has changed anything, and the plan would pass untested. */
-  #armDelay({ forMs = 0, ...fault }: PlannedFault): void {
-    this.#delay = { armed: this.#set(fault), forMs };
-    this.#noteTimed(this.#delay.armed);
+  #setFaultWithDeferredTimer({ forMs = 0, ...fault }: PlannedFault): void {
+    this.#deferredTimer = { armed: this.#setFault(fault), forMs };
+    this.#noteTimed(this.#deferredTimer.armed);
   }
-  #arm(fault: PlannedFault, lastsMs: number | undefined): void {
+  #setFaultWithHandlers(fault: PlannedFault, lastsMs: number | undefined): void {
     const { injector, cluster } = this.#stage;
-    const armed = this.#set(fault);
-    const whenHit = (work: () => Promise<unknown>): void => atHit(injector, armed, () => this.#track(work()));
+    const armed = this.#setFault(fault);
+    const whenHit = (work: () => Promise<unknown>): void => onFirstHit(injector, armed, () => this.#track(work()));
     // Release the response once the program is dead, so that the next copy's writes do not queue behind it.
     if (killsClient(fault.kind)) whenHit(() => this.#copy.restart("is killed", { between: () => injector.end(armed.id) }));
     if (fault.kind === "kill-leader") whenHit(() => cluster.kill("leader"));
@@ -257,17 +261,17 @@ export class Director {
   #track(work: Promise<unknown>): Promise<unknown> {
     const tracked = work
       .catch((error: Error) => {
-        this.spoiled ??= `the fault could not be carried out: ${error.message}`;
+        this.inconclusiveReason ??= `the fault could not be carried out: ${error.message}`;
       })
       .finally(() => {
-        this.#work.delete(tracked);
+        this.#pendingTasks.delete(tracked);
         this.#stage.touch();
       });
-    this.#work.add(tracked);
+    this.#pendingTasks.add(tracked);
     return tracked;
   }
 
-  async #travel(resource: string, nth: number): Promise<void> {
+  async #restartWithStaleList(resource: string, nth: number): Promise<void> {
     const deletions = this.#stage.events
       .filter((event) => event.kind === "write")
       .filter((write) => write.verb === "delete" && write.resource === resource && write.outcome === "stored");
@@ -276,20 +280,20 @@ export class Director {
     // The plan also counts as reached if the program lists consistently: it was restarted, and saw the current state.
     this.#hasActed = true;
     const between = (): void => {
-      const stale = this.#set({ kind: "stale-list", side: "api" }, revision - 1);
-      const late = this.#stage.injector.set({ kind: "watch-late", side: "api", user: PROGRAM, delayMs: STALE_MS });
+      const stale = this.#setFault({ kind: "stale-list", side: "api" }, revision - 1);
+      const watchDelay = this.#stage.injector.set({ kind: "watch-late", side: "api", user: PROGRAM, delayMs: STALE_MS });
       // The stale master catches up a fixed time after the first list, however long the program takes to start.
-      const caughtUp = (): Promise<unknown> =>
-        new Promise((resolve) => setTimeout(resolve, STALE_MS)).then(() => this.#stage.injector.end(late.id));
-      atHit(this.#stage.injector, stale, () => this.#track(caughtUp()));
+      const catchUp = (): Promise<unknown> =>
+        new Promise((resolve) => setTimeout(resolve, STALE_MS)).then(() => this.#stage.injector.end(watchDelay.id));
+      onFirstHit(this.#stage.injector, stale, () => this.#track(catchUp()));
     };
     await this.#copy.restart("is killed", { between });
   }
 
-  async #startSecond(): Promise<void> {
-    this.#set({ kind: "renewals-withheld", side: "api" });
+  async #startSecondCopy(): Promise<void> {
+    this.#setFault({ kind: "renewals-withheld", side: "api" });
     this.excusesExit = true;
-    this.#takeoverMs = performance.now() + TAKEOVER_MS_MAX;
+    this.#takeoverDeadlineMs = performance.now() + TAKEOVER_MS_MAX;
     this.second = new Copy(this.#stage, SECOND_COPY);
     await this.second.start();
   }
@@ -299,17 +303,17 @@ export class Director {
     this.finding ??= this.rival?.poll();
     this.#pollSecondFault();
     this.second?.poll();
-    if (this.#takeoverMs === undefined) return;
-    const leads = this.#stage.events.some(
+    if (this.#takeoverDeadlineMs === undefined) return;
+    const hasTakenOver = this.#stage.events.some(
       (event) => event.user === SECOND_COPY && event.kind === "write" && event.resource === LEASES && event.holder,
     );
     const ended = this.second?.process?.hasEnded ? this.second.process.endText : undefined;
-    if (!leads && ended === undefined && performance.now() < this.#takeoverMs) return;
-    if (leads) this.#stage.disturb("the second copy leads");
+    if (!hasTakenOver && ended === undefined && performance.now() < this.#takeoverDeadlineMs) return;
+    if (hasTakenOver) this.#stage.disturb("the second copy leads");
     else
-      this.spoiled ??=
+      this.inconclusiveReason ??=
         ended === undefined ? "the second copy did not take the Lease" : `the second copy ${ended}: can two run side by side?`;
-    this.#takeoverMs = undefined;
+    this.#takeoverDeadlineMs = undefined;
   }
 
   async #endLease(nth: number): Promise<void> {

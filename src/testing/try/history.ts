@@ -2,7 +2,7 @@ import { type Change, type Item, idOf, isBookkeeping, type Snapshot } from "../.
 import { utf8Text } from "../../lib/base/index.js";
 import { type EtcdApi, type KeyValue, rangeRequest, type WatchEvent } from "../../store/etcd/api/index.js";
 
-const OBJECTS = "/registry/";
+const REGISTRY_PREFIX = "/registry/";
 /** The API server records its compactions under this key. */
 const COMPACTION_KEY = "compact_rev_key";
 const ALL_KEYS = { key: Uint8Array.of(0), rangeEnd: Uint8Array.of(0) };
@@ -43,15 +43,15 @@ export class History {
     let isWork = false;
     for (const { type, kv } of events) {
       this.revision = kv.modRevision;
-      const now = this.#itemOf(kv);
-      if (now === undefined) continue;
-      const [id, isGone] = [idOf(now), type === "delete"];
-      const before = this.#items.get(id);
-      const item = isGone ? (before ?? now) : now;
+      const current = this.#itemOf(kv);
+      if (current === undefined) continue;
+      const [id, isGone] = [idOf(current), type === "delete"];
+      const previous = this.#items.get(id);
+      const item = isGone ? (previous ?? current) : current;
       if (isGone) this.#items.delete(id);
       else this.#items.set(id, item);
       this.changes.push({ revision: kv.modRevision, item, isGone });
-      isWork ||= !isBookkeeping(item) && (isGone || before?.text !== item.text);
+      isWork ||= !isBookkeeping(item) && (isGone || previous?.text !== item.text);
     }
     return isWork;
   }
@@ -59,15 +59,17 @@ export class History {
   #itemOf({ key: bytes, value, lease }: KeyValue): Item | undefined {
     const [key, text] = [utf8Text(bytes), utf8Text(value)];
     if (key === COMPACTION_KEY) return undefined;
-    if (!key.startsWith(OBJECTS)) return { resource: "", name: key, text, isLeased: lease !== 0n };
+    if (!key.startsWith(REGISTRY_PREFIX)) return { resource: "", name: key, text, isLeased: lease !== 0n };
     const prefix = this.#prefixOf(key) ?? this.#prefixOf(key, this.#readResources());
     // Skip the API server's internal records, such as its addresses.
     if (prefix === undefined) return undefined;
     return { resource: this.#resources.get(prefix) ?? "", name: key.slice(prefix.length), text, isLeased: false };
   }
-  #prefixOf(key: string, more: ReadonlyMap<string, string> = new Map()): string | undefined {
-    for (const [prefix, resource] of more) this.#resources.set(prefix, resource);
-    const one = key.indexOf("/", OBJECTS.length) + 1;
-    return [key.slice(0, one), key.slice(0, key.indexOf("/", one) + 1)].find((prefix) => this.#resources.has(prefix));
+  #prefixOf(key: string, newResources: ReadonlyMap<string, string> = new Map()): string | undefined {
+    for (const [prefix, resource] of newResources) this.#resources.set(prefix, resource);
+    const firstSegmentEnd = key.indexOf("/", REGISTRY_PREFIX.length) + 1;
+    return [key.slice(0, firstSegmentEnd), key.slice(0, key.indexOf("/", firstSegmentEnd) + 1)].find((prefix) =>
+      this.#resources.has(prefix),
+    );
   }
 }

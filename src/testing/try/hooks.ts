@@ -7,13 +7,13 @@ type WaitUntil = (isDone: () => boolean) => Promise<void>;
 
 /** Returns undefined on success, and otherwise a description of the failure with the hook's last output. */
 async function runHook(stage: Stage, name: string, text: string, waitUntil: WaitUntil): Promise<string | undefined> {
-  const untilMs = stage.nowMs + stepLimitOf(stage.base.scenario);
+  const deadlineMs = stage.nowMs + stepLimitOf(stage.base.scenario);
   const command = await stage.startCommand(text, name);
-  await waitUntil(() => command.hasEnded || stage.nowMs > untilMs);
+  await waitUntil(() => command.hasEnded || stage.nowMs > deadlineMs);
   if (command.hasSucceeded) return undefined;
-  const what = `--${name} ${command.hasEnded ? command.endText : "does not end"}: ${titleOf(text)}`;
+  const summary = `--${name} ${command.hasEnded ? command.endText : "does not end"}: ${titleOf(text)}`;
   await command.kill();
-  return [what, ...command.lastLines.map((line) => `| ${line}`)].join("\n");
+  return [summary, ...command.lastLines.map((line) => `| ${line}`)].join("\n");
 }
 
 /** Throws NoVerdict: the program has not started, so a failure is not its fault. */
@@ -21,7 +21,7 @@ export async function runBeforeEach(stage: Stage): Promise<void> {
   const { beforeEach } = stage.base.scenario;
   if (beforeEach === undefined) return;
   const failure = await runHook(stage, "before-each", beforeEach, async (isDone) => {
-    while (!isDone()) await stage.look();
+    while (!isDone()) await stage.tick();
   });
   if (failure !== undefined) throw new NoVerdict("input", failure, "it must succeed before the first run, and after any other");
 }
@@ -33,12 +33,12 @@ export async function runBeforeEach(stage: Stage): Promise<void> {
 export async function runCheck(stage: Stage, waitUntil: WaitUntil, raise: (finding: Finding) => void): Promise<void> {
   const { check, quietMs, patienceMs } = stage.base.scenario;
   if (check === undefined) return;
-  const untilMs = stage.nowMs + patienceMs;
+  const deadlineMs = stage.nowMs + patienceMs;
   for (;;) {
     const text = await runHook(stage, "check", check, waitUntil);
     if (text === undefined) return;
-    if (stage.nowMs >= untilMs) raise({ kind: "check", text, differences: [] });
-    const againMs = stage.nowMs < untilMs ? Math.min(untilMs, stage.nowMs + quietMs) : stage.nowMs + quietMs;
-    await waitUntil(() => stage.nowMs >= againMs);
+    if (stage.nowMs >= deadlineMs) raise({ kind: "check", text, differences: [] });
+    const retryAtMs = stage.nowMs < deadlineMs ? Math.min(deadlineMs, stage.nowMs + quietMs) : stage.nowMs + quietMs;
+    await waitUntil(() => stage.nowMs >= retryAtMs);
   }
 }

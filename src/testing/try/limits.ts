@@ -59,5 +59,5 @@ export const DEADLINE_FACTOR = 3;
 /** The delay from a watch's reopening to the second fault. The client has read the response headers by then. */
 export const SECOND_FAULT_MS = 200;
 /** These limit the size of the reference in a plan file, as written and before compression. A larger reference is omitted. */
-export const CARRIED_BYTES_MAX = 256 * 1024;
-export const CARRIED_TEXT_BYTES_MAX = 16 * 1024 * 1024;
+export const PACKED_REFERENCE_BYTES_MAX = 256 * 1024;
+export const REFERENCE_JSON_BYTES_MAX = 16 * 1024 * 1024;

@@ -11,7 +11,7 @@ export class LongWait {
   grantedMs = 0;
   readonly #stage: Stage;
   readonly #isWorthWaiting: (finding: Finding) => boolean;
-  #open: { readonly finding: Finding; readonly untilMs: number } | undefined;
+  #currentWait: { readonly finding: Finding; readonly untilMs: number } | undefined;
 
   constructor(stage: Stage, isWorthWaiting: (finding: Finding) => boolean) {
     this.#stage = stage;
@@ -19,18 +19,18 @@ export class LongWait {
   }
 
   get isRunning(): boolean {
-    return this.#open !== undefined && this.#stage.nowMs <= this.#open.untilMs;
+    return this.#currentWait !== undefined && this.#stage.nowMs <= this.#currentWait.untilMs;
   }
   /** Returns the extra time that the current alarm has had beyond the patience. It is valid once the wait is over. */
   get spentMs(): number {
-    return this.#open === undefined ? 0 : LONG_WAIT_MS;
+    return this.#currentWait === undefined ? 0 : LONG_WAIT_MS;
   }
 
   /** Starts waiting for a new alarm if that is worthwhile, after which the time limit no longer stops the run. Returns whether the wait continues. */
-  beginOrGoOn(finding: Finding): boolean {
-    if (this.#open !== undefined && !this.isRunning) this.#stage.lastingAlarm = this.#open.finding;
-    if (this.#open !== undefined || !this.#isWorthWaiting(finding)) return this.isRunning;
-    this.#open = { finding, untilMs: this.#stage.nowMs + LONG_WAIT_MS };
+  startOrContinue(finding: Finding): boolean {
+    if (this.#currentWait !== undefined && !this.isRunning) this.#stage.lastingAlarm = this.#currentWait.finding;
+    if (this.#currentWait !== undefined || !this.#isWorthWaiting(finding)) return this.isRunning;
+    this.#currentWait = { finding, untilMs: this.#stage.nowMs + LONG_WAIT_MS };
     this.grantedMs += LONG_WAIT_MS;
     this.#stage.isStoppable = false;
     this.#stage.log.add("alarm", `${finding.text}\nwaiting for it to heal`);
@@ -41,11 +41,11 @@ export class LongWait {
    * not reported as late.
    */
   noteHealed(delay: { readonly step: number; readonly sinceMs: number } | undefined): void {
-    if (this.#open === undefined) return;
-    const { finding } = this.#open;
+    if (this.#currentWait === undefined) return;
+    const { finding } = this.#currentWait;
     if (delay !== undefined)
       this.late ??= { kind: "late", finding, step: delay.step, healedMs: Math.round(performance.now() - delay.sinceMs) };
-    this.#open = undefined;
+    this.#currentWait = undefined;
     this.#stage.log.add("alarm", "it has healed");
   }
 }

@@ -5,7 +5,7 @@ import { NoVerdict } from "./types.js";
 
 const HOST = "127.0.0.1";
 /** This script runs in the namespace and passes out sockets, which stay in the namespace that created them. It exits when its IPC channel closes. */
-const HOLDER = `const net = require("node:net");
+const HOLDER_SCRIPT = `const net = require("node:net");
 process.on("disconnect", () => process.exit()).on("message", ({ id, verb, port }) => {
   const send = () => process.send({ id }, handle, () => verb === "listen" && handle.close());
   const handle = verb === "listen" ? net.createServer().listen(port, "${HOST}", send) : net.connect(port, "${HOST}", send);
@@ -21,24 +21,24 @@ const isRoot = (): boolean => process.getuid?.() === 0;
 /** A network namespace with only a loopback interface, on which some ports of this process appear. */
 export class Network {
   readonly #holder: Child;
-  readonly #waiting = new Map<number, (result: Error | Server | Socket) => void>();
+  readonly #pendingRequests = new Map<number, (result: Error | Server | Socket) => void>();
   readonly #servers = new Map<number, Promise<Server>>();
   readonly #sockets = new Set<Socket>();
-  #requests = 0;
+  #nextRequestId = 0;
   #failure: Error | undefined;
 
   constructor() {
     const user = isRoot() ? [] : ["--user", "--map-root-user"];
-    const args = [...user, "--net", "sh", "-c", 'ip link set lo up && exec "$0" -e "$1"', process.execPath, HOLDER];
+    const args = [...user, "--net", "sh", "-c", 'ip link set lo up && exec "$0" -e "$1"', process.execPath, HOLDER_SCRIPT];
     this.#holder = startChild("unshare", args, { stdio: ["ignore", "ignore", "pipe", "ipc"], detached: true });
-    let complaint = "its process has ended";
+    let exitReason = "its process has ended";
     this.#holder.stderr?.setEncoding("utf8").once("data", (text: string) => {
-      complaint = text.trim();
+      exitReason = text.trim();
     });
     this.#holder.once("error", (error) => this.#fail(whyNotStarted("unshare", error)));
-    this.#holder.once("close", () => this.#fail(complaint));
+    this.#holder.once("close", () => this.#fail(exitReason));
     this.#holder.on("message", ({ id, error }: Reply, handle) =>
-      this.#waiting.get(id)?.(
+      this.#pendingRequests.get(id)?.(
         error === undefined && handle ? (handle as Server | Socket) : Object.assign(new Error("connection closed"), error),
       ),
     );
@@ -49,7 +49,7 @@ export class Network {
     for (const port of ports) {
       const server =
         this.#servers.get(port) ??
-        this.#ask<Server>("listen", port).then((one) => one.on("connection", (inner) => this.#relay(inner, port)));
+        this.#requestHandle<Server>("listen", port).then((listener) => listener.on("connection", (inner) => this.#relay(inner, port)));
       this.#servers.set(port, server);
       await server;
     }
@@ -57,7 +57,7 @@ export class Network {
   }
   /** Connects to a port in the namespace. */
   async dial(port: number): Promise<Socket> {
-    return this.#track(await this.#ask<Socket>("connect", port));
+    return this.#track(await this.#requestHandle<Socket>("connect", port));
   }
   async close(): Promise<void> {
     signalChild(this.#holder, "SIGKILL");
@@ -66,24 +66,24 @@ export class Network {
     await waitForEnd(this.#holder);
   }
 
-  #ask<Handle extends Server | Socket>(verb: "listen" | "connect", port: number): Promise<Handle> {
+  #requestHandle<Handle extends Server | Socket>(verb: "listen" | "connect", port: number): Promise<Handle> {
     return new Promise((resolve, reject) => {
       if (this.#failure !== undefined) return reject(this.#failure);
-      const id = this.#requests++;
-      const late = setTimeout(() => this.#fail("its process does not respond"), START_MS_MAX);
-      this.#waiting.set(id, (result) => {
-        clearTimeout(late);
-        this.#waiting.delete(id);
+      const id = this.#nextRequestId++;
+      const timer = setTimeout(() => this.#fail("its process does not respond"), START_MS_MAX);
+      this.#pendingRequests.set(id, (result) => {
+        clearTimeout(timer);
+        this.#pendingRequests.delete(id);
         if (result instanceof Error) reject(result);
         else resolve(result as Handle);
       });
       if (this.#holder.connected) this.#holder.send({ id, verb, port }, () => {});
     });
   }
-  #fail(why: string): void {
+  #fail(reason: string): void {
     const fix = "it needs unshare, nsenter and ip, and root or user namespaces. Otherwise leave it out, and give the program free ports";
-    this.#failure ??= new NoVerdict("input", `--isolate has no network namespace: ${why}`, fix);
-    for (const settle of this.#waiting.values()) settle(this.#failure);
+    this.#failure ??= new NoVerdict("input", `--isolate has no network namespace: ${reason}`, fix);
+    for (const settle of this.#pendingRequests.values()) settle(this.#failure);
   }
   #track(socket: Socket): Socket {
     this.#sockets.add(socket);

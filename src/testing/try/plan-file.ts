@@ -5,7 +5,7 @@ import { isRecord } from "../../lib/base/index.js";
 import { isIgnoreRule } from "./ci/ignore.js";
 import type { Scenario } from "./types.js";
 
-const FORMAT = 1;
+const FORMAT_VERSION = 1;
 
 export interface PlanFile {
   readonly scenario: Scenario;
@@ -14,34 +14,35 @@ export interface PlanFile {
   readonly reference?: string | undefined;
 }
 
-export const planFileText = (file: PlanFile): string => `${JSON.stringify({ formatVersion: FORMAT, ...file }, undefined, 2)}\n`;
+export const planFileText = (file: PlanFile): string => `${JSON.stringify({ formatVersion: FORMAT_VERSION, ...file }, undefined, 2)}\n`;
 
-type Check = (value: unknown) => boolean;
-const isCount: Check = (value) => typeof value === "number" && Number.isFinite(value) && value >= 0;
-const isText: Check = (value) => typeof value === "string";
-const isTexts: Check = (value) => Array.isArray(value) && value.every(isText);
-const isFlag: Check = (value) => typeof value === "boolean";
-const isWatch: Check = (value) => isRecord(value) && (value["side"] === "api" || value["side"] === "store") && isText(value["resource"]);
-const isFault: Check = (value) => {
+type Validator = (value: unknown) => boolean;
+const isCount: Validator = (value) => typeof value === "number" && Number.isFinite(value) && value >= 0;
+const isString: Validator = (value) => typeof value === "string";
+const isStringArray: Validator = (value) => Array.isArray(value) && value.every(isString);
+const isBoolean: Validator = (value) => typeof value === "boolean";
+const isWatch: Validator = (value) =>
+  isRecord(value) && (value["side"] === "api" || value["side"] === "store") && isString(value["resource"]);
+const isFault: Validator = (value) => {
   if (!isRecord(value) || !isFaultKind(String(value["kind"]))) return false;
   const fault = value as unknown as ClientFault;
   return problemOf({ ...fault, user: "program", ...(rowOf(fault.kind).needs === "revision" && { revision: 1 }) }) === undefined;
 };
 const optional =
-  (check: Check): Check =>
+  (check: Validator): Validator =>
   (value) =>
     value === undefined || check(value);
-const isRelativePath: Check = (value) => typeof value === "string" && value === posix.normalize(value) && !posix.isAbsolute(value);
-const isShell: Check = (value) => value === "sh" || value === "bash";
+const isRelativePath: Validator = (value) => typeof value === "string" && value === posix.normalize(value) && !posix.isAbsolute(value);
+const isShell: Validator = (value) => value === "sh" || value === "bash";
 
-const SCENARIO: Readonly<Record<keyof Scenario, Check>> = {
-  setup: isTexts,
-  steps: isTexts,
-  invariants: isTexts,
+const SCENARIO_FIELDS: Readonly<Record<keyof Scenario, Validator>> = {
+  setup: isStringArray,
+  steps: isStringArray,
+  invariants: isStringArray,
   nodes: isCount,
   endpoints: optional((value) => value === 1 || value === 3),
-  controllers: isFlag,
-  restarts: isFlag,
+  controllers: isBoolean,
+  restarts: isBoolean,
   quietMs: isCount,
   patienceMs: isCount,
   stepLimitMs: (value) => value === undefined || (isCount(value) && value !== 0),
@@ -49,22 +50,22 @@ const SCENARIO: Readonly<Record<keyof Scenario, Check>> = {
   setupShell: optional(isShell),
   stepsFile: optional(isRelativePath),
   setupFile: optional(isRelativePath),
-  beforeEach: optional(isText),
-  check: optional(isText),
-  ignore: optional((value) => isTexts(value) && (value as string[]).every(isIgnoreRule)),
-  deployment: optional(isText),
-  account: optional(isText),
-  isolates: optional(isFlag),
-  asPod: optional(isFlag),
+  beforeEach: optional(isString),
+  check: optional(isString),
+  ignore: optional((value) => isStringArray(value) && (value as string[]).every(isIgnoreRule)),
+  deployment: optional(isString),
+  account: optional(isString),
+  isolates: optional(isBoolean),
+  asPod: optional(isBoolean),
 };
-const PLAN: Readonly<Record<keyof Plan, Check>> = {
+const PLAN_FIELDS: Readonly<Record<keyof Plan, Validator>> = {
   kind: (value) => isPlanKind(String(value)),
-  text: isText,
+  text: isString,
   actions: Array.isArray,
   graceMs: (value) => value === undefined || isCount(value),
-  excusesExit: (value) => value === undefined || isFlag(value),
+  excusesExit: (value) => value === undefined || isBoolean(value),
 };
-const ACTIONS: Readonly<Record<Action["do"], Readonly<Record<string, Check>>>> = {
+const ACTION_FIELDS: Readonly<Record<Action["do"], Readonly<Record<string, Validator>>>> = {
   set: { fault: isFault, lastsMs: (value) => value === undefined || isCount(value) },
   hold: { watch: isWatch },
   release: { fault: isFault, again: (value) => value === undefined || isFault(value) },
@@ -74,47 +75,47 @@ const ACTIONS: Readonly<Record<Action["do"], Readonly<Record<string, Check>>>> =
   pause: { fault: isFault },
   resume: {},
   cordon: {},
-  uncordon: { owners: isTexts, pods: optional(isCount) },
-  "delete child": { id: isText },
+  uncordon: { owners: isStringArray, pods: optional(isCount) },
+  "delete child": { id: isString },
   "edit child": {
-    id: isText,
-    path: (value) => isTexts(value) && (value as unknown[]).length === 2,
-    value: (value) => isText(value) || isCount(value),
+    id: isString,
+    path: (value) => isStringArray(value) && (value as unknown[]).length === 2,
+    value: (value) => isString(value) || isCount(value),
   },
   "fail pod": {},
   "evict pod": {},
-  "time travel": { resource: isText, nth: isCount },
+  "time travel": { resource: isString, nth: isCount },
   "second copy": {},
   "end lease": { nth: isCount },
 };
 
-function checkFields(value: unknown, fields: Readonly<Record<string, Check>>, path: string): void {
+function checkFields(value: unknown, fields: Readonly<Record<string, Validator>>, path: string): void {
   if (!isRecord(value)) throw new SyntaxError(`${path} is missing, or no object`);
-  const wrong = Object.keys({ ...fields, ...value }).find((name) => !Object.hasOwn(fields, name) || !fields[name]?.(value[name]));
-  if (wrong !== undefined)
-    throw new SyntaxError(`${path}.${wrong} is ${Object.hasOwn(fields, wrong) ? "missing or not valid" : "unknown"}`);
+  const invalidField = Object.keys({ ...fields, ...value }).find((name) => !Object.hasOwn(fields, name) || !fields[name]?.(value[name]));
+  if (invalidField !== undefined)
+    throw new SyntaxError(`${path}.${invalidField} is ${Object.hasOwn(fields, invalidField) ? "missing or not valid" : "unknown"}`);
 }
 
 /** Validates the file, because users may write or edit it. Throws a SyntaxError that names the invalid field. */
 export function parsePlanFile(text: string): PlanFile {
   const file: unknown = JSON.parse(text);
-  if (isRecord(file) && Number(file["formatVersion"]) > FORMAT) throw new SyntaxError("it was written by a newer Trimast");
+  if (isRecord(file) && Number(file["formatVersion"]) > FORMAT_VERSION) throw new SyntaxError("it was written by a newer Trimast");
   checkFields(
     file,
-    { formatVersion: (value) => value === FORMAT, scenario: isRecord, plan: isRecord, reference: optional(isText) },
+    { formatVersion: (value) => value === FORMAT_VERSION, scenario: isRecord, plan: isRecord, reference: optional(isString) },
     "the file",
   );
   const { scenario, plan, reference } = file as PlanFile;
-  checkFields(scenario, SCENARIO, "scenario");
-  checkFields(plan, PLAN, "plan");
+  checkFields(scenario, SCENARIO_FIELDS, "scenario");
+  checkFields(plan, PLAN_FIELDS, "plan");
   for (const [i, action] of plan.actions.entries()) {
     const cue = isRecord(action) && "after" in action ? "after" : "before";
-    const isStep: Check = (value) =>
+    const isStep: Validator = (value) =>
       Number.isInteger(value) &&
       Number(value) >= Number(cue === "after") &&
       Number(value) <= scenario.steps.length + Number(cue === "before");
-    const known = isRecord(action) && Object.hasOwn(ACTIONS, action.do);
-    checkFields(action, { do: () => known, [cue]: isStep, ...(known && ACTIONS[action.do]) }, `plan.actions[${i}]`);
+    const isKnownAction = isRecord(action) && Object.hasOwn(ACTION_FIELDS, action.do);
+    checkFields(action, { do: () => isKnownAction, [cue]: isStep, ...(isKnownAction && ACTION_FIELDS[action.do]) }, `plan.actions[${i}]`);
   }
   return { scenario, plan, reference };
 }

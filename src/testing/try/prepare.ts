@@ -13,13 +13,13 @@ import {
   type Snapshot,
 } from "../../faults/search/index.js";
 import { present } from "../../lib/base/index.js";
-import type { Ground } from "./ci/carried.js";
+import type { SetupState } from "./ci/carried.js";
 import { isIgnoredBy, namesObject } from "./ci/ignore.js";
 import { filesAt, saveEvidence, saveLog } from "./evidence.js";
 import { DIFFERENCES_MAX, FIRST_REST_FACTOR, PAUSE_FACTOR, REFERENCE_RUNS } from "./limits.js";
 import { missingCertificates, withAccount } from "./project/credentials.js";
 import { findInstalled, type Workload } from "./project/installed.js";
-import { whyNoMounts } from "./project/mounts.js";
+import { findMountProblem } from "./project/mounts.js";
 import { Run } from "./run.js";
 import { type Base, Stage } from "./stage.js";
 import { stepLimitOf, titleOf } from "./steps.js";
@@ -28,7 +28,7 @@ import { NoVerdict, type Scenario, type Surroundings } from "./types.js";
 /** Holds the cluster image on which plans are played, and the reference with which they are compared. */
 export class Prepared {
   readonly base: Base;
-  readonly ground: Ground;
+  readonly ground: SetupState;
   invariants: Invariants | undefined;
   /** Includes the resources that the steps or the program define. */
   resources: readonly string[] = [];
@@ -49,20 +49,20 @@ export class Prepared {
     return present(this.#reference, "the runs without faults come first");
   }
 
-  /** Adds runs without faults to the reference, and calls `played` after each. Throws NoVerdict. */
-  async learn(played: (runs: number) => void = () => {}): Promise<void> {
+  /** Adds runs without faults to the reference, and calls `onRunFinished` after each. Throws NoVerdict. */
+  async learn(onRunFinished: (runs: number) => void = () => {}): Promise<void> {
     const { scenario, isParallel } = this.base;
-    const addRun = (): Promise<void> => this.#addRun().then(() => played(this.#runs.length));
+    const addRun = (): Promise<void> => this.#addRun().then(() => onRunFinished(this.#runs.length));
     await addRun();
-    if (isParallel) await sideBySide(Array.from({ length: REFERENCE_RUNS - 1 }, addRun));
+    if (isParallel) await awaitParallelRuns(Array.from({ length: REFERENCE_RUNS - 1 }, addRun));
     else for (let count = 1; count < REFERENCE_RUNS; count++) await addRun();
     const learned = learnReference([...this.#runs], (difference) => isIgnoredBy(scenario.ignore ?? [], difference));
     if (learned.kind === "differ") {
-      const what = `the runs without faults differ ${learned.phase === 0 ? "after the program's start" : `after step ${learned.phase}`}`;
+      const message = `the runs without faults differ ${learned.phase === 0 ? "after the program's start" : `after step ${learned.phase}`}`;
       const fix = "if the program pauses in its work, raise --quiet; otherwise make the steps lead to one result";
       throw new NoVerdict(
         "reference",
-        what,
+        message,
         isParallel ? `${fix}. ${PARALLEL_FIX}` : fix,
         learned.differences.slice(0, DIFFERENCES_MAX).map(differenceLine),
       );
@@ -91,7 +91,7 @@ export class Prepared {
       // The resources that the steps or the program define are known only after a run.
       this.resources = stage.history.resources;
       checkIgnored(stage);
-      this.invariants ??= await checkedInvariants(stage);
+      this.invariants ??= await compileAndCheckInvariants(stage);
     } catch (error) {
       saveLogIfStopped(stage);
       throw error;
@@ -109,7 +109,7 @@ function saveLogIfStopped(stage: Stage): void {
 const PARALLEL_FIX = "--jobs needs copies that share nothing: add --isolate for fixed ports, and keep files in $TRIMAST_TRY_DIR";
 
 /** Awaits parallel reference runs. Copies that interfere with each other fail here, where no fault can be the cause. */
-async function sideBySide(runs: readonly Promise<void>[]): Promise<void> {
+async function awaitParallelRuns(runs: readonly Promise<void>[]): Promise<void> {
   const failed = (await Promise.allSettled(runs)).find((run) => run.status === "rejected");
   if (failed?.reason instanceof NoVerdict) throw new NoVerdict("reference", `beside another run, ${failed.reason.message}`, PARALLEL_FIX);
   if (failed !== undefined) throw failed.reason;
@@ -118,13 +118,13 @@ async function sideBySide(runs: readonly Promise<void>[]): Promise<void> {
 function checkIgnored({ base, history, start }: Stage): void {
   const objects = [...history.resources, ...start.keys(), ...history.changes.map(({ item }) => idOf(item))];
   // An object may exist only after a fault, so it is enough that the rule's resource exists.
-  const wrong = base.scenario.ignore?.find(
+  const unmatchedRule = base.scenario.ignore?.find(
     (rule) => !objects.some((object) => namesObject(`${rule.split(/[/:]/)[0]}:*`, object) || namesObject(rule, object)),
   );
-  if (wrong !== undefined)
+  if (unmatchedRule !== undefined)
     throw new NoVerdict(
       "input",
-      `--ignore ${wrong} names no resource and no key`,
+      `--ignore ${unmatchedRule} names no resource and no key`,
       "use the plural, as reports do: deployments:status.replicas",
     );
 }
@@ -140,11 +140,11 @@ async function setUp(base: Base): Promise<Prepared> {
   const { setup, quietMs, patienceMs } = base.scenario;
   const stage = await Stage.open(base);
   const waitUntil = async (isDone: () => boolean): Promise<void> => {
-    while (!isDone()) await stage.look();
+    while (!isDone()) await stage.tick();
   };
-  const rest = (): Promise<void> => {
-    const untilMs = stage.nowMs + patienceMs;
-    return waitUntil(() => stage.isQuietFor(quietMs) || stage.nowMs > untilMs);
+  const waitForRest = (): Promise<void> => {
+    const deadlineMs = stage.nowMs + patienceMs;
+    return waitUntil(() => stage.isQuietFor(quietMs) || stage.nowMs > deadlineMs);
   };
   try {
     for (const [i, step] of setup.entries()) {
@@ -152,22 +152,22 @@ async function setUp(base: Base): Promise<Prepared> {
       const command = await stage.startStep(step, `setup ${i + 1}`);
       await waitUntil(() => command.hasEnded || stage.isQuietFor(stepLimitOf(base.scenario)));
       if (command.hasSucceeded) continue;
-      const what = `step ${i + 1} of the setup ${command.hasEnded ? command.endText : "does not end"}: ${titleOf(step)}`;
+      const message = `step ${i + 1} of the setup ${command.hasEnded ? command.endText : "does not end"}: ${titleOf(step)}`;
       throw new NoVerdict(
         "input",
-        what,
+        message,
         `try it by hand: trimast run -- sh${command.hasEnded ? "" : ". One that is silent for long needs a higher --step-limit"}`,
         command.lastLines.map((line) => `| ${line}`),
       );
     }
-    await rest();
+    await waitForRest();
     const { present: objects } = stage.history;
     const { account, workload } = findInstalled(base.scenario, objects);
     for (const secret of workload === undefined ? [] : missingCertificates(workload, objects, base.keys)) {
       await stage.cluster.client.apply(JSON.stringify(secret));
       stage.touch();
     }
-    await rest();
+    await waitForRest();
     const keys = account === undefined ? base.keys : withAccount(base.keys, account);
     const hasMounts = workload !== undefined && (await checkWorkload(base, workload));
     return new Prepared({ ...base, keys, workload, account, hasMounts, image: await stage.image() }, new Map(objects));
@@ -181,13 +181,13 @@ async function setUp(base: Base): Promise<Prepared> {
 
 /** Warns about the parts of its pod that the program does not get. Returns whether the volumes can be mounted at their real paths. */
 async function checkWorkload({ scenario, temporary, warn }: Base, { container }: Workload): Promise<boolean> {
-  const [, ...words] = container.command ?? [];
-  if (scenario.asPod && words.length > 0)
-    warn?.(`--as-pod: the words after -- replace the container's command, which also has: ${words.join(" ")}`);
+  const [, ...commandArgs] = container.command ?? [];
+  if (scenario.asPod && commandArgs.length > 0)
+    warn?.(`--as-pod: the words after -- replace the container's command, which also has: ${commandArgs.join(" ")}`);
   if (!scenario.isolates) return false;
-  const why = await whyNoMounts(join(temporary, "mounts"));
-  if (why !== undefined) warn?.(`--isolate cannot mount the pod's volumes and token at their paths: ${why}`);
-  return why === undefined;
+  const mountProblem = await findMountProblem(join(temporary, "mounts"));
+  if (mountProblem !== undefined) warn?.(`--isolate cannot mount the pod's volumes and token at their paths: ${mountProblem}`);
+  return mountProblem === undefined;
 }
 
 const FIXES: Partial<Record<Finding["kind"], string>> = {
@@ -216,7 +216,7 @@ async function failWithoutFaults(stage: Stage, text: string, fix: string): Promi
   throw new NoVerdict("reference", `without any fault: ${text}`, fix, details);
 }
 
-async function checkedInvariants(stage: Stage): Promise<Invariants | undefined> {
+async function compileAndCheckInvariants(stage: Stage): Promise<Invariants | undefined> {
   const { base, history, start } = stage;
   if (base.scenario.invariants.length === 0) return undefined;
   const invariants = compileInvariants(base.scenario.invariants, history.resources);
@@ -226,7 +226,7 @@ async function checkedInvariants(stage: Stage): Promise<Invariants | undefined> 
       `an invariant is no valid CEL: ${invariants}`,
       "each resource is a list under its plural: pods.size() <= 3",
     );
-  const broken = new InvariantChecker(invariants, start).check(history.changes);
-  if (broken !== undefined) return failWithoutFaults(stage, broken.text, FIXES.invariant ?? "");
+  const violation = new InvariantChecker(invariants, start).check(history.changes);
+  if (violation !== undefined) return failWithoutFaults(stage, violation.text, FIXES.invariant ?? "");
   return invariants;
 }

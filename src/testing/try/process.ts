@@ -5,12 +5,12 @@ import type { Surroundings } from "./types.js";
 
 /** Collects the output of a run's program, steps and faults in chronological order. */
 export class RunLog {
-  readonly #beganMs = performance.now();
+  readonly #startMs = performance.now();
   #text = "";
 
-  add(who: string, text: string): void {
-    const at = ((performance.now() - this.#beganMs) / 1_000).toFixed(3).padStart(8);
-    for (const line of text.trimEnd().split("\n")) this.#text += `${at} ${who.padEnd(9)} ${line}\n`;
+  add(source: string, text: string): void {
+    const elapsed = ((performance.now() - this.#startMs) / 1_000).toFixed(3).padStart(8);
+    for (const line of text.trimEnd().split("\n")) this.#text += `${elapsed} ${source.padEnd(9)} ${line}\n`;
     if (this.#text.length > 2 * OUTPUT_CHARS_MAX) this.#text = this.#text.slice(-OUTPUT_CHARS_MAX);
   }
   get text(): string {
@@ -52,44 +52,44 @@ interface ProcessOptions extends Pick<Surroundings, "guard"> {
 export class GroupProcess {
   readonly #child: Child;
   readonly #tail = new OutputTail();
-  #notStarted: string | undefined;
+  #startError: string | undefined;
   #isClosed = false;
 
-  constructor(name: string, [program = "", ...args]: readonly string[], at: ProcessOptions) {
+  constructor(name: string, [program = "", ...args]: readonly string[], options: ProcessOptions) {
     const child = startChild(program, args, {
-      env: at.env,
-      stdio: [at.onOutput ? "pipe" : "ignore", "pipe", "pipe"],
+      env: options.env,
+      stdio: [options.onOutput ? "pipe" : "ignore", "pipe", "pipe"],
       detached: process.platform !== "win32",
       windowsHide: true,
-      windowsVerbatimArguments: at.isVerbatim === true,
+      windowsVerbatimArguments: options.isVerbatim === true,
     });
     this.#child = child;
-    at.guard(child);
-    const take = (text: string): void => {
-      at.log.add(name, text);
+    options.guard(child);
+    const recordOutput = (text: string): void => {
+      options.log.add(name, text);
       this.#tail.add(text);
     };
-    for (const stream of [child.stdout, child.stderr]) stream?.setEncoding("utf8").on("data", at.onOutput ?? take);
+    for (const stream of [child.stdout, child.stderr]) stream?.setEncoding("utf8").on("data", options.onOutput ?? recordOutput);
     // The process may exit without reading its input.
     child.stdin?.on("error", () => {});
     child.once("error", (error) => {
-      this.#notStarted = whyNotStarted(program, error);
+      this.#startError = whyNotStarted(program, error);
     });
-    const closed = (): void => {
+    const markClosed = (): void => {
       this.#isClosed = true;
     };
     // Leftover descendants would hold the output pipes open, and keep writing to the cluster.
     child.once("exit", () => {
       // On Windows no process group reserves the PID, so it may belong to another program by now.
       if (process.platform !== "win32") this.#killGroup();
-      setTimeout(closed, OUTPUT_WAIT_MS).unref();
+      setTimeout(markClosed, OUTPUT_WAIT_MS).unref();
     });
-    child.once("close", closed);
+    child.once("close", markClosed);
   }
 
   /** A process counts as ended only once its last output has been read. */
   get hasEnded(): boolean {
-    return this.#isClosed || this.#notStarted !== undefined;
+    return this.#isClosed || this.#startError !== undefined;
   }
   get isRunnable(): boolean {
     return !hasEnded(this.#child) && isRunnable(this.#child.pid ?? 0);
@@ -100,7 +100,7 @@ export class GroupProcess {
   /** Describes how the process ended, such as "exited with 1". */
   get endText(): string {
     const { exitCode, signalCode } = this.#child;
-    return this.#notStarted ?? (signalCode === null ? `exited with ${exitCode}` : `was ended by ${signalCode}`);
+    return this.#startError ?? (signalCode === null ? `exited with ${exitCode}` : `was ended by ${signalCode}`);
   }
   get lastLines(): readonly string[] {
     return this.#tail.lines;

@@ -6,19 +6,19 @@ export class RivalWatch {
   /** This is true while the program may still retry the write that lost the conflict. */
   isOpen = true;
   readonly #stage: Stage;
-  readonly #untilMs: number;
-  #seen = 0;
+  readonly #deadlineMs: number;
+  #lastJudgedCount = 0;
 
   constructor(stage: Stage) {
     this.#stage = stage;
-    this.#untilMs = stage.nowMs + stage.base.scenario.patienceMs;
+    this.#deadlineMs = stage.nowMs + stage.base.scenario.patienceMs;
   }
 
   poll(): Finding | undefined {
     const { history, events, nowMs } = this.#stage;
-    this.isOpen &&= nowMs < this.#untilMs;
-    if (this.#seen === history.changes.length + events.length) return undefined;
-    this.#seen = history.changes.length + events.length;
+    this.isOpen &&= nowMs < this.#deadlineMs;
+    if (this.#lastJudgedCount === history.changes.length + events.length) return undefined;
+    this.#lastJudgedCount = history.changes.length + events.length;
     const verdict = judgeRival(history.changes, events);
     this.isOpen &&= verdict.kind === "open";
     return verdict.kind === "lost" ? verdict.finding : undefined;

@@ -15,9 +15,9 @@ import {
   type Phase,
   type Plan,
   type Reference,
+  requiredWatches,
   type Snapshot,
   surplusDeletions,
-  watchesOwed,
   workOf,
 } from "../../faults/search/index.js";
 import { durationText } from "../../faults/table/index.js";
@@ -57,8 +57,8 @@ const findingOf = (kind: FindingKind, text: string, process: Command | undefined
 });
 
 /** A run either plays a plan against the reference, or is a reference run that waits `restMs` for further activity. */
-export type Purpose = Trial | { readonly restMs: number };
-interface Trial {
+export type RunMode = PlanRun | { readonly restMs: number };
+interface PlanRun {
   readonly plan: Plan;
   readonly reference: Reference;
   /** Decides whether an alarm that could heal gets the long wait. If this is absent, the patience is a hard deadline. */
@@ -77,7 +77,7 @@ export class Run {
   readonly #isOmission: (difference: Difference) => boolean;
   readonly #longWait: LongWait;
   /** Holds the first differences that affected only the history, not the state. */
-  #trace: Outcome | undefined;
+  #traceOutcome: Outcome | undefined;
   #restMs: number;
   #step = 0;
   /** Marks the start of the current phase. */
@@ -86,25 +86,25 @@ export class Run {
   #lastRestState: Snapshot | undefined;
   readonly #plan: Plan | undefined;
 
-  constructor(stage: Stage, purpose: Purpose) {
-    const trial = "plan" in purpose ? purpose : undefined;
+  constructor(stage: Stage, mode: RunMode) {
+    const planRun = "plan" in mode ? mode : undefined;
     this.#stage = stage;
-    this.#plan = trial?.plan;
-    this.#reference = trial?.reference;
-    this.#restMs = "restMs" in purpose ? purpose.restMs : stage.base.scenario.quietMs;
-    this.#isOmission = trial === undefined ? () => false : omissionsOf(trial.reference, trial.plan);
-    this.#longWait = new LongWait(stage, (finding) => trial?.isWorthWaiting?.(finding) === true);
+    this.#plan = planRun?.plan;
+    this.#reference = planRun?.reference;
+    this.#restMs = "restMs" in mode ? mode.restMs : stage.base.scenario.quietMs;
+    this.#isOmission = planRun === undefined ? () => false : omissionsOf(planRun.reference, planRun.plan);
+    this.#longWait = new LongWait(stage, (finding) => planRun?.isWorthWaiting?.(finding) === true);
     this.#copy = new Copy(
       stage,
       PROGRAM,
-      trial?.reference.runs.flat().flatMap(({ events }) => events),
+      planRun?.reference.runs.flat().flatMap(({ events }) => events),
     );
-    this.#director = new Director(stage, this.#copy, trial?.plan);
+    this.#director = new Director(stage, this.#copy, planRun?.plan);
   }
 
   /** Returns whether the program made a request before the run ended. */
   get hasStarted(): boolean {
-    return this.#copy.hasAsked || this.#copy.restarts > 0;
+    return this.#copy.hasMadeRequest || this.#copy.restarts > 0;
   }
 
   async play(): Promise<Outcome> {
@@ -114,10 +114,10 @@ export class Run {
       await runCheck(
         this.#stage,
         (isDone) => this.#waitUntil(isDone),
-        (finding) => this.#raise(finding),
+        (finding) => this.#raiseAlarm(finding),
       );
       this.#noteHealed();
-      return this.#reference === undefined || this.#director.hasHit ? this.#goodOutcome : { kind: "not reached" };
+      return this.#reference === undefined || this.#director.hasHit ? this.#passingOutcome : { kind: "not reached" };
     } catch (error) {
       if (error instanceof Ended) return error.outcome;
       throw error;
@@ -128,8 +128,8 @@ export class Run {
     }
   }
 
-  get #goodOutcome(): Outcome {
-    return this.#longWait.late ?? this.#trace ?? { kind: "passed" };
+  get #passingOutcome(): Outcome {
+    return this.#longWait.late ?? this.#traceOutcome ?? { kind: "passed" };
   }
 
   async #playSteps(): Promise<void> {
@@ -139,7 +139,7 @@ export class Run {
     await this.#copy.start();
     await this.#endPhase();
     for (const [i, step] of steps.entries()) {
-      await this.#disturbBefore(i + 1);
+      await this.#injectBeforeStep(i + 1);
       this.#beginPhase(i + 1);
       await this.#runStep(step);
       if (this.#director.isHolding) await this.#settleWhileHeld();
@@ -152,16 +152,16 @@ export class Run {
 
   /** This wait is bounded, because a program that has not seen a deletion is right to keep recreating what the garbage collector removes. */
   async #settleWhileHeld(): Promise<void> {
-    const untilMs = this.#stage.nowMs + this.#usualMs + this.#settleMs;
-    await this.#waitUntil(() => this.#isQuietFor(this.#settleMs) || this.#stage.nowMs > untilMs);
+    const deadlineMs = this.#stage.nowMs + this.#referenceDurationMs + this.#settleMs;
+    await this.#waitUntil(() => this.#isQuietFor(this.#settleMs) || this.#stage.nowMs > deadlineMs);
   }
   /** Returns how long this step and its rest took in the last reference run. The first run rests longer than the others. */
-  get #usualMs(): number {
+  get #referenceDurationMs(): number {
     return this.#reference?.runs.at(-1)?.[this.#step]?.tookMs ?? 0;
   }
 
   /** Delays the step until the program is back or has a successor, except for lasting faults, which are meant to overlap the step. */
-  async #disturbBefore(step: number): Promise<void> {
+  async #injectBeforeStep(step: number): Promise<void> {
     const hasActed = await this.#director.cue({ before: step });
     if (hasActed && !this.#director.isHolding && !this.#director.hasTimedFault && !this.#director.isCutOffAt(step))
       await this.#waitForRest();
@@ -171,15 +171,15 @@ export class Run {
     const stage = this.#stage;
     this.#step = step;
     this.#phaseStart = { events: stage.events.length, changes: stage.history.changes.length, ms: stage.nowMs, realMs: performance.now() };
-    stage.beginPauses();
+    stage.resetPauseTracking();
   }
   async #endPhase(): Promise<void> {
     await this.#waitForRest();
     if (this.#reference !== undefined) return;
     const { history, events, watches, longestPauseMs } = this.#stage;
-    const happened = { events: events.slice(this.#phaseStart.events), changes: history.changes.slice(this.#phaseStart.changes) };
+    const phaseRecord = { events: events.slice(this.#phaseStart.events), changes: history.changes.slice(this.#phaseStart.changes) };
     this.phases.push({
-      ...happened,
+      ...phaseRecord,
       snapshot: new Map(history.present),
       watches,
       longestPauseMs,
@@ -197,49 +197,49 @@ export class Run {
     if (first.hasSucceeded) return;
     const text = `step ${this.#step} ${first.endText}: ${titleOf(step)}`;
     const hasLostMaster = leaderKill !== "over" && director.leaderKill !== "none";
-    let isOwnFault = wasHolding || hasLostMaster || director.isPaused || director.isCutOffAt(this.#step);
-    isOwnFault ||= director.failedReads > failedReads;
+    let mayBeCausedByPlan = wasHolding || hasLostMaster || director.isPaused || director.isCutOffAt(this.#step);
+    mayBeCausedByPlan ||= director.failedReads > failedReads;
     if (this.#copy.isDown || this.#copy.restarts > restarts || director.isPaused) {
       await director.releaseEarly();
       const waitMs = RETURN_FACTOR * this.#stage.base.scenario.quietMs;
       await this.#waitUntil(() => !this.#copy.isStarting && !(director.isPaused && director.isBusy));
-      const untilMs = this.#stage.nowMs + this.#patienceMs;
-      await this.#waitUntil(() => this.#isQuietFor(waitMs) || this.#stage.nowMs > untilMs);
+      const deadlineMs = this.#stage.nowMs + this.#patienceMs;
+      await this.#waitUntil(() => this.#isQuietFor(waitMs) || this.#stage.nowMs > deadlineMs);
       const second = await this.#runCommand(step);
       if (second.hasSucceeded) return;
       // A different error may be caused by the partial effects of the first attempt.
-      isOwnFault ||= second.lastLines.join() !== first.lastLines.join();
+      mayBeCausedByPlan ||= second.lastLines.join() !== first.lastLines.join();
     }
-    if (isOwnFault) throw new Ended({ kind: "inconclusive", why: text });
+    if (mayBeCausedByPlan) throw new Ended({ kind: "inconclusive", why: text });
     this.#fail("step", text, first);
   }
   async #runCommand(step: string): ReturnType<Stage["startStep"]> {
     const stage = this.#stage;
     const limitMs = stepLimitOf(stage.base.scenario);
-    stage.stepAskedMs = undefined;
+    stage.stepFirstRequestMs = undefined;
     const command = await stage.startStep(step, `step ${this.#step}`);
     await this.#waitUntil(async () => {
       // A step may also wait for the program without any request, such as by polling its port.
-      const isOverdue = this.#isQuietFor(limitMs / 2) || stage.nowMs - this.#phaseStart.ms > this.#usualMs + limitMs / 2;
-      if (command.hasEnded || isOverdue || stage.stepAskedMs !== undefined) this.#director.stepHasBegun();
+      const isOverdue = this.#isQuietFor(limitMs / 2) || stage.nowMs - this.#phaseStart.ms > this.#referenceDurationMs + limitMs / 2;
+      if (command.hasEnded || isOverdue || stage.stepFirstRequestMs !== undefined) this.#director.stepHasBegun();
       if (command.hasEnded) return true;
       if (this.#director.isHolding && (isOverdue || this.#isStepWaiting)) await this.#director.releaseEarly();
       if (!this.#isQuietFor(limitMs + (this.#plan?.graceMs ?? 0)) || this.#director.isBusy) return false;
       const finding = findingOf("step", `step ${this.#step} does not end: ${titleOf(step)}`, command);
       // A step limit that the user has set is a hard deadline, like an explicit patience.
-      if (stage.base.scenario.stepLimitMs === undefined) this.#raise(finding);
-      else this.#end(finding);
+      if (stage.base.scenario.stepLimitMs === undefined) this.#raiseAlarm(finding);
+      else this.#endWithFinding(finding);
       return false;
     });
     if (command.hasSucceeded) this.#noteHealed();
-    stage.beginPauses();
+    stage.resetPauseTracking();
     return command;
   }
   /** A step that is only slow to start does not count as waiting: releasing before its change would let the plan pass untested. */
   get #isStepWaiting(): boolean {
-    const { nowMs, stepAskedMs = nowMs, base } = this.#stage;
+    const { nowMs, stepFirstRequestMs = nowMs, base } = this.#stage;
     const waitMs = STEP_WAITS_FACTOR * base.scenario.quietMs;
-    return nowMs - stepAskedMs >= waitMs && this.#isQuietFor(waitMs);
+    return nowMs - stepFirstRequestMs >= waitMs && this.#isQuietFor(waitMs);
   }
 
   // ---------------------------------------------------------------- Waiting for rest
@@ -284,33 +284,33 @@ export class Run {
     await this.#waitUntil(() => {
       const { nowMs } = stage;
       if (this.#copy.isStarting || this.#director.isBusy) sinceMs = nowMs;
-      const isOver = nowMs - Math.max(sinceMs, stage.disturbedMs ?? 0) > patienceMs;
+      const isPastPatience = nowMs - Math.max(sinceMs, stage.disturbedMs ?? 0) > patienceMs;
       const isRecovering = nowMs - (stage.disturbedMs ?? Number.NEGATIVE_INFINITY) < quietMs * DISTURBED_FACTOR;
       const isAtRest = sinceMs !== nowMs && !isRecovering && this.#isQuietFor(this.#settleMs);
       if (isAtRest && compared?.revision !== stage.history.revision)
         compared = { revision: stage.history.revision, isSame: this.#differences().length === 0 };
       if (isAtRest && compared?.isSame) {
         reachedMs ??= nowMs;
-        if (isOver || (this.#isBack && !this.#mayRetry(reachedMs, accepted))) return true;
+        if (isPastPatience || (this.#hasRecovered && !this.#mayRetry(reachedMs, accepted))) return true;
       }
       if (isAtRest) restedMs = nowMs;
       const hasRested = restedMs > sinceMs + patienceMs / 2 + this.#longWait.spentMs;
-      if (isOver && this.#restMs > quietMs) {
+      if (isPastPatience && this.#restMs > quietMs) {
         // The program writes periodically, for example a heartbeat. The gaps between those writes are not pauses in its work.
         this.#restMs = quietMs;
         sinceMs = nowMs;
         this.isPeriodic = true;
         return false;
       }
-      if (!isOver || this.#longWait.isRunning) return false;
+      if (!isPastPatience || this.#longWait.isRunning) return false;
       // A heartbeat may arrive at this very moment. That is not an alarm if the program rested recently and the state is right.
       if (hasRested && this.#differences().length === 0) return true;
-      this.#raise(this.#findingAtRest(hasRested));
+      this.#raiseAlarm(this.#findingAtRest(hasRested));
       return false;
     });
     this.#noteHealed();
     // Later steps would show the traces of the repair, which may also need deletions.
-    if ((this.#director.damage ?? this.#director.rival) !== undefined) throw new Ended(this.#goodOutcome);
+    if ((this.#director.damage ?? this.#director.rival) !== undefined) throw new Ended(this.#passingOutcome);
     this.#lastRestState = new Map(stage.history.present);
     this.#judgeHistory();
   }
@@ -319,17 +319,20 @@ export class Run {
     const [reference, { events, history }] = [this.#reference, this.#stage];
     if (reference === undefined) return;
     const { alarm, trace } = surplusDeletions(reference, events, history.changes);
-    if (alarm !== undefined) this.#end(alarm);
+    if (alarm !== undefined) this.#endWithFinding(alarm);
     const expected = this.#checkpoint?.snapshot ?? history.present;
-    const found = [...trace, ...allDifferences(expected, history.present, reference.lens).filter((one) => this.#counts(one))];
+    const found = [
+      ...trace,
+      ...allDifferences(expected, history.present, reference.lens).filter((difference) => this.#isRelevant(difference)),
+    ];
     // Without a fault, such a trace says nothing about the plan.
-    if (found.length === 0 || this.#awaitsFault) return;
+    if (found.length === 0 || this.#isBeforeFirstHit) return;
     const finding: Finding = {
       kind: "state",
       text: `${this.#afterText}, the state is right, and only its history differs`,
       differences: found,
     };
-    this.#trace ??= { kind: "another trace", finding, step: this.#step };
+    this.#traceOutcome ??= { kind: "another trace", finding, step: this.#step };
   }
   /** A program whose write has just failed is not at rest. The wait is bounded, because it may repeat such a write for ever. */
   #mayRetry(reachedMs: number, accepted: readonly string[]): boolean {
@@ -339,7 +342,7 @@ export class Run {
     return failures.since(nowMs - DISTURBED_FACTOR * quietMs).some((request) => !accepted.includes(request));
   }
   /** Returns whether the program has reopened its usual watches, or has exited as in the reference. A missing watch shows at the next step. */
-  get #isBack(): boolean {
+  get #hasRecovered(): boolean {
     const { watches = [], hasExited = false } = this.#checkpoint ?? {};
     const open = this.#stage.watches;
     if (hasExited && this.#copy.process?.hasEnded !== true) return false;
@@ -355,12 +358,12 @@ export class Run {
     const [{ present }, { damage }] = [this.#stage.history, this.#director];
     if (damage !== undefined)
       return differences(expected, withoutVictim(present, damage), lens).filter(
-        (one) => isUnrepaired(damage.action, one) && !isIgnored(one),
+        (difference) => isUnrepaired(damage.action, difference) && !isIgnored(difference),
       );
     const found = [...differences(expected, present, lens), ...brokenRelations(relations, this.#step, present, this.#lastRestState)];
-    return found.filter((one) => this.#counts(one));
+    return found.filter((difference) => this.#isRelevant(difference));
   }
-  #counts(difference: Difference): boolean {
+  #isRelevant(difference: Difference): boolean {
     return !this.#isOmission(difference) && !this.#reference?.isIgnored(difference);
   }
   /** Checks the watches after the last step, because no later step would reveal one that was never reopened. */
@@ -368,11 +371,11 @@ export class Run {
     const stage = this.#stage;
     const sinceMs = stage.nowMs;
     await this.#waitUntil(() => {
-      const owed = this.#reference === undefined ? [] : watchesOwed(this.#reference, (this.#director.second ?? this.#copy).events);
-      const away = owed.find((watch) => !stage.watches.some((open) => isSameWatch(watch, open)));
-      if (away !== undefined && stage.nowMs > Math.max(sinceMs, stage.disturbedMs ?? 0) + this.#patienceMs)
-        this.#raise(findingOf("deaf", `it is deaf: its watch of ${away.resource} stays away after the last step`, undefined));
-      return away === undefined;
+      const required = this.#reference === undefined ? [] : requiredWatches(this.#reference, (this.#director.second ?? this.#copy).events);
+      const missing = required.find((watch) => !stage.watches.some((open) => isSameWatch(watch, open)));
+      if (missing !== undefined && stage.nowMs > Math.max(sinceMs, stage.disturbedMs ?? 0) + this.#patienceMs)
+        this.#raiseAlarm(findingOf("deaf", `it is deaf: its watch of ${missing.resource} stays away after the last step`, undefined));
+      return missing === undefined;
     });
     this.#noteHealed();
   }
@@ -403,44 +406,45 @@ export class Run {
   // ---------------------------------------------------------------- Checks during every wait
 
   async #waitUntil(isDone: () => boolean | Promise<boolean>): Promise<void> {
-    for (; ; await this.#stage.look()) {
+    for (; ; await this.#stage.tick()) {
       this.#copy.poll();
       this.#director.poll();
       const { finding = this.#director.finding, nowMs } = this.#stage;
-      if (finding !== undefined && !this.#isIgnored(finding)) this.#end(finding);
+      if (finding !== undefined && !this.#isIgnored(finding)) this.#endWithFinding(finding);
       if (nowMs - this.#phaseStart.ms > this.#phaseMsMax)
         this.#fail("restless", `step ${this.#step} and its rest do not end by the plan's deadline`, undefined);
       await this.#superviseProgram();
       const isReached = await isDone();
-      if (this.#director.spoiled !== undefined) throw new Ended({ kind: "inconclusive", why: this.#director.spoiled });
+      if (this.#director.inconclusiveReason !== undefined)
+        throw new Ended({ kind: "inconclusive", why: this.#director.inconclusiveReason });
       if (isReached) return;
     }
   }
 
   #isIgnored({ kind, differences }: Finding): boolean {
-    return kind === "state" && differences.length > 0 && differences.every((one) => this.#reference?.isIgnored(one));
+    return kind === "state" && differences.length > 0 && differences.every((difference) => this.#reference?.isIgnored(difference));
   }
 
   async #superviseProgram(): Promise<void> {
     const copy = this.#copy;
     const { process, isRestarting } = copy;
-    if (copy.isLate) this.#fail("died", `it made no request within ${durationText(START_MS_MAX)} of its start`, process);
+    if (copy.isStartOverdue) this.#fail("died", `it made no request within ${durationText(START_MS_MAX)} of its start`, process);
     const { second, excusesExit } = this.#director;
-    if (second?.hasAsked && second.process?.hasEnded) this.#fail("died", `its second copy ${second.process.endText}`, second.process);
+    if (second?.hasMadeRequest && second.process?.hasEnded) this.#fail("died", `its second copy ${second.process.endText}`, second.process);
     if (process === undefined || isRestarting || copy.isDown || !process.hasEnded || second !== undefined) return;
     const { asPod = false, restarts } = this.#stage.base.scenario;
-    const isJob = !asPod && (this.#reference?.isJob ?? copy.hasAsked);
+    const isJob = !asPod && (this.#reference?.isJob ?? copy.hasMadeRequest);
     if (process.hasSucceeded && isJob) return;
     // A program may exit on purpose to be restarted, for example with the certificate that it has just made.
     const isRestarted =
-      this.#reference === undefined ? asPod && (copy.hasAsked || copy.restarts > 0) : isJob || excusesExit || restarts || asPod;
+      this.#reference === undefined ? asPod && (copy.hasMadeRequest || copy.restarts > 0) : isJob || excusesExit || restarts || asPod;
     this.#director.programHasExited();
     if (isRestarted && copy.mayRestart) return copy.restart(process.endText, { delayMs: asPod ? copy.nextBackoffMs() : 0 });
     this.#fail("died", `it ${process.endText}${copy.restarts > 0 && isRestarted ? `, after ${copy.restarts} restarts` : ""}`, process);
   }
 
   /** Raises an alarm that could heal. It returns only if the run continues to wait. */
-  #raise(finding: Finding): void {
+  #raiseAlarm(finding: Finding): void {
     // The only problem may be a lock that a dead process holds. Revoking it renews the patience.
     if (this.#copy.expireLingering() !== undefined) return;
     const { unrenewedKeys } = this.#copy;
@@ -448,17 +452,17 @@ export class Run {
     if (differences.length === 0 && finding.differences.length > 0)
       throw new Ended({ kind: "inconclusive", why: `only keys are missing whose lease it was never seen to renew: ${unrenewedKeys[0]}` });
     const alarm = { ...finding, differences };
-    if (differences.some(isSecondHolder) || !this.#longWait.beginOrGoOn(alarm)) this.#end(alarm);
+    if (differences.some(isSecondHolder) || !this.#longWait.startOrContinue(alarm)) this.#endWithFinding(alarm);
   }
   #noteHealed(): void {
     // Before the fault has hit, a slow run says nothing about the plan.
     const sinceMs = Math.max(this.#phaseStart.realMs, this.#stage.disturbedRealMs);
-    this.#longWait.noteHealed(this.#awaitsFault ? undefined : { step: this.#step, sinceMs });
+    this.#longWait.noteHealed(this.#isBeforeFirstHit ? undefined : { step: this.#step, sinceMs });
   }
   #fail(kind: FindingKind, text: string, process: Command | undefined): never {
-    return this.#end(findingOf(kind, text, process));
+    return this.#endWithFinding(findingOf(kind, text, process));
   }
-  #end(finding: Finding): never {
+  #endWithFinding(finding: Finding): never {
     const { denied, closedPorts } = this.#stage;
     const text = [
       finding.text,
@@ -466,14 +470,14 @@ export class Run {
       ...(finding.kind === "step" ? [...closedPorts] : []).map((port) => `a webhook was called, but the program did not open port ${port}`),
     ].join("\n");
     // Until its fault hits, a plan is just another run without faults.
-    if (this.#awaitsFault && finding.kind === "state" && isAboutValues(finding))
+    if (this.#isBeforeFirstHit && finding.kind === "state" && isAboutValues(finding))
       throw new Ended({ kind: "race", finding, step: this.#step });
     // Violations of conduct rules and invariants need no comparison, and count with or without a fault.
-    if (this.#awaitsFault && finding.kind !== "conduct" && finding.kind !== "invariant")
+    if (this.#isBeforeFirstHit && finding.kind !== "conduct" && finding.kind !== "invariant")
       throw new Ended({ kind: "inconclusive", why: `before the fault hit, ${text}` });
     throw new Ended({ kind: "failed", finding: { ...finding, text }, step: this.#step });
   }
-  get #awaitsFault(): boolean {
+  get #isBeforeFirstHit(): boolean {
     return (this.#plan?.actions.length ?? 0) > 0 && !this.#director.hasHit && this.#stage.disturbedMs === undefined;
   }
 }

@@ -40,11 +40,11 @@ export async function playPlans(prepared: Prepared, plans: readonly Plan[], opti
   const { signal } = prepared.base;
   const results: PlanResult[] = [];
   const judge = new Judge(prepared, options);
-  const waiting = [...plans.entries()];
+  const queue = [...plans.entries()];
   const mayContinue = (): boolean =>
     !signal.aborted && !options.stop.aborted && results.filter(({ verdict }) => verdict === "failed").length < options.failuresMax;
-  const work = async (): Promise<void> => {
-    for (let next = waiting.shift(); next !== undefined && mayContinue(); next = waiting.shift()) {
+  const runWorker = async (): Promise<void> => {
+    for (let next = queue.shift(); next !== undefined && mayContinue(); next = queue.shift()) {
       const result = await judge.judge({ number: next[0] + 1, plan: next[1] });
       results.push(result);
       options.finished(result);
@@ -52,40 +52,40 @@ export async function playPlans(prepared: Prepared, plans: readonly Plan[], opti
     }
   };
   // After an error in one job, the others finish their plans, so that no cluster or process is leaked.
-  const giveUp = (error: unknown): void => {
-    waiting.length = 0;
+  const onWorkerError = (error: unknown): void => {
+    queue.length = 0;
     if (error !== options.stop.reason) throw error;
   };
-  const jobs = await Promise.allSettled(Array.from({ length: options.jobs }, () => work().catch(giveUp)));
+  const jobs = await Promise.allSettled(Array.from({ length: options.jobs }, () => runWorker().catch(onWorkerError)));
   const failed = jobs.find((job) => job.status === "rejected");
   if (failed !== undefined && !signal.aborted) throw failed.reason;
   return results.sort((a, b) => a.number - b.number);
 }
 
-type Numbered = Pick<PlanResult, "number" | "plan">;
+type NumberedPlan = Pick<PlanResult, "number" | "plan">;
 type Failure = { readonly finding: Finding; readonly step: number };
 interface FirstPlay extends Pick<PlayOptions, "isWorthWaiting" | "stop"> {
   /** If this returns false, the alarm is left unconfirmed. */
-  readonly counts?: (stage: Stage, failure: Failure) => boolean;
+  readonly isReportable?: (stage: Stage, failure: Failure) => boolean;
 }
 
 /** Plays a plan for the first time, and keeps its log and recording if it fails or is late. */
 async function playFirst(
   setting: Setting,
-  { number, plan }: Numbered,
+  { number, plan }: NumberedPlan,
   { stemOf, stopped, accepted }: SearchOptions,
-  { counts = () => true, ...waits }: FirstPlay,
+  { isReportable = () => true, ...playOptions }: FirstPlay,
 ): Promise<{ readonly result: PlanResult; readonly evidence: Evidence }> {
   const stem = stemOf(number);
-  const beganMs = performance.now();
+  const startMs = performance.now();
   let judged: Pick<PlanResult, "verdict" | "files"> | undefined;
   let evidence: Evidence = { failedCall: undefined, log: "" };
   const outcome = await playOnce(setting, plan, {
-    ...waits,
+    ...playOptions,
     ended: async (stage, end) => {
       evidence = { failedCall: stage.failedCall, log: stage.log.text, lastingAlarm: stage.lastingAlarm };
       if (end.kind !== "failed" && end.kind !== "late") return;
-      if (!counts(stage, end)) judged = { verdict: "unconfirmed" };
+      if (!isReportable(stage, end)) judged = { verdict: "unconfirmed" };
       else if (accepted.accept(plan, end.finding)) judged = { verdict: "accepted" };
       else {
         await saveEvidence(stage, stem, end.kind === "late" ? `late: ${end.finding.text}` : end.finding.text);
@@ -97,7 +97,7 @@ async function playFirst(
       stopped({ number, plan, log: filesAt(stem).log });
     },
   });
-  return { result: { number, plan, outcome, verdict: outcome.kind, tookMs: Math.round(performance.now() - beganMs), ...judged }, evidence };
+  return { result: { number, plan, outcome, verdict: outcome.kind, tookMs: Math.round(performance.now() - startMs), ...judged }, evidence };
 }
 
 const valueKeyOf = ({ object, path, actual }: Difference): string => `${object} ${path} ${actual}`;
@@ -109,9 +109,9 @@ class Judge {
   /** Maps each cause to whether a replay reproduced it. The promise settles when all such replays have ended. */
   readonly #confirmed = new Map<string, Promise<boolean>>();
   /** Holds the pairs of cause and failed call that outlasted the long wait. The same symptom after another call may only be late. */
-  readonly #lasting = new Set<string>();
+  readonly #persistentAlarms = new Set<string>();
   /** Holds the field values that were seen in a plan before its fault hit. */
-  readonly #racing = new Set<string>();
+  readonly #racingValues = new Set<string>();
   /** Maps each verdict and clue to the number of the plan whose report covers it. */
   readonly #reported = new Map<string, number>();
 
@@ -125,25 +125,30 @@ class Judge {
     await Promise.allSettled(this.#confirmed.values());
   }
 
-  async judge(numbered: Numbered): Promise<PlanResult> {
+  async judge(numbered: NumberedPlan): Promise<PlanResult> {
     const { plan } = numbered;
     const { hasDeadline, accepted, stop } = this.#options;
-    const lastingKeyOf = (finding: Finding, failedCall: string | undefined): string => `${callOf(plan, failedCall)}\n${causeOf(finding)}`;
+    const alarmKeyOf = (finding: Finding, failedCall: string | undefined): string => `${callOf(plan, failedCall)}\n${causeOf(finding)}`;
     const isWorthWaiting = ({ failedCall }: Stage, finding: Finding): boolean =>
-      !hasDeadline && !this.#lasting.has(lastingKeyOf(finding, failedCall)) && !this.#isRace(finding) && !accepted.accept(plan, finding);
+      !hasDeadline &&
+      !this.#persistentAlarms.has(alarmKeyOf(finding, failedCall)) &&
+      !this.#isRace(finding) &&
+      !accepted.accept(plan, finding);
     const { result: first, evidence } = await playFirst(this.#prepared, numbered, this.#options, { stop, isWorthWaiting });
     const { outcome } = first;
     if (!("finding" in outcome) || first.verdict === "accepted") return first;
-    if (outcome.kind === "race") for (const difference of outcome.finding.differences) this.#racing.add(valueKeyOf(difference));
+    if (outcome.kind === "race") for (const difference of outcome.finding.differences) this.#racingValues.add(valueKeyOf(difference));
     const result = outcome.kind === "failed" ? await this.#confirm(first, outcome.finding) : first;
-    if (result.verdict === "failed" && evidence.lastingAlarm) this.#lasting.add(lastingKeyOf(evidence.lastingAlarm, evidence.failedCall));
+    if (result.verdict === "failed" && evidence.lastingAlarm)
+      this.#persistentAlarms.add(alarmKeyOf(evidence.lastingAlarm, evidence.failedCall));
     this.#savePlan(result, outcome);
     return this.#withEarlierReport(result, cluesOf(plan, result.verdict === "race" ? { ...outcome, kind: "race" } : outcome, evidence));
   }
 
   #isRace(finding: Finding): boolean {
     const { lens } = this.#prepared.reference;
-    const isRacing = (one: Difference): boolean => lens.isMasked(one.object, one.path, one.actual) || this.#racing.has(valueKeyOf(one));
+    const isRacing = (difference: Difference): boolean =>
+      lens.isMasked(difference.object, difference.path, difference.actual) || this.#racingValues.has(valueKeyOf(difference));
     return isAboutValues(finding) && finding.differences.every(isRacing);
   }
 
@@ -167,8 +172,8 @@ class Judge {
     for (let plays = 0; plays < CONFIRMATIONS_MAX && !this.#isRace(finding); plays++) {
       // Another alarm may come first and heal, as it did in the first play.
       const isWorthWaiting = (_: Stage, alarm: Finding): boolean => !this.#options.hasDeadline && !isSameAlarm(finding, alarm);
-      const again = await playOnce(this.#prepared, plan, { isWorthWaiting });
-      if (again.kind === "failed" && isSameAlarm(finding, again.finding)) return true;
+      const replay = await playOnce(this.#prepared, plan, { isWorthWaiting });
+      if (replay.kind === "failed" && isSameAlarm(finding, replay.finding)) return true;
     }
     return false;
   }
@@ -205,7 +210,7 @@ export async function playCarried(
   const isKnown = (stage: Stage, { finding, step }: Failure): boolean =>
     stage.disturbedMs !== undefined && fingerprintOf(finding, step) === alarm;
   try {
-    const { result } = await playFirst({ base, reference, invariants }, { number: 1, plan: file.plan }, options, { counts: isKnown });
+    const { result } = await playFirst({ base, reference, invariants }, { number: 1, plan: file.plan }, options, { isReportable: isKnown });
     if (!["passed", "another trace", "failed", "accepted"].includes(result.verdict)) return undefined;
     if (result.files !== undefined) writeFileSync(result.files.plan, planFileText({ ...file, scenario: base.scenario }));
     return { reference, results: [result] };

@@ -9,7 +9,7 @@ import type { ShellName } from "./types.js";
 /** Precedes a step's exit status. It travels with the output, so the output is complete when it arrives. */
 const STATUS_MARK = "\u001etrimast-status ";
 /** This is reported instead of status 0 if the step's subshell survives. After `exit 0` or `exec` it is gone, and so are the step's settings. */
-const KEPT = "ok";
+const SUBSHELL_ALIVE = "ok";
 
 /**
  * Reads one step from each input line and runs it in a subshell. If the step succeeds, that subshell runs the later steps, with everything
@@ -30,7 +30,7 @@ _try_serve() {
       eval "$_try_step" 8<&- 9>&-
       { _try_status=$? _try_options=$-; set +ex; } 2>/dev/null
       [ "$_try_status" = 0 ] || exit "$_try_status"
-      _try_report ${KEPT}
+      _try_report ${SUBSHELL_ALIVE}
       _try_serve "$@"
     )
     _try_report "$?"
@@ -64,7 +64,7 @@ function commandOf({ name, file, directory }: ShellOptions): readonly string[] {
 const toLine = (text: string): string => `'${text.replaceAll("'", "'\\''").replaceAll("\n", `'"$_try_newline"'`)}'\n`;
 
 /** etcdctl rejects this flag if ETCDCTL_ENDPOINTS is also set. */
-export const namesEndpoints = (text: string): boolean => text.includes("--endpoints");
+export const hasEndpointsFlag = (text: string): boolean => text.includes("--endpoints");
 
 class Step implements Command {
   readonly name: string;
@@ -82,7 +82,7 @@ class Step implements Command {
     return this.status !== undefined || this.#shell.hasEnded;
   }
   get hasSucceeded(): boolean {
-    return this.status === KEPT || this.status === "0";
+    return this.status === SUBSHELL_ALIVE || this.status === "0";
   }
   get endText(): string {
     return this.status === undefined ? `lost its shell (${this.#shell.endText})` : `exited with ${this.hasSucceeded ? 0 : this.status}`;
@@ -119,15 +119,15 @@ export class StepShell {
     return this.isInStep && this.#process.isRunnable;
   }
   start(step: string, name: string): Command {
-    this.#definesEndpoints ||= namesEndpoints(leadInOf(step));
-    const forEtcdctl =
-      this.#definesEndpoints || namesEndpoints(step)
+    this.#definesEndpoints ||= hasEndpointsFlag(leadInOf(step));
+    const etcdctlSetup =
+      this.#definesEndpoints || hasEndpointsFlag(step)
         ? "unset ETCDCTL_ENDPOINTS"
         : `export ETCDCTL_ENDPOINTS="\${ETCDCTL_ENDPOINTS-\${ETCD_ENDPOINTS-}}"`;
-    if (this.#step?.status === KEPT) this.#lostSettings = "";
+    if (this.#step?.status === SUBSHELL_ALIVE) this.#lostSettings = "";
     if (this.#step?.status === "0") this.#lostSettings += `${this.#step.settings}\n`;
     this.#step = new Step(name, settingsOf(step), this.#process);
-    this.#process.input?.write(toLine(`${forEtcdctl}; ${this.#lostSettings}${step}`));
+    this.#process.input?.write(toLine(`${etcdctlSetup}; ${this.#lostSettings}${step}`));
     return this.#step;
   }
   /** An idle shell first gets to run its EXIT traps. */
@@ -139,15 +139,15 @@ export class StepShell {
 
   #read(chunk: string): void {
     const lines = (this.#pending + chunk).split("\n");
-    const open = lines.pop() ?? "";
+    const partialLine = lines.pop() ?? "";
     for (const line of lines) {
       const [output = "", status] = line.split(STATUS_MARK);
       this.#print(`${output}\n`);
       if (status !== undefined && this.#step !== undefined) this.#step.status ??= status;
     }
-    const markAt = open.indexOf(STATUS_MARK.charAt(0), open.length - `${STATUS_MARK}255`.length);
-    this.#pending = markAt < 0 ? "" : open.slice(markAt);
-    this.#print(markAt < 0 ? open : open.slice(0, markAt));
+    const markAt = partialLine.indexOf(STATUS_MARK.charAt(0), partialLine.length - `${STATUS_MARK}255`.length);
+    this.#pending = markAt < 0 ? "" : partialLine.slice(markAt);
+    this.#print(markAt < 0 ? partialLine : partialLine.slice(0, markAt));
   }
   #print(text: string): void {
     this.#step?.tail.add(text);

@@ -25,7 +25,7 @@ import {
 } from "../../faults/table/index.js";
 import { filled } from "../../lib/base/index.js";
 import { type Dial, dialTcp } from "../../lib/http/index.js";
-import { followStore, type Image, type Keys, realWorld, type Started, startIn, type World } from "../cluster/inside/index.js";
+import { followStore, type Image, type Keys, realWorld, type StartedCluster, startIn, type World } from "../cluster/inside/index.js";
 import { History } from "./history.js";
 import {
   BUSY_TIME_FACTOR,
@@ -42,7 +42,7 @@ import { type Command, GroupProcess, RunLog } from "./process.js";
 import { clientNameOf } from "./project/credentials.js";
 import type { Account, Workload } from "./project/installed.js";
 import { StandIn } from "./project/stand-in.js";
-import { namesEndpoints, StepShell } from "./shell.js";
+import { hasEndpointsFlag, StepShell } from "./shell.js";
 import { SteadyClock } from "./steady-clock.js";
 import { shellFor } from "./steps.js";
 import type { Scenario, Surroundings } from "./types.js";
@@ -73,7 +73,7 @@ export interface Base extends Surroundings {
 /** Holds the cluster of one run, and everything that is observed in it. */
 export class Stage {
   readonly base: Base;
-  readonly cluster: Started["cluster"];
+  readonly cluster: StartedCluster["cluster"];
   readonly injector: Injector;
   readonly history: History;
   readonly start: Snapshot;
@@ -88,7 +88,7 @@ export class Stage {
   /** Holds the variables that `--for` added to the program's environment. */
   containerEnv: NodeJS.ProcessEnv = {};
   /** The time of the current step's first read, write or watch. Until then the step is starting, or busy outside the cluster. */
-  stepAskedMs: number | undefined;
+  stepFirstRequestMs: number | undefined;
   /** The run's own time, in which rest and patience are measured. On a busy machine it is slower than the real one. */
   nowMs = 0;
   /** The time of the last activity other than bookkeeping. */
@@ -111,7 +111,7 @@ export class Stage {
   excusedRule: Misconduct["rule"] | undefined;
   /** Counts all requests on the API server's socket, from any user. */
   requests = 0;
-  readonly #started: Started & { readonly clock: SteadyClock };
+  readonly #started: StartedCluster & { readonly clock: SteadyClock };
   readonly #networks = new Networks();
   readonly #judge = new ConductJudge();
   /** Holds the watches whose last attempt hit a fault that no longer renews the patience. */
@@ -119,12 +119,12 @@ export class Stage {
   readonly #checker: InvariantChecker | undefined;
   readonly #processes: (GroupProcess | StepShell)[] = [];
   readonly #envs = new Map<string | undefined, Promise<NodeJS.ProcessEnv>>();
-  readonly #stops: { stop(): void }[];
+  readonly #subscriptions: { stop(): void }[];
   #shell: StepShell | undefined;
   #directory: string | undefined;
   readonly #standIn: StandIn | undefined;
   readonly #copies: GroupProcess[] = [];
-  #checked = 0;
+  #checkedChangeCount = 0;
   #polls = 0;
   #shortPages = 0;
   /** This is undefined when a new busy check is due. */
@@ -133,7 +133,7 @@ export class Stage {
 
   private constructor(
     base: Base,
-    started: Started & { readonly clock: SteadyClock },
+    started: StartedCluster & { readonly clock: SteadyClock },
     history: History,
     invariants: Invariants | undefined,
   ) {
@@ -148,8 +148,8 @@ export class Stage {
     this.injector.onDenied = (user, request) => isProgram(user) && this.#noteDenial(request);
     this.#checker = invariants && new InvariantChecker(invariants, this.start);
     const world = { ...realWorld(base.keys), clock: started.clock };
-    const following = followStore(this.cluster.etcd, world, history.revision, (events) => history.add(events) && this.touch());
-    this.#stops = [following, this.injector.listen((event) => this.#see(event))];
+    const storeWatch = followStore(this.cluster.etcd, world, history.revision, (events) => history.add(events) && this.touch());
+    this.#subscriptions = [storeWatch, this.injector.listen((event) => this.#onEvent(event))];
   }
   /** Always starts three masters, because a clone has as many as its original, and some plans kill the leader. */
   static async open(base: Base, invariants?: Invariants): Promise<Stage> {
@@ -159,7 +159,7 @@ export class Stage {
     const heard = (): void => void (stage && stage.requests++);
     const dial: Dial = (target, signal) => (stage === undefined ? dialTcp : stage.#dialWebhook)(target, signal);
     const localWebhook: NonNullable<World["localWebhook"]> = (service) => {
-      const port = stage === undefined ? undefined : stage.#standIn?.portBehind(service);
+      const port = stage === undefined ? undefined : stage.#standIn?.targetPortFor(service);
       return port === undefined ? undefined : { port, caPem: keys.ca };
     };
     const real = realWorld(keys);
@@ -179,7 +179,7 @@ export class Stage {
     return this.#started.image();
   }
   /** Waits for one poll interval and advances the run's time. Rejects if the command was interrupted. */
-  async look(): Promise<void> {
+  async tick(): Promise<void> {
     const before = { load: performance.eventLoopUtilization(), traffic: this.requests + this.events.length };
     await sleep(POLL_MS);
     this.base.signal.throwIfAborted();
@@ -190,7 +190,7 @@ export class Stage {
     const isDue = this.#polls++ % POLLS_PER_BUSY_CHECK === 0 || this.requests + this.events.length > before.traffic;
     if (isDue) this.#isBusy = undefined;
     // The check only decides how idle time counts, so skip it if many jobs leave this process no idle time.
-    if (idle >= IDLE_MS_MIN) this.#isBusy ??= this.#processes.some((one) => one.isRunnable);
+    if (idle >= IDLE_MS_MIN) this.#isBusy ??= this.#processes.some((child) => child.isRunnable);
     this.nowMs += countedMs(this.#isBusy !== false ? { idleMs: 0, busyMs: idle + active } : { idleMs: idle, busyMs: active });
   }
   isQuietFor(ms: number): boolean {
@@ -201,7 +201,7 @@ export class Stage {
     this.activeMs = this.nowMs;
   }
   /** Restarts the measurement of pauses. The time so far does not count, because the program was starting or a step was running. */
-  beginPauses(): void {
+  resetPauseTracking(): void {
     this.activeMs = this.nowMs;
     this.longestPauseMs = 0;
   }
@@ -215,8 +215,8 @@ export class Stage {
   /** Returns a finding that needs no comparison of states, such as a violated conduct rule or invariant. */
   get finding(): Finding | undefined {
     const { changes } = this.history;
-    this.#finding ??= this.#checker?.check(changes.slice(this.#checked));
-    this.#checked = changes.length;
+    this.#finding ??= this.#checker?.check(changes.slice(this.#checkedChangeCount));
+    this.#checkedChangeCount = changes.length;
     if (this.events.length + changes.length > EVENTS_MAX)
       this.#finding ??= { kind: "restless", text: `it made more than ${EVENTS_MAX} requests`, differences: [] };
     return this.#finding;
@@ -240,12 +240,12 @@ export class Stage {
     const env = await this.#envOf(user);
     const container = await this.#standIn?.containerOf(
       user,
-      this.#ownDirectory(),
+      this.#ensureRunDirectory(),
       hasMounts ? { ca: keys.ca, server: serverOf(env) } : undefined,
     );
     this.containerEnv = container?.env ?? {};
-    const words = container?.commandOf(command, { takesArgs: scenario.asPod === true }) ?? command;
-    const copy = await this.#spawn(user, words, { ...env, ...this.containerEnv });
+    const argv = container?.commandOf(command, { takesArgs: scenario.asPod === true }) ?? command;
+    const copy = await this.#spawn(user, argv, { ...env, ...this.containerEnv });
     this.#copies.push(copy);
     return copy;
   }
@@ -256,12 +256,12 @@ export class Stage {
     if (shell === undefined) return this.startCommand(step, name);
     const options = { env: await this.#envOf(undefined), log: this.log, guard };
     if (this.#shell === undefined) {
-      const enter = await this.#enter(shell, options.env);
+      const prefix = await this.#namespacePrefix(shell, options.env);
       const file = image === undefined ? scenario.setupFile : scenario.stepsFile;
       this.#shell = new StepShell(
-        { name: shell, file, directory: this.#ownDirectory() },
+        { name: shell, file, directory: this.#ensureRunDirectory() },
         this.log,
-        (command, onOutput) => new GroupProcess(shell, [...enter, ...command], { ...options, onOutput }),
+        (command, onOutput) => new GroupProcess(shell, [...prefix, ...command], { ...options, onOutput }),
       );
       this.#processes.push(this.#shell);
     }
@@ -271,21 +271,21 @@ export class Stage {
   /** Runs a command as the administrator, in a separate shell. */
   async startCommand(text: string, name: string): Promise<Command> {
     const env = await this.#envOf(undefined);
-    const forEtcdctl = namesEndpoints(text) ? {} : { ETCDCTL_ENDPOINTS: env["ETCD_ENDPOINTS"] };
+    const etcdctlEnv = hasEndpointsFlag(text) ? {} : { ETCDCTL_ENDPOINTS: env["ETCD_ENDPOINTS"] };
     this.log.add(name, `$ ${text}`);
     const shell = shellFor(text);
     const command = shell === undefined ? ["cmd", "/d", "/s", "/c", `"${text}"`] : [shell, "-c", text];
-    return this.#spawn(name, command, { ...env, ...forEtcdctl }, { isVerbatim: shell === undefined });
+    return this.#spawn(name, command, { ...env, ...etcdctlEnv }, { isVerbatim: shell === undefined });
   }
   async stopProcesses(): Promise<void> {
-    await Promise.all(this.#processes.map((one) => one.kill()));
+    await Promise.all(this.#processes.map((child) => child.kill()));
   }
   async close(): Promise<void> {
     await this.stopProcesses();
     await this.#networks.close();
-    for (const { stop } of this.#stops) stop();
+    for (const { stop } of this.#subscriptions) stop();
     await this.cluster.stop().finally(() => this.#started.clock.stop());
-    // What cannot be removed now is left to the cleanup process, which reports it.
+    // Files that cannot be removed now are left to the cleanup process, which reports them.
     if (this.#directory !== undefined) await rm(this.#directory, { recursive: true, force: true }).catch(() => {});
   }
 
@@ -294,10 +294,10 @@ export class Stage {
     const env = this.#envs.get(user) ?? this.cluster.env(credentials);
     this.#envs.set(user, env);
     // The cluster removes its own folder synchronously, which with kubectl's many files would stall the other jobs.
-    const directory = this.#ownDirectory();
+    const directory = this.#ensureRunDirectory();
     return { ...(await env), KUBECACHEDIR: join(directory, "kubectl"), TRIMAST_TRY_DIR: join(directory, "files") };
   }
-  #ownDirectory(): string {
+  #ensureRunDirectory(): string {
     this.#directory ??= mkdtempSync(join(this.base.temporary, "run-"));
     mkdirSync(join(this.#directory, "files"), { recursive: true });
     return this.#directory;
@@ -323,13 +323,13 @@ export class Stage {
     this.base.denied?.(request);
   }
   /** The setup is never isolated: it may have to download a chart. */
-  async #enter(name: string, env: NodeJS.ProcessEnv): Promise<readonly string[]> {
+  async #namespacePrefix(name: string, env: NodeJS.ProcessEnv): Promise<readonly string[]> {
     const { scenario, image } = this.base;
     return scenario.isolates && image !== undefined ? this.#networks.enter(name === SECOND_COPY ? "second" : "first", env) : [];
   }
   async #spawn(name: string, command: readonly string[], env: NodeJS.ProcessEnv, { isVerbatim = false } = {}): Promise<GroupProcess> {
     const options = { env, log: this.log, guard: this.base.guard, isVerbatim };
-    const started = new GroupProcess(name, [...(await this.#enter(name, env)), ...command], options);
+    const started = new GroupProcess(name, [...(await this.#namespacePrefix(name, env)), ...command], options);
     this.#processes.push(started);
     return started;
   }
@@ -342,11 +342,11 @@ export class Stage {
     return isHousekeeping(event) || (event.kind === "sent" && event.shown.every(isLock));
   }
 
-  #seeOther(event: ClientEvent): void {
-    if (!isOwnComponent(event.user) && isRequest(event)) this.stepAskedMs ??= this.nowMs;
+  #onNonProgramEvent(event: ClientEvent): void {
+    if (!isOwnComponent(event.user) && isRequest(event)) this.stepFirstRequestMs ??= this.nowMs;
   }
-  #see(event: ClientEvent): void {
-    if (!isProgram(event.user)) return this.#seeOther(event);
+  #onEvent(event: ClientEvent): void {
+    if (!isProgram(event.user)) return this.#onNonProgramEvent(event);
     this.events.push(event);
     this.failures.add(event, this.nowMs);
     const misconduct = this.#judge.judge(event);
@@ -355,12 +355,12 @@ export class Stage {
     // Reads and no-op writes are not activity, since a program may poll. Nor are endless watch retries, whose pace would decide the alarm.
     const isActivity = event.kind === "sent" || (event.kind === "watch opened" && !this.#futileWatches.delete(watchKeyOf(event)));
     if (isActivity && !this.#isAboutLocks(event)) this.touch();
-    if (event.kind === "fault") this.#seeHit(event);
+    if (event.kind === "fault") this.#onFaultHit(event);
     // A program that mistakes this page for the whole list never hits the fault itself.
     if (event.kind === "read" && event.isShortened && this.#shortPages++ < DISTURBING_HITS_MAX)
       this.disturb(`"list ${event.resource}" gets a short page`);
   }
-  #seeHit(event: Extract<ClientEvent, { readonly kind: "fault" }>): void {
+  #onFaultHit(event: Extract<ClientEvent, { readonly kind: "fault" }>): void {
     const fault = this.injector.faults().find(({ id }) => id === event.fault);
     const request = [event.verb, event.resource, event.name].filter(Boolean).join(" ");
     this.failedCall ??= [event.verb, event.resource, event.subresource].filter(Boolean).join(" ");

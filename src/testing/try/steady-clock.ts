@@ -7,20 +7,20 @@ import { POLL_MS, STALL_ELAPSED_MS_MAX } from "./limits.js";
  */
 export class SteadyClock implements Clock {
   readonly #clock: Clock;
-  #readMs: number;
-  #lostMs = 0;
-  #pulse: Timer | undefined;
+  #lastReadMs: number;
+  #stalledMs = 0;
+  #heartbeatTimer: Timer | undefined;
 
   constructor(clock: Clock) {
     this.#clock = clock;
-    this.#readMs = clock.monotonicMs();
-    this.#beat();
+    this.#lastReadMs = clock.monotonicMs();
+    this.#heartbeat();
   }
   monotonicMs(): number {
     const nowMs = this.#clock.monotonicMs();
-    this.#lostMs += Math.max(0, nowMs - this.#readMs - STALL_ELAPSED_MS_MAX);
-    this.#readMs = nowMs;
-    return nowMs - this.#lostMs;
+    this.#stalledMs += Math.max(0, nowMs - this.#lastReadMs - STALL_ELAPSED_MS_MAX);
+    this.#lastReadMs = nowMs;
+    return nowMs - this.#stalledMs;
   }
   wallMs(): number {
     return this.#clock.wallMs();
@@ -39,12 +39,12 @@ export class SteadyClock implements Clock {
     this.#clock.soon(run);
   }
   stop(): void {
-    this.#pulse?.cancel();
+    this.#heartbeatTimer?.cancel();
   }
 
   /** Reads the clock regularly, to distinguish an idle process from a stalled one. */
-  #beat(): void {
+  #heartbeat(): void {
     this.monotonicMs();
-    this.#pulse = this.#clock.after(POLL_MS, () => this.#beat());
+    this.#heartbeatTimer = this.#clock.after(POLL_MS, () => this.#heartbeat());
   }
 }

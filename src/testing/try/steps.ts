@@ -10,7 +10,7 @@ const isPreamble = (line: string): boolean =>
   /^(?:(?:set|cd|export|source|\.) |[A-Za-z_]\w*=(?:"[^"]*"|'[^']*'|[^\s"']*)$)/.test(line) && !/[;&|]/.test(line);
 const HERE_DOCUMENT = /(?<!<)<<-? ?["']?([A-Za-z_]\w*)/;
 /** This marker separates a step's lead-in commands from its main command. */
-const OWN_COMMAND = "\n#:step\n";
+const MAIN_COMMAND_MARK = "\n#:step\n";
 
 /** A lead-in needs no rest after it, so it runs with the next step. A wrong guess changes only the steps' numbers, not what the shell does. */
 function isLeadIn(command: string): boolean {
@@ -29,9 +29,9 @@ const SHELLS = ["sh", "dash", "ash", "bash"];
 /** Converts the options of a shebang such as `#!/bin/bash -e` to a `set` command. Throws a SyntaxError for options that `set` does not accept. */
 function settingsOfFirstLine(line: string): readonly string[] {
   const words = line.startsWith("#!") ? line.slice(2).trim().split(/\s+/) : [];
-  const at = words.findIndex((word) => SHELLS.includes(word.slice(word.lastIndexOf("/") + 1)));
+  const index = words.findIndex((word) => SHELLS.includes(word.slice(word.lastIndexOf("/") + 1)));
   // "-" and "--" only end the options, and bash is always started with --norc.
-  const options = words.slice(at + 1).filter((word) => at >= 0 && !["-", "--", "--norc", "--noprofile"].includes(word));
+  const options = words.slice(index + 1).filter((word) => index >= 0 && !["-", "--", "--norc", "--noprofile"].includes(word));
   if (options.length === 0) return [];
   if (!options.every((word, i) => /^[-+][aCefuvxBEHPT]*o?$/.test(word) || (/^[a-z]+$/.test(word) && options[i - 1]?.endsWith("o"))))
     throw new SyntaxError(`line 1: steps cannot have the options ${options.join(" ")}; keep those that the command "set" takes`);
@@ -56,14 +56,14 @@ async function isComplete(command: string, shell: ShellName | undefined): Promis
 
 /** Returns the index of the last line of the command that begins at `first`. */
 async function findEnd(lines: readonly string[], first: number, shell: ShellName | undefined): Promise<number> {
-  for (let at = first; at < lines.length; ) {
-    if (await isComplete(lines.slice(first, at + 1).join("\n"), shell)) return at;
+  for (let index = first; index < lines.length; ) {
+    if (await isComplete(lines.slice(first, index + 1).join("\n"), shell)) return index;
     // Skip to the end of a here-document, to avoid starting a process for each line of a long manifest.
-    const word = HERE_DOCUMENT.exec(lines[at] ?? "")?.[1];
-    at = Math.max(at + 1, word === undefined ? 0 : lines.indexOf(word, at));
+    const word = HERE_DOCUMENT.exec(lines[index] ?? "")?.[1];
+    index = Math.max(index + 1, word === undefined ? 0 : lines.indexOf(word, index));
   }
-  const complaint = shell && (await tryProgram(shell, parseOnly(shell), { input: lines.join("\n") })).stderr.trim();
-  throw new SyntaxError(`line ${first + 1}: ${complaint || "the command or its here-document has no end"}`);
+  const syntaxError = shell && (await tryProgram(shell, parseOnly(shell), { input: lines.join("\n") })).stderr.trim();
+  throw new SyntaxError(`line ${first + 1}: ${syntaxError || "the command or its here-document has no end"}`);
 }
 
 /** Splits the text into steps, each a complete shell command. Comments and blank lines are skipped. Rejects with a SyntaxError. */
@@ -71,25 +71,25 @@ export async function parseSteps(text: string, shell: ShellName | undefined): Pr
   const lines = text.split(/\r\n|\r|\n/);
   const leadIn = shell === undefined ? [] : [...settingsOfFirstLine(lines[0] ?? "")];
   const steps: string[] = [];
-  for (let at = 0; at < lines.length; at++) {
-    const first = at;
-    const line = lines[at]?.trim() ?? "";
+  for (let index = 0; index < lines.length; index++) {
+    const first = index;
+    const line = lines[index]?.trim() ?? "";
     if (line === "" || line.startsWith("#")) continue;
-    at = await findEnd(lines, first, shell);
+    index = await findEnd(lines, first, shell);
     const command = lines
-      .slice(first, at + 1)
+      .slice(first, index + 1)
       .join("\n")
       .trim();
     if (isLeadIn(command)) leadIn.push(command);
     else if (shell === undefined || leadIn.length === 0) steps.push([...leadIn, command].join("\n"));
-    else steps.push(`${leadIn.splice(0).join("\n")}${OWN_COMMAND}${command}`);
+    else steps.push(`${leadIn.splice(0).join("\n")}${MAIN_COMMAND_MARK}${command}`);
   }
   // After the last step, only a background job or a sourced file can still have an effect.
   const hasEffect = (command: string): boolean => command.endsWith("&") || (shell !== undefined && /^(?:source|\.) /.test(command));
   return leadIn.some(hasEffect) ? [...steps, leadIn.join("\n")] : steps;
 }
 
-export const leadInOf = (step: string): string => step.slice(0, Math.max(0, step.indexOf(OWN_COMMAND)));
+export const leadInOf = (step: string): string => step.slice(0, Math.max(0, step.indexOf(MAIN_COMMAND_MARK)));
 /** Returns the part of a step's lead-in that can run again without starting a background job twice. */
 export function settingsOf(step: string): string {
   const lines = leadInOf(step).split("\n");
@@ -99,7 +99,7 @@ export function settingsOf(step: string): string {
 const TITLE_CHARS_MAX = 80;
 /** Returns the first line of the step's main command. */
 export function titleOf(step: string): string {
-  const lines = (step.split(OWN_COMMAND).at(-1) ?? "").split("\n");
+  const lines = (step.split(MAIN_COMMAND_MARK).at(-1) ?? "").split("\n");
   const line = lines.find((one) => !isPreamble(one)) ?? lines[0] ?? "";
   return line.length > TITLE_CHARS_MAX ? `${line.slice(0, TITLE_CHARS_MAX - 3)}...` : line;
 }

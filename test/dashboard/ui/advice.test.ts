@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { closestOf, type NodeVerdict, type Shortage, stepsFor } from "../../../src/dashboard/ui/why/advice.js";
+import { closestFittingNode, type NodeVerdict, remediesFor, type Shortage } from "../../../src/dashboard/ui/why/advice.js";
 
 const SHORT: Shortage = {
   ...{ reason: "Insufficient cpu", resource: "cpu", asked: "500m", free: "200m", missing: "300m", allocatable: "1" },
@@ -15,10 +15,10 @@ test.each([
   [{ share: 0, exceedsNode: true, allocatable: "400m" }, "add a node with at least 500m of cpu; even empty, this one has only 400m"],
   [{ resource: "pods", allocatable: "110" }, "the node takes 110 pods and is full: delete one of them, or add a node"],
 ])("only what can help is advised: %o", (more, step) => {
-  expect(stepsFor(lacking("n1", more).refusals, "n1")).toEqual([step]);
+  expect(remediesFor(lacking("n1", more).refusals, "n1")).toEqual([step]);
 });
 
 test("the closest node is one that can be made to fit, and lacks least", () => {
   const nodes = [lacking("small", { share: 0.9, exceedsNode: true }), lacking("busy", { share: 0.1 }), lacking("near", { share: 0.8 })];
-  expect(closestOf(nodes)?.node).toBe("near");
+  expect(closestFittingNode(nodes)?.node).toBe("near");
 });

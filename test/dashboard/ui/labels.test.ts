@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import type { QuorumFrame } from "../../../src/dashboard/server/feed/index.js";
 import { placeLabels } from "../../../src/dashboard/ui/quorum/labels.js";
-import { happened } from "../../../src/dashboard/ui/quorum/story.js";
+import { eventsBetween } from "../../../src/dashboard/ui/quorum/story.js";
 
 test.each([
   { name: "far apart share a row", xs: [100, 300, 500], rows: [0, 0, 0] },
@@ -25,5 +25,5 @@ test.each([
   ["running", "m1 is unreachable", "bad"],
 ])("a master that was %s and does not respond: %s", (before, text, tone) => {
   const frame = (state: string) => ({ atMs: 0, leader: "m2", term: 1, members: [{ name: "m1", state }] }) as unknown as QuorumFrame;
-  expect(happened(frame(before), frame("unreachable"))).toMatchObject([{ text, tone }]);
+  expect(eventsBetween(frame(before), frame("unreachable"))).toMatchObject([{ text, tone }]);
 });

@@ -1,10 +1,10 @@
 import { expect, test } from "vitest";
 import { faultArguments } from "../../../src/dashboard/server/feed/index.js";
-import { offersFor } from "../../../src/dashboard/ui/clients/offers.js";
+import { availableFaults } from "../../../src/dashboard/ui/clients/offers.js";
 import { FAULT_KINDS, problemOf, rowOf } from "../../../src/faults/table/index.js";
 
 test.each(["api", "store"] as const)("every fault of the table for the %s is offered, and can be set as it is offered", (side) => {
-  const faults = offersFor({ user: "app", side, target: "x", delayMs: 500, forMs: 10_000 }).flatMap(([, some]) => some);
+  const faults = availableFaults({ user: "app", side, target: "x", delayMs: 500, forMs: 10_000 }).flatMap(([, some]) => some);
   expect(faults.map(({ kind }) => kind).sort()).toEqual(
     FAULT_KINDS.filter((kind) => rowOf(kind)[side] !== undefined && rowOf(kind).at !== "connection").sort(),
   );

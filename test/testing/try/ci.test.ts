@@ -7,7 +7,7 @@ import { TimeLimit } from "../../../src/cli/try/time-limit.js";
 import { differences, type Finding, type Item, idOf, learnReference, type Plan } from "../../../src/faults/search/index.js";
 import { present } from "../../../src/lib/base/index.js";
 import { AcceptedAlarms, alarmLines, causeOf, symptomsOf } from "../../../src/testing/try/ci/alarms.js";
-import { type Ground, packReference, unpackReference } from "../../../src/testing/try/ci/carried.js";
+import { packReference, type SetupState, unpackReference } from "../../../src/testing/try/ci/carried.js";
 import { cluesOf } from "../../../src/testing/try/ci/causes.js";
 import { isIgnoredBy } from "../../../src/testing/try/ci/ignore.js";
 
@@ -134,7 +134,7 @@ describe("the reference in a plan's file", async () => {
     const owner = item("dbs", { metadata: { uid }, spec: { drawn: n } });
     const data = { password: btoa(password) };
     const secret = item("secrets", { metadata: { ownerReferences: [{ uid }], annotations: { applied: JSON.stringify(data) } }, data });
-    const ground: Ground = { scenario, ca, start: snapshotOf(owner) };
+    const ground: SetupState = { scenario, ca, start: snapshotOf(owner) };
     return { ground, snapshot: snapshotOf(owner, secret, item("configmaps", { data: { ca } })) };
   }
   const { ground, snapshot } = worldOf(1);

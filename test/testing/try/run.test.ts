@@ -57,7 +57,7 @@ const scriptedProcess = () => ({ hasEnded: false, hasSucceeded: false, lastLines
 /** For all stages that open from now on. */
 function follow({ start = read, step = ({ endStep }) => endStep() }: Script): void {
   const due = new Set<{ readonly stage: Stage; readonly atMs: number; readonly act: () => void }>();
-  vi.spyOn(Stage.prototype, "look").mockImplementation(async function (this: Stage) {
+  vi.spyOn(Stage.prototype, "tick").mockImplementation(async function (this: Stage) {
     await turn();
     this.nowMs += POLL_MS;
     for (const one of due) if (one.stage === this && one.atMs <= this.nowMs && due.delete(one)) one.act();
@@ -389,9 +389,9 @@ test("time in which the cluster is too busy to serve the program hardly counts",
   const countedMs = await onStage({}, async (stage) => {
     vi.restoreAllMocks();
     for (let looks = 0; looks < LOOKS; looks++) {
-      const look = stage.look();
+      const tick = stage.tick();
       stall(2 * POLL_MS);
-      await look;
+      await tick;
     }
     return stage.nowMs;
   });
@@ -403,7 +403,7 @@ test("a stall of this process is no time for the cluster, whose masters would el
     vi.restoreAllMocks();
     stage.injector.set({ kind: "write-error", side: "api", user: PROGRAM, forMs: 1_000 });
     stall(1_200);
-    await stage.look();
+    await stage.tick();
     return stage.injector.faults();
   });
   expect(faults).toHaveLength(1);

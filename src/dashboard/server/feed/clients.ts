@@ -13,13 +13,13 @@ export const CLIENT_FAULTS_PATH = "/trimast/masters/all/client-faults";
 /** The body of a POST to `CLIENT_FAULTS_PATH`. */
 export type FaultOrder = { readonly act: "set"; readonly fault: ClientFault } | { readonly act: "end"; readonly id: string };
 
-/** Returns the arguments of `trimast fault` that set this fault. `more` holds additional flags that are not part of the fault. */
-export function faultArguments(fault: ClientFault, more: readonly string[]): readonly string[] {
+/** Returns the arguments of `trimast fault` that set this fault. `extraFlags` holds additional flags that are not part of the fault. */
+export function faultArguments(fault: ClientFault, extraFlags: readonly string[]): readonly string[] {
   const { kind, side, user, target, verb, name, skip, times, revision, delayMs, forMs } = fault;
-  const duration = (ms: number | undefined): string | undefined =>
+  const formatDuration = (ms: number | undefined): string | undefined =>
     ms === undefined ? undefined : ms % 1_000 === 0 ? `${ms / 1_000}s` : `${Math.ceil(ms)}ms`;
-  const values = { user, verb, object: name, skip, times, revision, for: duration(forMs) };
+  const values = { user, verb, object: name, skip, times, revision, for: formatDuration(forMs) };
   const flags = Object.entries(values).flatMap(([flag, value]) => (value === undefined ? [] : [`--${flag}=${value}`]));
-  const words = [kind, target, duration(delayMs)].filter((word) => word !== undefined);
-  return [...flags, ...(side === "store" ? ["--store"] : []), ...more, ...(target?.startsWith("-") ? ["--"] : []), ...words];
+  const positionals = [kind, target, formatDuration(delayMs)].filter((word) => word !== undefined);
+  return [...flags, ...(side === "store" ? ["--store"] : []), ...extraFlags, ...(target?.startsWith("-") ? ["--"] : []), ...positionals];
 }

@@ -4,11 +4,11 @@ import { type ClientFault, durationText, faultText, killsClient, rowOf, type Sid
 import { faultArguments } from "../../server/feed/index.js";
 import { Command } from "../parts/copy.jsx";
 import { say } from "../parts/notices.jsx";
-import { orderFault } from "../parts/orders.js";
+import { sendFaultCommand } from "../parts/orders.js";
 import { quoted } from "../parts/text.js";
-import { about } from "../shell/about.js";
+import { clusterInfo } from "../shell/about.js";
 import { SIDE_NAMES } from "./client.jsx";
-import { type Choice, offersFor } from "./offers.js";
+import { availableFaults, type FormValues } from "./offers.js";
 
 const DELAYS_MS = [100, 500, 1_000, 3_000, 10_000, 30_000, 120_000];
 const DURATIONS_MS = [0, 5_000, 10_000, 30_000, 60_000, 600_000];
@@ -16,12 +16,12 @@ const ADMIN = "kubernetes-admin";
 const BOTH_SIDES: readonly Side[] = ["api", "store"];
 
 /** Shows a button for each fault that can be aimed at this client. */
-export function Aim({ client }: { readonly client: ClientView }) {
+export function FaultForm({ client }: { readonly client: ClientView }) {
   const sides = client.sides.length > 0 ? client.sides : BOTH_SIDES;
-  const [chosen, choose] = useState<Choice>({ user: client.user, side: "api", target: "", delayMs: 3_000, forMs: 0 });
-  const choice = { ...chosen, side: sides.includes(chosen.side) ? chosen.side : (sides[0] ?? "api") };
-  const change = (part: Partial<Choice>): void => choose({ ...choice, ...part });
-  const watched = new Set(client.watches.filter(({ side }) => side === choice.side).map(({ resource }) => resource));
+  const [storedValues, choose] = useState<FormValues>({ user: client.user, side: "api", target: "", delayMs: 3_000, forMs: 0 });
+  const values = { ...storedValues, side: sides.includes(storedValues.side) ? storedValues.side : (sides[0] ?? "api") };
+  const updateValues = (part: Partial<FormValues>): void => choose({ ...values, ...part });
+  const watchedResources = new Set(client.watches.filter(({ side }) => side === values.side).map(({ resource }) => resource));
   return (
     <section class="aim" aria-label="Aim a fault">
       <h2>Aim a fault at {client.user}</h2>
@@ -32,7 +32,7 @@ export function Aim({ client }: { readonly client: ClientView }) {
         {sides.length > 1 && (
           <label>
             In the
-            <select value={choice.side} onChange={({ currentTarget }) => change({ side: currentTarget.value as Side, target: "" })}>
+            <select value={values.side} onChange={({ currentTarget }) => updateValues({ side: currentTarget.value as Side, target: "" })}>
               {sides.map((side) => (
                 <option key={side} value={side}>
                   {SIDE_NAMES[side]}
@@ -42,28 +42,28 @@ export function Aim({ client }: { readonly client: ClientView }) {
           </label>
         )}
         <label>
-          {choice.side === "api" ? "Resource" : "Key prefix"}
+          {values.side === "api" ? "Resource" : "Key prefix"}
           <input
             list="watched"
-            placeholder={choice.side === "api" ? "all, or deployments.apps" : "all, or /app/"}
-            value={choice.target}
-            onInput={({ currentTarget }) => change({ target: currentTarget.value.trim() })}
+            placeholder={values.side === "api" ? "all, or deployments.apps" : "all, or /app/"}
+            value={values.target}
+            onInput={({ currentTarget }) => updateValues({ target: currentTarget.value.trim() })}
           />
         </label>
         <datalist id="watched">
-          {[...watched].map((resource) => (
+          {[...watchedResources].map((resource) => (
             <option key={resource} value={resource} />
           ))}
         </datalist>
-        <Times label="Delay" all={DELAYS_MS} value={choice.delayMs} choose={(delayMs) => change({ delayMs })} />
-        <Times label="Duration" all={DURATIONS_MS} value={choice.forMs} choose={(forMs) => change({ forMs })} />
+        <DurationSelect label="Delay" optionsMs={DELAYS_MS} value={values.delayMs} choose={(delayMs) => updateValues({ delayMs })} />
+        <DurationSelect label="Duration" optionsMs={DURATIONS_MS} value={values.forMs} choose={(forMs) => updateValues({ forMs })} />
       </div>
-      {offersFor(choice).map(([group, faults]) => (
+      {availableFaults(values).map(([group, faults]) => (
         <div key={group}>
           <h3>{group}</h3>
           <ul class="offers">
             {faults.map((fault) => (
-              <Offer key={fault.kind} fault={fault} />
+              <FaultButton key={fault.kind} fault={fault} />
             ))}
           </ul>
         </div>
@@ -72,17 +72,17 @@ export function Aim({ client }: { readonly client: ClientView }) {
   );
 }
 
-interface TimesProps {
+interface DurationSelectProps {
   readonly label: string;
-  readonly all: readonly number[];
+  readonly optionsMs: readonly number[];
   readonly value: number;
   readonly choose: (ms: number) => void;
 }
-const Times = ({ label, all, value, choose }: TimesProps) => (
+const DurationSelect = ({ label, optionsMs, value, choose }: DurationSelectProps) => (
   <label>
     {label}
     <select value={value} onChange={({ currentTarget }) => choose(Number(currentTarget.value))}>
-      {all.map((ms) => (
+      {optionsMs.map((ms) => (
         <option key={ms} value={ms}>
           {ms === 0 ? "until healed" : durationText(ms)}
         </option>
@@ -91,21 +91,25 @@ const Times = ({ label, all, value, choose }: TimesProps) => (
   </label>
 );
 
-function Offer({ fault }: { readonly fault: ClientFault }) {
+function FaultButton({ fault }: { readonly fault: ClientFault }) {
   const { kind, side, user, target, delayMs } = fault;
   const [isOpen, setOpen] = useState(false);
-  const set = (): void =>
-    void orderFault({ act: "set", fault }).then(
+  const inject = (): void =>
+    void sendFaultCommand({ act: "set", fault }).then(
       ({ hits = 0 }) => say(`${user}: ${faultText(fault)} ${hits > 0 ? "has hit its open watches" : "is set"}`),
       (error: Error) => say(error.message, "bad"),
     );
-  const isByCommand = killsClient(kind);
+  const needsCommandLine = killsClient(kind);
   const tags = [target, delayMs !== undefined && durationText(delayMs), timesOf(fault) === 1 && "once"].filter(Boolean);
   return (
     <li class={isOpen ? "open" : ""}>
-      <button type="button" aria-expanded={isByCommand ? isOpen : undefined} onClick={isByCommand ? () => setOpen(!isOpen) : set}>
+      <button
+        type="button"
+        aria-expanded={needsCommandLine ? isOpen : undefined}
+        onClick={needsCommandLine ? () => setOpen(!isOpen) : inject}
+      >
         <span class="tags">
-          <b>{isByCommand ? `${kind} …` : kind}</b>{" "}
+          <b>{needsCommandLine ? `${kind} …` : kind}</b>{" "}
           {tags.map((tag) => (
             <span key={tag} class="tag">
               {tag}
@@ -120,11 +124,11 @@ function Offer({ fault }: { readonly fault: ClientFault }) {
 }
 
 function KillCommand({ fault }: { readonly fault: ClientFault }) {
-  const place = about.value === undefined ? [] : [`--data-dir=${about.value.dataDir}`];
+  const dataDirFlags = clusterInfo.value === undefined ? [] : [`--data-dir=${clusterInfo.value.dataDir}`];
   return (
     <div>
       <p>Only the command line may signal a process. Put your program's process ID in place of PID:</p>
-      <Command text={["trimast", "fault", ...faultArguments(fault, [...place, "--pid=PID"])].map(quoted).join(" ")} />
+      <Command text={["trimast", "fault", ...faultArguments(fault, [...dataDirFlags, "--pid=PID"])].map(quoted).join(" ")} />
     </div>
   );
 }

@@ -3,7 +3,7 @@ import { durationText, type FaultView, faultText, rowOf, type Side } from "../..
 import type { ClientsFrame } from "../../server/feed/index.js";
 import { Icon } from "../parts/icon.jsx";
 import { say } from "../parts/notices.jsx";
-import { orderFault } from "../parts/orders.js";
+import { sendFaultCommand } from "../parts/orders.js";
 import { age, count, counted } from "../parts/text.js";
 
 export const SIDE_NAMES: Readonly<Record<Side, string>> = { api: "Kubernetes API", store: "store" };
@@ -60,7 +60,7 @@ export function Client({ client, frame, mayEnd }: ClientProps) {
 
 function Fault({ fault, mayEnd }: { readonly fault: FaultView; readonly mayEnd: boolean }) {
   const { id, kind, side, hits, leftMs } = fault;
-  const end = (): void => void orderFault({ act: "end", id }).catch((error: Error) => say(error.message, "bad"));
+  const end = (): void => void sendFaultCommand({ act: "end", id }).catch((error: Error) => say(error.message, "bad"));
   return (
     <li>
       <span>

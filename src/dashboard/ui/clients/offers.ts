@@ -1,13 +1,13 @@
 import { type ClientFault, FAULT_KINDS, type Moment, problemOf, rowOf, type Side } from "../../../faults/table/index.js";
 
 /** Holds the values of the form above the buttons. */
-export interface Choice {
+export interface FormValues {
   readonly user: string;
   readonly side: Side;
   /** An empty target means all resources or keys. */
   readonly target: string;
   readonly delayMs: number;
-  /** 0: no limit. */
+  /** The fault lasts this long, or until it is healed if this is 0. */
   readonly forMs: number;
 }
 
@@ -27,16 +27,22 @@ const GROUPS: Readonly<Record<Moment, string | undefined>> = {
 };
 
 /** Returns the side's faults by group. Each includes those values of the form that it accepts. */
-export function offersFor({ user, side, target, delayMs, forMs }: Choice): readonly (readonly [string, readonly ClientFault[]])[] {
+export function availableFaults({
+  user,
+  side,
+  target,
+  delayMs,
+  forMs,
+}: FormValues): readonly (readonly [string, readonly ClientFault[]])[] {
   const faults = FAULT_KINDS.filter((kind) => rowOf(kind)[side] !== undefined).map((kind): ClientFault => {
     const { needs } = rowOf(kind);
     const fault = { kind, side, user, ...(needs === "delay" && { delayMs }), ...(forMs > 0 && { forMs }) };
     // The revision is only a placeholder for validation. The master fills in the store's revision.
-    const takesTarget = problemOf({ ...fault, target, ...(needs === "revision" && { revision: 1 }) }) === undefined;
-    return target !== "" && takesTarget ? { ...fault, target } : fault;
+    const acceptsTarget = problemOf({ ...fault, target, ...(needs === "revision" && { revision: 1 }) }) === undefined;
+    return target !== "" && acceptsTarget ? { ...fault, target } : fault;
   });
   return [...new Set(Object.values(GROUPS))]
     .filter((group) => group !== undefined)
     .map((group) => [group, faults.filter(({ kind }) => GROUPS[rowOf(kind).at] === group)] as const)
-    .filter(([, some]) => some.length > 0);
+    .filter(([, groupFaults]) => groupFaults.length > 0);
 }

@@ -7,11 +7,11 @@ import { useFrame } from "../parts/follow.js";
 import { useRights } from "../parts/rights.js";
 import { age, counted } from "../parts/text.js";
 import { linkToClient, query, setQuery } from "../route.js";
-import { Aim } from "./aim.jsx";
+import { FaultForm } from "./aim.jsx";
 import { Client, lagOf } from "./client.jsx";
 import "./clients.css";
 
-const unseen = (user: string): ClientView => ({
+const emptyClientView = (user: string): ClientView => ({
   user,
   sides: [],
   reads: 0,
@@ -27,14 +27,14 @@ export function Page() {
   const { frame, why } = useFrame("clients");
   const rights = useRights({ aim: { verb: "post", path: CLIENT_FAULTS_PATH } });
   const user = query.value.get("user") ?? "";
-  const first = frame?.clients[0]?.user;
+  const firstUser = frame?.clients[0]?.user;
   // Pin the selection in the URL, so that a client that appears later does not become the target of the buttons.
   useEffect(() => {
-    if (user === "" && first !== undefined) setQuery({ user: first });
-  }, [user, first]);
+    if (user === "" && firstUser !== undefined) setQuery({ user: firstUser });
+  }, [user, firstUser]);
   if (frame === undefined || why !== "") return <p role="status">{why || "Asking the masters …"}</p>;
-  const client = user === "" ? undefined : (frame.clients.find((one) => one.user === user) ?? unseen(user));
-  const mayAim = rights.has("aim") && !frame.isReplay;
+  const client = user === "" ? undefined : (frame.clients.find((one) => one.user === user) ?? emptyClientView(user));
+  const maySetFaults = rights.has("aim") && !frame.isReplay;
   return (
     <div class="clients">
       <header>
@@ -49,11 +49,11 @@ export function Page() {
           No report from {frame.unknown.join(", ")}: watches and counts there are unknown, and conduct is not judged.
         </p>
       )}
-      <Users frame={frame} chosen={user} />
+      <Users frame={frame} selectedUser={user} />
       <div class="stack">
-        {client === undefined ? <Nobody /> : <Client client={client} frame={frame} mayEnd={mayAim} />}
-        {client && mayAim && <Aim key={user} client={client} />}
-        {client && !mayAim && (
+        {client === undefined ? <NoClients /> : <Client client={client} frame={frame} mayEnd={maySetFaults} />}
+        {client && maySetFaults && <FaultForm key={user} client={client} />}
+        {client && !maySetFaults && (
           <p class="faint">{frame.isReplay ? "A replay takes no faults." : "Only a user who may kill masters can set faults."}</p>
         )}
       </div>
@@ -61,13 +61,13 @@ export function Page() {
   );
 }
 
-function Users({ frame, chosen }: { readonly frame: ClientsFrame; readonly chosen: string }) {
+function Users({ frame, selectedUser }: { readonly frame: ClientsFrame; readonly selectedUser: string }) {
   return (
     <section class="users" aria-label="Users">
       <ul>
         {frame.clients.map((client) => (
           <li key={client.user}>
-            <a href={linkToClient(client.user)} aria-current={client.user === chosen ? "true" : undefined}>
+            <a href={linkToClient(client.user)} aria-current={client.user === selectedUser ? "true" : undefined}>
               <b>{client.user}</b>
               <span class="faint">
                 {client.watches.length} {client.watches.length === 1 ? "watch" : "watches"}, {counted(client.writes, "write")}
@@ -95,7 +95,7 @@ function Users({ frame, chosen }: { readonly frame: ClientsFrame; readonly chose
   );
 }
 
-const Nobody = () => (
+const NoClients = () => (
   <section aria-label="No clients">
     <h2>No client yet</h2>
     <p>A program appears here as soon as it watches, reads or writes. Clients are told apart by their user, so give yours a name:</p>

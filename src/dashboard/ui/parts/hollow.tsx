@@ -1,7 +1,7 @@
 import { useAsked } from "./asked.js";
 
 export const HOLLOW_LABEL = "trimast.dev/hollow";
-const SOME_HOLLOW = `/api/v1/nodes?labelSelector=${HOLLOW_LABEL}%3Dtrue&limit=1`;
+const FIRST_HOLLOW_NODE_PATH = `/api/v1/nodes?labelSelector=${HOLLOW_LABEL}%3Dtrue&limit=1`;
 
 /** Marks simulated state so that it is not mistaken for real: on a hollow node, a pod whose command would fail is shown as ready. */
 export const Hollow = ({ children }: { readonly children: string }) => (
@@ -11,8 +11,8 @@ export const Hollow = ({ children }: { readonly children: string }) => (
 );
 
 /** Shows the hollow notice for the whole cluster if it has hollow nodes. */
-export function HollowNodes() {
-  const { value } = useAsked<{ readonly items?: readonly unknown[] }>(SOME_HOLLOW);
+export function HollowClusterNotice() {
+  const { value } = useAsked<{ readonly items?: readonly unknown[] }>(FIRST_HOLLOW_NODE_PATH);
   if ((value?.items?.length ?? 0) === 0) return null;
   return <Hollow>This cluster has hollow nodes. Pods on them run nothing, and their status is simulated.</Hollow>;
 }

@@ -1,48 +1,54 @@
 import { useEffect, useState } from "preact/hooks";
 import type { Act, MemberFrame, QuorumFrame } from "../../server/feed/index.js";
 import { Icon } from "../parts/icon.jsx";
-import { order } from "../parts/orders.js";
-import { lookClosely } from "./pulse.js";
+import { sendCommand } from "../parts/orders.js";
+import { speedUpWriteProbe } from "./pulse.js";
 import { roleOf } from "./ring.jsx";
 import { markKill } from "./story.js";
 
-interface Offer {
+interface Action {
   readonly act: Act;
   readonly text: string;
-  readonly about: string;
+  readonly tooltip: string;
   /** This text is shown after the master's name when the action has completed. */
-  readonly done: string;
+  readonly successText: string;
   readonly peer?: string;
 }
-type Offers = Readonly<Record<string, readonly Offer[]>>;
+type ActionGroups = Readonly<Record<string, readonly Action[]>>;
 
 /** Lists the actions for a stopped master. The other groups keep their space, so that the card does not jump. */
-const STOPPED: Readonly<Record<string, Offers>> = {
-  paused: { Process: [{ act: "resume", text: "Resume", about: "SIGCONT", done: "resumed" }] },
-  down: { Process: [{ act: "start", text: "Start", about: "it catches up with what it missed", done: "started" }] },
+const ACTIONS_WHILE_STOPPED: Readonly<Record<string, ActionGroups>> = {
+  paused: { Process: [{ act: "resume", text: "Resume", tooltip: "SIGCONT", successText: "resumed" }] },
+  down: { Process: [{ act: "start", text: "Start", tooltip: "it catches up with what it missed", successText: "started" }] },
 };
-const offersWhileRunning = (peers: readonly string[]): Offers => ({
+const actionsWhileRunning = (peers: readonly string[]): ActionGroups => ({
   Process: [
-    { act: "kill", text: "Kill", about: "SIGKILL, as when a machine loses power", done: "killed" },
-    { act: "pause", text: "Pause", about: "SIGSTOP: it is there and says nothing", done: "paused" },
-    { act: "restart", text: "Restart", about: "leadership is handed over first", done: "is being restarted" },
+    { act: "kill", text: "Kill", tooltip: "SIGKILL, as when a machine loses power", successText: "killed" },
+    { act: "pause", text: "Pause", tooltip: "SIGSTOP: it is there and says nothing", successText: "paused" },
+    { act: "restart", text: "Restart", tooltip: "leadership is handed over first", successText: "is being restarted" },
   ],
   Network: [
-    { act: "cut", text: "Cut off", about: "connections to the others stay open, nothing passes", done: "cut off" },
-    { act: "slow", text: "Slow down", about: "everything to and from it comes 200 ms late", done: "slowed down" },
-    ...peers.flatMap((to): Offer[] => [
-      { act: "cutLink", peer: to, text: `Cut ↔ ${to}`, about: `nothing passes between it and ${to}`, done: `cut off from ${to}` },
-      { act: "cutOneWay", peer: to, text: `Cut → ${to}`, about: `what it sends to ${to} is lost`, done: `no longer reaches ${to}` },
+    { act: "cut", text: "Cut off", tooltip: "connections to the others stay open, nothing passes", successText: "cut off" },
+    { act: "slow", text: "Slow down", tooltip: "everything to and from it comes 200 ms late", successText: "slowed down" },
+    ...peers.flatMap((to): Action[] => [
+      { act: "cutLink", peer: to, text: `Cut ↔ ${to}`, tooltip: `nothing passes between it and ${to}`, successText: `cut off from ${to}` },
+      {
+        act: "cutOneWay",
+        peer: to,
+        text: `Cut → ${to}`,
+        tooltip: `what it sends to ${to} is lost`,
+        successText: `no longer reaches ${to}`,
+      },
     ]),
   ],
   Machine: [
-    { act: "slowDisk", text: "Slow disk", about: "each sync takes 200 ms longer", done: "has a slow disk" },
-    { act: "hangDisk", text: "Hang disk", about: "writes and syncs wait until it is healed", done: "has a hanging disk" },
-    { act: "jumpClock", text: "Clock +5 min", about: "its wall clock jumps ahead", done: "is 5 minutes ahead" },
+    { act: "slowDisk", text: "Slow disk", tooltip: "each sync takes 200 ms longer", successText: "has a slow disk" },
+    { act: "hangDisk", text: "Hang disk", tooltip: "writes and syncs wait until it is healed", successText: "has a hanging disk" },
+    { act: "jumpClock", text: "Clock +5 min", tooltip: "its wall clock jumps ahead", successText: "is 5 minutes ahead" },
   ],
 });
-const STOP_WRITES: readonly Act[] = ["kill", "pause", "cut", "cutLink", "cutOneWay", "hangDisk"];
-const LOOKS: Readonly<Partial<Record<Act, string>>> = { kill: "danger", start: "main", resume: "main" };
+const QUORUM_BREAKING_ACTS: readonly Act[] = ["kill", "pause", "cut", "cutLink", "cutOneWay", "hangDisk"];
+const BUTTON_CLASSES: Readonly<Partial<Record<Act, string>>> = { kill: "danger", start: "main", resume: "main" };
 
 interface Report {
   readonly text: string;
@@ -56,36 +62,37 @@ const STATE_AFTER: Readonly<Partial<Record<Act, MemberFrame["state"]>>> = { kill
 const isOutdated = ({ act }: Report, state: MemberFrame["state"]): boolean =>
   act !== undefined && state !== "unreachable" && state !== (STATE_AFTER[act] ?? "running");
 
-interface ActsProps {
+interface MasterActionsProps {
   readonly frame: QuorumFrame;
   readonly member: MemberFrame;
   /** Keeps this master selected. Otherwise the card follows the leader. */
   readonly keep: () => void;
 }
 
-/** What can be done to the chosen master. Where it would stop all writes, it asks first. */
-export function Acts({ frame, member, keep }: ActsProps) {
+/** Shows the actions for the selected master. An action that would stop all writes needs a second click to confirm. */
+export function MasterActions({ frame, member, keep }: MasterActionsProps) {
   const { name, state, isElsewhere } = member;
-  const stopped = STOPPED[state];
+  const stoppedActions = ACTIONS_WHILE_STOPPED[state];
   const peers = frame.members.filter((m) => m.name !== name && m.state !== "removed").map((m) => m.name);
-  const [asked, setAsked] = useState<string>();
+  const [awaitingConfirmation, setAwaitingConfirmation] = useState<string>();
   const [report, setReport] = useState(NO_REPORT);
   // The master may be started or killed from elsewhere.
   useEffect(() => setReport((last) => (isOutdated(last, state) ? NO_REPORT : last)), [state]);
-  const act = async (offer: Offer): Promise<void> => {
+  const act = async (action: Action): Promise<void> => {
     keep();
-    if (frame.canLose === 0 && frame.leader !== null && STOP_WRITES.includes(offer.act) && asked !== offer.text) {
-      setAsked(offer.text);
-      return setReport({ text: `No other master may fail: this stops all writes. Press "${offer.text}" again to do it.`, tone: "warn" });
+    const wouldLoseQuorum = frame.canLose === 0 && frame.leader !== null && QUORUM_BREAKING_ACTS.includes(action.act);
+    if (wouldLoseQuorum && awaitingConfirmation !== action.text) {
+      setAwaitingConfirmation(action.text);
+      return setReport({ text: `No other master may fail: this stops all writes. Press "${action.text}" again to do it.`, tone: "warn" });
     }
-    setAsked(undefined);
+    setAwaitingConfirmation(undefined);
     setReport({ text: "…", tone: "faint" });
-    lookClosely();
+    speedUpWriteProbe();
     const atMs = Date.now();
     try {
-      await order(`masters/${name}`, offer.act, offer.peer);
-      if (offer.act === "kill") markKill(name, atMs);
-      setReport({ text: `${name} ${offer.done}`, tone: "", act: offer.act });
+      await sendCommand(`masters/${name}`, action.act, action.peer);
+      if (action.act === "kill") markKill(name, atMs);
+      setReport({ text: `${name} ${action.successText}`, tone: "", act: action.act });
     } catch (error) {
       setReport({ text: (error as Error).message, tone: "bad" });
     }
@@ -105,21 +112,21 @@ export function Acts({ frame, member, keep }: ActsProps) {
           It runs on another machine. <code>trimast status</code> asks it for its state.
         </p>
       ) : (
-        Object.entries({ ...offersWhileRunning(peers), ...stopped }).map(([group, offers]) => (
+        Object.entries({ ...actionsWhileRunning(peers), ...stoppedActions }).map(([group, actions]) => (
           <div key={group} class="group">
             <span class="faint">{group}</span>
             <div class="buttons">
-              {offers.map((offer) => (
+              {actions.map((action) => (
                 <button
-                  key={offer.text}
+                  key={action.text}
                   type="button"
-                  class={LOOKS[offer.act]}
-                  title={offer.about}
-                  disabled={stopped !== undefined && !(group in stopped)}
-                  onClick={() => void act(offer)}
+                  class={BUTTON_CLASSES[action.act]}
+                  title={action.tooltip}
+                  disabled={stoppedActions !== undefined && !(group in stoppedActions)}
+                  onClick={() => void act(action)}
                 >
-                  {offer.act === "kill" && <Icon name="fault" />}
-                  {offer.text}
+                  {action.act === "kill" && <Icon name="fault" />}
+                  {action.text}
                 </button>
               ))}
             </div>

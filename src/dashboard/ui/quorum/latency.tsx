@@ -1,41 +1,47 @@
 import { useRef } from "preact/hooks";
 import { count } from "../parts/text.js";
 import { useWidth } from "../parts/windowed.js";
-import { LABEL_PX, type LabelPlace, placeLabels } from "./labels.js";
-import { type Beat, beats, SHOWN_MS } from "./pulse.js";
+import { LABEL_PX, type LabelPosition, placeLabels } from "./labels.js";
+import { CHART_SPAN_MS, type LatencySample, samples } from "./pulse.js";
 import { type Mark, marks } from "./story.js";
 
 const HEIGHT = 250;
 const MARGIN = { left: 54, right: 14, top: 50, bottom: 24 } as const;
-const FLOOR = HEIGHT - MARGIN.bottom;
+const BASELINE_Y = HEIGHT - MARGIN.bottom;
 /** The axis is logarithmic: a usual write and a failover are a hundred times apart. */
 const DECADES = ["1 ms", "10 ms", "100 ms", "1 s", "10 s"] as const;
 /** A newly opened page shows a shorter span, so that its first writes are not crowded into a corner. */
-const SPANS_MS = [15_000, 30_000, SHOWN_MS] as const;
+const SPANS_MS = [15_000, 30_000, CHART_SPAN_MS] as const;
 const TICKS = [0, 1, 2, 3] as const;
 
-const yOf = (ms: number): number => FLOOR - (FLOOR - MARGIN.top) * Math.min(1, Math.log10(Math.max(1, ms)) / (DECADES.length - 1));
+const yOf = (ms: number): number =>
+  BASELINE_Y - (BASELINE_Y - MARGIN.top) * Math.min(1, Math.log10(Math.max(1, ms)) / (DECADES.length - 1));
 
 /** Charts the latency of this page's own writes, with marks for the masters' events. */
 export function Latency() {
   const place = useRef<HTMLDivElement>(null);
   const width = useWidth(place);
   const nowMs = Date.now();
-  const shown = beats.value.filter(({ atMs }) => atMs > nowMs - SHOWN_MS);
-  const spanMs = SPANS_MS.find((ms) => nowMs - ms <= (shown[0]?.atMs ?? nowMs)) ?? SHOWN_MS;
+  const visibleSamples = samples.value.filter(({ atMs }) => atMs > nowMs - CHART_SPAN_MS);
+  const spanMs = SPANS_MS.find((ms) => nowMs - ms <= (visibleSamples[0]?.atMs ?? nowMs)) ?? CHART_SPAN_MS;
   const right = Math.max(MARGIN.left, width - MARGIN.right);
   const xOf = (atMs: number): number => Math.max(MARGIN.left, right - ((right - MARGIN.left) * (nowMs - atMs)) / spanMs);
-  const points = shown.flatMap(({ atMs, ms }) => (ms === undefined ? [] : [`${xOf(atMs).toFixed(1)} ${yOf(ms).toFixed(1)}`]));
-  const happened = marks.value.filter(({ atMs }) => atMs > nowMs - spanMs);
-  const places = placeLabels(happened.map((mark) => ({ ...mark, x: xOf(mark.atMs) })));
+  const points = visibleSamples.flatMap(({ atMs, ms }) => (ms === undefined ? [] : [`${xOf(atMs).toFixed(1)} ${yOf(ms).toFixed(1)}`]));
+  const visibleMarks = marks.value.filter(({ atMs }) => atMs > nowMs - spanMs);
+  const positions = placeLabels(visibleMarks.map((mark) => ({ ...mark, x: xOf(mark.atMs) })));
   return (
     <section aria-label="Writes as this page feels them">
       <header>
         <h2>Write latency, from this page</h2>
-        <Summary shown={shown} />
+        <Summary visibleSamples={visibleSamples} />
       </header>
       <div ref={place} class="latency">
-        <svg width={width} height={HEIGHT} role="img" aria-label={["Chart of the last writes", ...happened.map((m) => m.text)].join("; ")}>
+        <svg
+          width={width}
+          height={HEIGHT}
+          role="img"
+          aria-label={["Chart of the last writes", ...visibleMarks.map((m) => m.text)].join("; ")}
+        >
           {DECADES.map((text, i) => (
             <g key={text} transform={`translate(0 ${yOf(10 ** i)})`}>
               <path class="axis" d={`M${MARGIN.left} 0H${right}`} />
@@ -49,15 +55,15 @@ export function Latency() {
               {i === 0 ? "now" : `${(i * spanMs) / 3_000} s ago`}
             </text>
           ))}
-          {shown.flatMap(({ atMs, failedSinceMs: from }) =>
+          {visibleSamples.flatMap(({ atMs, failedSinceMs: from }) =>
             from === undefined
               ? []
-              : [<path key={atMs} class="outage" d={`M${xOf(from)} ${MARGIN.top}H${xOf(atMs) + 1}V${FLOOR}H${xOf(from)}z`} />],
+              : [<path key={atMs} class="outage" d={`M${xOf(from)} ${MARGIN.top}H${xOf(atMs) + 1}V${BASELINE_Y}H${xOf(from)}z`} />],
           )}
           <path class="trace" d={points.map((point, i) => `${i === 0 ? "M" : "L"}${point}`).join("")} />
           <path class="dots" d={points.map((point) => `M${point}h0`).join("")} />
-          {happened.map((mark, i) => (
-            <Marked key={`${mark.atMs} ${mark.text}`} mark={mark} x={xOf(mark.atMs)} place={places[i]} />
+          {visibleMarks.map((mark, i) => (
+            <EventMarker key={`${mark.atMs} ${mark.text}`} mark={mark} x={xOf(mark.atMs)} place={positions[i]} />
           ))}
         </svg>
       </div>
@@ -66,15 +72,23 @@ export function Latency() {
 }
 
 /** The line begins below all labels, so that it crosses none; a tick beside the label shows which one it is. */
-function Marked({ mark: { text, tone }, x, place }: { readonly mark: Mark; readonly x: number; readonly place: LabelPlace | undefined }) {
+function EventMarker({
+  mark: { text, tone },
+  x,
+  place,
+}: {
+  readonly mark: Mark;
+  readonly x: number;
+  readonly place: LabelPosition | undefined;
+}) {
   const isLeft = place !== undefined && place.from < x;
   return (
     <g class={`marked ${tone}`} transform={`translate(${x} 0)`}>
       <title>{text}</title>
-      <path d={`M0 ${MARGIN.top}V${FLOOR}`} />
+      <path d={`M0 ${MARGIN.top}V${BASELINE_Y}`} />
       {place && (
-        <g transform={`translate(0 ${place.row * LABEL_PX.high})`}>
-          <path d={`M0 0v${LABEL_PX.high}`} />
+        <g transform={`translate(0 ${place.row * LABEL_PX.height})`}>
+          <path d={`M0 0v${LABEL_PX.height}`} />
           <text x={isLeft ? -LABEL_PX.gap : LABEL_PX.gap} y="12" text-anchor={isLeft ? "end" : "start"}>
             {text}
           </text>
@@ -85,15 +99,15 @@ function Marked({ mark: { text, tone }, x, place }: { readonly mark: Mark; reado
 }
 
 /** Summarizes exactly the points that are drawn. */
-function Summary({ shown }: { readonly shown: readonly Beat[] }) {
-  const last = shown.at(-1);
+function Summary({ visibleSamples }: { readonly visibleSamples: readonly LatencySample[] }) {
+  const last = visibleSamples.at(-1);
   if (last === undefined) return <p class="faint">Measuring …</p>;
   if (last.ms === undefined)
     return <p class="bad">No write was acknowledged for {Math.round((last.atMs - (last.failedSinceMs ?? last.atMs)) / 1_000)} s</p>;
-  const times = shown.flatMap(({ ms }) => ms ?? []).sort((a, b) => a - b);
+  const latenciesMs = visibleSamples.flatMap(({ ms }) => ms ?? []).sort((a, b) => a - b);
   return (
     <p class="faint">
-      median <b>{count(times[times.length >> 1] ?? 0)} ms</b>, longest <b>{count(times.at(-1) ?? 0)} ms</b>
+      median <b>{count(latenciesMs[latenciesMs.length >> 1] ?? 0)} ms</b>, longest <b>{count(latenciesMs.at(-1) ?? 0)} ms</b>
     </p>
   );
 }

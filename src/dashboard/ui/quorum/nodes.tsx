@@ -1,6 +1,6 @@
 import { useState } from "preact/hooks";
 import type { NodeAct, NodeFrame } from "../../server/feed/index.js";
-import { order } from "../parts/orders.js";
+import { sendCommand } from "../parts/orders.js";
 
 const OFFERS: Readonly<Record<NodeFrame["state"], readonly { readonly act: NodeAct; readonly text: string; readonly about: string }[]>> = {
   running: [
@@ -15,7 +15,7 @@ export function Nodes({ nodes }: { readonly nodes: readonly NodeFrame[] }) {
   const [said, setSaid] = useState("");
   const act = async (name: string, what: NodeAct): Promise<void> => {
     setSaid(`${name}: ${what} …`);
-    await order(`nodes/${name}`, what).then(
+    await sendCommand(`nodes/${name}`, what).then(
       () => setSaid(""),
       (error: Error) => setSaid(error.message),
     );

@@ -1,18 +1,18 @@
 import { useEffect, useRef, useState } from "preact/hooks";
 import type { QuorumFrame } from "../../server/feed/index.js";
 import { useAsked } from "../parts/asked.js";
-import { HollowNodes } from "../parts/hollow.jsx";
+import { HollowClusterNotice } from "../parts/hollow.jsx";
 import { quorum, quorumRefused } from "../shell/quorum.js";
-import { Acts } from "./acts.jsx";
-import { Broken } from "./broken.jsx";
+import { MasterActions } from "./acts.jsx";
+import { ActiveFaults } from "./broken.jsx";
 import { Latency } from "./latency.jsx";
 import { Logs } from "./logs.jsx";
 import { Nodes } from "./nodes.jsx";
-import { measure } from "./pulse.js";
+import { startWriteProbe } from "./pulse.js";
 import { Recorded } from "./recorded.jsx";
 import { Ring } from "./ring.jsx";
-import { story, tell } from "./story.js";
-import { Story } from "./story-list.jsx";
+import { recordEvents, timeline } from "./story.js";
+import { EventList } from "./story-list.jsx";
 import "./quorum.css";
 
 /** Live, or as it was recorded. */
@@ -27,9 +27,9 @@ function Live() {
   const frame = quorum.value;
   const before = useRef<QuorumFrame | undefined>(undefined);
   const [chosen, choose] = useState("");
-  useEffect(measure, []);
+  useEffect(startWriteProbe, []);
   useEffect(() => {
-    if (before.current && frame) tell(before.current, frame);
+    if (before.current && frame) recordEvents(before.current, frame);
     before.current = frame;
   }, [frame]);
   if (frame === undefined) return <p role="status">{quorumRefused.value}</p>;
@@ -38,19 +38,19 @@ function Live() {
     <div class="quorum">
       <header>
         <h1>Quorum</h1>
-        <HollowNodes />
+        <HollowClusterNotice />
       </header>
       <div class="stack">
         <div class="masters">
           <Ring frame={frame} chosen={member?.name ?? ""} choose={choose} />
-          {member && <Acts key={member.name} frame={frame} member={member} keep={() => choose(member.name)} />}
+          {member && <MasterActions key={member.name} frame={frame} member={member} keep={() => choose(member.name)} />}
         </div>
         {frame.nodes && <Nodes nodes={frame.nodes} />}
       </div>
       <div class="stack">
         <Latency />
-        <Broken broken={frame.broken} />
-        <Story events={story.value} />
+        <ActiveFaults broken={frame.broken} />
+        <EventList events={timeline.value} />
       </div>
       <Logs frame={frame} />
     </div>

@@ -1,7 +1,7 @@
 import { signal } from "@preact/signals";
 import { ask } from "../api.js";
 
-export interface Beat {
+export interface LatencySample {
   readonly atMs: number;
   /** How long a write took, including earlier failed attempts. It is undefined if this attempt failed. */
   readonly ms: number | undefined;
@@ -9,25 +9,25 @@ export interface Beat {
   readonly failedSinceMs?: number;
 }
 
-/** How far the chart reaches back. */
-export const SHOWN_MS = 60_000;
-/** Between two writes: usually, and for a while after something was done to a master. */
-const CALM_MS = 500;
-const CLOSE_MS = 25;
-const CLOSE_FOR_MS = 10_000;
+/** The chart shows at most this much history. */
+export const CHART_SPAN_MS = 60_000;
+/** The probe writes at the normal interval, and at the fast one after an action on a master or a failed write. */
+const NORMAL_INTERVAL_MS = 500;
+const FAST_INTERVAL_MS = 25;
+const FAST_PERIOD_MS = 10_000;
 /** A write without an answer for this long counts as failed. */
-const LOST_MS = 1_000;
+const WRITE_TIMEOUT_MS = 1_000;
 
-export const beats = signal<readonly Beat[]>([]);
-let closeUntilMs = 0;
+export const samples = signal<readonly LatencySample[]>([]);
+let fastUntilMs = 0;
 
-/** Something was done to a master: measure closely. */
-export const lookClosely = (): void => {
-  closeUntilMs = Date.now() + CLOSE_FOR_MS;
+/** Probes writes more often for a while, so that the chart shows the effect of an action on a master in detail. */
+export const speedUpWriteProbe = (): void => {
+  fastUntilMs = Date.now() + FAST_PERIOD_MS;
 };
 
 const write = (): Promise<boolean> =>
-  ask("/trimast/pulse", { method: "POST", signal: AbortSignal.timeout(LOST_MS) }).then(
+  ask("/trimast/pulse", { method: "POST", signal: AbortSignal.timeout(WRITE_TIMEOUT_MS) }).then(
     () => true,
     () => false,
   );
@@ -36,33 +36,33 @@ const write = (): Promise<boolean> =>
  * Writes through the log again and again, and measures how long clients like this page have to wait. The entries change nothing, not even the
  * revision.
  */
-export function measure(): () => void {
-  let isOver = false;
+export function startWriteProbe(): () => void {
+  let isStopped = false;
   // Nothing was measured while another page was open, and a line across that gap would be misleading.
-  beats.value = [];
-  const turn = async (): Promise<void> => {
+  samples.value = [];
+  const probeLoop = async (): Promise<void> => {
     let failedSinceMs: number | undefined;
     // Discard the first write, whose latency would reflect the loading of the page.
     await write();
-    while (!isOver) {
-      const began = Date.now();
-      const isGood = await write();
+    while (!isStopped) {
+      const startMs = Date.now();
+      const succeeded = await write();
       const atMs = Date.now();
-      // Consecutive failed attempts are merged into one beat.
-      const kept = beats.value.filter((beat) => beat.atMs > atMs - SHOWN_MS && beat.ms !== undefined);
-      if (!isGood) failedSinceMs ??= began;
-      const ms = isGood ? atMs - (failedSinceMs ?? began) : undefined;
-      beats.value = [...kept, { atMs, ms, ...(failedSinceMs !== undefined && { failedSinceMs }) }];
-      if (isGood) failedSinceMs = undefined;
-      await new Promise((resolve) => setTimeout(resolve, atMs < closeUntilMs || !isGood ? CLOSE_MS : CALM_MS));
+      // Consecutive failed attempts are merged into one sample.
+      const recent = samples.value.filter((sample) => sample.atMs > atMs - CHART_SPAN_MS && sample.ms !== undefined);
+      if (!succeeded) failedSinceMs ??= startMs;
+      const ms = succeeded ? atMs - (failedSinceMs ?? startMs) : undefined;
+      samples.value = [...recent, { atMs, ms, ...(failedSinceMs !== undefined && { failedSinceMs }) }];
+      if (succeeded) failedSinceMs = undefined;
+      await new Promise((resolve) => setTimeout(resolve, atMs < fastUntilMs || !succeeded ? FAST_INTERVAL_MS : NORMAL_INTERVAL_MS));
       if (!document.hidden) continue;
-      // A hidden page is slowed down by the browser: what it measures then says nothing.
+      // Browsers throttle hidden pages, which would distort the samples, so wait until the page is visible.
       await new Promise<void>((seen) => document.addEventListener("visibilitychange", () => seen(), { once: true }));
       failedSinceMs = undefined;
     }
   };
-  void turn();
+  void probeLoop();
   return () => {
-    isOver = true;
+    isStopped = true;
   };
 }

@@ -2,8 +2,8 @@ import { useEffect, useMemo, useState } from "preact/hooks";
 import type { QuorumFrame } from "../../server/feed/index.js";
 import { Logs } from "./logs.jsx";
 import { Ring } from "./ring.jsx";
-import { happened } from "./story.js";
-import { Story } from "./story-list.jsx";
+import { eventsBetween } from "./story.js";
+import { EventList } from "./story-list.jsx";
 
 /** A second of the recording takes so long. */
 const PLAY_MS = 300;
@@ -18,7 +18,7 @@ export function Recorded({ frames }: { readonly frames: readonly QuorumFrame[] }
     const timer = setInterval(() => setAt((i) => Math.min(frames.length - 1, i + 1)), PLAY_MS);
     return () => clearInterval(timer);
   }, [isPlaying, frames]);
-  const events = useMemo(() => frames.flatMap((frame, i) => (i === 0 ? [] : happened(frames[i - 1] as QuorumFrame, frame))), [frames]);
+  const events = useMemo(() => frames.flatMap((frame, i) => (i === 0 ? [] : eventsBetween(frames[i - 1] as QuorumFrame, frame))), [frames]);
   const frame = frames[at] as QuorumFrame;
   return (
     <div class="quorum">
@@ -42,7 +42,7 @@ export function Recorded({ frames }: { readonly frames: readonly QuorumFrame[] }
       <div class="masters">
         <Ring frame={frame} chosen={chosen} choose={choose} />
       </div>
-      <Story events={events.filter((event) => event.atMs <= frame.atMs).reverse()} />
+      <EventList events={events.filter((event) => event.atMs <= frame.atMs).reverse()} />
       <Logs frame={frame} />
     </div>
   );

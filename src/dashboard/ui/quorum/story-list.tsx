@@ -1,7 +1,7 @@
-import type { Happening } from "./story.js";
+import type { TimelineEvent } from "./story.js";
 
-/** What happened to the masters, newest first. */
-export const Story = ({ events }: { readonly events: readonly Happening[] }) => (
+/** Lists the masters' timeline events, newest first. */
+export const EventList = ({ events }: { readonly events: readonly TimelineEvent[] }) => (
   <section class="story" aria-label="What happened">
     <h2>What happened</h2>
     {events.length === 0 && <p class="faint">Nothing since this page was opened. Kill a master and see.</p>}

@@ -3,12 +3,12 @@ import type { About } from "../../server/feed/index.js";
 import { askJson } from "../api.js";
 
 /** Holds the cluster's name and location. It stays undefined for a user who may not read them. */
-export const about = signal<About | undefined>(undefined);
+export const clusterInfo = signal<About | undefined>(undefined);
 
-export function readAbout(): void {
+export function fetchClusterInfo(): void {
   askJson<About>("/trimast/about").then(
-    (answer) => {
-      about.value = answer;
+    (response) => {
+      clusterInfo.value = response;
     },
     () => {},
   );

@@ -8,7 +8,7 @@ import { Icon } from "../parts/icon.jsx";
 import { Notices } from "../parts/notices.jsx";
 import { linkTo, route } from "../route.js";
 import { session, signOut } from "../session.js";
-import { about, readAbout } from "./about.js";
+import { clusterInfo, fetchClusterInfo } from "./about.js";
 import { Health } from "./health.jsx";
 import { useKeys } from "./keys.js";
 import { Palette } from "./palette.jsx";
@@ -22,7 +22,7 @@ export function Shell() {
 
 function Frame() {
   useEffect(() => feed.start(), []);
-  useEffect(readAbout, []);
+  useEffect(fetchClusterInfo, []);
   useKeys();
   const { rest } = route.value;
   const page = pageAt(route.value.path);
@@ -38,7 +38,7 @@ function Frame() {
           <img src={mark} alt="" width="26" height="26" />
           <b class="wide">Trimast</b>
           <span class="cluster" title="The cluster's name">
-            {about.value?.name}
+            {clusterInfo.value?.name}
           </span>
         </div>
         <nav aria-label="Pages">

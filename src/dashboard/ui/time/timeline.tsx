@@ -64,23 +64,23 @@ function Histogram({ known: { changes }, shown, moment }: Omit<TimelineProps, "c
     bar.all++;
     bar.isPast ||= revision <= moment;
   }
-  const most = Math.max(1, ...bars.map(({ all }) => all));
-  const clock = (share: number): string => new Date(fromMs + share * bars.length * barMs).toLocaleTimeString();
+  const maxCount = Math.max(1, ...bars.map(({ all }) => all));
+  const timeLabelAt = (fraction: number): string => new Date(fromMs + fraction * bars.length * barMs).toLocaleTimeString();
   if (fromMs === 0) return null;
   return (
     <figure>
       <figcaption>
-        Changes over time, up to {count(most)} in {barMs / 1_000} s
+        Changes over time, up to {count(maxCount)} in {barMs / 1_000} s
       </figcaption>
       <svg viewBox={`0 0 ${bars.length} 20`} preserveAspectRatio="none" aria-hidden="true">
         {bars.map(({ all, isPast }, i) => {
-          const height = all === 0 ? 0 : Math.max(0.6, (20 * all) / most);
+          const height = all === 0 ? 0 : Math.max(0.6, (20 * all) / maxCount);
           return <rect key={i} class={isPast ? "past" : ""} x={i + 0.1} y={20 - height} width="0.8" height={height} />;
         })}
       </svg>
       <div class="clock">
-        {[0, 0.5, 1].map((share) => (
-          <span key={share}>{clock(share)}</span>
+        {[0, 0.5, 1].map((fraction) => (
+          <span key={fraction}>{timeLabelAt(fraction)}</span>
         ))}
       </div>
     </figure>

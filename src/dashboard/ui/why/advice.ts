@@ -22,7 +22,7 @@ export interface NodeVerdict {
   readonly total: number;
 }
 
-/** What changes each plugin's mind. */
+/** Maps each scheduler plugin to the change that would make it accept the pod. */
 const REMEDIES: Readonly<Record<string, (node: string) => string>> = {
   TaintToleration: (node) => `tolerate the taint, or remove it: kubectl taint nodes ${node} KEY-`,
   NodeAffinity: () => "label a node as the pod wants it, or change its nodeSelector or affinity",
@@ -38,21 +38,22 @@ const REMEDIES: Readonly<Record<string, (node: string) => string>> = {
 
 function remedyOf({ resource, asked, free, missing, allocatable, share, exceedsNode }: Shortage): string {
   if (resource === "pods") return `the node takes ${allocatable} pods and is full: delete one of them, or add a node`;
-  const lower = share > 0 ? `lower the pod's request of ${resource} from ${asked} to ${free} or less, or ` : "";
-  if (exceedsNode) return `${lower}add a node with at least ${asked} of ${resource}; even empty, this one has only ${allocatable}`;
-  return `${lower}free ${missing} of ${resource} by deleting other pods there, or add a node`;
+  const lowerRequestAdvice = share > 0 ? `lower the pod's request of ${resource} from ${asked} to ${free} or less, or ` : "";
+  if (exceedsNode)
+    return `${lowerRequestAdvice}add a node with at least ${asked} of ${resource}; even empty, this one has only ${allocatable}`;
+  return `${lowerRequestAdvice}free ${missing} of ${resource} by deleting other pods there, or add a node`;
 }
 
 /** Lists everything that must change for one node, or for every node, to accept the pod. */
-export const stepsFor = (refusals: readonly Verdict[], node: string): readonly string[] =>
+export const remediesFor = (refusals: readonly Verdict[], node: string): readonly string[] =>
   refusals.flatMap(({ plugin, reasons, shortages = [] }) =>
     shortages.length > 0 ? shortages.map(remedyOf) : [REMEDIES[plugin]?.(node) ?? `${plugin} says: ${reasons.join(", ")}`],
   );
 
 /** Returns the node with the fewest objections and, among those, the smallest shortage. */
-export function closestOf(nodes: readonly NodeVerdict[]): NodeVerdict | undefined {
-  const objections = ({ refusals }: NodeVerdict): number => refusals.flatMap(({ reasons }) => reasons).length;
-  const lack = ({ refusals }: NodeVerdict): number =>
+export function closestFittingNode(nodes: readonly NodeVerdict[]): NodeVerdict | undefined {
+  const countReasons = ({ refusals }: NodeVerdict): number => refusals.flatMap(({ reasons }) => reasons).length;
+  const shortageScore = ({ refusals }: NodeVerdict): number =>
     refusals.flatMap(({ shortages = [] }) => shortages).reduce((sum, { share, exceedsNode }) => sum + (exceedsNode ? 2 : 1) - share, 0);
-  return [...nodes].sort((a, b) => objections(a) - objections(b) || lack(a) - lack(b))[0];
+  return [...nodes].sort((a, b) => countReasons(a) - countReasons(b) || shortageScore(a) - shortageScore(b))[0];
 }

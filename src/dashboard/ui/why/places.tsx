@@ -1,5 +1,5 @@
 import { useAsked } from "../parts/asked.js";
-import { closestOf, type NodeVerdict, stepsFor, type Verdict } from "./advice.js";
+import { closestFittingNode, type NodeVerdict, remediesFor, type Verdict } from "./advice.js";
 
 /** As `trimast why --json` prints it. */
 interface Explanation {
@@ -72,14 +72,14 @@ function Refusal({ plugin, reasons, shortages = [] }: Verdict) {
 }
 
 function Advice({ everywhere, nodes }: Explanation) {
-  const { node = "", refusals = everywhere ? [everywhere] : [] } = closestOf(nodes) ?? {};
+  const { node = "", refusals = everywhere ? [everywhere] : [] } = closestFittingNode(nodes) ?? {};
   if (refusals.length === 0)
     return <p class="notice">{node === "" ? "The cluster has no node: trimast node add --hollow 1" : `It fits on ${node} now.`}</p>;
   return (
     <div class="notice">
       <b>{everywhere ? `No node will do: ${everywhere.reasons.join(", ")}.` : `${node} comes closest. What would help:`}</b>
       <ul>
-        {stepsFor(refusals, node).map((step) => (
+        {remediesFor(refusals, node).map((step) => (
           <li key={step}>{step}</li>
         ))}
       </ul>

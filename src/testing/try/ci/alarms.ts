@@ -18,7 +18,7 @@ export function maskVarying(line: string): string {
  * Returns a finding's first line without the parts that differ between plans with the same cause. Steps keep their number, since many
  * begin alike.
  */
-function gistOf({ kind, text }: Finding): string {
+function stableSummaryOf({ kind, text }: Finding): string {
   const [line = ""] = text.split("\n");
   if (kind === "invariant") return text.split(" at revision ")[0] ?? "";
   if (kind === "step") return line.replace(/^step /, "");
@@ -30,11 +30,11 @@ export function symptomsOf(finding: Finding): readonly string[] {
   const { kind, differences } = finding;
   // Treat "deaf" as "state": whether the program has reacted at all can depend on timing.
   const alarm = kind === "deaf" ? "state" : kind;
-  const places = differences.map(({ object, path, isMissing }) => {
+  const symptoms = differences.map(({ object, path, isMissing }) => {
     const count = kind === "deleted" ? "" : isMissing ? "(missing)" : "(surplus)";
     return `${alarm} ${object} ${path || count}`;
   });
-  return [...new Set(places.length > 0 ? places : [`${kind} ${gistOf(finding)}`])].map((one) => wordsOf(one).join(" ")).sort();
+  return [...new Set(symptoms.length > 0 ? symptoms : [`${kind} ${stableSummaryOf(finding)}`])].map((one) => wordsOf(one).join(" ")).sort();
 }
 
 /** Returns a key that is equal for findings that can share one confirmation. Crashes and failed commands differ only in their output. */
@@ -43,10 +43,10 @@ export function causeOf(finding: Finding): string {
   return [...symptomsOf(finding), ...output.map(maskVarying)].join("\n");
 }
 
-type Played = Pick<Plan, "kind" | "actions">;
+type PlayedPlan = Pick<Plan, "kind" | "actions">;
 
 /** Returns the target of the plan's last fault, or else the step of its first action. */
-function placeOf({ actions }: Played): string {
+function faultTargetOf({ actions }: PlayedPlan): string {
   const { verb, target, name, subresource } = actions.findLast((action) => "fault" in action)?.fault ?? {};
   const aim = wordsOf(`${verb ?? ""} ${[target, name, subresource].filter(Boolean).join("/")}`).join(" ");
   const [first = { before: 0 }] = actions;
@@ -54,14 +54,14 @@ function placeOf({ actions }: Played): string {
 }
 
 /** An exit and a failed check name no object, so the fault's target is added. Otherwise accepting one of them would accept all. */
-const placedSymptoms = (plan: Played, finding: Finding): readonly string[] =>
+const symptomsWithTarget = (plan: PlayedPlan, finding: Finding): readonly string[] =>
   symptomsOf(finding).map((symptom) =>
-    finding.kind === "died" || finding.kind === "check" ? `${symptom} (at ${placeOf(plan)})` : symptom,
+    finding.kind === "died" || finding.kind === "check" ? `${symptom} (at ${faultTargetOf(plan)})` : symptom,
   );
 
 /** Returns the lines that would accept this alarm in a file of accepted alarms. */
-export const alarmLines = (plan: Played, finding: Finding): readonly string[] =>
-  placedSymptoms(plan, finding).map((symptom) => `${plan.kind} ${symptom}`);
+export const alarmLines = (plan: PlayedPlan, finding: Finding): readonly string[] =>
+  symptomsWithTarget(plan, finding).map((symptom) => `${plan.kind} ${symptom}`);
 
 /** A file of alarms that do not fail the search. Each line is a fault or `*`, and a symptom. */
 export class AcceptedAlarms {
@@ -79,8 +79,8 @@ export class AcceptedAlarms {
     }
   }
   /** An alarm is accepted only if all of its symptoms are listed. */
-  accept(plan: Played, finding: Finding): boolean {
-    const matches = placedSymptoms(plan, finding).map((symptom) =>
+  accept(plan: PlayedPlan, finding: Finding): boolean {
+    const matches = symptomsWithTarget(plan, finding).map((symptom) =>
       [`${plan.kind} ${symptom}`, `* ${symptom}`].filter((line) => this.#lines.has(line)),
     );
     for (const line of matches.flat()) this.#used.add(line);

@@ -12,13 +12,13 @@ import {
   type Reference,
   type Snapshot,
 } from "../../../faults/search/index.js";
-import { CARRIED_BYTES_MAX, CARRIED_TEXT_BYTES_MAX } from "../limits.js";
+import { PACKED_REFERENCE_BYTES_MAX, REFERENCE_JSON_BYTES_MAX } from "../limits.js";
 import type { Scenario } from "../types.js";
 import { symptomsOf } from "./alarms.js";
 import { isIgnoredBy } from "./ignore.js";
 
 /** The state after the setup. The setup runs again for each search, with new UIDs and a new CA, so only differences from this state are stored. */
-export interface Ground {
+export interface SetupState {
   readonly scenario: Scenario;
   readonly start: Snapshot;
   readonly ca: string;
@@ -49,9 +49,9 @@ export const fingerprintOf = (finding: Finding, step: number): string =>
   digestOf(JSON.stringify([step, symptomsOf(finding), finding.differences.map(({ actual }) => actual)]));
 
 /** Ties the data to the release and the scenario that it was learned with, and detects corruption. */
-const sealOf = (scenario: Scenario, data: string): string => digestOf(JSON.stringify([VERSION, { ...scenario, patienceMs: 0 }, data]));
+const checksumOf = (scenario: Scenario, data: string): string => digestOf(JSON.stringify([VERSION, { ...scenario, patienceMs: 0 }, data]));
 
-function trim(item: Item): Item {
+function redactItem(item: Item): Item {
   if (item.resource === "") return item;
   const body = JSON.parse(item.text) as Body;
   const { metadata = {}, data = {} } = body;
@@ -68,7 +68,7 @@ function trim(item: Item): Item {
 const escapeJson = (text: string): string => JSON.stringify(text).slice(1, -1);
 
 /** Pairs each value that changes with every setup with a stable placeholder. Both are spelled as in the packed JSON. */
-function placeholdersOf({ start, ca }: Ground): readonly (readonly [string, string])[] {
+function placeholdersOf({ start, ca }: SetupState): readonly (readonly [string, string])[] {
   const uids = [...start].flatMap(([id, { resource, text }]) => {
     const uid = resource === "" ? undefined : (JSON.parse(text) as Body).metadata?.uid;
     return uid ? [[uid, `<uid ${digestOf(id)}>`] as const] : [];
@@ -83,10 +83,10 @@ const CREDENTIAL_CHARS_MIN = 8;
 /** A password from the environment or a Secret may be copied into any object. Once it is compressed, no reviewer or scanner would notice it. */
 function hasCredential(json: string, { runs }: Reference, envs: readonly NodeJS.ProcessEnv[]): boolean {
   const items = runs.flat().flatMap(({ snapshot, changes }) => [...snapshot.values(), ...changes.map(({ item }) => item)]);
-  const ofSecrets = [...new Set(items.filter(({ resource }) => resource === "secrets").map(({ text }) => text))]
+  const secretEntries = [...new Set(items.filter(({ resource }) => resource === "secrets").map(({ text }) => text))]
     .flatMap((text) => Object.entries((JSON.parse(text) as Body).data ?? {}))
     .map(([key, value]) => [key, Buffer.from(value, "base64").toString()] as const);
-  return [...envs.flatMap((env) => Object.entries(env)), ...ofSecrets]
+  return [...envs.flatMap((env) => Object.entries(env)), ...secretEntries]
     .flatMap(([name, value = ""]) => (CREDENTIAL_NAME.test(name) && value.trim().length >= CREDENTIAL_CHARS_MIN ? [value.trim()] : []))
     .flatMap((value) => [escapeJson(value), escapeJson(escapeJson(value)), Buffer.from(value).toString("base64")])
     .some((spelling) => json.includes(spelling));
@@ -96,31 +96,31 @@ function hasCredential(json: string, { runs }: Reference, envs: readonly NodeJS.
  * Returns undefined if the result is unfit to be committed, because it is too large or contains a credential. `envs` holds the variables
  * that the program received in addition to this process's environment.
  */
-export function packReference({ reference, ...rest }: Carried, ground: Ground, envs: readonly NodeJS.ProcessEnv[]): string | undefined {
+export function packReference({ reference, ...rest }: Carried, ground: SetupState, envs: readonly NodeJS.ProcessEnv[]): string | undefined {
   const { start, scenario } = ground;
   const packPhase = ({ snapshot, changes, ...phase }: Phase): PackedPhase => ({
     ...phase,
-    changes: changes.filter(({ item }) => item.resource !== "events").map((change) => ({ ...change, item: trim(change.item) })),
-    items: [...snapshot.values()].filter((item) => item.resource !== "events" && start.get(idOf(item))?.text !== item.text).map(trim),
+    changes: changes.filter(({ item }) => item.resource !== "events").map((change) => ({ ...change, item: redactItem(change.item) })),
+    items: [...snapshot.values()].filter((item) => item.resource !== "events" && start.get(idOf(item))?.text !== item.text).map(redactItem),
     gone: [...start.keys()].filter((id) => !snapshot.has(id)),
   });
   const packed: Packed = { ...rest, relations: reference.relations, runs: reference.runs.map((run) => run.map(packPhase)) };
   const json = JSON.stringify(packed);
-  if (Buffer.byteLength(json) > CARRIED_TEXT_BYTES_MAX || hasCredential(json, reference, [process.env, ...envs])) return undefined;
-  const text = placeholdersOf(ground).reduce((sofar, [value, name]) => sofar.replaceAll(value, name), json);
+  if (Buffer.byteLength(json) > REFERENCE_JSON_BYTES_MAX || hasCredential(json, reference, [process.env, ...envs])) return undefined;
+  const text = placeholdersOf(ground).reduce((result, [value, name]) => result.replaceAll(value, name), json);
   // The default quality would stall the clusters of the other jobs for seconds.
   const data = brotliCompressSync(text, { params: { [constants.BROTLI_PARAM_QUALITY]: 5 } }).toString("base64");
-  return data.length > CARRIED_BYTES_MAX ? undefined : `${sealOf(scenario, data)}:${data}`;
+  return data.length > PACKED_REFERENCE_BYTES_MAX ? undefined : `${checksumOf(scenario, data)}:${data}`;
 }
 
 /** Returns undefined if the data is corrupt, or belongs to another release or scenario. */
-export function unpackReference(sealed: string, ground: Ground): Carried | undefined {
+export function unpackReference(encoded: string, ground: SetupState): Carried | undefined {
   const { start, scenario } = ground;
-  const [seal, data = ""] = sealed.split(":");
-  if (seal !== sealOf(scenario, data)) return undefined;
-  const text = brotliDecompressSync(Buffer.from(data, "base64"), { maxOutputLength: 2 * CARRIED_TEXT_BYTES_MAX }).toString();
+  const [checksum, data = ""] = encoded.split(":");
+  if (checksum !== checksumOf(scenario, data)) return undefined;
+  const text = brotliDecompressSync(Buffer.from(data, "base64"), { maxOutputLength: 2 * REFERENCE_JSON_BYTES_MAX }).toString();
   const { runs, relations, ...rest } = JSON.parse(
-    placeholdersOf(ground).reduce((sofar, [value, name]) => sofar.replaceAll(name, value), text),
+    placeholdersOf(ground).reduce((result, [value, name]) => result.replaceAll(name, value), text),
   ) as Packed;
   const unpackPhase = ({ items, gone, ...phase }: PackedPhase): Phase => ({
     ...phase,

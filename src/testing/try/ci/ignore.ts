@@ -1,23 +1,26 @@
 import type { Difference } from "../../../faults/search/index.js";
 
 /** Returns one way to split the rule for each colon, because an object name or a path can contain colons too, as in `system:viewer`. */
-const readingsOf = (rule: string): readonly { readonly objects: string; readonly path: string }[] =>
+const possibleSplitsOf = (rule: string): readonly { readonly objects: string; readonly path: string }[] =>
   [...rule.matchAll(/:/g)].map(({ index }) => ({ objects: rule.slice(0, index), path: rule.slice(index + 1).replace(/^\./, "") }));
 
 /** A path may be `*` but must not contain one, because it would match nothing. */
 export const isIgnoreRule = (rule: string): boolean =>
-  readingsOf(rule).some(({ objects, path }) => objects !== "" && path !== "" && (path === "*" || !path.includes("*")));
+  possibleSplitsOf(rule).some(({ objects, path }) => objects !== "" && path !== "" && (path === "*" || !path.includes("*")));
 
-const isBelow = (text: string, start: string, separators: string): boolean =>
+const hasPathPrefix = (text: string, start: string, separators: string): boolean =>
   text === start || [...separators].some((separator) => text.startsWith(start + separator));
 
 /** `objects` is a resource, with or without its group and optionally followed by a namespace and a name, or a key or folder of the store. */
-function isAmong(object: string, objects: string): boolean {
+function matchesObjects(object: string, objects: string): boolean {
   const [resource = "", ...rest] = object.split("/");
-  return [object, [resource.split(".")[0], ...rest].join("/")].some((name) => isBelow(name, objects.replace(/\/$/, ""), "/ "));
+  return [object, [resource.split(".")[0], ...rest].join("/")].some((name) => hasPathPrefix(name, objects.replace(/\/$/, ""), "/ "));
 }
-export const namesObject = (rule: string, object: string): boolean => readingsOf(rule).some(({ objects }) => isAmong(object, objects));
+export const namesObject = (rule: string, object: string): boolean =>
+  possibleSplitsOf(rule).some(({ objects }) => matchesObjects(object, objects));
 
 /** Rules have the form RESOURCE:PATH. A path covers all fields below it, and `*` also covers whether the object exists. */
 export const isIgnoredBy = (rules: readonly string[], { object, path }: Pick<Difference, "object" | "path">): boolean =>
-  rules.flatMap(readingsOf).some((rule) => isAmong(object, rule.objects) && (rule.path === "*" || isBelow(path, rule.path, ".[")));
+  rules
+    .flatMap(possibleSplitsOf)
+    .some((rule) => matchesObjects(object, rule.objects) && (rule.path === "*" || hasPathPrefix(path, rule.path, ".[")));

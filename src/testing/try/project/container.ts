@@ -16,7 +16,7 @@ const NODE: NodeView = {
   allocatable: { cpu: `${availableParallelism()}`, memory: `${totalmem()}` },
 };
 /** These variables are not passed on, because they describe the image or would point to another cluster. */
-const NOT_TAKEN = ["PATH", "HOME", "KUBECONFIG", "ETCD_ENDPOINTS", "KUBERNETES_SERVICE_HOST", "KUBERNETES_SERVICE_PORT"];
+const EXCLUDED_VARIABLES = ["PATH", "HOME", "KUBECONFIG", "ETCD_ENDPOINTS", "KUBERNETES_SERVICE_HOST", "KUBERNETES_SERVICE_PORT"];
 
 const ACCOUNT_PATH = "/var/run/secrets/kubernetes.io/serviceaccount";
 
@@ -37,11 +37,11 @@ export class LocalContainer {
   readonly #options: ContainerOptions;
   readonly #variables: ReadonlyMap<string, string>;
   /** Holds the mount paths whose content comes from the API. */
-  readonly #filled = new Set<string>();
+  readonly #apiBackedPaths = new Set<string>();
   /** Lists the mount paths that the program sees at the same place as in its pod. */
   readonly #mounted: readonly string[];
   /** This command prefix runs a command with those mounts in place. */
-  readonly #enter: readonly string[];
+  readonly #commandPrefix: readonly string[];
   #files = new Map<string, Bytes>();
 
   /** Throws NoVerdict if the pod could not start. */
@@ -65,21 +65,21 @@ export class LocalContainer {
     for (const path of ["/tmp", ...paths].map((one) => this.#localPath(one)))
       if (!this.#files.has(path)) mkdirSync(path, { recursive: true });
     // An emptyDir at /tmp must not hide a script on this machine.
-    const getsRealPath = (path: string): boolean => path === ACCOUNT_PATH || this.#filled.has(path) || !existsSync(path);
+    const getsRealPath = (path: string): boolean => path === ACCOUNT_PATH || this.#apiBackedPaths.has(path) || !existsSync(path);
     this.#mounted = options.pod === undefined ? [] : paths.filter(getsRealPath);
     const mounts = this.#mounted.map((path) => ({ source: this.#localPath(path), target: posix.resolve("/", path) }));
-    this.#enter = mounts.length === 0 ? [] : prepareMounts(`${options.root}.mounts`, mounts);
+    this.#commandPrefix = mounts.length === 0 ? [] : prepareMounts(`${options.root}.mounts`, mounts);
   }
 
   /** TMPDIR is redirected too, because controller-runtime looks for its certificate there. */
   get env(): NodeJS.ProcessEnv {
     const paths = this.#mounts.map(({ mountPath }) => mountPath);
-    const taken = [...this.#variables].filter(([name]) => !NOT_TAKEN.includes(name));
+    const inherited = [...this.#variables].filter(([name]) => !EXCLUDED_VARIABLES.includes(name));
     const server = this.#files.has(this.#localPath(`${ACCOUNT_PATH}/token`)) ? this.#options.pod?.server : undefined;
     return {
       TMPDIR: this.#localPath("/tmp"),
       ...(server && { KUBERNETES_SERVICE_HOST: server.hostname, KUBERNETES_SERVICE_PORT: server.port }),
-      ...Object.fromEntries(taken.map(([name, value]) => [name, this.#redirect(value, paths)])),
+      ...Object.fromEntries(inherited.map(([name, value]) => [name, this.#redirect(value, paths)])),
     };
   }
   /**
@@ -88,7 +88,7 @@ export class LocalContainer {
    */
   commandOf([program = "", ...userArgs]: readonly string[], { takesArgs }: { readonly takesArgs: boolean }): readonly string[] {
     const podArgs = (takesArgs ? (this.#workload.container.args ?? []) : []).map((arg) => expand(arg, (name) => this.#variables.get(name)));
-    return [...this.#enter, program, ...[...userArgs, ...podArgs].map((arg) => this.#redirect(arg, [...this.#filled]))];
+    return [...this.#commandPrefix, program, ...[...userArgs, ...podArgs].map((arg) => this.#redirect(arg, [...this.#apiBackedPaths]))];
   }
   /**
    * Updates the files, because a program that creates its own certificate stores it in a Secret and waits for the file. As with a kubelet,
@@ -108,8 +108,8 @@ export class LocalContainer {
   /** Admission mounts the service account's files unless the pod opts out or mounts something else at their path. */
   get #hasAccountFiles(): boolean {
     const { pod, mountsToken } = this.#workload;
-    const isTaken = this.#mounts.some(({ mountPath }) => posix.resolve("/", mountPath) === ACCOUNT_PATH);
-    return this.#options.pod !== undefined && (pod.spec.automountServiceAccountToken ?? mountsToken ?? true) && !isTaken;
+    const isPathOccupied = this.#mounts.some(({ mountPath }) => posix.resolve("/", mountPath) === ACCOUNT_PATH);
+    return this.#options.pod !== undefined && (pod.spec.automountServiceAccountToken ?? mountsToken ?? true) && !isPathOccupied;
   }
   #accountFiles(): readonly (readonly [string, Bytes])[] {
     const texts = {
@@ -126,10 +126,10 @@ export class LocalContainer {
   }
   /** Rewrites a path in a volume to its local folder. `text` has the form PATH or --flag=PATH. */
   #redirect(text: string, mountPaths: readonly string[]): string {
-    const at = text.startsWith("-") ? text.indexOf("=") + 1 : 0;
-    const isBelow = (path: string): boolean => `${text.slice(at)}/`.startsWith(posix.join(path, "/"));
-    const isElsewhere = mountPaths.some(isBelow) && !this.#mounted.some(isBelow);
-    return isElsewhere ? `${text.slice(0, at)}${this.#options.root}${text.slice(at)}` : text;
+    const pathStart = text.startsWith("-") ? text.indexOf("=") + 1 : 0;
+    const isBelow = (path: string): boolean => `${text.slice(pathStart)}/`.startsWith(posix.join(path, "/"));
+    const needsRedirect = mountPaths.some(isBelow) && !this.#mounted.some(isBelow);
+    return needsRedirect ? `${text.slice(0, pathStart)}${this.#options.root}${text.slice(pathStart)}` : text;
   }
   #dataOf(resource: "secrets" | "configmaps", name: string): Data | undefined {
     const item = this.#options.present.get(`${resource}/${this.#workload.pod.metadata.namespace}/${name}`);
@@ -150,7 +150,7 @@ export class LocalContainer {
       node: NODE,
     };
     const files = volume && filesOf(pod, volume, sources);
-    if (files !== undefined) this.#filled.add(mountPath);
+    if (files !== undefined) this.#apiBackedPaths.add(mountPath);
     return (files ?? [])
       .filter(({ path }) => subPath === "" || `${path}/`.startsWith(`${subPath}/`))
       .map(({ path, bytes }) => [this.#localPath(posix.join(mountPath, path.slice(subPath.length))), bytes]);

@@ -28,12 +28,16 @@ export const objectsOf = <T>(snapshot: Snapshot, resource: string, namespace?: s
 /** `name` is NAME or NAMESPACE/NAME. */
 function findOne<T extends Deployment | ServiceAccount>(snapshot: Snapshot, resource: string, name: string, flag: string): T {
   const all = objectsOf<T>(snapshot, resource);
-  const placeOf = ({ metadata }: T): string => `${metadata.namespace}/${metadata.name}`;
-  const matches = all.filter((one) => one.metadata.name === name || placeOf(one) === name);
+  const qualifiedNameOf = ({ metadata }: T): string => `${metadata.namespace}/${metadata.name}`;
+  const matches = all.filter((one) => one.metadata.name === name || qualifiedNameOf(one) === name);
   if (matches.length > 1)
-    throw new NoVerdict("input", `${flag}: several ${resource} are named ${name}`, `name one of ${matches.map(placeOf).join(", ")}`);
+    throw new NoVerdict(
+      "input",
+      `${flag}: several ${resource} are named ${name}`,
+      `name one of ${matches.map(qualifiedNameOf).join(", ")}`,
+    );
   if (matches[0] !== undefined) return matches[0];
-  const others = all.map(placeOf).filter((place) => !place.startsWith("kube-"));
+  const others = all.map(qualifiedNameOf).filter((qualifiedName) => !qualifiedName.startsWith("kube-"));
   const fix = `install it with --setup${others.length > 0 ? `, or name one of ${others.join(", ")}` : ""}`;
   throw new NoVerdict("input", `${flag}: after the setup, ${name} is not among the ${resource}`, fix);
 }
@@ -44,11 +48,11 @@ const selects = (selector: Readonly<Record<string, string>> | undefined, { metad
 function workloadOf({ metadata, spec: { template } }: Deployment, snapshot: Snapshot): Workload {
   const { name, namespace, uid } = metadata;
   // Programs look up their own pod, so use the name of a hollow pod if one exists.
-  const hollow = objectsOf<Pod>(snapshot, "pods", namespace).find((one) => selects(template.metadata?.labels, one));
+  const hollowPod = objectsOf<Pod>(snapshot, "pods", namespace).find((one) => selects(template.metadata?.labels, one));
   const pod = {
     ...template,
-    metadata: hollow?.metadata ?? { ...template.metadata, name, namespace, uid },
-    spec: { ...template.spec, nodeName: hollow?.spec.nodeName },
+    metadata: hollowPod?.metadata ?? { ...template.metadata, name, namespace, uid },
+    spec: { ...template.spec, nodeName: hollowPod?.spec.nodeName },
   } as Pod;
   const { containers } = pod.spec;
   const main = pod.metadata.annotations?.["kubectl.kubernetes.io/default-container"] ?? "manager";
@@ -58,11 +62,12 @@ function workloadOf({ metadata, spec: { template } }: Deployment, snapshot: Snap
 /** Throws NoVerdict if the Deployment or the service account cannot be resolved. */
 export function findInstalled({ deployment, account }: Pick<Scenario, "deployment" | "account">, snapshot: Snapshot): Installed {
   const workload = deployment === undefined ? undefined : workloadOf(findOne(snapshot, "deployments.apps", deployment, "--for"), snapshot);
-  const place = account ?? (workload && `${workload.pod.metadata.namespace}/${workload.pod.spec.serviceAccountName || "default"}`);
-  if (place === undefined) return {};
+  const qualifiedName = account ?? (workload && `${workload.pod.metadata.namespace}/${workload.pod.spec.serviceAccountName || "default"}`);
+  if (qualifiedName === undefined) return {};
   // Without controllers, the default service account is never created.
-  if (place.endsWith("/default")) return { workload, account: { namespace: place.slice(0, place.indexOf("/")), name: "default" } };
-  const found = findOne<ServiceAccount>(snapshot, "serviceaccounts", place, account === undefined ? "--for" : "--as");
+  if (qualifiedName.endsWith("/default"))
+    return { workload, account: { namespace: qualifiedName.slice(0, qualifiedName.indexOf("/")), name: "default" } };
+  const found = findOne<ServiceAccount>(snapshot, "serviceaccounts", qualifiedName, account === undefined ? "--for" : "--as");
   const { namespace = "", name } = found.metadata;
   return { workload: workload && { ...workload, mountsToken: found.automountServiceAccountToken }, account: { namespace, name } };
 }
@@ -74,9 +79,11 @@ export const servicesOf = ({ pod }: Workload, snapshot: Snapshot): readonly Serv
 export function targetPortOf(
   workload: Workload,
   snapshot: Snapshot,
-  at: { readonly namespace: string; readonly name: string; readonly port: number },
+  servicePort: { readonly namespace: string; readonly name: string; readonly port: number },
 ): number | undefined {
-  const service = servicesOf(workload, snapshot).find(({ metadata }) => metadata.namespace === at.namespace && metadata.name === at.name);
-  const target = service?.spec.ports?.find(({ port }) => port === at.port)?.targetPort;
+  const service = servicesOf(workload, snapshot).find(
+    ({ metadata }) => metadata.namespace === servicePort.namespace && metadata.name === servicePort.name,
+  );
+  const target = service?.spec.ports?.find(({ port }) => port === servicePort.port)?.targetPort;
   return typeof target === "string" ? workload.container.ports?.find(({ name }) => name === target)?.containerPort : target;
 }

@@ -10,7 +10,8 @@ export interface Mount {
 }
 
 /** `mount` reads all mounts from one table, because a process for each would slow every start of the program. */
-const ENTER = 'mount --all --no-mtab --fstab "$1/fstab" && root="$1/root" && shift && exec unshare --root="$root" --wd="$PWD" -- "$@"';
+const ENTER_SCRIPT =
+  'mount --all --no-mtab --fstab "$1/fstab" && root="$1/root" && shift && exec unshare --root="$root" --wd="$PWD" -- "$@"';
 
 const isBelow = (path: string, folder: string): boolean => path.startsWith(join(folder, "/"));
 /** Resolves symlinks, because `/var/run` is one on most machines and the mount belongs at its target. */
@@ -31,8 +32,8 @@ function entriesOf(folder: string): readonly Dirent[] {
  * a target needs no mount point on the host, and the mounts exist only in the process's namespace. Returns the command prefix that runs a
  * command in that root.
  */
-export function prepareMounts(directory: string, wanted: readonly Mount[]): readonly string[] {
-  const resolved = wanted.map(({ source, target }) => ({ source, target: resolveLinks(target) }));
+export function prepareMounts(directory: string, requested: readonly Mount[]): readonly string[] {
+  const resolved = requested.map(({ source, target }) => ({ source, target: resolveLinks(target) }));
   const mounts = resolved.filter(({ target }) => !resolved.some((other) => other.target !== target && isBelow(target, other.target)));
   const root = join(directory, "root");
   // The new root lies in a folder that is itself bound below the root. Without this entry that folder would contain the whole machine, and a
@@ -45,8 +46,8 @@ export function prepareMounts(directory: string, wanted: readonly Mount[]): read
   };
   const mirror = (folder: string): void => {
     mkdirSync(join(root, folder), { recursive: true });
-    const next = (target: string): string => join(folder, target.slice(join(folder, "/").length).split("/")[0] ?? "");
-    const replaced = new Set(mounts.filter(({ target }) => isBelow(target, folder)).map(({ target }) => next(target)));
+    const childTowards = (target: string): string => join(folder, target.slice(join(folder, "/").length).split("/")[0] ?? "");
+    const replaced = new Set(mounts.filter(({ target }) => isBelow(target, folder)).map(({ target }) => childTowards(target)));
     for (const entry of entriesOf(folder)) {
       const path = join(folder, entry.name);
       if (replaced.has(path)) continue;
@@ -62,11 +63,11 @@ export function prepareMounts(directory: string, wanted: readonly Mount[]): read
   };
   mirror("/");
   writeFileSync(join(directory, "fstab"), `${lines.join("\n")}\n`);
-  return ["unshare", "--mount", "--propagation", "private", "sh", "-c", ENTER, "sh", directory];
+  return ["unshare", "--mount", "--propagation", "private", "sh", "-c", ENTER_SCRIPT, "sh", directory];
 }
 
 /** Returns the reason why this machine cannot create such mounts, or undefined if it can. */
-export async function whyNoMounts(directory: string): Promise<string | undefined> {
+export async function findMountProblem(directory: string): Promise<string | undefined> {
   const user = process.getuid?.() === 0 ? [] : ["--user", "--map-root-user"];
   const [, ...args] = prepareMounts(directory, []);
   const { exitCode, stderr } = await tryProgram("unshare", [...user, ...args, "true"]).catch((error: Error) => ({

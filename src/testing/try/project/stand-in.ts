@@ -1,5 +1,5 @@
 import { join } from "node:path";
-import type { Started } from "../../cluster/inside/index.js";
+import type { StartedCluster } from "../../cluster/inside/index.js";
 import type { History } from "../history.js";
 import { type ContainerOptions, LocalContainer } from "./container.js";
 import { type Account, targetPortOf, type Workload } from "./installed.js";
@@ -14,7 +14,7 @@ export class StandIn {
   readonly #containers = new Map<string, LocalContainer>();
   #revision = 0;
 
-  constructor(workload: Workload, account: Account, history: History, { client }: Started["cluster"]) {
+  constructor(workload: Workload, account: Account, history: History, { client }: StartedCluster["cluster"]) {
     this.#workload = workload;
     this.#account = account;
     this.#history = history;
@@ -38,7 +38,7 @@ export class StandIn {
     this.#revision = this.#history.revision;
     for (const container of this.#containers.values()) container.refresh();
   }
-  portBehind(service: Parameters<typeof targetPortOf>[2]): number | undefined {
+  targetPortFor(service: Parameters<typeof targetPortOf>[2]): number | undefined {
     return targetPortOf(this.#workload, this.#history.present, service);
   }
 }

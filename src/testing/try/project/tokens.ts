@@ -1,5 +1,5 @@
 import { RESOURCES } from "../../../kube/api/index.js";
-import type { Started } from "../../cluster/inside/index.js";
+import type { StartedCluster } from "../../cluster/inside/index.js";
 import type { Account, Workload } from "./installed.js";
 
 /** Tokens outlast any run. */
@@ -12,10 +12,10 @@ type User = { readonly extra?: ReadonlyMap<string, readonly string[]> };
 
 /** Issues the service account's tokens for one run. Each copy of the program gets its own, so that faults can distinguish the copies. */
 export class PodTokens {
-  readonly #client: Started["cluster"]["client"];
+  readonly #client: StartedCluster["cluster"]["client"];
   readonly #copyById = new Map<string, string>();
 
-  constructor(client: Started["cluster"]["client"]) {
+  constructor(client: StartedCluster["cluster"]["client"]) {
     this.#client = client;
   }
 

@@ -1,6 +1,6 @@
 import type { ComponentChildren } from "preact";
 import { useEffect, useMemo } from "preact/hooks";
-import { HollowNodes } from "../../parts/hollow.jsx";
+import { HollowClusterNotice } from "../../parts/hollow.jsx";
 import { type Kind, pathOf } from "../../parts/kinds.js";
 import { useRights } from "../../parts/rights.js";
 import { count } from "../../parts/text.js";
@@ -38,7 +38,7 @@ export function List({ kind, children }: { readonly kind: Kind; readonly childre
           </a>
         )}
       </div>
-      {(kind.id === "pods" || kind.id === "nodes") && <HollowNodes />}
+      {(kind.id === "pods" || kind.id === "nodes") && <HollowClusterNotice />}
       {error !== "" && (
         <p role="alert" class="bad">
           {error}

@@ -5,9 +5,9 @@ import "@xterm/xterm/css/xterm.css";
 const SCROLLBACK_ROWS = 2_000;
 /** Limits the output that waits to be drawn. A WebSocket cannot be paused, so a flood beyond this is dropped. */
 const PENDING_CHARS_MAX = 8 * 1024 * 1024;
-const NAMES = ["Black", "Red", "Green", "Yellow", "Blue", "Magenta", "Cyan", "White"];
+const COLOUR_NAMES = ["Black", "Red", "Green", "Yellow", "Blue", "Magenta", "Cyan", "White"];
 /** xterm.js' names for --t-0 to --t-15 of `parts/ansi.css`. */
-const ANSI_COLOURS = [...NAMES.map((name) => name.toLowerCase()), ...NAMES.map((name) => `bright${name}`)];
+const ANSI_COLOURS = [...COLOUR_NAMES.map((name) => name.toLowerCase()), ...COLOUR_NAMES.map((name) => `bright${name}`)];
 
 Terminal.strings.promptLabel = "Terminal: what you type goes to the container. Shift and Tab leave it.";
 

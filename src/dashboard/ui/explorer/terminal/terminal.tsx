@@ -16,12 +16,12 @@ export function Terminal({ session, isShell }: { readonly session: Session; read
       <p role="status" class={status === "" ? "unseen" : "warn"}>
         {status}
       </p>
-      {isShell && /no such file|not found/i.test(status) && <Beside session={session} />}
+      {isShell && /no such file|not found/i.test(status) && <DebugContainerHint session={session} />}
     </>
   );
 }
 
-function Beside({ session }: { readonly session: Session }) {
+function DebugContainerHint({ session }: { readonly session: Session }) {
   const { namespace, pod, container } = session.container;
   return (
     <>
