@@ -157,7 +157,7 @@ export class FrontHolder {
     return this.#options.member.isLeader && this.#fullInTerm() === fullInTerm;
   }
 
-  /** Resolves with false on a timeout. A request to a lost leader is abandoned and retried as soon as there is a new one. */
+  /** Resolves with false on any failure. It aborts when a new leader is elected, so that the next step retries immediately. */
   async #requestStore(request: (context: CallContext) => Promise<boolean>): Promise<boolean> {
     const { member } = this.#options;
     const [askedMs, { leader }, abort] = [this.#nowMs(), member.status, new AbortController()];

@@ -23,8 +23,9 @@ export interface Successor {
 const survivedIn = (incarnations: Lineage, id: MemberId): boolean => incarnations.some(({ survivor }) => survivor === id);
 
 /**
- * Separates the incarnations of one cluster ID. Force removes all members but the survivor, so any other member that the later incarnation
- * lists must have joined since. Such a member adopts the incarnation from the first hello.
+ * `--force-new-cluster` keeps the cluster ID, but removes all members except one, the survivor. Each use begins a new incarnation, and the
+ * lineage lists them. This class refuses peers of another incarnation. Any member but the survivor that a later incarnation lists must
+ * have joined since, and copies the lineage from its first handshake.
  */
 export class Incarnation implements IncarnationPort {
   readonly #member: LineagePort;
@@ -41,7 +42,7 @@ export class Incarnation implements IncarnationPort {
     this.#fatal = fatal;
   }
 
-  /** A successor is returned only while it responds: one that has been stopped again does not replace this cluster. */
+  /** Returns the newer cluster only if it has responded within `answerMs`. Once that is stopped, this cluster no longer counts as replaced. */
   get successor(): Successor | undefined {
     if (this.#successor === undefined) return undefined;
     const { heardMs, ...successor } = this.#successor;
@@ -51,13 +52,17 @@ export class Incarnation implements IncarnationPort {
 
   describeTo(id: MemberId): LineageInit {
     const member = this.#member;
-    // A clock that was set back cannot make the incarnation younger than this process's knowledge of it.
+    // Peers compute the incarnation's age from `wallMs`. Even after the clock was set back, that age must cover the time that this process has
+    // known it.
     const earliestMs = Math.max(0, ...this.#lineage.map(({ beganWallMs }) => beganWallMs)) + member.nowMs() - this.#knownSinceMs;
     const wallMs = Math.floor(Math.max(member.parts.host.clock.wallMs(), earliestMs));
     return { incarnations: this.#lineage, wallMs, listsReceiver: this.#lists(id) };
   }
 
-  /** Even a new member refuses the link until it has stored its cluster's incarnation. The next dial then succeeds. */
+  /**
+   * Accepts a peer only if it is in the same incarnation. A new member refuses the link until it has stored the lineage, and the next dial
+   * succeeds.
+   */
   admit(id: MemberId, stated: StatedLineage | undefined): boolean {
     const later = incarnationsSince(stated?.incarnations ?? [], this.#lineage);
     if (later?.length === 0) return true;
@@ -75,7 +80,7 @@ export class Incarnation implements IncarnationPort {
     const member = this.#member;
     const [first] = later;
     if (listsReceiver && !survivedIn(later, member.id)) this.#adoption ??= this.#adopt(incarnations).catch(this.#fatal);
-    // A member without a state may be a new one that this peer has not heard of yet.
+    // Only a member that is in its own member list can have been replaced. One without data may just be new to this peer.
     else if (first !== undefined && this.#lists(member.id))
       this.#successor = { id: first.id, member: from, ageMs: Math.max(0, wallMs - first.beganWallMs), heardMs: member.nowMs() };
   }
