@@ -93,6 +93,9 @@ prove("a failed start leaves nothing open", {
       expect(stderr).toContain(`TE0107 port ${ports.client} (client address of m1) is used by "`);
       if (process.platform === "linux") expect(stderr).toContain(`(pid ${process.pid})`);
       expect(stderr).toContain("trimast up --data-dir d --ports auto");
+      // The command checks a new file itself, so only one that is on record can fail in the master.
+      expect(await up()).toMatchObject({ code: 0 });
+      await shop.done("down", "--data-dir", "d");
       shop.write("policy.yaml", "kind: Wrong\n");
       expect((await up()).stderr).toContain("policy.yaml");
       const { masters, nodes = [] } = shop.clusterFile("d");
