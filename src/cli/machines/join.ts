@@ -23,7 +23,7 @@ export interface JoinFlags extends MachineSetupFlags {
   readonly worker?: boolean;
 }
 
-/** Adds this machine to a cluster. Without a token, it tells a machine that has joined where its cluster is now. */
+/** Adds this machine to a cluster. Without a token, it updates the cluster's address on a machine that has already joined. */
 export async function join(flags: JoinFlags, out: Out): Promise<ExitCode> {
   const member = flags.token === undefined && flags.tokenFile === undefined ? readMachineFile(machineDirOf(flags)) : undefined;
   if (member?.phase.kind === "ready") {

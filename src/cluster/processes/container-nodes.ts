@@ -61,7 +61,7 @@ export type NodeState = "running" | "down";
 export interface NodeView {
   readonly name: string;
   readonly state: NodeState;
-  /** Of its process. */
+  /** The ID of the node's process, if it runs. */
   readonly pid: number | undefined;
 }
 export function viewOfNode(file: ClusterFile, { name, processName }: ContainerNode): NodeView {

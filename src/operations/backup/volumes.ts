@@ -5,7 +5,7 @@ import { ProgramError } from "../../lib/host/programs/index.js";
 import { checksumOf, volumesBackupPath } from "../../master/backups/index.js";
 import { OperationError } from "../base/index.js";
 
-/** What became of the volumes in the data directory, which the store does not hold. */
+/** The outcome for the volumes in the data directory, which are not part of the store. */
 export type SavedVolumes =
   | { readonly kind: "none" }
   | { readonly kind: "leftOut"; readonly volumes: readonly LocalVolume[] }

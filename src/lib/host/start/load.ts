@@ -14,7 +14,7 @@ interface Compiled {
   readonly script: Script;
 }
 
-/** By then a master has usually started and served its first requests. */
+/** Code is saved again after this time, when a master has usually started and served its first requests. */
 const WARM_UP_MS = 10_000;
 
 /** V8 refuses code that was made with other flags than it has now: that is no reason to replace it. Those of the command line have a folder of their own. */
