@@ -28,8 +28,9 @@ interface PendingRequest {
 }
 
 /**
- * Rejects requests from sockets while this server has stepped aside for a healthy one. Probes, metrics and discovery are still served.
- * In-process clients bypass the gate, and their watches continue when the cache does.
+ * An API server "steps aside" when its store member is unhealthy while another master (control-plane process) is
+ * healthy. This gate then fails pending and new resource requests and ends watches, so that clients move to the other
+ * master. Probes, metrics and discovery are still served. In-process clients bypass the gate.
  */
 export class AsideGate {
   readonly #pending = new Slots<PendingRequest>();
@@ -79,7 +80,7 @@ export class AsideGate {
         (response) => {
           this.#pending.remove(slot);
           if (response.kind !== "stream") resolve(response);
-          // A stream releases what it holds only after it has started.
+          // A stream releases its resources only when it is closed, so start it and close it at once.
           else if (pending.isRefused) response.start(NO_SINK).closed();
           else resolve(infoOf(request).verb === "watch" ? this.#trackWatch(request, response) : response);
         },
@@ -103,7 +104,11 @@ export class AsideGate {
         if (close()) sink.end();
       };
       this.#watches.add(end);
-      const handlers = response.start(new EndingSink(sink, () => void (this.#watches.delete(end) && sink.end())));
+      const onStreamEnd = (): void => {
+        const wasOpen = this.#watches.delete(end);
+        if (wasOpen) sink.end();
+      };
+      const handlers = response.start(new EndingSink(sink, onStreamEnd));
       return { drained: () => handlers.drained(), closed: close };
     };
     return { ...response, start };

@@ -4,11 +4,11 @@ import { type ApiRequest, type ApiResponse, allowedMs, isImpersonating, isOpenPr
 import { isHealthPath } from "./health.js";
 import { refusedResponse } from "./refused.js";
 
-/** A waiting request checks this often whether its master has become sick. */
+/** A waiting request checks this often whether the local store member has become unhealthy. */
 const SICKNESS_POLL_MS = 100;
 /**
  * A start can take arbitrarily long, for example while a KMS plugin is down. This is less than the 32 s that kubectl allows for discovery,
- * so kubectl receives the error and retries. The master's controllers and scheduler wait for `ready` first, and never hit this limit.
+ * so kubectl receives the error and retries. The built-in controllers and scheduler wait for `ready` first, and never hit this limit.
  */
 export const GATE_WAIT_MS_MAX = 30_000;
 const NOT_LOADED =
@@ -18,13 +18,14 @@ const TRIMAST_ROUTES = "/trimast/";
 
 export interface StartGateOptions {
   readonly clock: Clock;
-  /** This is absent if the store is remote, in which case the server is never sick. */
+  /** Whether the store member in this process is unhealthy. It is absent if the store is remote. */
   readonly isSick?: (() => boolean) | undefined;
 }
 
 /**
- * Holds requests, from any port and from this process, until authentication, authorization, admission and routing have their data. A sick
- * master refuses them instead, because its cache may never fill. A request that has waited too long is refused too.
+ * Holds requests while the API server starts, until the caches for authentication, authorization, admission and routing
+ * are loaded. If the local store member is unhealthy, requests are rejected instead, because the caches may never fill.
+ * A request that has waited too long is rejected too.
  */
 export class StartGate {
   readonly #options: StartGateOptions;
@@ -90,7 +91,10 @@ export class StartGate {
   }
 }
 
-/** Probes report on the start itself, and administrators must see the quorum while there is none. Neither depends on a role. */
+/**
+ * Probes report on the start itself, and administrators must be able to inspect a cluster without a quorum. Neither
+ * needs RBAC data.
+ */
 function needsNoData(request: ApiRequest, { path }: RequestInfo): boolean {
   if (isOpenProbe(path)) return true;
   const { identity, certificate } = request;

@@ -2,7 +2,10 @@ import type { AsideGate } from "./aside-gate.js";
 import type { ApiAddresses } from "./bootstrap/index.js";
 import type { Listener } from "./listener/index.js";
 
-/** Lets a server shed its clients when its store is sick. Its master decides when. */
+/**
+ * Lets an API server shed its clients ("step aside") while its store member is unhealthy, so that they move to another
+ * master (control-plane process). The process that hosts the server decides when.
+ */
 export interface SteppingAside {
   /**
    * Hands clients over to other masters until `comeBack`. It ends their connections and watches, rejects requests, and withdraws from the
@@ -14,7 +17,7 @@ export interface SteppingAside {
   sendAway(what: { readonly endsWatches: boolean }): void;
 }
 
-/** Adds a listener that was opened later to `listeners`, until it is closed. */
+/** Adds a listener that was opened later to `listeners`, until it is closed. While `leaving.isLasting` is set, it turns connections away. */
 export function adopt(listener: Listener, listeners: Listener[], gate: AsideGate): Listener {
   listener.leaving.isLasting = gate.isAside;
   listeners.push(listener);
@@ -30,7 +33,7 @@ export function steppingAside(gate: AsideGate, listeners: readonly Listener[], a
     for (const { leaving } of listeners) leaving.isLasting = isAside;
     addresses.setAside(isAside);
   };
-  // GOAWAY comes before the end of a watch, or the client would resume on the same connection.
+  // Send GOAWAY before ending a watch, or the client would resume on the same connection.
   const endConnections = (): void => {
     for (const { leaving } of listeners) leaving.sendAway();
   };

@@ -5,11 +5,11 @@ const TRANSIENT_CODES = ["noLeader", "timeout", "timeoutLeaderFail", "timeoutCon
 const TOO_MANY_REQUESTS = 429;
 const SERVER_ERROR = 500;
 
-/** Kubernetes passes errors of its store on without a reason of their own. */
+/** Builds a 500 Status with no `reason`, which is how kube-apiserver passes on etcd's errors. */
 const errorWithoutReason = (message: string): StatusError =>
   new StatusError({ kind: "Status", apiVersion: "v1", metadata: {}, status: "Failure", message, code: SERVER_ERROR });
 
-/** Converts an error of the store to the error for a client whose request has stored nothing; undefined for any other error. */
+/** Converts an etcd error to an API Status, for a request that has stored nothing. Returns undefined for any other error. */
 export function storeError(error: unknown): StatusError | undefined {
   if (error instanceof RemoteError && error.code === GRPC.deadlineExceeded) return timeout("the store did not answer in time");
   if (!(error instanceof EtcdError)) {

@@ -11,6 +11,9 @@ import type { LevelBackend } from "./level.js";
 import { MARKER, MARKER_TEXT, parseMarker } from "./marker.js";
 import { inspectionFor, openLevelBackend, refuseOrphans } from "./open.js";
 
+// Lets offline tools read the LevelDB backend of a stopped member. Opening LevelDB writes to its files, so the tools
+// work on a copy.
+
 /**
  * Opens a stopped member's backend without changing it: verifies every block, then runs `run` on a copy in the temporary directory, which
  * may be written to and is removed afterwards. Throws what a start would throw. If there is no backend, `run` gets an empty one.

@@ -1,6 +1,9 @@
 import { DiskError } from "../../lib/host/index.js";
 import { BackendDamaged } from "./types.js";
 
+// Sorts the errors of the LevelDB backend into two classes. BackendDamaged means that the stored data is corrupt.
+// DiskError means that the operating system failed a call, which is no evidence against the data.
+
 /** Runs a call of node:fs. An errno becomes a DiskError that names the file. */
 export async function onDisk<T>(path: string, operation: string, call: () => Promise<T>): Promise<T> {
   try {
@@ -51,7 +54,7 @@ interface Coded {
 const ERRNO_TEXTS = [
   ["No such file or directory", "ENOENT"],
   ["No space left", "ENOSPC"],
-  ["uota exceeded", "EDQUOT"],
+  ["uota exceeded", "EDQUOT"], // The first letter is left out to match both "Quota" and "quota".
   ["Too many open files in system", "ENFILE"],
   ["Too many open files", "EMFILE"],
   ["No file descriptors available", "EMFILE"],

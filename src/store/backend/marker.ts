@@ -2,6 +2,9 @@ import { type Bytes, fromLatin1, latin1 } from "../../lib/base/index.js";
 import type { Disk } from "../../lib/host/index.js";
 import { removeScratch } from "../disposal/index.js";
 
+// The backend keeps a marker file in its directory while it is open. The next start reads it to find out whether the
+// last shutdown was clean.
+
 export const MARKER = "RUNNING";
 
 /**

@@ -11,6 +11,10 @@ import { CACHE_BYTES } from "./limits.js";
 import { RunningMarker, type Stop } from "./marker.js";
 import { BackendDamaged, type BackendOptions } from "./types.js";
 
+// Opens a member's LevelDB backend. Its directory holds numbered LevelDB databases ("generations"), and a CURRENT file
+// that names the active one. Installing a snapshot creates a new generation. The current format stores several records
+// in each LevelDB value ("packs").
+
 /**
  * Opens the backend in `directory`, creating it when there is none. Throws BackendDamaged, BackendTooNew or DiskError; then nothing stays
  * open. The files are inspected before anything is written.
@@ -28,7 +32,7 @@ export async function openLevelBackend(given: BackendOptions): Promise<LevelBack
   await inspectDatabase(location, inspection);
   // This also syncs the directory, so CURRENT is durable before it serves as the proof for a removal.
   await marker.write("suspect");
-  // An unused one is empty, so it can get the new format.
+  // A backend that was never used is empty, so it needs no migration.
   const unpacked = current.format < FORMAT.packs && current.used;
   let opened: { close(): Promise<void> } | undefined;
   try {
@@ -53,7 +57,7 @@ export async function openLevelBackend(given: BackendOptions): Promise<LevelBack
 }
 
 export function inspectionFor(current: Current, stop: Stop): InspectOptions {
-  // The barring format is only ever written beside an open database.
+  // FORMAT.barring, which locks out earlier releases, is only written while a database is open, so the database must exist.
   const unused = current.format >= FORMAT.barring ? "database" : "nothing";
   return { expects: current.used ? "checkpoint" : unused, wasClosed: stop === "clean", everything: stop === "suspect" };
 }
@@ -61,7 +65,7 @@ export function inspectionFor(current: Current, stop: Stop): InspectOptions {
 /** CURRENT is created before the first database. A directory with a database but no CURRENT is not Trimast's, or has lost the file. */
 export function refuseOrphans(names: readonly string[], nativeDirectory: string): void {
   if (names.some((name) => generationOf(name) !== undefined)) {
-    throw new BackendDamaged(`${nativeDirectory} holds a database, but the file ${CURRENT}, which says which, is missing`);
+    throw new BackendDamaged(`${nativeDirectory} holds a database, but the file ${CURRENT}, which names the active one, is missing`);
   }
 }
 

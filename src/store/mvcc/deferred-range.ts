@@ -6,8 +6,9 @@ import { revisionToRead } from "./range.js";
 import type { Store } from "./store.js";
 
 /**
- * A long range in a transaction that writes. Apply only records which revision it sees. Afterwards, only the member that serves the client
- * reads it, in steps. Accessing a field reads it in one piece, for callers that need no steps.
+ * The lazy result of a large range read inside a transaction that writes. Applying the transaction only records which
+ * revision the read sees. The member that serves the client then reads the keys with `steps`, a generator that yields
+ * to the event loop. Accessing a field instead reads them all at once.
  */
 export class DeferredRange implements RangeResult {
   readonly kind = "range";

@@ -7,11 +7,15 @@ import { type Ordering, sortedIndexes } from "./sort.js";
 import type { Store } from "./store.js";
 import { hasRevisionFilters, isDefaultOrder, isSorted, keySpan } from "./validate.js";
 
+// Reads a key range as a generator that yields whenever its WorkMeter runs out, so that a large read does not block the
+// member. In the in-memory index, a "slot" identifies a key, and a position (`pos`) identifies one record of the
+// revision log. As in etcd, a revision has a main number, and a sub number for each write of its transaction.
+
 const ALL_SUBS = Number.POSITIVE_INFINITY;
 
 /**
- * A range at revision `at`; a span sees only the first `subs` records of that revision. Commands may be applied between its steps. It throws
- * EtcdError compacted if one of them compacts what it reads.
+ * Reads a range at `revision`, seeing only the first `subs` writes of that revision. Commands may be applied between
+ * its steps, and it throws EtcdError "compacted" if one of them compacts that revision.
  */
 export function* longRange(store: Store, request: RangeRequest, at: number, meter: WorkMeter, subs = ALL_SUBS): Steps<RangeResult> {
   const span = keySpan(request);
@@ -29,7 +33,10 @@ export function* longRange(store: Store, request: RangeRequest, at: number, mete
 /** Up to this many records are read in the order of their keys. */
 const UNORDERED_READS_MAX = 32;
 
-/** Keeps slots between steps, never positions: a sweep moves records, but a key that lives at a readable revision keeps its slot. */
+/**
+ * One running range read. Between steps it keeps slots and never positions: compaction moves records, but a key that
+ * exists at a readable revision keeps its slot.
+ */
 class RangeRun {
   readonly #store: Store;
   readonly #request: RangeRequest;
@@ -64,7 +71,7 @@ class RangeRun {
     return { kind: "range", kvs, more, count };
   }
 
-  /** As `Store.posAt`, but also within a revision. */
+  /** Returns the position of the key's record that this read sees, or NONE if the key did not exist then. */
   #posOf(slot: number): number {
     const { table, log } = this.#store;
     let pos = table.head[slot] as number;
@@ -92,7 +99,10 @@ class RangeRun {
     const loggedCount = this.#subs === ALL_SUBS ? countFromLog(this.#store, from, to, this.#at) : undefined;
     if (loggedCount !== undefined) return loggedCount;
     let count = 0;
-    yield* this.#scan(from, to, () => ++count > 0);
+    yield* this.#scan(from, to, () => {
+      count++;
+      return true;
+    });
     return count;
   }
 
@@ -105,7 +115,10 @@ class RangeRun {
     }
     return chosen;
   }
-  /** The index has the revisions of a key's newest record only. */
+  /**
+   * True for a read of a past revision. It must load records to get their revisions, because the index holds only the
+   * newest ones.
+   */
   get #isOld(): boolean {
     return this.#at < this.#store.readRevision;
   }
@@ -134,13 +147,14 @@ class RangeRun {
       const work = COMPARE_BYTES_WORK + bytes / Math.max(1, slots.length) / BYTES_PER_WORK;
       return { work, compare: (a, b) => sign * Buffer.compare(values[a] as Bytes, values[b] as Bytes) };
     }
-    const field = sortTarget === "version" ? "version" : sortTarget === "create" ? "createRevision" : "modRevision";
+    const revisionField = sortTarget === "create" ? "createRevision" : "modRevision";
+    const field = sortTarget === "version" ? "version" : revisionField;
     const numbers = yield* this.#map(slots, this.#isOld, (pos) => revisionsOf(store, pos)[field]);
     return { work: 1, compare: (a, b) => sign * ((numbers[a] as number) - (numbers[b] as number)) };
   }
 
   /**
-   * The result of `read` for each slot. Records are read in the order in which they were written, which is how the backend packs them: in
+   * Calls `read` for each slot. Records are read in the order in which they were written, which is how the backend packs them: in
    * key order, each one could cost a read and a checksum of its whole pack.
    */
   *#map<T>(slots: readonly number[], readsRecords: boolean, read: (pos: number) => T): Steps<T[]> {

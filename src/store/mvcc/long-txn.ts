@@ -16,7 +16,10 @@ import { rangeFault, revisionToRead } from "./range.js";
 import type { Store } from "./store.js";
 import { decide, missingOrder } from "./txn.js";
 
-/** A transaction without writes, whose compares and ranges all see the revision at which it was created. */
+/**
+ * Executes a read-only transaction as a generator that yields whenever its WorkMeter runs out, so that it does not
+ * block the member. All its compares and ranges see the revision at which it was created.
+ */
 export class ReadOnlyTxn {
   readonly #store: Store;
   readonly #meter: WorkMeter;

@@ -1,6 +1,9 @@
 import { Heap, latin1 } from "../../lib/base/index.js";
 import type { DeleteRangeRequest, RequestOp } from "../etcd/api/index.js";
 
+// Implements etcd's check for "duplicate key given in txn request" (`checkIntervals`), by sorting the writes of a
+// transaction's branch.
+
 /** A put of the key `from`, or a delete of [from, to). */
 interface Write {
   readonly from: string;
@@ -54,10 +57,15 @@ function deleteOf(op: DeleteRangeRequest): Write {
 }
 
 /** Deletes come before puts of the same key. */
-const byKey = (a: Write, b: Write): number =>
-  a.from < b.from ? -1 : a.from > b.from ? 1 : Number(a.to === undefined) - Number(b.to === undefined);
+function byKey(a: Write, b: Write): number {
+  if (a.from !== b.from) return a.from < b.from ? -1 : 1;
+  return Number(a.to === undefined) - Number(b.to === undefined);
+}
 
-/** A put conflicts with a put of the same key in another turn, and with a delete of an earlier turn. */
+/**
+ * A put conflicts with a put of the same key that has another `checkOrder`, and with a covering delete that has a lower
+ * one.
+ */
 function overlaps(sorted: readonly Write[]): boolean {
   const deletes = new Heap<Write>((a, b) => a.turn < b.turn);
   let lastPut: Write | undefined;

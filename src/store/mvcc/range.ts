@@ -7,6 +7,10 @@ import { answer, countFromLog, NO_KVS, pointRange, recordWork } from "./range-it
 import type { Store } from "./store.js";
 import { hasRevisionFilters, isSorted, keySpan, validateRange } from "./validate.js";
 
+// The fast path for etcd's Range requests: reads that fit in one step of work are served here, and longer ones by
+// long-range.ts. In the in-memory index, a "slot" identifies a key, and a position (`pos`) identifies one record of the
+// revision log.
+
 /** Serves a range from the present state, including the writes of a running transaction. Throws EtcdError. */
 export const range = (store: Store, request: RangeRequest): RangeResult =>
   shortRange(store, request) ?? runAll(longRange(store, request, revisionToRead(store, request), new WorkMeter(READ_STEP_WORK)));
@@ -21,7 +25,7 @@ export function shortRange(store: Store, request: RangeRequest): RangeResult | u
 const oneStep = (store: Store, request: RangeRequest, at: number): RangeResult | undefined =>
   runIfShort(longRange(store, request, at, new WorkMeter(READ_STEP_WORK)));
 
-/** `now` is the revision to use if the request names none. Throws EtcdError. */
+/** Validates the request and returns the revision to read: the requested one, or else `currentRevision`. Throws EtcdError. */
 export function revisionToRead(store: Store, request: RangeRequest, now = store.readRevision): number {
   const fault = validateRange(request);
   if (fault !== undefined) throw new EtcdError(fault);

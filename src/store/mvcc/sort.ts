@@ -1,5 +1,8 @@
 import type { Steps, WorkMeter } from "../../lib/base/index.js";
 
+// A stable sort for large range results. It is a generator that yields whenever its WorkMeter runs out, so that it does
+// not block the member.
+
 /** Compares two elements by their indexes, and gives an upper bound for the work of a comparison. */
 export interface Ordering {
   compare(a: number, b: number): number;
@@ -22,7 +25,7 @@ class Merge {
   readonly #ordering: Ordering;
   /** Length of the sorted runs in `from`. */
   #width = 1;
-  /** The two runs that are being merged are [left, middle) and [right, end); `out` is the next place in `to`. */
+  /** The two runs that are being merged are [left, middle) and [right, end); `out` is the next index in `to`. */
   #left = 0;
   #middle = 0;
   #right = 0;

@@ -5,13 +5,14 @@ import type { Floor, LogPosition, Message, Objection } from "./types.js";
 
 /**
  * A member that lost the end of its log may have acknowledged entries that it no longer has, so its vote no longer proves that a candidate
- * has all committed entries. The floor bounds what it may have acknowledged, and stands in for the lost entries in elections.
+ * has all committed entries. Its "floor" is a log position that bounds what it may have acknowledged. Until its log reaches the floor
+ * again, it attaches an objection to its vote for any candidate below the floor. (`onRule` only counts these cases for tests.)
  */
 
 /** The index of a floor for which only the term is known. */
 export const UNKNOWN_INDEX = index(Number.MAX_SAFE_INTEGER);
 
-/** Orders logs as elections do (paper 5.4.1). */
+/** Compares log positions as elections do (Raft paper, section 5.4.1). */
 export const reaches = (log: LogPosition, floor: LogPosition): boolean =>
   log.term === floor.term ? log.index >= floor.index : log.term > floor.term;
 
@@ -21,10 +22,13 @@ export function raiseFloor(existing: Floor | undefined, loss: Floor): Floor {
   return { ...(reaches(loss, existing) ? loss : existing), isProven: existing.isProven || loss.isProven };
 }
 
-/** Why this member cannot vouch for a candidate whose log ends at `candidate`; undefined if it can. */
+/** Returns this member's objection to a candidate whose log ends at `candidate`, or undefined if it has none. */
 export function floorObjection(s: State, candidate: LogPosition & { readonly hasWholeTerm?: boolean | undefined }): Objection | undefined {
   if (s.floor === undefined || reaches(candidate, s.floor)) return undefined;
-  if (candidate.hasWholeTerm === true && candidate.term === s.floor.term) return void s.config.onRule?.("formerLeaderTrusted");
+  if (candidate.hasWholeTerm === true && candidate.term === s.floor.term) {
+    s.config.onRule?.("formerLeaderTrusted");
+    return undefined;
+  }
   s.config.onRule?.(s.floor.isProven ? "objectionAfterLoss" : "objectionInDoubt");
   return s.floor.isProven ? "loss" : "doubt";
 }

@@ -4,10 +4,11 @@ import { becomeFollower } from "./roles.js";
 import type { State } from "./state.js";
 
 /**
- * A member whose state machine is lost still has its log, so it votes as before and needs no floor. It applies nothing and does not lead
+ * A member whose state machine is lost still has its log, so it can vote as before. It applies nothing and does not lead
  * until a snapshot has brought a state back. The log stays, unless the snapshot is ahead of it.
  */
 
+/** A leader transfers its leadership if it can. Otherwise the member becomes a follower. */
 export function onStateLost(s: State): void {
   s.isStateLost = true;
   if (s.role.kind === "follower") return;

@@ -1,8 +1,13 @@
+/** On a high-latency link, the window is divided into this many messages. */
 const MESSAGES_ON_A_LONG_LINK = 8;
-/** The last message may overshoot the smallest allowance. */
+
+/**
+ * Up to this multiple of the smallest window, the link counts as having no queue. The margin allows for the last
+ * message, which may overshoot.
+ */
 const UNQUEUED_FACTOR = 1.5;
 
-/** Times are in the caller's unit. */
+/** Times may be in Raft ticks or in milliseconds, as long as the caller uses one unit throughout. */
 export interface PaceLimits {
   readonly bytesMin: number;
   readonly bytesMax: number;
@@ -19,7 +24,7 @@ export interface Acknowledged {
 
 /**
  * Limits the bytes in flight to one peer. Heartbeats share the link, so a queue that is longer than an election timeout looks like a dead
- * leader. The allowance grows while acknowledgements are about as fast as the fastest so far, and halves when they are not.
+ * leader. The window grows while acknowledgements are about as fast as the fastest so far, and halves when they are not.
  */
 export class Pace {
   readonly #limits: PaceLimits;
@@ -48,7 +53,7 @@ export class Pace {
     // With so little in flight, the delay is the link's latency. A link that has become slower must not count as congested forever.
     const isUnqueued = bytesInFlight <= bytesMin * UNQUEUED_FACTOR;
     this.#fastest = isUnqueued && delay > this.#fastest + queueingMax ? delay - queueingMax / 2 : Math.min(this.#fastest, delay);
-    // Ignore data that was sent before the allowance was last reduced.
+    // Ignore data that was sent before the window was last reduced.
     if (sentAt < this.#shrunkAt) return;
     if (delay > this.#fastest + queueingMax) {
       this.#bytes = Math.max(bytesMin, Math.min(this.#bytes, bytesInFlight) / 2);

@@ -1,6 +1,10 @@
 import type { MemberId } from "../../lib/base/index.js";
 import type { Electorate, Objection } from "./types.js";
 
+// Counts votes and acknowledgements for Raft. Beyond standard Raft, a voter that may have lost log entries grants its
+// vote with an objection if the candidate could lack them: "loss" if it certainly lost entries, and "doubt" if its last
+// write merely looks torn.
+
 export const majority = (voters: number): number => Math.floor(voters / 2) + 1;
 
 /** The largest value that a majority of voters has reached; 0 without voters. Sorts `values` in place. */
@@ -14,8 +18,9 @@ export type Ballot = boolean | Objection;
 export type Outcome = "won" | "lost" | "pending";
 
 /**
- * A membership change that is not applied here may be in force elsewhere, and only a majority of the present voters is sure to overlap with
- * its majorities. So if half of an even number have lost entries, the candidate must win among the next voters too.
+ * Decides an election. `next` holds the voters after a membership change that is not applied here but may be in force
+ * elsewhere. Only a majority of the current voters is sure to overlap with a majority of those, so if half of an even
+ * number have lost entries, the candidate must win among the next voters too.
  */
 export function decideElection({ voters, next }: Electorate, votes: ReadonlyMap<MemberId, Ballot>): Outcome {
   if (next === undefined) return tally(voters, votes);

@@ -18,6 +18,9 @@ import { Replay } from "./replay.js";
 import type { Awaited, ReadBatch } from "./segment-reader.js";
 import type { SalvagedWal, WalIdentity, WalOptions, WalRun, WalStart } from "./types.js";
 
+// Recovers the readable entries of a corrupt write-ahead log (see FORMAT.md). The log consists of segment files, which
+// hold checksummed batches; each batch names the checksum of its predecessor. A "run" is an unbroken chain of batches.
+
 interface Segment {
   readonly sequence: number;
   readonly bytes: Bytes;

@@ -3,7 +3,10 @@ import { utf8 } from "../../../lib/base/index.js";
 import type { ApiRequest, ApiResponse } from "../chain/index.js";
 import type { RemoteGroup, RemoteResource } from "../discovery/index.js";
 
-/** A read-only API group that this process serves as long as no APIService claims it. */
+/**
+ * A read-only API group, such as metrics.k8s.io, that the API server serves itself unless an APIService registers
+ * another server for it.
+ */
 export interface LocalGroup {
   readonly group: string;
   readonly version: string;

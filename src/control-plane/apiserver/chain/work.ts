@@ -10,7 +10,11 @@ export const tooLate = (): StatusError => new Terminated(timeout("request did no
 /** Only logs and metrics see this error. They show 504, as in Kubernetes. */
 const clientGone = (): StatusError => timeout("the client went away before its request was complete");
 
-/** Every request has one of these, so the AbortSignal is created lazily, when something has to wait. */
+/**
+ * The cancellation state of one API request, like Go's context: it ends at the deadline, or when the client
+ * disconnects. It also counts the request's writes to the store, so that an error can say whether anything may have
+ * been stored. Every request has one, so the AbortSignal is only created when something has to wait.
+ */
 export class Work implements RequestWork {
   dueMs = Number.POSITIVE_INFINITY;
   readonly #client: Client;
@@ -27,9 +31,11 @@ export class Work implements RequestWork {
   get mayHaveStored(): boolean {
     return this.#writes > 0;
   }
+  /** Called when a write is sent to the store. */
   sent(): void {
     this.#writes++;
   }
+  /** Called when a write is known not to have been stored. */
   refused(): void {
     this.#writes--;
   }
@@ -45,6 +51,7 @@ export class Work implements RequestWork {
   get hasEnded(): boolean {
     return this.#findEndReason() !== undefined;
   }
+  /** Throws if the request has ended. */
   check(): void {
     const reason = this.#findEndReason();
     if (reason !== undefined) throw reason;

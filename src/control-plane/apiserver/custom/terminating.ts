@@ -15,6 +15,8 @@ export const terminatingKinds = (definitions: Definitions): AdmissionPlugin => (
     const known = definitions.stateOf(group, resource);
     if (known === undefined) throw gone();
     if (known.isTerminating) throw terminating();
+    // The cached CRD may be stale, so the write is made conditional on its revision. `check` runs if the CRD has
+    // changed.
     request.createWithin?.({
       ...DEFINITIONS,
       name: known.name,

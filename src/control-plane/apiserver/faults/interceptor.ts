@@ -26,7 +26,12 @@ const HTTP_SERVER_ERROR = 500;
 const isServerError = (code: number): boolean => code === HTTP_TOO_MANY || code >= HTTP_SERVER_ERROR;
 const codeOf = (error: unknown): number => (error instanceof StatusError ? error.status.code : undefined) ?? HTTP_SERVER_ERROR;
 
-/** Applies the injector's faults to the requests and watches of clients, and reports the clients' activity to the injector. */
+/**
+ * The API server's side of fault injection, which tests how controllers cope with failures. For each request it takes a
+ * matching fault from the injector and applies it, and it records what the client read or wrote. A `Subject` describes
+ * a request (user, verb, resource, name), `shown` lists the object versions that a client received, and a "rival" write
+ * is an injected concurrent write to the same object.
+ */
 export class FaultInterceptor implements Interceptor {
   readonly #injector: Injector;
   constructor(injector: Injector) {
@@ -142,7 +147,9 @@ export class FaultInterceptor implements Interceptor {
       response = await serve({
         ...x,
         request: requestWith(x.request, { noteObject }),
-        wrote: (write) => void (write.key.startsWith(resourcePrefix) && writes.push(write)),
+        wrote: (write) => {
+          if (write.key.startsWith(resourcePrefix)) writes.push(write);
+        },
         deletes: (options) => {
           isDryRun = options.isDryRun;
         },
@@ -178,11 +185,9 @@ export class FaultInterceptor implements Interceptor {
       await withheld.ended(x.request.signal);
       throw timeout("injected by the fault renewals-withheld");
     }
-    const armed = this.#injector.take(
-      "write",
-      subject,
-      (kind) => (kind !== "write-conflict" && kind !== "write-rival") || (name !== "" && verb !== "create"),
-    );
+    const targetsExistingObject = name !== "" && verb !== "create";
+    const isApplicable = (kind: FaultKind): boolean => targetsExistingObject || (kind !== "write-conflict" && kind !== "write-rival");
+    const armed = this.#injector.take("write", subject, isApplicable);
     const { kind, delayMs } = armed?.fault ?? {};
     if (kind === "kill-before") await armed?.ended(x.request.signal);
     const refusal = kind && REFUSALS[kind];

@@ -3,6 +3,9 @@ import { isDiscoveryPath, type Subject } from "../../../faults/table/index.js";
 import { expired, failure, internalError } from "../../../kube/meta/index.js";
 import type { RequestInfo } from "../chain/index.js";
 
+// Injects faults into gets, lists and discovery requests, to test how clients cope. The injector holds the faults that
+// a test has set, and returns one if it matches the request (`Subject`).
+
 /** Throws if a fault rejects the read. */
 export function injectReadFaults(injector: Injector, subject: Subject, { query }: RequestInfo): void {
   const isLaterPage = subject.verb === "list" && Boolean(query.get("continue"));
@@ -15,7 +18,11 @@ export function injectReadFaults(injector: Injector, subject: Subject, { query }
 export const acceptsPages = ({ query }: RequestInfo): boolean => Number(query.get("limit")) > 0 && query.get("resourceVersion") !== "0";
 
 export const SHORT_PAGE_ITEMS = 1;
-/** A server may send fewer items than the limit. Without that, a small cluster would have no later page to fail. */
+
+/**
+ * Lowers a list's limit, which a server is allowed to do. Otherwise a small cluster would have no second page for a
+ * fault to fail.
+ */
 export function withShortPage(info: RequestInfo): RequestInfo {
   const query = new URLSearchParams(info.query);
   query.set("limit", String(SHORT_PAGE_ITEMS));

@@ -9,8 +9,10 @@ import type { Exchange } from "../verbs/index.js";
 const VERSIONS_MAX = 16;
 
 /**
- * Returns when the replaced object was created and, for an update, since when it had that content. Status and metadata do not count as
- * content, because other controllers change them all the time. Returns undefined if the history does not show it.
+ * Looks up the object version that an unconditional update or delete has overwritten, so that fault tests can detect a
+ * client that overwrote a change it never saw. Returns the revision at which the object was created and, for an update,
+ * the revision since which it had that content. Status and metadata do not count as content, because other controllers
+ * change them all the time. Returns undefined if the store's history does not reach back far enough.
  */
 export async function replacedBy(
   x: Exchange,

@@ -5,11 +5,14 @@ import { EtcdError, putRequest } from "../../../store/etcd/api/index.js";
 import { keyOf, prefixOf, readSoon, storedObjects } from "../registry/index.js";
 import { type Api, type Exchange, targetOf } from "../verbs/index.js";
 
+// Fault injection that simulates a "rival": another client that writes an object just before the client under test
+// does. This provokes conflicts, and reveals clients that overwrite the changes of others.
+
 /** Rewrites the request's object, as a rival writer would. */
 export const touch = (x: Exchange): Promise<void> => rewrite(x.api, keyOf(targetOf(x)));
 
 /**
- * Like `touch`, but adds an annotation. It bypasses admission, because the waiting client may be its own webhook. If another writer is
+ * Like `touchObject`, but adds an annotation. It bypasses admission, because the waiting client may be its own webhook. If another writer is
  * faster, that one acts as the rival.
  */
 export async function annotate(x: Exchange): Promise<void> {
@@ -31,7 +34,10 @@ export async function annotate(x: Exchange): Promise<void> {
   if (written.kind === "ok") await cacher.waitFor(written.revision);
 }
 
-/** Returns undefined if the update's body does not show which version it is based on. The body has not been validated yet. */
+/**
+ * Whether an update is based on a version with the rival's write, judging by its managedFields. Returns undefined if it
+ * has none. The body has not been validated yet.
+ */
 export function showsRival({ metadata }: KubeObject): boolean | undefined {
   const entries = metadata?.managedFields;
   return Array.isArray(entries) && entries.length > 0 ? entries.some((entry) => entry?.manager === RIVAL.manager) : undefined;
@@ -45,7 +51,10 @@ export async function touchOwner(x: Exchange, value: Bytes): Promise<void> {
   if (owner !== undefined && row?.stored !== undefined) await rewrite(x.api, `${prefixOf({ row, namespace })}${owner.name}`);
 }
 
-/** Stores the same content under a new resourceVersion, as a storage migration does, so no end state shows it. Watches have the event when this resolves. */
+/**
+ * Stores the same content under a new resourceVersion, as a storage migration does, so the final state is unaffected.
+ * Watches have the event when this resolves.
+ */
 async function rewrite({ registry, cacher }: Api, key: string): Promise<void> {
   try {
     const { header } = await registry.store.etcd.put(

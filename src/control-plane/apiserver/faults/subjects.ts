@@ -6,17 +6,25 @@ import { prefixOf } from "../registry/index.js";
 import type { ResourceRow, ResourceTable } from "../resources/index.js";
 import type { Exchange } from "../verbs/index.js";
 
+// Translates API requests into the terms of the fault injector. A `Subject` (user, verb, resource, name) is what faults
+// are matched against, and a `Scope` is the key range and the selectors that a read covers. A `row` describes one
+// resource.
+
 /** Extracts "namespace/name" or "name" from a key of the request's resource. */
 export const nameIn = ({ found }: Exchange, key: string): string => key.slice(prefixOf({ row: found.row, namespace: "" }).length);
 
-/** A master calls its own API in its process. Over sockets, masters and nodes send a header, because they share users with other clients. */
+/**
+ * True for requests of the cluster's own components. In-process calls carry an identity. Over sockets, components send
+ * a header, because they share users with other clients.
+ */
 export const isFromCluster = (request: ApiRequest): boolean =>
   request.identity !== undefined || request.header(COMPONENT_HEADER) !== undefined;
 
 export function subjectOf({ api, info, found, user, request }: Exchange): Subject {
   const { verb, subresource, namespace, name } = info;
   const isCollection = name === "" || verb === "list" || verb === "watch";
-  const objectName = isCollection ? "" : namespace === "" ? name : `${namespace}/${name}`;
+  const qualifiedName = namespace === "" ? name : `${namespace}/${name}`;
+  const objectName = isCollection ? "" : qualifiedName;
   return {
     side: "api",
     user: api.interceptor?.clientNameOf(user) ?? user.name,

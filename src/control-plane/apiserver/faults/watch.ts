@@ -8,7 +8,11 @@ import { nameIn, watchStartOf, watchSubjectOf } from "./subjects.js";
 
 export const tooOld = ({ after = 0 }: WatchSubject, revision: number): string => `too old resource version: ${after} (${revision})`;
 
-/** Sits between a watch and its client. While the injector is inactive, it passes everything straight through. */
+/**
+ * Sits between a watch and its client, so that injected faults can delay its events or end it. The watch announces each
+ * event before it writes the bytes, and the injector's `WatchGate` decides when they are sent. While the injector is
+ * inactive, everything passes straight through.
+ */
 export class GatedSink implements WatchOutlet {
   readonly share?: NonNullable<ByteSink["share"]>;
   readonly #injector: Injector;

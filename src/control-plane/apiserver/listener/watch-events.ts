@@ -7,7 +7,7 @@ export type Framing = "lines" | "lengths";
 const NEWLINE = 0x0a;
 const LENGTH_BYTES = 4;
 
-/** Splits a watch's byte stream into events, regardless of write boundaries. A line keeps its newline, and a length prefix is removed. */
+/** Splits a watch's byte stream into events, so that each can be sent as one WebSocket message. A line keeps its newline, and a length prefix is removed. */
 export class WatchEventSplitter {
   readonly #framing: Framing;
   /** Buffers the start of an incomplete event. */
@@ -41,9 +41,12 @@ export class WatchEventSplitter {
     return events;
   }
 
-  /** Returns the end of the event that starts at `at`. The result exceeds `bytes.length` if the event is incomplete. */
+  /** Returns the end of the event that starts at `offset`. The result exceeds `bytes.length` if the event is incomplete. */
   #endOf(bytes: Bytes, at: number): number {
-    if (this.#framing === "lines") return bytes.indexOf(NEWLINE, at) + 1 || bytes.length + 1;
+    if (this.#framing === "lines") {
+      const newline = bytes.indexOf(NEWLINE, at);
+      return newline < 0 ? bytes.length + 1 : newline + 1;
+    }
     if (bytes.length - at < LENGTH_BYTES) return at + LENGTH_BYTES;
     return at + LENGTH_BYTES + new DataView(bytes.buffer, bytes.byteOffset + at).getUint32(0);
   }

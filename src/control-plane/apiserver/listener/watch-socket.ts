@@ -17,7 +17,7 @@ import { type Framing, WatchEventSplitter } from "./watch-events.js";
 type Stream = Extract<ApiResponse, { readonly kind: "stream" }>;
 
 /**
- * Serves watches over WebSockets, an event per message. The chain sees an ordinary watch, so its refusals, timeouts and limits are the same.
+ * Serves watches over WebSockets, an event per message. The handler chain sees an ordinary watch, so the same errors and limits apply.
  * Source: `HandleWS` in k8s.io/apiserver's endpoints/handlers/watch.go.
  */
 export function withWatchSockets(handle: Handle): Handle {
@@ -64,7 +64,7 @@ const NO_SINK: ByteSink = { write: () => true, end: () => {}, queuedBytes: 0 };
 function upgradeToWebSocket(request: ApiRequest, upgrade: Upgrade, watch: Stream): ApiResponse {
   const refusal = REFUSALS.find(({ applies }) => applies(request));
   if (refusal !== undefined) {
-    // A stream releases what it holds only after it has started.
+    // A stream releases its resources only when it is closed, so start it and close it at once.
     watch.start(NO_SINK).closed();
     return textResponse(refusal.code, `${refusal.why}\n`, new Map(refusal.headers));
   }
@@ -101,7 +101,9 @@ function forwardEvents(watch: Stream, { socket, head }: Upgrade, framing: Framin
       return messages.writableLength;
     },
   });
-  messages.on("drain", () => hasEnded || handlers.drained());
+  messages.on("drain", () => {
+    if (!hasEnded) handlers.drained();
+  });
   // Messages from the client are ignored.
   messages.resume().once("end", () => abandon());
   return { drained: () => {}, closed: () => abandon() };

@@ -6,6 +6,10 @@ const PODS = "/registry/pods/";
 /** Finds the pods that are bound to a node. */
 export type BoundPods = (node: string) => Promise<readonly Pod[]>;
 
+/**
+ * Creates the lookup with which the node authorizer finds a node's pods. It waits for the watch cache and its index by
+ * `spec.nodeName`. The index may return other pods too, so the result is filtered.
+ */
 export const boundPods =
   (cacher: Pick<Cacher, "loading" | "indexing" | "now">, decode: DecodeStored): BoundPods =>
   async (node) => {

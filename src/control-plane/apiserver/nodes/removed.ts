@@ -5,6 +5,10 @@ import type { ObjectReader } from "../resources/index.js";
 import type { Cacher } from "../storage/index.js";
 import { nodeOf } from "./identity.js";
 
+// Revokes the client certificates of removed nodes. Each node has a "binding": a ConfigMap that lists the hashes of the
+// keys that may use its name, and records whether a node of that name was removed. `Soon<T>` is a value or a promise of
+// one.
+
 const CONFIG_MAPS = `/registry/configmaps/${NODE_BINDINGS.namespace}/`;
 const keyOf = (node: string): string => `${CONFIG_MAPS}${bindingName(node)}`;
 
@@ -19,7 +23,10 @@ function subscribeToBindings(cacher: Cacher): (node: string, changed: () => void
     const key = keyOf(node);
     const all = byKey.get(key) ?? new Set();
     byKey.set(key, all.add(changed));
-    return () => void (all.delete(changed) && all.size === 0 && byKey.delete(key));
+    return () => {
+      const wasSubscribed = all.delete(changed);
+      if (wasSubscribed && all.size === 0) byKey.delete(key);
+    };
   };
 }
 

@@ -1,7 +1,10 @@
 import type { WriteTally } from "../storage/index.js";
 import type { Writer } from "./types.js";
 
-/** Counts the transactions for one object, and also adds them to the request's tally. */
+/**
+ * Counts the store transactions for one object that were sent and are not known to have failed. After an error, that
+ * shows whether the object may have been written. The counts are also passed on to the tally of the whole request.
+ */
 export class Tally implements WriteTally {
   readonly #request: WriteTally | undefined;
   #open = 0;

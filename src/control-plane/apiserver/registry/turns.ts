@@ -2,9 +2,9 @@ import { type Clock, unlessAborted } from "../../../lib/host/index.js";
 import { TURN_MS_MAX } from "./limits.js";
 
 /**
- * Makes competing writes to one object take turns. Only one of n concurrent attempts can win, so together they would need n * n / 2
- * attempts and fall ever further behind. A turn is not a lock: the store's comparison still decides. Priority and fairness bounds the
- * number of waiters.
+ * Queues competing writes to one object, so that they take turns. Only one of n concurrent compare-and-swap attempts
+ * can win, so together they would need n * n / 2 attempts. A turn is not a lock: it expires, and the store's comparison
+ * still decides. API Priority and Fairness bounds the number of waiters.
  */
 export class Turns {
   readonly #clock: Pick<Clock, "after">;

@@ -1,4 +1,8 @@
-/** Signals that a CRD's shape is no longer served. All rows with that shape share one instance. */
+/**
+ * Signals that one revision of a CRD's spec (its "shape") is no longer served, because the CRD was changed or deleted.
+ * Open watches subscribe so that they can end. All entries of the resource table that were built from that shape share
+ * one instance.
+ */
 export class Retirement {
   readonly #listeners = new Set<() => void>();
   #isRetired = false;
@@ -10,13 +14,15 @@ export class Retirement {
   }
 
   /**
-   * Calls `retired` once, and immediately if the shape is already retired, since a waiting request may still hold a row. Returns a
-   * function that unsubscribes.
+   * Calls `listener` once. That happens immediately if the shape is already retired, as it may be for a request that was queued. Returns
+   * a function that unsubscribes.
    */
   subscribe(retired: () => void): () => void {
     if (this.#isRetired) retired();
     else this.#listeners.add(retired);
-    return () => void this.#listeners.delete(retired);
+    return () => {
+      this.#listeners.delete(retired);
+    };
   }
   retire(): void {
     if (this.#isRetired) return;

@@ -1,6 +1,7 @@
 import { asBuffer, type Bytes } from "../../../lib/base/index.js";
 
-// These patterns read stored JSON member by member from its first character, so that a name elsewhere is never mistaken for a metadata field.
+// Finds the UID and the labels in the first bytes (the "head") of a stored JSON object, so that the watch cache need not parse it.
+// The patterns read member by member from the first character, so that a name elsewhere is never mistaken for a metadata field.
 // JSON in an unexpected form does not match, and the caller decodes the object instead.
 
 const TEXT = String.raw`"[^"\\]*"`;

@@ -6,6 +6,10 @@ import { EMPTY, type Snapshot, union } from "./snapshot.js";
 import { SortedObjects } from "./sorted-objects.js";
 import { type Facet, type Term, UNKNOWN } from "./terms.js";
 
+// Secondary indexes of the watch cache, which speed up lists with selectors. A facet is a property, such as one label
+// or `spec.nodeName`, that can usually be read without decoding the object; a term is a facet with a value. Objects
+// whose value is UNKNOWN are candidates for every term.
+
 /** Indexes the objects of one resource, or of one of its namespaces, by the value of one facet. */
 class Index {
   readonly prefix: string;
@@ -22,7 +26,8 @@ class Index {
   add(object: CachedObject): void {
     const value = this.#facet.read(object);
     if (value === undefined) return;
-    (value === UNKNOWN ? this.#unknown : (this.#byValue.get(value) ?? this.#createBucket(value))).set(object);
+    const bucket = value === UNKNOWN ? this.#unknown : (this.#byValue.get(value) ?? this.#createBucket(value));
+    bucket.set(object);
   }
   #createBucket(value: string): SortedObjects {
     const objects = new SortedObjects();
@@ -81,7 +86,8 @@ export class Indexes {
     const slicer = new TimeSlicer(clock);
     let seen = 0;
     for (const object of all(index.prefix)) {
-      if (++seen % INDEXED_AT_ONCE === 0) await slicer.next();
+      seen++;
+      if (seen % INDEXED_AT_ONCE === 0) await slicer.next();
       // Objects that changed in the meantime were already indexed by `replace`.
       if (isCurrent(object)) index.add(object);
     }

@@ -4,10 +4,13 @@ import { PAGE_BYTES_MAX, PAGE_BYTES_MIN, PAGE_GROWTH, PAGE_KEYS_FIRST, PAGE_KEYS
 import type { ObjectStore } from "./store.js";
 import type { Page, Stored } from "./types.js";
 
+// Reads a large key range from the store in pages, for example to fill the watch cache, and adapts the page size so
+// that no call times out.
+
 export interface Paging {
   /** The common prefix of all keys, which is used for metrics. */
   readonly prefix?: string;
-  /** The reader may not need more keys than this. */
+  /** Limits the keys of one page, if the caller is unlikely to need more. */
   readonly keysMax?: number;
   /** The first page is sized from these totals of similar objects. */
   readonly like?: { readonly objects: number; readonly bytes: number };
@@ -64,11 +67,14 @@ export async function* pagesOf(
     const next = last === undefined ? to : `${last.key}\0`;
     yield { ...page, span: { from, to: next } };
     if (next === span.to) return;
-    // Sizes differ by resource: a page that has grown on leases must not run into Secrets.
+    // Sizes differ by resource: a page size that was tuned for small Leases must not be used for large Secrets.
     const resource = last === undefined ? "" : resourceOf(last.key);
     if (last === undefined) size.reset();
     else size.adaptTo(page.items.filter(({ key }) => key.startsWith(resource)));
-    [from, to, revision] = [next, resource !== "" && behind(resource) < span.to ? behind(resource) : span.to, page.revision];
+    const stopsAtResourceEnd = resource !== "" && behind(resource) < span.to;
+    from = next;
+    to = stopsAtResourceEnd ? behind(resource) : span.to;
+    revision = page.revision;
   }
 }
 

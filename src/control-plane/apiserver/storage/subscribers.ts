@@ -1,10 +1,10 @@
 import type { CacheChange } from "./history.js";
 import { type Facet, type Term, UNKNOWN } from "./terms.js";
 
-/** Receives changes of a resource, in revision order, called from the store's watch. Must not throw. */
+/** Receives the changes of a resource in revision order. The methods are called from the store's watch, and must not throw. */
 export interface Subscriber {
   change(change: CacheChange): void;
-  /** The cache was filled again, so changes in between are missing. */
+  /** Called when the cache was reloaded, so that changes have been missed. */
   broken(): void;
 }
 
@@ -15,7 +15,11 @@ interface Group {
 /** Subscribers that want every change are registered under this term. */
 const ANY: Term = { facet: { id: "any", read: () => "" }, value: "" };
 
-/** Routes each change to the subscribers that it concerns. Among the watches of 5,000 nodes, a pod's change reaches only one. */
+/**
+ * Routes each change in the watch cache to the watches that it concerns: among the watches of 5,000 nodes, a pod's
+ * change reaches only one. A subscriber registers with a term, which is a value of a facet (a property such as one
+ * label or `spec.nodeName`). If an object's value is UNKNOWN, all subscribers of that facet get the change.
+ */
 export class Subscribers {
   /** Groups subscribers by the prefix of a resource or namespace, and then by facet. */
   readonly #groups = new Map<string, Map<string, Group>>();
@@ -28,7 +32,8 @@ export class Subscribers {
     group.byValue.set(value, all.add(subscriber));
     this.#groups.set(prefix, groups.set(facet.id, group));
     return () => {
-      if (!all.delete(subscriber) || all.size > 0) return;
+      const wasSubscribed = all.delete(subscriber);
+      if (!wasSubscribed || all.size > 0) return;
       group.byValue.delete(value);
       if (group.byValue.size === 0) groups.delete(facet.id);
       if (groups.size === 0) this.#groups.delete(prefix);

@@ -1,6 +1,9 @@
 import type { CachedObject } from "./cached-object.js";
 import { headOf, labelsIn } from "./head.js";
 
+// Lets the watch cache index objects by key, node or label without parsing their JSON. A `Facet` reads one such
+// property by string search, and a `Term` pairs it with the value that a selector requires.
+
 /** The value cannot be determined without decoding the object, so it may be anything. */
 export const UNKNOWN = Symbol("unknown");
 /** Undefined means that the object has no value. */

@@ -13,7 +13,7 @@ export interface StaticToken {
 /** Tokens are looked up by digest, so that the time of a lookup reveals nothing about them. */
 const digestOf = (token: string): string => createHash("sha256").update(token).digest("base64");
 
-/** If a token is listed twice, the last line counts, as in Kubernetes. */
+/** Authenticates the bearer tokens of --token-auth-file. If a token is listed twice, the last line counts, as in Kubernetes. */
 export function staticTokens(lines: readonly StaticToken[]): TokenSource {
   const users = new Map(lines.map(({ token, name, uid, groups }) => [digestOf(token), userOf(name, groups, { uid })]));
   return forApiAlone(async (token) => {

@@ -3,9 +3,13 @@ import type { Bytes } from "../../../lib/base/index.js";
 import type { ApiRequest, ApiResponse, ByteSink } from "../chain/index.js";
 import type { Exchange } from "./exchange.js";
 
-/** The hook for injected faults. It sits between authorized requests and their verbs, and between watches and their clients. */
+/**
+ * The hook through which fault injection intercepts API traffic. It sits between authorization and the handlers of the
+ * verbs, and between watches and their clients. An `Exchange` is an authorized request with its user and its resolved
+ * resource.
+ */
 export interface Interceptor {
-  /** While this is false, requests go straight to their verbs. */
+  /** While this is false, requests go straight to their handlers. */
   readonly isActive: boolean;
   clientNameOf(user: Exchange["user"]): string;
   /** Called when authorization denies a request. */
@@ -13,7 +17,7 @@ export interface Interceptor {
   request(x: Exchange, serve: (x: Exchange) => Promise<ApiResponse>): Promise<ApiResponse>;
   /** Called before a request for a non-resource path. Throws to reject it. */
   path(path: string, user: Exchange["user"]): void;
-  /** While the interceptor is active, this is called with the response to each request from a socket, even if a gate rejected it. */
+  /** While the interceptor is active, this is called with the response to each request from a socket, even one that was rejected early. */
   responded(request: ApiRequest, response: ApiResponse): void;
   /** Called for every watch, because the interceptor may become active while it is open. */
   watch(x: Exchange, watch: InterceptedWatch): WatchOutlet;
@@ -38,6 +42,6 @@ export interface WatchOutlet extends ByteSink {
   announceBookmark(revision: number): void;
   /** Announces that the watch is about to end at the timeout that the client requested. */
   announceTimeout(): void;
-  /** Called when the client has disconnected, or a gate has ended the watch. */
+  /** Called when the client has disconnected, or the server has ended the watch to shed its clients. */
   closed(): void;
 }

@@ -7,6 +7,9 @@ import { LIST_PIECE_BYTES } from "./limits.js";
 import type { Output } from "./negotiation.js";
 import { jsonOf, kindOf } from "./respond.js";
 
+// Encodes a list response as JSON, YAML or protobuf in chunks ("pieces"), so that a large list neither blocks the event
+// loop nor is held in memory at once. The "frame" is the list object without its items.
+
 /** A list or table whose elements are built only when they are encoded. */
 export interface LazyList {
   /** The list without its elements. Its last field, `items` or `rows`, is an empty array. */
@@ -99,6 +102,7 @@ function* protobufPieces(list: LazyList, kind: KindSchema): Generator<Bytes> {
     work += known === undefined ? size : LOOKUP_BYTES;
     if (work < LIST_PIECE_BYTES) continue;
     work = 0;
+    // An empty piece lets the caller yield to the event loop.
     yield NO_BYTES;
   }
   const [head, tail] = encodeListFrame(list.frame, kind, announced);

@@ -11,7 +11,7 @@ import type { Filter } from "./selection.js";
 
 type EventType = "ADDED" | "MODIFIED" | "DELETED" | "BOOKMARK" | "ERROR";
 
-/** A deleted object is shown in its last state, with the revision that deleted it. */
+/** A watch event before it is encoded. A deleted object is sent in its last state, with the revision that deleted it. */
 export interface ShownEvent {
   readonly type: EventType;
   readonly object: CachedObject;
@@ -36,11 +36,11 @@ const VIEWS = new WeakMap<Api, Map<string, WatchView>>();
 export class WatchView {
   /** The key prefix of the watched objects. */
   readonly prefix: string;
-  /** The exchange of the first watch that joined this view. */
+  /** The request of the first watch that joined this view. */
   readonly #exchange: Exchange;
   readonly #output: Output;
   readonly #filter: Filter;
-  /** Views with the same form share the bytes of an event. */
+  /** Views with the same key produce identical encodings, and share the bytes of an event. */
   readonly #encodingKey: string;
   readonly #unregister: () => void;
   #watchCount = 0;
@@ -77,7 +77,8 @@ export class WatchView {
     return view;
   }
   leave(): void {
-    if (--this.#watchCount === 0) this.#unregister();
+    this.#watchCount--;
+    if (this.#watchCount === 0) this.#unregister();
   }
 
   shows(object: CachedObject | undefined): object is CachedObject {

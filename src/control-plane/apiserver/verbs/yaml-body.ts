@@ -5,10 +5,15 @@ import { type Clock, JobQueue, RoundRobin, type Soon } from "../../../lib/host/i
 import type { Exchange } from "./exchange.js";
 import { LARGE_BODY_BYTES, LARGE_YAML_LIMITS, STEPPED_YAML_BYTES } from "./limits.js";
 
-/** Ordinary manifests do not queue behind large ones. */
+/**
+ * Each server, identified by its clock, has two schedulers, so that ordinary manifests do not queue behind large ones.
+ */
 const PARSERS = new WeakMap<Clock, { readonly ordinary: RoundRobin; readonly large: JobQueue }>();
 
-/** Parses a request's YAML while other requests are served. Throws or rejects with DecodeError or StatusError. */
+/**
+ * Parses a YAML request body. A long one is parsed in steps, between which other requests are served. Throws or rejects
+ * with DecodeError or StatusError.
+ */
 export function parseYamlInTurn(x: Exchange, body: Bytes | string): Soon<ParsedYaml> {
   if (body.length < STEPPED_YAML_BYTES) return parseYaml(body);
   const { clock } = x.api;

@@ -2,6 +2,10 @@ import type { EndpointSlice, Ingress, LoadBalancerIngress, Node, Service } from 
 import { isNodeReady, livePorts, type PortReport, portKey, reportsAddons } from "../../../kube/meta/index.js";
 import { isBackend, relayedPorts } from "../balancing/index.js";
 
+// Computes the addresses for the status of LoadBalancer Services and Ingresses. There is no external load balancer:
+// nodes open the ports themselves and report them on their Node object (`PortReport`), and the addresses of those nodes
+// are published.
+
 /** A node that can accept load balancer traffic. */
 export interface Entrance {
   readonly addresses: readonly string[];

@@ -8,11 +8,14 @@ import { type RecordFile, readRecords } from "./records.js";
 import { verifyTable } from "./tables.js";
 
 export interface InspectOptions {
-  /** `nothing`: the database may not have been created yet. `checkpoint`: it cannot be empty. */
+  /**
+   * What the directory must hold. With `nothing` it may be empty, with `database` it must hold a LevelDB database, and
+   * with `checkpoint` that database must also hold data.
+   */
   readonly expects: "nothing" | "database" | "checkpoint";
   /** True if no write was interrupted. A last record with a wrong checksum then counts as damage too. */
   readonly wasClosed: boolean;
-  /** Verify every data block, instead of OPEN_VERIFY_BYTES of them. */
+  /** If true, every data block is verified. Otherwise only OPEN_VERIFY_BYTES of them are. */
   readonly everything: boolean;
 }
 

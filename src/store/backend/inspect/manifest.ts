@@ -2,6 +2,9 @@ import { BackendDamaged } from "../types.js";
 import { FieldReader } from "./encoding.js";
 import type { RecordFile } from "./records.js";
 
+// Parses LevelDB's MANIFEST, the log of version edits that lists the table and log files of a database. The backend
+// uses it to verify those files before LevelDB opens them.
+
 export interface LiveTable {
   readonly number: number;
   readonly level: number;

@@ -4,14 +4,17 @@ import { maskCrc } from "./encoding.js";
 
 /**
  * LevelDB's `.log` and MANIFEST files consist of blocks of 32 KiB. A record is split into fragments that never cross a block. Each has a
- * header: u32 masked CRC-32C over type and payload, u16 length of the payload, u8 type. A rest too short for a header is padding.
+ * header: u32 masked CRC-32C over type and payload, u16 length of the payload, u8 type. Leftover bytes in a block are padding.
  */
 const BLOCK_BYTES = 32 * 1024;
 const HEADER_BYTES = 7;
 const TYPE_AT = 6;
 const [FULL, FIRST, MIDDLE, LAST] = [1, 2, 3, 4];
 
-/** What follows the last complete record. A kill or a full disk leaves `cut`; a power failure may also leave `zeroed` or `garbled`. */
+/**
+ * The state of the bytes after the last complete record. A kill or a full disk leaves a truncated record (`cut`). A
+ * power failure may also leave zeros or garbage.
+ */
 export type Tail = "none" | "cut" | "zeroed" | "garbled";
 
 export interface RecordFile {
@@ -20,7 +23,10 @@ export interface RecordFile {
   readonly tail: Tail;
 }
 
-/** Every record is synced before the next one is written, so only the last can be torn. Throws BackendDamaged for any other. */
+/**
+ * Parses a `.log` or MANIFEST file. Every record is synced before the next one is written, so only the last one can be
+ * torn. Throws BackendDamaged if any other is invalid.
+ */
 export function readRecords(file: Buffer, path: string): RecordFile {
   const records: Buffer[][] = [];
   let fragments: Buffer[] = [];

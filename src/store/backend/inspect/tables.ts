@@ -7,11 +7,16 @@ import { FieldReader, maskCrc } from "./encoding.js";
 /**
  * LevelDB's table files end in a footer that points to the index and, through one more block, to the bloom filter. LevelDB reads all blocks
  * without verifying their checksums: one flipped bit in a filter makes a stored key read as absent, which no checksum on values can detect,
- * and one in a data block can make it abort the process on an assertion (both tried).
+ * and one in a data block can make it abort the process on an assertion (both were reproduced).
  */
 const FOOTER_BYTES = 48;
+const MAGIC_OFFSET = 40;
 const MAGIC = 0xdb4775248b80fb57n;
-/** After each block: its compression, one byte, and a masked CRC-32C over block and compression. */
+
+/**
+ * Each block is followed by a trailer: one byte for the compression type, and a masked CRC-32C of the block and that
+ * byte.
+ */
 const TRAILER_BYTES = 5;
 const UNCOMPRESSED = 0;
 
@@ -38,7 +43,8 @@ export async function verifyTable(table: Table, options: { readonly data: boolea
     const read = async (range: Handle): Promise<Buffer> => (whole ? sliceOf(whole, range) : readRange(file, table, range));
     const readBlock = async (handle: Handle): Promise<Buffer> => verifyBlock(await read(withTrailer(handle)), path, handle);
     const footer = await read({ offset: size - FOOTER_BYTES, size: FOOTER_BYTES });
-    if (footer.length < FOOTER_BYTES || footer.readBigUInt64LE(40) !== MAGIC) throw new BackendDamaged(`${path} does not end like a table`);
+    if (footer.length < FOOTER_BYTES || footer.readBigUInt64LE(MAGIC_OFFSET) !== MAGIC)
+      throw new BackendDamaged(`${path} does not end like a table`);
     const fields = new FieldReader(footer, path);
     const metaindex = await readBlock(readHandle(fields));
     const index = await readBlock(readHandle(fields));
@@ -78,7 +84,7 @@ async function readRange(file: FileHandle, { path, bytes }: Table, { offset, siz
  */
 function* handlesIn(block: Buffer, path: string): Generator<Handle> {
   const size = block.length - TRAILER_BYTES;
-  // The backend never compresses. If another program did, the packs' checksums still cover the data.
+  // The backend never compresses. If another program did, the backend's own checksums on its values still cover the data.
   if (block[size] !== UNCOMPRESSED) return;
   const entries = new FieldReader(block.subarray(0, size - 4 * (block.readUInt32LE(size - 4) + 1)), path);
   while (!entries.isAtEnd) {

@@ -1,6 +1,9 @@
 import { EtcdError, GRPC, RemoteError } from "./errors.js";
 import type { CallContext } from "./types.js";
 
+// Determines from the error of a failed write whether the write may still have been stored. Callers use this to decide
+// whether to retry.
+
 /** The outcome of a write that returned an error. A write that is known to be stored never returns one. */
 export type FailedOutcome = "notStored" | "unknown";
 

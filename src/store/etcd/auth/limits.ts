@@ -1,5 +1,7 @@
 import { check } from "../../../lib/base/index.js";
 
+// Size limits for the users, roles and permissions of the etcd auth API.
+
 /** Maximum name length of a new user or role. It is the largest key of etcd's database, because a store can be exported to that. */
 export const NAME_BYTES_MAX = 32_768;
 /**
@@ -12,4 +14,4 @@ export const GRANTS_BYTES_MAX = 4 * 1024 * 1024;
 /** An upper estimate for the protobuf tags and lengths of one permission or role name in its record. */
 export const GRANT_OVERHEAD_BYTES = 16;
 
-check(NAME_BYTES_MAX <= STORED_NAME_BYTES_MAX, "what is proposed can be stored");
+check(NAME_BYTES_MAX <= STORED_NAME_BYTES_MAX, "the name limit for proposals must not exceed the limit for storage");

@@ -4,6 +4,8 @@ import type { AuthState } from "./auth-state.js";
 import { GRANT_OVERHEAD_BYTES, GRANTS_BYTES_MAX, NAME_BYTES_MAX } from "./limits.js";
 import type { AuthCommand } from "./types.js";
 
+// Checks commands of the etcd auth API against the size limits for names and grants.
+
 /** Returns the number of bytes that the command adds to the record of an existing user or role. */
 export function grantedBytes(command: AuthCommand): number {
   if (command.kind === "userGrantRole") return roleBytes(command.role);
@@ -23,17 +25,17 @@ export function exceededLimit(state: AuthState, command: AuthCommand, pendingByt
       return exceededByName("role", command.role);
     case "userGrantRole":
       if (!isFull(sum(state.user(command.user)?.roles, roleBytes))) return undefined;
-      return `the names of a user's roles have at most ${GRANTS_BYTES_MAX} bytes together: revoke some`;
+      return `the role names of a user must not exceed ${GRANTS_BYTES_MAX} bytes in total: revoke some`;
     case "roleGrantPermission":
       if (!isFull(sum(state.permissions(command.role), permissionBytes))) return undefined;
-      return `a role's permissions have at most ${GRANTS_BYTES_MAX} bytes together: grant ranges, or use several roles`;
+      return `a role's permissions must not exceed ${GRANTS_BYTES_MAX} bytes in total: grant ranges, or use several roles`;
     default:
       return undefined;
   }
 }
 
 const exceededByName = (what: "user" | "role", name: string): string | undefined =>
-  utf8(name).length > NAME_BYTES_MAX ? `the name of a ${what} has at most ${NAME_BYTES_MAX} bytes` : undefined;
+  utf8(name).length > NAME_BYTES_MAX ? `the name of a ${what} must not exceed ${NAME_BYTES_MAX} bytes` : undefined;
 const roleBytes = (role: string): number => GRANT_OVERHEAD_BYTES + utf8(role).length;
 const permissionBytes = ({ key, rangeEnd }: Permission): number => GRANT_OVERHEAD_BYTES + key.length + rangeEnd.length;
 const sum = <T>(items: readonly T[] | undefined, bytesOf: (item: T) => number): number =>

@@ -5,6 +5,9 @@ import * as requests from "./requests.js";
 import type { KvApi, KvAuthApi } from "./types.js";
 import { checkedWatch } from "./watch.js";
 
+// Wraps the store's etcd API for programs that embed the store. Their calls bypass protobuf decoding, so the arguments
+// are validated here.
+
 const nothing: Read<undefined> = () => undefined;
 
 /** Returns a function that wraps a method of `target`. The wrapper validates both arguments, and reports every failure as a rejection. */

@@ -8,7 +8,7 @@ export class Lifetime {
     return this.#error;
   }
 
-  /** Calls after the first are ignored. */
+  /** Marks the store as unusable and notifies the listeners. Calls after the first are ignored. */
   end(error: Error): void {
     if (this.#error !== undefined) return;
     this.#error = error;

@@ -1,5 +1,8 @@
 import { type Bytes, isRecord, type LeaseId, leaseId, type MemberId, memberId, utf8 } from "../../../lib/base/index.js";
 
+// Validators ("readers") for the arguments that an embedding program passes to the store's API. Each is named after the
+// type that it accepts, and they combine into validators for whole requests.
+
 /** Checks an argument and returns it in the store's own type. Throws TypeError, which names `path`. */
 export type Read<T> = (value: unknown, path: string) => T;
 
@@ -68,7 +71,10 @@ export function fieldsOf(value: unknown, path: string): Readonly<Record<string, 
 
 export type Shape<T> = { readonly [K in keyof T]-?: Read<T[K]> };
 
-/** Reads an object with the given fields. The README describes how unknown fields are handled. */
+/**
+ * Reads an object with the given fields. An unknown field throws if a default was used for another field, because it
+ * may be a misspelling of that one. Otherwise it only causes a warning.
+ */
 export function record<T>(shape: Shape<T>): Read<T> {
   const fields = Object.entries<Read<unknown>>(shape);
   return (value, path) => {
@@ -91,7 +97,10 @@ export function record<T>(shape: Shape<T>): Read<T> {
   };
 }
 
-/** Reads optional options. An unknown option is rejected, because a misspelt condition would make a write unconditional. */
+/**
+ * Reads an options object, which may be omitted. An unknown option is rejected, because a misspelt condition would make
+ * a write unconditional.
+ */
 export function optionsOf<T>(shape: Shape<T>): Read<T> {
   return (value, path) => {
     const input = fieldsOf(value === undefined ? {} : value, path);

@@ -41,6 +41,9 @@ import {
   text,
 } from "./readers.js";
 
+// One validator for each request of the etcd API, for programs that embed the store. Each checks the caller's object
+// and fills in the defaults that protobuf decoding would supply.
+
 const off = orElse(flag, false);
 const zero = orElse(integer, 0);
 const optional = <T>(read: Read<T>): Read<T | undefined> => orElse(read, undefined);

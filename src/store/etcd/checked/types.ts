@@ -16,9 +16,13 @@ import type {
   WatchStream,
 } from "../api/index.js";
 
+// The types of the etcd API as an embedding program sees it. They are more lenient than the store's own: most request
+// fields are optional, and keys and values may be strings.
+
 /** A key or a value. A string is stored as UTF-8. */
 export type BytesInput = Bytes | string;
 
+/** Allows a string wherever `T` has bytes, and a plain bigint wherever it has a lease ID. */
 type Widened<T> = { readonly [K in keyof T]: T[K] extends Bytes ? BytesInput : T[K] extends LeaseId ? bigint : T[K] };
 /** A request as callers may write it: strings for bytes, and only the fields `Needed` are required. */
 type Input<T, Needed extends keyof T> = Pick<Widened<T>, Needed> & Partial<Widened<T>>;

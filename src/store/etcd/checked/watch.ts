@@ -4,7 +4,10 @@ import { callback, fieldsOf, id } from "./readers.js";
 import * as requests from "./requests.js";
 import type { KvApi, KvWatchStream } from "./types.js";
 
-/** `watch` and the stream's methods return no promise, so they throw for wrong arguments. */
+/**
+ * Wraps `api.watch` for programs that embed the store, and validates its arguments. These methods return no promise, so
+ * invalid arguments throw.
+ */
 export function checkedWatch(api: EtcdApi, lifetime: Lifetime): KvApi["watch"] {
   return (context, sink) => {
     const checkedContext = requests.context(context, "watch: context");
@@ -16,6 +19,10 @@ export function checkedWatch(api: EtcdApi, lifetime: Lifetime): KvApi["watch"] {
   };
 }
 
+/**
+ * A watch stream that closes with an error if the store stops or a callback of the sink throws. It calls `sink.closed`
+ * at most once.
+ */
 class CheckedStream implements KvWatchStream {
   readonly #sink: WatchSink;
   readonly #stream: WatchStream | undefined;
@@ -29,6 +36,7 @@ class CheckedStream implements KvWatchStream {
       this.#fail(lifetime.error);
       return;
     }
+    // The optional `deliverAlike` callback delivers one response to several watch IDs.
     const alike: WatchSink["deliverAlike"] = (response, ids) => this.#deliver(() => sink.deliverAlike?.(response, ids));
     this.#stream = open({
       deliver: (response) => this.#deliver(() => sink.deliver(response)),

@@ -5,18 +5,26 @@ import { bytesFieldSize, putBytesField, putVarint, varintSize } from "../../../l
 import type { KeyValue, OpResult, TxnResult, WithHeader } from "../api/index.js";
 import { hasWritten } from "./responses.js";
 
-/** Encodes large results incrementally. The output is identical to that of the generated codecs. */
+// Encodes large KV responses as protobuf in steps, so that one response does not block the event loop. A first pass computes the sizes,
+// and a second copies the bytes. The output is identical to that of the generated codecs.
 
-/** These are the largest result that is encoded in one piece, the step size for larger results, and the overhead counted for each key. */
+/** Results up to this size are encoded in one piece. */
 const WHOLE_BYTES_MAX = 4 * 1024 * 1024;
+
+/** The encoder yields after about this many bytes. */
 const STEP_BYTES = 1024 * 1024;
+
+/** The fixed cost that is counted for each key, in addition to its size. */
 const KEY_BYTES = 1_024;
+
+/** The protobuf tags (field number and wire type) of the fields that are written by hand. */
 const TAG = { kvs: 0x12, prevKv: 0x12, prevKvs: 0x1a, responses: 0x1a } as const;
 const OP_TAG = { range: 0x0a, put: 0x12, deleteRange: 0x1a, txn: 0x22 } as const;
 
 /** True if a result is too large to encode in one piece. */
 export const isLargeResult = (result: OpResult): boolean => resultBytes(result) > WHOLE_BYTES_MAX;
-/** Stops counting above WHOLE_BYTES_MAX. */
+
+/** Estimates the encoded size of a result. It stops counting above WHOLE_BYTES_MAX. */
 function resultBytes(result: OpResult): number {
   if (result.kind === "put") return result.prevKv?.encoded?.length ?? 0;
   let bytes = 0;
@@ -112,6 +120,7 @@ function* txnLayout(txn: TxnResult, header: pb.ResponseHeaderInit, run: Run): St
   return { parts, size };
 }
 
+/** Wraps a message as a length-delimited protobuf field. */
 function field(tag: number, { parts, size }: Layout): Layout {
   const head = new Uint8Array(1 + varintSize(size));
   head[0] = tag;

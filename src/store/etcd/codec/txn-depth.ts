@@ -16,13 +16,14 @@ export function nestsTooDeeply({ buf, pos, len }: Reader): boolean {
   return exceeds(Reader.create(buf.subarray(pos, len)), len - pos, 0);
 }
 
-/** Transactions are at even depths, and their operations at odd ones. */
+/** Scans the message that ends at `end`. Transactions are at even depths, and their operations at odd ones. */
 function exceeds(r: Reader, end: number, depth: number): boolean {
   if (depth >= 2 * TXN_DEPTH_MAX) return true;
   const inner = depth % 2 === 0 ? BRANCH_TAGS : NESTED_TAGS;
   while (r.pos < end) {
     const tag = r.uint32();
-    if (!inner.includes(tag)) r.skipType(tag & 7);
+    const wireType = tag & 7;
+    if (!inner.includes(tag)) r.skipType(wireType);
     else if (exceeds(r, r.uint32() + r.pos, depth + 1)) return true;
   }
   return false;

@@ -3,6 +3,10 @@ import type { Evidence, Identity, MemberList } from "./evidence.js";
 import { type Objection, refuse } from "./outcome.js";
 import { askUnasked, hasStarted, knownPeers, listsMember, listsOf, questionsTo, urlsOf } from "./peers.js";
 
+// The checks for the first start of a member, whose data directory is empty. A founder is one of the cluster's initial
+// members, and siblings are members whose directories lie next to this one. Each check returns a refusal, a request for
+// more evidence, or undefined if it passes.
+
 /**
  * Decides whether a member may create its log. A member that lost its log would vote twice in a term, and could elect a leader that lacks
  * acknowledged writes. A founder next to a running cluster would bootstrap a second one. The start is allowed if there is no evidence of
@@ -30,7 +34,10 @@ function objectToSiblings({ founder, clusterId }: Identity, { siblings }: Eviden
   return other && refuse({ rule: "otherClusterExists", at: other, clusterId: other.clusterId });
 }
 
-/** Also requests the member list of every known peer. etcd and Trimast members cannot talk to each other, and would retry forever. */
+/**
+ * Refuses the start if a peer is a real etcd: the two peer protocols are incompatible, so both would retry forever. It
+ * also requests the member list of every known peer.
+ */
 export function objectToEtcd(evidence: Evidence): Objection {
   const { replies } = evidence;
   const peers = knownPeers(evidence);

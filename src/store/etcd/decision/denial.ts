@@ -1,3 +1,8 @@
+// Detects a data directory that was emptied or replaced by an old copy, which would break Raft's guarantees. Each start
+// of a directory gets a count and a random nonce, which the member sends in its peer handshake ("hello") and which
+// peers record. A peer whose record contradicts them (the "witness") rejects the connection, and that is called a
+// denial.
+
 /** One start of a member's data directory. The nonce tells two starts with the same count apart. */
 export interface RecordedStart {
   readonly count: number;
@@ -51,8 +56,9 @@ export type DenialVerdict =
   | { readonly kind: "goOn"; readonly rule: "otherFounding" };
 
 /**
- * IDs are derived from flags, so members that lost their disks can bootstrap their cluster a second time. The two clusters then refuse
- * each other. Only a witness from the same bootstrap proves that this directory is out of date.
+ * Decides whether a member stops after a denial. IDs are derived from flags, so members that lost their disks can
+ * bootstrap their cluster a second time, and the two clusters then reject each other. Only a witness from the same
+ * bootstrap proves that this directory is out of date.
  */
 export function judgeDenial({ witness, hasSeenThisDirectory, isListed, holdsNothing }: Denial): DenialVerdict {
   // An empty founder must not restart while its peers are down. If the histories contradict each other, either side may be the original.

@@ -2,6 +2,10 @@ import type { ClusterId, MemberId } from "../../../lib/base/index.js";
 import type { Member } from "../api/index.js";
 import type { Loss, Standing } from "./standing.js";
 
+// The inputs ("evidence") from which `decideStart` determines whether a member may start without losing data or
+// splitting its cluster: the flags, the data directory and the replies of peers. "Force" means --force-new-cluster. A
+// successor is a cluster that force or `trimast recover` created from this one.
+
 export interface Ids {
   readonly id: MemberId;
   readonly clusterId: ClusterId;
@@ -39,6 +43,7 @@ export interface Flags extends Ids {
 export interface ReplacedMark {
   /** The successor's id, in hexadecimal. */
   readonly id: string;
+  /** The reason, as it appears in the error message. */
   readonly what: string;
   /** The peer URLs of the other members at that time. */
   readonly urls: readonly string[];
@@ -46,7 +51,7 @@ export interface ReplacedMark {
 
 /** These facts come from the directory's small files, without loading the log or the state. */
 export interface Directory {
-  /** The member that the promise record or the log names. */
+  /** The member that the directory belongs to, according to its file with the Raft term and vote, or to its log. */
   readonly owner: Ids | undefined;
   readonly identityFile: StoredIds | "absent" | "damaged";
   /** True if any part of a log or a state exists, even a damaged one. */
@@ -57,6 +62,7 @@ export interface Directory {
   readonly isRemoved: boolean;
   /** True if a peer saw this member with another directory before this one was created. */
   readonly wasEmptied: boolean;
+  /** True if --force-new-cluster has already taken effect in this directory. */
   readonly hasForceActed: boolean;
   /** Marks that the operator or another member has overruled are left out. */
   readonly replacedBy: readonly ReplacedMark[];
@@ -111,6 +117,8 @@ export interface Answers {
   readonly etcd: string;
 }
 export type Topic = keyof Answers;
+
+/** A query to the peer at `url`. */
 export interface Question {
   readonly topic: Topic;
   readonly url: string;

@@ -2,4 +2,5 @@
 export const REMOVED_FILE = "removed";
 /** This file holds a member's IDs if they cannot be derived from the flags, because the member joined later or was restored. */
 export const IDENTITY_FILE = "identity.json";
+/** This subdirectory holds the member's write-ahead log. */
 export const WAL_DIRECTORY = "wal";

@@ -3,6 +3,9 @@ import type { Evidence, Identity, Surveyed } from "./evidence.js";
 import { type Decision, type Objection, refuse } from "./outcome.js";
 import { askUnasked, canElectWith, knownPeers, listsMember, listsOf, namesOf, questionsAfter, questionsTo, urlsOf } from "./peers.js";
 
+// Decides whether a start with --force-new-cluster may proceed. The functions do no I/O: if they need a reply from a
+// peer or a scan of the data directory ("survey"), they return that request and are called again with the result.
+
 const othersIn = (survey: Surveyed, { id }: Identity): readonly Member[] =>
   survey.kind === "used" ? (survey.members ?? []).filter((m) => m.id !== id) : [];
 
@@ -27,10 +30,10 @@ export function decideForce(identity: Identity, evidence: Evidence): Decision {
   );
   if (ask !== undefined) return ask;
   const excluding = quorumLists.filter((list) => !listsMember(list, identity.id));
-  // The flag may be in every member's unit. Mark it as used, or a restart would create a second cluster whenever the forced one is down.
+  // The flag may be in every member's systemd unit. Mark it as used, or a restart would create a second cluster whenever the forced one is down.
   if (excluding.length > 0)
     return refuse({ rule: "quorumNotLost", finding: "goesOnWithout", names: namesOf(excluding) }, { kind: "spendForce" });
-  // Without its log this member might not vote. A trial start is no option: its vote would retire the original if this directory is a copy.
+  // A member without its log might not vote. Starting it to find out is unsafe: if this directory is a copy, peers would then reject the original.
   const own = { id: identity.id, loss: evidence.directory.hasLog ? survey.loss : undefined, isChanging: survey.isChanging };
   if (canElectWith(replies, lists, own)) return refuse({ rule: "quorumNotLost", finding: "canElect", names: namesOf(lists) });
   const askForLeader = askUnasked(replies, questionsAfter(lists, "quorum"));

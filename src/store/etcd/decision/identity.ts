@@ -13,7 +13,11 @@ interface Identified {
 const identified = (identity: Identity, ...effects: readonly Effect[]): Identified => ({ kind: "identified", identity, effects });
 const asFounder = ({ id, clusterId, members }: Flags): Identity => ({ id, clusterId, members, founder: true, isRestored: false });
 
-/** A founder's IDs are derived from the flags. A member that was added later requests its ID from the cluster once, and stores it. */
+/**
+ * Determines the member ID and cluster ID with which a member starts. The IDs of a founder (an initial member) are
+ * derived from the flags. A member that was added later requests its ID from the cluster once, and stores it. The
+ * result may also be a refusal, or a request for more information from peers.
+ */
 export function identify(evidence: Evidence): Identified | Inquiry | Refuse {
   const { flags, directory } = evidence;
   const { owner, identityFile: file } = directory;

@@ -4,6 +4,10 @@ import type { Identity, Replies } from "./evidence.js";
 import type { Ask } from "./outcome.js";
 import { askUnasked, hasMajorityWithout, listsOf, type PeerList, questionsAfter } from "./peers.js";
 
+// Decides whether a running member must stop, given what the voters that are not connected to it report. They may have
+// been restored from a backup into another cluster, or have removed this member. An incarnation is the generation of a
+// cluster that each --force-new-cluster begins.
+
 /** The information that a running member has about the voters that are not connected to it. */
 export interface Neighbourhood {
   readonly identity: Identity;
@@ -26,11 +30,15 @@ export type NeighbourVerdict =
   /** `foreign` are members of other clusters, to be reported. */
   | { readonly kind: "goOn"; readonly foreign: readonly PeerList[] };
 
-/** Neither "stop" verdict is stored, so the next start queries the peers again. */
+/**
+ * Returns whether to stop, to keep running, or to query peers first. A decision to stop is not stored, so the next
+ * start queries the peers again.
+ */
 export function judgeNeighbours(at: Neighbourhood): NeighbourVerdict {
   const { identity, voters, replies } = at;
   const lists = listsOf(replies, "members", voters);
   const foreign = lists.filter(({ clusterId }) => clusterId !== identity.clusterId);
+  // Voters that now belong to another cluster only matter if this cluster has no majority without them.
   const displacing = hasMajorityWithout(voters.length, foreign.length) ? [] : foreign;
   // A peer that was forced under a release before 0.5.0 sends no incarnation. A proven removal is handled like any other removal.
   const removers = at.isStarting && !isRemovalProven(at) ? lists.filter(({ memberId }) => at.removedBy.includes(memberId)) : [];

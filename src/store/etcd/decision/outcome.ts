@@ -2,6 +2,9 @@ import type { Member } from "../api/index.js";
 import type { Identity, Ids, Question, ReplacedMark, Sibling } from "./evidence.js";
 import type { StartRule } from "./rules.js";
 
+// The results of `decideStart`, which determines whether a member may start. It can allow the start, refuse it, or
+// request more information first. START_RULES in rules.ts explains each `rule`.
+
 /** The peer whose reply caused a refusal. */
 interface Source {
   readonly name: string;
@@ -23,13 +26,15 @@ type Refusals =
   | { readonly rule: "quorumNotLost"; readonly finding: "goesOnWithout" | "canElect" | "hasLeader"; readonly names: string }
   | { readonly rule: "replaced"; readonly mark: ReplacedMark };
 
-/** The reason why a member does not start. The guard turns it into an error message. */
+/** The reason why a member does not start. `StartGuard` turns it into an error message. */
 export type Refusal = Refusals & { readonly rule: StartRule };
 
 /** A change to the directory, or a report, that is carried out before the member opens or the start fails. */
 export type Effect =
   | { readonly kind: "storeIdentity"; readonly ids: Ids }
+  /** Records that --force-new-cluster has been used, so that later starts ignore the flag. */
   | { readonly kind: "spendForce" }
+  /** Records that this member keeps running although the cluster `id` was created to replace its own. */
   | { readonly kind: "overrule"; readonly id: string; readonly by: string }
   | { readonly kind: "warnOfIdleForce" }
   | { readonly kind: "warnOfLoss"; readonly removed: readonly Member[]; readonly silent: readonly Member[] };
@@ -42,7 +47,9 @@ export interface Ask {
 /** A request for more evidence. After "wait", the peers' replies are discarded and the peers are queried again. */
 export type Inquiry =
   | Ask
+  /** Requests a scan of the member's log and state. */
   | { readonly kind: "survey"; readonly identity: Identity }
+  /** Requests the IDs of the other members in the same cluster directory. */
   | { readonly kind: "readSiblings" }
   | { readonly kind: "wait"; readonly rule: "notAdded" | "logAbsent" };
 

@@ -4,6 +4,10 @@ import type { Evidence, MemberList, Question, Replies, Topic } from "./evidence.
 import type { Ask } from "./outcome.js";
 import { canElect, decodeNextVoters, type Loss } from "./standing.js";
 
+// Helpers for the checks that decide whether a member may start. They build queries for peers and evaluate the replies,
+// without doing I/O. The topic "members" is a peer's local member list, "quorum" is that list after a linearizable
+// read, and "standing" is the peer's status report.
+
 export type Peer = Pick<Member, "name" | "peerUrls">;
 
 /** A peer's member list, with the address that returned it. */
@@ -59,14 +63,20 @@ export const hasMajorityWithout = (voters: number, lost: number): boolean => vot
 
 export const namesOf = (lists: readonly PeerList[]): string => lists.map(({ name, url }) => name || url).join(", ");
 
-/** How this member would take part in an election. If `loss` is undefined, it would not take part. */
+/**
+ * How the local member would take part in an election. `loss` says whether it lacks acknowledged entries, and is
+ * undefined if it would not vote at all.
+ */
 export interface OwnPart {
   readonly id: MemberId;
   readonly loss: Loss | undefined;
   readonly isChanging: boolean;
 }
 
-/** Uses the peers' member lists, which may be newer than the local one. A peer that reports no loss runs an earlier release, and votes. */
+/**
+ * Whether the responding peers and the local member could elect a leader. It uses the peers' member lists, which may be
+ * newer than the local one. A peer that does not report whether it lost entries runs an earlier release, and votes.
+ */
 export function canElectWith(replies: Replies, lists: readonly PeerList[], own: OwnPart): boolean {
   const losses = new Map(lists.map(({ memberId, url }) => [memberId, replies.standing.get(url)?.loss ?? "none"]));
   if (own.loss !== undefined) losses.set(own.id, own.loss);

@@ -1,22 +1,25 @@
-/** The rules that decide whether a member starts or keeps running. RULES.md describes the scenario that needs each one. */
+/**
+ * The rules that decide whether a member starts or keeps running. "Force" is --force-new-cluster, and a successor is a
+ * cluster that force or `trimast recover` created from this one. RULES.md describes the scenario that needs each rule.
+ */
 export const START_RULES = {
   removed: "a member that was removed does not start",
-  identityUnknown: "a damaged identity file needs a log that names its member",
+  identityUnknown: "a member with a damaged identity file starts only if its log holds its ID",
   otherConfiguration: "a restored member starts only with the configuration that it was restored with",
-  etcdAmongMembers: "an etcd and a Trimast do not form a cluster",
-  ranBefore: "a member that has run before does not begin again with an empty directory",
-  otherClusterExists: "a founder does not begin beside a member of another cluster",
+  etcdAmongMembers: "etcd members and Trimast members cannot form one cluster",
+  ranBefore: "a member that has run before does not restart with an empty directory",
+  otherClusterExists: "an initial member does not bootstrap if a peer belongs to another cluster",
   notAdded: "a joining member needs an entry at its address that has never started",
-  logAbsent: "an absent log is begun again only if a leader can fill it",
+  logAbsent: "a missing log is recreated only if a leader can refill it",
   olderDirectory: "a directory from before a restore does not start beside restored ones",
-  forceSpent: "force acts once",
+  forceSpent: "force takes effect only once",
   quorumNotLost: "force is refused if a leader can be elected",
-  oldCopy: "a directory stops if a member of its cluster has seen a later start of it",
-  otherFounding: "a member that holds data goes on if another founding of its cluster ID refuses it",
-  leftBehind: "a member stops if its removal is on record, and for good only if that cannot be one peer's force",
-  missedRestore: "a member without a majority stops if a restored cluster has taken its peers' place",
-  replaced: "a member stops for good if force or recover has replaced its cluster",
-  keptQuorum: "a cluster that has kept its quorum goes on beside its successor",
+  oldCopy: "a member stops if a peer has seen a later start of its data directory",
+  otherFounding: "a member with data keeps running if a second bootstrap with the same cluster ID rejects it",
+  leftBehind: "a member stops if peers report its removal, and permanently only if a forced peer cannot be the cause",
+  missedRestore: "a member without a majority stops if its peers now belong to a restored cluster",
+  replaced: "a member stops permanently if force or recover has replaced its cluster",
+  keptQuorum: "a cluster that has kept its quorum keeps running alongside its successor",
 } as const;
 
 export type StartRule = keyof typeof START_RULES;

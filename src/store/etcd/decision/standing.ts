@@ -1,6 +1,9 @@
 import { hexId, type MemberId, memberId, utf8, utf8Text } from "../../../lib/base/index.js";
 import { type Ballot, decideElection, type Electorate } from "../../raft/index.js";
 
+// A member's "standing" is a status report in JSON, which peers request when they decide whether to start or to keep
+// running. A successor is a cluster that --force-new-cluster or `trimast recover` created from the member's own.
+
 export const STANDING_BYTES_MAX = 64 * 1024;
 
 /** Whether a member lacks entries that it acknowledged. */
@@ -11,6 +14,7 @@ export interface Standing {
   readonly name: string;
   readonly clusterId: string;
   readonly memberIds: readonly string[];
+  /** How long the member's cluster has had a quorum, or 0 if it has none. */
   readonly quorumAgeMs: number;
   readonly loss: Loss;
   /** The IDs of the successors in spite of which the member keeps running. */
@@ -28,7 +32,7 @@ export const encodeStanding = (standing: Standing | undefined): Uint8Array => ut
 const isId = (value: unknown): boolean => typeof value === "string" && /^[0-9a-f]{1,16}$/.test(value);
 const areIds = (value: unknown): boolean => Array.isArray(value) && value.every(isId);
 
-/** IDs are validated because they become file names. */
+/** Returns undefined for an invalid report. IDs are validated because they become file names. */
 export function decodeStanding(bytes: Uint8Array): Standing | undefined {
   if (bytes.length > STANDING_BYTES_MAX) return undefined;
   try {
@@ -41,6 +45,10 @@ export function decodeStanding(bytes: Uint8Array): Standing | undefined {
   }
 }
 
+/**
+ * Classifies a member's data loss. `floor` is set if its log may have been truncated below entries that it
+ * acknowledged.
+ */
 export function lossOf(hasState: boolean, floor: { readonly isProven: boolean } | undefined): Loss {
   if (!hasState || floor?.isProven) return "proven";
   return floor === undefined ? "none" : "possible";
@@ -57,6 +65,9 @@ export function canElect(electorate: Electorate, losses: ReadonlyMap<MemberId, L
   return decideElection(electorate, new Map([...losses].map(([id, loss]) => [id, BALLOTS[loss]]))) === "won";
 }
 
-/** A forced survivor has the same cluster id, but no longer lists this member. */
+/**
+ * Whether the report comes from this member's cluster. A peer that was started with --force-new-cluster has the same
+ * cluster ID, but no longer lists this member.
+ */
 export const isFellow = (own: { readonly id: bigint; readonly clusterId: bigint }, standing: Standing | undefined): standing is Standing =>
   standing?.clusterId === hexId(own.clusterId) && standing.memberIds.includes(hexId(own.id));

@@ -1,11 +1,12 @@
 export interface StartRefusal {
   readonly reason: "restoring" | "lostData" | "otherCluster" | "force";
+  /** The description of the problem. */
   readonly what: string;
   /** The command that the operator should run instead. */
   readonly fix: string;
 }
 
-/** Starting would lose data or split the cluster. */
+/** Thrown if a member must not start, because that would lose data or split the cluster. */
 export class StartRefused extends Error {
   override readonly name = "StartRefused";
   readonly refusal: StartRefusal;

@@ -8,8 +8,9 @@ import { askUnasked, canElectWith, knownPeers, listsOf, questionsAfter, question
 import { isFellow } from "./standing.js";
 
 /**
- * Decides how a member starts. If the result is an inquiry, the caller gathers that evidence and calls again, until the start is allowed
- * or refused.
+ * Decides, without doing I/O, whether a member bootstraps a cluster ("birth"), joins one, restarts, forces a new
+ * cluster or must not start. If the result is a request for more evidence, such as replies from peers or a scan of the
+ * directory ("survey"), the caller gathers it and calls again. Each `check` function returns undefined if it passes.
  */
 export function decideStart(evidence: Evidence): Decision {
   const { flags, directory } = evidence;
@@ -50,7 +51,10 @@ function objectToOlderDirectory(identity: Identity, { directory, record, sibling
   return sibling && refuse({ rule: "olderDirectory", own: identity, sibling });
 }
 
-/** Once a new log has begun, putting the old one back no longer helps. If a majority did that, none of them could vouch for a leader. */
+/**
+ * Lets a member whose log is missing start only if a leader can refill the log. Once a new log has been created,
+ * putting the old one back no longer helps, and if a majority did that, no leader could be elected safely.
+ */
 function objectToAbsentLog(identity: Identity, evidence: Evidence): Objection {
   const { directory, survey } = evidence;
   // If the directory cannot be opened at all, the member reports that more specific error itself.
@@ -65,7 +69,10 @@ function objectToAbsentLog(identity: Identity, evidence: Evidence): Objection {
   return evidence.mayWait ? { kind: "wait", rule: "logAbsent" } : refusal;
 }
 
-/** If a peer has a torn write, the election needs this member's vote. A peer that is waiting for its own log does not respond. */
+/**
+ * Returns undefined if there is a leader or one can be elected, and "none" if not. If a peer has a torn write, the
+ * election needs this member's vote. A peer that is waiting for its own log does not respond.
+ */
 function findLeader(identity: Identity, evidence: Evidence, survey: Extract<Surveyed, { kind: "used" }>): Objection | "none" {
   const { replies } = evidence;
   const peers = knownPeers(evidence, survey.members);
@@ -77,7 +84,10 @@ function findLeader(identity: Identity, evidence: Evidence, survey: Extract<Surv
   return askUnasked(replies, questionsAfter(lists, "quorum")) ?? (listsOf(replies, "quorum", peers).length > 0 ? undefined : "none");
 }
 
-/** A replaced member stays down, unless the operator has overruled that on another member of its cluster. */
+/**
+ * A member stays down if a forced or recovered cluster has replaced its own, unless the operator has overruled that on
+ * another member.
+ */
 function restartUnlessReplaced(identity: Identity, { directory, replies }: Evidence): Decision {
   const effects: Effect[] = [];
   for (const mark of directory.replacedBy) {

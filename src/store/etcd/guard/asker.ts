@@ -14,7 +14,11 @@ import {
 import type { PeerCall, PeerCalls } from "./ports.js";
 
 export const MEMBER_LIST_PATH = ClusterService.memberList.path;
-/** Request and response are each a `Standing` as JSON. The request may be empty. */
+
+/**
+ * The path at which members exchange status reports. Request and response are each a `Standing` as JSON, and the
+ * request may be empty.
+ */
 export const STANDING_PATH = "/trimast.Master/Standing";
 
 /** Allows for a TLS handshake on a busy machine. A closed port fails immediately, so only an unresponsive peer takes this long. */
@@ -23,7 +27,10 @@ export const STANDING_MS_MAX = 3_000;
 const ETCD_MS_MAX = 400;
 const LIST_BYTES_MAX = 1024 * 1024;
 
-/** Queries peers on their peer ports. The result is undefined if there is no response or it cannot be decoded. */
+/**
+ * Queries peers on their peer ports, for the checks that decide whether a member may start or keep running. A result is
+ * undefined if there is no response or it cannot be decoded.
+ */
 export class Asker {
   /** The error of the last failed request to any address, for use in a refusal's message. */
   lastFailure: string | undefined;
@@ -33,13 +40,14 @@ export class Asker {
     this.#calls = calls;
   }
 
+  /** Fetches the peer's member list. With "quorum" the read is linearizable, so only a peer with a leader responds. */
   async list(url: string, topic: "members" | "quorum", timeoutMs = LIST_MS_MAX): Promise<MemberList | undefined> {
     const request = MemberListRequest.bytes({ linearizable: topic === "quorum" });
     const bytes = await this.#call(url, { path: MEMBER_LIST_PATH, request, timeoutMs, answerBytesMax: LIST_BYTES_MAX });
     return bytes && decodeList(bytes);
   }
 
-  /** If `own` is given, it is sent to the peer with the request. */
+  /** Fetches the peer's status report. If `own` is given, it is sent to the peer with the request. */
   async standing(url: string, own?: Standing): Promise<Standing | undefined> {
     const call = { path: STANDING_PATH, request: encodeStanding(own), timeoutMs: STANDING_MS_MAX, answerBytesMax: STANDING_BYTES_MAX };
     const bytes = await this.#call(url, call);

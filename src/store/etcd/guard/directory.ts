@@ -6,6 +6,9 @@ import { readIdentityFile } from "./identity-file.js";
 import { readReplacedMarks } from "./marks.js";
 import type { GuardParts } from "./ports.js";
 
+// Reads a member's data directory for `decideStart`, which determines whether the member may start. `readDirectory` is
+// cheap and always runs; `surveyDirectory` loads the log and the state, and runs only if the decision needs it.
+
 /** Reads a few small files, and changes nothing. */
 export async function readDirectory(parts: GuardParts): Promise<Directory> {
   const { disk } = parts.host;
@@ -15,6 +18,7 @@ export async function readDirectory(parts: GuardParts): Promise<Directory> {
     readIdentityFile(disk),
     hasSegments(disk, WAL_DIRECTORY),
   ]);
+  // `record` comes from the file with the Raft term and vote. It is a string if that file is missing or damaged.
   const owner = typeof record === "string" ? await readLogOwner(parts, identityFile === "damaged") : record.identity;
   return {
     owner: owner && { id: memberId(owner.memberId), clusterId: clusterId(owner.clusterId) },

@@ -19,7 +19,11 @@ interface Open {
   readonly watch: PeerWatch;
 }
 
-/** Keeps a start from accidentally bootstrapping or splitting a cluster. The methods appear in the order in which a start calls them. */
+/**
+ * Keeps a member's start from accidentally bootstrapping or splitting a cluster. It checks the data directory and the
+ * peers before the member opens. Afterwards `PeerWatch` keeps checking disconnected voters, and `Succession` detects a
+ * forced or recovered cluster that has replaced this one. The methods appear in the order in which a start calls them.
+ */
 export class StartGuard {
   readonly asker: Asker;
   readonly #start: Identified;
@@ -79,13 +83,13 @@ export class StartGuard {
     this.#isAdmitting = true;
     // A new member has already queried its peers.
     const checked = this.#kind === "birth" || this.#kind === "join" ? Promise.resolve() : watch.checkAtStart();
-    // If a verdict ends the start first, nothing awaits this promise.
+    // If a successor stops this member first, nothing awaits this promise.
     checked.catch(() => {});
     await unlessLed(member, checked);
     await succession.settled();
-    Promise.race([checked.then(() => watch.keepChecking()), succession.replaced]).catch(
-      (error: unknown) => member.stopped || this.#start.fatal(error),
-    );
+    Promise.race([checked.then(() => watch.keepChecking()), succession.replaced]).catch((error: unknown) => {
+      if (!member.stopped) this.#start.fatal(error);
+    });
   }
 
   /** Called when the member learns of its removal. A proven removal is stored, because the peers that report it may be down at the next start. */
@@ -103,7 +107,7 @@ export class StartGuard {
       .awaitRemoval()
       .then(store)
       .catch((error: unknown) => host.log.error("cannot record the member's removal", { why: String(error) }))
-      .finally(() => open.member.stopped || removed?.());
+      .finally(() => (open.member.stopped ? undefined : removed?.()));
   }
 
   stop(): void {
@@ -128,7 +132,9 @@ async function unlessLed(member: StoreMember, work: Promise<void>): Promise<void
   if (member.status.leader !== NO_MEMBER) return;
   let observation: { stop(): void } | undefined;
   const led = new Promise<void>((resolve) => {
-    observation = member.observe(({ leader }) => leader !== NO_MEMBER && resolve());
+    observation = member.observe(({ leader }) => {
+      if (leader !== NO_MEMBER) resolve();
+    });
   });
   await Promise.race([work, led]).finally(() => observation?.stop());
 }

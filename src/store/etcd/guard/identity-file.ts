@@ -2,6 +2,9 @@ import { clusterId, hexId, memberId, utf8, utf8Text } from "../../../lib/base/in
 import type { Disk } from "../../../lib/host/index.js";
 import { IDENTITY_FILE, type StoredIds } from "../decision/index.js";
 
+// Reads and writes identity.json, which holds the member ID and cluster ID of a member that joined later or was
+// restored. Those IDs cannot be derived from the flags. `StoredIds` explains the fields.
+
 export async function readIdentityFile(disk: Disk): Promise<StoredIds | "absent" | "damaged"> {
   const bytes = await disk.readFile(IDENTITY_FILE);
   if (bytes === undefined) return "absent";

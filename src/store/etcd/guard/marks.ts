@@ -1,8 +1,11 @@
-// Verdicts about a successor must hold while it is unreachable, so they are stored as files in the member's directory, named by its ID.
 import { utf8, utf8Text } from "../../../lib/base/index.js";
 import type { Disk } from "../../../lib/host/index.js";
 import type { ReplacedMark } from "../decision/index.js";
 import type { GuardParts } from "./ports.js";
+
+// A successor is a cluster that --force-new-cluster or `trimast recover` created from this member's. The decision about
+// it must hold while it is unreachable, so it is stored as a marker file in the member's directory: `replaced-<id>`
+// keeps the member from starting, and `overruled-<id>` lets it run anyway.
 
 const MARKS = { replaced: /^replaced-([0-9a-f]{1,16})$/, overruled: /^overruled-([0-9a-f]{1,16})$/ } as const;
 type Verdict = keyof typeof MARKS;
@@ -10,7 +13,7 @@ type Verdict = keyof typeof MARKS;
 export const marksIn = (names: readonly string[], verdict: Verdict): readonly string[] =>
   names.flatMap((name) => MARKS[verdict].exec(name)?.[1] ?? []);
 
-/** A mark has the reason on its first line, and then the peers' URLs. `names` are the directory's files. */
+/** A mark has the reason on its first line, and then the peers' URLs. Overruled marks are left out. */
 export function readReplacedMarks(disk: Disk, names: readonly string[]): Promise<readonly ReplacedMark[]> {
   const overruled = marksIn(names, "overruled");
   const read = async (id: string): Promise<ReplacedMark> => {
@@ -20,11 +23,11 @@ export function readReplacedMarks(disk: Disk, names: readonly string[]): Promise
   return Promise.all(marksIn(names, "replaced").flatMap((id) => (overruled.includes(id) ? [] : [read(id)])));
 }
 
-/** Never rejects, because a full disk must not change the verdict. */
+/** Never rejects, because a full disk must not change the decision. */
 export async function writeMark({ disk, log }: GuardParts["host"], name: `${Verdict}-${string}`, lines: readonly string[]): Promise<void> {
   try {
     await disk.replaceFile(name, utf8(`${lines.join("\n")}\n`));
   } catch (error) {
-    log.error("cannot record the verdict about another cluster: the next start decides again", { file: name, why: String(error) });
+    log.error("cannot record the decision about another cluster: the next start decides again", { file: name, why: String(error) });
   }
 }

@@ -1,6 +1,9 @@
 import type { Clock, Timer } from "../../../lib/host/index.js";
 
-/** Timers for the guard's loops. After `stop` no wait resolves, so the loops halt and do not keep the process alive. */
+/**
+ * Timers for the polling loops of `StartGuard`. After `stop` no wait resolves, so the loops halt and do not keep the
+ * process alive.
+ */
 export class Pauses {
   readonly #clock: Clock;
   readonly #timers = new Set<Timer>();

@@ -35,7 +35,11 @@ export interface WatchParts {
   readonly pauses: Pauses;
 }
 
-/** Finds out why voters are not connected to this member: they may belong to another cluster now, or have removed it. */
+/**
+ * Finds out why voters are not connected to this member, at its start and then periodically. They may belong to another
+ * cluster now, or have removed this member; in both cases it may have to stop. An incarnation is the generation of a
+ * cluster that each --force-new-cluster begins.
+ */
 export class PeerWatch {
   readonly #start: Identified;
   readonly #with: WatchParts;
@@ -87,7 +91,7 @@ export class PeerWatch {
       });
     }
     const why = `a peer has removed ${wording.name}, and there is no leader`;
-    host.log.warn(`stopping: ${why}. No majority confirms it, so the next start asks again`, {});
+    host.log.warn(`stopping: ${why}. No majority confirms the removal, so the next start checks again`, {});
     return false;
   }
 
@@ -113,7 +117,7 @@ export class PeerWatch {
     const strangers = lists.filter((list) => list.clusterId !== identity.clusterId || !listsMember(list, identity.id));
     await Promise.all(strangers.map((list) => succession.meet(list)));
     for (;;) {
-      // One hello carries both the incarnation and the removal, and it can arrive at any await, so the two are read together.
+      // One handshake carries both the incarnation and the removal, and it can arrive at any await, so the two are read together.
       const [isForceKnown, removal] = [succession.pollForce(), this.#removal()];
       await succession.settled();
       const isDispensable = member.denials.holdsNothing || this.#isFreshlyRestored();

@@ -3,6 +3,9 @@ import type { Host } from "../../../lib/host/index.js";
 import type { Decision, Evidence, Flags, Identity, MachineRecord, Sibling, StartRefused } from "../decision/index.js";
 import type { MemberParts, StoreMember, SurveyParts, Times } from "../member/index.js";
 
+// The dependencies of `StartGuard`, which keeps a member's start from bootstrapping or splitting a cluster by accident.
+// The real process and the simulator each implement these interfaces.
+
 export interface PeerCall {
   readonly path: string;
   readonly request: Bytes;
@@ -10,20 +13,23 @@ export interface PeerCall {
   readonly answerBytesMax: number;
 }
 
-/** Single requests to a peer's port, which need no link. Neither method rejects. */
+/** Single requests to a peer's port, which need no established Raft connection. Neither method rejects. */
 export interface PeerCalls {
   ask(url: string, call: PeerCall): Promise<Bytes | { readonly why: string }>;
   /** Resolves with undefined unless etcd listens at the URL. */
   askEtcdVersion(url: string, timeoutMs: number): Promise<string | undefined>;
 }
 
-/** What `recover` has recorded in the cluster that it made. */
+/**
+ * The record that `trimast recover` stores in the cluster that it creates. `ancestors` are the IDs of the clusters that
+ * it replaces.
+ */
 export interface Recovery {
   readonly ancestors: readonly string[];
   readonly beganWallMs: number;
 }
 
-/** This port gives the guard the records that the machine keeps outside the member's directory. */
+/** Gives access to the records that the machine keeps outside the member's directory. */
 export interface Machine {
   readonly record: MachineRecord | undefined;
   readonly hasData: boolean;
@@ -48,7 +54,9 @@ export interface Wording {
   readonly dataDir: string;
   /** Returns the path of a file in the member's directory, as it would be typed in a shell. */
   pathOf(file: string): string;
+  /** Advice on how to add this member to its cluster again. */
   readonly rejoinFix: string;
+  /** Advice on how to force a new cluster from this member. */
   readonly forceFix: string;
   /** The refusal for an empty directory whose machine has a record of it. */
   ranBefore(): StartRefused;
@@ -65,6 +73,7 @@ export interface GuardParts {
   surveyParts(identity: Identity): SurveyParts;
   /** The simulator injects bugs here. Default: `decideStart`. */
   readonly decide?: (evidence: Evidence) => Decision;
+  /** Tests use this to observe which start rules took effect. */
   readonly onRule?: MemberParts["onRule"];
   /** Called if the member must stop and the process must exit. */
   readonly fatal: (error: unknown) => void;

@@ -15,7 +15,11 @@ const WAITS_FOR = {
   notAdded: "waiting for a member of the cluster that knows this one",
 } as const;
 
-/** Gathers evidence until `decideStart` has decided, and carries out the effects. It runs before the member opens, and rejects with a refusal. */
+/**
+ * Runs before a member opens, and rejects if it must not start. `decideStart` does no I/O, so this loop fetches the
+ * evidence that it requests (peer replies, a scan of the directory) until it has decided, and then applies the effects
+ * of the decision.
+ */
 export async function prepareStart(parts: GuardParts): Promise<Go> {
   const { host, flags, machine, decide = decideStart } = parts;
   const asker = new Asker(parts.calls);

@@ -3,12 +3,15 @@ import { IDENTITY_FILE, type Refusal, StartRefused } from "../decision/index.js"
 import { type Advised, CannotRecover, emptiedRefusal, FORCED_FILE, WrongDirectory } from "../member/index.js";
 import type { GuardParts, Wording } from "./ports.js";
 
-/** A data directory whose member is none any more. */
+// Builds the errors that an operator sees when a member refuses to start. Each says what was found and how to fix it. A
+// master is one control-plane process, which contains one store member.
+
+/** Thrown if the data directory belongs to a member that was removed from its cluster. */
 export class MemberRemoved extends Error {
   override readonly name = "MemberRemoved";
 }
 
-/** Another member of the configured cluster is an etcd. */
+/** Thrown if another member of the configured cluster is a real etcd. */
 export class EtcdAmongMembers extends Error {
   override readonly name = "EtcdAmongMembers";
 }
@@ -23,7 +26,7 @@ export const FORCE_FLAG = "--force-new-cluster";
 type Of<R extends Refusal["rule"]> = Extract<Refusal, { readonly rule: R }>;
 type Parts = Pick<GuardParts, "flags" | "wording">;
 
-/** Turns a refusal into an error. `silence` is the error of the last request to a peer that got no response. */
+/** Turns a refusal into an error. `lastPeerError` is the error of the last request to a peer that got no response. */
 export function errorOf(refusal: Refusal, parts: Parts, silence: string | undefined): Error {
   const { name, dataDir, rejoinFix, pathOf } = parts.wording;
   switch (refusal.rule) {
@@ -31,7 +34,7 @@ export function errorOf(refusal: Refusal, parts: Parts, silence: string | undefi
       return new MemberRemoved(`${name} has been permanently removed from the cluster. To bring it back: ${rejoinFix}`);
     case "identityUnknown":
       return new Error(
-        `${IDENTITY_FILE} is damaged, and no log says who this member is: move its directory away, remove and add the member`,
+        `${IDENTITY_FILE} is damaged, and no log holds this member's ID: move its directory away, remove and add the member`,
       );
     case "otherConfiguration":
       return new WrongDirectory(
@@ -56,7 +59,11 @@ export function errorOf(refusal: Refusal, parts: Parts, silence: string | undefi
     }
     case "forceSpent": {
       const fix = `start without ${FORCE_FLAG}; to force a second time, delete ${pathOf(FORCED_FILE)}`;
-      return new StartRefused({ reason: "force", what: `${FORCE_FLAG} has acted already, and the cluster has other members again`, fix });
+      return new StartRefused({
+        reason: "force",
+        what: `${FORCE_FLAG} has already taken effect, and the cluster has other members again`,
+        fix,
+      });
     }
     case "quorumNotLost":
       return quorumNotLostError(refusal, parts.wording);
@@ -99,9 +106,7 @@ function notAddedError({ lists }: Of<"notAdded">, { flags, wording: { name } }: 
   const add = `add it first (etcdctl member add ${name} --peer-urls=${urls})`;
   if (lists === "current") return new CannotJoin(`the cluster has no member at ${urls}: ${add}`);
   if (lists === "stale")
-    return new CannotJoin(
-      `the members that answer have no quorum, and do not agree on a new member at ${urls}: start the others, or ${add}`,
-    );
+    return new CannotJoin(`the reachable members have no quorum, and do not agree on a new member at ${urls}: start the others, or ${add}`);
   return new CannotJoin(`no member of the cluster answers, so ${name} cannot join (${silence}): start them, or correct their addresses`);
 }
 
@@ -110,17 +115,17 @@ function quorumNotLostError({ finding, names }: Of<"quorumNotLost">, { name, rej
     return new StartRefused({
       reason: "force",
       what: `${FORCE_FLAG}: the quorum is not lost, the cluster goes on without ${name} (${names})`,
-      fix: `remove the flag; ${rejoinFix}. To go on alone all the same, stop them and delete ${pathOf(FORCED_FILE)}`,
+      fix: `remove the flag; ${rejoinFix}. To force a new cluster anyway, stop them and delete ${pathOf(FORCED_FILE)}`,
     });
   const why = finding === "canElect" ? "the quorum is not lost, a majority can be reached" : "the cluster has a leader";
-  const fix = `start without ${FORCE_FLAG}; if this master cannot: ${rejoinFix}. To go on alone all the same, stop them first`;
+  const fix = `start without ${FORCE_FLAG}; if this master cannot: ${rejoinFix}. To force a new cluster anyway, stop them first`;
   return new StartRefused({ reason: "force", what: `${FORCE_FLAG}: ${why} (${names})`, fix });
 }
 
 export function replacedError({ rejoinFix, pathOf }: Wording, id: string, what: string): StartRefused {
   return new StartRefused({
     reason: "otherCluster",
-    what: `${what}. This data is from before; it is kept`,
-    fix: `${rejoinFix}. To go on with this data instead, stop the other cluster, and before the next start: touch ${pathOf(`overruled-${id}`)}`,
+    what: `${what}. This member's data is older, and has been kept`,
+    fix: `${rejoinFix}. To continue with this data instead, stop the other cluster, and before the next start: touch ${pathOf(`overruled-${id}`)}`,
   });
 }

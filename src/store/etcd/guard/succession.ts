@@ -31,8 +31,8 @@ export interface Rival {
 
 const CHOOSE = "unless this is a drill, stop the masters of one cluster, and add them to the other";
 const SPLITS = {
-  successor: { what: "a cluster that was made of this one runs too", fix: CHOOSE },
-  predecessor: { what: "the cluster that this one replaces goes on", fix: CHOOSE },
+  successor: { what: "a cluster that was created from this one is also running", fix: CHOOSE },
+  predecessor: { what: "the cluster that this one replaces is still running", fix: CHOOSE },
   founding: {
     what: "it was founded twice, and both have taken writes",
     fix: "find the members that started with an empty directory, and stop them. Then mount their disks, or add them as new members",
@@ -48,7 +48,12 @@ interface Descendant {
   readonly ageMs: number | undefined;
 }
 
-/** Stops a master whose cluster was replaced, unless it has had a quorum since before that: a recovery drill must not stop production. */
+/**
+ * Handles a successor: a cluster that --force-new-cluster or `trimast recover` created from this one. It stops this
+ * master (control-plane process) unless its cluster has had a quorum since before the successor existed, because a
+ * recovery test must not stop production. Forced successors are detected by their incarnation, the cluster generation
+ * in peer handshakes, and recovered ones by their status report (`Standing`).
+ */
 export class Succession {
   /** Rejects with StartRefused when this master must stop. */
   readonly replaced: Promise<never>;
@@ -56,7 +61,7 @@ export class Succession {
   readonly #member: StoreMember;
   readonly #asker: Asker;
   readonly #overruled: Set<string>;
-  /** Verdicts that are pending or have stopped the master. */
+  /** The decisions that are pending or have stopped the master, by the successor's ID. */
   readonly #judging = new Map<string, Promise<void>>();
   readonly #rivals = new Map<string, Rival & { readonly heardMs: number }>();
   #stop: (error: unknown) => void = () => {};
@@ -79,12 +84,12 @@ export class Succession {
   get isInDoubt(): boolean {
     return this.#judging.size > 0;
   }
-  /** Resolves when all verdicts so far allow this master to keep running. */
+  /** Resolves when all decisions so far allow this master to keep running. */
   async settled(): Promise<void> {
     await Promise.all(this.#judging.values());
   }
 
-  /** Processes the incarnations received in hellos. Returns true if a forced descendant has ever responded to this process. */
+  /** Processes the incarnations received in handshakes. Returns true if a forced successor has ever responded to this process. */
   pollForce(): boolean {
     const { successor } = this.#member.incarnation;
     if (successor === undefined) return this.#hasHeardOfForce;
@@ -148,7 +153,7 @@ export class Succession {
 
   #hear(theirs: Standing, own: Standing): void {
     const { incarnations = [] } = this.#member.incarnation.describeTo(this.#member.id);
-    // An earlier drill also keeps running next to a real recovery, and must not take over the front's address from it.
+    // A cluster from an earlier recovery test also keeps running next to a real recovery, and must not take over its load balancer's address.
     const isAncestor = theirs.recovery === undefined || own.recovery?.ancestors.includes(theirs.clusterId) === true;
     const ownIds = [...(isAncestor ? [own.clusterId] : []), ...incarnations.map(({ id = 0n }) => hexId(id))];
     if (ownIds.some((id) => theirs.overruled.includes(id))) this.report({ kind: "predecessor", at: theirs.name });
@@ -161,8 +166,13 @@ export class Succession {
     const { id, ageMs: successorAgeMs } = descendant;
     if (this.#judging.has(id) || this.#member.stopped) return;
     const own = { quorumAgeMs: this.#member.quorum.ageMs, successorAgeMs, hasOverruled: this.#overruled.has(id) };
-    if (vouches(own)) return void this.#overrule(descendant);
-    const verdict = this.#askFellows(descendant).then(() => void this.#judging.delete(id));
+    if (vouches(own)) {
+      void this.#overrule(descendant);
+      return;
+    }
+    const verdict = this.#askFellows(descendant).then(() => {
+      this.#judging.delete(id);
+    });
     this.#judging.set(id, verdict);
     verdict.catch(this.#stop);
   }
@@ -205,7 +215,7 @@ export class Succession {
     return answers.filter(Boolean).length > voters.length / 2;
   }
 
-  /** Without the descendant's age the verdict is a guess, and is not stored. */
+  /** Without the successor's age the decision is a guess, and is not stored. */
   async #overrule({ id, at, ageMs }: Descendant): Promise<void> {
     this.report({ kind: "successor", at });
     if (ageMs === undefined || this.#overruled.has(id)) return;

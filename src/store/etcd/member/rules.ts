@@ -1,31 +1,36 @@
 import type { StartRule } from "../decision/index.js";
 
-/** The rules of election and repair. A host can count how often each one decides: the simulator must reach them all. */
+/**
+ * The special cases of election and repair, beyond standard Raft. The member reports each one that takes effect, and
+ * the simulator checks that its runs reach them all. A "floor" is the log position that a member which lost entries
+ * must reach before its vote counts normally. Until then it votes with an "objection" for candidates below that
+ * position. An incarnation is the generation of a cluster that each --force-new-cluster begins.
+ */
 export const RULES = {
   objectionInDoubt: "a voter whose last write may be torn objects to a candidate",
   objectionAfterLoss: "a voter that lost entries objects to a candidate",
   objectionWithoutState: "a voter without a state objects to a worse log instead of refusing it",
-  objectionSpendsVote: "a vote with an objection is the voter's one vote of the term",
-  formerLeaderTrusted: "a voter does not object to the process that made all entries which it may have lost",
-  unanimousOverride: "the votes of all voters win in spite of objections",
-  tooManyLosses: "the votes of all voters do not win, because too many have a proven loss",
+  objectionSpendsVote: "a vote with an objection uses up the voter's vote for the term",
+  formerLeaderTrusted: "a voter does not object to the former leader that created all entries which it may have lost",
+  unanimousOverride: "a unanimous vote wins in spite of objections",
+  tooManyLosses: "a unanimous vote does not win, because too many voters have lost entries",
   lossRevealed: "a follower learns from the leader that it lost entries",
-  floorLowered: "the leader gives a floor its index",
+  floorLowered: "the leader supplies the unknown index of a floor",
   floorReached: "a durable log reaches its floor",
   floorAtStart: "a start finds that entries may be missing",
-  logRewritten: "a damaged log is written again from what is readable",
+  logRewritten: "a damaged log is rewritten from its readable entries",
   stateReplayed: "a damaged state is rebuilt from the log",
-  stateGivenUp: "a running member gives its damaged state up",
+  stateGivenUp: "a running member discards its damaged state",
   repairDelayed: "a repair waits, because the last ones failed",
   failedRepairRemoved: "the damaged state of a failed repair is removed",
   repairVerified: "damaged files are removed after a repair",
-  snapshotWithoutRoom: "a snapshot is refused for lack of room before it begins",
+  snapshotWithoutRoom: "a snapshot is refused in advance for lack of disk space",
   snapshotDelayed: "a snapshot waits, because the last one was refused",
   secondProcessRefused: "a member's second process is refused while the first is connected",
-  roomAlarmRaised: "writes are refused, because no majority can have room",
-  roomAlarmEnded: "writes go on, because a majority has room",
-  forced: "a member goes on alone as a new incarnation",
-  incarnationAdopted: "a new member takes the incarnation of its cluster",
+  roomAlarmRaised: "writes are refused, because no majority has free disk space",
+  roomAlarmEnded: "writes resume, because a majority has free disk space",
+  forced: "a member forces a single-member cluster, as a new incarnation",
+  incarnationAdopted: "a new member adopts the incarnation of its cluster",
   otherIncarnationRefused: "a member of another incarnation is refused",
 } as const;
 

@@ -6,7 +6,10 @@ import { StoreContradiction } from "../../mvcc/index.js";
 import { EtcdError } from "../api/index.js";
 import type { MemberParts } from "./options.js";
 
-/** Whole tables can be missing without one value reading wrong: then it is the keyspace that does not fit together. */
+/**
+ * Whether an error shows that the stored state is corrupt. A missing LevelDB table fails no checksum, and shows up as
+ * an inconsistent keyspace (`StoreContradiction`).
+ */
 export const isDamage = (error: unknown): error is Error => error instanceof BackendDamaged || error instanceof StoreContradiction;
 
 /** Damage affects only this member, so clients get an error that makes them try another one. */
@@ -22,7 +25,7 @@ type Pairs = readonly (readonly [SpaceKey, Bytes])[];
 
 /**
  * Wraps the member's current backend. Every read goes through it, so no caller can swallow a report of damage. Damaged files are left in
- * place until a snapshot begins to arrive; until then, fixing the files is enough.
+ * place until a snapshot begins to arrive, so that an operator can still repair them. They are then renamed ("set aside").
  */
 export class StateStore implements Backend {
   readonly #parts: Pick<MemberParts, "openBackend" | "discardBackend">;

@@ -1,19 +1,19 @@
 /** All of a member's timeouts that depend on the latency to its peers. The operator expresses that latency through the election timeout. */
 export interface Times {
-  /** etcd: 5 s for queues and disk, plus two elections. */
+  /** Timeout for a client request. As in etcd, it is 5 s for queues and disk, plus two election timeouts. */
   readonly requestMs: number;
-  /** After this long without a response to a read round, another round is sent. etcd uses 500 ms. */
+  /** After this long without a response to a ReadIndex request, another one is sent. etcd uses 500 ms. */
   readonly readRetryMs: number;
-  /** Timeout for a dial, a hello, or a call to another member. */
+  /** Timeout for a dial, a handshake, or a call to another member. */
   readonly answerMs: number;
   /** A link that is idle for this long is closed. That starts an election, so this must exceed the longest election timeout. */
   readonly linkSilenceMs: number;
   /** A snapshot transfer is aborted if the receiver does not respond for this long. */
   readonly snapshotStallMs: number;
-  /** A member that was not connected for this long is not counted on in a change of membership. etcd: 5 s. */
+  /** A member that was not connected for this long does not count as healthy when a membership change is checked. etcd uses 5 s. */
   readonly memberHealthyMs: number;
   /**
-   * A renewal is granted at most this long after the start of the round that confirmed the leader. The next leader extends every lease by
+   * A lease renewal is granted at most this long after the start of the round that confirmed the leader. The next leader extends every lease by
    * as much.
    */
   readonly leaseWordMs: number;

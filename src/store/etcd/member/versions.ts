@@ -1,10 +1,14 @@
-/** The etcd release whose interface we serve; clients probe features by it. */
+/** The etcd versions that Trimast reports to clients, which use them to detect features. */
 export const ETCD_VERSION = "3.7.1";
 export const CLUSTER_VERSION = "3.7.0";
 export const STORAGE_VERSION = "3.7.0";
-/** Newest cluster version that this program understands. New clusters begin with it; existing ones keep theirs until `finishUpgrade`. */
+
+/**
+ * The newest of Trimast's own cluster versions that this release supports; they are unrelated to the etcd versions
+ * above. New clusters begin with it, and existing ones keep theirs until `finishUpgrade`.
+ */
 export const SPEAKS = 2;
-/** From this cluster version on, every member applies with the limits of the log, and no earlier release can take part. */
+/** From this cluster version on, the quota and the minimum lease TTL come from the Raft log instead of local flags, and no earlier release can take part. */
 export const REPLICATED_LIMITS_VERSION = 2;
 /** From this cluster version on, a voter can become a learner. */
 export const DEMOTION_VERSION = 2;

@@ -2,7 +2,10 @@ import { type Bytes, type ClusterId, type MemberId, memberId } from "../../../li
 import type { Limits } from "../../../lib/wire/gen/trimast-command.js";
 import { Frame, type Hello, type HelloInit, type Lineage, type LineageInit, type Start } from "../../../lib/wire/gen/trimast-peer.js";
 
-/** Builds and checks the hello that members exchange when a link opens. An empty reason means that the peer is accepted. */
+// Builds and checks the handshake ("hello") that members exchange when a peer connection opens. The checks return the reason for rejecting
+// the peer, or an empty string to accept it. A hello carries the member's "start", the count and nonce of its directory's current start,
+// by which peers detect an emptied or copied directory. It also carries the lineage: the cluster's incarnations, one for each use of
+// --force-new-cluster.
 
 /** Version of the frames in peer.proto. */
 export const PEER_PROTOCOL = 1;
@@ -22,7 +25,7 @@ export interface StartsPort {
   /** False if a later start of that member is on record. */
   isCurrent(id: MemberId, start: Start): boolean;
   record(id: MemberId, start: Start): void;
-  /** Returns the tag of that member's recorded start. */
+  /** Returns the tag of that member's recorded start: the part of the nonce that identifies its directory. */
   seenTag(id: MemberId): number | undefined;
 }
 
@@ -35,6 +38,7 @@ export interface IncarnationPort {
 export interface HelloOptions {
   readonly self: MemberId;
   readonly clusterId: ClusterId;
+  /** The newest cluster version that this member supports. */
   readonly speaks: number;
   /** The cluster's version. A peer that supports only older versions is refused. */
   readonly clusterVersion: () => number;
@@ -42,9 +46,15 @@ export interface HelloOptions {
   readonly limits: Readonly<Limits>;
   readonly starts: StartsPort;
   readonly incarnation: IncarnationPort;
-  /** A member that knows no leader may be the one that lags: then a stranger of the same cluster is heard until the log names it. */
+  /**
+   * True while this member knows no leader. Its member list may then be outdated, so it accepts unknown members of the
+   * same cluster.
+   */
   readonly hearsStrangers: () => boolean;
-  /** The answer for a removed member: it may have been offline at the removal, and no longer receives the log. */
+  /**
+   * A removed member learns of its removal from the handshake, because it may have been offline and no longer receives
+   * the log.
+   */
   readonly wasRemoved: (id: MemberId) => boolean;
 }
 

@@ -2,6 +2,9 @@ import type { ResponseQueue } from "../../../lib/wire/socket/index.js";
 import { type CallContext, EtcdError, type RequestOp, type Soon } from "../api/index.js";
 import { LONG_READS_WAITING_MAX } from "./limits.js";
 
+// Keeps a client that reads its responses slowly from filling the server's memory. Large range reads wait in a queue of
+// their connection.
+
 /** True if the operation reads a range of keys. Single keys skip `withBackPressure`, which costs as much as reading one. */
 export function readsSpan(op: RequestOp): boolean {
   if (op.kind === "txn") return op.success.some(readsSpan) || op.failure.some(readsSpan);
@@ -19,7 +22,7 @@ export async function withBackPressure<T>(queue: ResponseQueue, context: CallCon
   try {
     return await call({ ...context, admitLongRead });
   } finally {
-    // The connection counts the response at the end of this turn.
+    // The connection counts the response at the end of this event loop iteration.
     if (hasEntered) setImmediate(() => queue.leave());
   }
 }

@@ -5,6 +5,9 @@ import { messageToJson, Reader } from "../../../lib/wire/index.js";
 import { JSON_PIECE_BYTES } from "./limits.js";
 import { ENCODING_TURNS } from "./turns.js";
 
+// Converts large protobuf responses to JSON for etcd's HTTP gateway, piece by piece, so that one response neither
+// blocks the event loop nor exists as one huge string.
+
 const CODECS = { KeyValue, RangeResponse, DeleteRangeResponse, TxnResponse, ResponseOp } as const;
 type Type = keyof typeof CODECS;
 interface LargeField {
@@ -55,10 +58,13 @@ function* messageFragments(type: Type, bytes: Bytes): Generator<string, void> {
   while (reader.pos < reader.len) {
     const from = reader.pos;
     const tag = reader.uint32();
-    const field = LARGE_FIELDS[type][tag >>> 3];
-    const separator = from === 0 ? "{" : previous?.isList && previous !== field ? "]," : ",";
+    const fieldNumber = tag >>> 3;
+    const wireType = tag & 7;
+    const field = LARGE_FIELDS[type][fieldNumber];
+    const afterPrevious = previous?.isList && previous !== field ? "]," : ",";
+    const separator = from === 0 ? "{" : afterPrevious;
     if (field === undefined) {
-      reader.skipType(tag & 7);
+      reader.skipType(wireType);
       // The bytes of a single field are a valid message by themselves.
       yield separator + toJson(type, bytes.subarray(from, reader.pos)).slice(1, -1);
     } else {

@@ -1,5 +1,8 @@
 import type { GrpcServer, GrpcServerOptions } from "./grpc-server.js";
 
-/** Over @grpc/grpc-js, which is loaded only if it is configured. */
+/**
+ * Creates the gRPC server that is based on @grpc/grpc-js. The import is dynamic, so that the library is loaded only if
+ * this implementation is configured.
+ */
 export const grpcJsServer = async (options: GrpcServerOptions): Promise<GrpcServer> =>
   (await import("./grpc-js-server.js")).grpcJsServer(options);

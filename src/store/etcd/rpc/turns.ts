@@ -1,4 +1,7 @@
 import { RoundRobin } from "../../../lib/host/index.js";
 
-/** Large responses of all connections are encoded round-robin. Like the sockets that they are sent on, this always uses the real clock. */
+/**
+ * Schedules the encoding of large responses for all connections, round-robin and in short steps, so that no response
+ * blocks the event loop. It uses the real clock even in simulations, like the sockets that the responses are sent on.
+ */
 export const ENCODING_TURNS = new RoundRobin({ monotonicMs: () => performance.now(), soon: (run) => void setImmediate(run) });

@@ -21,7 +21,10 @@ const CONTAINERS = ["containers", "initContainers", "ephemeralContainers"];
 const childAt = (object: JsonObject, path: string): JsonObject =>
   path.split(".").reduce((at, key) => (at[key] ?? {}) as JsonObject, object);
 
-/** Acts like kube-apiserver without --allow-privileged. That enforces the rule in validation, so this returns a validation error. */
+/**
+ * Rejects privileged and hostProcess containers, as kube-apiserver does without --allow-privileged. kube-apiserver
+ * enforces that in validation, so this plugin returns a validation error too.
+ */
 export const noPrivileged: AdmissionPlugin = {
   name: "NoPrivileged",
   concerns: among(Object.keys(POD_SPECS), { operations: ["CREATE", "UPDATE"], subresources: ["", "ephemeralcontainers"] }),

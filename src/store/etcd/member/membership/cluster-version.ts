@@ -6,6 +6,10 @@ import type { DecidePort, LeadershipPort, ProposePort, ReadPort, StatePort } fro
 import { type ComparePort, compareAll } from "../upkeep/corruption.js";
 import { REPLICATED_LIMITS_VERSION, SPEAKS } from "../versions.js";
 
+// Manages the settings that all members must share during a rolling upgrade: the cluster version, and the limits
+// (storage quota and minimum lease TTL). Both are replicated through the Raft log. A peer's `speaks` is the newest
+// protocol version that it supports.
+
 /** Returns the limits that a member's own settings imply. A lease must outlive an election. */
 export const ownLimits = ({ quotaBytes, electionMs }: Pick<MemberConfig, "quotaBytes" | "electionMs">): ClusterLimits => ({
   quotaBytes: Math.max(0, quotaBytes),

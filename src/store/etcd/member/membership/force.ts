@@ -11,10 +11,17 @@ import type { StateStore } from "../state-store.js";
 import { descendantOf, type Lineage, writeLineage } from "./lineage.js";
 import { beginIncarnation } from "./new-incarnation.js";
 
+// Implements --force-new-cluster, which makes one surviving member a single-member cluster. Each use begins a new
+// incarnation (generation) of the cluster. The lineage is the list of incarnations, by which former members are
+// recognized and rejected.
+
 /** This file exists in a member's directory from a start with --force-new-cluster until the first start without the flag. */
 export const FORCED_FILE = "forced";
 
-/** A flag that was left in a unit must not remove the members that were added since. */
+/**
+ * Whether the flag has already been used. A flag that was left in a systemd unit must not remove the members that were
+ * added since.
+ */
 export const hasForceActed = async (disk: Disk): Promise<boolean> => (await disk.readFile(FORCED_FILE)) !== undefined;
 
 /** Records that force has taken effect. A start without the flag clears the record, because the next use is then deliberate. */
@@ -28,6 +35,7 @@ export async function recordForce(
   await disk.syncDirectory(".");
 }
 
+/** The open storage of the member that remains. `promise` is the file with its Raft term and vote. */
 export interface Survivor {
   readonly wal: Wal;
   readonly store: StateStore;
@@ -46,7 +54,7 @@ export interface Alone {
 export async function goOnAlone(parts: MemberParts, survivor: Survivor, plan: Resume): Promise<Alone> {
   const { host, config, walDirectory } = parts;
   const { wal, store, promise, state } = survivor;
-  // No repair will replace the damaged files, so they get a name that nothing removes.
+  // No repair will replace files that were set aside as damaged, so rename them to protect them from clean-up.
   for (const directory of [".", walDirectory]) {
     for (const path of await listSetAside(host.disk, directory)) await host.disk.rename(path, `${path}.kept-${host.clock.wallMs()}`);
     await host.disk.syncDirectory(directory);

@@ -42,7 +42,10 @@ export class Incarnation implements IncarnationPort {
     this.#fatal = fatal;
   }
 
-  /** Returns the newer cluster only if it has responded within `answerMs`. Once that is stopped, this cluster no longer counts as replaced. */
+  /**
+   * The forced cluster that has replaced this one, if one of its members has responded recently. Once that cluster is
+   * stopped, this one no longer counts as replaced.
+   */
   get successor(): Successor | undefined {
     if (this.#successor === undefined) return undefined;
     const { heardMs, ...successor } = this.#successor;
@@ -50,6 +53,7 @@ export class Incarnation implements IncarnationPort {
     return silentMs > this.#member.times.answerMs ? undefined : { ...successor, ageMs: successor.ageMs + silentMs };
   }
 
+  /** Returns the lineage for the handshake with member `id`. */
   describeTo(id: MemberId): LineageInit {
     const member = this.#member;
     // Peers compute the incarnation's age from `wallMs`. Even after the clock was set back, that age must cover the time that this process has
@@ -89,7 +93,9 @@ export class Incarnation implements IncarnationPort {
     const { host, onRule } = this.#member.parts;
     await writeLineage(host.disk, lineage);
     onRule?.("incarnationAdopted");
-    host.log.info("joined a cluster that was once forced to go on alone", { incarnation: lineage.at(-1)?.id.toString(16) ?? "" });
+    host.log.info("joined a cluster that was once restarted with --force-new-cluster", {
+      incarnation: lineage.at(-1)?.id.toString(16) ?? "",
+    });
     this.#lineage = lineage;
     this.#knownSinceMs = this.#member.nowMs();
     this.#adoption = undefined;

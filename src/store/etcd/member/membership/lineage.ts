@@ -3,12 +3,16 @@ import type { Disk, Host } from "../../../../lib/host/index.js";
 import { type Incarnation, StoredLineage } from "../../../../lib/wire/gen/trimast-promise.js";
 import { readChecked, writeChecked } from "../start/checked-file.js";
 
-/** A cluster's incarnation with its ancestors, oldest first. Empty for the first one. */
+// Each use of --force-new-cluster keeps the cluster ID but begins a new incarnation of the cluster, with a random ID.
+// The lineage lists these incarnations. Members compare lineages in their handshake, so that members from before the
+// force cannot rejoin by accident.
+
+/** The cluster's incarnations, oldest first. The list is empty if force was never used. */
 export type Lineage = readonly Incarnation[];
 
 /** The lineage is stored twice, outside the state and the log: a member that loses either must still know which cluster to repair from. */
 export const LINEAGE_FILES = ["lineage.1", "lineage.2"] as const;
-/** The lineage is limited because every hello carries it. An ancestor that has dropped out counts as unrelated, and is still refused. */
+/** The lineage is limited because every handshake carries it. An ancestor that has dropped out counts as unrelated, and is still refused. */
 const INCARNATIONS_MAX = 16;
 
 export interface LineageCopies {

@@ -24,7 +24,11 @@ export interface Target {
   readonly beginLog: (start: LogPosition, hardState: HardState) => Promise<void>;
 }
 
-/** This is the only way to change the membership outside the log. The new log starts after the change, so that no replay can undo it. */
+/**
+ * Starts a new incarnation of a cluster: the same data with new members, after --force-new-cluster or a restore. It
+ * applies the remaining entries, writes a checkpoint and starts a new log. This is the only way to change the
+ * membership outside the Raft log, and the new log starts after the change so that no replay can undo it.
+ */
 export async function beginIncarnation(
   source: Source,
   target: Target,

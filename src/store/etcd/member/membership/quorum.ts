@@ -9,7 +9,7 @@ import type { Times } from "../times.js";
 export interface Deadlock {
   /** Voters that do not respond. Starting them ends the deadlock. */
   readonly silent: readonly string[];
-  /** Voters that respond, but may lack entries or their state. If no voter is silent, only force or a backup helps. */
+  /** Voters that respond, but may lack entries or their state. If no voter is silent, only --force-new-cluster or a backup helps. */
   readonly incomplete: readonly string[];
 }
 
@@ -27,7 +27,10 @@ export interface QuorumPort extends ClockPort, LeadershipPort, Pick<StatePort, "
   readonly stopped: boolean;
 }
 
-/** Tracks how long the cluster has had a quorum, or why it has none. Nothing is persisted. */
+/**
+ * Tracks how long the cluster has had a quorum, which decides whether it yields to a forced or recovered copy of
+ * itself. If there is no leader, it queries the voters and logs why. Nothing is persisted.
+ */
 export class QuorumWatch {
   readonly #member: QuorumPort;
   /** When a leader was last known. Initially this is the member's start time. */

@@ -8,7 +8,11 @@ import { forClient } from "../state-store.js";
 
 /** Limits on running and queued long reads. Each running read holds its whole result in memory. */
 const LIMITS = { runningMax: 4, waitingMax: 10_000 } as const;
-/** A read that a compaction overtakes is restarted up to this many attempts, because etcd never refuses a read of the newest revision. */
+
+/**
+ * A read is restarted if its revision is compacted meanwhile, because etcd never refuses a read of the newest revision.
+ * This limits the attempts.
+ */
 const ATTEMPTS_MAX = 3;
 
 export interface LongReadsPort extends ClockPort, HeaderPort, Pick<StatePort, "mvcc"> {
@@ -16,7 +20,10 @@ export interface LongReadsPort extends ClockPort, HeaderPort, Pick<StatePort, "m
   readonly hasState: boolean;
 }
 
-/** Runs reads that take more than one step. Between steps the member sends heartbeats, applies entries and serves other clients. */
+/**
+ * Runs large range reads as generators, in steps. Between steps the member sends heartbeats, applies entries and serves
+ * other clients.
+ */
 export class LongReads {
   readonly #member: LongReadsPort;
   #queue: JobQueue | undefined;

@@ -6,11 +6,11 @@ export interface RequireLeaderPort {
   readonly isLearner: boolean;
   /** True if no leader has been known for an election timeout. */
   readonly leaderless: boolean;
-  /** Calls `run` repeatedly while another member may serve better. */
+  /** Calls `run` repeatedly while this member is unhealthy, so that clients should use another one. */
   whileLeftBehind(run: () => void): void;
 }
 
-/** How the rule treats one method. A method without a row is unary, and a learner refuses it. */
+/** How the interceptor treats one API method. A method without a policy is unary, and a learner refuses it. */
 export interface CallRow {
   /** `stream` returns no promise. `chunks` returns an async generator, which is ended while it waits for its next chunk. */
   readonly shape?: "stream" | "chunks";
@@ -21,7 +21,7 @@ export interface CallRow {
 
 type Method = (context: CallContext, first?: unknown, second?: unknown) => unknown;
 
-/** Marks a request as ended once this rule has failed it, even if its client stays connected. */
+/** Marks a request as ended once the interceptor has failed it, even if its client stays connected. */
 class RuledCaller implements Caller {
   readonly #context: CallContext;
   #isAnswered = false;
@@ -57,7 +57,7 @@ export class LeaderRule {
     });
   }
 
-  /** Wraps every method of `prototype` with the rule's checks. */
+  /** Wraps every method of `prototype` with the checks, and installs the wrappers on `api`. */
   guard(api: object, prototype: object, rows: Readonly<Record<string, CallRow>> = {}): void {
     const member = this.#member;
     for (const name of Object.getOwnPropertyNames(prototype)) {

@@ -3,7 +3,9 @@ import { MemberState } from "../../../../lib/wire/gen/trimast-command.js";
 import type { SnapshotChunkInit } from "../../../../lib/wire/gen/trimast-peer.js";
 import type { BackendSnapshot } from "../../../backend/types.js";
 
-/** Yields chunks of about `chunkBytes`. The first carries the head, and the last carries the chained checksum of all chunks. */
+// Splits a snapshot of the backend into the checksummed messages in which the leader sends it to a lagging follower.
+
+/** Yields chunks of about `chunkBytes`. The first carries the snapshot's metadata, and the last carries the chained checksum of all chunks. */
 export async function* chunksOf(
   snapshot: BackendSnapshot,
   { stream, sizeBytes }: { readonly stream: number; readonly sizeBytes: number },
@@ -42,6 +44,8 @@ export function checksumOf(keys: readonly Bytes[], values: readonly Bytes[]): nu
   for (let i = 0; i < keys.length; i++) crc = crc32c(values[i] ?? (keys[i] as Bytes), crc32c(keys[i] as Bytes, crc));
   return crc;
 }
+
+/** Adds a chunk's checksum, as four little-endian bytes, to the running checksum of the whole snapshot. */
 export function chain(total: number, checksum: number): number {
   return crc32c(Uint8Array.of(checksum & 255, (checksum >>> 8) & 255, (checksum >>> 16) & 255, checksum >>> 24), total);
 }

@@ -18,7 +18,7 @@ import { chunksOf } from "./snapshot-chunks.js";
 
 export interface SenderOptions {
   readonly backend: Pick<Backend, "snapshot" | "sizeBytes">;
-  /** The size of the records. The files may be smaller by compression, or larger by what LevelDB has not collected. */
+  /** The size of the records. The files may be smaller by compression, or larger by data that LevelDB has not compacted yet. */
   readonly recordBytes: () => number;
   readonly peers: Pick<Peers, "sendSnapshotChunk" | "call">;
   readonly clock: Clock;
@@ -28,7 +28,10 @@ export interface SenderOptions {
   readonly fatal: (error: unknown) => void;
 }
 
-/** Streams checkpoints to members that are too far behind. The leader goes on: the checkpoint is pinned, not locked. */
+/**
+ * Streams snapshots to members that are too far behind for the log. The leader keeps applying entries meanwhile,
+ * because it reads from a pinned checkpoint.
+ */
 export class SnapshotSender {
   readonly #options: SenderOptions;
   readonly #sending = new Map<MemberId, Transfer>();
@@ -37,6 +40,7 @@ export class SnapshotSender {
 
   constructor(options: SenderOptions) {
     this.#options = options;
+    // Stream IDs start from the time, so that they do not repeat after a restart.
     this.#nextStream = Math.floor(options.clock.wallMs()) * 1_000;
   }
 
@@ -49,7 +53,7 @@ export class SnapshotSender {
     return this.#sending.has(to) || (this.#refusals.get(to)?.remainingMs ?? 0) > 0;
   }
 
-  /** Resolves when the other side has taken all of it in, or gave up. Never rejects. */
+  /** Resolves when the member has received the whole snapshot, or the transfer has failed. Never rejects. */
   async send(to: MemberId): Promise<"received" | "failed"> {
     if (this.#sending.has(to)) return "failed";
     const { backend, recordBytes, clock, log, fatal } = this.#options;
@@ -163,7 +167,8 @@ class Transfer {
   /** Resends are limited, because a restarted receiver responds to every echo but accepts no chunk. */
   #resend(): void {
     this.#echoes.clear();
-    if (++this.#resends > SNAPSHOT_RESENDS_MAX) this.#failure = "the receiver has lost the stream";
+    this.#resends++;
+    if (this.#resends > SNAPSHOT_RESENDS_MAX) this.#failure = "the receiver has lost the stream";
     else for (const { chunk } of this.#unanswered) this.#options.peers.sendSnapshotChunk(this.#to, chunk);
   }
 

@@ -1,7 +1,7 @@
 import { asBuffer, type Bytes, crc32c } from "../../../../lib/base/index.js";
 import type { Disk } from "../../../../lib/host/index.js";
 
-/* A small file that is written whole. Layout: u32 CRC-32C of the contents, the contents. */
+// Reads and writes small checksummed files, which are replaced atomically. A file is a u32 CRC-32C followed by the contents.
 
 const CRC_BYTES = 4;
 

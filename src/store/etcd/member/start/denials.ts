@@ -30,7 +30,12 @@ export interface DenialsParts {
 const FIRST_REVISION = 1;
 const WITNESSES_MAX = 16;
 
-/** Handles a denial from a peer that has seen another start of this member. */
+/**
+ * Handles a denial: a peer rejects this member's handshake, because it has recorded another start of the same member.
+ * That usually means that the data directory was emptied or replaced by an old copy, so the member may have forgotten
+ * Raft votes and must stop. The outcome is stored in the promise record, the file with the member's term, vote and
+ * start history.
+ */
 export class Denials {
   readonly #member: DenialsPort;
   readonly #with: DenialsParts;

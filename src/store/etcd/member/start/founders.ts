@@ -2,7 +2,8 @@ import type { Disk } from "../../../../lib/host/index.js";
 import { ClusterMembers } from "../membership/membership.js";
 import { readChecked, writeChecked } from "./checked-file.js";
 
-/** The log's first entry applies to the cluster's initial members. They are stored next to the log, because the flags may change. */
+// Stores the cluster's initial members ("founders") in a file next to the log. A replay of the log from its first entry starts from that
+// membership, and the flags cannot supply it because they may have changed.
 
 const pathIn = (walDirectory: string): string => `${walDirectory}/founders`;
 

@@ -7,8 +7,16 @@ import type { ClusterMembers } from "../membership/membership.js";
 import type { MemberParts } from "../options.js";
 import type { StateStore } from "../state-store.js";
 
+// Builds a member's in-memory state (the MVCC index, users and roles) from its backend, at a start and after a snapshot
+// is installed.
+
+/** etcd allows a watch response to exceed the request size limit by this much before it is fragmented. */
+const GRPC_OVERHEAD_BYTES = 512 * 1024;
+
 export interface StateHooks {
-  /** Late-bound: the member proposes the alarm. */
+  /**
+   * Proposes the NOSPACE alarm. The member assigns this later, because the state is loaded before the member exists.
+   */
   onQuotaExceeded: () => void;
 }
 
@@ -20,6 +28,7 @@ export interface LoadSource {
   readonly store: StateStore;
   readonly hooks: StateHooks;
   readonly members: ClusterMembers;
+  /** The last log entry that the stored state includes. */
   readonly at: LogPosition;
 }
 
@@ -37,7 +46,7 @@ async function loadMvcc(parts: LoadParts, backend: Backend, space: Space, hooks:
     // Limits that decide the outcome of an entry come from the replicated state alone.
     quotaBytes: 0,
     minLeaseTtlSeconds: 0,
-    fragmentBytesMax: requestBytesMax + 512 * 1024,
+    fragmentBytesMax: requestBytesMax + GRPC_OVERHEAD_BYTES,
     txnOpsMax,
     onQuotaExceeded: () => hooks.onQuotaExceeded(),
   });
@@ -45,7 +54,7 @@ async function loadMvcc(parts: LoadParts, backend: Backend, space: Space, hooks:
   return loader.finish();
 }
 
-/** Users and roles, as the backend has them. */
+/** Loads users and roles from the backend. */
 export async function loadAuth(backend: Backend): Promise<AuthState> {
   const auth = new AuthState(backend);
   for await (const pairs of backend.scan({ from: AUTH_FROM, to: AUTH_TO })) auth.load(pairs);

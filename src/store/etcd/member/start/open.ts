@@ -4,10 +4,10 @@ import type { Entry, Floor, HardState, LogPosition } from "../../../raft/types.j
 import type { SalvagedWal, WalPosition, WalRun } from "../../../wal/types.js";
 import type { PromiseRecord } from "./promise.js";
 
-/**
- * Pure functions that plan a start from the findings on disk. survey.ts reads them, startup.ts executes the plan, and `trimast verify`
- * only reports it.
- */
+// Pure functions that plan a member's start from what is on its disk: survey.ts collects these findings, and startup.ts executes the plan.
+// The findings cover the write-ahead log, the stored state, and the promise record, a file with the term, the vote and the log's last
+// known end. A "run" is an unbroken sequence of entries in the log. A "floor" is the position up to which the member may have lost entries
+// that it acknowledged. The lineage lists the uses of --force-new-cluster, each of which begins a new incarnation of the cluster.
 
 /**
  * A cluster is bootstrapped as if from a snapshot at index 1 that holds its members. A member that joins later lacks that snapshot, so the
@@ -105,7 +105,8 @@ export function planOpen(found: Findings): OpenPlan {
     if (hasPeers && !areVotesKnown(found, base, end)) return refuse("votesUnknown", logDamage ?? "the log is missing");
     if (!hasPeers && floor?.isProven) return refuse("onlyLogLost", logDamage ?? "an earlier start found entries missing");
   }
-  const logAction = log.kind !== "sound" ? "rewrite" : usable === undefined ? "reset" : "keep";
+  const soundLogAction = usable === undefined ? "reset" : "keep";
+  const logAction = log.kind === "sound" ? soundLogAction : "rewrite";
   const entries = usable?.entries ?? [];
   return { kind: "resume", state: source, log: logAction, base, entries, hardState, floor, hasPeers, stateDamage, logDamage };
 }
@@ -120,7 +121,7 @@ function withoutGap(state: FoundState, log: FoundLog): FoundState {
   return { kind: "damaged", why: `the stored state ends at index ${state.checkpoint.index}, and the log begins after ${start.index}` };
 }
 
-/** The flags may be out of date, so they are the last resort. */
+/** Whether the cluster has other voters. The flags may be out of date, so they are the last resort. */
 function peersExist(found: Findings, state: FoundState): boolean {
   return state.kind === "sound" ? state.hasPeers : (recordOf(found)?.hasPeers ?? found.hasConfiguredPeers);
 }

@@ -5,7 +5,11 @@ import type { Floor, LogPosition } from "../../../raft/types.js";
 import type { WalIdentity, WalPosition } from "../../../wal/types.js";
 import type { RecordedStart } from "../../decision/index.js";
 
-/** Records what a member has promised its peers. It is stored outside the log, so that a truncated log can be detected. */
+// Stores the "promise record": a member's Raft term and vote, how far its log has reached, and the history of its
+// starts. Each start has a count and a random nonce, which peers remember so that they can detect an emptied or copied
+// directory. The record is kept in two identical files outside the log.
+
+/** The facts that a member must not forget. They are stored outside the log, so that a truncated log can be detected. */
 export interface PromiseRecord {
   readonly identity: WalIdentity;
   readonly term: Term;
@@ -13,12 +17,13 @@ export interface PromiseRecord {
   readonly starts: number;
   /** The nonces of the most recent starts, newest first. */
   readonly nonces: readonly number[];
-  /** True if every start of this directory has kept the tag of its first nonce. */
+  /** True if every start of this directory has kept the upper half (the tag) of its first nonce. */
   readonly hasOneTag?: boolean;
   /** The log's files have reached at least this far. */
   readonly position: WalPosition;
   /** The log's last entry. It is set only between a clean stop and the next start. */
   readonly cleanEnd: LogPosition | undefined;
+  /** Set if entries were lost. The log must reach this position before the member votes normally again. */
   readonly floor: Floor | undefined;
   /** The last snapshot whose installation began: a state at this position may be ahead of the log without any loss. */
   readonly installing: LogPosition | undefined;
@@ -39,6 +44,7 @@ export interface PromiseRecord {
 export const PROMISE_FILES = ["promise.1", "promise.2"] as const;
 /** The file is one sector, which a disk writes atomically. Layout: u32 CRC-32C of the rest, u16 length, the message, zeroes. */
 const FILE_BYTES = 512;
+const CRC_BYTES = 4;
 const HEAD_BYTES = 6;
 /** This many peer starts and nonces fit in the sector with the other fields. */
 export const PEER_STARTS_MAX = 10;
@@ -50,9 +56,9 @@ function encode(record: PromiseRecord, writeCount: number): Bytes {
   const message = StoredPromise.bytes({ ...record, ...identity, ...position, writeCount, floorIsProven: floor?.isProven, peers: starts });
   check(message.length <= FILE_BYTES - HEAD_BYTES, "the promise record must fit one sector");
   const bytes = Buffer.alloc(FILE_BYTES);
-  bytes.writeUInt16LE(message.length, 4);
+  bytes.writeUInt16LE(message.length, CRC_BYTES);
   bytes.set(message, HEAD_BYTES);
-  bytes.writeUInt32LE(crc32c(bytes.subarray(4)), 0);
+  bytes.writeUInt32LE(crc32c(bytes.subarray(CRC_BYTES)), 0);
   return bytes;
 }
 
@@ -65,8 +71,10 @@ const positionOf = (at: Position | undefined): LogPosition | undefined => at && 
 
 function decode(stored: Bytes): Copy | "damaged" {
   const bytes = asBuffer(stored);
-  if (bytes.length !== FILE_BYTES || bytes.readUInt32LE(0) !== crc32c(bytes.subarray(4)) || bytes.readUInt16LE(4) === 0) return "damaged";
-  const m = StoredPromise.from(bytes.subarray(HEAD_BYTES, HEAD_BYTES + bytes.readUInt16LE(4)));
+  if (bytes.length !== FILE_BYTES || bytes.readUInt32LE(0) !== crc32c(bytes.subarray(CRC_BYTES))) return "damaged";
+  const messageBytes = bytes.readUInt16LE(CRC_BYTES);
+  if (messageBytes === 0) return "damaged";
+  const m = StoredPromise.from(bytes.subarray(HEAD_BYTES, HEAD_BYTES + messageBytes));
   const floor = positionOf(m.floor);
   const record: PromiseRecord = {
     identity: { clusterId: m.clusterId, memberId: m.memberId },
@@ -159,7 +167,10 @@ export class PromiseFile {
   async #write(): Promise<void> {
     this.#isQueued = false;
     const bytes = encode(this.#record, ++this.#writeCount);
-    if (this.#files !== undefined) return void (await Promise.all(this.#files.map((file) => file.writeDurably(0, bytes))));
+    if (this.#files !== undefined) {
+      await Promise.all(this.#files.map((file) => file.writeDurably(0, bytes)));
+      return;
+    }
     this.#files = await Promise.all(PROMISE_FILES.map((path) => this.#writeFirst(path, bytes)));
     // The process that made the files may have been killed before their names were durable.
     if (this.#unsound.length === 0) await this.#disk.syncDirectory(".");

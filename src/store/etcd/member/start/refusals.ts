@@ -3,9 +3,12 @@ import { StartRefused } from "../../decision/index.js";
 import type { MemberConfig } from "../options.js";
 import type { Refusal } from "./open.js";
 
+// The errors with which a member refuses to start on a damaged or foreign data directory, and the advice that they give
+// the operator. `Refusal` in open.ts explains each reason.
+
 export type Advised = Pick<MemberConfig, "id" | "name" | "advertisePeerUrls" | "rejoinFix" | "forceFix">;
 
-/** A data directory that this member must not open. The message names its owner and says what to do. */
+/** Thrown if the data directory belongs to another member or cluster. The message names its owner and says what to do. */
 export class WrongDirectory extends Error {
   override readonly name = "WrongDirectory";
 }
@@ -50,16 +53,16 @@ export function adviceFor(refusal: Refusal, config: Advised): string {
   const force = config.forceFix ?? "start it once with --force-new-cluster";
   switch (refusal) {
     case "votesUnknown":
-      return `This member cannot tell how it has voted: ${replace}`;
+      return `This member's votes are unknown: ${replace}`;
     case "oldCopy":
-      return `The directory was emptied or put back from a copy, so this member has forgotten what it promised: put the current directory back, or ${replace}`;
+      return `The directory was emptied or put back from a copy, so this member has forgotten its votes and acknowledged entries: put the current directory back, or ${replace}`;
     case "lineageUnknown":
       return `Nothing was changed: copy lineage.1 from another member, or ${replace}. If there is no other member, delete lineage.1 and lineage.2`;
     case "logAbsent":
-      return `Nothing was changed: mount its disk or put its files back, and start again. If it is lost for good, and the other members have a leader: ${replace}. Without them, restore a snapshot, or go on alone: ${force}`;
+      return `Nothing was changed: mount its disk or put its files back, and start again. If it is lost for good, and the other members have a leader: ${replace}. Without them, restore a snapshot, or force a single-member cluster: ${force}`;
     case "onlyLogLost":
-      return `Acknowledged writes may be missing, and no other member has them. Nothing was changed: put the file right, restore a snapshot, or go on with what is readable: ${force}`;
+      return `Acknowledged writes may be missing, and no other member has them. Nothing was changed: repair the file, restore a snapshot, or continue with the readable entries: ${force}`;
     case "onlyStateLost":
-      return "There is no other member to rebuild the state from. Nothing was changed: put the file right, or restore a snapshot";
+      return "There is no other member to rebuild the state from. Nothing was changed: repair the file, or restore a snapshot";
   }
 }

@@ -56,7 +56,9 @@ export class Repair {
     parts.host.clock.soon(() => stateLost(new EtcdError("unhealthy")));
   }
 
-  /** Called periodically. */
+  /**
+   * Removes the damaged files that were renamed ("set aside"), once the repair is complete. It is called periodically.
+   */
   async cleanUp(): Promise<void> {
     if (!this.#mayHaveSetAside || this.#isCleaning || !this.#isWhole()) return;
     const { host, walDirectory } = this.#with.parts;
@@ -76,7 +78,9 @@ export class Repair {
 
   async #verifyAndRemove(directories: readonly string[]): Promise<void> {
     const { parts, store, raft } = this.#with;
-    for await (const _ of store.scan(EVERYTHING));
+    for await (const _ of store.scan(EVERYTHING)) {
+      // Reading a record verifies its checksum, so there is nothing else to do.
+    }
     for (const directory of directories) {
       if (!this.#isWhole()) throw new EtcdError("unhealthy");
       const proof = { isStateVerified: store.condition === "sound", isLogComplete: raft.floor() === undefined };
@@ -87,6 +91,7 @@ export class Repair {
     }
   }
 
+  /** True if the new state is on disk and the log lacks no acknowledged entries, which Raft would report as a `floor`. */
   #isWhole(): boolean {
     const { store, raft, loop } = this.#with;
     const isDurable = (store.checkpointed?.appliedIndex ?? -1) >= this.#commitAtStart;

@@ -6,7 +6,11 @@ import type { ClusterMembers } from "../membership/membership.js";
 import { PEER_STARTS_MAX, type PromiseFile } from "./promise.js";
 import { hasOtherVoters } from "./survey.js";
 
-/** Stores in the promise record whether the member has peers, and the latest start of each. */
+/**
+ * Records the latest start of each peer. A start of a data directory has a count and a random nonce, which the peer
+ * sends in its handshake; one that contradicts the record reveals an emptied directory or an old copy. The records are
+ * kept in the promise file, next to the Raft term and vote, together with whether the cluster has other voters.
+ */
 export class PeerStarts implements StartsPort {
   readonly #promise: PromiseFile;
   readonly #fatal: (error: unknown) => void;
@@ -21,6 +25,7 @@ export class PeerStarts implements StartsPort {
     return { count: starts, nonce: nonces[0] ?? 0, earlierNonces: nonces.slice(1), hasOneTag };
   }
 
+  /** Returns the tag of the peer's recorded start: the part of the nonce that identifies its directory. */
   seenTag(id: MemberId): number | undefined {
     const seen = this.#promise.record.peers.get(id);
     return seen && tagOf(seen.nonce);
@@ -34,7 +39,8 @@ export class PeerStarts implements StartsPort {
   record(id: MemberId, { count, nonce }: Start): void {
     const { peers } = this.#promise.record;
     const newest = peers.get(id);
-    if (newest === undefined ? peers.size >= PEER_STARTS_MAX : count <= newest.count) return;
+    if (newest === undefined && peers.size >= PEER_STARTS_MAX) return;
+    if (newest !== undefined && count <= newest.count) return;
     this.#promise.update({ peers: new Map(peers).set(id, { count, nonce }) }).catch(this.#fatal);
   }
 

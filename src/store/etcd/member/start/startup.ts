@@ -22,6 +22,10 @@ import { NONCES_MAX, PromiseFile, type PromiseRecord } from "./promise.js";
 import { CannotRecover } from "./refusals.js";
 import { hasOtherVoters, oldRebuildFile, type Survey, surveyMember } from "./survey.js";
 
+// Opens a member's storage and creates its Raft instance. The "promise" is the file with the term, the vote and the
+// start history. A "floor" is the log position up to which the member may have lost acknowledged entries. The lineage
+// lists the uses of --force-new-cluster.
+
 export interface Opened {
   readonly store: StateStore;
   readonly wal: Wal;
@@ -56,13 +60,13 @@ export async function openParts(parts: MemberParts): Promise<Opened> {
   }
 }
 
-/** This also runs at a first start, because the flag may have been copied into the unit of a joining member. */
+/** This also runs at a first start, because the flag may have been copied into the systemd unit of a joining member. */
 async function settleForce({ host, config, onRule }: MemberParts, { hasForceActed }: Survey): Promise<void> {
   await recordForce(host.disk, { isAsked: config.forceNewCluster, hasActed: hasForceActed });
   if (!config.forceNewCluster || !hasForceActed) return;
   onRule?.("forceSpent");
   const fix = `start without --force-new-cluster; to force a second time, delete the file ${FORCED_FILE} in this member's directory`;
-  host.log.warn("--force-new-cluster has acted already", { fix });
+  host.log.warn("--force-new-cluster has already taken effect", { fix });
 }
 
 class Startup {
@@ -116,7 +120,7 @@ class Startup {
   async resume(plan: Resume): Promise<Started> {
     const { host, config, walDirectory } = this.#parts;
     const survey = this.#survey;
-    check(survey !== undefined, "a start is carried out once");
+    check(survey !== undefined, "a start must run only once");
     // The log's callback keeps this object alive, and must not keep the entries that were read.
     this.#survey = undefined;
     const { hardState, floor, hasPeers, base, entries } = plan;
@@ -257,7 +261,7 @@ function reportDamage({ host: { log }, onRule }: MemberParts, plan: Resume, { is
   if (logDamage === undefined && floor === undefined) return;
   const fields = { why: logDamage ?? "an earlier start found entries missing" };
   if (floor === undefined) log.warn("repairing the log; no entry is lost", fields);
-  else if (isForced) log.error("going on without entries that may have been acknowledged", fields);
+  else if (isForced) log.error("continuing without entries that may have been acknowledged", fields);
   else if (floor.isProven)
     log.error("entries are missing from the log: this member does not vouch for a leader until it has caught up", fields);
   else log.warn("entries may be missing from the log, as after a power cut", fields);

@@ -15,6 +15,10 @@ import type { Findings, FoundLog, FoundState } from "./open.js";
 import { readPromise, type StoredCopies } from "./promise.js";
 import { WrongDirectory } from "./refusals.js";
 
+// Reads ("surveys") a member's data directory without repairing anything, and returns the findings from which open.ts
+// plans the start. It covers the write-ahead log, the stored state, the promise record (term and vote), the initial
+// members ("founders") and the lineage (past uses of --force-new-cluster).
+
 export interface SurveyParts extends LoadParts, Pick<MemberParts, "walDirectory" | "openWal" | "openBackend" | "discardBackend"> {
   readonly host: Pick<MemberParts["host"], "disk" | "log">;
   readonly config: LoadParts["config"] & Pick<MemberConfig, "id" | "clusterId" | "initialMembers" | "seeds" | "forceNewCluster">;
@@ -63,11 +67,12 @@ export async function surveyMember(parts: SurveyParts, options: SurveyOptions): 
   );
   const configured = config.initialMembers.length > 0 ? new ClusterMembers(config.clusterId, config.initialMembers) : undefined;
   const founders = stored?.clusterId === config.clusterId ? stored : configured;
+  const foundersSource = founders === stored ? "stored" : "configured";
   const findings: Findings = {
     record: copies.record,
     log,
     state: found,
-    founders: founders === undefined ? "unknown" : founders === stored ? "stored" : "configured",
+    founders: founders === undefined ? "unknown" : foundersSource,
     oldRebuild,
     hasConfiguredPeers: config.seeds.some((m) => m.id !== config.id),
     isLineageDamaged: lineage.lineage === "damaged",
@@ -148,6 +153,9 @@ async function readState(parts: SurveyParts, hooks: StateHooks): Promise<ReadSta
 export const hasOtherVoters = (members: ClusterMembers, self: MemberId): boolean =>
   members.list().some((m) => m.id !== self && !m.isLearner);
 
+/**
+ * Releases before 0.4.0 wrote this file while they rebuilt a member. It holds the index that the rebuild had to reach.
+ */
 export const oldRebuildFile = (walDirectory: string): string => `${walDirectory}/rebuilding`;
 
 async function readOldRebuild(disk: Disk, walDirectory: string): Promise<Index | undefined> {

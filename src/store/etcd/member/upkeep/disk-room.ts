@@ -39,7 +39,7 @@ export class DiskRoom {
     } catch (error) {
       // Without a leader nothing is decided, and the next check tries again.
       if (error instanceof EtcdError) return;
-      // Some file systems do not tell. What is needed and cannot be written ends the member.
+      // Some file systems do not report their free space. The member still exits if a necessary write fails.
       if (this.#told !== String(error)) this.#member.parts.host.log.warn("cannot check the free space of the disk", { why: String(error) });
       this.#told = String(error);
     } finally {
@@ -55,11 +55,11 @@ export class DiskRoom {
     if (free >= FREE_DISK_BYTES_MIN || hasNoSpaceAlarm(member) || member.state.members.get(member.id) === undefined) return;
     const canGoOn = await this.#isMajority((bytes) => bytes === undefined || bytes >= FREE_DISK_BYTES_MIN);
     if (member.stopped) return;
-    const outlook = canGoOn ? "without room this member ends" : "writes are refused until there is room";
+    const outlook = canGoOn ? "this member exits if it runs out of space" : "writes are refused until there is room";
     if (this.#told !== outlook) host.log.warn(`the disk is almost full: ${outlook}`);
     this.#told = outlook;
     if (canGoOn) return;
-    // Writing the record needs no free space.
+    // The promise file, which also holds the Raft vote, is overwritten in place and needs no free space.
     await this.#promise.update({ raisedNoSpace: true });
     await member.propose({ kind: "alarm", action: "activate", memberId: member.id, alarm: "nospace", isForDiskRoom: true }, {});
     onRule?.("roomAlarmRaised");
@@ -74,7 +74,7 @@ export class DiskRoom {
     if (alarms().size === 0 || !(await this.#isMajority((bytes = 0) => bytes >= FREE_DISK_BYTES_ENOUGH))) return;
     for (const id of alarms()) await member.propose({ kind: "alarm", action: "deactivate", memberId: memberId(id), alarm: "nospace" }, {});
     onRule?.("roomAlarmEnded");
-    host.log.info("a majority of the disks has room again: writes go on");
+    host.log.info("a majority of the disks has free space again: accepting writes");
     if (own.length > 0) await this.#forgetOwnAlarm();
   }
 

@@ -19,7 +19,7 @@ export type Sickness =
   | "repairing"
   | "dataDiffers";
 
-/** The single definition of health, used by readiness, the shared address, `require-leader` and `status`. */
+/** The single definition of health, used by readiness, the cluster's load balancer, `require-leader` and `status`. */
 export interface MemberHealth {
   readonly sickness: Sickness | undefined;
   /** Called after each change of `sickness`, until `stop` is called. */
@@ -39,6 +39,10 @@ interface Probe {
   sinceMs: number;
 }
 
+/**
+ * Decides whether this member is healthy, from the messages of its peers, the duration of log writes, and probes.
+ * `sickness` is the reason why it is not, and undefined while it is.
+ */
 export class Health implements MemberHealth {
   readonly #member: HealthPort;
   readonly #writer: Pick<LogWriter, "writingMs">;
@@ -156,7 +160,9 @@ export class Health implements MemberHealth {
         this.#contactMs = this.#nowMs();
         this.#set(this.#diagnose());
       },
-      failed: () => void this.#probes.delete(probe),
+      failed: () => {
+        this.#probes.delete(probe);
+      },
     });
   }
 

@@ -5,7 +5,7 @@ export interface QuotaPort extends Pick<StatePort, "mvcc">, Pick<LeadershipPort,
 export const hasNoSpaceAlarm = ({ mvcc, id }: Pick<QuotaPort, "mvcc" | "id">): boolean =>
   mvcc.alarms().some(({ memberId, alarm }) => memberId === id && alarm === "nospace");
 
-/** Replicated, so that every member refuses the same writes from the same entry on. */
+/** Proposes the alarm through Raft, so that every member refuses the same writes from the same entry on. */
 function raiseNoSpace(member: Pick<QuotaPort, "id" | "mvcc" | "propose">): void {
   // If the proposal is lost, apply still refuses what exceeds the quota.
   if (!hasNoSpaceAlarm(member))
@@ -13,7 +13,7 @@ function raiseNoSpace(member: Pick<QuotaPort, "id" | "mvcc" | "propose">): void 
 }
 
 /**
- * Raises NOSPACE when an applied write exceeds the quota. It first waits for a linearizable read: a member cannot tell that it is behind,
+ * Raises NOSPACE when an applied write exceeds the quota. It first waits for a linearizable read: a member cannot know that it is behind,
  * for example after a pause, and a later entry may have disarmed the alarm.
  */
 export class QuotaAlarm {

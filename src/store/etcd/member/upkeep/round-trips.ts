@@ -6,6 +6,9 @@ import { ROUND_TRIPS_KEPT, TICK_MS } from "../limits.js";
 import type { Loop } from "../loop.js";
 import type { ClockPort, LeadershipPort } from "../ports.js";
 
+// Measures round-trip times between members. Raft uses them to adapt its timing to slow links, and a leader to find a
+// better-connected voter.
+
 export interface RoundTripPort extends ClockPort, Pick<LeadershipPort, "id"> {
   readonly raft: Pick<Raft, "membership">;
   readonly peers: Pick<Peers, "call">;
@@ -37,7 +40,9 @@ export function majorityRoundTripMs(member: RoundTripPort): Promise<number> {
   return new Promise((resolve) => {
     const measure = async (id: MemberId): Promise<void> => {
       const ms = await roundTripMs(member, id);
-      if (Number.isFinite(ms) && --missing === 0) resolve(ms);
+      if (!Number.isFinite(ms)) return;
+      missing--;
+      if (missing === 0) resolve(ms);
     };
     void Promise.all(voters.filter((id) => id !== member.id).map(measure)).then(() => resolve(Number.POSITIVE_INFINITY));
   });

@@ -11,6 +11,7 @@ function summaryOf({ mvcc, auth, members }: State): number {
   return crc32c(utf8([...counters, auth.enabled, ...members.list().map((m) => m.id)].join()));
 }
 
+/** Serves a peer's `SpotCheck` with this member's hashes for the requested revisions. */
 export function answerSpotCheck(state: State, { index, afterRevision, revision }: Call): AnswerInit {
   const { mvcc, appliedIndex } = state;
   if (appliedIndex < index) throw new EtcdError("futureRevision");

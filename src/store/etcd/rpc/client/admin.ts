@@ -8,7 +8,10 @@ import type { CallContext } from "../../api/index.js";
 import type { RemoteOptions } from "./client.js";
 import { Connection } from "./connection.js";
 
-/** Trimast's own methods on a member's client port. etcd, and releases before 0.4.0, answer UNIMPLEMENTED. */
+/**
+ * A gRPC client for Trimast's admin service on a member's client port. etcd, and releases before 0.4.0, respond with
+ * UNIMPLEMENTED. The last argument of each `unary` call says whether it may be retried.
+ */
 export class RemoteAdmin {
   readonly #connection: Connection;
   constructor(options: RemoteOptions) {

@@ -6,18 +6,20 @@ import { asBuffer, trustIn } from "../../../../lib/base/index.js";
 import { endpointOf } from "../../../../lib/host/index.js";
 import { proxyFor } from "../../../../lib/host/proxy/index.js";
 
-/** PEM contents. Without any of them the system's authorities are trusted. */
+// Creates the grpc-js client for one etcd endpoint, with its TLS credentials and its HTTP proxy settings.
+
+/** TLS settings, as PEM data. Without `ca`, the system's CAs are trusted. */
 export interface RemoteTls {
   readonly ca?: Uint8Array;
   readonly cert?: Uint8Array;
   readonly key?: Uint8Array;
-  /** Certificates are not verified, for servers that made their own. */
+  /** Skips verification of the server's certificate, for example if it is self-signed. */
   readonly insecureSkipVerify?: boolean;
 }
 
 export interface ChannelOptions {
   readonly receiveBytesMax?: number;
-  /** For https and unixs endpoints; given, endpoints without a scheme are taken for https. */
+  /** Applies to https and unixs endpoints. If it is set, endpoints without a scheme use TLS too. */
   readonly tls?: RemoteTls;
   readonly ignoreProxy?: boolean;
 }
@@ -48,7 +50,11 @@ function hostOf(url: string): string {
   return endpoint.kind === "unix" ? LOCALHOST : endpoint.host;
 }
 const LOCALHOST = "localhost";
-/** RFC 6066: an address is no server name, and node warns of each. The certificate is held against the address all the same. */
+
+/**
+ * RFC 6066 forbids IP addresses as TLS server names, and Node warns about them, so "localhost" is sent instead. The
+ * certificate is still verified against the address.
+ */
 const targetName = (url: string): grpc.ChannelOptions =>
   isIP(hostOf(url)) === 0 ? {} : { "grpc.ssl_target_name_override": LOCALHOST, "grpc.default_authority": targetOf(url) };
 

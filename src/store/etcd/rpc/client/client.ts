@@ -15,17 +15,17 @@ import { CLOCK, Connection } from "./connection.js";
 import { ResumingWatch } from "./resuming-watch.js";
 
 export interface RemoteOptions {
-  /** http, https, unix or unixs URLs; host:port is plain text. */
+  /** URLs with the scheme http, https, unix or unixs. A bare host:port is unencrypted unless `tls` is set. */
   readonly endpoints: readonly string[];
   readonly tls?: RemoteTls;
-  /** The user, where authentication is on. A context's own token goes first. */
+  /** The credentials to use if authentication is enabled. A token in a call's context takes precedence. */
   readonly user?: Credentials;
   /** Connects directly. Otherwise endpoints on other machines follow `HTTPS_PROXY` and `NO_PROXY`, as with etcdctl. */
   readonly ignoreProxy?: boolean;
   readonly nowMs?: () => number;
 }
 
-/** The store's interface over gRPC: a quorum elsewhere, or a real etcd. */
+/** An etcd client over gRPC, for remote Trimast members or a real etcd. It fails over between its endpoints. */
 export class RemoteEtcd extends EtcdStub {
   readonly #connection: Connection;
   readonly #keepsWatches: boolean;
@@ -63,7 +63,7 @@ export class RemoteEtcd extends EtcdStub {
     }
   }
 
-  /** Goes on with these endpoints; false: they are the same. */
+  /** Replaces the endpoints. Returns false if they are unchanged. */
   moveTo(endpoints: readonly string[]): boolean {
     return this.#connection.moveTo(endpoints);
   }

@@ -21,7 +21,7 @@ interface Watched<Channel> extends Endpoint<Channel> {
 }
 
 /**
- * Selects the endpoint. The client fails over only if the current endpoint fails a probe or does not respond, while another one passes.
+ * Selects the endpoint of the etcd client. The client fails over only if the current endpoint fails a probe or does not respond, while another one passes.
  * With a single endpoint, or without a quorum anywhere, calls stay where they are. An idle client sends no probes.
  */
 export class Endpoints<Channel extends { close(): void }> {
@@ -60,14 +60,16 @@ export class Endpoints<Channel extends { close(): void }> {
   }
 
   /**
-   * Registers a call on the current endpoint, and returns a function that unregisters it. `leave` is called, maybe repeatedly, while
-   * another is better.
+   * Registers a call on the current endpoint, and returns a function that unregisters it. `onFailover` is called, maybe
+   * repeatedly, while another endpoint is healthier.
    */
   use(leave: () => void): () => void {
     const { users } = this.#current;
     users.add(leave);
     this.#wake();
-    return () => void users.delete(leave);
+    return () => {
+      users.delete(leave);
+    };
   }
 
   /** Reports that a call found the endpoint unavailable, so that the next call goes to another one. */
@@ -78,6 +80,7 @@ export class Endpoints<Channel extends { close(): void }> {
     this.#current = others.find((one) => this.#verdictOf(one) === true) ?? others[0] ?? this.#current;
   }
 
+  /** True if the endpoint failed its last probe, or its pending probe is overdue. */
   isSuspect(endpoint: Endpoint<Channel>): boolean {
     return (endpoint as Watched<Channel>).verdict?.isHealthy === false || this.silentMs(endpoint) >= PATIENCE_MS;
   }

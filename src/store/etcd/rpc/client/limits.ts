@@ -1,9 +1,12 @@
-// With several endpoints, these times add up to the failover from an unresponsive one: about 2 s, or until an election ends.
+// Timing of the etcd client's failover. With several endpoints, the client probes the one in use with a linearizable read, and switches
+// if it fails while another passes. These times add up to a failover of about 2 s, or until an election ends.
 
 /** Probe interval for an endpoint that has open calls or streams. */
 export const PROBE_EVERY_MS = 500;
 /** Probe interval after a failed probe, and for the other endpoints while the one in use is suspect. */
 export const PROBE_AGAIN_MS = 200;
+
+/** How often the client checks whether a probe is due. */
 export const PROBE_TICK_MS = 100;
 /** An endpoint becomes suspect if a probe gets no response for this long. */
 export const PATIENCE_MS = 750;
@@ -23,6 +26,8 @@ export const WRITE_HOLD_MS_MAX = 3_000;
 export const STREAM_SILENCE_MS = 2_000;
 /** Attempts per endpoint, for one call or for a watch whose streams keep ending early. */
 export const TRIES_PER_ENDPOINT = 2;
+
+/** Delay before a broken watch stream is reopened. */
 export const REWATCH_PAUSE_MS = 50;
 /** After this many consecutive attempts all members are probably down, and a watch that keeps waiting for them retries less often. */
 export const REWATCH_QUICK_TRIES = 10;

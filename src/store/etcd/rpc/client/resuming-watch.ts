@@ -19,8 +19,9 @@ interface Watcher {
   readonly id: bigint;
   readonly request: WatchCreateRequest;
   readonly isDuplicate: boolean;
-  /** The first revision that the caller has not seen; 0 until a watcher "from now" is created. */
+  /** The first revision that the caller has not seen; without a start revision it is 0 until the server confirms the watcher. */
   next: number;
+  /** True once the caller has received the "created" response, which is not repeated after a failover. */
   isAnnounced: boolean;
   isCancelled: boolean;
   /** Fragments are buffered until the last one arrives. Otherwise a broken stream would deliver half a revision. */
@@ -114,7 +115,9 @@ export class ResumingWatch implements WatchStream {
   #lost(error: Parameters<WatchSink["closed"]>[0]): void {
     if (this.#isClosed) return;
     this.#stream = undefined;
-    if (!isUnavailable(error) || ++this.#tries > this.#options.triesMax(error)) return this.#fail(error);
+    if (!isUnavailable(error)) return this.#fail(error);
+    this.#tries++;
+    if (this.#tries > this.#options.triesMax(error)) return this.#fail(error);
     this.#creating = [...this.#created.values(), ...this.#creating];
     this.#created.clear();
     for (const watcher of this.#creating) watcher.fragments = [];
@@ -141,7 +144,10 @@ export class ResumingWatch implements WatchStream {
     }
     const watcher = this.#created.get(response.watchId);
     if (watcher === undefined) return;
-    if (response.fragment) return void watcher.fragments.push(response);
+    if (response.fragment) {
+      watcher.fragments.push(response);
+      return;
+    }
     if (response.canceled) {
       this.#created.delete(response.watchId);
       this.#watchers.delete(watcher.id);

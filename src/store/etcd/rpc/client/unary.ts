@@ -18,11 +18,11 @@ export interface UnaryOptions<Channel extends { close(): void }, A> {
   readonly send: (channel: Channel, done: (outcome: Outcome<A>) => void) => { cancel(): void };
 }
 
-/** grpc-js's words for a call that never left: no connection could be made. */
+/** Recognizes the errors with which grpc-js reports that it could not connect, so that the request was never sent. */
 export const neverSent = (error: unknown): boolean =>
   error instanceof RemoteError && /No connection established|ECONNREFUSED/.test(error.message);
 
-/** One call with all its attempts. After a failover, a read stays open at the previous endpoint too, and the first response wins. */
+/** One unary call of the etcd client, with its retries on other endpoints. After a failover, a read stays open at the previous endpoint too, and the first response wins. */
 export class UnaryCall<Channel extends { close(): void }, A> {
   readonly #options: UnaryOptions<Channel, A>;
   readonly #settle: (outcome: Outcome<A>) => void;
@@ -80,7 +80,8 @@ export class UnaryCall<Channel extends { close(): void }, A> {
       if (neverSent(outcome.error)) this.#unsent++;
       // A later attempt determines the outcome.
       if (number < this.#tries) return;
-      if (!this.#mayTryAgain || !isUnavailable(outcome.error) || !(isRepeatable || neverSent(outcome.error))) return this.#end(outcome);
+      const isSafeToRetry = isRepeatable || neverSent(outcome.error);
+      if (!this.#mayTryAgain || !isUnavailable(outcome.error) || !isSafeToRetry) return this.#end(outcome);
       endpoints.failed(endpoint);
       this.#next();
     });
@@ -88,6 +89,8 @@ export class UnaryCall<Channel extends { close(): void }, A> {
       linger = undefined;
       if (endpoints.isSuspect(endpoint)) this.#end({ error: new EtcdError("timeoutConnectionLost") });
     };
+    // On a failover a read is retried at once. A write cannot be, so it waits a little longer for its response and then
+    // fails.
     const release = endpoints.use(() => {
       if (number < this.#tries) return;
       if (isRepeatable && this.#mayTryAgain) this.#next();

@@ -4,7 +4,11 @@ import type { CallContext, Caller } from "../../api/index.js";
 const POLL_MS = 10;
 const ignore = (): void => {};
 
-/** Detects when the requests that caused open calls end, so that the transport can cancel those calls. One timer polls all callers. */
+/**
+ * Cancels calls to the store when the request that caused them ends, for example because an API client disconnected. A
+ * request reports that through an AbortSignal, or through the cheaper flag `caller.hasEnded`, which one timer polls for
+ * all calls.
+ */
 export class RequestEnds {
   /** Each open call is kept with its caller and the function that cancels it. */
   readonly #open = new Map<() => void, Caller>();
