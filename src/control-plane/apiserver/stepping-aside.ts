@@ -17,8 +17,9 @@ export interface SteppingAside {
   sendAway(what: { readonly endsWatches: boolean }): void;
 }
 
-/** Adds a listener that was opened later to `listeners`, until it is closed. While `leaving.isLasting` is set, it turns connections away. */
+/** Adds a listener that was opened later to `listeners`, until it is closed. */
 export function adopt(listener: Listener, listeners: Listener[], gate: AsideGate): Listener {
+  // While the server has stepped aside, every connection is closed after its next request.
   listener.leaving.isLasting = gate.isAside;
   listeners.push(listener);
   const close = (): Promise<void> => {

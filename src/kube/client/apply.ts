@@ -9,6 +9,8 @@ import type { WriteOptions } from "./resource-client.js";
 import type { RestClient } from "./rest.js";
 import type { Manifest } from "./typed.js";
 
+// Implements `client.apply`, which works like `kubectl apply --server-side` for objects or multi-document YAML.
+
 export interface ApplyOptions extends WriteOptions {
   /** The namespace for objects that have none. It defaults to the client's. */
   readonly namespace?: string;
@@ -75,7 +77,7 @@ async function awaitServed(client: RestClient, name: string, signal: AbortSignal
   }
 }
 
-/** Applies in order, and stops at the first refusal. Nothing is sent unless every object is well-formed. */
+/** Applies in order, and stops at the first error. Nothing is sent unless every object is well-formed. */
 export async function applyAll(client: RestClient, input: unknown, options: ApplyOptions & { fieldManager: string }): Promise<ApiObject[]> {
   const unknown = Object.keys(options).find((field) => !OPTIONS.includes(field));
   if (unknown !== undefined) throw new TypeError(`apply: options has no field "${unknown}": its fields are ${OPTIONS.join(", ")}`);

@@ -2,7 +2,10 @@ import { COMPONENT_HEADER } from "../meta/index.js";
 import { type HttpsOptions, httpsTransport } from "./https.js";
 import type { Transport } from "./transport.js";
 
-/** The transport of a master or a node, whose requests are marked as the cluster's own. */
+/**
+ * The HTTPS transport for the cluster's own components. It adds a header, by which fault injection tells their requests
+ * from those of the program under test.
+ */
 export function componentTransport(options: HttpsOptions): Transport {
   const transport = httpsTransport(options);
   return {

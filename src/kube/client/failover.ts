@@ -8,7 +8,7 @@ import { findReady } from "./readiness.js";
 import { ApiServers, type Doubt } from "./servers.js";
 import { type Transport, TransportError, type TransportRequest, type TransportResponse } from "./transport.js";
 
-/** A master adds this header to its refusal if it knows that another master is ready. */
+/** An unhealthy API server adds this header to its error response if it knows that another one is ready. */
 const ASIDE_HEADER = "trimast-aside";
 
 interface Route {
@@ -18,7 +18,7 @@ interface Route {
   readonly monitor: ConnectionMonitor;
 }
 
-/** Sends each request to the current server. It is retried on another only if it was not sent, is a read, or the server requested that. */
+/** A transport that fails over between API servers. A request is retried on another only if it was not sent, is a GET, or the server requested that. */
 export class FailoverTransport implements Transport {
   readonly #options: HttpsOptions;
   readonly #servers: ApiServers;
@@ -44,7 +44,7 @@ export class FailoverTransport implements Transport {
       const { cuts } = monitor;
       try {
         const response = (await http2?.request(request)) ?? (await http1.request(request));
-        // Fail over only once. If the address is the master's own, the caller then waits for Retry-After.
+        // Fail over only once. If there is no other server, the caller gets the error and waits for Retry-After.
         if (failovers > 0 || response.header(ASIDE_HEADER) === undefined) return response;
         await response.bytes().catch(() => {});
         await this.#suspectServer(server, "aside");

@@ -32,7 +32,7 @@ function readFile(path: string): KubeconfigFile {
   }
 }
 
-/** Follows client-go's rules (tools/clientcmd: loader.go, merged_client_builder.go). Throws KubeconfigError. */
+/** Finds the cluster to connect to, from kubeconfig files or a pod's service account. Follows client-go's rules (tools/clientcmd: loader.go, merged_client_builder.go). Throws KubeconfigError. */
 export function findCluster({ kubeconfig, context, env, serviceAccount = SERVICE_ACCOUNT }: ClusterSearch): FoundCluster {
   const listed = env["KUBECONFIG"] ? env["KUBECONFIG"].split(delimiter) : [join(env["HOME"] || homedir(), ".kube", "config")];
   const paths = kubeconfig === undefined ? [...new Set(listed)].filter((path) => existsSync(path)) : [kubeconfig];
@@ -40,8 +40,12 @@ export function findCluster({ kubeconfig, context, env, serviceAccount = SERVICE
   const name = context || currentContextOf(files);
   const isInPod = env["KUBERNETES_SERVICE_HOST"] && env["KUBERNETES_SERVICE_PORT"] && existsSync(join(serviceAccount, "token"));
   const namespaceFile = join(serviceAccount, "namespace");
-  const ownNamespace = (): string =>
-    (isInPod && (env["POD_NAMESPACE"] || (existsSync(namespaceFile) && readText(namespaceFile).trim()))) || "default";
+  const ownNamespace = (): string => {
+    if (!isInPod) return "default";
+    if (env["POD_NAMESPACE"]) return env["POD_NAMESPACE"];
+    const mountedNamespace = existsSync(namespaceFile) ? readText(namespaceFile).trim() : "";
+    return mountedNamespace || "default";
+  };
   if (name === undefined) {
     if (isInPod) return { https: inClusterConfig(env, serviceAccount), namespace: ownNamespace() };
     throw new KubeconfigError(

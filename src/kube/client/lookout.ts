@@ -9,6 +9,7 @@ const PING_PAYLOAD = Buffer.from("trimast!");
 export interface ConnectionMonitorOptions {
   readonly server: string;
   readonly servers: Pick<ApiServers, "onChosen">;
+  /** Reports that the server is suspect, which starts a search for a ready one. */
   readonly doubt: (why: Doubt) => void;
 }
 interface ConnectionState {
@@ -20,12 +21,17 @@ interface ConnectionState {
   /** Checks are counted instead of time, so that a pause of this process does not count as silence of the server. */
   silentChecks: number;
   isSilent: boolean;
+  /** True if the connection accepts no new streams, as after GOAWAY. */
   isLeaving: boolean;
 }
 
 const isStillSilent = (socket: Socket, { isSilent, bytesRead }: ConnectionState): boolean => isSilent && socket.bytesRead === bytesRead;
 
-/** Monitors the busy connections to one server. Once another route is known to work, it closes the unresponsive ones, or all of them. */
+/**
+ * Detects an unresponsive API server, by checking that its busy HTTP/2 connections receive data and sending a PING if
+ * they do not. Once another route is known to work, it closes the unresponsive connections, or all of them if the
+ * client has switched servers.
+ */
 export class ConnectionMonitor {
   readonly #options: ConnectionMonitorOptions;
   readonly #connections = new Map<Socket, ConnectionState>();
@@ -94,7 +100,8 @@ export class ConnectionMonitor {
       Object.assign(state, { bytesRead: socket.bytesRead, bytesWritten: socket.bytesWritten, silentChecks: 0, isSilent: false });
       return;
     }
-    if (++state.silentChecks === PING_AFTER_LOOKS) connection?.ping(PING_PAYLOAD);
+    state.silentChecks++;
+    if (state.silentChecks === PING_AFTER_LOOKS) connection?.ping(PING_PAYLOAD);
     // The PING queues behind the data that was sent before it.
     const uploadChecks = Math.floor((socket.bytesWritten - state.bytesWritten) / UPLOAD_BYTES_PER_LOOK);
     state.isSilent = state.silentChecks >= (connection === undefined ? PING_AFTER_LOOKS : SILENT_AFTER_LOOKS + uploadChecks);

@@ -5,6 +5,9 @@ import { CHANGE_CONFLICTS_MAX, UNKNOWN_REPEATS_MAX } from "./limits.js";
 import type { ResourceClient } from "./resource-client.js";
 import { NotSentError, TransportError } from "./transport.js";
 
+// Helpers for API writes whose outcome is unknown: after a timeout or a lost connection, the write may or may not have
+// been stored.
+
 /** The outcome of a write that returned an error. */
 export type FailedOutcome = "notStored" | "unknown";
 
@@ -24,7 +27,7 @@ const isRequestError = (error: unknown): boolean => error instanceof StatusError
 /**
  * Retries `write` after an unknown outcome, so it must be idempotent. If `mayBeStored` is true, a conflict, "exists" or "not found" may be
  * caused by its own earlier attempt. If it throws such an error, the caller gets the error of the unknown outcome instead.
- * There is no backoff: a store without a quorum takes seconds to respond, and a master that has stepped aside sends Retry-After.
+ * There is no backoff: a store without a quorum takes seconds to respond, and an unhealthy API server sends Retry-After.
  */
 export async function repeatIfUnknown<T>(write: (mayBeStored: boolean) => Promise<T>): Promise<T> {
   let unknown: unknown;
@@ -60,7 +63,8 @@ export async function changeOnce<T>({ read, isDone, write }: ConditionalChange<T
     try {
       await repeatIfUnknown((mayBeStored) =>
         write(current).catch(async (error: unknown) => {
-          if (!(mayBeStored && isOutdated(error) && isDone(await read()))) throw error;
+          const wasStoredEarlier = mayBeStored && isOutdated(error) && isDone(await read());
+          if (!wasStoredEarlier) throw error;
         }),
       );
       return true;
@@ -70,7 +74,7 @@ export async function changeOnce<T>({ read, isDone, write }: ConditionalChange<T
   }
 }
 
-/** Creates an object under a name that no other caller can have generated. If an earlier attempt has stored it, `stored` supplies the result. */
+/** Creates an object under a name that no other caller can have generated. If an earlier attempt has stored it, `getExisting` supplies the result. */
 export function createOnce<T>(create: () => Promise<T>, stored: () => T | Promise<T>): Promise<T> {
   return repeatIfUnknown((mayBeStored) =>
     create().catch((error: unknown) => (mayBeStored && isAlreadyExists(error) ? stored() : Promise.reject(error))),

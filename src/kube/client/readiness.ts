@@ -16,7 +16,7 @@ export interface Readiness {
 }
 
 /**
- * Requests /readyz from all servers concurrently. It uses new connections, which behind a shared address reach a master that is accepting.
+ * Requests /readyz from all servers concurrently. It uses new connections, so that a load balancer can pick a healthy backend.
  * While any server is silent, the unready ones are polled again: the silent one may be a leader that lost power, and the others are
  * electing.
  */
@@ -34,7 +34,7 @@ export async function findReady(servers: readonly string[], access: Omit<HttpsOp
   };
   const pollServer = async (server: string): Promise<void> => {
     const transport = http1Transport({ ...access, server });
-    // A signal for each server: Node warns of more than ten listeners.
+    // Each server gets its own signal, because Node warns about more than ten listeners on one.
     const signal = AbortSignal.any([done.signal]);
     try {
       while (!(await isReady(transport, signal))) {
@@ -42,7 +42,8 @@ export async function findReady(servers: readonly string[], access: Omit<HttpsOp
         settle(server, true);
         await sleep(READY_AGAIN_MS, undefined, { signal });
       }
-      for (const others of [silent, unready]) others.delete(server);
+      silent.delete(server);
+      unready.delete(server);
       ready ??= server;
       done.abort();
     } catch (error) {

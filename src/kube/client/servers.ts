@@ -4,11 +4,14 @@ import type { Readiness } from "./readiness.js";
 
 const HTTPS_PORT = 443;
 
-/** Why a server is suspect. `leaving` means that it sent GOAWAY or 503, which a healthy server may do too. */
+/**
+ * Why an API server is suspect. `silent` means that it stopped responding, and `aside` that it reported itself as
+ * unhealthy. `leaving` means that it sent GOAWAY or 503, which a healthy server may do too.
+ */
 export type Doubt = "silent" | "unreachable" | "aside" | "leaving";
 export type FindReady = (servers: readonly string[]) => Promise<Readiness>;
 
-/** URLs of the addresses in the slice default/kubernetes. */
+/** Returns the URLs of the API servers in the EndpointSlice default/kubernetes. */
 export const serversOf = ({ endpoints, ports }: EndpointSlice): readonly string[] =>
   (endpoints ?? [])
     .flatMap(({ addresses }) => addresses)
@@ -56,7 +59,7 @@ export class ApiServers {
 
   /** Searches for a ready server if `server` is the one in use. Concurrent calls share one search. Never rejects. */
   doubt(server: string, why: Doubt, findReady: FindReady, searches = 1): Promise<void> {
-    // With a single address, only silence needs a search, because just one of the masters behind that address may be silent.
+    // With a single address, only silence needs a search, because it may be a load balancer with one silent backend.
     if (server !== this.#current || (why !== "silent" && this.all.length === 1)) return Promise.resolve();
     clearTimeout(this.#retryTimer);
     this.#search ??= this.#choose(why, findReady).then((isSettled) => {

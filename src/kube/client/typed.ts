@@ -3,6 +3,9 @@ import type { Json } from "../meta/index.js";
 import type { ObjectToSend } from "./objects.js";
 import type { ResourceClient, WriteOptions } from "./resource-client.js";
 
+// Compile-time types for the client's create and update calls, and helpers that define custom resources. `Sendable<T>`
+// is everything that the API accepts for `T`, such as a number for a quantity.
+
 /**
  * The type of an object as programs write it. Any field may be absent, because the server has defaults. An enumeration is any string,
  * because TypeScript widens the literals of an object that is built in a variable. `Sendable` accepts more; this type must not change,
@@ -89,7 +92,7 @@ function pluralOf(kind: string): string {
   return name.endsWith("y") && !"aeiou".includes(name.at(-2) ?? "") ? `${name.slice(0, -1)}ies` : `${name}s`;
 }
 
-/** A custom resource, for `client.resource` and `informers.of`. Throws TypeError for wrong fields. */
+/** Describes a custom resource, for `client.resource` and `informers.of`. Throws TypeError for wrong fields. */
 export function defineResource<Spec, Status = unknown>(definition: ResourceDefinition): TypedResource<CustomObject<Spec, Status>> {
   const unknown = Object.keys(definition ?? {}).find((field) => !DEFINITION_FIELDS.includes(field));
   if (unknown !== undefined)
@@ -106,7 +109,7 @@ export function defineResource<Spec, Status = unknown>(definition: ResourceDefin
   return { group, version, resource, kind, namespaced } as TypedResource<CustomObject<Spec, Status>>;
 }
 
-/** A CRD for a resource, with a status subresource. Without an OpenAPI `schema` it keeps any fields. */
+/** Builds a CRD for a resource, with a status subresource. Without an OpenAPI `schema` it keeps any fields. */
 export function definitionOf(
   of: TypedResource<ApiObject>,
   schema: object = ANY_FIELDS,

@@ -38,7 +38,7 @@ const UNITS = ["ns", "us", "µs", "μs", "ms", "s", "m", "h"];
 
 class CronError extends Error {}
 
-/** `isZone` validates the zone of a `TZ=` or `CRON_TZ=` prefix, which is not part of the result. */
+/** Parses a CronJob's schedule. `isZone` validates the zone of a `TZ=` or `CRON_TZ=` prefix, which is not part of the result. */
 export function parseCron(
   spec: string,
   isZone: (name: string) => boolean,

@@ -1,11 +1,14 @@
-/** The ConfigMap whose CA bundle nodes follow. Every node may read it, and only administrators write in its namespace. */
+// The annotations through which `trimast rotate` coordinates the rotation of the cluster's CA or token signing key with the nodes.
+// The command publishes a request for each step, and waits until the nodes have confirmed it on their Node objects.
+
+/** The ConfigMap whose CA bundle nodes watch. Every node may read it, and only administrators write in its namespace. */
 export const NODE_TRUST = { namespace: "kube-system", name: "kube-root-ca.crt" } as const;
 
 /** On the NODE_TRUST ConfigMap, this holds a `RotationRequest` as JSON. On a Node, it holds the last `step` that the node has confirmed. */
 export const ROTATION_ANNOTATION = "trimast.dev/rotation";
 /** On a Node, this holds the reason why the node cannot confirm the step. */
 export const ROTATION_PROBLEM_ANNOTATION = "trimast.dev/rotation-problem";
-/** On a token Secret, this holds the `tokenMark` of a token that is due for replacement. That token stays valid while its key is trusted. */
+/** On a token Secret, this holds the `tokenFingerprint` of a token that is due for replacement. That token stays valid while its key is trusted. */
 export const FORMER_TOKEN_ANNOTATION = "trimast.dev/former-token";
 const MARK_CHARACTERS = 24;
 /** The end of a token's signature: enough to tell tokens apart, and too little to use one. */
@@ -14,6 +17,7 @@ export const tokenMark = (token: string): string => token.slice(-MARK_CHARACTERS
 /** The request that `trimast rotate` publishes for nodes. */
 export interface RotationRequest {
   readonly step: string;
+  /** In "trust" the new key is accepted too, in "sign" it is used for signing, and in "drop" the old key is removed. */
   readonly phase: "trust" | "sign" | "drop";
   /** The hash of the new CA's public key. It is absent if the token signing key is being rotated. */
   readonly authority?: string;

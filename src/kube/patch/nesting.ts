@@ -1,12 +1,13 @@
 import type { Json } from "../meta/index.js";
 import { NESTING_MAX } from "../schema/index.js";
 
+// Limits how deeply a patch may nest an object, so that recursive code cannot overflow the stack.
 // Merge patches, strategic patches and apply put each value at the depth that it has in the patch, which was limited when it was decoded.
 // JSON patches and expressions can put one value inside another, so their results are checked.
 
 export const TOO_DEEP = `lists and maps would be nested deeper than ${NESTING_MAX} levels`;
 
-/** Levels of lists and maps below the value. Not recursive, because the value may be too deep for that. */
+/** Counts the levels of lists and maps below the value. It does not recurse, because the value may be too deep for that. */
 function depthOf(value: Json): number {
   let depth = -1;
   for (let level = [value]; level.length > 0; depth++) {

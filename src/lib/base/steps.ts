@@ -1,4 +1,4 @@
-/** Long work that pauses with `yield` after every few milliseconds. Its caller decides when it continues. */
+/** A long computation, written as a generator that yields every few milliseconds so that its caller can let the event loop run. */
 export type Steps<T> = Generator<void, T, void>;
 
 /** Does all the work without a pause. */
@@ -15,7 +15,7 @@ export function runIfShort<T>(steps: Steps<T>): T | undefined {
   return next.done ? next.value : undefined;
 }
 
-/** Counts work in units that the caller chooses, because pure code has no clock. */
+/** Tells such a generator when to yield. It counts units of work instead of time, so that the code stays deterministic. */
 export class WorkMeter {
   readonly #perStep: number;
   #left: number;

@@ -1,5 +1,5 @@
 /**
- * Options of node:tls that trust every certificate of a bundle, as Go's crypto/x509 does: a root, an intermediate, or the other side's own.
+ * Returns node:tls options that trust every certificate of a bundle, as Go's crypto/x509 does: a root, an intermediate, or a leaf.
  * By default OpenSSL accepts only chains that end at a self-signed one. Names, dates and key usages are checked either way.
  */
 export function trustIn<Pem>(bundle: Pem | undefined): { readonly ca?: Pem; readonly allowPartialTrustChain?: true } {
@@ -10,7 +10,7 @@ interface ServerInternals {
   readonly _sharedCreds?: { readonly context?: { setAllowPartialTrustChain?(): void } };
 }
 /**
- * Makes a tls.Server, which drops the option that `trustIn` sets, trust its whole bundle for clients. Call it again after
+ * Makes a tls.Server, which drops the option that `tlsTrustOptions` sets, trust its whole bundle for clients. Call it again after
  * `setSecureContext`. On a Node.js whose internals differ, only chains that end at a root are trusted.
  */
 export function trustWholeBundle(server: object): void {

@@ -1,6 +1,6 @@
 import type { Clock } from "./clock.js";
 
-/** After this long without a write, the process may have been stopped. Clients take longer than this to give up on a master. */
+/** After this long without a write, the process may have been suspended. Clients take longer than this to give up on a server. */
 const SILENCE_MS = 250;
 /** Node.js accepts one connection per turn of the event loop, so requests sent during a pause keep arriving for a while after it. */
 const BACKLOG_MS = 250;
@@ -10,7 +10,7 @@ const DISCONNECT_TURNS = 6;
 /**
  * Delays the first writes after an idle period by a few turns of the event loop. A process that was suspended finds requests in its
  * sockets whose clients have long given up, and it reads each request before the disconnect that follows it. Such a create would bring
- * back an object that its client has meanwhile created and deleted at another master. A steady stream of writes is never delayed.
+ * back an object that its client has meanwhile created and deleted on another server. A steady stream of writes is never delayed.
  */
 export class AfterSilence {
   readonly #clock: Pick<Clock, "monotonicMs" | "soon">;

@@ -1,4 +1,4 @@
-/** Closes what a start has opened, in reverse order. Node.js 20 and 22 have no AsyncDisposableStack. */
+/** A stack of clean-up functions that run in reverse order. It stands in for AsyncDisposableStack, which Node.js 20 and 22 lack. */
 export class Disposers {
   readonly #stack: (() => unknown)[] = [];
   #disposing: Promise<void> | undefined;
@@ -7,7 +7,7 @@ export class Disposers {
     this.#stack.push(dispose);
   }
 
-  /** Registers the part's `stop`, and returns the part. */
+  /** Registers the resource's `stop` method, and returns the resource. */
   use<T extends { stop(): unknown } | undefined>(part: T): T {
     if (part !== undefined) this.defer(() => part.stop());
     return part;

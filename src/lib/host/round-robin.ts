@@ -2,14 +2,17 @@ import type { Steps } from "../base/index.js";
 import type { Clock } from "./clock.js";
 
 /**
- * All jobs together get this much time per loop turn, although a single step may take longer. A write needs several turns. The value is
- * Trimast's own.
+ * All jobs together get this much time per event loop iteration, although a single step may take longer. It is small
+ * because a write to the store needs several iterations.
  */
 const SHARE_MS_MAX = 2;
 /** The same budget as a number of steps, for clocks that do not advance within a turn, such as the simulator's. */
 const SHARE_STEPS_MAX = 32;
 
-/** Runs the steps of many long jobs in turn. With `TimeSlicer`, each job would take its own share of every loop turn. */
+/**
+ * Runs long jobs in short steps, in turn, so that the event loop stays responsive. All jobs share one time budget per
+ * iteration, so the delay for other work does not grow with their number.
+ */
 export class RoundRobin {
   readonly #clock: Pick<Clock, "monotonicMs" | "soon">;
   readonly #jobs = new Set<() => boolean>();
@@ -58,7 +61,8 @@ export class RoundRobin {
     for (const step of this.#jobs) {
       this.#jobs.delete(step);
       if (step()) this.#jobs.add(step);
-      if (--left === 0 || this.#clock.monotonicMs() >= endMs) break;
+      left--;
+      if (left === 0 || this.#clock.monotonicMs() >= endMs) break;
     }
     this.#isScheduled = false;
     this.#schedule();

@@ -4,6 +4,9 @@ import type { PeerCertificate, TLSSocket } from "node:tls";
 import { authorityId, type Chain, PeerChains, publicKeyHash, readBundle } from "../pki/index.js";
 import type { ShownCertificate } from "./types.js";
 
+// Verifies the client certificates of TLS connections against a CA bundle that can change while the server runs, and
+// remembers the result for each socket.
+
 type Pems = string | readonly string[];
 
 /** Size of the cache of verified certificates. Verifying a chain takes longer than the handshake, and most clients reconnect. */

@@ -15,7 +15,9 @@ export class Leaving {
     server.prependListener("request", ({ socket }: IncomingMessage, response: ServerResponse) => {
       if (this.isLasting) response.shouldKeepAlive = false;
       if (!socket.destroyed) this.#http1.set(socket, response);
-      response.on("close", () => this.#http1.get(socket) === response && this.#http1.set(socket, undefined));
+      response.on("close", () => {
+        if (this.#http1.get(socket) === response) this.#http1.set(socket, undefined);
+      });
     });
     server.prependListener("upgrade", ({ socket }: IncomingMessage) => this.#http1.delete(socket));
   }
@@ -29,6 +31,7 @@ export class Leaving {
     this.#http2.delete(session);
   }
 
+  /** Sends GOAWAY on every HTTP/2 connection, and closes every HTTP/1.1 connection after its current response. */
   sendAway(): void {
     for (const session of this.#http2) session.connection.drain();
     for (const [socket, response] of this.#http1) {

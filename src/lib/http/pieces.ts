@@ -3,6 +3,9 @@ import type { Bytes } from "../base/index.js";
 import { RoundRobin } from "../host/index.js";
 import type { StreamHandlers } from "./types.js";
 
+// Streams a large HTTP response that is generated in chunks ("pieces"), with back pressure and optional gzip, without
+// blocking the event loop.
+
 /** The response is aborted if the client reads no piece for this long. The value is kube-apiserver's --request-timeout. */
 const STALL_MS_MAX = 60_000;
 const ROUND_ROBIN = new RoundRobin({ monotonicMs: () => performance.now(), soon: (run) => void setImmediate(run) });

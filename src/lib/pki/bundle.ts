@@ -19,7 +19,8 @@ export const privateKeyPems = (pem: string): readonly string[] =>
 
 /** SHA-256 of the public key, in hexadecimal digits. It stays the same when a CA's certificate is renewed. A string is a private key's PEM. */
 export function publicKeyHash(of: X509Certificate | KeyObject | string): string {
-  const key = typeof of === "string" ? createPublicKey(of) : of instanceof X509Certificate ? of.publicKey : of;
+  const keyOrPem = of instanceof X509Certificate ? of.publicKey : of;
+  const key = typeof keyOrPem === "string" ? createPublicKey(keyOrPem) : keyOrPem;
   return createHash("sha256")
     .update(key.export({ type: "spki", format: "der" }))
     .digest("hex");

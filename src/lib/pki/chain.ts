@@ -46,7 +46,8 @@ export function verifyChains(
     if (chain.length >= CHAIN_LENGTH_MAX || (below.length > 0 && readConstraints(last).role !== "CA")) return;
     for (const issuer of candidates) {
       if (!last.checkIssued(issuer)) continue;
-      if (++checks > SIGNATURE_CHECKS_MAX) return;
+      checks++;
+      if (checks > SIGNATURE_CHECKS_MAX) return;
       if (meetsRequirements(issuer, requirements) && maySign(issuer, chain) && isNextLink(issuer, chain, last)) extend(chain, issuer);
     }
   };

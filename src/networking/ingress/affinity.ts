@@ -5,7 +5,7 @@ import type { ServiceRule } from "../proxy/rules/index.js";
 /** At most this many clients are remembered for all Services together. Beyond that, the least recently seen one is evicted. */
 const CLIENTS_MAX = 65_535;
 
-/** Keeps each client with one endpoint of a Service that has `sessionAffinity: ClientIP`. */
+/** Makes the ingress proxy send each client to the same endpoint of a Service that has `sessionAffinity: ClientIP`. */
 export class SessionAffinity {
   readonly #clock: Clock;
   /** The least recently used entry comes first. */

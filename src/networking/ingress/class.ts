@@ -5,7 +5,7 @@ import { INGRESS_CLASS } from "../../kube/meta/index.js";
 const CONTROLLER = "trimast.dev/ingress";
 const DEFAULT_CLASS = "ingressclass.kubernetes.io/is-default-class";
 
-/** Creates the class `trimast` if it is missing, as the default if there is no other. */
+/** Creates the IngressClass `trimast` if it is missing. It is marked as the default if there is no other class. */
 export async function ensureIngressClass(client: RestClient): Promise<void> {
   const classes = client.resource<IngressClass>(RESOURCES.ingressClasses);
   try {
@@ -15,7 +15,7 @@ export async function ensureIngressClass(client: RestClient): Promise<void> {
     const { items } = await classes.listAll();
     const annotations = items.length === 0 ? { [DEFAULT_CLASS]: "true" } : {};
     await classes.create({ metadata: { name: INGRESS_CLASS, annotations }, spec: { controller: CONTROLLER } }).catch((failure: unknown) => {
-      // A master that has just lost its Lease may have created it first.
+      // The previous leader of the controllers may have created it first.
       if (!isAlreadyExists(failure)) throw failure;
     });
   }

@@ -17,6 +17,11 @@ export interface ServicesOptions {
   /** Returns this node's topology, for routing. The result is compared by identity, so it must be the same object until it changes. */
   nodePlace(): NodePlace;
 }
+
+/**
+ * The chosen endpoint. "missing" means that the Service or its port does not exist, and "empty" that it has no usable
+ * endpoint.
+ */
 export type BackendLookup = { readonly kind: "place"; readonly backend: Backend } | { readonly kind: "missing" | "empty" };
 type Request = Pick<Received, "method" | "headers" | "address">;
 
@@ -30,8 +35,8 @@ const BY_SERVICE = "ingress/service";
 const SERVICE_LABEL = "kubernetes.io/service-name";
 
 /**
- * Chooses an endpoint for each request, by the rules of the Service proxy. A pooled connection to the Service's cluster IP would stay with its pod
- * after that pod has left the Service.
+ * Chooses an endpoint for each request to the ingress proxy, by the same rules as the Service proxy. It does not use
+ * the cluster IP, because a pooled connection would stay with its pod after that pod has left the Service.
  */
 export class Services {
   readonly services: Lister<Service>;

@@ -54,10 +54,10 @@ export class KeptTable {
     });
   }
 
-  /** Replaces the table if it differs from the wanted one, and returns whether it did. */
+  /** Replaces the table if it differs from the desired one, and returns whether it did. */
   async repair(): Promise<boolean> {
     if (this.#desired === undefined) return false;
-    // Compare only after a foreign transaction: with thousands of Services it takes seconds, and their changes wait for the listing.
+    // Compare only after another program has changed the ruleset: with thousands of Services it takes seconds, and blocks their updates.
     const foreign = await this.#ruleset.foreignTransactions();
     if (foreign !== undefined && foreign === this.#verifiedAt && !this.#isMissing) return false;
     const seen = await this.#serial.run(async () => this.#desired && { desired: this.#desired, listing: await this.#list() });
@@ -117,8 +117,11 @@ export function keepTables(
 ): { stop(): void } {
   const failed = ({ message }: Error): void => log?.warn("cannot check or restore nftables rules", { why: message });
   const run = async (): Promise<boolean> => {
-    for (const table of tables())
-      if (await table.repair().catch(failed)) log?.warn("restored nftables rules that were missing or changed", { table: table.id });
+    for (const table of tables()) {
+      const wasRepaired = await table.repair().catch(failed);
+      if (wasRepaired) log?.warn("restored nftables rules that were missing or changed", { table: table.id });
+    }
+    // Returning false makes the task run again after RECHECK_MS.
     return false;
   };
   const task = new DelayedTask({ clock, failed, againMs: RECHECK_MS, run });

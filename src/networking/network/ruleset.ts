@@ -3,7 +3,7 @@ import type { NodeNetwork } from "./node-network.js";
 /** `nft` reads all of the machine's rules first, which takes long if there are many. */
 export const NFT_MS = 30_000;
 
-/** Prints the ruleset's generation, which each transaction increments. nft has no command for it. Source: linux/netfilter/nf_tables.h. */
+/** A Perl script that prints the ruleset's generation, which each transaction increments. nft has no command for it. Source: linux/netfilter/nf_tables.h. */
 const PRINT_GENERATION = `
   my ($AF_NETLINK, $SOCK_RAW, $NETLINK_NETFILTER, $GETGEN, $NEWGEN, $NFTA_GEN_ID) = (16, 3, 12, 0xa10, 0xa0f, 1);
   socket(my $socket, $AF_NETLINK, $SOCK_RAW, $NETLINK_NETFILTER) or die;
@@ -41,14 +41,14 @@ export class Ruleset {
     return ruleset;
   }
 
-  /** The commands must change something: the kernel does not count an empty transaction. */
+  /** Applies nft commands as one transaction. They must change something: the kernel does not count an empty transaction. */
   load(commands: string): Promise<void> {
     return this.#serial.run(async () => {
       await this.#network.run(["nft", "-f", "-"], { input: commands, timeoutMs: NFT_MS });
       this.#ownTransactions++;
     });
   }
-  /** The result stays the same while no other program changes a rule. It is undefined if it cannot be read, as on a machine without Perl. */
+  /** Returns a counter that changes only when another program changes a rule. It is undefined if it cannot be read, as on a machine without Perl. */
   foreignTransactions(): Promise<number | undefined> {
     return this.#serial.run(async () => {
       const printed = await this.#network.run(["perl", "-e", PRINT_GENERATION]).catch(() => undefined);

@@ -5,8 +5,8 @@ const FILE = "/proc/sys/net/netfilter/nf_conntrack_tcp_timeout_close_wait";
 const CLOSE_WAIT_SECONDS = 3_600;
 
 /**
- * The kernel forgets an idle half-closed connection after a minute, including its address translation, so a later response is lost. An
- * existing larger value is not lowered.
+ * Raises conntrack's CLOSE_WAIT timeout, unless it is already higher. By default the kernel forgets an idle half-closed
+ * connection after a minute, including its address translation, so a later response is lost.
  */
 export async function keepHalfClosed(network: NodeNetwork): Promise<void> {
   const { stdout } = await network.run(["cat", FILE]);

@@ -1,6 +1,8 @@
 import type { NodeNetwork } from "../network/index.js";
 import { type Backend, familyOf, type ServiceRule } from "./rules/index.js";
 
+// Deletes the conntrack entries of UDP flows that a change of the Service rules has made stale, as kube-proxy does.
+
 /** At most this many conntrack entries are deleted at a time. The rest expire in the kernel. */
 const FLOWS_MAX = 256;
 

@@ -14,7 +14,7 @@ export interface StatusServerOptions {
   families(): readonly Family[];
 }
 
-/** Serves the same as kube-proxy's `metricsBindAddress`. It requires no credentials, so it listens only on loopback. */
+/** Serves /metrics, /healthz and /proxyMode, like kube-proxy's `metricsBindAddress`. It requires no credentials, so it listens only on loopback. */
 export class StatusServer {
   readonly #options: StatusServerOptions;
   readonly #sockets = new HttpSockets(
@@ -35,8 +35,9 @@ export class StatusServer {
   }
   async #open(port: number): Promise<void> {
     const { network, log } = this.#options;
-    const failed = ({ message }: Error): undefined =>
-      void log.info("the service proxy's metrics are served by the kubelet alone", { port, why: message });
+    const failed = ({ message }: Error): undefined => {
+      log.info("the service proxy's metrics are served by the kubelet alone", { port, why: message });
+    };
     this.#listener = await listenOnMachine(network, { address: "127.0.0.1", port }, this.#sockets.accept).catch(failed);
     if (this.#isClosed) this.#listener?.close();
   }
@@ -51,8 +52,9 @@ export class StatusServer {
 
   #answer(request: IncomingMessage, response: ServerResponse): void {
     request.resume();
-    const send = (code: number, type: string, text: string): void =>
-      void response.writeHead(code, { "content-type": type, "x-content-type-options": "nosniff", connection: "close" }).end(text);
+    const send = (code: number, type: string, text: string): void => {
+      response.writeHead(code, { "content-type": type, "x-content-type-options": "nosniff", connection: "close" }).end(text);
+    };
     const path = request.url?.split("?")[0];
     if (path === "/metrics") send(OK, EXPOSITION_TYPE, familiesText(this.#options.families()));
     else if (path === "/proxyMode") send(OK, PLAIN, this.#options.mode);

@@ -57,6 +57,7 @@ function scan({ sequence, bytes, header }: Segment, identity: WalIdentity, runs:
   const seed = saltSeed(header?.salt ?? saltOf(identity, sequence));
   runs.beginSegment(header);
   let tail = SEGMENT_HEADER_BYTES;
+  // A hint is an empty batch that marks the end of the log.
   let isHinted = false;
   for (let offset = tail; offset + SECTOR_BYTES <= bytes.length; ) {
     const batch = wholeBatchAt(bytes, offset, seed, header);

@@ -1,5 +1,5 @@
 /**
- * Signals that one revision of a CRD's spec (its "shape") is no longer served, because the CRD was changed or deleted.
+ * Signals that a CRD's current definition of its objects (its "shape") is no longer served, because the CRD was changed or deleted.
  * Open watches subscribe so that they can end. All entries of the resource table that were built from that shape share
  * one instance.
  */

@@ -11,6 +11,10 @@ import {
 import { isBackend, isConcerned, markReason, statusPatch, wantsBalancer } from "../balancing/index.js";
 import { balancerAddresses, type Entrance, entrancesOf, ingressAddresses } from "./plan.js";
 
+// Two controllers that publish the addresses of nodes in the status of LoadBalancer Services and Ingresses. The nodes
+// run the load balancer and the ingress proxy as built-in add-ons, and report their open ports in annotations. A
+// `ControllerRow` is an entry in the controller manager's table.
+
 const SERVICE_LABEL = "kubernetes.io/service-name";
 const BY_SERVICE = "addresses/service";
 /** The reason in the condition that marks a Service's address as set by this controller. */
@@ -34,7 +38,7 @@ export const ingressAddressRow: ControllerRow = {
   create: createIngressController,
 };
 
-/** Enqueues `keys` when a node is added or removed, dies, or reports other ports. */
+/** Enqueues `keys` when a node is added or removed, changes its readiness, or reports other ports. */
 export function watchingAddons(nodes: Informer<Node>, keys: () => Iterable<string>): Watch {
   const fingerprintOf = (node: Node): string => `${isBackend(node)} ${addonFacts(node)}`;
   return watching(nodes, (node, { kind, old = node }) => {
@@ -66,7 +70,7 @@ function createBalancerController({ client, informers, clock, events }: Controll
       const service = services.lister.get(key);
       if (service === undefined) return undefined;
       const all = nodes.lister.list();
-      // If no node reports add-ons, hollow nodes assign their own addresses.
+      // If no node reports add-ons, simulated (hollow) nodes assign their own addresses.
       if (markReason(service) !== REASON && !all.some(reportsAddons)) return undefined;
       entrances ??= entrancesOf(all);
       const facts = { entrances, nodes: all, slices: slices.lister.by(BY_SERVICE, key), api: slices.lister.get("default/kubernetes") };

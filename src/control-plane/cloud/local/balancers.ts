@@ -4,6 +4,9 @@ import { portKey } from "../../../kube/meta/index.js";
 import { type Listener, listenOnMachine, type NodeNetwork, openDatagramPort, relayTo } from "../../../networking/network/index.js";
 import { relayedPorts } from "../balancing/index.js";
 
+// Implements a LoadBalancer Service on one node: it listens on the Service's ports on the machine, and relays the
+// traffic to the cluster IP.
+
 const CONNECTIONS_MAX = 4_096;
 
 /** The listeners that this machine has open for one LoadBalancer Service. */

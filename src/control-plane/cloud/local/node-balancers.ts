@@ -24,7 +24,7 @@ const RETRY_MS = 10_000;
 /** Ports are limited because their report must fit into a Node's annotations, which hold 256 KiB. */
 const PORTS_MAX = 2_000;
 
-/** Keeps the ports of LoadBalancer Services open on this machine. It writes no status: the masters do, from the reports of all nodes. */
+/** Keeps the ports of LoadBalancer Services open on this machine. It writes no status: a controller does, from the reports of all nodes. */
 export class NodeBalancers {
   readonly #options: NodeBalancersOptions;
   readonly #task: DelayedTask;
@@ -62,6 +62,9 @@ export class NodeBalancers {
     for (const { balancer } of this.#open.values()) balancer.close();
   }
 
+  /**
+   * Opens and closes ports to match the Services. Resolves with false if a port failed, so that the task is retried.
+   */
   async #reconcile(): Promise<boolean> {
     const services = this.#services();
     const desired = new Map(services.map((service) => [service.metadata.uid, fingerprintOf(service)]));

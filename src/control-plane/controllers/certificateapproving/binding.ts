@@ -12,6 +12,9 @@ import {
 import { certificatePems } from "../../../lib/pki/codec/index.js";
 import type { ControllerOptions } from "../framework/types.js";
 
+// Decides whether a CSR for a node's client certificate may be approved. A node's name is "bound" to the public keys of
+// one machine, in a ConfigMap, so that another machine with a bootstrap token cannot take over that name.
+
 /** Several keys are kept, because Kubernetes' kubelet generates one for each renewal and keeps its former key if the certificate does not arrive. */
 const KEYS_MAX = 8;
 const USER_PREFIX = "system:node:";
@@ -51,7 +54,10 @@ export function judgeClaim({ node, keyHash, by, currentKey }: Claim, binding: No
   if (by === "administrator") return bind;
   if (binding.revokedKeys.includes(keyHash)) return removed;
   // Accept only the newest key, because an older one may have been replaced after a leak.
-  if (by === "token") return (isFree ? facts.state !== "in use" : binding.keys[0] === keyHash) ? bind : taken;
+  if (by === "token") {
+    const mayUseName = isFree ? facts.state !== "in use" : binding.keys[0] === keyHash;
+    return mayUseName ? bind : taken;
+  }
   if (isFree && binding.wasRemoved) return removed;
   // Otherwise the node would get a certificate from the new CA without appearing in any list of nodes.
   if (facts.isCaRotating && facts.state === "no node") return deny(`there is no Node ${node}, and the CA is being replaced`);
@@ -63,7 +69,7 @@ const ignoreNotFound = (error: unknown): Promise<undefined> => (isNotFound(error
 /** Returns false for a Node that an administrator created before its kubelet started. */
 const hasReported = (node: Node | undefined): boolean => Boolean(node?.status?.nodeInfo?.kubeletVersion || node?.status?.addresses?.length);
 
-/** Judges a claim and stores its binding. Rejects if another claim was stored meanwhile. */
+/** Decides on a request and, if it is approved, stores the binding. Rejects if the binding was changed meanwhile. */
 export async function bindName(client: RestClient, claim: Claim, { masters, rootCa = "" }: ControllerOptions): Promise<Verdict> {
   const { node } = claim;
   if (!canBind(node)) return deny("a node's name is a lower-case DNS name of at most 240 characters");
@@ -71,7 +77,8 @@ export async function bindName(client: RestClient, claim: Claim, { masters, root
   const existing = await bindings.get(bindingName(node)).catch(ignoreNotFound);
   const registered = await client.resource<Node>(RESOURCES.nodes).get(node).catch(ignoreNotFound);
   const isInUse = masters?.().nodes.includes(node) || hasReported(registered);
-  const state = isInUse ? "in use" : registered === undefined ? "no node" : "prepared";
+  const unusedState = registered === undefined ? "no node" : "prepared";
+  const state = isInUse ? "in use" : unusedState;
   const verdict = judgeClaim(claim, readBinding(existing), { state, isCaRotating: certificatePems(rootCa).length > 1 });
   if (verdict.kind === "deny") return verdict;
   const object = bindingObject(node, verdict.binding);

@@ -10,7 +10,11 @@ interface SelectingOwner {
   readonly ownerResource: Resource;
 }
 
-/** Claims the cached objects that a set's selector matches and that `accepts` allows. */
+/**
+ * Returns the pods or ControllerRevisions that a DaemonSet or StatefulSet controls, adopting and releasing them as
+ * Kubernetes' ControllerRefManager does. An object matches if the owner's selector selects it and `accepts` returns
+ * true.
+ */
 export function claimSelected<T extends ApiObject>(
   set: SelectingOwner,
   resource: "pods" | "controllerRevisions",

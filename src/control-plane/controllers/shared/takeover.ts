@@ -6,8 +6,8 @@ import type { ControllerContext } from "../framework/types.js";
 type Owner = ApiObject & { readonly spec: { readonly template: PodTemplateSpec } };
 
 /**
- * When a standby wins the Lease, its caches may lack the former leader's last writes, and no expectations cover those. Acting on such a
- * cache would create the same pods again.
+ * Guards a workload controller for a short time after it wins leader election. Its informer caches may lack the former
+ * leader's last writes, and no expectations cover those, so acting on them would create the same pods again.
  */
 export class Takeover {
   readonly #context: ControllerContext;
@@ -22,8 +22,8 @@ export class Takeover {
   }
 
   /**
-   * Call this before creating pods. Throws if the former leader may have worked on the owner and the server has changes that the plan did
-   * not see.
+   * Call this before creating pods. Throws if the former leader may have worked on the owner and the server has changes that the cache
+   * lacks.
    */
   async confirm(owner: Owner, seen: readonly Pod[]): Promise<void> {
     const { client, clock } = this.#context;

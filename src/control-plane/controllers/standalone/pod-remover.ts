@@ -2,7 +2,10 @@ import { type Namespace, type Pod, RESOURCES } from "../../../kube/api/index.js"
 import type { ControllerRow, Watch } from "../framework/types.js";
 import { ifGone } from "../shared/gone.js";
 
-/** Deletes the pods of a terminating namespace without a grace period. A pod that has a node waits for its kubelet, and there is none. */
+/**
+ * A controller for API servers that run without kubelets, as in envtest. It deletes the pods of a terminating namespace
+ * without a grace period, because a scheduled pod would otherwise wait forever for its kubelet.
+ */
 export const podRemoverRow: ControllerRow = {
   name: "namespace-pod-remover",
   account: "namespace-controller",
@@ -19,7 +22,7 @@ export const podRemoverRow: ControllerRow = {
     };
     const reconcile = async (name: string): Promise<undefined> => {
       const { items } = await client.resource<Pod>(RESOURCES.pods, name).listAll();
-      // Read after the list, and each pod is deleted by its uid: a new namespace of the same name must keep its pods.
+      // Read the namespace after listing, and delete by UID, so that a new namespace with the same name keeps its pods.
       const namespace = await client.resource<Namespace>(RESOURCES.namespaces).get(name).catch(ifGone);
       if (namespace?.metadata.deletionTimestamp === undefined) return;
       for (const { metadata } of items) {

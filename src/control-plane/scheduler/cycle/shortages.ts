@@ -3,6 +3,8 @@ import type { Amounts } from "./amounts.js";
 import type { NodeInfo } from "./node-info.js";
 import type { PodInfo } from "./pod-info.js";
 
+// Explains by how much a node is too small for a pod, for `trimast why` and the dashboard.
+
 /** Holds the quantities behind a reason such as "Insufficient cpu". Kubernetes' own reasons include no numbers. */
 export interface Shortage {
   /** The scheduling reason that these numbers explain. */
@@ -36,8 +38,10 @@ export function shortagesOf(pod: PodInfo, node: NodeInfo, reasons: readonly stri
 function shortageOf(reason: string, resource: string, [requested, used, capacity]: readonly [number, number, number]): Shortage {
   const left = Math.max(0, capacity - used);
   const isBytes = resource === "memory" || resource === "ephemeral-storage" || resource.startsWith("hugepages-");
+  // CPU is counted in millicores.
+  const exponent = resource === "cpu" ? -3 : 0;
   const format = (amount: number): string =>
-    formatQuantity(quantityOf(amount, resource === "cpu" ? -3 : 0, isBytes && amount % 1_024 === 0 ? "BinarySI" : "DecimalSI"));
+    formatQuantity(quantityOf(amount, exponent, isBytes && amount % 1_024 === 0 ? "BinarySI" : "DecimalSI"));
   const [asked, free, allocatable] = [format(requested), format(left), format(capacity)];
   const text = `asks for ${asked}, has ${capacity === 0 ? "none" : `${free} free of ${allocatable}`}`;
   const missing = format(requested + used - capacity);

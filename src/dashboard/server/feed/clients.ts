@@ -1,14 +1,17 @@
 import type { ClientsView } from "../../../faults/conduct/index.js";
 import type { ClientFault } from "../../../faults/table/index.js";
 
-/** The clients of all masters of this machine. */
+// Types that the dashboard's server and its Clients page share. That page shows the programs that use the API or the
+// store, and injects faults into their requests. A frame is one update that the server streams to the page.
+
+/** The clients of all masters (control-plane processes) on this machine. */
 export interface ClientsFrame extends ClientsView {
   readonly atMs: number;
   /** This is true if the cluster replays a recording, and so accepts no faults. */
   readonly isReplay: boolean;
 }
 
-/** The path is below `/trimast/masters/`, so that only a rule that allows killing any master also allows this. */
+/** The path is below `/trimast/masters/`, so that only an RBAC rule that allows killing any master also allows this. */
 export const CLIENT_FAULTS_PATH = "/trimast/masters/all/client-faults";
 /** The body of a POST to `CLIENT_FAULTS_PATH`. */
 export type FaultOrder = { readonly act: "set"; readonly fault: ClientFault } | { readonly act: "end"; readonly id: string };
@@ -16,8 +19,10 @@ export type FaultOrder = { readonly act: "set"; readonly fault: ClientFault } | 
 /** Returns the arguments of `trimast fault` that set this fault. `extraFlags` holds additional flags that are not part of the fault. */
 export function faultArguments(fault: ClientFault, extraFlags: readonly string[]): readonly string[] {
   const { kind, side, user, target, verb, name, skip, times, revision, delayMs, forMs } = fault;
-  const formatDuration = (ms: number | undefined): string | undefined =>
-    ms === undefined ? undefined : ms % 1_000 === 0 ? `${ms / 1_000}s` : `${Math.ceil(ms)}ms`;
+  const formatDuration = (ms: number | undefined): string | undefined => {
+    if (ms === undefined) return undefined;
+    return ms % 1_000 === 0 ? `${ms / 1_000}s` : `${Math.ceil(ms)}ms`;
+  };
   const values = { user, verb, object: name, skip, times, revision, for: formatDuration(forMs) };
   const flags = Object.entries(values).flatMap(([flag, value]) => (value === undefined ? [] : [`--${flag}=${value}`]));
   const positionals = [kind, target, formatDuration(delayMs)].filter((word) => word !== undefined);

@@ -10,6 +10,9 @@ import { clusterInfo } from "../shell/about.js";
 import { SIDE_NAMES } from "./client.jsx";
 import { availableFaults, type FormValues } from "./offers.js";
 
+// The dashboard's form for injecting a fault into one client's requests. A fault applies to one "side": the Kubernetes
+// API or the etcd API. Hollow nodes are simulated nodes, which run no containers.
+
 const DELAYS_MS = [100, 500, 1_000, 3_000, 10_000, 30_000, 120_000];
 const DURATIONS_MS = [0, 5_000, 10_000, 30_000, 60_000, 600_000];
 const ADMIN = "kubernetes-admin";

@@ -6,6 +6,10 @@ import { say } from "../parts/notices.jsx";
 import { sendFaultCommand } from "../parts/orders.js";
 import { age, count, counted } from "../parts/text.js";
 
+// The dashboard's detail view of one client, which is identified by its user name. Its "sides" are the APIs that it
+// uses, and its "conduct" lists the rules for well-behaved clients that it has broken, such as overwriting a change
+// that it never saw.
+
 export const SIDE_NAMES: Readonly<Record<Side, string>> = { api: "Kubernetes API", store: "store" };
 const WATCHES_SHOWN = 100;
 

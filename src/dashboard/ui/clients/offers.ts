@@ -1,5 +1,9 @@
 import { type ClientFault, FAULT_KINDS, type Moment, problemOf, rowOf, type Side } from "../../../faults/table/index.js";
 
+// Determines which faults the dashboard's fault form offers for a client. The fault table says for each kind on which
+// side (Kubernetes API or etcd API) it is available, which parameter it needs, and at which `Moment` of a request it
+// strikes.
+
 /** Holds the values of the form above the buttons. */
 export interface FormValues {
   readonly user: string;

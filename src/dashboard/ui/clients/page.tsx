@@ -22,7 +22,11 @@ const emptyClientView = (user: string): ClientView => ({
   conduct: [],
 });
 
-/** Lists the cluster's clients and lets the user aim faults at them. The masters observe clients while this page is open. */
+/**
+ * The dashboard's Clients page. It lists the programs that use the cluster, and lets the user inject faults into their
+ * requests. `frame` is the server's latest update, and a client's `conduct` lists the rules for well-behaved clients
+ * that it has broken. The masters (control-plane processes) observe clients while this page is open.
+ */
 export function Page() {
   const { frame, why } = useFrame("clients");
   const rights = useRights({ aim: { verb: "post", path: CLIENT_FAULTS_PATH } });

@@ -1,5 +1,9 @@
 import { useAsked } from "./asked.js";
 
+/**
+ * This label marks hollow nodes: simulated nodes, as in kubemark, which report their pods as running but start no
+ * containers.
+ */
 export const HOLLOW_LABEL = "trimast.dev/hollow";
 const FIRST_HOLLOW_NODE_PATH = `/api/v1/nodes?labelSelector=${HOLLOW_LABEL}%3Dtrue&limit=1`;
 

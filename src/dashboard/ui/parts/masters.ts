@@ -1,5 +1,9 @@
 import type { MemberFrame, QuorumFrame } from "../../server/feed/index.js";
 
+// Formats the state of the masters (control-plane processes, each with one store member) for the dashboard. A frame is
+// the server's latest update. `isElsewhere` marks a master on another machine, and `now` holds the live status of one
+// that responds.
+
 /** Returns a master's state in one word, as `trimast status` shows it. */
 export function displayStateOf({ state, isElsewhere, now }: MemberFrame): string {
   if (now?.isSick) return "sick";
@@ -8,7 +12,7 @@ export function displayStateOf({ state, isElsewhere, now }: MemberFrame): string
 
 export const remoteMasterNames = ({ members }: QuorumFrame): readonly string[] => members.filter((m) => m.isElsewhere).map((m) => m.name);
 
-/** Summarizes whether writes work and how many masters may still fail. Masters on other machines may be sick, or have a quorum among themselves. */
+/** Summarizes whether writes work and how many masters may still fail. Masters on other machines may be unhealthy, or have a quorum among themselves. */
 export function summaryOf(frame: QuorumFrame): { readonly text: string; readonly count: string; readonly tone: "good" | "warn" | "bad" } {
   const { leader, up, voters, canLose, members } = frame;
   const count = `${up} of ${voters} masters`;

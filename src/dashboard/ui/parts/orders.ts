@@ -1,12 +1,15 @@
 import { type Act, CLIENT_FAULTS_PATH, type FaultOrder } from "../../server/feed/index.js";
 import { ask, askJson } from "../api.js";
 
+// Sends the dashboard's commands to the server: actions on a master (control-plane process) or a node, such as kill or
+// pause, and faults for clients.
+
 const RESUME_TIMEOUT_MS = 2_000;
 const RESUME_RETRIES_MAX = 5;
 
 /** Replaces the browser's "Failed to fetch", which explains neither that no response arrived nor that the outcome is unknown. */
 function rethrowWithExplanation(error: Error): never {
-  throw error instanceof TypeError ? new Error("The master that was asked did not answer. The order may have been carried out.") : error;
+  throw error instanceof TypeError ? new Error("The master did not respond. The command may still have been executed.") : error;
 }
 
 /**
@@ -16,10 +19,9 @@ export async function sendCommand(path: `${"masters" | "nodes"}/${string}`, act:
   const request = { method: "POST", body: JSON.stringify({ act, peer }) } as const;
   for (let retriesLeft = RESUME_RETRIES_MAX; ; retriesLeft--) {
     try {
-      return void (await ask(
-        `/trimast/${path}`,
-        act === "resume" ? { ...request, signal: AbortSignal.timeout(RESUME_TIMEOUT_MS) } : request,
-      ));
+      const options = act === "resume" ? { ...request, signal: AbortSignal.timeout(RESUME_TIMEOUT_MS) } : request;
+      await ask(`/trimast/${path}`, options);
+      return;
     } catch (error) {
       if ((error as Error).name !== "TimeoutError" || retriesLeft === 0) rethrowWithExplanation(error as Error);
     }

@@ -6,6 +6,9 @@ import { speedUpWriteProbe } from "./pulse.js";
 import { roleOf } from "./ring.jsx";
 import { markKill } from "./story.js";
 
+// The dashboard's card with the buttons that disrupt or restore one master (control-plane process), to show how the
+// quorum reacts.
+
 interface Action {
   readonly act: Act;
   readonly text: string;
@@ -24,7 +27,7 @@ const ACTIONS_WHILE_STOPPED: Readonly<Record<string, ActionGroups>> = {
 const actionsWhileRunning = (peers: readonly string[]): ActionGroups => ({
   Process: [
     { act: "kill", text: "Kill", tooltip: "SIGKILL, as when a machine loses power", successText: "killed" },
-    { act: "pause", text: "Pause", tooltip: "SIGSTOP: it is there and says nothing", successText: "paused" },
+    { act: "pause", text: "Pause", tooltip: "SIGSTOP: the process exists but does not respond", successText: "paused" },
     { act: "restart", text: "Restart", tooltip: "leadership is handed over first", successText: "is being restarted" },
   ],
   Network: [
@@ -53,12 +56,16 @@ const BUTTON_CLASSES: Readonly<Partial<Record<Act, string>>> = { kill: "danger",
 interface Report {
   readonly text: string;
   readonly tone: string;
-  /** The act that has succeeded. */
+  /** The action that has succeeded. */
   readonly act?: Act;
 }
 const NO_REPORT: Report = { text: "", tone: "" };
 const STATE_AFTER: Readonly<Partial<Record<Act, MemberFrame["state"]>>> = { kill: "down", pause: "paused", restart: "down" };
-/** "unreachable" does not outdate a report, because a master is briefly unreachable on its way to any state. */
+
+/**
+ * Whether the master's state no longer matches the last action. "unreachable" does not count, because a master is
+ * briefly unreachable on its way to any state.
+ */
 const isOutdated = ({ act }: Report, state: MemberFrame["state"]): boolean =>
   act !== undefined && state !== "unreachable" && state !== (STATE_AFTER[act] ?? "running");
 

@@ -4,7 +4,10 @@ import { sendCommand, sendFaultCommand } from "../parts/orders.js";
 import { linkToClient } from "../route.js";
 import { speedUpWriteProbe } from "./pulse.js";
 
-/** Lists every fault, with a button that ends it if the page can do that. */
+/**
+ * The dashboard's list of everything that is broken now, such as stopped masters and injected faults. Each entry has a
+ * button if the page can repair it (`remedy`), and otherwise shows the command or the advice in `fix`.
+ */
 export function ActiveFaults({ broken }: Pick<QuorumFrame, "broken">) {
   if (broken.length === 0) return null;
   return (
@@ -15,13 +18,16 @@ export function ActiveFaults({ broken }: Pick<QuorumFrame, "broken">) {
           // The text of a client's fault changes with each hit; its button must keep the focus.
           <li key={remedy?.kind === "client" ? remedy.id : what}>
             {remedy?.kind === "client" ? <a href={linkToClient(remedy.user)}>{what}</a> : <span>{what}</span>}
-            {remedy ? <ActionButton remedy={remedy} /> : fix.startsWith("trimast ") ? <code>{fix}</code> : <span class="faint">{fix}</span>}
+            {remedy ? <ActionButton remedy={remedy} /> : <ManualFix fix={fix} />}
           </li>
         ))}
       </ul>
     </section>
   );
 }
+
+const ManualFix = ({ fix }: { readonly fix: string }) =>
+  fix.startsWith("trimast ") ? <code>{fix}</code> : <span class="faint">{fix}</span>;
 
 function ActionButton({ remedy }: { readonly remedy: Remedy }) {
   const applyRemedy = (): void => {

@@ -1,5 +1,7 @@
+// Lays out the labels of event marks, such as "a killed", above the dashboard's latency chart.
+
 const LABEL_ROWS = 3;
-/** `character` is an upper estimate for the chart's font. */
+/** Label dimensions in pixels. `character` is an upper estimate of a character's width. */
 export const LABEL_PX = { height: 15, character: 7.5, gap: 5 } as const;
 
 export interface LabelPosition {

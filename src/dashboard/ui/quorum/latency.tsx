@@ -17,7 +17,7 @@ const TICKS = [0, 1, 2, 3] as const;
 const yOf = (ms: number): number =>
   BASELINE_Y - (BASELINE_Y - MARGIN.top) * Math.min(1, Math.log10(Math.max(1, ms)) / (DECADES.length - 1));
 
-/** Charts the latency of this page's own writes, with marks for the masters' events. */
+/** Charts the latency of the test writes that the dashboard sends, with marks for events such as a killed master or an election. */
 export function Latency() {
   const place = useRef<HTMLDivElement>(null);
   const width = useWidth(place);
@@ -71,7 +71,7 @@ export function Latency() {
   );
 }
 
-/** The line begins below all labels, so that it crosses none; a tick beside the label shows which one it is. */
+/** Draws one event as a vertical line. The line begins below all labels, so that it crosses none; a tick beside the label shows which one it is. */
 function EventMarker({
   mark: { text, tone },
   x,
@@ -105,9 +105,10 @@ function Summary({ visibleSamples }: { readonly visibleSamples: readonly Latency
   if (last.ms === undefined)
     return <p class="bad">No write was acknowledged for {Math.round((last.atMs - (last.failedSinceMs ?? last.atMs)) / 1_000)} s</p>;
   const latenciesMs = visibleSamples.flatMap(({ ms }) => ms ?? []).sort((a, b) => a - b);
+  const medianMs = latenciesMs[Math.floor(latenciesMs.length / 2)] ?? 0;
   return (
     <p class="faint">
-      median <b>{count(latenciesMs[latenciesMs.length >> 1] ?? 0)} ms</b>, longest <b>{count(latenciesMs.at(-1) ?? 0)} ms</b>
+      median <b>{count(medianMs)} ms</b>, longest <b>{count(latenciesMs.at(-1) ?? 0)} ms</b>
     </p>
   );
 }

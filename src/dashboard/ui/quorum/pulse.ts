@@ -1,6 +1,9 @@
 import { signal } from "@preact/signals";
 import { ask } from "../api.js";
 
+// The write probe behind the dashboard's latency chart. The page keeps sending empty writes through Raft, and records
+// how long each takes.
+
 export interface LatencySample {
   readonly atMs: number;
   /** How long a write took, including earlier failed attempts. It is undefined if this attempt failed. */
@@ -32,10 +35,7 @@ const write = (): Promise<boolean> =>
     () => false,
   );
 
-/**
- * Writes through the log again and again, and measures how long clients like this page have to wait. The entries change nothing, not even the
- * revision.
- */
+/** Starts the probe, and returns a function that stops it. Its Raft entries change nothing, not even the revision. */
 export function startWriteProbe(): () => void {
   let isStopped = false;
   // Nothing was measured while another page was open, and a line across that gap would be misleading.

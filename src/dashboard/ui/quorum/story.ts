@@ -2,6 +2,10 @@ import { signal } from "@preact/signals";
 import type { QuorumFrame } from "../../server/feed/index.js";
 import { displayStateOf, remoteMasterNames } from "../parts/masters.js";
 
+// Derives events, such as "b is down" or a new leader, by comparing consecutive status updates ("frames") from the
+// server. The dashboard shows them in its timeline, and as marks in the latency chart. A master is one control-plane
+// process.
+
 export interface TimelineEvent {
   readonly atMs: number;
   readonly text: string;
@@ -15,8 +19,9 @@ export const timeline = signal<readonly TimelineEvent[]>([]);
 /** Describes the changes of master states, leader and term between two frames, newest first. */
 export function eventsBetween(before: QuorumFrame, now: QuorumFrame): readonly TimelineEvent[] {
   const events: TimelineEvent[] = [];
-  const addEvent = (text: string, label: string, tone: TimelineEvent["tone"]): void =>
-    void events.push({ atMs: now.atMs, text, label, tone });
+  const addEvent = (text: string, label: string, tone: TimelineEvent["tone"]): void => {
+    events.push({ atMs: now.atMs, text, label, tone });
+  };
   for (const member of now.members) {
     const previous = before.members.find((other) => other.name === member.name);
     const state = displayStateOf(member);

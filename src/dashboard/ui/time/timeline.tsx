@@ -3,6 +3,8 @@ import { count } from "../parts/text.js";
 import { type Known, timeOf } from "./history.js";
 
 const BARS = 96;
+const CHART_HEIGHT = 20;
+const BAR_HEIGHT_MIN = 0.6;
 /** The times of changes have a resolution of one second. */
 const BAR_MS_MIN = 1_000;
 
@@ -13,7 +15,10 @@ interface TimelineProps {
   readonly choose: (revision: number | undefined) => void;
 }
 
-/** Shows when the changes were made, with a slider over their revisions. */
+/**
+ * The time slider of the dashboard's history page: a histogram of the changes to the cluster, and a slider that selects
+ * the revision to view. Selecting `undefined` returns to the present.
+ */
 export function Timeline({ known, shown, moment, choose }: TimelineProps) {
   const { oldest, newest, isWhole } = known;
   const isNow = moment >= newest;
@@ -31,15 +36,17 @@ export function Timeline({ known, shown, moment, choose }: TimelineProps) {
         onInput={(event) => choose(Number(event.currentTarget.value) >= newest ? undefined : Number(event.currentTarget.value))}
       />
       <p>
-        {!isWhole ? (
+        {!isWhole && (
           <span role="status">
             <progress aria-label="Loading" /> Reading the history, so far up to revision {count(newest)} …
           </span>
-        ) : isNow ? (
+        )}
+        {isWhole && isNow && (
           <>
             <b>Now</b>, revision {count(newest)}. Move the slider to see the cluster as it was, back to revision {count(oldest)}.
           </>
-        ) : (
+        )}
+        {isWhole && !isNow && (
           <>
             <b>{atMs > 0 ? new Date(atMs).toLocaleTimeString() : "Before"}</b>, revision {count(moment)}{" "}
             <button type="button" onClick={() => choose(undefined)}>
@@ -57,14 +64,14 @@ function Histogram({ known: { changes }, shown, moment }: Omit<TimelineProps, "c
   const fromMs = changes.find(({ atMs }) => atMs > 0)?.atMs ?? 0;
   const spanMs = (changes.at(-1)?.atMs ?? 0) - fromMs + 1;
   const barMs = Math.ceil(spanMs / BARS / BAR_MS_MIN) * BAR_MS_MIN;
-  const bars = Array.from({ length: Math.ceil(spanMs / barMs) }, () => ({ all: 0, isPast: false }));
+  const bars = Array.from({ length: Math.ceil(spanMs / barMs) }, () => ({ changeCount: 0, isPast: false }));
   for (const { atMs, revision } of shown) {
     const bar = bars[Math.max(0, Math.floor((atMs - fromMs) / barMs))];
     if (bar === undefined) continue;
-    bar.all++;
+    bar.changeCount++;
     bar.isPast ||= revision <= moment;
   }
-  const maxCount = Math.max(1, ...bars.map(({ all }) => all));
+  const maxCount = Math.max(1, ...bars.map(({ changeCount }) => changeCount));
   const timeLabelAt = (fraction: number): string => new Date(fromMs + fraction * bars.length * barMs).toLocaleTimeString();
   if (fromMs === 0) return null;
   return (
@@ -72,10 +79,10 @@ function Histogram({ known: { changes }, shown, moment }: Omit<TimelineProps, "c
       <figcaption>
         Changes over time, up to {count(maxCount)} in {barMs / 1_000} s
       </figcaption>
-      <svg viewBox={`0 0 ${bars.length} 20`} preserveAspectRatio="none" aria-hidden="true">
-        {bars.map(({ all, isPast }, i) => {
-          const height = all === 0 ? 0 : Math.max(0.6, (20 * all) / maxCount);
-          return <rect key={i} class={isPast ? "past" : ""} x={i + 0.1} y={20 - height} width="0.8" height={height} />;
+      <svg viewBox={`0 0 ${bars.length} ${CHART_HEIGHT}`} preserveAspectRatio="none" aria-hidden="true">
+        {bars.map(({ changeCount, isPast }, i) => {
+          const height = changeCount === 0 ? 0 : Math.max(BAR_HEIGHT_MIN, (CHART_HEIGHT * changeCount) / maxCount);
+          return <rect key={i} class={isPast ? "past" : ""} x={i + 0.1} y={CHART_HEIGHT - height} width="0.8" height={height} />;
         })}
       </svg>
       <div class="clock">

@@ -1,4 +1,6 @@
-/** A shortage in the form that `trimast why --json` prints. */
+// Turns the scheduler's reasons for rejecting a pod into advice, for the dashboard's page that explains why a pod is pending.
+
+/** By how much a node is too small for a pod, in the form that `trimast why --json` prints. */
 export interface Shortage {
   readonly reason: string;
   readonly resource: string;
@@ -6,10 +8,13 @@ export interface Shortage {
   readonly free: string;
   readonly missing: string;
   readonly allocatable: string;
+  /** The fraction of the pod's request that is free, from 0 to 1. */
   readonly share: number;
   readonly exceedsNode: boolean;
   readonly text: string;
 }
+
+/** One scheduler plugin's reasons for rejecting a node. */
 export interface Verdict {
   readonly plugin: string;
   readonly reasons: readonly string[];
@@ -50,7 +55,7 @@ export const remediesFor = (refusals: readonly Verdict[], node: string): readonl
     shortages.length > 0 ? shortages.map(remedyOf) : [REMEDIES[plugin]?.(node) ?? `${plugin} says: ${reasons.join(", ")}`],
   );
 
-/** Returns the node with the fewest objections and, among those, the smallest shortage. */
+/** Returns the node with the fewest rejection reasons and, among those, the smallest shortage. */
 export function closestFittingNode(nodes: readonly NodeVerdict[]): NodeVerdict | undefined {
   const countReasons = ({ refusals }: NodeVerdict): number => refusals.flatMap(({ reasons }) => reasons).length;
   const shortageScore = ({ refusals }: NodeVerdict): number =>

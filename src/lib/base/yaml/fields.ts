@@ -2,6 +2,8 @@ import { isMap, isNode, isScalar, isSeq, type LineCounter, type YAMLMap } from "
 import { nearest } from "../index.js";
 import { noteLookalike } from "./lookalikes.js";
 
+// Helpers that validate the structure of a parsed YAML configuration file, with errors that name the line and column.
+
 /** A configuration file that is being read. Every error names its line and column. */
 export interface YamlFile {
   readonly lines: LineCounter;
@@ -9,6 +11,10 @@ export interface YamlFile {
   error(position: { readonly line: number; readonly col: number }, message: string): Error;
 }
 
+/**
+ * Creates an error at the node's position. If its value contains a character that only looks like YAML syntax, the
+ * message points that out.
+ */
 export function errorAt(file: YamlFile, node: unknown, message: string): Error {
   const values = (isSeq(node) ? node.items : [node]).filter(isScalar).map(({ value }) => String(value));
   const note = noteLookalike(values.join(), "it");

@@ -13,6 +13,9 @@ import {
 import { runAll, type Steps } from "../index.js";
 import { noteLookalike } from "./lookalikes.js";
 
+// Wraps the `yaml` library so that untrusted input cannot overflow the stack or block the event loop for long. Errors
+// are returned, not thrown.
+
 /** Maximum nesting depth of lists and maps. The library's composer overflows the main thread's stack at about 800. */
 export const YAML_NESTING_MAX = 500;
 /**
@@ -93,7 +96,8 @@ function* parseTokens(text: string, documentsMax: number): Steps<Tokens | YamlFa
     const beyond = parser.stack[YAML_NESTING_MAX + 1];
     if (beyond !== undefined && COLLECTIONS.includes(beyond.type))
       return fault(lines, beyond.offset, "TOO_DEEP", `lists and maps are nested deeper than ${YAML_NESTING_MAX} levels`);
-    if (++count > YAML_TOKENS_MAX) return fault(lines, parser.offset, "TOO_LONG", `the text has more than ${YAML_TOKENS_MAX} tokens`);
+    count++;
+    if (count > YAML_TOKENS_MAX) return fault(lines, parser.offset, "TOO_LONG", `the text has more than ${YAML_TOKENS_MAX} tokens`);
     if (count % STEP_TOKENS === 0) yield;
   }
   if (documents <= documentsMax) tokens.push(...parser.end());
@@ -117,7 +121,7 @@ const fault = (lines: LineCounter, offset: number, code: string, message: string
   ...lines.linePos(offset),
 });
 
-/** The library may notice a wrong character one line before or after it. */
+/** Adds a hint about look-alike characters, such as curly quotes. The library may report them one line too early or too late. */
 function syntaxFault({ lines, text }: Tokens, { pos: [offset], code, message }: YAMLError): YamlFault {
   const { line } = lines.linePos(offset);
   const notes = [line, line - 1, line + 1].map((number) => {

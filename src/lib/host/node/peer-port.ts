@@ -6,7 +6,10 @@ import type { AdmitSocket } from "./socket-owner.js";
 import { admitByProof } from "./user-proof.js";
 
 interface PeerPortOptions {
-  /** Decides whether to serve a connection that has no user proof. If undefined, all connections are served. */
+  /**
+   * Checks that a connection comes from the same OS user, and resolves with the reason if it does not. It is skipped
+   * for a client that proves this with the user's key (user-proof.ts). If undefined, all connections are served.
+   */
   readonly admit: AdmitSocket | undefined;
   readonly serve: (socket: Socket) => void;
 }
@@ -14,10 +17,17 @@ interface PeerPort {
   close(): Promise<void>;
 }
 
-/** Opens the listening sockets for either transport. */
+/**
+ * Listens on a store member's peer port, at every address that the endpoint resolves to, and passes admitted sockets to
+ * `serve`.
+ */
 export async function openPeerPort(endpoint: Endpoint, options: PeerPortOptions): Promise<PeerPort> {
   const servers = await openAtEachAddress(endpoint, (at) => listen(at, options));
-  return { close: async () => void (await Promise.all(servers.map((server) => server.close()))) };
+  return {
+    close: async () => {
+      await Promise.all(servers.map((server) => server.close()));
+    },
+  };
 }
 
 async function listen(endpoint: Endpoint, options: PeerPortOptions): Promise<PeerPort> {
@@ -39,7 +49,7 @@ async function listen(endpoint: Endpoint, options: PeerPortOptions): Promise<Pee
       resolve();
     });
   });
-  admit &&= admitByProof(admit);
+  if (admit !== undefined) admit = admitByProof(admit);
   return {
     close: async () => {
       for (const socket of sockets) socket.destroy();

@@ -1,4 +1,5 @@
-// Reads Linux's tables of TCP sockets. Looking up a single socket would need netlink, which Node.js cannot open.
+// Finds the OS user at the other end of a local TCP connection, by searching /proc/net/tcp and /proc/net/tcp6 for the client's socket.
+// Looking up a single socket would need netlink, which Node.js cannot open.
 import { open } from "node:fs/promises";
 import type { Socket } from "node:net";
 import { endianness } from "node:os";
@@ -76,8 +77,8 @@ function rowsTo(rows: string, server: string): readonly (readonly string[])[] {
 }
 
 /**
- * Addresses are in hexadecimal, each group of four bytes in the processor's byte order. An IPv4 connection of a dual-stack socket is in the
- * second table.
+ * Formats a connection's addresses as the tables do: in hexadecimal, each group of four bytes in the CPU's byte order. An IPv4 connection
+ * of a dual-stack socket appears in the IPv6 table, as a mapped address.
  */
 export function endsOf({ remoteAddress = "", remotePort = 0, localAddress = "", localPort = 0 }: Socket): Ends {
   const [remote, local] = [ipOf(remoteAddress), ipOf(localAddress)];

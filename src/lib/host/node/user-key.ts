@@ -19,9 +19,10 @@ const KEY_BYTES = 32;
 const OPEN_TO_OTHERS = 0o077;
 
 /**
- * Returns a secret that all processes of this user share, creating it on first use. It records the boot that created it, so a key from a
- * disk image or a restored cache is replaced. It is read on every use, so that processes agree again after it was deleted or created by
- * two at once. Returns undefined if the user has no cache folder of their own, and on systems other than Linux.
+ * Returns a secret that all processes of this OS user share, creating it on first use. Store members on one machine use
+ * it to authenticate each other. The file includes the kernel's boot ID, so a key from a disk image or a restored cache
+ * is replaced. It is read on every use, so that processes agree again after it was deleted or created by two at once.
+ * Returns undefined if the user has no cache directory of their own, and on systems other than Linux.
  */
 export function userKey(): Buffer | undefined {
   try {
@@ -61,5 +62,7 @@ function writeKey(path: string, boot: Buffer): void {
   }
 }
 
-/** Under sudo, HOME may be another user's. */
+/**
+ * Whether the directory, or its nearest existing parent, belongs to this user. Under sudo, HOME may be another user's.
+ */
 const isOwnFolder = (path: string): boolean => (existsSync(path) ? statSync(path).uid === process.getuid?.() : isOwnFolder(dirname(path)));

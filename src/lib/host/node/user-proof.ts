@@ -6,13 +6,15 @@ import { type AdmitSocket, isLoopback } from "./socket-owner.js";
 import { userKey } from "./user-key.js";
 
 /*
- * A member that dials over loopback proves that it runs as the listener's user: an HMAC, with that user's key, of both ends of the connection
- * and of the time before it dialled. The ends make it useless on a relayed connection. The time must be after the listener got its port, so
- * a proof that an earlier owner of the port has seen is useless too, even from the same source port.
+ * Lets a store member that connects over loopback prove that it runs as the same OS user as the listener, which is faster than looking up
+ * the socket's owner. The proof is an HMAC, with that user's secret key, of the connection's two addresses and the time of the dial. The
+ * addresses make it useless on a relayed connection. The time must be after the listener bound its port, so an earlier owner of the port
+ * cannot replay a proof that it has seen.
  */
 
 const TIME_BYTES = 8;
-const PROOF_BYTES = TIME_BYTES + 32;
+const HMAC_BYTES = 32;
+const PROOF_BYTES = TIME_BYTES + HMAC_BYTES;
 /** An HTTP/2 frame of an unassigned type on stream 0, which earlier releases ignore. It ends the dialler's first write. */
 const FRAME_HEAD = Buffer.from([0, 0, PROOF_BYTES, 0xf7, 0, 0, 0, 0, 0]);
 
@@ -33,7 +35,7 @@ function proofFrame(from: string, to: string, dialledNs: bigint): Buffer | undef
   return Buffer.concat([FRAME_HEAD, time, createHmac("sha256", key).update(signed).digest()]);
 }
 
-/** The caller must write HTTP/2's preface in this turn of the loop. */
+/** Connects, and appends the proof to the first write. The caller must write the HTTP/2 preface in the same event loop iteration. */
 export function connectWithProof(options: NetConnectOpts): Socket {
   const dialledNs = process.hrtime.bigint();
   const socket = connect(options);
@@ -55,7 +57,7 @@ function hasProof(socket: Socket, firstChunk: Buffer, boundNs: bigint): boolean 
   return expected !== undefined && timingSafeEqual(expected, firstChunk.subarray(at, end));
 }
 
-/** Admits a connection by its proof, or else as `admit` decides. Call it after the port is bound. The socket keeps what it has received. */
+/** Admits a connection by its proof, or else as `admit` decides. Call it after the port is bound. No data is consumed. */
 export function admitByProof(admit: AdmitSocket): AdmitSocket {
   const boundNs = process.hrtime.bigint();
   return (socket) =>

@@ -1,6 +1,7 @@
 import { win32 } from "node:path";
 
-// Windows starts a .cmd or .bat file, such as npm, only through cmd.exe, which reads the arguments as a line of its language.
+// Windows starts a .cmd or .bat file, such as npm, only through cmd.exe, which parses the arguments as shell syntax.
+// These functions find such a file, and build a safely quoted command line for it.
 
 type Variables = Readonly<Record<string, string | undefined>>;
 export interface Lookup {
@@ -46,5 +47,8 @@ export function batchCommand(file: string, args: readonly string[], env: Variabl
   if (args.some((argument) => /[\r\n]/.test(argument)))
     throw new Error(`${file} is a batch file, whose arguments cannot contain a line break`);
   const shell = win32.join(variable(env, "SYSTEMROOT") ?? "C:\\Windows", "System32", "cmd.exe");
-  return [shell, ["/e:ON", "/v:OFF", "/d", "/s", "/c", `"${[`"${file.replaceAll("%", `%${NOTHING}`)}"`, ...args.map(quote)].join(" ")}"`]];
+  const quotedFile = `"${file.replaceAll("%", `%${NOTHING}`)}"`;
+  const commandLine = [quotedFile, ...args.map(quote)].join(" ");
+  // The switches enable command extensions, disable delayed expansion and AutoRun, and strip only the outer quotes.
+  return [shell, ["/e:ON", "/v:OFF", "/d", "/s", "/c", `"${commandLine}"`]];
 }

@@ -1,6 +1,8 @@
 import { networkInterfaces } from "node:os";
 import { contains, formatIp, type Ip, parseCidr, parseIp, plainBytes } from "../../base/ip/index.js";
 
+// Interprets the environment variables HTTP_PROXY, HTTPS_PROXY and NO_PROXY, mostly as Go's net/http does.
+
 export type Variables = Readonly<Record<string, string | undefined>>;
 
 /** The first variable that is set wins, as in Go. Go's gRPC uses the HTTPS proxy for plaintext too, and grpc-js has its own variable. */
@@ -81,7 +83,7 @@ function isExcepted(host: string, port: number, list: string): boolean {
     });
 }
 
-/** `host`, `host:port`, `[address]:port`, or an address with colons of its own. */
+/** Accepts `host`, `host:port`, `[address]:port`, or a bare IPv6 address. */
 function splitHostPort(entry: string): { readonly name: string; readonly entryPort?: string | undefined } {
   if (entry.startsWith("[")) {
     const end = entry.indexOf("]");

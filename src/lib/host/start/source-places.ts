@@ -2,6 +2,8 @@ import { readFileSync } from "node:fs";
 import { SourceMap } from "node:module";
 import { join } from "node:path";
 
+// Rewrites stack traces of the bundled package so that they show the original TypeScript files and lines.
+
 /** Matches a bundle's file name, line and column at the end of a stack frame. The folder before it is removed separately. */
 const BUNDLE_POSITION = /([\w-]{1,100}-[0-9A-Z]{8}\.js):(\d{1,7}):(\d{1,5})/y;
 

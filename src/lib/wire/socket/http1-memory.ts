@@ -5,6 +5,10 @@ import { ParserSlots, scrubLastParser } from "./http1-parser.js";
 import { COUNTED_BYTES_MIN, ITEM_OVERHEAD_BYTES, PARSER_BYTES_MAX, REQUEST_OVERHEAD_BYTES, TRAILER_BYTES_MAX } from "./limits.js";
 import { type Holder, type SharedMemory, UNCOUNTED } from "./memory.js";
 
+// Accounts for the memory that each HTTP/1.1 connection uses, against the budget that all connections share
+// (memory.ts), so that slow or hostile clients cannot exhaust the server's memory. A "head" is a request line with its
+// headers. "Scrubbing" frees what Node's pooled parser retains of it (http1-parser.ts).
+
 /** The parser is cleared only if the client sent at least this much. Less input cannot leave much memory in it. */
 const SCRUBBED_BYTES_MIN = 1024;
 

@@ -1,5 +1,6 @@
-// Node's HTTP parser copies a head that arrives in pieces into slots: one for the URL, and a pair for each of 32 header lines. A slot is
-// freed only when a later head reaches it, and parsers are pooled with their slots. Source: StringPtr in node_http_parser.cc.
+// Measures and frees the memory that Node's HTTP parser retains. It copies a request head (request line and headers) that arrives in pieces
+// into slots: one for the URL, and a pair for each of 32 header lines. A slot is freed only when a later head overwrites it, and parsers
+// are pooled with their slots. Source: StringPtr in node_http_parser.cc.
 import { createServer, type Server } from "node:http";
 import { Duplex } from "node:stream";
 

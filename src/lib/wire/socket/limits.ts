@@ -1,8 +1,10 @@
-/** A client must send its preface and settings within this time. */
+// Timeouts and memory limits for the servers' HTTP/1.1, HTTP/2 and WebSocket connections.
+
+/** An HTTP/2 client must send its preface and SETTINGS within this time. */
 export const HANDSHAKE_TIMEOUT_MS = 10_000;
-/** Time for the peer to read our last frame and close. */
+/** Time for the peer to read the last frame and close. */
 export const LINGER_MS = 2_000;
-/** Time for a WebSocket peer to read our last messages and close. */
+/** Time for a WebSocket peer to read the last messages and close. */
 export const WEBSOCKET_LINGER_MS = 5_000;
 /** Memory limit for all connections of a process together. It covers incomplete requests and unsent responses. */
 export const CONNECTIONS_BYTES_MAX = 512 * 1024 * 1024;
@@ -10,7 +12,7 @@ export const CONNECTIONS_BYTES_MAX = 512 * 1024 * 1024;
 export const KEEPALIVE_LOOKS = 4;
 /** If a check is later than this many periods, the process was not running in between. */
 export const LATE_PERIODS_MAX = 2;
-/** Output of this size is written before the loop turn ends. */
+/** Buffered output of this size is flushed at once, instead of at the end of the event loop iteration. */
 export const MUCH_BYTES = 4 * 1024;
 /** Descriptors below RLIMIT_NOFILE that clients never get: for the log, the database and other members. etcd reserves as many. */
 export const DESCRIPTORS_RESERVED = 150;
@@ -32,9 +34,9 @@ export const BUSY_BYTES = 64 * 1024;
 /** The memory that is charged for the objects of an open HTTP/1.1 request, and for each header line or WebSocket message. */
 export const REQUEST_OVERHEAD_BYTES = 4 * 1024;
 export const ITEM_OVERHEAD_BYTES = 200;
-/** An HTTP/1.1 connection is closed after a response if Node's parser would keep more than this of its heads. */
+/** An HTTP/1.1 connection is closed after a response if Node's parser would keep more than this many bytes of its request headers. */
 export const PARSER_BYTES_MAX = 16 * 1024;
-/** A chunked request may end with trailers, which Node limits like a head. No listener allows larger heads. */
+/** A chunked request may end with trailers, which Node limits like headers. No listener allows larger headers. */
 export const TRAILER_BYTES_MAX = 1024 * 1024;
 /** The socket is paused when this many WebSocket messages are unread. */
 export const WEBSOCKET_UNREAD_MAX = 16;

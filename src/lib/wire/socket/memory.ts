@@ -1,20 +1,21 @@
 import { CONNECTIONS_BYTES_MAX, ROOM_FACTOR, ROOM_LOOK_MS, ROOM_WAIT_MS_MAX } from "./limits.js";
 import type { ThreadTotals } from "./thread-totals.js";
 
-/** A connection that uses memory for its client: unfinished requests and unsent answers. */
+/** The memory account of one connection. */
 export interface Holder {
+  /** The memory that the connection uses now, for incomplete requests and unsent responses. */
   readonly heldBytes: number;
-  /** The part of `heldBytes` that stays while requests are open, however fast the client reads: heads and watchers. */
+  /** The part of `heldBytes` that stays while requests are open, however fast the client reads: headers and watchers. */
   readonly requestStateBytes?: number;
-  /** Shows progress, for a holder whose `heldBytes` stay the same while its client reads. */
+  /** Shows progress, for a connection whose `heldBytes` stay the same while its client reads. */
   readonly sentBytes?: number;
-  /** Its size at the last `note`, or UNCOUNTED. Stored in the holder, because a map would be written with every request. */
+  /** The size at the last `updateUsage`, or UNCOUNTED. It is stored here because a map would be written with every request. */
   lastReportedBytes: number;
   /** Closes the connection with a reason that the client can read. */
   disconnect(): void;
 }
 
-/** For a holder that is not registered (yet, or any more). */
+/** The `lastReportedBytes` of an account that is not registered. */
 export const UNCOUNTED = -1;
 
 interface Waiting {
@@ -107,8 +108,8 @@ export class SharedMemory {
   }
 
   /**
-   * Back pressure: calls `take`, which should note the bytes, when there is room for them, or after ROOM_WAIT_MS_MAX. A larger request needs
-   * more room, so that small ones pass while large ones wait.
+   * Back pressure: calls `proceed`, which should charge the bytes, when there is memory for them, or after MEMORY_WAIT_MS_MAX. A larger
+   * request needs more headroom, so that small ones pass while large ones wait.
    */
   whenRoom(bytes: number, take: () => void): void {
     if (this.#hasRoom(bytes)) return take();
@@ -129,12 +130,12 @@ export class SharedMemory {
     if (this.#waiting.size > 0) setTimeout(this.#admit, ROOM_LOOK_MS).unref();
   };
 
-  /** Updates `total`, and returns the holder that uses the most memory. */
+  /** Updates `total`, and returns the account that uses the most memory. */
   recount(): Holder | undefined {
     let largest: Holder | undefined;
     let kept = 0;
     for (const holder of this.#holders) {
-      // Sockets that were drained meanwhile did not call `note`.
+      // Sockets that were drained meanwhile did not call `updateUsage`.
       const now = holder.heldBytes;
       this.#count(now - holder.lastReportedBytes);
       holder.lastReportedBytes = now;

@@ -2,7 +2,10 @@ import { readFileSync } from "node:fs";
 import type { Socket } from "node:net";
 import { DESCRIPTORS_RESERVED } from "./limits.js";
 
-/** The connections of one listener, within its own limit and that of the process. */
+/**
+ * Tracks the connections of one listener, and enforces its connection limit and the process's file descriptor limit. At
+ * a limit, the oldest connection that has sent nothing is closed to make room.
+ */
 export class OpenSockets implements Iterable<Socket> {
   readonly #max: number;
   readonly #all = new Set<Socket>();

@@ -46,7 +46,7 @@ export class ResponseQueue {
     if (this.#waiting.length > 0) this.#timer ??= setInterval(() => this.#poll(), ROOM_LOOK_MS).unref();
     else this.#stopPolling();
   }
-  /** Clients that read very slowly never count as stalled, so after ROOM_WAIT_MS_MAX one response starts even without free memory. */
+  /** Clients that read very slowly never count as stalled, so after MEMORY_WAIT_MS_MAX one response starts even without free memory. */
   #mayBegin(): boolean {
     return this.#hasRoom || this.#blockedMs >= ROOM_WAIT_MS_MAX;
   }
@@ -66,6 +66,7 @@ export class ResponseQueue {
     this.#progress.clear();
   }
 
+  /** While memory is short, closes the connections that hold much of it and whose clients have stopped reading. */
   #closeStalled(): void {
     const previous = this.#progress;
     this.#progress = new Map();

@@ -2,7 +2,10 @@ const THREADS = ["store", "api"] as const;
 /** Totals are stored in these units, so that they fit in 32 bits. */
 const UNIT_BYTES = 1024;
 
-/** One thread's view of the memory that the connections of a master's two threads use. Each thread writes only its own cell. */
+/**
+ * Lets the store's thread and the API server's thread see how much memory the other's connections use, so that they can
+ * share one limit. Each thread writes only its own cell of a SharedArrayBuffer.
+ */
 export class ThreadTotals {
   readonly buffer: SharedArrayBuffer;
   readonly #cells: Int32Array;

@@ -1,6 +1,9 @@
 import { no, type Said, yes } from "./conditions.js";
 import type { Gateway } from "./types.js";
 
+// A Gateway is exposed either on the addresses of the node's machine ("machine"), or only at a cluster IP ("internal").
+// An annotation requests the exposure, and a status condition reports the one in effect.
+
 const ANNOTATION = "trimast.dev/exposure";
 const CONDITION = "trimast.dev/Internal";
 
@@ -14,7 +17,7 @@ export function exposureOf({ metadata }: Gateway): Exposure {
 }
 export const INVALID_EXPOSURE = `the annotation ${ANNOTATION} must be "internal" or "machine"`;
 
-/** Returns where the status places a Gateway. Unlike an annotation, the status survives `kubectl replace`. */
+/** Returns the exposure that the Gateway's status reports. Unlike an annotation, the status survives `kubectl replace`. */
 export function reportedPlace({ status }: Gateway): "internal" | "machine" | undefined {
   const condition = status?.conditions?.find(({ type }) => type === CONDITION);
   if (condition === undefined) return undefined;

@@ -11,7 +11,7 @@ const ANSI_COLOURS = [...COLOUR_NAMES.map((name) => name.toLowerCase()), ...COLO
 
 Terminal.strings.promptLabel = "Terminal: what you type goes to the container. Shift and Tab leave it.";
 
-/** An xterm.js terminal in an element of its own, which keeps its content while no page shows it. */
+/** The xterm.js terminal for the dashboard's exec sessions. It owns its DOM element, so it keeps its content while no page shows it. */
 export class Screen {
   readonly terminal = new Terminal({
     fontSize: 13,
@@ -73,7 +73,7 @@ function isForBrowser({ key, ctrlKey, shiftKey }: KeyboardEvent, hasSelection: b
   return (key === "Tab" && shiftKey) || (ctrlKey && key === "c" && hasSelection);
 }
 
-/** xterm.js understands neither variables nor `light-dark()`, so the browser resolves them on a probe. */
+/** xterm.js understands neither CSS variables nor `light-dark()`, so the browser resolves them on a temporary element. */
 function readTheme(parent: HTMLElement): ITheme {
   const probe = parent.appendChild(document.createElement("span"));
   const resolve = (variable: string): string => {

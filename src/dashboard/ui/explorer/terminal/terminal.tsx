@@ -2,7 +2,7 @@ import { useEffect, useLayoutEffect, useRef } from "preact/hooks";
 import { Command } from "../../parts/copy.jsx";
 import type { Session } from "./session.js";
 
-/** A session's screen and its status. */
+/** Shows the terminal of a session with a container, and its status message. The status is empty while the session is connected. */
 export function Terminal({ session, isShell }: { readonly session: Session; readonly isShell: boolean }) {
   const box = useRef<HTMLElement>(null);
   const status = session.status.value;
@@ -25,7 +25,7 @@ function DebugContainerHint({ session }: { readonly session: Session }) {
   const { namespace, pod, container } = session.container;
   return (
     <>
-      <p class="faint">This image has no shell. The command puts one beside it:</p>
+      <p class="faint">This image has no shell. This command starts a debug container that has one:</p>
       <Command text={`kubectl debug -it -n ${namespace} ${pod} --image=busybox --target=${container}`} />
     </>
   );
