@@ -268,7 +268,7 @@ describe(FORCE, () => {
     // As after a power cut: nobody is there to contradict the flag that was left in the unit.
     await lan.close();
     const forgotten = lan.start(1, "three.yaml", FORCE);
-    await until("the flag does not act again", () => forgotten.output().includes("has acted already"));
+    await until("the flag does not act again", () => forgotten.output().includes("has already taken effect"));
     await lan.kill(1);
     for (const n of [1, 2, 3]) lan.start(n, "three.yaml");
     expect((await lan.ask(1, (api, context) => api.memberList(context, { linearizable: true }))).members).toHaveLength(3);

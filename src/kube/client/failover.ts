@@ -18,7 +18,10 @@ interface Route {
   readonly monitor: ConnectionMonitor;
 }
 
-/** A transport that fails over between API servers. A request is retried on another only if it was not sent, is a GET, or the server requested that. */
+/**
+ * A transport that fails over between API servers. A request is retried on another only if it was not sent, is a GET,
+ * or the server requested that.
+ */
 export class FailoverTransport implements Transport {
   readonly #options: HttpsOptions;
   readonly #servers: ApiServers;

@@ -32,7 +32,10 @@ function readFile(path: string): KubeconfigFile {
   }
 }
 
-/** Finds the cluster to connect to, from kubeconfig files or a pod's service account. Follows client-go's rules (tools/clientcmd: loader.go, merged_client_builder.go). Throws KubeconfigError. */
+/**
+ * Finds the cluster to connect to, from kubeconfig files or a pod's service account. Follows client-go's rules
+ * (tools/clientcmd: loader.go, merged_client_builder.go). Throws KubeconfigError.
+ */
 export function findCluster({ kubeconfig, context, env, serviceAccount = SERVICE_ACCOUNT }: ClusterSearch): FoundCluster {
   const listed = env["KUBECONFIG"] ? env["KUBECONFIG"].split(delimiter) : [join(env["HOME"] || homedir(), ".kube", "config")];
   const paths = kubeconfig === undefined ? [...new Set(listed)].filter((path) => existsSync(path)) : [kubeconfig];

@@ -74,7 +74,10 @@ export async function changeOnce<T>({ read, isDone, write }: ConditionalChange<T
   }
 }
 
-/** Creates an object under a name that no other caller can have generated. If an earlier attempt has stored it, `getExisting` supplies the result. */
+/**
+ * Creates an object under a name that no other caller can have generated. If an earlier attempt has stored it,
+ * `getExisting` supplies the result.
+ */
 export function createOnce<T>(create: () => Promise<T>, stored: () => T | Promise<T>): Promise<T> {
   return repeatIfUnknown((mayBeStored) =>
     create().catch((error: unknown) => (mayBeStored && isAlreadyExists(error) ? stored() : Promise.reject(error))),

@@ -1,6 +1,9 @@
 import { isObject, type Json } from "./json.js";
 
-/** The services that a Trimast node provides besides running pods. The node does the work on its machine, and controllers write the API objects. */
+/**
+ * The services that a Trimast node provides besides running pods. The node does the work on its machine, and
+ * controllers write the API objects.
+ */
 export const ADDONS = ["volumes", "load-balancer", "ingress", "metrics"] as const;
 export type Addon = (typeof ADDONS)[number];
 

@@ -1,6 +1,9 @@
 import { dnsSubdomainErrors } from "./names.js";
 
-/** Binds a node name to the keys of one machine, so that no other machine can get a certificate for it. It is stored in a ConfigMap, which nodes cannot write and which outlives the Node. */
+/**
+ * Binds a node name to the keys of one machine, so that no other machine can get a certificate for it. It is stored in
+ * a ConfigMap, which nodes cannot write and which outlives the Node.
+ */
 export interface NodeBinding {
   /** Hashes of the machine's public keys, newest first. The name is free if the list is empty. */
   readonly keys: readonly string[];

@@ -8,7 +8,10 @@ export const NODE_TRUST = { namespace: "kube-system", name: "kube-root-ca.crt" }
 export const ROTATION_ANNOTATION = "trimast.dev/rotation";
 /** On a Node, this holds the reason why the node cannot confirm the step. */
 export const ROTATION_PROBLEM_ANNOTATION = "trimast.dev/rotation-problem";
-/** On a token Secret, this holds the `tokenFingerprint` of a token that is due for replacement. That token stays valid while its key is trusted. */
+/**
+ * On a token Secret, this holds the `tokenFingerprint` of a token that is due for replacement. That token stays valid
+ * while its key is trusted.
+ */
 export const FORMER_TOKEN_ANNOTATION = "trimast.dev/former-token";
 const MARK_CHARACTERS = 24;
 /** The end of a token's signature: enough to tell tokens apart, and too little to use one. */

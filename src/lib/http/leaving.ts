@@ -2,7 +2,10 @@ import type { Server as Http1Server, IncomingMessage, ServerResponse } from "nod
 import type { Server, Socket } from "node:net";
 import type { HttpServerSession } from "../wire/http/index.js";
 
-/** Prompts the clients of one listener to reconnect, so that they may reach another server. Requests in progress are completed. */
+/**
+ * Drains the connections of one listener: it prompts their clients to reconnect, so that they may reach another server.
+ * Requests in progress are completed.
+ */
 export class Leaving {
   readonly #http2 = new Set<HttpServerSession>();
   /** The latest response of each HTTP/1.1 connection; undefined once it is sent. */
@@ -10,6 +13,7 @@ export class Leaving {
   /** While this is true, every connection is closed after its next request. */
   isLasting = false;
 
+  /** Starts tracking the server's HTTP/1.1 connections. */
   followHttp1(server: Http1Server): void {
     server.on("connection", (socket: Socket) => socket.once("close", () => this.#http1.delete(socket)));
     server.prependListener("request", ({ socket }: IncomingMessage, response: ServerResponse) => {
@@ -22,7 +26,7 @@ export class Leaving {
     server.prependListener("upgrade", ({ socket }: IncomingMessage) => this.#http1.delete(socket));
   }
 
-  /** Called for each request, so that GOAWAY never refuses the first one of a connection. */
+  /** Tracks an HTTP/2 connection. It is called for each request, so that GOAWAY never refuses the first one of a connection. */
   noteHttp2(session: HttpServerSession): void {
     if (this.isLasting) session.connection.drain();
     else this.#http2.add(session);

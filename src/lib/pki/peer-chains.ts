@@ -15,7 +15,10 @@ export function presentedChain(socket: TLSSocket): readonly X509Certificate[] {
   return [...chain].map(({ raw }) => new X509Certificate(raw));
 }
 
-/** Determines which trusted CAs a peer's certificate chains to. The TLS handshake has already accepted it, but Node does not expose the verified chain. */
+/**
+ * Determines which trusted CAs a peer's certificate chains to. The TLS handshake has already accepted it, but Node does
+ * not expose the verified chain.
+ */
 export class PeerChains {
   /** Intermediates from verified chains. They are cached because a resumed session has only the peer's own certificate. */
   readonly #intermediates = new Map<string, X509Certificate>();

@@ -7,7 +7,10 @@ export const NAMED_SECRETS_MAX = 500;
 /** Routes wait at most this long for a Secret. If it arrives later, that counts as a change. */
 const READ_MS_MAX = 2_000;
 
-/** Watches the TLS Secrets that Ingresses refer to, for a node's ingress proxy. Each has its own watch, because a node may not list Secrets. */
+/**
+ * Watches the TLS Secrets that Ingresses refer to, for a node's ingress proxy. Each has its own watch, because a node
+ * may not list Secrets.
+ */
 export class NamedSecrets {
   readonly #options: InformerFactoryOptions;
   readonly #changed: () => void;

@@ -3,7 +3,10 @@ import type { NodeNetwork } from "./node-network.js";
 /** `nft` reads all of the machine's rules first, which takes long if there are many. */
 export const NFT_MS = 30_000;
 
-/** A Perl script that prints the ruleset's generation, which each transaction increments. nft has no command for it. Source: linux/netfilter/nf_tables.h. */
+/**
+ * A Perl script that prints the ruleset's generation, which each transaction increments. nft has no command for it.
+ * Source: linux/netfilter/nf_tables.h.
+ */
 const PRINT_GENERATION = `
   my ($AF_NETLINK, $SOCK_RAW, $NETLINK_NETFILTER, $GETGEN, $NEWGEN, $NFTA_GEN_ID) = (16, 3, 12, 0xa10, 0xa0f, 1);
   socket(my $socket, $AF_NETLINK, $SOCK_RAW, $NETLINK_NETFILTER) or die;
@@ -48,7 +51,10 @@ export class Ruleset {
       this.#ownTransactions++;
     });
   }
-  /** Returns a counter that changes only when another program changes a rule. It is undefined if it cannot be read, as on a machine without Perl. */
+  /**
+   * Returns a counter that changes only when another program changes a rule. It is undefined if it cannot be read, as on
+   * a machine without Perl.
+   */
   foreignTransactions(): Promise<number | undefined> {
     return this.#serial.run(async () => {
       const printed = await this.#network.run(["perl", "-e", PRINT_GENERATION]).catch(() => undefined);

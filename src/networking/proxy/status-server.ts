@@ -14,7 +14,10 @@ export interface StatusServerOptions {
   families(): readonly Family[];
 }
 
-/** Serves /metrics, /healthz and /proxyMode, like kube-proxy's `metricsBindAddress`. It requires no credentials, so it listens only on loopback. */
+/**
+ * Serves /metrics, /healthz and /proxyMode, like kube-proxy's `metricsBindAddress`. It requires no credentials, so it
+ * listens only on loopback.
+ */
 export class StatusServer {
   readonly #options: StatusServerOptions;
   readonly #sockets = new HttpSockets(

@@ -23,7 +23,7 @@ export interface Acknowledged {
 }
 
 /**
- * Limits the bytes in flight to one peer. Heartbeats share the link, so a queue that is longer than an election timeout looks like a dead
+ * A congestion window: it limits the bytes in flight to one peer. Heartbeats share the link, so a queue that is longer than an election timeout looks like a dead
  * leader. The window grows while acknowledgements are about as fast as the fastest so far, and halves when they are not.
  */
 export class Pace {
@@ -37,6 +37,7 @@ export class Pace {
     this.#bytes = limits.bytesMin;
   }
 
+  /** The current size of the window. */
   get bytes(): number {
     return this.#bytes;
   }
@@ -47,6 +48,7 @@ export class Pace {
     return isLong ? this.#bytes / MESSAGES_ON_A_LONG_LINK : this.#bytes;
   }
 
+  /** Adjusts the window when the peer has acknowledged a message. */
   acknowledged({ bytes, bytesInFlight, sentAt }: Acknowledged, now: number): void {
     const { bytesMin, bytesMax, queueingMax } = this.#limits;
     const delay = now - sentAt;

@@ -7,7 +7,10 @@ export type Framing = "lines" | "lengths";
 const NEWLINE = 0x0a;
 const LENGTH_BYTES = 4;
 
-/** Splits a watch's byte stream into events, so that each can be sent as one WebSocket message. A line keeps its newline, and a length prefix is removed. */
+/**
+ * Splits a watch's byte stream into events, so that each can be sent as one WebSocket message. A line keeps its
+ * newline, and a length prefix is removed.
+ */
 export class WatchEventSplitter {
   readonly #framing: Framing;
   /** Buffers the start of an incomplete event. */

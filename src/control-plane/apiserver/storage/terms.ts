@@ -6,7 +6,7 @@ import { headOf, labelsIn } from "./head.js";
 
 /** The value cannot be determined without decoding the object, so it may be anything. */
 export const UNKNOWN = Symbol("unknown");
-/** Undefined means that the object has no value. */
+/** The value of a facet for one object. Undefined means that the object has none. */
 export type Found = string | undefined | typeof UNKNOWN;
 
 /** A property that can be read without decoding the object. If an object has a value, `read` returns that value or UNKNOWN. */

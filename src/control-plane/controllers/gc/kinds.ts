@@ -14,7 +14,10 @@ export type OwnerLookup =
 
 const keyOfKind = (group: string, kind: string): string => `${group}/${kind}`;
 
-/** Resolves owner references for the garbage collector, as Kubernetes' REST mapper does: the kind may be in lower case, and must be served in the reference's version. */
+/**
+ * Resolves owner references for the garbage collector, as Kubernetes' REST mapper does: the kind may be in lower case,
+ * and must be served in the reference's version.
+ */
 export class OwnerKinds {
   #served = new Map<string, Discovered>();
   /** A kind that is no longer served keeps its last versions here, because deleted owners may have been removed together with their CRD. */

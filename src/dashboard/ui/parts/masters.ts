@@ -12,7 +12,10 @@ export function displayStateOf({ state, isElsewhere, now }: MemberFrame): string
 
 export const remoteMasterNames = ({ members }: QuorumFrame): readonly string[] => members.filter((m) => m.isElsewhere).map((m) => m.name);
 
-/** Summarizes whether writes work and how many masters may still fail. Masters on other machines may be unhealthy, or have a quorum among themselves. */
+/**
+ * Summarizes whether writes work and how many masters may still fail. Masters on other machines may be unhealthy, or
+ * have a quorum among themselves.
+ */
 export function summaryOf(frame: QuorumFrame): { readonly text: string; readonly count: string; readonly tone: "good" | "warn" | "bad" } {
   const { leader, up, voters, canLose, members } = frame;
   const count = `${up} of ${voters} masters`;

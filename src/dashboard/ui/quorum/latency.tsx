@@ -71,7 +71,10 @@ export function Latency() {
   );
 }
 
-/** Draws one event as a vertical line. The line begins below all labels, so that it crosses none; a tick beside the label shows which one it is. */
+/**
+ * Draws one event as a vertical line. The line begins below all labels, so that it crosses none; a tick beside the
+ * label shows which one it is.
+ */
 function EventMarker({
   mark: { text, tone },
   x,

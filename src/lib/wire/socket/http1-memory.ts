@@ -36,7 +36,10 @@ class Http1MemoryAccount implements Holder {
   get requestStateBytes(): number {
     return this.#requestBytes + this.#upgradeBytes + this.#partialHeadBytes;
   }
-  /** The socket's write buffer is mostly part of a body that is already counted, so only the larger of the two is charged. */
+  /**
+   * The connection's total memory. The socket's write buffer is mostly part of a body that is already counted, so only
+   * the larger of the two is charged.
+   */
   get heldBytes(): number {
     const buffered = Math.max(this.#bodyBytes, this.#socket.writableLength) + (this.upgraded?.heldBytes ?? 0);
     return this.requestStateBytes + buffered;

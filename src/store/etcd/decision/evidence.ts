@@ -35,7 +35,10 @@ export interface Flags extends Ids {
   /** If true, existing data identifies the member, regardless of the flags. */
   readonly identityFromData: boolean;
   readonly forceNewCluster: boolean;
-  /** Trimast's own commands refuse a force flag that has already taken effect. With etcd's flags, that only causes a warning. */
+  /**
+   * Trimast's own commands refuse a force flag that has already taken effect (is "spent"). With etcd's flags, that only
+   * causes a warning.
+   */
   readonly refusesSpentForce: boolean;
 }
 

@@ -1,4 +1,7 @@
-/** All of a member's timeouts that depend on the latency to its peers. The operator expresses that latency through the election timeout. */
+/**
+ * The timeouts of a store member that depend on the latency to its peers. The operator expresses that latency through
+ * the election timeout.
+ */
 export interface Times {
   /** Timeout for a client request. As in etcd, it is 5 s for queues and disk, plus two election timeouts. */
   readonly requestMs: number;

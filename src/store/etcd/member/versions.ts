@@ -8,7 +8,10 @@ export const STORAGE_VERSION = "3.7.0";
  * above. New clusters begin with it, and existing ones keep theirs until `finishUpgrade`.
  */
 export const SPEAKS = 2;
-/** From this cluster version on, the quota and the minimum lease TTL come from the Raft log instead of local flags, and no earlier release can take part. */
+/**
+ * From this cluster version on, the quota and the minimum lease TTL come from the Raft log instead of local flags, and
+ * no earlier release can take part.
+ */
 export const REPLICATED_LIMITS_VERSION = 2;
 /** From this cluster version on, a voter can become a learner. */
 export const DEMOTION_VERSION = 2;

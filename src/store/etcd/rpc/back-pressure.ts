@@ -2,8 +2,8 @@ import type { ResponseQueue } from "../../../lib/wire/socket/index.js";
 import { type CallContext, EtcdError, type RequestOp, type Soon } from "../api/index.js";
 import { LONG_READS_WAITING_MAX } from "./limits.js";
 
-// Keeps a client that reads its responses slowly from filling the server's memory. Large range reads wait in a queue of
-// their connection.
+// Keeps a client that reads its responses slowly from filling the server's memory. Large range reads wait in a queue
+// while earlier responses are unread.
 
 /** True if the operation reads a range of keys. Single keys skip `withBackPressure`, which costs as much as reading one. */
 export function readsSpan(op: RequestOp): boolean {

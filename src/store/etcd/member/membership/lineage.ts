@@ -12,7 +12,10 @@ export type Lineage = readonly Incarnation[];
 
 /** The lineage is stored twice, outside the state and the log: a member that loses either must still know which cluster to repair from. */
 export const LINEAGE_FILES = ["lineage.1", "lineage.2"] as const;
-/** The lineage is limited because every handshake carries it. An ancestor that has dropped out counts as unrelated, and is still refused. */
+/**
+ * The lineage is limited because every handshake carries it. An ancestor that has dropped out counts as unrelated, and
+ * is still refused.
+ */
 const INCARNATIONS_MAX = 16;
 
 export interface LineageCopies {

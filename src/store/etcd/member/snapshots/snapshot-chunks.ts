@@ -5,7 +5,10 @@ import type { BackendSnapshot } from "../../../backend/types.js";
 
 // Splits a snapshot of the backend into the checksummed messages in which the leader sends it to a lagging follower.
 
-/** Yields chunks of about `chunkBytes`. The first carries the snapshot's metadata, and the last carries the chained checksum of all chunks. */
+/**
+ * Yields chunks of about `chunkBytes`. The first carries the snapshot's metadata, and the last carries the chained
+ * checksum of all chunks.
+ */
 export async function* chunksOf(
   snapshot: BackendSnapshot,
   { stream, sizeBytes }: { readonly stream: number; readonly sizeBytes: number },

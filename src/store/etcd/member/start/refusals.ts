@@ -6,6 +6,7 @@ import type { Refusal } from "./open.js";
 // The errors with which a member refuses to start on a damaged or foreign data directory, and the advice that they give
 // the operator. `Refusal` in open.ts explains each reason.
 
+/** The settings from which the advice in an error message is built. */
 export type Advised = Pick<MemberConfig, "id" | "name" | "advertisePeerUrls" | "rejoinFix" | "forceFix">;
 
 /** Thrown if the data directory belongs to another member or cluster. The message names its owner and says what to do. */

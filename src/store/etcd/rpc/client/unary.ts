@@ -22,7 +22,10 @@ export interface UnaryOptions<Channel extends { close(): void }, A> {
 export const neverSent = (error: unknown): boolean =>
   error instanceof RemoteError && /No connection established|ECONNREFUSED/.test(error.message);
 
-/** One unary call of the etcd client, with its retries on other endpoints. After a failover, a read stays open at the previous endpoint too, and the first response wins. */
+/**
+ * One unary call of the etcd client, with its retries on other endpoints. After a failover, a read stays open at the
+ * previous endpoint too, and the first response wins.
+ */
 export class UnaryCall<Channel extends { close(): void }, A> {
   readonly #options: UnaryOptions<Channel, A>;
   readonly #settle: (outcome: Outcome<A>) => void;
