@@ -77,7 +77,7 @@ src/store/raft/floor.ts:
       - "checkAcknowledged: if (acknowledged <= s.log.last || s.installing !== null || s.faults.revealedLossIgnored === «true → false») return;"
   - why: "`askLeaderForFloor` and `receive` treat an absent context and an absent time as they treat 0."
     mutants:
-      - "onFloorAnswer: s.floorRequest = «{ context: 0, notBefore: 0 } → {}»;"
+      - "onFloorIndexResponse: s.floorRequest = «{ context: 0, notBefore: 0 } → {}»;"
 
 src/store/raft/lost-state.ts:
   - why: "Any other role has no heir. The condition only narrows the type."
@@ -133,13 +133,13 @@ src/store/raft/follower.ts:
 src/store/etcd/decision/force.ts:
   - why: "A blank survey has led to a birth before. The condition only narrows the type."
     mutants:
-      - "othersIn: «survey.kind === \"used\" → true» ? (survey.members ?? []).filter((m) => m.id !== id) : [];"
-      - "othersIn: survey.kind === \"used\" ? (survey.members ?? []).filter((m) => m.id !== id) : «[] → [\"Stryker was here\"]»;"
+      - "listOtherMembers: «survey.kind === \"used\" → true» ? (survey.members ?? []).filter((m) => m.id !== id) : [];"
+      - "listOtherMembers: survey.kind === \"used\" ? (survey.members ?? []).filter((m) => m.id !== id) : «[] → [\"Stryker was here\"]»;"
 
 src/store/etcd/decision/identity.ts:
   - why: "A string has no `founders`."
     mutants:
-      - "identify: isRestored: «typeof file === \"object\" → true» && file.founders !== undefined,"
+      - "resolveIdentity: isRestored: «typeof file === \"object\" → true» && file.founders !== undefined,"
 
 src/store/etcd/decision/peers.ts:
   - why: "An undefined loss gives no ballot."
@@ -154,5 +154,5 @@ src/store/etcd/decision/standing.ts:
 src/store/etcd/decision/start.ts:
   - why: "Without a log the directory has been surveyed, and a blank survey has led to a birth. The condition only narrows the type."
     mutants:
-      - "objectToAbsentLog: if (directory.hasLog || «survey?.kind !== \"used\" → false» || survey.loss === undefined) return undefined;"
-      - "objectToAbsentLog: if (directory.hasLog || «survey?.kind → survey.kind» !== \"used\" || survey.loss === undefined) return undefined;"
+      - "checkMissingLog: if (directory.hasLog || «survey?.kind !== \"used\" → false» || survey.loss === undefined) return undefined;"
+      - "checkMissingLog: if (directory.hasLog || «survey?.kind → survey.kind» !== \"used\" || survey.loss === undefined) return undefined;"

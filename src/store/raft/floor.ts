@@ -6,7 +6,8 @@ import type { Floor, LogPosition, Message, Objection } from "./types.js";
 /**
  * A member that lost the end of its log may have acknowledged entries that it no longer has, so its vote no longer proves that a candidate
  * has all committed entries. Its "floor" is a log position that bounds what it may have acknowledged. Until its log reaches the floor
- * again, it attaches an objection to its vote for any candidate below the floor. (`onRule` only counts these cases for tests.)
+ * again, it attaches an objection to its vote for any candidate below the floor. (`s` is the Raft state, and
+ * `onRule` only counts these cases for tests.)
  */
 
 /** The index of a floor for which only the term is known. */
