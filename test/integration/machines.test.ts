@@ -243,7 +243,7 @@ describe.skipIf(lacks(missingForMachines() ?? missingUnless(has("perl", ["-v"]),
     await until("the drill reports d", async () => (await status("a")).includes("trimast remove 10.78.0.4"));
     await fleet.stop("d", "SIGKILL");
     fleet.powerOn("d");
-    await until("d reports the drill", async () => (await status("d")).includes("a second cluster, made of this one, runs at a"));
+    await until("d reports the drill", async () => (await status("d")).includes("a second cluster, recovered from this one, runs at a"));
     await put("d", "k/5");
     await until("d has the front", () => hasFront("d"));
     expect(fleet.log("a", Number.POSITIVE_INFINITY).split("the cluster may be split").at(-1)).not.toContain("front address added");

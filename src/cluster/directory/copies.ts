@@ -2,11 +2,14 @@ import { realpathSync, statSync } from "node:fs";
 import type { ClusterFile } from "./formats.js";
 import type { ClusterProcess, DirectoryRef } from "./process-state.js";
 
-// A copy of a project folder has a cluster.json that names the processes of the original. Commands in the copy must not take them for their own.
+// cluster.json lists the running processes of a cluster. If a user copies the data directory, the copy's file still
+// lists the processes of the original, and commands in the copy must not signal them. So the file records which
+// directory it belongs to.
 
 /**
- * Records the directory in the file, and in each process, because an earlier release may start processes in a copy without updating the file's record.
- * A copy keeps the original's record until masters have started in it.
+ * Returns the file with the directory's path and inode added. Each process entry gets them too, because an earlier
+ * release may start processes in a copy without updating the top-level field. A copy keeps the original's field until
+ * masters have started in it.
  */
 export function withDirectory({ copiedFrom, ...file }: ClusterFile, dataDir: string): ClusterFile {
   const directory = { path: realpathSync(dataDir), inode: inodeOf(dataDir) };
@@ -37,7 +40,10 @@ export function withOwnProcesses(file: ClusterFile, dataDir: string): ClusterFil
   };
 }
 
-/** If the recorded directory is no longer at its path, it was moved here. */
+/**
+ * Returns true if `dataDir` is a copy of the recorded directory. If that is no longer at its path, it was moved and not
+ * copied.
+ */
 const isOriginalOf = ({ path, inode }: DirectoryRef, dataDir: string): boolean =>
   inodeOf(path) === inode && isOtherDirectory(path, dataDir);
 

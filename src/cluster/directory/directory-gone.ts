@@ -4,8 +4,9 @@ import { DIRECTORY_LOOK_MS } from "../limits/index.js";
 import { clusterFilePath } from "./paths.js";
 
 /**
- * Calls `onGone` once, when a cluster's data directory has been deleted, emptied, moved or replaced, because no command could find its
- * processes then. Two checks in a row must show it, and a check that fails does not count.
+ * Polls a cluster's data directory, and calls `onGone` once if it was deleted, emptied, moved or replaced. Background
+ * processes use this to exit, because no command could find and stop them any more. Two consecutive polls must agree,
+ * and a poll that fails does not count.
  */
 export function whenDirectoryIsGone(dataDir: string, onGone: () => void, pollMs = DIRECTORY_LOOK_MS): void {
   // Holding the directory open keeps its inode number from being reused. On Windows that would prevent its deletion.
@@ -14,7 +15,9 @@ export function whenDirectoryIsGone(dataDir: string, onGone: () => void, pollMs 
   const isGone = (): boolean => {
     try {
       const current = statSync(dataDir, { throwIfNoEntry: false });
-      if (current === undefined || (original !== undefined && (current.ino !== original.ino || current.dev !== original.dev))) return true;
+      if (current === undefined) return true;
+      const isReplaced = original !== undefined && (current.ino !== original.ino || current.dev !== original.dev);
+      if (isReplaced) return true;
       return !exists(clusterFilePath(dataDir)) && !exists(join(dataDir, "run"));
     } catch {
       return false;

@@ -7,6 +7,9 @@ import { isOnNetwork } from "./machines.js";
 import { holdsOurLog } from "./owned.js";
 import { argumentsPath, DEFAULT_DATA_DIR, masterDirectory } from "./paths.js";
 
+// The kind of a cluster is the command that started it: `trimast up`, `trimast master`, `trimast init` and so on. Error
+// messages use it to suggest a command that fits the user's setup.
+
 /** Returns the kind of cluster in a data directory, or `ifNone` if it holds none. It is called to report errors, so it never throws. */
 export function clusterKindOf(dataDir: string | undefined, ifNone: ClusterKind = "up"): ClusterKind {
   if (dataDir === undefined) return ifNone;
@@ -28,6 +31,6 @@ function inferKind(dataDir: string, { spec, masters }: ClusterFile): ClusterKind
   return runsMastersSeparately ? "master" : "up";
 }
 
-/** Returns the data directory below the working directory. If that does not exist but `init` or `join` has created one, returns the latter. */
+/** Returns the default for --data-dir: the project's directory, or the machine-wide one if only that exists. */
 export const defaultDataDir = (): string =>
   !existsSync(DEFAULT_DATA_DIR) && isMachineDirectory(MACHINE_DIRECTORY) ? MACHINE_DIRECTORY : DEFAULT_DATA_DIR;

@@ -6,6 +6,10 @@ import type { ClusterSpec, ServingSettings } from "../settings/index.js";
 import { ClusterFileBroken, ClusterFileTooNew } from "./cluster-file.js";
 import { replaceFile } from "./durable-file.js";
 
+// This module reads and writes machine.json, which describes a machine that was set up with `trimast init` or `trimast
+// join` (like kubeadm's commands): its role, its address, and how far the setup has come. A master is a control-plane
+// machine with a store member.
+
 /** The data directory of `init` and `join`, unless they are given another. */
 export const MACHINE_DIRECTORY = "/var/lib/trimast";
 
@@ -23,7 +27,10 @@ export interface MasterSettings {
 /** The cluster's settings that apply to nodes. A worker keeps the values that it got when it joined. */
 export type NodeSettings = Pick<ClusterSpec, "seccompDefault" | "podLogsDir" | "containerLogsDir">;
 
-/** The service starts only in the phase `ready`. Any other one names the command that was interrupted, or still runs. */
+/**
+ * The systemd service starts only in the phase `ready`. Any other phase names a setup command that was interrupted or
+ * is still running.
+ */
 export type MachinePhase =
   | { readonly kind: "ready" | "founding" | "joining" | "uninstalling" }
   /**
@@ -32,13 +39,14 @@ export type MachinePhase =
    */
   | { readonly kind: "recovering"; readonly backup?: string; readonly replaces?: string };
 
-/** An address at which a master of a replaced cluster may return. */
+/** A master of the cluster that `trimast recover` replaced. It may come back at this address with its old data. */
 export interface OldMaster {
   readonly name: string;
   readonly peerUrl: string;
   /** The master has replied that its cluster keeps serving in spite of the recovery. */
   readonly goesOn?: boolean;
 }
+/** The information that `trimast recover` keeps about the clusters that it replaced. */
 export interface RecoveryFacts {
   readonly beganWallMs: number;
   /** The known IDs of the replaced clusters, newest first. */
@@ -53,13 +61,16 @@ export interface MachineFile {
   readonly role: "master" | "worker";
   readonly name: string;
   readonly address: string;
-  /** The network interface of `address`. If that gets another address, the machine follows. */
+  /** The network interface that has `address`. If the interface gets another address, the machine switches to it. */
   readonly link: string;
   /** This is absent if the machine runs no pods. */
   readonly node?: NodeSettings & { readonly images: readonly string[] };
   /** A master has settings from the first time that it reaches the phase `ready`. */
   readonly settings?: MasterSettings;
-  /** The token of the last join. The random claim lets this machine, and no other, use it again. */
+  /**
+   * The bootstrap token of the last join. `claim` is a random secret that lets this machine, and no other, reuse the
+   * token.
+   */
   readonly token?: { readonly id: string; readonly claim: string };
   /** These facts are kept here from the start of `recover` until the new cluster has stored them. */
   readonly recovery?: RecoveryFacts;

@@ -17,15 +17,16 @@ const LOG = "wal";
 const NON_DATA_FILES = new RegExp(`^(LOCK|control\\.sock|${RESTORE_MARK}(\\.\\d+\\.tmp)?)$`);
 
 /**
- * One restore, import or replay into a directory. The steps, each durable before the next:
+ * Makes a restore, import or replay into a data directory crash-safe, with a marker file (the "mark") that stays until all data is in
+ * place. Each step is durable before the next begins:
  *
- *   begin     mark the directory; discard what an interrupted attempt left
- *   (caller)  write each member, and the volumes, into staging folders
- *   publish   note what is about to be moved in the mark, then move it out of the staging folders
+ *   begin     write the mark; discard what an interrupted attempt left
+ *   (caller)  write each member's data, and the volumes, into staging folders
+ *   publish   record the staged files in the mark, then move them out of the staging folders
  *   (caller)  put volumes, keys and cluster.json into place
  *   finish    remove the mark
  *
- * Every start refuses a marked directory. The staging folder is inside the member's directory because that may be a mount point, which
+ * No member starts from a marked directory. The staging folder is inside the member's directory because that may be a mount point, which
  * cannot be renamed over.
  */
 export class Restoration {
@@ -144,14 +145,14 @@ export class Restoration {
 function interruptedAttempt(root: string): RestoreMark | undefined {
   const mark = readMark(root);
   if (mark === "absent") return undefined;
-  if (mark === "unreadable") throw new DirectoryNotEmpty(`${markPath(root)} is in the way, and is not the mark of a restore`);
+  if (mark === "unreadable") throw new DirectoryNotEmpty(`${markPath(root)} exists, but is not a valid restore marker`);
   if (isInProgress(mark)) throw new DirectoryNotEmpty(`process ${mark.owner?.pid} is restoring ${root}`);
   return mark;
 }
 
 const PUBLISHED = ["backend", "identity.json", LOG];
 
-/** `log` is the fingerprint that an interrupted attempt recorded for this member, if it had begun to move files into place. */
+/** `walFingerprint` is set if an interrupted attempt had begun to move this member's files into place. */
 function throwIfHoldsData(directory: string, log: string | undefined): void {
   if (!existsSync(directory)) return;
   const leftovers = [STAGING_FOLDER, ...(log !== undefined && isUntouched(directory, log) ? PUBLISHED : [])];

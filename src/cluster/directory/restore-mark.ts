@@ -7,10 +7,15 @@ import { RESTORE_MARK, STAGING_FOLDER } from "./paths.js";
 import { isAlive } from "./process-state.js";
 import { StartRefused } from "./start-failures.js";
 
-/** The file `restoring`: a restore, import or replay began in this directory and has not finished. */
+/**
+ * The contents of the marker file `restoring`. A restore, import or replay creates it before it writes to a data
+ * directory, and removes it when it has finished. Members refuse to start while it exists, because their data may be
+ * incomplete.
+ */
 export interface RestoreMark {
   /** The command that repeats the restore. It is absent if a program called the library. */
   readonly command?: string;
+  /** The process that performs the restore. */
   readonly owner?: ProcessRef;
   /** The members' directories, relative to the mark. "." is the mark's own directory. */
   readonly members: readonly string[];

@@ -11,8 +11,10 @@ import { IDENTITY_FILE, masterDirectory, REMOVED_FILE } from "./paths.js";
 import { StartRefused } from "./start-failures.js";
 
 /**
- * `started/NAME.json` in the cluster's directory: this master has had a log. It lies outside the master's directory, so that a wiped
- * directory does not pass for a new one. Ids are hexadecimal, and absent if the file is damaged: its existence is evidence all the same.
+ * The contents of `started/NAME.json` in the cluster's directory, which records that a master (a store member) has run
+ * and had a WAL. The file is outside the master's own directory, so that a wiped directory is not mistaken for a new
+ * member, which could vote twice. IDs are hexadecimal. They are absent if the file is damaged, in which case its
+ * existence still proves the earlier start.
  */
 export interface StartRecord {
   readonly id?: string;
@@ -47,7 +49,7 @@ export function writeStartRecord(memberDirectory: string, record: StartRecord): 
   if (existing === undefined) syncDirectory(dirname(dirname(path)));
 }
 
-/** Returns whether any part of a log or a state exists, even a damaged one. Throws if it cannot tell. */
+/** Returns whether any WAL or backend file exists, even a damaged one. Throws if the directory cannot be read. */
 export const holdsMemberData = (memberDirectory: string): boolean =>
   ["wal", "backend"]
     .map((name) => join(memberDirectory, name))
@@ -57,7 +59,10 @@ export const holdsMemberData = (memberDirectory: string): boolean =>
 export const hasLogDisk = (memberDirectory: string): boolean =>
   lstatSync(join(memberDirectory, "wal"), { throwIfNoEntry: false })?.isSymbolicLink() === true;
 
-/** A master that is about to join has an identity and no data yet. */
+/**
+ * Returns true if the directory has neither data nor an identity file. A master that is about to join has only the
+ * latter.
+ */
 function isBlank(memberDirectory: string): boolean {
   try {
     return !holdsMemberData(memberDirectory) && !existsSync(join(memberDirectory, IDENTITY_FILE));

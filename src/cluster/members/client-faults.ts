@@ -16,6 +16,10 @@ import {
 import { ControlRefused, controlPost } from "../control/index.js";
 import type { ClusterView, MemberView } from "./view.js";
 
+// A client fault is an error that is injected into the requests of one user, such as a failed write or an expired
+// watch, to test that client. These functions set, end and list such faults through the control socket of each master
+// (control-plane process) on this machine.
+
 /** After this error, the fault is not set on any master. */
 export class ClientFaultRefused extends Error {
   override readonly name = "ClientFaultRefused";
@@ -47,7 +51,8 @@ export function describeClientFault(fault: FaultView): string {
 /** Sets the fault on all masters that run on this machine, or on none. */
 export async function setClientFault(view: ClusterView, requested: ClientFault): Promise<FaultView> {
   const revision = Math.max(1, ...view.members.map(({ status }) => status?.revision ?? 0));
-  const fault = isFaultKind(requested.kind) && rowOf(requested.kind).needs === "revision" ? { revision, ...requested } : requested;
+  const needsRevision = isFaultKind(requested.kind) && rowOf(requested.kind).needs === "revision";
+  const fault = needsRevision ? { revision, ...requested } : requested;
   const problem = problemOf(fault) ?? ((fault.revision ?? 0) > revision ? `the store is only at revision ${revision}` : undefined);
   if (problem !== undefined) throw new ClientFaultRefused(problem);
   if (rowOf(fault.kind).at === "connection")
@@ -58,6 +63,7 @@ export async function setClientFault(view: ClusterView, requested: ClientFault):
   if (masters.length === 0) throw new ClientFaultRefused("no master with an API runs here; clients of the store need a fault of the store");
   // The same fault, set again, replaces the earlier one.
   const id = [fault.kind, fault.side, fault.user, fault.target, fault.verb, fault.name].filter(Boolean).join(" ");
+  // Several masters count the fault's hits together in a shared file, where `seat` is the index of each master's counter.
   const file = masters.length > 1 && view.dataDir !== undefined ? resolve(view.dataDir, `fault-${randomUUID()}.tally`) : undefined;
   const answers = await Promise.allSettled(
     masters.map((master, seat) => sendToInjector(master, { kind: "set", id, fault, ...(file !== undefined && { tally: { file, seat } }) })),

@@ -3,7 +3,10 @@ import type { Broken, ClusterView, MemberView } from "./view.js";
 
 const COMPARE_CLOCKS_FIX = `compare the dates of both machines, and ${SET_CLOCK}`;
 
-/** Reports clocks that disagree with certificates or with each other. If two clocks differ, it is unknown which one is wrong. */
+/**
+ * Returns the clock problems that `trimast status` prints: a clock outside the validity of a certificate, or drift
+ * between two members. If two clocks differ, it is unknown which one is wrong.
+ */
 export function clockFaults({ members, certificatesBegin, untimelyUrls = [] }: ClusterView): readonly Broken[] {
   if (certificatesBegin !== undefined)
     return [{ what: `the clock of this machine is behind its certificates, which begin at ${certificatesBegin}`, fix: SET_CLOCK }];

@@ -2,6 +2,10 @@ import { advise, type ClusterKind } from "../settings/index.js";
 import { isUnknown } from "./quorum.js";
 import type { Broken, ClusterView } from "./view.js";
 
+// An election is deadlocked if the running members cannot elect a leader although they can reach each other, for
+// example because those that lost data may not vote. Members report this in their status, and `trimast status` prints
+// it with a fix.
+
 /** Returns the report of the member that is in contact with the most peers. */
 function deadlockOf({ quorum, members }: ClusterView) {
   const reports = quorum.leader === null ? members.flatMap(({ status }) => status?.deadlock ?? []) : [];
@@ -12,13 +16,13 @@ export function deadlockFaults(view: ClusterView, kind: ClusterKind): readonly B
   const deadlock = deadlockOf(view);
   if (deadlock === undefined) return [];
   const { why, waitsFor } = deadlock;
-  // The silent members may be the majority, and have a leader.
+  // The unreachable members may be the majority, and may have a leader.
   const isUnsure = view.members.some((m) => waitsFor.includes(m.name) && isUnknown(m));
   const what = `no leader can be elected${isUnsure ? " here" : ""}: ${why}`;
   if (waitsFor.length > 0) {
     const areDown = waitsFor.every((name) => view.members.some((m) => m.name === name && m.state === "down"));
     return [{ what, fix: areDown ? advise("mastersDown", kind) : `start ${waitsFor.join(", ")}, or restore the connection` }];
   }
-  const fix = `go on with the master that has the newest data, and lose the writes that it lacks: ${advise("majorityLost", kind)}`;
+  const fix = `continue with the master that has the newest data, losing the writes that it lacks: ${advise("majorityLost", kind)}`;
   return [{ what, fix }];
 }

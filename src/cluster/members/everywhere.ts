@@ -2,10 +2,13 @@ import type { ClusterMember, MasterStatus } from "../control/index.js";
 import { clusterMembers, isSame, isUnknown, quorumOf } from "./quorum.js";
 import type { ClusterView, MemberView } from "./view.js";
 
+// A `ClusterView` starts with what this machine knows from cluster.json and its local processes. This module adds the
+// status of members on other machines, like `etcdctl endpoint status --cluster`.
+
 /** Requests a member's status at its client port. It resolves with undefined if there is no response, and never rejects. */
 export type AskMember = (clientUrl: string) => Promise<MasterStatus | undefined>;
 
-/** The rounds query the masters of the file, then the members that those list, and then the members that only the latter list. */
+/** Each round may discover further members in the member lists of those that responded. */
 const ROUNDS_MAX = 3;
 
 const isRemote = (m: MemberView): boolean => m.state === "connected" || isUnknown(m);

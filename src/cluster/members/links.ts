@@ -1,6 +1,9 @@
 import { isLoopback } from "../settings/index.js";
 import type { MemberView } from "./view.js";
 
+// Each member reports the state of its peer connections. This module turns those reports into the network problems that
+// `trimast status` prints. A link is one direction of the connection between two members.
+
 export interface LinkTrouble {
   readonly from: string;
   readonly to: string;

@@ -3,7 +3,10 @@ import { advise } from "../settings/index.js";
 import { LAG_ENTRIES_MAX, SLOW_SYNC_MS } from "./limits.js";
 import type { Broken, ClusterView, MemberView } from "./view.js";
 
-/** Returns the problems that a master reports of its store, each with its fix. */
+/**
+ * Returns the store problems of one member for `trimast status` to print, each with its fix: alarms, corruption, an
+ * ongoing repair, a slow disk, or replication lag. `isFull` means that the data directory's disk is full.
+ */
 export function storeFaults(
   member: MemberView,
   { view, isFull }: { readonly view: ClusterView; readonly isFull: boolean },
@@ -11,7 +14,7 @@ export function storeFaults(
   const { name, status } = member;
   if (status === undefined) return [];
   const noSpaceFix = isFull
-    ? "ends when there is room"
+    ? "clears when disk space is freed"
     : "raise spec.store.quota, or etcdctl compact REVISION and etcdctl defrag; then etcdctl alarm disarm";
   const alarms = status.alarms.map((alarm) => ({
     what: `alarm ${alarm}`,
@@ -47,14 +50,14 @@ function serviceFaults(member: MemberView, view: ClusterView): readonly Broken[]
   const fix = "it recovers by itself when its links and its disk work";
   // Without any leader, the line about the quorum already covers every member.
   if (view.quorum.leader === null) return [];
-  if (status?.sickness === "noLeader") return [{ what: `${name} is sick: it has no contact with a leader${lags}`, fix }];
-  if (status?.sickness === "behind") return [{ what: `${name} is sick: its reads do not end in time${lags}`, fix }];
+  if (status?.sickness === "noLeader") return [{ what: `${name} is unhealthy: it has no contact with a leader${lags}`, fix }];
+  if (status?.sickness === "behind") return [{ what: `${name} is unhealthy: its reads time out${lags}`, fix }];
   return lag > LAG_ENTRIES_MAX ? [{ what: `${name} lags by ${lag} entries`, fix }] : [];
 }
 
 function repairFix({ quorum, members, dataDir }: ClusterView): string {
   if (quorum.leader !== null) return "none needed";
-  if (members.some((m) => m.status?.deadlock !== undefined)) return "ends when there is a leader";
+  if (members.some((m) => m.status?.deadlock !== undefined)) return "clears when a leader is elected";
   const kind = clusterKindOf(dataDir);
   if (members.some((m) => m.state === "down")) return advise("mastersDown", kind);
   return `if no leader is elected: ${advise("running", kind)}, then trimast verify`;

@@ -2,6 +2,9 @@ import type { MasterStatus } from "../control/index.js";
 import type { ClusterFile, MasterProcess } from "../directory/index.js";
 import type { NodeView } from "../processes/index.js";
 
+// These types describe a cluster's state as seen from this machine. Commands such as `trimast status` build the view
+// from cluster.json, the local processes and the members' status reports.
+
 export interface Quorum {
   /** Voting members as the cluster reports them, not the number of configured masters. */
   readonly members: number;
@@ -50,6 +53,7 @@ export interface ClusterView {
   readonly untimelyUrls?: readonly string[];
 }
 
+/** A problem that `trimast status` prints, with advice on how to fix it. */
 export interface Broken {
   readonly what: string;
   readonly fix: string;

@@ -22,9 +22,10 @@ export interface RingKey {
 }
 
 /**
- * A key file and its certificate file. Both may hold several entries: the first key signs, and all are trusted. So the files alone tell how far a
- * rotation has come, and whatever copies them, such as a join or a backup, copies that too. Each change can be repeated, and writes its two files in an
- * order that leaves a usable pair after a crash. Keys are named by `publicKeyHash`.
+ * Manages the files of a CA or of the service account signing key during a key rotation. The key file and the
+ * certificate file may each hold several entries: the first key signs, and all are trusted. So the files alone show the
+ * rotation's progress, and a join or a backup that copies them copies the progress too. Each change is idempotent, and
+ * writes the two files in an order that leaves a usable pair after a crash. A key's ID is its `publicKeyHash`.
  */
 export class KeyRing {
   readonly name: RingName;
@@ -52,7 +53,8 @@ export class KeyRing {
   /** Returns undefined unless the ring has the key with its certificate. */
   find(id: string): RingKey | undefined {
     const keyPem = this.#keys().find((pem) => publicKeyHash(pem) === id);
-    if (keyPem === undefined || this.#certFile === undefined) return keyPem === undefined ? undefined : { keyPem };
+    if (keyPem === undefined) return undefined;
+    if (this.#certFile === undefined) return { keyPem };
     const certificate = this.certificates().find((one) => publicKeyHash(one) === id);
     return certificate && { keyPem, certPem: certificate.toString() };
   }
@@ -63,6 +65,7 @@ export class KeyRing {
     if (commonName === undefined) return { keyPem: keyPemOf(newKeyPair()) };
     return makeCa({ commonName: `${commonName}@${Math.floor(Date.now() / 1_000)}` });
   }
+  /** Adds a key and its certificate at the end, so that they are trusted but do not sign yet. */
   trust({ keyPem, certPem = "" }: RingKey): void {
     const id = publicKeyHash(keyPem);
     alone(this.#directory, () => {
@@ -70,13 +73,14 @@ export class KeyRing {
       this.#writeCertificates((all) => (all.some(hasId(id)) ? all : [...all, ...readBundle(certPem)]));
     });
   }
+  /** Makes a trusted key the signing key. */
   signWith(id: string): void {
     alone(this.#directory, () => {
       this.#writeKeys((keys) => moveToFront(keys, id));
       this.#writeCertificates((all) => moveToFront(all, id));
     });
   }
-  /** Call this only after `signWith`. */
+  /** Removes all keys and certificates except `id`. Call this only after `signWith`. */
   dropOthers(id: string): void {
     alone(this.#directory, () => {
       this.#writeCertificates((all) => all.filter(hasId(id)));

@@ -8,6 +8,9 @@ import type { ClusterSpec } from "../settings/index.js";
 import { prepareCertificates } from "./machine-pki.js";
 import { isTimely, readCertificate } from "./pki-files.js";
 
+// Masters renew their own TLS certificates in the background. Because validity depends on the wall clock, this module
+// also detects clock jumps, and waits for a clock that is behind.
+
 /**
  * Renews certificates that expire soon, because a cluster may run for a year without a restart. Running processes reload the files. Any
  * master of the directory may call this. `cluster` is the spec with which this process was started.
@@ -89,7 +92,7 @@ export function startCertificateRenewal({ dataDir, cluster, clock, log }: Certif
   const renewalTask = new DelayedTask({
     clock,
     // If the CA's key is on another machine, an operator must renew the certificates. The error explains how.
-    failed: (error) => log.warn("certificates end soon and cannot be renewed", { why: error.message, fix: fixOf(error) }),
+    failed: (error) => log.warn("certificates expire soon and cannot be renewed", { why: error.message, fix: fixOf(error) }),
     againMs: CLOCK_LOOK_MS,
     run: async () => {
       const jumpMs = Math.round(readOffsetMs() - checked.offsetMs);

@@ -1,6 +1,9 @@
 import { join } from "node:path";
 import { proxyExceptions } from "../../lib/host/proxy/index.js";
 
+// `trimast run` starts a temporary cluster and runs the user's command against it. This module builds that command's
+// environment.
+
 /** A temporary cluster listens on loopback. */
 const LOOPBACK_NAMES = ["127.0.0.1", "localhost"];
 

@@ -2,9 +2,10 @@ import { createSocket, type Socket } from "node:dgram";
 import { FREE_PORTS, FREE_PORTS_FROM, PORT_BLOCK_SIZE, PORT_BLOCKS_HELD_MAX } from "../limits/index.js";
 
 /**
- * A port is bound some time after it is chosen, and by another process, so a port without a listener may still be taken. Processes therefore
- * choose from blocks that they reserve. The reservation is a UDP socket at the block's first port: the system gives it to one process, on
- * every platform, and releases it when that process ends in any way.
+ * This module chooses free ports for local clusters. A port is bound some time after it is chosen, and by another
+ * process, so a port without a listener may already be promised to another cluster. Processes therefore choose from
+ * blocks that they reserve. The reservation is a UDP socket at the block's first port: on every platform only one
+ * process can bind it, and it is released when that process exits.
  */
 
 const BLOCKS = FREE_PORTS / PORT_BLOCK_SIZE;
@@ -16,7 +17,8 @@ let nextBlock = process.pid;
 /** Reserves a block in which all ports are free, and returns them. A cluster thus keeps the ports of a dead master while another one runs. */
 export async function reservePortBlock(isFree: (port: number) => Promise<boolean>): Promise<readonly number[]> {
   for (let tried = 0; tried < BLOCKS; tried++) {
-    const first = FREE_PORTS_FROM + (nextBlock++ % BLOCKS) * PORT_BLOCK_SIZE;
+    const first = FREE_PORTS_FROM + (nextBlock % BLOCKS) * PORT_BLOCK_SIZE;
+    nextBlock++;
     const reservation = await bindUdp(first);
     if (reservation === "taken") continue;
     const ports = Array.from({ length: PORT_BLOCK_SIZE - 1 }, (_, i) => first + 1 + i);

@@ -1,6 +1,9 @@
 import type { NodeRange } from "../directory/index.js";
 import type { OwnProcess } from "../settings/index.js";
 
+// Components such as nodes can run in child processes of their own. These types describe how the parent starts one, and
+// how it reports back.
+
 /** The arguments that all component processes have. They are passed in a JSON file, with the component's own arguments. */
 export interface ProcessArguments {
   readonly component: OwnProcess;
@@ -20,10 +23,11 @@ export interface ProcessPlan {
   /** The name is unique in the cluster. The log file and the argument file are named after it. */
   readonly name: string;
   readonly args: object;
-  /** The hollow nodes that the process runs. */
+  /** The simulated nodes (hollow nodes, as in kubemark) that the process runs. */
   readonly nodes?: NodeRange;
   /** The message to print when the process is ready. */
   readonly ready: string;
+  /** How long the parent waits for the process to become ready. */
   readonly readyMs: number;
   /** True if the process starts before the API is ready, because its setup is slow. It then waits for the API itself. */
   readonly isEarly: boolean;

@@ -5,6 +5,9 @@ import type { Provenance } from "./layers.js";
 import { shippedCluster } from "./shipped.js";
 import type { ClusterSpec, MasterSpec } from "./spec.js";
 
+// When `trimast up` restarts an existing cluster, the requested configuration may differ from the stored one. This
+// module decides which addresses the masters get, and rejects changes to what identifies the Raft members.
+
 export const peersOf = ({ masters }: ClusterSpec): string =>
   masters.map((m) => `${m.name} ${m.advertisePeerUrls.join().replaceAll("http://", "")}`).join(", ");
 
@@ -14,7 +17,9 @@ export interface Addresses extends Pick<Provenance, "ports"> {
 interface Restart extends Pick<Provenance, "ports"> {
   readonly stored: ClusterSpec;
   readonly wanted: ClusterSpec;
+  /** True if the requested spec comes from a configuration file. */
   readonly isFile: boolean;
+  /** True if free ports are to be chosen automatically (`--ports auto`). */
   readonly wantsAuto: boolean;
 }
 
@@ -34,7 +39,11 @@ const peerTlsRefusal = (hadTls: boolean): SettingsRefused =>
 export function restartAddresses({ stored, wanted, isFile, wantsAuto, ports: recorded }: Restart): Addresses {
   const isAsInFile = isFile && peersOf(stored) === peersOf(wanted);
   const isWellKnown = peersOf(shippedCluster(5)).startsWith(peersOf(stored));
-  const ports = recorded ?? (isAsInFile || isWellKnown ? "fixed" : isFile && wantsAuto ? "auto" : undefined);
+  const inferPortMode = (): Provenance["ports"] => {
+    if (isAsInFile || isWellKnown) return "fixed";
+    return isFile && wantsAuto ? "auto" : undefined;
+  };
+  const ports = recorded ?? inferPortMode();
   const refusal = new SettingsRefused("identity", `the cluster was made with ${peersOf(stored)}, not with ${peersOf(wanted)}`);
   if (stored.masters.length !== wanted.masters.length) throw refusal;
   if (!isFile) return { masters: stored.masters, ports };
@@ -49,7 +58,7 @@ export function restartAddresses({ stored, wanted, isFile, wantsAuto, ports: rec
   const masters = stored.masters.map(({ tls: _tls, ...master }, i) => {
     const now = wanted.masters[i];
     if (now?.name !== master.name) throw refusal;
-    // A port that was given TLS must not go on in plain text.
+    // If the new configuration enables client TLS, the stored URL must switch to https too.
     const clientUrls = master.clientUrls.map((url) => url.replace(/^https?:/, now.clientUrls.some(isSecure) ? "https:" : "http:"));
     return { ...master, clientUrls, advertiseClientUrls: clientUrls, ...filled({ tls: now.tls }) };
   });

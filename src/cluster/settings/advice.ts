@@ -1,5 +1,8 @@
 import { quoted } from "./quoted.js";
 
+// Error messages end with a suggested fix. The right command depends on how the cluster was started, so this table has
+// the advice for each problem and each kind of cluster.
+
 /**
  * How the processes of a cluster are started, which decides the commands that fit it. `init` is a master of `init` or `join`, `apiserver`
  * an API server without a store, and `run` the temporary cluster of `run` and `try`.
@@ -16,7 +19,7 @@ export interface AdviceFacts {
   readonly config?: string | undefined;
   readonly peerUrls?: readonly string[];
 }
-/** `other` is for the kinds that are not listed, so it names no command that starts a cluster. */
+/** `other` is the fallback for kinds without an entry, so it must not name a specific start command. */
 type ByKind = Partial<Record<ClusterKind, string>> & { readonly other: string };
 
 const flag = (name: string, value: string | undefined): string => (value === undefined ? "" : ` --${name} ${quoted(value)}`);
@@ -29,7 +32,7 @@ const ADVICE = {
   running: () => ({ up: "trimast down", ...onMachines("systemctl stop trimast"), other: "stop its service or process" }),
   down: ({ name = "NAME" }) => ({
     up: `trimast start ${name}`,
-    ...onMachines("systemctl start trimast; journalctl -u trimast says why"),
+    ...onMachines("systemctl start trimast; journalctl -u trimast shows the cause"),
     other: START_AGAIN,
   }),
   mastersDown: () => ({

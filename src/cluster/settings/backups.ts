@@ -1,6 +1,9 @@
 import { defaultsOf, key, type Part, type Settings } from "./key.js";
 import * as value from "./values.js";
 
+// These are the keys of `spec.backups` in the cluster's configuration file, which control the masters' scheduled
+// snapshots of the store. `about` is a key's description in the generated reference and JSON schema.
+
 const INTERVAL_MS_MIN = 1_000;
 
 export const BACKUPS = {

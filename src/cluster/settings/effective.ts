@@ -6,6 +6,9 @@ import type { ClusterSpec, MasterSpec } from "./spec.js";
 import { rolesIn } from "./spec.js";
 import { duration } from "./values.js";
 
+// This module lists a cluster's effective configuration, including defaults, under the key names of the configuration
+// file. Commands use it to print the settings, and to report which of them a restart changes.
+
 /** A key of the cluster's file below `spec`, with its effective value. */
 export interface EffectiveKey {
   readonly key: string;
@@ -19,11 +22,12 @@ type Values = Readonly<Record<string, unknown>>;
 
 const UNITS = Object.entries({ h: 3_600_000, m: 60_000, s: 1_000 });
 function formatDuration(ms: number): string {
-  const [unit, size] = ms === 0 ? ["s", 1] : (UNITS.find(([, each]) => ms % each === 0) ?? ["ms", 1]);
+  if (ms === 0) return "0s";
+  const [unit, size] = UNITS.find(([, each]) => ms % each === 0) ?? ["ms", 1];
   return `${ms / size}${unit}`;
 }
 
-/** The keys of a section that is not in use are not listed one by one. */
+/** Flattens the key definitions and their values into rows. An unset section gets one row, and lists are skipped. */
 function listKeys(keys: Keys, values: Values, prefix: string): readonly EffectiveKey[] {
   return Object.entries(keys).flatMap(([setting, { type, ...row }]): readonly EffectiveKey[] => {
     const [key, value] = [`${prefix}${row.key ?? setting}`, values[setting]];
@@ -73,7 +77,7 @@ export function effectiveKeys(spec: ClusterSpec): readonly EffectiveKey[] {
   return [{ key: "name", value: spec.name, isDefault: false }, ...spec.masters.flatMap(masterKeys), ...listKeys(SPEC, values, "")];
 }
 
-/** The keys of `after` that have another value in `before`. */
+/** Returns the keys of `after` that have a different value in `before`. */
 export function changedKeys(before: ClusterSpec, after: ClusterSpec): readonly EffectiveKey[] {
   const old = effectiveKeys(before);
   const values = new Map(old.map(({ key, value }) => [key, value]));

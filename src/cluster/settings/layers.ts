@@ -5,6 +5,10 @@ import { DEFAULT_STORE } from "./keys.js";
 import type { ClusterSpec, GrpcAdapter, ServingSettings } from "./spec.js";
 import { rolesIn } from "./spec.js";
 
+// A cluster's settings are merged from several sources: flags, the configuration file, the values stored by the last
+// start, and defaults. Each source is a layer. This module converts between layers and the `ClusterSpec`, and tracks
+// which source set each value.
+
 /** The settings of one source, flat, so that a source overrides another key by key. Names, store addresses and TLS stay with the masters. */
 export interface Layer extends Partial<Omit<ClusterSpec, "name" | "masters" | "loops" | "unset">> {
   /** These are in the order of the masters, with null for a master without an API. */
@@ -29,8 +33,8 @@ export function layerOf({ name: _name, loops: _loops, unset: _unset, masters, ..
 }
 
 /**
- * A started cluster stores its roles as addresses and as `loops`. An API without `loops` comes from a restore of release 0.1.0, which lost
- * the list.
+ * Converts a stored spec to a layer. The spec has no list of roles, so they are derived from its API addresses and its
+ * `loops` (controllers and scheduler). A restore by release 0.1.0 lost `loops`, in which case the roles stay unset.
  */
 export function storedLayer(spec: ClusterSpec): Layer {
   const roles = rolesIn(spec);
@@ -74,7 +78,7 @@ export function provenanceOf(spec: ClusterSpec, { origins, ports }: Pick<Provena
 }
 
 export function storedOrigin(key: LayerKey, stored: Layer, provenance: Provenance | undefined): Origin {
-  // No flag sets these, and a grant must never outlive its line in the file.
+  // No flag sets these keys. They may grant access, which must end when the line is removed from the file.
   if (key === "store" || key === "serving") return "file";
   if (key === "grpcServer") return "chosen";
   return (["chosen", "file"] as const).find((origin) => isDeepStrictEqual(provenance?.[origin][key], stored[key])) ?? "unknown";

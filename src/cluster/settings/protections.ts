@@ -2,10 +2,14 @@ import { isSecure, type TlsSide } from "../../lib/host/index.js";
 import { SettingsRefused } from "./error.js";
 import type { ClusterSpec, MasterSpec, ServingSettings } from "./spec.js";
 
+// A protection is a security setting, such as TLS, encryption at rest or the audit log. A restart or restore with other
+// settings could drop one by accident, so this module compares the previous settings with the next ones, and refuses or
+// reports each weakening.
+
 interface Protection {
-  /** Whether `next` protects less than `last`. */
+  /** Returns true if `next` protects less than `last`. */
   readonly isWeakened: (last: ClusterSpec, next: ClusterSpec) => boolean;
-  /** The consequence of losing it, as the end of a sentence. */
+  /** The consequence of losing the protection. It completes the sentence "The cluster ...". */
   readonly harm: string;
   /** Data that was exposed once stays exposed, so deleting a line is not enough: the file must list the key in `spec.unset`. */
   readonly needsUnset?: true;
@@ -17,6 +21,7 @@ const whenGone =
   (read: (spec: ClusterSpec) => unknown): Comparison =>
   (last, next) =>
     Boolean(read(last)) && !read(next);
+/** Returns true if `list` has an item that `than` lacks. A "*" in `than` covers every item. */
 const hasMore = (list: List, than: List): boolean => !than?.includes("*") && (list ?? []).some((item) => !than?.includes(item));
 const whenGrantGrows =
   (key: keyof Pick<ServingSettings, "allowedUsers" | "allowedHosts" | "allowedOrigins">): Comparison =>
@@ -27,10 +32,10 @@ const peerTlsIsGone = whenGone(({ masters }) => masters.some((m) => m.peerUrls.s
 
 /** The settings that protect a cluster, by their keys in its file. */
 export const PROTECTIONS: Readonly<Record<string, Protection>> = {
-  encryptionConfig: { isWeakened: whenGone((s) => s.encryptionConfig), harm: "would go on in plain text without it", needsUnset: true },
+  encryptionConfig: { isWeakened: whenGone((s) => s.encryptionConfig), harm: "would use plain text without it", needsUnset: true },
   tls: {
     isWeakened: (last, next) => clientTlsIsGone(last, next) || peerTlsIsGone(last, next),
-    harm: "would go on in plain text without it",
+    harm: "would use plain text without it",
     needsUnset: true,
   },
   admissionConfig: { isWeakened: whenGone((s) => s.admissionConfig), harm: "would admit objects that it refuses now" },
@@ -45,9 +50,9 @@ export const PROTECTIONS: Readonly<Record<string, Protection>> = {
   auditPolicy: { isWeakened: whenGone((s) => s.auditPolicy), harm: "would stop writing its audit log" },
   auditWebhook: { isWeakened: whenGone((s) => s.auditWebhook), harm: "would stop sending audit events" },
   authenticationConfig: { isWeakened: whenGone((s) => s.authenticationConfig), harm: "would lose its rules for anonymous access" },
-  authorizationConfig: { isWeakened: whenGone((s) => s.authorizationConfig), harm: "would stop asking its authorizers" },
+  authorizationConfig: { isWeakened: whenGone((s) => s.authorizationConfig), harm: "would stop calling its authorizers" },
   seccompDefault: {
-    // Every cluster of `up` has this key, and does not miss it on masters without container nodes.
+    // `up` sets this key on every cluster, so its absence is no loss for a cluster that runs no containers.
     isWeakened: (last, next) =>
       last.seccompDefault === true && (last.runtime === undefined ? next.seccompDefault === false : !next.seccompDefault),
     harm: "would run containers without a seccomp profile",
@@ -58,7 +63,7 @@ export const PROTECTIONS: Readonly<Record<string, Protection>> = {
 };
 
 export interface SettingsChange {
-  /** The settings that were last in force. */
+  /** The settings of the previous start. */
   readonly last: ClusterSpec;
   readonly next: ClusterSpec;
   /** The user's own file that `next` comes from. Absent if it comes from a backup, from another machine or from the defaults. */
@@ -68,7 +73,9 @@ export interface SettingsChange {
 const weakenedProtections = ({ last, next, file }: SettingsChange): readonly (readonly [string, Protection])[] =>
   Object.entries(PROTECTIONS).filter(([key, { isWeakened }]) => isWeakened(last, next) && !file?.unset?.includes(key));
 
-/** Returns the keys that the guard would refuse or warn of, for a caller that refuses them with advice of its own. */
+/**
+ * Returns the keys of all weakened protections without throwing, for callers that report them with their own advice.
+ */
 export const findWeakened = (change: SettingsChange): readonly string[] => weakenedProtections(change).map(([key]) => key);
 
 /**
@@ -82,19 +89,22 @@ export function guardProtections({ last, next, file }: SettingsChange): readonly
       throw new SettingsRefused(
         "file",
         `these settings weaken the cluster's ${key}: it ${harm}`,
-        `name the cluster's own file with --config FILE${needsUnset ? `; to go on without ${key}, add \`unset: [${key}]\` to its spec` : ""}`,
+        `name the cluster's own file with --config FILE${needsUnset ? `; to continue without ${key}, add \`unset: [${key}]\` to its spec` : ""}`,
       );
     if (needsUnset)
       throw new SettingsRefused(
         "file",
         `the cluster has ${key}, and ${harm}`,
-        `put spec.${key} back; if that is meant, add \`unset: [${key}]\` to spec`,
+        `put spec.${key} back; if the removal is intended, add \`unset: [${key}]\` to spec`,
       );
   }
   return weakened.map(([key]) => key);
 }
 
-/** The cluster-wide protections that `spec` has, for a cluster that gets its other settings from elsewhere. */
+/**
+ * Returns the cluster-wide protections of `spec`, to be carried over to a cluster that gets its other settings from
+ * elsewhere.
+ */
 export const protectingSettings = (spec: ClusterSpec): Partial<ClusterSpec> =>
   Object.fromEntries(Object.entries(spec).filter(([key, value]) => key in PROTECTIONS && key !== "disableAdmissionPlugins" && value));
 

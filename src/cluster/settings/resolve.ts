@@ -22,18 +22,29 @@ import { isLoopback } from "./loopback.js";
 import { guardProtections } from "./protections.js";
 import type { ClusterSpec } from "./spec.js";
 
+// This module computes the settings with which a cluster starts, by merging layers (flat sets of settings): defaults,
+// the values stored by the last start, the configuration file, and flags. It also produces warnings about settings that
+// changed or have no effect.
+
 export interface SpecSources {
-  /** `up` remembers flags, and chooses addresses and nodes. A `master` that is given a file follows it alone. */
+  /**
+   * The command that starts the cluster. `trimast up` remembers earlier flags, and chooses addresses and nodes.
+   * `trimast master` uses only its configuration file, if it has one.
+   */
   readonly way: "up" | "master";
-  /** The cluster file. Without `isFile`, only its masters count. */
+  /**
+   * The requested spec. If `isFile` is false, it does not come from a configuration file, and only its masters are
+   * used.
+   */
   readonly wanted: ClusterSpec;
   readonly isFile: boolean;
-  /** The file is the shipped one, because the user named none. It cannot take away a protection. */
+  /** True if the file is the built-in default, because the user named none. It may not weaken a security setting. */
   readonly isShipped?: boolean;
   /** The settings from flags and environment variables. */
   readonly flags?: Layer;
+  /** True if free ports are to be chosen automatically (`--ports auto`). */
   readonly wantsAuto?: boolean;
-  /** Settings from the cluster's founding, or from its backup. */
+  /** Settings from the cluster's creation, or from the backup that it was restored from. */
   readonly inherited?: Layer;
   /** The settings of the last start in the data directory. */
   readonly stored?: { readonly spec: ClusterSpec; readonly provenance?: Provenance | undefined } | undefined;
@@ -59,8 +70,14 @@ export function resolveSpec(input: SpecSources): Resolution {
   const before = stored ? storedLayer(stored.spec) : {};
   const originBefore = (key: LayerKey): Origin => storedOrigin(key, before, stored?.provenance);
   const isUnset = (key: LayerKey): boolean => wanted.unset?.includes(nameInFile(key)) === true;
+  // The cluster's addresses depend on these keys, so they keep their stored values.
   const isLasting = (key: LayerKey): boolean => key === "dualStack" || (ignoresAddresses && isAddress(key));
-  const kept = only(before, (key) => !isFile || (way === "up" && (isLasting(key) || (!isUnset(key) && originBefore(key) !== "file"))));
+  const keepsStoredValue = (key: LayerKey): boolean => {
+    if (!isFile) return true;
+    if (way !== "up") return false;
+    return isLasting(key) || (!isUnset(key) && originBefore(key) !== "file");
+  };
+  const kept = only(before, keepsStoredValue);
   const stated = { ...only(inherited, (key) => !isUnset(key)), ...kept, ...file, ...flags };
   const undoesDualStack = before.dualStack === true && stated.dualStack === false;
   if (undoesDualStack) stated.dualStack = true;
@@ -74,8 +91,12 @@ export function resolveSpec(input: SpecSources): Resolution {
       "add `apiserver: HOST:6443` to each master, or start stores alone: --roles store",
     );
   const spec = specFrom({ name: (way === "up" ? stored?.spec.name : undefined) ?? wanted.name, masters }, layer);
-  const originOf = (key: LayerKey): Origin =>
-    key in flags ? "flag" : key in file ? "file" : key in kept ? originBefore(key) : key in stated ? "chosen" : "default";
+  const originOf = (key: LayerKey): Origin => {
+    if (key in flags) return "flag";
+    if (key in file) return "file";
+    if (key in kept) return originBefore(key);
+    return key in stated ? "chosen" : "default";
+  };
   const isLeftOver = (key: LayerKey): boolean =>
     isFile && originOf(key) === "unknown" && !isLasting(key) && !isDeepStrictEqual(kept[key], newCluster(sources, {})[key]);
   const warnings = [
@@ -106,6 +127,7 @@ function addressesOf({ way, wanted, isFile, wantsAuto = false, stored }: SpecSou
   return restartAddresses({ stored: stored.spec, wanted, isFile, wantsAuto, ports: stored.provenance?.ports });
 }
 
+/** The masters' API ports are 16443, 26443 and so on. `front` is the load-balancing proxy in front of them. */
 const newCluster = ({ wanted }: SpecSources, { runtime }: Layer): Layer => ({
   roles: ROLES,
   front: `https://127.0.0.1:${API_PORT}`,
@@ -114,7 +136,10 @@ const newCluster = ({ wanted }: SpecSources, { runtime }: Layer): Layer => ({
   seccompDefault: true,
 });
 
-/** An existing cluster gets a default only in place of a value that was taken out: its pods may need what seccomp forbids, for example. */
+/**
+ * Returns the defaults that apply. An existing cluster gets a default only to replace a removed value, because a new
+ * default could break it: its pods may need what seccomp forbids, for example.
+ */
 function defaultsFor(sources: SpecSources, stated: Layer, before: Layer): Layer {
   const { way, wanted, flags, stored, inherited } = sources;
   if (way === "master") return { roles: stated.apiUrls?.includes(null) === false ? ROLES : ["store"] };
@@ -167,14 +192,12 @@ function unusedWarnings(way: SpecSources["way"], stated: Layer, { roles = [] }: 
 const ONLY_UP: readonly LayerKey[] = ["nodes", "runtime", "containerNodes"];
 
 function addressWarnings({ way, wanted }: SpecSources, spec: ClusterSpec, ports: Provenance["ports"]): readonly string[] {
-  const {
-    front,
-    masters: { length },
-  } = wanted;
+  const { front } = wanted;
+  const masterCount = wanted.masters.length;
   const hostOf = (url: string | undefined): string => (url === undefined ? "localhost" : placeOfUrl(url).host);
   return [
     ports === undefined &&
-      "the masters keep the data directory's addresses, which differ from the file's   fix: add --ports auto, if that is meant",
+      "the masters keep the data directory's addresses, which differ from the file's   fix: add --ports auto, if that is intended",
     ports === "auto" &&
       !isLoopback(hostOf(front)) &&
       hostOf(front) !== hostOf(spec.front) &&
@@ -182,7 +205,7 @@ function addressWarnings({ way, wanted }: SpecSources, spec: ClusterSpec, ports:
     hasSecurePeers(wanted) &&
       !hasSecurePeers(spec) &&
       "the masters still talk to each other in plain text   fix: trimast snapshot save, then snapshot restore with --config",
-    length % 2 === 0 &&
-      `${length} masters survive no more failures than ${length - 1}: ${way === "up" ? "a cluster of up keeps its number of masters, so begin with 1, 3 or 5" : "add another one"}`,
+    masterCount % 2 === 0 &&
+      `${masterCount} masters survive no more failures than ${masterCount - 1}: ${way === "up" ? "a cluster of up keeps its number of masters, so begin with 1, 3 or 5" : "add another one"}`,
   ].filter((warning) => warning !== false);
 }

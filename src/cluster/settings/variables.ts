@@ -1,3 +1,4 @@
+/** A setting's value, with the command-line flag or environment variable that supplied it. */
 export interface Resolved<T> {
   readonly value: T;
   readonly origin: "flag" | "environment";

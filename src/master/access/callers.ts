@@ -1,4 +1,8 @@
-/** Caller types. The admin credential is not listed: it has access to all routes. */
+/**
+ * The kinds of caller in the access matrix, each with its description. The tables in listeners.ts and routes.ts list
+ * which callers each port and route admits, and the documentation and tests are derived from them. The admin credential
+ * is not listed, because it has access to everything.
+ */
 export const CALLERS = {
   anonymous: "On another machine, without credentials",
   "local user": "Another user of the machine, without credentials",

@@ -1,8 +1,12 @@
 import { type Caller, EVERYONE, LOCAL, LOCAL_WITH_TOKEN } from "./callers.js";
 
+/** One row of the table of open ports in the security documentation. */
 interface Listener {
+  /** The port or socket path. "The same" refers to the row above. */
   readonly where: string;
+  /** How the listener authenticates and authorizes its clients. */
   readonly guard: string;
+  /** The kinds of caller that get access, besides the admin. */
   readonly admits: readonly Caller[];
 }
 

@@ -1,5 +1,8 @@
 import type { Caller } from "./callers.js";
 
+// This table defines the authorization of the paths that Trimast adds to the Kubernetes API: its diagnostic endpoints
+// and its image registry.
+
 /** A permission that applies in all namespaces. */
 interface Permission {
   readonly verb: string;
@@ -7,18 +10,19 @@ interface Permission {
   readonly resource: string;
 }
 
-/** Describes API paths that Kubernetes does not have. A request must first be authorized for its URL. */
+/** A group of paths with the same access rules. A request must first be authorized for its non-resource URL. */
 export interface Route {
   readonly methods: readonly string[];
   /** A path that ends with `*` is a prefix. */
   readonly paths: readonly string[];
   readonly purpose: string;
-  /** The permissions that give equivalent access in Kubernetes. */
+  /** The RBAC permissions that the caller needs in addition, because they give equivalent access in Kubernetes. */
   readonly needs: readonly Permission[];
   /** An authorization rule for the URL with this prefix is accepted instead of `needs`. */
   readonly orRuleFor?: string;
   /** Membership in this group is also accepted instead of `needs`. */
   readonly orGroup?: string;
+  /** The kinds of caller that get access as a result. This is for documentation and tests. */
   readonly admits: readonly Caller[];
 }
 

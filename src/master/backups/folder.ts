@@ -9,6 +9,10 @@ import { clusterBackupPath } from "./cluster-backup.js";
 import type { Backup, BackupReason, Disk, SizedBackup } from "./plan.js";
 import { PART } from "./write.js";
 
+// This module names, lists and deletes a master's backup files. A backup is a store snapshot (`.db`) and a `.cluster`
+// file with settings and keys. A configured backup folder may be shared by several machines, so each master uses a
+// subfolder with a random ID.
+
 const ID_SUFFIX = ".id";
 const ID_BYTES = 4;
 const FOLDER_OPTIONS = { recursive: true, mode: CLUSTER_LIMITS.DIRECTORY_MODE } as const;
@@ -34,14 +38,17 @@ function createId(dataDir: string, name: string): string {
   return id;
 }
 
-/** The folder that this master writes into. It may not exist yet. */
+/** Returns the folder that this master writes into. It may not exist yet. */
 export function findFolder({ dataDir, name, spec }: Owner): string {
   const configured = spec.backups?.folder;
   return configured === undefined
     ? defaultFolder(dataDir)
     : join(configured, `${name}-${readId(dataDir, name) ?? createId(dataDir, name)}`);
 }
-export const createFolder = async (folder: string): Promise<void> => void (await mkdir(folder, FOLDER_OPTIONS));
+
+export async function createFolder(folder: string): Promise<void> {
+  await mkdir(folder, FOLDER_OPTIONS);
+}
 
 /** Colons are removed from the time, because Windows does not allow them in file names. */
 export const fileNameOf = ({ name, time, reason, release }: Omit<Backup, "path">): string =>

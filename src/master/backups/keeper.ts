@@ -13,7 +13,10 @@ import type { Chunks } from "./write.js";
 /** The store member that runs in this process. */
 export interface BackupSource {
   snapshot(): Chunks;
-  /** Returns why the member's data must not replace a good backup, or undefined if it may. */
+  /**
+   * Returns why the member's data is suspect (for example, it is under repair), or undefined. Suspect data is not
+   * backed up, because it would displace good backups.
+   */
   doubt(): string | undefined;
 }
 
@@ -28,7 +31,10 @@ export interface KeeperOptions {
   readonly host: Pick<Host, "clock" | "log">;
 }
 
-/** Schedules and saves the backups of one running master. */
+/**
+ * Saves periodic snapshots of the store for one running master (control-plane process), and further ones on request,
+ * such as before an upgrade. Failures are logged, retried, and shown by `trimast status`.
+ */
 export class BackupKeeper {
   readonly #options: KeeperOptions;
   readonly #task: DelayedTask;

@@ -1,3 +1,5 @@
+// These constants set the timing and the disk usage of the masters' scheduled store backups.
+
 export const MEGABYTE = 1024 * 1024;
 /** Minimum delay of a scheduled backup after a start, so that the member can catch up and a new cluster can get its first objects. */
 export const SETTLE_MS = 30_000;

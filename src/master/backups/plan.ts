@@ -2,11 +2,14 @@ import type { BackupSettings } from "../../cluster/settings/index.js";
 import { BackupFailed, DISK_SPACE_FIX } from "./failure.js";
 import { MEGABYTE, RESERVE_BYTES, SETTLE_MS } from "./limits.js";
 
+// These pure functions hold the policy for a master's store backups: when the next one is due, whether it fits on the
+// disk, and which old ones to delete.
+
 export type BackupReason = "scheduled" | "upgrade" | "recovery";
 
 export interface Backup {
   readonly path: string;
-  /** The master that saved it. */
+  /** The name of the master that saved the backup. */
   readonly name: string;
   /** When the backup was started. */
   readonly time: Date;
@@ -36,9 +39,11 @@ export interface NextBackup {
   readonly atMs: number;
 }
 
+/** Returns the newest backup, ignoring any whose time is in the future because the clock was set back. */
 export const findLast = <B extends Backup>(backups: readonly B[], nowMs: number): B | undefined =>
   backups.find(({ time }) => time.getTime() <= nowMs);
 
+/** A backup is due immediately after an upgrade, and otherwise one interval after the last one. */
 export function planNext({ backups, release, intervalMs, startedMs, nowMs }: Schedule): NextBackup {
   const last = findLast(backups, nowMs);
   if (last !== undefined && last.release !== release) return { reason: "upgrade", atMs: startedMs };
@@ -88,7 +93,11 @@ export interface Retention extends Pick<BackupSettings, "keep" | "diskPercent"> 
 export function selectExpired(retention: Retention): readonly SizedBackup[] {
   const { backups, saved, keep, disk } = retention;
   if (saved.reason === "recovery") return [];
-  const rankOf = ({ path, time }: Backup): number => (path === saved.path ? 0 : time <= saved.time ? 1 : 2);
+  // The new backup is kept first, then older ones. Backups that are dated in the future are the first to be deleted.
+  const rankOf = ({ path, time }: Backup): number => {
+    if (path === saved.path) return 0;
+    return time <= saved.time ? 1 : 2;
+  };
   const ranked = backups.filter(({ reason }) => reason !== "recovery").sort((a, b) => rankOf(a) - rankOf(b));
   const counts = new Map<BackupReason, number>();
   let bytes = 0;

@@ -6,6 +6,9 @@ import * as CLUSTER_LIMITS from "../../cluster/limits/index.js";
 import { type ClusterBackup, clusterBackupPath, clusterBackupText } from "./cluster-backup.js";
 import { STEP_BYTES } from "./limits.js";
 
+// This module writes a store snapshot, and optionally its companion `.cluster` file (settings and keys), so that a
+// crash never leaves an incomplete file under the final name.
+
 /** The Maintenance service's snapshot stream. Its last chunk is the SHA-256 of all previous ones. */
 export type Chunks = AsyncIterable<{ readonly blob: Uint8Array; readonly remainingBytes: number }>;
 
@@ -82,7 +85,7 @@ async function writeChunks(handle: FileHandle, { chunks, checkRoom }: WriteBacku
     bytes += blob.length;
   }
   const checksum = hash.digest();
-  if (!checksum.equals(lastChunk)) throw new SnapshotDamaged(`what arrived does not match its SHA-256 (${bytes} bytes)`);
+  if (!checksum.equals(lastChunk)) throw new SnapshotDamaged(`the received snapshot does not match its SHA-256 (${bytes} bytes)`);
   return { bytes, checksum };
 }
 

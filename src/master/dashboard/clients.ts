@@ -14,7 +14,12 @@ import { runDetachedCli } from "./command.js";
 import { COMMAND_START_MS_MAX } from "./limits.js";
 import { observeCluster } from "./quorum.js";
 
-/** Each call keeps the masters observing their clients for a few minutes. */
+// This is the server side of the dashboard's Clients page, which shows the requests of the cluster's clients and lets
+// the user inject faults into them.
+
+/**
+ * Returns the page's current data. Each call makes the masters record their clients' requests for a few more minutes.
+ */
 export async function clientsFrame(dataDir: string, nowMs: () => number): Promise<ClientsFrame> {
   const view = await observeCluster(dataDir);
   return { ...(await observeClients(view)), atMs: nowMs(), isReplay: view.file.recording !== undefined };
@@ -47,7 +52,7 @@ export function parseFaultCommand(text: string): FaultOrder | undefined {
 /** Sets a fault as `trimast fault` does, or ends one. `hits` is the number of open watches that the fault hit when it was set. */
 export async function orderFault(dataDir: string, command: FaultOrder): Promise<{ readonly hits?: number }> {
   const view = await observeCluster(dataDir);
-  if (view.file.recording !== undefined) throw new ActRefused("this cluster replays a recording, and takes no faults");
+  if (view.file.recording !== undefined) throw new ActRefused("this cluster replays a recording, and does not support faults");
   if (command.act === "end") return endClientFault(view, command.id).then(() => ({}));
   const { fault } = command;
   if (killsClient(fault.kind))
@@ -63,14 +68,14 @@ const hasPendingKillLeader = (view: ClusterView): boolean => clientFaultsIn(view
 let isStarting = false;
 
 /**
- * A separate process waits for the write until the fault ends: this master may be the leader by then, and the write must be released after
- * the kill.
+ * Starts the fault `kill-leader`, which kills the Raft leader during the client's next write. A separate process
+ * carries it out, because this master may be the leader by then, and the write must be released after the kill.
  */
 async function killLeaderAtWrite(dataDir: string, view: ClusterView, fault: ClientFault): Promise<void> {
   const problem = problemOf(fault);
   if (problem !== undefined) throw new ActRefused(problem);
   // Two faults that wait for the same write would kill two leaders.
-  if (isStarting || hasPendingKillLeader(view)) throw new ActRefused("another kill-leader waits for its write: end that one first");
+  if (isStarting || hasPendingKillLeader(view)) throw new ActRefused("another kill-leader fault is pending: end that one first");
   isStarting = true;
   try {
     let hasSucceeded: boolean | undefined;
@@ -80,7 +85,7 @@ async function killLeaderAtWrite(dataDir: string, view: ClusterView, fault: Clie
     const isSet = await pollUntil(COMMAND_START_MS_MAX, async () =>
       hasPendingKillLeader(await observeCluster(dataDir)) ? true : hasSucceeded,
     );
-    if (isSet !== true) throw new ActRefused("kill-leader was not set; trimast fault --user NAME kill-leader says why");
+    if (isSet !== true) throw new ActRefused("kill-leader was not set; trimast fault --user NAME kill-leader shows the cause");
   } finally {
     isStarting = false;
   }

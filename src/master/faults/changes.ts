@@ -3,6 +3,9 @@ import { EventCounters, type EventsQuery, type MatchingEvents } from "../../faul
 import { type Bytes, utf8Text } from "../../lib/base/index.js";
 import type { StoreMember } from "../../store/etcd/member/index.js";
 
+// The fault-injection tools record what each client did in a journal. To judge whether a client missed events, they
+// compare that journal with the store's MVCC history, which these functions read.
+
 const READ_MS_MAX = 20_000;
 /** This exceeds the length of any name in a journal. */
 const KEY_BYTES_MAX = 4_096;
@@ -25,7 +28,7 @@ export async function changedKeys(member: StoreMember, { from, to }: RevisionRan
   });
 }
 
-/** For each query, the events that a watch with its scope would have had. */
+/** Returns, for each query, a summary of the events that a watch with the query's scope would have received. */
 export async function matchingEvents(member: StoreMember, queries: readonly EventsQuery[]): Promise<readonly MatchingEvents[]> {
   await member.readable({ deadlineMonotonicMs: member.nowMs() + READ_MS_MAX });
   const to = Math.min(Math.max(0, ...queries.map(({ through }) => through)), member.mvcc.revision());

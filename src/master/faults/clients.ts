@@ -11,9 +11,15 @@ export interface ApiInjector {
   faults(): readonly FaultView[];
 }
 
-/** Holds the faults that target this master's clients. There is one injector for the store, and one in the API thread. */
+/**
+ * Holds the faults (errors, delays, broken watches) that `trimast fault` injects into the requests of this master's
+ * clients. One injector handles etcd clients, and another, in the API server's thread, handles Kubernetes clients.
+ */
 export class ClientFaults {
-  /** This uses the real clock, so that `trimast clock` does not reorder the merged journals. */
+  /**
+   * The store's injector uses the real clock, so that a jump injected by `trimast clock` does not reorder the masters'
+   * request journals.
+   */
   readonly store = new Injector(createNodeClock());
   /** Undefined for a master without an API. */
   api: ApiInjector | undefined;
@@ -26,6 +32,7 @@ export class ClientFaults {
     return [...this.store.faults(), ...(this.api?.faults() ?? [])];
   }
 
+  /** Passes a new fault to the injector of its side, and any other request to both injectors. */
   async answer(request: InjectorRequest): Promise<InjectorAnswer> {
     if (request.kind === "set" && request.fault.side === "store") return answerRequest(this.store, request, openTally);
     if (request.kind === "set") {

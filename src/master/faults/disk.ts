@@ -2,7 +2,10 @@ import type { DiskFault } from "../../cluster/control/index.js";
 import type { Disk, DiskFile } from "../../lib/host/index.js";
 import type { Backend } from "../../store/backend/index.js";
 
-/** Delays writes and syncs. Each writer awaits its call before making the next, so the number of writers bounds the pending calls. */
+/**
+ * Simulates a slow or hung disk for fault injection, by delaying the store's writes and syncs. Each writer awaits its
+ * call before making the next, so the number of writers bounds the pending calls.
+ */
 export class DiskFaultInjector {
   #fault: DiskFault | undefined;
   readonly #waiting = new Set<() => void>();

@@ -6,7 +6,10 @@ import { DiskFaultInjector } from "./disk.js";
 
 type Links = Pick<Peers, "setFault" | "views">;
 
-/** Holds injected faults and their expiry timers, so that a partition heals even if the command that created it has been killed. */
+/**
+ * Holds the faults injected into one master: a slow disk, a clock jump, broken peer links, and faults for its clients.
+ * The expiry timers are here too, so that a partition heals even if the command that created it has been killed.
+ */
 export class MasterFaults {
   readonly brake = new DiskFaultInjector();
   readonly clients = new ClientFaults();

@@ -1,10 +1,19 @@
 import { closeSync, openSync, readSync, writeSync } from "node:fs";
 import type { Tally, TallyPlace } from "../../faults/injector/index.js";
 
-const [STORED, OPEN_WATCHES, FIRST_SEAT] = [0, 1, 2];
+// An injected client fault may be limited to a number of hits (affected requests) across all masters on a machine. The masters count
+// them in a shared file, in which each byte is one of the following markers.
+
+/** A write that the fault hit was stored nevertheless. */
+const STORED = 0;
+/** The fault hit watches that were already open. All such markers together count as one hit. */
+const OPEN_WATCHES = 1;
+/** A master claims a hit by writing this value plus its index (`seat`). */
+const FIRST_SEAT = 2;
+
 const OWNER_ONLY = 0o600;
 const READ_BYTES = 4_096;
-/** A fault without a count keeps hitting beyond this limit, but those hits are not counted. */
+/** An unlimited fault stays active after this many hits, but further hits are not counted. */
 const COUNTED_HITS_MAX = 10_000_000;
 
 /**

@@ -6,7 +6,11 @@ import { placeOfUrl } from "../../lib/base/index.js";
 import { type Cidr, contains, formatCidr, formatIp, type Ip, masked, parseCidr, parseIp, plainBytes } from "../../lib/base/ip/index.js";
 import { findProgram } from "../../lib/host/programs/index.js";
 
-/** One address of an Ethernet link. */
+// The front is the one address at which clients reach the API. With `spec.holdFront` it is a virtual IP that moves
+// between the masters, as with kube-vip or keepalived. This module checks that the address is usable, and that this
+// machine can assign it.
+
+/** A network interface with one of its addresses. */
 export interface Link {
   readonly name: string;
   readonly mac: string;
@@ -28,7 +32,7 @@ const CAPABILITIES = { CAP_NET_ADMIN: 12n, CAP_NET_RAW: 13n } as const;
 const NO_MAC = "00:00:00:00:00:00";
 const LOAD_BALANCER_ADVICEAddress = "or use a load balancer as spec.front, without spec.holdFront";
 
-/** Links without a carrier are not listed. */
+/** Lists the addresses of this machine's Ethernet interfaces. Interfaces without a carrier are left out. */
 export const readLinks = (): readonly Link[] =>
   Object.entries(networkInterfaces()).flatMap(([label, addresses = []]) =>
     addresses.flatMap(({ cidr: text, mac, internal }) => {
@@ -41,20 +45,15 @@ function readCapabilities(): bigint {
   if (process.platform !== "linux") return 0n;
   const field = process.getuid?.() === 0 ? "CapEff:" : "CapAmb:";
   const lines = readFileSync("/proc/self/status", "utf8").split("\n");
-  return BigInt(
-    `0x${
-      lines
-        .find((line) => line.startsWith(field))
-        ?.slice(field.length)
-        .trim() ?? "0"
-    }`,
-  );
+  const fieldLine = lines.find((line) => line.startsWith(field));
+  const hexMask = fieldLine?.slice(field.length).trim() ?? "0";
+  return BigInt(`0x${hexMask}`);
 }
 
 const isSame = (a: readonly number[], b: readonly number[]): boolean => a.join() === b.join();
 const hostBitsOf = ({ ip, bits }: Cidr): number => 8 * ip.bytes.length - bits;
 
-/** The link with the narrowest subnet that contains the address. */
+/** Returns the link with the narrowest subnet that contains the address. */
 export const findLink = (links: readonly Link[], ip: Ip): Link | undefined =>
   links.filter(({ cidr }) => hostBitsOf(cidr) > 0 && contains(cidr, ip)).sort((a, b) => b.cidr.bits - a.cidr.bits)[0];
 
@@ -101,7 +100,7 @@ export function checkFrontOn(machine: Machine, spec: FrontSpec): FrontAddress {
     const subnets = machine.links.filter(({ cidr }) => cidr.ip.bytes.length === ip.bytes.length && hostBitsOf(cidr) > 0);
     const list = subnets.map(({ name, cidr }) => `${formatCidr(cidr)} on ${name}`).join(", ") || "none";
     throw new FrontRefused(
-      `the front ${address} is in no subnet of this machine (${list})`,
+      `the front ${address} is not in any subnet of this machine (${list})`,
       `name an address of a subnet that all masters share, ${LOAD_BALANCER_ADVICEAddress}`,
     );
   }

@@ -42,7 +42,11 @@ export interface HolderOptions {
   readonly isContested: () => boolean;
 }
 
-/** Acquires, renews and releases the front's address for one master. */
+/**
+ * Holds the cluster's virtual API address (the "front") on one master at a time, like kube-vip. Every master runs a
+ * FrontHolder, which polls a lease in the store and performs the step that plan.ts chooses: claim or renew the lease,
+ * add or remove the IP address, and announce it by ARP.
+ */
 export class FrontHolder {
   readonly #options: HolderOptions;
   readonly #times: Times;
@@ -111,6 +115,10 @@ export class FrontHolder {
     this.#failure = { why, atMs: this.#nowMs() };
   }
 
+  /**
+   * Returns the Raft term if the NOSPACE alarm is raised. The lease cannot be written then, so the leader holds the
+   * address.
+   */
   #fullInTerm(): number | undefined {
     const { member } = this.#options;
     return member.hasState && member.mvcc.alarms().some(({ alarm }) => alarm === "nospace") ? member.status.term : undefined;
@@ -146,8 +154,8 @@ export class FrontHolder {
       if (isGranted) await this.#addAddress(timing.nowMs);
     }
     const nowMs = this.#nowMs();
-    if (this.#held === undefined || nowMs >= this.#held.untilMs || !isAnnouncementDue(this.#held, { nowMs, isListening: isListening() }))
-      return;
+    if (this.#held === undefined || nowMs >= this.#held.untilMs) return;
+    if (!isAnnouncementDue(this.#held, { nowMs, isListening: isListening() })) return;
     this.#held = { ...this.#held, announcedMs: nowMs };
     await this.#address.announce(this.#link);
   }
@@ -160,8 +168,13 @@ export class FrontHolder {
   /** Resolves with false on any failure. It aborts when a new leader is elected, so that the next step retries immediately. */
   async #requestStore(request: (context: CallContext) => Promise<boolean>): Promise<boolean> {
     const { member } = this.#options;
-    const [askedMs, { leader }, abort] = [this.#nowMs(), member.status, new AbortController()];
-    const watch = member.observe((status) => status.leader === leader || status.leader === 0n || abort.abort());
+    const askedMs = this.#nowMs();
+    const { leader } = member.status;
+    const abort = new AbortController();
+    const watch = member.observe((status) => {
+      const hasNewLeader = status.leader !== leader && status.leader !== 0n;
+      if (hasNewLeader) abort.abort();
+    });
     const deadlineMonotonicMs = askedMs + this.#times.holdMs - SECOND_MS;
     const isDone = await request({ ...AS_ROOT, deadlineMonotonicMs, signal: abort.signal }).catch(() => false);
     watch.stop();

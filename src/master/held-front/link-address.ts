@@ -3,6 +3,9 @@ import type { Ip } from "../../lib/base/ip/index.js";
 import { hasEnded, type PipedChild, signalChild, startProgram } from "../../lib/host/programs/index.js";
 import type { Link } from "./check.js";
 
+// This module adds the cluster's virtual IP to a network interface, removes it, and announces it to the subnet. Node.js
+// has no netlink or raw sockets, so a small Perl helper process makes the system calls.
+
 /**
  * A request is one line: the verb, the link, its MAC address and a lifetime in seconds. The response is an empty line or an error message.
  * The program removes the address when its master exits, and at the end of the lifetime, because the kernel's own timer may be a second
