@@ -43,6 +43,7 @@ function diskFaults({ name, status }: MemberView): readonly Broken[] {
   return syncMs > SLOW_SYNC_MS ? [{ what: `the disk of ${name} is slow: a sync takes ${syncMs} ms`, fix }] : [];
 }
 
+/** A member reports itself as sick if it has had no leader, or a read has been pending, for two election timeouts. */
 function serviceFaults(member: MemberView, view: ClusterView): readonly Broken[] {
   const { name, status } = member;
   const lag = lagOf(member, view) ?? 0;
@@ -50,8 +51,8 @@ function serviceFaults(member: MemberView, view: ClusterView): readonly Broken[]
   const fix = "it recovers by itself when its links and its disk work";
   // Without any leader, the line about the quorum already covers every member.
   if (view.quorum.leader === null) return [];
-  if (status?.sickness === "noLeader") return [{ what: `${name} is unhealthy: it has no contact with a leader${lags}`, fix }];
-  if (status?.sickness === "behind") return [{ what: `${name} is unhealthy: its reads time out${lags}`, fix }];
+  if (status?.sickness === "noLeader") return [{ what: `${name} is sick: it has no contact with a leader${lags}`, fix }];
+  if (status?.sickness === "behind") return [{ what: `${name} is sick: its reads time out${lags}`, fix }];
   return lag > LAG_ENTRIES_MAX ? [{ what: `${name} lags by ${lag} entries`, fix }] : [];
 }
 

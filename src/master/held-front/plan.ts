@@ -1,3 +1,7 @@
+// The front is the cluster's virtual API address, which exactly one master may have at a time. These pure functions
+// decide what a master does next (holder.ts performs it). Normally the holder of a lease in the store has the address.
+// While the store is full (NOSPACE) and the lease cannot be written, the Raft leader has it.
+
 /** The front's lease, as it is stored in its key. */
 export interface Lease {
   /** The member's ID, in hexadecimal. */
@@ -17,7 +21,10 @@ export interface Times {
 /** The kernel counts an address's lifetime in seconds, so shorter election timeouts change nothing. */
 export const SECOND_MS = 1_000;
 
-/** A holder keeps the address through most elections, which take one to two timeouts. */
+/**
+ * Derives the timings from the election timeout, so that a holder keeps the address through most elections, which take
+ * one to two timeouts.
+ */
 export function timesOf(electionMs: number): Times {
   const unit = Math.max(SECOND_MS, electionMs);
   return { renewMs: unit / 2, holdMs: 2.2 * unit, leaseMs: 2.5 * unit };
@@ -56,6 +63,7 @@ export const INITIAL_LEASE_STATE: LeaseState = {
   askedMs: NEVER,
 };
 
+/** Updates the state with a new reading of the lease. */
 export function observe(
   state: LeaseState,
   { lease, fullInTerm }: View,
@@ -108,6 +116,7 @@ const ANNOUNCE_MS = 10_000;
 /** The API listens at a new address within a tenth of a second. One that listens at all addresses never reports it. */
 const LISTEN_MS_MAX = 300;
 
+/** The period for which this master has the address, and when it last announced it by ARP. */
 export interface Held {
   readonly sinceMs: number;
   readonly untilMs: number;

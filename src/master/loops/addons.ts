@@ -15,8 +15,9 @@ export interface AddonsOptions extends Omit<ControllersOptions, "client"> {
 const RETRY_MS = 10_000;
 
 /**
- * Provides volumes, addresses and metrics for Trimast's nodes. Many clusters have none, so the code is loaded and the Lease is acquired
- * only when the first one appears.
+ * Runs the add-ons that Trimast's own nodes need: the controllers for volumes and load balancer addresses, and the
+ * metrics API. Many clusters have no such nodes, so the code is loaded and the leader election Lease is acquired only
+ * when the first one appears.
  */
 export function startAddons({ api, client, nodesClient, ...options }: AddonsOptions): Pick<RunningControllers, "nudge" | "stop"> {
   const { clock, log } = options;
@@ -39,7 +40,9 @@ export function startAddons({ api, client, nodesClient, ...options }: AddonsOpti
   nodes.addHandlers({
     add: changed,
     delete: changed,
-    update: (old, now) => hasAddon(old, "metrics") !== hasAddon(now, "metrics") && changed(),
+    update: (old, now) => {
+      if (hasAddon(old, "metrics") !== hasAddon(now, "metrics")) changed();
+    },
   });
   api.beforeDiscovery(async () => {
     if (isStopped) return;

@@ -10,6 +10,9 @@ import {
 } from "../../kube/client/index.js";
 import type { Host } from "../../lib/host/index.js";
 
+// The scheduler and the controllers run on whichever master holds their leader election Leases. These functions make
+// failover fast: an unhealthy master releases its Leases, and the standby masters react immediately.
+
 const NAMESPACE = "kube-system";
 export const ADDONS_LEASE = "trimast-addons";
 const LEASES: readonly string[] = ["kube-scheduler", "kube-controller-manager", ADDONS_LEASE];
@@ -17,8 +20,8 @@ const LEASES: readonly string[] = ["kube-scheduler", "kube-controller-manager", 
 const RELEASE_TRIES_MAX = 3;
 
 /**
- * Releases the Leases that `identity` holds, through a client of another master. This is safe at any time, because the store refuses
- * writes that are fenced by an acquisition that has ended.
+ * Releases the Leases that `identity` holds. `client` is connected to another master, because the local one may be
+ * unable to write. This is safe at any time, because the store rejects the writes of a former Lease holder (fencing).
  */
 export async function releaseLeases(client: RestClient, identity: string): Promise<void> {
   const leases = client.resource<Lease>(RESOURCES.leases, NAMESPACE);
@@ -35,8 +38,8 @@ export async function releaseLeases(client: RestClient, identity: string): Promi
 }
 
 /**
- * Calls `released` when a controller's or the scheduler's Lease is released. Standbys would otherwise notice only at their next attempt,
- * seconds later.
+ * Calls `onRelease` when a controller's or the scheduler's Lease is released. Standbys would otherwise notice only at
+ * their next attempt, seconds later.
  */
 export function onReleased(client: RestClient, host: Pick<Host, "clock" | "random" | "log">, released: () => void): InformerFactory {
   const informers = new InformerFactory({ ...host, client });

@@ -5,8 +5,9 @@ import { encodeJson, parseEarlierYaml } from "../../kube/schema/index.js";
 import { readText } from "../../lib/host/text/index.js";
 
 /**
- * A user's file is parsed strictly. The copy in a data directory may be one that release 0.2.0 accepted, possibly restored from a backup.
- * If that copy is invalid now, it is parsed by that release's rules, with a note. Throws SchedulerConfigError or a file system error.
+ * Reads a KubeSchedulerConfiguration file. A user's file is parsed strictly. The copy in a data directory may date from
+ * release 0.2.0, which was more lenient. If that copy is invalid now, it is parsed by that release's rules, with a
+ * note. Throws SchedulerConfigError or a file system error.
  */
 export function readSchedulerConfig(file: string): Profiles {
   const text = readText(file);

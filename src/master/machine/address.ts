@@ -2,6 +2,9 @@ import { readFileSync } from "node:fs";
 import { isIP } from "node:net";
 import { networkInterfaces } from "node:os";
 
+// A machine of `trimast init` or `trimast join` advertises one IP address. These functions choose it, and detect when
+// DHCP has changed it. A link is a network interface.
+
 export interface LinkAddress {
   readonly link: string;
   readonly address: string;
@@ -11,7 +14,7 @@ export interface LinkAddress {
 const VIRTUAL_LINK_PREFIXES = ["tri", "docker", "cni", "veth", "virbr", "br-", "flannel"];
 const isLinkLocal = (address: string): boolean => address.startsWith("169.254.") || address.startsWith("fe80:");
 
-/** Addresses of links that are up, except loopback and link-local ones. */
+/** Lists the addresses of all links that are up, except loopback and link-local ones. */
 export const ownAddresses = (): readonly LinkAddress[] =>
   Object.entries(networkInterfaces()).flatMap(([link, all = []]) =>
     all.flatMap(({ address, internal }) => (internal || isLinkLocal(address) ? [] : [{ link, address }])),
@@ -39,8 +42,8 @@ function defaultLink(): string | undefined {
 }
 
 /**
- * Returns the address that has replaced this one on its link, or undefined if the machine still has the old one or the link has none.
- * `shared` is ignored, because it moves between machines.
+ * Returns the address that has replaced this one on its link, or undefined if the machine still has the old one or the
+ * link has none. `virtualIp` is the cluster's shared API address, which is ignored because it moves between machines.
  */
 export function movedAddress({ link, address }: LinkAddress, shared: string | undefined, own = ownAddresses()): string | undefined {
   if (own.some((one) => one.address === address)) return undefined;

@@ -4,7 +4,12 @@ import { type CallContext, type EtcdApi, type EtcdCode, EtcdError, isUnavailable
 import { admit, type Candidate } from "./join/admission.js";
 import { CHANGE_MS_MAX, CHANGE_RETRY_MS } from "./limits.js";
 
-/** These errors are transient. A new ID is derived from the address and the current second, so it may be that of a member that was just removed. */
+// These functions change the store's Raft membership when a master joins or rejoins the cluster.
+
+/**
+ * Errors after which a change is retried. `peerUrlExists` is among them because a new member's ID is derived from its
+ * address and the current second, so it may collide with the ID of a member that was just removed.
+ */
 const TRANSIENT_CODES: ReadonlySet<EtcdCode> = new Set([
   "unhealthy",
   "learnerNotReady",
@@ -32,6 +37,7 @@ export class AdmissionRefused extends Error {}
 
 interface AdmitOptions {
   readonly etcd: Pick<EtcdApi, "memberList" | "memberAdd" | "memberRemove">;
+  /** Returns true if there is no connection to the master of that name. */
   readonly isSilent: (name: string) => boolean;
   /** Runs before each attempt changes anything, and may refuse by throwing. */
   readonly approve?: (hasNewName: boolean) => Promise<void>;
@@ -40,15 +46,15 @@ interface AdmitOptions {
 interface Admitted {
   readonly id: Member["id"];
   readonly clusterId: ClusterId;
-  /** The list before the change. */
+  /** The member list before the change. */
   readonly members: readonly Member[];
-  /** The earlier member of the candidate's name, which is removed. */
+  /** The removed member that had the candidate's name, if there was one. */
   readonly replaced: Member | undefined;
 }
 
 /**
- * Admits a member for `join` and `rejoin`. It is added as a learner, which does not affect the quorum if it never starts. Rejects with
- * AdmissionRefused.
+ * Adds a member for `trimast join` and `trimast rejoin`. It is added as a learner, which does not affect the quorum if
+ * it never starts. Rejects with AdmissionRefused.
  */
 export async function admitMember(candidate: Candidate, { etcd, isSilent, approve, attemptMs }: AdmitOptions): Promise<Admitted> {
   const { name, peerUrls } = candidate;

@@ -18,7 +18,11 @@ export interface KeeperOptions {
 
 const AS_ROOT = { user: "root" } as const;
 
-/** Keeps this master's address and voter status in the member list up to date, and finds masters that have moved. */
+/**
+ * A background loop on each master of `trimast init` or `trimast join` that reconciles the master's own entry in the
+ * Raft member list. It updates the peer URL after an IP address change, and promotes or demotes the member so that the
+ * number of voters stays odd. It also finds the new addresses of peers that have moved.
+ */
 export class MembershipKeeper {
   readonly #options: KeeperOptions;
   readonly #api: MemberApi;
@@ -35,6 +39,7 @@ export class MembershipKeeper {
     this.#options = options;
     this.#api = new MemberApi(options.member, { learnersMax: MASTERS_MAX });
     this.#log = host.log;
+    // A task repeats until its function resolves with true.
     const run = (): Promise<boolean> => this.#reconcile().then(() => options.member.stopped);
     this.#reconcileTask = new DelayedTask({
       clock: host.clock,
@@ -44,7 +49,7 @@ export class MembershipKeeper {
     });
     this.#reconcileTask.after(0);
     const find = (): Promise<boolean> => this.#findMovedPeers().then(() => options.member.stopped);
-    const failed = ({ message }: Error): void => this.#log.warn("cannot ask for the other masters' addresses", { why: message });
+    const failed = ({ message }: Error): void => this.#log.warn("cannot query the other masters' addresses", { why: message });
     this.#addressSearchTask = new DelayedTask({ clock: host.clock, againMs: ADDRESS_SEARCH_MS, run: find, failed });
     this.#addressSearchTask.after(ADDRESS_SEARCH_MS);
   }
@@ -98,7 +103,8 @@ export class MembershipKeeper {
 
   async #reconcileVoterStatus(members: readonly Member[]): Promise<void> {
     const { member } = this.#options;
-    const change = mayChange(members) ? nextVoteChange(await Promise.all(members.map((one) => this.#voterStateOf(one)))) : undefined;
+    const fetchVoterStates = (): Promise<VoterState[]> => Promise.all(members.map((one) => this.#voterStateOf(one)));
+    const change = mayChange(members) ? nextVoteChange(await fetchVoterStates()) : undefined;
     if (change?.id !== member.id) {
       this.#pendingVoteChange = undefined;
       return;

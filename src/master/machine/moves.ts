@@ -8,9 +8,10 @@ type MemberEntry = Pick<Member, "id" | "peerUrls">;
 const PLACEHOLDER_PORT = 1;
 
 /**
- * Returns the URLs that a master that now listens at `present` writes into its member entry, or undefined if they are unchanged. The list
- * refuses duplicate addresses, so masters that have swapped addresses would wait for each other. A master whose old address is in use by
- * another (`connectedUrls`) therefore releases it first.
+ * Returns the peer URLs that a master should write into its member entry after its IP address has changed to
+ * `currentUrls`, or undefined if the entry is up to date. The member list refuses duplicate URLs, so two masters that
+ * have swapped addresses would wait for each other. A master whose old URL is now used by a peer (`connectedUrls`)
+ * therefore first releases it, by switching to a placeholder port.
  */
 export function nextPeerUrls(
   own: { readonly id: MemberId; readonly present: readonly string[] },

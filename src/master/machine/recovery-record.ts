@@ -4,6 +4,10 @@ import { type CallContext, type EtcdApi, EtcdError, putRequest, rangeRequest } f
 import { ANCESTORS_MAX, OLD_MASTERS_MAX, RECORD_TRIES_MAX } from "./limits.js";
 import { hostOf } from "./settings.js";
 
+// `trimast recover` replaces a cluster that has lost its quorum with a new one. The new cluster keeps a record of the
+// replaced cluster IDs and of the old masters' addresses, so that it can notify an old master that comes back, and so
+// prevent a split brain.
+
 /** The record is kept in the store, so that every master has it and a recovery from a later backup inherits it. */
 export const RECOVERY_KEY = "/trimast.dev/recovery";
 
@@ -30,7 +34,10 @@ export async function readRecovery(store: Store, context: CallContext): Promise<
   return pair && parseRecovery(pair.value);
 }
 
-/** Resolves with whether the record was written. Nothing is written if `change` returns undefined or the same contents. */
+/**
+ * Updates the record by compare-and-swap, and resolves with whether it was written. Nothing is written if `change`
+ * returns undefined or the same contents.
+ */
 export async function changeRecovery(
   store: Store,
   context: CallContext,

@@ -1,5 +1,9 @@
 import type { MasterStatus } from "../../cluster/control/index.js";
 
+// `trimast recover` forces a new cluster from one master's data or from a backup, like etcd's --force-new-cluster, and
+// may lose writes. This module queries the surviving masters first, and rejects a recovery that is unnecessary or would
+// use the wrong master.
+
 type SurvivorStatus = Pick<
   MasterStatus,
   "name" | "role" | "leader" | "raftIndex" | "lastTerm" | "members" | "sickness" | "repairing" | "outOfService"
@@ -42,7 +46,7 @@ function newestFirst(answers: readonly SurvivorStatus[]): readonly SurvivorStatu
   return answers.toSorted((a, b) => (hasTerms ? (b.lastTerm ?? 0) - (a.lastTerm ?? 0) : 0) || b.raftIndex - a.raftIndex);
 }
 
-/** Returns why a recovery would do harm, or undefined if no response gives a reason against it. */
+/** Returns why a recovery would be harmful, or undefined if the responses give no reason against it. */
 export function refuseRecovery({ name, usesOwnData, answers }: Survivors): { readonly why: string; readonly fix: string } | undefined {
   const intact = answers.filter(hasIntactData);
   const names = intact.map((one) => one.name);
@@ -68,10 +72,9 @@ export function refuseRecovery({ name, usesOwnData, answers }: Survivors): { rea
   // If logs are equal, this master's own is preferred.
   const [best] = newestFirst([...(own === undefined ? [] : [own]), ...answers].filter(hasUsableLog));
   if (best === undefined || best.name === name) return undefined;
-  return own === undefined
-    ? {
-        why: `${best.name} runs, and may have more of the log than ${name}`,
-        fix: `start this master's service to compare them, or recover on ${best.name}`,
-      }
-    : { why: `${best.name} has more of the log than ${name}`, fix: `trimast recover, on ${best.name}` };
+  if (own !== undefined) return { why: `${best.name} has more of the log than ${name}`, fix: `trimast recover, on ${best.name}` };
+  return {
+    why: `${best.name} runs, and may have more of the log than ${name}`,
+    fix: `start this master's service to compare them, or recover on ${best.name}`,
+  };
 }

@@ -12,6 +12,10 @@ import {
 import { filled, placeOfUrl } from "../../lib/base/index.js";
 import { urlAt } from "./address.js";
 
+// A master of `trimast init` or `trimast join` has no cluster configuration file that lists all masters. This module
+// builds its `ClusterSpec` from the settings that all masters share, the operator's settings.yaml, and the store's
+// member list.
+
 /** The settings file that operators edit. It is read at each start, and omitted settings keep the values that the cluster was created with. */
 export const settingsPath = (dataDir: string): string => join(dataDir, "settings.yaml");
 export const settingsText = (dataDir: string): string | undefined =>
@@ -19,10 +23,14 @@ export const settingsText = (dataDir: string): string | undefined =>
 
 interface MachineSources {
   readonly masters?: readonly MasterSpec[];
-  /** The settings of the last start. If they are given, the result is checked by the guard against lost protections. */
+  /**
+   * The settings of the last start. If they are given, a result that weakens their security settings is rejected or
+   * warned about.
+   */
   readonly last?: ClusterSpec | undefined;
 }
 
+/** Applies a settings file on top of the settings that the cluster was created with. */
 export async function resolveMachine(initialSettings: MasterSettings, file: string, sources: MachineSources = {}): Promise<Resolution> {
   const { masters = [masterAt(initialSettings, "", "127.0.0.1")], last } = sources;
   const { cluster, serving = initialSettings.serving ?? {} } = existsSync(file) ? await readSettingsFile(file) : { cluster: {} };
@@ -36,7 +44,7 @@ export async function resolveMachine(initialSettings: MasterSettings, file: stri
   });
 }
 
-/** Reads the keys that a settings file gives up on purpose. A file that does not exist gives up none. */
+/** Reads the list `unset`: the keys that a settings file removes on purpose. A missing file has none. */
 export async function readUnset(file: string): Promise<Pick<ClusterSpec, "unset">> {
   return existsSync(file) ? filled({ unset: (await readSettingsFile(file)).cluster.unset }) : {};
 }
@@ -49,6 +57,7 @@ export async function withSettingsFile(initialSettings: MasterSettings, file: st
 export const hostOf = (url: string): string => placeOfUrl(url).host;
 const portOf = (url: string): number => placeOfUrl(url).port;
 
+/** Builds the spec of a master that listens on `host`, with the cluster's shared ports. */
 export function masterAt({ ports, tls, serving }: MasterSettings, name: string, host: string): MasterSpec {
   const [client, peer] = [[urlAt(host, ports.client)], [urlAt(host, ports.peer)]];
   const urls = { clientUrls: client, advertiseClientUrls: client, peerUrls: peer, advertisePeerUrls: peer };

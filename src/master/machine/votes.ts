@@ -1,5 +1,8 @@
 import { EVEN_MS_MAX, EVEN_WITH_LEARNER_MS_MAX, VOTERS_MAX } from "./limits.js";
 
+// Masters keep the number of Raft voters odd, and as large as possible up to VOTERS_MAX, by promoting and demoting
+// themselves. Every master evaluates the same pure rule, and acts only if the rule selects it.
+
 /** A member, as one master sees it. */
 export interface VoterState {
   readonly id: bigint;
@@ -7,7 +10,7 @@ export interface VoterState {
   readonly isLeader: boolean;
   /** `ready` means that the member responds, is healthy and has caught up. */
   readonly state: "ready" | "behind" | "silent";
-  /** True if the member runs `serve`, and therefore follows this rule too. */
+  /** True if the member runs as a service of `trimast init` or `join`, and therefore applies this rule too. */
   readonly followsRule: boolean;
 }
 
@@ -15,16 +18,21 @@ export interface VoterState {
 export type VoteChange = { readonly kind: "promote" | "demote"; readonly id: bigint; readonly afterMs: number };
 
 /** Returns how many learners must be ready before one is promoted. None is promoted unless the number of voters can end up odd. */
-const neededLearners = (voters: number): number => (voters >= VOTERS_MAX ? Number.POSITIVE_INFINITY : voters % 2 === 0 ? 1 : 2);
+function neededLearners(voters: number): number {
+  if (voters >= VOTERS_MAX) return Number.POSITIVE_INFINITY;
+  return voters % 2 === 0 ? 1 : 2;
+}
 
-/** Whether the member list alone allows a change. If it does not, no member has to be queried. */
+/** Returns false if the member list alone rules out a change, so that no member has to be queried. */
 export function mayChange(members: readonly Pick<VoterState, "isLearner">[]): boolean {
   const learners = members.filter((m) => m.isLearner).length;
   const voters = members.length - learners;
   return voters % 2 === 0 || learners >= neededLearners(voters);
 }
 
-/** The next step towards the largest odd number of voters. `members` are in the order of their ids, so all masters choose the same member. */
+/**
+ * Returns the next promotion or demotion, if any. `members` are sorted by ID, so all masters choose the same member.
+ */
 export function nextVoteChange(members: readonly VoterState[]): VoteChange | undefined {
   const voters = members.filter((member) => !member.isLearner);
   const learners = members.filter((member) => member.isLearner);

@@ -4,7 +4,10 @@ const RESOLVED = Promise.resolve();
 
 type Head = Pick<WalContents, "identity" | "start" | "hardState">;
 
-/** A member's log in memory. Appends are durable immediately, and survive a kill of the member but not the end of the process. */
+/**
+ * An in-memory write-ahead log for the members of in-process test clusters. Appends are durable immediately, and
+ * survive a simulated kill of the member but not the end of the process.
+ */
 export class MemoryLog {
   #head: Head | undefined;
   #entries: WalEntry[] = [];
@@ -22,7 +25,8 @@ export class MemoryLog {
       : { wal: this.#writer(), contents: { ...this.#head, entries: [...this.#entries], tornBytes: 0 } };
   }
   create({ identity, start, hardState }: Head): Wal {
-    [this.#head, this.#entries] = [{ identity, start, hardState }, []];
+    this.#head = { identity, start, hardState };
+    this.#entries = [];
     return this.#writer();
   }
   kill(): void {
@@ -30,8 +34,10 @@ export class MemoryLog {
   }
 
   #writer(): Wal {
-    const generation = ++this.#generation;
+    this.#generation++;
+    const generation = this.#generation;
     const write = (change: (head: Head) => Head): Promise<void> => {
+      // The writes of a killed member never complete, as in a real crash.
       if (generation !== this.#generation || this.#head === undefined) return new Promise(() => {});
       this.#head = change(this.#head);
       return RESOLVED;

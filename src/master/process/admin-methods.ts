@@ -8,7 +8,7 @@ import type { BackupFailed, BackupKeeper } from "../backups/index.js";
 
 export interface AdminParts {
   readonly status: () => MasterStatus;
-  /** Undefined if nothing would start the master again. */
+  /** Exits the process so that its service restarts it. It is undefined if no service manages the master. */
   readonly restart: (() => void) | undefined;
   /** Rejects if the master could not start again with its present settings. */
   readonly checkNextStart?: (() => Promise<void>) | undefined;
@@ -34,7 +34,10 @@ function restartRefusal(name: string, { message, fix }: Error & { readonly fix?:
   return new RpcError(GRPC.failedPrecondition, `${name} keeps running, because its next start would fail: ${message}${advice}`);
 }
 
-/** Trimast's own methods on the client port. Reflection does not list them: its answer stays that of etcd's services. */
+/**
+ * Returns the admin RPCs that Trimast adds to a member's etcd client port: status, restart, and the steps of a rolling
+ * upgrade. gRPC reflection does not list them, so that it shows only etcd's services.
+ */
 export function adminMethods(member: StoreMember, api: MemberApi, parts: AdminParts): readonly RpcMethod[] {
   const { status, restart, checkNextStart, backups } = parts;
   const raiseClusterVersion = (context: CallContext): Promise<boolean> =>
@@ -57,6 +60,7 @@ export function adminMethods(member: StoreMember, api: MemberApi, parts: AdminPa
     }),
     unary(AdminService.backUpForUpgrade, async (context) => {
       await member.gate.admin(context);
+      // An empty `path` without `why` means that backups are disabled.
       const saved = await backups?.save("upgrade").catch(({ message, fix }: BackupFailed) => ({ why: message, fix }));
       return { name: status().name, path: "", why: "", fix: "", ...saved };
     }),

@@ -226,7 +226,7 @@ describe.skipIf(lacks(missingUnless(hasBrowser, "chromium")))("the quorum in a b
     const headers = await dashboard.signIn({ link: (dashboardLink(replay) as string).split("#")[1] as string });
     const body = JSON.stringify({ act: "set", fault: { kind: "write-error", side: "api", user: "app" } });
     const { code, json } = await dashboard.ask(CLIENT_FAULTS_PATH, { method: "POST", headers, body });
-    expect([code, json["message"]]).toEqual([409, "this cluster replays a recording, and takes no faults"]);
+    expect([code, json["message"]]).toEqual([409, "this cluster replays a recording, and does not support faults"]);
     expect(itsComplaints).toEqual([]);
   });
 });

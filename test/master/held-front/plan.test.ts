@@ -94,7 +94,7 @@ test.each([
   ["api.example.com", {}, "is not an IP address"],
   ["10.0.0.2", {}, "is the address of m2"],
   ["10.0.0.1", {}, "is an address of this machine, on eth0"],
-  ["192.168.1.5", {}, "is in no subnet of this machine (10.0.0.0/8 on wide, 10.0.0.0/24 on eth0)"],
+  ["192.168.1.5", {}, "is not in any subnet of this machine (10.0.0.0/8 on wide, 10.0.0.0/24 on eth0)"],
   ["10.0.0.255", {}, "is reserved in 10.0.0.0/24"],
   ["10.0.0.0", {}, "is reserved"],
   ["10.0.0.100", { capabilities: 1n << 13n }, "needs CAP_NET_ADMIN"],

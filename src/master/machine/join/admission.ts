@@ -2,12 +2,14 @@ import { hexId } from "../../../lib/base/index.js";
 import type { Member } from "../../../store/etcd/api/index.js";
 import { MASTERS_MAX } from "../limits.js";
 
+/** A machine that requests to join the cluster as a master. It has a `memberId` if it still has a member's data. */
 export interface Candidate {
   readonly name: string;
   readonly peerUrls: readonly string[];
   readonly memberId?: string;
 }
 
+/** The decision on a join: the machine is a member already, is to be added, or is refused. */
 export type Admission =
   | { readonly kind: "member"; readonly member: Member }
   /** The members in `replaced` are removed first. */
@@ -16,7 +18,10 @@ export type Admission =
 
 export const isAt = (member: Member, peerUrls: readonly string[]): boolean => member.peerUrls.some((url) => peerUrls.includes(url));
 
-/** Decides on a machine's request to join as a master. `isSilent` is true if the deciding master has no connection to the master of that name. */
+/**
+ * Decides on a machine's request to join as a master. `isDisconnected` returns true if the deciding master has no
+ * connection to the master of that name, in which case the candidate may replace it.
+ */
 export function admit(candidate: Candidate, members: readonly Member[], isSilent: (name: string) => boolean): Admission {
   const { name, peerUrls, memberId } = candidate;
   const sameId = members.find((m) => hexId(m.id) === memberId);
@@ -33,6 +38,6 @@ export function admit(candidate: Candidate, members: readonly Member[], isSilent
     };
   const replaced = [sameName, sameAddress].filter((m) => m !== undefined);
   if (members.length - replaced.length >= MASTERS_MAX)
-    return { kind: "refuse", why: `the cluster has ${MASTERS_MAX} masters, which is the most: join with --worker` };
+    return { kind: "refuse", why: `the cluster has ${MASTERS_MAX} masters, which is the maximum: join with --worker` };
   return { kind: "add", replaced };
 }

@@ -3,12 +3,15 @@ import { deleteByName, isNotFound, type RestClient, repeatIfUnknown } from "../.
 import { bindingName, bindingObject, canBind, NODE_BINDINGS, readBinding } from "../../../kube/meta/index.js";
 import { REVOKED_KEYS_MAX } from "../limits.js";
 
+// When a node joins with a token, its name is bound to its public key, so that no other machine can get a certificate
+// for that name. Each binding is stored in a ConfigMap. This module checks and releases bindings.
+
 export const unlessMissing = (error: unknown): Promise<undefined> =>
   isNotFound(error) ? Promise.resolve(undefined) : Promise.reject(error);
 const bindingsOf = (client: RestClient) => client.resource(RESOURCES.configMaps, NODE_BINDINGS.namespace);
 const bindingOf = (client: RestClient, node: string) => bindingsOf(client).get(bindingName(node)).catch(unlessMissing).then(readBinding);
 
-/** Whether a machine has joined under this name with a token. Its Node may not exist. */
+/** Returns whether a machine has joined under this name with a token. Its Node object may not exist. */
 export async function isNameBound(client: RestClient, node: string): Promise<boolean> {
   return canBind(node) && (await bindingOf(client, node)).keys.length > 0;
 }
@@ -17,6 +20,7 @@ export async function isNameBound(client: RestClient, node: string): Promise<boo
 export async function freeName(client: RestClient, node: string): Promise<void> {
   if (!canBind(node)) return;
   const before = await bindingOf(client, node);
+  // The write is retried if its outcome is unknown, such as after a timeout. `mayBeStored` is true on such a retry.
   await repeatIfUnknown(async (mayBeStored) => {
     const { keys, wasRemoved, revokedKeys } = mayBeStored ? await bindingOf(client, node) : before;
     // The earlier attempt was stored. Any key that is bound now belongs to the name's next owner.

@@ -5,14 +5,21 @@ import type { ClusterSpec } from "../../../cluster/settings/index.js";
 import { isRecord } from "../../../lib/base/index.js";
 import type { ListedMaster } from "../settings.js";
 
+// These are the JSON request and responses that `trimast join` exchanges with an existing master. A machine joins
+// either as a worker, or as a master (a control-plane machine with a store member).
+
 interface Joiner {
   readonly name: string;
   readonly address: string;
 }
 export interface MasterRequest extends Joiner {
   readonly role: "master";
+  /** The last part of a master's join token: an HMAC that proves that the token was created on a master. */
   readonly proof: string;
-  /** A random value. A used token stays valid for requests with the same claim. */
+  /**
+   * A random secret of the joining machine. A used token stays valid for requests with the same value, so that a join
+   * can be retried.
+   */
   readonly claim: string;
   /** The member's ID in hexadecimal, if the machine has a member's data. */
   readonly memberId?: string;
@@ -31,8 +38,12 @@ export interface MasterAnswer {
   readonly settings: MasterSettings;
   /** The contents of the responding master's settings.yaml. */
   readonly settingsFile?: string;
-  /** The settings with which that master runs, which may differ from its edited file. Releases before 0.6.0 do not send them. */
+  /**
+   * The effective settings of the responding master, which may differ from its edited file. Releases before 0.6.0 do
+   * not send them.
+   */
   readonly specInForce?: ClusterSpec;
+  /** The cluster's CA and service account keys. */
   readonly keys: SharedKeys;
 }
 
@@ -42,7 +53,7 @@ const FOLDERS = ["backups", "kubeconfig", "leader", "logs", "node", "pki", "reco
 
 /** Returns why a machine cannot have this name, or undefined if it can. */
 export function refuseName(name: string): string | undefined {
-  if (!NAME.test(name) || name.includes("..")) return "a name has up to 63 lower-case letters, digits, dashes and dots";
+  if (!NAME.test(name) || name.includes("..")) return "a name must consist of at most 63 lower-case letters, digits, dashes and dots";
   return FOLDERS.includes(name) || name === "localhost" ? "that name is reserved" : undefined;
 }
 

@@ -16,6 +16,10 @@ import { isNameBound, unlessMissing } from "./node-names.js";
 import { type JoinRequest, type MasterAnswer, type MasterRequest, readJoinRequest, type WorkerAnswer } from "./protocol.js";
 import { isMasterProof, TOKEN_KEYS, TOKEN_SECRETS, type TokenSecret, tokenField } from "./token.js";
 
+// This is the server side of `trimast join`. A worker only has its name checked, and gets the node settings. A new
+// master also needs a single-use master token; it is added to the store as a learner, and gets the cluster's settings
+// and keys.
+
 export interface JoinParts {
   readonly dataDir: string;
   readonly etcd: Pick<EtcdApi, "memberList" | "memberAdd" | "memberRemove" | "status">;
@@ -52,7 +56,7 @@ function parseJson(body: Uint8Array): unknown {
 function configuredSettings(dataDir: string): MasterSettings {
   const spec = readClusterFile(dataDir)?.spec;
   const settings = spec === undefined ? "its cluster.json is missing" : settingsOf(spec);
-  if (typeof settings === "string") throw failure("Conflict", `this cluster takes no further masters: ${settings}`);
+  if (typeof settings === "string") throw failure("Conflict", `this cluster does not accept more masters: ${settings}`);
   return settings;
 }
 
@@ -76,7 +80,10 @@ async function refuseRunningNode(parts: JoinParts, { name, address }: JoinReques
     throw failure("Conflict", `a node named ${name} is running at ${nodeAddresses.join()}: choose another --name`);
 }
 
-/** A recovery restores Nodes as Ready, and bumps the revision. A node that is really running has renewed its Lease since that bump. */
+/**
+ * Returns true if the Node is Ready only because `trimast recover` restored it so. A recovery bumps the revision, and a
+ * node that is really running has renewed its Lease since that bump.
+ */
 async function isStale({ client, etcd }: JoinParts, node: Node): Promise<boolean> {
   const lease = await client.resource(RESOURCES.leases, "kube-node-lease").get(node.metadata.name).catch(unlessMissing);
   const { header } = await etcd.status({});
@@ -91,19 +98,22 @@ async function refuseWorkersName(parts: JoinParts, request: MasterRequest): Prom
 }
 
 const secretPath = (name: string): string => `/api/v1/namespaces/${TOKEN_SECRETS.namespace}/secrets/${name}`;
-/** Only a hash is stored, because the Secret is readable by users that may not join. */
+/**
+ * The claim is a random secret that lets the same machine retry with a used token. Only its hash is stored, because the
+ * Secret is readable by users that may not join.
+ */
 const claimHashOf = ({ claim, name }: MasterRequest): string => createHash("sha256").update(`${name} ${claim}`).digest("hex");
 
 async function verifyMasterToken({ client, dataDir }: JoinParts, id: string, request: MasterRequest): Promise<TokenSecret> {
   const secret = await client.json<TokenSecret>({ method: "GET", path: secretPath(`${TOKEN_SECRETS.prefix}${id}`) });
   const facts = { bearer: `${id}.${tokenField(secret, "token-secret")}`, expiration: tokenField(secret, "expiration") };
-  if (!isMasterProof(dataDir, facts, request.proof)) throw failure("Forbidden", `the token ${id} is not one for masters: ${NEW_TOKEN}`);
+  if (!isMasterProof(dataDir, facts, request.proof)) throw failure("Forbidden", `the token ${id} is not valid for masters: ${NEW_TOKEN}`);
   if (![claimHashOf(request), ""].includes(tokenField(secret, TOKEN_KEYS.claim)))
     throw failure("Forbidden", `the token ${id} was used by ${tokenField(secret, TOKEN_KEYS.usedBy)}: ${NEW_TOKEN}`);
   return secret;
 }
 
-/** If two machines use the same token, the second gets a conflict here. */
+/** Marks the token as used by this machine. If two machines use the same token, the second gets a conflict here. */
 async function consumeToken({ client }: JoinParts, secret: TokenSecret, request: MasterRequest): Promise<void> {
   const { name, resourceVersion } = secret.metadata;
   const stringData = { [TOKEN_KEYS.usedBy]: request.name, [TOKEN_KEYS.claim]: claimHashOf(request) };

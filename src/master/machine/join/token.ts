@@ -1,7 +1,11 @@
 import { createHmac, timingSafeEqual } from "node:crypto";
 import { sharedKeys } from "../../../cluster/pki/index.js";
 
-/** A join token has the form `ID.SECRET:PIN`. A master's token also ends in `:PROOF`. */
+/**
+ * A token for `trimast join` has the form `ID.SECRET:PIN`: a Kubernetes bootstrap token, and the SHA-256 pin of the
+ * cluster's CA. A token for masters also ends in `:PROOF`, an HMAC made with a key that only masters have. So
+ * permission to create or read bootstrap tokens is not enough to add a master.
+ */
 export interface JoinToken {
   readonly id: string;
   /** The bootstrap token with the pin of the CA, as `trimast node --token` takes it. */
@@ -33,7 +37,7 @@ export interface MasterProofInput {
   readonly expiration: string;
 }
 
-/** Only a master's machine has the key that is needed for the proof. Returns undefined if this machine lacks it. */
+/** Computes the PROOF part of a token. Returns undefined if this machine lacks the key, which only masters have. */
 export function masterProof(dataDir: string, { bearer, expiration }: MasterProofInput): string | undefined {
   const key = sharedKeys(dataDir)["etcd-ca.key"];
   return key && createHmac("sha256", key).update(`join a master\n${bearer}\n${expiration}`).digest("hex").slice(0, PROOF_CHARS);

@@ -5,8 +5,12 @@ import type { LogFields, LogLevel } from "../../../lib/host/index.js";
 import type { Sickness } from "../../../store/etcd/member/index.js";
 import type { ApiSettings } from "./api-settings.js";
 
+// A master runs its store member on the main thread and its Kubernetes API server on a worker thread. These are the
+// arguments and messages that pass between the two.
+
 export interface ApiAddresses {
   readonly url: string;
+  /** The URL that all masters share, at which clients reach any healthy API server. */
   readonly front?: string;
   /** The URL at which other machines reach this API. It differs from `url` if that is a wildcard address. */
   readonly reachedAt?: string;
@@ -28,8 +32,9 @@ export interface ApiArguments extends Pick<MasterArguments, "name" | "frontFd" |
   readonly clockOffsetMs?: Float64Array;
 }
 
+/** The member's peer connections and its Raft role. */
 export interface LinkState {
-  /** Masters to which no link is up. */
+  /** The names of the masters to which there is no peer connection. */
   readonly down: readonly string[];
   readonly isLearner: boolean;
 }
@@ -42,7 +47,7 @@ export type ApiThreadCommand =
   | { readonly kind: "health"; readonly sickness: Sickness | undefined }
   /** `lost` is true if a link was just closed, or the member's role has changed. */
   | ({ readonly kind: "links"; readonly lost: boolean } & LinkState)
-  /** A request for the thread's injector. The response has the same `serial`. */
+  /** A request for the thread's fault injector. The response has the same `serial`. */
   | { readonly kind: "clients"; readonly serial: number; readonly request: InjectorRequest }
   /** Makes the thread reload its keys and certificates. The response has the same `serial`. */
   | { readonly kind: "keys"; readonly serial: number }
@@ -53,7 +58,7 @@ export type ApiThreadEvent =
   /** `loaded` means that the thread's code has been loaded. */
   | { readonly kind: "loaded" | "listening" | "ready" | "stopped" }
   | { readonly kind: "failed"; readonly message: string }
-  /** The thread has bound the front's socket itself or, if `fd` is undefined, has closed it. */
+  /** The thread has bound the socket of the shared URL itself or, if `fd` is undefined, has closed it. */
   | { readonly kind: "front"; readonly fd: number | undefined }
   | { readonly kind: "clients"; readonly serial: number; readonly answer: InjectorAnswer | { readonly refused: string } }
   | { readonly kind: "keys"; readonly serial: number; readonly problem?: string }

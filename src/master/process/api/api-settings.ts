@@ -7,6 +7,9 @@ import type { ApiConfig } from "../api-assembly/index.js";
 import { admissionOf } from "./admission.js";
 import { readFiles } from "./api-files.js";
 
+// This module turns a cluster's settings into the API server's configuration, by reading the files that they name
+// (authentication, authorization, encryption, audit, admission and tracing).
+
 /** The cluster's settings are passed as a whole, so that a new key in `cluster/settings/keys.ts` needs no plumbing. */
 export type ApiSettings = Partial<ClusterSpec> & Pick<MasterSpec, "serving">;
 export type ApiHost = Pick<Host, "clock" | "log" | "random">;

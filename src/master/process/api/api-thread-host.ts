@@ -11,40 +11,45 @@ import { serveThread } from "../../../store/etcd/thread/index.js";
 import type { ApiInjector } from "../../faults/index.js";
 import type { ApiArguments, ApiThreadCommand, ApiThreadEvent, LinkState } from "./api-messages.js";
 
+// A master runs its store member on the main thread and its Kubernetes API server on a worker thread. This is the main
+// thread's side: it starts the worker, serves the store's RPCs to it over a MessagePort, and relays commands and
+// events.
+
 export interface ApiThreadOptions {
   readonly args: ApiArguments;
   readonly log: Log;
-  /** Called when the thread has loaded its program. */
+  /** Called when the thread has loaded its code. */
   readonly loaded: () => void;
-  /** The thread cannot go on. */
+  /** Called when the thread has failed for good. */
   readonly fatal: (error: unknown) => void;
 }
+/** The store member and the RPC methods that are served to the API thread. */
 export interface StoreAnswers {
   readonly member: StoreMember;
   readonly methods: readonly RpcMethod[];
   readonly nowMs: () => number;
 }
 export interface RunningApi {
-  /** Resolves when requests are answered. */
+  /** Resolves when the API serves requests. */
   readonly ready: Promise<void>;
 }
-/** For the end of requests, watches and loops. */
+/** How long a stop waits for requests, watches and controllers to end. */
 const STOP_MS_MAX = 500;
 
-/** The thread of the API, seen from the store's. It loads its program while the store opens. */
+/** The main thread's handle on the API thread, which loads its code while the store opens. */
 export interface ApiThread {
   readonly injector: ApiInjector;
   /** Resolves when the API listens, and rejects if it cannot. With `mayServe` it resolves immediately, and a later failure is fatal. */
   begin(store: StoreAnswers, mayServe?: Promise<void>): Promise<RunningApi>;
   /** Resolves when the API uses the keys and certificates that are currently in the data directory. */
   reloadKeys(): Promise<void>;
-  /** The socket of the front, if it has it. */
+  /** Returns the file descriptor of the front (the API address that all masters share), if this master has bound it. */
   frontFd(): number | undefined;
   stop(): Promise<void>;
 }
 
 function startWorker(args: ApiArguments, store: MessagePort): Worker {
-  // The cache of all objects lives on this heap, which V8 would end at 2 or 4 GB, whatever the machine has.
+  // The watch cache lives on this heap, which V8 would otherwise limit to 2 or 4 GB regardless of the machine's memory.
   const resourceLimits = { maxOldGenerationSizeMb: Math.floor(totalmem() / 1024 ** 2) };
   const totals = new ThreadTotals("store");
   sharedMemory().shareWith(totals);
@@ -61,7 +66,7 @@ export function startApiThread({ args, log, loaded, fatal }: ApiThreadOptions): 
   let isStopping = false;
   const injector = new InjectorCalls(order);
   const reloads = new KeyReloads(order);
-  const news: { readonly [K in ApiThreadEvent["kind"]]: (news: Extract<ApiThreadEvent, { readonly kind: K }>) => void } = {
+  const news: { readonly [K in ApiThreadEvent["kind"]]: (event: Extract<ApiThreadEvent, { readonly kind: K }>) => void } = {
     loaded,
     listening: () => listening.resolve(),
     ready: () => ready.resolve(),
@@ -79,7 +84,7 @@ export function startApiThread({ args, log, loaded, fatal }: ApiThreadOptions): 
   worker.on("error", fatal);
   worker.on("exit", () => {
     stopped.resolve();
-    if (!isStopping) listening.reject(new Error("the thread of the API ended before it listened"));
+    if (!isStopping) listening.reject(new Error("the API thread exited before it started listening"));
   });
   // The thread may end before `begin` awaits this.
   listening.promise.catch(() => {});
@@ -104,7 +109,7 @@ export function startApiThread({ args, log, loaded, fatal }: ApiThreadOptions): 
       isStopping = true;
       for (const watch of watches.splice(0)) watch.stop();
       order({ kind: "stop" });
-      // Requests that still wait are cut off: the store is to be closed in time.
+      // Requests that are still pending after the timeout are cut off, so that the store can be closed in time.
       const late = setTimeout(stopped.resolve, STOP_MS_MAX);
       await stopped.promise;
       clearTimeout(late);
@@ -133,7 +138,7 @@ function mirrorMember(member: StoreMember, order: (message: ApiThreadCommand) =>
   ];
 }
 
-/** Requests to the thread's injector. */
+/** Forwards requests to the API thread's fault injector, and caches the faults that the thread reports. */
 class InjectorCalls implements ApiInjector {
   readonly #order: (message: ApiThreadCommand) => void;
   readonly #waiting = new Map<number, (answer: InjectorAnswer | { readonly refused: string }) => void>();
@@ -146,7 +151,8 @@ class InjectorCalls implements ApiInjector {
   }
   ask: ApiInjector["ask"] = (request) =>
     new Promise((resolve, reject) => {
-      this.#waiting.set(++this.#serial, (answer) => ("refused" in answer ? reject(new Error(answer.refused)) : resolve(answer)));
+      this.#serial++;
+      this.#waiting.set(this.#serial, (answer) => ("refused" in answer ? reject(new Error(answer.refused)) : resolve(answer)));
       this.#order({ kind: "clients", serial: this.#serial, request });
     });
   faults(): readonly FaultView[] {
@@ -163,6 +169,7 @@ class InjectorCalls implements ApiInjector {
   }
 }
 
+/** Makes the API thread reload its keys, and matches its responses to the pending requests. */
 class KeyReloads {
   readonly #order: (message: ApiThreadCommand) => void;
   readonly #waiting = new Map<number, Deferred>();
@@ -173,7 +180,8 @@ class KeyReloads {
   }
   ask(): Promise<void> {
     const answer = deferred();
-    this.#waiting.set(++this.#serial, answer);
+    this.#serial++;
+    this.#waiting.set(this.#serial, answer);
     this.#order({ kind: "keys", serial: this.#serial });
     return answer.promise;
   }

@@ -27,6 +27,10 @@ import { dialPods } from "./pods-door.js";
 import { ActiveKeys, reloadCertificatesPeriodically } from "./renewed.js";
 import { StepAside } from "./step-aside.js";
 
+// This module assembles the Kubernetes API server of one master, with its dashboard, controllers and scheduler (the
+// "loops"). The front is the API address that all masters share. A master whose store member is unhealthy ("sick")
+// steps aside: it stops serving the front and hands its loops to another master.
+
 export interface ServeApi extends ApiArguments {
   readonly etcd: EtcdApi;
   readonly health: MemberHealth;
@@ -37,7 +41,7 @@ export interface ServeApi extends ApiArguments {
   readonly holdsFront: (fd: number | undefined) => void;
 }
 
-/** Webhooks, nodes and servers in a recording belong to the cluster that was recorded. */
+/** A cluster that replays a recording must not contact the webhooks, nodes and servers of the recorded cluster. */
 const refuseDial = (): Promise<never> => Promise.reject(new Error("this cluster replays a recording and calls no other servers"));
 
 export interface ServedApi extends RunningApiServer {
@@ -61,7 +65,7 @@ export function configureClusterApi({ settings, spec, host, clusterDir, auditLog
   return {
     ...readApiSettings(settings, host, auditLog),
     ...(clusterDir !== undefined && { dial: dialPods(clusterDir) }),
-    // The bindings of a recording are those of another cluster: administrators alone have rights.
+    // A replayed recording has the RBAC bindings of another cluster, so only administrators are authorized.
     ...(isReplay && { dial: refuseDial, authorization: [] }),
     clock: host.clock,
     log: host.log,
@@ -191,7 +195,10 @@ function listedUrl(advertise: Advertised): string | undefined {
   const own = advertise.own ?? (advertise.scope === "own" ? advertise : undefined);
   return own && `https://${hostPort({ host: own.ip, port: own.port })}`;
 }
-/** Masters that have no address of their own may share a machine, and with it their name. */
+/**
+ * Returns the API server's identity. Masters without an advertised address of their own may share a host name, so their
+ * URL distinguishes them.
+ */
 export const identityOf = ({ scope, ip, port }: Advertised, url: string): ApiServerIdentity => ({
   hostname: hostname(),
   ...(scope === "own" ? { address: hostPort({ host: ip, port }) } : { among: url, address: hostPort(addressOf(url)) }),
