@@ -57,7 +57,7 @@ describe.skipIf(lacks(missingForMachines() ?? missingUnless(has("perl", ["-v"]),
     const [bearer, pin, proof] = (line(0)[2] ?? "").split(":");
     const withToken = (...parts: readonly unknown[]) => ["join", "10.78.0.1", parts.join(":")];
     expect(await refusedJoin("b", withToken(bearer, "0".repeat(64), proof))).toContain("is not the server of this token");
-    expect(await refusedJoin("b", withToken(bearer, pin, "0".repeat(32)))).toContain("is not one for masters");
+    expect(await refusedJoin("b", withToken(bearer, pin, "0".repeat(32)))).toContain("is not valid for masters");
     expect(await refusedJoin("b", line(0), "a")).toContain("a master named a is running");
     expect(existsSync(join(fleet.dataDir("b"), "pki"))).toBe(false);
   });

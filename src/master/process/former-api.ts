@@ -3,7 +3,8 @@ import { MemberApi } from "../../store/etcd/member/index.js";
 const noFastPath = (): undefined => undefined;
 
 /**
- * A master's store API, with the fast-path methods of release 0.1.0. They return undefined, which makes callers use `range`, `put` and
+ * The in-process etcd API that the library exposes for a member. Release 0.1.0 had three optional fast-path methods,
+ * which remain for compatibility. They return undefined, which makes callers fall back to `range`, `put` and
  * `leaseKeepAlive`.
  */
 export class MasterApi extends MemberApi {

@@ -21,15 +21,18 @@ export interface KeyMaintenanceOptions {
 }
 
 const KEY_RECORD_RANGE = rangeRequest({ key: utf8(KEYS_PREFIX), rangeEnd: prefixEnd(utf8(KEYS_PREFIX)), keysOnly: true });
-const recordStampOf = ({ hasState, mvcc }: StoreMember): string =>
-  hasState
-    ? mvcc
-        .peek(KEY_RECORD_RANGE)
-        .kvs.map(({ modRevision }) => modRevision)
-        .join()
-    : "";
 
-/** Renews this master's certificates before they expire, and takes part in rotations. */
+/** Returns a string that changes whenever the key rotation's state changes in this member's copy of the store. */
+function recordStampOf({ hasState, mvcc }: StoreMember): string {
+  if (!hasState) return "";
+  const { kvs } = mvcc.peek(KEY_RECORD_RANGE);
+  return kvs.map(({ modRevision }) => modRevision).join();
+}
+
+/**
+ * Starts two background tasks of a master: one renews its certificates before they expire, and one applies the
+ * rotations of CAs and token keys that `trimast rotate` records in the store.
+ */
 export function startKeyMaintenance(
   { dataDir, cluster, member, api, thread, security, backups, host }: KeyMaintenanceOptions,
   disposers: Disposers,
@@ -38,7 +41,9 @@ export function startKeyMaintenance(
   disposers.use(startCertificateRenewal({ dataDir, cluster, clock, log }));
   disposers.use(
     new KeyFollower({
-      ...{ dataDir, clock, log },
+      dataDir,
+      clock,
+      log,
       member: hexId(member.id),
       etcd: api,
       recordStamp: () => recordStampOf(member),

@@ -19,6 +19,12 @@ interface Link {
   clockAheadMs?: number | undefined;
 }
 
+function describeProblem({ cannotConnect, isSilent, isSlow }: LinkState): string | undefined {
+  if (cannotConnect) return "no connection";
+  if (isSilent) return "silent";
+  return isSlow ? "slow" : undefined;
+}
+
 /** Returns how far a peer's clock is ahead, if that exceeds the limit. If the round trip was too slow to measure it, returns `previousMs`. */
 export function estimateClockDrift({ roundTripMs, wallMs }: Ping, ownWallMs: number, previousMs: number | undefined): number | undefined {
   if (wallMs === undefined) return undefined;
@@ -30,9 +36,10 @@ export function estimateClockDrift({ roundTripMs, wallMs }: Ping, ownWallMs: num
 }
 
 /**
- * Pings every peer, because followers send each other nothing until they need to vote. Both ends ping, so each knows whether it hears the
- * other, and `status` can show the direction of a broken link. Time is counted in rounds, so that a process that was stalled does not
- * blame a peer.
+ * Monitors a member's peer connections (links), like etcd's prober, for the log and for `trimast status`. It pings
+ * every peer, because followers send each other nothing until they need to vote. Both ends ping, so the direction of a
+ * broken link can be shown. Time is counted in rounds, so that a stall of this process is not mistaken for a silent
+ * peer.
  */
 export class LinkWatch {
   readonly #member: StoreMember;
@@ -94,20 +101,23 @@ export class LinkWatch {
     const previousMs = link.clockAheadMs;
     link.tripsMs = ping === undefined ? [] : [...link.tripsMs, ping.roundTripMs].slice(-SLOW_TRIPS);
     link.clockAheadMs = ping && estimateClockDrift(ping, clock.wallMs(), previousMs);
-    if (ping === undefined || (previousMs === undefined) === (link.clockAheadMs === undefined)) return;
+    const hadDrift = previousMs !== undefined;
+    const hasDrift = link.clockAheadMs !== undefined;
+    if (ping === undefined || hadDrift === hasDrift) return;
     if (link.clockAheadMs === undefined) log.info("clock drift has ended", { peer: hexId(id) });
     else log.warn("prober found high clock drift", { peer: hexId(id), peerAheadMs: link.clockAheadMs });
   }
 
-  #logChange(id: MemberId, link: Link, { isSilent, cannotConnect, isSlow, roundTripMs: ms }: LinkState): void {
-    const loggedProblem = cannotConnect ? "no connection" : isSilent ? "silent" : isSlow ? "slow" : undefined;
+  #logChange(id: MemberId, link: Link, state: LinkState): void {
+    const loggedProblem = describeProblem(state);
     if (loggedProblem === link.loggedProblem) return;
     link.loggedProblem = loggedProblem;
     const { log } = this.#member.parts.host;
     const peer = hexId(id);
     // The messages start like etcd's, because operators search for those.
     if (loggedProblem === undefined) log.info("peer became active", { peer });
-    else if (loggedProblem === "slow") log.warn("prober found high round-trip time", { peer, roundTripMs: ms, expectedMs: this.#roundMs });
+    else if (loggedProblem === "slow")
+      log.warn("prober found high round-trip time", { peer, roundTripMs: state.roundTripMs, expectedMs: this.#roundMs });
     else log.warn("peer became inactive", { peer, why: loggedProblem });
   }
 }

@@ -54,6 +54,10 @@ import { OldMasters } from "./start/old-masters.js";
 import { checkPublishLimits, publishWhenPossible, withinLogLimit } from "./start/publish.js";
 import { type StartFields, type StartKind, serviceOf, startKindOf } from "./start/start-kind.js";
 
+// A master is one control-plane process: a Raft store member with its etcd client ports and, optionally, a Kubernetes
+// API server on a worker thread. This module starts one and wires its parts together. The start guard first checks that
+// the data directory belongs to this cluster. The front is the API address that all masters share.
+
 export function lockedError(directory: string, { heldBy, doubtful }: DiskLockHeld): DirectoryLocked {
   if (heldBy === 0) return new DirectoryLocked(`${directory} is in use by another process`);
   if (doubtful === undefined) return new DirectoryLocked(`${directory} is in use by process ${heldBy}`);
@@ -66,7 +70,7 @@ export interface MasterOptions extends Omit<MasterArguments, "controlSocket" | "
   readonly faults?: MasterFaults;
   /** The API starts when this resolves, and the master's start does not wait for it. By default the API starts with the master. */
   readonly mayServe?: Promise<void>;
-  /** All threads have their programs. `isAlone`: there is none besides this one. */
+  /** Called when all threads have loaded their code. The argument is true if there is no API thread. */
   readonly loaded?: (isAlone: boolean) => void;
   /** Called when the member is open but has not published its name yet. A rejection aborts the start. */
   readonly inspect?: (member: StoreMember) => Promise<void>;
@@ -78,9 +82,9 @@ export interface MasterOptions extends Omit<MasterArguments, "controlSocket" | "
   readonly restart?: () => void;
   /** Runs before `restart`. If it rejects, the master keeps running, and the operator gets the reason. */
   readonly checkNextStart?: () => Promise<void>;
-  /** The member cannot go on; the process must end. */
+  /** Called when the member has failed for good. The process must exit. */
   readonly fatal: (error: unknown) => void;
-  /** The member was removed from its cluster; the process should stop it and end. */
+  /** Called when the member was removed from its cluster. The process should stop the master and exit. */
   readonly removed?: () => void;
 }
 
@@ -88,19 +92,19 @@ export interface RunningMaster {
   readonly member: StoreMember;
   readonly api: MasterApi;
   readonly clientPorts: readonly ClientPort[];
-  /** Resolves when the apiserver answers; undefined without that role. */
+  /** Resolves when the API server is ready. It is undefined for a master without an API. */
   readonly serving: Promise<void> | undefined;
   /** Undefined if this master saves no automatic backups. */
   readonly backups?: Pick<BackupKeeper, "save"> | undefined;
-  /** The socket of the address that all masters share, if this one has it. */
+  /** Returns the file descriptor of the front's socket, if this master has it. */
   frontFd(): number | undefined;
-  /** `transfer` (default): leadership is handed over first. Not when all members stop at once. */
+  /** By default, leadership is transferred first. Pass `transfer: false` when all members stop at once. */
   stop(options?: { readonly transfer: boolean }): Promise<void>;
 }
 
 type StartOptions = Omit<MasterOptions, keyof StartFields> & { readonly start: StartKind; readonly faults: MasterFaults };
 
-/** A start that fails leaves nothing open, so the caller may try again. */
+/** Starts a master. A failed start leaves nothing open, so the caller may try again. */
 export async function startMaster(given: MasterOptions): Promise<RunningMaster> {
   const { faults = new MasterFaults() } = given;
   const options: StartOptions = { ...given, start: startKindOf(given), cluster: withinLogLimit(given.cluster, given.log), faults };
@@ -125,7 +129,7 @@ export async function startMaster(given: MasterOptions): Promise<RunningMaster> 
   });
 }
 
-/** Loads its program while the store opens; undefined for a master without an API. */
+/** Starts the API thread, which loads its code while the store opens. Returns undefined for a master without an API. */
 function apiThread(options: StartOptions, spec: MasterSpec): ApiThread | undefined {
   const { log, fatal, loaded = () => {} } = options;
   const args = apiArguments(options, spec);
@@ -145,7 +149,9 @@ interface Opened {
   readonly frontPlace: FrontAddress | undefined;
 }
 
-/** Undefined unless this master has an API and may hold the front's address. */
+/**
+ * Returns undefined unless this master has an API, and the front is a virtual IP that the masters assign themselves.
+ */
 function createFrontHolder(
   { thread, frontPlace: place }: Opened,
   parts: Omit<HolderOptions, "place" | "isListening">,
@@ -242,7 +248,7 @@ interface ServingParts {
   readonly admin: readonly RpcMethod[];
 }
 
-/** The methods and limits of the client ports. */
+/** Returns the RPC methods and the limits of the client ports. */
 function clientServing(spec: MasterSpec, { member, api, metrics, faults, admin }: ServingParts) {
   const { clock, log } = member.parts.host;
   const withFaults = withClientFaults({ api, gate: member.gate, clock, injector: faults.clients.store });
@@ -278,7 +284,9 @@ export async function openMember(options: MemberOptions, { host, config, removed
     config,
     walDirectory: WAL_DIRECTORY,
     openBackend: async () => metrics.timedBackend(options.faults.brake.backend(await openLevelBackend({ log, disk, ...backendAt }))),
-    discardBackend: async () => void (await setAside(disk, backendAt.directory)),
+    discardBackend: async () => {
+      await setAside(disk, backendAt.directory);
+    },
     openWal: async (from) => {
       const opened = await openWal(from);
       return opened === "absent" ? opened : { ...opened, wal: metrics.timedWal(opened.wal) };
@@ -298,7 +306,7 @@ export async function openMember(options: MemberOptions, { host, config, removed
   return member;
 }
 
-/** The dashboard's address for a master that `up` did not start. */
+/** Returns the dashboard's address for a master that `up` did not start. */
 const dashboardOf = ({ dashboard = DASHBOARD_URL }: ClusterSpec): string | undefined => (dashboard === "off" ? undefined : dashboard);
 
 function apiAddresses({ masters }: ClusterSpec, name: string): Pick<ApiArguments["spec"], "reachedAt" | "others"> {
@@ -307,7 +315,7 @@ function apiAddresses({ masters }: ClusterSpec, name: string): Pick<ApiArguments
   return { ...filled({ reachedAt }), others: urlsOf(masters.filter((master) => master.name !== name)) };
 }
 
-/** What the thread of the API needs to know, as plain data. */
+/** Returns the API thread's arguments as plain data, or undefined for a master without an API. */
 function apiArguments(options: StartOptions, { apiUrl, serving }: MasterSpec): ApiArguments | undefined {
   if (apiUrl === undefined) return undefined;
   const { cluster, name, start, dataDir, frontFd, joinsFront, apiFd, dashboard = dashboardOf(cluster) } = options;
@@ -364,7 +372,7 @@ function newSha256(): { update(bytes: Bytes): void; digest(): Bytes } {
 
 async function peerNet(options: WireNetOptions): Promise<Net> {
   if (process.env["TRIMAST_PEER_NET"] !== "grpc-js") return wireNet(options);
-  // It would speak plain text to an address that says https.
-  if (options.security !== undefined) throw new Error("TRIMAST_PEER_NET=grpc-js: peers within TLS need the usual transport");
+  // The grpc-js transport has no TLS, so it would send plain text to an https address.
+  if (options.security !== undefined) throw new Error("TRIMAST_PEER_NET=grpc-js: peer TLS requires the default transport");
   return grpcNet(options.limits, options.admit, options.calls && { paths: [MEMBER_LIST_PATH, STANDING_PATH], answer: options.calls });
 }

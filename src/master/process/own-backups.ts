@@ -12,7 +12,10 @@ interface BackupParts {
   readonly host: Host;
 }
 
-/** Returns undefined for a master that saves no automatic backups. The keeper does nothing until its `start` is called. */
+/**
+ * Creates the scheduler of a master's automatic store backups, which does nothing until its `start` is called. Returns
+ * undefined if backups are disabled. They are enabled by default only for masters that run as a service.
+ */
 export function createBackupKeeper(
   { cluster, name, start }: Pick<MasterArguments, "cluster" | "name"> & { readonly start: StartKind },
   { member, api, metrics, host }: BackupParts,
@@ -25,6 +28,7 @@ export function createBackupKeeper(
   return keeper;
 }
 
+/** Returns why the member's data should not be backed up now, or undefined if it is sound. */
 function findDataProblem(member: StoreMember): string | undefined {
   if (member.repairing !== undefined || !member.hasState || member.state.appliedIndex === 0)
     return "it is getting its data from the others";

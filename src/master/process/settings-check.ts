@@ -2,10 +2,14 @@ import type { ClusterSpec } from "../../cluster/settings/index.js";
 import { createNodeLog } from "../../lib/host/node/index.js";
 import { credentialsOf } from "./security.js";
 
-/** Rejects if these masters could not start with the certificates or the API's files that their settings name. It writes nothing. */
+/**
+ * Validates the files that a cluster's settings refer to (TLS certificates, and the API server's configuration files),
+ * without starting or writing anything. It rejects with the error on which a start would fail.
+ */
 export async function checkSettingFiles(spec: ClusterSpec): Promise<void> {
   for (const { tls } of spec.masters)
     for (const side of [tls?.client, tls?.peer]) if (side?.kind === "files") await credentialsOf(side, tls, createNodeLog({}));
   // Load the API's code lazily, because the store's thread does not otherwise need it.
-  if (spec.loops !== undefined) (await import("./api/api-settings.js")).readSettingFiles(spec);
+  const hasApiServer = spec.loops !== undefined;
+  if (hasApiServer) (await import("./api/api-settings.js")).readSettingFiles(spec);
 }

@@ -30,15 +30,17 @@ export interface FollowerOptions {
 }
 
 /**
- * Updates a master's files to the rotation phase in the store, reloads them, and confirms the phase. When idle, a poll costs one stat and
- * one lookup.
+ * Carries out a key rotation on one master. `trimast rotate` writes the current phase (trust the new key, sign with it,
+ * drop the old one) to the store. Each master polls that record, updates its key files, reloads them, and reports back.
+ * When idle, a poll costs one stat and one lookup.
  */
 export class KeyFollower {
   readonly #options: FollowerOptions;
   readonly #record: KeyRecord;
   readonly #task: DelayedTask;
+  /** The temporary key pair for which the new private keys are encrypted on their way through the store. */
   #recipient: Recipient | undefined;
-  /** The stamps that were last handled without a failure. */
+  /** The change markers of the key files and of the store's record, as they were at the last successful poll. */
   #handledStamps = { files: "", record: "" };
   #lastFailure = "";
   /** The phase that this process has applied last. */
@@ -68,7 +70,8 @@ export class KeyFollower {
     if (stamps.files === this.#handledStamps.files && stamps.record === this.#handledStamps.record) return;
     const recorded = stamps.record === "" && !hasRenewedAuthority(dataDir) ? undefined : await this.#record.read();
     if (recorded !== undefined && (await exchangeRenewed(dataDir, this.#record, recorded))) reissue();
-    await (recorded?.rotation === undefined ? reload() : this.#applyAndReport(recorded, recorded.rotation));
+    if (recorded?.rotation === undefined) await reload();
+    else await this.#applyAndReport(recorded, recorded.rotation);
     if (recorded?.rotation === undefined && this.#appliedPhase !== "") {
       this.#appliedPhase = "";
       this.#options.finished();

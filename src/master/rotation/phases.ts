@@ -1,5 +1,9 @@
 import type { RingName } from "../../cluster/pki/index.js";
 
+// `trimast rotate` replaces the service account signing key ("tokens") or the CAs ("authority") without downtime, in
+// three phases. This module defines the phases, and the pure function that decides the command's next action.
+
+/** The key files that each kind of rotation replaces. */
 export const KINDS = { tokens: ["sa"], authority: ["ca", "front-proxy-ca", "etcd-ca"] } as const satisfies Record<
   string,
   readonly RingName[]
@@ -12,9 +16,9 @@ export type Phase = (typeof PHASES)[number];
 
 /** The work that follows when all masters have confirmed a phase. */
 export interface Step {
-  /** Objects of the API that are rewritten. */
+  /** The API objects to rewrite: service account token Secrets, or objects that contain the CA bundle. */
   readonly objects: "none" | "tokenSecrets" | "bundles";
-  /** The nodes that must confirm. Hollow nodes give no tokens to pods. */
+  /** The nodes that must confirm. "real" excludes simulated nodes, which give no tokens to pods. */
   readonly nodes: "none" | "real" | "all";
   /** True if programs need time to read the rewritten objects before the next phase invalidates the old content. */
   readonly hasGrace: boolean;
@@ -56,7 +60,10 @@ export type Decision =
   | { readonly kind: "grace" | "pause" | "finish" }
   | { readonly kind: "begin"; readonly phase: Phase };
 
-/** Objects come after masters, or a controller with the old keys would write them back. Nodes come last, because they copy objects into pods. */
+/**
+ * Returns the next action. Objects are rewritten after the masters have confirmed, or a controller with the old keys
+ * would revert them. Nodes come last, because they copy the objects into pods.
+ */
 export function decide({ kind, phase, until, masters, objects, nodes, isGraceOver = false }: Progress): Decision {
   const step = STEPS[kind][phase];
   if (masters.length > 0) return { kind: "wait", on: "masters", pending: masters };

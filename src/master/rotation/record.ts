@@ -4,6 +4,10 @@ import { type CallContext, type EtcdApi, prefixEnd, putRequest, type RequestOp, 
 import type { Kind, Phase } from "./phases.js";
 import type { Sealed } from "./sealed.js";
 
+// `trimast rotate` and the masters coordinate a key rotation through keys in the store. The command writes the current
+// phase, and each master writes a report. A master that lacks the new private keys publishes a temporary public key,
+// and the command writes a "delivery": the new keys, encrypted (sealed) for that master.
+
 export interface Rotation {
   readonly id: string;
   /** A restored cluster has another id, and ignores a rotation that its backup contains. */
@@ -23,6 +27,7 @@ export type Report = { readonly phase: Phase } & (
   | { readonly kind: "failed"; readonly problem: string }
 );
 
+/** The rotation's keys in the store, as read at one revision. */
 export interface Recorded {
   readonly cluster: string;
   readonly rotation: Rotation | undefined;
@@ -63,8 +68,8 @@ export function peekRotation(
 }
 
 /**
- * The rotation state that masters and the command share through the store. A write that takes `seen` is dropped if the rotation has
- * changed since.
+ * Reads and writes the rotation state. A write that takes `lastRead` is a compare-and-swap: it resolves with false if
+ * the rotation has changed since that read.
  */
 export class KeyRecord {
   readonly #etcd: Pick<EtcdApi, "range" | "txn" | "put">;

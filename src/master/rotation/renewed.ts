@@ -4,7 +4,10 @@ import { isRenewedCa, publicKeyHash, readBundle } from "../../lib/pki/index.js";
 import { KINDS } from "./phases.js";
 import type { KeyRecord, Recorded } from "./record.js";
 
-/** A total order, so that masters which renew at the same time settle on one certificate. */
+// A master renews a CA certificate that expires soon, keeping the same key. Masters on different machines exchange
+// these certificates through the store, so that all end up with the same one.
+
+/** Compares by expiry and then by fingerprint, so that masters that renew at the same time agree on one certificate. */
 function isNewer(one: X509Certificate, other: X509Certificate): boolean {
   const laterMs = Date.parse(one.validTo) - Date.parse(other.validTo);
   return laterMs === 0 ? one.fingerprint256 > other.fingerprint256 : laterMs > 0;

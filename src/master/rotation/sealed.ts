@@ -8,11 +8,16 @@ import {
   type KeyObject,
 } from "node:crypto";
 
+// During a key rotation, new private keys travel to the masters through the store. They are encrypted for each master
+// with X25519, HKDF and AES-GCM, like libsodium's sealed boxes.
+
 /** An encrypted string that only the holder of one X25519 key can read. All fields are base64. */
 export interface Sealed {
   /** The recipient's public key. */
   readonly to: string;
+  /** The sender's single-use public key. */
   readonly from: string;
+  /** The ciphertext. */
   readonly text: string;
   readonly tag: string;
 }

@@ -1,7 +1,9 @@
 import { ProgramError } from "../../lib/host/programs/index.js";
 import { asRootOfOwnIds } from "./volume-archive.js";
 
-// A rootless node's volumes belong to several UIDs, so these steps of a restore run as root over all of them. Paths are absolute.
+// These are the file operations on volumes that a restore has unpacked from a backup. A rootless node's volumes belong
+// to several subordinate UIDs, so the commands run as root in a user namespace that maps all of them. Paths are
+// absolute.
 
 /** tar does not sync what it unpacks. One call for each file system is cheaper than one for each file. */
 export const syncVolumeFolders = (folders: readonly string[]): Promise<void> =>

@@ -85,7 +85,7 @@ function checkMastersCanJoin(dataDir: string, settings: ReturnType<typeof settin
   const hasKey = masterProof(dataDir, { bearer: "", expiration: "" }) !== undefined;
   const why = typeof settings === "string" ? settings : hasKey ? undefined : "this machine lacks pki/etcd-ca.key";
   if (why !== undefined)
-    throw new OperationError("wrongMachineState", `this cluster takes no further masters: ${why}`, {
+    throw new OperationError("wrongMachineState", `this cluster does not accept more masters: ${why}`, {
       fix: "trimast token create --worker",
     });
 }

@@ -22,7 +22,11 @@ export interface FrontOptions {
   readonly retryMs?: number;
 }
 
-/** Manages this master's listener at the address that all masters share. */
+/**
+ * Manages this master's listener at the "front": the API address that all masters share. On one machine the masters
+ * inherit one listening socket, and all accept on it. Otherwise one master at a time binds the address. An unhealthy
+ * master is "set aside", and stops accepting so that clients reach a healthy one.
+ */
 export class Front {
   readonly #options: FrontOptions;
   #listener: Listener | undefined;
@@ -47,8 +51,10 @@ export class Front {
     if (fd === undefined) {
       if (isAside) host.clock.after(RELEASE_GRACE_MS, () => this.#release());
       else this.#bind();
-    } else if (this.#listener?.setAccepting(!isAside) === false)
-      host.log.error(`cannot ${isAside ? "stop" : "resume"} accepting at the front address`);
+      return;
+    }
+    const hasFailed = this.#listener?.setAccepting(!isAside) === false;
+    if (hasFailed) host.log.error(`cannot ${isAside ? "stop" : "resume"} accepting at the front address`);
   }
 
   async #listenOnInherited(fd: number): Promise<void> {
@@ -71,7 +77,8 @@ export class Front {
     const { api, at, host, held } = this.#options;
     if (at === undefined || this.#isStopped || this.#isAside || this.#isBinding || this.#listener !== undefined) return;
     this.#isBinding = true;
-    const retryMs = isIP(at.host) === 0 && at.host !== "localhost" ? CLUSTER_LIMITS.FRONT_NAME_RETRY_MS : CLUSTER_LIMITS.FRONT_RETRY_MS;
+    const needsDnsLookup = isIP(at.host) === 0 && at.host !== "localhost";
+    const retryMs = needsDnsLookup ? CLUSTER_LIMITS.FRONT_NAME_RETRY_MS : CLUSTER_LIMITS.FRONT_RETRY_MS;
     api.listen(at).then(
       (listener) => {
         this.#isBinding = false;

@@ -11,7 +11,10 @@ const HEADERS = new Map([
   ["cache-control", "no-store"],
 ]);
 
-/** Lets machines join at this master's API. */
+/**
+ * Registers the HTTP endpoint that `trimast join` calls to add a machine to the cluster. The handler uses an in-process
+ * client of this API server, with administrator permissions.
+ */
 export function serveJoin(
   api: Pick<RunningApiServer, "serve" | "server">,
   { host, ...parts }: Omit<JoinParts, "client" | "log"> & { readonly host: Pick<Host, "clock" | "log"> },

@@ -2,13 +2,20 @@ import { X509Certificate } from "node:crypto";
 import { readClusterFile, readMachineFile } from "../../../cluster/directory/index.js";
 import { apiNames } from "../../../cluster/pki/index.js";
 
-/** Splitting at the separator is safe, because Node quotes any name that contains a comma. */
+/**
+ * Returns a certificate's DNS and IP SANs. Splitting at the separator is safe, because Node.js quotes any name that
+ * contains a comma.
+ */
 function hostsInCertificate(pem: string): readonly string[] {
   const names = (new X509Certificate(pem).subjectAltName ?? "").split(", ");
   return names.flatMap((name) => /^(?:DNS|IP Address):(.*)$/.exec(name)?.[1] ?? []);
 }
 
-/** Returns the names for which no node gets a certificate automatically. `hosts` are the other masters' hosts at the time of this master's start. */
+/**
+ * Returns the host names and node names that belong to masters (control-plane machines). The CSR approver does not
+ * approve a node's certificate for them automatically, because the node could then impersonate a master. `hosts` are
+ * the other masters' hosts at the time of this master's start.
+ */
 export function masterNames(dataDir: string, serverCert: string, hosts: readonly string[]) {
   const spec = readClusterFile(dataDir)?.spec;
   const masters = spec?.masters ?? [];

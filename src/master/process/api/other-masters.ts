@@ -25,7 +25,10 @@ export interface OtherMastersOptions {
 
 const AGENT = "kube-apiserver";
 
-/** Contacts the other masters' APIs at their own addresses, because a partitioned master learns nothing over its peer links. */
+/**
+ * Lets an unhealthy master find out whether another master's API server is ready to take over its clients. It probes
+ * those APIs directly, because a partitioned master learns nothing over its Raft connections.
+ */
 export class OtherMasters {
   readonly #options: OtherMastersOptions;
   #lastReadyUrl: string | undefined;
@@ -34,6 +37,10 @@ export class OtherMasters {
     this.#options = options;
   }
 
+  /**
+   * Resolves with "ready" if another master is ready, "none" if none is, "unknown" if some do not respond, and "alone"
+   * if there are no others.
+   */
   async ask(): Promise<Others> {
     const { configured, tls } = this.#options;
     const servers = [...new Set([...configured, ...(await this.#readEndpointUrls())])];
@@ -46,7 +53,7 @@ export class OtherMasters {
     return silent.length > 0 ? "unknown" : "none";
   }
 
-  /** Runs `work` through the master that was most recently ready. Does nothing if there is none. */
+  /** Runs `work` with a client of the master that was most recently ready. Does nothing if there is none. */
   async through(work: (client: RestClient) => Promise<void>): Promise<void> {
     if (this.#lastReadyUrl === undefined) return;
     const { tls, clock } = this.#options;

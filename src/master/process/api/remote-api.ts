@@ -23,7 +23,10 @@ export interface ServeRemote {
   /** The cluster whose encryption, audit and other settings apply. If it is absent, the defaults apply. */
   readonly cluster?: { readonly settings: ApiSettings; readonly clusterDir: string; readonly auditLog: string };
 }
-/** Starts an apiserver that uses a remote store. The store may be started after the apiserver. */
+/**
+ * Starts a standalone API server whose store is another process, at the etcd `endpoints`. The store may be started
+ * after the API server.
+ */
 export function serveRemote({ endpoints, tls, url, pki, cluster, ...callbacks }: ServeRemote): Promise<RunningApiServer> {
   const { renewed: readPki, waits: onWaitingForStore } = callbacks;
   return startOrUnwind(async (disposers) => {
@@ -37,6 +40,7 @@ export function serveRemote({ endpoints, tls, url, pki, cluster, ...callbacks }:
   });
 }
 
+/** Reports an invalid file that the settings name as SettingsRefused, which the CLI prints with advice. */
 const configureOrRefuse: typeof configureClusterApi = (api, keys) => {
   try {
     return configureClusterApi(api, keys);

@@ -74,7 +74,7 @@ export function reloadCertificatesPeriodically(options: CertificateReloadOptions
   const { readPki, keys, api, host, intervalMs = CLUSTER_LIMITS.CERTIFICATE_LOOK_MS } = options;
   const reloadTask = new DelayedTask({
     clock: host.clock,
-    failed: ({ message }) => host.log.warn("cannot read the API's certificates again", { why: message }),
+    failed: ({ message }) => host.log.warn("cannot reload the API's certificates", { why: message }),
     againMs: intervalMs,
     run: async () => {
       keys.use(readPki(), api);

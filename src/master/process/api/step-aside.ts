@@ -21,7 +21,7 @@ export type Others = "ready" | "none" | "unknown" | "alone";
 export interface StepAsideOptions {
   readonly health: MemberHealth;
   readonly host: Pick<Host, "clock" | "log">;
-  /** Never rejects, and ends in a bounded time. */
+  /** Probes the other masters. It never rejects, and ends in a bounded time. */
   readonly askOthers: () => Promise<Others>;
   readonly stepAside: (why: Sickness) => void;
   readonly comeBack: () => void;
@@ -29,11 +29,16 @@ export interface StepAsideOptions {
   readonly sendAway: (what: { readonly endsWatches: boolean }) => void;
 }
 
-/** Decides when a master leaves its clients to the others, which is while it is unhealthy and one of them is ready. */
+/**
+ * Decides when a master's API server "steps aside", that is, stops serving so that its clients reconnect to another
+ * master. It does so only while its store member is unhealthy and another master is ready. Otherwise it keeps serving,
+ * but ends watches periodically so that clients can look for a healthier server.
+ */
 export class StepAside {
   readonly #options: StepAsideOptions;
   readonly #probeTask: DelayedTask;
   readonly #observer: { stop(): void };
+  /** The state of the current period of bad health, or undefined while the member is healthy. */
   #episode: { watchesEndedMs: number; goaway: Timer | undefined } | undefined;
   #isAside = false;
 
@@ -66,6 +71,7 @@ export class StepAside {
     this.#episode = undefined;
   }
 
+  /** Resolves with false if the probe must be repeated. */
   async #probeOthers(): Promise<boolean> {
     const { health, host, askOthers, sendAway } = this.#options;
     const episode = this.#episode;
@@ -82,7 +88,8 @@ export class StepAside {
       return false;
     }
     this.#comeBack("no other master is ready");
-    if (nowMs - episode.watchesEndedMs < (others === "unknown" ? UNKNOWN_WATCH_MS : NO_QUORUM_WATCH_MS)) return false;
+    const watchLifetimeMs = others === "unknown" ? UNKNOWN_WATCH_MS : NO_QUORUM_WATCH_MS;
+    if (nowMs - episode.watchesEndedMs < watchLifetimeMs) return false;
     episode.watchesEndedMs = nowMs;
     sendAway({ endsWatches: true });
     return false;

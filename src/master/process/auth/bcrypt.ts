@@ -27,7 +27,7 @@ export class BcryptThread {
     const worker = this.#worker;
     worker.ref();
     try {
-      // Through UTF-8, so that a lone surrogate becomes U+FFFD as it does on the wire.
+      // The password is passed through UTF-8, so that a lone surrogate becomes U+FFFD as it does on the wire.
       worker.postMessage({ ...job, password: Buffer.from(job.password).toString() });
       const [hash]: unknown[] = await once(worker, "message");
       worker.unref();

@@ -15,7 +15,10 @@ export interface LoopbackStore {
   readonly nowMs: () => number;
 }
 
-/** Opens a client port like a master's on a free loopback port. Only the current user of the machine may connect. */
+/**
+ * Serves the etcd client API (gRPC and HTTP) of an in-process store on a free loopback port, so that real etcd clients
+ * can connect to it. Only the current user of the machine may connect.
+ */
 export async function openLoopbackPort({ api, member, nowMs }: LoopbackStore): Promise<ClientPort> {
   const metrics = new Metrics();
   const handle: HandleHttp = (request) => handleHttp({ member: member(), api, metrics })(request);

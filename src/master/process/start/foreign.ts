@@ -1,13 +1,17 @@
 import type { Log } from "../../../lib/host/index.js";
 import type { EtcdCaller } from "../../../lib/host/node/index.js";
 
-/** Returns a handler that logs only the first refused etcd peer, because etcd retries several times a second. */
+/**
+ * Trimast's peer protocol differs from etcd's, so a real etcd member cannot join a Trimast cluster. Returns a handler
+ * that logs such an attempt, but only the first, because etcd retries several times a second.
+ */
 export function warnOfEtcd(log: Log, name: string): (caller: EtcdCaller) => void {
   let hasWarned = false;
   return ({ path, version }) => {
     if (hasWarned) return;
     hasWarned = true;
-    const why = `an etcd ${version} wants to be a member beside ${name}, which is a Trimast: they cannot be members of one cluster`;
+    const why = `an etcd ${version} member tried to connect to ${name}, which runs Trimast: they cannot be members of one cluster`;
+    // An unknown version is empty, and leaves two spaces.
     log.error("refused a peer", { why: why.replace("  ", " "), path });
   };
 }

@@ -14,6 +14,10 @@ import { machineOf } from "./machine.js";
 import type { StartKind } from "./start-kind.js";
 import { adviseMaster, enclosingClusterDir, type MasterStartContext } from "./start-place.js";
 
+// The start guard checks a member's data directory against its configuration and its peers before the member may serve,
+// so that lost or foreign data cannot cause a split brain. The guard does no I/O of its own. This module supplies the
+// real disk, network and messages.
+
 export interface GuardOptions extends Pick<GuardParts, "fatal" | "removed"> {
   readonly initialState: "new" | "existing";
   readonly start: StartKind;
@@ -38,6 +42,7 @@ export function guardParts(context: MasterStartContext, options: GuardOptions, h
     },
     machine: machineOf(context),
     wording: wordingOf(context),
+    // A survey reads the member's WAL and backend without starting it.
     surveyParts: ({ id, clusterId, members: seeds, founder }) => ({
       host,
       config: { ...cluster.store, id, clusterId, seeds, initialMembers: founder ? seeds : [], forceNewCluster: false },
@@ -68,6 +73,7 @@ function flagsOf(context: MasterStartContext, { initialState, start, forceNewClu
   };
 }
 
+/** Returns the names and the advice that the guard puts into its error messages. */
 function wordingOf(context: MasterStartContext): Wording {
   const { spec, dataDir } = context;
   return {
@@ -80,7 +86,10 @@ function wordingOf(context: MasterStartContext): Wording {
   };
 }
 
-/** `trimast etcd` and `open` may be given a master's directory, and know nothing of the cluster around it. */
+/**
+ * Builds the error for a member that has run before but has no data now. `trimast etcd` and the library's `open` may be
+ * given a master's directory without its cluster's, so the spec is then read from the parent directory.
+ */
 function ranBeforeRefusal({ dataDir, clusterDir, cluster, advice }: MasterStartContext): StartRefused {
   const parent = dirname(resolve(dataDir));
   const enclosingSpec = clusterDir === undefined ? readClusterFile(parent)?.spec : undefined;

@@ -21,7 +21,11 @@ import { type RecoveryRecord, readRecovery } from "../../machine/index.js";
 import { isSuccessor } from "./ids.js";
 import { enclosingClusterDir, type MasterStartContext } from "./start-place.js";
 
-/** Gives access to this machine's records of a master outside its directory. The directory must be locked. */
+/**
+ * Gives the start guard, which checks a member's data before it may serve, access to the evidence on this machine: the
+ * record that the master has run before, and its siblings (other masters whose data is in the same cluster directory).
+ * The master's directory must be locked.
+ */
 export function machineOf(context: MasterStartContext): Machine {
   const { dataDir, clusterDir } = context;
   const record = startRecordOf(context);
@@ -34,7 +38,8 @@ export function machineOf(context: MasterStartContext): Machine {
       if (enclosingClusterDir(context) !== undefined || record !== undefined)
         writeStartRecord(dataDir, { id: hexId(id), clusterId: hexId(clusterId) });
     },
-    // Otherwise `up` would start the other masters of this directory, and they could continue as the old cluster.
+    // After --force-new-cluster the siblings are marked as removed. Otherwise `up` would start them, and they could
+    // continue as the old cluster.
     recordForce: () => {
       for (const directory of siblingDirectories(context)) {
         if (existsSync(directory)) replaceFile(join(directory, REMOVED_FILE), "removed from its cluster\n");

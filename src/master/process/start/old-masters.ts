@@ -11,7 +11,12 @@ import type { MasterStartContext } from "./start-place.js";
 /** The interval is short because old masters that come back keep serving until they are notified. */
 const NOTIFY_EVERY_MS = 1_000;
 
-/** Keeps notifying the old masters' addresses after `recover`, because the old masters may not know any address of this cluster. */
+/**
+ * After `trimast recover` has replaced a cluster, masters of the old cluster may come back and form a second one (a
+ * "rival"). This class keeps contacting their addresses, so that they learn of the recovery and stop serving. An
+ * operator may overrule that, for example if the recovery was only a test; `goesOn` records it. The front is the
+ * virtual API address, which both clusters would claim.
+ */
 export class OldMasters {
   readonly #context: MasterStartContext;
   readonly #member: StoreMember;
@@ -20,7 +25,7 @@ export class OldMasters {
   readonly #pending = new Set<string>();
   /** The addresses known at the start that have not been tried yet. One that is learned later must not interrupt the front. */
   #untried: Set<string> | undefined;
-  /** Undefined until the record is read. */
+  /** The old masters, or undefined until the recovery record has been read. */
   #masters: readonly OldMaster[] | undefined;
   #lastErrorMessage = "";
 
@@ -41,7 +46,10 @@ export class OldMasters {
     return [...predecessors, ...others];
   }
 
-  /** If both clusters keep serving, the older one keeps the front. Otherwise a drill could take over production's address during an outage. */
+  /**
+   * True if this cluster must not take the front. If both clusters keep serving, the older one keeps it, because
+   * otherwise a test of recovery could take over production's address during an outage.
+   */
   get isContested(): boolean {
     const areAllTried = this.#masters?.length === 0 || this.#untried?.size === 0;
     return this.#guard.succession.isInDoubt || !areAllTried || this.rivals.some(({ kind }) => kind === "predecessor");
@@ -76,10 +84,12 @@ export class OldMasters {
     if (this.#memberUrls().includes(peerUrl)) return this.#update(record, (masters) => masters);
     const answer = await asker.list(peerUrl, "members");
     if (answer === undefined || answer.clusterId === identity.clusterId) return;
+    // A cluster's standing describes its ancestry, from which both sides determine which cluster replaces the other.
     const theirStanding = await succession.meet({ ...answer, name, url: peerUrl });
     if (theirStanding === undefined) {
       // An earlier release cannot be stopped from here.
-      if ((await asker.list(peerUrl, "quorum")) !== undefined) succession.report({ kind: "predecessor", at: name });
+      const hasQuorum = (await asker.list(peerUrl, "quorum")) !== undefined;
+      if (hasQuorum) succession.report({ kind: "predecessor", at: name });
     } else if (theirStanding.overruled.includes(record.clusterId))
       await this.#update(record, (masters) => masters.map((m) => (m.peerUrl === peerUrl ? { ...m, goesOn: true } : m)));
     // The old master may know of masters that joined or moved after the backup.

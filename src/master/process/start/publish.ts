@@ -7,6 +7,9 @@ import { EtcdError, isUnavailable } from "../../../store/etcd/api/index.js";
 import { readIdentityFile } from "../../../store/etcd/guard/index.js";
 import { MemberApi, PUBLISHED_SPEAKS, type StoreMember } from "../../../store/etcd/member/index.js";
 
+// Like an etcd member, a master publishes its name and client URLs through Raft at each start. This module does that,
+// and checks beforehand that the entry fits the size limits.
+
 /** Name and addresses are limited because every checkpoint and every member list carries them. A DNS name has up to 253 bytes. */
 export const NAME_BYTES_MAX = 255;
 export const CLIENT_URLS_BYTES_MAX = 16 * 1024;
@@ -29,7 +32,10 @@ export function checkPublishLimits({ name, advertiseClientUrls }: MasterSpec, { 
     throw new RangeError(`${setting}: the member needs at least ${entryBytes} to publish its name and client URLs`);
 }
 
-/** Files and flags cannot set a limit above the log's, but settings stored by earlier releases can, and so can programs written for them. */
+/**
+ * Lowers the maximum request size to what fits into a Raft entry. Files and flags cannot exceed that, but settings
+ * stored by earlier releases can, and so can programs written for them.
+ */
 export function withinLogLimit(cluster: ClusterSpec, log: Log): ClusterSpec {
   const why = requestLimitWarning(cluster.store);
   if (why === undefined) return cluster;

@@ -1,5 +1,8 @@
 import type { MasterArguments, ServiceCommand } from "../../../cluster/settings/index.js";
 
+// A master (a control-plane process with a store member) can be started in three ways. The way decides which features
+// it has, such as backups and restarts on request.
+
 type StartedBy =
   /** Started by `trimast etcd` or as an embedded store. There is no cluster directory, and thus no backups, renewals or rotations. */
   | { readonly kind: "standalone"; readonly clusterDir?: undefined }
