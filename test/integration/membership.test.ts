@@ -158,6 +158,6 @@ describe.skipIf(lacks(missingProgram("etcdctl")))("members", () => {
     await c.ready([m3]);
     const answer = await fetch(`${m3.peerUrl}/members`);
     expect([answer.status, await answer.text()]).toEqual([412, expect.stringContaining("member of a Trimast cluster")]);
-    await until("its log says so", () => /an etcd wants to be a member beside m3, which is a Trimast/.test(c.log(m3)));
+    await until("its log says so", () => /an etcd member tried to connect to m3, which runs Trimast/.test(c.log(m3)));
   });
 });

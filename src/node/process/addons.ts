@@ -15,7 +15,11 @@ const RETRY_MS = 2_000;
 const CLASSES_MS_MAX = 5_000;
 const CLASSES_POLL_MS = 50;
 
-/** Reports the node's add-ons and their open ports on its own Node object. The masters write all other objects from that. */
+/**
+ * Add-ons are the optional built-in services of a node, such as the Ingress controller, local volumes and metrics. This
+ * class reports the enabled ones, and their open ports, in annotations on the node's own Node object. Controllers in
+ * the control plane derive all other objects from those, so the node needs no further permissions.
+ */
 export class NodeAddons {
   readonly #options: NodeAddonsOptions;
   readonly #task: DelayedTask;
@@ -48,7 +52,10 @@ export class NodeAddons {
     this.#task.stop();
   }
 
-  /** Resolves when the masters have created the default classes, or after a timeout. An Ingress that is created before its class gets none. */
+  /**
+   * Resolves when the control plane has created the default IngressClass and StorageClass, or after a timeout. An
+   * Ingress that is created before its class gets none.
+   */
   async untilClassesExist(): Promise<void> {
     const { client, clock } = this.#options;
     const { signal } = this.#stopped;

@@ -2,6 +2,9 @@ import { isForbidden, pause, type RestClient, TransportError } from "../../kube/
 import { StatusError } from "../../kube/meta/index.js";
 import type { Clock, Log } from "../../lib/host/index.js";
 
+// A node may start before the control plane is up. These functions retry its first requests until the API server
+// responds, and fail early on errors that waiting cannot fix.
+
 const RETRY_MS = 50;
 /** Masters that start together with the node are ready within this time. After it, the wait is logged and retries slow down. */
 const FAST_RETRY_PERIOD_MS = 10_000;
@@ -11,6 +14,7 @@ export interface Wait {
   readonly clock: Clock;
   /** The API's URL, used only in logs and errors. */
   readonly server: string;
+  /** The timeout for the whole wait. */
   readonly msMax: number;
   /** Aborts the wait early. */
   readonly signal?: AbortSignal | undefined;
@@ -19,7 +23,7 @@ export interface Wait {
 export interface ApiWait extends Wait {
   readonly client: RestClient;
 }
-/** Resolves when the API is ready; rejects with the last reason why it is not. A socket that listens already makes the request wait for its master. */
+/** Polls /readyz until the API is ready. After the timeout it rejects with the last error. */
 export async function untilApiIsReady({ client, ...wait }: ApiWait): Promise<void> {
   // An authorization mode may deny nodes this path. A 403 also shows that the API is serving.
   const ignoreForbidden = (error: unknown): void => {

@@ -7,6 +7,10 @@ import { removeMachineLeftovers } from "../kubelet/index.js";
 import { endPods } from "./end-pods.js";
 import { removeTraffic } from "./traffic/leftovers.js";
 
+/**
+ * Removes everything that stopped nodes have left on this machine: their pods, network rules, and other leftovers.
+ * `root` has one folder for each node. Throws if a node is still running.
+ */
 export async function clearNodes(root: string): Promise<void> {
   const names = existsSync(root) ? readdirSync(root) : [];
   for (const nodeName of names) {

@@ -4,7 +4,7 @@ import { type Exchange, isDowngrade, parseHttpUrl, type RegistryRequest, sharesC
 import type { Reply } from "./responses.js";
 import { basicAuthorization, fetchToken, type Login, type Token, type TokenRequest } from "./tokens.js";
 
-/** Fields that do not apply are "". */
+/** The credentials for an image registry. Fields that do not apply are "". */
 export interface RegistryCredentials {
   readonly username: string;
   readonly password: string;
@@ -32,7 +32,11 @@ interface BearerSession {
   pending?: Promise<Token> | undefined;
 }
 
-/** Handles each host's challenges separately. Only the repository's own host, and the token service that it names, receive the credentials. */
+/**
+ * Authenticates requests to an OCI image registry by responding to its 401 challenges (Basic or Bearer). Each host has
+ * its own session, because redirects may lead to other hosts. Only the repository's own host, and the token service
+ * that it names, receive the credentials.
+ */
 export class Authorizer {
   readonly #exchange: Exchange;
   readonly #access: RepositoryAccess;

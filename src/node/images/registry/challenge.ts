@@ -1,5 +1,7 @@
 import { CHALLENGE_CHARS_MAX } from "./limits.js";
 
+// This module parses the `WWW-Authenticate` header with which an image registry responds to an unauthenticated request.
+
 export interface BearerChallenge {
   readonly kind: "bearer";
   /** The URL of the token service. */

@@ -4,7 +4,7 @@ export interface RegistryErrorOptions extends ErrorOptions {
   readonly retryAfterMs?: number | undefined;
 }
 
-/** A registry refused, or could not be reached. */
+/** An image registry rejected a request, or could not be reached. */
 export class RegistryError extends Error {
   override readonly name = "RegistryError";
   readonly code: RegistryCode;

@@ -1,8 +1,10 @@
+// These are the timeouts, retry settings and size limits of the client that pulls and pushes container images.
+
 /** The timeout for a connection and its TLS handshake. */
 export const CONNECT_MS = 30_000;
-/** A connection on which nothing moves for so long is given up. */
+/** A connection that transfers no data for this long is closed. */
 export const SILENCE_MS = 60_000;
-/** Uploads may be silent for longer, because a registry computes the digest before it responds. */
+/** Uploads may be idle for longer, because a registry computes the digest before it responds. */
 export const UPLOAD_SILENCE_MS = 10 * 60_000;
 /** A request is attempted at most this often in total, as in containerd. */
 export const ATTEMPTS_MAX = 5;

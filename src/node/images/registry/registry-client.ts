@@ -10,7 +10,7 @@ import { isSuccess, type Reply, readBody, readRegistryError } from "./responses.
 export interface RegistryClientOptions extends ConnectionOptions {
   /** Default: ATTEMPTS_MAX. */
   readonly attemptsMax?: number;
-  /** This defaults to RETRY_DELAY_MS. */
+  /** Default: RETRY_DELAY_MS. */
   readonly retryDelayMs?: number;
 }
 
@@ -34,7 +34,8 @@ export class RegistryClient {
     try {
       return await this.#retry(request.url, () => this.#attempt(request));
     } catch (error) {
-      throw request.method === "HEAD" && error instanceof RegistryError ? await this.#explain(request, error) : error;
+      if (request.method === "HEAD" && error instanceof RegistryError) throw await this.#explain(request, error);
+      throw error;
     }
   }
   async send(request: RegistryRequest): Promise<IncomingMessage> {

@@ -5,6 +5,8 @@ import { MIRROR_ATTEMPTS_MAX } from "./limits.js";
 import { RegistryClient, type RegistryClientOptions } from "./registry-client.js";
 import { registryUrl } from "./registry-url.js";
 
+// This module creates the client for one image repository, at its registry or at a mirror of it.
+
 export interface PullOptions extends RegistryClientOptions {
   /** The login for the registry that the image's name begins with. */
   readonly credentials?: RegistryCredentials | undefined;
@@ -33,7 +35,7 @@ export function credentialsOf({ token }: Mirror): RegistryCredentials | undefine
   return registryToken === undefined ? undefined : { username: "", password: "", token: "", registryToken };
 }
 
-/** Pulls and pushes reach a registry in the same way: through the machine's proxy, and trusting its CAs. */
+/** Creates a client for pulls or pushes. It uses the machine's HTTP proxy variables and trusts the machine's CAs. */
 export function openRepository(endpoint: Mirror, access: Omit<RepositoryAccess, "url">, options: RegistryClientOptions): Repository {
   const { tls = options.tls ?? { secureContext: machineTrust() }, isRegistry = false } = endpoint;
   // Mirrors run inside the cluster, so they are dialed without a proxy.

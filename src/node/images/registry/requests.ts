@@ -5,12 +5,15 @@ import { RegistryError, toNetworkError } from "./errors.js";
 import { CONNECT_MS, REDIRECTS_MAX, SILENCE_MS, UPLOAD_SILENCE_MS } from "./limits.js";
 import type { Reply } from "./responses.js";
 
+// This is the HTTP layer of the image registry client: it sends single requests and follows redirects. Authentication
+// and retries are handled by the callers.
+
 export interface ConnectionOptions {
   /** Opens connections, perhaps from another network namespace. Default: TCP, directly. */
   readonly dial?: Dial;
   readonly tls?: ClientTls;
   readonly signal?: AbortSignal;
-  /** This defaults to SILENCE_MS, or to UPLOAD_SILENCE_MS for a PUT. */
+  /** The idle timeout. It defaults to `IDLE_TIMEOUT_MS`, or to `UPLOAD_IDLE_TIMEOUT_MS` for a PUT. */
   readonly silenceMs?: number;
 }
 export interface RegistryRequest {
@@ -18,7 +21,7 @@ export interface RegistryRequest {
   readonly method?: "GET" | "HEAD" | "POST" | "PUT";
   readonly url: URL;
   readonly headers: readonly string[];
-  /** Called for each attempt. */
+  /** Creates the request body. It is called for each attempt, because a stream can be read only once. */
   readonly body?: () => Readable | Bytes;
 }
 /** Sends one request, without following redirects. Rejects with RegistryError if there is no response. */
@@ -29,7 +32,9 @@ export function createExchange({ dial, tls = {}, signal, silenceMs }: Connection
   return async ({ method = "GET", url, headers, body }, authorization) => {
     const content = body?.();
     // An upload that is refused halfway would otherwise keep its file open.
-    const closeContent = (): void => void (content instanceof Readable && content.destroy());
+    const closeContent = (): void => {
+      if (content instanceof Readable) content.destroy();
+    };
     const credentials = authorization === undefined ? [] : ["authorization", authorization];
     try {
       const { response } = await http.send({

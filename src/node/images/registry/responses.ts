@@ -4,6 +4,9 @@ import { parseChallenge } from "./challenge.js";
 import { RegistryError } from "./errors.js";
 import { ERROR_BYTES_MAX, ERROR_CHARS_MAX } from "./limits.js";
 
+// This module reads the HTTP responses of an image registry, and turns error responses into RegistryErrors that say
+// whether a retry may help.
+
 /** A response, and the URL that it came from after all redirects. */
 export interface Reply {
   readonly url: URL;
@@ -17,7 +20,7 @@ export async function readBody(response: IncomingMessage, bytesMax: number): Pro
   let size = 0;
   for await (const part of response as AsyncIterable<Bytes>) {
     size += part.length;
-    if (size > bytesMax) throw new RegistryError("notFound", `a registry's answer is larger than ${bytesMax} bytes`);
+    if (size > bytesMax) throw new RegistryError("notFound", `the registry's response is larger than ${bytesMax} bytes`);
     parts.push(part);
   }
   return concatBytes(parts);

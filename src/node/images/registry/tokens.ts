@@ -4,6 +4,9 @@ import { TOKEN_BYTES_MAX } from "./limits.js";
 import { type Exchange, followRedirects, type RegistryRequest, sharesCredentials } from "./requests.js";
 import { isSuccess, parseFields, type Reply, readBody, readTokenError } from "./responses.js";
 
+// This module fetches bearer tokens from an image registry's token service, as in Docker's token authentication
+// specification.
+
 /** The credentials that a client presents to a token service. */
 export type Login =
   | { readonly kind: "anonymous" }

@@ -5,6 +5,8 @@ import type { Clock } from "../../../lib/host/index.js";
 import { bytesOf, grownStatus } from "./objects.js";
 import type { VolumeBackend } from "./places.js";
 
+// This module expands the local volumes that Trimast provisions, when a PVC's storage request is raised.
+
 export interface ResizeContext {
   readonly client: RestClient;
   readonly clock: Clock;

@@ -2,23 +2,31 @@ import type { PersistentVolume, PersistentVolumeClaim } from "../../../kube/api/
 import { bytesOf, isFolderVolume, type Place, volumeNameOf, wantedNode } from "./objects.js";
 import type { VolumeFolder } from "./volume-folder.js";
 
+// Trimast's built-in provisioner creates a local PersistentVolume for each PVC, like Rancher's local-path provisioner.
+// It has two backends: one for real nodes, where a volume is a folder or a file on the node's disk, and one for
+// simulated (hollow) nodes.
+
 /** Creates, resizes and deletes the volumes of one or many nodes. */
 export interface VolumeBackend {
   /** Returns the name of the volume's host, for use in events. */
   hostOf(volume: PersistentVolume): string;
   /** Returns whether this backend serves the node. The name is "" if the PVC's class binds before a node is selected. */
   has(nodeName: string): boolean;
+  /** Creates the storage for a PVC. `impossible` is the reason why this node can never provide it. */
   make(claim: PersistentVolumeClaim): Promise<Place | { readonly impossible: string }>;
   /** Returns whether this backend created the volume. No other volume is removed, whatever path its PV names. */
   made(volume: PersistentVolume): boolean;
-  /** Grows the volume to at least `bytes`. Like `make`, it reserves no disk space. */
+  /** Grows the volume to at least `bytes`. No disk space is reserved. */
   grow(volume: PersistentVolume, bytes: bigint): Promise<void>;
   remove(volume: PersistentVolume): Promise<void>;
   /** Records the PVC of a volume that an earlier release created without that record. */
   note(volume: PersistentVolume): Promise<void>;
 }
 
-/** Places volumes on the disks of nodes. `folderOf` returns undefined for a node that has no volume folder or is unreachable. */
+/**
+ * Returns the backend for real nodes. `findFolder` returns undefined for a node that has no volume folder or is
+ * unreachable.
+ */
 export function nodePlaces(folderOf: (nodeName: string) => VolumeFolder | undefined): VolumeBackend {
   const requireFolder = (nodeName: string): VolumeFolder => {
     const folder = folderOf(nodeName);

@@ -4,6 +4,9 @@ import { textResponse } from "../server/responses.js";
 import { isVolumeName, isVolumePath } from "./folder/index.js";
 import type { CreateVolumeResult, VolumeFolder } from "./volume-folder.js";
 
+// The volume provisioner runs in the control plane, but a local volume's folder is on a node. This module has both ends
+// of the HTTP calls between them, which go through the API server's node proxy.
+
 /** Removing a large volume may take longer than this. The node then continues, and the next attempt has less to do. */
 const CALL_MS_MAX = 30_000;
 const BYTES_DIGITS_MAX = 30;
@@ -25,12 +28,18 @@ export function remoteFolder(client: RestClient, nodeName: string): VolumeFolder
       const answer = await call(name, "make", { claim, bytes: String(bytes), disk: String(isDisk) });
       const { path, impossible } = JSON.parse(answer) as { readonly path?: unknown; readonly impossible?: unknown };
       if (typeof impossible === "string") return { impossible };
-      if (typeof path !== "string" || !isVolumePath(path, name)) throw new Error(`node ${nodeName} named no path of a volume`);
+      if (typeof path !== "string" || !isVolumePath(path, name)) throw new Error(`node ${nodeName} returned an invalid volume path`);
       return { path };
     },
-    grow: async (name, bytes) => void (await call(name, "grow", { bytes: String(bytes) })),
-    note: async (name, claim) => void (await call(name, "note", { claim })),
-    remove: async (name) => void (await call(name, "remove")),
+    grow: async (name, bytes) => {
+      await call(name, "grow", { bytes: String(bytes) });
+    },
+    note: async (name, claim) => {
+      await call(name, "note", { claim });
+    },
+    remove: async (name) => {
+      await call(name, "remove");
+    },
   };
 }
 
@@ -40,10 +49,10 @@ export async function handleVolumeRequest(
   [name = "", action]: readonly string[],
   query: URLSearchParams,
 ): Promise<HttpResponse> {
-  if (!isVolumeName(name)) return textResponse(400, "a volume's name is pvc-UID");
+  if (!isVolumeName(name)) return textResponse(400, "the volume name must have the form pvc-UID");
   const [claim, size] = [query.get("claim") ?? "", query.get("bytes") ?? "0"];
   const isNumber = size !== "" && size.length <= BYTES_DIGITS_MAX && [...size].every((digit) => digit >= "0" && digit <= "9");
-  if (!isNumber) return textResponse(400, "bytes is a whole number");
+  if (!isNumber) return textResponse(400, "bytes must be a non-negative integer");
   const respond = (work: Promise<CreateVolumeResult> | Promise<void>): Promise<HttpResponse> =>
     work.then(
       (result) => textResponse(200, JSON.stringify(result ?? {}), "application/json"),

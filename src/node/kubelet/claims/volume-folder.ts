@@ -5,16 +5,24 @@ import { refreshLoops } from "../volumes/block.js";
 import { noteOf, noteText } from "./folder/index.js";
 
 export type CreateVolumeResult = { readonly path: string } | { readonly impossible: string };
-/** Manages the volumes on one node's disk by name. Every call is idempotent. `claim` has the form NAMESPACE/NAME. */
+/**
+ * Manages the local PersistentVolumes on one node's disk by name. Every call is idempotent. `claim` is the PVC, as
+ * NAMESPACE/NAME.
+ */
 export interface VolumeFolder {
+  /** Creates the volume. `isDisk` is true for a PVC with `volumeMode: Block`. */
   make(name: string, request: { readonly claim: string; readonly bytes: bigint; readonly isDisk: boolean }): Promise<CreateVolumeResult>;
   /** This affects only block devices, because a folder has no size of its own. */
   grow(name: string, bytes: bigint): Promise<void>;
+  /** Records the PVC of a volume that an earlier release created without that record. */
   note(name: string, claim: string): Promise<void>;
   remove(name: string): Promise<void>;
 }
 
-/** Each volume is a folder, or a file for a block device, in `root`, an absolute path. A note beside it names its claim. */
+/**
+ * Stores the volumes in `root`, an absolute path. Each is a folder, or a sparse file that backs a loop device. A small
+ * note file next to it names its PVC.
+ */
 export const volumeFolder = (root: string): VolumeFolder => ({
   make: async (name, { claim, bytes, isDisk }) => {
     const path = join(root, name);

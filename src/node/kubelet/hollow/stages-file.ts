@@ -4,6 +4,9 @@ import { errorAt, expectKeys, expectMapping, readYamlDocuments, type YamlFile } 
 import { STAGES_MAX } from "./limits.js";
 import { type Next, POD_STATES, type Stage } from "./stages.js";
 
+// Hollow nodes simulate pods without running containers. A stage, as in KWOK, is a user's rule for that simulation:
+// pods that match a selector move from one state to the next after a delay. This module parses a YAML file of stages.
+
 /** Reports an invalid stage. The message has the file, line and column, and explains how to fix it. */
 export class StageError extends Error {
   override readonly name = "StageError";
@@ -109,6 +112,7 @@ function readSection(file: YamlFile, parent: YAMLMap, name: string, keys?: reado
 
 function readMapping(file: YamlFile, node: unknown, name: string, keys?: readonly string[]): YAMLMap {
   const map = expectMapping(file, node, name);
+  // Apply YAML's merge key. The mapping's own keys take precedence.
   const merged: unknown = map.get("<<", true);
   if (map.delete("<<"))
     for (const source of isSeq(merged) ? merged.items : [merged])

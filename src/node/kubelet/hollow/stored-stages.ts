@@ -1,4 +1,6 @@
-// Releases up to 0.3.0 parsed stages by other rules, and clusters and backups still hold the files that they accepted.
+// A stage is a user's YAML rule for how simulated pods change state, as in KWOK. Releases up to 0.3.0 parsed stages by
+// other rules, and data directories and backups still hold files that they accepted, so this module keeps the old
+// parser as a fallback.
 import { isObject, type Json, type JsonObject } from "../../../kube/meta/index.js";
 import { parseEarlierYaml } from "../../../kube/schema/index.js";
 import { STAGES_MAX } from "./limits.js";
@@ -73,8 +75,8 @@ function readSelector(selector: JsonObject): Stage["selector"] {
 }
 
 function readNext(next: JsonObject): Next {
-  const [kind = refuse(), ...others] = NEXT_KINDS.filter((name) => next[name] !== undefined);
-  if (others.length > 0) refuse();
+  const [kind, ...others] = NEXT_KINDS.filter((name) => next[name] !== undefined);
+  if (kind === undefined || others.length > 0) refuse();
   const fields = next[kind] === null || next[kind] === true ? {} : readMapping(next[kind], ["notReady", "reason", "message", "code"]);
   const { notReady, reason, message, code: written } = fields;
   switch (kind) {

@@ -8,7 +8,11 @@ import { Kubelets } from "./kubelets.js";
 /** These lists are served from the API server's cache. */
 const CACHED = { resourceVersion: "0" };
 
-/** Serves authorized requests for metrics.k8s.io. Its only state is the kubelets' last responses, so every master can run it. */
+/**
+ * Returns the handler for metrics.k8s.io, which replaces metrics-server and runs inside the API server. Real nodes are
+ * scraped through their kubelets, and the usage of simulated (hollow) nodes is computed from their pods. Requests are
+ * already authorized. The only state is the kubelets' last responses, so every master can run it.
+ */
 export function usageReader(parts: {
   readonly client: RestClient;
   readonly clock: Clock;
@@ -29,6 +33,9 @@ export function usageReader(parts: {
     return metricsDocument(url, { nodes: () => hollow, pods: () => pods, measured, now });
   };
 }
-/** This includes Kubernetes' own kubelets. Dead nodes are skipped, because every response would wait for their timeout. */
+/**
+ * Returns whether the node's kubelet is scraped, which includes upstream kubelets. Nodes that are not ready are
+ * skipped, because every response would wait for their timeout.
+ */
 const isMeasured = (node: Node): boolean =>
   !isHollowNode(node) && isNodeReady(node) && (reportsAddons(node) ? hasAddon(node, "metrics") : !isSwitchedOff(node, "metrics"));

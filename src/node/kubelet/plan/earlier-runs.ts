@@ -12,9 +12,9 @@ const LOST_TERMINATION = {
 const REPORTED_RUNS = 2;
 
 /**
- * Fills in the runs that the runtime lost in a reboot or with its state. Runs that only the pod's status reports are added, because a
- * container that must run once would otherwise run again. Runs outside the current sandbox cause no back-off: Kubernetes keeps that in
- * memory, where a reboot clears it.
+ * A run is one execution of a container. After a reboot the runtime may have lost earlier runs, so this function
+ * restores them from the pod's status. Otherwise a container that must run only once would run again. Runs outside the
+ * current sandbox cause no crash back-off, because Kubernetes keeps that in memory, where a reboot clears it.
  */
 export function withEarlierRuns(pod: Pod, observed: Observed): Observed {
   const { initContainerStatuses = [], containerStatuses = [], ephemeralContainerStatuses = [] } = pod.status ?? {};
@@ -59,6 +59,7 @@ function reportedRuns(status: ContainerStatus, requestedImage: string): readonly
 }
 
 type RunEnd = Pick<ContainerRun, "id" | "startedMs" | "finishedMs" | "exitCode" | "reason" | "message">;
+/** Returns how a reported run ended. A run that is reported as running counts as lost. */
 function endOf({ running, terminated }: ContainerState = {}, status: ContainerStatus): RunEnd | undefined {
   const id = (running === undefined ? terminated?.containerID : status.containerID)?.split("://")[1];
   if (id === undefined) return undefined;

@@ -1,10 +1,15 @@
+// An in-place pod resize must not lower a memory limit below the current usage. These functions check that.
+
 /** A limit of undefined or 0 means unlimited. */
-export const isLowered = (before: number | undefined, limit: number | undefined): limit is number =>
-  Boolean(limit) && (limit ?? 0) < (before || Number.POSITIVE_INFINITY);
+export function isLowered(before: number | undefined, limit: number | undefined): limit is number {
+  if (!limit) return false;
+  return !before || limit < before;
+}
 
 /**
- * With cgroup v2 the kernel accepts any limit, and kills processes to enforce it. A kubelet counts all cached files as usage. Here only
- * the active ones count, since the kernel reclaims the others.
+ * Throws unless the usage of `subject` (a pod or container) is below the new limit. With cgroup v2 the kernel would
+ * accept any limit, and kill processes to enforce it. Upstream's kubelet counts the whole page cache as usage. Here
+ * only its active part counts, since the kernel reclaims the rest.
  */
 export function checkUsage(subject: string, limitBytes: number, usedBytes: number | undefined): void {
   if (usedBytes !== undefined && usedBytes < limitBytes) return;

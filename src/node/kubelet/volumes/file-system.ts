@@ -6,6 +6,9 @@ import { FILE_SYSTEM_MS_MAX } from "./limits.js";
 import { isMounted } from "./mounts.js";
 import { findBackupSuperblock } from "./superblocks.js";
 
+// This module formats, checks, mounts and resizes the file system on a block device that a pod uses as a volume, like
+// SafeFormatAndMount in k8s.io/mount-utils.
+
 export interface Disk {
   readonly device: string;
   /** The mount point among the pod's volumes. */
@@ -45,7 +48,8 @@ async function mount({ device, folder }: Disk, { fsType, isReadOnly, flags }: Di
   const type = fsType || DEFAULT_TYPE;
   if (!TYPE_NAME.test(type)) throw new ConfigError(`fsType "${type}" is not the name of a file system`);
   const contentType = await detectContentType(device);
-  if (contentType === undefined && isReadOnly) throw new ConfigError(`${device} has no file system, and a read-only volume gets none`);
+  if (contentType === undefined && isReadOnly)
+    throw new ConfigError(`${device} has no file system, and a read-only volume is not formatted`);
   const mode = isReadOnly || flags.includes("ro") ? "ro" : "rw";
   const sharedMode = await modeOfMounted(device);
   if (contentType === undefined) await format(device, type);
@@ -77,7 +81,7 @@ async function format(device: string, type: string): Promise<void> {
   const damaged = await findBackupSuperblock(device);
   if (damaged !== undefined)
     throw new ConfigError(
-      `${device} has a backup superblock of ${damaged.type}, and is not formatted: repair it with ${damaged.repair}, or run mkfs.${type} on it if its data may go`,
+      `${device} has a backup superblock of ${damaged.type}, and is not formatted: repair it with ${damaged.repair}, or run mkfs.${type} on it if its data may be erased`,
     );
   await runProgram(`mkfs.${type}`, [...(FILE_SYSTEMS.get(type)?.make ?? []), device], LONG_TIMEOUT);
 }
@@ -89,7 +93,7 @@ async function detectContentType(device: string): Promise<string | undefined> {
   await file.read(Buffer.alloc(PROBED_BYTES)).finally(() => file.close());
   const { exitCode, stdout, stderr } = await tryProgram("blkid", ["-p", "-s", "TYPE", "-s", "PTTYPE", "-o", "export", device]);
   if (exitCode === BLKID_FOUND_NOTHING && stderr === "") return undefined;
-  if (exitCode !== 0) throw new ConfigError(`cannot tell what ${device} holds: ${stderr.trim()}`);
+  if (exitCode !== 0) throw new ConfigError(`cannot determine the contents of ${device}: ${stderr.trim()}`);
   const tags = new Map(stdout.split("\n").map((line) => [line.split("=")[0], line.split("=")[1]]));
   // A partition has tags of its own, whatever is in it.
   return tags.has("PTTYPE") ? "partitions" : tags.get("TYPE");
@@ -99,7 +103,7 @@ async function detectContentType(device: string): Promise<string | undefined> {
 async function repair(device: string): Promise<void> {
   if (findProgram("fsck") === undefined) return;
   const { exitCode, stdout } = await tryProgram("fsck", ["-a", device], LONG_TIMEOUT);
-  if (exitCode === FSCK_LEFT_ERRORS) throw new ConfigError(`${device} has errors that need a run of fsck by hand: ${stdout.trim()}`);
+  if (exitCode === FSCK_LEFT_ERRORS) throw new ConfigError(`${device} has errors that require a manual fsck: ${stdout.trim()}`);
 }
 
 /** Grows the file system after its device has been enlarged. */

@@ -1,8 +1,14 @@
 import { type FileHandle, open } from "node:fs/promises";
 import { runProgram } from "../../../lib/host/programs/index.js";
 
+// The kubelet formats a volume's device if blkid finds no file system on it. A damaged primary superblock looks the
+// same, so before formatting, this module searches for backup superblocks to avoid destroying data.
+
 const [KIB, MIB, GIB] = [2 ** 10, 2 ** 20, 2 ** 30];
 const READ_BYTES = 128;
+/** Layouts with 2 up to this many allocation groups are tried. */
+const XFS_GROUPS_MAX = 64;
+const XFS_GROUP_BLOCKS_MAX = 2 ** 28 - 1;
 
 /** Describes where a file system with default options keeps copies of its superblock. */
 interface SuperblockLayout {
@@ -14,10 +20,12 @@ interface SuperblockLayout {
 const LAYOUTS: readonly SuperblockLayout[] = [
   {
     type: "ext2, ext3 or ext4",
-    // A group has eight blocks for each byte of a block. With blocks of 1 KiB, groups begin one block later.
+    // Backups are at the start of block groups 1, 3, 5, 7 and 9. A group has eight blocks for each byte of a block.
+    // With blocks of 1 KiB, groups begin one block later.
     offsets: () =>
       [KIB, 2 * KIB, 4 * KIB].flatMap((block) => [1, 3, 5, 7, 9].map((group) => group * 8 * block * block + (block === KIB ? KIB : 0))),
-    // The magic has only two bytes, so the block size and the revision must be plausible too.
+    // The magic (s_magic, 0x38) has only two bytes, so s_log_block_size (0x18) and s_rev_level (0x4c) must be plausible
+    // too.
     isSuperblock: (bytes) => bytes.readUInt16LE(0x38) === 0xef53 && bytes.readUInt32LE(0x18) <= 2 && bytes.readUInt32LE(0x4c) <= 1,
     repair: "e2fsck",
   },
@@ -26,8 +34,9 @@ const LAYOUTS: readonly SuperblockLayout[] = [
     // Look for the second allocation group. There are 4 groups, or more with stripes or many CPUs, and each is smaller than 1 TiB.
     offsets: (deviceBytes) => {
       const blocks = Math.floor(deviceBytes / (4 * KIB));
-      const sizes = Array.from({ length: 63 }, (_, i) => blocks / (i + 2)).flatMap((size) => [Math.floor(size), Math.ceil(size)]);
-      return [...sizes, 2 ** 28 - 1].map((size) => size * 4 * KIB);
+      const groupCounts = Array.from({ length: XFS_GROUPS_MAX - 1 }, (_, i) => i + 2);
+      const sizes = groupCounts.flatMap((count) => [Math.floor(blocks / count), Math.ceil(blocks / count)]);
+      return [...sizes, XFS_GROUP_BLOCKS_MAX].map((size) => size * 4 * KIB);
     },
     isSuperblock: (bytes) => bytes.toString("latin1", 0, 4) === "XFSB",
     repair: "xfs_repair",

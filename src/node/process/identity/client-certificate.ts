@@ -1,10 +1,12 @@
-// The cluster binds a node's name to its key, so a key is on disk before a request names it.
+// This module obtains a kubelet's client certificate through a CertificateSigningRequest. The cluster binds a node's
+// name to its key, so a key is saved to disk before it is used in a request: losing it would lock the node out.
 import type { HttpsOptions } from "../../../kube/client/index.js";
 import { CURRENT_KEY_ANNOTATION } from "../../../kube/meta/index.js";
 import { publicKeyHash } from "../../../lib/pki/index.js";
 import { withClient } from "../with-client.js";
 import { CertificateRefused, keptPair, nodeSubject, type Pair, requestCertificate } from "./certificates.js";
 
+/** The files of the node's current key and certificate. */
 export const CLIENT = keptPair("node");
 /** Holds a new key until its certificate has been issued or denied. */
 const PENDING_PAIR = keptPair("node-next");
@@ -36,7 +38,11 @@ export async function requestPair(as: HttpsOptions, { name, directory }: NodeIde
   return pair;
 }
 
-/** A join prefers a new key, which a free name accepts. So does a node whose last request for a new key may have been approved. */
+/**
+ * Requests a certificate with a bootstrap token. A join tries a new key first, and so does a node whose last request
+ * for a new key may have been approved. If that is denied because the name is bound to the current key, it falls back
+ * to that key.
+ */
 export async function requestWithToken(as: HttpsOptions, place: NodeIdentity & { readonly isJoining?: boolean }): Promise<Pair> {
   const { directory, isJoining } = place;
   if (!isJoining && PENDING_PAIR.readKey(directory) === undefined) return requestPair(as, place, "current");
