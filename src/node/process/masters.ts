@@ -9,7 +9,10 @@ import { placeOfUrl } from "../../lib/base/index.js";
 
 const FILE = "masters.json";
 
-/** Tracks the API addresses for one node: its kubeconfig's, those of the live masters, and the front, which outlasts them. */
+/**
+ * Tracks the API server addresses that a node can fail over to: the one in its kubeconfig, those of the live masters,
+ * and the front (the load-balanced address that all masters share), which stays valid when masters are replaced.
+ */
 export class Masters {
   readonly servers: ApiServers;
   readonly #server: string;
@@ -22,6 +25,7 @@ export class Masters {
     this.servers = new ApiServers(server, this.#read());
   }
 
+  /** Watches the EndpointSlice of the `kubernetes` Service for the masters' addresses. */
   follow(parts: InformerFactoryOptions): { stop(): Promise<void> } {
     const informers = new InformerFactory(parts);
     // Masters on loopback publish only a placeholder address, and a URL with a path belongs to a proxy.

@@ -5,8 +5,10 @@ import { portsOfCluster } from "../../cluster/processes/index.js";
 import type { ReservedPorts } from "../../networking/network/index.js";
 
 /**
- * Reserves the ports of masters whose data directory holds the node's root directory or kubeconfig. Otherwise a pod or Service could take
- * the ports of a master that is down, and keep it from restarting. They are read each time, because masters are added and removed.
+ * Returns a function that lists the ports of the masters (control-plane processes) on this node's machine, which the
+ * node must not give to pods or Services. Otherwise they could take the ports of a master that is down, and keep it
+ * from restarting. The masters are found through cluster.json next to the node's root directory or kubeconfig, which is
+ * read on each call because masters are added and removed.
  */
 export function mastersPorts({ root, kubeconfig }: { readonly root: string; readonly kubeconfig: string }): ReservedPorts {
   const directories = [...new Set([root, kubeconfig].map((path) => dirname(resolve(path))))];

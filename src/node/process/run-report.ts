@@ -13,7 +13,11 @@ interface ReportOptions extends InformerFactoryOptions {
   readonly nodeName: string;
 }
 
-/** Keeps the Node's annotations about this process up to date, and forwards restart requests to the worker's service. */
+/**
+ * Annotates the Node with this process's release and a random ID, for `trimast status` and `trimast restart`. To
+ * restart a remote worker, that command copies the ID into another annotation, and this process then notifies its
+ * parent service. `hasBuiltInRuntime` means that the release is already visible as the container runtime's version.
+ */
 export function reportRun({ client, clock, log, informers, nodeName }: ReportOptions, hasOwnRuntime: boolean): { stop(): Promise<void> } {
   const run = process.env[WORKER_VARIABLE] === undefined ? null : randomUUID();
   const desired = { [NODE_ANNOTATIONS.run]: run, [NODE_ANNOTATIONS.release]: hasOwnRuntime ? null : VERSION };

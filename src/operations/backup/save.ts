@@ -24,17 +24,24 @@ export interface SavedBackup {
   readonly hasPushedImages: boolean;
 }
 
-/** Saves the store's snapshot, and beside it what the store does not hold. */
+/**
+ * Implements `trimast snapshot save`. Besides the store's snapshot, it saves a file with the cluster's settings and
+ * keys and, on request, an archive of the local volumes.
+ */
 export async function saveBackup({ store, file, dataDir, withVolumes }: SaveOptions): Promise<SavedBackup> {
   const special = [file, clusterBackupPath(file)].find(isSpecialFile);
   if (special !== undefined)
-    throw new OperationError("wrongValue", `${special} is no regular file`, {
+    throw new OperationError("wrongValue", `${special} is not a regular file`, {
       fix: "name a file: a snapshot is read back before it gets its name",
     });
   if (withVolumes && dataDir === undefined)
-    throw new OperationError("volumesFailed", "volumes lie in the cluster's data directory, and these endpoints are of another cluster", {
-      fix: "--data-dir DIR, on the machine that has the volumes",
-    });
+    throw new OperationError(
+      "volumesFailed",
+      "volumes are stored in the cluster's data directory, and these endpoints belong to another cluster",
+      {
+        fix: "--data-dir DIR, on the machine that has the volumes",
+      },
+    );
   const beganMs = performance.now();
   const storedCluster = dataDir === undefined ? undefined : readClusterFile(dataDir);
   const cluster = dataDir === undefined || storedCluster === undefined ? undefined : clusterBackupOf(dataDir, storedCluster);

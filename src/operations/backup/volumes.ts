@@ -5,6 +5,9 @@ import { ProgramError } from "../../lib/host/programs/index.js";
 import { checksumOf, volumesBackupPath } from "../../master/backups/index.js";
 import { OperationError } from "../base/index.js";
 
+// The data of local PersistentVolumes is in the data directory and not in the store, so `trimast snapshot save`
+// archives it separately.
+
 /** The outcome for the volumes in the data directory, which are not part of the store. */
 export type SavedVolumes =
   | { readonly kind: "none" }
@@ -14,7 +17,7 @@ export type SavedVolumes =
       readonly volumes: readonly LocalVolume[];
       readonly file: string;
       readonly bytes: number;
-      /** Files changed while they were copied. */
+      /** True if files changed while they were copied. */
       readonly isChanged: boolean;
     };
 
@@ -29,14 +32,15 @@ export async function saveVolumes(snapshot: string, dataDir: string, shouldArchi
   return { kind: "saved", volumes, file, bytes, isChanged };
 }
 
-/** The path is relative to the data directory. */
+/** Returns a volume's path relative to the data directory. */
 export const volumePath = ({ node, name }: LocalVolume): string => join(claimsFolder(node), name);
-/** Each volume has a JSON file beside it that names its PVC. */
+/** Lists the paths to archive: each volume, and the JSON file next to it that names its PVC. */
 const foldersOf = (dataDir: string, volumes: readonly LocalVolume[]) => ({
   base: dataDir,
   paths: volumes.map(volumePath).flatMap((path) => [path, ...[`${path}.json`].filter((file) => existsSync(join(dataDir, file)))]),
 });
 
+/** Returns whether images were pushed to the cluster's built-in registry. Backups do not include them. */
 export function hasPushedImages(dataDir: string): boolean {
   const masters = readClusterFile(dataDir)?.spec.masters ?? [];
   return masters.some(({ name }) => {

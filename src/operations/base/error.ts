@@ -61,6 +61,7 @@ export type Reason =
   | "recoveryNotNeeded"
   | "machineUnfit";
 
+/** The expected failure of an operation (the logic behind a CLI command such as `up`, `join` or `restore`). */
 export class OperationError extends Error {
   override readonly name = "OperationError";
   readonly reason: Reason;

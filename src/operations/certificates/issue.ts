@@ -7,7 +7,7 @@ import type { ClusterSpec } from "../../cluster/settings/index.js";
 
 export interface IssueOptions {
   readonly spec: ClusterSpec;
-  /** Gets one folder for each master, and the files for clients. */
+  /** The output folder. It gets a subfolder for each master, and the files for clients. */
   readonly folder: string;
   /** The CAs come from this directory if `folder` has none yet. */
   readonly dataDir: string;
@@ -22,7 +22,10 @@ export interface Issued {
   readonly storeClient: { readonly ca: string; readonly cert: string; readonly key: string } | undefined;
 }
 
-/** Writes the certificates that each machine's master needs. A repeat with the same folder keeps the CAs and adds what is missing. */
+/**
+ * Implements `trimast certs`: it writes the certificates for masters on separate machines, which the user then copies
+ * there. Running it again with the same folder keeps the CAs and adds what is missing.
+ */
 export function issueCertificates({ spec, folder, dataDir }: IssueOptions): Issued {
   mkdirSync(folder, { recursive: true, mode: CLUSTER_LIMITS.DIRECTORY_MODE });
   const existingNames = readdirSync(folder);

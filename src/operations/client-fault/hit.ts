@@ -5,7 +5,10 @@ import { type ProcessRef, refOf } from "../../lib/host/process/index.js";
 import { OperationError } from "../base/index.js";
 import { observe } from "../observe/index.js";
 
-/** How often the masters are asked whether the client has written. */
+// Some faults of `trimast fault` kill the client or the Raft leader right after a write of the client was stored. The
+// masters hold back that write's response (a "hit"), and this module waits for the hit and performs the kill.
+
+/** How often the masters are polled for a hit. */
 const HIT_POLL_MS = 50;
 
 /** A client's process. It includes the start time, so that a later process with the same pid is never killed. */
@@ -17,12 +20,14 @@ export function findVictim(pid: number): Victim | undefined {
 }
 
 export function killVictim(victim: Victim): void {
-  if (!signal(victim, "SIGKILL")) throw new OperationError("wrongValue", `process ${victim.pid} is gone already, or is another user's`);
+  if (!signal(victim, "SIGKILL"))
+    throw new OperationError("wrongValue", `process ${victim.pid} has already exited, or belongs to another user`);
 }
 
 interface HitWaitOptions {
   readonly view: ClusterView;
   readonly dataDir: string;
+  /** The fault that was injected. */
   readonly set: FaultView;
   readonly signal: AbortSignal;
 }

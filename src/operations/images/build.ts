@@ -5,11 +5,17 @@ import { findProgram, runProgram, startProgram, tryProgram, waitForEnd } from ".
 import { fullName } from "../../node/images/index.js";
 import { OperationError } from "../base/index.js";
 
+// `trimast image build` runs an installed image builder, and exports the result as archives that are then imported into
+// the cluster's nodes.
+
 /** These programs build images. They are tried in this order. */
 export const ENGINES = ["docker", "podman", "nerdctl", "buildah"] as const;
 export type Engine = (typeof ENGINES)[number];
 
-/** These arguments write an image to a file. podman and buildah call `shop:1` localhost/shop:1, where pods look for docker.io/library/shop:1. */
+/**
+ * The arguments that write an image to a file. podman and buildah get the full name, because they would call `shop:1`
+ * localhost/shop:1, whereas pods look for docker.io/library/shop:1.
+ */
 const SAVE_ARGS: Readonly<Record<Engine, (tag: string, file: string) => readonly string[]>> = {
   docker: (tag, file) => ["save", "-o", file, tag],
   nerdctl: (tag, file) => ["save", "-o", file, tag],
@@ -30,7 +36,7 @@ export async function buildImages<T>({ engine, args, tags }: BuildOptions, use: 
   const child = await startProgram(engine, ["build", ...moveFolderToEnd(args)], { stdio: "inherit" });
   await waitForEnd(child);
   const exitCode = child.exitCode ?? 1;
-  if (exitCode !== 0) throw new OperationError("buildFailed", `${engine} build: exit code ${exitCode}`, { fix: "its own words are above" });
+  if (exitCode !== 0) throw new OperationError("buildFailed", `${engine} build: exit code ${exitCode}`, { fix: "see its output above" });
   const folder = mkdtempSync(join(tmpdir(), "trimast-build-"));
   try {
     const files = tags.map((_, i) => join(folder, `${i}.tar`));
@@ -59,8 +65,9 @@ export async function chooseEngine(requested: Engine | undefined): Promise<Engin
   const [first, ...others] = installed;
   if (first === undefined)
     throw new OperationError("buildFailed", `neither ${(requested === undefined ? ENGINES : [requested]).join(" nor ")} is installed`);
+  if (others.length === 0) return first;
   // The clients of docker and nerdctl are often installed without a running daemon.
-  for (const engine of others.length === 0 ? [] : installed) if (!hasDaemon(engine) || (await isDaemonRunning(engine))) return engine;
+  for (const engine of installed) if (!hasDaemon(engine) || (await isDaemonRunning(engine))) return engine;
   return first;
 }
 const hasDaemon = (engine: Engine): boolean => engine === "docker" || engine === "nerdctl";

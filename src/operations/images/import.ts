@@ -15,6 +15,10 @@ export interface ImportOptions {
   readonly stderr: Writable;
 }
 
+/**
+ * Implements `trimast image import`: it loads an image archive into the image store of each node, and resolves with the
+ * added images.
+ */
 export async function importArchive(nodes: readonly NodeImages[], options: ImportOptions): Promise<readonly NodeImage[]> {
   if (typeof options.source === "string" || nodes.length <= 1) return importIntoEach(nodes, options);
   // A stream can be read only once, so several nodes read a copy.

@@ -4,6 +4,9 @@ import { imageSocket, openStoppedImages, runtimeDirectory } from "../../node/con
 import { isServed, type NodeImages, remoteImages } from "../../node/images/service/index.js";
 import { OperationError } from "../base/index.js";
 
+// The `trimast image` commands work on the image stores of the nodes on this machine. This module finds those nodes,
+// and opens their stores whether or not they are running.
+
 /** This is the default folder of `trimast node`, and the data directory of a machine's service. */
 const ROOT_DIR = "/var/lib/trimast";
 
@@ -35,7 +38,10 @@ function runtimesIn(root: string): readonly string[] {
   return names.flatMap((name) => runtimeDirectory(join(root, name)) ?? []);
 }
 
-/** The image files of a rootless node have owners that exist only in a user namespace. A running node changes them itself. */
+/**
+ * Returns whether the command must run in a user namespace. A rootless node's image files have owners that exist only
+ * there. A running node needs none, because it changes the files itself.
+ */
 export const needsNamespace = (nodes: readonly LocalNode[]): boolean =>
   nodes.some(({ isRunning }) => !isRunning) && process.getuid?.() !== 0;
 

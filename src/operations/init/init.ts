@@ -34,13 +34,15 @@ import { checkNewSettings } from "../start/index.js";
 import type { Invitation } from "../tokens/index.js";
 
 export interface InitOptions extends MachineSetupOptions {
-  /** A cluster file, which becomes the machine's settings.yaml. */
+  /** The path of a configuration file, which becomes the machine's settings.yaml. */
   readonly config?: string | undefined;
-  /** A virtual IP that the masters hold. */
+  /** A virtual IP for the API, which moves between the masters. */
   readonly front?: string | undefined;
-  /** More names of the API. It is an error if the cluster file, or an earlier `init`, has others. */
+  /**
+   * Extra SANs for the API's certificate. It is an error if the configuration file, or an earlier `init`, has others.
+   */
   readonly tlsSan?: ClusterSpec["tlsSan"] | undefined;
-  /** Names of the API that apply if neither `tlsSan` nor the cluster file has any. */
+  /** The SANs that apply if neither `tlsSan` nor the configuration file has any. */
   readonly defaultTlsSan?: ClusterSpec["tlsSan"] | undefined;
 }
 
@@ -53,8 +55,9 @@ const NEW_CLUSTER: MasterSettings = {
 };
 
 /**
- * Founds a cluster of one master, and returns the tokens for the next masters. A repeat finishes an interrupted run; it never founds a
- * second cluster, and returns undefined if the cluster was complete.
+ * Implements `trimast init`, like `kubeadm init`: it creates a cluster with this machine as its only master
+ * (control-plane node), starts the service, and returns join tokens. Running it again finishes an interrupted run. It
+ * never creates a second cluster, and returns undefined if the cluster was already complete.
  */
 export async function initMachine(options: InitOptions, report: Report<InitEvent>): Promise<readonly Invitation[] | undefined> {
   const { dataDir, unit } = options;
@@ -95,7 +98,10 @@ async function createMachineFile(options: InitOptions): Promise<MachineFile> {
   return machine;
 }
 
-/** The text is copied into each master's data directory, where it must mean the same. */
+/**
+ * Reads the configuration file, and rejects relative paths, because the text is copied into each master's data
+ * directory.
+ */
 async function settingsFileText(file: string, dataDir: string): Promise<string> {
   const [here, copied] = [await readSettingsFile(file), await readSettingsFile(file, settingsPath(dataDir))];
   if (isDeepStrictEqual(here, copied)) return readText(file);

@@ -20,6 +20,9 @@ import { checkNewSettings } from "../start/index.js";
 import { type JoinEndpoint, sendJoinRequest } from "./inviter.js";
 import { guardJoinedSettings } from "./protections.js";
 
+// These are the steps of `trimast join` that contact the cluster and change the data directory, for a worker and for a
+// master (a control-plane machine with a store member).
+
 export interface JoinContext {
   readonly dataDir: string;
   /** The next machine.json, still without the settings that the cluster sends. */
@@ -34,7 +37,10 @@ export type JoinStepEvent =
   | {
       readonly kind: "masterJoined";
       readonly machine: MachineFile;
-      /** `member`: the cluster still listed it. `replacement`: it is a learner in place of an unreachable master of its name. */
+      /**
+       * `member` means that the cluster still listed this machine, and `replacement` that it is a learner in place of
+       * an unreachable master of the same name.
+       */
       readonly as: "member" | "learner" | "replacement";
       /** The directory to which the member's earlier data was moved. */
       readonly setAside: string | undefined;
@@ -58,10 +64,13 @@ export async function joinAsWorker({ dataDir, machine, endpoint }: JoinContext, 
 
 export const enroll = (dataDir: string, { name }: MachineFile): Promise<HttpsOptions> =>
   enrollNode({ kubeconfig: joinKubeconfigPath(dataDir), root: nodeRoot(dataDir), name }).catch((error: Error) => {
-    throw new OperationError("cannotJoin", `${name} gets no certificate: ${error.message}`, { cause: error });
+    throw new OperationError("cannotJoin", `${name} cannot get a certificate: ${error.message}`, { cause: error });
   });
 
-/** The crash protocol of a master's join. The README says what a repeat does after each write. */
+/**
+ * Joins as a master. The writes are ordered so that the command can be repeated after a crash at any point (see the
+ * README).
+ */
 export async function joinAsMaster(
   { dataDir, machine, token, endpoint }: JoinContext,
   report: Report<JoinStepEvent>,
@@ -75,7 +84,8 @@ export async function joinAsMaster(
   const current = previous?.settings && existsSync(settingsPath(dataDir)) ? await guardSettings(dataDir, previous) : undefined;
   const specInForce = current?.spec ?? (previous?.settings && lastSpec(dataDir));
 
-  // 1. The claim is stored before it is sent. A running master keeps its phase, and so keeps running until the cluster has responded.
+  // 1. Store the claim (the random secret that lets this machine reuse the token) before sending it. A running master
+  // keeps its phase, and so keeps running until the cluster has responded.
   writeMachineFile(
     dataDir,
     previous?.settings === undefined ? machine : { ...previous, token: { ...machine.token, id: previous.token?.id ?? "" } },
@@ -93,12 +103,8 @@ export async function joinAsMaster(
 
   // 3. The machine is complete, and the service may start.
   const ready = writeMachineFile(dataDir, { ...admitted, phase: { kind: "ready" } });
-  report({
-    kind: "masterJoined",
-    machine: ready,
-    as: answer.isMember ? "member" : answer.hasReplaced ? "replacement" : "learner",
-    setAside,
-  });
+  const newMemberRole = answer.hasReplaced ? "replacement" : "learner";
+  report({ kind: "masterJoined", machine: ready, as: answer.isMember ? "member" : newMemberRole, setAside });
   return ready;
 }
 
@@ -106,7 +112,8 @@ export async function joinAsMaster(
 async function findUsableMemberId(directory: string): Promise<string | undefined> {
   const ids = await (await import("../member-data/index.js")).storedIds(directory);
   if (ids === undefined) return undefined;
-  return holdsOurLog(directory) || readStartRecord(directory)?.id !== hexId(ids.id) ? hexId(ids.id) : undefined;
+  const hasLostWal = !holdsOurLog(directory) && readStartRecord(directory)?.id === hexId(ids.id);
+  return hasLostWal ? undefined : hexId(ids.id);
 }
 
 /** Writes the cluster's settings and keys, and certificates for this machine's address. */

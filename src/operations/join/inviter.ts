@@ -8,12 +8,15 @@ import { kubeconfigFor, withClient } from "../../node/process/index.js";
 import { OperationError } from "../base/index.js";
 import { inTemporaryDirectory } from "../machine/index.js";
 
-/** The master that a machine joins at, after it has shown the CA that the token names. */
+// This is the client side of the `trimast join` protocol: it connects to an existing master, verifies its CA against
+// the hash in the token, and sends the join request.
+
+/** A connection to an existing master whose CA matches the token. */
 export interface JoinEndpoint {
   /** Requests are authenticated with the bootstrap token. */
   readonly access: HttpsOptions;
   readonly kubeconfig: string;
-  /** The address from which this machine reaches it. */
+  /** The local IP address from which this machine reaches that master. */
   readonly ownAddress: string;
 }
 

@@ -38,7 +38,11 @@ export type JoinEvent =
   | { readonly kind: "joinedEarlier"; readonly name: string }
   | { readonly kind: "votersSettled"; readonly view: ClusterView };
 
-/** Adds this machine to a cluster. It can be repeated after any step. A master whose data is lost or outdated becomes a new member. */
+/**
+ * Implements `trimast join`, which adds this machine to a cluster as a worker or as a master (control-plane node). It
+ * can be repeated after an interruption at any step. A master whose data is lost or outdated becomes a new store
+ * member.
+ */
 export async function joinMachine(options: JoinOptions, report: Report<JoinEvent>): Promise<void> {
   const { dataDir, token, unit } = options;
   const existing = readEstablishedMachine(options);
@@ -58,7 +62,10 @@ const isRemoved = async (dataDir: string, { role, name }: MachineFile): Promise<
     ? isRemovedMaster(dataDir, name)
     : isSavedCertificateRefused({ kubeconfig: joinKubeconfigPath(dataDir), name, directory: resolve(nodeRoot(dataDir), name) });
 
-/** After a failed first join, only the token claim is kept; all options may change. */
+/**
+ * Reads machine.json, and checks that the options match it. Returns undefined after a failed first join, when all
+ * options may change.
+ */
 function readEstablishedMachine(options: JoinOptions): MachineFile | undefined {
   const machine = readMachineFile(options.dataDir);
   if (machine === undefined || (machine.phase.kind === "joining" && machine.settings === undefined)) return undefined;
@@ -95,15 +102,16 @@ function refuseOtherCluster(dataDir: string, { role, name, phase }: MachineFile,
   if (!existsSync(kubeconfig) || phase.kind === "joining" || isRemovedMaster(dataDir, name)) return;
   if (pinOf(readKubeconfig(kubeconfig).ca ?? "") === pinOf(access.ca ?? "")) return;
   const isKnownMaster = readClusterFile(dataDir)?.spec.masters.some((m) => m.name !== name && m.apiUrl === access.server) === true;
-  if (role === "master" ? isKnownMaster : serviceProcesses(dataDir).service === undefined) return;
+  const mayAcceptNewCa = role === "master" ? isKnownMaster : serviceProcesses(dataDir).service === undefined;
+  if (mayAcceptNewCa) return;
   throw new OperationError(
     "wrongMachineState",
     `this machine is the ${role} ${name}, and has joined with another CA than that of ${access.server}`,
     {
       fix:
         role === "master"
-          ? "after a rotation, join at a master that this one knows; for another cluster: trimast uninstall, then again"
-          : "if that is meant: systemctl stop trimast, then again",
+          ? "after a rotation, join at a master that this one knows; for another cluster: trimast uninstall, then repeat the command"
+          : "if that is intended: systemctl stop trimast, then repeat the command",
     },
   );
 }

@@ -4,6 +4,9 @@ import { type MasterAnswer, readUnset, resolveMachine, settingsPath } from "../.
 import { OperationError } from "../base/index.js";
 import { inTemporaryDirectory } from "../machine/index.js";
 
+// A protection is a security setting, such as encryption at rest or the audit log. One master without it would weaken
+// the whole cluster, so `trimast join` checks the joining master's settings.
+
 type OfferedSettings = Pick<MasterAnswer, "settings" | "settingsFile" | "specInForce">;
 
 const ABORT_HINT = "The cluster already lists this machine: to give up, run trimast remove NAME on a master";
@@ -30,13 +33,13 @@ export function guardJoinedSettings(dataDir: string, offer: OfferedSettings, cur
     if (refused.length > 0)
       throw new OperationError("wrongSettings", `this master would weaken the cluster's ${refused.join(", ")}`, {
         fix: hasOwnFile
-          ? `update ${ownFile} from that of a master, or delete it to get a copy; then again. ${ABORT_HINT}`
-          : `the master's settings.yaml was edited since its start: undo that, or run trimast restart --rolling there; then again. ${ABORT_HINT}`,
+          ? `update ${ownFile} from that of a master, or delete it to get a copy; then repeat the command. ${ABORT_HINT}`
+          : `the master's settings.yaml was edited since its start: undo that, or run trimast restart --rolling there; then repeat the command. ${ABORT_HINT}`,
       });
     const weakerThanCurrent = current === undefined ? [] : findWeakerThan(current);
     if (weakerThanCurrent.length > 0)
       throw new OperationError("wrongSettings", `the cluster's settings would weaken this machine's ${weakerThanCurrent.join(", ")}`, {
-        fix: `set that in ${ownFile} on each master; if the loss is meant, add \`unset: [${weakerThanCurrent.join(", ")}]\` to its spec here. ${ABORT_HINT}`,
+        fix: `set that in ${ownFile} on each master; if the loss is intended, add \`unset: [${weakerThanCurrent.join(", ")}]\` to its spec here. ${ABORT_HINT}`,
       });
     return weakerThanCluster.map((key) => `${ownFile} has a wider ${key} than the master at which this machine joins`);
   });

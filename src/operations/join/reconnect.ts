@@ -23,7 +23,11 @@ export type Reconnected =
   | { readonly kind: "master"; readonly peer: string; readonly host: string }
   | { readonly kind: "worker"; readonly isServiceRunning: boolean };
 
-/** Tells a machine of the cluster where one master is now. It authenticates with its own certificates, and no data changes. */
+/**
+ * Implements `trimast join ADDRESS` without a token. After IP addresses have changed, it gives a machine that is
+ * already in the cluster the current address of one master. The machine authenticates with its own certificates, and no
+ * data changes.
+ */
 export async function reconnectMachine(options: Omit<JoinOptions, "token">, machine: MachineFile): Promise<Reconnected> {
   if (options.role === "worker" && machine.role !== "worker") throw alreadySetUpError(machine, "--worker");
   refuseChangedSetup(options, machine);
@@ -50,18 +54,19 @@ async function reconnectMaster({ dataDir, name, server }: ReconnectTarget, { por
   const tryLink = async (): Promise<true | undefined> => {
     await controlPost(socket, "/peer-address", request).catch((error: unknown) => {
       if (error instanceof ControlRefused)
-        throw new OperationError("cannotJoin", `${name} does not take the address of ${other.name}: ${error.message}`, {
+        throw new OperationError("cannotJoin", `${name} rejected the address of ${other.name}: ${error.message}`, {
           fix: `after an upgrade: systemctl restart ${UNIT}; ${JOIN_WITH_TOKEN_HINT}`,
         });
     });
-    return (await statusOf({ socket }))?.peers.some((peer) => peer.name === other.name && peer.up) || undefined;
+    const isConnected = (await statusOf({ socket }))?.peers.some((peer) => peer.name === other.name && peer.up);
+    return isConnected ? true : undefined;
   };
   if (await pollUntil(STEP_MS_MAX, tryLink, POLL_MS)) return { kind: "master", peer: other.name, host };
   if ((await statusOf({ socket })) === undefined)
-    throw new OperationError("cannotJoin", `the master ${name} does not run`, {
-      fix: `systemctl start ${UNIT}, then again; ${JOIN_WITH_TOKEN_HINT}`,
+    throw new OperationError("cannotJoin", `the master ${name} is not running`, {
+      fix: `systemctl start ${UNIT}, then repeat the command; ${JOIN_WITH_TOKEN_HINT}`,
     });
-  throw new OperationError("cannotJoin", `${name} gets no link to ${other.name} at ${request.url}`, {
+  throw new OperationError("cannotJoin", `${name} cannot connect to ${other.name} at ${request.url}`, {
     fix: `open that port; journalctl -u ${UNIT} shows a refusal; ${JOIN_WITH_TOKEN_HINT}`,
   });
 }

@@ -15,7 +15,10 @@ function toOperationError(dataDir: string, error: unknown): unknown {
     : new OperationError("notReady", error.message, { fix: `see ${dataDir}/logs` });
 }
 
-/** Gives a master that does not start or end a reason and a fix. */
+/**
+ * Awaits the start or stop of a master process, and converts its failure into an OperationError, which the CLI prints
+ * with an error code and advice.
+ */
 export const explainMasterFailure = (dataDir: string, work: Promise<void>): Promise<void> =>
   work.catch((error: unknown) => {
     throw toOperationError(dataDir, error);

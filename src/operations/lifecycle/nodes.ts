@@ -6,7 +6,12 @@ import { restartNode, startNode } from "../../node/lifecycle/index.js";
 import { OperationError, type Report } from "../base/index.js";
 import { clusterIn } from "../observe/index.js";
 
-/** Divides names into nodes that run containers and masters. A name that no node has counts as a master's. */
+// `trimast start` and `trimast restart` accept the names of masters and of local nodes that run containers. This module
+// handles the nodes.
+
+/**
+ * Splits names, which may be comma-separated, into container nodes and masters. An unknown name counts as a master's.
+ */
 export function splitNames(
   dataDir: string,
   { spec }: ClusterFile,
@@ -20,7 +25,7 @@ export function splitNames(
 
 export type NodeEvent = { readonly kind: "alreadyRunning" | "nodeStarted" | "nodeRestarted"; readonly name: string };
 
-/** Starts the nodes that are down. Resolves with the process names of all. */
+/** Starts the nodes that are down. Resolves with the process names of all requested nodes. */
 export async function startNodes(dataDir: string, nodes: readonly ContainerNode[], report: Report<NodeEvent>): Promise<readonly string[]> {
   const file = clusterIn(dataDir);
   if (nodes.length > 0 && livingMasters(file).length === 0)
@@ -34,7 +39,10 @@ export async function startNodes(dataDir: string, nodes: readonly ContainerNode[
   return nodes.map(({ processName }) => processName);
 }
 
-/** Resolves with the names of the processes that it has started. There are none under `up --restart`, which starts them a moment later. */
+/**
+ * Restarts the nodes one by one, and resolves with the names of the started processes. The list is empty under `up
+ * --restart`, whose supervisor starts them a moment later.
+ */
 export async function restartNodes(
   dataDir: string,
   nodes: readonly ContainerNode[],

@@ -37,7 +37,7 @@ export type ResetResult =
   | { readonly kind: "declined" }
   | { readonly kind: "deleted"; readonly stopped: number; readonly volumes: readonly LocalVolume[]; readonly kept: readonly string[] };
 
-/** Stops the cluster and deletes its data, logs, keys and settings. */
+/** Implements `trimast reset`: it stops a local cluster, and deletes its data, logs, keys and settings. */
 export async function resetCluster({ dataDir, confirm, removeContext }: ResetOptions): Promise<ResetResult> {
   const names = mastersIn(dataDir) ?? mastersOfRestore(dataDir);
   if (names === undefined) return { kind: "noCluster" };
@@ -69,11 +69,14 @@ async function removeNode(dataDir: string): Promise<void> {
   const root = join(dataDir, "node");
   if (!existsSync(root)) return;
   const { removeNodes } = await import("../../node/containers/index.js");
-  for (const deadline = performance.now() + NODE_ENDED_MS_MAX; !(await removeNodes(root)); await pause(NODE_POLL_MS))
-    if (performance.now() > deadline)
+  const deadlineMs = performance.now() + NODE_ENDED_MS_MAX;
+  while (!(await removeNodes(root))) {
+    if (performance.now() > deadlineMs)
       throw new OperationError("noResponse", `containers still use ${root}: nothing was deleted`, {
         fix: "trimast reset --yes, when they have ended",
       });
+    await pause(NODE_POLL_MS);
+  }
 }
 const NODE_ENDED_MS_MAX = 30_000;
 const NODE_POLL_MS = 200;
@@ -88,11 +91,16 @@ function mastersIn(dataDir: string): readonly string[] | undefined {
   const masters = findMasters(dataDir);
   const living = masters.find((m) => m.process !== undefined);
   if (living)
-    throw new OperationError("clusterRunning", `${living.name} runs in ${dataDir}`, { fix: `kill ${living.process?.pid}, then again` });
+    throw new OperationError("clusterRunning", `${living.name} runs in ${dataDir}`, {
+      fix: `kill ${living.process?.pid}, then repeat the command`,
+    });
   return masters.length === 0 ? undefined : masters.map((m) => m.name);
 }
 
-/** An interrupted restore has no cluster.json yet. */
+/**
+ * Returns the masters that an interrupted restore has recorded in its marker file. Such a directory has no cluster.json
+ * yet.
+ */
 function mastersOfRestore(dataDir: string): readonly string[] | undefined {
   const mark = readMark(dataDir);
   return typeof mark === "object" && !mark.members.includes(".") ? mark.members : undefined;

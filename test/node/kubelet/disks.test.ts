@@ -78,7 +78,7 @@ describe.skipIf(lacks(missingRoot() ?? missingLoops() ?? missingProgram("mkfs.ex
   test.each([
     ["partitions", { start: table }, false, "it holds partitions, and the volume's fsType is ext4"],
     ["other data", { start: swap }, false, "it holds swap"],
-    ["nothing, for a pod that may only read", {}, true, "a read-only volume gets none"],
+    ["nothing, for a pod that may only read", {}, true, "a read-only volume is not formatted"],
     ["nothing, and an fsType that is a path", { fsType: "x/../sh" }, false, "is not the name of a file system"],
   ])("with %s is refused, and left as it was", async (_name, options, readOnly, text) => {
     const { file, mount } = disk(options);

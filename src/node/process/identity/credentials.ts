@@ -11,8 +11,15 @@ import { shareLeft } from "./certificates.js";
 import { CLIENT, type NodeIdentity, requestPair, requestWithToken } from "./client-certificate.js";
 import { kubeconfigText } from "./token.js";
 
+// This module manages the credentials with which a node's kubelet calls the API: it bootstraps a client certificate
+// with a token (TLS bootstrapping), renews it, and reloads the CA bundle. Credentials are updated in place, so that new
+// connections use them.
+
 const TOKEN = /^[a-z0-9]{6}\.[a-z0-9]{16}$/;
-/** A certificate is renewed when less than this part of its life is left. Source: kubelets renew after 70 to 90 %. */
+/**
+ * A certificate is renewed when less than this fraction of its lifetime is left. Upstream kubelets renew after 70 to 90
+ * %.
+ */
 const RENEW_SHARE = 0.3;
 
 export interface NodeCredentialsOptions {
@@ -42,6 +49,7 @@ export async function nodeCredentials(options: NodeCredentialsOptions): Promise<
   const replaced = isOfOtherCa ? await requestWithToken(configured, options).catch(() => undefined) : undefined;
   if (replaced !== undefined) return { ...server, ...replaced };
   const asNode = savedPair !== undefined && lifetimeLeft > 0 ? { ...server, ...savedPair } : undefined;
+  // The token is needed if there is no valid certificate, or if a joining node's certificate was revoked.
   if (asNode === undefined || (options.isJoining && (await isRefused(asNode))))
     return { ...server, ...(await requestWithToken(configured, options)) };
   // A renewal authenticates with the current certificate, because the token may have expired.
@@ -94,7 +102,7 @@ function readSavedCaBundle({ kubeconfig, directory }: BundleLocation): Pick<Http
   return text.startsWith(header) && readBundle(text).length > 0 ? { ca: text.slice(header.length) } : {};
 }
 
-/** How often a kubeconfig is checked for changes. A rotation waits for that. */
+/** How often a kubeconfig is checked for changes. A CA rotation has to wait for this check. */
 const KUBECONFIG_POLL_MS = 1_000;
 /** How often a running node checks whether its certificate is due for renewal. */
 const RENEWAL_CHECK_MS = 60 * 60_000;
@@ -122,8 +130,8 @@ export function keepRenewed(credentials: HttpsOptions, options: RenewalOptions):
   return renewalTask;
 }
 /**
- * Reloads the kubeconfig's certificate and any changed CA bundle into `access`. Masters renew the administrator's certificate, and users a
- * node's.
+ * Polls the kubeconfig, and copies its certificate and any changed CA bundle into `access`. The file is renewed
+ * externally: by the masters for an administrator's certificate, and by the user for a node's.
  */
 export function followKubeconfig(
   access: HttpsOptions,
@@ -135,7 +143,7 @@ export function followKubeconfig(
   const pollTask = new DelayedTask({
     clock,
     failed: ({ message }) => {
-      if (message !== lastFailure) log.warn("cannot read the kubeconfig again", { file: kubeconfig, why: message });
+      if (message !== lastFailure) log.warn("cannot reload the kubeconfig", { file: kubeconfig, why: message });
       lastFailure = message;
     },
     againMs: pollMs,

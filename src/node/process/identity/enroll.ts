@@ -3,7 +3,10 @@ import type { HttpsOptions } from "../../../kube/client/index.js";
 import { takeNodeFolder } from "../node-folder.js";
 import { nodeCredentials } from "./credentials.js";
 
-/** Obtains a node's certificate before its first start, which may come after the token has expired. */
+/**
+ * Exchanges a bootstrap token for a node's client certificate during `trimast join`, and saves it in the node's folder
+ * below `root`. This cannot wait for the node's first start, because the token may have expired by then.
+ */
 export function enrollNode({ kubeconfig, root, name }: Readonly<Record<"kubeconfig" | "root" | "name", string>>): Promise<HttpsOptions> {
   const directory = resolve(root, name);
   takeNodeFolder(directory);

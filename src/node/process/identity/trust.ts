@@ -23,7 +23,7 @@ export interface NodeTrustOptions extends InformerFactoryOptions {
   readonly names: readonly string[];
   /** Called when `access.ca` has changed. */
   readonly trusted: (ca: string) => void;
-  /** This is absent for hollow nodes, which persist nothing. */
+  /** The state of a real node. It is absent for simulated (hollow) nodes, which persist nothing. */
   readonly real?: {
     readonly name: string;
     readonly directory: string;
@@ -33,13 +33,17 @@ export interface NodeTrustOptions extends InformerFactoryOptions {
   };
 }
 
-/** Watches the CA bundle that the cluster publishes, and performs a node's part of `trimast rotate`. */
+/**
+ * Performs a node's part of `trimast rotate`, which replaces the cluster's CA or token key in phases. It watches a
+ * ConfigMap that has the CA bundle and, in an annotation, the requested phase. The node adopts the bundle, replaces its
+ * certificates, and confirms the phase in an annotation on its Node.
+ */
 export class NodeTrust {
   readonly #options: NodeTrustOptions;
   readonly #informers: InformerFactory;
   readonly #task: DelayedTask;
   #published: ConfigMap | undefined;
-  /** These hold the last bundle that was taken from the ConfigMap, and the last that was passed to `trusted`. */
+  /** These hold the last bundle that was taken from the ConfigMap, and the last that was passed to `onCaChanged`. */
   #adoptedBundle: string | undefined;
   #announcedBundle: string | undefined;
   #confirmedRequest: string | undefined;
@@ -75,7 +79,8 @@ export class NodeTrust {
     } catch (error) {
       const { message } = error as Error;
       this.#task.after(Math.min(RETRY_MS_MAX, RETRY_MS * 2 ** this.#failures));
-      if (++this.#failures === QUIET_ATTEMPTS) log.warn("cannot follow the cluster's keys", { why: message });
+      this.#failures++;
+      if (this.#failures === QUIET_ATTEMPTS) log.warn("cannot follow the cluster's keys", { why: message });
       if (this.#failures >= QUIET_ATTEMPTS && requested !== undefined)
         await this.#annotate(names.slice(0, 1), { [ROTATION_PROBLEM_ANNOTATION]: message });
     }
@@ -119,7 +124,7 @@ export class NodeTrust {
     const isOld = (cert: string | undefined): boolean => cert !== undefined && findIssuer(new X509Certificate(cert), next) === undefined;
     if (isOld(real?.serving.issued)) real?.serving.replace();
     if (isOld(access.cert) && real !== undefined && hasOwnCertificate(access, real)) await replaceKey(access, real);
-    if (isOld(access.cert)) throw new Error(`its certificate is of the old CA: replace ${kubeconfig} with a master's kubeconfig`);
+    if (isOld(access.cert)) throw new Error(`its certificate is signed by the old CA: replace ${kubeconfig} with a master's kubeconfig`);
     if (isOld(real?.serving.issued)) throw new Error("it waits for a serving certificate: kubectl get csr");
   }
 

@@ -18,7 +18,10 @@ export interface ApiRelayOptions {
   readonly servers: Pick<ApiServers, "all" | "current" | "onChosen">;
 }
 
-/** Relays connections from pods to the master that the node uses. Pods cannot reach masters that listen on loopback. */
+/**
+ * Opens a TCP proxy behind the `kubernetes` Service, which forwards pods' connections to the API server that the node
+ * itself uses. It is needed because pods cannot reach API servers that listen on loopback.
+ */
 export async function openApiRelay({ network, address, servers }: ApiRelayOptions): Promise<Listener> {
   const serverBySocket = new Map<Socket, string>();
   const dialAnyServer = async (): Promise<Socket> => {

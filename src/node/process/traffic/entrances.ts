@@ -4,11 +4,17 @@ import { IngressController, type IngressOptions } from "../../../networking/ingr
 import { untilReachable } from "../api-wait.js";
 import type { TrafficOptions } from "./options.js";
 
+// Trimast's node has a built-in Ingress controller and serves Services of type LoadBalancer. This module starts both,
+// if they are enabled as add-ons.
+
 export interface IngressAndBalancerContext extends Pick<IngressOptions, "ownServices" | "nodePlace"> {
   /** The machine's address as pods can reach it. */
   readonly address: string;
-  /** The machine's IPv6 address; undefined: it has none, or the packet filter does not handle packets to it. */
+  /**
+   * Returns the machine's IPv6 address, or undefined if it has none or the packet filter does not handle packets to it.
+   */
   secondAddress(): string | undefined;
+  /** True if the node can use the kernel's packet filter (nftables). */
   readonly hasFilter: boolean;
   /** The node's address in its pod CIDR. */
   readonly gateway: string;
@@ -19,11 +25,11 @@ export interface IngressAndBalancerContext extends Pick<IngressOptions, "ownServ
 /** The wait is long because the masters may be losing their leader at this moment. */
 const ACCESS_REVIEW_MS_MAX = 5 * 60_000;
 
-/** Opens the machine's ports for Ingresses and load balancers, and reports them. */
+/** Opens the machine's ports for Ingresses and load balancers, and reports them on the Node object. */
 export async function openIngressAndBalancers(options: TrafficOptions, context: IngressAndBalancerContext): Promise<void> {
   const { addons, nodeName, runtime } = options;
   const { address, secondAddress, hasFilter, serve } = context;
-  const addresses = (): readonly string[] => [options.address, secondAddress() ?? []].flat();
+  const addresses = (): readonly string[] => [options.address, secondAddress()].filter((ip) => ip !== undefined);
   addons.report({ addresses: addresses(), hasFilter });
   // Open Ingress first, or load balancers without an address would take ports that Ingresses had before a restart.
   if (addons.has("ingress")) await openIngress(options, context);

@@ -7,6 +7,9 @@ import { removeForwardRules } from "./forward-rules.js";
 import { removeTables, tableName } from "./table-name.js";
 import { DEVICE } from "./tunnel-plan.js";
 
+// A node changes the machine's network: it adds nftables tables, routes, a tunnel, and its pods' gateway addresses.
+// This module removes them after the node has exited.
+
 const fileIn = (folder: string): string => join(folder, "gateways.json");
 
 /**

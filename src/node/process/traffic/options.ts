@@ -5,6 +5,7 @@ import type { Clock, Log } from "../../../lib/host/index.js";
 import type { ContainerRuntime } from "../../containers/index.js";
 import type { NodeAddons } from "../addons.js";
 
+/** The dependencies of a node's networking: its Service proxy, cluster DNS, routes, Ingress and load balancers. */
 export interface TrafficOptions {
   readonly client: RestClient;
   readonly clock: Clock;
@@ -21,15 +22,21 @@ export interface TrafficOptions {
   readonly address: string;
   /** The addresses at which this process reaches the API. */
   readonly servers: ApiServers;
-  /** Path of the socket by which masters reach pods; undefined where they are in the same network. */
+  /**
+   * The path of the Unix socket through which API servers dial pods. It is undefined if they are in the same network as
+   * the pods.
+   */
   readonly door: string | undefined;
   /** Returns the DNS search path of the local pod that has this address. */
   searches(address: string): readonly string[];
-  /** The local cloud for nodes that run beside the masters. Of the nodes with the same key, one runs it and opens the machine's ports. */
+  /**
+   * Settings of the stand-in for a cloud provider, which exposes ports on the machine if nodes run next to the masters.
+   * Of the nodes with the same key, only one runs it.
+   */
   readonly cloud: (Pick<LocalCloudOptions, "isFormer"> & { readonly key: string }) | undefined;
 }
 
-/** The network on the node's side of the pods' links, for any runtime. */
+/** The host side of the pods' network interfaces, for any container runtime. */
 export interface PodsNetwork extends Pick<ContainerRuntime, "network" | "linkGroup" | "hasIpv6"> {
   /** Set if an external container engine created the links, which then have no link group. */
   readonly lacksGroups?: true;
