@@ -23,7 +23,10 @@ export type StartEvent =
   | { readonly kind: "masterStarted"; readonly name: string; readonly tookMs: number }
   | { readonly kind: "connecting" }
   | { readonly kind: "componentReady"; readonly text: string }
-  /** This is an event and not the result, because the state is of use also if a process turns out to have ended. */
+  /**
+   * The cluster's state is an event and not the result, so that it is shown even if the command then fails because a
+   * process has exited.
+   */
   | { readonly kind: "startsDone"; readonly view: ClusterView };
 
 export interface StartOptions {
@@ -34,7 +37,11 @@ export interface StartOptions {
   readonly report: Report<StartEvent>;
 }
 
-/** Starts what is down, with the recorded settings. An attached `up` becomes the masters' parent; otherwise they run as daemons. */
+/**
+ * Implements `trimast start`: it starts the stopped masters (control-plane processes) and nodes of a local cluster with
+ * the recorded settings. If `trimast up` is running in the foreground, it becomes their parent; otherwise they run as
+ * daemons.
+ */
 export async function startCluster({ dataDir, names, all, report }: StartOptions): Promise<void> {
   refuseUnfinishedRestore(dataDir);
   refuseIfOriginalRuns(dataDir);
@@ -65,7 +72,10 @@ export async function startCluster({ dataDir, names, all, report }: StartOptions
 const CONNECT_MS_MAX = 30_000;
 const CONNECT_POLL_MS = 500;
 
-/** On a busy machine, masters answer here before they have links to each other. */
+/**
+ * Returns whether the cluster has a quorum. It waits while peer connections are still being opened, which takes a while
+ * on a busy machine.
+ */
 async function hasQuorumOnceConnected(dataDir: string, report: Report<StartEvent>): Promise<boolean> {
   const checkQuorum = async (): Promise<{ readonly hasQuorum: boolean } | undefined> => {
     const { quorum, members } = await observe(dataDir);
@@ -77,7 +87,10 @@ async function hasQuorumOnceConnected(dataDir: string, report: Report<StartEvent
   return (first ?? (await pollUntil(CONNECT_MS_MAX, checkQuorum, CONNECT_POLL_MS)))?.hasQuorum === true;
 }
 
-/** Leaves out masters that were removed or run on other machines. If the user has `named` such a master, it throws. */
+/**
+ * Filters out masters that were removed or run on other machines. It throws instead if the user has `named` such a
+ * master explicitly.
+ */
 export function selectLocalMembers(
   dataDir: string,
   { spec }: ClusterFile,
@@ -90,13 +103,13 @@ export function selectLocalMembers(
     throw new OperationError("wrongMasterState", `${remoteName} runs on another machine`, { fix: "repeat the command there" });
   const removed = names.find((name) => isRemovedMaster(dataDir, name));
   if (named && removed !== undefined)
-    throw new OperationError("wrongMasterState", `${removed} was removed from the cluster: it is no member that could run`, {
+    throw new OperationError("wrongMasterState", `${removed} was removed from the cluster, and cannot be started`, {
       fix: "trimast status",
     });
   return names.filter((name) => !isRemovedMaster(dataDir, name) && !elsewhere.has(name));
 }
 
-/** Starts the components that have processes of their own and are down. An attached `up` does that itself. */
+/** Starts the stopped components that run in separate processes. A foreground `trimast up` does that itself. */
 export async function startStoppedComponents(dataDir: string, started: Started, report: Report<StartEvent>): Promise<void> {
   const file = clusterIn(dataDir);
   if (livingSupervisor(file) !== undefined) return;

@@ -15,13 +15,19 @@ import { stopProcesses } from "../../node/lifecycle/index.js";
 import type { Report, Warning } from "../base/index.js";
 import { explainMasterFailure } from "./master-errors.js";
 
-/** Stops everything that runs in the directory, and keeps the data. Resolves with the number of masters that were running. */
+/**
+ * Implements `trimast down`: it stops all processes of a local cluster, and keeps the data. Resolves with the number of
+ * masters that were running.
+ */
 export function stopCluster(dataDir: string, report: Report<Warning>): Promise<number> {
   for (const text of ambiguousPidWarnings(readClusterFile(dataDir))) report({ kind: "warning", text });
   return stopAll(dataDir);
 }
 
-/** After a crash, other programs may have the PIDs of the cluster's processes. If the system cannot tell, they are left alone. */
+/**
+ * After a crash, other programs may have reused the recorded PIDs. A process that cannot be identified is not
+ * signalled, but reported.
+ */
 function ambiguousPidWarnings(file: ClusterFile | undefined): readonly string[] {
   if (file === undefined) return [];
   const up = file.supervisor === undefined ? [] : [{ ...file.supervisor, name: "up" }];
@@ -31,6 +37,7 @@ function ambiguousPidWarnings(file: ClusterFile | undefined): readonly string[] 
     .map(({ name, pid }) => `process ${pid} may be ${name} or another program: left alone. If it is Trimast's: ${killCommand} ${pid}`);
 }
 
+/** Stops the supervisor (a foreground `trimast up`), the masters and all other processes. */
 export async function stopAll(dataDir: string): Promise<number> {
   const file = readClusterFile(dataDir);
   if (!file) return 0;

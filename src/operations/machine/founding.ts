@@ -11,12 +11,13 @@ import { readOwnMaster, recordSpec } from "./settings.js";
 
 const POLL_MS = 200;
 const API_READY_MS_MAX = 120_000;
-/** Two more masters make a new cluster highly available. */
+/** The number of join tokens to create. Two more masters make a new cluster highly available. */
 const INVITATIONS = 2;
 
 /**
- * Takes the machine from the phase `founding` to `ready`. The only master runs in this process until it has made tokens for the next machines.
- * If it has no log yet, this start founds the cluster; a start by the service never does.
+ * Bootstraps a new cluster for `trimast init` and `trimast recover`, taking the machine from the phase `founding` to
+ * `ready`. Its only master runs in this process just long enough to create join tokens ("invitations") for the next
+ * machines. Only this start may create a new Raft log; a start by the service never does.
  */
 export async function finishFounding(dataDir: string, { recovery, ...machine }: MachineFile): Promise<readonly Invitation[]> {
   const { spec, master } = await readOwnMaster(dataDir, machine, []);
@@ -28,8 +29,13 @@ export async function finishFounding(dataDir: string, { recovery, ...machine }: 
   const { front: _front, holdFront: _held, backups: _backups, ...foundingSpec } = spec;
   const running = await startMaster({
     cluster: { ...foundingSpec, loops: [], dashboard: "off" },
-    ...{ name, dataDir: masterDirectory(dataDir, name), clusterDir: dataDir, initialState: "new", dataDecides: true },
-    ...{ log: SILENT, fatal: (error) => fail(error) },
+    name,
+    dataDir: masterDirectory(dataDir, name),
+    clusterDir: dataDir,
+    initialState: "new",
+    dataDecides: true,
+    log: SILENT,
+    fatal: (error) => fail(error),
   }).catch((error: unknown) => Promise.reject(new MasterNotStarted(name, error)));
   const invitations: Invitation[] = [];
   try {
@@ -58,7 +64,8 @@ async function inviteWithRetry(dataDir: string, access: HttpsOptions): Promise<I
       return undefined;
     });
   const invitation = await pollUntil(API_READY_MS_MAX, attempt, POLL_MS);
-  if (invitation === undefined) throw new OperationError("notReady", `no token could be made: ${lastError}`, { fix: "repeat the command" });
+  if (invitation === undefined)
+    throw new OperationError("notReady", `cannot create a join token: ${lastError}`, { fix: "repeat the command" });
   return invitation;
 }
 

@@ -9,6 +9,8 @@ import { OperationError, type Report } from "../base/index.js";
 import { hasSystemd, installUnit, serviceProcesses, UNIT } from "../service/index.js";
 import type { UnitCommand } from "./place.js";
 
+// This is the last step of `trimast init`, `join` and `recover`: it installs and starts the machine's systemd service.
+
 /** A master that has joined must receive the whole store before it is ready. */
 const READY_MS_MAX = 10 * 60_000;
 
@@ -58,9 +60,11 @@ async function waitFor(dataDir: string, what: string, isReady: () => Promise<boo
   const outcome = await pollUntil(
     READY_MS_MAX,
     async () => {
-      const [pid, nowMs] = [serviceProcesses(dataDir).service?.pid ?? 0, performance.now()];
+      const pid = serviceProcesses(dataDir).service?.pid ?? 0;
+      const nowMs = performance.now();
       if (pid !== lastProcess.pid) lastProcess = { pid, sinceMs: nowMs };
-      if (pid !== 0 && nowMs - lastProcess.sinceMs > UNSTABLE_MS_MAX / 2) lastStableMs = nowMs;
+      const isStable = pid !== 0 && nowMs - lastProcess.sinceMs > UNSTABLE_MS_MAX / 2;
+      if (isStable) lastStableMs = nowMs;
       if (await isReady()) return "ready";
       return nowMs - lastStableMs > UNSTABLE_MS_MAX ? "absent" : undefined;
     },

@@ -9,7 +9,10 @@ import { OperationError } from "../base/index.js";
 import { hasSystemd, UNIT_PATH, type UnitFacts, unitOf } from "../service/index.js";
 import { refuseForeignFiles, refuseFullDisk } from "../start/index.js";
 
-/** What the user chose for a machine. Whatever is absent is detected, or stays as it was set up. */
+// `trimast init`, `join` and `recover` set up a machine. This module chooses its name and address, and has the
+// preflight checks that run before anything is written.
+
+/** The user's options for a machine. Absent values are detected, or kept from an earlier setup. */
 export interface MachineSetupOptions {
   readonly dataDir: string;
   readonly name?: string | undefined;
@@ -40,11 +43,11 @@ function addressOf(address: string | undefined): LinkAddress {
     throw new OperationError("machineUnfit", "this machine has no address that others could reach", {
       fix: "for one machine alone: trimast up",
     });
-  const why = isIP(address) === 0 ? "is no IP address" : "is not an address at which other machines reach this one";
+  const why = isIP(address) === 0 ? "is not an IP address" : "is not an address at which other machines reach this one";
   throw new OperationError("wrongValue", `${address} ${why}`, { fix: `--address ${usualAddress(own)?.address ?? "IP"}` });
 }
 
-/** A repeated command finishes what the first one began, so it must not ask for another name, address or node. */
+/** Throws if the options differ from the machine's setup. A repeated command only finishes what the first one began. */
 export function refuseChangedSetup({ name, address, images, hasNode }: MachineSetupOptions, machine: MachineFile): void {
   const differences = {
     "--name": name !== undefined && name !== machine.name,
@@ -72,7 +75,7 @@ export function withCurrentAddress(machine: MachineFile, front = machine.setting
 
 export function refuseUninstalled({ phase, name }: MachineFile): void {
   if (phase.kind === "uninstalling")
-    throw new OperationError("wrongMachineState", `${name} is partly uninstalled`, { fix: "trimast uninstall, then again" });
+    throw new OperationError("wrongMachineState", `${name} is partly uninstalled`, { fix: "trimast uninstall, then repeat the command" });
 }
 
 /** Checks the directory, the disk, systemd and the container runtime. Call it before anything is written. */

@@ -17,18 +17,21 @@ import {
 import { OperationError } from "../base/index.js";
 import { checkNewSettings, readSchedulerWarnings, rememberedCluster } from "../start/index.js";
 
+// These functions read and validate the settings of a master that was set up with `trimast init` or `join`: those that
+// the cluster was created with, overridden by the operator's settings.yaml.
+
 /** Throws if this machine cannot hold the virtual IP, or lacks a file that the settings name. */
 export function refuseUnusableSettings(spec: ClusterSpec): void {
   if (spec.holdFront) checkFront(spec);
   const missing = namedSettingFiles(spec).find((file) => !existsSync(file));
   if (missing !== undefined)
     throw new OperationError("wrongSettings", `the cluster's settings name ${missing}, which this machine lacks`, {
-      fix: "copy it here, then again",
+      fix: "copy it here, then repeat the command",
     });
 }
 
 export interface OwnMaster {
-  /** The founding settings, with settings.yaml applied. */
+  /** The settings that the cluster was created with, with settings.yaml applied. */
   readonly settings: MasterSettings;
   readonly master: MasterSpec;
   readonly spec: ClusterSpec;
@@ -41,7 +44,10 @@ export async function readOwnMaster(dataDir: string, machine: MachineFile, liste
   return { settings, master, spec: specOf(settings, master, listed ?? listedIn(lastSpec(dataDir) ?? { masters: [] })) };
 }
 
-/** Passes settings.yaml through the guard, against the settings of the last start. The result lists only this machine's master. */
+/**
+ * Resolves settings.yaml, and throws if it drops a security setting of the last start. The result lists only this
+ * machine's master.
+ */
 export async function guardSettings(dataDir: string, { settings, name, address }: MachineFile): Promise<Resolution> {
   const foundingSettings = present(settings, "a master's settings");
   return resolveMachine(foundingSettings, settingsPath(dataDir), {
@@ -68,7 +74,10 @@ export async function checkNextStart(dataDir: string, machine: MachineFile): Pro
 /** Returns the settings of the last start. A damaged cluster.json is set aside, and the next start writes it again. */
 export const lastSpec = (dataDir: string): ClusterSpec | undefined => rememberedCluster(dataDir, true)?.spec;
 
-/** Records the settings that the guard compares the next ones with. The caller must have passed them through the guard. */
+/**
+ * Records the settings that the next start is compared with. The caller must have checked that they drop no security
+ * setting.
+ */
 export function recordSpec(dataDir: string, spec: ClusterSpec): void {
   updateClusterFile(dataDir, (file) => ({ formatVersion: 1, masters: [], ...file, spec, origin: machineFilePath(dataDir) }));
 }
@@ -76,7 +85,7 @@ export function recordSpec(dataDir: string, spec: ClusterSpec): void {
 /** Returns the settings for a virtual IP that the masters hold. */
 export function frontSettings(ip: string, ports: MasterSettings["ports"]): Pick<MasterSettings["cluster"], "front" | "holdFront"> {
   if (isIP(ip) === 0)
-    throw new OperationError("wrongValue", `--front ${ip}: it is an IP address`, {
+    throw new OperationError("wrongValue", `--front ${ip}: must be an IP address`, {
       fix: "for a name or a load balancer: spec.front in the settings (--config of init)",
     });
   return { front: urlAt(ip, ports.api), holdFront: true };

@@ -6,7 +6,10 @@ import { observeEverywhere } from "../observe/index.js";
 const SETTLE_TIMEOUT_MS = 20_000;
 const POLL_MS = 300;
 
-/** Waits for the promotions and demotions that follow a membership change. Returns the cluster's state, even after a timeout. */
+/**
+ * After a master joins or leaves, the masters promote or demote themselves to keep the number of Raft voters odd. This
+ * function waits for that, and returns the cluster's state, even after a timeout.
+ */
 export async function waitForVoters(dataDir: string): Promise<ClusterView> {
   const settledView = await pollUntil(
     SETTLE_TIMEOUT_MS,

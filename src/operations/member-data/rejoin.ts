@@ -23,13 +23,14 @@ export interface Rejoined {
   readonly id: string;
   readonly clusterId: string;
   readonly removedId: string | undefined;
-  /** Where the master's earlier data is now. */
+  /** The folder to which the master's old data was moved. */
   readonly setAside: string | undefined;
 }
 
 /**
- * Makes a stopped master a new member under a new id, so that it cannot vote twice. Its data is set aside only after the cluster has shown a
- * quorum without it, which then has every acknowledged write. An interrupted call can be repeated.
+ * The core of `trimast rejoin`: it replaces a stopped master's Raft membership with a new member ID, so that a master
+ * that lost data cannot vote twice. Its old data is moved to a backup folder only after the cluster has shown a quorum
+ * without it, which then has every acknowledged write. An interrupted call can be repeated.
  */
 export async function rejoinMember(options: RejoinOptions): Promise<Rejoined> {
   const { dataDir } = options;

@@ -24,7 +24,10 @@ import { MemberApi, readMemberIdentity } from "../../store/etcd/member/index.js"
 import { type Restored, whileLocked } from "./new-member.js";
 import { restoreBackup } from "./restore.js";
 
-/** A stopped master whose member `join` or `recover` replaces. Its data is set aside, never deleted. */
+// `trimast join` and `trimast recover` replace the store data of a stopped master. These functions do that on disk. Old
+// data is moved aside into a subfolder, and never deleted.
+
+/** A stopped master whose data is to be replaced. */
 export interface StoppedMaster {
   /** The cluster's directory. */
   readonly dataDir: string;
@@ -75,10 +78,12 @@ export function becomeMember(
   });
 }
 
-/** Runs `work` in a folder of the recovery, which holds only copies and is empty before and after. */
+/** Runs `work` in a scratch folder, which holds only copies and is cleared before and after. */
 async function inScratchDirectory<T>(dataDir: string, name: "old" | "new", work: (directory: string) => Promise<T>): Promise<T> {
   const parent = join(dataDir, "recovering");
-  const clear = (): void => void removeOwned(parent, { files: /^$/, folders: [[/^(old|new)$/, MEMBER_FOLDER]] }, "LOCK");
+  const clear = (): void => {
+    removeOwned(parent, { files: /^$/, folders: [[/^(old|new)$/, MEMBER_FOLDER]] }, "LOCK");
+  };
   clear();
   mkdirSync(join(parent, name), { recursive: true, mode: CLUSTER_LIMITS.DIRECTORY_MODE });
   return work(join(parent, name)).finally(clear);
@@ -115,7 +120,7 @@ export function snapshotAlone<T>(stopped: StoppedMaster, save: (chunks: AsyncIte
 }
 
 export interface Recovered extends Restored {
-  /** Where the master's earlier data is now. */
+  /** The folder to which the master's old data was moved. */
   readonly setAside: string | undefined;
 }
 

@@ -15,6 +15,10 @@ export interface RuntimeOptions {
   readonly mirrors: readonly string[];
 }
 
+/**
+ * Serves Trimast's built-in container runtime over CRI on a Unix socket, so that an upstream kubelet or crictl can use
+ * it.
+ */
 export async function serveRuntime({ socket, rootDir, podCidr, archives, mirrors }: RuntimeOptions): Promise<{ close(): Promise<void> }> {
   const runtime = await ContainerRuntime.open({
     directory: rootDir,

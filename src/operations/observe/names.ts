@@ -1,7 +1,10 @@
 import type { ClusterSpec } from "../../cluster/settings/index.js";
 import { nearest } from "../../lib/base/index.js";
 import { OperationError } from "../base/index.js";
-/** Returns `name` if a master has it. Otherwise it throws, and suggests the closest of the masters, `nodes` and "leader". */
+/**
+ * Validates a master's name from the command line, and returns it. For an unknown name it throws, and suggests the
+ * closest of the masters, `nodes` and "leader".
+ */
 export function masterName(
   spec: { readonly masters: readonly { readonly name: string }[] },
   name: string,
@@ -16,6 +19,8 @@ export function masterName(
     `no master ${nodes.length > 0 ? "or node " : ""}named ${name}: there are ${names.join(", ")}${near === undefined ? "" : `. Did you mean ${near}?`}`,
   );
 }
+
+/** Validates a list of arguments, each of which may have several names separated by commas. */
 export const masterNames = (spec: ClusterSpec, list: readonly string[]): readonly string[] =>
   list
     .flatMap((part) => part.split(","))

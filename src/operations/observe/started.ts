@@ -3,7 +3,10 @@ import { quoted } from "../../cluster/settings/index.js";
 import { OperationError } from "../base/index.js";
 import { clusterIn } from "./view.js";
 
-/** Tracks the processes that one command has started, by their names in cluster.json. The command succeeds if each still runs, ready or not. */
+/**
+ * Tracks the background processes that one CLI command has started, by their names in cluster.json, so that the command
+ * can fail if one of them exits early.
+ */
 export class Started {
   readonly #dataDir: string;
   readonly #names = new Set<string>();
@@ -25,7 +28,7 @@ export class Started {
   check(): void {
     const file = clusterIn(this.#dataDir);
     const living = new Set([...livingMasters(file), ...livingProcesses(file)].map(({ name }) => name));
-    // A master that learns at its start that it was removed ends on purpose.
+    // A master that finds at its start that it was removed from the cluster exits on purpose.
     const members = [...this.#names].filter((name) => !isRemovedMaster(this.#dataDir, name));
     const ended = members.filter((name) => this.#failed.has(name) || !living.has(name));
     if (ended.length === 0) return;

@@ -17,6 +17,9 @@ import type { ProcessRef } from "../../lib/host/process/index.js";
 import type { Reason } from "../base/index.js";
 import { OperationError } from "../base/index.js";
 
+// Most commands begin by reading the cluster's state. These functions read cluster.json from the data directory, query
+// the members, and explain why a directory has no usable cluster.
+
 /** Reads the directory's cluster.json. Throws if no cluster was started there. */
 export function clusterIn(dataDir: string): ClusterFile {
   const file = readClusterFile(dataDir);
@@ -25,7 +28,7 @@ export function clusterIn(dataDir: string): ClusterFile {
   const name = givenName(dataDir);
   if (name === undefined) throw new OperationError("notRunning", `no cluster in ${dataDir}`);
   const otherNames = namedDirectories().flatMap((one) => (one.name === name ? [] : [one.name]));
-  // Every short name is near to every other.
+  // A short name is similar to every other one, so it gets no suggestion.
   const near = name.length < NAME_LETTERS_MIN ? undefined : nearest(name, otherNames);
   throw new OperationError("notRunning", `no cluster is named ${name}${near === undefined ? "" : `. Did you mean ${near}?`}`, {
     fix: near === undefined ? `trimast up --name ${name}` : "trimast ls",
@@ -50,7 +53,10 @@ export const copyError = (reason: Reason, what: string, original: string): Opera
     fix: `trimast reset --yes, for a new cluster here; or stop the original: trimast down --data-dir ${quoted(original)}`,
   });
 
-/** A copy has the original's addresses and keys. Its requests would reach the original's cluster, and its masters would join it. */
+/**
+ * Throws if the directory is a copy of a running cluster's. A copy has the original's addresses and keys, so its
+ * requests would reach the original cluster, and its masters would join it.
+ */
 export function refuseIfOriginalRuns(dataDir: string): void {
   const file = readClusterFile(dataDir);
   if (file?.copiedFrom === undefined) return;
@@ -68,12 +74,15 @@ const noMasterError = (dataDir: string): OperationError =>
         fix: findUnfinishedSetup(dataDir)?.fix ?? fixFor("stopped"),
       });
 
+/** Returns the cluster's state as the processes on this machine report it. */
 export const observe = async (dataDir: string): Promise<ClusterView> => observeMembers(dataDir, clusterIn(dataDir));
 
 /** Adds the reports of members on other machines. gRPC is loaded only if there is such a member. */
 export async function withRemoteMembers(dataDir: string, localView: ClusterView): Promise<ClusterView> {
   const untimelyUrls: string[] = [];
-  const onCertTimeError = (url: string): void => void untimelyUrls.push(url);
+  const onCertTimeError = (url: string): void => {
+    untimelyUrls.push(url);
+  };
   const view = await askEverywhere(localView, async (url) =>
     (await import("./remote/index.js")).createStatusFetcher(dataDir, localView.file, onCertTimeError)(url),
   );
@@ -82,6 +91,7 @@ export async function withRemoteMembers(dataDir: string, localView: ClusterView)
 
 export const observeEverywhere = async (dataDir: string): Promise<ClusterView> => withRemoteMembers(dataDir, await observe(dataDir));
 
+/** Returns the process of a member that runs on this machine, or throws an error that says why there is none. */
 export const refOfMember = (m: MemberView): ProcessRef & { readonly socket: string } => {
   if (m.state === "removed") throw new OperationError("wrongMasterState", `${m.name} was removed from the cluster`);
   if (m.state === "connected" || (m.state === "unreachable" && m.process === undefined))

@@ -12,7 +12,11 @@ interface Sources {
   readonly source: BackupOrigin;
 }
 
-/** Reads the highest revision and the earlier recoveries from the source and this machine's backups, which include the data just saved. */
+/**
+ * A step of `trimast recover`. The new cluster must start above every revision that the old one has issued, and must
+ * know all old masters, which may come back. This function collects both from the source backup and from this machine's
+ * other backups.
+ */
 export async function inheritFromBackups(
   { dataDir, own, facts, source }: Sources,
   report: Report<Warning>,

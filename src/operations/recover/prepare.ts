@@ -21,15 +21,19 @@ import {
 import { readOrigin } from "../member-data/index.js";
 import { unitOf } from "../service/index.js";
 
+// `trimast recover` makes this machine the only master of a new cluster after quorum was lost for good, from its own
+// data or from a backup. This module is the read-only first step, which gathers and validates the inputs.
+
 export interface RecoverOptions extends MachineSetupOptions {
   /** The absolute path of a backup. Without it, the cluster continues with this master's own data. */
   readonly from?: string | undefined;
-  /** Another virtual IP, or false for none. */
+  /** A new virtual IP for the API, or false for none. */
   readonly front?: string | false | undefined;
   /** How far the revision is raised above the highest known one. The default is KUBERNETES_BUMP. */
   readonly bump?: number | undefined;
 }
 
+/** The backup from which the cluster is recovered. `cluster` is its companion file with settings and keys. */
 export interface Source {
   readonly path: string;
   readonly cluster: ClusterBackup | undefined;
@@ -48,7 +52,10 @@ export interface Recovery {
   readonly unit: UnitCommand | undefined;
 }
 
-/** Reads the machine and the backup, and throws if the recovered master could not start or would lose a protection. It changes nothing. */
+/**
+ * Reads the machine's setup and the backup. Throws if the recovered master could not start, or would lose a security
+ * setting.
+ */
 export async function prepareRecovery(options: RecoverOptions, report: Report<Warning>): Promise<Recovery> {
   const { dataDir, bump = CLUSTER_LIMITS.KUBERNETES_BUMP } = options;
   const existing = readMachineFile(dataDir);
@@ -101,7 +108,7 @@ async function readSource(path: string): Promise<Source> {
 function survivingMachine(machine: MachineFile, options: RecoverOptions): MachineFile {
   refuseUninstalled(machine);
   if (machine.settings === undefined)
-    throw new OperationError("wrongMachineState", `${machine.name} is no master`, {
+    throw new OperationError("wrongMachineState", `${machine.name} is not a master`, {
       fix: "repeat the command on a master, or with --from on a new machine",
     });
   const moved = withCurrentAddress(machine);
@@ -109,10 +116,10 @@ function survivingMachine(machine: MachineFile, options: RecoverOptions): Machin
   return moved;
 }
 
-/** A machine that was no master takes the settings and the keys from the backup. */
+/** A new machine takes the settings and the keys from the backup. */
 function newMachine(options: RecoverOptions, source: Source | undefined): MachineFile {
   if (source === undefined)
-    throw new OperationError("wrongMachineState", "this machine is no master of trimast init or join", {
+    throw new OperationError("wrongMachineState", "this machine is not a master of trimast init or join", {
       fix: "trimast recover --from BACKUP",
     });
   if (source.cluster === undefined)
@@ -121,7 +128,7 @@ function newMachine(options: RecoverOptions, source: Source | undefined): Machin
     });
   const settings = settingsOf(source.cluster.spec);
   if (typeof settings === "string")
-    throw new OperationError("wrongMachineState", `the backup's cluster cannot go on here: ${settings}`, {
+    throw new OperationError("wrongMachineState", `the backup's cluster cannot be recovered here: ${settings}`, {
       fix: `trimast snapshot restore ${quoted(source.path)} --data-dir DIR`,
     });
   return { formatVersion: MACHINE_FORMAT, phase: { kind: "recovering" }, role: "master", ...chooseMachineSetup(options), settings };

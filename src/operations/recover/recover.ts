@@ -7,27 +7,31 @@ import { prepareRecovery, type RecoverOptions, type Recovery } from "./prepare.j
 import { noDataError, type ReplaceEvent, replaceCluster } from "./replace.js";
 import { refuseUnneededRecovery } from "./survivors.js";
 
-/** What the user must agree to. */
+/** The summary that the user must confirm before anything is changed. */
 export interface RecoveryPlan {
   readonly name: string;
   /** The masters that the new cluster leaves out. */
   readonly others: readonly string[];
+  /** How far the revision is raised, so that clients' cached revisions become invalid. */
   readonly bump: number;
-  /** It is undefined if the master continues with its own data. */
+  /** The source backup, or undefined if the master continues with its own data. */
   readonly backup: { readonly revision: number; readonly savedAt: string | undefined; readonly hasOtherKeys: boolean } | undefined;
 }
 
 export interface Recovered {
-  /** Tokens for the next masters. */
+  /** Join tokens for the next masters. */
   readonly invitations: readonly Invitation[];
-  /** Masters of the replaced cluster, which are told to stop if they return. */
+  /** Masters of the replaced cluster. If they come back, they are notified and stop serving. */
   readonly oldMasters: readonly OldMaster[];
 }
 
 export type RecoverEvent = ReplaceEvent | LaunchEvent;
 type Confirm = (plan: RecoveryPlan) => Promise<boolean>;
 
-/** Makes this machine the only master of a new cluster, with its own data or a backup's. Returns undefined if `confirm` declines. */
+/**
+ * Implements `trimast recover`, for a cluster that has lost its quorum for good. It makes this machine the only master
+ * of a new cluster, with its own data or a backup's. Returns undefined if `confirm` declines.
+ */
 export async function recoverMachine(
   options: RecoverOptions,
   confirm: Confirm,
@@ -35,7 +39,8 @@ export async function recoverMachine(
 ): Promise<Recovered | undefined> {
   const recovery = await prepareRecovery(options, report);
   const { dataDir, machine, unit } = recovery;
-  // An interrupted run has replaced the data already, unless this one asks for another source or revision.
+  // In the phase `founding`, an interrupted run has already replaced the data. That is kept, unless this run requests
+  // another source or revision.
   const isReplaced = machine.phase.kind === "founding" && options.from === undefined && options.bump === undefined;
   const founding = isReplaced ? writeMachineFile(dataDir, machine) : await confirmAndReplace(recovery, confirm, report);
   if (founding === undefined) return undefined;

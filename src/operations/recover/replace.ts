@@ -35,7 +35,11 @@ export type ReplaceEvent =
       readonly setAside: string | undefined;
     };
 
-/** The crash protocol of a recovery: three writes of machine.json around the replacement of the data. The README has each repeat. */
+/**
+ * The step of `trimast recover` that replaces the master's data with that of a new single-member cluster. It records
+ * its progress in machine.json three times, so that the command can be repeated after a crash at any point (see the
+ * README).
+ */
 export async function replaceCluster(
   recovery: Recovery,
   statuses: readonly MasterStatus[],
@@ -73,9 +77,9 @@ const stoppedMaster = ({ dataDir, own }: Recovery): StoppedMaster => ({ dataDir,
 async function findReplacedCluster({ dataDir, machine: { name, phase } }: Recovery): Promise<string | undefined> {
   const directory = masterDirectory(dataDir, name);
   const ids = await storedIds(directory);
-  return (
-    (phase.kind === "recovering" ? phase.replaces : undefined) ?? (ids && hexId(ids.clusterId)) ?? readStartRecord(directory)?.clusterId
-  );
+  const recordedId = phase.kind === "recovering" ? phase.replaces : undefined;
+  const storedId = ids && hexId(ids.clusterId);
+  return recordedId ?? storedId ?? readStartRecord(directory)?.clusterId;
 }
 
 /** Collects the old masters and the highest revision from the settings, from masters that responded, and from an interrupted run. */

@@ -15,7 +15,10 @@ interface SurvivorCheck {
   readonly usesOwnData: boolean;
 }
 
-/** Asks all masters that this machine knows of, and throws if the cluster can go on without a recovery, or better from another machine. */
+/**
+ * A safety check of `trimast recover`. It queries all known masters, and throws if the cluster can continue without a
+ * recovery, or if another master has newer data. Otherwise it resolves with their statuses.
+ */
 export async function refuseUnneededRecovery({
   dataDir,
   own: { spec, master },

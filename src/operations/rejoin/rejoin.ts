@@ -49,12 +49,16 @@ interface Target {
   readonly dataDir: string;
   readonly spec: ClusterSpec;
   readonly master: MasterSpec;
-  /** All masters are this directory's, as with `up`: this command starts them. */
+  /** True if all masters run from this directory, as with `trimast up`. This command then starts them itself. */
   readonly isLocal: boolean;
   readonly timeoutMs: number;
 }
 
-/** Makes a stopped master a new member of the cluster that the others have. A master that was not started is left to its service. */
+/**
+ * Implements `trimast rejoin`, for a master whose data is lost or damaged. Like `etcdctl member remove` and `member
+ * add`, it makes the stopped master a new member, which gets its data from the others. If `isStarted` is false, the
+ * user must start the master's service.
+ */
 export async function rejoinMaster(options: RejoinOptions): Promise<{ readonly isStarted: boolean }> {
   const { dataDir, name, timeoutMs, report } = options;
   const target = await checkTarget(options);
@@ -81,7 +85,10 @@ export async function rejoinMaster(options: RejoinOptions): Promise<{ readonly i
   }
 }
 
-/** A master promotes itself, but an attached `up` may have started it from an earlier release, which does not. */
+/**
+ * Promotes the new learner. A master normally promotes itself, but a foreground `up` may have started it from an
+ * earlier release, which does not.
+ */
 async function promote(api: RemoteEtcd, id: string, report: Report<RejoinEvent>): Promise<void> {
   await untilAccepted(async (context) => {
     const learner = (await api.memberList(context, { linearizable: true })).members.find((m) => m.isLearner && hexId(m.id) === id);
@@ -109,7 +116,7 @@ async function checkTarget({ dataDir, name, configured, timeoutMs }: RejoinOptio
   const file = readClusterFile(dataDir);
   if (file !== undefined && livingMasters(file).some((m) => m.name === name))
     throw new OperationError("wrongMasterState", `${name} is running`, {
-      fix: isLocal ? `trimast kill ${name}, then again` : "stop its service, then again",
+      fix: isLocal ? `trimast kill ${name}, then repeat the command` : "stop its service, then repeat the command",
     });
   await refuseOtherMachine(master);
   // The old member must not be removed for a master that then cannot start.
@@ -135,8 +142,10 @@ async function refuseOtherMachine(master: MasterSpec): Promise<void> {
 async function startOthers({ dataDir, spec, master }: Target, started: Started, report: Report<RejoinEvent>): Promise<void> {
   for (const { name } of spec.masters) {
     const file = clusterIn(dataDir);
-    const isDown = !livingMasters(file).some((m) => m.name === name);
-    if (name === master.name || !isDown || isRemovedMaster(dataDir, name) || !holdsOurLog(masterDirectory(dataDir, name))) continue;
+    const isRunning = livingMasters(file).some((m) => m.name === name);
+    if (name === master.name || isRunning) continue;
+    const canStart = !isRemovedMaster(dataDir, name) && holdsOurLog(masterDirectory(dataDir, name));
+    if (!canStart) continue;
     started.add(name);
     try {
       await startMasters(dataDir, { file, spec: await keepSchedulerConfig(dataDir, file.spec) }, [name]);
@@ -162,7 +171,10 @@ function createClients({ dataDir, spec, master }: Target, { endpoints: named, tl
   return endpoints.map((endpoint) => ({ endpoint, options, api: new RemoteEtcd({ endpoints: [endpoint], ...options }) }));
 }
 
-/** Asks each endpoint separately, because after a mistake they may belong to different clusters. Members with a quorum are preferred. */
+/**
+ * Chooses the member to send the changes to, preferably one with a quorum. Each endpoint is queried separately, because
+ * after a mistake they may belong to different clusters.
+ */
 async function chooseMember(target: Target, clients: readonly Client[]): Promise<Client> {
   let failure: unknown;
   for (const linearizable of [true, false]) {
@@ -177,7 +189,7 @@ async function chooseMember(target: Target, clients: readonly Client[]): Promise
         ({ client, header, members }) => `${client.endpoint}: ${hexId(header.clusterId)} with ${members.length} members`,
       );
       throw new OperationError("otherCluster", `the other masters are not one cluster (${which.join("; ")})`, {
-        fix: "repeat the command with --endpoints and a master of the cluster that is right",
+        fix: "repeat the command with --endpoints and a master of the correct cluster",
       });
     }
     if (answers[0] !== undefined) return answers[0].client;
@@ -189,18 +201,18 @@ async function chooseMember(target: Target, clients: readonly Client[]): Promise
 
 async function toRejoinError({ dataDir, master, timeoutMs }: Target, clients: readonly Client[], error: unknown): Promise<unknown> {
   if (error instanceof DirectoryLocked)
-    return new OperationError("locked", error.message, { fix: `stop ${master.name}, then again`, cause: error });
+    return new OperationError("locked", error.message, { fix: `stop ${master.name}, then repeat the command`, cause: error });
   if (error instanceof AdmissionRefused)
     return new OperationError("wrongMasterState", error.message, {
-      fix: "if that one is gone for good: etcdctl member remove ID, then again",
+      fix: "if that one is gone for good: etcdctl member remove ID, then repeat the command",
       cause: error,
     });
   if (!(error instanceof OperationError && (error.reason === "notServed" || error.reason === "noEndpoint"))) return error;
   const endpoints = clients.map(({ endpoint }) => endpoint);
-  // Silence is no reason to force a new cluster: the others may have a quorum behind a broken link.
+  // A timeout is no reason to force a new cluster: the others may have a quorum behind a broken link.
   if (!(await isQuorumLost(endpoints, (urls) => ({ ...clients[0]?.options, endpoints: urls }), timeoutMs)))
     return new OperationError(error.reason, `${error.message}: whether the other masters have a quorum is unknown from here`, {
-      fix: "start them, or run trimast status on their machines; then again",
+      fix: "start them, or run trimast status on their machines; then repeat the command",
       cause: error,
     });
   const force = advise("majorityLost", clusterKindOf(dataDir, "master"), { dataDir });

@@ -78,7 +78,7 @@ function refuseQuorumLoss({ members, quorum }: ClusterView, { name }: MachineFil
   const hasOthers = members.some((m) => m.name !== name && m.status !== undefined);
   if (isHealthy(own) && own.role !== "learner" && hasOthers && hasQuorum(quorum) && quorum.canLose === 0)
     throw new OperationError("machineNeeded", `the other masters would have no quorum without ${name}`, {
-      fix: `trimast remove ${name}, then again`,
+      fix: `trimast remove ${name}, then repeat the command`,
     });
 }
 

@@ -7,6 +7,9 @@ import { placeOfUrl } from "../../../lib/base/index.js";
 import { OperationError } from "../../base/index.js";
 import { clusterIn, observeEverywhere, refuseIfOriginalRuns } from "../index.js";
 
+// These functions find an API server, and the administrator's credentials for it, for commands that call the Kubernetes
+// API.
+
 /**
  * Returns a master's API address, or undefined if the cluster serves no API. A master that joined later is in no configuration, but uses
  * the same port as the others.
@@ -30,9 +33,14 @@ export async function findAdminAccess(dataDir: string, candidates?: readonly Mem
   const { spec } = clusterIn(dataDir);
   const access = readAdminAccess(dataDir);
   const members = (candidates ?? (await observeEverywhere(dataDir)).members).filter((m) => m.state !== "removed");
-  const urlsOf = (isLocal: boolean): readonly string[] =>
-    members.flatMap((m) => ((m.state === "running") === isLocal ? (apiUrlOf(spec, m) ?? []) : []));
-  const server = (await findReady(urlsOf(true), access)).ready ?? (await findReady(urlsOf(false), access)).ready;
+  const findReadyUrl = async (masters: readonly MemberView[]): Promise<string | undefined> => {
+    const urls = masters.flatMap((m) => apiUrlOf(spec, m) ?? []);
+    return (await findReady(urls, access)).ready;
+  };
+  // Only members on this machine have the state "running".
+  const localMembers = members.filter((m) => m.state === "running");
+  const otherMembers = members.filter((m) => m.state !== "running");
+  const server = (await findReadyUrl(localMembers)) ?? (await findReadyUrl(otherMembers));
   if (server !== undefined) return { ...access, server };
-  throw new OperationError("notServed", `no master's API is ready (asked: ${members.map((m) => m.name).join(", ")})`);
+  throw new OperationError("notServed", `no master's API is ready (tried: ${members.map((m) => m.name).join(", ")})`);
 }

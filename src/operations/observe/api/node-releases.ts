@@ -6,7 +6,10 @@ import { httpsTransport, RestClient } from "../../../kube/client/index.js";
 import { createNodeClock } from "../../../lib/host/node/index.js";
 import { apiUrlOf, readAdminAccess } from "./admin.js";
 
-/** A null field is unknown. Without a quorum nodes cannot report, so it is unknown whether they are ready. */
+/**
+ * The Trimast release that each node runs, for `trimast status`. Simulated (hollow) nodes are only counted. A null
+ * field is unknown: without a quorum, nodes cannot report whether they are ready.
+ */
 export interface NodeReleases {
   readonly real: readonly { readonly name: string; readonly ready: boolean | null; readonly release: string | null }[];
   readonly hollow: readonly { readonly count: number; readonly release: string | null }[];
@@ -26,7 +29,10 @@ export const releaseOf = ({ metadata, status }: Node): string | null =>
   releaseOfRuntime(status?.nodeInfo?.containerRuntimeVersion ?? "", metadata.annotations?.[NODE_ANNOTATIONS.release]);
 export const isReady = ({ status }: Node): boolean => status?.conditions?.some((c) => c.type === "Ready" && c.status === "True") === true;
 
-/** Reads the cache of one master, which needs no quorum. Rejects if that does not respond in time. */
+/**
+ * Lists the nodes from one master's watch cache, which needs no quorum. It prefers a healthy master, and then a local
+ * one. Rejects after a timeout.
+ */
 export async function listNodeReleases(dataDir: string, { file, members }: ClusterView): Promise<NodeReleases> {
   const rank = ({ state, status }: MemberView): number => (isHealthy(status) ? 0 : 2) + (state === "running" ? 0 : 1);
   const [master] = members.filter((m) => m.status !== undefined && apiUrlOf(file.spec, m) !== undefined).sort((a, b) => rank(a) - rank(b));
@@ -36,7 +42,8 @@ export async function listNodeReleases(dataDir: string, { file, members }: Clust
   const list = { method: "GET", path: "/api/v1/nodes", signal: AbortSignal.timeout(LIST_MS_MAX) } as const;
   const [{ items }, { rows }] = await Promise.all([
     client.json<{ readonly items: readonly Node[] }>({ ...list, query: { resourceVersion: "0", labelSelector: REAL_NODES } }),
-    // There may be thousands, and a row is much smaller than a Node. Its last cell is the runtime.
+    // There may be thousands of hollow nodes, and a table row is much smaller than a Node. Its last cell is the runtime
+    // version.
     client.json<{ readonly rows: readonly { readonly cells: readonly unknown[] }[] | null }>({
       ...list,
       accept: "application/json;as=Table;v=v1;g=meta.k8s.io",

@@ -10,8 +10,9 @@ import { tlsFor } from "../../store-tls/index.js";
 const CERT_VALIDITY_ERROR = /certificate (has expired|is not yet valid)/;
 
 /**
- * Returns a function that queries a member's client port with the data directory's certificates. `onCertTimeError` is called if the member's
- * certificate is not valid by this clock.
+ * Returns a function that fetches the status of a store member on another machine from its client port, with the data
+ * directory's certificates. `onCertTimeError` is called if the member's certificate is expired or not yet valid by the
+ * local clock.
  */
 export function createStatusFetcher(dataDir: string, file: ClusterFile, onCertTimeError?: (url: string) => void): AskMember {
   return async (url) => {
@@ -47,10 +48,11 @@ async function fetchEtcdStatus(options: RemoteOptions, context: CallContext): Pr
     const [status, { members }] = await Promise.all([api.status(context), api.memberList(context, { linearizable: false })]);
     const { memberId, revision } = status.header;
     const nameOf = (id: bigint): string => members.find((m) => m.id === id)?.name ?? "";
+    const voterRole = status.leader === memberId ? "leader" : "follower";
     return {
       name: nameOf(memberId),
       id: hexId(memberId),
-      role: status.isLearner ? "learner" : status.leader === memberId ? "leader" : "follower",
+      role: status.isLearner ? "learner" : voterRole,
       term: status.raftTerm,
       leader: nameOf(status.leader),
       raftIndex: status.raftIndex,
@@ -58,6 +60,7 @@ async function fetchEtcdStatus(options: RemoteOptions, context: CallContext): Pr
       appliedIndex: status.raftAppliedIndex,
       revision,
       members: members.map(({ name, peerUrls, clientUrls, isLearner }) => ({ name, peerUrls, clientUrls, isLearner })),
+      // etcd's status has no counterpart for these fields.
       ...{ pid: 0, rssBytes: 0, cpuMicros: 0, upMs: 0, walBytes: 0, faults: [], peers: [], alarms: [] },
     };
   } finally {

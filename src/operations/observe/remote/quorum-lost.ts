@@ -12,7 +12,10 @@ interface ProbeOptions {
 }
 type ProbeResult = "hasLeader" | "noLeader" | "down" | "unknown";
 
-/** Returns true only if so many voters report no leader, or refuse connections, that the rest is no majority. A silent member is no evidence. */
+/**
+ * Diagnoses a failed request, before a command advises forcing a new cluster. Returns true only if so many voters
+ * report no leader, or refuse connections, that the rest cannot be a majority. A member that times out proves nothing.
+ */
 export async function isQuorumLost(endpoints: readonly string[], remotes: Remotes, timeoutMs = DIAGNOSIS_TIMEOUT_MS): Promise<boolean> {
   const probeOptions = { remotes, timeoutMs: Math.max(timeoutMs, DIAGNOSIS_TIMEOUT_MS) };
   const lists = endpoints.map((url) => callMember([url], probeOptions, (api, context) => api.memberList(context, { linearizable: false })));

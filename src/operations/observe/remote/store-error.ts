@@ -2,6 +2,7 @@ import { EtcdError, RemoteError } from "../../../store/etcd/api/index.js";
 import { OperationError } from "../../base/index.js";
 
 const UNSERVED_CODES: ReadonlySet<string> = new Set(["noLeader", "timeout", "timeoutLeaderFail", "timeoutConnectionLost"]);
+/** These are gRPC status codes. */
 const UNAVAILABLE = 14;
 const DEADLINE_EXCEEDED = 4;
 
