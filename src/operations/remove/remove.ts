@@ -31,7 +31,10 @@ export type RemoveEvent =
   | { readonly kind: "oldMasterForgotten" | "drained" | "memberRemoved" | "nodeDeleted"; readonly name: string }
   | { readonly kind: "votersSettled"; readonly view: ClusterView };
 
-/** `thisMachine`: the caller has removed its own machine. `oldMaster`: only a recovery's record still named the machine. */
+/**
+ * The kind of machine that was removed. An `oldMaster` belonged to a cluster that `trimast recover` replaced, and was
+ * only on the list of addresses to notify.
+ */
 export type Removed = "thisMachine" | "otherMachine" | "oldMaster";
 
 interface Removal extends RemoveOptions {
@@ -39,11 +42,14 @@ interface Removal extends RemoveOptions {
   readonly master: MemberView | undefined;
   readonly admin: HttpsOptions;
   readonly hasNode: boolean;
-  /** A worker's certificate is bound to the name. */
+  /** True if the name is bound to a worker's key, which must then be revoked. */
   readonly isBound: boolean;
 }
 
-/** Takes a master or a worker out of the cluster. It deletes nothing on that machine, and can be repeated. */
+/**
+ * Implements `trimast remove`: it drains a machine's node, removes its store member if it is a master, and revokes its
+ * certificate. It deletes nothing on that machine, and can be repeated.
+ */
 export async function removeMachine(options: RemoveOptions, report: Report<RemoveEvent>): Promise<Removed> {
   const { dataDir, name } = options;
   const view = await observeEverywhere(dataDir);
@@ -74,7 +80,10 @@ export async function removeMachine(options: RemoveOptions, report: Report<Remov
   return "otherMachine";
 }
 
-/** The crash protocol of a removal. Each step can be repeated, and the Node goes last, so that a repeat still finds the machine. */
+/**
+ * Performs the removal. Each step is idempotent, and the Node is deleted last, so that a repeat after a crash still
+ * finds the machine.
+ */
 async function runRemoval(removal: Removal, report: Report<RemoveEvent>): Promise<void> {
   const { dataDir, name, view, master, admin, hasNode, isBound } = removal;
   const isRunning = master === undefined ? await isNodeReady(admin, name) : master.status !== undefined;
@@ -85,6 +94,7 @@ async function runRemoval(removal: Removal, report: Report<RemoveEvent>): Promis
       await removeMember(view, master, clientOf);
       report({ kind: "memberRemoved", name: master.name });
     }
+    // The image registry's catalog must no longer list this machine as a holder of image layers.
     await untilAccepted(() => new Catalog(others, createNodeClock()).forget(name));
   });
   // A removed master can no longer release the leases of its scheduler and controllers itself.
@@ -96,6 +106,7 @@ async function runRemoval(removal: Removal, report: Report<RemoveEvent>): Promis
   report({ kind: "nodeDeleted", name });
 }
 
+/** Lists the names of the masters and nodes that `trimast up` starts from this directory. */
 const startedByUp = (dataDir: string, { file, members }: ClusterView): readonly string[] => [
   ...[...members, ...containerNodes(dataDir, file.spec)].map(({ name }) => name),
   ...nodeGroupsOf(file).flatMap(({ first, count }) => Array.from({ length: count }, (_, i) => `node-${first + i}`)),
@@ -122,7 +133,7 @@ function refuseQuorumLoss({ members, quorum }: ClusterView, leaving: MemberView)
   if (!isVoter(leaving)) return;
   const healthy = members.filter((m) => m !== leaving && isHealthy(m.status));
   if (quorum.members === 1 && healthy.length === 0)
-    throw new OperationError("machineNeeded", `${leaving.name} is the only master that could go on`, {
+    throw new OperationError("machineNeeded", `${leaving.name} is the only master that could keep the cluster running`, {
       fix: "to end the cluster: trimast uninstall",
     });
   if (quorum.members === 1 || healthy.filter(isVoter).length >= majority(quorum.members - 1)) return;

@@ -3,7 +3,10 @@ import { OperationError, type Report, type Warning } from "../base/index.js";
 import type { Started } from "../observe/index.js";
 import { observeEverywhere } from "../observe/index.js";
 
-/** A large store takes long to load. */
+// This is the loop of a rolling restart: it restarts one process at a time, and stops a store member only if the others
+// keep a quorum.
+
+/** How long a restarted process may fail to respond. A large store takes long to load. */
 const SILENT_MS_MAX = 120_000;
 /** The time limit for a master that responds again, but is still catching up or filling its API's cache. */
 const READY_MS_MAX = 600_000;
@@ -21,11 +24,14 @@ export interface Restarted {
 
 type RestartOutcome = "deleted" | { readonly release: string | null };
 
-/** A way to restart one process: by this command, by a master's service, or by a worker's. */
+/** A process that can be restarted, by this command or by the service that runs it. */
 export interface Restartable {
   readonly name: string;
   readonly restart: () => Promise<unknown>;
-  /** Polled until it returns the new process's release, or null for an unknown one. Without it, `restart` has waited. */
+  /**
+   * This is polled after `restart` until it returns an outcome. "silent" means that the new process has not responded
+   * yet. If it is absent, `restart` itself waits.
+   */
   readonly progress?: (beganMs: number) => Promise<"silent" | "starting" | RestartOutcome>;
 }
 
@@ -36,7 +42,7 @@ interface RestartContext {
   readonly report: Report<Restarted | Warning>;
 }
 
-/** Each process is back before the next one stops. */
+/** Restarts the processes in order. Each is ready again before the next one stops. */
 export async function restartSequentially(processes: readonly Restartable[], context: RestartContext): Promise<void> {
   const { report } = context;
   for (const target of processes) {
@@ -69,7 +75,9 @@ async function waitUntilReady({ name, progress }: Restartable, beganMs: number, 
     started.check();
     const state = (await progress?.(beganMs)) ?? { release: null };
     if (state === "starting") lastResponseMs = performance.now();
-    return (state !== "silent" && state !== "starting") || performance.now() - lastResponseMs > SILENT_MS_MAX ? state : undefined;
+    const isDone = state !== "silent" && state !== "starting";
+    const hasTimedOut = performance.now() - lastResponseMs > SILENT_MS_MAX;
+    return isDone || hasTimedOut ? state : undefined;
   };
   const state = await pollUntil(READY_MS_MAX, poll, POLL_MS);
   if (typeof state === "object" || state === "deleted") return state;

@@ -36,14 +36,20 @@ export type RestartEvent = StartEvent | Restarted | { readonly kind: "restartsDo
 
 export interface RestartOptions {
   readonly dataDir: string;
-  /** The names of masters and nodes. Without any, all of this directory are restarted, and with `rolling` all of the cluster. */
+  /**
+   * The names of masters and nodes. If it is empty, all processes of this directory are restarted or, with `rolling`,
+   * those of the whole cluster.
+   */
   readonly names: readonly string[];
   /** Restarts one master at a time, and only while the others have a quorum. */
   readonly rolling: boolean;
   readonly report: Report<RestartEvent>;
 }
 
-/** Restarts masters and nodes. They run the installed release afterwards, so a rolling restart of all upgrades the cluster. */
+/**
+ * Implements `trimast restart` for masters (control-plane processes) and nodes. They run the installed release
+ * afterwards, so a rolling restart of all upgrades the cluster.
+ */
 export async function restartCluster({ dataDir, names, rolling, report }: RestartOptions): Promise<void> {
   refuseUnfinishedRestore(dataDir);
   const view = await observeEverywhere(dataDir);
@@ -55,7 +61,7 @@ export async function restartCluster({ dataDir, names, rolling, report }: Restar
   const started = new Started(dataDir);
   const run = { dataDir, started, report };
   if (isRunByServices(dataDir, view)) {
-    const wanted = chosen.filter((m) => rolling || named || file.masters.some((own) => own.name === m.name));
+    const wanted = chosen.filter((m) => rolling || named || file.masters.some((local) => local.name === m.name));
     await restartSequentially(
       wanted.map((m) => asRestartable(dataDir, m, prepareServiceRestart(dataDir, m))),
       { ...run, keepsQuorum: rolling || wanted.length > 1 },
@@ -93,7 +99,10 @@ function restartPriority({ status }: MemberView): number {
   return isHealthy(status) ? ["learner", "follower", "leader"].indexOf(status.role) : -1;
 }
 
-/** If services run the masters, a master that this command started would run beside the service's own. */
+/**
+ * Returns whether a service manager runs the masters. They must then be restarted through it, or there would be two
+ * processes for one master.
+ */
 function isRunByServices(dataDir: string, { file, members }: ClusterView): boolean {
   // Releases before 0.4.0 do not report what runs them, but only masters that a command has started have a file of arguments.
   const isRunByService = ({ name, state, status }: MemberView): boolean =>
@@ -112,14 +121,18 @@ function asRestartable(dataDir: string, before: MemberView, restart: () => Promi
     const api = apiUrlOf(file.spec, before);
     const isApiReady = async (): Promise<boolean> =>
       api === undefined || (await findReady([api], readAdminAccess(dataDir))).ready !== undefined;
-    return lacksQuorum || (isHealthy(status) && (await isApiReady())) ? { release: status.version ?? null } : "starting";
+    const isBack = lacksQuorum || (isHealthy(status) && (await isApiReady()));
+    return isBack ? { release: status.version ?? null } : "starting";
   };
   return { name, restart, progress };
 }
 
 const LEGACY_UNIT_HINT = "; with the unit from the manual of 0.3.0: systemctl restart trimast";
 
-/** The master ends itself, and its service starts what is installed there. Throws now if it could not, before any other is stopped. */
+/**
+ * Returns a function that makes the master exit, so that its service starts the installed release. Throws immediately
+ * if that is impossible, before any other master is stopped.
+ */
 function prepareServiceRestart(dataDir: string, { name, status, clientUrl }: MemberView): () => Promise<void> {
   if (status === undefined)
     throw new OperationError("wrongMasterState", `${name} does not answer: nothing was restarted`, {
@@ -142,7 +155,7 @@ function prepareServiceRestart(dataDir: string, { name, status, clientUrl }: Mem
 /** A master refuses with FAILED_PRECONDITION if its next start would fail, and keeps running. */
 function toRestartError(name: string, error: Error): OperationError {
   if (!(error instanceof RemoteError && error.code === GRPC.failedPrecondition))
-    return new OperationError("noResponse", `${name} did not take the restart: ${error.message}`);
+    return new OperationError("noResponse", `${name} did not accept the restart request: ${error.message}`);
   return new OperationError("startFailed", error.message, {
     fix: `correct that on the machine of ${name}, then repeat the command`,
     cause: error,
@@ -170,7 +183,9 @@ async function refuseOtherRelease(dataDir: string, names: readonly string[], up:
   );
 }
 
-/** Restarts the processes of nodes, whose containers keep running. An attached `up` manages its processes itself. */
+/**
+ * Restarts the node processes, whose containers keep running. A foreground `trimast up` manages its processes itself.
+ */
 async function restartProcesses(dataDir: string, started: Started, report: Report<RestartEvent>): Promise<void> {
   const file = clusterIn(dataDir);
   if (livingSupervisor(file) !== undefined) return;

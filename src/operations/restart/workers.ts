@@ -7,13 +7,17 @@ import type { Report, Warning } from "../base/index.js";
 import { findAdminAccess, isReady, REAL_NODES, releaseOf } from "../observe/api/index.js";
 import type { Restartable } from "./in-turn.js";
 
+// `trimast restart --rolling` also restarts the node processes of workers on other machines, through the API. Each
+// process publishes a random run ID in an annotation on its Node, and exits when that ID is copied into the restart
+// annotation. Its service then starts the installed release.
+
 /** Masters that were down before the restart may still be starting their API. */
 const API_MS_MAX = 30_000;
 const POLL_MS = 500;
 
 const runIdOf = ({ metadata }: Node): string | undefined => metadata.annotations?.[NODE_ANNOTATIONS.run];
 
-/** Returns why a node cannot be restarted from here, with what to do. */
+/** Returns why a node cannot be restarted from here, with advice, or undefined if it can. */
 export function whyNotRestartable(node: Node): string | undefined {
   if (!isReady(node)) return "it is off, or not ready   fix: start its machine, or there: systemctl restart trimast";
   if (releaseOf(node) === null) return "it runs an earlier release, or another kubelet   fix: on its machine, systemctl restart trimast";
@@ -42,7 +46,7 @@ export async function findWorkers(
   return workers;
 }
 
-/** The request needs the right to patch the Node, with which its pods could be evicted too. */
+/** A restart needs only permission to patch the Node, which already allows evicting its pods. */
 function restartableByAnnotation(admin: HttpsOptions, before: Node): Restartable {
   const { name } = before.metadata;
   const patch = { metadata: { annotations: { [NODE_ANNOTATIONS.restart]: runIdOf(before) } } };
@@ -50,7 +54,9 @@ function restartableByAnnotation(admin: HttpsOptions, before: Node): Restartable
     name,
     restart: () =>
       withClient(admin, "trimast", (client) => repeatIfUnknown(() => client.resource(RESOURCES.nodes).patch(name, "merge", patch))).catch(
-        (error: unknown) => isNotFound(error) || Promise.reject(error),
+        (error: unknown) => {
+          if (!isNotFound(error)) throw error;
+        },
       ),
     progress: async () => {
       const node = await withClient(admin, "trimast", (client) => client.resource<Node>(RESOURCES.nodes).get(name)).catch(
@@ -58,7 +64,7 @@ function restartableByAnnotation(admin: HttpsOptions, before: Node): Restartable
       );
       if (node === undefined) return "deleted";
       const release = releaseOf(node);
-      // After a rollback the annotation stays as it was.
+      // An earlier release, whose version is unknown, leaves the old run ID in place after a rollback.
       if (runIdOf(node) === runIdOf(before) && release !== null) return "silent";
       return isReady(node) ? { release } : "starting";
     },

@@ -16,6 +16,10 @@ import {
 } from "../../cluster/settings/index.js";
 import { filled } from "../../lib/base/index.js";
 
+// `trimast snapshot restore` has up to three sources of settings: the backup, the cluster that the target directory
+// already has, and the user's options. This module chooses among them, and refuses to drop a protection (a security
+// setting such as encryption or TLS) by accident.
+
 /** The settings that a data directory or a backup records. */
 export interface RecordedSettings {
   readonly spec: ClusterSpec;
@@ -24,7 +28,10 @@ export interface RecordedSettings {
   readonly origin: string;
 }
 
-/** A cluster that the user asked for: their own file, or a shipped one with a number of masters. */
+/**
+ * The cluster that the user requested: their own configuration file, or a built-in ("shipped") one with a given number
+ * of masters.
+ */
 export interface WantedCluster {
   readonly wanted: ClusterSpec;
   readonly isFile: boolean;
@@ -34,11 +41,14 @@ export interface WantedCluster {
 export interface PlanInput {
   /** The cluster that the target directory has. With it, the restore is in place. */
   readonly directory?: RecordedSettings | undefined;
-  /** The directory lacks the backup's keys, so its cluster may be an unrelated one. */
+  /** True if the directory lacks the backup's keys, so that its cluster may be an unrelated one. */
   readonly mayBeOtherCluster?: boolean;
   readonly backup?: RecordedSettings | undefined;
   readonly cluster?: WantedCluster | undefined;
-  /** Only one member is restored. `trimast master` will start it, which follows its file alone and inherits nothing. */
+  /**
+   * True if only one member is restored. `trimast master` will start it, which uses only its configuration file and
+   * inherits nothing.
+   */
   readonly isOneMember?: boolean;
   readonly wantsAuto?: boolean;
 }
@@ -84,7 +94,10 @@ function compareWithBackup({ directory, backup, cluster, mayBeOtherCluster }: Pl
   return [`the backup's cluster was more restricted than this one, in ${weakened}`];
 }
 
-/** Adds what the backup's data depends on: its Secrets may be encrypted, and its Services may have IPv6 addresses. */
+/**
+ * Adds the settings that the backup's data depends on: its Secrets may be encrypted, and its Services may have IPv6
+ * addresses.
+ */
 function withNeedsOfData(directory: RecordedSettings, { backup, cluster }: PlanInput): RecordedSettings {
   const own = directory.spec.encryptionConfig;
   const needed = backup?.spec.encryptionConfig;
@@ -128,7 +141,10 @@ const inheritedFrom = (spec: ClusterSpec): Layer => ({
   ...filled({ dualStack: spec.dualStack }),
 });
 
-/** Gives shipped masters the TLS that Trimast issues itself. A user's certificates may not fit other masters, so the guard refuses those. */
+/**
+ * Carries TLS with generated certificates over to the built-in configuration's masters. A user's own certificates may
+ * not fit other masters, so they are not copied, and the restore is then refused.
+ */
 function withTlsOf(last: ClusterSpec, shipped: ClusterSpec): ClusterSpec {
   const tls = last.masters[0]?.tls;
   if (tls === undefined || tls.client?.kind === "files" || tls.peer?.kind === "files") return shipped;

@@ -25,7 +25,10 @@ import { masterName } from "../observe/index.js";
 import { checkNewSettings, refuseForeignFiles } from "../start/index.js";
 import { planRestore, type WantedCluster } from "./plan.js";
 
-/** Where the data goes, and as which cluster. */
+// This is the read-only first step of `trimast snapshot restore` and of an import from etcd. It finds the cluster's
+// keys and settings, and checks the target directory.
+
+/** The target directory and the requested shape of the restored cluster. */
 export interface Destination {
   readonly dataDir: string;
   /** A `.cluster` file or a data directory that replaces the file beside the snapshot. */
@@ -33,8 +36,9 @@ export interface Destination {
   readonly cluster?: WantedCluster | undefined;
   /** Restores only this member. The others are on other machines. */
   readonly member?: string | undefined;
+  /** True if free ports are to be chosen automatically. */
   readonly wantsAuto: boolean;
-  /** Starts advise this command while the restore is unfinished. */
+  /** The command that repeats this restore. A start suggests it if the restore was interrupted. */
   readonly command: string;
 }
 
@@ -110,7 +114,8 @@ function refuseTarget(dataDir: string, { spec, names, source }: Prepared): void 
   const mark = readMark(dataDir);
   if (typeof mark !== "object") refuseForeignFiles(dataDir, spec);
   else {
-    // Finishing this restore would remove the mark, and that master would then start empty.
+    // An interrupted restore has left a marker file. Finishing this one would remove it, and the unfinished master
+    // would then start empty.
     const unfinished = spec.masters.find(({ name }) => mark.members.includes(name) && !names.includes(name));
     if (unfinished !== undefined)
       throw new OperationError(

@@ -14,14 +14,17 @@ export interface ReplayOptions {
   readonly dataDir: string;
   /** Default: the last revision that was recorded. */
   readonly toRevision: number | undefined;
-  /** Starts advise this command while the replay is unfinished. */
+  /** The command that repeats this replay. A start suggests it if the replay was interrupted. */
   readonly command: string;
 }
 
 /** The API keeps history for twice this time. Node's timers allow at most 24 days. */
 const HISTORY_MS = 7 * 86_400_000;
 
-/** Writes a new cluster with a recording's history. It never replaces a cluster, so there are no earlier protections to keep. */
+/**
+ * Creates a new single-master cluster from a recording, which is a file of store changes that `trimast record` has
+ * captured, so that its history can be inspected with kubectl. It never replaces an existing cluster.
+ */
 export async function restoreRecording({ file, dataDir, toRevision, command }: ReplayOptions): Promise<Replayed> {
   if (!existsSync(file))
     throw new OperationError("recordingUnreadable", `there is no file ${file}`, { fix: "trimast record FILE makes one" });

@@ -22,6 +22,9 @@ import { type Destination, type Prepared, prepareRestore } from "./prepare.js";
 import { NO_VOLUMES, type RestoredVolumes, type StagedVolumes, stageVolumes } from "./staged-volumes.js";
 import { restoreInto } from "./target.js";
 
+// This module creates a cluster's data directory from a snapshot (`trimast snapshot restore`) or from an etcd data
+// directory.
+
 export interface RestoredCluster<Member extends Restored = Restored> {
   readonly members: ReadonlyMap<string, Member>;
   readonly spec: ClusterSpec;
@@ -36,7 +39,10 @@ export interface RestoredCluster<Member extends Restored = Restored> {
 
 export interface SnapshotOptions extends Destination {
   readonly file: string;
-  /** Default: KUBERNETES_BUMP if the snapshot has Kubernetes objects, otherwise 0. */
+  /**
+   * How far the revision is raised, as with etcdutl's --bump-revision. The default is KUBERNETES_BUMP if the snapshot
+   * has Kubernetes objects, and otherwise 0.
+   */
   readonly bumpRevision?: number | undefined;
 }
 
@@ -86,7 +92,10 @@ interface Stages<Member> {
   stageMember(member: Omit<NewMember, "bumpRevision">): Promise<Member>;
 }
 
-/** This is the crash protocol. All writes happen under the mark `restoring`, and nothing is published before everything is staged. */
+/**
+ * Writes the cluster crash-safely. A marker file blocks any start until the end, and nothing is moved into place before
+ * everything is staged.
+ */
 function writeCluster<Member extends Restored>(
   destination: Destination,
   prepared: Prepared,

@@ -7,12 +7,16 @@ import { checksumOf, volumesBackupPath } from "../../master/backups/index.js";
 import { throwVolumesError, volumePath } from "../backup/index.js";
 import { OperationError } from "../base/index.js";
 
+// A backup may include an archive of local PersistentVolumes. A restore unpacks it into a staging folder, and later
+// moves ("publishes") the volumes into place. Their fingerprints are recorded in the restore's marker file, so that a
+// retry removes only what the restore itself has put there.
+
 const containers = () => import("../../node/containers/index.js");
 
 /** The only paths that are ever moved or removed, whatever an archive's index or a mark says. */
 const VOLUME_PATH = /^node\/(?!\.\.?\/)[^/]+\/claims\/pvc-[^/]+$/;
 
-/** `missing`: the cluster had these volumes, and neither the backup nor the directory has their files. */
+/** `missing` lists volumes that the cluster had, and whose files are neither in the backup nor in the directory. */
 export type RestoredVolumes =
   | { readonly kind: "none" }
   | { readonly kind: "restored" | "missing"; readonly volumes: readonly LocalVolume[] };
@@ -35,14 +39,14 @@ export async function stageVolumes(snapshot: string, dataDir: string, known: rea
   const paths = index.paths.filter((path) => VOLUME_PATH.test(path));
   const present = paths.find((path) => existsSync(join(dataDir, path)));
   if (present !== undefined)
-    throw new OperationError("volumesFailed", `${join(dataDir, present)} is there already`, {
+    throw new OperationError("volumesFailed", `${join(dataDir, present)} already exists`, {
       fix: `move ${quoted(join(dataDir, "node"))} away to take the backup's volumes, or ${quoted(archive)} to keep those that are there`,
     });
   if (index.snapshot !== checksumOf(snapshot))
     throw new OperationError("volumesFailed", `${archive} was written with another snapshot than ${snapshot}`);
   const staging = join(dataDir, STAGING_FOLDER);
   const staged = index.paths.find((path) => existsSync(join(staging, path)));
-  if (staged !== undefined) throw new OperationError("volumesFailed", `${join(staging, staged)} is there already`);
+  if (staged !== undefined) throw new OperationError("volumesFailed", `${join(staging, staged)} already exists`);
   mkdirSync(staging, { recursive: true, mode: CLUSTER_LIMITS.DIRECTORY_MODE });
   await unpackVolumes(archive, { base: staging, paths: index.paths }).catch(throwVolumesError);
   return { publish: (restoration) => publish(dataDir, paths, restoration) };
@@ -79,7 +83,8 @@ export async function discardVolumes(dataDir: string, published: Restoration["vo
     .map((path) => resolve(dataDir, path));
   if (paths.length === 0 && !existsSync(staging)) return;
   const { moveVolumes, removeVolumes } = await containers();
-  // Moved back first: a volume that was half deleted in place would no longer match its fingerprint.
+  // Each volume is moved back before it is deleted, because one that was half deleted in place would no longer match
+  // its fingerprint.
   for (const [i, path] of paths.entries()) {
     const discarded = join(staging, `discarded-${process.pid}-${i}`);
     mkdirSync(discarded, { recursive: true, mode: CLUSTER_LIMITS.DIRECTORY_MODE });

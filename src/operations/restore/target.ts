@@ -1,7 +1,10 @@
 import { Restoration } from "../../cluster/directory/index.js";
 import { discardVolumes } from "./staged-volumes.js";
 
-/** Runs `write` while the data directory is marked as `restoring`. An error takes back the members and volumes that were written. */
+/**
+ * Runs a restore's `write` step while a marker file keeps the data directory from being started. If it fails, the
+ * member data and volumes that it has written are removed.
+ */
 export async function restoreInto<T>(
   dataDir: string,
   mark: { readonly command: string; readonly members: readonly string[] },
@@ -14,7 +17,7 @@ export async function restoreInto<T>(
     restoration.finish();
     return result;
   } catch (error) {
-    // If this fails, the mark keeps their names for the next attempt.
+    // If this cleanup fails, the marker file still lists the volumes for the next attempt.
     await discardOwnVolumes(dataDir, restoration).catch(() => {});
     restoration.abandon();
     throw error;

@@ -29,6 +29,10 @@ import { explainStoreError } from "../observe/remote/index.js";
 import { type NodeRotationStatus, requestNodeRotation, withdrawRequest } from "./nodes.js";
 import { deleteJoinTokens, publishBundles, renewTokenSecrets } from "./objects.js";
 
+// This is the coordinator of `trimast rotate`, which replaces the cluster's CAs or its token signing key in three
+// phases: trust the new key, sign with it, and drop the old one. It records the phase in the store, and polls until all
+// masters, API objects and nodes have confirmed it. An interrupted rotation is resumed by running the command again.
+
 /** Unlike other errors of a round, a refusal is not retried. */
 class RotationRefused extends OperationError {
   constructor(message: string, fix: string) {
@@ -92,7 +96,8 @@ class Driver {
   async run(): Promise<Outcome> {
     const { clock, timeoutMs, report } = this.#options;
     let rotation = await this.#withStore((store) => this.#beginOrResume(store));
-    let [sinceMs, lastReported] = [clock.monotonicMs(), ""];
+    let sinceMs = clock.monotonicMs();
+    let lastReported = "";
     for (;;) {
       const result = await this.#withStore((store) => this.#advance(store, rotation)).catch((error: Error): Wait => {
         if (error instanceof RotationRefused) throw error;
@@ -100,8 +105,10 @@ class Driver {
       });
       if (result.kind === "finished" || result.kind === "paused") return result;
       const nowMs = clock.monotonicMs();
-      if (result.kind === "going") [rotation, sinceMs] = [result.rotation, nowMs];
-      else {
+      if (result.kind === "inProgress") {
+        rotation = result.rotation;
+        sinceMs = nowMs;
+      } else {
         const waitState = { phase: rotation.phase, wait: result };
         if (nowMs - sinceMs >= timeoutMs) return { kind: "timedOut", ...waitState };
         if (nowMs - sinceMs >= LIMITS.QUIET_MS && lastReported !== JSON.stringify(waitState)) {
@@ -214,8 +221,9 @@ class Driver {
     if (rotation === undefined) return finished;
     if (rotation.id !== expected.id) throw new RotationRefused("another command has begun a new rotation", "let that one finish");
     if (rotation.phase !== expected.phase) {
-      [this.#confirmedMs, this.#nodes] = [undefined, undefined];
-      return { kind: "going", rotation };
+      this.#confirmedMs = undefined;
+      this.#nodes = undefined;
+      return { kind: "inProgress", rotation };
     }
     const decision = await this.#observe(store, rotation);
     if (decision.kind === "wait") {
@@ -228,10 +236,10 @@ class Driver {
       if (rotation.kind === "authority" && decision.phase === "sign") await this.#withApi(deleteJoinTokens);
       await record.advance(seen, { ...rotation, phase: decision.phase });
     }
-    if (decision.kind !== "finish") return { kind: "going", rotation };
+    if (decision.kind !== "finish") return { kind: "inProgress", rotation };
     if (rotation.kind === "authority") await this.#withApi(deleteJoinTokens);
     await this.#withApi(withdrawRequest);
-    return (await record.finish(seen)) ? finished : { kind: "going", rotation };
+    return (await record.finish(seen)) ? finished : { kind: "inProgress", rotation };
   }
   #recordConfirmation(phase: Phase, decision: Decision): void {
     if (this.#confirmedMs !== undefined) return;
@@ -244,10 +252,14 @@ class Driver {
   }
   #graceMs(): number {
     const { count = 0, hasReal = false } = this.#nodes ?? {};
-    return this.#options.graceMs ?? (hasReal ? LIMITS.PODS_GRACE_MS : count > 0 ? LIMITS.HOLLOW_GRACE_MS : 0);
+    if (this.#options.graceMs !== undefined) return this.#options.graceMs;
+    if (hasReal) return LIMITS.PODS_GRACE_MS;
+    return count > 0 ? LIMITS.HOLLOW_GRACE_MS : 0;
   }
 
-  /** Gathers the facts that `decide` requests, until it has decided. */
+  /**
+   * Performs the steps that `decideNextAction` requests and collects their results, until it returns a final decision.
+   */
   async #observe(store: Store, rotation: Rotation): Promise<Exclude<Decision, { readonly kind: "rewrite" | "ask" }>> {
     const { dataDir, until, skippedNodes: skipped } = this.#options;
     const bundle = (name: RingName): string => writeBundle(new KeyRing(dataDir, name).certificates());
@@ -270,7 +282,10 @@ class Driver {
       } else return decision;
     }
   }
-  /** Seals the new keys for each master that asks for them, and returns those that have not confirmed. */
+  /**
+   * Encrypts the new keys for each master that has requested them, and returns the masters that have not confirmed the
+   * phase.
+   */
   async #deliverKeys({ record, seen, members }: Store, rotation: Rotation): Promise<readonly Pending[]> {
     const pending: Pending[] = [];
     for (const member of members) {
@@ -288,6 +303,6 @@ class Driver {
   }
 }
 interface InProgress {
-  readonly kind: "going";
+  readonly kind: "inProgress";
   readonly rotation: Rotation;
 }

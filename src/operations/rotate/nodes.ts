@@ -3,11 +3,15 @@ import { isNotFound, type RestClient } from "../../kube/client/index.js";
 import { isHollowNode, NODE_TRUST, ROTATION_ANNOTATION, ROTATION_PROBLEM_ANNOTATION, type RotationRequest } from "../../kube/meta/index.js";
 import type { Pending, Rotation } from "../../master/rotation/index.js";
 
+// This is the coordinator's side of a key rotation on nodes. It publishes the current phase in an annotation on a
+// ConfigMap that all nodes watch, and each node confirms it in an annotation on its Node.
+
 const trustMaps = (client: RestClient) => client.resource<ConfigMap>(RESOURCES.configMaps, NODE_TRUST.namespace);
 
 export interface NodeRotationStatus {
   readonly pending: readonly Pending[];
   readonly count: number;
+  /** True if some of the nodes are not simulated (hollow). */
   readonly hasReal: boolean;
 }
 interface NodeRotationOptions {
@@ -18,7 +22,7 @@ interface NodeRotationOptions {
   readonly ca: string;
 }
 
-/** Publishes the phase where nodes watch for it, and returns those that have not confirmed it. */
+/** Publishes the phase, and returns the nodes that have not confirmed it yet. */
 export async function requestNodeRotation(
   client: RestClient,
   { rotation, which, skipped, ca }: NodeRotationOptions,

@@ -6,6 +6,9 @@ import { publicKeyHash, readBundle } from "../../lib/pki/index.js";
 import type { Pending, Rotation } from "../../master/rotation/index.js";
 import { ignoreNotFound } from "./nodes.js";
 
+// During `trimast rotate`, these functions update the API objects that contain a service account token or the CA
+// bundle. Each returns the objects that the rotation must still wait for.
+
 const SYSTEM = "kube-system";
 const CA = "ca.crt";
 const encode = (text: string): string => Buffer.from(text).toString("base64");
@@ -23,7 +26,10 @@ const immutableSecretProblem = ({ metadata }: Secret): Pending => ({
   problem: "it is immutable: delete it, and create it again",
 });
 
-/** Marks each token of another key as former. The controller then replaces it, and API servers accept both until the old key is dropped. */
+/**
+ * Annotates each token Secret that is not signed by the new key. The token controller then replaces the token, and API
+ * servers accept both until the old key is dropped.
+ */
 export async function renewTokenSecrets(client: RestClient, { next }: Rotation): Promise<readonly Pending[]> {
   const keyId = Buffer.from(next.sa ?? "", "hex").toString("base64url");
   const pending: Pending[] = [];
@@ -79,6 +85,9 @@ export async function publishBundles(client: RestClient, { phase, next }: Rotati
   return outdated.filter((secret) => secret.immutable && lacksNewCa(secret)).map(immutableSecretProblem);
 }
 
-/** A removed worker knows one join token, and a former master all of them. With one it could get a node's certificate from the new CA. */
+/**
+ * Deletes all bootstrap tokens. A removed machine may know some, and could use one to get a node's certificate from the
+ * new CA.
+ */
 export const deleteJoinTokens = (client: RestClient): Promise<void> =>
   secretsIn(client, SYSTEM).deleteCollection({ fieldSelector: "type=bootstrap.kubernetes.io/token" });

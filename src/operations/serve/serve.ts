@@ -32,8 +32,9 @@ import { clusterIn } from "../observe/index.js";
 import { isDiskFull, nodeArguments, recordProcess, serviceProcesses, superviseNode, waitForDiskSpace } from "../service/index.js";
 
 /**
- * Turns this process into the machine's service: the master runs in it, and the node in a child. It never founds a cluster or adds a member.
- * It rejects if the service cannot start, and otherwise runs until the process exits.
+ * Implements `trimast serve`, the long-running service of a machine that `trimast init` or `join` has set up. The
+ * master (control plane) runs in this process, and the node in a child. It never creates a cluster or adds a member. It
+ * rejects if the service cannot start, and otherwise runs until the process exits.
  */
 export async function serveMachine(dataDir: string, log: Log): Promise<never> {
   const { service } = serviceProcesses(dataDir);
@@ -45,7 +46,8 @@ export async function serveMachine(dataDir: string, log: Log): Promise<never> {
     await runNodeUntilDiskHasSpace(dataDir, machine, log, 0);
   if (machine.role === "master")
     await serveMaster(dataDir, machine, log).catch(async (error: unknown) => {
-      if (error instanceof OperationError ? error.reason === "diskFull" : writeFailureOf(error) === "noRoom") {
+      const isOutOfSpace = error instanceof OperationError ? error.reason === "diskFull" : writeFailureOf(error) === "noRoom";
+      if (isOutOfSpace) {
         log.error("the master cannot start", { why: (error as Error).message });
         await runNodeUntilDiskHasSpace(dataDir, machine, log, MACHINE_LIMITS.FULL_DISK_RETRY_MS);
       }
@@ -59,7 +61,10 @@ export async function serveMachine(dataDir: string, log: Log): Promise<never> {
   return new Promise(() => {});
 }
 
-/** Without a quorum the node can free nothing, so the master tries to start on the room that is left. */
+/**
+ * Returns true if no other master has a leader. Without a quorum the node cannot free any space, so the master must try
+ * to start with what is left.
+ */
 async function isMasterNeeded(dataDir: string, machine: MachineFile): Promise<boolean> {
   if (machine.role !== "master") return false;
   const { spec } = await readOwnMaster(dataDir, machine);
@@ -71,8 +76,9 @@ async function isMasterNeeded(dataDir: string, machine: MachineFile): Promise<bo
 }
 
 /**
- * Runs the node alone, which evicts pods and deletes volumes through the other masters. With room the process ends, and its next start is an
- * ordinary one: on a full disk the node cannot probe what its file system supports. Returns only if a node cannot help.
+ * Runs only the node, which can evict pods and delete volumes through the other masters. Once there is space, the
+ * process exits so that it is restarted normally, because on a full disk the node cannot probe its file system's
+ * features. Returns only if a node cannot help.
  */
 async function runNodeUntilDiskHasSpace(dataDir: string, stored: MachineFile, log: Log, atLeastMs: number): Promise<void> {
   const spec = stored.role === "master" ? (await readOwnMaster(dataDir, stored)).spec : undefined;

@@ -2,7 +2,13 @@ import { statfsSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
 import { ROOM_LOOK_MS, START_ROOM_BYTES_MIN } from "../../master/machine/index.js";
 
-/** A machine with a node runs as root, which may use the reserved blocks. A file system that reports no size is not full. */
+// A machine's service does not start its master (control plane) on a full disk. It runs only the node, which can free
+// space by evicting pods, and uses these functions to wait.
+
+/**
+ * Counts the blocks reserved for root as free, because a machine with a node runs as root. A file system that reports
+ * no size is not full.
+ */
 export function isDiskFull(dataDir: string): boolean {
   const { blocks, bfree, bsize } = statfsSync(dataDir);
   return blocks > 0 && bfree * bsize < START_ROOM_BYTES_MIN;

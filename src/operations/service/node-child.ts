@@ -9,6 +9,9 @@ import { startChild, waitForEnd } from "../../lib/host/programs/index.js";
 import { NODE_RESTART_MS_MAX, NODE_RESTART_MS_MIN } from "../../master/machine/index.js";
 import { recordProcess, serviceProcesses } from "./processes.js";
 
+// `trimast serve`, the service of a machine that has joined a cluster, runs the node (kubelet and container runtime) as
+// a child process. This module builds its arguments and restarts it when it exits.
+
 export const nodeRoot = (dataDir: string): string => join(dataDir, "node");
 /** On a worker, this file has the cluster's address and CA, and the token that it joined with. */
 export const joinKubeconfigPath = (dataDir: string): string => join(dataDir, "join.kubeconfig");
@@ -19,19 +22,12 @@ export function nodeArguments(dataDir: string, { role, name, address, node }: Ma
   const images = [...(node?.images ?? []), ...(cluster?.images ?? [])];
   const { podLogsDir, containerLogsDir, seccompDefault } = cluster ?? node ?? {};
   return [
-    ...[
-      "node",
-      "--kubeconfig",
-      kubeconfig,
-      "--runtime",
-      "containers",
-      "--root-dir",
-      nodeRoot(dataDir),
-      "--name",
-      name,
-      "--address",
-      address,
-    ],
+    "node",
+    ...["--kubeconfig", kubeconfig],
+    ...["--runtime", "containers"],
+    ...["--root-dir", nodeRoot(dataDir)],
+    ...["--name", name],
+    ...["--address", address],
     ...(seccompDefault ? ["--seccomp-default"] : []),
     ...(podLogsDir === undefined ? [] : ["--pod-logs-dir", podLogsDir]),
     ...(containerLogsDir === undefined ? [] : ["--container-logs-dir", containerLogsDir]),
@@ -51,7 +47,8 @@ export function superviseNode(dataDir: string, args: () => readonly string[], lo
 async function runNodeWithRestarts(dataDir: string, args: () => readonly string[], log: Log): Promise<never> {
   // The node of the service's last run may still be ending.
   while (serviceProcesses(dataDir).node !== undefined) await sleep(NODE_RESTART_MS_MIN / 10);
-  // A master is restarted only through the store's port: the right to patch Nodes must not reach the quorum.
+  // Only a worker's node may request a restart of the service. Otherwise permission to patch Nodes would allow
+  // restarting masters, and so breaking the quorum.
   const env = { ...process.env, [WORKER_VARIABLE]: readMachineFile(dataDir)?.role === "worker" ? "1" : undefined };
   for (let pauseMs = NODE_RESTART_MS_MIN; ; ) {
     const beganMs = performance.now();
@@ -62,7 +59,8 @@ async function runNodeWithRestarts(dataDir: string, args: () => readonly string[
     });
     if (child.pid !== undefined) recordProcess(dataDir, "node", child.pid);
     await waitForEnd(child);
-    pauseMs = performance.now() - beganMs > NODE_RESTART_MS_MAX ? NODE_RESTART_MS_MIN : Math.min(2 * pauseMs, NODE_RESTART_MS_MAX);
+    const wasStable = performance.now() - beganMs > NODE_RESTART_MS_MAX;
+    pauseMs = wasStable ? NODE_RESTART_MS_MIN : Math.min(2 * pauseMs, NODE_RESTART_MS_MAX);
     log.warn("the node has ended, starting it again", { code: child.exitCode ?? child.signalCode ?? "", afterMs: pauseMs });
     await sleep(pauseMs);
   }

@@ -8,7 +8,10 @@ import { type ProcessRef, refOf } from "../../lib/host/process/index.js";
 import { SERVICE_STOP_MS_MAX } from "../../master/machine/index.js";
 import { stopUnit } from "./systemd.js";
 
-/** The process of `serve`, and its node's. */
+// `trimast serve`, a machine's service, records its own process and that of its node in a PID file, so that other
+// commands can find and stop them with or without systemd.
+
+/** The service's own process, and its child that runs the node. */
 type ServiceProcesses = Partial<Record<"service" | "node", ProcessRef>>;
 
 const pathOf = (dataDir: string): string => join(dataDir, "run", "service.pids");

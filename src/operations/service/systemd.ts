@@ -5,6 +5,9 @@ import { ENGINE_FLAGS, MASTER_ENVIRONMENT } from "../../cluster/processes/index.
 import { runProgram } from "../../lib/host/programs/index.js";
 import { SERVICE_STOP_MS_MAX } from "../../master/machine/index.js";
 
+// This module writes, starts and removes the systemd unit that runs `trimast serve` on a machine of `trimast init` or
+// `trimast join`.
+
 export const UNIT = "trimast.service";
 export const UNIT_PATH = `/etc/systemd/system/${UNIT}`;
 const UNIT_MODE = 0o644;
@@ -23,8 +26,9 @@ export function unitOf(dataDir: string): "absent" | "own" | "other" {
 
 export interface UnitFacts {
   readonly dataDir: string;
+  /** The path of the Node.js executable. */
   readonly node: string;
-  /** The path of the command, which stays when another release is installed. */
+  /** The path of the `trimast` command, which stays the same when another release is installed. */
   readonly program: string;
   /** The exit code of a machine that must not start until an operator acts. */
   readonly stayDownCode: number;

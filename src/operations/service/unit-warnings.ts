@@ -3,7 +3,10 @@ import { configuredProxy, type Variables } from "../../lib/host/proxy/index.js";
 /** Version managers and snap keep each Node.js in a folder that an update or an uninstall removes. */
 const VERSIONED_FOLDER = /\/(\.nvm|\.?fnm|\.volta|\.asdf|mise|\.nodenv|snap|Cellar)\//;
 
-/** Warns of what the service will lack compared with the shell in which `init` or `join` ran. */
+/**
+ * Returns warnings about things that the systemd service will lack, compared with the shell in which `trimast init` or
+ * `join` ran.
+ */
 export function unitWarnings(node: string, variables: Variables): readonly string[] {
   const hasProxy = (["http", "https"] as const).some((protocol) => configuredProxy(protocol, variables) !== undefined);
   return [

@@ -5,7 +5,10 @@ import { apiNames, ensurePki, type Pki } from "../../cluster/pki/index.js";
 import type { ClusterSpec } from "../../cluster/settings/index.js";
 import { refuseForeignFiles } from "./data-directory.js";
 
-/** An API server without a master accepts a directory that already has a CA, or one without files of other programs. */
+// `trimast apiserver` runs an API server alone, against a store elsewhere. These functions check its data directory and
+// provide its certificates.
+
+/** Throws if the directory has files of other programs, unless it already has a CA. */
 export function refuseForeignApiDirectory(dataDir: string): void {
   if (!existsSync(join(dataDir, "pki", "ca.crt"))) refuseForeignFiles(dataDir, { masters: [] });
 }

@@ -2,14 +2,18 @@ import { isDeepStrictEqual } from "node:util";
 import { type ClusterSpec, namedSettingFiles } from "../../cluster/settings/index.js";
 import { OperationError } from "../base/index.js";
 
-/** The files that masters read at their start. The scheduler's configuration has a check of its own, because a copy can replace it. */
+/**
+ * Lists the files that masters read at their start. The scheduler's configuration is checked separately, because a copy
+ * can replace it.
+ */
 function filesOf(spec: ClusterSpec): readonly unknown[] {
   const apiFiles = spec.loops === undefined ? [] : namedSettingFiles(spec).filter((file) => file !== spec.schedulerConfig);
   return [...apiFiles, ...spec.masters.flatMap(({ tls }) => [tls?.client, tls?.peer]).filter((side) => side?.kind === "files")];
 }
 
 /**
- * A protection that is on record cannot simply be taken out again, so a start that would fail on a new file is refused before it is recorded.
+ * Validates the files that the settings name, if any of them is new. This runs before the settings are recorded,
+ * because a recorded security setting cannot simply be removed again, so a broken file would block every later start.
  * `next` lists only the masters of this machine. Without `last`, all files count as new.
  */
 export async function checkNewSettings(next: ClusterSpec, last: ClusterSpec | undefined): Promise<void> {

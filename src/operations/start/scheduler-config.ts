@@ -12,7 +12,11 @@ export async function keepSchedulerConfig(dataDir: string, spec: ClusterSpec): P
   if (file === undefined || file === copy) return spec;
   if (existsSync(file)) {
     // Copies are read leniently, so a file with a mistake must not become one. The master that reads the file reports the mistake.
-    if (await readSchedulerWarnings(file).catch(() => false)) placeSchedulerConfig(dataDir, readText(file));
+    const isValid = await readSchedulerWarnings(file).then(
+      () => true,
+      () => false,
+    );
+    if (isValid) placeSchedulerConfig(dataDir, readText(file));
     return spec;
   }
   if (existsSync(copy)) return { ...spec, schedulerConfig: copy };
@@ -21,7 +25,10 @@ export async function keepSchedulerConfig(dataDir: string, spec: ClusterSpec): P
   });
 }
 
-/** Returns one sentence for each setting that has no effect. It throws for a mistake, which would otherwise show only in a master's log. */
+/**
+ * Parses a KubeSchedulerConfiguration, and returns a warning for each setting that has no effect. It throws for an
+ * invalid file, which would otherwise show only in a master's log.
+ */
 export async function readSchedulerWarnings(path: string | undefined): Promise<readonly string[]> {
   if (path === undefined) return [];
   const { readSchedulerConfig } = await import("../../master/loops/index.js");

@@ -4,8 +4,8 @@ import { readSchedulerWarnings } from "./scheduler-config.js";
 type Cluster = Pick<ClusterFile, "spec" | "addedNodes">;
 
 /**
- * Warns of settings that an earlier release stored, but this one would refuse as new input. The processes log them too, but few people
- * read those logs.
+ * Returns warnings for the CLI to print at a start, about settings that an earlier release stored but this one would
+ * reject as new input. The processes log them too, but few people read those logs.
  */
 export async function storedWarnings(cluster: Cluster): Promise<readonly string[]> {
   const { store, schedulerConfig } = cluster.spec;
@@ -15,6 +15,10 @@ export async function storedWarnings(cluster: Cluster): Promise<readonly string[
   return [requestLimitWarning(store) ?? [], ...schedulerWarnings, ...(await stagesWarnings(cluster))].flat();
 }
 
+/**
+ * Stages are a user's rules for how pods behave on simulated nodes. Files from earlier releases are parsed leniently,
+ * with warnings.
+ */
 async function stagesWarnings({ addedNodes = [] }: Cluster): Promise<readonly string[]> {
   const groups = addedNodes.filter(({ stages }) => stages.some((file) => !file.isStrict));
   // Most starts need not load a node's code.

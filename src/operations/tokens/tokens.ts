@@ -16,6 +16,10 @@ import { OperationError, type Report } from "../base/index.js";
 import { findAdminAccess, readAdminAccess } from "../observe/api/index.js";
 import { clusterIn } from "../observe/index.js";
 
+// This module implements `trimast token`, which manages the bootstrap tokens with which machines join the cluster, like
+// `kubeadm token`.
+
+/** A join token, with the command that uses it on the new machine. */
 export interface Invitation {
   readonly address: string;
   readonly token: string;
@@ -27,7 +31,8 @@ export interface Invitation {
 /** Creates a token with which a machine joins at the server of `access`. */
 export async function invite(dataDir: string, access: HttpsOptions, role: Invitation["role"], ttlMs?: number): Promise<Invitation> {
   const { MASTER_TOKEN_MS, WORKER_TOKEN_MS, PORTS } = MACHINE_LIMITS;
-  const expiration = new Date(Date.now() + (ttlMs ?? (role === "master" ? MASTER_TOKEN_MS : WORKER_TOKEN_MS))).toISOString();
+  const defaultTtlMs = role === "master" ? MASTER_TOKEN_MS : WORKER_TOKEN_MS;
+  const expiration = new Date(Date.now() + (ttlMs ?? defaultTtlMs)).toISOString();
   const bearer = await createBootstrapToken(access, { expiration, [TOKEN_KEYS.role]: role });
   const proof = role === "master" ? [masterProof(dataDir, { bearer, expiration })] : [];
   const token = [bearer, pinOf(access.ca ?? ""), ...proof].join(":");
@@ -83,7 +88,9 @@ export async function createNodeToken({ dataDir, ttlMs }: TokenOptions): Promise
 
 function checkMastersCanJoin(dataDir: string, settings: ReturnType<typeof settingsOf>): void {
   const hasKey = masterProof(dataDir, { bearer: "", expiration: "" }) !== undefined;
-  const why = typeof settings === "string" ? settings : hasKey ? undefined : "this machine lacks pki/etcd-ca.key";
+  const keyProblem = hasKey ? undefined : "this machine lacks pki/etcd-ca.key";
+  // A string in place of the settings is the reason why there are none.
+  const why = typeof settings === "string" ? settings : keyProblem;
   if (why !== undefined)
     throw new OperationError("wrongMachineState", `this cluster does not accept more masters: ${why}`, {
       fix: "trimast token create --worker",

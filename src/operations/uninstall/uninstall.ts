@@ -42,10 +42,13 @@ export type Uninstalled =
   | { readonly kind: "declined" }
   | { readonly kind: "noMachine"; readonly hadUnit: boolean }
   | { readonly kind: "dataKept"; readonly name: string }
-  /** `mayBeListed`: the cluster may still count the machine as a member or a node. */
+  /** `mayBeListed` is true if the cluster may still list the machine as a member or a node. */
   | { readonly kind: "deleted"; readonly name: string; readonly mayBeListed: boolean };
 
-/** Removes what `init` or `join` set up on this machine. Files that Trimast did not write stay. */
+/**
+ * Implements `trimast uninstall`, like `kubeadm reset`: it removes the service, pods and data that `init` or `join` set
+ * up on this machine. Files that Trimast did not write are kept.
+ */
 export async function uninstallMachine(options: UninstallOptions, report: Report<UninstallEvent>): Promise<Uninstalled> {
   const { dataDir, keepData } = options;
   const machine = readMachineFile(dataDir);
@@ -76,7 +79,9 @@ async function removePods(dataDir: string): Promise<void> {
 function refuseQuorumLoss({ members, quorum }: ClusterView, { name }: MachineFile): void {
   const own = members.find((m) => m.name === name)?.status;
   const hasOthers = members.some((m) => m.name !== name && m.status !== undefined);
-  if (isHealthy(own) && own.role !== "learner" && hasOthers && hasQuorum(quorum) && quorum.canLose === 0)
+  const isHealthyVoter = isHealthy(own) && own.role !== "learner";
+  const hasBareQuorum = hasQuorum(quorum) && quorum.canLose === 0;
+  if (isHealthyVoter && hasOthers && hasBareQuorum)
     throw new OperationError("machineNeeded", `the other masters would have no quorum without ${name}`, {
       fix: `trimast remove ${name}, then repeat the command`,
     });

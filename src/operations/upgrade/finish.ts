@@ -22,7 +22,10 @@ export interface UpgradeOptions {
   readonly report: Report<UpgradeEvent>;
 }
 
-/** Raises the cluster's version after the members have saved backups. Repeating it changes nothing. */
+/**
+ * Finishes a rolling upgrade by raising the cluster version, as etcd does once all members run the new release. There
+ * is no rollback afterwards, so the members save backups first. Repeating it changes nothing.
+ */
 export async function raiseClusterVersion({ members, timeoutMs, confirm, report }: UpgradeOptions): Promise<Versions | "declined"> {
   const { member, versions } = await findMember(members, timeoutMs ?? REQUEST_TIMEOUT_MS);
   if (versions.clusterVersion >= versions.newestVersion) return versions;
@@ -60,7 +63,8 @@ async function backUpAll(
     const admin = new RemoteAdmin(member);
     const deadlineIn = (ms: number) => ({ deadlineMonotonicMs: performance.now() + ms });
     try {
-      // A backup may take minutes; an endpoint that is silent must not.
+      // Probe first with a short timeout, so that an unresponsive endpoint does not use up the long timeout of a
+      // backup.
       await admin.status(deadlineIn(Math.min(timeoutMs, REQUEST_TIMEOUT_MS)));
       return [await admin.backUpForUpgrade(deadlineIn(timeoutMs))];
     } catch (error) {

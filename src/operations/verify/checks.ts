@@ -1,3 +1,7 @@
+// `trimast verify` checks the integrity of the store's data, like fsck. Its report is a list of checks, each with a
+// verdict: "sound" (intact), "unsound" (damaged), or "unknown" if it could not be determined. These are the types and
+// their constructors.
+
 export type Verdict = "sound" | "unsound" | "unknown";
 
 /** One line of the report. Scripts read these fields, so none may be removed. */

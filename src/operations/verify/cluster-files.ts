@@ -13,7 +13,9 @@ import {
 import { advise } from "../../cluster/settings/index.js";
 import { type Finding, messageOf, sound, unknown, unreadable, unsound } from "./checks.js";
 
-/** `finding` is undefined if the directory holds no cluster. */
+// This is the part of `trimast verify` that checks a data directory's cluster.json, keys and certificates.
+
+/** Checks that cluster.json is intact. `finding` is undefined if the directory holds no cluster. */
 export function inspectClusterFile(dataDir: string): { readonly file?: ClusterFile; readonly finding?: Finding } {
   const path = clusterFilePath(dataDir);
   let text: string | undefined;

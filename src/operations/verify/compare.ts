@@ -1,6 +1,9 @@
 import type { HashKvResult } from "../../store/etcd/api/index.js";
 import { about, type Check, CLUSTER, type Finding, messageOf, sound, unknown, unsound } from "./checks.js";
 
+// This is the part of `trimast verify` that compares the members' data by their MVCC hashes, like etcd's corruption
+// check. If members differ, the majority is taken to be right.
+
 /** One member's data: a running member's, or the checkpoint of a stopped one. */
 export interface Replica {
   readonly name: string;
@@ -41,9 +44,12 @@ function withCache(replica: Replica): Replica {
   return { ...replica, hashAt };
 }
 const hashError = ({ name }: Replica, revision: number, cause: unknown): Error =>
-  new Error(`${name} gives no hash of revision ${revision}: ${messageOf(cause)}`, { cause });
+  new Error(`${name} returned no hash for revision ${revision}: ${messageOf(cause)}`, { cause });
 
-/** A member that skipped the newest writes has the others' hash at every revision that it knows. */
+/**
+ * Returns true if `a` has applied as many entries as `b` but has a lower revision. Hashes would not show that, because
+ * they match at every revision that `a` has.
+ */
 const lacksWrites = (a: Replica, b: Replica): boolean => a.appliedIndex >= b.appliedIndex && a.revision < b.revision;
 
 async function comparePair(a: Replica, b: Replica): Promise<Outcome> {
@@ -85,7 +91,10 @@ const NO_MAJORITY_FIX =
   "bring all members up and verify again. If there is still no majority: stop writing, save a snapshot of each member, and restore the cluster from the one whose data is right";
 const COMPARE_FIX = "verify again while all members run";
 
-/** `voters` counts all voters of the cluster, including those that were not compared. */
+/**
+ * Turns the comparisons into checks for the report. `voters` counts all voters of the cluster, including those that
+ * were not compared.
+ */
 export function judge(replicas: readonly Replica[], pairs: readonly Pair[], voters: number): readonly Check[] {
   const outvoted = new Set(replicas.map(({ name }) => name).filter((name) => majorityAgainst(pairs, name, voters) !== undefined));
   const remainingPairs = pairs.filter(({ a, b }) => !outvoted.has(a.name) && !outvoted.has(b.name));
@@ -109,7 +118,7 @@ const reasonsFor = (pairs: readonly Pair[], kind: "different" | "unknown"): read
 function agreementFinding(name: string, pairs: readonly Pair[]): Finding {
   const own = pairs.filter((pair) => includesMember(pair, name));
   const revisions = own.flatMap(({ outcome }) => (outcome.kind === "same" ? [outcome.revision] : []));
-  const [why = "no other member's data is at hand"] = reasonsFor(own, "unknown");
+  const [why = "no other member's data is available"] = reasonsFor(own, "unknown");
   if (revisions.length === 0) return unknown("data", `not compared: ${why}`, COMPARE_FIX);
   const upTo = Math.max(...revisions);
   const newest = own.filter(({ outcome }) => outcome.kind === "same" && outcome.revision === upTo);

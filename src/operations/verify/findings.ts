@@ -1,14 +1,18 @@
 import { adviceFor, type Findings, type OpenPlan, planOpen, type Survey } from "../../store/etcd/member/index.js";
 import { type Finding, sound, unknown, unsound } from "./checks.js";
 
-/** This file turns a survey of a directory into findings, and says what a start would do about each. */
+/**
+ * This is the part of `trimast verify` that describes a stopped member's directory. Its input is a survey: the result
+ * of reading the WAL, the state (backend) and the promise record (two copies of the Raft term and vote) as a start
+ * would. The findings say which of them is damaged, and whether the next start would repair it or refuse.
+ */
 
 export type AdviceTarget = Parameters<typeof adviceFor>[1];
 type Resume = Extract<OpenPlan, { kind: "resume" }>;
 
 export interface DescribeOptions {
   readonly member: AdviceTarget;
-  /** The configuration of the next start is known. For `trimast etcd` it is in flags that no file keeps. */
+  /** True if the configuration of the next start is known. For `trimast etcd` it is in flags that are not stored. */
   readonly isConfigured: boolean;
   readonly hasLogDisk?: boolean;
 }
@@ -28,7 +32,10 @@ export function describeSurvey(survey: Survey, { member, isConfigured, hasLogDis
   return [...parts, unknown("start", detail, `with other members: ${start.fix ?? "nothing"}. Without: ${alone.fix ?? "nothing"}`)];
 }
 
-/** A founder is started with the flags that it was founded with. */
+/**
+ * Fills in the unknown flags. A member of the initial cluster is assumed to start with the flags that it was created
+ * with.
+ */
 const withFlags = (findings: Findings, flags: Pick<Findings, "hasConfiguredPeers">): Findings => ({
   ...findings,
   ...flags,
@@ -48,8 +55,12 @@ function recordFinding({ copies }: Survey): Finding {
 function logFinding({ log }: Findings, plan: OpenPlan): Finding {
   if (log.kind === "absent") return unsound("log", "the log is missing");
   if (log.kind === "damaged") return unsound("log", log.why);
-  if (plan.kind === "refuse" && (plan.refusal === "onlyLogLost" || plan.refusal === "votesUnknown") && !plan.why.includes("promise record"))
-    return unsound("log", plan.why);
+  if (plan.kind === "refuse") {
+    const lacksEntries = plan.refusal === "onlyLogLost" || plan.refusal === "votesUnknown";
+    // A refusal that is caused by the promise record has its own finding.
+    if (lacksEntries && !plan.why.includes("promise record")) return unsound("log", plan.why);
+  }
+  // `floor` is set if the log may have lost its end, and `isProven` if the lost entries were acknowledged.
   if (plan.kind === "resume" && plan.floor?.isProven) return unsound("log", `acknowledged entries are missing: ${describeLogLoss(plan)}`);
   if (plan.kind === "resume" && plan.floor !== undefined)
     return unknown("log", `entries may be missing, as after a power cut: ${describeLogLoss(plan)}`, "start the member, and verify again");
@@ -87,7 +98,7 @@ const STATE_REPAIRS = {
 } as const satisfies Record<Resume["state"], readonly string[]>;
 
 function repairsOf({ state, log, floor, hasPeers }: Resume): readonly string[] {
-  const missing = hasPeers ? "fetches missing entries from the other members" : "goes on without the incomplete end of the log";
+  const missing = hasPeers ? "fetches missing entries from the other members" : "continues without the incomplete end of the log";
   return [
     ...(log === "rewrite" ? ["rewrites the log from what is readable"] : []),
     ...(floor === undefined ? [] : [missing]),

@@ -3,6 +3,9 @@ import { join } from "node:path";
 import { type Disk, DiskError } from "../../lib/host/index.js";
 import { type Backend, withBackendCopy } from "../../store/backend/index.js";
 
+// `trimast verify` reads a stopped member's directory with the same code as a start, but must not change it. These
+// helpers guarantee that, and detect a concurrent writer.
+
 /** The code that reads a directory at a start may also repair it. This disk refuses those writes. */
 export function readOnlyDisk(disk: Disk): Disk {
   const refuse = (path: string): Promise<never> => Promise.reject(new DiskError("EROFS", path, "verify does not write to"));
@@ -20,7 +23,10 @@ export function readOnlyDisk(disk: Disk): Disk {
   };
 }
 
-/** Temporary copies of backends. They stay open until `close`, so that members can be compared with each other. */
+/**
+ * Opens temporary copies of backends, because LevelDB writes even when it is only read. They stay open until `close`,
+ * so that members can be compared with each other.
+ */
 export class BackendCopies {
   readonly #releases: (() => void)[] = [];
   readonly #uses: Promise<void>[] = [];
@@ -46,7 +52,7 @@ export class BackendCopies {
  * meanwhile.
  */
 export async function writeStamp(directory: string): Promise<string> {
-  // A file that cannot be looked at is reported by the code that needs it.
+  // If stat fails, the error serves as the stamp. The code that needs the file reports it.
   const stampOf = (path: string): Promise<string> => stat(path).then(({ size, mtimeMs }) => `${path} ${size} ${mtimeMs}`, String);
   const below = async (path: string): Promise<readonly string[]> =>
     (await readdir(path, { recursive: true }).catch(() => [])).map((name) => join(path, name));

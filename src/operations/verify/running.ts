@@ -14,6 +14,9 @@ import type { Replica } from "./compare.js";
 import { alarmFinding } from "./findings.js";
 import { nameIn } from "./stopped.js";
 
+// This is the part of `trimast verify` that checks running members through the etcd API: their status, their membership
+// and their alarms. It also prepares their hashes for comparison.
+
 export interface ConnectOptions {
   /** Connects to one member at its addresses. The caller closes the client. */
   connect(urls: readonly string[]): RemoteEtcd;
@@ -28,6 +31,7 @@ interface RespondingContact {
   readonly api: RemoteEtcd;
   readonly status: Status;
 }
+/** The result of requesting the status from an endpoint. */
 type Contact = RespondingContact | { readonly kind: "silent"; readonly urls: readonly string[]; readonly error: unknown };
 export interface RunningMember extends RespondingContact {
   readonly name: string;
@@ -103,7 +107,7 @@ const NO_MEMBER = unsound("status", "answers, but is not in the cluster's list o
 const isSameUrl = (url: string, endpoint: string): boolean => url === endpoint || url.replace(/^\w+:\/\//, "") === endpoint;
 
 function severalClusters(answering: readonly (RespondingContact & { readonly name: string })[]): Finding {
-  const ids = answering.map(({ name, status }) => `${name} is of ${hexId(status.header.clusterId)}`);
+  const ids = answering.map(({ name, status }) => `${name} belongs to ${hexId(status.header.clusterId)}`);
   return unsound(
     "status",
     `these are members of different clusters: ${ids.join(", ")}`,
@@ -160,7 +164,8 @@ const otherMember = (urls: readonly string[], id: MemberId): Finding =>
 
 function statusFinding({ header, leader, isLearner, raftAppliedIndex }: Status, problems: readonly string[]): Finding {
   if (problems.length > 0) return unsound("status", problems.join("; "), "bring all members up, wait for them, and verify again");
-  const role = isLearner ? "learner" : leader === header.memberId ? "leader" : "follower";
+  const voterRole = leader === header.memberId ? "leader" : "follower";
+  const role = isLearner ? "learner" : voterRole;
   return sound("status", `runs as ${role}: revision ${header.revision}, index ${raftAppliedIndex}`);
 }
 

@@ -25,6 +25,10 @@ import type { Replica } from "./compare.js";
 import { type AdviceTarget, alarmFinding, describeSurvey, noData } from "./findings.js";
 import { type BackendCopies, readOnlyDisk, writeStamp } from "./read-only.js";
 
+// This is the part of `trimast verify` that inspects the directory of a stopped member. It surveys the WAL, the backend
+// and the promise record (the stored Raft term and vote) as a start would, but read-only. Founders are the members of
+// the initial cluster, whose IDs follow from the configuration.
+
 export interface MemberDirectory {
   readonly name: string;
   readonly directory: string;

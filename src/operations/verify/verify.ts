@@ -24,12 +24,13 @@ export interface VerifyReport {
   readonly checks: readonly Check[];
 }
 
+/** The members that a data directory describes, and the checks of its own files. */
 interface Layout {
   readonly checks: readonly Check[];
   readonly directories: readonly MemberDirectory[];
   /** Masters on other machines. */
   readonly elsewhere: readonly Endpoint[];
-  /** The directory belongs to a single member, so the others are not expected in it. */
+  /** True if the directory belongs to a single member, so that the others are not expected in it. */
   readonly isOneMember: boolean;
 }
 interface Endpoint {
@@ -42,8 +43,8 @@ const EMPTY_LAYOUT: Layout = { checks: [], directories: [], elsewhere: [], isOne
 const COMPARISONS_MAX = 3;
 
 /**
- * Checks stopped members on disk and running ones over the network, and compares them. A report without checks means that no data of
- * Trimast was found.
+ * Implements `trimast verify`, an integrity check of the store. It checks stopped members on disk and running ones over
+ * the network, and compares their data. A report without checks means that no data of Trimast was found.
  */
 export async function verifyStore(options: VerifyOptions): Promise<VerifyReport> {
   const layout = options.dataDir === undefined ? EMPTY_LAYOUT : layoutOf(options.dataDir);
@@ -139,7 +140,7 @@ async function compareMembers({ layout, stopped, running }: Inspected, connectOp
   );
   if (clusterIds.size > 1) {
     const detail = `the members belong to different clusters: ${[...clusterIds].map(hexId).join(", ")}`;
-    return about(CLUSTER, unsound("data", detail, "replace the members that are of the wrong cluster, and keep their directories"));
+    return about(CLUSTER, unsound("data", detail, "replace the members that belong to the wrong cluster, and keep their directories"));
   }
   const members = running.members ?? loaded[0]?.members ?? [];
   const voters = members.filter((member) => !member.isLearner).length;
