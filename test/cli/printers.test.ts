@@ -201,7 +201,7 @@ describe("status does not lie", () => {
     const waiting = statusText(PLAIN, view(stuck(0, "m3"), stuck(1, "m3"), member(2, "down")));
     expect(waiting).toMatch(/no leader can be elected: WHY {3}fix: .*trimast start --all/);
     expect(waiting).not.toContain("force");
-    expect(statusText(PLAIN, view(stuck(0), stuck(1), stuck(2)))).toMatch(/elected: WHY.*lose the writes.*--force-new-cluster/);
+    expect(statusText(PLAIN, view(stuck(0), stuck(1), stuck(2)))).toMatch(/elected: WHY.*losing the writes.*--force-new-cluster/);
   });
 
   test.each([

@@ -133,7 +133,7 @@ describe("a restore that is killed", () => {
     expect((await at.run(restoreTo("used"))).stderr).toContain("TE0602 used/m1 is not empty");
     expect(existsSync(at.path("used/m1/wal", segment))).toBe(true);
     rmSync(at.path("used/m1"), { recursive: true });
-    expect((await at.run(restoreTo("used"))).stderr).toContain("pvc-1 is there already");
+    expect((await at.run(restoreTo("used"))).stderr).toContain("pvc-1 already exists");
     expect(at.read(`used/${VOLUME}/orders`)).toBe("mine\n");
   });
 });

@@ -49,7 +49,7 @@ test("volumes that are there are not overwritten, and those of another snapshot 
   at.write(`with/${CLAIMS}/pvc-1/base/orders`, "four\n");
   expect(await restore("with")).toMatchObject({
     code: 1,
-    stderr: expect.stringMatching(/TE0605 .*pvc-1 is there already[\s\S]*move .*node away/),
+    stderr: expect.stringMatching(/TE0605 .*pvc-1 already exists[\s\S]*move .*node away/),
   });
   expect(at.read(`with/${CLAIMS}/pvc-1/base/orders`)).toBe("four\n");
   // Snapshots of an idle cluster are equal, and the archive would belong to both.

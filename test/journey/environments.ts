@@ -63,7 +63,7 @@ export const ENVIRONMENTS: Readonly<Record<string, Environment>> = {
       const device = beside(project, NULL_DEVICE);
       expect(await project.attempt("snapshot", "save", device)).toMatchObject({
         code: 2,
-        stderr: expect.stringContaining("no regular file"),
+        stderr: expect.stringContaining("not a regular file"),
       });
       expect([statSync(device).isCharacterDevice(), statSync(device).mode & 0o777]).toEqual([true, 0o666]);
     },

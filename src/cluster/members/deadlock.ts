@@ -2,9 +2,9 @@ import { advise, type ClusterKind } from "../settings/index.js";
 import { isUnknown } from "./quorum.js";
 import type { Broken, ClusterView } from "./view.js";
 
-// An election is deadlocked if the running members cannot elect a leader although they can reach each other, for
-// example because those that lost data may not vote. Members report this in their status, and `trimast status` prints
-// it with a fix.
+// An election is deadlocked if the running members cannot elect a leader among themselves, for example because some of
+// them have lost data. Members report this in their status, with the voters that they wait for, and `trimast status`
+// prints it with a fix.
 
 /** Returns the report of the member that is in contact with the most peers. */
 function deadlockOf({ quorum, members }: ClusterView) {

@@ -62,7 +62,7 @@ const isAddress = (key: LayerKey): boolean => key === "front" || key === "apiUrl
 
 /** Flags override the file, which overrides the data directory, which overrides the defaults. Pure; throws SettingsRefused. */
 export function resolveSpec(input: SpecSources): Resolution {
-  const sources = { ...input, wanted: withFoundingToken(input) };
+  const sources: SpecSources = { ...input, wanted: withFoundingToken(input) };
   const { way, wanted, isFile, flags = {}, wantsAuto = false, inherited = {}, stored } = sources;
   const { masters, ports } = addressesOf(sources);
   const ignoresAddresses = wantsAuto || ports !== "fixed";
@@ -179,7 +179,7 @@ function changeWarnings(
 }
 
 /** Warns of settings that have no effect. Earlier releases accepted them, so they are not refused. */
-function unusedWarnings(way: SpecSources["way"], stated: Layer, { roles = [] }: Layer): readonly string[] {
+function unusedWarnings(way: "up" | "master", stated: Layer, { roles = [] }: Layer): readonly string[] {
   return COMPONENTS.flatMap((component) => {
     const role = component.runsOn === "master" ? component.name : "apiserver";
     const unused = component.config.filter(

@@ -6,6 +6,7 @@ import { openTally } from "./tally.js";
 
 /** The interface to the injector in the API thread. */
 export interface ApiInjector {
+  /** Sends a request to the injector, and resolves with its response. */
   ask(request: InjectorRequest): Promise<InjectorAnswer>;
   /** Returns the faults that the thread last reported. */
   faults(): readonly FaultView[];

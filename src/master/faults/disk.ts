@@ -20,6 +20,7 @@ export class DiskFaultInjector {
     if (fault?.kind !== "hang") for (const release of [...this.#waiting]) release();
   }
 
+  /** Wraps a disk, so that the current fault applies to it. */
   disk(disk: Disk): Disk {
     return {
       open: async (path, mode) => this.#wrapFile(await disk.open(path, mode)),

@@ -11,12 +11,14 @@ type Links = Pick<Peers, "setFault" | "views">;
  * The expiry timers are here too, so that a partition heals even if the command that created it has been killed.
  */
 export class MasterFaults {
+  /** The injector that slows down or hangs the disk. */
   readonly brake = new DiskFaultInjector();
   readonly clients = new ClientFaults();
   /** The array has one element, and is shared with the API thread. */
   readonly clockOffsetMs = new Float64Array(new SharedArrayBuffer(Float64Array.BYTES_PER_ELEMENT));
   readonly #expiryTimers = new Map<MemberId | "disk" | "clock", NodeJS.Timeout>();
 
+  /** The faults that affect this master itself, as opposed to its links and its clients. */
   get own(): OwnFaults {
     return filled({ disk: this.brake.fault, clockOffsetMs: this.clockOffsetMs[0] || undefined });
   }

@@ -94,7 +94,7 @@ async function runRemoval(removal: Removal, report: Report<RemoveEvent>): Promis
       await removeMember(view, master, clientOf);
       report({ kind: "memberRemoved", name: master.name });
     }
-    // The image registry's catalog must no longer list this machine as a holder of image layers.
+    // The image registry's catalog has its own list of masters.
     await untilAccepted(() => new Catalog(others, createNodeClock()).forget(name));
   });
   // A removed master can no longer release the leases of its scheduler and controllers itself.

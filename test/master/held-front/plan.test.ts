@@ -7,7 +7,7 @@ import { INITIAL_LEASE_STATE, lifetimeOf, observe, planStep, type Step, timesOf,
 
 const TIMES = timesOf(1_000);
 const of = (holder: string, modRevision = 1, leaseMs = TIMES.leaseMs) => ({ lease: { holder, modRevision, leaseMs } });
-const FULL = { fullInTerm: 3, isLeader: true };
+const FULL: Partial<View> = { fullInTerm: 3, isLeader: true };
 
 const stories: Readonly<Record<string, readonly (readonly [nowMs: number, view: Partial<View>, step: Step])[]>> = {
   "a free lease is claimed, and renewed twice a second": [
@@ -59,7 +59,7 @@ const stories: Readonly<Record<string, readonly (readonly [nowMs: number, view: 
 test.each(Object.entries(stories))("%s", (_, story) => {
   let memory = INITIAL_LEASE_STATE;
   const steps = story.map(([nowMs, more]) => {
-    const view = { id: "me", isFit: true, isLeader: false, lease: undefined, fullInTerm: undefined, ...more };
+    const view: View = { id: "me", isFit: true, isLeader: false, lease: undefined, fullInTerm: undefined, ...more };
     memory = observe(memory, view, { ...TIMES, nowMs });
     const step = planStep(memory, view, { ...TIMES, nowMs });
     if (step !== "wait" && step !== "drop") memory = { ...memory, askedMs: nowMs };
