@@ -1,5 +1,9 @@
 import { present, type Random } from "../../lib/base/index.js";
 
+// Defines the faults that a chaos test injects into masters (control-plane processes, each with one member of the
+// store). An attack is a kind of fault together with a way to choose its victims. The nemesis (`nemesis.ts`) performs
+// attacks one at a time.
+
 /** Injects faults into the masters of a cluster, which are identified by name. */
 export interface Masters {
   readonly names: readonly string[];
@@ -16,12 +20,14 @@ export interface Masters {
 interface AttackContext {
   readonly masters: Masters;
   readonly random: Random;
+  /** The fault lasts this long. */
   readonly harmMs: number;
   readonly wait: (ms: number) => Promise<void>;
 }
 
 export interface Attack {
   readonly name: string;
+  /** The relative probability with which the attack is drawn. */
   readonly weight: number;
   /** Scales the fault's duration. Peers notice a kill immediately, but other faults only after a timeout. */
   readonly length: number;

@@ -2,6 +2,9 @@ import type { ChangesPage, RevisionRange } from "./changes.js";
 import { Log } from "./checker.js";
 import type { Receipt } from "./history.js";
 
+// Detects lost writes during a chaos run. Masters record each write that they acknowledge to a client (a `Receipt`),
+// and the audit looks these writes up in the watch history of every master.
+
 const PAGE_REVISIONS_MAX = 10_000;
 /** At most this many writes can wait for their first check. */
 const PENDING_MAX = 1_000_000;
@@ -56,7 +59,7 @@ export class WriteAudit {
   /** Adds the changes of one request. Several may have the same name, because long keys and ranges are truncated. */
   add(changes: readonly AuditedWrite[]): void {
     if (this.#pending.length < PENDING_MAX) this.#pending.push(...new Map(changes.map((write) => [writeKeyOf(write), write])).values());
-    else this.#unknown.add(`more than ${PENDING_MAX} writes came between two checks`);
+    else this.#unknown.add(`more than ${PENDING_MAX} writes arrived between two checks`);
   }
 
   async check(): Promise<void> {

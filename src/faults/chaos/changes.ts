@@ -2,6 +2,9 @@ import type { Bytes } from "../../lib/base/index.js";
 import type { WatchEvent, WatchResponse, WatchSink, WatchStream } from "../../store/etcd/api/index.js";
 import type { Change } from "./history.js";
 
+// Reads a range of revisions from a store member by watching all keys. Chaos tests compare this history with the writes
+// that were acknowledged to clients.
+
 /** Both bounds are inclusive. */
 export interface RevisionRange {
   readonly from: number;
@@ -12,6 +15,7 @@ export type ChangesPage =
   | { readonly kind: "compacted"; readonly revision: number };
 
 interface ReadOptions extends RevisionRange {
+  /** These two functions decode keys and values into the strings of a `Change`. */
   readonly keyText: (key: Bytes) => string;
   readonly valueText: (value: Bytes) => string;
   readonly signal: AbortSignal;

@@ -2,6 +2,10 @@ import { utf8 } from "../../lib/base/index.js";
 import { KEY_BYTES_MAX } from "../table/index.js";
 import { type Change, type History, LEASED, type Operation, type Read, type Receipt, type WatchRecord, type Write } from "./history.js";
 
+// Checks the consistency of the store after a chaos test, in the style of Jepsen. The history holds what the test's
+// clients sent and received, and the log holds what the store committed. Every written value is unique, so each put can
+// be found in the log.
+
 /** Describes one violated guarantee. `late` is a missed time limit, and all other rules are safety properties. */
 export type Finding = {
   readonly rule: "lost" | "invented" | "order" | "read" | "watch" | "lease" | "members" | "late";
@@ -38,6 +42,7 @@ export class Log {
     }
     return list[low - 1]?.value;
   }
+  /** Returns the changes that set the key to this value. */
   puts(key: string, value: string): readonly Change[] {
     return this.#byValue.get(`${key}=${value}`) ?? [];
   }
@@ -51,8 +56,10 @@ export class Log {
     const prefix = isGone && name.endsWith("*") ? name.slice(0, -1).split("\uFFFD")[0] : undefined;
     // Journals truncate long keys.
     const isSame = (key: string): boolean => key === name || (utf8(name).length >= KEY_BYTES_MAX && key.startsWith(name.slice(0, -1)));
-    const isNamed = (key: string): boolean =>
-      side === "api" ? key.endsWith(`/${name}`) : prefix === undefined ? isSame(key) : key.startsWith(prefix);
+    const isNamed = (key: string): boolean => {
+      if (side === "api") return key.endsWith(`/${name}`);
+      return prefix === undefined ? isSame(key) : key.startsWith(prefix);
+    };
     return (this.#byRevision.get(revision) ?? []).some(({ key, value }) => (value === undefined) === (isGone === true) && isNamed(key));
   }
   keys(): Iterable<string> {
@@ -83,7 +90,7 @@ export function checkMembersAgree(logs: ReadonlyMap<string, readonly Change[]>):
   const expected = first[1].map(formatChange);
   return others.flatMap(([name, changes]): Finding[] => {
     const difference = firstDifference(expected, changes.map(formatChange));
-    return difference === undefined ? [] : [{ rule: "members", text: `${first[0]} and ${name} tell different histories: ${difference}` }];
+    return difference === undefined ? [] : [{ rule: "members", text: `${first[0]} and ${name} report different histories: ${difference}` }];
   });
 }
 

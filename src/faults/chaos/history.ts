@@ -1,7 +1,11 @@
 import type { Shown, Side } from "../table/index.js";
 
+// Defines the history that the clients of a chaos test record: their reads, writes, watch events and leases.
+// `checker.ts` compares it with the log that the store committed.
+
 /** A change that a master acknowledged to a client, as recorded in its journal. */
 export interface Receipt extends Shown {
+  /** Says whether the client used the Kubernetes API or the store's etcd API. */
   readonly side: Side;
 }
 
@@ -37,7 +41,7 @@ export type WriteOutcome =
 export interface Read {
   readonly kind: "read";
   readonly client: number;
-  /** All keys of one read are read at the same revision. */
+  /** Holds the keys and values that the read returned, all at the same revision. */
   readonly found: readonly { readonly key: string; readonly value: string | undefined }[];
   readonly serializable: boolean;
   readonly startMs: number;
@@ -50,7 +54,9 @@ export type Operation = Write | Read;
 export interface WatchRecord {
   readonly client: number;
   readonly prefix: string;
+  /** The watch must have delivered all revisions from `from` to `upTo`, inclusive. */
   readonly from: number;
+  /** Holds the received events, each with the key's previous value. */
   readonly heard: (Change & { readonly before: string | undefined })[];
   upTo: number;
 }

@@ -1,9 +1,13 @@
 import type { Random } from "../../lib/base/index.js";
 import { type Attack, type Masters, shuffled } from "./attacks.js";
 
+// Schedules the faults of a chaos test. As in Jepsen, the nemesis is the part of the test that injects faults while
+// clients use the cluster.
+
 /** Records one fault. A time that has not been reached yet is infinite. */
 export interface FaultRecord {
   readonly name: string;
+  /** Names the masters that the fault hit. */
   who: readonly string[];
   readonly startMs: number;
   /** When the nemesis began to heal the fault. */
@@ -27,6 +31,7 @@ export interface NemesisOptions {
 
 /** Injects faults one at a time and heals each before the next, so that every effect has a single cause. */
 export class Nemesis {
+  /** Lists all faults so far, including the current one. */
   readonly done: FaultRecord[] = [];
   readonly #options: NemesisOptions;
   #isStopped = false;

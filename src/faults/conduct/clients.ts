@@ -1,9 +1,13 @@
 import type { ClientEvent, ClientsReport, FaultView, Side, WatchView } from "../table/index.js";
 import { ConductJudge, type Misconduct } from "./conduct.js";
 
+// Merges the masters' reports about client activity into one summary for each user, which the CLI and the dashboard
+// show. A client's "conduct" is the list of general rules that it violated (see `conduct.ts`).
+
 /** Summarizes one user of the cluster across all masters. */
 export interface ClientView {
   readonly user: string;
+  /** Lists the APIs that the user called: the Kubernetes API, the store's etcd API, or both. */
   readonly sides: readonly Side[];
   readonly reads: number;
   readonly writes: number;
@@ -21,17 +25,21 @@ export interface ClientsView {
   readonly sinceMs?: number;
   /** Lists the masters that did not report. If there are any, conduct is not judged: they may have sent a client events that the others did not. */
   readonly unknown: readonly string[];
+  /** Counts the open watches that exceeded the size limit of a report. */
   readonly watchesLeftOut: number;
   readonly clients: readonly ClientView[];
 }
 
 export interface MasterReport {
   readonly master: string;
-  /** Holds one report for each of the master's sides, or is undefined if the master did not respond. */
+  /** Holds one report for each API that the master serves, or is undefined if the master did not respond. */
   readonly reports: readonly ClientsReport[] | undefined;
 }
 
-/** Merges a fault that is set on several masters into one, with the hits of all of them. */
+/**
+ * Merges a fault that is set on several masters into one. Hit counts are added up, unless they are already a shared
+ * total (`isTotal`).
+ */
 export function mergeFaults(faults: readonly FaultView[]): readonly FaultView[] {
   return [...new Map(faults.map((fault) => [fault.id, fault])).values()].map(({ isTotal: _, ...fault }) => {
     const copies = faults.filter(({ id }) => id === fault.id);

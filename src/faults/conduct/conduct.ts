@@ -1,5 +1,9 @@
 import { type ClientEvent, isHousekeeping, isSameResource, LEASES, requestOf } from "../table/index.js";
 
+// Detects common bugs of Kubernetes and etcd clients ("misconduct"), such as overwriting a version that the client
+// never read or retrying without backoff. The input is the journal in which the servers record each client's requests
+// and the watch events sent to it.
+
 export type Rule =
   | "deleted unseen"
   | "overwrote unseen"
@@ -51,15 +55,17 @@ export class ConductJudge {
     if (event.kind === "restarted") this.#clients.delete(user);
     const client = this.#clients.get(user) ?? new ClientState();
     this.#clients.set(user, client);
-    const violation =
-      event.kind === "write" ? this.#judgeWrite(client, event) : event.kind === "watch opened" ? judgeResumption(client, event) : undefined;
+    let violation: Violation;
+    if (event.kind === "write") violation = this.#judgeWrite(client, event);
+    else if (event.kind === "watch opened") violation = judgeResumption(client, event);
     this.#updateState(client, event);
     return violation && { rule: violation[0], text: violation[1], user, resource, atMs };
   }
 
   #judgeWrite(client: ClientState, event: EventOf<"write">): Violation {
-    const { outcome } = event;
-    const violation = outcome === "failed" ? judgeRetry(client, event) : outcome === "stored" ? judgeStaleWrite(client, event) : undefined;
+    let violation: Violation;
+    if (event.outcome === "failed") violation = judgeRetry(client, event);
+    else if (event.outcome === "stored") violation = judgeStaleWrite(client, event);
     return violation ?? this.#judgeLease(client, event);
   }
 
@@ -75,7 +81,8 @@ export class ConductJudge {
       const { holder = "", user = event.user, sinceMs = 0 } = this.#holders.get(name) ?? {};
       // A write that was sent in time and stored nothing did no harm, however late its response is.
       const wasInTime = !isStored && event.atMs - (event.tookMs ?? 0) < sinceMs;
-      return holder === "" || holder === ownHolder || user === event.user || wasInTime ? undefined : { name, holder };
+      const isTakenOver = holder !== "" && holder !== ownHolder && user !== event.user;
+      return isTakenOver && !wasInTime ? { name, holder } : undefined;
     });
     const [first] = otherHolders;
     if (first === undefined || otherHolders.includes(undefined)) return undefined;
@@ -86,7 +93,8 @@ export class ConductJudge {
   }
 
   #updateState(client: ClientState, event: ClientEvent): void {
-    const versions = event.kind === "write" ? event.changed : "shown" in event ? event.shown : [];
+    const received = "shown" in event ? event.shown : [];
+    const versions = event.kind === "write" ? event.changed : received;
     for (const { name, ...version } of versions) {
       const key = `${event.resource} ${name}`;
       if (version.revision >= (client.shown.get(key)?.revision ?? 0)) client.shown.set(key, version);
@@ -112,6 +120,7 @@ export class ConductJudge {
   }
 }
 
+/** Holds the violated rule and a description, or is undefined if no rule was violated. */
 type Violation = readonly [Rule, string] | undefined;
 
 const objectPathOf = ({ resource, name, changed }: EventOf<"write">): string =>

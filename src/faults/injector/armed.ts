@@ -2,10 +2,15 @@ import { filled } from "../../lib/base/index.js";
 import { type ClientFault, type FaultView, isAimedAt, rowOf, type Subject, timesOf } from "../table/index.js";
 import type { Tally } from "./tally.js";
 
+// Tracks one fault that is injected into a client's requests, such as failed writes or a silent watch, from the moment
+// at which it is set until it ends. The `Injector` creates one `Armed` for each fault, and consults it for every
+// matching request.
+
 /** A client fault that has been set (armed). It counts its hits (the requests that it affected) and notifies listeners when it ends. */
 export class Armed {
   readonly id: string;
   readonly fault: ClientFault;
+  /** Holds the fault's counters, which several masters may share. */
   readonly tally: Tally;
   readonly #expiresAtMs: number | undefined;
   /** This is undefined once the fault has ended. */
@@ -73,6 +78,7 @@ export class Armed {
       signal?.addEventListener("abort", done);
     });
   }
+  /** Ends the fault and notifies the listeners. */
   end(): void {
     const listeners = this.#endListeners ?? [];
     this.#endListeners = undefined;
@@ -80,6 +86,7 @@ export class Armed {
     for (const listener of listeners) listener();
   }
 
+  /** Returns the fault's current state as plain data, for reports. */
   view(nowMs: number): FaultView {
     const leftMs = this.#expiresAtMs === undefined ? undefined : Math.max(0, Math.round(this.#expiresAtMs - nowMs));
     return { ...this.fault, id: this.id, hits: this.hits, ...filled({ leftMs, isTotal: this.tally.isShared || undefined }) };

@@ -4,6 +4,9 @@ import type { Happening, Shown, Subject, WatchEnd, WatchSubject, WatchView } fro
 import type { Armed } from "./armed.js";
 import { HELD_BYTES_MAX, SHOWN_MAX } from "./limits.js";
 
+// Applies injected faults to watches. The API server and the store (the two "sides") pass all events of a watch through
+// a `WatchGate`. An `Armed` is a fault that is currently set.
+
 /** The ways in which a fault can end a watch, implemented by each side. Each of them also stops the watch's source. */
 export interface WatchControls {
   end(): void;
@@ -15,7 +18,7 @@ export interface WatchControls {
 
 /** A batch of complete events on its way to a client. */
 export interface Delivery {
-  /** This is empty for bookmarks and similar notifications. */
+  /** Lists the object versions in the batch. It is empty for bookmarks and similar notifications. */
   readonly shown: readonly Shown[];
   /** Initial events show the state at the start of the watch, and are not ordered by revision. */
   readonly isInitial: boolean;
@@ -25,6 +28,7 @@ export interface Delivery {
   send(): void;
 }
 
+/** The injector that owns the gates implements this interface. */
 export interface GateHost {
   readonly clock: Clock;
   record(subject: Subject, happening: Happening): void;
@@ -70,6 +74,7 @@ export class WatchGate {
     return [...(this.#holdingFaults?.keys() ?? [])].some(({ fault }) => fault.kind === kind);
   }
 
+  /** Sends a batch to the client, or buffers it while a fault delays the watch. */
   pass(delivery: Delivery): void {
     if (this.#isOver) return;
     if (this.#held === undefined && this.#delayOf(delivery) === 0) return this.#send(delivery);
@@ -84,6 +89,7 @@ export class WatchGate {
     this.#host.record(this.subject, { kind: "progress", watch: this.id, revision });
   }
 
+  /** Applies a fault, which either ends the watch or delays its events for as long as the fault lasts. */
   apply(armed: Armed): void {
     const { kind, revision = 0 } = armed.fault;
     if (this.#isOver) return;
@@ -105,7 +111,8 @@ export class WatchGate {
     this.#timer?.cancel();
     for (const unsubscribe of this.#holdingFaults?.values() ?? []) unsubscribe();
     const unsent = this.#held?.find(({ delivery }) => !delivery.isInitial && delivery.shown.length > 0)?.delivery.shown[0]?.revision;
-    [this.#held, this.#holdingFaults] = [undefined, undefined];
+    this.#held = undefined;
+    this.#holdingFaults = undefined;
     this.#host.closed(this);
     const { selection } = this.subject;
     this.#host.record(this.subject, {

@@ -22,6 +22,11 @@ import { Journal } from "./journal.js";
 import { FAULTS_MAX, REPORTED_WATCHES_MAX, TALLY_POLL_MS } from "./limits.js";
 import { LocalTally, type Tally } from "./tally.js";
 
+// Injects faults into the requests of chosen clients, to test how controllers cope with them. The API server and the
+// store each have one injector, which they consult at fixed points of a request (a `Moment`). A `Subject` describes the
+// request, an `Armed` is a fault that is currently set, and a fault "hits" a request when it affects it. The owner is
+// the test or command that sets the faults.
+
 interface ApiUser {
   readonly name: string;
   readonly groups: readonly string[];
@@ -90,6 +95,7 @@ export class Injector {
     armed?.end();
     this.#updateIsActive();
   }
+  /** Ends all faults. */
   heal(): void {
     for (const id of [...this.#armed.keys()]) this.end(id);
   }
@@ -136,13 +142,20 @@ export class Injector {
   observes(user: string): boolean {
     return this.#listeners.size > 0 || this.#journal.observes(user) || [...this.#armed.values()].some(({ fault }) => fault.user === user);
   }
+  /**
+   * Adds an event to the journal and passes it to the listeners. `isOwn` marks a request of the cluster's own
+   * components.
+   */
   record({ side, user, verb, resource, subresource, name, isOwn }: Subject, happening: Happening): void {
     if (!this.isActive) return;
     const event = { side, user, verb, resource, subresource, name, ...(isOwn && { isOwn }), ...happening, atMs: this.#clock.wallMs() };
     if (this.#journal.observes(user)) this.#journal.add(event);
     for (const listener of this.#listeners) listener(event);
   }
-  /** Returns the first fault that hits this call now. `can` checks whether a kind of fault would have an effect. */
+  /**
+   * Returns the first fault that hits this call now, and counts the hit. `can` checks whether a kind of fault would
+   * have an effect.
+   */
   take(at: Moment, subject: Subject, can: (kind: FaultKind) => boolean = () => true): Armed | undefined {
     return this.#dueFaults(at, subject).find((armed) => can(armed.fault.kind) && this.hit(armed, subject));
   }
@@ -162,7 +175,10 @@ export class Injector {
     this.#reportHit(armed, subject);
     return true;
   }
-  /** Returns the fault that has expired the history which this watch requests. No history after `present` counts as expired. */
+  /**
+   * Returns the fault that has expired the history which this watch requests. `present` is the current revision; later
+   * ones never count as expired.
+   */
   expiredFor(subject: WatchSubject, present = Number.POSITIVE_INFINITY): Armed | undefined {
     const { after } = subject;
     if (!this.isActive || after === undefined) return undefined;
@@ -182,6 +198,7 @@ export class Injector {
     this.#gates.add(gate);
     return gate;
   }
+  /** Records that a watch was opened, and applies the faults that are already set to it. */
   begin(
     gate: WatchGate,
     { acceptsFragments, ...start }: Omit<WatchStart, "acceptsFragments"> & { readonly acceptsFragments?: boolean },
@@ -199,7 +216,9 @@ export class Injector {
     // A watch of the store may wait for a revision that its member has not reached.
     const expired = this.expiredFor(subject, subject.side === "api" ? start.present : undefined);
     for (const armed of [...this.#dueFaults("watch", subject), ...this.#dueFaults("call", subject)]) {
-      if (gate.isOver || (armed.fault.revision !== undefined && armed !== expired) || !armed.claimHit()) continue;
+      const expiresOtherHistory = armed.fault.revision !== undefined && armed !== expired;
+      if (gate.isOver || expiresOtherHistory) continue;
+      if (!armed.claimHit()) continue;
       gate.apply(armed);
       this.#reportHit(armed, subject);
     }

@@ -2,9 +2,17 @@ import type { Clock, Timer } from "../../lib/host/index.js";
 import { type ClientEvent, type ClientsReport, isOwnComponent } from "../table/index.js";
 import { JOURNAL_EVENTS_MAX, JOURNAL_NAMES_MAX, OBSERVE_MS } from "./limits.js";
 
-const countNames = (event: ClientEvent): number => ("shown" in event ? event.shown.length : "changed" in event ? event.changed.length : 0);
+/** Counts the objects that an event names, as an estimate of its memory use. */
+function countNames(event: ClientEvent): number {
+  if ("shown" in event) return event.shown.length;
+  return "changed" in event ? event.changed.length : 0;
+}
 
-/** Keeps the latest events of observed clients. Recording stops a while after it was last requested. */
+/**
+ * Keeps the latest requests and watch events of clients in memory, for the fault injector's reports. Recording is off
+ * by default: `observe` starts it, and it stops `OBSERVE_MS` after the last such call. The cluster's own components are
+ * recorded only if they are named explicitly.
+ */
 export class Journal {
   readonly #clock: Clock;
   readonly #onChange: () => void;
@@ -36,7 +44,9 @@ export class Journal {
   stop(): void {
     this.#stopTimer?.cancel();
     this.#observedComponents.clear();
-    [this.#events, this.#nameCount, this.#sinceMs] = [[], 0, undefined];
+    this.#events = [];
+    this.#nameCount = 0;
+    this.#sinceMs = undefined;
     this.#onChange();
   }
 

@@ -1,3 +1,6 @@
+// These are the limits of the fault injector, which injects faults into clients' requests and records their activity in
+// an in-memory journal.
+
 /** At most this many faults can be set at the same time. */
 export const FAULTS_MAX = 100;
 /** A journal keeps this many events. When it is full, the older half is dropped. */
@@ -10,7 +13,10 @@ export const JOURNAL_NAMES_MAX = 100_000;
 export const HELD_BYTES_MAX = 16 * 1024 * 1024;
 /** A report lists at most this many open watches. */
 export const REPORTED_WATCHES_MAX = 2_000;
-/** How long clients are observed after a fault was set, or their events were requested. */
+/** Client activity is recorded for this long after a fault was set or a report was requested. */
 export const OBSERVE_MS = 600_000;
-/** A master polls this often for hits on other masters, to report them and to end a spent fault. */
+/**
+ * A master polls this often for requests that a fault hit on other masters, to report them and to end a fault that has
+ * reached its limit.
+ */
 export const TALLY_POLL_MS = 50;

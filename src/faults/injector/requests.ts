@@ -2,6 +2,10 @@ import type { ClientFault, ClientsReport, FaultView } from "../table/index.js";
 import type { Injector } from "./injector.js";
 import type { Tally, TallyPlace } from "./tally.js";
 
+// Defines the messages that control a fault injector from another process or thread: setting a fault for a client,
+// ending one or all faults ("heal"), and fetching a report of client activity. A tally is the fault's hit counter,
+// which masters share through a file.
+
 /** A request from the owner of a cluster to an injector in another process or thread. */
 export type InjectorRequest =
   | { readonly kind: "set"; readonly id: string; readonly fault: ClientFault; readonly tally?: TallyPlace }

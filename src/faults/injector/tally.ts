@@ -1,3 +1,6 @@
+// A tally counts how many requests an injected fault has affected (its "hits"), so that a fault such as "fail three
+// writes" stops in time.
+
 /** Holds the counters of one fault. Masters share them, because a client may spread its requests over all masters. */
 export interface Tally {
   readonly isShared: boolean;
@@ -13,6 +16,7 @@ export interface Tally {
   close(): void;
 }
 
+/** Keeps the counters in memory, for a fault that is set in only one process. */
 export class LocalTally implements Tally {
   readonly isShared = false;
   hits = 0;
@@ -32,7 +36,7 @@ export class LocalTally implements Tally {
   close(): void {}
 }
 
-/** Locates a tally that masters share. Each master has its own `seat`, counted from 0. */
+/** Locates the file of a tally that masters share. `seat` is the zero-based index of this master in it. */
 export interface TallyPlace {
   readonly file: string;
   readonly seat: number;

@@ -1,5 +1,8 @@
 import type { ClientEvent, Response } from "../table/index.js";
 
+// Defines the format of journal files. During `trimast run --chaos`, each master appends its clients' requests to such
+// files as JSON lines (`writer.ts`), and the command reads them (`reader.ts`).
+
 /** One line of a journal's file. */
 export type JournalLine = ClientEvent | (Response & { readonly atMs: number });
 
@@ -10,5 +13,5 @@ interface JournalEnd {
   readonly noticedMs: number;
 }
 
-/** `source` names the file. */
+/** An entry as the reader returns it. `source` is the name of the file that it came from. */
 export type JournalEntry = (JournalLine | JournalEnd) & { readonly source: string };

@@ -4,6 +4,9 @@ import { type ProcessRef, refOf, stateOf } from "../../lib/host/process/index.js
 import type { JournalEntry, JournalLine } from "./lines.js";
 import { BROKEN_SUFFIX } from "./writer.js";
 
+// Reads the journal files in which masters record their clients' requests during `trimast run --chaos`. Each file holds
+// JSON lines, and its name starts with the PID of the master that writes it.
+
 const CHUNK_BYTES = 1024 * 1024;
 const NEWLINE = 0x0a;
 

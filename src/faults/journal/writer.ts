@@ -6,9 +6,15 @@ import type { JournalLine } from "./lines.js";
 
 /** This variable names the folder for journals. Only `trimast run --chaos` sets it, for its masters. */
 export const JOURNALS_VARIABLE = "TRIMAST_CHAOS_JOURNALS";
+/** A journal file gets this suffix after a failed write, so that the reader knows that events are missing. */
 export const BROKEN_SUFFIX = ".broken";
 const FILE_BYTES_MAX = 1024 ** 3;
 
+/**
+ * Appends every client event that the injector observes to a new file, as JSON lines, so that the events survive if
+ * this master is killed. `side` says whether they come from the API server or the store. Does nothing outside a chaos
+ * run.
+ */
 export function keepJournalFile(injector: Injector, side: Side, folder = process.env[JOURNALS_VARIABLE], bytesMax = FILE_BYTES_MAX): void {
   if (folder === undefined) return;
   const path = join(folder, `${process.pid}-${Date.now()}-${side}`);

@@ -1,6 +1,10 @@
 import { COMMIT_TIMES_MAX } from "./limits.js";
 
-/** Estimates commit times from the journals: a revision was committed no later than when it, or a later one, was first seen. */
+/**
+ * Estimates when each revision of the store was committed, from the masters' journals of client requests. A revision
+ * was committed no later than when it, or a later one, first appeared there. The checker of watch resumptions uses
+ * these times to decide whether a client missed changes.
+ */
 export class CommitTimes {
   #samples: { revision: number; readonly atMs: number }[] = [];
 

@@ -2,6 +2,10 @@ import type { Coverage } from "../table/index.js";
 import { READ_AFTER_OPEN_MS, RECENT_MAX, REOPEN_MS, SUCCESSOR_DOUBT_MS } from "./limits.js";
 import { type EndedWatch, isEndedByFault, type Opening, type Watch } from "./watch.js";
 
+// Works out which new watch resumes which ended one, so that a chaos run can check that clients resume their watches
+// correctly. The protocols do not link the two, so they are matched by user, scope (the watched keys), revision and
+// time.
+
 export interface Read extends Pick<Coverage, "revision" | "isPartial"> {
   readonly atMs: number;
 }
@@ -15,13 +19,26 @@ export interface Pair {
 }
 
 const OTHER_CLIENT_RANK = 6;
-/** A lower rank is a better match: first a watch that ended at exactly this revision, then one that a later start would not harm. */
+
+/**
+ * Returns 0 if a watch that starts after `after` continues exactly where the old one ended, 1 if it repeats events, and
+ * otherwise 2.
+ */
+function rankRevision(after: number | undefined, sent: number | undefined, position: number): number {
+  if (after === undefined || after > position) return 2;
+  return after === sent || after === position ? 0 : 1;
+}
+
+/**
+ * A lower rank is a better match. The start revision matters most, and then whether the old watch ended before the new
+ * one opened.
+ */
 function rankOf(ended: EndedWatch, { opening: { after, atMs, client } }: Watch): number {
   if (ended.opening.client !== client) return OTHER_CLIENT_RANK;
   const { sent, position } = ended.progressAt(atMs);
-  const fit = after === undefined || after > position ? 2 : after === sent || after === position ? 0 : 1;
-  return 2 * fit + Number(ended.end.atMs > atMs);
+  return 2 * rankRevision(after, sent, position) + Number(ended.end.atMs > atMs);
 }
+
 /** Returns the best match. On a tie, the watch that ended last wins. */
 function bestPredecessorOf(candidates: readonly EndedWatch[], next: Watch): EndedWatch | undefined {
   let best: { readonly watch: EndedWatch; readonly rank: number } | undefined;
@@ -31,6 +48,7 @@ function bestPredecessorOf(candidates: readonly EndedWatch[], next: Watch): Ende
   }
   return best?.watch;
 }
+
 const isExactMatch = (ended: EndedWatch, next: Watch): boolean => rankOf(ended, next) < 2;
 
 /** Holds the watches of one user with one scope. They are indistinguishable, so ends and openings are matched by count. */
@@ -108,13 +126,15 @@ export class Group {
     const ended = bestPredecessorOf(candidates, next);
     if (ended === undefined) {
       this.unrelatedOpeningMs = atMs;
-      for (const pair of this.#pairs)
-        pair.isAmbiguous ||= pair.next.opening.atMs + SUCCESSOR_DOUBT_MS >= atMs && !isExactMatch(pair.ended, pair.next);
+      for (const pair of this.#pairs) {
+        const isRecent = pair.next.opening.atMs + SUCCESSOR_DOUBT_MS >= atMs;
+        if (isRecent && !isExactMatch(pair.ended, pair.next)) pair.isAmbiguous = true;
+      }
       return;
     }
     const hasOtherCandidate = candidates.some((other) => other.end.atMs < atMs && isEndedByFault(other) !== isEndedByFault(ended));
     if (hasOtherCandidate) this.unrelatedOpeningMs = atMs;
-    this.hasShortWatches ||= ended.end.how === "by the client" && ended.end.fault === undefined;
+    if (ended.end.how === "by the client" && ended.end.fault === undefined) this.hasShortWatches = true;
     ended.successor = next;
     next.followsFault = isEndedByFault(ended);
     this.awaitingSuccessor.splice(this.awaitingSuccessor.indexOf(ended), 1);
