@@ -7,6 +7,11 @@ import { judgeAbsence, judgeResumption, notJudged, type PendingVerdict, readsOf,
 import { covers, isSingleKey, overlaps } from "./scope.js";
 import { type End, type EndedWatch, type FaultSpan, isEndedByFault, type Opening, Watch } from "./watch.js";
 
+// Checks that clients resume their watches correctly during `trimast run --chaos`, which runs the user's command while
+// it kills, pauses and partitions masters. The ledger reads the masters' journals of client activity, pairs each watch
+// that a fault ended with the watch that resumes it (its successor), and reports whether the client skipped or repeated
+// events. It also measures delivery gaps: the time from an event's commit until the client received it.
+
 /** The outcome for one watch that a fault ended. */
 export interface Resumption {
   readonly watch: Opening;
@@ -18,7 +23,10 @@ export interface Resumption {
   readonly verdict: Verdict;
 }
 
-/** The caller reads the history for the query, if there is one, and passes the result to `conclude`. */
+/**
+ * A resumption whose verdict may depend on the store's history. The caller runs the query, if there is one, and passes
+ * the result to `conclude`.
+ */
 export interface Case {
   readonly query: EventsQuery | undefined;
   conclude(events?: MatchingEvents): Resumption;
@@ -45,7 +53,7 @@ class UserGroups {
       const { scope } = watch.opening;
       const mayContinue = ({ unrelatedOpeningMs, subject }: Group): boolean =>
         unrelatedOpeningMs >= watch.end.fromMs && scope !== undefined && subject.scope !== undefined && overlaps(subject.scope, scope);
-      watch.mayBeContinued ||= groups.some(mayContinue);
+      if (groups.some(mayContinue)) watch.mayBeContinued = true;
     }
   }
   dropIdle(): void {
@@ -82,6 +90,7 @@ export class WatchLedger {
   noteCommit(revision: number, atMs: number): void {
     this.#commits.note(revision, atMs);
   }
+  /** Adds one journal event. `source` names the journal, and so the master process that wrote it. */
   add(event: ClientEvent, source: string): void {
     if (event.kind === "read" && event.covers !== undefined) this.#addRead(event, event.covers);
     if (!("watch" in event) || event.watch === undefined) return;
@@ -181,7 +190,9 @@ export class WatchLedger {
     const span = this.#faults()[fault ?? -1];
     const { startMs = 0, isPause = false } = span ?? {};
     const endMs = Math.max(atMs, startMs);
-    const fromMs = how === "killed" ? endMs : isPause ? startMs : endMs - CLOSE_DELAY_MS;
+    // This is the earliest time at which the client may have opened a successor.
+    let fromMs = endMs;
+    if (how !== "killed") fromMs = isPause ? startMs : endMs - CLOSE_DELAY_MS;
     const ended = Object.assign(watch, { end: { how, fault, span, fromMs, atMs: endMs } });
     this.#ended.push(ended);
     if (group !== undefined) group.close(ended);

@@ -3,6 +3,9 @@ import { type Bytes, isRecord, latin1, utf8Text } from "../../lib/base/index.js"
 import { KEY_BYTES_MAX, type Scope } from "../table/index.js";
 import { hasKey, isSingleKey } from "./scope.js";
 
+// Counts the events in the store's history that match a watch's scope (its key range and selectors). After a fault in a
+// chaos run, these counts show how many events a client skipped or received twice when it resumed its watch.
+
 /** The events of a scope after one revision, up to and including another. */
 export interface EventsQuery {
   readonly scope: Scope;
@@ -78,7 +81,8 @@ export class EventCounter {
       const actual = valueAt(object, label) ?? (PLAIN_FIELDS.includes(label) ? "" : undefined);
       return typeof actual === "string" ? (actual === expected) === equal : undefined;
     });
-    return terms.includes(false) ? false : terms.includes(undefined) ? undefined : true;
+    if (terms.includes(false)) return false;
+    return terms.includes(undefined) ? undefined : true;
   }
 }
 

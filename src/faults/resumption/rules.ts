@@ -3,7 +3,14 @@ import { READ_AFTER_OPEN_MS } from "./limits.js";
 import type { EventCount, MatchingEvents } from "./matching.js";
 import type { EndedWatch } from "./watch.js";
 
-/** `repeated` and `would skip` are only notes, while `skipped` and `deaf` are violations. */
+// Decides whether a client resumed a watch correctly after a fault ended it during a chaos run. A `Pair` is the ended
+// watch and its successor, and a group holds all watches of one user on the same keys. Whenever the evidence is
+// ambiguous, the verdict is "not judged", so that a correct client is never reported.
+
+/**
+ * `skipped` (the client missed events) and `deaf` (it never reopened the watch) are violations. `repeated` (it received
+ * events twice) and `would skip` (it resumed unsafely, but no event fell into the gap) are only notes.
+ */
 export type Verdict =
   | { readonly kind: "fine" | "would skip" }
   | ({ readonly kind: "repeated" | "skipped" | "deaf" } & EventCount)
@@ -46,8 +53,9 @@ export function judgeResumption(group: Group, pair: Pair): PendingVerdict {
   const isFromRead = completeReads.some(({ revision }) => revision === after);
   if (after !== undefined && after <= position)
     return isFromRead ? fixedVerdict(FINE) : { after, through: sent, decide: (events) => verdictOf("repeated", events.all, events, FINE) };
-  if (group.readsDroppedUntilMs >= ended.end.fromMs || (reads.length > 0 && group.polledMs > ended.opening.atMs))
-    return fixedVerdict(OTHER_CLIENT);
+  const mayHaveLostReads = group.readsDroppedUntilMs >= ended.end.fromMs;
+  const mayBePolling = reads.length > 0 && group.polledMs > ended.opening.atMs;
+  if (mayHaveLostReads || mayBePolling) return fixedVerdict(OTHER_CLIENT);
   // Without a revision, only a read after the opening is certain to close the gap.
   const closesGap = (read: Read): boolean => read.revision >= next.start && (after !== undefined || read.atMs >= atMs);
   if (completeReads.some(closesGap)) return fixedVerdict(FINE);

@@ -1,6 +1,9 @@
 import type { ClientEvent, WatchEnd } from "../table/index.js";
 import { DEAF_AFTER_BACKOFF_MS, DEAF_MS, SILENCE_MS, SILENCES_MAX } from "./limits.js";
 
+// Tracks how far one watch has progressed, based on its master's journal. A chaos run uses this to check that the
+// watch's successor (the watch with which the client resumes it after a fault) starts at the right revision.
+
 export type Opening = Extract<ClientEvent, { readonly kind: "watch opened" }>;
 
 /** The period of a master fault, from its start until all masters accept writes again. */
@@ -62,6 +65,10 @@ export class Watch {
     return this.followsFault ? DEAF_AFTER_BACKOFF_MS : DEAF_MS;
   }
 
+  /**
+   * Records that an event, or else a progress notification, was sent at this revision. Long pauses are remembered for
+   * `progressAt`.
+   */
   advance(revision: number, atMs: number, isEvent: boolean): void {
     if (atMs - this.#lastMs >= SILENCE_MS) this.#silences.push({ ...this.#progress, fromMs: this.#lastMs, untilMs: atMs });
     if (this.#silences.length > SILENCES_MAX) this.#silences.shift();

@@ -3,6 +3,11 @@ import { fieldsOf, parsed } from "./fields.js";
 import { type Reference, workOf, writtenId } from "./reference.js";
 import { type Action, type Difference, type Finding, type Item, idOf, type Phase, type Plan, type Snapshot } from "./types.js";
 
+// Generates the `trimast try` plans (fault scenarios) that damage the children of the controller under test, which is
+// called "the program". Children are the objects and pods that it creates; a plan deletes or edits one, or keeps pods
+// pending, and expects a repair. The plans are derived from the `Reference`, which records runs of the user's test
+// steps without faults.
+
 interface Body {
   readonly apiVersion?: string;
   readonly immutable?: boolean;
@@ -56,6 +61,10 @@ export function podsOf(events: readonly ClientEvent[], snapshot: Snapshot): read
   });
 }
 
+/**
+ * Chooses a field of the child and a new value that its controller should revert. Returns undefined if there is no such
+ * field.
+ */
 function editOf(item: Item, { lens }: Reference): Pick<Extract<Action, { readonly do: "edit child" }>, "path" | "value"> | undefined {
   const { spec, data = {}, immutable } = bodyOf(item);
   if (typeof spec?.replicas === "number") return { path: ["spec", "replicas"], value: spec.replicas + 1 };
@@ -97,7 +106,10 @@ const claimsAllPods = (item: Item | undefined): boolean =>
     ([path, value]) => READY[path]?.includes(value) && value !== "Running" && !path.includes("Available"),
   );
 
-/** Returns a plan if the step adds pods of the program, and undefined otherwise. */
+/**
+ * Returns a plan that keeps the pods which this step adds pending, to check that their owners do not report readiness
+ * early.
+ */
 function unreadyPlan({ runs: [run = []], lens, locks }: Reference, step: number): Plan | undefined {
   const podsAt = (at: number) => podsOf(eventsUntil(run, at), run[at]?.snapshot ?? new Map());
   const [{ snapshot = new Map<string, Item>() } = {}, before] = [run[step], run[step - 1]?.snapshot];
@@ -172,8 +184,8 @@ export function earlyReadiness(
 }
 
 /**
- * A repair leaves traces, such as counters, new random values and the PVC of a removed replica. It is complete when nothing is missing,
- * edited or unready.
+ * Returns whether a difference shows that the damage was not repaired: something is still missing, edited or unready.
+ * Other differences are side effects of a repair, such as counters, new random values and the PVC of a removed replica.
  */
 export const isUnrepaired = (damage: Action, { object, path, isMissing }: Difference): boolean =>
   isMissing === true ||

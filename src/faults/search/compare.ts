@@ -2,11 +2,18 @@ import { fieldsOf, isBookkeeping, isGenerationUnchecked, parsed } from "./fields
 import { isCounter, withoutFormerTemplates } from "./traces.js";
 import { type Difference, type Item, idOf, type Snapshot } from "./types.js";
 
+// Compares two snapshots of the cluster for `trimast try`, which tests a controller by injecting faults: the expected
+// state from a run without faults, and the actual state after a fault. Random names, UIDs and timestamps are normalized
+// first. An item is an API object or a key of the store, and a folder is a key's prefix up to its last slash.
+
 /** Holds the comparison rules that were learned from the runs without faults. */
 export interface ComparisonRules {
   /** Returns whether the ID is the same in every run. Other items are matched by resource, namespace, generateName and owner. */
   readonly isFixed: (id: string) => boolean;
-  /** A field that races between a few words is masked only for those values. */
+  /**
+   * Returns whether a field is excluded because it varies even without faults. A field that varies between a few enum
+   * values is excluded only for those values.
+   */
   readonly isMasked: (object: string, path: string, value?: string) => boolean;
 }
 
@@ -87,7 +94,10 @@ class NormalizedSnapshot {
   }
 }
 
-const countText = (count: number): string => (count === 0 ? ABSENT : count === 1 ? "exists" : `${count} exist`);
+function countText(count: number): string {
+  if (count === 0) return ABSENT;
+  return count === 1 ? "exists" : `${count} exist`;
+}
 
 const countDifference = (object: string, expected: number, actual: number): Difference => ({
   object,
@@ -101,7 +111,10 @@ const countDifference = (object: string, expected: number, actual: number): Diff
 export const differences = (expected: Snapshot, actual: Snapshot, lens: ComparisonRules): readonly Difference[] =>
   allDifferences(withoutFormerTemplates(expected), withoutFormerTemplates(actual), lens).filter(({ path }) => !isCounter(path));
 
-/** Also compares the data that `differences` ignores. If only this function finds any, they are traces of another history. */
+/**
+ * Also compares the rollout counters and old templates that `findDifferences` ignores, which only show that the state
+ * was reached in another way.
+ */
 export function allDifferences(expected: Snapshot, actual: Snapshot, lens: ComparisonRules): readonly Difference[] {
   const [expectedView, actualView] = [new NormalizedSnapshot(expected, lens), new NormalizedSnapshot(actual, lens)];
   const [expectedGroups, actualGroups] = [expectedView.groupsDifferingFrom(actual), actualView.groupsDifferingFrom(expected)];
@@ -117,6 +130,9 @@ export function allDifferences(expected: Snapshot, actual: Snapshot, lens: Compa
     );
     return paths.map((path) => ({ object, path, expected: one.get(path) ?? ABSENT, actual: other.get(path) ?? ABSENT }));
   });
-  const rank = ({ path }: Difference): number => (path === "" ? 0 : path.startsWith("status") ? 2 : 1);
+  const rank = ({ path }: Difference): number => {
+    if (path === "") return 0;
+    return path.startsWith("status") ? 2 : 1;
+  };
   return found.sort((a, b) => rank(a) - rank(b));
 }

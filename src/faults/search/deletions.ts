@@ -2,6 +2,10 @@ import type { ClientEvent } from "../table/index.js";
 import { type Reference, workOf, writtenId } from "./reference.js";
 import type { Change, Difference, Finding } from "./types.js";
 
+// Detects data loss in `trimast try`, which tests a controller ("the program") by injecting faults. A controller may
+// delete an object by mistake and recreate it, so that the end state looks correct. This check therefore compares its
+// deletions with those of the reference runs, which had no faults.
+
 /** Only these resources are known to be inert. Any other object or key may trigger work, which would then be done twice. */
 const SCRATCH_RESOURCES = ["configmaps", "secrets"];
 
@@ -15,7 +19,10 @@ function deletionsIn(events: readonly ClientEvent[], locks: ReadonlySet<string>)
   return counts;
 }
 
-const timesText = (count: number): string => (count === 0 ? "never deleted" : count === 1 ? "deleted once" : `deleted ${count} times`);
+function timesText(count: number): string {
+  if (count === 0) return "never deleted";
+  return count === 1 ? "deleted once" : `deleted ${count} times`;
+}
 
 /** A key is the program's own lock if, at each deletion, it had a lease and the program had written it last. It would have expired anyway. */
 function isOwnLock(id: string, events: readonly ClientEvent[], changes: readonly Change[]): boolean {
@@ -32,9 +39,10 @@ const isScratch = (id: string, { runs }: Reference): boolean =>
   SCRATCH_RESOURCES.some((resource) => id.startsWith(`${resource}/`)) && runs.flat().every(({ snapshot }) => !snapshot.has(id));
 
 /**
- * Finds data that was lost on the way to a correct end state. Only the program's own deletions count, and only additional ones: a program
- * that missed a state is right to do less, and the garbage collector deletes whatever it recreates for a deleted owner. A retry that
- * releases its lock or removes its scratch object once more loses nothing, and is only a `trace`.
+ * Finds the program's own deletions that exceed those of the reference runs, and returns them as an `alarm`. Fewer
+ * deletions are fine, because a program that missed a state is right to do less, and the garbage collector deletes
+ * whatever it recreates for a deleted owner. A retry that releases its lock or removes its scratch object once more
+ * loses nothing, and is returned as a `trace`, which does not fail the test.
  */
 export function surplusDeletions(
   reference: Reference,

@@ -1,6 +1,10 @@
 import { type ClientEvent, isHousekeeping, requestOf } from "../table/index.js";
 import type { Reference, Write } from "./reference.js";
 
+// Tracks the failed writes of the controller that `trimast try` tests. A controller with a recent failure may be
+// backing off before a retry, so it must not be considered idle yet. Reference runs are the runs without faults, and a
+// phase is the part of a run that belongs to one test step.
+
 /** A failed creation has no name, so any later write of its resource may be the one that replaces it. */
 function replaces(later: Write, failed: Write): boolean {
   if (later.user !== failed.user || later.resource !== failed.resource) return false;

@@ -1,6 +1,10 @@
 import { isRecord } from "../../lib/base/index.js";
 import type { Item } from "./types.js";
 
+// Flattens an item (an API object or a key of the store) into field paths and values, so that `trimast try` can compare
+// the states of two test runs. Values that differ between any two runs, such as timestamps, UIDs and IP addresses, are
+// replaced or omitted.
+
 /** The cluster assigns or counts these fields, at any depth. Runs may agree on them by chance, and a fault may change them harmlessly. */
 const CLUSTER_ASSIGNED_FIELDS = new Set([
   "resourceVersion",
@@ -38,6 +42,7 @@ const UUID = /[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}/g;
 /** Admission gives each pod's token a volume with a random name. */
 const TOKEN_VOLUME = /kube-api-access-[a-z0-9]{5}/g;
 
+/** Parses the item's value as JSON, or returns it as a string if it is not valid JSON. */
 export function parsed({ text }: Pick<Item, "text">): unknown {
   try {
     return JSON.parse(text);

@@ -3,6 +3,9 @@ import type { Json } from "../../kube/meta/index.js";
 import { parsed } from "./fields.js";
 import { type Change, type Finding, type Item, idOf, type Snapshot } from "./types.js";
 
+// Checks the user's invariants in `trimast try`, which tests a controller by injecting faults. An invariant is a CEL
+// expression over the cluster's objects and keys that must be true at every revision.
+
 /** This CEL variable holds the store's own keys and their values. */
 const KEYS = "keys";
 
@@ -66,7 +69,8 @@ export class InvariantChecker {
     const activation: Activation = Object.fromEntries([...program.references].map((name) => [name, () => fromJson(this.#valueOf(name))]));
     const result = evaluate(program, activation);
     if (result.kind === "error") return `cannot be evaluated (${result.message})`;
-    return result.value === true ? undefined : result.value === false ? "is false" : "is no boolean";
+    if (result.value === true) return undefined;
+    return result.value === false ? "is false" : "is not a boolean";
   }
   #valueOf(variable: string): Json {
     const resource = this.#invariants.variables.get(variable);

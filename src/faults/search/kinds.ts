@@ -1,14 +1,20 @@
 import type { FaultKind } from "../table/index.js";
 
+// Lists the kinds of plans that `trimast try` runs against the controller under test ("the program"). A plan is one
+// fault scenario, such as killing the program after its third write. Kinds are grouped into families, and users can
+// select plans by either name. The "life" family kills or restarts the program, "rival" adds a competing writer, and
+// "children" damages objects that the program created.
+
 export const FAMILIES = ["life", "watches", "writes", "rival", "leases", "reads", "recovery", "children", "outages"] as const;
 export type Family = (typeof FAMILIES)[number];
 
 /**
- * `spacing` sets how far apart a kind's plans are in the order, so that a short search favors the kinds that found most bugs in published
- * studies.
+ * `spacing` is the inverse of a kind's priority: its n-th plan gets the rank n * spacing, and low ranks run first. A
+ * short search thus favors the kinds that found most bugs in published studies.
  */
 const row = (family: Family, spacing: number) => ({ family, spacing });
 
+/** The API server or the store injects these faults. `../table/kinds.ts` describes each of them. */
 const SERVER_FAULT_KINDS = {
   kill: row("life", 1),
   "kill-before": row("life", 2),
@@ -42,7 +48,7 @@ const SERVER_FAULT_KINDS = {
   "renewals-withheld": row("leases", 10),
 } satisfies Record<FaultKind, unknown>;
 
-/** No server injects these: they need the program's process, the steps, or a plain request. */
+/** The test runner causes these faults itself, by controlling the program's process or by sending ordinary requests. */
 const RUNNER_FAULT_KINDS = {
   down: row("life", 1),
   restart: row("life", 2),
@@ -59,7 +65,7 @@ export const PLAN_KINDS = { ...SERVER_FAULT_KINDS, ...RUNNER_FAULT_KINDS };
 export type PlanKind = keyof typeof PLAN_KINDS;
 export const isPlanKind = (text: string): text is PlanKind => Object.hasOwn(PLAN_KINDS, text);
 
-/** Kubernetes documents this fault, but kube-apiserver does not cause it. So its plans are played only if they are requested by name. */
+/** Kubernetes documents this fault, but kube-apiserver does not cause it. So its plans run only if they are requested by name. */
 export const ON_REQUEST: readonly PlanKind[] = ["watch-gone"];
 
 /** Expands the name of a kind or of a family to its kinds. */

@@ -1,6 +1,9 @@
 import type { ClientEvent } from "../table/index.js";
 import { DOWNTIME_SECONDS } from "./types.js";
 
+// Finds the etcd leases of the controller that `trimast try` tests ("the program") in its recorded requests, to decide
+// which of them an injected fault may expire.
+
 /** A lease of the store that the program was granted. */
 export interface GrantedLease {
   /** The lease ID is in hexadecimal. */
@@ -14,7 +17,10 @@ function grantsIn(events: readonly ClientEvent[]): readonly Omit<GrantedLease, "
   return events.flatMap((event) => (event.kind === "lease granted" ? [{ id: event.lease, ttlSeconds: event.ttlSeconds ?? 0 }] : []));
 }
 
-/** `allEvents` holds all events of the program, from any run. */
+/**
+ * Returns the leases that were granted in `events`. `allEvents` holds the program's events from all runs, and shows
+ * which leases it renews.
+ */
 export function leasesIn(events: readonly ClientEvent[], allEvents: readonly ClientEvent[] = events): readonly GrantedLease[] {
   const renewed = new Set(allEvents.flatMap((event) => (event.kind === "lease renewal" ? [event.lease] : [])));
   const ttls = new Set(grantsIn(allEvents).flatMap(({ id, ttlSeconds }) => (renewed.has(id) ? [ttlSeconds] : [])));

@@ -6,6 +6,10 @@ import { DOWNTIME_SECONDS, type Item, type Phase, type Plan } from "./types.js";
 import { cancellingPairs, faultOf, stepsWithEvents, watchesOf } from "./watch-plans.js";
 import { type WriteTarget, writeTargetsOf } from "./write-plans.js";
 
+// Generates the `trimast try` plans (fault scenarios) that stop, restart or pause the controller under test, which is
+// called "the program", and "it" in a plan's text. The plans are derived from the `Reference`, which records runs of
+// the user's test steps without faults. Step 0 is the program's start.
+
 const downDuring = (from: number, to: number): Plan => ({
   kind: "down",
   text: `it is down during ${from === to ? `step ${from}` : `steps ${from} to ${to}`}`,
@@ -25,8 +29,8 @@ function firstWritesPerStep(reference: Reference): readonly (WriteTarget & { rea
 }
 
 /**
- * The program resumes after the next step, so that its remaining work is outdated. Each plan waits for the Lease to expire, so a step gets
- * only one.
+ * Pauses the leader in the middle of a step and resumes it after the next one, so that its remaining work is outdated.
+ * Each plan waits for the Lease to expire, so a step gets only one.
  */
 function pausePlans(reference: Reference): readonly Plan[] {
   const [run = []] = reference.runs;

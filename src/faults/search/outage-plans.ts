@@ -2,6 +2,11 @@ import { durationText, type FaultKind, type Side } from "../table/index.js";
 import type { Reference } from "./reference.js";
 import type { Plan } from "./types.js";
 
+// Generates the `trimast try` plans (fault scenarios) in which a server is unreachable or its connections break. The
+// controller under test is called "the program", and "it" in a plan's text. A side is the server that it uses: the
+// Kubernetes API or the store. The plans are derived from the `Reference`, which records runs of the user's test steps
+// without faults.
+
 /** Models a server restart. A client's backoff has reached a few seconds by its end. */
 const SHORT_OUTAGE = { forMs: 3_000, graceMs: 10_000 };
 /** This outage outlasts the usual timeouts and Leases. client-go's backoff reaches 30 s, and its jitter may double that. */
@@ -23,13 +28,15 @@ function plansOf(side: Side, reference: Reference, endpoints: number): readonly 
   const server = side === "api" ? "the API" : "the store";
   const step = firstActiveStep(side, reference);
   const planOf = (kind: FaultKind, before: number, what: string, forMs?: number): Plan => {
-    const when = before === 0 ? "at its start" : before === run.length ? "at the end" : `at step ${before}`;
+    let when = `at step ${before}`;
+    if (before === 0) when = "at its start";
+    else if (before === run.length) when = "at the end";
     // At the start the time counts from the first connection: a program that starts slowly would miss the fault.
-    const timed = forMs === undefined ? {} : before === 0 ? { lastsMs: forMs } : { fault: { kind, side, forMs } };
+    const duration = forMs !== undefined && (before === 0 ? { lastsMs: forMs } : { fault: { kind, side, forMs } });
     return {
       kind,
       text: `${what} ${when}`,
-      actions: [{ before, do: "set", fault: { kind, side }, ...timed }],
+      actions: [{ before, do: "set", fault: { kind, side }, ...duration }],
       graceMs: SHORT_OUTAGE.graceMs,
     };
   };
@@ -54,6 +61,6 @@ function plansOf(side: Side, reference: Reference, endpoints: number): readonly 
   ];
 }
 
-/** These plans wait for the client's timers, so each is played at only one step. */
+/** These plans wait for the client's timers, so each runs at only one step. */
 export const outagePlans = (reference: Reference, endpoints: number): readonly Plan[] =>
   (["api", "store"] as const).flatMap((side) => plansOf(side, reference, endpoints));

@@ -10,6 +10,10 @@ import type { Plan } from "./types.js";
 import { watchPlans } from "./watch-plans.js";
 import { writePlans } from "./write-plans.js";
 
+// Generates and orders all plans of `trimast try`, which tests a controller ("the program", or "it" in a plan's text)
+// by injecting faults. A plan is one fault scenario. Plans are derived from the `Reference`, which records what the
+// program did in each of the user's test steps without faults. Step 0 is the program's start.
+
 /** This is roughly the duration of an election. */
 const NO_LEADER_MS = 1_500;
 /** If a program takes a lease for each piece of work, only its first leases are tested. */
@@ -29,6 +33,10 @@ function staleListPlans({ runs: [run = []], locks }: Reference): readonly Plan[]
   }));
 }
 
+/**
+ * Returns a plan that blocks the leader's Lease renewals while a second replica runs, if the program uses leader
+ * election.
+ */
 function secondCopyPlans({ runs: [run = []], checkpoints }: Reference): readonly Plan[] {
   const leaderStep = run.findIndex(({ events }) =>
     events.some((event) => event.kind === "write" && event.resource === LEASES && event.holder),
@@ -39,6 +47,7 @@ function secondCopyPlans({ runs: [run = []], checkpoints }: Reference): readonly
   return [{ kind: "renewals-withheld", text, actions: [{ before: step < 0 ? run.length : step, do: "second copy" }] }];
 }
 
+/** Returns the plans for etcd clients: expired leases, a member without a leader, and fragmented watch responses. */
 function storePlans({ runs: [run = []] }: Reference): readonly Plan[] {
   const grants = run.flatMap(({ events }, phase) => events.filter(({ kind }) => kind === "lease granted").map(() => phase));
   const leases = leasesIn(run.flatMap(({ events }) => events))

@@ -1,5 +1,8 @@
 import type { Difference } from "./types.js";
 
+// Detects race conditions in the controller that `trimast try` tests, by comparing the end states of several runs
+// without faults.
+
 /** A field that ends with different values without any fault, although it is neither a timestamp nor random. */
 export interface Race {
   readonly object: string;
@@ -14,7 +17,8 @@ const looksRandom = (text: string): boolean =>
   GENERATED_SUFFIX.test(text) || /^\d{4}/.test(text) || (text.length >= RANDOM_CHARS_MIN && /\d/.test(text));
 
 /**
- * `differencesByRun` holds each later run's differences from the first. Long values that never repeat count as random, however they look.
+ * Returns the fields that differ between runs and do not look random. `differencesByRun` holds each later run's
+ * differences from the first. Long values that never repeat count as random, however they look.
  */
 export function racesIn(differencesByRun: readonly (readonly Difference[])[]): readonly Race[] {
   const byField = new Map(differencesByRun.flat().map((difference) => [`${difference.object} ${difference.path}`, difference]));
@@ -29,9 +33,13 @@ export function racesIn(differencesByRun: readonly (readonly Difference[])[]): r
     const neverRepeats = values.length === all.length && values.every((value) => value.length >= RANDOM_CHARS_MIN);
     // The cluster numbers its writes, and programs copy those numbers.
     const isRevision = /version|revision/i.test(path) && values.every((value) => /^\d+$/.test(value));
-    return neverRepeats || isRevision || [...path.split(/[.[\]]/), ...values].some(looksRandom) ? [] : [{ object, path, values }];
+    const isRandom = neverRepeats || [...path.split(/[.[\]]/), ...values].some(looksRandom);
+    return isRandom || isRevision ? [] : [{ object, path, values }];
   });
 }
 
-/** The next run may have yet another number or list. But a new word means a state that only the fault has caused. */
+/**
+ * Returns whether all values are single words. A further word would then be a state that only a fault caused, whereas
+ * another number or list could appear in any run.
+ */
 export const hasEnumValues = ({ values }: Race): boolean => values.every((value) => /^[A-Za-z]+$/.test(value));

@@ -3,6 +3,10 @@ import { type ClientEvent, durationText, isHousekeeping } from "../table/index.j
 import { folderOf, type Reference } from "./reference.js";
 import { idOf, type Plan, type PlannedFault } from "./types.js";
 
+// Generates the `trimast try` plans (fault scenarios) that make reads, later list pages and API discovery fail. The
+// controller under test is called "the program", and "it" in a plan's text. The plans are derived from the `Reference`,
+// which records runs of the user's test steps without faults. Step 0 is the program's start.
+
 /** Reads fail for long enough to outlast a few quick retries. */
 const FAILING_MS = 2_000;
 /** controller-runtime repeats a failed discovery after 10 s. */
@@ -12,6 +16,7 @@ const READS_MAX = 6;
 const DOCUMENTS_MAX = 4;
 
 type ReadEvent = Extract<ClientEvent, { readonly kind: "read" }>;
+/** One recorded read, with the fault that makes it fail and its description for the report. */
 interface Read {
   readonly step: number;
   readonly event: ReadEvent;

@@ -5,6 +5,11 @@ import { hasEnumValues, type Race, racesIn } from "./races.js";
 import { learnRelations, type Relations } from "./relations.js";
 import { type Difference, idOf, type Phase, type Plan, type WatchTarget } from "./types.js";
 
+// Builds the reference for `trimast try`, which tests a controller ("the program") by injecting faults. The user's test
+// steps first run several times without faults; the part of a run that belongs to one step is a phase. The state on
+// which these runs agree is expected after a fault too, and fields that vary between them are masked (excluded from
+// comparisons).
+
 export type Write = Extract<ClientEvent, { readonly kind: "write" }>;
 
 /** The state that a run with a fault must reach at the end of one phase. */
@@ -30,15 +35,17 @@ export interface Reference {
   /** The program ends by itself, so a failure is followed by another attempt, as with a Job. */
   readonly isJob: boolean;
 }
+/** The result is `differ` if the runs do not even produce the same objects, so that there is no reference. */
 export type Learned =
   | { readonly kind: "agreed"; readonly reference: Reference }
   | { readonly kind: "differ"; readonly phase: number; readonly differences: readonly Difference[] };
 
 export const isSameWatch = (one: WatchTarget, other: WatchTarget): boolean =>
   one.side === other.side && isSameResource(one.side, one.resource, other.resource);
+/** Returns the snapshot ID of an object or key that the write changed. */
 export const writtenId = ({ side, resource }: Write, name: string): string => idOf({ resource: side === "api" ? resource : "", name });
 
-/** Returns the writes that changed something and belong to the program's work. */
+/** Returns the writes that changed something, except for leader election and Events. */
 export const workOf = (events: readonly ClientEvent[], locks: ReadonlySet<string>): readonly Write[] =>
   events
     .filter((event) => event.kind === "write")

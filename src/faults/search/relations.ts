@@ -2,6 +2,10 @@ import { LEASES } from "../table/index.js";
 import { fieldsOf, isBookkeeping, parsed } from "./fields.js";
 import { type Difference, type Item, idOf, type Phase, type Snapshot } from "./types.js";
 
+// Checks random values, such as generated passwords, for `trimast try`, which tests a controller ("the program") by
+// injecting faults. Such values differ in every run, but runs without faults show which of them equal each other and
+// which never change. The same must hold after a fault. A phase is the part of a run that belongs to one test step.
+
 type FieldRef = Pick<Difference, "object" | "path">;
 type Runs = readonly (readonly Phase[])[];
 
@@ -91,7 +95,10 @@ export function learnRelations(runs: Runs, isIgnored: (difference: Difference) =
   return { equal, constant: [...fields.values()].filter((field) => runs.every((run) => neverChanges(run, field))) };
 }
 
-/** `previousRest` is this run's state at its previous rest. The values may be passwords, so they are not shown. */
+/**
+ * Returns the violated relations. `previousIdleState` is this run's state when the program was last idle. The values
+ * may be passwords, so they are not shown.
+ */
 export function brokenRelations(
   { equal, constant }: Relations,
   phase: number,

@@ -3,6 +3,10 @@ import { ABSENT } from "./compare.js";
 import { parsed } from "./fields.js";
 import { type Change, type Finding, type Item, idOf } from "./types.js";
 
+// Detects lost updates in `trimast try`, which tests a controller ("the program") by injecting faults. The
+// `write-rival` fault acts as a competing writer (the rival): it annotates an object just before the program updates
+// it. A correct program handles the conflict and keeps the annotation.
+
 function hasRivalAnnotation(item: Item): boolean {
   if (item.resource === "" || !item.text.includes(RIVAL.annotation)) return false;
   const { metadata } = parsed(item) as {

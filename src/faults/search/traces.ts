@@ -1,4 +1,6 @@
-// Identifies data that only records how a state was reached. A fault may change it harmlessly.
+// `trimast try` compares the cluster's state after an injected fault with its state in a run without faults. This file
+// identifies data that only records how a state was reached, such as rollout counters. A fault may change that data
+// harmlessly, so the comparison ignores it.
 import { parsed } from "./fields.js";
 import type { Item, Snapshot } from "./types.js";
 

@@ -1,6 +1,10 @@
 import type { ClientEvent, ClientFault, Side } from "../table/index.js";
 import type { PlanKind } from "./kinds.js";
 
+// Defines the data of `trimast try`, which tests a controller ("the program") by injecting faults. The user's test
+// steps first run without faults, which gives the reference. They then run once for each `Plan` (a fault scenario), and
+// each deviation from the reference is a `Finding`. The program is "at rest" when it has been idle for a while.
+
 /** One object of the API, or one key of the store. */
 export interface Item {
   /** A resource such as "deployments.apps", or "" for a key. */
@@ -69,14 +73,20 @@ export type Action =
   /** Ends the `nth` store lease (from 0) that the program was granted. */
   | { readonly do: "end lease"; readonly nth: number };
 
-/** `before: 0` is before the program starts, and one past the last step is the end. `after` is due when the step's command has exited. */
+/**
+ * Says when an action runs. `before: 0` is before the program starts, and one past the last step is the end. `after` is
+ * when the step's command has exited.
+ */
 export type Cue = { readonly before: number } | { readonly after: number };
 
 export interface Plan {
   readonly kind: PlanKind;
   readonly text: string;
   readonly actions: readonly (Cue & Action)[];
-  /** This is added to the patience, because a correct client's own timers may take this long. */
+  /**
+   * This is added to the time that the program gets to converge, because a correct client's own timers may take this
+   * long.
+   */
   readonly graceMs?: number;
   /** If true, the program may exit, and is then restarted as a pod would be. */
   readonly excusesExit?: boolean;
@@ -97,6 +107,10 @@ export interface Difference {
   readonly breaksRule?: true;
 }
 
+/**
+ * `restless` means that the program never became idle, `deaf` that it did not reopen a watch, and `conduct` that it
+ * broke a general rule for clients. `step` and `check` mean that one of the user's commands failed.
+ */
 export type FindingKind = "state" | "deleted" | "died" | "restless" | "deaf" | "conduct" | "invariant" | "step" | "check";
 export interface Finding {
   readonly kind: FindingKind;
@@ -105,6 +119,9 @@ export interface Finding {
 }
 /** Returns whether the same objects exist and only their values differ. */
 export const isAboutFields = ({ differences }: Finding): boolean => differences.length > 0 && differences.every(({ path }) => path !== "");
-/** Only such an alarm can come from a race that the runs without faults have too. */
+/**
+ * Returns whether the finding could also come from a race that occurs without faults: only values differ, and no rule
+ * is violated.
+ */
 export const isAboutValues = (finding: Finding): boolean =>
   isAboutFields(finding) && !finding.differences.some(({ breaksRule }) => breaksRule);

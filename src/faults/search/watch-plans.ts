@@ -2,6 +2,10 @@ import { durationText, type FaultKind, rowOf, type Shown } from "../table/index.
 import { isSameWatch, type Reference } from "./reference.js";
 import type { Phase, Plan, PlannedFault, WatchTarget } from "./types.js";
 
+// Generates the `trimast try` plans (fault scenarios) that break, silence or delay watches. The controller under test
+// is called "the program", and "it" in a plan's text. The plans are derived from the `Reference`, which records runs of
+// the user's test steps without faults. Step 0 is the program's start.
+
 /** This delay gives the program time to act on the other kinds first. */
 const SKEW_MS = 1_500;
 
@@ -33,6 +37,7 @@ function breakPlans(watch: WatchTarget, step: number): readonly Plan[] {
   );
 }
 
+/** Withholds the watch's events during these steps, and then ends the watch without delivering them. */
 function holdPlan(watch: WatchTarget, [from, to]: readonly [number, number], ending: Ending): Plan {
   const steps = from === to ? `step ${from}` : `steps ${from} to ${to}`;
   return {

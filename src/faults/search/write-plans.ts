@@ -3,6 +3,10 @@ import { durationText, type FaultKind, isAimedAt, rowOf } from "../table/index.j
 import { folderOf, isSameWatch, type Reference, type Write, workOf, writtenId } from "./reference.js";
 import type { Plan, PlannedFault } from "./types.js";
 
+// Generates the `trimast try` plans (fault scenarios) that inject a fault at one write of the controller under test,
+// which is called "the program", and "it" in a plan's text. The writes are taken from the `Reference`, which records
+// runs of the user's test steps without faults. A rival is a simulated competing writer.
+
 /** This is longer than the pauses after which frameworks consider their cache complete, and shorter than those after which they give up on it. */
 export const LATE_MS = 3_000;
 /** This is long enough to distinguish a tight retry loop from one that backs off. */
@@ -60,6 +64,7 @@ export function writeTargetsOf(reference: Reference): readonly WriteTarget[] {
   });
 }
 
+/** Returns whether this kind of fault applies to the write. */
 function canHit(kind: FaultKind, { write }: WriteTarget, { checkpoints }: Reference): boolean {
   if (rowOf(kind)[write.side] === undefined) return false;
   if (kind === "write-rival") return write.verb === "update" && write.subresource === "";
@@ -68,10 +73,14 @@ function canHit(kind: FaultKind, { write }: WriteTarget, { checkpoints }: Refere
 }
 
 /** Ranks deletions and creations first, because they cannot simply be repeated, and then writes that have more to follow. */
-const priorityOf = ({ write, isIntermediate }: WriteTarget): number =>
-  (write.verb.startsWith("delete") ? 4 : write.verb === "create" ? 2 : 0) +
-  (isIntermediate ? 1 : 0) -
-  (write.subresource === "status" ? 1 : 0);
+function priorityOf({ write, isIntermediate }: WriteTarget): number {
+  let priority = 0;
+  if (write.verb.startsWith("delete")) priority += 4;
+  if (write.verb === "create") priority += 2;
+  if (isIntermediate) priority += 1;
+  if (write.subresource === "status") priority -= 1;
+  return priority;
+}
 
 export function writePlans(reference: Reference): readonly Plan[] {
   const writeTargets = writeTargetsOf(reference).toSorted((a, b) => priorityOf(b) - priorityOf(a));

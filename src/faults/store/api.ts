@@ -5,13 +5,19 @@ import { firstWritten, storeSubject } from "./subjects.js";
 import { ExpiredTokens } from "./tokens.js";
 import { GatedStream, onNoLeader } from "./watch.js";
 
-/** Wraps the store for its gRPC clients, so that faults hit key, watch and lease calls. Membership and maintenance calls are not affected. */
+/**
+ * Wraps the store's etcd API so that the fault injector can record, delay or fail the key, watch and lease calls of
+ * chosen users. Membership and maintenance calls are not affected.
+ */
 export function withClientFaults(parts: StoreParts): EtcdApi {
   const { api, injector } = parts;
   const tokens = new ExpiredTokens(injector);
   const calls = new FaultyCalls(parts, tokens);
   const responses = new ResponseCounter(injector);
-  /** Returns the user if it is observed. Otherwise the call goes straight to the store. */
+  /**
+   * Returns the caller's name if its calls are recorded or targeted by a fault. Otherwise the call goes straight to the
+   * store.
+   */
   const observedUserOf = (context: CallContext): string | undefined => {
     if (!injector.isActive) return undefined;
     const user = userOf(parts, context);
@@ -63,6 +69,7 @@ export function withClientFaults(parts: StoreParts): EtcdApi {
   };
 }
 
+/** Opens a lease keep-alive stream. If the client requires a leader, a `no-leader` fault rejects or ends the stream. */
 function openKeepAlive(parts: StoreParts, context: CallContext, end: (error: Error) => void): { stop(): void } | undefined {
   const { api, injector } = parts;
   if (!context.requireLeader) return api.openKeepAlive?.(context, end);

@@ -20,6 +20,10 @@ import { ANONYMOUS_USER, type FaultKind, type Subject } from "../table/index.js"
 import { changesOf, coverageOf, firstWritten, rangesIn, rangeText, shownOf, storeSubject } from "./subjects.js";
 import type { ExpiredTokens } from "./tokens.js";
 
+// Injects faults into the store's unary etcd calls, and records these calls in the injector's journal. A `Subject`
+// describes a call. `injector.take` returns the fault (an `Armed`) that applies to the call at a given point, if any,
+// and counts it as used.
+
 export interface StoreParts {
   readonly api: EtcdApi;
   readonly injector: Injector;
@@ -137,6 +141,7 @@ export class FaultyCalls {
     return api.leaseKeepAlive(context, id);
   }
 
+  /** Applies the faults that precede any call: an expired token and a missing leader. */
   async admit(subject: Subject, context: CallContext): Promise<void> {
     this.#checkToken(subject, context);
     await this.#injectNoLeader(subject, context);

@@ -2,13 +2,17 @@ import type { CallContext } from "../../store/etcd/api/index.js";
 import type { Injector } from "../injector/index.js";
 import { isServerError } from "./calls.js";
 
-/** Reports the outcome of each call to an owner that counts responses. */
+/**
+ * Reports the outcome of each etcd call to the fault injector's `onResponse` callback. `trimast run --chaos` uses these
+ * reports to measure errors and outages as clients see them.
+ */
 export class ResponseCounter {
   readonly #injector: Injector;
   constructor(injector: Injector) {
     this.#injector = injector;
   }
 
+  /** Reports the call's outcome when it settles, unless the client has canceled it. Returns the same promise. */
   follow<T>(context: CallContext, isWrite: boolean, call: Promise<T>): Promise<T> {
     if (this.#injector.onResponse === undefined) return call;
     const report = (isError: boolean): void => {

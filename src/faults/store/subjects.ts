@@ -2,6 +2,10 @@ import { type Bytes, latin1, utf8Text } from "../../lib/base/index.js";
 import type { KeyRange, KeyValue, OpResult, RangeRequest, RangeResult, RequestOp } from "../../store/etcd/api/index.js";
 import { type Coverage, KEY_BYTES_MAX, type Scope, type Shown, type Subject, singleKeyScope } from "../table/index.js";
 
+// Converts etcd requests and results into the records of the fault injector's journal. A `Subject` says which user did
+// what to which keys, a `Scope` is a key range, a `Coverage` is the range that a read returned, and a `Shown` is one
+// version of a key that the client has seen.
+
 export const keyText = (key: Bytes): string => utf8Text(key.subarray(0, KEY_BYTES_MAX));
 
 /** Formats a single key, or the common prefix of a range followed by a star. */

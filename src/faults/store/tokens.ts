@@ -2,7 +2,11 @@ import type { CallContext } from "../../store/etcd/api/index.js";
 import type { Injector } from "../injector/index.js";
 import { storeSubject } from "./subjects.js";
 
-/** Holds the tokens that `token-expire` has invalidated, until the fault ends. As with etcd's simple tokens, each member has its own. */
+/**
+ * Implements the injected fault `token-expire`, which makes the store reject a client's auth token, to test that the
+ * client logs in again. A token stays invalid until the fault ends. As with etcd's simple tokens, each member has its
+ * own set.
+ */
 export class ExpiredTokens {
   readonly #injector: Injector;
   readonly #expired = new Set<string>();
@@ -12,6 +16,10 @@ export class ExpiredTokens {
     this.#injector = injector;
   }
 
+  /**
+   * Returns whether the call's token must be rejected, either because it has already expired or because a fault expires
+   * it now.
+   */
   refuses(user: string, { token }: CallContext): boolean {
     if (token === undefined) return false;
     if (this.#expired.has(token)) return true;

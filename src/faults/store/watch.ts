@@ -13,6 +13,9 @@ import type { Shown, WatchEnd, WatchStart, WatchSubject } from "../table/index.j
 import { type StoreParts, userOf } from "./calls.js";
 import { rangeText, scopeOf, shownOf, storeSubject } from "./subjects.js";
 
+// Injects faults into the store's etcd watch streams. Each watcher's events pass through a `WatchGate`, with which the
+// fault injector records or delays them, or ends the watch.
+
 interface PendingCreate {
   readonly subject: WatchSubject;
   readonly request: WatchCreateRequest;
@@ -61,7 +64,10 @@ export class GatedStream implements WatchStream {
     this.#source = api.watch(context, {
       deliver: (response) => this.#deliver(response),
       ...(sink.deliverAlike && { deliverAlike: (response, ids) => this.#deliverAlike(response, ids) }),
-      closed: (error) => void (this.#finish("reset") && sink.closed(error)),
+      closed: (error) => {
+        const wasOpen = this.#finish("reset");
+        if (wasOpen) sink.closed(error);
+      },
     });
     if (context.requireLeader && !this.#isClosed)
       this.#stopListening = onNoLeader(parts, this.#user, () => this.#fail("noLeader", "reset"));
@@ -93,6 +99,7 @@ export class GatedStream implements WatchStream {
     this.#source.close();
   }
 
+  /** Delivers the same response to several watchers. */
   #deliverAlike(response: WatchResponse, ids: readonly bigint[]): void {
     if (!this.#parts.injector.isActive) return this.#sink.deliverAlike?.(response, ids);
     for (const watchId of ids) this.#deliver({ ...response, watchId });
@@ -152,7 +159,9 @@ export class GatedStream implements WatchStream {
     this.#expired.add(watchId);
     this.#sink.deliver({ ...created, header: { ...header, revision: 0 }, created: false, canceled: true, compactRevision: revision });
     // Cancel later, because the store's current call is still creating the watcher.
-    this.#parts.clock.soon(() => void (this.#isClosed || this.#source.cancel(watchId)));
+    this.#parts.clock.soon(() => {
+      if (!this.#isClosed) this.#source.cancel(watchId);
+    });
   }
   #fail(code: EtcdCode, how: WatchEnd): void {
     if (!this.#finish(how)) return;

@@ -1,6 +1,10 @@
 import type { ClientFault, Subject } from "./fault.js";
 import type { Side } from "./kinds.js";
 
+// Defines the events and reports in which the fault injector records client activity. An event consists of a `Subject`
+// (the user, verb and resource of a request) and a `Happening` (what occurred). A master keeps the events in its
+// journal, from which tests and `trimast try` check the client's behavior.
+
 /** Keys are truncated to this length, so that a journal does not keep a megabyte for each. */
 export const KEY_BYTES_MAX = 256;
 
@@ -65,6 +69,7 @@ export interface WatchSubject extends Subject {
   readonly after?: number;
 }
 
+/** Describes what occurred in an event. A rival is the competing writer that some faults simulate. */
 export type Happening =
   /** `revision` is set for a list, which shows all objects at that revision. `isPaged` is set if a fault on later pages could hit the read. */
   | {
@@ -124,6 +129,7 @@ export type Happening =
 /** One thing that a client did or experienced. `atMs` is wall-clock time, so that the journals of several masters can be merged. */
 export type ClientEvent = Subject & Happening & { readonly atMs: number };
 
+/** The current state of a fault. `hits` counts the requests that it has affected. */
 export interface FaultView extends ClientFault {
   /** The ID is the same on all masters. */
   readonly id: string;
@@ -134,6 +140,7 @@ export interface FaultView extends ClientFault {
   readonly leftMs?: number;
 }
 
+/** The current state of an open watch. */
 export interface WatchView {
   readonly side: Side;
   readonly user: string;
