@@ -1,5 +1,9 @@
 import { FAULT_KINDS, type FaultKind, isDiscoveryPath, isFaultKind, killsClient, rowOf, type Side } from "./kinds.js";
 
+// Describes, matches and validates client faults: failures that are injected into the requests of one user, to test how
+// a controller copes with them. A fault applies to one side, which is either the Kubernetes API or the store's etcd
+// API, and "hits" a request when it affects it.
+
 /** The user of requests without credentials, on both sides. */
 export const ANONYMOUS_USER = "system:anonymous";
 /** Node.js timers cannot be set much further ahead. */
@@ -47,6 +51,7 @@ export function isSameResource(side: Side, one: string, other: string): boolean 
   return covers(one, other) || covers(other, one);
 }
 
+/** Returns whether the call matches all filters of the fault. */
 export function isAimedAt(fault: ClientFault, subject: Subject): boolean {
   const { side, user, target, verb, subresource, name } = fault;
   if (side !== subject.side || user !== subject.user) return false;
@@ -58,9 +63,14 @@ export function isAimedAt(fault: ClientFault, subject: Subject): boolean {
   );
 }
 
-/** A duration does not repeat `token-expire`: no server refuses every token that it has just issued. */
-export const timesOf = ({ kind, times, forMs }: ClientFault): number =>
-  times ?? (rowOf(kind).isOnce && (forMs === undefined || kind === "token-expire") ? 1 : Number.POSITIVE_INFINITY);
+/**
+ * Returns how often the fault may hit. A duration lifts a kind's default of one hit, except for `token-expire`, because
+ * no server rejects every token that it has just issued.
+ */
+export function timesOf({ kind, times, forMs }: ClientFault): number {
+  const hitsOnce = rowOf(kind).isOnce && (forMs === undefined || kind === "token-expire");
+  return times ?? (hitsOnce ? 1 : Number.POSITIVE_INFINITY);
+}
 
 const WRITE_VERBS: Readonly<Record<Side, readonly string[]>> = {
   api: ["create", "update", "patch", "delete", "deletecollection"],
@@ -71,24 +81,24 @@ const isOptionalCount = (value: number | undefined, min: number): boolean =>
   value === undefined || (Number.isSafeInteger(value) && value >= min);
 const isOptionalDuration = (ms: number | undefined): boolean => ms === undefined || (Number.isFinite(ms) && ms >= 1 && ms <= FAULT_MS_MAX);
 const isOptionalString = (value: unknown): boolean => value === undefined || typeof value === "string";
-/** The writes that a rival can make fail. */
+/** A competing write can make these verbs fail with a conflict. */
 const CONFLICTABLE_VERBS: Readonly<Record<Side, readonly string[]>> = { api: ["update", "patch", "delete"], store: ["txn"] };
 
 /** Returns why the fault cannot be set, or undefined if it can. Types are checked too, because it may come from a file or from JavaScript. */
 export function problemOf(fault: ClientFault): string | undefined {
   const { kind, side, user, delayMs, revision, skip, times, forMs } = fault;
-  if (!isFaultKind(kind)) return `${kind} is no fault; there are ${FAULT_KINDS.join(", ")}`;
+  if (!isFaultKind(kind)) return `unknown fault ${kind}; must be one of ${FAULT_KINDS.join(", ")}`;
   if (side !== "api" && side !== "store") return `${side} is neither "api" nor "store"`;
   const row = rowOf(kind);
-  if (row[side] === undefined) return `${kind} is a fault of ${SIDE_NAMES[side === "api" ? "store" : "api"]} alone`;
-  if (typeof user !== "string" || user === "") return "a fault is aimed at a user, and none is named";
+  if (row[side] === undefined) return `${kind} applies only to ${SIDE_NAMES[side === "api" ? "store" : "api"]}`;
+  if (typeof user !== "string" || user === "") return "a fault requires a user";
   if ((row.needs === "delay") !== (delayMs !== undefined)) return `${kind} ${delayMs === undefined ? "needs a" : "takes no"} delay`;
   if ((row.needs === "revision") !== (revision !== undefined)) return `${kind} ${revision === undefined ? "needs a" : "takes no"} revision`;
-  if (!isOptionalDuration(delayMs) || !isOptionalDuration(forMs)) return "a delay or a duration is between 1 ms and 24 days";
-  if (!isOptionalCount(skip, 0) || !isOptionalCount(times, 1) || !isOptionalCount(revision, 1))
-    return "a count or a revision is a whole number, at least 1";
+  if (!isOptionalDuration(delayMs) || !isOptionalDuration(forMs)) return "a delay or a duration must be between 1 ms and 24 days";
+  if (!isOptionalCount(skip, 0)) return "the number of writes to skip must be a whole number, at least 0";
+  if (!isOptionalCount(times, 1) || !isOptionalCount(revision, 1)) return "a count or a revision must be a whole number, at least 1";
   if (![fault.target, fault.verb, fault.subresource, fault.name].every(isOptionalString))
-    return "a resource, a key, a verb or a name is a text";
+    return "a resource, a key, a verb or a name must be a string";
   return filterProblem(fault) ?? targetProblem(fault) ?? effectProblem(fault);
 }
 
@@ -97,12 +107,12 @@ function filterProblem({ kind, side, target, verb, subresource, name, skip }: Cl
   const isWrite = at === "write" || at === "stored write";
   const isNamedRead = at === "read" && side === "api" && skip === undefined;
   if (!isWrite && !isNamedRead && (verb ?? subresource ?? name ?? skip) !== undefined)
-    return `${kind} hits no writes: it takes no ${at === "read" && side === "api" ? "" : "verb, name or "}writes to skip`;
-  if (side === "store" && (subresource ?? name) !== undefined) return "the store has keys, and no names of objects";
+    return `${kind} does not affect writes, so it takes no ${at === "read" && side === "api" ? "" : "verb, name or "}writes to skip`;
+  if (side === "store" && (subresource ?? name) !== undefined) return "a store fault takes a key, not an object name";
   const [what, verbs] = isWrite ? ["write", WRITE_VERBS[side]] : ["read", ["get", "list"]];
-  if (verb !== undefined && !verbs.includes(verb)) return `${verb} is no ${what}; there are ${verbs.join(", ")}`;
+  if (verb !== undefined && !verbs.includes(verb)) return `${verb} is not a ${what} verb; must be one of ${verbs.join(", ")}`;
   if (name !== undefined && ((verb === "create" && subresource === undefined) || target === undefined))
-    return "a name needs a resource, and a creation has none yet";
+    return "a name requires a resource, and cannot be used with the verb create";
   return undefined;
 }
 
@@ -116,7 +126,7 @@ function targetProblem({ kind, side, target }: ClientFault): string | undefined 
 /** Rejects settings that would never have an effect. */
 function effectProblem({ kind, side, verb, name, times, forMs }: ClientFault): string | undefined {
   if ((kind === "write-conflict" || kind === "write-rival") && verb !== undefined && !CONFLICTABLE_VERBS[side].includes(verb))
-    return `no rival can make a ${verb} fail; ${kind} hits ${CONFLICTABLE_VERBS[side].join(", ")}`;
+    return `a ${verb} cannot fail with a conflict; ${kind} applies to ${CONFLICTABLE_VERBS[side].join(", ")}`;
   if (name !== undefined && (verb === "deletecollection" || verb === "list")) return `a ${verb} has no name`;
   if (kind === "goaway" && (times ?? forMs) !== undefined) return `${kind} hits once, and has neither a count nor a duration`;
   if ((killsClient(kind) || kind === "kill-leader") && (times ?? 1) > 1) return `${kind} hits once`;

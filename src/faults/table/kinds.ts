@@ -1,3 +1,7 @@
+// Lists the faults that can be injected into the requests of one client, to test how a controller copes with them. A
+// fault "hits" a request when it affects it, and a rival is a simulated competing writer. `trimast fault` prints the
+// descriptions, in which "it" is the client.
+
 /** A fault is injected either into the Kubernetes API or into the store's gRPC API. */
 export type Side = "api" | "store";
 
@@ -235,9 +239,11 @@ export const rowOf = (kind: FaultKind): FaultRow => FAULTS[kind];
 export const killsClient = (kind: string): boolean => kind === "kill" || kind === "kill-before";
 /** This fault's target is the path of a discovery document, not a resource. */
 export const targetsPath = (kind: string): boolean => kind === "discovery-error";
+
 export function isDiscoveryPath(path: string): boolean {
   const [root, first, ...rest] = path.split("/");
   return root === "" && !rest.includes("") && (first === "api" ? rest.length <= 1 : first === "apis" && rest.length <= 2);
 }
+
 /** The annotation that `write-rival` adds, and its field manager. The value is the object's UID, which distinguishes the original from copies. */
 export const RIVAL = { annotation: "trimast.dev/rival", manager: "trimast-rival" } as const;

@@ -5,7 +5,10 @@ import { trustIn } from "../../lib/base/index.js";
 const READY_MS_MAX = 10_000;
 const HTTP_OK = 200;
 
-/** Rejects unless the API at a master's own address is ready. */
+/**
+ * Rejects unless this master's API server passes `/readyz`. A chaos run calls it after each fault, before it injects
+ * the next.
+ */
 export function requireApiReady(url: string, { ca, admin }: Access): Promise<void> {
   const options = { ...trustIn(ca), cert: admin.certPem, key: admin.keyPem, agent: false, signal: AbortSignal.timeout(READY_MS_MAX) };
   return new Promise((resolve, reject) => {

@@ -5,6 +5,10 @@ import { seededRandom } from "../../lib/base/index.js";
 import { type ClientSummary, ClientTally } from "./client.js";
 import { ClusterMasters } from "./masters.js";
 
+// Implements `trimast run --chaos`, which kills, pauses and partitions a minority of the masters while the user's
+// command runs. The masters record client activity in journal files. From these, the run checks that no acknowledged
+// write is lost, and reports the errors and watch gaps that the command saw.
+
 /** A pause or a partition lasts 2 to 4 s, which is longer than the default election timeout. */
 const FAULT_MS = 2_000;
 const BETWEEN_FAULTS_MS = 1_500;

@@ -7,6 +7,10 @@ import type { ClientEvent, Response } from "../../faults/table/index.js";
 import { issue } from "../../lib/pki/index.js";
 import { type CountEvents, type WatchSummary, WatchTally } from "./watches.js";
 
+// Summarizes how the user's command fared during `trimast run --chaos`: its errors, its longest waits during each
+// fault, and its conduct (violations of general rules for clients, such as retrying without backoff). The input is the
+// journals in which the masters record requests.
+
 /** The command has a user of its own, so that a fault which it aims at itself does not hit the cluster's nodes. */
 const COMMAND_USER = "trimast-run";
 const MISCONDUCT_MAX = 10_000;

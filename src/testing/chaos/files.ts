@@ -5,6 +5,9 @@ import type { ClusterSpec } from "../../cluster/settings/index.js";
 import { JOURNALS_VARIABLE } from "../../faults/journal/index.js";
 import { commandKubeconfig } from "./client.js";
 
+// Prepares the files that `trimast run --chaos` needs in its temporary directory. A journal is the file in which a
+// master records client requests.
+
 export const journalsIn = (tempDir: string): string => join(tempDir, "journals");
 
 /** Creates the folder for the masters' journals, and returns the variables that point the masters to it. */

@@ -12,7 +12,10 @@ const HEAL_RETRY_MS = 200;
 /** Ends only the faults between masters. `clear` would also end the faults that the command has aimed at clients. */
 const END_LINK_FAULTS: FaultRequest = { peers: "all", drop: false, delayMs: 0, forMs: 0 };
 
-/** Injects faults into the master processes of a data directory, and heals them. */
+/**
+ * Kills, pauses and partitions the master processes of a local cluster for `trimast run --chaos`. `heal` undoes all of
+ * that.
+ */
 export class ClusterMasters implements Masters {
   readonly names: readonly string[];
   /** Names the masters that were found down although this class had not killed them. */
@@ -33,11 +36,12 @@ export class ClusterMasters implements Masters {
     const master = this.#processOf(name);
     this.#killed.add(name);
     signal(master, "SIGKILL");
-    if (!(await pollUntil(EXIT_TIMEOUT_MS, () => !isAlive(master) || undefined))) throw new Error(`${name} does not end`);
+    if (!(await pollUntil(EXIT_TIMEOUT_MS, () => !isAlive(master) || undefined))) throw new Error(`${name} did not exit`);
   }
   pause(name: string): void {
     signal(this.#processOf(name), "SIGSTOP");
   }
+  /** Partitions the masters in `side` from the others. */
   async cut(side: readonly string[]): Promise<void> {
     const rest = this.names.filter((name) => !side.includes(name));
     for (const name of this.names) await this.#setLinks(name, { peers: side.includes(name) ? rest : side, drop: true });
@@ -48,7 +52,10 @@ export class ClusterMasters implements Masters {
   history(name: string, range: RevisionRange): Promise<ChangesPage> {
     return this.#post(name, "/changes", range);
   }
-  /** Any master will do, because each first catches up with the leader. */
+  /**
+   * Counts the events in the store's history that match each query. Any master can do that, because each first catches
+   * up with the leader.
+   */
   async matchingEvents(queries: readonly EventsQuery[]): Promise<readonly MatchingEvents[]> {
     return this.#post(livingMasters(this.#readFile())[0]?.name ?? "every master", "/matching-events", { queries });
   }

@@ -9,6 +9,10 @@ import {
   WatchLedger,
 } from "../../faults/resumption/index.js";
 
+// Summarizes how the user's command resumed its watches during `trimast run --chaos`. The `WatchLedger` pairs each
+// watch that a fault ended with the watch that resumed it. This file fetches the history that is needed to decide
+// whether events were skipped or repeated, and counts the results (verdicts).
+
 export type CountEvents = (queries: readonly EventsQuery[]) => Promise<readonly MatchingEvents[]>;
 
 /** Groups the resumptions that have the same user, watch and verdict. */
@@ -113,7 +117,8 @@ export class WatchTally {
       });
     }
     const key = JSON.stringify([watch.user, watch.side, watch.resource, watch.selection, verdict.kind, "why" in verdict && verdict.why]);
-    if (verdict.kind === "fine" || (!this.#findings.has(key) && this.#verdicts[verdict.kind] > FINDINGS_MAX)) return;
+    if (verdict.kind === "fine") return;
+    if (!this.#findings.has(key) && this.#verdicts[verdict.kind] > FINDINGS_MAX) return;
     const { first = resumption, times = 0, events = 0 } = this.#findings.get(key) ?? {};
     this.#findings.set(key, { first, times: times + 1, events: events + ("count" in verdict ? verdict.count : 0) });
   }

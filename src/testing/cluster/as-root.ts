@@ -1,6 +1,10 @@
 import type { CallContext, EtcdApi } from "../../store/etcd/api/index.js";
 
-/** Makes every store call run as root by replacing its context, which is always the first argument. `auth` is not wrapped. */
+/**
+ * Wraps the store so that every call runs as etcd's root user. A test cluster then keeps working if the program under
+ * test enables authentication. The call's context is always its first argument. The methods under `auth` are not
+ * wrapped.
+ */
 export const asRoot = (etcd: EtcdApi): EtcdApi =>
   new Proxy(etcd, {
     get: (target, name) => {

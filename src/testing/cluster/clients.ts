@@ -1,7 +1,10 @@
 import * as conduct from "../../faults/conduct/index.js";
 import type { Injector } from "../../faults/injector/index.js";
 
-/** Reports on the clients. As a side effect it starts the journal, or keeps it running. */
+/**
+ * Implements `TestCluster.clients()`, which reports each client's requests, watches and rule violations. As a side
+ * effect, the fault injector starts or continues to record client activity.
+ */
 export function viewOfClients(injector: Injector, master: string): conduct.ClientsView {
   injector.observe();
   return conduct.viewOfClients([{ master, reports: [injector.report()] }]);

@@ -21,6 +21,10 @@ import type { ClusterOptions, TestCluster } from "./types.js";
 import { realWaiting, waitingMethods } from "./waiting.js";
 import { millisecondsOf, realWorld, type World } from "./world.js";
 
+// Assembles the in-process cluster that `startCluster` returns to tests: masters with in-memory stores, optional
+// simulated nodes, and a fault injector. The `World` supplies the clock and the randomness, which are either real or
+// simulated.
+
 const ADMIN = loopbackUser("kubernetes-admin", ["system:masters"]);
 /** The nodes have their own user, so that a fault aimed at the test's client, the administrator, does not hit them. */
 const NODES_USER = loopbackUser("system:hollow-nodes", ["system:masters"]);
@@ -51,6 +55,10 @@ export async function startInRealTime(options: ClusterOptions, keys = temporaryP
   };
 }
 
+/**
+ * Starts a cluster with the given clock and randomness. If the start fails, everything that was started is stopped
+ * again.
+ */
 export const startIn = (world: World, options: ClusterOptions, sourceImage: Image | undefined): Promise<StartedCluster> =>
   startOrUnwind((disposers) => assemble(world, options, sourceImage, disposers));
 
@@ -129,7 +137,7 @@ async function imageOf(masters: Masters): Promise<Image> {
 
 function masterCountOf({ masters }: ClusterOptions, sourceImage: Image | undefined): number {
   if (sourceImage !== undefined && masters !== undefined && masters !== sourceImage.masters)
-    throw new RangeError(`a clone has the ${sourceImage.masters} masters of its original`);
+    throw new RangeError(`a clone must have the ${sourceImage.masters} masters of its original`);
   return sourceImage?.masters ?? masters ?? 1;
 }
 

@@ -5,6 +5,9 @@ import type { Masters } from "./masters.js";
 import type { Ports } from "./ports.js";
 import { type Duration, millisecondsOf } from "./world.js";
 
+// Implements `TestCluster.fault()`, which injects a failure into the requests of one client. A fault "hits" a request
+// when it affects it, and an `Armed` is a fault that is currently set.
+
 /** A fault for one client. The fields are the arguments and flags of `trimast fault`. */
 export interface FaultOptions<Kind extends FaultKind = FaultKind>
   extends Pick<ClientFault, "user" | "target" | "verb" | "subresource" | "skip" | "times" | "revision"> {
@@ -26,12 +29,15 @@ export interface FaultHandle {
 
 const FIELDS = ["kind", "user", "target", "verb", "subresource", "skip", "times", "revision", "store", "object", "delay", "for", "kill"];
 
+/** Validates the options, resolves the resource name and the revision, and sets the fault. */
 export async function setFault(options: FaultOptions, injector: Injector, masters: Masters, ports: Ports): Promise<FaultHandle> {
   const unknownField = Object.keys(options).find((field) => !FIELDS.includes(field));
   if (unknownField !== undefined) throw new TypeError(`a fault has no field "${unknownField}": its fields are ${FIELDS.join(", ")}`);
   const { store, object: name, delay, for: duration, kill, ...rest } = options;
   if (killsClient(options.kind) !== (kill !== undefined))
-    throw new TypeError('the fault "kill" or "kill-before" needs a function `kill` that ends the client, and no other takes one');
+    throw new TypeError(
+      'the fault "kill" or "kill-before" needs a function `kill` that terminates the client; other faults do not accept one',
+    );
   const { api, needs, at } = isFaultKind(options.kind) ? rowOf(options.kind) : { api: "", needs: undefined, at: undefined };
   const side = store || api === undefined ? "store" : "api";
   const [relaysNeeded, option] = rest.kind === "endpoint-down" ? [3, "endpoints: 3"] : [1, "outages: true"];

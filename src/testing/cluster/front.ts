@@ -11,10 +11,13 @@ import type { MasterInstance } from "./master.js";
 import type { Masters } from "./masters.js";
 import type { World } from "./world.js";
 
+// These proxies play the part of the load balancer in an in-process test cluster. One master at a time serves all
+// clients, and the proxies forward each API or store call to it, so that clients keep one address across failovers.
+
 /** No client sees this response, because its request has already been reset. */
 const ABORTED_RESPONSE: ApiResponse = { kind: "bytes", code: 503, headers: new Map(), body: [] };
 
-/** Gives the API a single address. A request goes to the serving master, and is reset if that master dies or steps aside. */
+/** Gives the API a single address. A request goes to the serving master, and is reset if that master dies or another one takes over. */
 export function apiFront(masters: Masters): (request: ApiRequest) => Promise<ApiResponse> {
   return (request) =>
     new Promise((resolve, reject) => {

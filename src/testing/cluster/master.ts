@@ -11,6 +11,9 @@ import { asRoot } from "./as-root.js";
 import type { KillableClock } from "./mortal-clock.js";
 import { tlsOf, type World } from "./world.js";
 
+// Runs one master of an in-process test cluster: a store member with an API server, controllers and a scheduler (the
+// last two are called "loops"). Only one master at a time serves clients, and `masters.ts` chooses it.
+
 /** The masters of one cluster share these dependencies. */
 export interface SharedDependencies {
   readonly world: World;
@@ -54,12 +57,13 @@ export class MasterInstance {
   get isHealthy(): boolean {
     return this.store.member.health.sickness === undefined;
   }
-  /** Registers a call to abort if this master dies or steps aside. Returns a function that unregisters the call. */
+  /** Registers a call to abort if this master dies or another one takes over. Returns a function that unregisters the call. */
   trackCall(abort: () => void): () => void {
     this.#abortCallbacks.add(abort);
     return () => void this.#abortCallbacks.delete(abort);
   }
 
+  /** Makes this master serve clients, and starts its API server the first time. */
   serve(): Promise<RunningApiServer> {
     this.#loops?.setAside(false);
     this.#starting ??= this.#start();
@@ -69,7 +73,7 @@ export class MasterInstance {
   ready(): Promise<RunningApiServer> {
     if (this.api !== undefined) return Promise.resolve(this.api);
     return new Promise((resolve, reject) => {
-      const fail = (): void => reject(new Error(`the API of ${this.name} does not start: it has no quorum, or was killed`));
+      const fail = (): void => reject(new Error(`the API of ${this.name} did not start: it has no quorum, or was killed`));
       const [startTimer, untrack] = [this.onStartTimeout(fail), this.trackCall(fail)];
       const cleanUp = (): void => {
         startTimer.cancel();
@@ -86,7 +90,9 @@ export class MasterInstance {
     });
     return { cancel: () => timer.cancel() };
   }
-  /** Aborts all calls, so that the clients reconnect to another master. */
+  /**
+   * Suspends the controllers and the scheduler, and aborts all calls so that the clients reconnect to another master.
+   */
   stepAside(): void {
     this.#loops?.setAside(true);
     const callbacks = [...this.#abortCallbacks];

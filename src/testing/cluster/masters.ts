@@ -6,6 +6,7 @@ import type { MemoryStore } from "../../store/backend/index.js";
 import { MasterInstance, type SharedDependencies } from "./master.js";
 import { KillableClock } from "./mortal-clock.js";
 
+/** Holds a master's identity and data, which survive a kill. `instance` is undefined while the master is down. */
 interface MasterSlot {
   readonly name: string;
   readonly number: number;
@@ -20,7 +21,10 @@ const POLL_MS = 2;
 /** A master that cannot stop gracefully, for lack of a quorum, is killed after this time. */
 const STOP_MS_MAX = 5_000;
 
-/** Runs a cluster's masters in one process, as real members on an in-memory network. One of them serves all clients while it is healthy. */
+/**
+ * Runs the masters of an in-process test cluster as real Raft members on an in-memory network, and lets a test kill,
+ * restart and partition them. One master serves all clients for as long as it is healthy.
+ */
 export class Masters {
   readonly #shared: SharedDependencies;
   readonly #slots: readonly MasterSlot[];
@@ -137,12 +141,9 @@ export class Masters {
     if (this.#isStopped) throw new Error("the cluster is stopped");
     const { leader } = this;
     if (nameOrRole === "leader" && leader === undefined) throw new Error("there is no leader now");
-    const name =
-      nameOrRole === "leader"
-        ? leader?.name
-        : nameOrRole === "follower"
-          ? this.#running.find((instance) => instance !== leader)?.name
-          : nameOrRole;
+    let name: string | undefined = nameOrRole;
+    if (nameOrRole === "leader") name = leader?.name;
+    if (nameOrRole === "follower") name = this.#running.find((instance) => instance !== leader)?.name;
     const slot = this.#slots.find((candidate) => candidate.name === name);
     if (slot !== undefined) return slot;
     throw new Error(
@@ -163,7 +164,9 @@ export class Masters {
     );
     slot.instance = new MasterInstance(slot.name, store, clock, this.#shared);
     if (this.#isStopped) return this.#kill(slot);
-    store.member.health.onChange(() => this.#serving && this.#chooseServing());
+    store.member.health.onChange(() => {
+      if (this.#serving !== undefined) this.#chooseServing();
+    });
   }
   #kill(slot: MasterSlot): void {
     const { instance } = slot;
@@ -201,7 +204,7 @@ export class Masters {
     }
     this.#chooseServing();
     if (!this.#hasQuorum || this.#isStopped) return;
-    const serving = present(this.#serving, "one of a quorum serves");
+    const serving = present(this.#serving, "a serving master, since there is a quorum");
     // Also stop waiting if this master is killed meanwhile, or is the partitioned one.
     await new Promise<unknown>((resolve, reject) => {
       const untrack = serving.trackCall(() => resolve(undefined));

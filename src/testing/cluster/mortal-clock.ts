@@ -1,6 +1,9 @@
 import type { Clock, Timer } from "../../lib/host/index.js";
 
-/** A clock that stops when its master is killed. Timers and peer links drive all of a master's work, so ending both simulates a crash. */
+/**
+ * A clock that stops when its master in an in-process test cluster is killed. Timers and peer links drive all of a
+ * master's work, so ending both simulates a crash.
+ */
 export class KillableClock implements Clock {
   readonly #clock: Clock;
   readonly #timers = new Set<Timer>();
@@ -17,13 +20,20 @@ export class KillableClock implements Clock {
   }
   after(delayMs: number, run: () => void): Timer {
     if (!this.#isAlive) return { cancel: () => {} };
-    const timer = this.#clock.after(delayMs, () => this.#timers.delete(timer) && run());
+    const timer = this.#clock.after(delayMs, () => {
+      if (this.#timers.delete(timer)) run();
+    });
     this.#timers.add(timer);
-    return { cancel: () => this.#timers.delete(timer) && timer.cancel() };
+    return {
+      cancel: () => {
+        if (this.#timers.delete(timer)) timer.cancel();
+      },
+    };
   }
   soon(run: () => void): void {
     this.#clock.soon(() => this.deliver(run));
   }
+  /** Runs a callback, such as the delivery of a network message, unless the master has been killed. */
   deliver(run: () => void): void {
     if (this.#isAlive) run();
   }

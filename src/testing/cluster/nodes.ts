@@ -15,6 +15,9 @@ import {
 import { nodeCountOf } from "./options.js";
 import type { World } from "./world.js";
 
+// Starts the hollow nodes of an in-process test cluster. As in Kubemark, a hollow node registers and reports pod
+// statuses like a kubelet, but runs no containers. All nodes share one kubelet endpoint.
+
 /** Every node reports the standard kubelet port in its status. The real port is random, and is kept out of the stored objects. */
 const NODE_PORT = 10_250;
 const NODE_HOST = "127.0.0.1";
@@ -32,6 +35,8 @@ export interface RunningNodes {
   readonly port: number;
   stop(): Promise<void>;
 }
+
+/** Resolves once all nodes have registered, or to undefined if none were requested. */
 export async function startNodes(
   { nodes: requestedCount, stages = [] }: { readonly nodes?: number; readonly stages?: readonly Stage[] },
   { clock, random, keys }: World,

@@ -2,17 +2,20 @@ import { isMastersCount, LOOPS } from "../../cluster/settings/index.js";
 import { nearest } from "../../lib/base/index.js";
 import type { ClusterOptions } from "./types.js";
 
+// Validates the options that a test passes to `startCluster`.
+
 const OPTIONS = ["masters", "loops", "nodes", "stages", "apply"] as const satisfies readonly (keyof ClusterOptions)[];
 const VIRTUAL_TIME_OPTIONS = ["time", "seed", "startsAt"];
 
 /** Throws for an invalid value. An unknown option only causes a warning, because programs pass objects with fields of their own. */
 export function checkOptions(options: ClusterOptions): void {
   const { masters, loops, nodes, apply } = options;
-  if (masters !== undefined && !isMastersCount(masters)) throw new RangeError(`masters is 1, 3 or 5, not ${JSON.stringify(masters)}`);
+  if (masters !== undefined && !isMastersCount(masters)) throw new RangeError(`masters must be 1, 3 or 5, not ${JSON.stringify(masters)}`);
   if (nodes !== undefined) checkNodes(nodes);
   if (loops && loops !== true && !(Array.isArray(loops) && loops.every((loop) => LOOPS.includes(loop))))
-    throw new RangeError(`loops is true, or a list of ${LOOPS.join(", ")}, not ${JSON.stringify(loops)}`);
-  if (apply !== undefined && !Array.isArray(apply)) throw new TypeError('apply is a list of files and folders, such as ["config/crd"]');
+    throw new RangeError(`loops must be true or a list of ${LOOPS.join(", ")}, not ${JSON.stringify(loops)}`);
+  if (apply !== undefined && !Array.isArray(apply))
+    throw new TypeError('apply must be a list of files and folders, such as ["config/crd"]');
   if (options.stages?.length && nodeCountOf(nodes) === 0)
     process.emitWarning("the option stages has no effect without nodes", "TrimastWarning");
   for (const [name, value] of Object.entries(options))
@@ -22,10 +25,11 @@ export function checkOptions(options: ClusterOptions): void {
 /** Programs written for 0.3.0 pass `Number(process.env.N)` or `n / 2`. As in that release, NaN means no nodes and a fraction is rounded down. */
 function checkNodes(nodes: number): void {
   if (typeof nodes !== "number" || nodes > Number.MAX_SAFE_INTEGER)
-    throw new RangeError(`nodes is a count, not ${typeof nodes === "number" ? nodes : JSON.stringify(nodes)}`);
+    throw new RangeError(`nodes must be a count, not ${typeof nodes === "number" ? nodes : JSON.stringify(nodes)}`);
   const count = nodeCountOf(nodes);
-  if (count !== nodes) process.emitWarning(`nodes is a count: ${nodes} is taken as ${count}`, "TrimastWarning");
+  if (count !== nodes) process.emitWarning(`nodes must be a count: ${nodes} is treated as ${count}`, "TrimastWarning");
 }
+
 export const nodeCountOf = (nodes = 0): number => (nodes > 0 ? Math.floor(nodes) : 0);
 
 function ignoredOptionWarning(name: string): string {

@@ -4,9 +4,14 @@ import { type Disposers, startOrUnwind } from "../../lib/host/index.js";
 import { admitOwner } from "../../lib/host/node/index.js";
 import { Relay } from "./relay.js";
 
+// Injects connection faults, such as refused, reset or silent connections, for one client of an in-process test
+// cluster. The client connects through its own TCP proxies (relays), each of which acts as one endpoint of the server.
+// An `Armed` is a fault that is currently set, and `side` says whether the server is the API server or the store.
+
 /** A server's socket on loopback. */
 export interface Port {
   readonly port: number;
+  /** Sends GOAWAY on all open connections. */
   sendAway(): void;
   close(): Promise<void>;
 }

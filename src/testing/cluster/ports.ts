@@ -14,6 +14,10 @@ import { type Endpoints, openEndpoints, type Port } from "./outages.js";
 import { HOST } from "./relay.js";
 import { tlsOf, type World } from "./world.js";
 
+// Opens the loopback ports through which programs outside this process reach an in-process test cluster. A side is one
+// of its two servers: the API server or the store. A relay is a TCP proxy in front of such a port, at which connection
+// faults can be injected.
+
 /** The identity of a client outside this process. */
 export interface Credentials {
   /** Defaults to the administrator in the API, and to system:anonymous in the store. */
@@ -51,14 +55,14 @@ export class Ports {
   }
 
   async https({ user, groups, outages }: Credentials = {}): Promise<{ readonly server: string; readonly kubeconfig: string }> {
-    if (outages && user === undefined) throw new TypeError("outages are aimed at a user: give `user` too");
+    if (outages && user === undefined) throw new TypeError("`outages` requires `user`");
     const { ports } = await (outages && user !== undefined ? this.#open("api", user, 1) : this.#open("api", "", 0));
     const server = `https://${HOST}:${ports[0]}`;
     return { server, kubeconfig: this.#options.world.keys.kubeconfig(server, user, groups) };
   }
 
   async grpc({ user = ANONYMOUS_USER, outages, endpoints = 1 }: Credentials = {}): Promise<string> {
-    if (endpoints !== 1 && endpoints !== 3) throw new RangeError(`endpoints is 1 or 3, not ${endpoints}`);
+    if (endpoints !== 1 && endpoints !== 3) throw new RangeError(`endpoints must be 1 or 3, not ${endpoints}`);
     const { ports } = await this.#open("store", user, outages || endpoints > 1 ? endpoints : 0);
     return ports.map((port) => `http://${HOST}:${port}`).join();
   }

@@ -13,7 +13,10 @@ interface RelayOptions {
   readonly onActivity: (relay: Relay) => void;
 }
 
-/** A TCP proxy on a loopback port that can simulate failures of a machine or a network. */
+/**
+ * A TCP proxy on a loopback port between a client and a test cluster. It simulates failures of a machine or a network
+ * by refusing, resetting or silencing connections.
+ */
 export class Relay {
   port = 0;
   readonly #options: RelayOptions;
@@ -61,8 +64,12 @@ export class Relay {
   }
   /** Refuses new connections until the returned function is called. */
   refuse(): () => void {
-    if (this.#refusals++ === 0) this.#listener.close();
-    return () => void (--this.#refusals === 0 && this.#listener.listen(this.port, HOST));
+    if (this.#refusals === 0) this.#listener.close();
+    this.#refusals++;
+    return () => {
+      this.#refusals--;
+      if (this.#refusals === 0) this.#listener.listen(this.port, HOST);
+    };
   }
   /** Makes the open connections discard their input and send nothing. The returned function resets them. */
   silence(): () => void {
@@ -90,14 +97,19 @@ export class Relay {
       this.#detach(client);
       this.#clients.delete(client);
     });
-    if ((await admit?.(client)) !== undefined) return this.reset([client]);
+    const rejection = await admit?.(client);
+    if (rejection !== undefined) return this.reset([client]);
     onActivity(this);
     if (!this.#upstreams.has(client)) return;
     const server = connect({ port: serverPort, host: HOST, noDelay: true });
     this.#upstreams.set(client, server);
-    server.on("error", () => this.#upstreams.has(client) && this.reset([client]));
+    server.on("error", () => {
+      if (this.#upstreams.has(client)) this.reset([client]);
+    });
     client.pipe(server).pipe(client);
-    client.on("data", () => this.#upstreams.has(client) && onActivity(this));
+    client.on("data", () => {
+      if (this.#upstreams.has(client)) onActivity(this);
+    });
   }
   #detach(client: Socket): void {
     const server = this.#upstreams.get(client);

@@ -8,6 +8,7 @@ import type { FaultHandle, FaultOptions } from "./faults.js";
 import type { Credentials } from "./ports.js";
 import type { Duration } from "./world.js";
 
+/** The options of `startCluster`, which starts a cluster inside a test's process. */
 export interface ClusterOptions {
   /** The number of masters: 1 (the default), 3 or 5. They are named m1, m2 and so on. A clone has as many as its original. */
   readonly masters?: number;
@@ -54,7 +55,7 @@ export interface TestCluster<_Kind extends FaultKind = never> {
   fault(options: FaultOptions): Promise<FaultHandle>;
   /** Ends all partitions and all client faults. */
   heal(): Promise<void>;
-  /** Reports each client's watches, lag and conduct. Recording starts with the first call or the first fault. */
+  /** Reports each client's watches, lag and rule violations (its conduct). Recording starts with the first call or the first fault. */
   clients(): ClientsView;
 
   /** Polls the probe until it returns a value other than undefined or false, and resolves to that value. A probe that throws is retried. */

@@ -7,7 +7,10 @@ import type { LoopsOptions } from "../../master/loops/index.js";
 
 export type Keys = ReturnType<typeof temporaryPki>;
 
-/** Holds a cluster's external dependencies, such as its clock and randomness, which are either real or simulated. */
+/**
+ * Holds the external dependencies of an in-process test cluster, such as its clock and randomness, which are either
+ * real or simulated.
+ */
 export interface World extends Pick<Host, "clock" | "random">, Pick<ApiServerOptions, "ids" | "dial" | "localWebhook"> {
   readonly keys: Keys;
   readonly election?: LoopsOptions["election"];
@@ -23,7 +26,10 @@ export interface World extends Pick<Host, "clock" | "random">, Pick<ApiServerOpt
 
 export const realWorld = (keys: Keys): World => ({ clock: createNodeClock(), random: createNodeRandom(), keys, during: (work) => work });
 
-/** The certificate is made when the first socket is opened. */
+/**
+ * Returns the API server's TLS options. They are getters, so that the certificate is only generated when the first
+ * socket is opened.
+ */
 export const tlsOf = ({ server, ca }: Keys) => ({
   get key() {
     return server.key;
@@ -40,7 +46,7 @@ export type Duration = number | string;
 export function millisecondsOf(time: Duration): number {
   const ms = typeof time === "number" ? time : parseDuration(time);
   if (ms === undefined || !(ms >= 0 && Number.isFinite(ms))) {
-    throw new RangeError(`${JSON.stringify(time)} is no time to wait: give milliseconds, or a text such as "90s" or "1h30m"`);
+    throw new RangeError(`${JSON.stringify(time)} is not a valid duration: use milliseconds, or a string such as "90s" or "1h30m"`);
   }
   return ms;
 }

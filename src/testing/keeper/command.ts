@@ -2,6 +2,9 @@ import type { EventEmitter } from "node:events";
 import { constants } from "node:os";
 import { type Child, ProgramError, signalChild, startProgram, waitForEnd } from "../../lib/host/programs/index.js";
 
+// Runs the user's command for `trimast run`. The keeper is a helper process that kills the command and removes the
+// temporary cluster if this process dies.
+
 /** These exit codes are the ones that a shell reports. */
 const NOT_FOUND = 127;
 const NOT_EXECUTABLE = 126;

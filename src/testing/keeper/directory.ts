@@ -5,6 +5,9 @@ import { readClusterFile } from "../../cluster/directory/index.js";
 import { formatRef, parseRef, refOf, stateOf } from "../../lib/host/process/index.js";
 import { CLUSTER_FOLDER } from "./messages.js";
 
+// Manages the temporary directory of `trimast run` and `trimast try`. A cleanup process (the keeper) owns the directory
+// and removes it at the end. If that process is killed too, a later run finds the directory and removes it.
+
 const PREFIX = "trimast-run-";
 /** This file names the cleanup process that owns the directory, and also shows whether the directory is still in use. */
 const OWNER_FILE = "keeper";
@@ -46,6 +49,8 @@ export function abandonedDirectories(): readonly string[] {
 
 const HEARTBEAT_MS = 10_000;
 const IDLE_MS = 6 * HEARTBEAT_MS;
+
+/** Keeps renewing the owner file's mtime, which shows other runs that the directory is still in use. */
 export function startHeartbeat(directory: string): void {
   const touch = (): void => {
     try {

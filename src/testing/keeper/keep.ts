@@ -3,6 +3,10 @@ import { descendantsOf, isAlive, signal, signalGroup, startedWith } from "../../
 import { abandonedDirectories, makeDirectory, removeDirectory, startHeartbeat } from "./directory.js";
 import { CLUSTER_FOLDER, type CleanupEvent, type CleanupRequest, type Guarded } from "./messages.js";
 
+// This is the main code of the keeper, a child process of `trimast run` and `trimast try`. It owns their temporary
+// directory and cluster. When its parent ends, even by SIGKILL, it kills the processes that the parent registered
+// ("guarded") and removes the directory.
+
 /** The keeper's entry point supplies these, because it starts and removes a cluster as the commands `up` and `reset` do. */
 export interface ClusterCommands<Flags> {
   /** Runs the cluster until the signal aborts. It reports "ready" or "failed" to the parent, and never rejects. */
@@ -12,8 +16,9 @@ export interface ClusterCommands<Flags> {
 
 const ignore = (): void => {};
 
-export const tellParent = <Code>(event: CleanupEvent<Code>): void =>
-  void (process.connected && process.send?.(event, undefined, undefined, ignore));
+export function tellParent<Code>(event: CleanupEvent<Code>): void {
+  if (process.connected) process.send?.(event, undefined, undefined, ignore);
+}
 
 /** Makes this process the owner of a new temporary directory, which it removes when its parent ends in any way. */
 export function keepDirectory<Flags>({ up, reset }: ClusterCommands<Flags>): void {

@@ -11,7 +11,11 @@ export interface CleanupOptions<Code> {
   readonly toError: (failure: StartFailure<Code>) => Error;
 }
 
-/** A helper process that outlives this one just long enough to clean up, even after SIGKILL. */
+/**
+ * Starts and controls the cleanup process (the keeper) of `trimast run` and `trimast try`. It owns their temporary
+ * directory and cluster, and outlives this process just long enough to remove them, even after SIGKILL. Its code is in
+ * `keep.ts`.
+ */
 export class CleanupProcess<Flags, Code> {
   readonly #child: Child;
   readonly #options: CleanupOptions<Code>;
@@ -23,7 +27,9 @@ export class CleanupProcess<Flags, Code> {
     // Use a separate process group, so that a signal to this process's group does not kill the cleanup process.
     const spawn = { stdio: ["ignore", "ignore", "ignore", "ipc"], detached: true, windowsHide: true } as const;
     this.#child = startChild(process.execPath, [bundled("keeper.js")], { ...spawn, stdio: [...spawn.stdio] });
-    this.#child.on("message", (event: CleanupEvent<Code>) => event.kind === "output" && options.report(event));
+    this.#child.on("message", (event: CleanupEvent<Code>) => {
+      if (event.kind === "output") options.report(event);
+    });
   }
   static async start<Flags, Code>(options: CleanupOptions<Code>): Promise<CleanupProcess<Flags, Code>> {
     const cleanup = new CleanupProcess<Flags, Code>(options);
@@ -48,7 +54,9 @@ export class CleanupProcess<Flags, Code> {
     const sendGuardedList = (): void => this.#send({ kind: "guard", processes: [...this.#guarded] });
     this.#guarded.add(guarded);
     sendGuardedList();
-    child.once("exit", () => this.#guarded.delete(guarded) && sendGuardedList());
+    child.once("exit", () => {
+      if (this.#guarded.delete(guarded)) sendGuardedList();
+    });
   }
   /** Resolves when the cleanup is complete. */
   async end(): Promise<void> {
@@ -70,7 +78,7 @@ export class CleanupProcess<Flags, Code> {
       });
       const fix = "check that the temporary directory (TMPDIR) exists, can be written to, and has room";
       void waitForEnd(this.#child).then(() =>
-        reject(new OperationError("keeperEnded", "the process that keeps the temporary directory has ended", { fix })),
+        reject(new OperationError("keeperEnded", "the process that manages the temporary directory has exited", { fix })),
       );
     });
   }

@@ -4,6 +4,8 @@ import { fixFor } from "../../cluster/settings/index.js";
 import { OperationError } from "../../operations/base/index.js";
 import { observe } from "../../operations/observe/index.js";
 
+// These checks run before `trimast record` writes a cluster's history to a file.
+
 export function refuseExistingFile(path: string): void {
   if (existsSync(path)) throw new OperationError("wrongValue", `${path} exists`, { fix: "name another file" });
 }

@@ -7,6 +7,10 @@ import { BACKOFF_MS, RESTARTS_MAX, RETURN_FACTOR, START_MS_MAX } from "./limits.
 import type { GroupProcess } from "./process.js";
 import { PROGRAM, type Stage, subjectOf } from "./stage.js";
 
+// Starts, kills and restarts the controller that `trimast try` tests ("the program"). A run has one copy (replica) of
+// it, or two if it tests leader election. The `Stage` holds the run's cluster and the recorded requests, and
+// `stage.disturb` logs an intervention and restarts the wait for the program to become idle.
+
 /** One copy of the program under test in one run, across all restarts of its process. */
 export class Copy {
   readonly user: string;
@@ -20,7 +24,7 @@ export class Copy {
   #firstEventIndex = 0;
   /** The index of the first event whose locks have not been released. */
   #firstLockEventIndex = 0;
-  /** Maps the ID of each lease that `expire` revoked to the names under which its keys are counted. */
+  /** Maps the ID of each lease that `expireLease` revoked to the names under which its keys are counted. */
   readonly #revokedLeases = new Map<string, readonly string[]>();
   /** Holds the long leases of this copy's dead processes, which have not been revoked. */
   #lingeringLeases: GrantedLease[] = [];
@@ -63,7 +67,8 @@ export class Copy {
 
   /** A kubelet restarts a container immediately after its first exit, and then waits twice as long each time. */
   nextBackoffMs(): number {
-    return this.#exits++ === 0 ? 0 : BACKOFF_MS * 2 ** (this.#exits - 2);
+    this.#exits++;
+    return this.#exits === 1 ? 0 : BACKOFF_MS * 2 ** (this.#exits - 2);
   }
 
   async start(): Promise<void> {
@@ -99,7 +104,8 @@ export class Copy {
 
   /** Revokes a store lease as if it had expired. Returns false if it was already gone. */
   async expire({ id: hex }: GrantedLease): Promise<boolean> {
-    const [{ etcd }, id] = [this.#stage.cluster, leaseId(BigInt.asIntN(64, BigInt(`0x${hex}`)))];
+    const { etcd } = this.#stage.cluster;
+    const id = leaseId(BigInt.asIntN(64, BigInt(`0x${hex}`)));
     try {
       const { keys } = await etcd.leaseTimeToLive({}, { id, keys: true });
       await etcd.leaseRevoke({}, id);
@@ -109,7 +115,7 @@ export class Copy {
       return false;
     }
   }
-  /** Lists the keys whose lease `expire` revoked, unless the program has renewed a similar lease. Such keys may be meant to expire. */
+  /** Lists the keys whose lease `expireLease` revoked, unless the program has renewed a similar lease. Such keys may be meant to expire. */
   get unrenewedKeys(): readonly string[] {
     return this.#leasesIn(this.#stage.events).flatMap(({ id, isRenewed }) => (isRenewed ? [] : (this.#revokedLeases.get(id) ?? [])));
   }

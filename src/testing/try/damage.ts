@@ -2,6 +2,10 @@ import { type Action, bodyOf, type Item, idOf, podsOf, type Snapshot } from "../
 import { RESOURCES } from "../../kube/api/index.js";
 import type { Stage } from "./stage.js";
 
+// Carries out the `trimast try` faults that damage a child, which is an object or pod that the controller under test
+// ("the program") created and should repair. The `Stage` holds the run's cluster, and `stage.disturb` logs an
+// intervention and restarts the wait for the program to become idle.
+
 export type DamageAction = Extract<Action, { readonly do: "delete child" | "edit child" | "fail pod" | "evict pod" }>;
 /** Records what a plan did to one of the program's child objects. */
 export interface Damage {
@@ -19,7 +23,7 @@ function pathOf(item: Item): string {
   return `/${apiVersion.includes("/") ? "apis" : "api"}/${apiVersion}${scope}/${item.resource.split(".")[0]}/${name}`;
 }
 
-/** Returns undefined if this run has no such child. */
+/** Deletes or edits the child, or fails or evicts the pod. Returns undefined if this run has no such child. */
 export async function damageChild(stage: Stage, action: DamageAction): Promise<Damage | undefined> {
   const { history, events, cluster } = stage;
   const victim = "id" in action ? history.present.get(action.id) : podsOf(events, history.present)[0];

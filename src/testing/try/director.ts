@@ -17,9 +17,14 @@ import { SECOND_FAULT_MS, STALE_MS, TAKEOVER_MS_MAX } from "./limits.js";
 import { RivalWatch } from "./rival.js";
 import { PROGRAM, SECOND_COPY, type Stage } from "./stage.js";
 
+// Injects the faults of one plan (fault scenario) during a run of `trimast try`, which tests a controller ("the
+// program"). The `Stage` holds the run's cluster and fault injector, and `stage.disturb` logs an intervention and
+// restarts the wait for the program to become idle. An `Armed` is a fault that is currently set, and it "hits" when it
+// affects a request.
+
 const isOutage = (action: Action): boolean => action.do === "set" && rowOf(action.fault.kind).at === "connection";
 
-/** Carries out the actions of one plan, each at its cue. */
+/** Carries out each action of a plan before or after the test step that the action names. */
 export class Director {
   /** The plan may start a second copy while the first is still running. */
   second: Copy | undefined;
@@ -30,8 +35,8 @@ export class Director {
   /** Holds a finding from a check that is specific to this plan. */
   finding: Finding | undefined;
   /**
-   * Set once a rival has added an annotation. The program may copy or hash it, so states are no longer compared and the run ends at the
-   * next rest.
+   * This is set once a simulated competing writer has added an annotation. The program may copy or hash it, so states
+   * are no longer compared, and the run ends when the program is next idle.
    */
   rival: RivalWatch | undefined;
   isPaused = false;
@@ -67,14 +72,15 @@ export class Director {
   }
   /** Returns whether events, the program or its pods are held back past the end of a step. */
   get isHolding(): boolean {
-    return (this.#holdFault ?? this.withheld) !== undefined;
+    return this.#holdFault !== undefined || this.withheld !== undefined;
   }
   /** Returns whether a fault is in progress that will end by itself. */
   get isBusy(): boolean {
     return (
       this.#pendingTasks.size > 0 ||
       this.rival?.isOpen === true ||
-      (this.#takeoverDeadlineMs ?? this.#secondFault) !== undefined ||
+      this.#takeoverDeadlineMs !== undefined ||
+      this.#secondFault !== undefined ||
       this.#hasRunningTimer
     );
   }
@@ -101,10 +107,11 @@ export class Director {
   }
   /** Ends the timed faults. A pod would restart repeatedly until the server is back, which shows nothing new, and restarts are limited. */
   programHasExited(): void {
-    if (this.#plan?.graceMs !== undefined) for (const { id, hits } of this.#timedFaults) if (hits > 0) this.#stage.injector.end(id);
+    if (this.#plan?.graceMs === undefined) return;
+    for (const { id, hits } of this.#timedFaults) if (hits > 0) this.#stage.injector.end(id);
   }
 
-  /** Carries out the plan's actions for this cue, and returns whether there were any. */
+  /** Carries out the plan's actions that are due at this point, and returns whether there were any. */
   async cue(cue: Cue): Promise<boolean> {
     const isDue = (action: Cue): boolean =>
       "before" in cue ? "before" in action && action.before === cue.before : "after" in action && action.after === cue.after;
@@ -144,7 +151,8 @@ export class Director {
       case "cordon":
         this.#hasActed = true;
         this.withheld = action.do === "stop" ? "program" : "nodes";
-        return void (await this.#track(action.do === "stop" ? this.#copy.stop("is killed") : cordonNodes(this.#stage, true)));
+        await this.#track(action.do === "stop" ? this.#copy.stop("is killed") : cordonNodes(this.#stage, true));
+        return;
       case "start":
       case "uncordon":
         return this.#endWithholding(action.do === "uncordon" ? action : { owners: [] });
@@ -159,7 +167,11 @@ export class Director {
       case "edit child":
       case "fail pod":
       case "evict pod":
-        await this.#track(damageChild(this.#stage, action).then((damage) => (this.damage = damage)));
+        await this.#track(
+          damageChild(this.#stage, action).then((damage) => {
+            this.damage = damage;
+          }),
+        );
         return;
       case "time travel":
         return this.#restartWithStaleList(action.resource, action.nth);

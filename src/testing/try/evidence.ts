@@ -3,6 +3,9 @@ import { dirname } from "node:path";
 import * as CLUSTER_LIMITS from "../../cluster/limits/index.js";
 import type { Stage } from "./stage.js";
 
+// Saves the evidence of a failed `trimast try` run: its log, and a recording of the cluster's history that `trimast
+// replay` can show. The `Stage` holds the run's cluster and log, and the verdict is the result that ends the log.
+
 /** `basePath` is a path without an extension. */
 export const filesAt = (basePath: string) => ({ plan: `${basePath}.json`, recording: `${basePath}.recording.gz`, log: `${basePath}.log` });
 

@@ -10,7 +10,10 @@ const ALL_KEYS = { key: Uint8Array.of(0), rangeEnd: Uint8Array.of(0) };
 /** Maps each key prefix to its resource. CRDs add entries. */
 type Resources = () => ReadonlyMap<string, string>;
 
-/** The content of a store, and every change of it since the run began. */
+/**
+ * Mirrors the store during one run of `trimast try`: its current content, and every change since the run began. An item
+ * is an API object or a plain etcd key.
+ */
 export class History {
   readonly changes: Change[] = [];
   revision = 0;
@@ -38,7 +41,10 @@ export class History {
     return [...this.#resources.values()];
   }
 
-  /** Records the events, and returns whether any of them is more than bookkeeping. */
+  /**
+   * Records the events, and returns whether any of them changed something other than Events and leader-election
+   * records.
+   */
   add(events: readonly WatchEvent[]): boolean {
     let isWork = false;
     for (const { type, kv } of events) {
@@ -51,7 +57,8 @@ export class History {
       if (isGone) this.#items.delete(id);
       else this.#items.set(id, item);
       this.changes.push({ revision: kv.modRevision, item, isGone });
-      isWork ||= !isBookkeeping(item) && (isGone || previous?.text !== item.text);
+      const hasChanged = isGone || previous?.text !== item.text;
+      if (hasChanged && !isBookkeeping(item)) isWork = true;
     }
     return isWork;
   }

@@ -3,6 +3,9 @@ import type { Stage } from "./stage.js";
 import { stepLimitOf, titleOf } from "./steps.js";
 import { NoVerdict } from "./types.js";
 
+// Runs the user's `--before-each` and `--check` shell commands during a run of `trimast try`, which tests a controller
+// ("the program") by injecting faults. The `Stage` holds the run's cluster and clock.
+
 type WaitUntil = (isDone: () => boolean) => Promise<void>;
 
 /** Returns undefined on success, and otherwise a description of the failure with the hook's last output. */
@@ -16,7 +19,10 @@ async function runHook(stage: Stage, name: string, text: string, waitUntil: Wait
   return [summary, ...command.lastLines.map((line) => `| ${line}`)].join("\n");
 }
 
-/** Throws NoVerdict: the program has not started, so a failure is not its fault. */
+/**
+ * Runs before the program starts. A failure is therefore not the program's fault, and aborts the whole search without a
+ * result.
+ */
 export async function runBeforeEach(stage: Stage): Promise<void> {
   const { beforeEach } = stage.base.scenario;
   if (beforeEach === undefined) return;
@@ -27,8 +33,8 @@ export async function runBeforeEach(stage: Stage): Promise<void> {
 }
 
 /**
- * A cluster at rest says nothing about work outside it, so the check is retried for as long as a state may be wrong. `raise` throws to
- * stop the retries.
+ * Runs the check until it succeeds, because the program may still be working outside the cluster when the cluster is
+ * idle. Once `patienceMs` has passed, each failure is passed to `raise`, which throws to stop the retries.
  */
 export async function runCheck(stage: Stage, waitUntil: WaitUntil, raise: (finding: Finding) => void): Promise<void> {
   const { check, quietMs, patienceMs } = stage.base.scenario;

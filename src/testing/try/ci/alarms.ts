@@ -1,5 +1,9 @@
 import { type Finding, isPlanKind, type Plan } from "../../../faults/search/index.js";
 
+// Gives the alarms of `trimast try` a stable form. An alarm (a `Finding`) is a failure that the controller under test
+// showed in a plan, which is one fault scenario. Its symptoms are one-line descriptions without anything that varies
+// between runs. They are used to group alarms by cause, and to match the user's file of accepted alarms.
+
 const wordsOf = (text: string): readonly string[] => text.trim().split(/\s+/);
 
 /** A word may vary between runs if it has a digit, or a suffix like those of generated names. */
@@ -31,8 +35,8 @@ export function symptomsOf(finding: Finding): readonly string[] {
   // Treat "deaf" as "state": whether the program has reacted at all can depend on timing.
   const alarm = kind === "deaf" ? "state" : kind;
   const symptoms = differences.map(({ object, path, isMissing }) => {
-    const count = kind === "deleted" ? "" : isMissing ? "(missing)" : "(surplus)";
-    return `${alarm} ${object} ${path || count}`;
+    if (kind === "deleted") return `${alarm} ${object} ${path}`;
+    return `${alarm} ${object} ${path || (isMissing ? "(missing)" : "(surplus)")}`;
   });
   return [...new Set(symptoms.length > 0 ? symptoms : [`${kind} ${stableSummaryOf(finding)}`])].map((one) => wordsOf(one).join(" ")).sort();
 }
@@ -78,7 +82,7 @@ export class AcceptedAlarms {
       this.#lines.add(words.join(" "));
     }
   }
-  /** An alarm is accepted only if all of its symptoms are listed. */
+  /** Returns whether all symptoms of the alarm are listed, and marks the matching lines as used. */
   accept(plan: PlayedPlan, finding: Finding): boolean {
     const matches = symptomsWithTarget(plan, finding).map((symptom) =>
       [`${plan.kind} ${symptom}`, `* ${symptom}`].filter((line) => this.#lines.has(line)),

@@ -1,4 +1,6 @@
-// Packs the reference runs into a plan file. This is only a cache: a reference that does not match is learned again.
+// When `trimast try` finds a failure, it saves the fault scenario as a plan file that users can commit and replay. This
+// file packs the reference (the recorded runs without faults) into that plan file, so that a replay need not repeat
+// those runs. It is only a cache: a reference that does not match is recorded again.
 import { createHash } from "node:crypto";
 import { brotliCompressSync, brotliDecompressSync, constants } from "node:zlib";
 import { VERSION } from "../../../cluster/settings/index.js";
@@ -27,7 +29,7 @@ export interface Carried {
   readonly reference: Reference;
   /** The invariants are compiled against these resources. */
   readonly resources: readonly string[];
-  /** The fingerprint of the alarm that the plan raised (see `fingerprintOf`). */
+  /** The fingerprint of the alarm that the plan raised (see `fingerprintFinding`). */
   readonly alarm: string;
 }
 

@@ -2,12 +2,16 @@ import { type Finding, PLAN_KINDS, type Plan } from "../../../faults/search/inde
 import type { Outcome } from "../types.js";
 import { causeOf, maskVarying } from "./alarms.js";
 
+// Groups the failures that `trimast try` finds by their likely cause, so that one bug is reported once. A plan is one
+// fault scenario, and a finding or alarm is the failure that the controller under test ("the program") showed in it. A
+// clue is a string that failures with the same cause tend to share.
+
 /** Holds a run's clues about the cause of its finding, other than the finding itself. */
 export interface Evidence {
   /** The request that the fault hit first. */
   readonly failedCall: string | undefined;
   readonly log: string;
-  /** The alarm that has outlasted the long wait. */
+  /** The alarm that persisted even after the extended wait for slow retries. */
   readonly lastingAlarm?: Finding | undefined;
 }
 
@@ -16,7 +20,10 @@ const INJECTED = "injected by the fault";
 /** Alarms that heal after about the same time are assumed to depend on the same timer. */
 const TIMER_STEP_MS = 15_000;
 
-/** Returns an empty string if the plan hit no request. */
+/**
+ * Describes the failed request together with the family of its fault. Returns an empty string if the plan affected no
+ * request.
+ */
 export function callOf({ kind, actions }: Plan, failedCall: string | undefined): string {
   const fault = actions.findLast((action) => "fault" in action)?.fault.kind ?? kind;
   return failedCall === undefined ? "" : `${PLAN_KINDS[fault].family} ${failedCall}`;

@@ -1,5 +1,8 @@
 import type { Difference } from "../../../faults/search/index.js";
 
+// Implements the `--ignore RESOURCE:PATH` rules of `trimast try`, which exclude objects or fields when the state after
+// a fault is compared with the state without faults.
+
 /** Returns one way to split the rule for each colon, because an object name or a path can contain colons too, as in `system:viewer`. */
 const possibleSplitsOf = (rule: string): readonly { readonly objects: string; readonly path: string }[] =>
   [...rule.matchAll(/:/g)].map(({ index }) => ({ objects: rule.slice(0, index), path: rule.slice(index + 1).replace(/^\./, "") }));
@@ -16,6 +19,8 @@ function matchesObjects(object: string, objects: string): boolean {
   const [resource = "", ...rest] = object.split("/");
   return [object, [resource.split(".")[0], ...rest].join("/")].some((name) => hasPathPrefix(name, objects.replace(/\/$/, ""), "/ "));
 }
+
+/** Returns whether the rule applies to this object, whatever its path is. */
 export const namesObject = (rule: string, object: string): boolean =>
   possibleSplitsOf(rule).some(({ objects }) => matchesObjects(object, objects));
 
