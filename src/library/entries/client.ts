@@ -1,4 +1,5 @@
-// `trimast/client`: for programs that talk to an apiserver: tools, tests, operators.
+// This is the entry point `trimast/client`, for programs that call a Kubernetes API server, such as tools, tests and
+// operators.
 import { findCluster, httpsTransport, RestClient } from "../../kube/client/index.js";
 import { createNodeClock } from "../../lib/host/node/index.js";
 import { readers } from "../../store/etcd/checked/index.js";
@@ -20,6 +21,7 @@ export interface ConnectOptions {
   readonly userAgent?: string | undefined;
 }
 
+/** Validates an optional string that must not be empty. */
 const name = readers.orElse((value, path) => readers.text(value, path) || readers.refuse(path, "a name", value), undefined);
 const readOptions = readers.optionsOf({ kubeconfig: name, context: name, userAgent: name });
 

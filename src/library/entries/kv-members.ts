@@ -1,6 +1,10 @@
 import type { Member } from "../../store/etcd/api/index.js";
 import { type OpenPlan, SINGLE } from "./kv-options.js";
 
+// When a program embeds a store member with `open()` of `trimast/kv`, these checks compare its `name` and `peers`
+// options (the `OpenPlan`) with the member list in the existing data directory. A refusal's `why` describes what the
+// directory holds, and how to open it.
+
 type Listed = Pick<Member, "name" | "peerUrls">;
 
 export type PeersVerdict =

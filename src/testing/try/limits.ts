@@ -1,3 +1,8 @@
+// These are the timings and limits of `trimast try`, which tests a controller ("the program") by running the user's
+// shell steps, first without faults (the reference runs) and then once for each fault scenario (a plan). The program is
+// at rest when it has changed nothing for the quiet period (`--quiet`). A wrong state that outlasts the patience
+// (`--patience`) raises an alarm.
+
 /** With only two runs, a random field would too often have the same value in both. */
 export const REFERENCE_RUNS = 3;
 /** An alarm is confirmed if it recurs within this many replays. */
@@ -19,8 +24,12 @@ export const POLL_ELAPSED_MS_MAX = 30;
 export const STALL_ELAPSED_MS_MAX = 50;
 /** Time counts at this rate while the program or the cluster is runnable. It is not 0, so that a program that spins also gets a verdict. */
 export const BUSY_TIME_FACTOR = 0.2;
-/** The busy check is not made at every poll, because it reads two files for each thread. */
+/**
+ * The busy check, which finds out whether any of the program's threads is runnable, is not made at every poll, because
+ * it reads two files for each thread.
+ */
 export const POLLS_PER_BUSY_CHECK = 3;
+// The busy check reads /proc to find out whether the program is waiting for a CPU.
 /** A poll with less idle time than this counts as busy without a busy check. */
 export const IDLE_MS_MIN = 2;
 /** Even if the reference runs show no pause at all, the program gets this long to continue. */

@@ -3,6 +3,10 @@ import { LONG_WAIT_MS } from "./limits.js";
 import type { Stage } from "./stage.js";
 import type { Late } from "./types.js";
 
+// In `trimast try`, the controller under test ("the program") has a limited time after a fault, the patience, to reach
+// the expected state. Otherwise it raises an alarm (a `Finding`). The run may then wait once more, for much longer: if
+// the alarm heals in that time, the program is reported as late rather than broken.
+
 /** Distinguishes a program that is slow to recover from one that never does, by waiting beyond the patience. */
 export class LongWait {
   /** The first alarm of the run that has healed. */

@@ -3,6 +3,9 @@ import { type Child, signalChild, startChild, waitForEnd, whyNotStarted } from "
 import { START_MS_MAX } from "./limits.js";
 import { NoVerdict } from "./types.js";
 
+// Implements `trimast try --isolate`, which gives each run its own network namespace so that parallel runs can use the
+// same fixed ports. A helper process (the holder) keeps the namespace alive, and creates sockets in it on request.
+
 const HOST = "127.0.0.1";
 /** This script runs in the namespace and passes out sockets, which stay in the namespace that created them. It exits when its IPC channel closes. */
 const HOLDER_SCRIPT = `const net = require("node:net");
@@ -44,7 +47,7 @@ export class Network {
     );
   }
 
-  /** Returns the command prefix that runs a command in the namespace, with these ports reachable. Rejects with NoVerdict. */
+  /** Returns the command prefix that runs a command in the namespace, with these ports reachable. Rejects if the namespace cannot be created. */
   async enter(ports: readonly number[]): Promise<readonly string[]> {
     for (const port of ports) {
       const server =

@@ -2,6 +2,10 @@ import { readFileSync } from "node:fs";
 import { type Dial, dialTcp } from "../../lib/http/index.js";
 import { Network } from "./network.js";
 
+// With `--isolate`, `trimast try` runs the controller under test ("the program") and the user's shell steps in network
+// namespaces, so that parallel runs can use the same fixed ports. A second copy is a second replica of the program,
+// which tests of leader election start.
+
 /** Returns the URL of the API server in the environment's kubeconfig. */
 export const serverOf = ({ KUBECONFIG = "" }: NodeJS.ProcessEnv): URL =>
   new URL(/server: (\S+)/.exec(readFileSync(KUBECONFIG, "utf8"))?.[1] ?? "");

@@ -5,12 +5,15 @@ import { isRecord } from "../../lib/base/index.js";
 import { isIgnoreRule } from "./ci/ignore.js";
 import type { Scenario } from "./types.js";
 
+// Writes and reads plan files. When `trimast try` finds a failure, it saves the test's settings (the scenario) and the
+// faults that caused it (the plan) as JSON, so that users can replay the failure.
+
 const FORMAT_VERSION = 1;
 
 export interface PlanFile {
   readonly scenario: Scenario;
   readonly plan: Plan;
-  /** See `packReference`. */
+  /** Holds the compressed runs without faults, as a cache. See `packReference`. */
   readonly reference?: string | undefined;
 }
 
@@ -90,7 +93,7 @@ const ACTION_FIELDS: Readonly<Record<Action["do"], Readonly<Record<string, Valid
 };
 
 function checkFields(value: unknown, fields: Readonly<Record<string, Validator>>, path: string): void {
-  if (!isRecord(value)) throw new SyntaxError(`${path} is missing, or no object`);
+  if (!isRecord(value)) throw new SyntaxError(`${path} is missing or not an object`);
   const invalidField = Object.keys({ ...fields, ...value }).find((name) => !Object.hasOwn(fields, name) || !fields[name]?.(value[name]));
   if (invalidField !== undefined)
     throw new SyntaxError(`${path}.${invalidField} is ${Object.hasOwn(fields, invalidField) ? "missing or not valid" : "unknown"}`);
@@ -110,10 +113,10 @@ export function parsePlanFile(text: string): PlanFile {
   checkFields(plan, PLAN_FIELDS, "plan");
   for (const [i, action] of plan.actions.entries()) {
     const cue = isRecord(action) && "after" in action ? "after" : "before";
-    const isStep: Validator = (value) =>
-      Number.isInteger(value) &&
-      Number(value) >= Number(cue === "after") &&
-      Number(value) <= scenario.steps.length + Number(cue === "before");
+    // Steps count from 1. `before` may also be 0 (the program's start) or one past the last step (the end).
+    const firstStep = cue === "after" ? 1 : 0;
+    const lastStep = scenario.steps.length + (cue === "before" ? 1 : 0);
+    const isStep: Validator = (value) => Number.isInteger(value) && Number(value) >= firstStep && Number(value) <= lastStep;
     const isKnownAction = isRecord(action) && Object.hasOwn(ACTION_FIELDS, action.do);
     checkFields(action, { do: () => isKnownAction, [cue]: isStep, ...(isKnownAction && ACTION_FIELDS[action.do]) }, `plan.actions[${i}]`);
   }

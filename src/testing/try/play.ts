@@ -4,13 +4,18 @@ import { Run } from "./run.js";
 import { Stage } from "./stage.js";
 import type { Outcome } from "./types.js";
 
+// Runs ("plays") one plan of `trimast try` on a new cluster, and stops that cluster afterwards. A plan is one fault
+// scenario for the controller under test, the reference records the same test without faults, and the `Stage` holds the
+// run's cluster.
+
 /** Holds everything that is needed to play a plan. */
 export type Setting = Pick<Prepared, "base" | "reference" | "invariants">;
 
 /** The functions are called while the run's cluster still exists. */
 export interface PlayOptions {
-  /** Signals the search's time limit, which stops a run only before its first alarm. */
+  /** Signals the search's time limit, which stops a run only before it has detected a failure. */
   readonly stop?: AbortSignal;
+  /** Decides whether a wrong state gets extra time to heal. */
   readonly isWorthWaiting?: (stage: Stage, finding: Finding) => boolean;
   readonly ended?: (stage: Stage, outcome: Outcome) => Promise<void>;
   readonly stopped?: (stage: Stage) => void;

@@ -25,6 +25,11 @@ import { type Base, Stage } from "./stage.js";
 import { stepLimitOf, titleOf } from "./steps.js";
 import { NoVerdict, type Scenario, type Surroundings } from "./types.js";
 
+// Prepares a search of `trimast try`, which tests a controller ("the program") by injecting faults. It runs the user's
+// setup once and saves the store as an image, which every later run clones. It then runs the test steps several times
+// without faults, which gives the reference with which the runs with faults (plans) are compared. The program is at
+// rest when it has stopped changing the cluster, and `NoVerdict` is the error that aborts the search.
+
 /** Holds the cluster image on which plans are played, and the reference with which they are compared. */
 export class Prepared {
   readonly base: Base;
@@ -46,7 +51,7 @@ export class Prepared {
     this.#restMs = this.#longestRestMs;
   }
   get reference(): Reference {
-    return present(this.#reference, "the runs without faults come first");
+    return present(this.#reference, "a recorded reference");
   }
 
   /** Adds runs without faults to the reference, and calls `onRunFinished` after each. Throws NoVerdict. */
@@ -85,7 +90,7 @@ export class Prepared {
       const { phases, isPeriodic } = await playWithoutFaults(stage, this.#restMs);
       this.#runs.push(phases);
       this.containerEnvs.push(stage.containerEnv);
-      this.#isPeriodic ||= isPeriodic;
+      if (isPeriodic) this.#isPeriodic = true;
       const pauseMs = this.#isPeriodic ? 0 : Math.max(...this.#runs.flat().map((phase) => phase.longestPauseMs));
       this.#restMs = Math.min(this.#longestRestMs, Math.max(this.base.scenario.quietMs, PAUSE_FACTOR * pauseMs));
       // The resources that the steps or the program define are known only after a run.
@@ -223,7 +228,7 @@ async function compileAndCheckInvariants(stage: Stage): Promise<Invariants | und
   if (typeof invariants === "string")
     throw new NoVerdict(
       "input",
-      `an invariant is no valid CEL: ${invariants}`,
+      `an invariant is not valid CEL: ${invariants}`,
       "each resource is a list under its plural: pods.size() <= 3",
     );
   const violation = new InvariantChecker(invariants, start).check(history.changes);

@@ -3,6 +3,9 @@ import { type Child, hasEnded, startChild, waitForEnd, whyNotStarted } from "../
 import { OUTPUT_CHARS_MAX } from "./limits.js";
 import type { Surroundings } from "./types.js";
 
+// Starts the child processes of one `trimast try` run, which are the controller under test ("the program") and the
+// user's shell steps, and collects their output.
+
 /** Collects the output of a run's program, steps and faults in chronological order. */
 export class RunLog {
   readonly #startMs = performance.now();

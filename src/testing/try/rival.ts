@@ -1,7 +1,11 @@
 import { type Finding, judgeRival } from "../../faults/search/index.js";
 import type { Stage } from "./stage.js";
 
-/** Tracks the annotation that `write-rival` adds, starting when the fault hits. */
+/**
+ * Detects a lost update during a run of `trimast try`. The `write-rival` fault annotates an object just before the
+ * controller under test ("the program") updates it, which causes a conflict. From then on, this class checks that the
+ * program's retry keeps the annotation.
+ */
 export class RivalWatch {
   /** This is true while the program may still retry the write that lost the conflict. */
   isOpen = true;
@@ -14,13 +18,14 @@ export class RivalWatch {
     this.#deadlineMs = stage.nowMs + stage.base.scenario.patienceMs;
   }
 
+  /** Returns a finding if the annotation was overwritten. */
   poll(): Finding | undefined {
     const { history, events, nowMs } = this.#stage;
-    this.isOpen &&= nowMs < this.#deadlineMs;
+    if (nowMs >= this.#deadlineMs) this.isOpen = false;
     if (this.#lastJudgedCount === history.changes.length + events.length) return undefined;
     this.#lastJudgedCount = history.changes.length + events.length;
     const verdict = judgeRival(history.changes, events);
-    this.isOpen &&= verdict.kind === "open";
+    if (verdict.kind !== "open") this.isOpen = false;
     return verdict.kind === "lost" ? verdict.finding : undefined;
   }
 }

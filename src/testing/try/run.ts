@@ -40,6 +40,11 @@ import { PROGRAM, type Stage } from "./stage.js";
 import { stepLimitOf, titleOf } from "./steps.js";
 import type { Outcome } from "./types.js";
 
+// Performs one run of `trimast try`, which tests a controller ("the program", or "it" in messages) with the user's
+// shell steps. A reference run has no faults and records the state after each step; any other run injects the faults of
+// one plan and must reach the same states. The program is at rest when it has changed nothing for the quiet period. A
+// wrong state that outlasts the patience is an alarm (a `Finding`), which may get one extra long wait to heal.
+
 /** This is thrown to end a run from inside any wait. */
 class Ended extends Error {
   override readonly name = "Ended";
@@ -162,9 +167,10 @@ export class Run {
 
   /** Delays the step until the program is back or has a successor, except for lasting faults, which are meant to overlap the step. */
   async #injectBeforeStep(step: number): Promise<void> {
-    const hasActed = await this.#director.cue({ before: step });
-    if (hasActed && !this.#director.isHolding && !this.#director.hasTimedFault && !this.#director.isCutOffAt(step))
-      await this.#waitForRest();
+    const director = this.#director;
+    const hasActed = await director.cue({ before: step });
+    const overlapsStep = director.isHolding || director.hasTimedFault || director.isCutOffAt(step);
+    if (hasActed && !overlapsStep) await this.#waitForRest();
   }
 
   #beginPhase(step: number): void {
@@ -197,8 +203,8 @@ export class Run {
     if (first.hasSucceeded) return;
     const text = `step ${this.#step} ${first.endText}: ${titleOf(step)}`;
     const hasLostMaster = leaderKill !== "over" && director.leaderKill !== "none";
-    let mayBeCausedByPlan = wasHolding || hasLostMaster || director.isPaused || director.isCutOffAt(this.#step);
-    mayBeCausedByPlan ||= director.failedReads > failedReads;
+    const hasFailedReads = director.failedReads > failedReads;
+    let mayBeCausedByPlan = wasHolding || hasLostMaster || hasFailedReads || director.isPaused || director.isCutOffAt(this.#step);
     if (this.#copy.isDown || this.#copy.restarts > restarts || director.isPaused) {
       await director.releaseEarly();
       const waitMs = RETURN_FACTOR * this.#stage.base.scenario.quietMs;
@@ -208,7 +214,7 @@ export class Run {
       const second = await this.#runCommand(step);
       if (second.hasSucceeded) return;
       // A different error may be caused by the partial effects of the first attempt.
-      mayBeCausedByPlan ||= second.lastLines.join() !== first.lastLines.join();
+      if (second.lastLines.join() !== first.lastLines.join()) mayBeCausedByPlan = true;
     }
     if (mayBeCausedByPlan) throw new Ended({ kind: "inconclusive", why: text });
     this.#fail("step", text, first);
@@ -310,7 +316,7 @@ export class Run {
     });
     this.#noteHealed();
     // Later steps would show the traces of the repair, which may also need deletions.
-    if ((this.#director.damage ?? this.#director.rival) !== undefined) throw new Ended(this.#passingOutcome);
+    if (this.#director.damage !== undefined || this.#director.rival !== undefined) throw new Ended(this.#passingOutcome);
     this.#lastRestState = new Map(stage.history.present);
     this.#judgeHistory();
   }
@@ -355,7 +361,8 @@ export class Run {
     const expected = this.#checkpoint?.snapshot;
     if (expected === undefined || this.#reference === undefined || this.#director.rival !== undefined) return [];
     const { lens, relations, isIgnored } = this.#reference;
-    const [{ present }, { damage }] = [this.#stage.history, this.#director];
+    const { present } = this.#stage.history;
+    const { damage } = this.#director;
     if (damage !== undefined)
       return differences(expected, withoutVictim(present, damage), lens).filter(
         (difference) => isUnrepaired(damage.action, difference) && !isIgnored(difference),
@@ -390,7 +397,7 @@ export class Run {
     const waited = durationText(this.#patienceMs + this.#longWait.spentMs);
     if (!hasRested) {
       const { resource = "", name = "" } = history.changes.at(-1)?.item ?? {};
-      const text = `it does not come to rest within ${waited} ${after}; the last change is of ${[resource, name].filter(Boolean).join("/")}`;
+      const text = `it does not come to rest within ${waited} ${after}; the last change was to ${[resource, name].filter(Boolean).join("/")}`;
       return { kind: "restless", text, differences: found };
     }
     const isDeaf =

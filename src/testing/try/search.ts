@@ -19,6 +19,11 @@ import type { Prepared } from "./prepare.js";
 import type { Stage } from "./stage.js";
 import type { PlanResult, StoppedPlan } from "./types.js";
 
+// Runs the plans (fault scenarios) of `trimast try` and decides each one's verdict. An alarm (a `Finding`) is a failure
+// of the controller under test. It is reported only if a replay confirms it, and alarms with the same cause are
+// reported once. A wrong state may last for the patience, and then for one extra long wait, before it counts as an
+// alarm.
+
 export interface SearchOptions {
   /** This many plans are played in parallel. */
   readonly jobs: number;
@@ -161,7 +166,8 @@ class Judge {
     this.#confirmed.set(cause, confirmation);
     try {
       const isConfirmed = await confirmation;
-      return { ...result, verdict: this.#isRace(finding) ? "race" : isConfirmed ? "failed" : "unconfirmed" };
+      if (this.#isRace(finding)) return { ...result, verdict: "race" };
+      return { ...result, verdict: isConfirmed ? "failed" : "unconfirmed" };
     } catch (error) {
       if (!this.#prepared.base.signal.aborted) throw error;
       return { ...result, verdict: "unconfirmed", isCutShort: true };

@@ -6,6 +6,10 @@ import { type Command, type GroupProcess, OutputTail, type RunLog } from "./proc
 import { leadInOf, settingsOf } from "./steps.js";
 import type { ShellName } from "./types.js";
 
+// Runs the user's test steps for `trimast try`. Each step is a shell command, and all steps of a run share one shell,
+// so that variables, functions and the working directory carry over. A step's lead-in is the lines before its main
+// command that only change the shell's state (its settings) or start background jobs.
+
 /** Precedes a step's exit status. It travels with the output, so the output is complete when it arrives. */
 const STATUS_MARK = "\u001etrimast-status ";
 /** This is reported instead of status 0 if the step's subshell survives. After `exit 0` or `exec` it is gone, and so are the step's settings. */
@@ -119,7 +123,7 @@ export class StepShell {
     return this.isInStep && this.#process.isRunnable;
   }
   start(step: string, name: string): Command {
-    this.#definesEndpoints ||= hasEndpointsFlag(leadInOf(step));
+    if (hasEndpointsFlag(leadInOf(step))) this.#definesEndpoints = true;
     const etcdctlSetup =
       this.#definesEndpoints || hasEndpointsFlag(step)
         ? "unset ETCDCTL_ENDPOINTS"

@@ -47,6 +47,12 @@ import { SteadyClock } from "./steady-clock.js";
 import { shellFor } from "./steps.js";
 import type { Scenario, Surroundings } from "./types.js";
 
+// A `Stage` is the environment of one run of `trimast try`, which tests a controller ("the program") by injecting
+// faults: a new in-process cluster, the child processes, and a record of the program's requests. It also keeps the
+// run's clock, which decides when the program is at rest (has stopped changing the cluster) and when its patience (its
+// time to recover from a fault) has run out. A copy is one replica of the program, and a plan is the run's fault
+// scenario.
+
 /** The program's copies authenticate as these users. */
 export const PROGRAM = "program";
 export const SECOND_COPY = "program-2";
@@ -107,7 +113,7 @@ export class Stage {
   longestPauseMs = 0;
   /** This is set before the program starts if the plan has connection faults. */
   hasOutages = false;
-  /** This conduct rule is not enforced, because the plan makes it impossible to follow. */
+  /** This rule for client behavior is not enforced, because the plan makes it impossible to follow. */
   excusedRule: Misconduct["rule"] | undefined;
   /** Counts all requests on the API server's socket, from any user. */
   requests = 0;
@@ -145,10 +151,15 @@ export class Stage {
     this.start = new Map(history.present);
     this.#standIn = base.workload && base.account && new StandIn(base.workload, base.account, history, started.cluster);
     this.injector.clientNameOf = (user) => this.#standIn?.tokens.copyOf(user) ?? clientNameOf(user);
-    this.injector.onDenied = (user, request) => isProgram(user) && this.#noteDenial(request);
+    this.injector.onDenied = (user, request) => {
+      if (isProgram(user)) this.#noteDenial(request);
+    };
     this.#checker = invariants && new InvariantChecker(invariants, this.start);
     const world = { ...realWorld(base.keys), clock: started.clock };
-    const storeWatch = followStore(this.cluster.etcd, world, history.revision, (events) => history.add(events) && this.touch());
+    const storeWatch = followStore(this.cluster.etcd, world, history.revision, (events) => {
+      const isActivity = history.add(events);
+      if (isActivity) this.touch();
+    });
     this.#subscriptions = [storeWatch, this.injector.listen((event) => this.#onEvent(event))];
   }
   /** Always starts three masters, because a clone has as many as its original, and some plans kill the leader. */
@@ -156,7 +167,9 @@ export class Stage {
     const { scenario, keys, image, temporary } = base;
     const options = { masters: 3, loops: scenario.controllers, nodes: scenario.nodes };
     let stage: Stage | undefined;
-    const heard = (): void => void (stage && stage.requests++);
+    const heard = (): void => {
+      if (stage !== undefined) stage.requests++;
+    };
     const dial: Dial = (target, signal) => (stage === undefined ? dialTcp : stage.#dialWebhook)(target, signal);
     const localWebhook: NonNullable<World["localWebhook"]> = (service) => {
       const port = stage === undefined ? undefined : stage.#standIn?.targetPortFor(service);
@@ -187,7 +200,8 @@ export class Stage {
     this.#standIn?.refreshFiles();
     const { idle, active } = performance.eventLoopUtilization(before.load);
     // A response or an event wakes the program, which invalidates the last busy check.
-    const isDue = this.#polls++ % POLLS_PER_BUSY_CHECK === 0 || this.requests + this.events.length > before.traffic;
+    const isDue = this.#polls % POLLS_PER_BUSY_CHECK === 0 || this.requests + this.events.length > before.traffic;
+    this.#polls++;
     if (isDue) this.#isBusy = undefined;
     // The check only decides how idle time counts, so skip it if many jobs leave this process no idle time.
     if (idle >= IDLE_MS_MIN) this.#isBusy ??= this.#processes.some((child) => child.isRunnable);
@@ -205,6 +219,7 @@ export class Stage {
     this.activeMs = this.nowMs;
     this.longestPauseMs = 0;
   }
+  /** Logs a fault or another intervention, which restarts the quiet period and the patience. */
   disturb(what: string): void {
     this.log.add("fault", what);
     this.touch();
@@ -357,8 +372,9 @@ export class Stage {
     if (isActivity && !this.#isAboutLocks(event)) this.touch();
     if (event.kind === "fault") this.#onFaultHit(event);
     // A program that mistakes this page for the whole list never hits the fault itself.
-    if (event.kind === "read" && event.isShortened && this.#shortPages++ < DISTURBING_HITS_MAX)
-      this.disturb(`"list ${event.resource}" gets a short page`);
+    if (event.kind !== "read" || !event.isShortened) return;
+    this.#shortPages++;
+    if (this.#shortPages <= DISTURBING_HITS_MAX) this.disturb(`"list ${event.resource}" gets a short page`);
   }
   #onFaultHit(event: Extract<ClientEvent, { readonly kind: "fault" }>): void {
     const fault = this.injector.faults().find(({ id }) => id === event.fault);

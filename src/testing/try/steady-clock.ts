@@ -2,8 +2,9 @@ import type { Clock, Timer } from "../../lib/host/index.js";
 import { POLL_MS, STALL_ELAPSED_MS_MAX } from "./limits.js";
 
 /**
- * A clock that omits the time in which this process is stalled. All masters of a stage share the process, so they would mistake a stall
- * for each other's failure, elect another leader and drop the program's connections. That would be a fault outside the plan.
+ * A clock that omits the time in which this process is stalled. In a run of `trimast try` all masters share the
+ * process, so they would mistake a stall for each other's failure, elect another leader and drop the connections of the
+ * controller under test. That would be a fault that the test did not plan.
  */
 export class SteadyClock implements Clock {
   readonly #clock: Clock;

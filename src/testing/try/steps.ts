@@ -2,7 +2,14 @@ import { tryProgram } from "../../lib/host/programs/index.js";
 import { STEP_LIMIT_MS } from "./limits.js";
 import type { Scenario, ShellName } from "./types.js";
 
-/** The default is never below the patience: a step may wait for the program, which has that long. */
+// Splits the user's shell script for `trimast try` into steps. After each step, the test waits until the controller
+// under test ("the program") is idle. A lead-in is a command that needs no such wait, such as `cd`, a function
+// definition or a background job; it is attached to the next step.
+
+/**
+ * Returns how long a step may run without a change in the cluster. The default is never below the program's time to
+ * recover (the patience), because a step may wait for the program.
+ */
 export const stepLimitOf = ({ stepLimitMs, patienceMs }: Scenario): number => stepLimitMs ?? Math.max(STEP_LIMIT_MS, patienceMs);
 
 /** Matches a line that only changes the shell's state. */
@@ -12,7 +19,7 @@ const HERE_DOCUMENT = /(?<!<)<<-? ?["']?([A-Za-z_]\w*)/;
 /** This marker separates a step's lead-in commands from its main command. */
 const MAIN_COMMAND_MARK = "\n#:step\n";
 
-/** A lead-in needs no rest after it, so it runs with the next step. A wrong guess changes only the steps' numbers, not what the shell does. */
+/** Guesses whether the command is a lead-in. A wrong guess changes only the steps' numbers, not what the shell does. */
 function isLeadIn(command: string): boolean {
   const isFunction = /^[\w-]+ ?\(\)/.test(command) && command.endsWith("}");
   return isFunction || command.endsWith("&") || (isPreamble(command) && !command.includes("$(") && !command.includes("`"));
@@ -89,7 +96,9 @@ export async function parseSteps(text: string, shell: ShellName | undefined): Pr
   return leadIn.some(hasEffect) ? [...steps, leadIn.join("\n")] : steps;
 }
 
+/** Returns the step's lead-in, or "" if it has none. */
 export const leadInOf = (step: string): string => step.slice(0, Math.max(0, step.indexOf(MAIN_COMMAND_MARK)));
+
 /** Returns the part of a step's lead-in that can run again without starting a background job twice. */
 export function settingsOf(step: string): string {
   const lines = leadInOf(step).split("\n");

@@ -1,6 +1,10 @@
 import type { Finding, Plan } from "../../faults/search/index.js";
 import type { Child } from "../../lib/host/programs/index.js";
 
+// Defines the inputs and results of `trimast try`, which tests a controller ("the program") by injecting faults. The
+// user's steps first run without faults, which gives the reference. The search then runs ("plays") them once for each
+// plan, which is one fault scenario. An alarm (a `Finding`) is a failure that a run detected.
+
 export type ShellName = "sh" | "bash";
 
 /** Describes how a program is tested. A plan file contains all of it, so that the plan can be replayed from the file alone. */
@@ -22,7 +26,7 @@ export interface Scenario {
   readonly quietMs: number;
   /** How long a wrong state may last before it is an alarm. */
   readonly patienceMs: number;
-  /** How long a step may run without any change in the cluster. `stepLimitOf` gives the default. */
+  /** How long a step may run without any change in the cluster. `resolveStepLimitMs` gives the default. */
   readonly stepLimitMs?: number;
   /** All steps of a run share this shell. If it is absent, as in plan files of 0.4.0 and on Windows, each step has its own. */
   readonly stepsShell?: ShellName;
@@ -46,8 +50,11 @@ export interface Scenario {
   readonly account?: string;
 }
 
+/** Holds the inputs that belong to this invocation, and so are not saved in a plan file. */
 export interface Surroundings {
+  /** The program's command line. */
   readonly command: readonly string[];
+  /** The directory for the runs' temporary files. */
   readonly temporary: string;
   /** Ensures that the child's process group is killed if this process is killed. */
   readonly guard: (child: Child) => void;
@@ -101,7 +108,10 @@ export interface StoppedPlan extends Pick<PlanResult, "number" | "plan"> {
   readonly log: string;
 }
 
-/** This is thrown if there is no reference to compare with. `details` holds lines of output. */
+/**
+ * Aborts the search before any plan is judged, because the program did not start, the reference runs failed, or the
+ * input is invalid. `details` holds lines of output.
+ */
 export class NoVerdict extends Error {
   override readonly name = "NoVerdict";
   readonly about: "start" | "reference" | "input";

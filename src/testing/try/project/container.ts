@@ -10,6 +10,10 @@ import type { Workload } from "./installed.js";
 import { prepareMounts } from "./mounts.js";
 import { API_AUDIENCE } from "./tokens.js";
 
+// Implements `trimast try --for DEPLOYMENT`, which runs the controller under test ("the program") as a local process
+// with the environment variables and volumes of its pod. A copy is one replica of the program, and `NoVerdict` is the
+// error that aborts the test.
+
 const NODE: NodeView = {
   hostIps: ["127.0.0.1"],
   podIps: ["127.0.0.1"],

@@ -4,9 +4,16 @@ import { issue } from "../../../lib/pki/index.js";
 import type { Keys } from "../../cluster/inside/index.js";
 import { type Account, servicesOf, type Workload } from "./installed.js";
 
+// Provides credentials for the controller that `trimast try` tests ("the program"), when it runs locally as its service
+// account or in place of its Deployment. A copy is one replica of the program.
+
 /** All copies share one service account, so an additional group lets faults distinguish them. */
 const COPY_GROUP = "trimast:try:";
 
+/**
+ * Returns the name by which faults address a caller: the copy's name if it has such a group, and otherwise the user
+ * name.
+ */
 export const clientNameOf = ({ name, groups }: { readonly name: string; readonly groups: readonly string[] }): string =>
   groups.find((group) => group.startsWith(COPY_GROUP))?.slice(COPY_GROUP.length) ?? name;
 
@@ -21,7 +28,7 @@ export function withAccount(keys: Keys, { namespace, name }: Account): Keys {
   return { ...keys, kubeconfig };
 }
 
-/** Returns the Secrets with serving certificates that the pod needs. cert-manager or a Job would create them, but their pods are hollow. */
+/** Returns the Secrets with serving certificates that the pod needs. cert-manager or a Job would create them, but the test cluster's simulated nodes run no containers. */
 export function missingCertificates(workload: Workload, snapshot: Snapshot, keys: Keys): readonly object[] {
   const { namespace } = workload.pod.metadata;
   const dnsNames = servicesOf(workload, snapshot).map(({ metadata }) => `${metadata.name}.${namespace}.svc`);

@@ -1,4 +1,6 @@
-// Resolves `--for` and `--as` against the objects that the setup installed.
+// `trimast try --for DEPLOYMENT` runs the controller under test ("the program") locally in place of that Deployment's
+// pods, and `--as` gives it a service account. This file finds those objects in a snapshot of the cluster after the
+// user's setup. `NoVerdict` is the error that aborts the test.
 import type { Snapshot } from "../../../faults/search/index.js";
 import type { Container, Deployment, Pod, Service, ServiceAccount } from "../../../kube/api/index.js";
 import { present } from "../../../lib/base/index.js";
@@ -47,7 +49,7 @@ const selects = (selector: Readonly<Record<string, string>> | undefined, { metad
 
 function workloadOf({ metadata, spec: { template } }: Deployment, snapshot: Snapshot): Workload {
   const { name, namespace, uid } = metadata;
-  // Programs look up their own pod, so use the name of a hollow pod if one exists.
+  // Programs look up their own pod, so use the name of the Deployment's pod on a simulated node, if there is one.
   const hollowPod = objectsOf<Pod>(snapshot, "pods", namespace).find((one) => selects(template.metadata?.labels, one));
   const pod = {
     ...template,

@@ -1,4 +1,5 @@
-// Gives one process a view of the file system in which some folders have the same paths as in its pod.
+// `trimast try --for --isolate` runs a controller ("the program") locally in place of its pod. This file gives that
+// process a mount namespace in which the pod's volumes appear at the same paths as in the pod.
 import { type Dirent, existsSync, mkdirSync, readdirSync, readlinkSync, realpathSync, statSync, symlinkSync, writeFileSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import { tryProgram } from "../../../lib/host/programs/index.js";

@@ -5,7 +5,11 @@ import { type ContainerOptions, LocalContainer } from "./container.js";
 import { type Account, targetPortOf, type Workload } from "./installed.js";
 import { PodTokens } from "./tokens.js";
 
-/** Runs the program in place of a Deployment's pods, for one run. */
+/**
+ * Implements `trimast try --for DEPLOYMENT` for one run: the controller under test ("the program") runs locally in
+ * place of the Deployment's pods. Each copy (replica) of it gets the pod's variables, volumes and tokens, and webhook
+ * calls to the pod's Services are routed to it.
+ */
 export class StandIn {
   readonly tokens: PodTokens;
   readonly #workload: Workload;
@@ -21,7 +25,10 @@ export class StandIn {
     this.tokens = new PodTokens(client);
   }
 
-  /** Each later copy gets a different pod name, because that name is often its identity in leader election. Rejects with NoVerdict. */
+  /**
+   * Returns the copy's container, and creates it on first use. A second copy gets a different pod name, because that
+   * name is often its identity in leader election. Rejects if the pod could not start.
+   */
   async containerOf(copy: string, directory: string, asInPod: ContainerOptions["pod"]): Promise<LocalContainer> {
     const existing = this.#containers.get(copy);
     if (existing !== undefined) return existing;
@@ -33,6 +40,7 @@ export class StandIn {
     this.#containers.set(copy, local);
     return local;
   }
+  /** Rewrites the volumes' files if the store has changed. */
   refreshFiles(): void {
     if (this.#revision === this.#history.revision) return;
     this.#revision = this.#history.revision;

@@ -10,7 +10,10 @@ export const API_AUDIENCE = "";
 
 type User = { readonly extra?: ReadonlyMap<string, readonly string[]> };
 
-/** Issues the service account's tokens for one run. Each copy of the program gets its own, so that faults can distinguish the copies. */
+/**
+ * Issues service account tokens for the controller that `trimast try --for` runs locally in place of its pod. Each copy
+ * (replica) gets its own tokens, so that an injected fault can target one copy although all share the account.
+ */
 export class PodTokens {
   readonly #client: StartedCluster["cluster"]["client"];
   readonly #copyById = new Map<string, string>();
@@ -19,6 +22,7 @@ export class PodTokens {
     this.#client = client;
   }
 
+  /** Returns the name of the copy whose token authenticated this user. */
   copyOf({ extra }: User): string | undefined {
     return this.#copyById.get(extra?.get(CREDENTIAL_ID)?.[0] ?? "");
   }
