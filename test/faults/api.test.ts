@@ -288,8 +288,8 @@ describe("aim", () => {
     [{ target: "secrets", object: "a" }, "NAMESPACE/NAME"],
     [{ kind: "kill" }, "needs a function"],
     [{ lasts: "1s" }, 'no field "lasts"'],
-    [{ kind: "write-cut", store: true }, "of the API alone"],
-    [{ for: "soon" }, "is no time"],
+    [{ kind: "write-cut", store: true }, "applies only to the API"],
+    [{ for: "soon" }, "is not a valid duration"],
   ])("%j is refused: %s", async (wrong, text) => {
     await expect((await scene()).fault("write-error", wrong)).rejects.toThrow(text);
   });

@@ -62,10 +62,10 @@ test("only a user who may kill every master sets and ends faults", async () => {
 });
 
 test.each([
-  [{ kind: "burn" }, 409, "burn is no fault"],
+  [{ kind: "burn" }, 409, "unknown fault burn"],
   [{ kind: "watch-late" }, 409, "watch-late needs a delay"],
   [{ kind: "kill" }, 409, "only the command line signals a client's process"],
-  [{ kind: "kill-leader", user: "" }, 409, "none is named"],
+  [{ kind: "kill-leader", user: "" }, 409, "requires a user"],
   [{ target: 7 }, 400, "target (string)"],
   [{ pid: 7 }, 400, '{"act": "set", "fault"'],
 ])("a fault with %o is refused", async (change, code, text) => {

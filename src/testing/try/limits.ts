@@ -29,7 +29,6 @@ export const BUSY_TIME_FACTOR = 0.2;
  * it reads two files for each thread.
  */
 export const POLLS_PER_BUSY_CHECK = 3;
-// The busy check reads /proc to find out whether the program is waiting for a CPU.
 /** A poll with less idle time than this counts as busy without a busy check. */
 export const IDLE_MS_MIN = 2;
 /** Even if the reference runs show no pause at all, the program gets this long to continue. */

@@ -216,11 +216,11 @@ test("apply takes files and folders, serves their CRDs, and names the file that 
 });
 
 test.each<[object, string]>([
-  [{ masters: 2 }, "masters is 1, 3 or 5"],
-  [{ nodes: "2" }, "nodes is a count"],
-  [{ nodes: Number.POSITIVE_INFINITY }, "nodes is a count, not Infinity"],
-  [{ loops: ["controller"] }, "loops is true, or a list of"],
-  [{ apply: "config" }, "apply is a list"],
+  [{ masters: 2 }, "masters must be 1, 3 or 5"],
+  [{ nodes: "2" }, "nodes must be a count"],
+  [{ nodes: Number.POSITIVE_INFINITY }, "nodes must be a count, not Infinity"],
+  [{ loops: ["controller"] }, "loops must be true or a list of"],
+  [{ apply: "config" }, "apply must be a list"],
   [{ time: "real" }, 'time is "virtual"'],
 ])("%j is refused", (options, text) => expect(startCluster(options)).rejects.toThrow(text));
 
@@ -233,7 +233,7 @@ test.each([
   onTestFinished(() => warn.mockRestore());
   await using cluster = await startCluster({ nodes });
   expect((await cluster.client.resource(RESOURCES.nodes).list()).items).toHaveLength(count);
-  expect(warn.mock.calls.map(([text]) => text)).toEqual([`nodes is a count: ${nodes} is taken as ${count}`]);
+  expect(warn.mock.calls.map(([text]) => text)).toEqual([`nodes must be a count: ${nodes} is treated as ${count}`]);
 });
 
 test("options without an effect get a warning, and wrong masters an error", async () => {

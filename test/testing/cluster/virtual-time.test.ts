@@ -147,6 +147,6 @@ describe("in virtual time", () => {
   });
   test.each(["soon", "", "1 hour", -1, Number.NaN, Number.POSITIVE_INFINITY])("%j is refused as a time", async (time) => {
     const c = await cluster();
-    await expect(c.advance(time)).rejects.toThrow("give milliseconds, or a text such as");
+    await expect(c.advance(time)).rejects.toThrow("use milliseconds, or a string such as");
   });
 });

@@ -64,6 +64,6 @@ describe("a plan's file", () => {
     [fileWith({ before: 0, do: "second copy", times: 2 }), "plan.actions[0].times is unknown"],
     [fileWith({}, { scenario: { ...scenario, steps: "a" } }), "scenario.steps is missing or not valid"],
     [fileWith({}, { formatVersion: 2 }), "written by a newer Trimast"],
-    ["[]", "the file is missing, or no object"],
+    ["[]", "the file is missing or not an object"],
   ])("that is wrong names the field: %#", (text, message) => expect(() => parsePlanFile(text)).toThrow(message));
 });
