@@ -3,7 +3,7 @@ import { CliError } from "./errors.js";
 import type { Out } from "./out.js";
 import { warn } from "./style.js";
 
-/** Asks on the terminal. The caller has checked that there is one. */
+/** Prompts for a yes or no on the terminal. The caller must have checked that there is a terminal. */
 export async function isConfirmed(question: string): Promise<boolean> {
   const readline = createInterface({ input: process.stdin, output: process.stderr });
   const answer = await readline.question(`  ${question} [y/N] `);
@@ -11,7 +11,10 @@ export async function isConfirmed(question: string): Promise<boolean> {
   return /^y(es)?$/i.test(answer.trim());
 }
 
-/** Call this after printing what the command would do. Throws if there is neither --yes nor a terminal. */
+/**
+ * Returns whether a destructive command may proceed. Call it after printing what the command would do. Throws if there
+ * is neither --yes nor a terminal.
+ */
 export async function confirmOrRefuse({ yes }: { readonly yes?: boolean }, verb: string, out: Out): Promise<boolean> {
   if (yes) return true;
   if (!process.stdin.isTTY) throw new CliError("TE0205", `${verb} cannot be undone`);

@@ -1,5 +1,10 @@
 import { advise, type Fix, fixFor } from "../cluster/settings/index.js";
 
+// Lists every error code of the command line with its exit code, title, explanation and suggested fix. A fix may be a
+// function, because the right command depends on how the cluster was started; `fixFor` and `advise` look up such advice
+// by situation.
+
+/** `stayDown` (EX_CONFIG) tells systemd not to restart the service. */
 export const EXIT = { done: 0, failed: 1, usage: 2, notReady: 3, quorumLost: 4, locked: 5, stayDown: 78, interrupted: 130 } as const;
 export type ExitCode = (typeof EXIT)[keyof typeof EXIT];
 
@@ -14,7 +19,7 @@ interface Row {
 }
 const row = (exit: ExitCode, title: string, why: string, fix: Fix): Row => ({ exit, title, why, fix });
 
-/** Every error of the command line: the one table that `trimast explain` reads. Numbers are never given twice. */
+/** `trimast explain` prints this table. A code is never reused for another error. */
 export const ERRORS = {
   TE0001: row(EXIT.usage, "wrong usage", "The command line names a command, a flag or an argument that does not exist.", "trimast --help"),
   TE0002: row(EXIT.usage, "wrong value", "A flag or an argument has a value that it cannot have.", "trimast COMMAND --help"),
@@ -240,7 +245,7 @@ export const ERRORS = {
   TE0601: row(
     EXIT.failed,
     "the snapshot cannot be read",
-    "The file is no snapshot of Trimast's or etcd's, is incomplete, or its checksum does not match. Nothing was written.",
+    "The file is not a Trimast or etcd snapshot, is incomplete, or its checksum does not match. Nothing was written.",
     "trimast snapshot save FILE takes a new one",
   ),
   TE0602: row(
@@ -258,7 +263,7 @@ export const ERRORS = {
   TE0604: row(
     EXIT.failed,
     "the recording cannot be replayed",
-    "The file is no recording, was written by a newer Trimast, or does not know the revision that was asked for. Nothing was written.",
+    "The file is not a recording, was written by a newer Trimast, or does not contain the requested revision. Nothing was written.",
     "leave out --to-revision; trimast record FILE makes a new one",
   ),
   TE0605: row(

@@ -8,7 +8,10 @@ import type { Out } from "./out.js";
 import { quorumLines } from "./printers.js";
 import { ok, warn } from "./style.js";
 
-/** Prints the events of every operation that starts masters or nodes. */
+/**
+ * Returns a callback that prints the progress of a command that starts masters or nodes, such as `trimast start` and
+ * `trimast restart`.
+ */
 export const printStartEvents =
   (dataDir: string, out: Out): Report<StartEvent> =>
   (event) => {

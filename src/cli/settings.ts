@@ -22,7 +22,11 @@ import { CliError } from "./errors.js";
 import { refuseContainers } from "./platform.js";
 import { namedFileExists } from "./terminal/index.js";
 
-/** Flags that are settings, with an example of each. Their values are read as those of a cluster file. */
+// Resolves the cluster settings for `trimast up`, `trimast master` and similar commands. They come from flags, TRIMAST_
+// environment variables, a configuration file, the settings stored in the data directory, and the default
+// configurations that are shipped with the package. `pick` returns a flag's value, or else that of its variable.
+
+/** Maps each flag that is also a key of the configuration file to an example value for error messages. */
 const EXAMPLES = {
   roles: "store,apiserver",
   schedulerConfig: "FILE",
@@ -47,6 +51,10 @@ export type SettingFlags = ClusterFlags & Readonly<Partial<Record<FlagKey, strin
 
 export const flagName = (key: string): string => key.replace(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`);
 
+/**
+ * Parses the given flags, or their environment variables, into a layer of settings that overrides the configuration
+ * file.
+ */
 export function flagLayer(flags: SettingFlags, keys = ALL_FLAGS, env = process.env): Layer {
   const entries = keys.flatMap((key) => {
     const name = flagName(key);
@@ -69,11 +77,12 @@ export function flagLayer(flags: SettingFlags, keys = ALL_FLAGS, env = process.e
 }
 
 export function isAutoPorts(ports: Pick<Resolved<string>, "value" | "from"> | undefined): boolean {
-  if (ports === undefined || ports.value === "auto") return ports !== undefined;
-  throw new CliError("TE0002", `${ports.from} ${ports.value}: it is auto, or left out`, { fix: "leave it out, or --ports auto" });
+  if (ports === undefined) return false;
+  if (ports.value === "auto") return true;
+  throw new CliError("TE0002", `${ports.from} ${ports.value}: the only valid value is auto`, { fix: "leave it out, or --ports auto" });
 }
 
-/** Whether a flag or variable selects the cluster, by its file or its number of masters. */
+/** Returns whether a flag or variable selects the cluster, by its file or its number of masters. */
 export const namesCluster = (flags: ClusterFlags): boolean =>
   (pick(flags.config, "config", process.env) ?? pick(flags.masters, "masters", process.env)) !== undefined;
 

@@ -1,5 +1,6 @@
-// Call these functions before the step that others can observe, such as printing "ready". A script may send a signal as soon as it sees that
-// step, and a signal without a handler ends the process without any cleanup.
+// Installs the signal handlers of long-running commands. Call these functions before any step that other processes can
+// observe, such as printing "ready". A script may send a signal as soon as it sees that step, and a signal without a
+// handler ends the process without any cleanup.
 
 /** Resolves at the first SIGINT or SIGTERM. A second signal of the same kind ends the process. */
 export const listenForStop = (): Promise<void> =>

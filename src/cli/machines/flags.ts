@@ -6,6 +6,9 @@ import type { MachineSetupOptions } from "../../operations/machine/index.js";
 import { EXIT } from "../errors.js";
 import { flagLayer } from "../settings.js";
 
+// Reads the flags of `trimast init`, `join` and `recover`, which set up this machine as a master or worker of a
+// multi-machine cluster and install its systemd service.
+
 /** The flags that `init`, `join` and `recover` share. */
 export interface MachineSetupFlags {
   readonly dataDir?: string;

@@ -9,10 +9,15 @@ import { printInvitations, printSetupEvent, rethrowStartError } from "./print.js
 
 export interface InitFlags extends MachineSetupFlags {
   readonly config?: string;
+  /** A virtual IP address that one healthy master at a time holds for clients. */
   readonly front?: string;
   readonly tlsSan?: readonly string[];
 }
 
+/**
+ * Implements `trimast init`, which creates a new cluster with this machine as its first master, and prints the `trimast
+ * join` commands (invitations) for further masters.
+ */
 export async function init(flags: InitFlags, out: Out): Promise<ExitCode> {
   const setup = readMachineSetupFlags(flags);
   const { dataDir } = setup;

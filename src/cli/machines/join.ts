@@ -23,7 +23,10 @@ export interface JoinFlags extends MachineSetupFlags {
   readonly worker?: boolean;
 }
 
-/** Adds this machine to a cluster. Without a token, it updates the cluster's address on a machine that has already joined. */
+/**
+ * Implements `trimast join`, which adds this machine to a cluster. Without a token, it updates the cluster's address on
+ * a machine that has already joined.
+ */
 export async function join(flags: JoinFlags, out: Out): Promise<ExitCode> {
   const member = flags.token === undefined && flags.tokenFile === undefined ? readMachineFile(machineDirOf(flags)) : undefined;
   if (member?.phase.kind === "ready") {
@@ -48,8 +51,9 @@ function readToken(flags: JoinFlags): JoinToken {
   const text = secretOf("--token", flags.token, flags.tokenFile);
   const token = parseJoinToken(text ?? "");
   const fix = "trimast token create, on a master, prints the whole line";
-  if (token === undefined) throw new CliError("TE0002", `the token is ${text === undefined ? "missing" : "not whole"}`, { fix });
-  if (flags.worker && !flags.node) throw new CliError("TE0002", "a worker is a node alone, and --no-node leaves nothing of it");
+  if (token === undefined) throw new CliError("TE0002", `the token is ${text === undefined ? "missing" : "incomplete"}`, { fix });
+  if (flags.worker && !flags.node)
+    throw new CliError("TE0002", "--worker cannot be combined with --no-node, because a worker runs only a node");
   if (!flags.worker && token.proof === undefined)
     throw new CliError("TE0002", "this token is for workers", { fix: `add --worker; for a master: ${fix}` });
   return token;
@@ -58,7 +62,7 @@ function readToken(flags: JoinFlags): JoinToken {
 const JOINED_AS = {
   member: "is a member",
   learner: "has joined as a learner",
-  replacement: "has replaced the silent master of its name, as a learner",
+  replacement: "has replaced the unresponsive master of the same name, as a learner",
 };
 
 function printEvent(event: JoinEvent, dataDir: string, out: Out): void {
@@ -85,5 +89,5 @@ function printReconnected(result: Reconnected, { name, server }: { readonly name
   if (result.kind === "master")
     return print(`${name} is connected to ${result.peer} at ${result.host}, and learns the other masters' addresses from it`);
   print(`${name} now uses ${server}, and learns the other masters' addresses from it`);
-  if (!result.isServiceRunning) out.print(warn(out.style, `its service does not run   fix: systemctl start ${UNIT}`));
+  if (!result.isServiceRunning) out.print(warn(out.style, `its service is not running   fix: systemctl start ${UNIT}`));
 }

@@ -14,6 +14,9 @@ import { ok, warn } from "../style.js";
 import { startError } from "../verbs/master.js";
 import { warnAll } from "../warnings.js";
 
+// Prints the output that `trimast init`, `join`, `recover` and `remove` share. These commands manage the machines of a
+// multi-machine cluster. An invitation is a `trimast join` command line with its token.
+
 const dataDirFlag = (dataDir: string): string => (dataDir === MACHINE_DIRECTORY ? "" : ` --data-dir ${quoted(dataDir)}`);
 
 /** Prints the events that `init`, `join` and `recover` have in common. */

@@ -9,8 +9,13 @@ import { ok, warn } from "../style.js";
 import { type MachineSetupFlags, readMachineSetupFlags } from "./flags.js";
 import { printInvitations, printSetupEvent, rethrowStartError } from "./print.js";
 
+// Implements `trimast recover`, the disaster recovery after a majority of the masters is permanently lost. Like etcd's
+// --force-new-cluster, it makes this machine the only master of a new cluster, from its own data or from a backup. The
+// revision is bumped, so that clients never see it go back.
+
 export interface RecoverFlags extends MachineSetupFlags {
   readonly from?: string;
+  /** The virtual IP address that one healthy master at a time holds for clients. `--no-front` makes it false. */
   readonly front?: string | false;
   readonly bumpRevision?: string;
   readonly yes?: boolean;
@@ -42,7 +47,7 @@ function parseBump(flag: string | undefined): number | undefined {
   if (flag === undefined) return undefined;
   const bump = wholeNumber(flag, "--bump-revision");
   if (bump >= 1 && bump <= BUMP_MAX) return bump;
-  throw new CliError("TE0002", `--bump-revision ${flag}: a recovery raises the revision by 1 to ${BUMP_MAX}`, {
+  throw new CliError("TE0002", `--bump-revision ${flag}: must be between 1 and ${BUMP_MAX}`, {
     fix: "leave it out, or give more than the number of writes that this machine may have missed",
   });
 }
@@ -65,7 +70,7 @@ function describeLosses({ name, others, backup, bump }: RecoveryPlan): readonly 
 
 function printEvent(event: RecoverEvent, dataDir: string, out: Out): void {
   const print = (line: string): void => out.print(ok(out.style, line));
-  if (event.kind === "ownDataSaved") return print(`saved all that ${event.name} has: ${event.path}`);
+  if (event.kind === "ownDataSaved") return print(`saved a snapshot of ${event.name}'s data: ${event.path}`);
   if (event.kind !== "replaced") return printSetupEvent(event, dataDir, out);
   print(
     `${event.name} goes on alone as cluster ${event.clusterId}, with all writes up to revision ${event.keptRevision}; later ones are lost`,

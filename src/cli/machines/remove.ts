@@ -11,6 +11,10 @@ export interface RemoveFlags {
   readonly force?: boolean;
 }
 
+/**
+ * Implements `trimast remove`, which drains a machine and removes it from a multi-machine cluster. An "old master"
+ * belonged to the cluster before a `trimast recover`, and only has to be forgotten.
+ */
 export async function remove(name: string, flags: RemoveFlags, out: Out): Promise<ExitCode> {
   const options = { dataDir: dataDirOf(flags.dataDir, process.env), name, force: flags.force === true };
   const removed = await removeMachine(options, (event) => printEvent(event, out));
@@ -29,7 +33,7 @@ function printEvent(event: RemoveEvent, out: Out): void {
   const lines = {
     oldMasterForgotten: `the old master ${name} is no longer told of the recovery: make sure that it never starts again`,
     drained: `${name} is drained`,
-    memberRemoved: `${name} is no master any more`,
+    memberRemoved: `${name} is no longer a master`,
     nodeDeleted: `node ${name} is deleted`,
   };
   out.print(ok(out.style, lines[event.kind]));

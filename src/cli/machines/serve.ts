@@ -6,9 +6,16 @@ import { CliError, type ErrorCode, EXIT, type ExitCode, toCliError } from "../er
 import { startError } from "../verbs/master.js";
 import { machineDirOf } from "./flags.js";
 
-/** Another start would fail in the same way, so the exit code tells systemd not to try it. */
+/**
+ * After these errors a restart would fail in the same way, so the exit code tells systemd not to try it.
+ * `../error-table.ts` explains the codes.
+ */
 const NEEDS_OPERATOR: readonly ErrorCode[] = ["TE0108", "TE0114", "TE0119", "TE0120", "TE1001"];
 
+/**
+ * Implements `trimast serve`, which runs this machine's master and node in the foreground. The systemd service runs
+ * this command.
+ */
 export async function serve(flags: { readonly dataDir?: string }): Promise<ExitCode> {
   return serveMachine(machineDirOf(flags), createNodeLog({})).catch(async (error: unknown) => {
     if (!(error instanceof MasterNotStarted || error instanceof OperationError)) throw error;

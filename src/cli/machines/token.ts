@@ -9,6 +9,9 @@ import { age } from "../printers.js";
 import { dataDirOf } from "../resolve.js";
 import { ok, table } from "../style.js";
 
+// Implements `trimast token create`, `ls` and `rm`, and `trimast node token`. They manage the bootstrap tokens with
+// which machines join the cluster.
+
 export interface TokenFlags {
   readonly dataDir?: string;
   readonly worker?: boolean;
@@ -39,7 +42,7 @@ function parseTtl({ ttl }: TokenFlags): number | undefined {
   if (ttl === undefined) return undefined;
   const ms = parseDuration(ttl);
   if (ms !== undefined && ms > 0) return ms;
-  throw new CliError("TE0002", `--ttl ${ttl}: it is a duration such as 30m or 24h`, { fix: "repeat the command with --ttl 30m" });
+  throw new CliError("TE0002", `--ttl ${ttl}: must be a duration such as 30m or 24h`, { fix: "repeat the command with --ttl 30m" });
 }
 
 function warnIfLocal(dataDir: string, server: string, out: Out): void {

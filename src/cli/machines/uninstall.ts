@@ -15,6 +15,10 @@ export interface UninstallFlags {
   readonly yes?: boolean;
 }
 
+/**
+ * Implements `trimast uninstall`, which removes the systemd service, the pods and the data that `init` or `join` put on
+ * this machine.
+ */
 export async function uninstall(flags: UninstallFlags, out: Out): Promise<ExitCode> {
   const dataDir = machineDirOf(flags);
   const print = (line: string): void => out.print(ok(out.style, line));

@@ -8,7 +8,10 @@ export interface BuildFlags extends NodeImagesFlags {
   readonly engine?: string;
 }
 
-/** Builds an image with an installed engine such as docker, and imports it into the cluster's nodes. */
+/**
+ * Implements `trimast image build`: builds an image with an installed engine such as docker, and imports it into the
+ * cluster's nodes.
+ */
 export async function imageBuild(args: readonly string[], flags: BuildFlags): Promise<ExitCode> {
   const tags = tagsIn(args);
   if (tags.length === 0)
@@ -43,8 +46,8 @@ export function tagsIn(args: readonly string[]): readonly string[] {
 function parseEngine(requested: string | undefined): Engine | undefined {
   const match = ENGINES.find((engine) => engine === requested);
   if (requested !== undefined && match === undefined)
-    throw new CliError("TE0002", `--engine ${requested}: it is ${ENGINES.join(", ")}`, {
-      fix: "leave it out: the one that is there is taken",
+    throw new CliError("TE0002", `--engine ${requested}: must be one of ${ENGINES.join(", ")}`, {
+      fix: "omit it to use the engine that is installed",
     });
   return match;
 }

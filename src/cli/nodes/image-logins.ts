@@ -7,6 +7,8 @@ import { CliError } from "../errors.js";
 import type { Out } from "../out.js";
 import { secretOf } from "../secrets.js";
 
+// Finds the registry credentials for `trimast image pull` and `trimast image push`, and tries them in turn.
+
 export interface LoginFlags {
   readonly creds?: string;
   readonly credsFile?: string;
@@ -43,6 +45,7 @@ export async function tryLogins<T>(logins: Logins, work: (credentials: RegistryC
 
 function parseCreds(text: string): RegistryCredentials {
   const colon = text.indexOf(":");
-  if (colon < 1) throw new CliError("TE0002", "--creds is USER:PASSWORD", { fix: "trimast image pull --creds USER:PASSWORD NAME" });
+  if (colon < 1)
+    throw new CliError("TE0002", "--creds must have the form USER:PASSWORD", { fix: "trimast image pull --creds USER:PASSWORD NAME" });
   return { username: text.slice(0, colon), password: text.slice(colon + 1), token: "" };
 }

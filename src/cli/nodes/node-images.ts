@@ -5,6 +5,9 @@ import { EXIT, type ExitCode } from "../errors.js";
 import { dataDirOf } from "../resolve.js";
 import { rerunInNamespaces } from "../terminal/index.js";
 
+// Gives the `trimast image` commands access to the image stores of this machine's nodes. A rootless node's files belong
+// to subordinate user IDs, so the command may have to run itself again inside a user namespace.
+
 export interface NodeImagesFlags {
   readonly dataDir?: string;
   readonly rootDir?: string;

@@ -6,7 +6,11 @@ import { choosesCluster } from "../which-cluster.js";
 type Done = (code: ExitCode) => void;
 const output = (): Option => new Option("-o, --output <format>", "text or json").choices(["text", "json"]);
 
-/** The commands with which people test their own programs. `addClusterFlags` adds the flags that `run` shares with `up`. */
+/**
+ * Registers the commands with which users test their own controllers and clients: `run`, `try`, `fault` and `clients`.
+ * Their descriptions are in `help.ts`, and their code is loaded on demand. `addClusterFlags` adds the flags that `run`
+ * shares with `up`.
+ */
 export function addClients(program: Command, out: Out, done: Done, addClusterFlags: (command: Command) => Command): void {
   addClusterFlags(program.command("run <command...>").usage("[options] -- COMMAND [ARGS...]"))
     .option("--chaos [seed]", "kill, pause, cut and slow a minority of the masters meanwhile; exit code 1 if a write is lost")
@@ -32,6 +36,10 @@ export function addClients(program: Command, out: Out, done: Done, addClusterFla
     .action(async (flags) => done(await (await import("../verbs/clients.js")).clients(flags, out)));
 }
 
+/**
+ * `trimast try` runs the user's steps once for each plan (a fault scenario). An alarm is a failure that it detects in
+ * the program under test.
+ */
 function addTry(program: Command, out: Out, done: Done): void {
   const collect = (value: string, before: readonly string[] = []): readonly string[] => [...before, value];
   program

@@ -1,5 +1,8 @@
 import type { Command } from "commander";
 
+// Holds the descriptions and examples that `trimast --help` prints, and attaches them to the commands. The commands'
+// flags are declared in the other files of this folder.
+
 /** A command's description, then its examples without the leading `trimast`. */
 type Entry = readonly [description: string, ...examples: string[]];
 

@@ -5,7 +5,10 @@ import { choosesCluster } from "../which-cluster.js";
 
 type Done = (code: ExitCode) => void;
 
-/** The commands that give out credentials and replace the cluster's keys. */
+/**
+ * Registers `trimast kubeconfig`, which issues credentials, and `trimast rotate`, which replaces the token-signing key
+ * or the CAs. Their descriptions are in `help.ts`. `choosesCluster` adds the flags that select a cluster.
+ */
 export function addKeys(program: Command, out: Out, done: Done): void {
   choosesCluster(program.command("kubeconfig"))
     .option("--for <user>", "the user's name, as RBAC and the audit log show it")

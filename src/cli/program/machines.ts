@@ -17,7 +17,10 @@ const addMachineSetupFlags = (command: Command, address: string): Command =>
     .option("--no-node", "run no pods here")
     .option("--no-service", "write no systemd unit; print what to run instead");
 
-/** The commands of clusters that `init` founds. */
+/**
+ * Registers the commands that create and manage a multi-machine cluster. Their descriptions are in `help.ts`, and their
+ * code is loaded on demand. `choosesCluster` adds the flags that select a cluster.
+ */
 export function addMachines(program: Command, out: Out, done: Done): void {
   addMachineSetupFlags(program.command("init"), "that of the default route")
     .option("--front <ip>", "a free address of the masters' subnet, which one healthy master at a time holds for clients")

@@ -11,6 +11,9 @@ import { type ClusterFlags, isAutoPorts, namesCluster, wantedCluster } from "../
 import { ok, type Style, warn } from "../style.js";
 import { warnAll } from "../warnings.js";
 
+// Implements `trimast snapshot restore` and `trimast import`. Both create a new cluster's data directory, from a
+// snapshot or from a stopped etcd's data directory.
+
 export interface RestoreFlags extends ClusterFlags {
   readonly dataDir: string;
   readonly from?: string;
@@ -22,9 +25,10 @@ export interface RestoreFlags extends ClusterFlags {
 
 export async function restore(file: string, flags: RestoreFlags, out: Out): Promise<ExitCode> {
   const requested = wholeNumber(flags.bumpRevision, "--bump-revision");
-  if (requested < 0) throw new CliError("TE0002", "--bump-revision raises the revision", { fix: "write a positive number" });
-  if (requested > 0 !== (flags.markCompacted === true)) {
-    throw new CliError("TE0002", "--bump-revision and --mark-compacted go together: revisions that never were must not be watched from", {
+  if (requested < 0) throw new CliError("TE0002", "--bump-revision must not be negative", { fix: "write a positive number" });
+  const isBumped = requested > 0;
+  if (isBumped !== (flags.markCompacted === true)) {
+    throw new CliError("TE0002", "--bump-revision and --mark-compacted go together: clients must not watch from the skipped revisions", {
       fix: "give both, or neither",
     });
   }
@@ -32,7 +36,7 @@ export async function restore(file: string, flags: RestoreFlags, out: Out): Prom
   const restored = await restoreSnapshot({ ...(await destinationOf(flags)), file, bumpRevision });
   for (const [name, member] of restored.members)
     out.print(ok(out.style, `${name} restored at revision ${member.revision}: ${describeMember(member)}`));
-  const raised = `a Kubernetes: revision raised by ${restored.bumpRevision} and marked compacted, so that its clients list again (off: --bump-revision 0)`;
+  const raised = `Kubernetes data: revision raised by ${restored.bumpRevision} and marked compacted, so that its clients list again (off: --bump-revision 0)`;
   if (restored.bumpRevision !== requested) out.print(ok(out.style, raised));
   return printRestored(restored, flags, out);
 }
@@ -90,7 +94,7 @@ function describeRolesAndKeys(style: Style, dataDir: string, restored: RestoredC
   return [
     warn(
       style,
-      `${runs}: ${sourcePath === undefined ? "as `up` has them, since a snapshot holds keys and values alone" : `as ${sourcePath} says`}`,
+      `${runs}: ${sourcePath === undefined ? "the defaults of `up`, since a snapshot holds only keys and values" : `as ${sourcePath} says`}`,
     ),
     warn(style, "the cluster gets new keys: kubeconfigs, certificates and tokens in secrets from before will be refused"),
     `    keep them: copy ca.crt, ca.key and sa.key from the old DATA-DIR/pki to ${quoted(pkiDirectory(dataDir))} before the first start,`,

@@ -4,7 +4,9 @@ import type { Out } from "../out.js";
 import { dataDirOf } from "../resolve.js";
 import { bad, ok, warn } from "../style.js";
 
-/** Prints what this machine can and cannot do. It fails only if a start would fail. */
+/**
+ * Implements `trimast doctor`, which prints what this machine supports. It fails only if starting a cluster would fail.
+ */
 export async function doctor(flags: { readonly dataDir?: string }, out: Out): Promise<ExitCode> {
   const findings = await diagnose({ dataDir: dataDirOf(flags.dataDir, process.env), env: process.env });
   const line = { ok, warn, bad };

@@ -6,6 +6,10 @@ import type { TlsFiles } from "../../lib/host/index.js";
 import { readers } from "../../store/etcd/checked/index.js";
 import { optional, readName, readSignal } from "../kv/index.js";
 
+// Validates the options of `open()` in `trimast/kv`, which embeds an etcd-compatible store member in the caller's
+// process, and converts them into a cluster configuration. Each `read...` function takes a value and its path for error
+// messages, and throws a TypeError (through `refuse`) if the value is invalid.
+
 export interface OpenOptions {
   readonly dataDir: string;
   /** host:port (port 0: any) where etcd clients may connect. Without it, only this process can use the store. */
@@ -27,6 +31,7 @@ export interface OpenOptions {
   readonly signal?: AbortSignal;
 }
 
+/** Holds the validated options, in the form that starts a member. */
 export interface OpenPlan {
   readonly cluster: ClusterSpec;
   readonly name: string;
@@ -55,6 +60,7 @@ function readPeers(value: unknown, path: string): ReadonlyMap<string, string> {
   return peers;
 }
 
+/** The first releases had only these options. */
 const ORIGINAL_FIELDS = {
   dataDir: (value: unknown, path: string) => text(value, path) || refuse(path, "the path of a directory", value),
   listen: optional((value, path) => (/:\d{1,5}\/?$/.test(text(value, path)) ? text(value, path) : refuse(path, "host:port", value))),

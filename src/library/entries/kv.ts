@@ -21,6 +21,10 @@ import { createKv, type Kv, optional, Scope, Session, StoreClosed } from "../kv/
 import { configuredUrls, judgePeers, judgeWithoutPeers, listedUrls, type PeersVerdict } from "./kv-members.js";
 import { type OpenOptions, type OpenPlan, planOpen } from "./kv-options.js";
 
+// This is the entry point `trimast/kv`. `open` embeds an etcd-compatible store member in this process, and `connect`
+// connects to a remote store or to etcd. Both offer etcd's API and a higher-level handle with keys, watches, leases,
+// locks and elections.
+
 export { DirectoryLocked, StartRefused } from "../../cluster/directory/index.js";
 export type {
   AuthApi,
@@ -136,6 +140,7 @@ function handleOf(member: { readonly api: etcd.EtcdApi; stop(): Promise<void> },
   });
 }
 
+/** Starts a durable member. If it has peers, checks that the data directory matches them, and waits for a majority. */
 async function start(
   { signal, ...plan }: OpenPlan,
   log: Log,

@@ -1,4 +1,4 @@
-// `trimast` exports low-level functions for programs. Every name is permanent public API, so the command line imports the modules directly.
+// This is the package's main entry point. It exports low-level functions for programs. Every name is permanent public API, so the command line imports the modules directly.
 
 import * as kubeApiserver from "../../compat/kube-apiserver/index.js";
 import * as faults from "../../master/faults/index.js";

@@ -1,4 +1,6 @@
-// Release 0.4.0 exported `MasterFaults`, and with it the whole injector. These types keep that form, so that the injector can grow.
+// Release 0.4.0 exported the class `MasterFaults`, and with it the type of the whole fault injector. These types freeze
+// the members that were public then, so that later changes to the injector do not change the package's API. Nothing
+// here exists at run time.
 import type { Armed, Injector, WatchControls, WatchGate } from "../../faults/injector/index.js";
 import type * as table from "../../faults/table/index.js";
 import type { MasterFaults } from "../../master/faults/index.js";
@@ -13,11 +15,13 @@ interface Report extends Omit<table.ClientsReport, "faults" | "events"> {
   readonly events: readonly Event[];
 }
 
+/** A fault that is currently set. */
 interface SetFault extends Pick<Armed, "id" | "hits" | "skipped" | "isSpent" | "isUseless" | "isDue" | "whenEnded" | "ended" | "end"> {
   readonly fault: Fault;
   view(nowMs: number): FaultView;
 }
 
+/** The filter through which a fault delays or ends one watch. */
 interface Gate extends Omit<WatchGate, "apply" | "id" | "noteProgress"> {
   apply(armed: SetFault): void;
 }
@@ -38,6 +42,7 @@ interface StoreInjector extends Pick<Injector, Unchanged> {
   begin(gate: Gate, start: { readonly acceptsFragments?: boolean; readonly present?: number }): void;
 }
 
+/** A request to the injector of the API server, which may run in another thread. */
 type Request =
   | { readonly kind: "set"; readonly id: string; readonly fault: Fault }
   | { readonly kind: "end"; readonly id: string }

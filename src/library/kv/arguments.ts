@@ -3,6 +3,9 @@ import type { Bytes } from "../../lib/base/index.js";
 import { readers } from "../../store/etcd/checked/index.js";
 import { HOLD_TTL_SECONDS, TTL_SECONDS_MAX } from "./limits.js";
 
+// Validates the arguments of the `trimast/kv` handle's methods, which may come from untyped JavaScript. A `Read<T>`
+// takes a value and its path for error messages, and returns the parsed value or throws a TypeError (through `refuse`).
+
 const { bytes, fieldsOf, flag, optionsOf, orElse, refuse, text } = readers;
 type Read<T> = readers.Read<T>;
 export const optional = <T>(read: Read<T>): Read<T | undefined> => orElse(read, undefined);
@@ -38,7 +41,10 @@ const ifHeld = optional((value, path) => {
 });
 const lease = optional((value, path) => readers.lease(fieldsOf(value, path)["id"], `${path}.id`));
 
-/** `{ ifRevision: entry?.revision }` of a missing entry must not become an unconditional write. */
+/**
+ * Rejects conditions that are explicitly undefined. Otherwise `{ ifRevision: entry?.revision }` would become an
+ * unconditional write if the entry is missing.
+ */
 const withConditions =
   <T>(read: Read<T>): Read<T> =>
   (value, path) => {

@@ -9,7 +9,11 @@ import type { Session } from "./session.js";
 import type { Entry, Hold, Lock } from "./types.js";
 import { follow } from "./watch.js";
 
-/** A place in the queue of a lock or an election: the key NAME/LEASE, as in etcd. The oldest key is the holder. */
+// Implements the locks and elections of `trimast/kv` with the same recipe as etcd's concurrency package. Each contender
+// creates the key NAME/LEASE_ID under its own lease, and the oldest key holds the lock. A key's create revision is its
+// fencing token (`fence`).
+
+/** A contender's key in the queue of a lock or an election, with the lease that keeps it alive. */
 export interface Claim extends Hold {
   readonly lease: KeptLease;
 }
@@ -39,7 +43,10 @@ async function awaitDeletion(session: Session, key: Bytes, position: { createRev
       if (change.type === "delete" || (change.type === "reset" && change.entries[0]?.createRevision !== position.createRevision)) return;
 }
 
-/** The transaction is safe to retry, because a second attempt finds the key that the first one created. */
+/**
+ * Creates the contender's key, and watches for its loss. The transaction is safe to retry, because a second attempt
+ * finds the key that the first one created.
+ */
 async function enqueue(session: Session, lease: KeptLease, { name, value }: Claiming, call: { signal: AbortSignal; limitMs: number }) {
   const key = `${name}/${lease.id.toString(16)}`;
   const keyBytes = utf8(key);
@@ -107,7 +114,10 @@ async function claimOnce(session: Session, claiming: Claiming, shouldWait: boole
 
 export const tryClaim = (session: Session, claiming: Claiming): Promise<Claim | undefined> => claimOnce(session, claiming, false);
 
-/** Waits through outages. A waiter that lost its place has held nothing, so it queues again. */
+/**
+ * Resolves when the lock is held, waiting through outages. A waiter that lost its key has held nothing, so it queues
+ * again.
+ */
 export async function awaitClaim(session: Session, claiming: Claiming): Promise<Claim> {
   for (;;) {
     const claim = await claimOnce(session, claiming, true);
@@ -122,7 +132,10 @@ export function toLock({ key, fence, signal, lease }: Claim): Lock {
 
 export type Outcome<T> = { readonly kind: "done"; readonly value: T } | { readonly kind: "lost"; readonly error: LockLost };
 
-/** Releases only after `work` has returned, even if the caller aborts or the handle closes, because until then it may still act as the holder. */
+/**
+ * Runs `work` and then releases the lock. It is not released earlier, even if the caller aborts or the handle closes,
+ * because `work` may still act as the holder.
+ */
 export function runHolding<T>(
   session: Session,
   claim: Claim,

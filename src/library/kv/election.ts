@@ -8,6 +8,9 @@ import type { Session } from "./session.js";
 import type { Election, Entry, Leadership } from "./types.js";
 import { type Batches, openWatch } from "./watch.js";
 
+// Implements leader election for `trimast/kv`, compatible with etcd's concurrency package. An election is a lock whose
+// key has a value: the oldest key under the election's name is the leader.
+
 const { bytes, callback } = readers;
 
 function toLeadership(session: Session, claim: Claim): Leadership {
@@ -20,7 +23,10 @@ function toLeadership(session: Session, claim: Claim): Leadership {
   };
 }
 
-/** Evaluates the candidates only at revision boundaries, because one that is deleted together with the leader never led. */
+/**
+ * Yields each change of the leader or its value. Candidates are compared only at the end of a revision, because one
+ * that is deleted together with the leader never led.
+ */
 async function* eachLeader(name: string, batches: Batches): AsyncGenerator<Entry | undefined> {
   const candidates = new Map<string, Entry>();
   let lastReported: string | undefined;

@@ -1,6 +1,8 @@
 import { EtcdError, GRPC, RemoteError } from "../../store/etcd/api/index.js";
 import type { Entry } from "./types.js";
 
+// Defines the errors that the `trimast/kv` handle throws, and classifies the store's errors for its retries.
+
 /** A write's `ifRevision` did not match. Nothing was written. */
 export class RevisionConflict extends Error {
   override readonly name = "RevisionConflict";
@@ -49,13 +51,15 @@ export class LockLost extends Error {
 
 export const messageOf = (error: unknown): string => (error instanceof Error ? error.message : String(error));
 
-const grpcCodeOf = (error: unknown): number | undefined =>
-  error instanceof EtcdError ? error.grpc : error instanceof RemoteError ? error.code : undefined;
+function grpcCodeOf(error: unknown): number | undefined {
+  if (error instanceof EtcdError) return error.grpc;
+  return error instanceof RemoteError ? error.code : undefined;
+}
 export const hasCode = (error: unknown, code: EtcdError["code"]): boolean => error instanceof EtcdError && error.code === code;
 
-/** Statuses that are not caused by the request itself. etcd's client reconnects after the first two. */
+/** These gRPC statuses are not caused by the request itself. etcd's client reconnects after the first two. */
 const TRANSIENT_CODES: readonly (number | undefined)[] = [GRPC.unavailable, GRPC.internal, GRPC.deadlineExceeded, GRPC.cancelled];
-/** True if a retry may succeed. */
+/** Returns whether a retry may succeed. */
 export const isTransient = (error: unknown): boolean => TRANSIENT_CODES.includes(grpcCodeOf(error)) || hasCode(error, "tooManyRequests");
 /** These statuses report a condition of the store or a limit that the caller has to fix, which matters more than the write's outcome. */
 const STORE_CONDITION_CODES: readonly (number | undefined)[] = [GRPC.resourceExhausted, GRPC.dataLoss, GRPC.unimplemented];

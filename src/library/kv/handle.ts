@@ -11,6 +11,10 @@ import { UpdateTurns } from "./turns.js";
 import type { Entry, Hold, Kv, Lock } from "./types.js";
 import { eachChange, openWatch } from "./watch.js";
 
+// Builds the handle that `trimast/kv` gives to programs (see `Kv` in `types.ts`). Each method validates its arguments
+// and delegates to the module for keys, watches, leases, locks or elections. The `Session` sends the etcd calls and
+// retries them.
+
 const { bytes, callback } = readers;
 const readKeys = (key: unknown, prefix: boolean, path: string): KeyRange =>
   prefix ? withPrefix(bytes(key, path)) : oneKey(read.readKey(key, path));
@@ -35,7 +39,8 @@ function keyMethods(session: Session): Pick<Kv, "get" | "list" | "put" | "delete
     },
     delete: async (key, options) => {
       const { prefix, ...conditions } = read.readDeleteOptions(options, "delete: options");
-      if (prefix && conditions.ifRevision !== undefined) throw new TypeError("delete: ifRevision is about one key: omit it, or prefix");
+      if (prefix && conditions.ifRevision !== undefined)
+        throw new TypeError("delete: ifRevision applies to a single key: omit it, or prefix");
       const range = readKeys(key, prefix, "delete: key");
       const [result] = (await write(session, { kind: "deleteRange", ...range, prevKv: false }, conditions)).responses;
       return result?.kind === "deleteRange" ? result.deleted : 0;

@@ -18,6 +18,9 @@ import { sleep } from "./scope.js";
 import type { Session } from "./session.js";
 import type { Entry, Hold } from "./types.js";
 
+// Implements the reads and writes of the `trimast/kv` handle on top of etcd's range and txn calls. The `Session` sends
+// the calls and retries them.
+
 const ZERO = Uint8Array.of(0);
 /** Bytes that are not UTF-8 become U+FFFD. */
 export const toText = (bytes: Bytes): string => Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length).toString();
@@ -47,6 +50,7 @@ export const compareRevision = (key: Bytes, kind: "create" | "mod", number: numb
 export const firstKeyOf = (result: OpResult | undefined): KeyValue | undefined => (result?.kind === "range" ? result.kvs[0] : undefined);
 
 interface Reading {
+  /** Describes the call in error messages. */
   readonly what: string;
   readonly signal: AbortSignal | undefined;
   readonly limit?: number | undefined;
@@ -61,18 +65,21 @@ export interface Snapshot {
 export async function readRange(session: Session, range: KeyRange, reading: Reading): Promise<Snapshot> {
   const { limit = Number.POSITIVE_INFINITY } = reading;
   const entries: Entry[] = [];
-  let [key, revision] = [range.key, 0];
+  let key = range.key;
+  let revision = 0;
   for (;;) {
     const request = rangeRequest({ ...range, key, revision, limit: Math.min(PAGE_KEYS, limit - entries.length) });
     try {
       const page = await session.repeat(reading, (context) => session.api.range(context, request));
-      revision ||= page.header.revision;
+      if (revision === 0) revision = page.header.revision;
       entries.push(...page.kvs.map(toEntry));
       if (!page.more || entries.length >= limit) return { entries, revision };
       key = Buffer.concat([present(page.kvs.at(-1), "a key of a page that has a successor").key, ZERO]);
     } catch (error) {
       if (!hasCode(error, "compacted")) throw error;
-      [key, revision, entries.length] = [range.key, 0, 0];
+      key = range.key;
+      revision = 0;
+      entries.length = 0;
     }
   }
 }
@@ -108,6 +115,10 @@ export async function write(
   throw new RevisionConflict(name, ifRevision ?? 0, current && toEntry(current));
 }
 
+/**
+ * Reads the key, applies `change` and writes the result with compare-and-set. After a conflict it backs off and tries
+ * again.
+ */
 export async function update(
   session: Session,
   key: Bytes,

@@ -6,6 +6,9 @@ import { Scope, sleep } from "./scope.js";
 import type { Session } from "./session.js";
 import type { Lease } from "./types.js";
 
+// Grants etcd leases for the `trimast/kv` handle, and renews them in the background. The `Session` sends the calls and
+// retries them.
+
 /** The store counts `ttl` seconds from some moment after `sentMs`. */
 interface Renewal {
   readonly ttl: number;
@@ -20,6 +23,7 @@ export interface Granting {
 
 /** The client picks the ID, so that a grant whose response was lost can be repeated. */
 export async function grantLease(session: Session, { ttl, ...call }: Granting): Promise<KeptLease> {
+  // The ID must be a positive signed 64-bit integer.
   const id = leaseId(session.random.uint64() >> 1n || 1n);
   const first = await session.repeat({ what: "lease", ...call }, async (context) => {
     const sentMs = session.clock.monotonicMs();
@@ -33,6 +37,10 @@ export async function grantLease(session: Session, { ttl, ...call }: Granting): 
   return new KeptLease(session, id, first);
 }
 
+/**
+ * Renews a lease until it is released or lost. `signal` aborts in both cases, and before the store could expire the
+ * lease if renewals fail.
+ */
 export class KeptLease {
   readonly id: LeaseId;
   readonly ttlSeconds: number;
@@ -74,7 +82,7 @@ export class KeptLease {
     this.#scope.abort(new LeaseLost(`lease ${this.id.toString(16)} ${why}`, options));
   }
 
-  /** Does not wait for a store that has already failed to renew the lease. */
+  /** Revokes the lease. If it is already lost, this does not wait for the store, which may be unreachable. */
   async release(): Promise<void> {
     const isLost = this.#releasing === undefined && this.signal.reason instanceof LeaseLost;
     this.#lose("was released");
@@ -93,7 +101,9 @@ export class KeptLease {
 
   /** Releases the lease when the handle closes. Otherwise that is left to the lease's owner. */
   releaseOnClose(): void {
-    const release = (): void => void (this.#session.closing.aborted && this.release());
+    const release = (): void => {
+      if (this.#session.closing.aborted) void this.release();
+    };
     if (this.signal.aborted) release();
     else this.signal.addEventListener("abort", release, { once: true });
   }

@@ -1,13 +1,25 @@
-/** Timeout for one call with all its attempts. It is longer than a member's own request timeout, and longer than an election. */
+// These are the timeouts and limits of the `trimast/kv` handle, the high-level client for keys, watches, leases, locks
+// and elections.
+
+/**
+ * This is the timeout for one call with all its attempts. It is longer than a member's own request timeout, and longer
+ * than an election.
+ */
 export const CALL_MS_MAX = 15_000;
-/** Timeout for one attempt of a repeatable call, so that an unresponsive server does not use up all of the call's time. */
+/**
+ * This is the timeout for one attempt of a retriable call, so that an unresponsive server does not use up all of the
+ * call's time.
+ */
 export const TRY_MS_MAX = 5_000;
 /** The store's deadline for a write is this much earlier than the call's, so that the store can still report that the write reached no log. */
 export const VERDICT_MS = 500;
 export const RETRY_PAUSE_MS = 100;
 /** The number of keys in one page of a list. */
 export const PAGE_KEYS = 500;
-/** Changes that a watch holds for a slow reader before its stream is paused. The store then keeps them, until a compaction. */
+/**
+ * A watch buffers this many changes for a slow reader before its stream is paused. The store then keeps them, until a
+ * compaction.
+ */
 export const WATCH_BUFFER_EVENTS_MAX = 1_000;
 /** Maximum number of compare-and-set rounds of one `update`, and the longest random pause between two rounds. */
 export const UPDATE_TRIES_MAX = 100;
@@ -18,7 +30,7 @@ export const UPDATE_TURN_MS_MAX = 1_000;
 export const HOLD_TTL_SECONDS = 10;
 /** The TTL is limited because timers overflow after 24 days. */
 export const TTL_SECONDS_MAX = 7 * 24 * 3600;
-/** etcd's client renews at the same rate. */
+/** A lease is renewed this often per TTL, as by etcd's client. */
 export const RENEWALS_PER_TTL = 3;
 /** The share of its TTL for which a holder trusts a lease. The rest allows for clock drift, and gives it time to stop. */
 export const TTL_TRUSTED = 0.9;

@@ -1,7 +1,10 @@
 import { setMaxListeners } from "node:events";
 import { type Clock, unlessAborted } from "../../lib/host/index.js";
 
-/** A signal that also aborts with its parents. AbortSignal.any is avoided because, on Node.js 20, a long-lived parent retains its results. */
+/**
+ * An AbortController that also aborts when one of its parent signals does, or after a timeout. AbortSignal.any is
+ * avoided because, on Node.js 20, a long-lived parent keeps all derived signals in memory.
+ */
 export class Scope {
   readonly #controller = new AbortController();
   readonly #cleanups: (() => void)[] = [];
@@ -12,6 +15,7 @@ export class Scope {
     for (const parent of parents) if (parent !== undefined) this.follow(parent);
   }
 
+  /** Adds a parent signal. Its abort reason can be converted on the way. */
   follow(parent: AbortSignal, reasonOf = (reason: unknown): unknown => reason): void {
     if (this.signal.aborted) return;
     const abort = (): void => this.abort(reasonOf(parent.reason));

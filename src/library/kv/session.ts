@@ -25,7 +25,10 @@ interface Call {
   readonly isCleanup?: boolean;
 }
 
-/** The state that the parts of one handle share: the store, the retry rules, and the handle's lifetime. */
+/**
+ * Sends the etcd calls of one `trimast/kv` handle, with timeouts and retries, and tracks the handle's lifetime. A write
+ * is retried only if that is safe; otherwise the caller learns that its outcome is unknown.
+ */
 export class Session {
   readonly api: EtcdApi;
   readonly clock: Clock;
@@ -59,7 +62,7 @@ export class Session {
     try {
       return await this.#retry(call, (signal) =>
         this.#try(send, signal, TRY_MS_MAX, VERDICT_MS).catch((error: unknown) => {
-          mayBeStored ||= isOutcomeUnknown(error, signal);
+          if (isOutcomeUnknown(error, signal)) mayBeStored = true;
           throw error;
         }),
       );

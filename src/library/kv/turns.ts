@@ -5,7 +5,10 @@ import { UPDATE_TURN_MS_MAX } from "./limits.js";
 import { Scope } from "./scope.js";
 import type { Session } from "./session.js";
 
-/** Serializes one handle's updates of a key, because N concurrent ones would take N² attempts. Safety still comes from compare-and-set. */
+/**
+ * Serializes the `update()` calls that one `trimast/kv` handle makes for the same key, because N concurrent ones would
+ * take N² attempts. This is only an optimization: safety comes from compare-and-set.
+ */
 export class UpdateTurns {
   readonly #session: Session;
   /** For each key, the functions that start its updates. The first one is running. */
@@ -19,7 +22,9 @@ export class UpdateTurns {
     const name = latin1(key);
     const queue = this.#queues.get(name) ?? new Set();
     let begin = (): void => {};
-    const turn = new Promise<void>((resolve) => (begin = resolve));
+    const turn = new Promise<void>((resolve) => {
+      begin = resolve;
+    });
     this.#queues.set(name, queue.add(begin));
     if (queue.size === 1) begin();
     const leave = (): void => {

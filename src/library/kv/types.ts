@@ -1,5 +1,8 @@
 import type { BytesInput } from "../../store/etcd/checked/index.js";
 
+// Declares the public types of `trimast/kv`, a high-level client for an embedded or remote etcd-compatible store. `Kv`,
+// at the end, is the handle that programs use.
+
 /** A key with its value. */
 export interface Entry {
   readonly key: string;

@@ -16,6 +16,10 @@ import { Scope, sleep } from "./scope.js";
 import type { Session } from "./session.js";
 import type { Change, Watch } from "./types.js";
 
+// Implements the watches of the `trimast/kv` handle as async iterators. A watch resumes after a lost connection without
+// losing or repeating a change. If its history was compacted meanwhile, it yields a "reset" with the current state
+// instead.
+
 /** Each batch holds whole revisions, in order. */
 export type Batches = AsyncGenerator<readonly Change[], void>;
 const UNLIMITED_CALL = { what: "watch", limitMs: Number.POSITIVE_INFINITY } as const;
@@ -27,7 +31,7 @@ async function readReset(session: Session, range: KeyRange, signal: AbortSignal)
   return { type: "reset", ...(await readRange(session, range, { ...UNLIMITED_CALL, signal })) };
 }
 
-/** The responses of one stream, until it ends. */
+/** Yields the responses of one etcd watch stream until it ends, and pauses the stream while the reader is behind. */
 async function* streamFrom(session: Session, range: KeyRange, startRevision: number, signal: AbortSignal): AsyncGenerator<WatchResponse> {
   const responses: WatchResponse[] = [];
   const state: { events: number; isPaused: boolean; end?: { readonly error: unknown } } = { events: 0, isPaused: false };
@@ -67,7 +71,10 @@ async function* streamFrom(session: Session, range: KeyRange, startRevision: num
         stream.resume();
       } else {
         state.events = 0;
-        await unlessAborted(new Promise<void>((resolve) => (wake = resolve)), signal);
+        const woken = new Promise<void>((resolve) => {
+          wake = resolve;
+        });
+        await unlessAborted(woken, signal);
       }
     }
   } finally {
@@ -161,7 +168,9 @@ export function openWatch<T>(session: Session, range: KeyRange, start: Start, se
     next: () => items.next(),
     return: stop,
     [Symbol.asyncIterator]: () => watch,
-    [Symbol.asyncDispose]: async () => void (await stop()),
+    [Symbol.asyncDispose]: async () => {
+      await stop();
+    },
   };
   return watch;
 }
