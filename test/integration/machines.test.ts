@@ -130,7 +130,7 @@ describe.skipIf(lacks(missingForMachines() ?? missingUnless(has("perl", ["-v"]),
     fleet.powerOn("a");
     await until("a stays down", () => fleet.staysDown("a"));
     expect(fleet.log("a")).toMatch(/TE0119[\s\S]*trimast token create/);
-    expect(await fleet.join("a", await fleet.invite("b"))).toContain("has replaced the silent master");
+    expect(await fleet.join("a", await fleet.invite("b"))).toContain("has replaced the unresponsive master");
     await fleet.expectMembers("a", 3);
   });
 

@@ -197,7 +197,7 @@ test.each<[string, (kv: Record<string, (...args: unknown[]) => unknown>) => unkn
   ['has no field "ifrevision"', (kv) => kv["put"]?.("a", "1", { ifrevision: 1 })],
   ["ifRevision must be a revision, or 0", (kv) => kv["put"]?.("a", "1", { ifRevision: undefined })],
   ["options.lease must be an object", (kv) => kv["put"]?.("a", "1", { lease: 5n })],
-  ["ifRevision is about one key", (kv) => kv["delete"]?.("a", { prefix: true, ifRevision: 1 })],
+  ["ifRevision applies to a single key", (kv) => kv["delete"]?.("a", { prefix: true, ifRevision: 1 })],
   ["the result of change must be", (kv) => kv["update"]?.("a", () => 1)],
   ["ttl must be whole seconds", (kv) => kv["lease"]?.(10)],
   ["ttl must be whole seconds", (kv) => kv["lock"]?.("a", { ttl: "1500ms" })],
