@@ -10,7 +10,10 @@ import { dataDirOf } from "../resolve.js";
 import { bad, ok, type Style, warn } from "../style.js";
 import { durationOf } from "../verbs/faults.js";
 
-/** Reports which data is sound and how to fix the rest. It changes nothing. */
+/**
+ * Implements `trimast verify`, which checks the files of stopped store members and compares the data of running ones.
+ * It reports which data is intact ("sound") and how to fix the rest, and changes nothing.
+ */
 export async function verify(flags: KvFlags, out: Out): Promise<ExitCode> {
   const endpoints = pick(flags.endpoints, "endpoints", process.env) === undefined ? undefined : endpointsOf(flags);
   // Endpoints may belong to any cluster, so the default directory is not assumed to be theirs.

@@ -1,6 +1,9 @@
 import { startProgram, waitForEnd } from "../../lib/host/programs/index.js";
 
-/** The exit code of a program that had the terminal. It is undefined if a signal ended the program. */
+// Runs another program in the foreground on behalf of a CLI command. The program inherits the terminal, and the command
+// returns its exit code.
+
+/** Resolves to the program's exit code, or to undefined if a signal ended it. */
 type ExitCodePromise = Promise<number | undefined>;
 
 async function runInForeground(program: string, args: readonly string[], variables: NodeJS.ProcessEnv): ExitCodePromise {

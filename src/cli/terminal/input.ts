@@ -1,5 +1,7 @@
 import { existsSync, readFileSync } from "node:fs";
 
+// These helpers read the files that users name on the command line, and standard input.
+
 const STDIN = 0;
 
 /** Checks a path that the user typed, so that the error can name the flag before any work begins. */

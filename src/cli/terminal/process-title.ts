@@ -1,10 +1,12 @@
-/** Flags whose values others must not see. */
+// Hides passwords and tokens in this process's title, because `ps` shows command lines to every user of the machine.
+
+/** The values of these flags are secret. */
 const SECRET_FLAGS: ReadonlySet<string> = new Set(["--token", "--creds", "--password", "--user"]);
 /** Matches a join token, which `join` takes as an argument. */
 const JOIN_TOKEN = /^[a-z0-9]{6}\.[a-z0-9]{16}:/;
 const HIDDEN = "...";
 
-/** Redacts secrets in a command line, which `ps` shows to every user. `--user NAME:PASSWORD` keeps its name. */
+/** Redacts secrets in a command line. `--user NAME:PASSWORD` keeps its name. */
 export function withoutSecrets(args: readonly string[]): readonly string[] {
   return args.map((arg, i) => {
     if (JOIN_TOKEN.test(arg)) return HIDDEN;
@@ -12,8 +14,8 @@ export function withoutSecrets(args: readonly string[]): readonly string[] {
       ? [arg.slice(0, arg.indexOf("=")), arg.slice(arg.indexOf("=") + 1)]
       : [args[i - 1] ?? "", arg];
     if (!SECRET_FLAGS.has(flag) || value === undefined) return arg;
-    const name = flag === "--user" ? value.split(":")[0] : undefined;
-    const redacted = name === value ? value : name === undefined ? HIDDEN : `${name}:${HIDDEN}`;
+    let redacted = HIDDEN;
+    if (flag === "--user") redacted = value.includes(":") ? `${value.split(":")[0]}:${HIDDEN}` : value;
     return arg === value ? redacted : `${flag}=${redacted}`;
   });
 }

@@ -2,6 +2,10 @@ import { durationText } from "../../faults/table/index.js";
 import { type ChaosReport, lengthMsOf, type WatchFinding } from "../../testing/chaos/index.js";
 import { bad, ok, type Style, table, warn } from "../style.js";
 
+// Formats the report of `trimast run --chaos`, which injects faults into the masters while the user's command runs. The
+// report lists the faults, how the command fared, and whether an acknowledged write was lost. "Conduct" means
+// violations of general rules for clients, and a "deaf" watch is one that the command never reopened.
+
 const FINDINGS_SHOWN = 30;
 const NONE = "-";
 
@@ -69,7 +73,10 @@ function clientLines(style: Style, report: ChaosReport): readonly string[] {
   ];
 }
 
-/** A command that hangs makes no more requests, just as one that sleeps. The last fault may have begun while the command was ending. */
+/**
+ * Warns about faults that came after the command's last response, because it may have hung. The last fault is left out
+ * if it was still active when the command ended.
+ */
 function silenceLines(style: Style, { client: { lastServedMs }, faults, startMs, endMs }: ChaosReport): readonly string[] {
   const untested = faults.filter((fault) => fault.startMs > lastServedMs && fault.healedMs < endMs).length;
   const text = `the command got no response and no event after +${spanText(startMs, lastServedMs)}, so ${countText(untested, "fault")} did not test it`;
@@ -90,7 +97,9 @@ function watchLines(style: Style, report: ChaosReport): readonly string[] {
     [verdicts["not judged"], "not judged"],
   ] as const;
   const counts = parts.filter(([count]) => count > 0).map(([count, what]) => `${count} ${what}`);
-  const mark = verdicts.skipped + verdicts.deaf > 0 ? bad : verdicts.fine + verdicts.repeated === ended && isComplete ? ok : warn;
+  const allResumedSafely = verdicts.fine + verdicts.repeated === ended && isComplete;
+  let mark = allResumedSafely ? ok : warn;
+  if (verdicts.skipped + verdicts.deaf > 0) mark = bad;
   const shown = findings.toSorted((a, b) => rankOf(a) - rankOf(b)).slice(0, FINDINGS_SHOWN);
   return [
     mark(style, `watches: faults ended ${ended}; ${counts.join(", ")}`),

@@ -20,7 +20,10 @@ export interface ChaosFindings {
   readonly hasBrokenRule: boolean;
 }
 
-/** The steps that `--chaos` adds to `run`. The methods are listed in the order in which they are called. */
+/**
+ * Adds `--chaos` to `trimast run`: while the user's command runs, a minority of the masters is killed, paused or
+ * partitioned, and a report follows. The methods are listed in the order in which they are called.
+ */
 export class ChaosRun {
   readonly #seed: number;
   readonly #out: Out;

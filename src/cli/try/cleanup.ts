@@ -6,7 +6,10 @@ import type { UpFlags } from "../up/plan.js";
 
 export type Cleanup = CleanupProcess<UpFlags, ErrorCode>;
 
-/** Starts the process in `keeper-process.ts`, and prints what it reports. */
+/**
+ * Starts the helper process (`keeper-process.ts`) that owns the temporary directory and cluster of `trimast run` and
+ * `trimast try`, and removes them even if this process is killed. Its output is printed to standard error.
+ */
 export const startCleanup = (out: Out): Promise<Cleanup> =>
   CleanupProcess.start<UpFlags, ErrorCode>({
     report: ({ kind, text }) => out.complain(kind === "warning" ? warn(out.errorStyle, text) : text),

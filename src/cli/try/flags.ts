@@ -18,6 +18,10 @@ import { CliError } from "../errors.js";
 import { TRY_DEFAULTS, TRY_JOB_BYTES, TRY_JOBS_MAX, TRY_JOBS_PER_CPU, TRY_NODES_MAX, TRY_SHARDS_MAX } from "../limits.js";
 import { durationOf } from "../verbs/faults.js";
 
+// Parses the flags of `trimast try`, which tests a controller by injecting faults. The scenario is the user's test: its
+// setup, steps and timings. A plan is one set of faults with which the scenario is run ("played"), and an alarm is a
+// failure that a run detects. With `--plan`, the scenario comes from a saved plan file.
+
 export interface TryFlags {
   readonly steps?: string;
   readonly setup?: string;
@@ -51,9 +55,9 @@ export interface TryFlags {
 
 export interface TryRequest {
   readonly scenario: Scenario;
-  /** Filters the plans that the runs without faults suggest down to those of a complete search. */
+  /** Removes the plans of opt-in kinds that `--only` does not name. The rest makes up a complete search. */
   readonly offer: (plans: readonly Plan[]) => readonly Plan[];
-  /** Selects the offered plans that this run plays. */
+  /** Applies `--only`, `--except` and `--shard`. */
   readonly choose: (plans: readonly Plan[]) => readonly Plan[];
   /** The user has limited how long a wrong state may last, with a flag or through a saved plan. */
   readonly hasDeadline: boolean;
@@ -131,10 +135,12 @@ async function scenarioOf(flags: TryFlags, saved: Scenario | undefined, warnings
       account: flags.as?.replace(/^system:serviceaccount:/, "").replace(":", "/") ?? saved?.account,
     }),
   };
-  if (scenario.endpoints === 2) throw new CliError("TE0002", "--endpoints is 1 or 3", { fix: "--endpoints 3" });
-  if (scenario.stepLimitMs === 0) throw new CliError("TE0002", "--step-limit is more than 0", { fix: "--step-limit 1m" });
+  if (scenario.endpoints === 2) throw new CliError("TE0002", "--endpoints must be 1 or 3", { fix: "--endpoints 3" });
+  if (scenario.stepLimitMs === 0) throw new CliError("TE0002", "--step-limit must be more than 0", { fix: "--step-limit 1m" });
   if (scenario.quietMs === 0 || scenario.patienceMs < 2 * scenario.quietMs)
-    throw new CliError("TE0002", "--quiet is more than 0, and --patience at least twice as long", { fix: "--quiet 1s --patience 20s" });
+    throw new CliError("TE0002", "--quiet must be more than 0, and --patience at least twice as long", {
+      fix: "--quiet 1s --patience 20s",
+    });
   if (flags.steps !== undefined && scenario.steps.length === 0) throw new CliError("TE0002", `--steps ${flags.steps} has no command`);
   const wrong = flags.ignore?.find((rule) => !isIgnoreRule(rule));
   if (wrong !== undefined)
@@ -165,7 +171,7 @@ function kindsIn(list: string | undefined, flag: string): readonly string[] | un
   const kinds = list?.split(",").map((kind) => kind.trim());
   const wrong = kinds?.find((kind) => kindsNamed(kind).length === 0);
   if (wrong !== undefined)
-    throw new CliError("TE0002", `${flag}: ${wrong} is no fault`, {
+    throw new CliError("TE0002", `${flag}: unknown fault ${wrong}`, {
       fix: `name faults of docs/try.md, or families: ${FAMILIES.join(", ")}`,
     });
   return kinds?.flatMap(kindsNamed);

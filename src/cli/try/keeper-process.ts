@@ -1,4 +1,6 @@
-// This is the entry point of the keeper's process. It is in cli because the keeper runs the commands `up` and `reset`.
+// This is the entry point of the keeper, the child process that owns the temporary cluster of `trimast run` and
+// `trimast try` and removes it when its parent ends. The file is in `cli` because the keeper runs the commands `up` and
+// `reset`.
 
 import { fixText } from "../../cluster/settings/index.js";
 import { keepDirectory, tellParent } from "../../testing/keeper/index.js";

@@ -6,6 +6,11 @@ import { quoted } from "../hints.js";
 import { age } from "../printers.js";
 import { bad, ok, paint, type Style, warn } from "../style.js";
 
+// Formats the results of `trimast try` as text, JSON and JUnit XML. That command tests a controller ("the program") by
+// comparing runs with faults (plans) against runs without (the reference). An alarm is a failure that a plan detected.
+// A wrong state may last for the patience; if it heals during one further long wait, the plan is only "late". "Another
+// trace" means that the state is right and only its history differs.
+
 export interface TryReport {
   readonly command: readonly string[];
   readonly scenario: Scenario;
@@ -87,7 +92,8 @@ function verdictText(result: PlanResult, hasDeadline: boolean): string | undefin
   if (verdict === "unconfirmed")
     return `: failed once, and ${isCutShort ? "the search ended before that was confirmed" : "not when it was played again"}`;
   if (verdict === "late" && outcome.kind === "late") return `: late, healed after ${Math.round(outcome.healedMs / 1_000)} s`;
-  return verdict === "another trace" ? ": another trace" : verdict === "inconclusive" ? ": no verdict" : undefined;
+  if (verdict === "another trace") return ": another trace";
+  return verdict === "inconclusive" ? ": no verdict" : undefined;
 }
 
 export function resultText(
@@ -95,7 +101,8 @@ export function resultText(
   result: PlanResult,
   report: Pick<TryReport, "command" | "plans" | "hasDeadline">,
 ): string | undefined {
-  const [{ number, plan, verdict, files }, { command, plans }] = [result, report];
+  const { number, plan, verdict, files } = result;
+  const { command, plans } = report;
   const note = verdictText(result, report.hasDeadline);
   if (note === undefined || result.sameAs !== undefined) return undefined;
   const head = `plan ${number} of ${plans}: ${plan.text}${note}`;
@@ -170,6 +177,7 @@ function noteLines(report: TryReport): readonly string[] {
   ];
 }
 
+const SUMMARY_LABELS: Readonly<Record<string, string>> = { "another trace": "with another trace", race: "with a race" };
 export function summaryText(style: Style, report: TryReport): string {
   const { results, plans, tookMs } = report;
   const [failed, passed] = [withVerdict(report, "failed").length, withVerdict(report, "passed").length];
@@ -178,7 +186,7 @@ export function summaryText(style: Style, report: TryReport): string {
   );
   const rest = [...others, [plans - results.length, "not played"] as const]
     .filter(([n]) => n > 0)
-    .map(([n, what]) => `${n} ${what === "another trace" || what === "race" ? `with ${what === "race" ? "a race" : what}` : what}`);
+    .map(([n, label]) => `${n} ${SUMMARY_LABELS[label] ?? label}`);
   const tail = `${rest.length > 0 ? ` (${rest.join(", ")})` : ""}, in ${Math.round(tookMs / 1_000)} s`;
   const head =
     failed > 0
@@ -206,8 +214,10 @@ export function reportJson(report: TryReport) {
   const { results, plans, tookMs, reference } = report;
   const [failed, passed] = [withVerdict(report, "failed").length, withVerdict(report, "passed").length];
   const [accepted, late, traces] = [withVerdict(report, "accepted"), withVerdict(report, "late"), withVerdict(report, "another trace")];
+  const hasSurvived = passed + accepted.length + late.length + traces.length > 0;
+  const verdictWithoutFailures = hasSurvived ? "passed" : "none";
   return {
-    verdict: failed > 0 ? "failed" : passed + accepted.length + late.length + traces.length > 0 ? "passed" : "none",
+    verdict: failed > 0 ? "failed" : verdictWithoutFailures,
     partial: isPartial(report),
     reference: { ...referenceFacts(reference), fromFile: report.isCarried },
     plans,
@@ -240,10 +250,13 @@ export function reportJson(report: TryReport) {
   };
 }
 
-/** XML 1.0, 2.2: it has no way to write most control characters, U+FFFE and U+FFFF. */
+/** XML 1.0 (section 2.2) cannot represent most control characters, U+FFFE and U+FFFF. */
 const isXmlCharacter = (c: string): boolean => (c >= " " || c === "\n" || c === "\t") && c !== "\uFFFE" && c !== "\uFFFF";
-const escapeXml = (text: string): string =>
-  [...text].map((c) => ('<>&"'.includes(c) ? `&#${c.charCodeAt(0)};` : isXmlCharacter(c) ? c : "\uFFFD")).join("");
+function escapeCharacter(c: string): string {
+  if ('<>&"'.includes(c)) return `&#${c.charCodeAt(0)};`;
+  return isXmlCharacter(c) ? c : "\uFFFD";
+}
+const escapeXml = (text: string): string => [...text].map(escapeCharacter).join("");
 const seconds = (ms: number): string => (ms / 1_000).toFixed(3);
 
 const isSurvived = ({ verdict }: PlanResult): boolean => verdict === "passed" || verdict === "late" || verdict === "another trace";
@@ -257,7 +270,9 @@ export function junitText(report: TryReport): string {
     const failure = `<failure type="${outcome.kind === "failed" ? outcome.finding.kind : ""}" message="${escapeXml(lines[0] ?? "")}">${escapeXml(lines.join("\n"))}</failure>`;
     const note = `<system-out>${escapeXml([verdict, ...lines].join("\n"))}</system-out>`;
     const skipped = `<skipped message="${escapeXml([verdict, lines[0]].filter(Boolean).join(": "))}"/>`;
-    const inner = verdict === "failed" ? failure : verdict === "passed" ? "" : isSurvived(result) ? note : skipped;
+    let inner = isSurvived(result) ? note : skipped;
+    if (verdict === "failed") inner = failure;
+    if (verdict === "passed") inner = "";
     return `    <testcase classname="${plan.kind}" name="${escapeXml(`plan ${number}: ${plan.text}`)}" time="${seconds(result.tookMs)}">${inner}</testcase>`;
   });
   const failures = withVerdict(report, "failed").length;

@@ -13,6 +13,10 @@ import { bad, ok, warn } from "../style.js";
 import { checkFlags, type UpFlags } from "../up/plan.js";
 import { startCleanup } from "./cleanup.js";
 
+// Implements `trimast run`, which runs the user's command against a temporary cluster. A helper process (`cleanup`)
+// owns the cluster and removes it afterwards. If the command fails, the cluster's history is saved as a recording for
+// `trimast replay`. Hollow nodes simulate pods without running containers.
+
 export interface RunFlags extends UpFlags {
   /** With false, no recording is made. */
   readonly recording?: string | false;
@@ -21,7 +25,10 @@ export interface RunFlags extends UpFlags {
   readonly strict?: boolean;
 }
 
-/** Runs a command on a temporary cluster. The exit code is the command's, or 1 if `--chaos` finds a lost write or, with `--strict`, a broken rule. */
+/**
+ * Returns the command's exit code, or 1 if `--chaos` finds a lost write or, with `--strict`, a client that broke a
+ * rule.
+ */
 export async function run(
   command: readonly string[],
   { recording, chaos: seed, strict = false, ...flags }: RunFlags,
@@ -29,7 +36,7 @@ export async function run(
 ): Promise<ExitCode> {
   checkFlags(flags);
   if (strict && seed === undefined)
-    throw new CliError("TE0001", "--strict judges the command under --chaos", { fix: "trimast run --chaos --strict -- ./e2e.sh" });
+    throw new CliError("TE0001", "--strict requires --chaos", { fix: "trimast run --chaos --strict -- ./e2e.sh" });
   if (typeof recording === "string") refuseExistingFile(recording);
   const chaos = seed === undefined ? undefined : new (await import("./chaos.js")).ChaosRun(seed, out);
   const cleanup = await startCleanup(out);
@@ -43,7 +50,9 @@ export async function run(
     const { ended } = await startCommand(options).catch(throwStartError);
     const { hasLoss = false, hasBrokenRule = false } = (await chaos?.injectFaultsUntil(ended, dataDir, cleanup.directory)) ?? {};
     const { code, wasInterrupted } = await ended;
-    const finding = hasLoss ? "a write was lost" : strict && hasBrokenRule && code === 0 ? "the command broke a rule" : undefined;
+    let finding: string | undefined;
+    if (hasLoss) finding = "a write was lost";
+    else if (strict && hasBrokenRule && code === 0) finding = "the command broke a rule";
     const failed = code === 0 ? finding : `the command ended with ${code}`;
     if (failed !== undefined && !wasInterrupted && recording !== false)
       await saveRecording({ dataDir, file: recording ?? recordingName(new Date()), failed }, out);

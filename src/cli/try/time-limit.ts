@@ -1,7 +1,11 @@
 import { NoVerdict } from "../../testing/try/types.js";
 import { TRY_LEARNING_GRACE_MS, TRY_LIMIT_CHECK_MS, TRY_VERDICT_GRACE_MS } from "../limits.js";
 
-/** Enforces `--time-limit`, which counts from this object's construction. */
+/**
+ * Enforces the `--time-limit` of `trimast try`, which counts from this object's construction. The command first runs
+ * the user's test without faults, and then once for each plan (fault scenario). Both parts get a grace period after the
+ * limit.
+ */
 export class TimeLimit {
   readonly #graceExpired = new AbortController();
   readonly #limitReached = new AbortController();
@@ -20,11 +24,17 @@ export class TimeLimit {
   get leftMs(): number {
     return this.#deadlineMs - performance.now();
   }
+  /**
+   * Runs the plans. `stop` aborts at the limit, and `signal` after a grace period in which detected failures can still
+   * be confirmed.
+   */
   duringPlans<T>(work: () => Promise<T>): Promise<T> {
     return this.#runWithDeadline(this.#graceExpired, () => this.#runWithDeadline(this.#limitReached, work, 0), TRY_VERDICT_GRACE_MS);
   }
   #runWithDeadline<T>(controller: AbortController, work: () => Promise<T>, graceMs: number): Promise<T> {
-    const check = (): void => void (this.leftMs + graceMs <= 0 && controller.abort());
+    const check = (): void => {
+      if (this.leftMs + graceMs <= 0) controller.abort();
+    };
     const timer = setInterval(check, TRY_LIMIT_CHECK_MS);
     check();
     return work().finally(() => clearInterval(timer));

@@ -29,9 +29,13 @@ import {
 } from "./report.js";
 import { TimeLimit } from "./time-limit.js";
 
+// Implements `trimast try`, which searches for faults that a controller ("the program") does not survive. It runs the
+// user's steps without faults to record a reference, derives plans (fault scenarios) from that, and runs ("plays") the
+// steps again with each plan. `NoVerdict` is the error that aborts the search before any plan is judged.
+
 const ERROR_CODES = { start: "TE0901", reference: "TE0902", input: "TE0002" } as const satisfies Record<NoVerdict["about"], ErrorCode>;
 
-/** Searches for faults that the program does not survive. */
+/** Runs the search, prints and saves its reports, and returns the exit code. */
 export async function tryProgram(command: readonly string[], flags: TryFlags, out: Out): Promise<ExitCode> {
   const request = await tryRequestOf(flags);
   const saveJunit = (text: string): void => {
@@ -51,7 +55,8 @@ export async function tryProgram(command: readonly string[], flags: TryFlags, ou
     const json = reportJson(report);
     if (flags.output === "json") out.print(JSON.stringify(json, undefined, 2));
     if (json.verdict === "failed") return EXIT.failed;
-    return interrupted.aborted ? EXIT.interrupted : json.verdict === "passed" ? EXIT.done : EXIT.notReady;
+    if (interrupted.aborted) return EXIT.interrupted;
+    return json.verdict === "passed" ? EXIT.done : EXIT.notReady;
   } catch (error) {
     if (interrupted.aborted) return EXIT.interrupted;
     if (!(error instanceof NoVerdict)) throw error;
@@ -135,7 +140,8 @@ async function search(context: SearchContext): Promise<TryReport> {
   screen.print(referenceLine(screen.style, reference));
   const all = saved === undefined ? request.offer(plansFor(reference, scenario.endpoints)) : [saved.plan];
   const plans = choosePlans(all, context);
-  [progress.plans, progress.allPlans] = [plans.length, all.length];
+  progress.plans = plans.length;
+  progress.allPlans = all.length;
   showProgress();
   const results = await limit.duringPlans(() => playPlans(prepared, plans, options));
   // An alarm may have led to more runs without faults.

@@ -20,6 +20,10 @@ import { refuseContainerNodes } from "../nodes/count.js";
 import { bare } from "../printers.js";
 import { flagLayer, flagName, isAutoPorts, type ResolvedSettings, type SettingFlags, settingsOfUp } from "../settings.js";
 
+// Works out the cluster that `trimast up` will start, and checks its flags and ports before any process starts.
+// `previous` is the cluster that the data directory already holds, if any. `spec.front` is the URL of the load balancer
+// in front of the masters' API servers.
+
 export interface UpFlags extends SettingFlags {
   readonly dataDir?: string;
   readonly detach?: boolean;
@@ -91,7 +95,7 @@ export function checkFlags(flags: UpFlags): void {
   flagLayer(flags);
   isAutoPorts(pick(flags.ports, "ports", process.env));
   if (flags.detach && flags.restart)
-    throw new OperationError("wrongValue", "--restart needs `up` to stay: nobody is there to restart a daemon", {
+    throw new OperationError("wrongValue", "--restart cannot be used with --detach: `up` must keep running to restart masters", {
       fix: "leave --detach or --restart out",
     });
 }
@@ -105,7 +109,7 @@ function withListen(spec: ClusterSpec, flags: UpFlags): ClusterSpec {
   if (!addresses.includes(value))
     throw new OperationError(
       "wrongValue",
-      `${from} ${value}: it is an address of this machine: ${addresses.filter(isRoutable).join(", ")}`,
+      `${from} ${value}: must be an address of this machine: ${addresses.filter(isRoutable).join(", ")}`,
       {
         fix: `trimast up --listen ${addresses.find(isRoutable) ?? "127.0.0.1"}`,
       },
@@ -120,11 +124,10 @@ function portError(taken: PortTaken, hasStoredPorts: boolean): OperationError {
     return new OperationError("cannotListen", `${bare(taken.url)} (${taken.use} address of ${taken.member}): ${taken.code}`);
   const owner = ownerOfPort(taken.port);
   const end = owner ? `end it (kill ${owner.pid})` : "end it";
-  const fix = !hasStoredPorts
-    ? "trimast up --ports auto     or other ports with --config"
-    : taken.use === "peer"
-      ? `${end}: a member is known to the others by this address; or trimast up --data-dir OTHER --ports auto`
-      : `trimast up --ports auto     or ${end}`;
+  let fix = `trimast up --ports auto     or ${end}`;
+  if (!hasStoredPorts) fix = "trimast up --ports auto     or other ports with --config";
+  else if (taken.use === "peer")
+    fix = `${end}: a member is known to the others by this address; or trimast up --data-dir OTHER --ports auto`;
   return new OperationError(
     "portInUse",
     `port ${taken.port} (${taken.use} address of ${taken.member}) is used by ${describePortOwner(taken.port)}`,

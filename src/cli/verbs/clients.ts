@@ -12,7 +12,10 @@ export interface ClientsFlags {
   readonly output?: "text" | "json";
 }
 
-/** Lists the cluster's clients, with their watches, faults and conduct. */
+/**
+ * Implements `trimast clients`, which lists the cluster's clients with their requests, watches and injected faults. It
+ * also shows their conduct: violations of general rules for clients, such as retrying without backoff.
+ */
 export async function clients(flags: ClientsFlags, out: Out): Promise<ExitCode> {
   const view = await observeClients((await running(flags)).view);
   out.print(flags.output === "json" ? JSON.stringify(view, undefined, 2) : clientsText(out.style, view));

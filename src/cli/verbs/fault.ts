@@ -19,6 +19,10 @@ import { bad, ok, table, warn } from "../style.js";
 import { durationOf, type FaultFlags, running } from "./faults.js";
 import { kill } from "./kill.js";
 
+// Implements `trimast fault`, which injects a failure into the requests of one client of a running cluster, to test how
+// that client copes. A fault "hits" when it affects a request. For the faults that kill the client or the leader, this
+// command waits for the hit and then sends the signal itself.
+
 export interface ClientFaultFlags extends FaultFlags {
   readonly user?: string;
   readonly store?: boolean;
@@ -34,7 +38,7 @@ const FLAGS_OF_A_FAULT = ["user", "store", "for", "times", "verb", "object", "sk
 /** The user of the cluster's kubeconfig, with which `up` also starts its own nodes. */
 const ADMINISTRATOR = "kubernetes-admin";
 
-/** Aims one fault at one user of a running cluster. Without arguments, it lists the faults. */
+/** Sets the fault on all running masters. Without arguments, it lists the faults. */
 export async function fault(args: readonly string[], flags: ClientFaultFlags, out: Out): Promise<ExitCode> {
   if (args.length === 0) return listFaults(flags, out);
   const requestedFault = parseFault(args, flags);
@@ -80,7 +84,7 @@ function listFaults(flags: ClientFaultFlags, out: Out): ExitCode {
 function parseFault([kind = "", ...rest]: readonly string[], flags: ClientFaultFlags): ClientFault {
   if (!isFaultKind(kind)) {
     const near = nearest(kind, FAULT_KINDS);
-    throw new CliError("TE0002", `${kind} is no fault${near === undefined ? "" : `. Did you mean ${near}?`}`, { fix: "trimast fault" });
+    throw new CliError("TE0002", `unknown fault ${kind}${near === undefined ? "" : `. Did you mean ${near}?`}`, { fix: "trimast fault" });
   }
   const { api, needs } = rowOf(kind);
   if (flags.user === undefined) throw new CliError("TE0001", "--user names the client that the fault is for", { fix: "trimast clients" });

@@ -6,7 +6,10 @@ import type { Out } from "../out.js";
 
 const RAW_VERSION = `version.Info{Major:"${KUBERNETES_MAJOR}", Minor:"${KUBERNETES_MINOR}", GitVersion:"${KUBERNETES_VERSION}", GitCommit:"trimast-${VERSION}"}`;
 
-/** An API server that takes kube-apiserver's own flags, so that envtest and scripts start it unchanged. Runs until a signal ends it. */
+/**
+ * Implements `trimast kube-apiserver`, an API server that takes kube-apiserver's own flags, so that envtest and scripts
+ * can start it unchanged. It runs until a signal ends it.
+ */
 export async function kubeApiserver(args: readonly string[], out: Out): Promise<ExitCode> {
   try {
     const flags = parseFlags(args);

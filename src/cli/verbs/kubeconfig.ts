@@ -14,6 +14,10 @@ import type { Out } from "../out.js";
 import { dataDirOf } from "../resolve.js";
 import { ok, warn } from "../style.js";
 
+// Implements `trimast kubeconfig`, which issues a client certificate for one user and prints it as a kubeconfig.
+// Certificates cannot be revoked, so each one gets its own group and role binding, and deleting that binding withdraws
+// the access.
+
 export interface KubeconfigFlags {
   readonly for?: string;
   readonly ttl: string;
@@ -32,13 +36,13 @@ const USER_NAME_PATTERN = /^[A-Za-z0-9][\w.@+-]{0,63}$/;
 const ADMINISTRATOR = "kubernetes-admin";
 const GROUP_BYTES = 5;
 
-/** Prints a kubeconfig whose rights come from one binding. Nothing else goes to standard output, so it can be redirected to a file. */
+/** Only the kubeconfig goes to standard output, so that it can be redirected to a file. */
 export async function kubeconfig(flags: KubeconfigFlags, out: Out): Promise<ExitCode> {
   const dataDir = dataDirOf(flags.dataDir, process.env);
   const user = checkUser(flags.for, dataDir);
   const expiresMs = Date.now() + parseTtl(flags.ttl);
   if (flags.server !== undefined && !(URL.canParse(flags.server) && /^https:\/\/\S+$/.test(flags.server)))
-    throw new CliError("TE0002", `--server ${flags.server}: it is a URL such as https://192.0.2.10:6443`);
+    throw new CliError("TE0002", `--server ${flags.server}: must be a URL such as https://192.0.2.10:6443`);
   const access = adminAccess(dataDir, clusterIn(dataDir).spec);
   if (access === undefined) throw new CliError("TE0001", `no API is served in ${dataDir}`, { fix: fixFor("noApi") });
   if (flags.server !== undefined) checkServer(dataDir, flags.server);
@@ -84,7 +88,7 @@ function checkUser(user: string | undefined, dataDir: string): string {
 function parseTtl(text: string): number {
   const ms = /^\d+d$/.test(text) ? Number.parseInt(text, 10) * DAY_MS : parseDuration(text);
   if (ms === undefined || ms < 1_000)
-    throw new CliError("TE0002", `--ttl ${text}: it is a duration such as 8h or 30d`, { fix: "--ttl 30d" });
+    throw new CliError("TE0002", `--ttl ${text}: must be a duration such as 8h or 30d`, { fix: "--ttl 30d" });
   return ms;
 }
 

@@ -16,6 +16,10 @@ export interface RejoinFlags extends KvFlags {
   readonly config?: string;
 }
 
+/**
+ * Implements `trimast rejoin`, which replaces a stopped master's store member with a new, empty one, like `etcdctl
+ * member remove` followed by `member add`. The old data is moved aside.
+ */
 export async function rejoin(name: string, flags: RejoinFlags, out: Out): Promise<ExitCode> {
   const dataDir = ownDataDirOf(flags.dataDir, process.env);
   const isConfigured = pick(flags.config, "config", process.env) !== undefined;

@@ -7,6 +7,10 @@ import { dataDirOf } from "../resolve.js";
 import { ok } from "../style.js";
 import type { LifeFlags } from "./lifecycle.js";
 
+/**
+ * Implements `trimast restart`, which restarts the named masters, or without names everything on this machine except
+ * containers. With `--rolling` it restarts them one at a time.
+ */
 export async function restart(names: readonly string[], { rolling = false, ...flags }: LifeFlags, out: Out): Promise<ExitCode> {
   const dataDir = dataDirOf(flags.dataDir, process.env);
   await restartCluster({ dataDir, names, rolling, report: (event) => printEvent(event, dataDir, out) });
@@ -17,6 +21,7 @@ function printEvent(event: RestartEvent, dataDir: string, out: Out): void {
   if (event.kind === "restarted") {
     const runs = event.release === null ? "" : `, and runs ${event.release}`;
     out.print(ok(out.style, `${event.name} restarted${runs}   ${Math.round(event.tookMs)} ms`));
-  } else if (event.kind === "restartsDone") for (const line of quorumLines(out.style, event.view)) out.print(line);
-  else printStartEvents(dataDir, out)(event);
+  } else if (event.kind === "restartsDone") {
+    for (const line of quorumLines(out.style, event.view)) out.print(line);
+  } else printStartEvents(dataDir, out)(event);
 }

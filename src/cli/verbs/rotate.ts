@@ -11,6 +11,10 @@ import { dataDirOf } from "../resolve.js";
 import { ok, warn } from "../style.js";
 import { durationOf } from "./faults.js";
 
+// Implements `trimast rotate tokens` and `trimast rotate authority`, which replace the key that signs service account
+// tokens, or the CAs, while the cluster runs. A rotation has three phases: everything first trusts the new keys, then
+// signs with them, and finally drops the old ones.
+
 export interface RotateFlags extends Pick<KvFlags, "dataDir" | "user" | "passwordFile"> {
   readonly until?: Phase;
   readonly grace?: string;
@@ -19,6 +23,7 @@ export interface RotateFlags extends Pick<KvFlags, "dataDir" | "user" | "passwor
 }
 
 const NAMES_SHOWN_MAX = 5;
+/** Describes what has been achieved when a phase is complete. */
 const CONFIRMED: Readonly<Record<Kind, Readonly<Record<Phase, string>>>> = {
   tokens: {
     trust: "all masters accept the new key, and publish it",
@@ -32,7 +37,10 @@ const CONFIRMED: Readonly<Record<Kind, Readonly<Record<Phase, string>>>> = {
   },
 };
 
-/** Replaces keys in three phases. An interrupted command leaves a cluster that works, and is resumed by repeating it. */
+/**
+ * Runs the rotation and prints its progress. An interrupted command leaves a working cluster, and is resumed by
+ * repeating it.
+ */
 export async function rotate(kind: Kind, flags: RotateFlags, out: Out): Promise<ExitCode> {
   const dataDir = dataDirOf(flags.dataDir, process.env);
   const [graceMs, timeoutMs = 0] = [durationOf(flags.grace, "--grace"), durationOf(flags.timeout, "--timeout")];

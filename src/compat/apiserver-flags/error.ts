@@ -1,7 +1,7 @@
-/** The command line, or a file that it names, cannot be used. */
+/** This is thrown if the command line of `trimast kube-apiserver`, or a file that it names, is invalid. */
 export class FlagError extends Error {
   override readonly name = "FlagError";
-  /** `usage` is an unknown flag or wrong syntax, and `value` a wrong value of a known flag. */
+  /** `usage` means an unknown flag or wrong syntax, and `value` means an invalid value of a known flag. */
   readonly kind: "usage" | "value";
   constructor(message: string, kind: FlagError["kind"] = "value", options?: ErrorOptions) {
     super(message, options);

@@ -1,4 +1,10 @@
-/** The feature gates of Kubernetes 1.36, by their defaults. Source: kube_features.go of Kubernetes and its libraries. */
+// Decides how `trimast kube-apiserver` treats `--feature-gates`. Trimast behaves like Kubernetes 1.36 with the default
+// gates, and cannot change them: enabling a further gate only logs a warning, and disabling one is an error.
+
+/**
+ * These are the feature gates of Kubernetes 1.36, by their defaults. The source is kube_features.go of Kubernetes and
+ * its libraries.
+ */
 const ON_BY_DEFAULT = `
   APIResponseCompression APIServerIdentity APIServerTracing AggregatedDiscoveryRemoveBetaType AllowParsingUserUIDFromCertAuth
   AllowServiceExternalIPs AnonymousAuthConfigurableEndpoints AnyVolumeDataSource AuthorizeNodeWithSelectors

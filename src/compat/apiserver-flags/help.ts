@@ -1,5 +1,8 @@
 import { FLAGS, type FlagRow } from "./table.js";
 
+// Generates the output of `trimast kube-apiserver --help` from the table of flags. Flags are grouped by their `fate`:
+// supported, accepted without their usual effect, or refused.
+
 const SECTIONS: Readonly<Record<FlagRow["fate"], string>> = {
   effect: "Supported",
   accepted: "Accepted; what happens instead",

@@ -4,6 +4,9 @@ import { FlagError } from "./error.js";
 import { gateSwitch, type Switch } from "./gates.js";
 import { FLAGS, type FlagRow, type FlagType } from "./table.js";
 
+// Parses the command line of `trimast kube-apiserver` as Go's pflag does. `table.ts` lists every flag of kube-apiserver
+// with its `fate`: it has an effect, is accepted without one, or is refused.
+
 /** Only flags that have an effect can be read. */
 export type FlagName = { [K in keyof typeof FLAGS]: (typeof FLAGS)[K]["fate"] extends "effect" ? K : never }[keyof typeof FLAGS];
 
@@ -36,8 +39,10 @@ export function splitCsv(line: string): readonly string[] | undefined {
   let isQuoted = false;
   for (let i = 0; i < line.length; i++) {
     const character = line[i];
-    if (character === '"' && isQuoted && line[i + 1] === '"') field += line[++i];
-    else if (character === '"') isQuoted = !isQuoted;
+    if (character === '"' && isQuoted && line[i + 1] === '"') {
+      field += '"';
+      i++;
+    } else if (character === '"') isQuoted = !isQuoted;
     else if (character === "," && !isQuoted) {
       fields.push(field);
       field = "";
@@ -59,7 +64,7 @@ const TYPES: Readonly<Record<FlagType, readonly [expected: string, isValid: (tex
   stringArray: ["", () => true],
 };
 
-/** The flag that an argument names, and the value that is attached to it. */
+/** Returns the flag that an argument names, and the value that is attached to it. */
 function splitArgument(argument: string): readonly [name: string, value: string | undefined] {
   if (argument.startsWith("--")) {
     const at = argument.indexOf("=");
@@ -73,7 +78,7 @@ function splitArgument(argument: string): readonly [name: string, value: string 
   return [name, argument.slice(argument[2] === "=" ? 3 : 2) || undefined];
 }
 
-/** All values of each flag, in order. */
+/** Returns all values of each flag, in order. */
 function collectValues(args: readonly string[]): ReadonlyMap<string, readonly string[]> {
   const values = new Map<string, readonly string[]>();
   const positionals: string[] = [];

@@ -15,6 +15,9 @@ import { homedir } from "node:os";
 import { delimiter, join, resolve } from "node:path";
 import { OperationError, type Report, type Warning } from "../../operations/base/index.js";
 
+// Implements `trimast envtest`. controller-runtime's envtest starts the programs `etcd` and `kube-apiserver` from the
+// folder KUBEBUILDER_ASSETS. This file writes shell scripts (launchers) with those names, which start Trimast instead.
+
 /** The beginning by which a launcher is recognized. No other file is ever replaced. */
 const HEADER = "#!/bin/sh\n# Written by `trimast envtest`, which replaces this file.\n";
 const LAUNCHER_BYTES_MAX = 64 * 1024;
@@ -93,7 +96,7 @@ function findKubectl(env: NodeJS.ProcessEnv): string | undefined {
 
 const quote = (word: string): string => `'${word.replaceAll("'", "'\\''")}'`;
 
-/** A launcher appears whole, so that another run, or a test that starts it meanwhile, never sees half of it. */
+/** Writes the launcher atomically, so that another run, or a test that starts it meanwhile, never sees half of it. */
 function writeLauncher(path: string, command: readonly string[]): void {
   const temporary = `${path}.${randomUUID()}.tmp`;
   try {

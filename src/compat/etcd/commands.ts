@@ -1,2 +1,5 @@
-/** The subcommands of etcd's program. Each is loaded only when it is used. */
+/**
+ * Maps the subcommands of the `etcd` binary, which `trimast etcd` supports too, to their modules. Each is loaded only
+ * when it is used.
+ */
 export const COMMANDS = { gateway: () => import("./gateway.js"), "grpc-proxy": () => import("./grpc-proxy.js") } as const;

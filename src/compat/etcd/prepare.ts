@@ -8,7 +8,10 @@ import type { EtcdSettings } from "./flags.js";
 import { dataDirOf, type EtcdMaster, etcdMaster } from "./master.js";
 import { placeLog } from "./wal-directory.js";
 
-/** Finds the member's cluster and checks its data directory. The link to `--wal-dir` is written only after all checks have passed. */
+/**
+ * Prepares the start of `trimast etcd`, which runs one store member with etcd's flags: finds the member's cluster and
+ * checks its data directory. The link to `--wal-dir` is written only after all checks have passed.
+ */
 export async function prepareMember(settings: EtcdSettings, log: Log): Promise<EtcdMaster> {
   refuseUnfinishedRestore(dataDirOf(settings));
   // etcd ignores its --initial-* flags where there is data.

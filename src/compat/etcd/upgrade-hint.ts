@@ -9,7 +9,11 @@ interface Versioned {
   readonly versions: NonNullable<MasterStatus["versions"]>;
 }
 
-/** Logs once that all members run this release. `trimast etcd` has no control socket, so `status` cannot say it. */
+/**
+ * Polls until all members run this release while the cluster version is still the older one, and then logs a hint to
+ * run `trimast finish-upgrade`. Other clusters get this hint from `trimast status`, which cannot reach members that
+ * `trimast etcd` started.
+ */
 export function suggestFinishUpgrade(member: Versioned, log: Log): void {
   const timer = setInterval(() => {
     if (!member.hasState) return;

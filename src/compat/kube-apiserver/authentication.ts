@@ -12,6 +12,9 @@ import { certificatePems } from "../../lib/pki/codec/index.js";
 import { FLAGS, FlagError, type FlagName, type Flags, splitCsv } from "../apiserver-flags/index.js";
 import { attributeToFlag, between, fromFile, oneOf, readCertificates } from "./values.js";
 
+// Converts the authentication flags of `trimast kube-apiserver`, which are those of kube-apiserver, into the API
+// server's options. Each function throws FlagError for an invalid flag or file.
+
 type AuthenticationConfig = NonNullable<ApiServerOptions["authentication"]>;
 
 /** Builds the authenticators from the flags. `file` is the parsed --authentication-config. */

@@ -15,6 +15,9 @@ import { admissionOf } from "../../master/process/index.js";
 import { FLAGS, FlagError, type FlagName, type Flags } from "../apiserver-flags/index.js";
 import { attributeToFlag, between, fromFile, oneOf } from "./values.js";
 
+// Converts the authorization, admission and audit flags of `trimast kube-apiserver`, which are those of kube-apiserver,
+// into the API server's options. Each function throws FlagError for an invalid flag or file.
+
 const MODE_FLAGS = (Object.keys(FLAGS) as FlagName[]).filter(
   (name) => name === "authorization-mode" || name.startsWith("authorization-webhook-"),
 );
@@ -36,7 +39,7 @@ export function authorizersOf(flags: Flags, file: readonly Configured[] | undefi
   return modes.map((kind) => {
     if (kind === "Webhook") return webhookAuthorizerOf(flags);
     if (kind === "AlwaysAllow" || kind === "AlwaysDeny" || kind === "Node" || kind === "RBAC") return { kind };
-    throw new FlagError(`--authorization-mode=${kind} is not supported: there are AlwaysAllow, AlwaysDeny, Node, RBAC and Webhook`);
+    throw new FlagError(`--authorization-mode=${kind} is not supported: must be one of AlwaysAllow, AlwaysDeny, Node, RBAC, Webhook`);
   });
 }
 function webhookAuthorizerOf(flags: Flags): Configured {
@@ -57,7 +60,7 @@ function webhookAuthorizerOf(flags: Flags): Configured {
 
 function pluginsIn(flags: Flags, name: FlagName): readonly string[] {
   const unknown = flags.list(name).find((plugin) => !PLUGIN_NAMES.includes(plugin));
-  if (unknown !== undefined) throw new FlagError(`--${name}: plugin "${unknown}" is unknown; there are ${PLUGIN_NAMES.join(", ")}`);
+  if (unknown !== undefined) throw new FlagError(`--${name}: plugin "${unknown}" is unknown; must be one of ${PLUGIN_NAMES.join(", ")}`);
   return flags.list(name);
 }
 function chosenPlugins(flags: Flags): { readonly enabled: readonly string[]; readonly disabled: readonly string[] } {

@@ -15,6 +15,9 @@ import { addressesOf, checkSwitches, nodePortsOf, protocolOf, serviceCidrsOf, se
 import { privilegedClient, standaloneControllers } from "./standalone.js";
 import { attributeToFlag, between, fromFile, type KeyPair, oneOf, pairOf, readCertificates } from "./values.js";
 
+// Starts the API server of `trimast kube-apiserver`, which takes kube-apiserver's flags and uses a remote etcd or
+// Trimast store. It validates all flags and files first, and then connects to the store and serves.
+
 export interface KubeApiserver {
   readonly ready: Promise<void>;
   /** Waits for --shutdown-delay-duration first. */
@@ -125,7 +128,10 @@ function watchCertificate(read: () => KeyPair, tls: ApiServerOptions["tls"], api
   return pollTask;
 }
 
-/** As in Kubernetes, a cluster keeps the ranges that it began with. */
+/**
+ * Warns if the flag differs from the stored Service ranges. As in Kubernetes, a cluster keeps the ranges that it was
+ * created with.
+ */
 async function warnOfOtherRanges(api: RunningApiServer, cidrs: readonly string[], { clock, log }: ApiHost): Promise<void> {
   const ranges = privilegedClient(api, clock, "system:apiserver").resource<ServiceCIDR>(RESOURCES.serviceCidrs);
   const stored = (await ranges.get("kubernetes").catch(() => undefined))?.spec?.cidrs?.join();

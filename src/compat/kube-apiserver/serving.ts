@@ -12,6 +12,9 @@ import { advertisedBy, identityOf } from "../../master/process/index.js";
 import { FlagError, type Flags, missingGates, missingOf, readBoolean, type Switch } from "../apiserver-flags/index.js";
 import { attributeToFlag, between, type KeyPair, oneOf, pairOf, readPair } from "./values.js";
 
+// Reads the flags of `trimast kube-apiserver` that concern serving: addresses, Service ranges, TLS, and the enabled
+// APIs and feature gates. They are kube-apiserver's own flags. Each function throws FlagError for an invalid value.
+
 const PORT_MAX = 65_535;
 /** Kubernetes requires a Service range of at least eight addresses. */
 const HOST_BITS_MIN = 3;
@@ -67,7 +70,8 @@ export function nodePortsOf(flags: Flags): { readonly from: number; readonly to:
 export function protocolOf(flags: Flags): NonNullable<ApiServerOptions["tls"]["protocol"]> {
   const suites = flags.list("tls-cipher-suites");
   const unknown = suites.find((suite) => !CIPHER_SUITES.includes(suite));
-  if (unknown !== undefined) throw new FlagError(`--tls-cipher-suites: ${unknown} is not supported; there are ${CIPHER_SUITES.join(", ")}`);
+  if (unknown !== undefined)
+    throw new FlagError(`--tls-cipher-suites: ${unknown} is not supported; must be one of ${CIPHER_SUITES.join(", ")}`);
   const minVersion = oneOf(flags, "tls-min-version", ["VersionTLS12", "VersionTLS13"]) === "VersionTLS12" ? "TLSv1.2" : "TLSv1.3";
   return { minVersion, ...(suites.length === 0 ? {} : { ciphers: opensslCiphers(suites) }) };
 }

@@ -5,6 +5,10 @@ import { type LoopbackHandle, loopbackTransport, loopbackUser, RestClient } from
 import type { Clock, Host } from "../../lib/host/index.js";
 import { FlagError } from "../apiserver-flags/index.js";
 
+// `trimast kube-apiserver` normally runs without a controller manager, as under envtest. The variable
+// TRIMAST_CONTROLLERS can name a few controllers, such as the garbage collector, which this file then runs in the API
+// server's process.
+
 type Api = Pick<RunningApiServer, "server" | "ready">;
 
 /** Returns an in-process client that every authorization mode allows. The flags may leave out RBAC, which has the controllers' roles. */

@@ -4,7 +4,9 @@ import { readText } from "../../lib/host/text/index.js";
 import { certificatePems } from "../../lib/pki/codec/index.js";
 import { FlagError, type FlagName, type Flags } from "../apiserver-flags/index.js";
 
-/** Whatever `read` throws is reported as a fault of the flag. */
+// These helpers read and validate flag values of `trimast kube-apiserver`. They throw a FlagError that names the flag.
+
+/** Runs `read`, and converts any error into a FlagError that names this flag. */
 export function attributeToFlag<T>(name: FlagName, read: () => T): T {
   try {
     return read();
@@ -27,6 +29,7 @@ export function oneOf<const T extends string>(flags: Flags, name: FlagName, valu
 
 /** This is the longest delay of a timer, and more than any count needs. */
 const NUMBER_MAX = 2 ** 31 - 1;
+
 export function between(flags: Flags, name: FlagName, min: number, max = NUMBER_MAX): number {
   const value = flags.number(name);
   if (value < min || value > max) throw new FlagError(`--${name}=${flags.text(name)} is too ${value < min ? "small" : "large"}`);
