@@ -118,7 +118,7 @@ describe.skipIf(lacks(missingRoot()))("a folder becomes an image of the nodes", 
   test.each([
     { args: ["app"], code: 2, says: "trimast image build -t NAME app" },
     { args: ["-t", "App:1", "app"], code: 2, says: "-t App:1: invalid reference" },
-    { args: ["-t", "app:1", "--engine", "make", "app"], code: 2, says: "--engine make: it is docker, podman, nerdctl, buildah" },
+    { args: ["-t", "app:1", "--engine", "make", "app"], code: 2, says: "--engine make: must be one of docker, podman, nerdctl, buildah" },
     { args: ["-t", "app:1", "--root-dir", "elsewhere", "app"], code: 1, says: "TE0801" },
   ])("$args is refused before anything is built", ({ args, code, says }) => {
     program("podman", `touch ${base}/built`);

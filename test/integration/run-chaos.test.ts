@@ -86,7 +86,7 @@ describe.skipIf(lacks(missingLinux(), missingUnless(KUBECTL, "kubectl")))("run -
 
   test.each([
     [["--chaos", "sh", "e2e.sh"], /sh is not a seed.*put -- before the command/s],
-    [["--strict", "--", "echo", "ran"], /--strict judges the command under --chaos/],
+    [["--strict", "--", "echo", "ran"], /--strict requires --chaos/],
     [["--masters", "1", "--roles", "store", "--chaos", "--", "echo", "ran"], /needs at least 3/],
   ])("refuses %j", async (args, words) => {
     expect(await at.run(["run", ...args])).toEqual({ code: 2, stdout: "", stderr: expect.stringMatching(words) });
