@@ -4,7 +4,7 @@ import type { Out } from "./out.js";
 import { warn } from "./style.js";
 
 /** Prompts for a yes or no on the terminal. The caller must have checked that there is a terminal. */
-export async function isConfirmed(question: string): Promise<boolean> {
+export async function promptForConfirmation(question: string): Promise<boolean> {
   const readline = createInterface({ input: process.stdin, output: process.stderr });
   const answer = await readline.question(`  ${question} [y/N] `);
   readline.close();
@@ -18,7 +18,7 @@ export async function isConfirmed(question: string): Promise<boolean> {
 export async function confirmOrRefuse({ yes }: { readonly yes?: boolean }, verb: string, out: Out): Promise<boolean> {
   if (yes) return true;
   if (!process.stdin.isTTY) throw new CliError("TE0205", `${verb} cannot be undone`);
-  if (await isConfirmed("go on?")) return true;
+  if (await promptForConfirmation("go on?")) return true;
   out.print(warn(out.style, "nothing was changed"));
   return false;
 }

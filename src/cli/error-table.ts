@@ -11,334 +11,359 @@ export type ExitCode = (typeof EXIT)[keyof typeof EXIT];
 const replaceOrRestore: Fix = (kind, name) =>
   `with other masters: ${advise("memberLost", kind, { name })}; without: ${advise("allDataLost", kind)}`;
 
-interface Row {
+interface ErrorDefinition {
   readonly title: string;
   readonly exit: ExitCode;
   readonly why: string;
   readonly fix: Fix;
 }
-const row = (exit: ExitCode, title: string, why: string, fix: Fix): Row => ({ exit, title, why, fix });
+const defineError = (exit: ExitCode, title: string, why: string, fix: Fix): ErrorDefinition => ({ exit, title, why, fix });
 
 /** `trimast explain` prints this table. A code is never reused for another error. */
 export const ERRORS = {
-  TE0001: row(EXIT.usage, "wrong usage", "The command line names a command, a flag or an argument that does not exist.", "trimast --help"),
-  TE0002: row(EXIT.usage, "wrong value", "A flag or an argument has a value that it cannot have.", "trimast COMMAND --help"),
-  TE0003: row(EXIT.failed, "unexpected error", "An error without a code of its own: a bug, or a failed system call.", "trimast doctor"),
-  TE0101: row(
+  TE0001: defineError(
+    EXIT.usage,
+    "wrong usage",
+    "The command line names a command, a flag or an argument that does not exist.",
+    "trimast --help",
+  ),
+  TE0002: defineError(EXIT.usage, "wrong value", "A flag or an argument has a value that it cannot have.", "trimast COMMAND --help"),
+  TE0003: defineError(
+    EXIT.failed,
+    "unexpected error",
+    "An error without a code of its own: a bug, or a failed system call.",
+    "trimast doctor",
+  ),
+  TE0101: defineError(
     EXIT.usage,
     "the configuration is wrong",
     "A cluster configuration has an unknown key, a wrong value, or is not YAML. The line and column are named.",
     "compare with cluster-configs/three-masters.yaml; editors check it with cluster-configs/cluster.schema.json",
   ),
-  TE0102: row(
+  TE0102: defineError(
     EXIT.usage,
     "not a loopback address",
     "Without TLS anybody on the network could read and change everything, so `up` and `master` listen on loopback only. Peers' addresses need the peers' certificates too: `spec.tls.peer.trustedCaFile`.",
     "use 127.0.0.1 in the configuration, or give it `spec.tls`",
   ),
-  TE0103: row(
+  TE0103: defineError(
     EXIT.usage,
     "the data directory belongs to another set of masters",
     "A directory remembers the masters it was made with: names and peer addresses are part of the cluster's identity.",
     fixFor("otherMasters"),
   ),
-  TE0104: row(EXIT.failed, "a master could not start", "The master's error is above; its log has more.", "trimast doctor"),
-  TE0105: row(
+  TE0104: defineError(EXIT.failed, "a master could not start", "The master's error is above; its log has more.", "trimast doctor"),
+  TE0105: defineError(
     EXIT.failed,
     "the data directory belongs to another cluster or member",
     "The log says which cluster and member it was written by. Opening it under another name would mix two histories.",
     "use the configuration that it was made with, or another --data-dir",
   ),
-  TE0106: row(
+  TE0106: defineError(
     EXIT.failed,
     "the data was written by a newer version",
     "A file has a format or a setting that this program does not know. It does not guess, and ignores nothing.",
     "run the newer version of trimast on this directory",
   ),
-  TE0107: row(EXIT.failed, "a port is in use", "Another process listens on an address that a master needs.", fixFor("portInUse")),
-  TE0108: row(
+  TE0107: defineError(EXIT.failed, "a port is in use", "Another process listens on an address that a master needs.", fixFor("portInUse")),
+  TE0108: defineError(
     EXIT.failed,
     "the master cannot repair its data",
     "It no longer knows how it has voted, its directory is an old copy, or no other member has what it lost. Starting could lose acknowledged writes, so it refuses. Nothing was deleted; `trimast verify` shows what is damaged.",
     replaceOrRestore,
   ),
-  TE0109: row(EXIT.failed, "an address cannot be listened on", "The system refuses the address.", "trimast config print --show-origin"),
-  TE0110: row(
+  TE0109: defineError(
+    EXIT.failed,
+    "an address cannot be listened on",
+    "The system refuses the address.",
+    "trimast config print --show-origin",
+  ),
+  TE0110: defineError(
     EXIT.usage,
     "the directory holds files that are not Trimast's",
     "A cluster gets a directory of its own, so that nobody's files lie between its files. Nothing was written.",
     "name a subdirectory that does not exist yet: --data-dir DIR/trimast",
   ),
-  TE0111: row(
+  TE0111: defineError(
     EXIT.usage,
     "the directory holds the data of a real etcd",
     "etcd keeps its data in `member`, in a format of its own. A start here would begin an empty store beside it. Nothing was written.",
     "trimast import DATA-DIR brings the data over; or name another --data-dir",
   ),
-  TE0112: row(
+  TE0112: defineError(
     EXIT.failed,
     "a key is damaged",
     "This key cannot be regenerated: existing tokens or certificates depend on it. The cluster's data is intact.",
     "put the file back from a backup: snapshot save writes the keys to FILE.cluster",
   ),
-  TE0113: row(
+  TE0113: defineError(
     EXIT.notReady,
     "the API cannot be reached",
     "The masters run, and the API does not respond at the address that clients use, or not with the cluster's certificate. They were stopped again.",
     "trimast doctor",
   ),
-  TE0114: row(
+  TE0114: defineError(
     EXIT.failed,
     "certificates of the cluster are missing",
     "Masters on several machines trust each other through shared CAs. The others would reject a master that created its own, so it does not start.",
     "trimast certs --config FILE --out DIR, once and on one machine; then copy DIR/NAME to the data directory of each master",
   ),
-  TE0115: row(
+  TE0115: defineError(
     EXIT.failed,
     "the disk is full",
     "The file system has no room left, or your quota of it is used up. Nothing that was acknowledged is lost.",
     fixFor("diskFull"),
   ),
-  TE0116: row(
+  TE0116: defineError(
     EXIT.failed,
     "a file or directory cannot be read or written",
     "The path in the message is another user's, its mode forbids the access, or its file system is mounted read-only. It may be a single file, such as one that a run with sudo left behind. This is not damage: delete nothing.",
     "give this user access to the file or directory that is named; if its file system is read-only, mount it for writing",
   ),
-  TE0117: row(
+  TE0117: defineError(
     EXIT.failed,
     "the file system lacks what a cluster needs",
     "Masters need locks and Unix sockets in their data directory. Network file systems and shared folders may have none.",
     fixFor("unfitDisk"),
   ),
-  TE0118: row(
+  TE0118: defineError(
     EXIT.failed,
     "a restore did not finish",
     "The directory has the mark `restoring`: a restore, import or replay was interrupted, or still runs. A start would serve part of the data, or none.",
     "repeat that command: it discards what the interrupted one wrote",
   ),
-  TE0119: row(
+  TE0119: defineError(
     EXIT.failed,
     "a master has lost its data",
     "It has run before, and its directory is empty. Under its old id it could vote twice and elect a leader that lacks acknowledged writes; alone it would be an empty cluster.",
     replaceOrRestore,
   ),
-  TE0120: row(
+  TE0120: defineError(
     EXIT.failed,
     "the other masters are another cluster",
     "This master is new, has data from before a restore, or was left behind. If it ran, there would be two clusters with the same certificates.",
     fixFor("memberLost"),
   ),
-  TE0121: row(
+  TE0121: defineError(
     EXIT.failed,
     "--force-new-cluster is not needed",
     "It removes all other members, and drops writes that only they have. It is for a quorum that is lost for good, and acts once.",
     "start without the flag",
   ),
-  TE0130: row(
+  TE0130: defineError(
     EXIT.usage,
     "this machine cannot hold the front's address",
     "With spec.holdFront, a master adds the IP of spec.front to its own link. It must be an unused address of a subnet that all masters share.",
     "name such an address, and run the master as root on Linux",
   ),
-  TE0201: row(
+  TE0201: defineError(
     EXIT.failed,
     "nothing runs here",
     "No cluster was started in this data directory, or all its masters are stopped.",
     fixFor("stopped"),
   ),
-  TE0202: row(EXIT.usage, "no such master", "The name is not one of this cluster's masters.", "trimast status"),
-  TE0203: row(
+  TE0202: defineError(EXIT.usage, "no such master", "The name is not one of this cluster's masters.", "trimast status"),
+  TE0203: defineError(
     EXIT.failed,
     "the master is in the wrong state",
     "The command needs it running, paused or stopped, and it is not.",
     "trimast status",
   ),
-  TE0204: row(EXIT.failed, "a process did not respond", "It got the signal or the request and nothing happened in time.", "trimast status"),
-  TE0205: row(
+  TE0204: defineError(
+    EXIT.failed,
+    "a process did not respond",
+    "It got the signal or the request and nothing happened in time.",
+    "trimast status",
+  ),
+  TE0205: defineError(
     EXIT.usage,
     "this needs a confirmation",
     "The command destroys data or cannot be undone, and there is no terminal to ask on.",
     "repeat it with --yes",
   ),
-  TE0206: row(
+  TE0206: defineError(
     EXIT.failed,
     "a cluster runs in this directory",
     "The command would remove files that running masters use.",
     (kind) => `${advise("running", kind)}, then again`,
   ),
-  TE0207: row(
+  TE0207: defineError(
     EXIT.failed,
     "the masters belong to another release",
     "An attached `trimast up` starts masters from the package that it was started from. Until it ends, they stay at that release.",
     (kind) => `end the attached command with ctrl-c, and start it from the new release: ${advise("stopped", kind)}`,
   ),
-  TE0208: row(
+  TE0208: defineError(
     EXIT.failed,
     "the upgrade cannot be finished yet",
     "The cluster's version is raised only while every member runs this release, is connected, and has the same data. Nothing was changed.",
     "start the members that are named with this release, or remove them; if their data differs: trimast verify",
   ),
-  TE0251: row(
+  TE0251: defineError(
     EXIT.failed,
     "the keys cannot be rotated now",
     "A rotation runs on a master that has the keys, while all masters run this release, and for one kind of keys at a time.",
     "trimast status",
   ),
-  TE0252: row(
+  TE0252: defineError(
     EXIT.notReady,
     "a rotation is not finished",
     "A phase begins only when all masters and nodes have confirmed the one before. The cluster works meanwhile, for any length of time.",
     "start or remove what is named, and repeat the command",
   ),
-  TE0301: row(
+  TE0301: defineError(
     EXIT.locked,
     "the data directory is locked",
     "Another running process has the directory open. Two masters on one directory would destroy it. The lock ends with its process.",
     (kind) => `${advise("running", kind)}, or end that process`,
   ),
-  TE0302: row(
+  TE0302: defineError(
     EXIT.failed,
     "cluster.json cannot be read",
     "The file that says what runs here is damaged or from another version, and no other file in the directory says the same. The data of the masters lies beside it and is intact.",
     fixFor("clusterFileLost"),
   ),
-  TE0401: row(
+  TE0401: defineError(
     EXIT.quorumLost,
     "no quorum",
     "Fewer than a majority of the masters run, reach each other and have all their data. Writes and linearizable reads wait, and continue as soon as a majority is back, so start the silent masters first. If they are lost for good, or all answer and none can be elected, restore a backup or go on with the master that has the newest log, which loses the writes that it lacks.",
     (kind) => `${advise("mastersDown", kind)}; only if they are lost for good, for the survivor: ${advise("majorityLost", kind)}`,
   ),
-  TE0402: row(
+  TE0402: defineError(
     EXIT.notReady,
     "not ready in time",
     "The condition that was waited for did not come true before the timeout.",
     "trimast status",
   ),
-  TE0403: row(
+  TE0403: defineError(
     EXIT.quorumLost,
     "not served in time",
     "The masters that were asked are silent, slow or cut off from the others. Whether the cluster has a quorum is unknown from here. A write may still be carried out.",
     "trimast status",
   ),
-  TE0404: row(
+  TE0404: defineError(
     EXIT.notReady,
     "a process has ended after its start",
     "A master or a node that this command started does not run any more. Its log has the reason. The other processes go on.",
     "trimast status",
   ),
-  TE0501: row(EXIT.failed, "no endpoint answers", "None of the client addresses accepts a connection.", "trimast status"),
-  TE0502: row(EXIT.failed, "the store refused the request", "The store's error is above, in etcd's wording.", "trimast kv --help"),
-  TE0503: row(EXIT.usage, "the API refused the request", "The API server's error is above.", "trimast kubectl get pods --all-namespaces"),
-  TE0504: row(
+  TE0501: defineError(EXIT.failed, "no endpoint answers", "None of the client addresses accepts a connection.", "trimast status"),
+  TE0502: defineError(EXIT.failed, "the store refused the request", "The store's error is above, in etcd's wording.", "trimast kv --help"),
+  TE0503: defineError(
+    EXIT.usage,
+    "the API refused the request",
+    "The API server's error is above.",
+    "trimast kubectl get pods --all-namespaces",
+  ),
+  TE0504: defineError(
     EXIT.failed,
     "the service does not answer here",
     "None of its addresses takes a connection from this machine: it has no pod that is ready, it is for pods alone, or another program has its port.",
     "trimast kubectl get endpointslices; a service of type NodePort has a port on every node",
   ),
-  TE0505: row(
+  TE0505: defineError(
     EXIT.failed,
     "there is no dashboard",
     "The masters have no API, or the cluster's file turns the dashboard off.",
     fixFor("noDashboard"),
   ),
-  TE0601: row(
+  TE0601: defineError(
     EXIT.failed,
     "the snapshot cannot be read",
     "The file is not a Trimast or etcd snapshot, is incomplete, or its checksum does not match. Nothing was written.",
     "trimast snapshot save FILE takes a new one",
   ),
-  TE0602: row(
+  TE0602: defineError(
     EXIT.failed,
     "the directory is not empty",
     "A restore writes a new member's directory and touches nothing that exists.",
     "choose another --data-dir",
   ),
-  TE0603: row(
+  TE0603: defineError(
     EXIT.failed,
     "the backup's cluster file cannot be read",
     "Beside a snapshot lies a file `.cluster` with the roles, nodes and keys of its cluster. It is damaged, or was written with another snapshot.",
     "--from DATA-DIR takes the same from a data directory; without the file the cluster gets the roles of `up` and new keys",
   ),
-  TE0604: row(
+  TE0604: defineError(
     EXIT.failed,
     "the recording cannot be replayed",
     "The file is not a recording, was written by a newer Trimast, or does not contain the requested revision. Nothing was written.",
     "leave out --to-revision; trimast record FILE makes a new one",
   ),
-  TE0605: row(
+  TE0605: defineError(
     EXIT.failed,
     "the volumes of a backup cannot be saved or restored",
     "Files of PVCs are beside a snapshot in an archive `.volumes`. It is damaged, was written with another snapshot, or the directory has such volumes already.",
     "move FILE.volumes away to restore the cluster without its volumes",
   ),
-  TE0701: row(
+  TE0701: defineError(
     EXIT.usage,
     "the etcd flag is not supported yet",
     "It is one of etcd's flags, and this version does not have what it switches on. It is refused rather than ignored.",
     "leave it out",
   ),
-  TE0702: row(EXIT.usage, "unknown etcd flag", "etcd has no such flag.", "trimast etcd --help"),
-  TE0703: row(
+  TE0702: defineError(EXIT.usage, "unknown etcd flag", "etcd has no such flag.", "trimast etcd --help"),
+  TE0703: defineError(
     EXIT.usage,
     "flag and environment disagree",
     "The same setting comes from a flag and from an ETCD_ variable; etcd refuses that too.",
     "unset the environment variable or remove the flag",
   ),
-  TE0801: row(
+  TE0801: defineError(
     EXIT.failed,
     "no Trimast node on this machine",
     "Images belong to a node that runs containers without an engine. None has been started with these directories.",
     fixFor("noNode"),
   ),
-  TE0802: row(EXIT.failed, "the image cannot be used", "The node's error is above.", "trimast image ls"),
-  TE0803: row(
+  TE0802: defineError(EXIT.failed, "the image cannot be used", "The node's error is above.", "trimast image ls"),
+  TE0803: defineError(
     EXIT.failed,
     "the image was not built",
     "docker, podman, nerdctl or buildah builds it, whichever is there. buildah needs neither root nor a daemon.",
     "apt-get install -y --no-install-recommends buildah",
   ),
-  TE0901: row(
+  TE0901: defineError(
     EXIT.usage,
     "the program does not start",
     "It cannot be run, ends at once, or sends no request to the cluster in KUBECONFIG or ETCD_ENDPOINTS.",
     "try it by itself: trimast run -- PROGRAM",
   ),
-  TE0902: row(
+  TE0902: defineError(
     EXIT.notReady,
     "no verdict",
     "Runs with faults are compared with three runs without. Those must succeed, come to rest, and agree on which objects exist.",
     "trimast try --help",
   ),
-  TE1001: row(
+  TE1001: defineError(
     EXIT.failed,
     "the machine is in the wrong state",
     "`init` founds a cluster once, `join` adds the machine to one, and its service runs it from then on. This command does not fit what the data directory holds. Nothing was changed.",
     "trimast status; to begin again: trimast uninstall",
   ),
-  TE1002: row(
+  TE1002: defineError(
     EXIT.failed,
     "the machine cannot join",
     "The master does not respond, is not the one of the token, or refuses the token or the machine. The same command can be repeated.",
     "trimast token create, on a master, prints a new line",
   ),
-  TE1003: row(
+  TE1003: defineError(
     EXIT.failed,
     "the cluster cannot do without this machine now",
     "Without it fewer than a majority of the voting masters would be healthy, or its pods have nowhere to go.",
     "trimast status",
   ),
-  TE1004: row(
+  TE1004: defineError(
     EXIT.failed,
     "a recovery is not needed here",
     "`recover` makes a new cluster of one master, and drops writes that only the others have. It is for a majority that is lost for good. Nothing was changed.",
     "trimast status",
   ),
-  TE1005: row(
+  TE1005: defineError(
     EXIT.failed,
     "the machine lacks what its service needs",
     "A node needs Linux, root and a few programs; the service needs an address, an installed package, and the name trimast.service. Nothing was changed.",
     "trimast doctor",
   ),
-} as const satisfies Record<string, Row>;
+} as const satisfies Record<string, ErrorDefinition>;
 export type ErrorCode = keyof typeof ERRORS;

@@ -12,7 +12,7 @@ import {
 } from "../cluster/directory/index.js";
 import { KeyDamaged } from "../cluster/pki/index.js";
 import type { Fix } from "../cluster/settings/index.js";
-import { advise, ConfigError, fixText, SettingsRefused } from "../cluster/settings/index.js";
+import { advise, ConfigError, resolveFix, SettingsRefused } from "../cluster/settings/index.js";
 import { errnoName, writeFailureOf } from "../lib/host/folders/index.js";
 import { BackupUnreadable } from "../master/backups/index.js";
 import { OperationError, type Reason } from "../operations/base/index.js";
@@ -135,7 +135,7 @@ export function toCliError(error: unknown, placeOf?: () => string): CliError {
   if (error instanceof ConfigError) return new CliError("TE0101", error.message, { cause: error });
   if (error instanceof MasterFailed) {
     const code = OF_FAILURE[error.failure.code];
-    return new CliError(code, error.message, { fix: (kind) => fixText(ERRORS[code].fix, kind, error.master), cause: error });
+    return new CliError(code, error.message, { fix: (kind) => resolveFix(ERRORS[code].fix, kind, error.master), cause: error });
   }
   if (error instanceof MastersEnded) return new CliError("TE0104", error.message, { cause: error });
   if (error instanceof NotReadyInTime && error.waiting.length > 0)

@@ -1,10 +1,10 @@
 import { join } from "node:path";
-import { clusterKindOf, clustersFolder, givenName } from "../cluster/directory/index.js";
-import { type ClusterKind, pick, quoted } from "../cluster/settings/index.js";
+import { clustersFolder, detectClusterKind, givenName } from "../cluster/directory/index.js";
+import { type ClusterKind, readFlagOrEnv, shellQuote } from "../cluster/settings/index.js";
 import { dataDirOf } from "./resolve.js";
 import { hasOtherName } from "./which-cluster.js";
 
-export { quoted };
+export { shellQuote };
 
 /** Verbs that act on a data directory. */
 const COMMAND =
@@ -32,7 +32,7 @@ function withDirectory(hint: string, dataDir: string | undefined, env: NodeJS.Pr
     if (/--(data-dir|help)\b/.test(rest)) return command;
     const isNamed = name !== undefined && !hasOtherName(command.replace("trimast ", ""));
     if (isNamed && /--name\b/.test(rest)) return command;
-    return isNamed ? `${command} --name ${name}` : `${command} --data-dir ${quoted(dataDir)}`;
+    return isNamed ? `${command} --name ${name}` : `${command} --data-dir ${shellQuote(dataDir)}`;
   });
 }
 
@@ -67,8 +67,8 @@ export function typedKind(args: readonly string[], env = process.env): ClusterKi
   if (started !== undefined) return started;
   const dataDir = typedDataDir(args);
   // Endpoints may belong to any kind of cluster.
-  if (dataDir === undefined && pick(typedValue(args, "--endpoints"), "endpoints", env) !== undefined) return "unknown";
-  return clusterKindOf(dataDir ?? usualDirectory(env));
+  if (dataDir === undefined && readFlagOrEnv(typedValue(args, "--endpoints"), "endpoints", env) !== undefined) return "unknown";
+  return detectClusterKind(dataDir ?? usualDirectory(env));
 }
 
 function typedValue(args: readonly string[], flag: string): string | undefined {

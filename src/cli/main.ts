@@ -1,4 +1,4 @@
-import { withSourcePlaces } from "../lib/host/start/index.js";
+import { applySourceMaps } from "../lib/host/start/index.js";
 import { fullPlace } from "../operations/start/index.js";
 import { toCliError } from "./errors.js";
 import { typedDataDir } from "./hints.js";
@@ -23,7 +23,7 @@ async function main(): Promise<void> {
     const known = toCliError(error, () => fullPlace([typed ?? dataDirOf(undefined, process.env), ...process.argv.slice(2)]));
     out.complain(errorText(out.errorStyle, known, process.argv.slice(2)));
     if (known.code === "TE0003" && known.cause instanceof Error && process.env["TRIMAST_DEBUG"])
-      out.complain(withSourcePlaces(String(known.cause.stack)));
+      out.complain(applySourceMaps(String(known.cause.stack)));
     process.exitCode = known.exit;
   }
   // Sockets that idle and terminal input would hold the process back; what was printed leaves first.

@@ -1,4 +1,4 @@
-import { fixText } from "../cluster/settings/index.js";
+import { resolveFix } from "../cluster/settings/index.js";
 import { type CliError, ERRORS, EXIT, type ExitCode } from "./errors.js";
 import { asTyped, inDirectory, typedDataDir, typedKind } from "./hints.js";
 import { bad, PLAIN, paint, printable, type Style, styleFor } from "./style.js";
@@ -44,7 +44,7 @@ export function errorText(style: Style, error: CliError, args: readonly string[]
   const lines = [bad(style, `${paint(style, "bold", error.code)} ${what}`), ...rest.map((l) => `    ${l}`)];
   lines.push(
     `    why:  ${ERRORS[error.code].why}`,
-    `    fix:  ${inDirectory(fixText(error.fix, typedKind(args)), typedDataDir(args))}`,
+    `    fix:  ${inDirectory(resolveFix(error.fix, typedKind(args)), typedDataDir(args))}`,
     asTyped(`    more: trimast explain ${error.code}`),
   );
   return lines.join("\n");

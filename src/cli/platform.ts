@@ -1,6 +1,6 @@
 import { CliError } from "./errors.js";
 
-export { useKubeconfig } from "../cluster/settings/index.js";
+export { kubeconfigExportCommand } from "../cluster/settings/index.js";
 
 /** Refused before anything is written: a directory with half a node in it would keep the next start from working. */
 export function refuseContainers(platform: string = process.platform): void {

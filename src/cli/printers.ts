@@ -1,21 +1,21 @@
-import { clusterKindOf, findUnfinishedSetup, livingSupervisor } from "../cluster/directory/index.js";
+import { detectClusterKind, findUnfinishedSetup, livingSupervisor } from "../cluster/directory/index.js";
 import {
   brokenNow,
   type ClusterView,
-  clientFaultsIn,
+  findLinkProblems,
   hasQuorum,
   isUnknown,
-  lagOf,
-  linkTroubles,
+  listClientFaults,
   type MemberView,
   majority,
+  replicationLag,
   verdictOf,
 } from "../cluster/members/index.js";
 import { advise } from "../cluster/settings/index.js";
-import { filled } from "../lib/base/index.js";
+import { omitUndefined } from "../lib/base/index.js";
 import type { NodeReleases } from "../operations/observe/api/index.js";
 import { inDirectory } from "./hints.js";
-import { useKubeconfig } from "./platform.js";
+import { kubeconfigExportCommand } from "./platform.js";
 import { bad, fromHome, ok, paint, type Style, sign, table, warn } from "./style.js";
 
 export interface StatusView extends ClusterView {
@@ -39,20 +39,20 @@ export function statusJson(view: StatusView) {
       clientUrl: m.clientUrl,
       peerUrl: m.peerUrl,
       rssBytes: m.rssBytes,
-      ...filled({ release: m.status?.version }),
-      ...filled({ repairing: m.status?.repairing, outOfService: m.status?.outOfService }),
-      ...filled({
+      ...omitUndefined({ release: m.status?.version }),
+      ...omitUndefined({ repairing: m.status?.repairing, outOfService: m.status?.outOfService }),
+      ...omitUndefined({
         sickness: m.status?.sickness,
-        lag: lagOf(m, view),
+        lag: replicationLag(m, view),
         syncMs: m.status?.syncMs,
         backups: m.status?.backups,
         front: m.status?.front,
       }),
     })),
-    links: linkTroubles(view.members),
+    links: findLinkProblems(view.members),
     problems: problemsOf(view),
-    clientFaults: clientFaultsIn(view),
-    ...filled({ versions: versionsOf(view), certificatesExpire: view.certificatesExpire }),
+    clientFaults: listClientFaults(view),
+    ...omitUndefined({ versions: versionsOf(view), certificatesExpire: view.certificatesExpire }),
     ...(view.clusterNodes === undefined ? {} : { clusterNodes: view.clusterNodes }),
     ...(view.nodes?.length ? { nodes: view.nodes.map(({ name, pid, state }) => ({ name, pid: pid ?? null, state })) } : {}),
   };
@@ -113,7 +113,7 @@ export function statusWide(style: Style, view: StatusView): string {
   const head = ["MEMBER", "STATE", "ROLE", "TERM", "INDEX", "APPLIED", "LAG", "RSS", "CPU", "UP", "PID", "CLIENT", "PEER", "RELEASE"];
   const rows = view.members.map((m) => {
     const [name = "", state = "", role = "", term = "", index = "", applied = "", client = ""] = narrow(style, m);
-    const lag = String(lagOf(m, view) ?? "-");
+    const lag = String(replicationLag(m, view) ?? "-");
     const extra = [lag, megabytes(m.rssBytes), cpuShare(m), m.status?.upMs ? age(m.status.upMs) : "-", String(m.process?.pid ?? "-")];
     return [name, state, role, term, index, applied, ...extra, client, bare(m.peerUrl), m.status?.version ?? "-"];
   });
@@ -156,7 +156,7 @@ const problemsOf = (view: ClusterView): ReturnType<typeof brokenNow> =>
 /** The advice depends on whether an `up` is still running, because that holds the directory. */
 function startFix({ file, dataDir }: ClusterView): string {
   const unfinished = dataDir === undefined ? undefined : findUnfinishedSetup(dataDir);
-  return unfinished?.fix ?? advise(livingSupervisor(file) === undefined ? "stopped" : "mastersDown", clusterKindOf(dataDir));
+  return unfinished?.fix ?? advise(livingSupervisor(file) === undefined ? "stopped" : "mastersDown", detectClusterKind(dataDir));
 }
 
 /** How much more may fail, and what is broken now. */
@@ -206,7 +206,7 @@ export function readyBlock(style: Style, f: ReadyFacts): string {
   const title = paint(style, "bold", `trimast v${f.version}`);
   const endpoints = f.clientUrls.map(bare).join(",");
   const first = f.clientUrls[0] === undefined ? "" : bare(f.clientUrls[0]);
-  const api = f.api === undefined ? [] : [`  ${arrow}  API      ${f.api.url}`, `  ${arrow}  ${useKubeconfig(f.api.kubeconfig)}`];
+  const api = f.api === undefined ? [] : [`  ${arrow}  API      ${f.api.url}`, `  ${arrow}  ${kubeconfigExportCommand(f.api.kubeconfig)}`];
   const { context } = f;
   const kubectl = context === undefined || context.isCurrent ? "kubectl" : `kubectl --context ${context.name}`;
   if (context !== undefined)
@@ -240,7 +240,7 @@ export interface KillFacts {
 
 export function killText(style: Style, f: KillFacts, view: ClusterView, autoRestart: boolean): string {
   const { members, up, canLose } = view.quorum;
-  const kind = clusterKindOf(view.dataDir);
+  const kind = detectClusterKind(view.dataDir);
   const at = (ms: number): string => `t=+${Math.round(ms)} ms`;
   if (verdictOf(view) === "unknown")
     return warn(style, inDirectory(`${f.name} killed (pid ${f.pid}, SIGKILL). For the other machines: trimast status`, view.dataDir));

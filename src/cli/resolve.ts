@@ -1,5 +1,5 @@
 import { defaultDataDir, isMachineDirectory } from "../cluster/directory/index.js";
-import { pick } from "../cluster/settings/index.js";
+import { readFlagOrEnv } from "../cluster/settings/index.js";
 import { CliError } from "./errors.js";
 import { directoryOf } from "./which-cluster.js";
 
@@ -17,7 +17,7 @@ export function ownDataDirOf(flag: string | undefined, env: Env): string {
 }
 
 export function chosenDataDir(flag: string | undefined, env: Env): string | undefined {
-  const directory = pick(flag, "data-dir", env);
-  const name = pick(undefined, "name", env);
+  const directory = readFlagOrEnv(flag, "data-dir", env);
+  const name = readFlagOrEnv(undefined, "name", env);
   return directory?.value ?? (name && directoryOf(name.value, name.from));
 }

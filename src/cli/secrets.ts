@@ -1,11 +1,11 @@
 import { CliError } from "./errors.js";
-import { readNamedInput } from "./terminal/index.js";
+import { readFileOrStdin } from "./terminal/index.js";
 
 /** A secret from a file, or from standard input ("-"), so that it is in no command line. */
 export function readSecret(flag: string, file: string): string {
   let text: string;
   try {
-    text = readNamedInput(file).trim();
+    text = readFileOrStdin(file).trim();
   } catch (error) {
     throw new CliError("TE0002", `${flag} ${file}: ${(error as Error).message}`, { fix: `${flag} FILE, or ${flag} - for standard input` });
   }

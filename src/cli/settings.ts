@@ -1,18 +1,18 @@
 import { resolve } from "node:path";
 import type { ClusterFile } from "../cluster/directory/index.js";
-import { clusterKindOf } from "../cluster/directory/index.js";
+import { detectClusterKind } from "../cluster/directory/index.js";
 import type { Resolved } from "../cluster/settings/index.js";
 import {
   CLUSTER_WIDE,
+  formatPeers,
   GRPC_ADAPTERS,
   isMastersCount,
   type Layer,
   oneOf,
-  peersOf,
-  pick,
   Refusal,
   type Resolution,
   readClusterConfig,
+  readFlagOrEnv,
   resolveSpec,
   type SpecSources,
   shippedCluster,
@@ -24,7 +24,7 @@ import { namedFileExists } from "./terminal/index.js";
 
 // Resolves the cluster settings for `trimast up`, `trimast master` and similar commands. They come from flags, TRIMAST_
 // environment variables, a configuration file, the settings stored in the data directory, and the default
-// configurations that are shipped with the package. `pick` returns a flag's value, or else that of its variable.
+// configurations that are shipped with the package. `readFlagOrEnv` returns a flag's value, or else that of its variable.
 
 /** Maps each flag that is also a key of the configuration file to an example value for error messages. */
 const EXAMPLES = {
@@ -55,10 +55,10 @@ export const flagName = (key: string): string => key.replace(/[A-Z]/g, (letter) 
  * Parses the given flags, or their environment variables, into a layer of settings that overrides the configuration
  * file.
  */
-export function flagLayer(flags: SettingFlags, keys = ALL_FLAGS, env = process.env): Layer {
+export function readSettingFlags(flags: SettingFlags, keys = ALL_FLAGS, env = process.env): Layer {
   const entries = keys.flatMap((key) => {
     const name = flagName(key);
-    const variable = flags[key] !== undefined || FLAGS_WITHOUT_VARIABLE.includes(key) ? undefined : pick(undefined, name, env);
+    const variable = flags[key] !== undefined || FLAGS_WITHOUT_VARIABLE.includes(key) ? undefined : readFlagOrEnv(undefined, name, env);
     const rawValue = flags[key] ?? variable?.value;
     const type = key === "grpcServer" ? oneOf(...GRPC_ADAPTERS) : CLUSTER_WIDE[key].type;
     if (rawValue === undefined || !("read" in type)) return [];
@@ -83,19 +83,19 @@ export function isAutoPorts(ports: Pick<Resolved<string>, "value" | "from"> | un
 }
 
 /** Returns whether a flag or variable selects the cluster, by its file or its number of masters. */
-export const namesCluster = (flags: ClusterFlags): boolean =>
-  (pick(flags.config, "config", process.env) ?? pick(flags.masters, "masters", process.env)) !== undefined;
+export const selectsCluster = (flags: ClusterFlags): boolean =>
+  (readFlagOrEnv(flags.config, "config", process.env) ?? readFlagOrEnv(flags.masters, "masters", process.env)) !== undefined;
 
-interface WantedCluster extends Pick<SpecSources, "wanted" | "isFile"> {
+interface RequestedCluster extends Pick<SpecSources, "wanted" | "isFile"> {
   /** The path of the file, which messages name. */
   readonly origin: string;
 }
 
 /** Reads the file that a flag or variable names. Without one, it returns the directory's cluster or a shipped one. */
-export async function wantedCluster(flags: ClusterFlags, stored?: Pick<ClusterFile, "spec" | "origin">): Promise<WantedCluster> {
-  if (stored !== undefined && !namesCluster(flags)) return { wanted: stored.spec, isFile: false, origin: stored.origin };
-  const config = pick(flags.config, "config", process.env);
-  const masters = pick(flags.masters, "masters", process.env);
+export async function readRequestedCluster(flags: ClusterFlags, stored?: Pick<ClusterFile, "spec" | "origin">): Promise<RequestedCluster> {
+  if (stored !== undefined && !selectsCluster(flags)) return { wanted: stored.spec, isFile: false, origin: stored.origin };
+  const config = readFlagOrEnv(flags.config, "config", process.env);
+  const masters = readFlagOrEnv(flags.masters, "masters", process.env);
   const count = Number(masters?.value ?? 3);
   if (!isMastersCount(count))
     throw new CliError("TE0002", `${masters?.from} ${masters?.value}: a quorum has 1, 3 or 5 masters`, { fix: "--masters 3" });
@@ -110,15 +110,15 @@ export async function wantedCluster(flags: ClusterFlags, stored?: Pick<ClusterFi
   return { wanted, isFile: true, origin: config.value };
 }
 
-export type ResolvedSettings = Resolution & Pick<WantedCluster, "origin">;
+export type ResolvedSettings = Resolution & Pick<RequestedCluster, "origin">;
 
-export async function settingsOfUp(
+export async function resolveUpSettings(
   flags: SettingFlags & { readonly ports?: string },
   stored: ClusterFile | undefined,
 ): Promise<ResolvedSettings> {
-  const { origin, ...cluster } = await wantedCluster(flags, stored);
-  const wantsAuto = isAutoPorts(pick(flags.ports, "ports", process.env));
-  return { origin, ...resolveSpec({ way: "up", ...cluster, flags: flagLayer(flags), wantsAuto, stored }) };
+  const { origin, ...cluster } = await readRequestedCluster(flags, stored);
+  const wantsAuto = isAutoPorts(readFlagOrEnv(flags.ports, "ports", process.env));
+  return { origin, ...resolveSpec({ command: "up", ...cluster, flags: readSettingFlags(flags), wantsAuto, stored }) };
 }
 
 type Stored = Pick<ClusterFile, "spec" | "origin" | "provenance" | "startedBy">;
@@ -126,13 +126,14 @@ type Stored = Pick<ClusterFile, "spec" | "origin" | "provenance" | "startedBy">;
 /** Files of releases before 0.5.0 do not say which command started the cluster, and a rolling upgrade does not add that. */
 export const withStartedBy = (dataDir: string, stored: Stored): Stored => ({
   ...stored,
-  startedBy: clusterKindOf(dataDir) === "up" ? "up" : "master",
+  startedBy: detectClusterKind(dataDir) === "up" ? "up" : "master",
 });
 
 /** Without a file, a master gets the shipped settings, unless its directory has a cluster of `up` or one with other masters. */
-export async function settingsOfMaster(flags: SettingFlags, stored?: Stored): Promise<ResolvedSettings> {
-  const keepsStoredSettings = stored !== undefined && (stored.startedBy === "up" || peersOf(stored.spec) !== peersOf(shippedCluster(3)));
-  const { origin, wanted, isFile } = await wantedCluster(flags, keepsStoredSettings ? stored : undefined);
-  const sources = { wanted, isFile: wanted !== stored?.spec, isShipped: !isFile, flags: flagLayer(flags, MASTER_FLAGS), stored };
-  return { origin, ...resolveSpec({ way: "master", ...sources }) };
+export async function resolveMasterSettings(flags: SettingFlags, stored?: Stored): Promise<ResolvedSettings> {
+  const keepsStoredSettings =
+    stored !== undefined && (stored.startedBy === "up" || formatPeers(stored.spec) !== formatPeers(shippedCluster(3)));
+  const { origin, wanted, isFile } = await readRequestedCluster(flags, keepsStoredSettings ? stored : undefined);
+  const sources = { wanted, isFile: wanted !== stored?.spec, isShipped: !isFile, flags: readSettingFlags(flags, MASTER_FLAGS), stored };
+  return { origin, ...resolveSpec({ command: "master", ...sources }) };
 }

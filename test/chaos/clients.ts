@@ -1,4 +1,4 @@
-import { type History, LEASED, type LeaseRecord, type Write, type WriteOutcome } from "../../src/faults/chaos/index.js";
+import { type History, LEASED_KEY_PREFIX, type LeaseRecord, type Write, type WriteOutcome } from "../../src/faults/chaos/index.js";
 import { type Random, seededRandom } from "../../src/lib/base/index.js";
 import { type CallContext, type EtcdApi, EtcdError } from "../../src/store/etcd/api/index.js";
 import { RemoteEtcd } from "../../src/store/etcd/rpc/client/index.js";
@@ -179,7 +179,7 @@ export class Leaseholder extends Client {
   async #grant(): Promise<void> {
     const sent = this.now;
     const { id } = await this.api.leaseGrant(this.context, { id: 0n as never, ttl: LEASE_TTL_SECONDS });
-    const key = `${LEASED}${this.id}/${++this.#count}`;
+    const key = `${LEASED_KEY_PREFIX}${this.id}/${++this.#count}`;
     const value = `${this.id}.lease.${this.#count}`;
     const write: Write = {
       kind: "write",

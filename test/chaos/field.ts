@@ -3,7 +3,7 @@ import { closeSync, cpSync, mkdirSync, openSync, rmSync, statfsSync, writeSync }
 import { join } from "node:path";
 import { controlGet, controlPost, type FaultRequest, type MasterStatus } from "../../src/cluster/control/index.js";
 import type { Masters } from "../../src/faults/chaos/index.js";
-import { NO_MEMBER, present } from "../../src/lib/base/index.js";
+import { assertDefined, NO_MEMBER } from "../../src/lib/base/index.js";
 import { RemoteEtcd } from "../../src/store/etcd/rpc/client/index.js";
 import { TestCluster, type TestMaster } from "../kit/masters.js";
 import { until } from "../kit/until.js";
@@ -51,7 +51,7 @@ export class Field {
   /** `writes`: the count of acknowledged ones, which must rise again after each fault. */
   forNemesis(writes: () => number): Masters {
     const find = (name: string): TestMaster =>
-      present(
+      assertDefined(
         this.masters.find((m) => m.name === name),
         name,
       );
@@ -73,7 +73,7 @@ export class Field {
   start(m: TestMaster): void {
     if (this.#runs(m)) return;
     this.cluster.startMaster(m, { controlSocket: this.#socket(m) });
-    this.#watchEnd(m, present(m.process, `process of ${m.name}`));
+    this.#watchEnd(m, assertDefined(m.process, `process of ${m.name}`));
   }
   #runs(m: TestMaster): boolean {
     return m.process !== undefined;

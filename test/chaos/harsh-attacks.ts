@@ -1,4 +1,4 @@
-import { type Attack, killAttack, MINORITY_ATTACKS, shuffled } from "../../src/faults/chaos/index.js";
+import { type Attack, killAttack, MINORITY_ATTACKS, shuffle } from "../../src/faults/chaos/index.js";
 import type { TestMaster } from "../kit/masters.js";
 import { type Field, wait } from "./field.js";
 
@@ -29,7 +29,7 @@ export function attacksOn(field: Field): readonly Attack[] {
   const attacks = [
     ...MINORITY_ATTACKS,
     killAttack("kill majority", 1, async ({ masters: { names }, random }) =>
-      shuffled(random, names).slice(0, Math.floor(names.length / 2) + 1),
+      shuffle(random, names).slice(0, Math.floor(names.length / 2) + 1),
     ),
     killAttack("kill all", 1, async ({ masters }) => masters.names),
     own("restart", 2, rollingRestart),
@@ -41,7 +41,7 @@ export function attacksOn(field: Field): readonly Attack[] {
 type Perform = (context: Parameters<Attack["perform"]>[0] & { readonly field: Field }) => Promise<readonly TestMaster[]>;
 
 const rollingRestart: Perform = async ({ field, random }) => {
-  const order = shuffled(random, field.masters);
+  const order = shuffle(random, field.masters);
   for (const m of order) {
     await field.kill(m);
     field.start(m);

@@ -7,7 +7,7 @@ import {
   type Finding,
   type Gap,
   type History,
-  LEASED,
+  LEASED_KEY_PREFIX,
   Log,
   Nemesis,
   readChanges,
@@ -145,7 +145,7 @@ function load(
     ...Array.from({ length: options.workers }, (_, id) => new Worker(id, common)),
     ...Array.from({ length: 2 }, (_, i) => new Leaseholder(options.workers + i, common)),
   ];
-  const prefixes = ["", "r/", "", LEASED, "r/"];
+  const prefixes = ["", "r/", "", LEASED_KEY_PREFIX, "r/"];
   const watchers = prefixes.map((prefix, id) => new Watcher({ id, endpoints: field.endpoints, prefix, from: 1 }));
   return { clients, watchers };
 }
@@ -177,7 +177,7 @@ async function settle(field: Field, watchers: readonly Watcher[]): Promise<Settl
   const api = new RemoteEtcd({ endpoints: field.endpoints });
   const context = () => ({ deadlineMonotonicMs: performance.now() + 5_000 });
   const late = (what: string) => (): void => void findings.push({ rule: "late", text: `${what} within ${SETTLE_MS_MAX} ms` });
-  const leased = rangeOf(LEASED, { rangeEnd: prefixEnd(LEASED), countOnly: true });
+  const leased = rangeOf(LEASED_KEY_PREFIX, { rangeEnd: prefixEnd(LEASED_KEY_PREFIX), countOnly: true });
   await until("leases end", async () => (await api.range(context(), leased)).count === 0, SETTLE_MS_MAX).catch(late("leases did not end"));
   const { revision } = (await api.range(context(), rangeOf("r/"))).header;
   await until("watchers hear all", () => watchers.every((w) => w.record.upTo >= revision), SETTLE_MS_MAX).catch(
@@ -249,7 +249,7 @@ const gapsOf = (acks: readonly number[]): Gap[] => acks.slice(1).map((endMs, i) 
 
 function registersOf(history: History, log: Log): ChaosReport["registers"] {
   const verdicts = [...log.keys()]
-    .filter((key) => !key.startsWith(LEASED))
+    .filter((key) => !key.startsWith(LEASED_KEY_PREFIX))
     .map((key) => ({ key, verdict: checkRegister(registerOf(key, history.operations)) }));
   return {
     checked: verdicts.length,

@@ -1,7 +1,7 @@
 import { afterAll, expect, test } from "vitest";
 import { ERRORS } from "../../src/cli/errors.js";
 import { typedKind } from "../../src/cli/hints.js";
-import { advise, CLUSTER_KINDS, type ClusterKind, fixText, PROBLEMS } from "../../src/cluster/settings/advice.js";
+import { advise, CLUSTER_KINDS, type ClusterKind, PROBLEMS, resolveFix } from "../../src/cluster/settings/advice.js";
 import { shippedCluster } from "../../src/cluster/settings/index.js";
 import { Workshop } from "../kit/command-line.js";
 
@@ -15,7 +15,7 @@ const ONLY_FOR: readonly (readonly [RegExp, readonly ClusterKind[]])[] = [
 ];
 
 test.each(CLUSTER_KINDS)("no error and no problem advises a command of another kind than %s", (kind) => {
-  const fixes = [...Object.values(ERRORS).map(({ fix }) => fixText(fix, kind)), ...PROBLEMS.map((problem) => advise(problem, kind))];
+  const fixes = [...Object.values(ERRORS).map(({ fix }) => resolveFix(fix, kind)), ...PROBLEMS.map((problem) => advise(problem, kind))];
   expect(fixes.filter((fix) => ONLY_FOR.some(([command, kinds]) => command.test(fix) && !kinds.includes(kind)))).toEqual([]);
 });
 

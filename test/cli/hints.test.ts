@@ -2,9 +2,9 @@ import { execFileSync } from "node:child_process";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
 import { ERRORS } from "../../src/cli/errors.js";
-import { asTyped, inDirectory, quoted, typedDataDir } from "../../src/cli/hints.js";
+import { asTyped, inDirectory, shellQuote, typedDataDir } from "../../src/cli/hints.js";
 import { clustersFolder } from "../../src/cluster/directory/index.js";
-import { fixText } from "../../src/cluster/settings/advice.js";
+import { resolveFix } from "../../src/cluster/settings/advice.js";
 import { IS_WINDOWS } from "../kit/systems.js";
 
 /** Where `--name blue` leads. */
@@ -15,7 +15,7 @@ describe.skipIf(IS_WINDOWS)("words for a shell", () => {
   test.each(["plain/path-1.db", "my friend's data", "a;rm b", "$HOME", "`x`", "tab\there", "ü", "", "--x=*", 'a"b\\'])(
     "%j is one word",
     (word) => {
-      expect(execFileSync("/bin/sh", ["-c", `printf %s ${quoted(word)}`], { encoding: "utf8" })).toBe(word);
+      expect(execFileSync("/bin/sh", ["-c", `printf %s ${shellQuote(word)}`], { encoding: "utf8" })).toBe(word);
     },
   );
 });
@@ -62,8 +62,8 @@ describe("commands in hints", () => {
     },
     { hint: "trimast kv get a --name green", says: "trimast kv get a --name green" },
     // Their --name is another.
-    { hint: "trimast image import a.tar", says: `trimast image import --data-dir ${quoted(BLUE)} a.tar` },
-    { hint: "trimast master --name m1", says: `trimast master --data-dir ${quoted(BLUE)} --name m1` },
+    { hint: "trimast image import a.tar", says: `trimast image import --data-dir ${shellQuote(BLUE)} a.tar` },
+    { hint: "trimast master --name m1", says: `trimast master --data-dir ${shellQuote(BLUE)} --name m1` },
   ])("$hint of a cluster with a name", ({ hint, says }) => {
     expect(inDirectory(hint, BLUE, {})).toBe(says);
     expect(inDirectory(hint, BLUE, { TRIMAST_NAME: "blue" })).toBe(hint);
@@ -71,7 +71,7 @@ describe("commands in hints", () => {
 
   test("every fix of the table can be given a directory once", () => {
     for (const { fix } of Object.values(ERRORS)) {
-      const given = inDirectory(fixText(fix, "up"), "a b", {});
+      const given = inDirectory(resolveFix(fix, "up"), "a b", {});
       expect(inDirectory(given, "a b", {})).toBe(given);
     }
   });

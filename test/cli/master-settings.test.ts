@@ -2,7 +2,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
-import { settingsOfMaster, withStartedBy } from "../../src/cli/settings.js";
+import { resolveMasterSettings, withStartedBy } from "../../src/cli/settings.js";
 import { argumentsPath, clusterFilePath } from "../../src/cluster/directory/index.js";
 import { resolveSpec, shippedCluster } from "../../src/cluster/settings/index.js";
 
@@ -12,7 +12,7 @@ const PROTECTIONS = { encryptionConfig: "/enc.yaml", admissionConfig: "/admissio
 function upgradedDirectory(command: "up" | "master") {
   const dataDir = mkdtempSync(join(tmpdir(), "trimast-settings-"));
   onTestFinished(() => rmSync(dataDir, { recursive: true }));
-  const { spec } = resolveSpec({ way: "up", wanted: { ...shippedCluster(3), ...PROTECTIONS }, isFile: true });
+  const { spec } = resolveSpec({ command: "up", wanted: { ...shippedCluster(3), ...PROTECTIONS }, isFile: true });
   const file = { formatVersion: 2, spec, origin: "c.yaml", masters: [] };
   writeFileSync(clusterFilePath(dataDir), JSON.stringify(file));
   if (command === "up") {
@@ -23,7 +23,7 @@ function upgradedDirectory(command: "up" | "master") {
 }
 
 test("a master without a file keeps the protections of an upgraded cluster of up", async () =>
-  expect((await settingsOfMaster({}, upgradedDirectory("up"))).spec).toMatchObject(PROTECTIONS));
+  expect((await resolveMasterSettings({}, upgradedDirectory("up"))).spec).toMatchObject(PROTECTIONS));
 
 test("a master without a file is refused if it last ran with protections", () =>
-  expect(settingsOfMaster({}, upgradedDirectory("master"))).rejects.toThrow("weaken the cluster's encryptionConfig"));
+  expect(resolveMasterSettings({}, upgradedDirectory("master"))).rejects.toThrow("weaken the cluster's encryptionConfig"));

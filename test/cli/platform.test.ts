@@ -2,7 +2,7 @@ import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
-import { refuseContainers, useKubeconfig } from "../../src/cli/platform.js";
+import { kubeconfigExportCommand, refuseContainers } from "../../src/cli/platform.js";
 import { replaceFile, withPatience } from "../../src/cluster/directory/durable-file.js";
 import { isDetached } from "../../src/cluster/processes/spawn.js";
 
@@ -10,7 +10,7 @@ test.each([
   ["linux", "/data/a b", "export KUBECONFIG='/data/a b'"],
   ["darwin", "/data/a", "export KUBECONFIG=/data/a"],
   ["win32", "C:\\me's\\a", "$env:KUBECONFIG = 'C:\\me''s\\a'"],
-])("on %s a printed line makes kubectl use a file", (platform, file, line) => expect(useKubeconfig(file, platform)).toBe(line));
+])("on %s a printed line makes kubectl use a file", (platform, file, line) => expect(kubeconfigExportCommand(file, platform)).toBe(line));
 
 test("containers are refused where there are none, before anything is written", () => {
   expect(() => refuseContainers("linux")).not.toThrow();

@@ -8,7 +8,7 @@ import { memberColour, PLAIN, styleFor, table, textWidth } from "../../src/cli/s
 import { logLine } from "../../src/cli/up/report.js";
 import { explain } from "../../src/cli/verbs/explain.js";
 import type { LinkState, MasterStatus } from "../../src/cluster/control/index.js";
-import { askEverywhere, type ClusterView, type MemberView, quorumOf } from "../../src/cluster/members/index.js";
+import { addRemoteStatuses, type ClusterView, type MemberView, quorumOf } from "../../src/cluster/members/index.js";
 import { ConfigError, shippedCluster } from "../../src/cluster/settings/index.js";
 
 const STATUS: MasterStatus = {
@@ -221,12 +221,12 @@ describe("status does not lie", () => {
   const elsewhere = (i: number): MemberView => ({ ...member(i, "down"), state: "unreachable" });
   const OWN_DOWN = view(member(0, "down"), elsewhere(1), elsewhere(2));
   test("silence on other machines is unknown", async () => {
-    expect(linesOf(await askEverywhere(OWN_DOWN, async () => undefined))[0]).toContain("unknown from here");
+    expect(linesOf(await addRemoteStatuses(OWN_DOWN, async () => undefined))[0]).toContain("unknown from here");
   });
   test("ls and wait go by what the other machines report", async () => {
     const answering = (m3: Partial<MasterStatus>) => {
       const here = view(member(0, "running"), elsewhere(1), elsewhere(2));
-      return askEverywhere(here, async (url) => ({
+      return addRemoteStatuses(here, async (url) => ({
         ...STATUS,
         ...(url === elsewhere(1).clientUrl ? { name: "m2", ...LEADER } : { name: "m3", ...m3 }),
       }));
@@ -248,7 +248,7 @@ describe("status does not lie", () => {
     const byUrl: Record<string, string> = { [elsewhere(1).clientUrl]: "m2", m3: "m3", m4: "m4" };
     const ask = async (url: string) =>
       byUrl[url] ? { ...STATUS, name: byUrl[url], members, ...(byUrl[url] === "m2" ? LEADER : {}) } : undefined;
-    expect(linesOf(await askEverywhere(OWN_DOWN, ask))).toEqual([
+    expect(linesOf(await addRemoteStatuses(OWN_DOWN, ask))).toEqual([
       "3 of 5 up, m2 leads in term 7: losing one more stops writes",
       "m1 is down",
       "no connection to m5 at peer m5: its state is unknown from here",

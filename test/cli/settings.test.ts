@@ -1,12 +1,12 @@
 import { resolve } from "node:path";
 import { expect, test } from "vitest";
-import { flagLayer, settingsOfUp } from "../../src/cli/settings.js";
+import { readSettingFlags, resolveUpSettings } from "../../src/cli/settings.js";
 import { findPendingSettings } from "../../src/cli/up/plan.js";
 
 test("a flag overrides its variable, and paths begin in the working directory", () => {
   const env = { TRIMAST_GRPC_SERVER: "grpc-js", TRIMAST_NODES: "2", TRIMAST_ROLES: "" };
-  expect(flagLayer({}, undefined, env)).toEqual({ grpcServer: "grpc-js", nodes: 2 });
-  expect(flagLayer({ grpcServer: "wire", schedulerConfig: "s.yaml", tlsSan: ["A.example,::2"] }, undefined, env)).toEqual({
+  expect(readSettingFlags({}, undefined, env)).toEqual({ grpcServer: "grpc-js", nodes: 2 });
+  expect(readSettingFlags({ grpcServer: "wire", schedulerConfig: "s.yaml", tlsSan: ["A.example,::2"] }, undefined, env)).toEqual({
     grpcServer: "wire",
     nodes: 2,
     schedulerConfig: resolve("s.yaml"),
@@ -21,7 +21,7 @@ test.each([
   ...["a:6443", "https://a", "0.0.0.0", "::", "::ffff:0.0.0.0", "fe80::1%eth0", "10.0.0.256", "*.a", ""].map(
     (name) => [{ tlsSan: [name] }, {}, "write a host name"] as const,
   ),
-] as const)("%j %j is refused, with its source", (flags, env, text) => expect(() => flagLayer(flags, undefined, env)).toThrow(text));
+] as const)("%j %j is refused, with its source", (flags, env, text) => expect(() => readSettingFlags(flags, undefined, env)).toThrow(text));
 
 test.each([
   [{}, []],
@@ -32,6 +32,6 @@ test.each([
     ["--dual-stack", "--nodes", "--images", "--grpc-server"],
   ],
 ])("settings that a running cluster does not follow: %j", async (flags, waiting) => {
-  const { spec, origin } = await settingsOfUp({}, undefined);
+  const { spec, origin } = await resolveUpSettings({}, undefined);
   expect(await findPendingSettings({ formatVersion: 1, spec, origin, masters: [] }, flags)).toEqual(waiting);
 });

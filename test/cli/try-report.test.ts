@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
-import { junitOfNoVerdict } from "../../src/cli/try/report.js";
+import { junitErrorText } from "../../src/cli/try/report.js";
 
 test("a JUnit report has only characters that XML allows", () => {
-  const text = junitOfNoVerdict([], "a\uFFFF\uFFFE\u0001<\u{1F600}");
+  const text = junitErrorText([], "a\uFFFF\uFFFE\u0001<\u{1F600}");
   expect(text).toContain("a\uFFFD\uFFFD\uFFFD&#60;\u{1F600}");
 });

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { toCliError } from "../../src/cli/errors.js";
-import { levelFailure } from "../../src/store/backend/failures.js";
+import { translateLevelError } from "../../src/store/backend/failures.js";
 
 const systemError = (code: string, syscall: string, path?: string): Error =>
   Object.assign(new Error(`${code}: refused, ${syscall}`), { code, syscall, ...(path === undefined ? {} : { path }) });
@@ -36,6 +36,6 @@ test.each([
   ["No locks available", "ENOLCK"],
 ])("%s is no damage of the database", (text, code) => {
   expect(
-    levelFailure(Object.assign(new Error(`IO error: 000003.log: ${text}`), { code: "LEVEL_IO_ERROR" }), "d", "checkpoint"),
+    translateLevelError(Object.assign(new Error(`IO error: 000003.log: ${text}`), { code: "LEVEL_IO_ERROR" }), "d", "checkpoint"),
   ).toMatchObject({ code });
 });

@@ -205,7 +205,8 @@ describe("cluster configuration", () => {
     const [stored, wanted] = ["10", "0010"].map((token) => parseClusterConfig(`${HEAD}spec:\n  store: { token: ${token} }\n${ONE}`, "f"));
     for (const way of ["up", "master"] as const)
       expect(
-        resolveSpec({ way, isFile: true, wanted: wanted as ClusterSpec, stored: { spec: stored as ClusterSpec } }).spec.store.token,
+        resolveSpec({ command: way, isFile: true, wanted: wanted as ClusterSpec, stored: { spec: stored as ClusterSpec } }).spec.store
+          .token,
       ).toBe("10");
   });
 

@@ -9,7 +9,7 @@ import { planUp } from "../../src/cli/up/plan.js";
 import { updateClusterFile } from "../../src/cluster/directory/index.js";
 import { STORE_MEMBER } from "../../src/cluster/directory/paths.js";
 import * as CLUSTER_LIMITS from "../../src/cluster/limits/index.js";
-import { futureBeginning, prepareCertificates, renewIfDue, startCertificateRenewal, waitForClock } from "../../src/cluster/pki/index.js";
+import { futureNotBefore, prepareCertificates, renewIfDue, startCertificateRenewal, waitForClock } from "../../src/cluster/pki/index.js";
 import { createNodeLog } from "../../src/lib/host/node/index.js";
 import { createStatusFetcher } from "../../src/operations/observe/remote/ask-member.js";
 import { MovableClock } from "../kit/movable-clock.js";
@@ -91,9 +91,9 @@ describe("a wrong clock", () => {
     const spec = await madeDaysAgo(10);
     shiftClock(days);
     prepareCertificates(directory, spec, spec.masters);
-    expect([futureBeginning(directory), daysLeft() > 300]).toEqual([undefined, true]);
+    expect([futureNotBefore(directory), daysLeft() > 300]).toEqual([undefined, true]);
     vi.useRealTimers();
-    expect([futureBeginning(directory), daysLeft() > 300]).toEqual([undefined, true]);
+    expect([futureNotBefore(directory), daysLeft() > 300]).toEqual([undefined, true]);
   });
 
   test("is not waited for without end: the certificates may be of a clock that was ahead", async () => {

@@ -1,10 +1,10 @@
 import { describe, expect, test } from "vitest";
 import {
+  buildProvenance,
   CLUSTER_WIDE,
   guardProtections,
   nameInFile,
   PROTECTIONS,
-  provenanceOf,
   resolveSpec,
   SERVING,
   type SpecSources,
@@ -21,8 +21,8 @@ const file = (keys: object) =>
   );
 /** One start, as the next one finds it in cluster.json. */
 function start(keys: object, more: Partial<SpecSources> = {}) {
-  const resolved = resolveSpec({ way: "up", wanted: file(keys), isFile: true, ...more });
-  const stored = { spec: resolved.spec, provenance: provenanceOf(resolved.spec, resolved) };
+  const resolved = resolveSpec({ command: "up", wanted: file(keys), isFile: true, ...more });
+  const stored = { spec: resolved.spec, provenance: buildProvenance(resolved.spec, resolved) };
   return { ...(JSON.parse(JSON.stringify(stored)) as typeof stored), warnings: resolved.warnings.join("\n") };
 }
 
@@ -50,26 +50,26 @@ test("every key has a sample, or a test of its own", () => {
 describe.each(["up", "master"] as const)("%s", (way) => {
   test.each(Object.entries(SAMPLES))("%s counts while the file has it, and its removal is reported", (key, value) => {
     const rest = BESIDE[key] ?? {};
-    const plain = start(rest, { way });
-    const set = start({ ...rest, [key]: value }, { way, stored: plain });
+    const plain = start(rest, { command: way });
+    const set = start({ ...rest, [key]: value }, { command: way, stored: plain });
     expect(set.spec).not.toEqual(plain.spec);
-    const gone = start(rest, { way, stored: set });
+    const gone = start(rest, { command: way, stored: set });
     expect(gone.spec).toEqual(plain.spec);
     expect(gone.warnings).toContain(`no longer has it: ${key}`);
-    expect(start(rest, { way, stored: gone }).warnings).not.toContain("no longer");
+    expect(start(rest, { command: way, stored: gone }).warnings).not.toContain("no longer");
   });
 
   test.each([
     ["encryptionConfig", "enc.yaml"],
     ["tls", { client: { auto: true } }],
   ])("%s goes only if the file says so", (key, value) => {
-    const stored = start({ [key]: value }, { way });
-    expect(() => start({}, { way, stored })).toThrow(`the cluster has ${key}`);
-    expect(start({ unset: key }, { way, stored }).spec).toEqual(start({}, { way }).spec);
+    const stored = start({ [key]: value }, { command: way });
+    expect(() => start({}, { command: way, stored })).toThrow(`the cluster has ${key}`);
+    expect(start({ unset: key }, { command: way, stored }).spec).toEqual(start({}, { command: way }).spec);
   });
 
   test.each([2, 4])("a file may have %i masters", (length) => {
-    const { spec, warnings } = start({ masters: Array.from({ length }, (_, i) => master(i + 1)) }, { way });
+    const { spec, warnings } = start({ masters: Array.from({ length }, (_, i) => master(i + 1)) }, { command: way });
     expect([spec.masters.length, warnings]).toEqual([
       length,
       expect.stringContaining(way === "up" ? "begin with 1, 3 or 5" : "add another one"),
@@ -77,7 +77,7 @@ describe.each(["up", "master"] as const)("%s", (way) => {
   });
 
   test("settings of a role that is off are named", () =>
-    expect(start({ roles: "store", auditPolicy: "x" }, { way }).warnings).toContain("lack the role apiserver: auditPolicy"));
+    expect(start({ roles: "store", auditPolicy: "x" }, { command: way }).warnings).toContain("lack the role apiserver: auditPolicy"));
 });
 
 test("a flag is remembered until a file sets or unsets its key", () => {
@@ -158,8 +158,8 @@ describe("a directory of an earlier release", () => {
     expect(start({}, { stored: { ...stored, spec: { ...stored.spec, nodes: 9 } } }).spec.nodes).toBe(9);
   });
   test("is guarded against a file of trimast master that lacks its encryption", () => {
-    expect(() => start({}, { way: "master", stored: { spec } })).toThrow("the cluster has encryptionConfig");
-    expect(start({ unset: "encryptionConfig" }, { way: "master", stored: { spec } }).spec.encryptionConfig).toBeUndefined();
+    expect(() => start({}, { command: "master", stored: { spec } })).toThrow("the cluster has encryptionConfig");
+    expect(start({ unset: "encryptionConfig" }, { command: "master", stored: { spec } }).spec.encryptionConfig).toBeUndefined();
   });
 });
 
@@ -186,7 +186,7 @@ describe("the guard of protections", () => {
     const [last, next] = [start(strong), start(weak)];
     test("is not weakened by settings that the user did not name", () => {
       expect(() => guardProtections({ last: last.spec, next: next.spec })).toThrow(`weaken the cluster's ${key}`);
-      expect(() => start(weak, { way: "master", stored: last, isShipped: true })).toThrow(`weaken the cluster's ${key}`);
+      expect(() => start(weak, { command: "master", stored: last, isShipped: true })).toThrow(`weaken the cluster's ${key}`);
     });
     test("is weakened by the user's file only with a warning, or with unset", () => {
       const change = () => start(weak, { stored: last }).warnings;

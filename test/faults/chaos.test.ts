@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
 import { type Change, type ChangesPage, Log, MINORITY_ATTACKS, Nemesis, type Receipt, WriteAudit } from "../../src/faults/chaos/index.js";
-import { rangeText } from "../../src/faults/store/subjects.js";
+import { formatRange } from "../../src/faults/store/subjects.js";
 import { seededRandom } from "../../src/lib/base/index.js";
 
 async function play(seed: number, count: number, leader: string | undefined) {
@@ -51,7 +51,7 @@ test.each<[Partial<Receipt>, Partial<Change>, boolean]>([
   [{ name: "a*" }, { key: "ab" }, false],
   [{ name: "a*", isGone: true }, { key: "ab", value: undefined }, true],
   [{ name: "\uFFFD*", isGone: true }, { key: "ä", value: undefined }, true],
-  [{ name: rangeText({ key: Uint8Array.of(0), rangeEnd: Uint8Array.of(0) }), isGone: true }, { value: undefined }, true],
+  [{ name: formatRange({ key: Uint8Array.of(0), rangeEnd: Uint8Array.of(0) }), isGone: true }, { value: undefined }, true],
   [{ name: "k".repeat(256) }, { key: "k".repeat(300) }, true],
   [{ side: "api", name: "shop/a" }, { key: "/registry/pods/shop/a" }, true],
   [{ side: "api", name: "shop/a" }, { key: "/registry/pods/workshop/a" }, false],

@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { ConductJudge, RETRIES_MAX, viewOfClients } from "../../src/faults/conduct/index.js";
+import { ConductJudge, RETRIES_MAX, summarizeClients } from "../../src/faults/conduct/index.js";
 import { type ClientEvent, type ClientsReport, LEASES } from "../../src/faults/table/index.js";
 
 const event = (fields: object): ClientEvent =>
@@ -92,7 +92,7 @@ describe("the clients of several masters", () => {
     ]),
   };
   const conductWith = (reports: readonly ClientsReport[] | undefined) =>
-    viewOfClients([first, { master: "m2", reports }]).clients.flatMap(({ conduct }) => conduct.map(({ rule }) => rule));
+    summarizeClients([first, { master: "m2", reports }]).clients.flatMap(({ conduct }) => conduct.map(({ rule }) => rule));
 
   test("are judged by what all of them sent", () => {
     expect(conductWith(report([]))).toEqual(["deleted unseen"]);
@@ -101,6 +101,6 @@ describe("the clients of several masters", () => {
   test("are not judged by a time of which one master knows nothing", () => {
     expect(conductWith(report([], 2))).toEqual([]);
     expect(conductWith(undefined)).toEqual([]);
-    expect(viewOfClients([first, { master: "m2", reports: undefined }]).unknown).toEqual(["m2"]);
+    expect(summarizeClients([first, { master: "m2", reports: undefined }]).unknown).toEqual(["m2"]);
   });
 });

@@ -5,10 +5,10 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { PLAIN } from "../../src/cli/style.js";
-import { chaosText, hasBrokenRule } from "../../src/cli/try/chaos-report.js";
+import { formatChaosReport, hasBrokenRule } from "../../src/cli/try/chaos-report.js";
 import type { FaultRecord } from "../../src/faults/chaos/index.js";
 import { Injector } from "../../src/faults/injector/index.js";
-import { JournalReader, keepJournalFile } from "../../src/faults/journal/index.js";
+import { JournalReader, startJournalFile } from "../../src/faults/journal/index.js";
 import { singleKeyScope } from "../../src/faults/table/index.js";
 import { createNodeClock } from "../../src/lib/host/node/index.js";
 import { ClientTally } from "../../src/testing/chaos/client.js";
@@ -42,20 +42,20 @@ test("journals are merged by time, half a line waits, and a dead master's file g
 
 test.each(["full", "gone"])("a journal that is %s makes the verdicts unknown", (state) => {
   const [injector, reader] = [new Injector(createNodeClock()), new JournalReader(folder)];
-  keepJournalFile(injector, "store", folder, 200);
+  startJournalFile(injector, "store", folder, 200);
   injector.record(SUBJECT, READ);
   expect(reader.read(Number.POSITIVE_INFINITY)).toMatchObject([SUBJECT]);
   if (state === "gone") for (const name of readdirSync(folder)) rmSync(join(folder, name));
   injector.record(SUBJECT, READ);
   reader.read(0);
-  const text = chaosText(PLAIN, { ...REPORT, journalProblem: reader.problem, client: newTally().summary });
+  const text = formatChaosReport(PLAIN, { ...REPORT, journalProblem: reader.problem, client: newTally().summary });
   expect(text).toMatch(new RegExp(`conduct are unknown\n.*lost is unknown.*\n.*${state}`));
 });
 
 const CUT = { name: "cut", who: ["m1"], startMs: 1_100, endMs: 3_900, healedMs: 4_100 };
 async function reportOf(tally: ClientTally, faults: readonly FaultRecord[]): Promise<string> {
   await tally.judgeLastWatches(REPORT.endMs);
-  return chaosText(PLAIN, { ...REPORT, faults, journalProblem: undefined, client: tally.summary });
+  return formatChaosReport(PLAIN, { ...REPORT, faults, journalProblem: undefined, client: tally.summary });
 }
 
 test("a server error ends no gap, the command's last sleep is none, and misconduct is reported", async () => {
@@ -99,7 +99,7 @@ test("a watch that never comes back is a broken rule", async () => {
 test("the cluster's own writes reach the audit but are not the command's, and an account in kube-system is", async () => {
   const [injector, tally] = [new Injector(createNodeClock()), newTally()];
   const write = { kind: "write", outcome: "stored", changed: [{ name: "a", revision: 2 }] } as const;
-  keepJournalFile(injector, "store", folder);
+  startJournalFile(injector, "store", folder);
   injector.record({ ...SUBJECT, isOwn: true }, READ);
   injector.record({ ...SUBJECT, isOwn: true }, write);
   injector.record({ ...SUBJECT, user: "system:serviceaccount:kube-system:app" }, write);

@@ -1,5 +1,5 @@
 import { onTestFinished } from "vitest";
-import { FAULT_KINDS, type FaultKind, rowOf, type Side } from "../../src/faults/table/index.js";
+import { FAULT_KINDS, type FaultKind, getFaultDefinition, type Side } from "../../src/faults/table/index.js";
 import { type ClusterOptions, startCluster, type VirtualCluster } from "../../src/testing/cluster/index.js";
 
 export async function virtualCluster(options: ClusterOptions = {}): Promise<VirtualCluster> {
@@ -10,7 +10,7 @@ export async function virtualCluster(options: ClusterOptions = {}): Promise<Virt
 
 /** Those of connections are in outages.test.ts. */
 export const kindsOf = (side: Side): readonly FaultKind[] =>
-  FAULT_KINDS.filter((kind) => rowOf(kind)[side] !== undefined && rowOf(kind).at !== "connection");
+  FAULT_KINDS.filter((kind) => getFaultDefinition(kind)[side] !== undefined && getFaultDefinition(kind).at !== "connection");
 
 /** How a call has ended so far, without waiting for it. */
 export function outcomeOf(call: Promise<unknown>): { state: string } {

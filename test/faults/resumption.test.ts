@@ -29,7 +29,7 @@ const kill =
 const commit =
   (second: number, revision: number): Step =>
   (ledger) =>
-    ledger.noteCommit(revision, second * 1_000);
+    ledger.recordCommit(revision, second * 1_000);
 
 /** A watch at m1 that was sent everything up to revision 10. */
 const BEFORE = [open(1, "m1", { present: 4 }), send(2, "m1", 5), send(9, "m1", 10)];

@@ -1,24 +1,24 @@
 import { describe, expect, test } from "vitest";
 import {
-  allDifferences,
-  brokenRelations,
+  checkEarlyReadiness,
   compileInvariants,
-  differences,
-  earlyReadiness,
+  createOmissionCheck,
+  findAllDifferences,
+  findBrokenRelations,
+  findDifferences,
+  findExtraDeletions,
+  generatePlans,
   InvariantChecker,
   type Invariants,
   type Item,
   idOf,
   isSecondHolder,
   learnReference,
-  omissionsOf,
   type Phase,
   PLAN_KINDS,
-  plansFor,
   type Reference,
-  surplusDeletions,
 } from "../../src/faults/search/index.js";
-import { type ClientEvent, FAULT_KINDS, LEASES, problemOf, rowOf } from "../../src/faults/table/index.js";
+import { type ClientEvent, FAULT_KINDS, getFaultDefinition, LEASES, validateFault } from "../../src/faults/table/index.js";
 
 const uid = (n: number): string => `00000000-0000-0000-0000-${String(n).padStart(12, "0")}`;
 const object = (resource: string, name: string, body = {}, metadata = {}): Item => ({
@@ -45,8 +45,10 @@ function referenceOf(run: (n: number) => readonly Phase[]): Reference {
 }
 /** What differs from three runs that ended in `state(n)`. */
 function compare(state: (n: number) => readonly Item[], actual: readonly Item[]): readonly string[] {
-  const { lens } = referenceOf((n) => [phase(state(n))]);
-  return differences(snapshot(...state(1)), snapshot(...actual), lens).map((d) => `${d.object} ${d.path}: ${d.expected} -> ${d.actual}`);
+  const { rules: lens } = referenceOf((n) => [phase(state(n))]);
+  return findDifferences(snapshot(...state(1)), snapshot(...actual), lens).map(
+    (d) => `${d.object} ${d.path}: ${d.expected} -> ${d.actual}`,
+  );
 }
 
 describe("states", () => {
@@ -126,8 +128,8 @@ const wrote = (verb: string, name: string, more = {}) =>
 test("more deletions than without faults are an alarm, and fewer are none", () => {
   const deletion = wrote("delete", "default/a");
   const reference = referenceOf(() => [phase([object("secrets", "a")], { events: [deletion] })]);
-  expect([[], [deletion]].map((events) => surplusDeletions(reference, events, []).alarm)).toEqual([undefined, undefined]);
-  expect(surplusDeletions(reference, [deletion, deletion], []).alarm?.differences).toEqual([
+  expect([[], [deletion]].map((events) => findExtraDeletions(reference, events, []).alarm)).toEqual([undefined, undefined]);
+  expect(findExtraDeletions(reference, [deletion, deletion], []).alarm?.differences).toEqual([
     { object: "secrets/default/a", path: "", expected: "deleted once", actual: "deleted 2 times" },
   ]);
 });
@@ -156,7 +158,7 @@ describe("one more deletion", () => {
   ])("%s", (_, item, own, expected) => {
     const reference = referenceOf(() => [phase([], lifeOf(item, [1, 2]))]);
     const { events, changes } = lifeOf(item, own);
-    const { alarm, trace } = surplusDeletions(reference, events, changes);
+    const { alarm, trace } = findExtraDeletions(reference, events, changes);
     expect([alarm !== undefined, trace.length]).toEqual(expected === "alarm" ? [true, 0] : [false, 1]);
   });
 });
@@ -171,14 +173,14 @@ test("a field that races between two words may not end as a third", () => {
 });
 
 test("a further leased key is a second holder only beside one that should be there", () => {
-  const { lens } = referenceOf(() => [phase([])]);
+  const { rules: lens } = referenceOf(() => [phase([])]);
   const holders = (count: number) => snapshot(...["a", "b"].slice(0, count).map((name) => key(`leader/${name}`, "", true)));
   const cases = [
     [1, 2],
     [0, 1],
     [2, 1],
   ] as const;
-  expect(cases.map(([expected, actual]) => differences(holders(expected), holders(actual), lens).some(isSecondHolder))).toEqual([
+  expect(cases.map(([expected, actual]) => findDifferences(holders(expected), holders(actual), lens).some(isSecondHolder))).toEqual([
     true,
     false,
     false,
@@ -192,8 +194,8 @@ test("one more rollout is only a trace, unless its ReplicaSet still has pods or 
   const state = () => [deployment(1)];
   expect(compare(state, [deployment(2), former(0, "Deployment")])).toEqual([]);
   expect([former(1, "Deployment"), former(0, "Site")].map((set) => compare(state, [deployment(1), set]).length)).toEqual([1, 1]);
-  const { lens } = referenceOf(() => [phase(state())]);
-  expect(allDifferences(snapshot(...state()), snapshot(deployment(2), former(0, "Deployment")), lens)).toHaveLength(2);
+  const { rules: lens } = referenceOf(() => [phase(state())]);
+  expect(findAllDifferences(snapshot(...state()), snapshot(deployment(2), former(0, "Deployment")), lens)).toHaveLength(2);
 });
 
 test.each([
@@ -224,7 +226,7 @@ test.each([
     event({ ...lease, kind: "lease granted", ttlSeconds }),
     ...(isRenewed ? [event({ ...lease, kind: "lease renewal" })] : []),
   ];
-  const plans = plansFor(referenceOf(() => [phase([key("result", "", true)], { events })]));
+  const plans = generatePlans(referenceOf(() => [phase([key("result", "", true)], { events })]));
   const kinds = plans.map(({ kind, actions }) => (actions.some((action) => "keepsLocks" in action) ? "quick restart" : kind));
   expect(kinds.filter((kind) => kind === "lease-end" || kind === "quick restart").sort()).toEqual(expected);
 });
@@ -238,8 +240,8 @@ test("what only a hidden state leads to may be missing, but not be left over", (
       { before: from, do: "hold", watch },
       { after: to, do: "release", fault: { kind: "watch-expire", side: "api" } },
     ] as const;
-    const isOmission = omissionsOf(reference, { kind: "watch-expire", text: "", actions });
-    const found = differences(reference.checkpoints[to]?.snapshot ?? new Map(), snapshot(...actual), reference.lens);
+    const isOmission = createOmissionCheck(reference, { kind: "watch-expire", text: "", actions });
+    const found = findDifferences(reference.checkpoints[to]?.snapshot ?? new Map(), snapshot(...actual), reference.rules);
     return found.filter((one) => !isOmission(one)).map((one) => one.object);
   };
   expect(alarms(1, 2, [])).toEqual([]);
@@ -285,8 +287,8 @@ describe("plans", () => {
       }),
     ];
   };
-  const plans = plansFor(referenceOf(operator({ acceptsStale: true })));
-  const storePlans = plansFor(referenceOf(candidate), 3);
+  const plans = generatePlans(referenceOf(operator({ acceptsStale: true })));
+  const storePlans = generatePlans(referenceOf(candidate), 3);
   const faultsOf = (some: typeof plans) =>
     some.flatMap(({ actions }) => actions.flatMap((action) => ("fault" in action ? [action.fault] : [])));
 
@@ -295,7 +297,7 @@ describe("plans", () => {
       new Set([...FAULT_KINDS, "down", "restart", "pause", "second-fault"]),
     );
     const problems = faultsOf([...plans, ...storePlans]).map((fault) =>
-      problemOf({ ...fault, user: "program", ...(rowOf(fault.kind).needs === "revision" && { revision: 1 }) }),
+      validateFault({ ...fault, user: "program", ...(getFaultDefinition(fault.kind).needs === "revision" && { revision: 1 }) }),
     );
     expect(problems.filter(Boolean)).toEqual([]);
   });
@@ -335,7 +337,7 @@ describe("plans", () => {
       "its connections to the API go dead at step 1",
     ]);
     const get = event({ kind: "read", verb: "get", name: "default/a", shown: [{ name: "default/a", revision: 1 }] });
-    const reads = plansFor(referenceOf(() => [0, 1].map(() => phase([a], { watches, events: [get] })))).filter(
+    const reads = generatePlans(referenceOf(() => [0, 1].map(() => phase([a], { watches, events: [get] })))).filter(
       ({ kind }) => kind === "read-error",
     );
     expect(reads.filter(({ excusesExit }) => !excusesExit).map(({ text }) => text)).toEqual([
@@ -345,7 +347,7 @@ describe("plans", () => {
   });
 
   test("send no client back in time that reads consistently", () => {
-    expect(plansFor(referenceOf(operator({}))).filter(({ kind }) => kind === "stale-list")).toEqual([]);
+    expect(generatePlans(referenceOf(operator({}))).filter(({ kind }) => kind === "stale-list")).toEqual([]);
   });
 });
 
@@ -354,7 +356,7 @@ describe("under the masks", () => {
     object("secrets", name, { data: { password: btoa(password) } }, { uid: uid(n) });
   const broken = (run: (n: number) => readonly (readonly Item[])[], rested: readonly Item[], present: readonly Item[]) => {
     const { relations } = referenceOf((n) => run(n).map((items) => phase(items)));
-    return brokenRelations(relations, 1, snapshot(...present), snapshot(...rested)).map((d) => `${d.object} ${d.expected}`);
+    return findBrokenRelations(relations, 1, snapshot(...present), snapshot(...rested)).map((d) => `${d.object} ${d.expected}`);
   };
   const pair = (one: string, other = one) => [secret("a", one), object("configmaps", "b", { data: { password: other } })];
 
@@ -406,7 +408,7 @@ describe("children", () => {
     wrote("update", "default/a", { resource: "sites", subresource: "status" }),
   ];
   const plansWith = (resource: string) =>
-    plansFor(referenceOf(() => [phase([]), phase([site, set, pod(ready)], { events, watches: [{ side: "api", resource }] })])).filter(
+    generatePlans(referenceOf(() => [phase([]), phase([site, set, pod(ready)], { events, watches: [{ side: "api", resource }] })])).filter(
       ({ kind }) => PLAN_KINDS[kind].family === "children",
     );
 
@@ -416,7 +418,7 @@ describe("children", () => {
   });
   test("must run before their owner is ready", () => {
     expect(plansWith("sites")[0]?.actions[1]).toMatchObject({ owners: [idOf(site)] });
-    const alarm = (body: object) => earlyReadiness({ owners: [idOf(site)] }, events, snapshot(site, set, pod(body)))?.kind;
+    const alarm = (body: object) => checkEarlyReadiness({ owners: [idOf(site)] }, events, snapshot(site, set, pod(body)))?.kind;
     expect([alarm({}), alarm(ready)]).toEqual(["state", undefined]);
   });
   test.each([
@@ -426,10 +428,10 @@ describe("children", () => {
     const owner = object("sites", "a", { status: { conditions: [{ type, status: "True" }] } }, { uid: uid(1) });
     const second = (body: object) => object("pods", "a-1", body, { ...below(2), uid: uid(9) });
     const first = [owner, set, pod(ready)];
-    const plans = plansFor(referenceOf(() => [phase([]), phase(first, { events }), phase([...first, second(ready)])]));
+    const plans = generatePlans(referenceOf(() => [phase([]), phase(first, { events }), phase([...first, second(ready)])]));
     const action = plans.filter((plan) => plan.kind === "pod-unready")[1]?.actions[1];
     if (action?.do !== "uncordon") throw new Error("the second step has no plan");
-    const alarm = (body: object) => earlyReadiness(action, events, snapshot(...first, second(body)))?.kind;
+    const alarm = (body: object) => checkEarlyReadiness(action, events, snapshot(...first, second(body)))?.kind;
     expect([action.pods, alarm({}), alarm(ready)]).toEqual([2, kind, undefined]);
   });
 });

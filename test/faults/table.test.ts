@@ -1,17 +1,26 @@
 import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";
 import { Injector } from "../../src/faults/injector/index.js";
-import { FAULTS_MAX, HELD_BYTES_MAX, JOURNAL_EVENTS_MAX, OBSERVE_MS } from "../../src/faults/injector/limits.js";
-import { type ClientFault, FAULT_KINDS, FAULT_MS_MAX, isAimedAt, problemOf, rowOf, type Subject } from "../../src/faults/table/index.js";
+import { BUFFERED_BYTES_MAX, FAULTS_MAX, JOURNAL_EVENTS_MAX, OBSERVE_MS } from "../../src/faults/injector/limits.js";
+import {
+  type ClientFault,
+  FAULT_KINDS,
+  FAULT_MS_MAX,
+  getFaultDefinition,
+  isAimedAt,
+  type Subject,
+  validateFault,
+} from "../../src/faults/table/index.js";
 import { Schedule, SimClock } from "../../src/lib/host/sim/index.js";
 
 const FAULT: ClientFault = { kind: "write-error", side: "api", user: "app" };
 const WRITE: Subject = { side: "api", user: "app", verb: "update", resource: "pods", subresource: "", name: "default/a" };
 
 test.each(FAULT_KINDS)("%s can be set on the sides of its row, and has that row in docs/faults.md", (kind) => {
-  const { needs, api, store, finds } = rowOf(kind);
+  const { needs, api, store, finds } = getFaultDefinition(kind);
   const fault = { ...FAULT, kind, ...(needs === "delay" && { delayMs: 1 }), ...(needs === "revision" && { revision: 1 }) };
-  for (const side of ["api", "store"] as const) expect(problemOf({ ...fault, side }) === undefined).toBe(rowOf(kind)[side] !== undefined);
+  for (const side of ["api", "store"] as const)
+    expect(validateFault({ ...fault, side }) === undefined).toBe(getFaultDefinition(kind)[side] !== undefined);
   const row = `| \`${kind}${needs === "delay" ? " DELAY" : ""}\` | ${api ?? "-"} | ${store === api ? "the same" : (store ?? "-")} | ${finds} |`;
   expect(readFileSync("docs/faults.md", "utf8").split("\n")).toContain(row);
 });
@@ -40,7 +49,7 @@ test.each<[object, string]>([
   [{ kind: "write-conflict", verb: "create" }, "cannot fail with a conflict"],
   [{ kind: "write-conflict", side: "store", verb: "put" }, "cannot fail with a conflict"],
   [{ kind: "kill", times: 2 }, "hits once"],
-])("%j is refused: %s", (wrong, text) => expect(problemOf({ ...FAULT, ...wrong })).toContain(text));
+])("%j is refused: %s", (wrong, text) => expect(validateFault({ ...FAULT, ...wrong })).toContain(text));
 
 test.each<[Partial<ClientFault>, Partial<Subject>, boolean]>([
   [{}, {}, true],
@@ -76,7 +85,7 @@ test("a watch that is held beyond the limit is reset, and gets nothing out of or
   const controls = { end: () => {}, expire: () => {}, reset: () => void seen.push("reset"), unreadBytes: () => 0 };
   const gate = injector.openWatch({ ...WRITE, verb: "watch", selection: "" }, controls);
   injector.set({ ...FAULT, kind: "watch-silent" });
-  for (const bytes of [HELD_BYTES_MAX, 1, 1]) gate.pass({ shown: [], isInitial: false, bytes, send: () => void seen.push("sent") });
+  for (const bytes of [BUFFERED_BYTES_MAX, 1, 1]) gate.pass({ shown: [], isInitial: false, bytes, send: () => void seen.push("sent") });
   injector.heal();
   expect(seen).toEqual(["reset"]);
 });

@@ -7,7 +7,7 @@ import { readClusterFile } from "../../src/cluster/directory/index.js";
 import { RESOURCES } from "../../src/kube/api/index.js";
 import { makeRequest } from "../../src/lib/pki/index.js";
 import { CALLERS, LISTENERS, ROUTES } from "../../src/master/access/index.js";
-import { serviceProcesses } from "../../src/operations/service/index.js";
+import { readServiceProcesses } from "../../src/operations/service/index.js";
 import { Fleet } from "../kit/fleet.js";
 import { MachineApi } from "../kit/machine-api.js";
 import { lacks } from "../kit/needs.js";
@@ -287,7 +287,7 @@ describe.skipIf(lacks(missingForNodeCluster()))("the table of access", () => {
     writeFileSync(kubeconfig, readFileSync(kubeconfig, "utf8").replace(/server: .*/, "server: https://10.83.0.99:6443"));
     fleet.changeAddress("y", "10.83.0.55");
     fleet.powerOn("y");
-    await until("its node runs", () => serviceProcesses(fleet.dataDir("y")).node);
+    await until("its node runs", () => readServiceProcesses(fleet.dataDir("y")).node);
     expect(await fleet.trimast("y", "join", MASTER)).toContain(`y now uses ${API}`);
     await until("y is ready", () => api.isReady(RESOURCES.nodes, "y"));
     const clone = ["--data-dir", join(fleet.directory, "clone-y"), ...fleet.setupFlags("y")];

@@ -3,7 +3,7 @@ import { readdirSync, statSync } from "node:fs";
 import { promisify } from "node:util";
 import { afterAll, afterEach, beforeAll, describe, expect, onTestFinished, test } from "vitest";
 import type { ClientsView } from "../../src/faults/conduct/index.js";
-import { FAULT_KINDS, type FaultView, rowOf } from "../../src/faults/table/index.js";
+import { FAULT_KINDS, type FaultView, getFaultDefinition } from "../../src/faults/table/index.js";
 import { clientProgram } from "../kit/clients.js";
 import { Workshop } from "../kit/command-line.js";
 import { doneInProcess, runInProcess } from "../kit/in-process.js";
@@ -116,7 +116,9 @@ describe.skipIf(lacks(missingUnless(KUBECTL, "kubectl"), missingProgram("etcdctl
       ["--user app stale-list --revision 999999", "only at revision"],
       ["--user app write-error --pid 2", "--pid is for the fault kill"],
       ["--user app server-away", "trimast kill NAME for each master"],
-      ...FAULT_KINDS.filter((kind) => rowOf(kind).at === "connection").map((kind) => [`--user app ${kind}`, "all clients"] as const),
+      ...FAULT_KINDS.filter((kind) => getFaultDefinition(kind).at === "connection").map(
+        (kind) => [`--user app ${kind}`, "all clients"] as const,
+      ),
       ["--user app kill", "kill needs --pid"],
     ] as const) {
       const { code, stderr } = await runInProcess(["fault", ...line.split(" "), "--data-dir", at.path("d")]);

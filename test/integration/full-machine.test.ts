@@ -3,7 +3,7 @@ import { execFileSync } from "node:child_process";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
-import { present } from "../../src/lib/base/index.js";
+import { assertDefined } from "../../src/lib/base/index.js";
 import { freeBytesAt } from "../../src/lib/host/folders/index.js";
 import { Fleet, joinLines } from "../kit/fleet.js";
 import { lacks } from "../kit/needs.js";
@@ -34,7 +34,7 @@ test.skipIf(lacks(missingForNodeCluster()))(
   "on a full disk the node evicts and deletes the volume through another master, and its own master comes back",
   async () => {
     // Images need 1 GiB free. The disk shrinks before it is filled.
-    const disk = present(mountSmallDisk(2_048), NO_SMALL_DISK);
+    const disk = assertDefined(mountSmallDisk(2_048), NO_SMALL_DISK);
     const fleet = new Fleet({ a: "10.76.0.1", b: "10.76.0.2" }, ["--images", "image.tar"]);
     onTestFinished(async ({ task }) => {
       if (task.result?.state === "fail") console.error(fleet.log("b", 8_000));

@@ -4,7 +4,7 @@ import { appendFileSync, existsSync, mkdirSync, readdirSync, renameSync, rmSync 
 import { resolve } from "node:path";
 import { pathToFileURL } from "node:url";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { refuseUnfinishedRestore } from "../../src/cluster/directory/index.js";
+import { throwIfRestoreUnfinished } from "../../src/cluster/directory/index.js";
 import { open } from "../../src/library/entries/kv.js";
 import { startMaster } from "../../src/master/process/index.js";
 import { putRequest, rangeRequest } from "../../src/store/etcd/api/index.js";
@@ -82,7 +82,7 @@ describe("a restore that is killed", () => {
     let step = 1;
     for (; await isKilled(step, restoreTo("each", "3")); step++) {
       for (const directory of ["", "m1", "m2", "m3"])
-        expect(() => refuseUnfinishedRestore(at.path("each", directory)), `step ${step}`).toThrow(/did not finish/);
+        expect(() => throwIfRestoreUnfinished(at.path("each", directory)), `step ${step}`).toThrow(/did not finish/);
       await at.done(...restoreTo("each", "3"));
       await expectWhole("each");
       rmSync(at.path("each"), { recursive: true });
@@ -119,7 +119,7 @@ describe("a restore that is killed", () => {
     await isKilled(1, restoreTo("failing"));
     at.write("bad.db", "no backup");
     expect((await at.run(["snapshot", "restore", "bad.db", "--masters", "1", "--data-dir", "failing"])).stderr).toContain("TE0601");
-    expect(() => refuseUnfinishedRestore(at.path("failing"))).toThrow(/did not finish/);
+    expect(() => throwIfRestoreUnfinished(at.path("failing"))).toThrow(/did not finish/);
     await at.done("reset", "--yes", "--data-dir", "failing");
     expect(existsSync(at.path("failing"))).toBe(false);
   });

@@ -4,7 +4,7 @@ import { once } from "node:events";
 import { readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
-import { present } from "../../src/lib/base/index.js";
+import { assertDefined } from "../../src/lib/base/index.js";
 import { connect, LockLost, OutcomeUnknown, open, type RemoteStore, StartRefused, WrongDirectory } from "../../src/library/entries/kv.js";
 import { TestCa } from "../kit/certificates.js";
 import { startRealEtcd } from "../kit/etcd.js";
@@ -117,7 +117,7 @@ test("three members with TLS: a wiped one is refused and joins again, and one th
   await until("c is removed", () =>
     a.api.memberRemove(
       {},
-      present(
+      assertDefined(
         members.find((member) => member.name === "c"),
         "c",
       ).id,

@@ -3,7 +3,7 @@ import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, renameSy
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, describe, expect, test } from "vitest";
-import { whenDirectoryIsGone } from "../../src/cluster/directory/index.js";
+import { watchForDirectoryRemoval } from "../../src/cluster/directory/index.js";
 import { PROGRAM } from "../kit/api.js";
 import { clientProgram } from "../kit/clients.js";
 import { Workshop } from "../kit/command-line.js";
@@ -163,7 +163,7 @@ describe.skipIf(lacks(missingLinux(), missingUnless(KUBECTL, "kubectl")))("run",
     const gone: string[] = [];
     for (const [name, change] of Object.entries(changes)) {
       for (const file of ["cluster.json", "run/a", "m1/a"]) at.write(join(name, file), "");
-      whenDirectoryIsGone(at.path(name), () => gone.push(name), 5);
+      watchForDirectoryRemoval(at.path(name), () => gone.push(name), 5);
       change(at.path(name));
     }
     await until("the last is seen", () => gone.includes("replaced"));

@@ -2,7 +2,7 @@ import { type ChildProcess, execFileSync, spawn } from "node:child_process";
 import { closeSync, existsSync, mkdirSync, mkdtempSync, openSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
-import { serviceProcesses } from "../../src/operations/service/processes.js";
+import { readServiceProcesses } from "../../src/operations/service/processes.js";
 import { cleanEnvironment, Lan } from "./machines.js";
 import { until } from "./until.js";
 
@@ -163,11 +163,11 @@ export class Fleet {
     const { child, timer } = this.#services.get(name) ?? {};
     this.#services.delete(name);
     clearTimeout(timer);
-    const { node } = serviceProcesses(this.dataDir(name));
+    const { node } = readServiceProcesses(this.dataDir(name));
     child?.kill(signal);
     if (node !== undefined && signal === "SIGKILL") process.kill(node.pid, signal);
     const hasEnded = (): boolean => child === undefined || child.exitCode !== null || child.signalCode !== null;
-    await until(`the service of ${name} ends`, () => hasEnded() && serviceProcesses(this.dataDir(name)).node === undefined);
+    await until(`the service of ${name} ends`, () => hasEnded() && readServiceProcesses(this.dataDir(name)).node === undefined);
   }
   /** The cable goes first, so that the others see no connection close. */
   async powerOff(name: string): Promise<void> {

@@ -1,6 +1,6 @@
 import { type ChildProcess, spawn } from "node:child_process";
 import { resolve } from "node:path";
-import { present } from "../../src/lib/base/index.js";
+import { assertDefined } from "../../src/lib/base/index.js";
 import { putRequest, rangeRequest } from "../../src/store/etcd/api/index.js";
 import { RemoteEtcd } from "../../src/store/etcd/rpc/client/index.js";
 import type { Workshop } from "./command-line.js";
@@ -79,7 +79,7 @@ export class MachineFolders {
     return service.output();
   }
 
-  service = (n: number): Service => present(this.#services.get(n), "a master that was started");
+  service = (n: number): Service => assertDefined(this.#services.get(n), "a master that was started");
   async stop(n: number): Promise<void> {
     this.service(n).child.kill("SIGTERM");
     await this.service(n).ended;

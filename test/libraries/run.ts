@@ -1,5 +1,5 @@
 import { table } from "../../src/cli/style.js";
-import { durationText } from "../../src/faults/table/index.js";
+import { formatShortDuration } from "../../src/faults/table/index.js";
 import { type Calibration, calibrate, conductFindings, type Outcome } from "./calibrate.js";
 import { installClient } from "./install.js";
 import type { Side, WatcherRecord } from "./record.js";
@@ -28,7 +28,9 @@ function toRow(subject: Subject, outcomes: readonly Outcome[]): readonly string[
   const [records, findings] = [own.flatMap((outcome) => outcome.records), own.flatMap((outcome) => outcome.findings)];
   const sum = (count: (record: WatcherRecord) => number): string => `${records.reduce((total, record) => total + count(record), 0)}`;
   const longestGap = (canFailOver: boolean): string =>
-    durationText(Math.max(...records.filter((record) => record.canFailOver === canFailOver).map(({ longestGapMs }) => longestGapMs)));
+    formatShortDuration(
+      Math.max(...records.filter((record) => record.canFailOver === canFailOver).map(({ longestGapMs }) => longestGapMs)),
+    );
   const counts = new Map<string, number>();
   for (const { kind, count } of findings) counts.set(kind, (counts.get(kind) ?? 0) + count);
   return [

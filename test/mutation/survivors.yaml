@@ -75,7 +75,7 @@ src/store/raft/floor.ts:
       - "hasWholeTerm: if (faults.anyCandidateHasWholeTerm === true) return «true → false»;"
       - "checkAcknowledged: if (acknowledged <= s.log.last || s.installing !== null || «s.faults.revealedLossIgnored === true → false») return;"
       - "checkAcknowledged: if (acknowledged <= s.log.last || s.installing !== null || s.faults.revealedLossIgnored === «true → false») return;"
-  - why: "`askLeaderForFloor` and `receive` treat an absent context and an absent time as they treat 0."
+  - why: "`requestFloorIndex` and `receive` treat an absent context and an absent time as they treat 0."
     mutants:
       - "onFloorIndexResponse: s.floorRequest = «{ context: 0, notBefore: 0 } → {}»;"
 

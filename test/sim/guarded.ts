@@ -3,7 +3,7 @@ import type { Host } from "../../src/lib/host/index.js";
 import type { Member } from "../../src/store/etcd/api/index.js";
 import { type Flags, StartRefused } from "../../src/store/etcd/decision/index.js";
 import type { GuardParts, PeerCalls } from "../../src/store/etcd/guard/index.js";
-import { type MemberParts, timesOf } from "../../src/store/etcd/member/index.js";
+import { deriveTimeouts, type MemberParts } from "../../src/store/etcd/member/index.js";
 import type { Node } from "./world.js";
 
 /* The guard's ports in the simulator. A simulated machine is one of `trimast etcd`: it keeps nothing outside the member's directory. */
@@ -49,7 +49,7 @@ export function guardParts(
   return {
     host,
     flags,
-    times: timesOf(config),
+    times: deriveTimeouts(config),
     calls: callsOver(host),
     machine: {
       record: undefined,
@@ -85,8 +85,8 @@ const callsAt = (url: string): string => `${url}/calls`;
 /** Each call is a connection of its own, so it meets the same holes, delays, pauses and deaths as the members' links. */
 function callsOver({ net, clock }: Host): PeerCalls {
   return {
-    askEtcdVersion: async () => undefined,
-    ask: (url, { path, request, timeoutMs }) =>
+    fetchEtcdVersion: async () => undefined,
+    request: (url, { path, request, timeoutMs }) =>
       new Promise((resolve) => {
         const end = (answer: Bytes | { readonly why: string }): void => {
           timer.cancel();

@@ -13,8 +13,8 @@ import {
   TransportError,
   type TransportRequest,
 } from "../../src/kube/client/index.js";
-import { LOOK_MS, READY_MS_MAX, SILENT_AFTER_LOOKS } from "../../src/kube/client/limits.js";
-import { present } from "../../src/lib/base/index.js";
+import { CONNECTION_CHECK_MS, READY_MS_MAX, SILENT_AFTER_CHECKS } from "../../src/kube/client/limits.js";
+import { assertDefined } from "../../src/lib/base/index.js";
 import type { SimClock } from "../../src/lib/host/sim/index.js";
 import { type RunningLoops, releaseLeases, startLoops } from "../../src/master/loops/index.js";
 import { StepAside } from "../../src/master/process/api/step-aside.js";
@@ -64,7 +64,7 @@ export class Masters {
   async start(node: Node): Promise<void> {
     keys ??= temporaryPki({ notBefore: new Date(Date.UTC(2000, 0, 1)), days: 36_500 });
     const { clock, life, name } = node;
-    const [member, etcd] = [present(node.member, "a member"), present(node.api, "its API")];
+    const [member, etcd] = [assertDefined(node.member, "a member"), assertDefined(node.api, "its API")];
     const random = this.#stage.world.random.fork(`api ${name} ${life}`);
     const host = { clock, random, log: this.#stage.world.logOf(node) };
     const api = await startApiServer({
@@ -83,7 +83,7 @@ export class Masters {
     });
     await api.ready;
     const gate = new AsideGate();
-    const handle: Handle = (request) => gate.pass(request, (passed) => api.server.handle(passed));
+    const handle: Handle = (request) => gate.handleRequest(request, (passed) => api.server.handle(passed));
     const door = loopbackTransport({ identity: ADMIN, handle: this.#options.door?.(handle) ?? handle });
     const master: Master = { life, api, door };
     this.#masters.set(name, master);
@@ -99,23 +99,23 @@ export class Masters {
     new StepAside({
       health: member.health,
       host,
-      askOthers: async () => {
+      probeOtherMasters: async () => {
         const found = await this.#findReady(others);
         ready = found.ready;
         return ready !== undefined ? "ready" : found.silent.length > 0 ? "unknown" : "none";
       },
-      sendAway: ({ endsWatches }) => endsWatches && gate.endWatches(),
+      promptReconnect: ({ endsWatches }) => endsWatches && gate.endWatches(),
       stepAside: (why) => {
         this.#stage.world.note(`${name} steps aside: ${why}`);
         gate.stepAside(why);
         this.#options.steppedAside?.();
         if (loops === undefined) return;
         loops.setAside(true);
-        releaseLeases(this.client(clock, [present(ready, "a ready master")]), name).catch((error) =>
+        releaseLeases(this.client(clock, [assertDefined(ready, "a ready master")]), name).catch((error) =>
           this.#stage.world.note(`${name} keeps its Leases: ${error.message}`),
         );
       },
-      comeBack: () => {
+      resumeServing: () => {
         gate.comeBack();
         loops?.setAside(false);
       },
@@ -138,7 +138,7 @@ export class Masters {
 
   /** It chooses among the masters as a node does, and begins at the first. */
   client(clock: SimClock, names: readonly string[], onRequest = (_sent: TransportRequest): void => {}): RestClient {
-    const servers = new ApiServers(present(names[0], "a master"), names.slice(1));
+    const servers = new ApiServers(assertDefined(names[0], "a master"), names.slice(1));
     const doubt = (name: string, why: "silent" | "unreachable" | "aside") => servers.doubt(name, why, (all) => this.#findReady(all));
     // A paused client sends nothing until it runs again, and a dead one never.
     const running = (): Promise<void> => new Promise((resolve) => clock.deliver(resolve));
@@ -171,9 +171,9 @@ export class Masters {
         const state = { isOver: false, isBroken: false };
         const broken = (async (): Promise<never> => {
           for (let silent = 0; !state.isOver && master.life === node.life && !(node.clock.paused && servers?.current !== name); ) {
-            await stage.sleep(LOOK_MS);
+            await stage.sleep(CONNECTION_CHECK_MS);
             silent = node.clock.paused ? silent + 1 : 0;
-            if (silent >= SILENT_AFTER_LOOKS) onSilent();
+            if (silent >= SILENT_AFTER_CHECKS) onSilent();
           }
           state.isBroken = true;
           throw new TransportError("ECONNRESET", `the connection to ${name} broke`);
@@ -181,7 +181,7 @@ export class Masters {
         broken.catch(() => {});
         const arrived = new Promise<void>((resolve) => stage.later(LATENCY_MS, () => node.clock.deliver(resolve)));
         const response = await Promise.race([
-          // A master that runs again reads the disconnect before it stores the write (lib/host/after-silence.ts).
+          // A master that runs again reads the disconnect before it stores the write (lib/host/idle-write-delay.ts).
           arrived.then(() => (state.isBroken ? broken : master.door.request({ ...sent, wantsValue: false, shared: false }))),
           broken,
         ]);

@@ -1,5 +1,5 @@
 import type { Random } from "../../src/lib/base/index.js";
-import { changeMembers, PUBLISHED_SPEAKS } from "../../src/store/etcd/member/index.js";
+import { changeMembers, PUBLISHED_CLUSTER_VERSION } from "../../src/store/etcd/member/index.js";
 import { hasFault } from "./known-faults.js";
 import { Violation } from "./record.js";
 import { type Release, TODAY } from "./release.js";
@@ -49,7 +49,7 @@ export class Operator {
   async publish(node: Node): Promise<void> {
     const { member, name, life } = node;
     if (member === undefined) return;
-    const publish = { id: member.id, name, clientUrls: [`http://${name}:2379`], speaks: PUBLISHED_SPEAKS };
+    const publish = { id: member.id, name, clientUrls: [`http://${name}:2379`], speaks: PUBLISHED_CLUSTER_VERSION };
     while (node.life === life && (await this.#stage.ask(node, async () => member.propose({ kind: "publish", publish }, {}))) === undefined)
       await this.#stage.sleep(100);
   }

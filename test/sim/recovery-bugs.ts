@@ -258,7 +258,7 @@ export const RECOVERY_BUGS = {
     caughtAs: /takes part, though its directory was replaced/,
     guard: (parts) => ({
       ...parts,
-      calls: { ...parts.calls, ask: (url, call) => parts.calls.ask(parts.flags.initialState === "new" ? "" : url, call) },
+      calls: { ...parts.calls, request: (url, call) => parts.calls.request(parts.flags.initialState === "new" ? "" : url, call) },
     }),
     parts: (parts) => rewritingHellos(parts, { start: undefined, denied: undefined }),
   },

@@ -246,9 +246,9 @@ export class World {
     this.observer?.started(node);
     if (checked === undefined) return;
     const answerOfOld = (path: string, request: Bytes) => (path === MEMBER_LIST_PATH ? listMembers(api, request) : undefined);
-    await serveCalls(parts.host, node.url, guard === undefined ? answerOfOld : (path, request) => guard.answer(path, request));
-    await guard?.opened(member);
-    await guard?.admit();
+    await serveCalls(parts.host, node.url, guard === undefined ? answerOfOld : (path, request) => guard.handlePeerRequest(path, request));
+    await guard?.onMemberOpened(member);
+    await guard?.waitUntilSafeToServe();
     if (node.life === life) node.api = api;
   }
 
@@ -416,7 +416,7 @@ function withIdentity(parts: MemberParts, { id, clusterId, members, founder: isF
 
 const identified = (parts: MemberParts, guard: StartGuard): MemberParts => ({
   ...withIdentity(parts, guard.identity),
-  removed: () => guard.removed(),
+  removed: () => guard.onMemberRemoved(),
 });
 
 export const SILENT: Log = { debug: () => {}, info: () => {}, warn: () => {}, error: () => {}, with: () => SILENT };

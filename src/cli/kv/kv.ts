@@ -1,6 +1,6 @@
 import { isStopped, readClusterFile } from "../../cluster/directory/index.js";
 import { pause } from "../../cluster/members/index.js";
-import { fixFor, pick } from "../../cluster/settings/index.js";
+import { fixFor, readFlagOrEnv } from "../../cluster/settings/index.js";
 import { hexId, leaseId, utf8 } from "../../lib/base/index.js";
 import { isSecure } from "../../lib/host/index.js";
 import { readText } from "../../lib/host/text/index.js";
@@ -60,7 +60,7 @@ export interface KvFlags extends RangeFlags, TlsFlags {
 
 /** Where clients connect: --endpoints, TRIMAST_ENDPOINTS, the cluster of the data directory, etcd's default. */
 export function endpointsOf(flags: KvFlags): readonly string[] {
-  const named = pick(flags.endpoints, "endpoints", process.env)?.value;
+  const named = readFlagOrEnv(flags.endpoints, "endpoints", process.env)?.value;
   if (named !== undefined) return named.split(",").map((e) => e.trim());
   const dataDir = dataDirOf(flags.dataDir, process.env);
   const file = readClusterFile(dataDir);
@@ -78,7 +78,7 @@ export function remotesFor(flags: KvFlags): (endpoints: readonly string[]) => Re
   const dataDir = dataDirOf(flags.dataDir, process.env);
   const user = userOf(flags);
   // The masters of the directory's cluster reach each other without a proxy, so this machine does too.
-  const ignoreProxy = pick(flags.endpoints, "endpoints", process.env) === undefined;
+  const ignoreProxy = readFlagOrEnv(flags.endpoints, "endpoints", process.env) === undefined;
   return (endpoints) => {
     const tls = tlsFor(flags, endpoints, { dataDir, file: endpoints.some(isSecure) ? readClusterFile(dataDir) : undefined });
     return { endpoints, ignoreProxy, ...(tls === undefined ? {} : { tls }), ...(user === undefined ? {} : { user }) };
@@ -87,9 +87,9 @@ export function remotesFor(flags: KvFlags): (endpoints: readonly string[]) => Re
 
 /** As etcdctl: `--user name:password`, or the password by itself; TRIMAST_USER and TRIMAST_PASSWORD keep it out of the shell's history. */
 export function userOf(flags: KvFlags): Credentials | undefined {
-  const user = pick(flags.user, "user", process.env)?.value;
+  const user = readFlagOrEnv(flags.user, "user", process.env)?.value;
   if (user === undefined) return undefined;
-  const password = pick(secretOf("--password", flags.password, flags.passwordFile), "password", process.env)?.value;
+  const password = readFlagOrEnv(secretOf("--password", flags.password, flags.passwordFile), "password", process.env)?.value;
   if (password !== undefined) return { name: user, password };
   const at = user.indexOf(":");
   if (at < 0) throw new CliError("TE0002", "--user names nobody's password", { fix: `--user ${user}:PASSWORD, or --password-file FILE` });

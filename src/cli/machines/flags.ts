@@ -1,10 +1,10 @@
 import { resolve } from "node:path";
 import { MACHINE_DIRECTORY, readMachineFile } from "../../cluster/directory/index.js";
-import { pick } from "../../cluster/settings/index.js";
-import { present } from "../../lib/base/index.js";
+import { readFlagOrEnv } from "../../cluster/settings/index.js";
+import { assertDefined } from "../../lib/base/index.js";
 import type { MachineSetupOptions } from "../../operations/machine/index.js";
 import { EXIT } from "../errors.js";
-import { flagLayer } from "../settings.js";
+import { readSettingFlags } from "../settings.js";
 
 // Reads the flags of `trimast init`, `join` and `recover`, which set up this machine as a master or worker of a
 // multi-machine cluster and install its systemd service.
@@ -21,15 +21,15 @@ export interface MachineSetupFlags {
   readonly service: boolean;
 }
 
-export const machineDirOf = ({ dataDir }: Pick<MachineSetupFlags, "dataDir">): string =>
-  resolve(pick(dataDir, "data-dir", process.env)?.value ?? MACHINE_DIRECTORY);
+export const resolveMachineDir = ({ dataDir }: Pick<MachineSetupFlags, "dataDir">): string =>
+  resolve(readFlagOrEnv(dataDir, "data-dir", process.env)?.value ?? MACHINE_DIRECTORY);
 
 export function readMachineSetupFlags(flags: MachineSetupFlags): MachineSetupOptions {
-  const dataDir = machineDirOf(flags);
+  const dataDir = resolveMachineDir(flags);
   const phase = readMachineFile(dataDir)?.phase.kind;
   // After setup, the --images paths are only compared with the stored ones, so the archives need not exist any more.
   const isSetUp = phase !== undefined && phase !== "founding" && phase !== "joining";
-  const images = isSetUp ? flags.images?.map((file) => resolve(file)) : flagLayer(flags, ["images"]).images;
-  const unit = { node: process.execPath, program: present(process.argv[1], "the path of the program"), stayDownCode: EXIT.stayDown };
+  const images = isSetUp ? flags.images?.map((file) => resolve(file)) : readSettingFlags(flags, ["images"]).images;
+  const unit = { node: process.execPath, program: assertDefined(process.argv[1], "the path of the program"), stayDownCode: EXIT.stayDown };
   return { dataDir, name: flags.name, address: flags.address, images, hasNode: flags.node, unit: flags.service ? unit : undefined };
 }

@@ -2,7 +2,7 @@ import { type InitEvent, initMachine } from "../../operations/init/index.js";
 import { EXIT, type ExitCode } from "../errors.js";
 import { inDirectory } from "../hints.js";
 import type { Out } from "../out.js";
-import { flagLayer } from "../settings.js";
+import { readSettingFlags } from "../settings.js";
 import { ok } from "../style.js";
 import { type MachineSetupFlags, readMachineSetupFlags } from "./flags.js";
 import { printInvitations, printSetupEvent, rethrowStartError } from "./print.js";
@@ -21,7 +21,7 @@ export interface InitFlags extends MachineSetupFlags {
 export async function init(flags: InitFlags, out: Out): Promise<ExitCode> {
   const setup = readMachineSetupFlags(flags);
   const { dataDir } = setup;
-  const { tlsSan } = flagLayer(flags, ["tlsSan"]);
+  const { tlsSan } = readSettingFlags(flags, ["tlsSan"]);
   const options = { ...setup, config: flags.config, front: flags.front, ...(flags.tlsSan ? { tlsSan } : { defaultTlsSan: tlsSan }) };
   const invitations = await initMachine(options, (event) => printEvent(event, dataDir, out)).catch(rethrowStartError);
   if (invitations === undefined) out.print(inDirectory("    next: trimast status, or trimast token create", dataDir));
@@ -31,6 +31,6 @@ export async function init(flags: InitFlags, out: Out): Promise<ExitCode> {
 
 function printEvent(event: InitEvent, dataDir: string, out: Out): void {
   if (!("machine" in event)) return printSetupEvent(event, dataDir, out);
-  const what = event.kind === "founded" ? "has founded a cluster" : "is a master already";
-  out.print(ok(out.style, `${event.machine.name} at ${event.machine.address} ${what}   data ${dataDir}`));
+  const status = event.kind === "founded" ? "has founded a cluster" : "is a master already";
+  out.print(ok(out.style, `${event.machine.name} at ${event.machine.address} ${status}   data ${dataDir}`));
 }

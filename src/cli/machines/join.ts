@@ -5,7 +5,7 @@ import {
   type JoinOptions,
   joinMachine,
   parseServer,
-  type Reconnected,
+  type ReconnectResult,
   reconnectMachine,
 } from "../../operations/join/index.js";
 import { UNIT } from "../../operations/service/index.js";
@@ -13,7 +13,7 @@ import { CliError, EXIT, type ExitCode } from "../errors.js";
 import type { Out } from "../out.js";
 import { secretOf } from "../secrets.js";
 import { ok, warn } from "../style.js";
-import { type MachineSetupFlags, machineDirOf, readMachineSetupFlags } from "./flags.js";
+import { type MachineSetupFlags, readMachineSetupFlags, resolveMachineDir } from "./flags.js";
 import { printSetupEvent, printVoters } from "./print.js";
 
 export interface JoinFlags extends MachineSetupFlags {
@@ -28,7 +28,7 @@ export interface JoinFlags extends MachineSetupFlags {
  * a machine that has already joined.
  */
 export async function join(flags: JoinFlags, out: Out): Promise<ExitCode> {
-  const member = flags.token === undefined && flags.tokenFile === undefined ? readMachineFile(machineDirOf(flags)) : undefined;
+  const member = flags.token === undefined && flags.tokenFile === undefined ? readMachineFile(resolveMachineDir(flags)) : undefined;
   if (member?.phase.kind === "ready") {
     const options = readOptions(flags);
     printReconnected(await reconnectMachine(options, member), { name: member.name, server: options.server }, out);
@@ -83,7 +83,7 @@ function printEvent(event: JoinEvent, dataDir: string, out: Out): void {
   }
 }
 
-function printReconnected(result: Reconnected, { name, server }: { readonly name: string; readonly server: string }, out: Out): void {
+function printReconnected(result: ReconnectResult, { name, server }: { readonly name: string; readonly server: string }, out: Out): void {
   const print = (line: string): void => out.print(ok(out.style, line));
   if (result.kind === "ownAddress") return print(`${name} is the master at ${result.host}: run this command on the other machines`);
   if (result.kind === "master")

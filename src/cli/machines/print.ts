@@ -1,32 +1,32 @@
 import { MACHINE_DIRECTORY } from "../../cluster/directory/index.js";
 import { type ClusterView, clusterMembers } from "../../cluster/members/index.js";
 import { kubeconfigPath } from "../../cluster/pki/index.js";
-import { quoted } from "../../cluster/settings/index.js";
+import { shellQuote } from "../../cluster/settings/index.js";
 import type { Warning } from "../../operations/base/index.js";
 import { type LaunchEvent, MasterNotStarted } from "../../operations/machine/index.js";
 import { UNIT, unitWarnings } from "../../operations/service/index.js";
 import type { Invitation } from "../../operations/tokens/index.js";
 import { asTyped } from "../hints.js";
 import type { Out } from "../out.js";
-import { useKubeconfig } from "../platform.js";
+import { kubeconfigExportCommand } from "../platform.js";
 import { quorumLines } from "../printers.js";
 import { ok, warn } from "../style.js";
 import { startError } from "../verbs/master.js";
-import { warnAll } from "../warnings.js";
+import { printWarnings } from "../warnings.js";
 
 // Prints the output that `trimast init`, `join`, `recover` and `remove` share. These commands manage the machines of a
 // multi-machine cluster. An invitation is a `trimast join` command line with its token.
 
-const dataDirFlag = (dataDir: string): string => (dataDir === MACHINE_DIRECTORY ? "" : ` --data-dir ${quoted(dataDir)}`);
+const dataDirFlag = (dataDir: string): string => (dataDir === MACHINE_DIRECTORY ? "" : ` --data-dir ${shellQuote(dataDir)}`);
 
 /** Prints the events that `init`, `join` and `recover` have in common. */
 export function printSetupEvent(event: Warning | LaunchEvent, dataDir: string, out: Out): void {
   switch (event.kind) {
     case "warning":
-      return warnAll([event.text], out);
+      return printWarnings([event.text], out);
     case "unitStarted":
       out.print(ok(out.style, `${UNIT} is started, and starts with the machine`));
-      return warnAll(unitWarnings(process.execPath, process.env), out);
+      return printWarnings(unitWarnings(process.execPath, process.env), out);
     case "serviceNeeded":
       return out.print(
         warn(
@@ -40,10 +40,12 @@ export function printSetupEvent(event: Warning | LaunchEvent, dataDir: string, o
 }
 
 export function printInvitations(dataDir: string, invitations: readonly Invitation[], out: Out): void {
-  const more = `trimast token create${dataDirFlag(dataDir)}`;
-  out.print(`\n  Run one line on each further master. A line is good once, for an hour; \`${more}\` prints another, also for --worker.\n`);
+  const createTokenCommand = `trimast token create${dataDirFlag(dataDir)}`;
+  out.print(
+    `\n  Run one line on each further master. A line is good once, for an hour; \`${createTokenCommand}\` prints another, also for --worker.\n`,
+  );
   for (const { command } of invitations) out.print(`    ${command}\n`);
-  out.print(`  For kubectl here: ${useKubeconfig(kubeconfigPath(dataDir))}`);
+  out.print(`  For kubectl here: ${kubeconfigExportCommand(kubeconfigPath(dataDir))}`);
 }
 
 /** Prints how many masters the cluster can lose, and which ones have no vote. */

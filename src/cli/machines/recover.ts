@@ -1,6 +1,6 @@
 import { resolve } from "node:path";
 import { hostOf } from "../../master/machine/index.js";
-import { type RecoverEvent, type Recovered, type RecoveryPlan, recoverMachine } from "../../operations/recover/index.js";
+import { type RecoverEvent, type RecoveryPlan, type RecoveryResult, recoverMachine } from "../../operations/recover/index.js";
 import { confirmOrRefuse } from "../confirm.js";
 import { CliError, EXIT, type ExitCode } from "../errors.js";
 import { wholeNumber } from "../kv/values.js";
@@ -79,7 +79,7 @@ function printEvent(event: RecoverEvent, dataDir: string, out: Out): void {
   print(`the revision is raised to ${event.newRevision}; the highest that this machine knew was ${event.highestKnownRevision}`);
 }
 
-function printOldMasters({ oldMasters }: Recovered, out: Out): void {
+function printOldMasters({ oldMasters }: RecoveryResult, out: Out): void {
   const masters = oldMasters.map(({ name, peerUrl }) => `${name} (${hostOf(peerUrl)})`).join(", ");
   if (masters === "") return;
   out.print(`  Old masters are told to stop until they join again: ${masters}. For those that are gone for good: trimast remove NAME`);

@@ -3,7 +3,7 @@ import { EXIT, type ExitCode } from "../errors.js";
 import type { Out } from "../out.js";
 import { dataDirOf } from "../resolve.js";
 import { ok } from "../style.js";
-import { warnAll } from "../warnings.js";
+import { printWarnings } from "../warnings.js";
 import { printVoters } from "./print.js";
 
 export interface RemoveFlags {
@@ -27,7 +27,7 @@ export async function remove(name: string, flags: RemoveFlags, out: Out): Promis
 }
 
 function printEvent(event: RemoveEvent, out: Out): void {
-  if (event.kind === "warning") return warnAll([event.text], out);
+  if (event.kind === "warning") return printWarnings([event.text], out);
   if (event.kind === "votersSettled") return printVoters(event.view, out);
   const { name } = event;
   const lines = {

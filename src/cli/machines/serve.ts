@@ -4,7 +4,7 @@ import { MasterNotStarted } from "../../operations/machine/index.js";
 import { serveMachine } from "../../operations/serve/index.js";
 import { CliError, type ErrorCode, EXIT, type ExitCode, toCliError } from "../errors.js";
 import { startError } from "../verbs/master.js";
-import { machineDirOf } from "./flags.js";
+import { resolveMachineDir } from "./flags.js";
 
 /**
  * After these errors a restart would fail in the same way, so the exit code tells systemd not to try it.
@@ -17,7 +17,7 @@ const NEEDS_OPERATOR: readonly ErrorCode[] = ["TE0108", "TE0114", "TE0119", "TE0
  * this command.
  */
 export async function serve(flags: { readonly dataDir?: string }): Promise<ExitCode> {
-  return serveMachine(machineDirOf(flags), createNodeLog({})).catch(async (error: unknown) => {
+  return serveMachine(resolveMachineDir(flags), createNodeLog({})).catch(async (error: unknown) => {
     if (!(error instanceof MasterNotStarted || error instanceof OperationError)) throw error;
     const { code, message, fix, exit } =
       error instanceof MasterNotStarted ? await startError(error.master, error.cause) : toCliError(error);

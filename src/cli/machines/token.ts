@@ -1,4 +1,4 @@
-import { clusterKindOf } from "../../cluster/directory/index.js";
+import { detectClusterKind } from "../../cluster/directory/index.js";
 import { advise, isLoopback, parseDuration } from "../../cluster/settings/index.js";
 import { hostOf } from "../../master/machine/index.js";
 import { createNodeToken, createToken, listTokens, removeTokens } from "../../operations/tokens/index.js";
@@ -47,7 +47,7 @@ function parseTtl({ ttl }: TokenFlags): number | undefined {
 
 function warnIfLocal(dataDir: string, server: string, out: Out): void {
   if (isLoopback(hostOf(server)))
-    out.complain(inDirectory(`other machines do not reach this address: ${advise("loopbackOnly", clusterKindOf(dataDir))}`, dataDir));
+    out.complain(inDirectory(`other machines do not reach this address: ${advise("loopbackOnly", detectClusterKind(dataDir))}`, dataDir));
 }
 
 export async function tokenList(flags: TokenFlags, out: Out): Promise<ExitCode> {

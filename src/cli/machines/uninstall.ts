@@ -7,7 +7,7 @@ import type { Out } from "../out.js";
 import { megabytes } from "../printers.js";
 import { ok, warn } from "../style.js";
 import { deleteCluster } from "../verbs/lifecycle.js";
-import { machineDirOf } from "./flags.js";
+import { resolveMachineDir } from "./flags.js";
 
 export interface UninstallFlags {
   readonly dataDir?: string;
@@ -20,7 +20,7 @@ export interface UninstallFlags {
  * this machine.
  */
 export async function uninstall(flags: UninstallFlags, out: Out): Promise<ExitCode> {
-  const dataDir = machineDirOf(flags);
+  const dataDir = resolveMachineDir(flags);
   const print = (line: string): void => out.print(ok(out.style, line));
   const confirm = ({ machine, data }: UninstallPlan): Promise<boolean> => {
     out.print(warn(out.style, `this ends ${machine.name}${machine.node ? " and its pods" : ""}${data.length > 0 ? ", and deletes:" : ""}`));

@@ -5,17 +5,17 @@ import type { ContainerNode } from "../../cluster/processes/index.js";
 import { containerNodes, viewOfNode } from "../../cluster/processes/index.js";
 import { killNode, stopNode } from "../../node/lifecycle/index.js";
 import { explainNodeFailure, startNodes } from "../../operations/lifecycle/index.js";
-import { clusterIn } from "../../operations/observe/index.js";
+import { requireClusterFile } from "../../operations/observe/index.js";
 import { CliError, EXIT, type ExitCode } from "../errors.js";
 import { inDirectory } from "../hints.js";
-import { printStartEvents } from "../life-events.js";
 import type { Out } from "../out.js";
+import { printStartEvents } from "../start-events.js";
 import { bad, ok, warn } from "../style.js";
 import { refuseContainerNodes } from "./count.js";
 
 export async function killOne(dataDir: string, node: ContainerNode, flags: { readonly output?: string }, out: Out): Promise<ExitCode> {
   const { name } = node;
-  const file = clusterIn(dataDir);
+  const file = requireClusterFile(dataDir);
   const { pid } = viewOfNode(file, node);
   const result = await killNode(dataDir, file, node);
   if (result === "down") throw new CliError("TE0203", `${name} is down already`, { fix: `trimast start ${name}` });
@@ -31,7 +31,7 @@ export async function killOne(dataDir: string, node: ContainerNode, flags: { rea
 
 /** `up` while the cluster runs: nodes that are down, because a program was missing for instance, start. False: one still cannot. */
 export async function startMissing(dataDir: string, out: Out): Promise<boolean> {
-  const file = clusterIn(dataDir);
+  const file = requireClusterFile(dataDir);
   // Such an `up` starts them again by itself.
   if (livingSupervisor(file)?.restart === true || livingMasters(file).length === 0) return true;
   const down = containerNodes(dataDir, file.spec).filter((node) => viewOfNode(file, node).state !== "running");

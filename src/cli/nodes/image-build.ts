@@ -2,7 +2,7 @@ import { fullName } from "../../node/images/index.js";
 import { buildImages, chooseEngine, ENGINES, type Engine, findNodes, type NodeLocation } from "../../operations/images/index.js";
 import { CliError, EXIT, type ExitCode } from "../errors.js";
 import { runTrimastCommand } from "../terminal/index.js";
-import { type NodeImagesFlags, nodeLocationOf } from "./node-images.js";
+import { type NodeImagesFlags, resolveNodeLocation } from "./node-images.js";
 
 export interface BuildFlags extends NodeImagesFlags {
   readonly engine?: string;
@@ -13,13 +13,13 @@ export interface BuildFlags extends NodeImagesFlags {
  * cluster's nodes.
  */
 export async function imageBuild(args: readonly string[], flags: BuildFlags): Promise<ExitCode> {
-  const tags = tagsIn(args);
+  const tags = parseTags(args);
   if (tags.length === 0)
     throw new CliError("TE0002", "the image needs the name that pods use", {
       fix: `trimast image build -t NAME ${args.join(" ")}`.trimEnd(),
     });
   for (const tag of tags) checkName(tag);
-  const location = nodeLocationOf(flags);
+  const location = resolveNodeLocation(flags);
   // A build can take minutes, so a missing node is reported first.
   await findNodes(location);
   const engine = await chooseEngine(parseEngine(flags.engine));
@@ -35,7 +35,7 @@ function checkName(tag: string): void {
 }
 
 /** Reads `-t` as all engines do. It may be given several times. */
-export function tagsIn(args: readonly string[]): readonly string[] {
+export function parseTags(args: readonly string[]): readonly string[] {
   return args.flatMap((arg, i) => {
     if (arg === "-t" || arg === "--tag") return args[i + 1] ?? [];
     const joined = /^(?:--tag=|-t=?)(?!-)(.+)$/.exec(arg)?.[1];

@@ -1,6 +1,6 @@
 import { ownUserNamespace } from "../../node/containers/index.js";
 import type { NodeImages } from "../../node/images/service/index.js";
-import { findNodes, type LocalNode, type NodeLocation, needsNamespace, withImages } from "../../operations/images/index.js";
+import { findNodes, type LocalNode, type NodeLocation, needsUserNamespace, withImages } from "../../operations/images/index.js";
 import { EXIT, type ExitCode } from "../errors.js";
 import { dataDirOf } from "../resolve.js";
 import { rerunInNamespaces } from "../terminal/index.js";
@@ -15,21 +15,21 @@ export interface NodeImagesFlags {
 /** This variable marks the second run of a command, which is inside the namespaces. */
 const IN_NAMESPACE_VARIABLE = "TRIMAST_IMAGES_INSIDE";
 
-export const nodeLocationOf = ({ dataDir, rootDir }: NodeImagesFlags): NodeLocation =>
+export const resolveNodeLocation = ({ dataDir, rootDir }: NodeImagesFlags): NodeLocation =>
   rootDir === undefined ? { dataDir: dataDirOf(dataDir, process.env) } : { rootDir };
 
 /** Runs `work` with the images of one node on this machine. */
 export async function withNodeImages(flags: NodeImagesFlags, work: (images: NodeImages) => Promise<ExitCode>): Promise<ExitCode> {
-  return withImagesOf((await findNodes(nodeLocationOf(flags))).slice(0, 1), ([images]) => work(images as NodeImages));
+  return runWithImages((await findNodes(resolveNodeLocation(flags))).slice(0, 1), ([images]) => work(images as NodeImages));
 }
 
 /** Runs `work` with the images of all nodes that the cluster has on this machine. */
 export async function withEveryNode(flags: NodeImagesFlags, work: (nodes: readonly NodeImages[]) => Promise<ExitCode>): Promise<ExitCode> {
-  return withImagesOf(await findNodes(nodeLocationOf(flags)), work);
+  return runWithImages(await findNodes(resolveNodeLocation(flags)), work);
 }
 
-async function withImagesOf(nodes: readonly LocalNode[], work: (nodes: readonly NodeImages[]) => Promise<ExitCode>): Promise<ExitCode> {
-  if (!needsNamespace(nodes) || process.env[IN_NAMESPACE_VARIABLE] !== undefined) return withImages(nodes, work);
+async function runWithImages(nodes: readonly LocalNode[], work: (nodes: readonly NodeImages[]) => Promise<ExitCode>): Promise<ExitCode> {
+  if (!needsUserNamespace(nodes) || process.env[IN_NAMESPACE_VARIABLE] !== undefined) return withImages(nodes, work);
   // Like a node, the second run gets a user namespace with all of the user's ids, and a mount namespace.
   const code = await rerunInNamespaces([...(await ownUserNamespace()), "--mount"], { [IN_NAMESPACE_VARIABLE]: "1" });
   return (code ?? EXIT.failed) as ExitCode;

@@ -3,7 +3,7 @@ import { ForeignFolder } from "../../lib/host/folders/index.js";
 import { createNodeClock, createNodeLog } from "../../lib/host/node/index.js";
 import type { RunningKubelet, RuntimeChoice } from "../../node/process/index.js";
 import { CliError, EXIT, type ExitCode } from "../errors.js";
-import { quoted } from "../hints.js";
+import { shellQuote } from "../hints.js";
 import type { Out } from "../out.js";
 import { refuseContainers } from "../platform.js";
 import { secretOf } from "../secrets.js";
@@ -92,7 +92,7 @@ async function startNode(flags: NodeRunFlags, signal: AbortSignal): Promise<Runn
   return runKubelet(args).catch((error: Error) => {
     if (error instanceof ForeignFolder)
       throw new CliError("TE0110", error.message, { fix: "name a folder that does not exist yet: --root-dir DIR" });
-    throw new CliError("TE0104", `node: ${error.message}`, { fix: `kubectl --kubeconfig ${quoted(kubeconfig)} get nodes` });
+    throw new CliError("TE0104", `node: ${error.message}`, { fix: `kubectl --kubeconfig ${shellQuote(kubeconfig)} get nodes` });
   });
 }
 
@@ -107,9 +107,9 @@ async function kubeconfigOf({ kubeconfig, server, rootDir, ...secret }: NodeRunF
     throw new CliError("TE0002", `--server ${server}: it is a URL such as https://192.0.2.10:6443`, {
       fix: "trimast node token --command, where the masters are",
     });
-  const { kubeconfigFor, untilReachable } = await import("../../node/process/index.js");
-  const wait = { clock: createNodeClock(), log: createNodeLog({}), server, msMax: API_MS_MAX, signal };
-  return untilReachable(wait, () => kubeconfigFor({ server, token, root: rootDir })).catch((error: Error) => {
+  const { kubeconfigFor, retryUntilReachable } = await import("../../node/process/index.js");
+  const wait = { clock: createNodeClock(), log: createNodeLog({}), server, timeoutMs: API_MS_MAX, signal };
+  return retryUntilReachable(wait, () => kubeconfigFor({ server, token, root: rootDir })).catch((error: Error) => {
     throw new CliError("TE0104", `node: ${error.message}`, { fix: "trimast node token --command, where the masters are" });
   });
 }

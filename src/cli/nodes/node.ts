@@ -3,9 +3,9 @@ import { livingMasters, type NodeGroup, rangeText, readStages, type StagesFile }
 import * as CLUSTER_LIMITS from "../../cluster/limits/index.js";
 import { addNodeGroup, forgetNodeGroups, nodesPlan, startProcess } from "../../cluster/processes/index.js";
 import { fixFor } from "../../cluster/settings/index.js";
-import { clusterIn } from "../../operations/observe/index.js";
+import { requireClusterFile } from "../../operations/observe/index.js";
 import { CliError, EXIT, type ExitCode } from "../errors.js";
-import { inDirectory, quoted } from "../hints.js";
+import { inDirectory, shellQuote } from "../hints.js";
 import type { Out } from "../out.js";
 import { dataDirOf } from "../resolve.js";
 import { ok } from "../style.js";
@@ -32,7 +32,7 @@ export async function addNodes(flags: NodeFlags, out: Out): Promise<ExitCode> {
       fix: "leave it out, or add --kubeconfig FILE",
     });
   const dataDir = dataDirOf(flags.dataDir, process.env);
-  const file = clusterIn(dataDir);
+  const file = requireClusterFile(dataDir);
   if (file.spec.front === undefined || livingMasters(file).length === 0)
     throw new CliError("TE0001", `no API is served in ${dataDir}: nodes have nobody to register with`, { fix: fixFor("noApi") });
   const began = performance.now();
@@ -43,7 +43,7 @@ export async function addNodes(flags: NodeFlags, out: Out): Promise<ExitCode> {
   } catch (error) {
     nodes.stop();
     forgetNodeGroups(dataDir, group);
-    throw new CliError("TE0104", (error as Error).message, { fix: `see ${quoted(join(dataDir, "logs", `nodes-${group.first}.log`))}` });
+    throw new CliError("TE0104", (error as Error).message, { fix: `see ${shellQuote(join(dataDir, "logs", `nodes-${group.first}.log`))}` });
   }
   nodes.release();
   out.print(ok(out.style, `${rangeText(group)} joined (pid ${nodes.pid})   ${Math.round(performance.now() - began)} ms`));
@@ -66,7 +66,7 @@ async function carryNodes({ first, ...joining }: JoinContext, out: Out): Promise
     out.print(ok(out.style, `${rangeText(group)} joined   ctrl-c ends them`));
   } catch (error) {
     throw new CliError("TE0104", `hollow nodes: ${(error as Error).message}`, {
-      fix: `kubectl --kubeconfig ${quoted(joining.kubeconfig)} get nodes`,
+      fix: `kubectl --kubeconfig ${shellQuote(joining.kubeconfig)} get nodes`,
     });
   }
   return new Promise(() => {});

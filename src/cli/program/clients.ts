@@ -3,7 +3,7 @@ import type { ExitCode } from "../errors.js";
 import type { Out } from "../out.js";
 import { choosesCluster } from "../which-cluster.js";
 
-type Done = (code: ExitCode) => void;
+type SetExitCode = (code: ExitCode) => void;
 const output = (): Option => new Option("-o, --output <format>", "text or json").choices(["text", "json"]);
 
 /**
@@ -11,15 +11,20 @@ const output = (): Option => new Option("-o, --output <format>", "text or json")
  * Their descriptions are in `help.ts`, and their code is loaded on demand. `addClusterFlags` adds the flags that `run`
  * shares with `up`.
  */
-export function addClients(program: Command, out: Out, done: Done, addClusterFlags: (command: Command) => Command): void {
+export function addTestingCommands(
+  program: Command,
+  out: Out,
+  setExitCode: SetExitCode,
+  addClusterFlags: (command: Command) => Command,
+): void {
   addClusterFlags(program.command("run <command...>").usage("[options] -- COMMAND [ARGS...]"))
     .option("--chaos [seed]", "kill, pause, cut and slow a minority of the masters meanwhile; exit code 1 if a write is lost")
     .option("--strict", "with --chaos: also exit with 1 if a watch skips events or stays away, or a rule of conduct is broken")
     .option("--recording <file>", "where the recording goes if the command fails (default: trimast-TIME.recording.gz)")
     .option("--no-recording", "make none")
     .passThroughOptions()
-    .action(async (command, flags) => done(await (await import("../try/run.js")).run(command, flags, out)));
-  addTry(program, out, done);
+    .action(async (command, flags) => setExitCode(await (await import("../try/run.js")).run(command, flags, out)));
+  addTryCommand(program, out, setExitCode);
   choosesCluster(program.command("fault [args...]").usage("--user NAME [options] FAULT [RESOURCE or KEY] [DELAY]"))
     .option("--user <name>", "the client, as trimast clients lists it; system:anonymous has no credentials")
     .option("--store", "aim at its calls of the store's gRPC, not of the API; the target is the start of keys")
@@ -30,17 +35,17 @@ export function addClients(program: Command, out: Out, done: Done, addClusterFla
     .option("--skip <n>", "let so many matching writes be stored first")
     .option("--revision <n>", "for stale-list, watch-expire and watch-gone (default: the present one)")
     .option("--pid <pid>", "for kill: the client's process on this machine")
-    .action(async (args, flags) => done(await (await import("../verbs/fault.js")).fault(args, flags, out)));
+    .action(async (args, flags) => setExitCode(await (await import("../verbs/fault.js")).fault(args, flags, out)));
   choosesCluster(program.command("clients"))
     .addOption(output())
-    .action(async (flags) => done(await (await import("../verbs/clients.js")).clients(flags, out)));
+    .action(async (flags) => setExitCode(await (await import("../verbs/clients.js")).clients(flags, out)));
 }
 
 /**
  * `trimast try` runs the user's steps once for each plan (a fault scenario). An alarm is a failure that it detects in
  * the program under test.
  */
-function addTry(program: Command, out: Out, done: Done): void {
+function addTryCommand(program: Command, out: Out, setExitCode: SetExitCode): void {
   const collect = (value: string, before: readonly string[] = []): readonly string[] => [...before, value];
   program
     .command("try <program...>")
@@ -80,5 +85,5 @@ function addTry(program: Command, out: Out, done: Done): void {
     .option("--junit <file>", "also write a JUnit report")
     .addOption(output())
     .passThroughOptions()
-    .action(async (command, flags) => done(await (await import("../try/try.js")).tryProgram(command, flags, out)));
+    .action(async (command, flags) => setExitCode(await (await import("../try/try.js")).tryProgram(command, flags, out)));
 }

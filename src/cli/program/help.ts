@@ -135,12 +135,12 @@ export const HELP: Readonly<Record<string, Readonly<Record<string, Entry>>>> = {
 };
 
 /** Maps commands that other tools have to their equivalents in Trimast. */
-export const INSTEAD: ReadonlyMap<string, string> = new Map([
+export const COMMAND_SUGGESTIONS: ReadonlyMap<string, string> = new Map([
   ["stop", "trimast down"],
   ["logs", "masters log to the folder logs in the data directory (.trimast/logs); for a pod: trimast kubectl logs POD"],
 ]);
 
-export const examplesText = (examples: readonly string[]): string =>
+export const formatExamples = (examples: readonly string[]): string =>
   `\nExamples:\n${examples.map((example) => `  trimast ${example}`).join("\n")}`;
 
 /** Gives each command its description and examples, and the program's commands their headings and order. */
@@ -149,7 +149,7 @@ export function addHelp(program: Command): void {
   const describe = (command: Command, path: string): void => {
     const [description = "", ...examples] = entries.get(path) ?? [];
     command.description(description);
-    if (examples.length > 0) command.addHelpText("after", examplesText(examples));
+    if (examples.length > 0) command.addHelpText("after", formatExamples(examples));
     for (const inner of command.commands) describe(inner, `${path} ${inner.name()}`);
   };
   for (const command of program.commands) {
@@ -159,5 +159,5 @@ export function addHelp(program: Command): void {
   }
   const order = [...entries.keys()];
   (program.commands as Command[]).sort((a, b) => order.indexOf(a.name()) - order.indexOf(b.name()));
-  program.description(ABOUT).helpCommand(false).addHelpText("after", examplesText(FIRST_STEPS));
+  program.description(ABOUT).helpCommand(false).addHelpText("after", formatExamples(FIRST_STEPS));
 }

@@ -3,20 +3,20 @@ import type { ExitCode } from "../errors.js";
 import type { Out } from "../out.js";
 import { choosesCluster } from "../which-cluster.js";
 
-type Done = (code: ExitCode) => void;
+type SetExitCode = (code: ExitCode) => void;
 
 /**
  * Registers `trimast kubeconfig`, which issues credentials, and `trimast rotate`, which replaces the token-signing key
  * or the CAs. Their descriptions are in `help.ts`. `choosesCluster` adds the flags that select a cluster.
  */
-export function addKeys(program: Command, out: Out, done: Done): void {
+export function addKeyCommands(program: Command, out: Out, setExitCode: SetExitCode): void {
   choosesCluster(program.command("kubeconfig"))
     .option("--for <user>", "the user's name, as RBAC and the audit log show it")
     .option("--ttl <duration>", "how long it is valid, such as 8h or 90d", "30d")
     .option("--role <name>", "the ClusterRole that it gets, such as view, edit or admin", "cluster-admin")
     .option("--namespace <name>", "grant the role in this namespace only")
     .option("--server <url>", "the API's address in the kubeconfig (default: the cluster's)")
-    .action(async (flags) => done(await (await import("../verbs/kubeconfig.js")).kubeconfig(flags, out)));
+    .action(async (flags) => setExitCode(await (await import("../verbs/kubeconfig.js")).kubeconfig(flags, out)));
   const rotate = program.command("rotate");
   const collect = (value: string, before: readonly string[] = []): readonly string[] => [...before, value];
   for (const kind of ["tokens", "authority"] as const)
@@ -27,5 +27,5 @@ export function addKeys(program: Command, out: Out, done: Done): void {
       .option("--skip-node <name>", "do not wait for this node; may be repeated", collect)
       .option("--user <name[:password]>", "user of the store, if authentication is on (or TRIMAST_USER)")
       .option("--password-file <file>", "read the password from a file; - is standard input")
-      .action(async (flags) => done(await (await import("../verbs/rotate.js")).rotate(kind, flags, out)));
+      .action(async (flags) => setExitCode(await (await import("../verbs/rotate.js")).rotate(kind, flags, out)));
 }

@@ -4,7 +4,7 @@ import type { ExitCode } from "../errors.js";
 import type { Out } from "../out.js";
 import { choosesCluster } from "../which-cluster.js";
 
-type Done = (code: ExitCode) => void;
+type SetExitCode = (code: ExitCode) => void;
 
 const addDataDirFlag = (command: Command): Command =>
   command.option("--data-dir <dir>", `this machine's data directory (default: ${MACHINE_DIRECTORY}, or TRIMAST_DATA_DIR)`);
@@ -21,46 +21,48 @@ const addMachineSetupFlags = (command: Command, address: string): Command =>
  * Registers the commands that create and manage a multi-machine cluster. Their descriptions are in `help.ts`, and their
  * code is loaded on demand. `choosesCluster` adds the flags that select a cluster.
  */
-export function addMachines(program: Command, out: Out, done: Done): void {
+export function addMachineCommands(program: Command, out: Out, setExitCode: SetExitCode): void {
   addMachineSetupFlags(program.command("init"), "that of the default route")
     .option("--front <ip>", "a free address of the masters' subnet, which one healthy master at a time holds for clients")
     .option("--tls-san <names...>", "more host names and IP addresses of the API")
     .option("--config <file>", "a cluster configuration without masters; machines that join get a copy")
-    .action(async (flags) => done(await (await import("../machines/init.js")).init(flags, out)));
+    .action(async (flags) => setExitCode(await (await import("../machines/init.js")).init(flags, out)));
   addMachineSetupFlags(program.command("join <address> [token]"), "the one from which it reaches the master")
     .option("--token-file <file>", "read the token from a file; - is standard input")
     .option("--worker", "join as a node alone, without a master")
     .action(async (address, token, flags) =>
-      done(await (await import("../machines/join.js")).join({ ...flags, master: address, token }, out)),
+      setExitCode(await (await import("../machines/join.js")).join({ ...flags, master: address, token }, out)),
     );
-  addDataDirFlag(program.command("serve")).action(async (flags) => done(await (await import("../machines/serve.js")).serve(flags)));
-  addTokens(program.command("token"), out, done);
+  addDataDirFlag(program.command("serve")).action(async (flags) => setExitCode(await (await import("../machines/serve.js")).serve(flags)));
+  addTokenCommands(program.command("token"), out, setExitCode);
   choosesCluster(program.command("remove <machine>"))
     .option("--force", "also if its pods or volumes cannot be moved elsewhere")
-    .action(async (name, flags) => done(await (await import("../machines/remove.js")).remove(name, flags, out)));
+    .action(async (name, flags) => setExitCode(await (await import("../machines/remove.js")).remove(name, flags, out)));
   addMachineSetupFlags(program.command("recover"), "that of the default route")
     .option("--from <backup>", "go on from this backup, not from this master's data")
     .option("--front <ip>", "another shared address, such as for a new site")
     .option("--no-front", "go on without a shared address")
     .option("--bump-revision <n>", "go so far above the highest revision that this machine knows (default: 1000000000)")
     .option("-y, --yes", "do not ask")
-    .action(async (flags) => done(await (await import("../machines/recover.js")).recover(flags, out)));
+    .action(async (flags) => setExitCode(await (await import("../machines/recover.js")).recover(flags, out)));
   addDataDirFlag(program.command("uninstall"))
     .option("--keep-data", "remove only the service and the pods")
     .option("-y, --yes", "do not ask")
-    .action(async (flags) => done(await (await import("../machines/uninstall.js")).uninstall(flags, out)));
+    .action(async (flags) => setExitCode(await (await import("../machines/uninstall.js")).uninstall(flags, out)));
 }
 
-function addTokens(token: Command, out: Out, done: Done): void {
+function addTokenCommands(token: Command, out: Out, setExitCode: SetExitCode): void {
   const verbs = () => import("../machines/token.js");
   const output = (): Option => new Option("-o, --output <format>", "text or json").choices(["text", "json"]);
   choosesCluster(token.command("create"))
     .option("--worker", "for any number of workers, instead of one master")
     .option("--ttl <duration>", "how long it is good (default: 1h; for workers 24h)")
     .addOption(output())
-    .action(async (flags) => done(await (await verbs()).tokenCreate(flags, out)));
+    .action(async (flags) => setExitCode(await (await verbs()).tokenCreate(flags, out)));
   choosesCluster(token.command("ls"))
     .addOption(output())
-    .action(async (flags) => done(await (await verbs()).tokenList(flags, out)));
-  choosesCluster(token.command("rm <ids...>")).action(async (ids, flags) => done(await (await verbs()).tokenRemove(ids, flags, out)));
+    .action(async (flags) => setExitCode(await (await verbs()).tokenList(flags, out)));
+  choosesCluster(token.command("rm <ids...>")).action(async (ids, flags) =>
+    setExitCode(await (await verbs()).tokenRemove(ids, flags, out)),
+  );
 }

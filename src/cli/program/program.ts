@@ -3,18 +3,18 @@ import { ROLES, VERSION } from "../../cluster/settings/index.js";
 import { CliError, EXIT, type ExitCode } from "../errors.js";
 import type { Out } from "../out.js";
 import { CLUSTER_DIRECTORY, choosesCluster, choosesClusterByFlag } from "../which-cluster.js";
-import { addClients } from "./clients.js";
-import { addHelp, INSTEAD } from "./help.js";
-import { addKeys } from "./keys.js";
+import { addTestingCommands } from "./clients.js";
+import { addHelp, COMMAND_SUGGESTIONS } from "./help.js";
+import { addKeyCommands } from "./keys.js";
 import { addStore, withConnection } from "./kv.js";
-import { addMachines } from "./machines.js";
+import { addMachineCommands } from "./machines.js";
 
 /** Runs one command line and answers with its exit code. */
 export async function runProgram(args: readonly string[], out: Out): Promise<ExitCode> {
   // etcd's flags are its own: commander does not parse them.
   if (args[0] === "etcd") return (await import("../verbs/etcd.js")).etcd(args.slice(1), out);
   if (args[0] === "kube-apiserver") return (await import("../verbs/kube-apiserver.js")).kubeApiserver(args.slice(1), out);
-  const instead = INSTEAD.get(args[0] ?? "");
+  const instead = COMMAND_SUGGESTIONS.get(args[0] ?? "");
   if (instead !== undefined) throw new CliError("TE0001", `unknown command '${args[0]}'`, { fix: instead });
   if (args[0] === "help") return runProgram([...args.slice(1), "--help"], out);
   const result: { code: ExitCode } = { code: EXIT.done };
@@ -42,15 +42,15 @@ export function buildProgram(out: Out, done: Done): Command {
   const program = new Command("trimast");
   program.enablePositionalOptions().version(`trimast v${VERSION}`, "-V, --version").showSuggestionAfterError(true);
   addRunning(program, out, done);
-  addMachines(program, out, done);
+  addMachineCommands(program, out, done);
   addCertificates(program, out, done);
-  addKeys(program, out, done);
+  addKeyCommands(program, out, done);
   addApi(program, out, done);
   addNodes(program, out, done);
   addImages(program, out, done);
   addLife(program, out, done);
   addFaults(program, out, done);
-  addClients(program, out, done, describesCluster);
+  addTestingCommands(program, out, done, describesCluster);
   addLooking(program, out, done);
   addStore(program, out, done);
   addOthers(program, out, done);

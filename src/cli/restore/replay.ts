@@ -4,7 +4,7 @@ import { wholeNumber } from "../kv/values.js";
 import type { Out } from "../out.js";
 import { ok, warn } from "../style.js";
 import { up } from "../up/up.js";
-import { typedCommand } from "./restore.js";
+import { formatCommandLine } from "./restore.js";
 
 export interface ReplayFlags {
   readonly toRevision?: string;
@@ -18,7 +18,7 @@ const DATA_DIR = ".trimast-replay";
 export async function replay(file: string, flags: ReplayFlags, out: Out): Promise<ExitCode> {
   const dataDir = flags.dataDir ?? DATA_DIR;
   const toRevision = flags.toRevision === undefined ? undefined : wholeNumber(flags.toRevision, "--to-revision");
-  const facts = await restoreRecording({ file, dataDir, toRevision, command: typedCommand() });
+  const facts = await restoreRecording({ file, dataDir, toRevision, command: formatCommandLine() });
   out.print(ok(out.style, `${file}: as it was at revision ${facts.revision}; it knows ${facts.from} to ${facts.to}`));
   if (facts.ending !== "whole") out.complain(warn(out.errorStyle, `${file} is ${facts.ending}: what comes behind that is not known`));
   if (facts.encrypted > 0) out.complain(warn(out.errorStyle, `${facts.encrypted} objects are left out: their values are encrypted`));

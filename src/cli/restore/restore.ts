@@ -1,15 +1,15 @@
 import { listVolumes, pkiDirectory } from "../../cluster/directory/index.js";
-import { pick, rolesIn } from "../../cluster/settings/index.js";
+import { readFlagOrEnv, rolesIn } from "../../cluster/settings/index.js";
 import type { Restored } from "../../operations/member-data/index.js";
 import { type Destination, importEtcdDirectory, type RestoredCluster, restoreSnapshot } from "../../operations/restore/index.js";
 import { CliError, EXIT, type ExitCode } from "../errors.js";
-import { quoted } from "../hints.js";
+import { shellQuote } from "../hints.js";
 import { wholeNumber } from "../kv/values.js";
 import type { Out } from "../out.js";
 import { ownDataDirOf } from "../resolve.js";
-import { type ClusterFlags, isAutoPorts, namesCluster, wantedCluster } from "../settings.js";
+import { type ClusterFlags, isAutoPorts, readRequestedCluster, selectsCluster } from "../settings.js";
 import { ok, type Style, warn } from "../style.js";
-import { warnAll } from "../warnings.js";
+import { printWarnings } from "../warnings.js";
 
 // Implements `trimast snapshot restore` and `trimast import`. Both create a new cluster's data directory, from a
 // snapshot or from a stopped etcd's data directory.
@@ -24,20 +24,20 @@ export interface RestoreFlags extends ClusterFlags {
 }
 
 export async function restore(file: string, flags: RestoreFlags, out: Out): Promise<ExitCode> {
-  const requested = wholeNumber(flags.bumpRevision, "--bump-revision");
-  if (requested < 0) throw new CliError("TE0002", "--bump-revision must not be negative", { fix: "write a positive number" });
-  const isBumped = requested > 0;
+  const requestedBump = wholeNumber(flags.bumpRevision, "--bump-revision");
+  if (requestedBump < 0) throw new CliError("TE0002", "--bump-revision must not be negative", { fix: "write a positive number" });
+  const isBumped = requestedBump > 0;
   if (isBumped !== (flags.markCompacted === true)) {
     throw new CliError("TE0002", "--bump-revision and --mark-compacted go together: clients must not watch from the skipped revisions", {
       fix: "give both, or neither",
     });
   }
-  const bumpRevision = flags.bumpRevision === undefined ? undefined : requested;
-  const restored = await restoreSnapshot({ ...(await destinationOf(flags)), file, bumpRevision });
+  const bumpRevision = flags.bumpRevision === undefined ? undefined : requestedBump;
+  const restored = await restoreSnapshot({ ...(await resolveDestination(flags)), file, bumpRevision });
   for (const [name, member] of restored.members)
     out.print(ok(out.style, `${name} restored at revision ${member.revision}: ${describeMember(member)}`));
   const raised = `Kubernetes data: revision raised by ${restored.bumpRevision} and marked compacted, so that its clients list again (off: --bump-revision 0)`;
-  if (restored.bumpRevision !== requested) out.print(ok(out.style, raised));
+  if (restored.bumpRevision !== requestedBump) out.print(ok(out.style, raised));
   return printRestored(restored, flags, out);
 }
 
@@ -47,7 +47,7 @@ export async function importData(
   out: Out,
 ): Promise<ExitCode> {
   const flags = { ...rawFlags, dataDir: ownDataDirOf(rawFlags.dataDir, {}) };
-  const imported = await importEtcdDirectory({ ...(await destinationOf(flags)), etcdDirectory, etcdWalDirectory: flags.walDir });
+  const imported = await importEtcdDirectory({ ...(await resolveDestination(flags)), etcdDirectory, etcdWalDirectory: flags.walDir });
   for (const [name, member] of imported.members) {
     const log = member.entries === 0 ? "" : `, ${member.entries} entries of its log`;
     out.print(ok(out.style, `${name} has the data of ${etcdDirectory} at revision ${member.revision}: ${describeMember(member)}${log}`));
@@ -55,17 +55,18 @@ export async function importData(
   return printRestored(imported, flags, out);
 }
 
-const destinationOf = async (flags: RestoreFlags): Promise<Destination> => ({
+const resolveDestination = async (flags: RestoreFlags): Promise<Destination> => ({
   dataDir: flags.dataDir,
   from: flags.from,
   member: flags.name,
-  wantsAuto: isAutoPorts(pick(flags.ports, "ports", {})),
-  cluster: namesCluster(flags) ? await wantedCluster(flags) : undefined,
-  command: typedCommand(),
+  wantsAuto: isAutoPorts(readFlagOrEnv(flags.ports, "ports", {})),
+  cluster: selectsCluster(flags) ? await readRequestedCluster(flags) : undefined,
+  command: formatCommandLine(),
 });
 
 /** The command includes its working directory, because its paths may be relative and a service reports it from elsewhere. */
-export const typedCommand = (): string => `cd ${quoted(process.cwd())} && trimast ${process.argv.slice(2).map(quoted).join(" ")}`;
+export const formatCommandLine = (): string =>
+  `cd ${shellQuote(process.cwd())} && trimast ${process.argv.slice(2).map(shellQuote).join(" ")}`;
 
 const describeMember = ({ pairs, clusterId }: Restored): string => `${pairs} pairs, cluster ${clusterId}`;
 
@@ -75,12 +76,12 @@ function printRestored(restored: RestoredCluster, flags: RestoreFlags, out: Out)
   for (const line of describeRolesAndKeys(out.style, dataDir, restored)) out.print(line);
   if (volumes.kind === "restored") out.print(ok(out.style, `restored ${listVolumes(volumes.volumes)}`));
   if (volumes.kind === "missing") out.print(warn(out.style, `not in the backup: the files of ${listVolumes(volumes.volumes)}`));
-  warnAll(restored.warnings, out);
-  const config = flags.config === undefined ? "" : ` --config ${quoted(flags.config)}`;
+  printWarnings(restored.warnings, out);
+  const config = flags.config === undefined ? "" : ` --config ${shellQuote(flags.config)}`;
   out.print(
     flags.name === undefined
-      ? `    next: trimast up --data-dir ${quoted(dataDir)}`
-      : `    next: trimast master --name ${flags.name} --data-dir ${quoted(dataDir)}${config}`,
+      ? `    next: trimast up --data-dir ${shellQuote(dataDir)}`
+      : `    next: trimast master --name ${flags.name} --data-dir ${shellQuote(dataDir)}${config}`,
   );
   return EXIT.done;
 }
@@ -88,16 +89,16 @@ function printRestored(restored: RestoredCluster, flags: RestoreFlags, out: Out)
 function describeRolesAndKeys(style: Style, dataDir: string, restored: RestoredCluster): readonly string[] {
   const { spec, hollowNodes, sourcePath, hasKeys } = restored;
   const roles = rolesIn(spec);
-  const runs = `roles ${roles.join(", ")}; ${hollowNodes} hollow node${hollowNodes === 1 ? "" : "s"}`;
-  if (!roles.includes("apiserver")) return [ok(style, runs)];
-  if (hasKeys) return [ok(style, `${runs}; keys as before${sourcePath ? ` (${sourcePath})` : ""}: earlier kubeconfigs and tokens work`)];
+  const summary = `roles ${roles.join(", ")}; ${hollowNodes} hollow node${hollowNodes === 1 ? "" : "s"}`;
+  if (!roles.includes("apiserver")) return [ok(style, summary)];
+  if (hasKeys) return [ok(style, `${summary}; keys as before${sourcePath ? ` (${sourcePath})` : ""}: earlier kubeconfigs and tokens work`)];
   return [
     warn(
       style,
-      `${runs}: ${sourcePath === undefined ? "the defaults of `up`, since a snapshot holds only keys and values" : `as ${sourcePath} says`}`,
+      `${summary}: ${sourcePath === undefined ? "the defaults of `up`, since a snapshot holds only keys and values" : `as ${sourcePath} says`}`,
     ),
     warn(style, "the cluster gets new keys: kubeconfigs, certificates and tokens in secrets from before will be refused"),
-    `    keep them: copy ca.crt, ca.key and sa.key from the old DATA-DIR/pki to ${quoted(pkiDirectory(dataDir))} before the first start,`,
+    `    keep them: copy ca.crt, ca.key and sa.key from the old DATA-DIR/pki to ${shellQuote(pkiDirectory(dataDir))} before the first start,`,
     "               or restore with --from OLD-DATA-DIR, which brings roles, nodes and ports too",
     "    else, after it: hand out the new kubeconfig, and remove data.token from secrets of type kubernetes.io/service-account-token",
   ];

@@ -1,7 +1,7 @@
 import { listVolumes, readClusterFile } from "../../cluster/directory/index.js";
 import { type SavedBackup, saveBackup } from "../../operations/backup/index.js";
 import { EXIT, type ExitCode } from "../errors.js";
-import { quoted } from "../hints.js";
+import { shellQuote } from "../hints.js";
 import { endpointsOf, type KvFlags, withStore } from "../kv/kv.js";
 import type { Out } from "../out.js";
 import { bare, megabytes } from "../printers.js";
@@ -41,7 +41,7 @@ function printSaved(file: string, { bytes, tookMs, clusterFile, volumes, hasPush
   }
   if (hasPushedImages)
     out.print(warn(style, "not in it: layers of images that were pushed to this cluster: push them again after a restore"));
-  out.print(`    next: trimast snapshot status ${quoted(file)}`);
+  out.print(`    next: trimast snapshot status ${shellQuote(file)}`);
 }
 
 /** Only if the snapshot is of this data directory's cluster: `--endpoints` may name another one. */

@@ -9,7 +9,7 @@ import { bad, ok, warn } from "../style.js";
  */
 export async function doctor(flags: { readonly dataDir?: string }, out: Out): Promise<ExitCode> {
   const findings = await diagnose({ dataDir: dataDirOf(flags.dataDir, process.env), env: process.env });
-  const line = { ok, warn, bad };
-  for (const f of findings) out.print(line[f.level](out.style, f.text));
-  return findings.some((f) => f.level === "bad") ? EXIT.failed : EXIT.done;
+  const formatters = { ok, warn, bad };
+  for (const finding of findings) out.print(formatters[finding.level](out.style, finding.text));
+  return findings.some((finding) => finding.level === "bad") ? EXIT.failed : EXIT.done;
 }

@@ -1,6 +1,6 @@
 import { type ClusterView, hasQuorum, verdictOf } from "../../cluster/members/index.js";
-import { firstExpiry, futureBeginning } from "../../cluster/pki/index.js";
-import { filled } from "../../lib/base/index.js";
+import { firstExpiry, futureNotBefore } from "../../cluster/pki/index.js";
+import { omitUndefined } from "../../lib/base/index.js";
 import { observeEverywhere } from "../../operations/observe/index.js";
 import { EXIT, type ExitCode } from "../errors.js";
 import type { Out } from "../out.js";
@@ -15,8 +15,8 @@ export interface StatusFlags {
 /** One screen: members, leader, faults, and how many more may fail. */
 export async function status(flags: StatusFlags, out: Out): Promise<ExitCode> {
   const dataDir = dataDirOf(flags.dataDir, process.env);
-  const dates = { certificatesExpire: firstExpiry(dataDir)?.toISOString(), certificatesBegin: futureBeginning(dataDir)?.toISOString() };
-  const view = { ...(await observeEverywhere(dataDir)), ...filled(dates) };
+  const dates = { certificatesExpire: firstExpiry(dataDir)?.toISOString(), certificatesBegin: futureNotBefore(dataDir)?.toISOString() };
+  const view = { ...(await observeEverywhere(dataDir)), ...omitUndefined(dates) };
   const clusterNodes = flags.output === "name" ? undefined : await listNodes(dataDir, view);
   out.print(await statusIn(flags.output ?? "text", { ...view, clusterNodes }, out));
   return hasQuorum(view.quorum) ? EXIT.done : EXIT.quorumLost;

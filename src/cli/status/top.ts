@@ -1,5 +1,5 @@
 import { type ClusterView, pause } from "../../cluster/members/index.js";
-import { observe } from "../../operations/observe/index.js";
+import { observeLocalCluster } from "../../operations/observe/index.js";
 import { EXIT, type ExitCode } from "../errors.js";
 import { TOP_PERIOD_MS } from "../limits.js";
 import type { Out } from "../out.js";
@@ -15,11 +15,11 @@ export interface TopFlags {
 /** What each master uses; CPU and entries are per second between two looks. */
 export async function top(flags: TopFlags, out: Out): Promise<ExitCode> {
   const dataDir = dataDirOf(flags.dataDir, process.env);
-  let before = await observe(dataDir);
+  let before = await observeLocalCluster(dataDir);
   let at = performance.now();
   do {
     await pause(flags.watch ? TOP_PERIOD_MS : TOP_PERIOD_MS / 4);
-    const now = await observe(dataDir);
+    const now = await observeLocalCluster(dataDir);
     const seconds = (performance.now() - at) / 1_000;
     if (flags.watch && out.isTty) process.stdout.write("\u001b[2J\u001b[H");
     out.print(topText(out.style, before, now, seconds));

@@ -1,4 +1,4 @@
-import { pick } from "../../cluster/settings/index.js";
+import { readFlagOrEnv } from "../../cluster/settings/index.js";
 import { type Check, type VerifyReport, verifyStore } from "../../operations/verify/index.js";
 import { RemoteEtcd } from "../../store/etcd/rpc/client/index.js";
 import { CliError, EXIT, type ExitCode } from "../errors.js";
@@ -15,7 +15,7 @@ import { durationOf } from "../verbs/faults.js";
  * It reports which data is intact ("sound") and how to fix the rest, and changes nothing.
  */
 export async function verify(flags: KvFlags, out: Out): Promise<ExitCode> {
-  const endpoints = pick(flags.endpoints, "endpoints", process.env) === undefined ? undefined : endpointsOf(flags);
+  const endpoints = readFlagOrEnv(flags.endpoints, "endpoints", process.env) === undefined ? undefined : endpointsOf(flags);
   // Endpoints may belong to any cluster, so the default directory is not assumed to be theirs.
   const dataDir = endpoints !== undefined && flags.dataDir === undefined ? undefined : dataDirOf(flags.dataDir, process.env);
   const timeoutMs = durationOf(flags.timeout, "--timeout") ?? KV_TIMEOUT_MS;
@@ -33,20 +33,20 @@ export async function verify(flags: KvFlags, out: Out): Promise<ExitCode> {
   });
   if (report.checks.length === 0)
     throw new CliError("TE0201", `no cluster and no member in ${dataDir}`, { fix: "trimast verify --data-dir DIR, or --endpoints URL" });
-  out.print(flags.output === "json" ? JSON.stringify(report, undefined, 2) : reportText(out.style, report, dataDir));
+  out.print(flags.output === "json" ? JSON.stringify(report, undefined, 2) : formatReport(out.style, report, dataDir));
   return report.verdict === "sound" ? EXIT.done : EXIT.failed;
 }
 
 const MARKS = { sound: ok, unsound: bad, unknown: warn } as const;
 
-function reportText(style: Style, { verdict, checks }: VerifyReport, dataDir: string | undefined): string {
+function formatReport(style: Style, { verdict, checks }: VerifyReport, dataDir: string | undefined): string {
   const subjects = [...new Set(checks.map((check) => check.subject))];
   const partWidth = Math.max(...checks.map((check) => check.part.length));
-  const linesOf = ({ part, verdict: own, detail, fix }: Check): readonly string[] => [
-    MARKS[own](style, `${part.padEnd(partWidth)}  ${own === "unknown" ? "unknown: " : ""}${detail}`),
+  const formatCheck = ({ part, verdict: checkVerdict, detail, fix }: Check): readonly string[] => [
+    MARKS[checkVerdict](style, `${part.padEnd(partWidth)}  ${checkVerdict === "unknown" ? "unknown: " : ""}${detail}`),
     ...(fix === undefined ? [] : [`    ${" ".repeat(partWidth)}  fix: ${inDirectory(fix, dataDir)}`]),
   ];
-  const blocks = subjects.flatMap((subject) => [subject, ...checks.filter((check) => check.subject === subject).flatMap(linesOf)]);
+  const blocks = subjects.flatMap((subject) => [subject, ...checks.filter((check) => check.subject === subject).flatMap(formatCheck)]);
   const summaryFor = (kind: Check["verdict"], label: string): readonly string[] => {
     const names = subjects.filter((subject) => checks.some((check) => check.subject === subject && check.verdict === kind));
     return names.length === 0 ? [] : [`${label}: ${names.join(", ")}.`];

@@ -1,8 +1,8 @@
 import type { PodExplanation } from "../../control-plane/scheduler/index.js";
 import { whyPod } from "../../master/loops/index.js";
-import { clusterIn, runningKubeconfig } from "../../operations/observe/index.js";
+import { requireClusterFile, runningKubeconfig } from "../../operations/observe/index.js";
 import { CliError, EXIT, type ExitCode } from "../errors.js";
-import { quoted } from "../hints.js";
+import { shellQuote } from "../hints.js";
 import type { Out } from "../out.js";
 import { dataDirOf } from "../resolve.js";
 import { bad, ok, paint, type Style, textWidth } from "../style.js";
@@ -18,11 +18,11 @@ export async function why(what: string, flags: WhyFlags, out: Out): Promise<Exit
   const name = /^(?:pods?|po)\/(.+)$/.exec(what)?.[1];
   if (name === undefined) throw new CliError("TE0002", `${what}: write pod/NAME`, { fix: "trimast why pod/NAME [-n NAMESPACE]" });
   const dataDir = dataDirOf(flags.dataDir, process.env);
-  clusterIn(dataDir);
+  requireClusterFile(dataDir);
   const namespace = flags.namespace ?? "default";
   const explanation = await whyPod(runningKubeconfig(dataDir), namespace, name).catch((error: Error) => {
     throw new CliError("TE0503", error.message, {
-      fix: `trimast kubectl get pods -n ${quoted(namespace)}, or another namespace: -n NAMESPACE`,
+      fix: `trimast kubectl get pods -n ${shellQuote(namespace)}, or another namespace: -n NAMESPACE`,
     });
   });
   if (flags.json) out.print(JSON.stringify({ namespace, name, ...explanation }));

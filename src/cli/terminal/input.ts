@@ -8,6 +8,6 @@ const STDIN = 0;
 export const namedFileExists = (path: string): boolean => existsSync(path);
 
 /** Reads the text of a file that the user named. The name "-" stands for standard input. */
-export const readNamedInput = (file: string): string => readFileSync(file === "-" ? STDIN : file, "utf8");
+export const readFileOrStdin = (file: string): string => readFileSync(file === "-" ? STDIN : file, "utf8");
 
 export const readStandardInput = (): Buffer => readFileSync(STDIN);

@@ -1,5 +1,5 @@
-import { durationText } from "../../faults/table/index.js";
-import { type ChaosReport, lengthMsOf, type WatchFinding } from "../../testing/chaos/index.js";
+import { formatShortDuration } from "../../faults/table/index.js";
+import { type ChaosReport, gapDurationMs, type WatchFinding } from "../../testing/chaos/index.js";
 import { bad, ok, type Style, table, warn } from "../style.js";
 
 // Formats the report of `trimast run --chaos`, which injects faults into the masters while the user's command runs. The
@@ -9,36 +9,37 @@ import { bad, ok, type Style, table, warn } from "../style.js";
 const FINDINGS_SHOWN = 30;
 const NONE = "-";
 
-const countText = (count: number, one: string, many = `${one}s`): string => `${count} ${count === 1 ? one : many}`;
-const spanText = (fromMs: number, toMs: number): string => (Number.isFinite(toMs) ? durationText(Math.max(0, toMs - fromMs)) : "unknown");
+const pluralize = (count: number, one: string, many = `${one}s`): string => `${count} ${count === 1 ? one : many}`;
+const formatSpan = (fromMs: number, toMs: number): string =>
+  Number.isFinite(toMs) ? formatShortDuration(Math.max(0, toMs - fromMs)) : "unknown";
 
 /** Returns whether `--strict` fails the run. If a journal is incomplete, there is no proof of a broken rule. */
 export function hasBrokenRule({ client: { conduct, watches }, journalProblem }: ChaosReport): boolean {
   return journalProblem === undefined && conduct.length + watches.verdicts.skipped + watches.verdicts.deaf > 0;
 }
 
-export function chaosText(style: Style, report: ChaosReport): string {
+export function formatChaosReport(style: Style, report: ChaosReport): string {
   const troubles = report.troubles.map((text) => warn(style, text));
   return [...faultLines(style, report), ...troubles, ...clientLines(style, report), ...lossLines(style, report)].join("\n");
 }
 
 function faultLines(style: Style, report: ChaosReport): readonly string[] {
   const { faults, seed, startMs, endMs } = report;
-  if (faults.length === 0) return [warn(style, `no fault was played: the command ended after ${spanText(startMs, endMs)}`)];
+  if (faults.length === 0) return [warn(style, `no fault was played: the command ended after ${formatSpan(startMs, endMs)}`)];
   const rows = faults.map((fault, i) => [
     new Date(fault.startMs).toISOString().slice(11, -1),
-    `+${spanText(startMs, fault.startMs)}`,
+    `+${formatSpan(startMs, fault.startMs)}`,
     fault.name,
     fault.who.join(",") || "unknown",
-    spanText(fault.startMs, fault.endMs),
-    spanText(fault.endMs, fault.healedMs),
+    formatSpan(fault.startMs, fault.endMs),
+    formatSpan(fault.endMs, fault.healedMs),
     ...clientCells(report, i),
   ]);
   return [
     table([["UTC", "AT", "FAULT", "MASTERS", "FOR", "RECOVERY", "REQUEST GAP", "WATCH GAP", "WATCHES RESUMED"], ...rows], "    "),
     ok(
       style,
-      `${countText(faults.length, "fault")} in ${spanText(startMs, endMs)}; --chaos ${seed} repeats the faults, not their interleaving with requests`,
+      `${pluralize(faults.length, "fault")} in ${formatSpan(startMs, endMs)}; --chaos ${seed} repeats the faults, not their interleaving with requests`,
     ),
   ];
 }
@@ -49,9 +50,9 @@ function clientCells({ client: { requestGaps, watches }, faults, journalProblem 
   const [requestGap, watchGapMs] = [fault && requestGaps.get(fault), watches.gapsMs.get(index)];
   const { ended = 0, resumed = 0, resumedAfterMs = 0 } = watches.byFault.get(index) ?? {};
   return [
-    requestGap === undefined ? NONE : durationText(lengthMsOf(requestGap)),
-    watchGapMs === undefined ? NONE : durationText(watchGapMs),
-    ended === 0 ? NONE : `${resumed} of ${ended}${resumed > 0 ? ` after ${durationText(resumedAfterMs)}` : ""}`,
+    requestGap === undefined ? NONE : formatShortDuration(gapDurationMs(requestGap)),
+    watchGapMs === undefined ? NONE : formatShortDuration(watchGapMs),
+    ended === 0 ? NONE : `${resumed} of ${ended}${resumed > 0 ? ` after ${formatShortDuration(resumedAfterMs)}` : ""}`,
   ];
 }
 
@@ -62,10 +63,10 @@ function clientLines(style: Style, report: ChaosReport): readonly string[] {
     return [
       warn(style, 'no request of the command was seen: it must use KUBECONFIG or ETCD_ENDPOINTS (etcdctl --endpoints "$ETCD_ENDPOINTS")'),
     ];
-  const errors = `${serverErrors} answered with a server error${serverErrors > 0 ? ` (${countText(failedWrites, "write")})` : ""}`;
+  const errors = `${serverErrors} answered with a server error${serverErrors > 0 ? ` (${pluralize(failedWrites, "write")})` : ""}`;
   const isClean = !hasBrokenRule(report) && watches.isComplete && watches.verdicts["not judged"] === 0;
   return [
-    (serverErrors < requests ? ok : warn)(style, `${countText(requests, "request")}, ${errors}`),
+    (serverErrors < requests ? ok : warn)(style, `${pluralize(requests, "request")}, ${errors}`),
     ...silenceLines(style, report),
     ...watchLines(style, report),
     ...conduct.map(({ user, text, count }) => bad(style, `conduct: ${user} ${text}${count > 1 ? ` (${count} times)` : ""}`)),
@@ -79,7 +80,7 @@ function clientLines(style: Style, report: ChaosReport): readonly string[] {
  */
 function silenceLines(style: Style, { client: { lastServedMs }, faults, startMs, endMs }: ChaosReport): readonly string[] {
   const untested = faults.filter((fault) => fault.startMs > lastServedMs && fault.healedMs < endMs).length;
-  const text = `the command got no response and no event after +${spanText(startMs, lastServedMs)}, so ${countText(untested, "fault")} did not test it`;
+  const text = `the command got no response and no event after +${formatSpan(startMs, lastServedMs)}, so ${pluralize(untested, "fault")} did not test it`;
   return untested === 0 ? [] : [warn(style, text)];
 }
 
@@ -96,14 +97,14 @@ function watchLines(style: Style, report: ChaosReport): readonly string[] {
     [verdicts["would skip"], "resumed in a way that can skip events"],
     [verdicts["not judged"], "not judged"],
   ] as const;
-  const counts = parts.filter(([count]) => count > 0).map(([count, what]) => `${count} ${what}`);
+  const counts = parts.filter(([count]) => count > 0).map(([count, label]) => `${count} ${label}`);
   const allResumedSafely = verdicts.fine + verdicts.repeated === ended && isComplete;
   let mark = allResumedSafely ? ok : warn;
   if (verdicts.skipped + verdicts.deaf > 0) mark = bad;
-  const shown = findings.toSorted((a, b) => rankOf(a) - rankOf(b)).slice(0, FINDINGS_SHOWN);
+  const shown = findings.toSorted((a, b) => rankFinding(a) - rankFinding(b)).slice(0, FINDINGS_SHOWN);
   return [
     mark(style, `watches: faults ended ${ended}; ${counts.join(", ")}`),
-    ...shown.map((finding) => `      ${findingText(finding, report)}`),
+    ...shown.map((finding) => `      ${formatFinding(finding, report)}`),
     ...(findings.length > shown.length ? [`      and ${findings.length - shown.length} more`] : []),
     ...interrupted,
   ];
@@ -111,13 +112,16 @@ function watchLines(style: Style, report: ChaosReport): readonly string[] {
 
 /** If there are too many findings, harmless repetitions must not hide those that may mean lost events. */
 const RANKS = { skipped: 0, deaf: 0, "would skip": 1, "not judged": 2, repeated: 3, fine: 4 } as const;
-const rankOf = ({ first: { verdict } }: WatchFinding): number => RANKS[verdict.kind];
+const rankFinding = ({ first: { verdict } }: WatchFinding): number => RANKS[verdict.kind];
 
-function findingText({ first: { watch, verdict, fault, endedMs }, times, events }: WatchFinding, { faults, startMs }: ChaosReport): string {
+function formatFinding(
+  { first: { watch, verdict, fault, endedMs }, times, events }: WatchFinding,
+  { faults, startMs }: ChaosReport,
+): string {
   const subject = `${watch.user}, watch of ${watch.resource}${watch.selection && ` (${watch.selection})`}`;
   const { name = "a master's death", startMs: faultMs = endedMs } = faults[fault ?? -1] ?? {};
-  const cause = `"${name}" at +${spanText(startMs, faultMs)}`;
-  const [resumptions, eventsText] = [countText(times, "resumption"), countText(events, "event")];
+  const cause = `"${name}" at +${formatSpan(startMs, faultMs)}`;
+  const [resumptions, eventsText] = [pluralize(times, "resumption"), pluralize(events, "event")];
   const first = "first" in verdict && verdict.first ? `${JSON.stringify(verdict.first.key)} at revision ${verdict.first.revision}` : "";
   switch (verdict.kind) {
     case "skipped":
@@ -137,12 +141,12 @@ function lossLines(style: Style, { audit, client, journalProblem }: ChaosReport)
   const unknown = [...(journalProblem === undefined ? [] : [journalProblem]), ...audit.unknown];
   if (audit.lost > 0) {
     const examples = audit.examples.map(({ side, resource, name, isGone, revision, master }) => {
-      const place = side === "api" ? `${resource}/${name}` : `key ${JSON.stringify(name)}`;
-      return `      the ${isGone ? "deletion" : "write"} of ${place} at revision ${revision} is not in the history of ${master}`;
+      const target = side === "api" ? `${resource}/${name}` : `key ${JSON.stringify(name)}`;
+      return `      the ${isGone ? "deletion" : "write"} of ${target} at revision ${revision} is not in the history of ${master}`;
     });
-    return [bad(style, `at least ${countText(audit.lost, "acknowledged write")} lost`), ...examples];
+    return [bad(style, `at least ${pluralize(audit.lost, "acknowledged write")} lost`), ...examples];
   }
   if (unknown.length === 0 && client.writes === 0) return [warn(style, "no write was lost, but none of the command was seen")];
-  if (unknown.length === 0) return [ok(style, `0 of ${countText(client.writes, "acknowledged write")} lost`)];
+  if (unknown.length === 0) return [ok(style, `0 of ${pluralize(client.writes, "acknowledged write")} lost`)];
   return [warn(style, "whether an acknowledged write was lost is unknown; no loss was seen"), ...unknown.map((why) => `      ${why}`)];
 }

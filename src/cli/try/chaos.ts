@@ -2,11 +2,11 @@ import { randomInt } from "node:crypto";
 import { once } from "node:events";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { ClusterSpec } from "../../cluster/settings/index.js";
-import { journalsIn, prepareJournals, runChaos, writeCommandKubeconfig } from "../../testing/chaos/index.js";
+import { journalsPath, prepareJournals, runChaos, writeCommandKubeconfig } from "../../testing/chaos/index.js";
 import { CliError } from "../errors.js";
 import type { Out } from "../out.js";
 import { ok, warn } from "../style.js";
-import { chaosText, hasBrokenRule } from "./chaos-report.js";
+import { formatChaosReport, hasBrokenRule } from "./chaos-report.js";
 
 const SEED_MAX = 2 ** 32 - 1;
 /** Random seeds stay below this, so that they are short enough to type. */
@@ -57,9 +57,9 @@ export class ChaosRun {
   async injectFaultsUntil(commandEnded: Promise<unknown>, dataDir: string, tempDir: string): Promise<ChaosFindings> {
     const finished = new AbortController();
     const interrupted = commandEnded.then(() => this.#waitForUserInterrupt(finished.signal)).catch(() => {});
-    const report = await runChaos({ dataDir, journals: journalsIn(tempDir), seed: this.#seed, ended: commandEnded, givenUp: interrupted });
+    const report = await runChaos({ dataDir, journals: journalsPath(tempDir), seed: this.#seed, commandExited: commandEnded, interrupted });
     finished.abort();
-    this.#out.complain(chaosText(this.#out.errorStyle, report));
+    this.#out.complain(formatChaosReport(this.#out.errorStyle, report));
     return { hasLoss: report.audit.lost > 0, hasBrokenRule: hasBrokenRule(report) };
   }
 

@@ -1,16 +1,16 @@
 import { availableParallelism, totalmem } from "node:os";
 import { basename, dirname, join, relative, resolve } from "node:path";
-import { FAMILIES, kindsNamed, ON_REQUEST, type Plan } from "../../faults/search/index.js";
-import { filled } from "../../lib/base/index.js";
+import { expandKindName, FAMILIES, OPT_IN_KINDS, type Plan } from "../../faults/search/index.js";
+import { omitUndefined } from "../../lib/base/index.js";
 import { readText } from "../../lib/host/text/index.js";
 import {
   AcceptedAlarms,
+  assignShard,
+  findUnsupportedInterpreter,
   isIgnoreRule,
-  otherInterpreterOf,
   type PlanFile,
   parsePlanFile,
   parseSteps,
-  shardOf,
   shellFor,
 } from "../../testing/try/index.js";
 import type { Scenario } from "../../testing/try/types.js";
@@ -56,16 +56,16 @@ export interface TryFlags {
 export interface TryRequest {
   readonly scenario: Scenario;
   /** Removes the plans of opt-in kinds that `--only` does not name. The rest makes up a complete search. */
-  readonly offer: (plans: readonly Plan[]) => readonly Plan[];
+  readonly dropOptInPlans: (plans: readonly Plan[]) => readonly Plan[];
   /** Applies `--only`, `--except` and `--shard`. */
-  readonly choose: (plans: readonly Plan[]) => readonly Plan[];
+  readonly selectPlans: (plans: readonly Plan[]) => readonly Plan[];
   /** The user has limited how long a wrong state may last, with a flag or through a saved plan. */
   readonly hasDeadline: boolean;
   readonly warnings: readonly string[];
   readonly jobs: number;
   readonly limitMs: number;
   /** Returns the path of a plan's files, without an extension. */
-  readonly stemOf: (number: number) => string;
+  readonly basePathFor: (number: number) => string;
   readonly referenceFiles: string;
   readonly alarmsFile: string;
   readonly accepted: AcceptedAlarms;
@@ -90,14 +90,14 @@ function wholeNumber(text: string | undefined, flag: string, [min, max]: readonl
 
 async function readScript(file: string | undefined, flag: string, warnings: string[]) {
   return parseFlagFile(file, flag, async (text) => {
-    const [shell, other] = [shellFor(text), otherInterpreterOf(text)];
+    const [shell, other] = [shellFor(text), findUnsupportedInterpreter(text)];
     if (shell !== undefined && other !== undefined)
       warnings.push(`${flag} ${file} names ${other} in its first line, but is run by ${shell}`);
     return { shell, steps: await parseSteps(text, shell), file: shell && relative(".", file ?? "") };
   });
 }
 
-function deploymentOf(text: string | undefined): string | undefined {
+function parseDeployment(text: string | undefined): string | undefined {
   if (text === undefined) return undefined;
   const [kind = "", ...name] = text.split("/");
   if (["deployment", "deployments", "deploy", "deployment.apps"].includes(kind) && name.length > 0) return name.join("/");
@@ -106,7 +106,7 @@ function deploymentOf(text: string | undefined): string | undefined {
   });
 }
 
-async function scenarioOf(flags: TryFlags, saved: Scenario | undefined, warnings: string[]): Promise<Scenario> {
+async function buildScenario(flags: TryFlags, saved: Scenario | undefined, warnings: string[]): Promise<Scenario> {
   const setup = await readScript(flags.setup, "--setup", warnings);
   const script = await readScript(flags.steps, "--steps", warnings);
   const controllers = flags.controllers === false ? false : (saved?.controllers ?? true);
@@ -119,7 +119,7 @@ async function scenarioOf(flags: TryFlags, saved: Scenario | undefined, warnings
     restarts: flags.restart ?? saved?.restarts ?? false,
     quietMs: durationOf(flags.quiet, "--quiet") ?? saved?.quietMs ?? TRY_DEFAULTS.quietMs,
     patienceMs: durationOf(flags.patience, "--patience") ?? saved?.patienceMs ?? TRY_DEFAULTS.patienceMs,
-    ...filled({
+    ...omitUndefined({
       stepLimitMs: durationOf(flags.stepLimit, "--step-limit") ?? saved?.stepLimitMs,
       endpoints: wholeNumber(flags.endpoints, "--endpoints", [1, 3]) ?? saved?.endpoints,
       setupShell: setup?.shell ?? saved?.setupShell,
@@ -131,7 +131,7 @@ async function scenarioOf(flags: TryFlags, saved: Scenario | undefined, warnings
       ignore: flags.ignore === undefined ? saved?.ignore : [...new Set([...(saved?.ignore ?? []), ...flags.ignore])],
       isolates: flags.isolate ?? saved?.isolates,
       asPod: flags.asPod ?? saved?.asPod,
-      deployment: deploymentOf(flags.for) ?? saved?.deployment,
+      deployment: parseDeployment(flags.for) ?? saved?.deployment,
       account: flags.as?.replace(/^system:serviceaccount:/, "").replace(":", "/") ?? saved?.account,
     }),
   };
@@ -142,9 +142,9 @@ async function scenarioOf(flags: TryFlags, saved: Scenario | undefined, warnings
       fix: "--quiet 1s --patience 20s",
     });
   if (flags.steps !== undefined && scenario.steps.length === 0) throw new CliError("TE0002", `--steps ${flags.steps} has no command`);
-  const wrong = flags.ignore?.find((rule) => !isIgnoreRule(rule));
-  if (wrong !== undefined)
-    throw new CliError("TE0002", `--ignore ${wrong} is not RESOURCE:PATH`, {
+  const invalid = flags.ignore?.find((rule) => !isIgnoreRule(rule));
+  if (invalid !== undefined)
+    throw new CliError("TE0002", `--ignore ${invalid} is not RESOURCE:PATH`, {
       fix: "--ignore databases:status.attempts   a path covers all below it, and * is only valid as the whole path",
     });
   if (scenario.asPod && scenario.deployment === undefined)
@@ -154,37 +154,37 @@ async function scenarioOf(flags: TryFlags, saved: Scenario | undefined, warnings
   return scenario;
 }
 
-function jobsOf(text: string | undefined): number {
+function parseJobs(text: string | undefined): number {
   if (text !== "auto") return wholeNumber(text, "--jobs", [1, TRY_JOBS_MAX]) ?? 1;
   const bytes = Math.min(totalmem(), process.constrainedMemory() || Number.POSITIVE_INFINITY);
   return Math.min(TRY_JOBS_MAX, TRY_JOBS_PER_CPU * availableParallelism(), Math.ceil(bytes / TRY_JOB_BYTES));
 }
 
 function shardFilter(text = "1/1"): (plan: Plan) => boolean {
-  const [, own = 0, shards = 0] = /^(\d+)\/(\d+)$/.exec(text)?.map(Number) ?? [];
-  if (own < 1 || own > shards || shards > TRY_SHARDS_MAX)
+  const [, shard = 0, shards = 0] = /^(\d+)\/(\d+)$/.exec(text)?.map(Number) ?? [];
+  if (shard < 1 || shard > shards || shards > TRY_SHARDS_MAX)
     throw new CliError("TE0002", `--shard ${text} is not I/N, with I from 1 to N and N up to ${TRY_SHARDS_MAX}`, { fix: "--shard 1/4" });
-  return (plan) => shardOf(plan, shards) === own;
+  return (plan) => assignShard(plan, shards) === shard;
 }
 
-function kindsIn(list: string | undefined, flag: string): readonly string[] | undefined {
+function parseFaultKinds(list: string | undefined, flag: string): readonly string[] | undefined {
   const kinds = list?.split(",").map((kind) => kind.trim());
-  const wrong = kinds?.find((kind) => kindsNamed(kind).length === 0);
-  if (wrong !== undefined)
-    throw new CliError("TE0002", `${flag}: unknown fault ${wrong}`, {
+  const invalid = kinds?.find((kind) => expandKindName(kind).length === 0);
+  if (invalid !== undefined)
+    throw new CliError("TE0002", `${flag}: unknown fault ${invalid}`, {
       fix: `name faults of docs/try.md, or families: ${FAMILIES.join(", ")}`,
     });
-  return kinds?.flatMap(kindsNamed);
+  return kinds?.flatMap(expandKindName);
 }
 
-function createPlanFilter(flags: TryFlags): TryRequest["choose"] {
-  const [only, except = []] = [kindsIn(flags.only, "--only"), kindsIn(flags.except, "--except")];
+function createPlanFilter(flags: TryFlags): TryRequest["selectPlans"] {
+  const [only, except = []] = [parseFaultKinds(flags.only, "--only"), parseFaultKinds(flags.except, "--except")];
   const isInShard = shardFilter(flags.shard);
   return (plans) => plans.filter(isInShard).filter(({ kind }) => (only?.includes(kind) ?? true) && !except.includes(kind));
 }
 
 /** With --plan the file has the scenario. Flags may change its times and add invariants, but other steps would be another plan. */
-export async function tryRequestOf(flags: TryFlags): Promise<TryRequest> {
+export async function parseTryFlags(flags: TryFlags): Promise<TryRequest> {
   const saved = await parseFlagFile(flags.plan, "--plan", parsePlanFile);
   const searchOnlyFlags = {
     "--steps": flags.steps,
@@ -209,19 +209,19 @@ export async function tryRequestOf(flags: TryFlags): Promise<TryRequest> {
       fix: "copy its lines to a file of your own",
     });
   const warnings: string[] = [];
-  const requested = kindsIn(flags.only, "--only") ?? [];
+  const requested = parseFaultKinds(flags.only, "--only") ?? [];
   return {
-    scenario: await scenarioOf(flags, saved?.scenario, warnings),
+    scenario: await buildScenario(flags, saved?.scenario, warnings),
     warnings,
     hasDeadline: flags.patience !== undefined || saved !== undefined,
-    offer: (plans) => plans.filter(({ kind }) => !ON_REQUEST.includes(kind) || requested.includes(kind)),
-    choose: createPlanFilter(flags),
+    dropOptInPlans: (plans) => plans.filter(({ kind }) => !OPT_IN_KINDS.includes(kind) || requested.includes(kind)),
+    selectPlans: createPlanFilter(flags),
     saved,
     accepted: (await parseFlagFile(flags.accept, "--accept", (text) => new AcceptedAlarms(text))) ?? new AcceptedAlarms(),
     alarmsFile,
-    jobs: jobsOf(flags.jobs),
+    jobs: parseJobs(flags.jobs),
     limitMs: durationOf(flags.timeLimit, "--time-limit") ?? Number.POSITIVE_INFINITY,
-    stemOf: (number) => join(directory, replayName ?? String(number)),
+    basePathFor: (number) => join(directory, replayName ?? String(number)),
     referenceFiles: join(directory, "without-faults"),
   };
 }

@@ -2,8 +2,8 @@
 // `trimast try` and removes it when its parent ends. The file is in `cli` because the keeper runs the commands `up` and
 // `reset`.
 
-import { fixText } from "../../cluster/settings/index.js";
-import { keepDirectory, tellParent } from "../../testing/keeper/index.js";
+import { resolveFix } from "../../cluster/settings/index.js";
+import { runCleanupProcess, sendToParent } from "../../testing/keeper/index.js";
 import { toCliError } from "../errors.js";
 import type { Out } from "../out.js";
 import { PLAIN } from "../style.js";
@@ -16,18 +16,18 @@ const out: Out = {
   isTty: false,
   print: silent,
   printData: silent,
-  complain: (text) => tellParent({ kind: "output", text }),
+  complain: (text) => sendToParent({ kind: "output", text }),
 };
 
 function reportFailure(error: unknown): void {
   const { code, message, fix } = toCliError(error);
-  tellParent({ kind: "failed", failure: { code, message, fix: fixText(fix, "run") } });
+  sendToParent({ kind: "failed", failure: { code, message, fix: resolveFix(fix, "run") } });
 }
 
-keepDirectory<UpFlags>({
+runCleanupProcess<UpFlags>({
   up: async (flags, dataDir, signal) => {
     const upFlags = { ...flags, dataDir, ports: "auto", context: false, json: true };
-    const joined = (nodes: Promise<void>): void => void nodes.then(() => tellParent({ kind: "ready" }), reportFailure);
+    const joined = (nodes: Promise<void>): void => void nodes.then(() => sendToParent({ kind: "ready" }), reportFailure);
     await (await import("../up/up.js")).up(upFlags, out, { signal, joined }).catch(reportFailure);
   },
   reset: async (dataDir) => (await import("../verbs/lifecycle.js")).reset({ dataDir, yes: true }, out),

@@ -1,8 +1,8 @@
-import { type Difference, type Race, type Reference, watchesOf, workOf } from "../../faults/search/index.js";
-import { durationText } from "../../faults/table/index.js";
+import { type Difference, listWatches, type Race, type Reference, selectWorkWrites } from "../../faults/search/index.js";
+import { formatShortDuration } from "../../faults/table/index.js";
 import { LONG_WAIT_MS } from "../../testing/try/index.js";
 import type { PlanResult, Scenario, StoppedPlan } from "../../testing/try/types.js";
-import { quoted } from "../hints.js";
+import { shellQuote } from "../hints.js";
 import { age } from "../printers.js";
 import { bad, ok, paint, type Style, warn } from "../style.js";
 
@@ -19,7 +19,7 @@ export interface TryReport {
   readonly hasDeadline: boolean;
   readonly reference: Reference;
   /** The reference came from the plan's file. */
-  readonly isCarried: boolean;
+  readonly isReferenceCached: boolean;
   /** Requests of the program that RBAC has denied, in any run. */
   readonly denied: readonly string[];
   readonly alarmsFile: string;
@@ -39,28 +39,31 @@ const DIFFERENCES_SHOWN = 3;
 const MASKS_SHOWN = 10;
 const VALUE_CHARS_MAX = 100;
 
-const count = (n: number, one: string, many = `${one}s`): string => `${n} ${n === 1 ? one : many}`;
+const pluralize = (n: number, one: string, many = `${one}s`): string => `${n} ${n === 1 ? one : many}`;
 const withVerdict = ({ results }: Pick<TryReport, "results">, verdict: PlanResult["verdict"]) =>
   results.filter((result) => result.verdict === verdict);
 
-function referenceFacts(reference: Reference) {
+function summarizeReference(reference: Reference) {
   const { runs, locks, masked } = reference;
-  const writes = workOf(
+  const writes = selectWorkWrites(
     (runs[0] ?? []).flatMap(({ events }) => events),
     locks,
   ).length;
-  return { runs: runs.length, writes, watches: watchesOf(reference).length, maskedFields: masked.length, masked };
+  return { runs: runs.length, writes, watches: listWatches(reference).length, maskedFields: masked.length, masked };
 }
 
 export const SAVED_REFERENCE_LINE = `  compared with the runs without faults in the plan's file; remove its "reference" to learn them again`;
 
 export function referenceLine(style: Style, reference: Reference): string {
-  const { runs, writes, watches, maskedFields } = referenceFacts(reference);
+  const { runs, writes, watches, maskedFields } = summarizeReference(reference);
   const masked =
     maskedFields === 0
       ? ""
-      : `; ${count(maskedFields, "field differs", "fields differ")} between them, and ${maskedFields === 1 ? "is" : "are"} not compared`;
-  const head = ok(style, `${runs} runs without faults agree: ${count(writes, "write")}, ${count(watches, "watch", "watches")}${masked}`);
+      : `; ${pluralize(maskedFields, "field differs", "fields differ")} between them, and ${maskedFields === 1 ? "is" : "are"} not compared`;
+  const head = ok(
+    style,
+    `${runs} runs without faults agree: ${pluralize(writes, "write")}, ${pluralize(watches, "watch", "watches")}${masked}`,
+  );
   const names = [...reference.masked.slice(0, MASKS_SHOWN), ...(maskedFields > MASKS_SHOWN ? ["... -o json has all"] : [])];
   return [head, ...names.map((name) => `    ${paint(style, "dim", name)}`)].join("\n");
 }
@@ -69,15 +72,15 @@ const truncate = (value: string): string =>
   (value.length > VALUE_CHARS_MAX ? `${value.slice(0, VALUE_CHARS_MAX)}...` : value).replaceAll("\n", "\\n");
 
 function differenceLines({ object, path, expected, actual }: Difference): readonly string[] {
-  const place = `${object}  ${path === "" ? "" : `${path}: `}`;
-  return [`without faults  ${place}${truncate(expected)}`, `with the fault  ${place}${truncate(actual)}`];
+  const location = `${object}  ${path === "" ? "" : `${path}: `}`;
+  return [`without faults  ${location}${truncate(expected)}`, `with the fault  ${location}${truncate(actual)}`];
 }
 
 /** Describes what went wrong in a plan, without the plan's own line. */
 function findingLines({ outcome }: PlanResult, shown: number): readonly string[] {
   if (!("finding" in outcome)) return outcome.kind === "inconclusive" ? [outcome.why] : [];
   const { text, differences } = outcome.finding;
-  const more = differences.length > shown ? [`and ${count(differences.length - shown, "more difference")}`] : [];
+  const more = differences.length > shown ? [`and ${pluralize(differences.length - shown, "more difference")}`] : [];
   return [...text.split("\n"), ...differences.slice(0, shown).flatMap(differenceLines), ...more];
 }
 
@@ -107,8 +110,8 @@ export function resultText(
   if (note === undefined || result.sameAs !== undefined) return undefined;
   const head = `plan ${number} of ${plans}: ${plan.text}${note}`;
   const next = files && [
-    `again: trimast try --plan ${quoted(files.plan)} -- ${command.map(quoted).join(" ")}`,
-    `look:  trimast replay ${quoted(files.recording)}      output: ${files.log}`,
+    `again: trimast try --plan ${shellQuote(files.plan)} -- ${command.map(shellQuote).join(" ")}`,
+    `look:  trimast replay ${shellQuote(files.recording)}      output: ${files.log}`,
   ];
   const lines = [...findingLines(result, DIFFERENCES_SHOWN), ...(next ?? []).map((line) => paint(style, "dim", line))];
   return [(verdict === "failed" ? bad : warn)(style, head), ...lines.map((line) => `      ${line}`)].join("\n");
@@ -118,7 +121,7 @@ const countCompletedPlans = ({ results }: TryReport): number => results.filter((
 const isPartial = (report: TryReport): boolean => countCompletedPlans(report) < report.allPlans;
 function partialRunText(report: TryReport): string {
   const played = countCompletedPlans(report);
-  return `partial run: ${played} of ${count(report.allPlans, "plan")} played (${Math.floor((100 * played) / report.allPlans)} %)`;
+  return `partial run: ${played} of ${pluralize(report.allPlans, "plan")} played (${Math.floor((100 * played) / report.allPlans)} %)`;
 }
 /** Estimates the time for this many plans from those played so far. Returns undefined before the first has ended. */
 function estimateMs({ results, jobs }: Pick<TryReport, "results" | "jobs">, plans: number): number | undefined {
@@ -128,7 +131,7 @@ function estimateMs({ results, jobs }: Pick<TryReport, "results" | "jobs">, plan
 function partialLines(style: Style, report: TryReport): readonly string[] {
   const stopped = report.stopped.map(({ number, plan, log }) => `      plan ${number} was stopped: ${plan.text}      output: ${log}`);
   const allMs = estimateMs(report, report.allPlans);
-  const estimate = allMs === undefined ? "" : `; all would take about ${age(allMs)} with ${count(report.jobs, "job")}`;
+  const estimate = allMs === undefined ? "" : `; all would take about ${age(allMs)} with ${pluralize(report.jobs, "job")}`;
   return isPartial(report) ? [warn(style, `${partialRunText(report)}${estimate}`), ...stopped] : [];
 }
 
@@ -142,24 +145,24 @@ const REPEATED: Partial<Record<PlanResult["verdict"], string>> = {
 function repeatLines(style: Style, { results }: TryReport): readonly string[] {
   return results.flatMap(({ number, verdict }) => {
     const repeats = results.filter(({ sameAs }) => sameAs === number).map((one) => `${one.number} (${one.plan.kind})`);
-    const text = `${REPEATED[verdict]} of plan ${number} came in ${count(repeats.length, "more plan")}: ${repeats.join(", ")}`;
+    const text = `${REPEATED[verdict]} of plan ${number} came in ${pluralize(repeats.length, "more plan")}: ${repeats.join(", ")}`;
     return repeats.length === 0 || REPEATED[verdict] === undefined ? [] : [(verdict === "failed" ? bad : warn)(style, text)];
   });
 }
 
 /** Returns the races from the runs without faults and from the plans, with each field only once. */
-function racesOf(report: TryReport): readonly Race[] {
+function collectRaces(report: TryReport): readonly Race[] {
   const shown = withVerdict(report, "race")
     .flatMap(({ outcome }) => ("finding" in outcome ? outcome.finding.differences : []))
     .map(({ object, path, expected, actual }) => ({ object, path, values: [expected, actual].sort() }));
   return [...new Map([...shown, ...report.reference.races].map((race) => [`${race.object} ${race.path}`, race])).values()];
 }
 function raceLines(style: Style, report: TryReport): readonly string[] {
-  const races = racesOf(report);
-  const lineOf = ({ object, path, values }: Race): string =>
+  const races = collectRaces(report);
+  const formatRace = ({ object, path, values }: Race): string =>
     warn(style, `a race in the program: ${object} ${path} ends as ${values.map(truncate).join(" or ")}, even without faults`);
   const more = races.length > MASKS_SHOWN ? [`      and ${races.length - MASKS_SHOWN} more; -o json has all`] : [];
-  return [...races.slice(0, MASKS_SHOWN).map(lineOf), ...more];
+  return [...races.slice(0, MASKS_SHOWN).map(formatRace), ...more];
 }
 
 function noteLines(report: TryReport): readonly string[] {
@@ -169,7 +172,7 @@ function noteLines(report: TryReport): readonly string[] {
     ...(withVerdict(report, "failed").length > 0 ? [`to accept an alarm, copy its lines from ${alarmsFile} to a file for --accept`] : []),
     ...(report.hasDeadline && withVerdict(report, "failed").some(mayBeLate)
       ? [
-          `the patience was a deadline; without --patience and --plan, an alarm gets ${durationText(LONG_WAIT_MS)} more, and is only late if it heals`,
+          `the patience was a deadline; without --patience and --plan, an alarm gets ${formatShortDuration(LONG_WAIT_MS)} more, and is only late if it heals`,
         ]
       : []),
     ...(isPartial(report) ? [] : unusedAccepted.map((line) => `accepted, but not raised: ${line}`)),
@@ -190,8 +193,8 @@ export function summaryText(style: Style, report: TryReport): string {
   const tail = `${rest.length > 0 ? ` (${rest.join(", ")})` : ""}, in ${Math.round(tookMs / 1_000)} s`;
   const head =
     failed > 0
-      ? bad(style, `${failed} of ${count(plans, "plan")} failed${tail}`)
-      : (passed > 0 && !isPartial(report) ? ok : warn)(style, `${passed} of ${count(plans, "plan")} passed${tail}`);
+      ? bad(style, `${failed} of ${pluralize(plans, "plan")} failed${tail}`)
+      : (passed > 0 && !isPartial(report) ? ok : warn)(style, `${passed} of ${pluralize(plans, "plan")} passed${tail}`);
   const notes = noteLines(report).map((line) => `    ${paint(style, "dim", line)}`);
   return [...partialLines(style, report), ...raceLines(style, report), ...repeatLines(style, report), head, ...notes].join("\n");
 }
@@ -206,7 +209,7 @@ export function progressText(report: Pick<TryReport, "results" | "plans" | "jobs
   const leftMs = estimateMs(report, report.plans - report.results.length);
   const limit = leftMs !== undefined && limitMs < leftMs ? `, but the time limit ends in ${age(Math.max(0, limitMs))}` : "";
   const left = leftMs === undefined ? "" : `, about ${age(leftMs)} left${limit}`;
-  return `  ${report.results.length} of ${count(report.plans, "plan")} played, ${withVerdict(report, "failed").length} failed${left}`;
+  return `  ${report.results.length} of ${pluralize(report.plans, "plan")} played, ${withVerdict(report, "failed").length} failed${left}`;
 }
 
 /** The shape of `try -o json`, which scripts depend on. */
@@ -219,7 +222,7 @@ export function reportJson(report: TryReport) {
   return {
     verdict: failed > 0 ? "failed" : verdictWithoutFailures,
     partial: isPartial(report),
-    reference: { ...referenceFacts(reference), fromFile: report.isCarried },
+    reference: { ...summarizeReference(reference), fromFile: report.isReferenceCached },
     plans,
     allPlans: report.allPlans,
     stopped: report.stopped.map(({ number, plan, log }) => ({ number, fault: plan.kind, plan: plan.text, log })),
@@ -229,7 +232,7 @@ export function reportJson(report: TryReport) {
     accepted: accepted.length,
     late: late.length,
     anotherTrace: traces.length,
-    races: racesOf(report),
+    races: collectRaces(report),
     denied: report.denied,
     tookMs: Math.round(tookMs),
     medianPlanMs: medianMs(results) ?? null,
@@ -266,7 +269,7 @@ export function junitText(report: TryReport): string {
   const { results, command, tookMs } = report;
   const cases = results.map((result) => {
     const { number, plan, verdict, outcome, files } = result;
-    const lines = [...findingLines(result, Number.POSITIVE_INFINITY), ...(files ? [`trimast try --plan ${quoted(files.plan)}`] : [])];
+    const lines = [...findingLines(result, Number.POSITIVE_INFINITY), ...(files ? [`trimast try --plan ${shellQuote(files.plan)}`] : [])];
     const failure = `<failure type="${outcome.kind === "failed" ? outcome.finding.kind : ""}" message="${escapeXml(lines[0] ?? "")}">${escapeXml(lines.join("\n"))}</failure>`;
     const note = `<system-out>${escapeXml([verdict, ...lines].join("\n"))}</system-out>`;
     const skipped = `<skipped message="${escapeXml([verdict, lines[0]].filter(Boolean).join(": "))}"/>`;
@@ -285,7 +288,7 @@ export function junitText(report: TryReport): string {
 }
 
 /** A search without a verdict writes a report too, so that a build server shows the reason instead of an earlier run's results. */
-export function junitOfNoVerdict(command: readonly string[], message: string): string {
+export function junitErrorText(command: readonly string[], message: string): string {
   const error = `<error message="${escapeXml(message.split("\n")[0] ?? "")}">${escapeXml(message)}</error>`;
   return junitSuite(command, 'tests="1" failures="0" errors="1" skipped="0"', [
     `    <testcase classname="reference" name="runs without faults">${error}</testcase>`,

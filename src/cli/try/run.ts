@@ -2,11 +2,11 @@ import { isatty } from "node:tty";
 import { kubeconfigPath } from "../../cluster/pki/index.js";
 import { clientEnvironment } from "../../cluster/processes/index.js";
 import type { ClusterSpec } from "../../cluster/settings/index.js";
-import { clusterIn } from "../../operations/observe/index.js";
+import { requireClusterFile } from "../../operations/observe/index.js";
 import { CommandNotStarted, startCommand } from "../../testing/keeper/index.js";
 import { refuseExistingFile } from "../../testing/recorder/index.js";
 import { CliError, EXIT, type ExitCode, toCliError } from "../errors.js";
-import { quoted } from "../hints.js";
+import { shellQuote } from "../hints.js";
 import type { Out } from "../out.js";
 import { recordingName, recordPast } from "../restore/record.js";
 import { bad, ok, warn } from "../style.js";
@@ -42,9 +42,9 @@ export async function run(
   const cleanup = await startCleanup(out);
   try {
     const dataDir = await cleanup.up(flags, chaos?.prepareMasters(cleanup.directory));
-    const { spec } = clusterIn(dataDir);
+    const { spec } = requireClusterFile(dataDir);
     out.complain(ok(out.errorStyle, readyText(spec)));
-    const env = { ...environmentOf(spec, dataDir, cleanup.directory), ...chaos?.prepareCommand(spec, dataDir, cleanup.directory) };
+    const env = { ...buildCommandEnv(spec, dataDir, cleanup.directory), ...chaos?.prepareCommand(spec, dataDir, cleanup.directory) };
     // The cluster stays until the command has ended, also after a signal, so that the command can clean up.
     const options = { command, env, keeper: cleanup, signals: process, hasTerminal: isatty(0) };
     const { ended } = await startCommand(options).catch(throwStartError);
@@ -72,7 +72,7 @@ function readyText({ masters, nodes = 0, runtime }: ClusterSpec): string {
   return `temporary cluster ready in ${Math.round(performance.now())} ms: ${parts.filter(Boolean).join(", ")}`;
 }
 
-function environmentOf({ masters }: ClusterSpec, dataDir: string, temporary: string): NodeJS.ProcessEnv {
+function buildCommandEnv({ masters }: ClusterSpec, dataDir: string, temporary: string): NodeJS.ProcessEnv {
   const endpoints = masters.flatMap(({ advertiseClientUrls }) => advertiseClientUrls.slice(0, 1));
   return { ...clientEnvironment({ kubeconfig: kubeconfigPath(dataDir), endpoints, temporary }), TRIMAST_DATA_DIR: dataDir };
 }
@@ -89,7 +89,7 @@ async function saveRecording(
 ): Promise<void> {
   try {
     await recordPast(dataDir, file);
-    out.complain(bad(out.errorStyle, `${failed}. What the cluster did: trimast replay ${quoted(file)}`));
+    out.complain(bad(out.errorStyle, `${failed}. What the cluster did: trimast replay ${shellQuote(file)}`));
   } catch (error) {
     out.complain(warn(out.errorStyle, `${failed}, and there is no recording: ${toCliError(error).message}`));
   }

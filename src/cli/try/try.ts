@@ -1,7 +1,7 @@
-import { type Plan, plansFor } from "../../faults/search/index.js";
+import { generatePlans, type Plan } from "../../faults/search/index.js";
 import {
-  playCarried,
   playPlans,
+  playWithCachedReference,
   prepare,
   REFERENCE_RUNS,
   type SearchOptions,
@@ -15,9 +15,9 @@ import type { Out } from "../out.js";
 import { listenForInterrupt } from "../signals.js";
 import { warn } from "../style.js";
 import { type Cleanup, startCleanup } from "./cleanup.js";
-import { type TryFlags, type TryRequest, tryRequestOf } from "./flags.js";
+import { parseTryFlags, type TryFlags, type TryRequest } from "./flags.js";
 import {
-  junitOfNoVerdict,
+  junitErrorText,
   junitText,
   progressText,
   referenceLine,
@@ -33,17 +33,17 @@ import { TimeLimit } from "./time-limit.js";
 // user's steps without faults to record a reference, derives plans (fault scenarios) from that, and runs ("plays") the
 // steps again with each plan. `NoVerdict` is the error that aborts the search before any plan is judged.
 
-const ERROR_CODES = { start: "TE0901", reference: "TE0902", input: "TE0002" } as const satisfies Record<NoVerdict["about"], ErrorCode>;
+const ERROR_CODES = { start: "TE0901", reference: "TE0902", input: "TE0002" } as const satisfies Record<NoVerdict["category"], ErrorCode>;
 
 /** Runs the search, prints and saves its reports, and returns the exit code. */
 export async function tryProgram(command: readonly string[], flags: TryFlags, out: Out): Promise<ExitCode> {
-  const request = await tryRequestOf(flags);
+  const request = await parseTryFlags(flags);
   const saveJunit = (text: string): void => {
     if (flags.junit !== undefined) saveJunitReport(flags.junit, text);
   };
   const interrupted = listenForInterrupt();
   // Writing the file now also shows that it is writable, before the long search begins.
-  saveJunit(junitOfNoVerdict(command, "trimast try did not finish"));
+  saveJunit(junitErrorText(command, "trimast try did not finish"));
   const screen = new Screen(out, flags.output === "json");
   for (const warning of request.warnings) screen.warn(warning);
   const cleanup = await startCleanup(out);
@@ -60,10 +60,10 @@ export async function tryProgram(command: readonly string[], flags: TryFlags, ou
   } catch (error) {
     if (interrupted.aborted) return EXIT.interrupted;
     if (!(error instanceof NoVerdict)) throw error;
-    saveJunit(junitOfNoVerdict(command, error.message));
+    saveJunit(junitErrorText(command, error.message));
     if (flags.output === "json")
-      out.print(JSON.stringify({ verdict: "none", code: ERROR_CODES[error.about], why: error.message }, undefined, 2));
-    throw new CliError(ERROR_CODES[error.about], error.message, { fix: error.fix });
+      out.print(JSON.stringify({ verdict: "none", code: ERROR_CODES[error.category], why: error.message }, undefined, 2));
+    throw new CliError(ERROR_CODES[error.category], error.message, { fix: error.fix });
   } finally {
     screen.progress("");
     await cleanup.end();
@@ -80,7 +80,7 @@ interface SearchContext {
 }
 
 function choosePlans(all: readonly Plan[], { request, flags }: SearchContext): readonly Plan[] {
-  const plans = request.choose(all);
+  const plans = request.selectPlans(all);
   if (plans.length > 0) return plans;
   if (all.length === 0)
     throw new NoVerdict("reference", "the program neither writes nor watches, so no fault can hit it", "give it work with --steps");
@@ -91,7 +91,7 @@ function choosePlans(all: readonly Plan[], { request, flags }: SearchContext): r
 
 async function search(context: SearchContext): Promise<TryReport> {
   const { command, request, flags, cleanup, screen, signal } = context;
-  const { scenario, saved, jobs, limitMs, stemOf, referenceFiles, accepted, alarmsFile, hasDeadline } = request;
+  const { scenario, saved, jobs, limitMs, basePathFor, referenceFiles, accepted, alarmsFile, hasDeadline } = request;
   const limit = new TimeLimit(limitMs, `${referenceFiles}.log`);
   const beganMs = performance.now();
   const denied = new Set<string>();
@@ -105,47 +105,47 @@ async function search(context: SearchContext): Promise<TryReport> {
       referenceFiles,
       isParallel: jobs > 1,
       warn: (text) => screen.warn(text),
-      denied: (what) => {
-        if (!denied.has(what)) screen.print(warn(screen.style, `RBAC denied the program: ${what}`));
-        denied.add(what);
+      onDenied: (deniedRequest) => {
+        if (!denied.has(deniedRequest)) screen.print(warn(screen.style, `RBAC denied the program: ${deniedRequest}`));
+        denied.add(deniedRequest);
       },
     }),
   );
   const progress = { command, jobs, hasDeadline, plans: 1, allPlans: 1, results: [] as PlanResult[], stopped: [] as StoppedPlan[] };
   const showProgress = (): void => screen.progress(progressText(progress, limit.leftMs));
-  const finished = (result: PlanResult): void => {
+  const onFinished = (result: PlanResult): void => {
     progress.results.push(result);
     const text = resultText(screen.style, result, progress);
     if (text !== undefined) screen.print(text);
     showProgress();
   };
   const failuresMax = flags.failFast ? 1 : Number.POSITIVE_INFINITY;
-  const stopped = (plan: StoppedPlan): void => void progress.stopped.push(plan);
-  const options: SearchOptions = { jobs, failuresMax, hasDeadline, stop: limit.stop, stemOf, accepted, finished, stopped };
-  const report = (played: Pick<TryReport, "reference" | "results" | "isCarried">): TryReport => {
+  const onStopped = (plan: StoppedPlan): void => void progress.stopped.push(plan);
+  const options: SearchOptions = { jobs, failuresMax, hasDeadline, stop: limit.stop, basePathFor, accepted, onFinished, onStopped };
+  const report = (played: Pick<TryReport, "reference" | "results" | "isReferenceCached">): TryReport => {
     const unusedAccepted = saved === undefined ? accepted.unused : [];
     return { ...progress, ...played, scenario, denied: [...denied], alarmsFile, unusedAccepted, tookMs: performance.now() - beganMs };
   };
 
-  const carried = saved && (await playCarried(prepared, saved, options));
-  if (carried !== undefined) {
+  const cachedRun = saved && (await playWithCachedReference(prepared, saved, options));
+  if (cachedRun !== undefined) {
     screen.print(SAVED_REFERENCE_LINE);
-    carried.results.forEach(finished);
-    return report({ ...carried, isCarried: true });
+    cachedRun.results.forEach(onFinished);
+    return report({ ...cachedRun, isReferenceCached: true });
   }
   const played = (runs: number): void => screen.progress(`  ${runs} of ${REFERENCE_RUNS} runs without faults`);
   played(0);
-  await limit.beforePlans(() => prepared.learn(played));
+  await limit.beforePlans(() => prepared.recordReference(played));
   const { reference } = prepared;
   screen.print(referenceLine(screen.style, reference));
-  const all = saved === undefined ? request.offer(plansFor(reference, scenario.endpoints)) : [saved.plan];
+  const all = saved === undefined ? request.dropOptInPlans(generatePlans(reference, scenario.endpoints)) : [saved.plan];
   const plans = choosePlans(all, context);
   progress.plans = plans.length;
   progress.allPlans = all.length;
   showProgress();
   const results = await limit.duringPlans(() => playPlans(prepared, plans, options));
   // An alarm may have led to more runs without faults.
-  return report({ reference: prepared.reference, results, isCarried: false });
+  return report({ reference: prepared.reference, results, isReferenceCached: false });
 }
 
 /** Prints results, with one line of progress below them on standard error. A pipe gets that line periodically. */

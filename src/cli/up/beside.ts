@@ -3,7 +3,7 @@ import * as CLUSTER_LIMITS from "../../cluster/limits/index.js";
 import { type ProcessPlan, processPlans, type StartedProcess, startProcess } from "../../cluster/processes/index.js";
 import type { Out } from "../out.js";
 import { warn } from "../style.js";
-import type { Plan } from "./plan.js";
+import type { UpPlan } from "./plan.js";
 
 export interface BesideOptions {
   readonly attached: boolean;
@@ -25,11 +25,11 @@ interface Started {
 
 /** Components with processes of their own. They reach the API by the front, so masters may come and go. */
 export class Beside {
-  readonly #plan: Plan;
+  readonly #plan: UpPlan;
   readonly #how: BesideOptions;
   #started: readonly Started[] = [];
   #isStopped = false;
-  constructor(plan: Plan, how: BesideOptions) {
+  constructor(plan: UpPlan, how: BesideOptions) {
     this.#plan = plan;
     this.#how = how;
   }

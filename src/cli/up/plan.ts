@@ -12,13 +12,13 @@ import {
   withFreePorts,
   withoutTakenPorts,
 } from "../../cluster/processes/index.js";
-import { type ClusterSpec, changedKeys, pick } from "../../cluster/settings/index.js";
+import { type ClusterSpec, changedKeys, readFlagOrEnv } from "../../cluster/settings/index.js";
 import { OperationError } from "../../operations/base/index.js";
 import { copyError } from "../../operations/observe/index.js";
 import { checkNewSettings, readSchedulerWarnings } from "../../operations/start/index.js";
 import { refuseContainerNodes } from "../nodes/count.js";
 import { bare } from "../printers.js";
-import { flagLayer, flagName, isAutoPorts, type ResolvedSettings, type SettingFlags, settingsOfUp } from "../settings.js";
+import { flagName, isAutoPorts, type ResolvedSettings, readSettingFlags, resolveUpSettings, type SettingFlags } from "../settings.js";
 
 // Works out the cluster that `trimast up` will start, and checks its flags and ports before any process starts.
 // `previous` is the cluster that the data directory already holds, if any. `spec.front` is the URL of the load balancer
@@ -35,14 +35,14 @@ export interface UpFlags extends SettingFlags {
   readonly context?: boolean;
 }
 
-export interface Plan extends ResolvedSettings {
+export interface UpPlan extends ResolvedSettings {
   readonly dataDir: string;
 }
 
 /** Resolves the settings of `up`, and completes them with this machine's free ports and addresses. */
-export async function planUp(dataDir: string, previous: ClusterFile | undefined, flags: UpFlags): Promise<Plan> {
-  const resolved = await settingsOfUp(flags, previous);
-  const wantsAuto = isAutoPorts(pick(flags.ports, "ports", process.env));
+export async function planUp(dataDir: string, previous: ClusterFile | undefined, flags: UpFlags): Promise<UpPlan> {
+  const resolved = await resolveUpSettings(flags, previous);
+  const wantsAuto = isAutoPorts(readFlagOrEnv(flags.ports, "ports", process.env));
   const needsFreePorts = previous?.spec.masters[0]?.apiUrl === undefined && (wantsAuto || resolved.ports === "auto");
   const specWithPorts = needsFreePorts ? await (previous === undefined ? withFreePorts : withFreeApiPorts)(resolved.spec) : resolved.spec;
   const specWithListen = withListen(specWithPorts, flags);
@@ -73,7 +73,7 @@ export async function planUp(dataDir: string, previous: ClusterFile | undefined,
 /** Returns the flags and keys in which a new start would differ from the running cluster. */
 export async function findPendingSettings(running: ClusterFile, flags: UpFlags): Promise<readonly string[]> {
   try {
-    const { spec, origins } = await settingsOfUp(flags, running);
+    const { spec, origins } = await resolveUpSettings(flags, running);
     const changed = changedKeys({ nodes: 0, ...running.spec }, { nodes: 0, ...withListen(spec, flags) }).map(({ key }) => key);
     if (spec.masters[0]?.serving?.grpcServer !== running.spec.masters[0]?.serving?.grpcServer) changed.push("grpcServer");
     return changed
@@ -84,7 +84,7 @@ export async function findPendingSettings(running: ClusterFile, flags: UpFlags):
   }
 }
 
-export async function refuseTakenPorts({ spec }: Plan, previous: ClusterFile | undefined): Promise<void> {
+export async function refuseTakenPorts({ spec }: UpPlan, previous: ClusterFile | undefined): Promise<void> {
   const taken = (await portsTaken(spec.masters))[0] ?? (await frontTaken(spec));
   if (taken === undefined) return;
   const error = portError(taken, previous !== undefined);
@@ -92,8 +92,8 @@ export async function refuseTakenPorts({ spec }: Plan, previous: ClusterFile | u
 }
 
 export function checkFlags(flags: UpFlags): void {
-  flagLayer(flags);
-  isAutoPorts(pick(flags.ports, "ports", process.env));
+  readSettingFlags(flags);
+  isAutoPorts(readFlagOrEnv(flags.ports, "ports", process.env));
   if (flags.detach && flags.restart)
     throw new OperationError("wrongValue", "--restart cannot be used with --detach: `up` must keep running to restart masters", {
       fix: "leave --detach or --restart out",
@@ -102,7 +102,7 @@ export function checkFlags(flags: UpFlags): void {
 
 /** Applies `--listen`: the API also gets an address that other machines can reach, while the masters stay on loopback. */
 function withListen(spec: ClusterSpec, flags: UpFlags): ClusterSpec {
-  const requested = pick(flags.listen, "listen", process.env);
+  const requested = readFlagOrEnv(flags.listen, "listen", process.env);
   if (requested === undefined || spec.front === undefined) return spec;
   const addresses = Object.values(networkInterfaces()).flatMap((all) => (all ?? []).map(({ address }) => address));
   const { value, from } = requested;

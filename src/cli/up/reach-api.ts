@@ -3,7 +3,7 @@ import { pollUntil } from "../../cluster/members/index.js";
 import { readPki } from "../../cluster/pki/index.js";
 import { isOwnAddress } from "../../cluster/processes/index.js";
 import type { ClusterSpec } from "../../cluster/settings/index.js";
-import { trustIn } from "../../lib/base/index.js";
+import { tlsTrustOptions } from "../../lib/base/index.js";
 import { CliError } from "../errors.js";
 import { API_POLL_MS, API_TIMEOUT_MS } from "../limits.js";
 
@@ -30,7 +30,7 @@ export async function reachApi(dataDir: string, { front, masters }: ClusterSpec,
 function ask(url: string, ca: string): Promise<string | undefined> {
   return new Promise((done) => {
     // The name in the address may be one that only clients elsewhere know.
-    const options = { ...trustIn(ca), agent: false, timeout: API_TIMEOUT_MS, checkServerIdentity: () => undefined };
+    const options = { ...tlsTrustOptions(ca), agent: false, timeout: API_TIMEOUT_MS, checkServerIdentity: () => undefined };
     const asking = request(`${url}/livez`, options, (answer) => {
       answer.resume();
       done(undefined);

@@ -3,7 +3,7 @@ import { addContext, type Context } from "../../cluster/context/index.js";
 import {
   type ClusterFile,
   claimName,
-  clusterKindOf,
+  detectClusterKind,
   givenName,
   isRemovedMaster,
   livingMasters,
@@ -12,16 +12,16 @@ import {
   masterDirectory,
   rangeText,
   readClusterFile,
-  refuseLostData,
-  refuseUnfinishedRestore,
-  whenDirectoryIsGone,
+  throwIfDataLost,
+  throwIfRestoreUnfinished,
+  watchForDirectoryRemoval,
 } from "../../cluster/directory/index.js";
 import * as CLUSTER_LIMITS from "../../cluster/limits/index.js";
 import { kubeconfigPath } from "../../cluster/pki/index.js";
 import { dashboardLink, forgetNodeGroups, Supervisor } from "../../cluster/processes/index.js";
-import { advise, isOpenToAll, provenanceOf, VERSION } from "../../cluster/settings/index.js";
+import { advise, buildProvenance, isOpenToAll, VERSION } from "../../cluster/settings/index.js";
 import { stopProcesses } from "../../node/lifecycle/index.js";
-import { observe, Started } from "../../operations/observe/index.js";
+import { observeLocalCluster, StartedProcesses } from "../../operations/observe/index.js";
 import {
   keepSchedulerConfig,
   prepareUndo,
@@ -31,17 +31,17 @@ import {
   rememberedCluster,
 } from "../../operations/start/index.js";
 import { CliError, EXIT, type ExitCode, toCliError } from "../errors.js";
-import { inDirectory, quoted } from "../hints.js";
+import { inDirectory, shellQuote } from "../hints.js";
 import { changeNumber, startMissing } from "../nodes/container-nodes.js";
 import type { Out } from "../out.js";
 import { readyBlock } from "../printers.js";
 import { ownDataDirOf } from "../resolve.js";
-import { flagLayer, namesCluster } from "../settings.js";
+import { readSettingFlags, selectsCluster } from "../settings.js";
 import { bad, ok, warn } from "../style.js";
-import { warnAll, warnOfStored } from "../warnings.js";
+import { printStoredWarnings, printWarnings } from "../warnings.js";
 import { Beside } from "./beside.js";
 import { bindKeys } from "./hot-keys.js";
-import { checkFlags, findPendingSettings, type Plan, planUp, refuseTakenPorts, type UpFlags } from "./plan.js";
+import { checkFlags, findPendingSettings, planUp, refuseTakenPorts, type UpFlags, type UpPlan } from "./plan.js";
 import { createReport, type Report } from "./report.js";
 
 /** A program that runs `up` in its own process, and stops it through `signal` instead of an OS signal. */
@@ -57,13 +57,13 @@ export async function up(typed: UpFlags, out: Out, owner?: UpOwner): Promise<Exi
   const dataDir = ownDataDirOf(typed.dataDir, process.env);
   // Clusters with names run side by side.
   const flags = givenName(dataDir) === undefined ? typed : { ...typed, ports: "auto" };
-  refuseUnfinishedRestore(dataDir);
-  const before = rememberedCluster(dataDir, namesCluster(flags));
+  throwIfRestoreUnfinished(dataDir);
+  const before = rememberedCluster(dataDir, selectsCluster(flags));
   if (before && (livingSupervisor(before) || livingMasters(before).length > 0)) return alreadyRuns(dataDir, before, flags, out);
   refuseFullDisk(dataDir);
   const planned = await planUp(dataDir, before, flags);
   if (before === undefined) refuseForeignFiles(dataDir, planned.spec);
-  refuseLostData(
+  throwIfDataLost(
     dataDir,
     planned.spec,
     planned.spec.masters.map((m) => m.name),
@@ -80,14 +80,14 @@ export async function up(typed: UpFlags, out: Out, owner?: UpOwner): Promise<Exi
   });
 }
 
-async function warnOfSettings({ dataDir, spec, warnings }: Plan, out: Out): Promise<void> {
+async function warnOfSettings({ dataDir, spec, warnings }: UpPlan, out: Out): Promise<void> {
   const { schedulerConfig, ...others } = spec;
-  warnAll([...warnings, ...(await readSchedulerWarnings(schedulerConfig))], out);
-  await warnOfStored({ spec: others, addedNodes: readClusterFile(dataDir)?.addedNodes ?? [] }, out);
+  printWarnings([...warnings, ...(await readSchedulerWarnings(schedulerConfig))], out);
+  await printStoredWarnings({ spec: others, addedNodes: readClusterFile(dataDir)?.addedNodes ?? [] }, out);
 }
 
 /** --nodes says how many there are: scripts that add others after each start must not find those of the last time too. */
-function onlyThese({ dataDir, spec }: Plan, out: Out): void {
+function onlyThese({ dataDir, spec }: UpPlan, out: Out): void {
   for (const group of forgetNodeGroups(dataDir))
     out.complain(warn(out.errorStyle, `${rangeText(group)} do not come back: --nodes ${spec.nodes ?? 0} names all that start`));
 }
@@ -103,9 +103,9 @@ async function alreadyRuns(dataDir: string, file: ClusterFile, flags: UpFlags, o
       ),
     );
   const quiet = flags.json ? { ...out, print: () => {} } : out;
-  await changeNumber(dataDir, file, flagLayer(flags).containerNodes, quiet);
+  await changeNumber(dataDir, file, readSettingFlags(flags).containerNodes, quiet);
   const hasNodes = await startMissing(dataDir, quiet);
-  const view = await observe(dataDir);
+  const view = await observeLocalCluster(dataDir);
   const { up: running, members, leader } = view.quorum;
   if (flags.json) out.print(JSON.stringify({ event: "alreadyRunning", members: running, leader }));
   else {
@@ -118,7 +118,7 @@ async function alreadyRuns(dataDir: string, file: ClusterFile, flags: UpFlags, o
     );
     out.print(
       inDirectory(
-        `    next: trimast status      ${running < members ? `${advise("mastersDown", clusterKindOf(dataDir))}      ` : ""}trimast down`,
+        `    next: trimast status      ${running < members ? `${advise("mastersDown", detectClusterKind(dataDir))}      ` : ""}trimast down`,
         dataDir,
       ),
     );
@@ -128,7 +128,7 @@ async function alreadyRuns(dataDir: string, file: ClusterFile, flags: UpFlags, o
 
 // ---------------------------------------------------------------- running
 
-async function run(plan: Plan, flags: UpFlags, out: Out, owner: UpOwner | undefined): Promise<ExitCode> {
+async function run(plan: UpPlan, flags: UpFlags, out: Out, owner: UpOwner | undefined): Promise<ExitCode> {
   if (owner?.signal.aborted) return EXIT.interrupted;
   const attached = flags.detach !== true;
   const report = createReport(out, { json: flags.json === true, dataDir: plan.dataDir });
@@ -136,7 +136,7 @@ async function run(plan: Plan, flags: UpFlags, out: Out, owner: UpOwner | undefi
     dataDir: plan.dataDir,
     cluster: plan.spec,
     origin: plan.origin,
-    facts: { startedBy: "up", provenance: provenanceOf(plan.spec, plan) },
+    facts: { startedBy: "up", provenance: buildProvenance(plan.spec, plan) },
     attached,
     restart: flags.restart === true,
     onEvent: report.event,
@@ -145,7 +145,7 @@ async function run(plan: Plan, flags: UpFlags, out: Out, owner: UpOwner | undefi
   const names = plan.spec.masters.map((m) => m.name);
   await supervisor.prepareApi();
   supervisor.start(names);
-  const started = new Started(plan.dataDir);
+  const started = new StartedProcesses(plan.dataDir);
   started.add(...supervisor.running);
   const isOver = (): boolean => ended?.stopping() === true;
   const masters = supervisor.ready(CLUSTER_LIMITS.READY_TIMEOUT_MS);
@@ -177,7 +177,7 @@ async function run(plan: Plan, flags: UpFlags, out: Out, owner: UpOwner | undefi
     beside.release();
     supervisor.release();
     started.add(...beside.names);
-    started.check();
+    started.throwIfAnyExited();
     return isReady ? EXIT.done : EXIT.notReady;
   }
   beside.ready().then(
@@ -188,16 +188,16 @@ async function run(plan: Plan, flags: UpFlags, out: Out, owner: UpOwner | undefi
   );
   await listening;
   owner?.joined(beside.ready());
-  whenDirectoryIsGone(plan.dataDir, () => ended.stopping() || ended.stop("down"));
+  watchForDirectoryRemoval(plan.dataDir, () => ended.stopping() || ended.stop("down"));
   if (!flags.json) bindKeys({ supervisor, plan, out, report, quit: () => ended.stop("quit") });
   return ended.done;
 }
 
-const notLoaded = ({ dataDir }: Plan, name: string): string =>
+const notLoaded = ({ dataDir }: UpPlan, name: string): string =>
   `the API of ${name} is not ready; the other masters serve without it\n    log:  ${resolve(dataDir, "logs", `${name}.log`)}`;
 
 /** Where kubectl finds the cluster without further ado. The name of its context; undefined where it got none. */
-async function contextFor({ dataDir, spec }: Pick<Plan, "dataDir" | "spec">, flags: UpFlags, out: Out): Promise<Context | undefined> {
+async function contextFor({ dataDir, spec }: Pick<UpPlan, "dataDir" | "spec">, flags: UpFlags, out: Out): Promise<Context | undefined> {
   if (flags.context === false) return undefined;
   const outcome = await addContext(dataDir, spec);
   if (outcome.kind === "left")
@@ -216,7 +216,7 @@ interface Ready {
   readonly readyMs: number;
   readonly context: Context | undefined;
 }
-function announce(plan: Plan, flags: UpFlags, { supervisor, report, readyMs, context }: Ready): void {
+function announce(plan: UpPlan, flags: UpFlags, { supervisor, report, readyMs, context }: Ready): void {
   const { name, term } = supervisor.leader;
   const members = plan.spec.masters.filter((m) => !isRemovedMaster(plan.dataDir, m.name));
   const clientUrls = members.flatMap((m) => m.advertiseClientUrls.slice(0, 1));
@@ -241,7 +241,7 @@ function announce(plan: Plan, flags: UpFlags, { supervisor, report, readyMs, con
   report.ready(facts, (out) => readyBlock(out.style, { ...facts, keys: process.stdin.isTTY === true, detached: flags.detach === true }));
 }
 
-function explain(error: unknown, plan: Plan): CliError {
+function explain(error: unknown, plan: UpPlan): CliError {
   const cliError = toCliError(error);
   if (!(error instanceof MasterFailed) || error.failure.refusal !== undefined) return cliError;
   const log = resolve(plan.dataDir, "logs", `${error.master}.log`);
@@ -254,7 +254,7 @@ function explain(error: unknown, plan: Plan): CliError {
 
 /** For a cluster with one master, which has the only copy of the data. */
 const fixAlone = (dataDir: string): string =>
-  `restore the last backup: trimast snapshot restore FILE --data-dir NEW --from ${quoted(dataDir)}; keep ${quoted(dataDir)} until it runs`;
+  `restore the last backup: trimast snapshot restore FILE --data-dir NEW --from ${shellQuote(dataDir)}; keep ${shellQuote(dataDir)} until it runs`;
 
 interface Ended {
   readonly done: Promise<ExitCode>;
@@ -269,7 +269,7 @@ interface Around {
 }
 
 /** Ctrl-C stops in order; a second one kills. */
-function untilStopped(supervisor: Supervisor, plan: Plan, { out, report, owner }: Around): Ended {
+function untilStopped(supervisor: Supervisor, plan: UpPlan, { out, report, owner }: Around): Ended {
   let stopping = false;
   let resolveDone: (code: ExitCode) => void = () => {};
   const done = new Promise<ExitCode>((r) => {

@@ -1,17 +1,17 @@
 import { join, resolve } from "node:path";
-import { clusterKindOf, readClusterFile } from "../../cluster/directory/index.js";
+import { detectClusterKind, readClusterFile } from "../../cluster/directory/index.js";
 import { kubeconfigPath } from "../../cluster/pki/index.js";
-import { type ClusterSpec, peersOf, readClusterConfig } from "../../cluster/settings/index.js";
-import { filled } from "../../lib/base/index.js";
-import { apiCertificateSource, refuseForeignApiDirectory } from "../../operations/start/index.js";
+import { type ClusterSpec, formatPeers, readClusterConfig } from "../../cluster/settings/index.js";
+import { omitUndefined } from "../../lib/base/index.js";
+import { apiCertificateSource, validateApiDirectory } from "../../operations/start/index.js";
 import { readTls } from "../../operations/store-tls/index.js";
 import { CliError, EXIT, type ExitCode } from "../errors.js";
 import type { Out } from "../out.js";
-import { useKubeconfig } from "../platform.js";
+import { kubeconfigExportCommand } from "../platform.js";
 import { ownDataDirOf } from "../resolve.js";
 import { listenForStop } from "../signals.js";
 import { ok } from "../style.js";
-import { warnAll } from "../warnings.js";
+import { printWarnings } from "../warnings.js";
 
 export interface ApiserverFlags {
   readonly etcdEndpoints: string;
@@ -25,11 +25,11 @@ export interface ApiserverFlags {
 /** Reads the settings with which the directory's masters would start, because the defaults would store Secrets in plain text. */
 async function readSpec(dataDir: string, out: Out): Promise<ClusterSpec | undefined> {
   const file = readClusterFile(dataDir);
-  if (file === undefined || file.provenance !== undefined || clusterKindOf(dataDir) !== "master") return file?.spec;
+  if (file === undefined || file.provenance !== undefined || detectClusterKind(dataDir) !== "master") return file?.spec;
   // Earlier releases recorded only the first start of `master`.
   const config = await readClusterConfig(file.origin).catch(() => undefined);
-  if (config !== undefined && peersOf(config) === peersOf(file.spec)) return config;
-  warnAll([`${file.origin} cannot be read, and the directory's settings may be older   fix: restart one of its masters first`], out);
+  if (config !== undefined && formatPeers(config) === formatPeers(file.spec)) return config;
+  printWarnings([`${file.origin} cannot be read, and the directory's settings may be older   fix: restart one of its masters first`], out);
   return file.spec;
 }
 
@@ -39,9 +39,9 @@ export async function apiserver(flags: ApiserverFlags, out: Out): Promise<ExitCo
   if (!/^[^:]+:\d+$/.test(flags.listen))
     throw new CliError("TE0002", `--listen ${flags.listen}: it is host:port`, { fix: "--listen 127.0.0.1:6443" });
   const server = `https://${flags.listen}`;
-  refuseForeignApiDirectory(dataDir);
+  validateApiDirectory(dataDir);
   const spec = await readSpec(dataDir, out);
-  const settings = { ...spec, ...filled({ serving: spec?.masters[0]?.serving }) };
+  const settings = { ...spec, ...omitUndefined({ serving: spec?.masters[0]?.serving }) };
   // Each server has its own audit log, because several may share the directory.
   const auditLog = join(dataDir, `audit-${flags.listen.replace(":", "-")}.log`);
   const certificates = apiCertificateSource(dataDir, spec, server);
@@ -67,7 +67,7 @@ export async function apiserver(flags: ApiserverFlags, out: Out): Promise<ExitCo
   await running.ready;
   const stopRequested = listenForStop();
   out.print(ok(out.style, `the API of ${flags.etcdEndpoints} answers at ${server}`));
-  out.print(`    ${useKubeconfig(kubeconfigPath(dataDir))}`);
+  out.print(`    ${kubeconfigExportCommand(kubeconfigPath(dataDir))}`);
   await stopRequested;
   await running.stop();
   return EXIT.done;

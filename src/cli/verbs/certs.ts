@@ -3,11 +3,11 @@ import { DEFAULT_DATA_DIR } from "../../cluster/directory/index.js";
 import { offLoopback } from "../../cluster/processes/index.js";
 import { issueCertificates } from "../../operations/certificates/index.js";
 import { CliError, EXIT, type ExitCode } from "../errors.js";
-import { quoted } from "../hints.js";
+import { shellQuote } from "../hints.js";
 import type { Out } from "../out.js";
 import { bare } from "../printers.js";
 import { chosenDataDir } from "../resolve.js";
-import { settingsOfMaster } from "../settings.js";
+import { resolveMasterSettings } from "../settings.js";
 import { ok, warn } from "../style.js";
 
 export interface CertsFlags {
@@ -17,7 +17,7 @@ export interface CertsFlags {
 }
 
 export async function certs(flags: CertsFlags, out: Out): Promise<ExitCode> {
-  const { spec, origin: from } = await settingsOfMaster(flags);
+  const { spec, origin: from } = await resolveMasterSettings(flags);
   const open = offLoopback(spec.masters)[0];
   if (open !== undefined) throw new CliError("TE0102", `${bare(open)} in ${from} is not a loopback address`, { fix: CLUSTER_TLS_FIX });
   const dataDir = chosenDataDir(flags.dataDir, process.env) ?? DEFAULT_DATA_DIR;
@@ -34,7 +34,9 @@ export async function certs(flags: CertsFlags, out: Out): Promise<ExitCode> {
     );
   if (kubeconfig !== undefined) out.print(ok(out.style, `${kubeconfig}: for kubectl anywhere`));
   if (client !== undefined)
-    out.print(ok(out.style, `for etcdctl: --cacert ${quoted(client.ca)} --cert ${quoted(client.cert)} --key ${quoted(client.key)}`));
+    out.print(
+      ok(out.style, `for etcdctl: --cacert ${shellQuote(client.ca)} --cert ${shellQuote(client.cert)} --key ${shellQuote(client.key)}`),
+    );
   return EXIT.done;
 }
 export const CLUSTER_TLS_FIX = "use 127.0.0.1 in the configuration, or give it certificates: `spec: { tls: { cluster: true } }`";

@@ -1,6 +1,6 @@
 import { describeClientFault, observeClients } from "../../cluster/members/index.js";
 import type { ClientsView, ClientView } from "../../faults/conduct/index.js";
-import { durationText } from "../../faults/table/index.js";
+import { formatShortDuration } from "../../faults/table/index.js";
 import { EXIT, type ExitCode } from "../errors.js";
 import type { Out } from "../out.js";
 import { age } from "../printers.js";
@@ -18,11 +18,11 @@ export interface ClientsFlags {
  */
 export async function clients(flags: ClientsFlags, out: Out): Promise<ExitCode> {
   const view = await observeClients((await running(flags)).view);
-  out.print(flags.output === "json" ? JSON.stringify(view, undefined, 2) : clientsText(out.style, view));
+  out.print(flags.output === "json" ? JSON.stringify(view, undefined, 2) : formatClients(out.style, view));
   return EXIT.done;
 }
 
-function clientsText(style: Style, { clients: all, sinceMs = Date.now(), unknown }: ClientsView): string {
+function formatClients(style: Style, { clients: all, sinceMs = Date.now(), unknown }: ClientsView): string {
   const head = ["USER", "OF", "WATCHES", "LAG", "READS", "WRITES", "FAILED"];
   const notes = all.flatMap(({ user, faults, conduct }) => [
     ...faults.map((fault) => warn(style, describeClientFault(fault))),
@@ -30,15 +30,23 @@ function clientsText(style: Style, { clients: all, sinceMs = Date.now(), unknown
   ]);
   if (unknown.length > 0) notes.push(warn(style, `conduct is unknown: no report from ${unknown.join(",")}`));
   return [
-    all.length === 0 ? "  no client has an open watch, or has made a request since counting began" : table([head, ...all.map(rowOf)]),
+    all.length === 0 ? "  no client has an open watch, or has made a request since counting began" : table([head, ...all.map(toTableRow)]),
     "",
     ...notes,
     `    counted for ${age(Math.max(0, Date.now() - sinceMs))}; counting stops 10 minutes after the last look or fault`,
   ].join("\n");
 }
 
-function rowOf({ user, sides, watches, reads, writes, failedWrites }: ClientView): readonly string[] {
+function toTableRow({ user, sides, watches, reads, writes, failedWrites }: ClientView): readonly string[] {
   const lagMs = Math.max(0, ...watches.map((watch) => watch.lagMs));
-  const of = sides.map((side) => (side === "api" ? "API" : side)).join(", ");
-  return [user, of, String(watches.length), lagMs === 0 ? "-" : durationText(lagMs), String(reads), String(writes), String(failedWrites)];
+  const servers = sides.map((side) => (side === "api" ? "API" : side)).join(", ");
+  return [
+    user,
+    servers,
+    String(watches.length),
+    lagMs === 0 ? "-" : formatShortDuration(lagMs),
+    String(reads),
+    String(writes),
+    String(failedWrites),
+  ];
 }

@@ -1,20 +1,27 @@
 import { givenName, type MasterSettings, readClusterFile, readMachineFile } from "../../cluster/directory/index.js";
-import { type ClusterSpec, effectiveKeys, effectiveText, nameInFile, pick, SettingsRefused } from "../../cluster/settings/index.js";
-import { resolveMachine, settingsPath } from "../../master/machine/index.js";
+import {
+  type ClusterSpec,
+  effectiveKeys,
+  formatEffectiveValue,
+  nameInFile,
+  readFlagOrEnv,
+  SettingsRefused,
+} from "../../cluster/settings/index.js";
+import { resolveMachineSpec, settingsPath } from "../../master/machine/index.js";
 import { EXIT, type ExitCode } from "../errors.js";
 import type { Out } from "../out.js";
 import { dataDirOf } from "../resolve.js";
 import {
   type ClusterFlags,
   flagName,
-  namesCluster,
   type ResolvedSettings,
-  settingsOfMaster,
-  settingsOfUp,
-  wantedCluster,
+  readRequestedCluster,
+  resolveMasterSettings,
+  resolveUpSettings,
+  selectsCluster,
 } from "../settings.js";
 import { paint, table } from "../style.js";
-import { warnAll } from "../warnings.js";
+import { printWarnings } from "../warnings.js";
 
 export interface ConfigFlags extends ClusterFlags {
   readonly dataDir?: string;
@@ -26,26 +33,26 @@ export interface ConfigFlags extends ClusterFlags {
 export async function configPrint(flags: ConfigFlags, out: Out): Promise<ExitCode> {
   const dataDir = dataDirOf(flags.dataDir, process.env);
   const { spec, origins, origin, warnings } = await nextStart(dataDir, flags);
-  warnAll(warnings, out);
+  printWarnings(warnings, out);
   const keys = effectiveKeys(spec);
   if (flags.output === "json") {
     // The fields of the file, or of the directory, stay for programs that read them.
     const settings = Object.fromEntries(keys.map(({ key, value }) => [key, value]));
-    const { wanted } = await wantedCluster(flags, readClusterFile(dataDir));
+    const { wanted } = await readRequestedCluster(flags, readClusterFile(dataDir));
     out.print(JSON.stringify({ ...wanted, settings }, undefined, 2));
     return EXIT.done;
   }
-  const named = pick(flags.config, "config", process.env) ?? pick(flags.masters, "masters", process.env);
+  const named = readFlagOrEnv(flags.config, "config", process.env) ?? readFlagOrEnv(flags.masters, "masters", process.env);
   const file = `${named !== undefined ? "file" : readClusterFile(dataDir) ? "data directory" : "default"} (${origin})`;
   const sourceOf = (key: string): string => {
     const [, from = "file"] = Object.entries(origins).find(([setting]) => nameInFile(setting) === key.split(".")[0]) ?? [];
-    const flag = `environment (${pick(undefined, flagName(key), process.env)?.from})`;
+    const flag = `environment (${readFlagOrEnv(undefined, flagName(key), process.env)?.from})`;
     return { flag, file, chosen: "data directory", unknown: "data directory (origin unknown)", default: "default" }[from];
   };
-  const chosen = pick(flags.dataDir, "data-dir", process.env);
+  const chosen = readFlagOrEnv(flags.dataDir, "data-dir", process.env);
   const rows = [
     ["dataDir", dataDir, chosen ? `${chosen.origin} (${chosen.from})` : "default"],
-    ...keys.map((row) => [row.key, effectiveText(row), row.isDefault ? "default" : sourceOf(row.key)]),
+    ...keys.map((row) => [row.key, formatEffectiveValue(row), row.isDefault ? "default" : sourceOf(row.key)]),
   ];
   out.print(
     table(rows.map(([key = "", value = "", from = ""]) => (flags.showOrigin ? [key, value, paint(out.style, "dim", from)] : [key, value]))),
@@ -56,16 +63,16 @@ export async function configPrint(flags: ConfigFlags, out: Out): Promise<ExitCod
 async function nextStart(dataDir: string, flags: ConfigFlags): Promise<ResolvedSettings> {
   const stored = readClusterFile(dataDir);
   const founded = readMachineFile(dataDir)?.settings;
-  if (stored && founded && !namesCluster(flags)) return nextStartOfMachine(settingsPath(dataDir), founded, stored.spec);
+  if (stored && founded && !selectsCluster(flags)) return nextStartOfMachine(settingsPath(dataDir), founded, stored.spec);
   const typed = givenName(dataDir) === undefined ? flags : { ...flags, ports: "auto" };
   try {
-    return await (stored?.startedBy === "master" && namesCluster(flags) ? settingsOfMaster : settingsOfUp)(
+    return await (stored?.startedBy === "master" && selectsCluster(flags) ? resolveMasterSettings : resolveUpSettings)(
       typed,
       founded ? undefined : stored,
     );
   } catch (error) {
     if (!(error instanceof SettingsRefused)) throw error;
-    const alone = await settingsOfUp(typed, undefined);
+    const alone = await resolveUpSettings(typed, undefined);
     return { ...alone, warnings: [`shown for a new cluster; ${dataDir} would refuse this: ${error.message}`] };
   }
 }
@@ -73,11 +80,11 @@ async function nextStart(dataDir: string, flags: ConfigFlags): Promise<ResolvedS
 async function nextStartOfMachine(file: string, founded: MasterSettings, last: ClusterSpec): Promise<ResolvedSettings> {
   const { masters } = last;
   try {
-    return { ...(await resolveMachine(founded, file, { masters, last })), origin: file };
+    return { ...(await resolveMachineSpec(founded, file, { masters, last })), origin: file };
   } catch (error) {
     if (!(error instanceof SettingsRefused)) throw error;
     const refusal = `the next start would be refused: ${error.message}${error.fix === undefined ? "" : `   fix: ${error.fix}`}`;
-    const unguarded = await resolveMachine(founded, file, { masters });
+    const unguarded = await resolveMachineSpec(founded, file, { masters });
     return { ...unguarded, origin: file, warnings: [refusal, ...unguarded.warnings] };
   }
 }

@@ -1,6 +1,6 @@
 import { dashboardLink } from "../../cluster/processes/index.js";
 import { fixFor } from "../../cluster/settings/index.js";
-import { clusterIn, observe } from "../../operations/observe/index.js";
+import { observeLocalCluster, requireClusterFile } from "../../operations/observe/index.js";
 import { CliError, EXIT, type ExitCode } from "../errors.js";
 import type { Out } from "../out.js";
 import { dataDirOf } from "../resolve.js";
@@ -14,10 +14,10 @@ export interface DashboardFlags {
 /** Prints a link that opens the dashboard, once. */
 export async function dashboard(flags: DashboardFlags, out: Out): Promise<ExitCode> {
   const dataDir = dataDirOf(flags.dataDir, process.env);
-  clusterIn(dataDir);
+  requireClusterFile(dataDir);
   const link = dashboardLink(dataDir);
   if (link === undefined) throw new CliError("TE0505", "this cluster has no dashboard");
-  if ((await observe(dataDir)).quorum.up === 0)
+  if ((await observeLocalCluster(dataDir)).quorum.up === 0)
     throw new CliError("TE0201", `no master runs in ${dataDir}`, { fix: fixFor("mastersDown") });
   out.print(link);
   if (flags.open) openInBrowser(link);

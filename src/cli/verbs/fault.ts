@@ -4,13 +4,13 @@ import {
   FAULT_KINDS,
   type FaultKind,
   type FaultView,
-  faultText,
+  formatFault,
+  getFaultDefinition,
   isFaultKind,
   killsClient,
-  rowOf,
 } from "../../faults/table/index.js";
-import { filled, nearest } from "../../lib/base/index.js";
-import { findVictim, killVictim, runOnFaultHit, type Victim } from "../../operations/client-fault/index.js";
+import { nearest, omitUndefined } from "../../lib/base/index.js";
+import { findTargetProcess, killTargetProcess, runOnFaultHit, type TargetProcess } from "../../operations/client-fault/index.js";
 import { CliError, EXIT, type ExitCode } from "../errors.js";
 import { inDirectory } from "../hints.js";
 import type { Out } from "../out.js";
@@ -34,7 +34,7 @@ export interface ClientFaultFlags extends FaultFlags {
   readonly pid?: string;
 }
 
-const FLAGS_OF_A_FAULT = ["user", "store", "for", "times", "verb", "object", "skip", "revision", "pid"] as const;
+const FAULT_FLAGS = ["user", "store", "for", "times", "verb", "object", "skip", "revision", "pid"] as const;
 /** The user of the cluster's kubeconfig, with which `up` also starts its own nodes. */
 const ADMINISTRATOR = "kubernetes-admin";
 
@@ -42,7 +42,7 @@ const ADMINISTRATOR = "kubernetes-admin";
 export async function fault(args: readonly string[], flags: ClientFaultFlags, out: Out): Promise<ExitCode> {
   if (args.length === 0) return listFaults(flags, out);
   const requestedFault = parseFault(args, flags);
-  const victim = victimOf(requestedFault.kind, flags.pid);
+  const victim = findProcessToKill(requestedFault.kind, flags.pid);
   const { view, dataDir } = await running(flags);
   // A fault that kills must be removed when this command is interrupted, so the handlers are installed before it is set.
   const signal = killsClient(requestedFault.kind) || requestedFault.kind === "kill-leader" ? listenForInterrupt() : undefined;
@@ -50,7 +50,7 @@ export async function fault(args: readonly string[], flags: ClientFaultFlags, ou
     throw error instanceof ClientFaultRefused ? new CliError("TE0002", error.message, { fix: "trimast fault   lists the faults" }) : error;
   });
   const durationNote = flags.for === undefined ? "" : `, for ${flags.for}`;
-  out.print(ok(out.style, `${set.user}: ${faultText(set)}${durationNote}: ${rowOf(set.kind)[set.side]}`));
+  out.print(ok(out.style, `${set.user}: ${formatFault(set)}${durationNote}: ${getFaultDefinition(set.kind)[set.side]}`));
   const skippedMasters = view.members.filter(({ state }) => state !== "running" && state !== "removed").map(({ name }) => name);
   if (skippedMasters.length > 0)
     out.print(warn(out.style, `not on ${skippedMasters.join(",")}: only masters that run on this machine now have it`));
@@ -61,17 +61,17 @@ export async function fault(args: readonly string[], flags: ClientFaultFlags, ou
         `the hollow nodes and volumes of up are ${ADMINISTRATOR} too, and meet it. Give your client a name: kubectl --as NAME`,
       ),
     );
-  if (signal !== undefined) return killAtHit({ view, dataDir, set, victim, signal }, out);
+  if (signal !== undefined) return killAtHit({ view, dataDir, fault: set, victim, signal }, out);
   out.print(inDirectory(`    ${set.hits > 0 ? "it has hit open watches. " : ""}next: trimast clients      trimast heal`, dataDir));
   return EXIT.done;
 }
 
 function listFaults(flags: ClientFaultFlags, out: Out): ExitCode {
-  const given = FLAGS_OF_A_FAULT.find((flag) => flags[flag] !== undefined);
-  if (given !== undefined)
-    throw new CliError("TE0001", `--${given} is given, but no fault is named`, { fix: "trimast fault   lists the faults" });
+  const setFlag = FAULT_FLAGS.find((flag) => flags[flag] !== undefined);
+  if (setFlag !== undefined)
+    throw new CliError("TE0001", `--${setFlag} is given, but no fault is named`, { fix: "trimast fault   lists the faults" });
   const rows = FAULT_KINDS.map((kind) => {
-    const { api, store, needs, at } = rowOf(kind);
+    const { api, store, needs, at } = getFaultDefinition(kind);
     const sides = [api && "API", store && "store"].filter(Boolean).join(", ");
     return [needs === "delay" ? `${kind} DELAY` : kind, sides, `${api ?? store}${at === "connection" ? " (only in try and tests)" : ""}`];
   });
@@ -83,15 +83,17 @@ function listFaults(flags: ClientFaultFlags, out: Out): ExitCode {
 /** Parses the arguments FAULT [RESOURCE or KEY] [DELAY]. */
 function parseFault([kind = "", ...rest]: readonly string[], flags: ClientFaultFlags): ClientFault {
   if (!isFaultKind(kind)) {
-    const near = nearest(kind, FAULT_KINDS);
-    throw new CliError("TE0002", `unknown fault ${kind}${near === undefined ? "" : `. Did you mean ${near}?`}`, { fix: "trimast fault" });
+    const suggestion = nearest(kind, FAULT_KINDS);
+    throw new CliError("TE0002", `unknown fault ${kind}${suggestion === undefined ? "" : `. Did you mean ${suggestion}?`}`, {
+      fix: "trimast fault",
+    });
   }
-  const { api, needs } = rowOf(kind);
+  const { api, needs } = getFaultDefinition(kind);
   if (flags.user === undefined) throw new CliError("TE0001", "--user names the client that the fault is for", { fix: "trimast clients" });
   const delayMs = needs === "delay" ? durationOf(rest.pop(), "the delay") : undefined;
-  const [target, more] = rest;
-  if (more !== undefined)
-    throw new CliError("TE0001", `${kind} takes one resource or key, and ${more} is a second`, { fix: "trimast fault --help" });
+  const [target, extraArgument] = rest;
+  if (extraArgument !== undefined)
+    throw new CliError("TE0001", `${kind} takes one resource or key, and ${extraArgument} is a second`, { fix: "trimast fault --help" });
   const counts = {
     skip: parseCount(flags.skip, "--skip"),
     times: parseCount(flags.times, "--times"),
@@ -101,7 +103,7 @@ function parseFault([kind = "", ...rest]: readonly string[], flags: ClientFaultF
     kind,
     side: flags.store || api === undefined ? "store" : "api",
     user: flags.user,
-    ...filled({ target, delayMs, verb: flags.verb, name: flags.object, forMs: durationOf(flags.for, "--for"), ...counts }),
+    ...omitUndefined({ target, delayMs, verb: flags.verb, name: flags.object, forMs: durationOf(flags.for, "--for"), ...counts }),
   };
 }
 
@@ -111,13 +113,13 @@ function parseCount(text: string | undefined, flag: string): number | undefined 
   return Number(text);
 }
 
-function victimOf(kind: FaultKind, text: string | undefined): Victim | undefined {
+function findProcessToKill(kind: FaultKind, text: string | undefined): TargetProcess | undefined {
   const pid = parseCount(text, "--pid");
   if (!killsClient(kind) && pid === undefined) return undefined;
   const fix = `trimast fault --user NAME ${killsClient(kind) ? kind : "kill"} --pid PID`;
   if (!killsClient(kind)) throw new CliError("TE0001", `--pid is for the fault kill or kill-before, not for ${kind}`, { fix });
   if (pid === undefined) throw new CliError("TE0001", `${kind} needs --pid: a master does not know the process of its client`, { fix });
-  const victim = findVictim(pid);
+  const victim = findTargetProcess(pid);
   if (victim === undefined) throw new CliError("TE0002", `there is no process ${pid} to kill`, { fix });
   return victim;
 }
@@ -125,8 +127,8 @@ function victimOf(kind: FaultKind, text: string | undefined): Victim | undefined
 interface KillOptions {
   readonly view: ClusterView;
   readonly dataDir: string;
-  readonly set: FaultView;
-  readonly victim: Victim | undefined;
+  readonly fault: FaultView;
+  readonly victim: TargetProcess | undefined;
   readonly signal: AbortSignal;
 }
 
@@ -134,8 +136,8 @@ async function killAtHit({ victim, ...options }: KillOptions, out: Out): Promise
   out.print("    waiting for its write; Ctrl-C ends the fault");
   const code = await runOnFaultHit(options, async () => {
     if (victim === undefined) return kill("leader", { dataDir: options.dataDir }, out);
-    killVictim(victim);
-    const writeOutcome = options.set.kind === "kill-before" ? "is not stored" : "is stored";
+    killTargetProcess(victim);
+    const writeOutcome = options.fault.kind === "kill-before" ? "is not stored" : "is stored";
     out.print(bad(out.style, `process ${victim.pid} killed (SIGKILL): its write ${writeOutcome}, and was never answered`));
     return EXIT.done;
   });

@@ -2,8 +2,8 @@ import { ControlRefused, controlPost, type DiskFault, type FaultRequest, type Fa
 import { type ClusterView, hasQuorum, type MemberView, pollUntil } from "../../cluster/members/index.js";
 import { fixFor, parseDuration } from "../../cluster/settings/index.js";
 import { FAULT_MS_MAX } from "../../faults/table/index.js";
-import { filled } from "../../lib/base/index.js";
-import { masterNames, observe, refOfMember } from "../../operations/observe/index.js";
+import { omitUndefined } from "../../lib/base/index.js";
+import { observeLocalCluster, parseMasterNames, requireLocalProcess } from "../../operations/observe/index.js";
 import { CliError, type ExitCode } from "../errors.js";
 import { RECOVERY_MS_MAX } from "../limits.js";
 import type { Out } from "../out.js";
@@ -29,7 +29,7 @@ export async function partition(names: readonly string[], flags: FaultFlags, out
   return reportFault(
     `cut ${cut.join(",")} off from ${rest.join(",")}${until}: connections stay open, nothing passes`,
     "trimast heal",
-    await observe(dataDir),
+    await observeLocalCluster(dataDir),
     out,
   );
 }
@@ -43,7 +43,12 @@ export async function slow(names: readonly string[], delay: string, flags: Fault
   await Promise.all(
     tell(view, slowed, { peers: "all", ...(delayMs === undefined ? {} : { delayMs }), ...(forMs === undefined ? {} : { forMs }) }),
   );
-  return reportFault(`${slowed.join(",")} hears and says everything ${delayMs} ms late`, "trimast heal", await observe(dataDir), out);
+  return reportFault(
+    `${slowed.join(",")} hears and says everything ${delayMs} ms late`,
+    "trimast heal",
+    await observeLocalCluster(dataDir),
+    out,
+  );
 }
 
 /** Cuts the link between two masters. Both still reach all others. */
@@ -60,7 +65,7 @@ export async function cut(ends: readonly [string, string], flags: FaultFlags & {
     await Promise.all(told);
   }
   const what = flags.oneWay ? `what ${from} sends to ${to} is lost` : `nothing passes between ${from} and ${to}`;
-  return reportFault(`${what}${untilText(flags)}`, "trimast heal", await observe(dataDir), out);
+  return reportFault(`${what}${untilText(flags)}`, "trimast heal", await observeLocalCluster(dataDir), out);
 }
 
 export interface DiskFlags extends FaultFlags {
@@ -78,7 +83,7 @@ export async function disk(who: string, flags: DiskFlags, out: Out): Promise<Exi
   const fault: DiskFault = delayMs === undefined ? { kind: "hang" } : { kind: "slow", delayMs };
   await inject(member, "/faults/disk", { fault, ...endOf(flags) });
   const what = delayMs === undefined ? "hangs" : `takes ${delayMs} ms longer for each sync`;
-  return reportFault(`the disk of ${member.name} ${what}${untilText(flags)}`, "trimast heal", await observe(dataDir), out);
+  return reportFault(`the disk of ${member.name} ${what}${untilText(flags)}`, "trimast heal", await observeLocalCluster(dataDir), out);
 }
 
 /** Sets a master's wall clock to this offset from the machine's. */
@@ -92,10 +97,10 @@ export async function clock(who: string, offset: string, flags: FaultFlags, out:
   const member = chosen(view, who);
   await inject(member, "/faults/clock", { offsetMs: Math.round(isBack ? -ms : ms), ...endOf(flags) });
   const what = `the clock of ${member.name} is ${amount} ${isBack ? "behind" : "ahead"}${untilText(flags)}`;
-  return reportFault(what, "trimast heal", await observe(dataDir), out);
+  return reportFault(what, "trimast heal", await observeLocalCluster(dataDir), out);
 }
 
-const endOf = (flags: FaultFlags): { readonly forMs?: number } => filled({ forMs: timerOf(flags.for, "--for") });
+const endOf = (flags: FaultFlags): { readonly forMs?: number } => omitUndefined({ forMs: timerOf(flags.for, "--for") });
 const untilText = (flags: FaultFlags): string => (flags.for === undefined ? "" : `, for ${flags.for}`);
 
 function timerOf(text: string | undefined, what: string): number | undefined {
@@ -106,7 +111,7 @@ function timerOf(text: string | undefined, what: string): number | undefined {
 
 async function inject<Path extends keyof FaultRequests>(member: MemberView, path: Path, request: FaultRequests[Path]): Promise<void> {
   if (member.state !== "running") throw new CliError("TE0203", `${member.name} is ${member.state}`, { fix: "trimast status" });
-  await controlPost(refOfMember(member).socket, path, request).catch((error: unknown) => {
+  await controlPost(requireLocalProcess(member).socket, path, request).catch((error: unknown) => {
     if (!(error instanceof ControlRefused)) throw error;
     if (!error.message.startsWith("no POST")) throw new CliError("TE0203", error.message, { fix: "trimast status" });
     throw new CliError("TE0203", `${member.name} runs an earlier release without this fault`, { fix: fixFor("needsRestart", member.name) });
@@ -124,22 +129,22 @@ export async function heal(flags: FaultFlags, out: Out): Promise<ExitCode> {
     ),
   );
   const recovered = await pollUntil(RECOVERY_MS_MAX, async () => {
-    const now = await observe(dataDir);
+    const now = await observeLocalCluster(dataDir);
     return hasQuorum(now.quorum) && now.members.some((m) => m.status?.sickness !== undefined) ? undefined : now;
   });
-  return reportFault("no injected faults any more", "trimast status", recovered ?? (await observe(dataDir)), out);
+  return reportFault("no injected faults any more", "trimast status", recovered ?? (await observeLocalCluster(dataDir)), out);
 }
 
 export async function running(flags: FaultFlags): Promise<{ readonly view: ClusterView; readonly dataDir: string }> {
   const dataDir = dataDirOf(flags.dataDir, process.env);
-  const view = await observe(dataDir);
+  const view = await observeLocalCluster(dataDir);
   if (!view.members.some((m) => m.state === "running"))
     throw new CliError("TE0201", `no master runs in ${dataDir}`, { fix: fixFor("mastersDown") });
   return { view, dataDir };
 }
 
 const namesOrLeader = (view: ClusterView, names: readonly string[]): readonly string[] => [
-  ...new Set(names.flatMap((n) => (n === "leader" || n === "follower" ? [chosen(view, n).name] : masterNames(view.file.spec, [n])))),
+  ...new Set(names.flatMap((n) => (n === "leader" || n === "follower" ? [chosen(view, n).name] : parseMasterNames(view.file.spec, [n])))),
 ];
 
 function tell(view: ClusterView, names: readonly string[], request: FaultRequest): Promise<unknown>[] {

@@ -1,7 +1,7 @@
-import { pick } from "../../cluster/settings/index.js";
-import { clusterIn } from "../../operations/observe/index.js";
+import { readFlagOrEnv } from "../../cluster/settings/index.js";
+import { requireClusterFile } from "../../operations/observe/index.js";
 import { raiseClusterVersion, type Versions } from "../../operations/upgrade/index.js";
-import { isConfirmed } from "../confirm.js";
+import { promptForConfirmation } from "../confirm.js";
 import { CliError, EXIT, type ExitCode } from "../errors.js";
 import { endpointsOf, type KvFlags, remotesFor } from "../kv/kv.js";
 import type { Out } from "../out.js";
@@ -21,7 +21,7 @@ const NO_ROLLBACK_NOTICE = "release 0.3.0 and earlier ones can no longer open th
  */
 export async function finishUpgrade(flags: FinishUpgradeFlags, out: Out): Promise<ExitCode> {
   // This cannot be undone, so etcd's default address is not tried: it may be another cluster's.
-  if (pick(flags.endpoints, "endpoints", process.env) === undefined) clusterIn(dataDirOf(flags.dataDir, process.env));
+  if (readFlagOrEnv(flags.endpoints, "endpoints", process.env) === undefined) requireClusterFile(dataDirOf(flags.dataDir, process.env));
   const endpoints = endpointsOf(flags);
   const timeoutMs = durationOf(flags.timeout, "--timeout");
   const optionsFor = remotesFor(flags);
@@ -42,7 +42,7 @@ export async function finishUpgrade(flags: FinishUpgradeFlags, out: Out): Promis
 
 async function askForConfirmation(): Promise<boolean> {
   if (!process.stdin.isTTY) throw new CliError("TE0205", `after finish-upgrade, ${NO_ROLLBACK_NOTICE}`, { fix: "repeat it with --yes" });
-  return isConfirmed(`afterwards ${NO_ROLLBACK_NOTICE}. Finish the upgrade?`);
+  return promptForConfirmation(`afterwards ${NO_ROLLBACK_NOTICE}. Finish the upgrade?`);
 }
 
 function printVersion({ clusterVersion, raised }: Versions, flags: FinishUpgradeFlags, out: Out): ExitCode {

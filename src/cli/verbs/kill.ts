@@ -3,7 +3,7 @@ import { livingSupervisor, processState, readClusterFile, signal } from "../../c
 import { type ClusterView, hasQuorum, type MemberView, pause, pollUntil, quorumOf, statusOf } from "../../cluster/members/index.js";
 import { fixFor } from "../../cluster/settings/index.js";
 import { splitNames } from "../../operations/lifecycle/index.js";
-import { clusterIn, masterName, observe, refOfMember } from "../../operations/observe/index.js";
+import { observeLocalCluster, requireClusterFile, requireLocalProcess, requireMasterName } from "../../operations/observe/index.js";
 import { CliError, EXIT, type ExitCode } from "../errors.js";
 import { inDirectory } from "../hints.js";
 import { FAILOVER_TIMEOUT_MS } from "../limits.js";
@@ -21,11 +21,11 @@ export interface KillFlags {
 /** SIGKILL, and then the story of what the others do about it. */
 export async function kill(who: string, flags: KillFlags, out: Out): Promise<ExitCode> {
   const dataDir = dataDirOf(flags.dataDir, process.env);
-  const [node] = splitNames(dataDir, clusterIn(dataDir), [who]).nodes;
+  const [node] = splitNames(dataDir, requireClusterFile(dataDir), [who]).nodes;
   if (node !== undefined) return killOne(dataDir, node, flags, out);
-  const before = await observe(dataDir);
+  const before = await observeLocalCluster(dataDir);
   const victim = chosen(before, who);
-  const process_ = refOfMember(victim);
+  const process_ = requireLocalProcess(victim);
   const survivors = before.members.filter((m) => m.name !== victim.name && m.state === "running");
   const began = performance.now();
   if (!signal(process_, "SIGKILL")) throw new CliError("TE0203", `${victim.name} is gone already`, { fix: fixFor("down", victim.name) });
@@ -34,7 +34,7 @@ export async function kill(who: string, flags: KillFlags, out: Out): Promise<Exi
   const next = survivors.length > 0 && hasQuorum(left) ? await follow(victim, survivors, began) : {};
   await pollUntil(FAILOVER_TIMEOUT_MS, () => (processState(process_) === "gone" ? true : undefined));
   const facts: KillFacts = { name: victim.name, pid: process_.pid, ...next };
-  const after = await observe(dataDir);
+  const after = await observeLocalCluster(dataDir);
   if (flags.output === "json") out.print(JSON.stringify(facts));
   else out.print(killText(out.style, facts, after, autoRestart(dataDir)));
   return EXIT.done;
@@ -45,7 +45,7 @@ export function resolveName(view: ClusterView, who: string, taken: readonly stri
   const { leader } = view.quorum;
   const isRole = who === "leader" || (who === "follower" && !view.members.some((m) => m.name === who));
   const nodes = view.nodes?.map((node) => node.name);
-  if (!isRole) return masterName(view.file.spec, who, nodes);
+  if (!isRole) return requireMasterName(view.file.spec, who, nodes);
   if (leader === null) throw new CliError("TE0203", "there is no leader now", { fix: "trimast wait --for=leader" });
   if (who === "leader") return leader;
   const follower = view.members.find((m) => m.state === "running" && m.status?.role === "follower" && !taken.includes(m.name));
@@ -77,7 +77,7 @@ async function follow(victim: MemberView, survivors: readonly MemberView[], bega
 async function newLeader(victim: MemberView, survivors: readonly MemberView[], began: number): Promise<KillFacts["elected"]> {
   const led = (s: MasterStatus | undefined): s is MasterStatus => s !== undefined && s.leader !== "" && s.leader !== victim.name;
   return pollUntil(FAILOVER_TIMEOUT_MS, async () => {
-    const statuses = await Promise.all(survivors.map((m) => statusOf(refOfMember(m))));
+    const statuses = await Promise.all(survivors.map((m) => statusOf(requireLocalProcess(m))));
     const status = statuses.find(led);
     return status && { name: status.leader, term: status.term, ms: performance.now() - began };
   });
@@ -86,7 +86,7 @@ async function newLeader(victim: MemberView, survivors: readonly MemberView[], b
 async function firstAcknowledged(survivors: readonly MemberView[]): Promise<ProbeAnswer | undefined> {
   const asks = survivors.map(async (m) => {
     for (const deadline = performance.now() + FAILOVER_TIMEOUT_MS; performance.now() < deadline; await pause(20)) {
-      const answer = await controlPost<ProbeAnswer>(refOfMember(m).socket, "/probe", {}, { timeoutMs: FAILOVER_TIMEOUT_MS }).catch(
+      const answer = await controlPost<ProbeAnswer>(requireLocalProcess(m).socket, "/probe", {}, { timeoutMs: FAILOVER_TIMEOUT_MS }).catch(
         () => undefined,
       );
       if (answer) return answer;
@@ -121,12 +121,12 @@ interface Move {
 async function signalMaster(who: string, flags: KillFlags, out: Out, move: Move): Promise<ExitCode> {
   if (process.platform === "win32") throw new CliError("TE0203", "Windows cannot pause a process", { fix: `trimast partition ${who}` });
   const dataDir = dataDirOf(flags.dataDir, process.env);
-  const view = await observe(dataDir);
+  const view = await observeLocalCluster(dataDir);
   const member = chosen(view, who);
   if (member.state !== move.from) throw new CliError("TE0203", `${member.name} is ${member.state}, not ${move.from}`);
-  signal(refOfMember(member), move.signal);
+  signal(requireLocalProcess(member), move.signal);
   const now = await pollUntil(FAILOVER_TIMEOUT_MS, async () => {
-    const v = await observe(dataDir);
+    const v = await observeLocalCluster(dataDir);
     return v.members.find((m) => m.name === member.name)?.state === move.to ? v : undefined;
   });
   if (!now) throw new CliError("TE0204", `${member.name} is not ${move.to}`);

@@ -7,7 +7,7 @@ import { placeOfUrl } from "../../lib/base/index.js";
 import { createNodeClock } from "../../lib/host/node/index.js";
 import { issue, privateKeyPems } from "../../lib/pki/index.js";
 import { OperationError } from "../../operations/base/index.js";
-import { clusterIn, runningKubeconfig } from "../../operations/observe/index.js";
+import { requireClusterFile, runningKubeconfig } from "../../operations/observe/index.js";
 import { CliError, EXIT, type ExitCode } from "../errors.js";
 import { inDirectory } from "../hints.js";
 import type { Out } from "../out.js";
@@ -43,7 +43,7 @@ export async function kubeconfig(flags: KubeconfigFlags, out: Out): Promise<Exit
   const expiresMs = Date.now() + parseTtl(flags.ttl);
   if (flags.server !== undefined && !(URL.canParse(flags.server) && /^https:\/\/\S+$/.test(flags.server)))
     throw new CliError("TE0002", `--server ${flags.server}: must be a URL such as https://192.0.2.10:6443`);
-  const access = adminAccess(dataDir, clusterIn(dataDir).spec);
+  const access = adminAccess(dataDir, requireClusterFile(dataDir).spec);
   if (access === undefined) throw new CliError("TE0001", `no API is served in ${dataDir}`, { fix: fixFor("noApi") });
   if (flags.server !== undefined) checkServer(dataDir, flags.server);
   const authority = readCa(dataDir, expiresMs);
@@ -57,9 +57,9 @@ export async function kubeconfig(flags: KubeconfigFlags, out: Out): Promise<Exit
   await createRoleBinding({ ...flags, dataDir, group, binding, until });
   out.print(kubeconfigText({ ...access, server: flags.server ?? access.server, admin, name: `${user}@${access.name}` }).trimEnd());
   const { role, namespace } = flags;
-  const what = namespace === undefined ? `clusterrolebinding ${binding}` : `rolebinding -n ${namespace} ${binding}`;
+  const bindingRef = namespace === undefined ? `clusterrolebinding ${binding}` : `rolebinding -n ${namespace} ${binding}`;
   out.complain(ok(out.errorStyle, `${user} is ${role} in ${namespace ?? "all namespaces"} until ${until}`));
-  out.complain(`    to take it back: kubectl delete ${what}`);
+  out.complain(`    to take it back: kubectl delete ${bindingRef}`);
   if (privateKeyPems(authority.keyPem).length > 1)
     out.complain(warn(out.errorStyle, "the CA is being rotated: create this kubeconfig again when that has finished"));
   return EXIT.done;
@@ -67,7 +67,7 @@ export async function kubeconfig(flags: KubeconfigFlags, out: Out): Promise<Exit
 
 function checkServer(dataDir: string, server: string): void {
   const { host } = placeOfUrl(new URL(server).origin);
-  const names = new Set(apiNames(dataDir, clusterIn(dataDir).spec));
+  const names = new Set(apiNames(dataDir, requireClusterFile(dataDir).spec));
   if (names.has(host) || namesHost(new X509Certificate(readPki(dataDir).serverCert), host)) return;
   throw new CliError("TE0002", `--server ${server}: the API's certificates are for ${[...names].join(", ")}`, {
     fix: `name one of these; or add ${host} to spec.tlsSan in the cluster's settings, and restart the masters`,
@@ -115,10 +115,12 @@ async function createRoleBinding({ dataDir, role, namespace, group, binding, unt
   const client = new RestClient({ transport: httpsTransport(access), clock: createNodeClock(), userAgent: "trimast" });
   const mustExist = async (kind: string, collection: string, name: string): Promise<void> => {
     const path = `${collection}/${encodeURIComponent(name)}`;
-    const found = await client.json<{ readonly metadata?: { readonly name?: string } }>({ method: "GET", path }).catch((error: unknown) => {
-      if (!isNotFound(error)) throw error;
-    });
-    if (found?.metadata?.name !== name) throw new CliError("TE0002", `there is no ${kind} "${name}"`, { fix: `kubectl get ${kind}s` });
+    const object = await client
+      .json<{ readonly metadata?: { readonly name?: string } }>({ method: "GET", path })
+      .catch((error: unknown) => {
+        if (!isNotFound(error)) throw error;
+      });
+    if (object?.metadata?.name !== name) throw new CliError("TE0002", `there is no ${kind} "${name}"`, { fix: `kubectl get ${kind}s` });
   };
   try {
     await mustExist("clusterrole", `/apis/${RBAC}/v1/clusterroles`, role);

@@ -1,7 +1,7 @@
 import { readClusterFile } from "../../cluster/directory/index.js";
 import { apiAddress } from "../../cluster/pki/index.js";
 import { placeOfUrl } from "../../lib/base/index.js";
-import { proxyExceptions } from "../../lib/host/proxy/index.js";
+import { buildNoProxyVariables } from "../../lib/host/proxy/index.js";
 import { existingKubeconfig, runningKubeconfig } from "../../operations/observe/index.js";
 import { CliError, EXIT, type ExitCode } from "../errors.js";
 import { dataDirOf } from "../resolve.js";
@@ -26,7 +26,7 @@ export async function kubectl(args: readonly string[], flags: { readonly dataDir
   const dataDir = dataDirOf(flags.dataDir, process.env);
   const kubeconfig = existingKubeconfig(dataDir);
   if (!NEED_NO_SERVER.has(args[0] ?? "")) runningKubeconfig(dataDir);
-  const env = { ...proxyExceptions(apiHostsOf(dataDir), process.env), KUBECONFIG: kubeconfig };
+  const env = { ...buildNoProxyVariables(apiHostsOf(dataDir), process.env), KUBECONFIG: kubeconfig };
   const code = await runKubectl(args, env).catch((error: Error) => {
     throw new CliError("TE0003", "there is no kubectl on the path", {
       cause: error,

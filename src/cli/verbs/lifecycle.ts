@@ -1,14 +1,14 @@
 import { removeContext } from "../../cluster/context/index.js";
-import { clusterKindOf, type LocalVolume, listVolumes } from "../../cluster/directory/index.js";
+import { detectClusterKind, type LocalVolume, listVolumes } from "../../cluster/directory/index.js";
 import { advise } from "../../cluster/settings/index.js";
 import { escapeControls } from "../../lib/base/index.js";
 import { type DeleteOptions, deleteClusterFiles, resetCluster, startCluster, stopCluster } from "../../operations/lifecycle/index.js";
-import { isConfirmed } from "../confirm.js";
+import { promptForConfirmation } from "../confirm.js";
 import { CliError, EXIT, type ExitCode } from "../errors.js";
 import { inDirectory } from "../hints.js";
-import { printStartEvents } from "../life-events.js";
 import type { Out } from "../out.js";
 import { ownDataDirOf } from "../resolve.js";
+import { printStartEvents } from "../start-events.js";
 import { ok, warn } from "../style.js";
 
 export interface LifeFlags {
@@ -31,7 +31,7 @@ export async function down(flags: LifeFlags, out: Out): Promise<ExitCode> {
   const stopped = await stopCluster(dataDir, printStartEvents(dataDir, out));
   if (stopped === 0) out.print(ok(out.style, `nothing runs in ${dataDir}`));
   else out.print(ok(out.style, `${stopped} master${stopped === 1 ? "" : "s"} stopped, data kept in ${dataDir}`));
-  out.print(inDirectory(`    next: ${advise("stopped", clusterKindOf(dataDir))}`, dataDir));
+  out.print(inDirectory(`    next: ${advise("stopped", detectClusterKind(dataDir))}`, dataDir));
   return EXIT.done;
 }
 
@@ -59,7 +59,7 @@ export async function reset(flags: LifeFlags, out: Out): Promise<ExitCode> {
 }
 
 /** Call this after all processes of the directory have ended. */
-export async function deleteCluster(dataDir: string, files: Pick<DeleteOptions, "names" | "last">, out: Out): Promise<void> {
+export async function deleteCluster(dataDir: string, files: Pick<DeleteOptions, "names" | "lastFile">, out: Out): Promise<void> {
   const kept = await deleteClusterFiles({ dataDir, ...files, removeContext: () => removeContextOrWarn(dataDir, out) });
   out.print(ok(out.style, describeDeletion(dataDir, kept)));
 }
@@ -75,5 +75,5 @@ async function removeContextOrWarn(dataDir: string, out: Out): Promise<void> {
 async function confirmed(dataDir: string, volumes: readonly LocalVolume[]): Promise<boolean> {
   const what = volumes.length === 0 ? dataDir : `${dataDir}, with ${listVolumes(volumes)}`;
   if (!process.stdin.isTTY) throw new CliError("TE0205", `reset deletes everything in ${what}`, { fix: "trimast reset --yes" });
-  return isConfirmed(`delete everything in ${escapeControls(what)}?`);
+  return promptForConfirmation(`delete everything in ${escapeControls(what)}?`);
 }

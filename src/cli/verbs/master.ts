@@ -1,21 +1,21 @@
 import { resolve } from "node:path";
 import {
   type ClusterFile,
-  clusterKindOf,
   controlSocketPath,
+  detectClusterKind,
   isSpread,
   masterDirectory,
   ownProcess,
-  refuseUnfinishedRestore,
+  throwIfRestoreUnfinished,
   updateClusterFile,
   withMaster,
 } from "../../cluster/directory/index.js";
 import { missingShared, prepareCertificates, waitForClock } from "../../cluster/pki/index.js";
 import { offLoopback } from "../../cluster/processes/index.js";
-import { type MasterSpec, provenanceOf, withProtectionsOf } from "../../cluster/settings/index.js";
-import { present } from "../../lib/base/index.js";
+import { buildProvenance, type MasterSpec, withProtectionsOf } from "../../cluster/settings/index.js";
+import { assertDefined } from "../../lib/base/index.js";
 import { createNodeClock, createNodeLog } from "../../lib/host/node/index.js";
-import { masterName } from "../../operations/observe/index.js";
+import { requireMasterName } from "../../operations/observe/index.js";
 import {
   checkNewSettings,
   keepSchedulerConfig,
@@ -25,12 +25,12 @@ import {
   rememberedCluster,
 } from "../../operations/start/index.js";
 import { CliError, type ExitCode, OF_FAILURE, toCliError } from "../errors.js";
-import { quoted } from "../hints.js";
+import { shellQuote } from "../hints.js";
 import type { Out } from "../out.js";
 import { bare } from "../printers.js";
 import { ownDataDirOf } from "../resolve.js";
-import { type ResolvedSettings, type SettingFlags, settingsOfMaster, withStartedBy } from "../settings.js";
-import { warnAll } from "../warnings.js";
+import { type ResolvedSettings, resolveMasterSettings, type SettingFlags, withStartedBy } from "../settings.js";
+import { printWarnings } from "../warnings.js";
 import { CLUSTER_TLS_FIX } from "./certs.js";
 
 export interface MasterFlags extends SettingFlags {
@@ -49,10 +49,10 @@ interface Planned extends ResolvedSettings {
 /** One master in the foreground: how it runs under systemd, in a container, or across machines. */
 export async function master(flags: MasterFlags, out: Out): Promise<ExitCode> {
   const dataDir = ownDataDirOf(flags.dataDir, process.env);
-  refuseUnfinishedRestore(dataDir);
+  throwIfRestoreUnfinished(dataDir);
   const planned = await plan(dataDir, flags);
   const { name } = planned.mine;
-  warnAll(planned.warnings, out);
+  printWarnings(planned.warnings, out);
   refuseForeignFiles(dataDir, planned.spec);
   refuseForeignMember(masterDirectory(dataDir, name), planned.spec);
   if (planned.spread) refuseMissingCertificates(dataDir, planned);
@@ -98,11 +98,11 @@ export async function startError(name: string, error: unknown): Promise<CliError
 async function plan(dataDir: string, flags: MasterFlags): Promise<Planned> {
   // The configuration is at hand: it stands in for a cluster.json that is lost.
   const stored = rememberedCluster(dataDir, true);
-  const settled = await settingsOfMaster(flags, stored && withStartedBy(dataDir, stored));
+  const settled = await resolveMasterSettings(flags, stored && withStartedBy(dataDir, stored));
   const { spec, origin: from } = settled;
   if (spec.loops !== undefined) await readSchedulerWarnings(spec.schedulerConfig);
-  const name = masterName(spec, flags.name);
-  const mine = present(
+  const name = requireMasterName(spec, flags.name);
+  const mine = assertDefined(
     spec.masters.find((m) => m.name === name),
     "a master that was found by name",
   );
@@ -123,8 +123,8 @@ async function checkNextStart(dataDir: string, flags: MasterFlags): Promise<void
 function fileOf(dataDir: string, file: ClusterFile | undefined, planned: Planned): ClusterFile {
   const { spec, origin, spread, origins } = planned;
   const changesRoles = origins.roles === "flag" && file?.spec.loops?.join() !== spec.loops?.join();
-  if (file === undefined || spread || !(changesRoles || clusterKindOf(dataDir) === "up"))
-    return { formatVersion: 1, masters: [], ...file, spec, origin, startedBy: "master", provenance: provenanceOf(spec, planned) };
+  if (file === undefined || spread || !(changesRoles || detectClusterKind(dataDir) === "up"))
+    return { formatVersion: 1, masters: [], ...file, spec, origin, startedBy: "master", provenance: buildProvenance(spec, planned) };
   return { ...file, spec: withProtectionsOf(spec, file.spec) };
 }
 
@@ -132,6 +132,6 @@ function refuseMissingCertificates(dataDir: string, { mine, origin: from }: Plan
   const missing = missingShared(dataDir, mine);
   if (missing === undefined) return;
   throw new CliError("TE0114", `${mine.name} needs ${missing}, which all masters of ${from} share`, {
-    fix: `trimast certs --config ${quoted(from)} --out certs   once, on one machine; then copy certs/${mine.name}/. to ${quoted(dataDir)} here`,
+    fix: `trimast certs --config ${shellQuote(from)} --out certs   once, on one machine; then copy certs/${mine.name}/. to ${shellQuote(dataDir)} here`,
   });
 }

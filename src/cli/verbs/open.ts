@@ -1,9 +1,9 @@
 import { livingProcesses } from "../../cluster/directory/index.js";
 import { containerNodes, isPortOfOthers } from "../../cluster/processes/index.js";
 import { answeringAddresses } from "../../node/process/index.js";
-import { clusterIn, runningKubeconfig } from "../../operations/observe/index.js";
+import { requireClusterFile, runningKubeconfig } from "../../operations/observe/index.js";
 import { CliError, EXIT, type ExitCode } from "../errors.js";
-import { quoted } from "../hints.js";
+import { shellQuote } from "../hints.js";
 import type { Out } from "../out.js";
 import { dataDirOf } from "../resolve.js";
 
@@ -17,7 +17,7 @@ export async function open(what: string, flags: OpenFlags, out: Out): Promise<Ex
   const name = /^(?:services?|svc)\/(.+)$/.exec(what)?.[1];
   if (name === undefined) throw new CliError("TE0002", `${what}: write svc/NAME`, { fix: "trimast open svc/NAME [-n NAMESPACE]" });
   const dataDir = dataDirOf(flags.dataDir, process.env);
-  const cluster = clusterIn(dataDir);
+  const cluster = requireClusterFile(dataDir);
   const namespace = flags.namespace ?? "default";
   // The process of a node leads a group with all that it started.
   const nodes = new Set(containerNodes(dataDir, cluster.spec).map(({ processName }) => processName));
@@ -25,7 +25,7 @@ export async function open(what: string, flags: OpenFlags, out: Out): Promise<Ex
   const isOthers = (port: number): boolean => groups.length > 0 && isPortOfOthers(port, groups);
   const asked = { namespace, name, isPortOfOthers: isOthers };
   const addresses = await answeringAddresses(runningKubeconfig(dataDir), asked).catch((error: Error) => {
-    throw new CliError("TE0503", error.message, { fix: `trimast kubectl get services -n ${quoted(namespace)}` });
+    throw new CliError("TE0503", error.message, { fix: `trimast kubectl get services -n ${shellQuote(namespace)}` });
   });
   if (addresses.length === 0) throw new CliError("TE0504", `${namespace}/${name} does not answer here`);
   for (const { name: port, url } of addresses) out.print(addresses.length > 1 && port !== "" ? `${port}  ${url}` : url);

@@ -1,14 +1,14 @@
 import { readClusterFile } from "../../cluster/directory/index.js";
-import { pick } from "../../cluster/settings/index.js";
+import { readFlagOrEnv } from "../../cluster/settings/index.js";
 import { type RejoinEvent, rejoinMaster } from "../../operations/rejoin/index.js";
 import { EXIT, type ExitCode } from "../errors.js";
-import { quoted } from "../hints.js";
+import { shellQuote } from "../hints.js";
 import { type KvFlags, userOf } from "../kv/kv.js";
-import { printStartEvents } from "../life-events.js";
 import { KV_TIMEOUT_MS } from "../limits.js";
 import type { Out } from "../out.js";
 import { ownDataDirOf } from "../resolve.js";
-import { settingsOfMaster } from "../settings.js";
+import { resolveMasterSettings } from "../settings.js";
+import { printStartEvents } from "../start-events.js";
 import { ok } from "../style.js";
 import { durationOf } from "./faults.js";
 
@@ -22,13 +22,13 @@ export interface RejoinFlags extends KvFlags {
  */
 export async function rejoin(name: string, flags: RejoinFlags, out: Out): Promise<ExitCode> {
   const dataDir = ownDataDirOf(flags.dataDir, process.env);
-  const isConfigured = pick(flags.config, "config", process.env) !== undefined;
+  const isConfigured = readFlagOrEnv(flags.config, "config", process.env) !== undefined;
   const { isStarted } = await rejoinMaster({
     dataDir,
     name,
     // The file is resolved as the master's start will resolve it, so one that loses a protection is refused before the member is replaced.
-    configured: isConfigured ? (await settingsOfMaster(flags, readClusterFile(dataDir))).spec : undefined,
-    endpoints: pick(flags.endpoints, "endpoints", process.env)
+    configured: isConfigured ? (await resolveMasterSettings(flags, readClusterFile(dataDir))).spec : undefined,
+    endpoints: readFlagOrEnv(flags.endpoints, "endpoints", process.env)
       ?.value.split(",")
       .map((url) => url.trim()),
     tls: flags,
@@ -37,8 +37,8 @@ export async function rejoin(name: string, flags: RejoinFlags, out: Out): Promis
     report: (event) => printEvent(event, { name, dataDir }, out),
   });
   if (isStarted) return EXIT.done;
-  const config = flags.config === undefined ? "" : ` --config ${quoted(flags.config)}`;
-  out.print(`    next: start its service, or trimast master --name ${name} --data-dir ${quoted(dataDir)}${config}`);
+  const config = flags.config === undefined ? "" : ` --config ${shellQuote(flags.config)}`;
+  out.print(`    next: start its service, or trimast master --name ${name} --data-dir ${shellQuote(dataDir)}${config}`);
   return EXIT.done;
 }
 

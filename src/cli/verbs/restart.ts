@@ -1,9 +1,9 @@
 import { type RestartEvent, restartCluster } from "../../operations/restart/index.js";
 import { EXIT, type ExitCode } from "../errors.js";
-import { printStartEvents } from "../life-events.js";
 import type { Out } from "../out.js";
 import { quorumLines } from "../printers.js";
 import { dataDirOf } from "../resolve.js";
+import { printStartEvents } from "../start-events.js";
 import { ok } from "../style.js";
 import type { LifeFlags } from "./lifecycle.js";
 
@@ -19,8 +19,8 @@ export async function restart(names: readonly string[], { rolling = false, ...fl
 
 function printEvent(event: RestartEvent, dataDir: string, out: Out): void {
   if (event.kind === "restarted") {
-    const runs = event.release === null ? "" : `, and runs ${event.release}`;
-    out.print(ok(out.style, `${event.name} restarted${runs}   ${Math.round(event.tookMs)} ms`));
+    const releaseNote = event.release === null ? "" : `, and runs ${event.release}`;
+    out.print(ok(out.style, `${event.name} restarted${releaseNote}   ${Math.round(event.tookMs)} ms`));
   } else if (event.kind === "restartsDone") {
     for (const line of quorumLines(out.style, event.view)) out.print(line);
   } else printStartEvents(dataDir, out)(event);

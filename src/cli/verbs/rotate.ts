@@ -1,8 +1,8 @@
 import { kubeconfigPath, type RingName } from "../../cluster/pki/index.js";
 import { createNodeClock } from "../../lib/host/node/index.js";
-import type { Kind, Phase } from "../../master/rotation/index.js";
-import { clusterIn } from "../../operations/observe/index.js";
-import { type RotationEvent, rotateKeys, type Wait } from "../../operations/rotate/index.js";
+import type { Phase, RotationKind } from "../../master/rotation/index.js";
+import { requireClusterFile } from "../../operations/observe/index.js";
+import { type RotationEvent, rotateKeys, type WaitReason } from "../../operations/rotate/index.js";
 import { CliError, EXIT, type ExitCode } from "../errors.js";
 import { inDirectory } from "../hints.js";
 import { endpointsOf, type KvFlags, remotesFor } from "../kv/kv.js";
@@ -24,7 +24,7 @@ export interface RotateFlags extends Pick<KvFlags, "dataDir" | "user" | "passwor
 
 const NAMES_SHOWN_MAX = 5;
 /** Describes what has been achieved when a phase is complete. */
-const CONFIRMED: Readonly<Record<Kind, Readonly<Record<Phase, string>>>> = {
+const CONFIRMED: Readonly<Record<RotationKind, Readonly<Record<Phase, string>>>> = {
   tokens: {
     trust: "all masters accept the new key, and publish it",
     sign: "all masters sign with it, and pods and Secrets have new tokens",
@@ -41,10 +41,10 @@ const CONFIRMED: Readonly<Record<Kind, Readonly<Record<Phase, string>>>> = {
  * Runs the rotation and prints its progress. An interrupted command leaves a working cluster, and is resumed by
  * repeating it.
  */
-export async function rotate(kind: Kind, flags: RotateFlags, out: Out): Promise<ExitCode> {
+export async function rotate(kind: RotationKind, flags: RotateFlags, out: Out): Promise<ExitCode> {
   const dataDir = dataDirOf(flags.dataDir, process.env);
   const [graceMs, timeoutMs = 0] = [durationOf(flags.grace, "--grace"), durationOf(flags.timeout, "--timeout")];
-  clusterIn(dataDir);
+  requireClusterFile(dataDir);
   const endpoints = endpointsOf(flags);
   const resumeCommand = inDirectory(`trimast rotate ${kind}`, flags.dataDir);
   const outcome = await rotateKeys({
@@ -68,7 +68,7 @@ export async function rotate(kind: Kind, flags: RotateFlags, out: Out): Promise<
   return EXIT.done;
 }
 
-function describeEvent(event: RotationEvent, kind: Kind, { style }: Out): string {
+function describeEvent(event: RotationEvent, kind: RotationKind, { style }: Out): string {
   switch (event.kind) {
     case "resumed":
       return ok(style, `resuming in phase ${event.phase}`);
@@ -83,7 +83,7 @@ function describeEvent(event: RotationEvent, kind: Kind, { style }: Out): string
   }
 }
 
-function describeWait(wait: Wait): { readonly what: string; readonly fix: string } {
+function describeWait(wait: WaitReason): { readonly what: string; readonly fix: string } {
   if (wait.kind === "error") return { what: `the cluster: ${wait.message}`, fix: "trimast status" };
   const { on, pending } = wait;
   const shown = pending.slice(0, NAMES_SHOWN_MAX).map(({ name, problem }) => (problem === undefined ? name : `${name} (${problem})`));

@@ -2,7 +2,7 @@ import { existsSync } from "node:fs";
 import { resolve } from "node:path";
 import { clusterFilePath } from "../directory/index.js";
 import { type Access, accessParts, adminAccess, kubeconfigPath, kubeconfigText } from "../pki/index.js";
-import { type ClusterSpec, quoted, useKubeconfig } from "../settings/index.js";
+import { type ClusterSpec, kubeconfigExportCommand, shellQuote } from "../settings/index.js";
 import type { Kubeconfig } from "./edit.js";
 import {
   closeToOthers,
@@ -73,7 +73,11 @@ async function writeContext(files: readonly string[], access: Access, directory:
   for (const other of configs) {
     const entry = other.config.foreignEntry(name, { directory, ca, certificate });
     if (entry === undefined) continue;
-    return { kind: "left", why: `${other.file} has another ${entry} named ${name}`, fix: useKubeconfig(kubeconfigPath(directory)) };
+    return {
+      kind: "left",
+      why: `${other.file} has another ${entry} named ${name}`,
+      fix: kubeconfigExportCommand(kubeconfigPath(directory)),
+    };
   }
   config.take(name, new Kubeconfig(ours, file));
   const current = configs.map((one) => one.config.current).find((one) => one !== "");
@@ -111,7 +115,7 @@ async function forget(file: string, directory: string): Promise<void> {
 
 function leftAlone(file: string, error: unknown): Left {
   if (error instanceof KubeconfigLocked)
-    return { kind: "left", why: error.message, fix: `rm -f ${quoted(error.lock)}, then repeat the command` };
+    return { kind: "left", why: error.message, fix: `rm -f ${shellQuote(error.lock)}, then repeat the command` };
   const { code, message } = error as NodeJS.ErrnoException;
   const other = "or choose another file: export KUBECONFIG=FILE";
   if (code === undefined) return { kind: "left", why: message, fix: `mend it by hand, and repeat the command; ${other}` };

@@ -3,11 +3,11 @@ import { dirname } from "node:path";
 import { errnoName } from "../../lib/host/folders/index.js";
 import { formatRef, parseRef, refOf, stateOf } from "../../lib/host/process/index.js";
 import { DIRECTORY_MODE, FILE_LOCK_HELD_MS_MAX, FILE_LOCK_RETRY_MS, FILE_LOCK_WAIT_MS, FILE_MODE } from "../limits/index.js";
-import { withDirectory, withOwnProcesses } from "./copies.js";
+import { withDirectory, withoutOriginalProcesses } from "./copies.js";
 import { replaceFile } from "./durable-file.js";
 import { type ClusterFile, type ComponentProcess, formatFor, type MasterProcess, refuseLaterFormat } from "./formats.js";
 import type { NodeRange } from "./node-groups.js";
-import { holdsOurLog } from "./owned.js";
+import { hasTrimastWal } from "./owned.js";
 import { clusterFilePath, controlSocketPath, masterDirectory } from "./paths.js";
 import { isAlive } from "./process-state.js";
 import { rebuildClusterFile } from "./rebuild.js";
@@ -35,7 +35,7 @@ export function readClusterFile(dataDir: string): ClusterFile | undefined {
     throw new ClusterFileBroken(`${path} cannot be read: ${message}`);
   }
   const value = parse(path, text);
-  if (!(value instanceof ClusterFileBroken)) return value && withOwnProcesses(value, dataDir);
+  if (!(value instanceof ClusterFileBroken)) return value && withoutOriginalProcesses(value, dataDir);
   const rebuilt = rebuildClusterFile(dataDir);
   if (rebuilt === undefined) throw value;
   return rebuilt;
@@ -157,7 +157,7 @@ export const livingMasters = (file: ClusterFile): readonly MasterProcess[] => fi
  */
 export function isStopped(dataDir: string, file: ClusterFile): boolean {
   const hasSocket = ({ name, socket }: MasterProcess): boolean => existsSync(socket) || existsSync(controlSocketPath(dataDir, name));
-  const isWhole = file.spec.masters.every(({ name }) => holdsOurLog(masterDirectory(dataDir, name)));
+  const isWhole = file.spec.masters.every(({ name }) => hasTrimastWal(masterDirectory(dataDir, name)));
   return isWhole && !file.masters.some((master) => isAlive(master) || hasSocket(master));
 }
 export const livingSupervisor = (file: ClusterFile): ClusterFile["supervisor"] =>

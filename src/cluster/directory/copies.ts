@@ -12,31 +12,31 @@ import type { ClusterProcess, DirectoryRef } from "./process-state.js";
  * masters have started in it.
  */
 export function withDirectory({ copiedFrom, ...file }: ClusterFile, dataDir: string): ClusterFile {
-  const directory = { path: realpathSync(dataDir), inode: inodeOf(dataDir) };
-  const record = <P extends ClusterProcess>(entry: P): P => ({ ...entry, directory });
+  const directory = { path: realpathSync(dataDir), inode: readInode(dataDir) };
+  const addDirectory = <P extends ClusterProcess>(entry: P): P => ({ ...entry, directory });
   const { supervisor, masters, nodes } = file;
   return {
     ...file,
     ...((copiedFrom === undefined || masters.length > 0) && { directory }),
-    masters: masters.map(record),
-    ...(nodes && { nodes: nodes.map(record) }),
-    ...(supervisor && { supervisor: record(supervisor) }),
+    masters: masters.map(addDirectory),
+    ...(nodes && { nodes: nodes.map(addDirectory) }),
+    ...(supervisor && { supervisor: addDirectory(supervisor) }),
   };
 }
 
 /** Removes the processes that serve another directory from the file. */
-export function withOwnProcesses(file: ClusterFile, dataDir: string): ClusterFile {
+export function withoutOriginalProcesses(file: ClusterFile, dataDir: string): ClusterFile {
   const { supervisor, directory, ...rest } = file;
   if (directory === undefined || !isOriginalOf(directory, dataDir)) return file;
-  const isOwn = (entry: ClusterProcess): boolean => entry.directory?.inode !== directory.inode;
-  const masters = file.masters.filter(isOwn);
+  const belongsToCopy = (entry: ClusterProcess): boolean => entry.directory?.inode !== directory.inode;
+  const masters = file.masters.filter(belongsToCopy);
   return {
     ...rest,
     directory,
     ...(masters.length === 0 && { copiedFrom: directory.path }),
     masters,
-    ...(file.nodes && { nodes: file.nodes.filter(isOwn) }),
-    ...(supervisor && isOwn(supervisor) && { supervisor }),
+    ...(file.nodes && { nodes: file.nodes.filter(belongsToCopy) }),
+    ...(supervisor && belongsToCopy(supervisor) && { supervisor }),
   };
 }
 
@@ -45,20 +45,20 @@ export function withOwnProcesses(file: ClusterFile, dataDir: string): ClusterFil
  * copied.
  */
 const isOriginalOf = ({ path, inode }: DirectoryRef, dataDir: string): boolean =>
-  inodeOf(path) === inode && isOtherDirectory(path, dataDir);
+  readInode(path) === inode && isOtherDirectory(path, dataDir);
 
 /** Returns false if a directory cannot be examined, because that proves nothing. */
 export function isOtherDirectory(path: string, dataDir: string): boolean {
-  const [theirs, ours] = [inodeOf(path), inodeOf(dataDir)];
-  return theirs !== UNKNOWN && ours !== UNKNOWN && theirs !== ours;
+  const [otherInode, dataDirInode] = [readInode(path), readInode(dataDir)];
+  return otherInode !== UNKNOWN_INODE && dataDirInode !== UNKNOWN_INODE && otherInode !== dataDirInode;
 }
 
-const UNKNOWN = "";
-function inodeOf(path: string): string {
+const UNKNOWN_INODE = "";
+function readInode(path: string): string {
   try {
     const { dev, ino } = statSync(path, { bigint: true });
     return `${dev}:${ino}`;
   } catch {
-    return UNKNOWN;
+    return UNKNOWN_INODE;
   }
 }

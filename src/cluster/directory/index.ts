@@ -13,11 +13,11 @@ export {
   withMaster,
   withoutSupervisor,
 } from "./cluster-file.js";
-export { withOwnProcesses } from "./copies.js";
-export { whenDirectoryIsGone } from "./directory-gone.js";
+export { withoutOriginalProcesses } from "./copies.js";
+export { watchForDirectoryRemoval } from "./directory-gone.js";
 export { replaceFile, syncDirectory } from "./durable-file.js";
 export { type ClusterFile, type ComponentProcess, type MasterProcess, requestLimitWarning } from "./formats.js";
-export { clusterKindOf, defaultDataDir } from "./kind.js";
+export { defaultDataDir, detectClusterKind } from "./kind.js";
 export {
   findUnfinishedSetup,
   isMachineDirectory,
@@ -30,7 +30,7 @@ export {
   machineFilePath,
   type NodeSettings,
   type OldMaster,
-  type RecoveryFacts,
+  type RecoveryInfo,
   readMachineFile,
   writeMachineFile,
 } from "./machine-file.js";
@@ -41,8 +41,8 @@ export {
   BACKUP_FILE,
   clusterFolder,
   foreignFiles,
+  hasTrimastWal,
   holdsEtcdData,
-  holdsOurLog,
   isIgnoredFile,
   MEMBER_FOLDER,
   type OwnedFolder,
@@ -71,18 +71,18 @@ export {
 export { isAlive, isDoubtful, killGroup, ownProcess, processState, signal } from "./process-state.js";
 export { findMasters } from "./rebuild.js";
 export { DirectoryNotEmpty, Restoration } from "./restoration.js";
-export { readMark, refuseUnfinishedRestore } from "./restore-mark.js";
+export { readMark, throwIfRestoreUnfinished } from "./restore-mark.js";
 export { DirectoryLocked, FrontRefused, MasterFailed, MastersEnded, NotReadyInTime, StartRefused } from "./start-failures.js";
 export {
-  hasLogDisk,
   hasLostData,
-  holdsMemberData,
+  hasMemberData,
+  hasSeparateWalDir,
   isRemovedMaster,
-  lostDataRefusal,
+  lostDataError,
   readStartRecord,
-  refuseLostData,
   type StartRecord,
   startRecordPath,
+  throwIfDataLost,
   writeStartRecord,
 } from "./started.js";
 export { claimsFolder, type LocalVolume, listVolumes, localVolumes } from "./volumes.js";

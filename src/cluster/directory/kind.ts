@@ -4,20 +4,20 @@ import { readClusterFile } from "./cluster-file.js";
 import type { ClusterFile } from "./formats.js";
 import { isMachineDirectory, MACHINE_DIRECTORY, readMachineFile } from "./machine-file.js";
 import { isOnNetwork } from "./machines.js";
-import { holdsOurLog } from "./owned.js";
+import { hasTrimastWal } from "./owned.js";
 import { argumentsPath, DEFAULT_DATA_DIR, masterDirectory } from "./paths.js";
 
 // The kind of a cluster is the command that started it: `trimast up`, `trimast master`, `trimast init` and so on. Error
 // messages use it to suggest a command that fits the user's setup.
 
 /** Returns the kind of cluster in a data directory, or `ifNone` if it holds none. It is called to report errors, so it never throws. */
-export function clusterKindOf(dataDir: string | undefined, ifNone: ClusterKind = "up"): ClusterKind {
+export function detectClusterKind(dataDir: string | undefined, ifNone: ClusterKind = "up"): ClusterKind {
   if (dataDir === undefined) return ifNone;
   try {
     if (isMachineDirectory(dataDir)) return readMachineFile(dataDir)?.role === "worker" ? "worker" : "init";
     const file = readClusterFile(dataDir);
     if (file !== undefined) return file.startedBy ?? inferKind(dataDir, file);
-    return holdsOurLog(dataDir) ? "etcd" : ifNone;
+    return hasTrimastWal(dataDir) ? "etcd" : ifNone;
   } catch {
     return "unknown";
   }

@@ -47,7 +47,7 @@ export interface OldMaster {
   readonly goesOn?: boolean;
 }
 /** The information that `trimast recover` keeps about the clusters that it replaced. */
-export interface RecoveryFacts {
+export interface RecoveryInfo {
   readonly beganWallMs: number;
   /** The known IDs of the replaced clusters, newest first. */
   readonly ancestors: readonly string[];
@@ -73,7 +73,7 @@ export interface MachineFile {
    */
   readonly token?: { readonly id: string; readonly claim: string };
   /** These facts are kept here from the start of `recover` until the new cluster has stored them. */
-  readonly recovery?: RecoveryFacts;
+  readonly recovery?: RecoveryInfo;
   /** The highest revision that `recover` has seen or assigned here. The next recovery goes above it, even if the data is lost by then. */
   readonly knownRevision?: number;
 }
@@ -86,7 +86,7 @@ export const isMachineDirectory = (dataDir: string): boolean => existsSync(machi
 export function readMachineFile(dataDir: string): MachineFile | undefined {
   if (!isMachineDirectory(dataDir)) return undefined;
   const path = machineFilePath(dataDir);
-  const value = parse(readFileSync(path, "utf8"));
+  const value = parseJsonOrNull(readFileSync(path, "utf8"));
   if (typeof value?.formatVersion === "number" && value.formatVersion > MACHINE_FORMAT)
     throw new ClusterFileTooNew(`${path} has format ${value.formatVersion}; this release reads ${MACHINE_FORMAT}`);
   if (typeof value?.name !== "string" || typeof value.address !== "string" || typeof value.phase?.kind !== "string")
@@ -95,7 +95,7 @@ export function readMachineFile(dataDir: string): MachineFile | undefined {
 }
 export class MachineFileBroken extends ClusterFileBroken {}
 
-const VERB_OF_PHASE = { founding: "init", joining: "join", recovering: "recover", uninstalling: "uninstall" } as const;
+const COMMAND_BY_PHASE = { founding: "init", joining: "join", recovering: "recover", uninstalling: "uninstall" } as const;
 
 /** Returns the command that was interrupted on this machine, or still runs. The service does not start until it has ended. */
 export function findUnfinishedSetup(dataDir: string): { readonly what: string; readonly fix: string } | undefined {
@@ -104,11 +104,11 @@ export function findUnfinishedSetup(dataDir: string): { readonly what: string; r
   const phase = machine.phase.kind === "founding" && machine.recovery !== undefined ? "recovering" : machine.phase.kind;
   return {
     what: `${machine.name} is ${phase}`,
-    fix: `wait for that command; if it was interrupted, repeat trimast ${VERB_OF_PHASE[phase]}`,
+    fix: `wait for that command; if it was interrupted, repeat trimast ${COMMAND_BY_PHASE[phase]}`,
   };
 }
 
-function parse(text: string): Partial<MachineFile> | null {
+function parseJsonOrNull(text: string): Partial<MachineFile> | null {
   try {
     return JSON.parse(text) as Partial<MachineFile> | null;
   } catch {

@@ -2,7 +2,7 @@ import { networkInterfaces } from "node:os";
 import { endpointOf } from "../../lib/host/index.js";
 import type { ClusterSpec, MasterSpec } from "../settings/index.js";
 import { isLoopback } from "../settings/index.js";
-import { holdsOurLog } from "./owned.js";
+import { hasTrimastWal } from "./owned.js";
 import { masterDirectory } from "./paths.js";
 
 /** 0.0.0.0 and ::, on which a server can listen but to which no client can connect. */
@@ -31,5 +31,5 @@ export function isElsewhere(dataDir: string, master: MasterSpec): boolean {
   const own = new Set(Object.values(networkInterfaces()).flatMap((all) => (all ?? []).map((a) => a.address)));
   const peers = master.advertisePeerUrls.map(endpointOf).flatMap((at) => (at.kind === "tcp" ? [at.host] : []));
   const isHere = peers.length === 0 || peers.some((host) => isLoopback(host) || isEverywhere(host) || own.has(host));
-  return !isHere && !holdsOurLog(masterDirectory(dataDir, master.name));
+  return !isHere && !hasTrimastWal(masterDirectory(dataDir, master.name));
 }

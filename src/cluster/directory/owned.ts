@@ -175,7 +175,7 @@ function fileId(path: string): string | undefined {
 const SEGMENT_MAGIC = "TWAL";
 
 /** A member's directory with a log that Trimast wrote. */
-export function holdsOurLog(memberDirectory: string): boolean {
+export function hasTrimastWal(memberDirectory: string): boolean {
   const log = join(memberDirectory, "wal");
   const names = isFolder(log) ? entriesOf(log).map((entry) => entry.name) : [];
   return names.some((name) => /^[0-9a-f]{16}\.wal$/.test(name) && headOf(join(log, name)) === SEGMENT_MAGIC);

@@ -4,7 +4,7 @@ import { parseRef } from "../../lib/host/process/index.js";
 import type { ClusterSpec, MasterArguments } from "../settings/index.js";
 import { isOtherDirectory } from "./copies.js";
 import type { ClusterFile, MasterProcess } from "./formats.js";
-import { holdsOurLog } from "./owned.js";
+import { hasTrimastWal } from "./owned.js";
 import { argumentsPath, clusterFilePath, controlSocketPath, masterDirectory } from "./paths.js";
 import { isAlive } from "./process-state.js";
 
@@ -12,7 +12,7 @@ import { isAlive } from "./process-state.js";
  *  one there is no cluster, whatever a start that failed has left. */
 export function rebuildClusterFile(dataDir: string): ClusterFile | undefined {
   const spec = specOfLastStart(dataDir);
-  if (!spec?.masters.some((m) => holdsOurLog(masterDirectory(dataDir, m.name)))) return undefined;
+  if (!spec?.masters.some((m) => hasTrimastWal(masterDirectory(dataDir, m.name)))) return undefined;
   const masters = spec.masters.flatMap((m) => livingMaster(dataDir, m.name) ?? []);
   return { formatVersion: 1, spec, origin: `${clusterFilePath(dataDir)}, made again`, masters };
 }
@@ -20,7 +20,7 @@ export function rebuildClusterFile(dataDir: string): ClusterFile | undefined {
 /** For a cluster.json that is lost for good: directories with a master's log, and the processes that have them open. */
 export function findMasters(dataDir: string): readonly { readonly name: string; readonly process: MasterProcess | undefined }[] {
   return namesIn(dataDir)
-    .filter((name) => holdsOurLog(masterDirectory(dataDir, name)))
+    .filter((name) => hasTrimastWal(masterDirectory(dataDir, name)))
     .map((name) => ({ name, process: livingMaster(dataDir, name) }));
 }
 

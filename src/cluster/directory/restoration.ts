@@ -12,7 +12,7 @@ export class DirectoryNotEmpty extends Error {
   override readonly name = "DirectoryNotEmpty";
 }
 
-const LOG = "wal";
+const WAL_DIRECTORY = "wal";
 /** A refused start or the restore itself leaves these files. None of them holds data. */
 const NON_DATA_FILES = new RegExp(`^(LOCK|control\\.sock|${RESTORE_MARK}(\\.\\d+\\.tmp)?)$`);
 
@@ -37,17 +37,18 @@ export class Restoration {
   /** Directories that this attempt created, outermost first. */
   readonly #created: string[] = [];
 
-  private constructor(root: string, earlier: RestoreMark | undefined) {
+  private constructor(root: string, previousMark: RestoreMark | undefined) {
     this.#root = root;
-    this.#mark = earlier ?? EMPTY_MARK;
-    this.#isRetry = earlier !== undefined;
+    this.#mark = previousMark ?? EMPTY_MARK;
+    this.#isRetry = previousMark !== undefined;
   }
 
   /** `members` are directories below `root`, where "." is `root` itself. Throws DirectoryNotEmpty before it changes anything. */
   static begin(root: string, { command, members }: Pick<RestoreMark, "command" | "members">): Restoration {
-    const earlier = interruptedAttempt(root);
-    for (const member of new Set([...members, ...(earlier?.members ?? [])])) throwIfHoldsData(join(root, member), earlier?.logs[member]);
-    const restoration = new Restoration(root, earlier);
+    const previousMark = readInterruptedMark(root);
+    for (const member of new Set([...members, ...(previousMark?.members ?? [])]))
+      throwIfHoldsData(join(root, member), previousMark?.logs[member]);
+    const restoration = new Restoration(root, previousMark);
     try {
       restoration.#markDirectory({ ...(command === undefined ? {} : { command }), members });
     } catch (error) {
@@ -76,18 +77,18 @@ export class Restoration {
   get volumes(): RestoreMark["volumes"] {
     return this.#mark.volumes;
   }
-  noteVolumes(volumes: RestoreMark["volumes"]): void {
+  recordVolumes(volumes: RestoreMark["volumes"]): void {
     if (Object.keys({ ...volumes, ...this.#mark.volumes }).length > 0) this.#saveMark({ ...this.#mark, volumes });
   }
 
   publish(): void {
-    const stagingOf = (member: string): string => join(this.#root, member, STAGING_FOLDER);
+    const stagingPath = (member: string): string => join(this.#root, member, STAGING_FOLDER);
     const { members } = this.#mark;
-    for (const member of members) syncTree(stagingOf(member));
-    this.#saveMark({ ...this.#mark, logs: Object.fromEntries(members.map((member) => [member, fingerprintOf(stagingOf(member))])) });
-    for (const staging of members.map(stagingOf)) {
+    for (const member of members) syncTree(stagingPath(member));
+    this.#saveMark({ ...this.#mark, logs: Object.fromEntries(members.map((member) => [member, fingerprintWal(stagingPath(member))])) });
+    for (const staging of members.map(stagingPath)) {
       // The log moves last: a directory with a log counts as a member's.
-      const names = [...readdirSync(staging).filter((name) => name !== LOG), LOG];
+      const names = [...readdirSync(staging).filter((name) => name !== WAL_DIRECTORY), WAL_DIRECTORY];
       for (const name of names) renameSync(join(staging, name), join(dirname(staging), name));
       syncDirectory(dirname(staging));
       rmdirSync(staging);
@@ -142,7 +143,7 @@ export class Restoration {
   }
 }
 
-function interruptedAttempt(root: string): RestoreMark | undefined {
+function readInterruptedMark(root: string): RestoreMark | undefined {
   const mark = readMark(root);
   if (mark === "absent") return undefined;
   if (mark === "unreadable") throw new DirectoryNotEmpty(`${markPath(root)} exists, but is not a valid restore marker`);
@@ -150,34 +151,36 @@ function interruptedAttempt(root: string): RestoreMark | undefined {
   return mark;
 }
 
-const PUBLISHED = ["backend", "identity.json", LOG];
+const MEMBER_FILES = ["backend", "identity.json", WAL_DIRECTORY];
 
 /** `walFingerprint` is set if an interrupted attempt had begun to move this member's files into place. */
-function throwIfHoldsData(directory: string, log: string | undefined): void {
+function throwIfHoldsData(directory: string, walFingerprint: string | undefined): void {
   if (!existsSync(directory)) return;
-  const leftovers = [STAGING_FOLDER, ...(log !== undefined && isUntouched(directory, log) ? PUBLISHED : [])];
+  const leftovers = [STAGING_FOLDER, ...(walFingerprint !== undefined && isWalUnchanged(directory, walFingerprint) ? MEMBER_FILES : [])];
   const isData = (name: string): boolean => !leftovers.includes(name) && !NON_DATA_FILES.test(name) && !isIgnoredFile(name);
   if (readdirSync(directory).some(isData)) throw new DirectoryNotEmpty(`${directory} is not empty`);
 }
 
 /** Files may be deleted only if no member has written to the log. Releases before 0.4.0 ignore the mark, so they may have done so. */
-const isUntouched = (directory: string, log: string): boolean => !existsSync(join(directory, LOG)) || fingerprintOf(directory) === log;
+const isWalUnchanged = (directory: string, walFingerprint: string): boolean =>
+  !existsSync(join(directory, WAL_DIRECTORY)) || fingerprintWal(directory) === walFingerprint;
 
-function fingerprintOf(memberDirectory: string): string {
-  const log = join(memberDirectory, LOG);
+function fingerprintWal(memberDirectory: string): string {
+  const walPath = join(memberDirectory, WAL_DIRECTORY);
   const describe = (name: string): string => {
-    const { size, mtimeNs } = statSync(join(log, name), { bigint: true });
+    const { size, mtimeNs } = statSync(join(walPath, name), { bigint: true });
     return `${name} ${size} ${mtimeNs}`;
   };
-  return readdirSync(log).sort().map(describe).join("\n");
+  return readdirSync(walPath).sort().map(describe).join("\n");
 }
 
 /** Moves the files back into the staging folder, because a log that was half deleted in place would no longer match its fingerprint. */
-function unpublish(directory: string, log: string): void {
-  if (!isUntouched(directory, log)) throw new DirectoryNotEmpty(`${directory} is not empty`);
+function unpublish(directory: string, walFingerprint: string): void {
+  if (!isWalUnchanged(directory, walFingerprint)) throw new DirectoryNotEmpty(`${directory} is not empty`);
   const staging = join(directory, STAGING_FOLDER);
   mkdirSync(staging, { recursive: true, mode: DIRECTORY_MODE });
-  for (const name of PUBLISHED.toReversed()) if (existsSync(join(directory, name))) renameSync(join(directory, name), join(staging, name));
+  for (const name of MEMBER_FILES.toReversed())
+    if (existsSync(join(directory, name))) renameSync(join(directory, name), join(staging, name));
   syncDirectory(directory);
 }
 

@@ -38,10 +38,10 @@ export function readMark(directory: string): RestoreMark | "absent" | "unreadabl
     throw error;
   }
   // The restore was interrupted before the mark had its contents, so it wrote nothing else.
-  return text.replaceAll("\0", "") === "" ? EMPTY_MARK : parse(text);
+  return text.replaceAll("\0", "") === "" ? EMPTY_MARK : parseMark(text);
 }
 
-function parse(text: string): RestoreMark | "unreadable" {
+function parseMark(text: string): RestoreMark | "unreadable" {
   try {
     const mark = JSON.parse(text) as RestoreMark;
     const isValid =
@@ -70,17 +70,17 @@ export const replaceMark = (directory: string, mark: RestoreMark): void => repla
 export const isInProgress = ({ owner }: RestoreMark): boolean => owner !== undefined && isAlive(owner);
 
 /** Throws StartRefused if a restore has not finished in this directory, which is a cluster's or a member's. */
-export function refuseUnfinishedRestore(directory: string): void {
-  const own = readMark(directory);
-  if (own !== "absent") throw refusal(directory, own === "unreadable" ? EMPTY_MARK : own);
-  const parent = markOfCluster(directory);
-  if (parent !== undefined) throw refusal(dirname(resolve(directory)), parent);
+export function throwIfRestoreUnfinished(directory: string): void {
+  const ownMark = readMark(directory);
+  if (ownMark !== "absent") throw unfinishedRestoreError(directory, ownMark === "unreadable" ? EMPTY_MARK : ownMark);
+  const parentMark = readParentMark(directory);
+  if (parentMark !== undefined) throw unfinishedRestoreError(dirname(resolve(directory)), parentMark);
   // A member's directory may be reached without its cluster's, through a link or a mount.
-  if (existsSync(join(directory, STAGING_FOLDER))) throw refusal(directory, EMPTY_MARK);
+  if (existsSync(join(directory, STAGING_FOLDER))) throw unfinishedRestoreError(directory, EMPTY_MARK);
 }
 
 /** The parent may be any directory, so only a mark that names this member counts. */
-function markOfCluster(memberDirectory: string): RestoreMark | undefined {
+function readParentMark(memberDirectory: string): RestoreMark | undefined {
   const path = resolve(memberDirectory);
   try {
     const mark = readMark(dirname(path));
@@ -91,13 +91,13 @@ function markOfCluster(memberDirectory: string): RestoreMark | undefined {
   }
 }
 
-function refusal(directory: string, mark: RestoreMark): StartRefused {
-  const repeat = mark.command ?? "repeat the restore, import or replay that wrote this directory";
+function unfinishedRestoreError(directory: string, mark: RestoreMark): StartRefused {
+  const retryAdvice = mark.command ?? "repeat the restore, import or replay that wrote this directory";
   if (isInProgress(mark))
     return new StartRefused({
       reason: "restoring",
       what: `process ${mark.owner?.pid} is restoring ${directory}`,
       fix: "wait until it has finished",
     });
-  return new StartRefused({ reason: "restoring", what: `a restore into ${directory} did not finish`, fix: repeat });
+  return new StartRefused({ reason: "restoring", what: `a restore into ${directory} did not finish`, fix: retryAdvice });
 }

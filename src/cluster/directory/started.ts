@@ -2,11 +2,11 @@ import { existsSync, lstatSync, mkdirSync, readdirSync, readFileSync, statSync }
 import { basename, dirname, join, resolve } from "node:path";
 import { DIRECTORY_MODE } from "../limits/index.js";
 import type { ClusterSpec } from "../settings/index.js";
-import { advise, quoted } from "../settings/index.js";
+import { advise, shellQuote } from "../settings/index.js";
 import { replaceFile, syncDirectory } from "./durable-file.js";
-import { clusterKindOf } from "./kind.js";
+import { detectClusterKind } from "./kind.js";
 import { isSpread } from "./machines.js";
-import { holdsOurLog } from "./owned.js";
+import { hasTrimastWal } from "./owned.js";
 import { IDENTITY_FILE, masterDirectory, REMOVED_FILE } from "./paths.js";
 import { StartRefused } from "./start-failures.js";
 
@@ -50,13 +50,13 @@ export function writeStartRecord(memberDirectory: string, record: StartRecord): 
 }
 
 /** Returns whether any WAL or backend file exists, even a damaged one. Throws if the directory cannot be read. */
-export const holdsMemberData = (memberDirectory: string): boolean =>
+export const hasMemberData = (memberDirectory: string): boolean =>
   ["wal", "backend"]
     .map((name) => join(memberDirectory, name))
     .some((path) => statSync(path, { throwIfNoEntry: false }) !== undefined && readdirSync(path).length > 0);
 
 /** With --wal-dir a member's directory has a link to the log. */
-export const hasLogDisk = (memberDirectory: string): boolean =>
+export const hasSeparateWalDir = (memberDirectory: string): boolean =>
   lstatSync(join(memberDirectory, "wal"), { throwIfNoEntry: false })?.isSymbolicLink() === true;
 
 /**
@@ -65,7 +65,7 @@ export const hasLogDisk = (memberDirectory: string): boolean =>
  */
 function isBlank(memberDirectory: string): boolean {
   try {
-    return !holdsMemberData(memberDirectory) && !existsSync(join(memberDirectory, IDENTITY_FILE));
+    return !hasMemberData(memberDirectory) && !existsSync(join(memberDirectory, IDENTITY_FILE));
   } catch {
     // A directory that cannot be read is not known to be empty. Its master reports the error.
     return false;
@@ -84,19 +84,19 @@ export function hasLostData(dataDir: string, name: string): boolean {
 }
 
 /** This is an early check for commands that start masters as other processes. Each master repeats it, and checks more. */
-export function refuseLostData(dataDir: string, spec: ClusterSpec, names: readonly string[]): void {
+export function throwIfDataLost(dataDir: string, spec: ClusterSpec, names: readonly string[]): void {
   const lost = names.find((name) => hasLostData(dataDir, name));
-  if (lost !== undefined) throw lostDataRefusal(dataDir, spec, lost);
+  if (lost !== undefined) throw lostDataError(dataDir, spec, lost);
 }
 
-export function lostDataRefusal(dataDir: string, spec: ClusterSpec, name: string, config?: string): StartRefused {
+export function lostDataError(dataDir: string, spec: ClusterSpec, name: string, config?: string): StartRefused {
   const directory = masterDirectory(dataDir, name);
   const master = spec.masters.find((m) => m.name === name);
   const hasOtherCopies =
-    (master !== undefined && isSpread(spec, master)) || spec.masters.some((m) => holdsOurLog(masterDirectory(dataDir, m.name)));
-  const kind = clusterKindOf(dataDir, "master");
-  const startAfresh = kind === "init" ? "" : `; for a new, empty cluster delete ${quoted(dirname(startRecordPath(directory)))}`;
-  const restoreAdvice = `${advise("allDataLost", kind, { dataDir })}${startAfresh}`;
+    (master !== undefined && isSpread(spec, master)) || spec.masters.some((m) => hasTrimastWal(masterDirectory(dataDir, m.name)));
+  const kind = detectClusterKind(dataDir, "master");
+  const newClusterAdvice = kind === "init" ? "" : `; for a new, empty cluster delete ${shellQuote(dirname(startRecordPath(directory)))}`;
+  const restoreAdvice = `${advise("allDataLost", kind, { dataDir })}${newClusterAdvice}`;
   return new StartRefused({
     reason: "lostData",
     what: `${name} has run before, but ${directory} holds no data`,

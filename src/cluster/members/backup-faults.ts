@@ -1,7 +1,7 @@
 import type { MemberView } from "./view.js";
 
 /** Returns a problem for `trimast status` to print if the master's scheduled backup failed or is overdue. */
-export function backupFaults({ name, status }: MemberView): readonly { readonly what: string; readonly fix: string }[] {
+export function findBackupProblems({ name, status }: MemberView): readonly { readonly what: string; readonly fix: string }[] {
   // `doubt` is the reason why the master distrusts its own data, and therefore skips backups.
   const { failure, isOverdue, doubt } = status?.backups ?? {};
   if (failure !== undefined) return [{ what: `the backup of ${name} failed: ${failure.why}`, fix: failure.fix }];

@@ -1,17 +1,17 @@
 import { randomUUID } from "node:crypto";
 import { rm } from "node:fs/promises";
 import { resolve } from "node:path";
-import { type ClientsView, mergeFaults, viewOfClients } from "../../faults/conduct/index.js";
+import { type ClientsView, mergeFaults, summarizeClients } from "../../faults/conduct/index.js";
 import type { InjectorAnswer, InjectorRequest } from "../../faults/injector/index.js";
 import {
   type ClientFault,
   type FaultKind,
   type FaultView,
-  faultText,
+  formatFault,
+  getFaultDefinition,
   isFaultKind,
-  problemOf,
-  rowOf,
-  timesOf,
+  maxHits,
+  validateFault,
 } from "../../faults/table/index.js";
 import { ControlRefused, controlPost } from "../control/index.js";
 import type { ClusterView, MemberView } from "./view.js";
@@ -40,49 +40,53 @@ const sendToInjector = ({ process }: MemberView, request: InjectorRequest): Prom
 const runningMembers = ({ members }: ClusterView): readonly MemberView[] => members.filter(({ state }) => state === "running");
 
 /** Returns the active client faults, merged over all masters. */
-export const clientFaultsIn = ({ members }: Pick<ClusterView, "members">): readonly FaultView[] =>
+export const listClientFaults = ({ members }: Pick<ClusterView, "members">): readonly FaultView[] =>
   mergeFaults(members.flatMap(({ status }) => status?.clientFaults ?? []));
 
 export function describeClientFault(fault: FaultView): string {
-  const left = fault.leftMs === undefined ? "" : `, ${Math.ceil(fault.leftMs / 1_000)} s left`;
-  return `fault for ${fault.user}: ${faultText(fault)} (${fault.hits} ${fault.hits === 1 ? "hit" : "hits"}${left})`;
+  const remaining = fault.leftMs === undefined ? "" : `, ${Math.ceil(fault.leftMs / 1_000)} s left`;
+  return `fault for ${fault.user}: ${formatFault(fault)} (${fault.hits} ${fault.hits === 1 ? "hit" : "hits"}${remaining})`;
 }
 
 /** Sets the fault on all masters that run on this machine, or on none. */
 export async function setClientFault(view: ClusterView, requested: ClientFault): Promise<FaultView> {
   const revision = Math.max(1, ...view.members.map(({ status }) => status?.revision ?? 0));
-  const needsRevision = isFaultKind(requested.kind) && rowOf(requested.kind).needs === "revision";
+  const needsRevision = isFaultKind(requested.kind) && getFaultDefinition(requested.kind).needs === "revision";
   const fault = needsRevision ? { revision, ...requested } : requested;
-  const problem = problemOf(fault) ?? ((fault.revision ?? 0) > revision ? `the store is only at revision ${revision}` : undefined);
+  const problem = validateFault(fault) ?? ((fault.revision ?? 0) > revision ? `the store is only at revision ${revision}` : undefined);
   if (problem !== undefined) throw new ClientFaultRefused(problem);
-  if (rowOf(fault.kind).at === "connection")
+  if (getFaultDefinition(fault.kind).at === "connection")
     throw new ClientFaultRefused(`${fault.kind} is only in trimast try and trimast/testing: ${CONNECTION_ADVICE[fault.kind]}`);
-  const hasSide = ({ name }: MemberView): boolean =>
+  const servesFaultTarget = ({ name }: MemberView): boolean =>
     fault.side === "store" || view.file.spec.masters.some((m) => m.name === name && m.apiUrl !== undefined);
-  const masters = runningMembers(view).filter(hasSide);
+  const masters = runningMembers(view).filter(servesFaultTarget);
   if (masters.length === 0) throw new ClientFaultRefused("no master with an API runs here; clients of the store need a fault of the store");
   // The same fault, set again, replaces the earlier one.
   const id = [fault.kind, fault.side, fault.user, fault.target, fault.verb, fault.name].filter(Boolean).join(" ");
   // Several masters count the fault's hits together in a shared file, where `seat` is the index of each master's counter.
-  const file = masters.length > 1 && view.dataDir !== undefined ? resolve(view.dataDir, `fault-${randomUUID()}.tally`) : undefined;
-  const answers = await Promise.allSettled(
-    masters.map((master, seat) => sendToInjector(master, { kind: "set", id, fault, ...(file !== undefined && { tally: { file, seat } }) })),
+  const counterFile = masters.length > 1 && view.dataDir !== undefined ? resolve(view.dataDir, `fault-${randomUUID()}.tally`) : undefined;
+  const responses = await Promise.allSettled(
+    masters.map((master, seat) =>
+      sendToInjector(master, { kind: "set", id, fault, ...(counterFile !== undefined && { tally: { file: counterFile, seat } }) }),
+    ),
   );
   // The masters keep the deleted file open until the fault ends.
-  if (file !== undefined) await rm(file, { force: true });
-  const failed = answers.findIndex(({ status }) => status === "rejected");
-  const [set] = mergeFaults(answers.flatMap((answer) => (answer.status === "fulfilled" ? (answer.value.set ?? []) : [])));
-  if (failed >= 0 || set === undefined) {
+  if (counterFile !== undefined) await rm(counterFile, { force: true });
+  const failedIndex = responses.findIndex(({ status }) => status === "rejected");
+  const [activeFault] = mergeFaults(responses.flatMap((answer) => (answer.status === "fulfilled" ? (answer.value.set ?? []) : [])));
+  if (failedIndex >= 0 || activeFault === undefined) {
     await endClientFault(view, id);
-    throw new ClientFaultRefused(refusalText(masters[failed]?.name ?? "", (answers[failed] as PromiseRejectedResult).reason));
+    throw new ClientFaultRefused(
+      describeRefusal(masters[failedIndex]?.name ?? "", (responses[failedIndex] as PromiseRejectedResult).reason),
+    );
   }
   // Masters of earlier releases count hits separately, so one without the client's watch would inject the fault again when the client
   // reconnects.
-  if (set.hits >= timesOf(set) && !rowOf(set.kind).holds) await endClientFault(view, id);
-  return set;
+  if (activeFault.hits >= maxHits(activeFault) && !getFaultDefinition(activeFault.kind).holds) await endClientFault(view, id);
+  return activeFault;
 }
 
-function refusalText(master: string, error: unknown): string {
+function describeRefusal(master: string, error: unknown): string {
   const { message } = error as Error;
   if (!(error instanceof ControlRefused)) return `${master} does not answer: ${message}`;
   return message.startsWith("no POST") ? `${master} runs an earlier release without this fault` : message;
@@ -96,8 +100,8 @@ export async function endClientFault(view: ClusterView, id: string): Promise<voi
 export async function observeClients(view: ClusterView): Promise<ClientsView> {
   const masters = view.members.filter(({ state }) => state !== "removed");
   const reports = masters.map(async (master) => {
-    const answer = master.state === "running" ? await sendToInjector(master, { kind: "report" }).catch(() => undefined) : undefined;
-    return { master: master.name, reports: answer?.reports };
+    const response = master.state === "running" ? await sendToInjector(master, { kind: "report" }).catch(() => undefined) : undefined;
+    return { master: master.name, reports: response?.reports };
   });
-  return viewOfClients(await Promise.all(reports));
+  return summarizeClients(await Promise.all(reports));
 }

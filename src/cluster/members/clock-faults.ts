@@ -1,15 +1,15 @@
-import { SET_CLOCK } from "../pki/index.js";
-import type { Broken, ClusterView, MemberView } from "./view.js";
+import { SET_CLOCK_ADVICE } from "../pki/index.js";
+import type { ClusterProblem, ClusterView, MemberView } from "./view.js";
 
-const COMPARE_CLOCKS_FIX = `compare the dates of both machines, and ${SET_CLOCK}`;
+const COMPARE_CLOCKS_FIX = `compare the dates of both machines, and ${SET_CLOCK_ADVICE}`;
 
 /**
  * Returns the clock problems that `trimast status` prints: a clock outside the validity of a certificate, or drift
  * between two members. If two clocks differ, it is unknown which one is wrong.
  */
-export function clockFaults({ members, certificatesBegin, untimelyUrls = [] }: ClusterView): readonly Broken[] {
+export function findClockProblems({ members, certificatesBegin, untimelyUrls = [] }: ClusterView): readonly ClusterProblem[] {
   if (certificatesBegin !== undefined)
-    return [{ what: `the clock of this machine is behind its certificates, which begin at ${certificatesBegin}`, fix: SET_CLOCK }];
+    return [{ what: `the clock of this machine is behind its certificates, which begin at ${certificatesBegin}`, fix: SET_CLOCK_ADVICE }];
   const certificateProblems = members
     .filter(({ clientUrl }) => untimelyUrls.includes(clientUrl))
     .map(({ name }) => `the certificate of ${name} is not valid by the clock of this machine`);

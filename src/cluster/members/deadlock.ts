@@ -1,24 +1,24 @@
 import { advise, type ClusterKind } from "../settings/index.js";
 import { isUnknown } from "./quorum.js";
-import type { Broken, ClusterView } from "./view.js";
+import type { ClusterProblem, ClusterView } from "./view.js";
 
 // An election is deadlocked if the running members cannot elect a leader among themselves, for example because some of
 // them have lost data. Members report this in their status, with the voters that they wait for, and `trimast status`
 // prints it with a fix.
 
 /** Returns the report of the member that is in contact with the most peers. */
-function deadlockOf({ quorum, members }: ClusterView) {
+function bestDeadlockReport({ quorum, members }: ClusterView) {
   const reports = quorum.leader === null ? members.flatMap(({ status }) => status?.deadlock ?? []) : [];
   return reports.sort((a, b) => a.waitsFor.length - b.waitsFor.length)[0];
 }
 
-export function deadlockFaults(view: ClusterView, kind: ClusterKind): readonly Broken[] {
-  const deadlock = deadlockOf(view);
+export function findDeadlockProblems(view: ClusterView, kind: ClusterKind): readonly ClusterProblem[] {
+  const deadlock = bestDeadlockReport(view);
   if (deadlock === undefined) return [];
   const { why, waitsFor } = deadlock;
   // The unreachable members may be the majority, and may have a leader.
-  const isUnsure = view.members.some((m) => waitsFor.includes(m.name) && isUnknown(m));
-  const what = `no leader can be elected${isUnsure ? " here" : ""}: ${why}`;
+  const mayHaveRemoteLeader = view.members.some((m) => waitsFor.includes(m.name) && isUnknown(m));
+  const what = `no leader can be elected${mayHaveRemoteLeader ? " here" : ""}: ${why}`;
   if (waitsFor.length > 0) {
     const areDown = waitsFor.every((name) => view.members.some((m) => m.name === name && m.state === "down"));
     return [{ what, fix: areDown ? advise("mastersDown", kind) : `start ${waitsFor.join(", ")}, or restore the connection` }];

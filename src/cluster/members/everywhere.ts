@@ -6,7 +6,7 @@ import type { ClusterView, MemberView } from "./view.js";
 // status of members on other machines, like `etcdctl endpoint status --cluster`.
 
 /** Requests a member's status at its client port. It resolves with undefined if there is no response, and never rejects. */
-export type AskMember = (clientUrl: string) => Promise<MasterStatus | undefined>;
+export type FetchMemberStatus = (clientUrl: string) => Promise<MasterStatus | undefined>;
 
 /** Each round may discover further members in the member lists of those that responded. */
 const ROUNDS_MAX = 3;
@@ -14,7 +14,7 @@ const ROUNDS_MAX = 3;
 const isRemote = (m: MemberView): boolean => m.state === "connected" || isUnknown(m);
 
 /** Completes this machine's view by querying every other member in the cluster's member list. */
-export async function askEverywhere(view: ClusterView, fetchStatus: AskMember): Promise<ClusterView> {
+export async function addRemoteStatuses(view: ClusterView, fetchStatus: FetchMemberStatus): Promise<ClusterView> {
   const queriedUrls = new Set<string>();
   const withStatus = async (m: MemberView): Promise<MemberView> => {
     if (!isRemote(m) || m.clientUrl === "" || queriedUrls.has(m.clientUrl)) return m;
@@ -29,24 +29,28 @@ export async function askEverywhere(view: ClusterView, fetchStatus: AskMember): 
 }
 
 /** Masters before 0.4.0 leave client addresses out of their list on the control socket. Their client port has them. */
-async function withClientUrls(members: readonly MemberView[], fetchStatus: AskMember): Promise<readonly MemberView[]> {
-  const isMissing = clusterMembers(members)?.some((one) => one.clientUrls === undefined && !members.some((m) => isSame(m, one)));
-  const localMember = isMissing ? members.find((m) => m.state === "running") : undefined;
-  const listed = localMember && (await fetchStatus(localMember.clientUrl))?.members;
-  return members.map((m) => (listed === undefined || m.status === undefined ? m : { ...m, status: { ...m.status, members: listed } }));
+async function withClientUrls(members: readonly MemberView[], fetchStatus: FetchMemberStatus): Promise<readonly MemberView[]> {
+  const lacksClientUrls = clusterMembers(members)?.some(
+    (entry) => entry.clientUrls === undefined && !members.some((m) => isSame(m, entry)),
+  );
+  const localMember = lacksClientUrls ? members.find((m) => m.state === "running") : undefined;
+  const memberList = localMember && (await fetchStatus(localMember.clientUrl))?.members;
+  return members.map((m) =>
+    memberList === undefined || m.status === undefined ? m : { ...m, status: { ...m.status, members: memberList } },
+  );
 }
 
 /** Adjusts the rows to the cluster's member list, which may be newer than this machine's file. */
 function alignWithMemberList(members: readonly MemberView[]): readonly MemberView[] {
-  const listed = clusterMembers(members);
-  if (listed === undefined) return members;
-  const added = listed.filter((one) => !members.some((m) => isSame(m, one))).map(toMemberView);
+  const memberList = clusterMembers(members);
+  if (memberList === undefined) return members;
+  const added = memberList.filter((entry) => !members.some((m) => isSame(m, entry))).map(toMemberView);
   return [...members, ...added].map((m): MemberView => {
-    const own = listed.find((one) => isSame(m, one));
-    if (own === undefined) return { ...m, state: "removed" };
+    const listEntry = memberList.find((entry) => isSame(m, entry));
+    if (listEntry === undefined) return { ...m, state: "removed" };
     if (!isRemote(m) || m.status !== undefined) return m;
-    const isSeen = members.some((other) => other.status?.peers.some((p) => p.name === m.name && p.up && !p.isSilent));
-    return { ...m, clientUrl: own.clientUrls?.[0] ?? m.clientUrl, state: isSeen ? "connected" : "unreachable" };
+    const hasConnectedPeer = members.some((other) => other.status?.peers.some((p) => p.name === m.name && p.up && !p.isSilent));
+    return { ...m, clientUrl: listEntry.clientUrls?.[0] ?? m.clientUrl, state: hasConnectedPeer ? "connected" : "unreachable" };
   });
 }
 

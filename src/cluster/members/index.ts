@@ -1,17 +1,17 @@
 export {
   ClientFaultRefused,
-  clientFaultsIn,
   describeClientFault,
   endClientFault,
+  listClientFaults,
   observeClients,
   setClientFault,
 } from "./client-faults.js";
-export { type AskMember, askEverywhere } from "./everywhere.js";
+export { addRemoteStatuses, type FetchMemberStatus } from "./everywhere.js";
 export { endMasters, MasterEnded, MasterStuck, restartMasters, startHere, startMasters } from "./life.js";
 export { EXIT_TIMEOUT_MS, STATUS_TIMEOUT_MS } from "./limits.js";
-export { linkTroubles } from "./links.js";
+export { findLinkProblems } from "./links.js";
 export { brokenNow, type Fault, faultsIn, observeMembers, statusOf } from "./observe.js";
 export { pause, pollUntil } from "./poll.js";
 export { clusterMembers, hasQuorum, isUnknown, judgeStop, majority, quorumOf, verdictOf } from "./quorum.js";
-export { lagOf } from "./store-faults.js";
+export { replicationLag } from "./store-faults.js";
 export type { ClusterView, MemberState, MemberView, Quorum } from "./view.js";

@@ -15,8 +15,8 @@ import {
   NotReadyInTime,
   processState,
   readClusterFile,
-  refuseLostData,
   signal,
+  throwIfDataLost,
   updateIfRoom,
 } from "../directory/index.js";
 import * as CLUSTER_LIMITS from "../limits/index.js";
@@ -56,7 +56,7 @@ export async function startMasters(
   names: readonly string[],
 ): Promise<void> {
   if (names.length === 0) return;
-  refuseLostData(dataDir, spec, names);
+  throwIfDataLost(dataDir, spec, names);
   const supervisor = livingSupervisor(file);
   if (supervisor) {
     await controlPost(supervisor.socket, "/start", { names });
@@ -171,7 +171,7 @@ export async function restartMasters(
   names: readonly string[],
 ): Promise<void> {
   // This is checked before any master is stopped, because none of them could be started again.
-  refuseLostData(dataDir, from.spec, names);
+  throwIfDataLost(dataDir, from.spec, names);
   const supervisor = livingSupervisor(from.file);
   if (supervisor) await controlPost(supervisor.socket, "/expect", { names });
   const masters = livingMasters(from.file).filter((m) => names.includes(m.name));

@@ -4,7 +4,7 @@ import type { MemberView } from "./view.js";
 // Each member reports the state of its peer connections. This module turns those reports into the network problems that
 // `trimast status` prints. A link is one direction of the connection between two members.
 
-export interface LinkTrouble {
+export interface LinkProblem {
   readonly from: string;
   readonly to: string;
   /** `noConnection`: `from` cannot connect; `silent`: nothing arrives at `to`; `slow` has no direction. */
@@ -12,26 +12,26 @@ export interface LinkTrouble {
   readonly roundTripMs?: number;
 }
 
-const peerOf = (one: MemberView, other: MemberView) => one.status?.peers.find((peer) => peer.name === other.name);
+const findPeerStatus = (observer: MemberView, other: MemberView) => observer.status?.peers.find((peer) => peer.name === other.name);
 
 /**
  * Returns why messages of `from` do not reach `to`, by their own measurements. A member that does not respond is reported as such, not as
  * a broken link.
  */
-export function brokenLink(from: MemberView, to: MemberView): LinkTrouble["kind"] | undefined {
+export function diagnoseLink(from: MemberView, to: MemberView): LinkProblem["kind"] | undefined {
   if ([from, to].some((m) => m.status?.isStarting === true || (m.state !== "running" && m.state !== "connected"))) return undefined;
-  if (peerOf(from, to)?.cannotConnect) return "noConnection";
-  return peerOf(to, from)?.isSilent ? "silent" : undefined;
+  if (findPeerStatus(from, to)?.cannotConnect) return "noConnection";
+  return findPeerStatus(to, from)?.isSilent ? "silent" : undefined;
 }
 
 /** Returns each broken direction, and each slow pair once. */
-export function linkTroubles(members: readonly MemberView[]): readonly LinkTrouble[] {
+export function findLinkProblems(members: readonly MemberView[]): readonly LinkProblem[] {
   return members.flatMap((from, fromIndex) =>
-    members.flatMap((to, toIndex): LinkTrouble[] => {
+    members.flatMap((to, toIndex): LinkProblem[] => {
       const ends = { from: from.name, to: to.name };
-      const kind = from === to ? undefined : brokenLink(from, to);
+      const kind = from === to ? undefined : diagnoseLink(from, to);
       if (kind !== undefined) return [{ ...ends, kind }];
-      const slow = fromIndex < toIndex ? [peerOf(from, to), peerOf(to, from)].find((peer) => peer?.isSlow) : undefined;
+      const slow = fromIndex < toIndex ? [findPeerStatus(from, to), findPeerStatus(to, from)].find((peer) => peer?.isSlow) : undefined;
       return slow === undefined ? [] : [{ ...ends, kind: "slow", roundTripMs: slow.roundTripMs ?? 0 }];
     }),
   );
@@ -41,12 +41,12 @@ const isLocal = ({ peerUrl }: MemberView): boolean =>
   peerUrl.startsWith("unix") || (URL.canParse(peerUrl) && isLoopback(new URL(peerUrl).hostname.replace("[", "").replace("]", "")));
 
 /** Returns one line for each master and kind of broken link, and one for each slow pair. */
-export function linkFaults(
-  troubles: readonly LinkTrouble[],
+export function describeLinkProblems(
+  linkProblems: readonly LinkProblem[],
   members: readonly MemberView[],
 ): readonly { readonly what: string; readonly fix: string }[] {
-  return troubles.flatMap((link) => {
-    const sameKind = link.kind === "slow" ? [link] : troubles.filter(({ from, kind }) => from === link.from && kind === link.kind);
+  return linkProblems.flatMap((link) => {
+    const sameKind = link.kind === "slow" ? [link] : linkProblems.filter(({ from, kind }) => from === link.from && kind === link.kind);
     if (sameKind[0] !== link) return [];
     const names = sameKind.map(({ to }) => to);
     const to = names.join(", ");
@@ -57,7 +57,7 @@ export function linkFaults(
   });
 }
 
-function describeLink({ from, to, kind, roundTripMs }: LinkTrouble): string {
+function describeLink({ from, to, kind, roundTripMs }: LinkProblem): string {
   switch (kind) {
     case "noConnection":
       return `${from} cannot connect to ${to}`;

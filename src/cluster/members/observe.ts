@@ -3,7 +3,7 @@ import { rssBytesOf } from "../../lib/host/process/index.js";
 import { controlGet, type MasterStatus } from "../control/index.js";
 import {
   type ClusterFile,
-  clusterKindOf,
+  detectClusterKind,
   findUnfinishedSetup,
   hasLostData,
   isElsewhere,
@@ -15,16 +15,16 @@ import {
 } from "../directory/index.js";
 import { containerNodes, type ProcessPlan, processPlans, viewOfNode } from "../processes/index.js";
 import { advise, type ClusterKind, type ClusterSpec } from "../settings/index.js";
-import { backupFaults } from "./backup-faults.js";
-import { clientFaultsIn, describeClientFault } from "./client-faults.js";
-import { clockFaults } from "./clock-faults.js";
-import { deadlockFaults } from "./deadlock.js";
+import { findBackupProblems } from "./backup-faults.js";
+import { describeClientFault, listClientFaults } from "./client-faults.js";
+import { findClockProblems } from "./clock-faults.js";
+import { findDeadlockProblems } from "./deadlock.js";
 import { FREE_DISK_BYTES_MIN, STATUS_TIMEOUT_MS } from "./limits.js";
-import { linkFaults, linkTroubles } from "./links.js";
+import { describeLinkProblems, findLinkProblems } from "./links.js";
 import { clusterMembers, hasQuorum, isSame, isUnknown, quorumOf } from "./quorum.js";
-import { rivalFaults } from "./rival-faults.js";
-import { storeFaults } from "./store-faults.js";
-import type { Broken, ClusterView, MemberView } from "./view.js";
+import { findSplitBrainProblems } from "./rival-faults.js";
+import { findStoreProblems } from "./store-faults.js";
+import type { ClusterProblem, ClusterView, MemberView } from "./view.js";
 
 /** Asks all masters of this machine how they are. */
 export async function observeMembers(dataDir: string, file: ClusterFile): Promise<ClusterView> {
@@ -102,13 +102,13 @@ function processesDown(file: ClusterFile): readonly ProcessPlan[] {
   return processPlans(file).filter(({ name, component }) => component !== "container node" && !running.has(name));
 }
 
-function downMaster({ dataDir, certificatesBegin }: ClusterView, kind: ClusterKind, name: string): Broken {
+function downMaster({ dataDir, certificatesBegin }: ClusterView, kind: ClusterKind, name: string): ClusterProblem {
   if (dataDir !== undefined && hasLostData(dataDir, name))
     return { what: `${name} is down, and its data is gone`, fix: advise("memberLost", kind, { name }) };
   return { what: `${name} is down`, fix: certificatesBegin === undefined ? advise("down", kind, { name }) : "set the clock first" };
 }
 
-function rotationFaults({ members }: ClusterView): readonly Broken[] {
+function rotationFaults({ members }: ClusterView): readonly ClusterProblem[] {
   const [newest] = members.flatMap(({ status }) => status ?? []).sort((a, b) => b.appliedIndex - a.appliedIndex);
   if (newest?.rotation === undefined) return [];
   const { kind, phase } = newest.rotation;
@@ -128,7 +128,7 @@ const MEGABYTE = 1024 * 1024;
 export function brokenNow(view: ClusterView): readonly { readonly what: string; readonly fix: string }[] {
   const broken: { what: string; fix: string }[] = [];
   const { freeBytes = Number.POSITIVE_INFINITY, dataDir = "" } = view;
-  const kind = clusterKindOf(view.dataDir);
+  const kind = detectClusterKind(view.dataDir);
   const isService = kind === "init";
   const isFull = freeBytes < FREE_DISK_BYTES_MIN;
   if (isFull) {
@@ -137,7 +137,7 @@ export function brokenNow(view: ClusterView): readonly { readonly what: string; 
   }
   const unfinished = isService ? findUnfinishedSetup(dataDir) : undefined;
   if (unfinished !== undefined) broken.push(unfinished);
-  broken.push(...rotationFaults(view), ...clockFaults(view), ...deadlockFaults(view, kind));
+  broken.push(...rotationFaults(view), ...findClockProblems(view), ...findDeadlockProblems(view, kind));
   for (const m of view.members) {
     if (m.state === "down" && unfinished === undefined) broken.push(downMaster(view, kind, m.name));
     // After --force-new-cluster its directory may have the only copy of some writes.
@@ -153,7 +153,7 @@ export function brokenNow(view: ClusterView): readonly { readonly what: string; 
         fix: `see the log of its machine${isService ? "; if it has a new address: trimast join ADDRESS" : ""}${isService ? adviseIfGone(view, m) : ""}`,
       });
     else if (m.state === "unreachable") broken.push({ what: `${m.name} does not answer`, fix: advise("needsRestart", kind, m) });
-    broken.push(...storeFaults(m, { view, isFull }), ...backupFaults(m), ...rivalFaults(m, view.members));
+    broken.push(...findStoreProblems(m, { view, isFull }), ...findBackupProblems(m), ...findSplitBrainProblems(m, view.members));
     if (m.status?.front?.failure !== undefined)
       broken.push({
         what: `${m.name} cannot hold the front: ${m.status.front.failure}`,
@@ -171,11 +171,11 @@ export function brokenNow(view: ClusterView): readonly { readonly what: string; 
   for (const what of [
     ...faultsIn(view).map(describeFault),
     ...view.members.flatMap(describeOwnFaults),
-    ...clientFaultsIn(view).map(describeClientFault),
+    ...listClientFaults(view).map(describeClientFault),
   ])
     broken.push({ what, fix: "trimast heal" });
   const isInjected = (...pair: readonly string[]): boolean => faultsIn(view).some((f) => f.members.every((name) => pair.includes(name)));
-  const troubles = linkTroubles(view.members).filter(({ from, to }) => !isInjected(from, to));
-  broken.push(...linkFaults(troubles, view.members));
+  const troubles = findLinkProblems(view.members).filter(({ from, to }) => !isInjected(from, to));
+  broken.push(...describeLinkProblems(troubles, view.members));
   return broken.filter((b, i) => broken.findIndex((x) => x.what === b.what) === i);
 }

@@ -1,5 +1,5 @@
 import type { ClusterMember } from "../control/index.js";
-import { brokenLink } from "./links.js";
+import { diagnoseLink } from "./links.js";
 import type { MemberView, Quorum } from "./view.js";
 
 export const majority = (members: number): number => Math.floor(members / 2) + 1;
@@ -97,7 +97,7 @@ function reaches(one: Voter, other: Voter): boolean {
   const cuts = ({ view }: Voter, to: Voter): boolean =>
     view !== undefined &&
     (view.status?.faults.some((f) => f.drop && f.peer === to.name) === true ||
-      (to.view !== undefined && brokenLink(view, to.view) !== undefined));
+      (to.view !== undefined && diagnoseLink(view, to.view) !== undefined));
   return !cuts(one, other) && !cuts(other, one) && !hasNoDisk(one) && !hasNoDisk(other);
 }
 

@@ -12,15 +12,18 @@ const STOP_EMPTY_MASTERS_FIX = "stop the masters that started with an empty dire
  * Returns the problems for `trimast status` to print. All masters report the same rivals, so only the first master gets
  * a line.
  */
-export function rivalFaults(member: MemberView, all: readonly MemberView[]): readonly { readonly what: string; readonly fix: string }[] {
-  if (all.find(({ status }) => status?.rivals?.length)?.name !== member.name) return [];
-  const rivals = all.flatMap(({ status }) => status?.rivals ?? []);
-  const namesOf = (kind: RivalStatus["kind"] | "founding"): string =>
+export function findSplitBrainProblems(
+  member: MemberView,
+  members: readonly MemberView[],
+): readonly { readonly what: string; readonly fix: string }[] {
+  if (members.find(({ status }) => status?.rivals?.length)?.name !== member.name) return [];
+  const rivals = members.flatMap(({ status }) => status?.rivals ?? []);
+  const listRivals = (kind: RivalStatus["kind"] | "founding"): string =>
     [...new Set(rivals.flatMap((r) => ((r.isSecondFounding ? "founding" : r.kind) === kind ? [r.at] : [])))].sort().join(", ");
-  const [successors, predecessors, founders] = [namesOf("successor"), namesOf("predecessor"), namesOf("founding")];
+  const [successors, predecessors, founders] = [listRivals("successor"), listRivals("predecessor"), listRivals("founding")];
   const address = rivals.find((rival) => rival.address !== undefined)?.address;
   // The front is the cluster's load-balanced API address, which only one of the two clusters can hold.
-  const front = member.status?.front === undefined ? "" : ", and keeps the front";
+  const frontNote = member.status?.front === undefined ? "" : ", and keeps the front";
   const fix =
     address === undefined
       ? KEEP_ONE_CLUSTER_FIX
@@ -28,7 +31,8 @@ export function rivalFaults(member: MemberView, all: readonly MemberView[]): rea
   const problems: { what: string; fix: string }[] = [];
   if (successors !== "")
     problems.push({ what: `a second cluster, recovered from this one, runs at ${successors}`, fix: KEEP_ONE_CLUSTER_FIX });
-  if (predecessors !== "") problems.push({ what: `the cluster that this one replaces is still running at ${predecessors}${front}`, fix });
+  if (predecessors !== "")
+    problems.push({ what: `the cluster that this one replaces is still running at ${predecessors}${frontNote}`, fix });
   if (founders !== "")
     problems.push({ what: `this cluster was founded twice, and the other one runs at ${founders}`, fix: STOP_EMPTY_MASTERS_FIX });
   return problems;

@@ -1,16 +1,16 @@
-import { clusterKindOf } from "../directory/index.js";
+import { detectClusterKind } from "../directory/index.js";
 import { advise } from "../settings/index.js";
 import { LAG_ENTRIES_MAX, SLOW_SYNC_MS } from "./limits.js";
-import type { Broken, ClusterView, MemberView } from "./view.js";
+import type { ClusterProblem, ClusterView, MemberView } from "./view.js";
 
 /**
  * Returns the store problems of one member for `trimast status` to print, each with its fix: alarms, corruption, an
  * ongoing repair, a slow disk, or replication lag. `isFull` means that the data directory's disk is full.
  */
-export function storeFaults(
+export function findStoreProblems(
   member: MemberView,
   { view, isFull }: { readonly view: ClusterView; readonly isFull: boolean },
-): readonly Broken[] {
+): readonly ClusterProblem[] {
   const { name, status } = member;
   if (status === undefined) return [];
   const noSpaceFix = isFull
@@ -22,20 +22,20 @@ export function storeFaults(
   }));
   if (status.outOfService === "corrupt")
     return [{ what: `${name} is out of service: its data differs from the others'`, fix: "trimast verify" }, ...alarms];
-  if (status.repairing === undefined) return [...diskFaults(member), ...serviceFaults(member, view), ...alarms];
+  if (status.repairing === undefined) return [...findDiskProblems(member), ...findHealthProblems(member, view), ...alarms];
   const what =
     status.repairing === "state"
       ? `${name} has no state, and serves no client until it has one from the others`
       : `${name} may lack entries that it acknowledged, and gets them from the others`;
-  return [{ what, fix: repairFix(view) }, ...alarms];
+  return [{ what, fix: repairAdvice(view) }, ...alarms];
 }
 
 /** Returns the number of entries that are committed somewhere but not applied at this member, or undefined if it did not respond. */
-export const lagOf = ({ status }: MemberView, { members }: Pick<ClusterView, "members">): number | undefined =>
+export const replicationLag = ({ status }: MemberView, { members }: Pick<ClusterView, "members">): number | undefined =>
   status && Math.max(0, ...members.map((m) => (m.status?.commitIndex ?? 0) - status.appliedIndex));
 
 /** An injected disk fault is reported separately, so it is left out here. */
-function diskFaults({ name, status }: MemberView): readonly Broken[] {
+function findDiskProblems({ name, status }: MemberView): readonly ClusterProblem[] {
   const { syncMs = 0, sickness, ownFaults } = status ?? {};
   const fix = "check that disk, and what else writes to it";
   if (ownFaults?.disk !== undefined) return [];
@@ -44,22 +44,22 @@ function diskFaults({ name, status }: MemberView): readonly Broken[] {
 }
 
 /** A member reports itself as sick if it has had no leader, or a read has been pending, for two election timeouts. */
-function serviceFaults(member: MemberView, view: ClusterView): readonly Broken[] {
+function findHealthProblems(member: MemberView, view: ClusterView): readonly ClusterProblem[] {
   const { name, status } = member;
-  const lag = lagOf(member, view) ?? 0;
-  const lags = lag > 0 ? `, and lags by ${lag} ${lag === 1 ? "entry" : "entries"}` : "";
+  const lag = replicationLag(member, view) ?? 0;
+  const lagNote = lag > 0 ? `, and lags by ${lag} ${lag === 1 ? "entry" : "entries"}` : "";
   const fix = "it recovers by itself when its links and its disk work";
   // Without any leader, the line about the quorum already covers every member.
   if (view.quorum.leader === null) return [];
-  if (status?.sickness === "noLeader") return [{ what: `${name} is sick: it has no contact with a leader${lags}`, fix }];
-  if (status?.sickness === "behind") return [{ what: `${name} is sick: its reads time out${lags}`, fix }];
+  if (status?.sickness === "noLeader") return [{ what: `${name} is sick: it has no contact with a leader${lagNote}`, fix }];
+  if (status?.sickness === "behind") return [{ what: `${name} is sick: its reads time out${lagNote}`, fix }];
   return lag > LAG_ENTRIES_MAX ? [{ what: `${name} lags by ${lag} entries`, fix }] : [];
 }
 
-function repairFix({ quorum, members, dataDir }: ClusterView): string {
+function repairAdvice({ quorum, members, dataDir }: ClusterView): string {
   if (quorum.leader !== null) return "none needed";
   if (members.some((m) => m.status?.deadlock !== undefined)) return "clears when a leader is elected";
-  const kind = clusterKindOf(dataDir);
+  const kind = detectClusterKind(dataDir);
   if (members.some((m) => m.state === "down")) return advise("mastersDown", kind);
   return `if no leader is elected: ${advise("running", kind)}, then trimast verify`;
 }

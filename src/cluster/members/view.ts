@@ -54,7 +54,7 @@ export interface ClusterView {
 }
 
 /** A problem that `trimast status` prints, with advice on how to fix it. */
-export interface Broken {
+export interface ClusterProblem {
   readonly what: string;
   readonly fix: string;
 }

@@ -17,10 +17,10 @@ export { ensurePki, type Pki, readPki, signerOf, temporaryPki } from "./pki.js";
 export { isTimely, KeyDamaged, namesHost } from "./pki-files.js";
 export {
   firstExpiry,
-  futureBeginning,
+  futureNotBefore,
   prepareOwnCertificates,
   renewIfDue,
-  SET_CLOCK,
+  SET_CLOCK_ADVICE,
   startCertificateRenewal,
   waitForClock,
 } from "./renewal.js";

@@ -3,7 +3,7 @@ import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { keyPemOf, makeCa, newKeyPair, privateKeyPems, publicKeyHash, readBundle, writeBundle } from "../../lib/pki/index.js";
 import { pkiDirectory, replaceFile, STORE_AUTHORITY } from "../directory/index.js";
-import { alone } from "./pki.js";
+import { withPkiLock } from "./pki.js";
 import { AUTHORITY, readText } from "./pki-files.js";
 
 /** The keys that all masters share, by file name, each with its CA's common name. The key for tokens has no certificate. */
@@ -55,7 +55,7 @@ export class KeyRing {
     const keyPem = this.#keys().find((pem) => publicKeyHash(pem) === id);
     if (keyPem === undefined) return undefined;
     if (this.#certFile === undefined) return { keyPem };
-    const certificate = this.certificates().find((one) => publicKeyHash(one) === id);
+    const certificate = this.certificates().find((cert) => publicKeyHash(cert) === id);
     return certificate && { keyPem, certPem: certificate.toString() };
   }
 
@@ -68,29 +68,29 @@ export class KeyRing {
   /** Adds a key and its certificate at the end, so that they are trusted but do not sign yet. */
   trust({ keyPem, certPem = "" }: RingKey): void {
     const id = publicKeyHash(keyPem);
-    alone(this.#directory, () => {
+    withPkiLock(this.#directory, () => {
       this.#writeKeys((keys) => (keys.some(hasId(id)) ? keys : [...keys, keyPem]));
-      this.#writeCertificates((all) => (all.some(hasId(id)) ? all : [...all, ...readBundle(certPem)]));
+      this.#writeCertificates((certs) => (certs.some(hasId(id)) ? certs : [...certs, ...readBundle(certPem)]));
     });
   }
   /** Makes a trusted key the signing key. */
   signWith(id: string): void {
-    alone(this.#directory, () => {
+    withPkiLock(this.#directory, () => {
       this.#writeKeys((keys) => moveToFront(keys, id));
-      this.#writeCertificates((all) => moveToFront(all, id));
+      this.#writeCertificates((certs) => moveToFront(certs, id));
     });
   }
   /** Removes all keys and certificates except `id`. Call this only after `signWith`. */
   dropOthers(id: string): void {
-    alone(this.#directory, () => {
-      this.#writeCertificates((all) => all.filter(hasId(id)));
+    withPkiLock(this.#directory, () => {
+      this.#writeCertificates((certs) => certs.filter(hasId(id)));
       this.#writeKeys((keys) => keys.filter(hasId(id)));
     });
   }
   /** Installs a renewed certificate for the same key. */
   replaceCertificate(renewed: X509Certificate): void {
     const isRenewed = hasId(publicKeyHash(renewed));
-    alone(this.#directory, () => this.#writeCertificates((all) => all.map((one) => (isRenewed(one) ? renewed : one))));
+    withPkiLock(this.#directory, () => this.#writeCertificates((certs) => certs.map((cert) => (isRenewed(cert) ? renewed : cert))));
   }
 
   #keys(): readonly string[] {
@@ -100,7 +100,7 @@ export class KeyRing {
     const before = this.#keys();
     writeIfChanged(this.keyFile, before.join(""), change(before).join(""));
   }
-  #writeCertificates(change: (all: readonly X509Certificate[]) => readonly X509Certificate[]): void {
+  #writeCertificates(change: (certs: readonly X509Certificate[]) => readonly X509Certificate[]): void {
     const before = this.certificates();
     if (this.#certFile !== undefined) writeIfChanged(this.#certFile, writeBundle(before), writeBundle(change(before)));
   }

@@ -17,7 +17,7 @@ import { DIRECTORY_MODE } from "../limits/index.js";
 import type { ClusterSpec, MasterSpec } from "../settings/index.js";
 import { isLoopback } from "../settings/index.js";
 import { type Access, contextName } from "./kubeconfig.js";
-import { alone, ensurePki } from "./pki.js";
+import { ensurePki, withPkiLock } from "./pki.js";
 import { keptAuthority, keptLeaf } from "./pki-files.js";
 
 /** Authorities and keys that must be the same on all masters. All other certificates are issued by these. */
@@ -85,7 +85,7 @@ const newMember = (ca: Issued, hosts: readonly string[], lifetime: Lifetime): Is
 function ensureStorePki(dataDir: string, hosts: readonly string[]): Issued {
   const directory = pkiDirectory(dataDir);
   mkdirSync(directory, { recursive: true, mode: DIRECTORY_MODE });
-  return alone(directory, () => {
+  return withPkiLock(directory, () => {
     const ca = keptAuthority(directory, { file: STORE_AUTHORITY, commonName: STORE_AUTHORITY });
     return keptLeaf(directory, { file: STORE_MEMBER, hosts }, ca, (by, lifetime) => newMember(by, hosts, lifetime));
   });

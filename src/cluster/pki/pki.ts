@@ -1,7 +1,7 @@
 import { accessSync, closeSync, constants, existsSync, mkdirSync, openSync, readFileSync, rmSync } from "node:fs";
 import { isIP } from "node:net";
 import { join } from "node:path";
-import { present } from "../../lib/base/index.js";
+import { assertDefined } from "../../lib/base/index.js";
 import {
   type Issued,
   issue,
@@ -54,11 +54,11 @@ export interface PkiWants {
 export function ensurePki(dataDir: string, more: PkiWants): Pki {
   const directory = pkiDirectory(dataDir);
   mkdirSync(directory, { recursive: true, mode: DIRECTORY_MODE });
-  return alone(directory, () => makePki(dataDir, directory, more));
+  return withPkiLock(directory, () => makePki(dataDir, directory, more));
 }
 
 /** Two masters that start in one directory must not make two authorities. */
-export function alone<T>(directory: string, work: () => T): T {
+export function withPkiLock<T>(directory: string, work: () => T): T {
   const lock = join(directory, "making");
   const deadline = performance.now() + MAKE_MS_MAX;
   for (;;) {
@@ -106,8 +106,8 @@ export function signerOf(keys: Pick<Pki, "ca" | "caKey">) {
     sign: (request: string, terms: { readonly usages: readonly string[]; readonly fromMs: number; readonly toMs: number }): string => {
       const { usages, fromMs, toMs } = terms;
       // The CA is read for each request, because it may have been renewed or rotated.
-      const ca = { certPem: keys.ca, keyPem: present(keys.caKey, "the CA's key") };
-      const pem = signRequest(ca, present(read(request), "a request that was read before"), {
+      const ca = { certPem: keys.ca, keyPem: assertDefined(keys.caKey, "the CA's key") };
+      const pem = signRequest(ca, assertDefined(read(request), "a request that was read before"), {
         usages,
         from: new Date(fromMs),
         to: new Date(toMs),
@@ -195,7 +195,7 @@ function keptFrontProxy(directory: string): FrontProxy {
   if (existing !== undefined) return existing;
   try {
     accessSync(directory, constants.W_OK);
-    return alone(directory, () => makeFrontProxy(directory));
+    return withPkiLock(directory, () => makeFrontProxy(directory));
   } catch {
     return temporaryFrontProxy();
   }

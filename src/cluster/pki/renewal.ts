@@ -16,31 +16,31 @@ import { isTimely, readCertificate } from "./pki-files.js";
  * master of the directory may call this. `cluster` is the spec with which this process was started.
  */
 export function renewIfDue(dataDir: string, cluster: ClusterSpec): boolean {
-  const due = countDueForRenewal(pkiDirectory(dataDir));
-  if (due === 0) return false;
+  const dueCount = countDueForRenewal(pkiDirectory(dataDir));
+  if (dueCount === 0) return false;
   prepareOwnCertificates(dataDir, cluster);
   // The directory may have files of former settings, which nothing renews.
-  return countDueForRenewal(pkiDirectory(dataDir)) < due;
+  return countDueForRenewal(pkiDirectory(dataDir)) < dueCount;
 }
 /** Prepares the certificates of the masters that have their data in this directory. */
 export function prepareOwnCertificates(dataDir: string, cluster: ClusterSpec): void {
   const spec = readClusterFile(dataDir)?.spec ?? cluster;
-  const own = spec.masters.filter(({ name }) => existsSync(masterDirectory(dataDir, name)));
-  prepareCertificates(dataDir, spec, own);
+  const localMasters = spec.masters.filter(({ name }) => existsSync(masterDirectory(dataDir, name)));
+  prepareCertificates(dataDir, spec, localMasters);
 }
 /** A damaged certificate appears as undefined. */
-function certificatesIn(directory: string): readonly (X509Certificate | undefined)[] {
+function readCertificates(directory: string): readonly (X509Certificate | undefined)[] {
   const files = existsSync(directory) ? readdirSync(directory).filter((name) => name.endsWith(".crt")) : [];
   return files.map((file) => readCertificate(readFileSync(join(directory, file), "utf8")));
 }
 /** Damaged certificates count too, because they are also reissued. */
 const countDueForRenewal = (directory: string): number =>
-  certificatesIn(directory).filter((one) => one === undefined || !isTimely(one, RENEW_BEFORE_MS)).length;
+  readCertificates(directory).filter((cert) => cert === undefined || !isTimely(cert, RENEW_BEFORE_MS)).length;
 
 /** Returns undefined if there are no certificates, or if they cannot be read. */
 export function firstExpiry(dataDir: string): Date | undefined {
   try {
-    const expiries = certificatesIn(pkiDirectory(dataDir)).flatMap((one) => (one === undefined ? [] : [Date.parse(one.validTo)]));
+    const expiries = readCertificates(pkiDirectory(dataDir)).flatMap((cert) => (cert === undefined ? [] : [Date.parse(cert.validTo)]));
     return expiries.length === 0 ? undefined : new Date(Math.min(...expiries));
   } catch {
     return undefined;
@@ -48,17 +48,19 @@ export function firstExpiry(dataDir: string): Date | undefined {
 }
 
 /** Returns when the last of this machine's certificates becomes valid, if that is in the future and they can be read. */
-export function futureBeginning(dataDir: string): Date | undefined {
+export function futureNotBefore(dataDir: string): Date | undefined {
   try {
-    const beginnings = certificatesIn(pkiDirectory(dataDir)).flatMap((one) => (one === undefined ? [] : [Date.parse(one.validFrom)]));
-    const lastMs = Math.max(...beginnings);
+    const notBeforeTimes = readCertificates(pkiDirectory(dataDir)).flatMap((cert) =>
+      cert === undefined ? [] : [Date.parse(cert.validFrom)],
+    );
+    const lastMs = Math.max(...notBeforeTimes);
     return lastMs > Date.now() ? new Date(lastMs) : undefined;
   } catch {
     return undefined;
   }
 }
 
-export const SET_CLOCK = "set the clock: timedatectl set-ntp true";
+export const SET_CLOCK_ADVICE = "set the clock: timedatectl set-ntp true";
 
 /**
  * Waits for the clock to reach the certificates' validity, without changing anything on disk. A machine without a clock battery boots in
@@ -68,15 +70,15 @@ export async function waitForClock(
   { dataDir, clock, log }: Omit<CertificateRenewalOptions, "cluster">,
   signal?: AbortSignal,
 ): Promise<void> {
-  const validFrom = futureBeginning(dataDir)?.toISOString();
+  const validFrom = futureNotBefore(dataDir)?.toISOString();
   if (validFrom === undefined) return;
-  log.warn("waiting for the clock: the certificates are not valid yet", { validFrom, atMostMs: CLOCK_WAIT_MS_MAX, fix: SET_CLOCK });
+  log.warn("waiting for the clock: the certificates are not valid yet", { validFrom, atMostMs: CLOCK_WAIT_MS_MAX, fix: SET_CLOCK_ADVICE });
   for (const untilMs = clock.monotonicMs() + CLOCK_WAIT_MS_MAX; clock.monotonicMs() < untilMs; ) {
     await new Promise<void>((resolve) => clock.after(CLOCK_LOOK_MS, resolve));
     if (signal?.aborted) return;
-    if (futureBeginning(dataDir) === undefined) return log.info("the clock has reached the certificates");
+    if (futureNotBefore(dataDir) === undefined) return log.info("the clock has reached the certificates");
   }
-  log.warn("the clock was not set: reissuing the certificates for both dates", { validFrom, fix: SET_CLOCK });
+  log.warn("the clock was not set: reissuing the certificates for both dates", { validFrom, fix: SET_CLOCK_ADVICE });
 }
 
 export interface CertificateRenewalOptions {
@@ -88,17 +90,17 @@ export interface CertificateRenewalOptions {
 export function startCertificateRenewal({ dataDir, cluster, clock, log }: CertificateRenewalOptions): { stop(): void } {
   const stopped = new AbortController();
   const readOffsetMs = (): number => clock.wallMs() - clock.monotonicMs();
-  let checked = { atMs: clock.monotonicMs(), offsetMs: readOffsetMs() };
+  let lastCheck = { atMs: clock.monotonicMs(), offsetMs: readOffsetMs() };
   const renewalTask = new DelayedTask({
     clock,
     // If the CA's key is on another machine, an operator must renew the certificates. The error explains how.
-    failed: (error) => log.warn("certificates expire soon and cannot be renewed", { why: error.message, fix: fixOf(error) }),
+    failed: (error) => log.warn("certificates expire soon and cannot be renewed", { why: error.message, fix: adviceFromError(error) }),
     againMs: CLOCK_LOOK_MS,
     run: async () => {
-      const jumpMs = Math.round(readOffsetMs() - checked.offsetMs);
+      const jumpMs = Math.round(readOffsetMs() - lastCheck.offsetMs);
       if (Math.abs(jumpMs) > CLOCK_JUMP_MS) log.warn("the clock has jumped", { byMs: jumpMs });
-      else if (clock.monotonicMs() - checked.atMs < CERTIFICATE_LOOK_MS) return false;
-      checked = { atMs: clock.monotonicMs(), offsetMs: readOffsetMs() };
+      else if (clock.monotonicMs() - lastCheck.atMs < CERTIFICATE_LOOK_MS) return false;
+      lastCheck = { atMs: clock.monotonicMs(), offsetMs: readOffsetMs() };
       await waitForClock({ dataDir, clock, log }, stopped.signal);
       if (!stopped.signal.aborted && renewIfDue(dataDir, cluster)) log.info("certificates renewed", { directory: pkiDirectory(dataDir) });
       return false;
@@ -112,4 +114,4 @@ export function startCertificateRenewal({ dataDir, cluster, clock, log }: Certif
     },
   };
 }
-const fixOf = (error: Error): string | undefined => ("fix" in error && typeof error.fix === "string" ? error.fix : undefined);
+const adviceFromError = (error: Error): string | undefined => ("fix" in error && typeof error.fix === "string" ? error.fix : undefined);

@@ -1,5 +1,5 @@
 import { join } from "node:path";
-import { proxyExceptions } from "../../lib/host/proxy/index.js";
+import { buildNoProxyVariables } from "../../lib/host/proxy/index.js";
 
 // `trimast run` starts a temporary cluster and runs the user's command against it. This module builds that command's
 // environment.
@@ -19,10 +19,10 @@ export interface ClientEnvironmentOptions {
 export function clientEnvironment({ kubeconfig, endpoints, temporary }: ClientEnvironmentOptions): NodeJS.ProcessEnv {
   // ETCDCTL_ENDPOINTS is not set again either, because etcdctl then refuses --endpoints.
   const { ETCDCTL_ENDPOINTS, KUBERNETES_SERVICE_HOST, KUBERNETES_SERVICE_PORT, TRIMAST_NAME, ...inherited } = process.env;
-  const direct = proxyExceptions(LOOPBACK_NAMES, inherited);
+  const noProxyVariables = buildNoProxyVariables(LOOPBACK_NAMES, inherited);
   return {
     ...inherited,
-    ...direct,
+    ...noProxyVariables,
     KUBECONFIG: kubeconfig,
     KUBECACHEDIR: join(temporary, "kubectl-cache"),
     ETCD_ENDPOINTS: endpoints.join(","),

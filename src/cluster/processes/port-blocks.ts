@@ -8,7 +8,7 @@ import { FREE_PORTS, FREE_PORTS_FROM, PORT_BLOCK_SIZE, PORT_BLOCKS_HELD_MAX } fr
  * process can bind it, and it is released when that process exits.
  */
 
-const BLOCKS = FREE_PORTS / PORT_BLOCK_SIZE;
+const BLOCK_COUNT = FREE_PORTS / PORT_BLOCK_SIZE;
 /** The oldest reservation is first. */
 const reservations: Socket[] = [];
 /** Starting from the pid makes it unlikely that a new cluster gets the ports of one that was just stopped. */
@@ -16,14 +16,14 @@ let nextBlock = process.pid;
 
 /** Reserves a block in which all ports are free, and returns them. A cluster thus keeps the ports of a dead master while another one runs. */
 export async function reservePortBlock(isFree: (port: number) => Promise<boolean>): Promise<readonly number[]> {
-  for (let tried = 0; tried < BLOCKS; tried++) {
-    const first = FREE_PORTS_FROM + (nextBlock % BLOCKS) * PORT_BLOCK_SIZE;
+  for (let tried = 0; tried < BLOCK_COUNT; tried++) {
+    const firstPort = FREE_PORTS_FROM + (nextBlock % BLOCK_COUNT) * PORT_BLOCK_SIZE;
     nextBlock++;
-    const reservation = await bindUdp(first);
+    const reservation = await bindUdp(firstPort);
     if (reservation === "taken") continue;
-    const ports = Array.from({ length: PORT_BLOCK_SIZE - 1 }, (_, i) => first + 1 + i);
+    const ports = Array.from({ length: PORT_BLOCK_SIZE - 1 }, (_, i) => firstPort + 1 + i);
     if (await areAllFree(ports, isFree)) {
-      if (reservation !== "unavailable") hold(reservation);
+      if (reservation !== "unavailable") keepReservation(reservation);
       return ports;
     }
     if (reservation !== "unavailable") reservation.close();
@@ -36,7 +36,7 @@ async function areAllFree(ports: readonly number[], isFree: (port: number) => Pr
   return true;
 }
 
-function hold(reservation: Socket): void {
+function keepReservation(reservation: Socket): void {
   reservations.push(reservation);
   if (reservations.length > PORT_BLOCKS_HELD_MAX) reservations.shift()?.close();
 }

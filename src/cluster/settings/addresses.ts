@@ -1,4 +1,4 @@
-import { filled } from "../../lib/base/index.js";
+import { omitUndefined } from "../../lib/base/index.js";
 import { isSecure } from "../../lib/host/index.js";
 import { SettingsRefused } from "./error.js";
 import type { Provenance } from "./layers.js";
@@ -8,15 +8,15 @@ import type { ClusterSpec, MasterSpec } from "./spec.js";
 // When `trimast up` restarts an existing cluster, the requested configuration may differ from the stored one. This
 // module decides which addresses the masters get, and rejects changes to what identifies the Raft members.
 
-export const peersOf = ({ masters }: ClusterSpec): string =>
+export const formatPeers = ({ masters }: ClusterSpec): string =>
   masters.map((m) => `${m.name} ${m.advertisePeerUrls.join().replaceAll("http://", "")}`).join(", ");
 
 export interface Addresses extends Pick<Provenance, "ports"> {
   readonly masters: readonly MasterSpec[];
 }
-interface Restart extends Pick<Provenance, "ports"> {
+interface RestartRequest extends Pick<Provenance, "ports"> {
   readonly stored: ClusterSpec;
-  readonly wanted: ClusterSpec;
+  readonly requested: ClusterSpec;
   /** True if the requested spec comes from a configuration file. */
   readonly isFile: boolean;
   /** True if free ports are to be chosen automatically (`--ports auto`). */
@@ -25,7 +25,7 @@ interface Restart extends Pick<Provenance, "ports"> {
 
 export const hasSecurePeers = ({ masters }: ClusterSpec): boolean => masters.some((m) => m.peerUrls.some(isSecure));
 
-const peerTlsRefusal = (hadTls: boolean): SettingsRefused =>
+const peerTlsChangeError = (hadTls: boolean): SettingsRefused =>
   new SettingsRefused(
     "identity",
     `the cluster was made ${hadTls ? "with" : "without"} TLS between its masters, which know each other by their ${hadTls ? "https" : "http"} addresses`,
@@ -36,31 +36,36 @@ const peerTlsRefusal = (hadTls: boolean): SettingsRefused =>
  * Returns the masters for a later start of `up`. Their names and peer addresses are the cluster's identity, and automatic ports replace
  * those of a file.
  */
-export function restartAddresses({ stored, wanted, isFile, wantsAuto, ports: recorded }: Restart): Addresses {
-  const isAsInFile = isFile && peersOf(stored) === peersOf(wanted);
-  const isWellKnown = peersOf(shippedCluster(5)).startsWith(peersOf(stored));
+export function resolveRestartAddresses({ stored, requested, isFile, wantsAuto, ports: recorded }: RestartRequest): Addresses {
+  const matchesFile = isFile && formatPeers(stored) === formatPeers(requested);
+  const usesDefaultPorts = formatPeers(shippedCluster(5)).startsWith(formatPeers(stored));
   const inferPortMode = (): Provenance["ports"] => {
-    if (isAsInFile || isWellKnown) return "fixed";
+    if (matchesFile || usesDefaultPorts) return "fixed";
     return isFile && wantsAuto ? "auto" : undefined;
   };
   const ports = recorded ?? inferPortMode();
-  const refusal = new SettingsRefused("identity", `the cluster was made with ${peersOf(stored)}, not with ${peersOf(wanted)}`);
-  if (stored.masters.length !== wanted.masters.length) throw refusal;
+  const mismatchError = new SettingsRefused(
+    "identity",
+    `the cluster was made with ${formatPeers(stored)}, not with ${formatPeers(requested)}`,
+  );
+  if (stored.masters.length !== requested.masters.length) throw mismatchError;
   if (!isFile) return { masters: stored.masters, ports };
-  if (stored.store.token !== wanted.store.token) throw new SettingsRefused("identity", "the cluster was made with another store.token");
+  if (stored.store.token !== requested.store.token) throw new SettingsRefused("identity", "the cluster was made with another store.token");
   // Release 0.4.0 stored the peers' certificates beside their plain addresses if the ports were automatic. Such a cluster keeps starting.
-  const isAsStored = ports !== "fixed" && Boolean(stored.masters[0]?.tls?.peer) === Boolean(wanted.masters[0]?.tls?.peer);
-  if (hasSecurePeers(stored) !== hasSecurePeers(wanted) && !isAsStored) throw peerTlsRefusal(hasSecurePeers(stored));
+  const hasSamePeerCertificates = ports !== "fixed" && Boolean(stored.masters[0]?.tls?.peer) === Boolean(requested.masters[0]?.tls?.peer);
+  if (hasSecurePeers(stored) !== hasSecurePeers(requested) && !hasSamePeerCertificates) throw peerTlsChangeError(hasSecurePeers(stored));
   if (ports === "fixed" && !wantsAuto) {
-    if (!isAsInFile) throw refusal;
-    return { masters: wanted.masters, ports };
+    if (!matchesFile) throw mismatchError;
+    return { masters: requested.masters, ports };
   }
   const masters = stored.masters.map(({ tls: _tls, ...master }, i) => {
-    const now = wanted.masters[i];
-    if (now?.name !== master.name) throw refusal;
+    const requestedMaster = requested.masters[i];
+    if (requestedMaster?.name !== master.name) throw mismatchError;
     // If the new configuration enables client TLS, the stored URL must switch to https too.
-    const clientUrls = master.clientUrls.map((url) => url.replace(/^https?:/, now.clientUrls.some(isSecure) ? "https:" : "http:"));
-    return { ...master, clientUrls, advertiseClientUrls: clientUrls, ...filled({ tls: now.tls }) };
+    const clientUrls = master.clientUrls.map((url) =>
+      url.replace(/^https?:/, requestedMaster.clientUrls.some(isSecure) ? "https:" : "http:"),
+    );
+    return { ...master, clientUrls, advertiseClientUrls: clientUrls, ...omitUndefined({ tls: requestedMaster.tls }) };
   });
   return { masters, ports };
 }

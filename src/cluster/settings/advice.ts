@@ -1,4 +1,4 @@
-import { quoted } from "./quoted.js";
+import { shellQuote } from "./quoted.js";
 
 // Error messages end with a suggested fix. The right command depends on how the cluster was started, so this table has
 // the advice for each problem and each kind of cluster.
@@ -10,7 +10,7 @@ import { quoted } from "./quoted.js";
 export const CLUSTER_KINDS = ["up", "run", "master", "init", "worker", "etcd", "apiserver", "kv", "unknown"] as const;
 export type ClusterKind = (typeof CLUSTER_KINDS)[number];
 
-export interface AdviceFacts {
+export interface AdviceContext {
   /** The master or node that has the problem. */
   readonly name?: string | undefined;
   /** Set this only for text that goes to a log. The command line adds the directory to commands when it prints them. */
@@ -20,29 +20,29 @@ export interface AdviceFacts {
   readonly peerUrls?: readonly string[];
 }
 /** `other` is the fallback for kinds without an entry, so it must not name a specific start command. */
-type ByKind = Partial<Record<ClusterKind, string>> & { readonly other: string };
+type AdviceByKind = Partial<Record<ClusterKind, string>> & { readonly other: string };
 
-const flag = (name: string, value: string | undefined): string => (value === undefined ? "" : ` --${name} ${quoted(value)}`);
-const onMachines = (advice: string) => ({ init: advice, worker: advice });
+const optionalFlag = (name: string, value: string | undefined): string => (value === undefined ? "" : ` --${name} ${shellQuote(value)}`);
+const forSystemdMachines = (advice: string) => ({ init: advice, worker: advice });
 const START_AGAIN = "start its service, or repeat the command that starts it";
 const ON_A_MASTER = "repeat the command on a master; for this machine: systemctl status trimast";
 
 const ADVICE = {
-  stopped: () => ({ up: "trimast up", ...onMachines("systemctl start trimast"), other: START_AGAIN }),
-  running: () => ({ up: "trimast down", ...onMachines("systemctl stop trimast"), other: "stop its service or process" }),
+  stopped: () => ({ up: "trimast up", ...forSystemdMachines("systemctl start trimast"), other: START_AGAIN }),
+  running: () => ({ up: "trimast down", ...forSystemdMachines("systemctl stop trimast"), other: "stop its service or process" }),
   down: ({ name = "NAME" }) => ({
     up: `trimast start ${name}`,
-    ...onMachines("systemctl start trimast; journalctl -u trimast shows the cause"),
+    ...forSystemdMachines("systemctl start trimast; journalctl -u trimast shows the cause"),
     other: START_AGAIN,
   }),
   mastersDown: () => ({
     up: "trimast start --all",
-    ...onMachines("systemctl start trimast, on each master that is down"),
+    ...forSystemdMachines("systemctl start trimast, on each master that is down"),
     other: "start the service or process of each member that is down",
   }),
   needsRestart: ({ name = "NAME" }) => ({
     up: `trimast restart ${name}`,
-    ...onMachines("systemctl restart trimast"),
+    ...forSystemdMachines("systemctl restart trimast"),
     other: "restart its service or process",
   }),
   noApi: () => ({
@@ -63,12 +63,12 @@ const ADVICE = {
   }),
   diskFull: () => ({
     up: "free some space there, then trimast up",
-    ...onMachines("free some space there; then the service starts by itself"),
+    ...forSystemdMachines("free some space there; then the service starts by itself"),
     other: "free some space there, then start it again",
   }),
   portInUse: () => ({
     up: "trimast up --ports auto, or end the other process",
-    ...onMachines("end the other process"),
+    ...forSystemdMachines("end the other process"),
     other: "end the other process, or configure another port",
   }),
   unfitDisk: () => ({
@@ -82,7 +82,7 @@ const ADVICE = {
   }),
   clusterFileLost: () => ({
     up: "trimast up --config FILE, with the configuration that the cluster was made with: it writes the file again",
-    ...onMachines("systemctl restart trimast; the service writes the file again"),
+    ...forSystemdMachines("systemctl restart trimast; the service writes the file again"),
     other: "repeat the command that starts the cluster, with its --config FILE: it writes the file again",
   }),
   noNode: () => ({
@@ -91,21 +91,21 @@ const ADVICE = {
   }),
   /** The member must be replaced by a new one, which gets its data from the others. For `etcd`, `dataDir` is the member's own. */
   memberLost: ({ name = "NAME", dataDir, config, peerUrls = ["URL"] }) => {
-    const rejoin = `trimast rejoin ${quoted(name)}${flag("config", config)}${flag("data-dir", dataDir)}`;
+    const rejoin = `trimast rejoin ${shellQuote(name)}${optionalFlag("config", config)}${optionalFlag("data-dir", dataDir)}`;
     const add = `etcdctl member add ${name} --peer-urls=${peerUrls.join()}`;
     return {
       up: rejoin,
       master: rejoin,
-      ...onMachines("run the line here that trimast token create prints on a master"),
-      etcd: `move ${dataDir === undefined ? "its directory" : quoted(dataDir)} away; etcdctl member remove ID, if the cluster lists this member; ${add}; then start it with --initial-cluster-state existing`,
+      ...forSystemdMachines("run the line here that trimast token create prints on a master"),
+      etcd: `move ${dataDir === undefined ? "its directory" : shellQuote(dataDir)} away; etcdctl member remove ID, if the cluster lists this member; ${add}; then start it with --initial-cluster-state existing`,
       kv: "at a running member call api.memberRemove for it if it is listed, and api.memberAdd, then open an empty directory with join: true",
       other: "remove the member from its cluster, and add it again",
     };
   },
   majorityLost: ({ name = "NAME", dataDir, config }) => {
-    const force = `trimast master --name ${quoted(name)}${flag("config", config)}${flag("data-dir", dataDir)} --force-new-cluster`;
+    const force = `trimast master --name ${shellQuote(name)}${optionalFlag("config", config)}${optionalFlag("data-dir", dataDir)} --force-new-cluster`;
     return {
-      up: `trimast down${flag("data-dir", dataDir)}, then ${force}`,
+      up: `trimast down${optionalFlag("data-dir", dataDir)}, then ${force}`,
       master: `stop all masters, then ${force}`,
       init: "trimast recover",
       worker: "trimast recover, on a master",
@@ -114,16 +114,16 @@ const ADVICE = {
     };
   },
   allDataLost: ({ dataDir }) => {
-    const restore = `trimast snapshot restore FILE${flag("data-dir", dataDir)}`;
+    const restore = `trimast snapshot restore FILE${optionalFlag("data-dir", dataDir)}`;
     return { up: restore, master: restore, init: "trimast recover --from BACKUP", other: "restore a snapshot of the store" };
   },
-} satisfies Record<string, (facts: AdviceFacts) => ByKind>;
+} satisfies Record<string, (context: AdviceContext) => AdviceByKind>;
 export type Problem = keyof typeof ADVICE;
 export const PROBLEMS = Object.keys(ADVICE) as readonly Problem[];
 
 /** Returns the fix for a problem in this kind of cluster. Every message whose advice depends on the kind gets it here. */
-export function advise(problem: Problem, kind: ClusterKind, facts: AdviceFacts = {}): string {
-  const byKind: ByKind = ADVICE[problem](facts);
+export function advise(problem: Problem, kind: ClusterKind, context: AdviceContext = {}): string {
+  const byKind: AdviceByKind = ADVICE[problem](context);
   return byKind[kind] ?? byKind.other;
 }
 
@@ -133,4 +133,4 @@ export const fixFor =
   (problem: Problem, subject?: string): Fix =>
   (kind, name = subject) =>
     advise(problem, kind, { name });
-export const fixText = (fix: Fix, kind: ClusterKind, name?: string): string => (typeof fix === "string" ? fix : fix(kind, name));
+export const resolveFix = (fix: Fix, kind: ClusterKind, name?: string): string => (typeof fix === "string" ? fix : fix(kind, name));

@@ -6,7 +6,7 @@ import * as value from "./values.js";
 
 const INTERVAL_MS_MIN = 1_000;
 
-export const BACKUPS = {
+export const BACKUP_KEYS = {
   enabled: key({ type: value.boolean, default: true, about: "false: masters save no backups by themselves" }),
   folder: key({
     type: value.file,
@@ -25,10 +25,10 @@ export const BACKUPS = {
     about: "share of the folder's disk that a master's backups may take; the oldest are deleted to stay within it",
   }),
 };
-export type BackupSettings = Omit<Settings<typeof BACKUPS>, "folder"> & { readonly folder?: string };
-export const DEFAULT_BACKUPS: BackupSettings = defaultsOf(BACKUPS);
+export type BackupSettings = Omit<Settings<typeof BACKUP_KEYS>, "folder"> & { readonly folder?: string };
+export const DEFAULT_BACKUPS: BackupSettings = defaultsOf(BACKUP_KEYS);
 
-export function backupSettingsOf({ values, refuse }: Part<typeof BACKUPS>): BackupSettings {
+export function parseBackupSettings({ values, refuse }: Part<typeof BACKUP_KEYS>): BackupSettings {
   const settings = { ...DEFAULT_BACKUPS, ...values };
   if (settings.intervalMs < INTERVAL_MS_MIN) throw refuse("interval: write at least 1s; `enabled: false` turns backups off", "intervalMs");
   return settings;

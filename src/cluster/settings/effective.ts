@@ -23,18 +23,20 @@ type Values = Readonly<Record<string, unknown>>;
 const UNITS = Object.entries({ h: 3_600_000, m: 60_000, s: 1_000 });
 function formatDuration(ms: number): string {
   if (ms === 0) return "0s";
-  const [unit, size] = UNITS.find(([, each]) => ms % each === 0) ?? ["ms", 1];
-  return `${ms / size}${unit}`;
+  const [unit, unitSizeMs] = UNITS.find(([, unitMs]) => ms % unitMs === 0) ?? ["ms", 1];
+  return `${ms / unitSizeMs}${unit}`;
 }
 
 /** Flattens the key definitions and their values into rows. An unset section gets one row, and lists are skipped. */
 function listKeys(keys: Keys, values: Values, prefix: string): readonly EffectiveKey[] {
-  return Object.entries(keys).flatMap(([setting, { type, ...row }]): readonly EffectiveKey[] => {
-    const [key, value] = [`${prefix}${row.key ?? setting}`, values[setting]];
+  return Object.entries(keys).flatMap(([setting, { type, ...definition }]): readonly EffectiveKey[] => {
+    const [key, value] = [`${prefix}${definition.key ?? setting}`, values[setting]];
     if ("items" in type) return [];
-    if (value === undefined) return [{ key, value: row.default ?? row.assumed ?? null, isDefault: true, note: row.defaultNote }];
+    if (value === undefined)
+      return [{ key, value: definition.default ?? definition.assumed ?? null, isDefault: true, note: definition.defaultNote }];
     if ("keys" in type) return listKeys(type.keys, value as Values, `${key}.`);
-    if (row.default !== undefined && type.read(row.default, "") === value) return [{ key, value: row.default, isDefault: true }];
+    if (definition.default !== undefined && type.read(definition.default, "") === value)
+      return [{ key, value: definition.default, isDefault: true }];
     return [{ key, value: type.schema === duration.schema ? formatDuration(value as number) : value, isDefault: false }];
   });
 }
@@ -44,14 +46,14 @@ function compactionValues({ store: { autoCompaction: setting } }: ClusterSpec): 
   return { mode: setting.kind, retention: setting.kind === "revision" ? setting.retention : formatDuration(setting.retentionMs) };
 }
 
-function sideValues(side: TlsSide | undefined): Values | undefined {
+function tlsSideValues(side: TlsSide | undefined): Values | undefined {
   if (side?.kind === "auto") return { auto: true, validityDays: side.days };
   return side?.kind === "files" ? { ...side } : undefined;
 }
 const tlsValues = ({ client, peer, minVersion, maxVersion, cipherSuites }: TlsSettings): Values => ({
   cluster: client?.kind === "cluster" || peer?.kind === "cluster",
-  client: sideValues(client),
-  peer: sideValues(peer),
+  client: tlsSideValues(client),
+  peer: tlsSideValues(peer),
   minVersion: minVersion?.replace("TLSv", ""),
   maxVersion: maxVersion?.replace("TLSv", ""),
   cipherSuites,
@@ -79,13 +81,13 @@ export function effectiveKeys(spec: ClusterSpec): readonly EffectiveKey[] {
 
 /** Returns the keys of `after` that have a different value in `before`. */
 export function changedKeys(before: ClusterSpec, after: ClusterSpec): readonly EffectiveKey[] {
-  const old = effectiveKeys(before);
-  const values = new Map(old.map(({ key, value }) => [key, value]));
-  const wasSection = (key: string): boolean => old.some((row) => row.key.startsWith(`${key}.`));
+  const oldKeys = effectiveKeys(before);
+  const values = new Map(oldKeys.map(({ key, value }) => [key, value]));
+  const wasSection = (key: string): boolean => oldKeys.some((row) => row.key.startsWith(`${key}.`));
   return effectiveKeys(after).filter(({ key, value, isDefault }) =>
     values.has(key) ? !isDeepStrictEqual(values.get(key), value) : !isDefault || wasSection(key),
   );
 }
 
-export const effectiveText = ({ value, note }: EffectiveKey): string =>
+export const formatEffectiveValue = ({ value, note }: EffectiveKey): string =>
   value === null ? `(unset${note === undefined ? "" : `: ${note.replaceAll("`", "")}`})` : String(value);

@@ -1,12 +1,12 @@
-export { peersOf } from "./addresses.js";
+export { formatPeers } from "./addresses.js";
 export type { Fix } from "./advice.js";
-export { advise, type ClusterKind, fixFor, fixText, type Problem } from "./advice.js";
+export { advise, type ClusterKind, fixFor, type Problem, resolveFix } from "./advice.js";
 export type { AuditWebhookSettings } from "./audit-webhook.js";
 export { type BackupSettings, DEFAULT_BACKUPS } from "./backups.js";
 export { AUTO_COMPACTION } from "./compaction.js";
 export { COMPONENTS, type Component, LOOPS, type Loop, OWN_PROCESSES, type OwnProcess, processName, ROLES } from "./components.js";
 export { parseDuration, parseGoDuration } from "./duration.js";
-export { changedKeys, effectiveKeys, effectiveText } from "./effective.js";
+export { changedKeys, effectiveKeys, formatEffectiveValue } from "./effective.js";
 export { ConfigError, SettingsRefused } from "./error.js";
 export { type FlagKind, type Keys, Refusal, type Settings } from "./key.js";
 export {
@@ -21,10 +21,10 @@ export {
   TLS_CLIENT,
   TLS_PEER,
 } from "./keys.js";
-export { type Layer, type Provenance, provenanceOf, storedLayer } from "./layers.js";
+export { buildProvenance, type Layer, type Provenance, storedLayer } from "./layers.js";
 export { isLoopback } from "./loopback.js";
 export { findWeakened, guardProtections, PROTECTIONS, protectingSettings, type SettingsChange, withProtectionsOf } from "./protections.js";
-export { quoted, useKubeconfig } from "./quoted.js";
+export { kubeconfigExportCommand, shellQuote } from "./quoted.js";
 export { type Resolution, resolveSpec, type SpecSources } from "./resolve.js";
 export {
   CLUSTER_NAMES,
@@ -50,5 +50,5 @@ export {
 export { tlsFiles } from "./tls-files.js";
 export { oneOf } from "./values.js";
 export type { Resolved } from "./variables.js";
-export { pick } from "./variables.js";
+export { readFlagOrEnv } from "./variables.js";
 export { VERSION } from "./version.js";

@@ -1,7 +1,7 @@
 import type { AutoCompaction } from "../../store/etcd/member/index.js";
 import { CONTAINER_NODES_MAX, HOLLOW_NODES_MAX } from "../limits/index.js";
 import { AUDIT_WEBHOOK, type AuditWebhookSettings, auditWebhookOf } from "./audit-webhook.js";
-import { BACKUPS, type BackupSettings, backupSettingsOf } from "./backups.js";
+import { BACKUP_KEYS, type BackupSettings, parseBackupSettings } from "./backups.js";
 import { AUTO_COMPACTION, compactionOf } from "./compaction.js";
 import * as flag from "./flag-forms.js";
 import { defaultsOf, type EtcdFlag, type FlagForm, key, needed, type Settings, section, sections } from "./key.js";
@@ -309,7 +309,7 @@ export const CLUSTER_WIDE = {
     defaultNote: "`127.0.0.1:6480`, or a free port",
   }),
   backups: key<BackupSettings>({
-    type: section(BACKUPS, backupSettingsOf),
+    type: section(BACKUP_KEYS, parseBackupSettings),
     about: "backups that each master saves of its own member; `{}` gives masters of trimast up the defaults",
     defaultNote: "on for masters that run as a service, off for `trimast up`",
   }),

@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from "node:util";
-import { filled } from "../../lib/base/index.js";
+import { omitUndefined } from "../../lib/base/index.js";
 import { LOOPS } from "./components.js";
 import { DEFAULT_STORE } from "./keys.js";
 import type { ClusterSpec, GrpcAdapter, ServingSettings } from "./spec.js";
@@ -17,16 +17,16 @@ export interface Layer extends Partial<Omit<ClusterSpec, "name" | "masters" | "l
   readonly grpcServer?: GrpcAdapter;
 }
 export type LayerKey = keyof Layer;
-export const keysOf = (layer: Layer): readonly LayerKey[] => Object.keys(layer) as LayerKey[];
-export const only = (layer: Layer, isKept: (key: LayerKey) => boolean): Layer =>
+export const layerKeys = (layer: Layer): readonly LayerKey[] => Object.keys(layer) as LayerKey[];
+export const filterLayer = (layer: Layer, isKept: (key: LayerKey) => boolean): Layer =>
   Object.fromEntries(Object.entries(layer).filter(([key]) => isKept(key as LayerKey)));
 
-export function layerOf({ name: _name, loops: _loops, unset: _unset, masters, ...settings }: ClusterSpec): Layer {
+export function specToLayer({ name: _name, loops: _loops, unset: _unset, masters, ...settings }: ClusterSpec): Layer {
   const { grpcServer, ...serving } = masters[0]?.serving ?? {};
   const apiUrls = masters.map(({ apiUrl }) => apiUrl ?? null);
   return {
     ...settings,
-    ...filled({ grpcServer }),
+    ...omitUndefined({ grpcServer }),
     ...(apiUrls.some((url) => url !== null) && { apiUrls }),
     ...(Object.keys(serving).length > 0 && { serving }),
   };
@@ -38,20 +38,20 @@ export function layerOf({ name: _name, loops: _loops, unset: _unset, masters, ..
  */
 export function storedLayer(spec: ClusterSpec): Layer {
   const roles = rolesIn(spec);
-  return { ...layerOf(spec), ...((spec.loops !== undefined || !roles.includes("apiserver")) && { roles }) };
+  return { ...specToLayer(spec), ...((spec.loops !== undefined || !roles.includes("apiserver")) && { roles }) };
 }
 
-export function specFrom({ name, masters }: Pick<ClusterSpec, "name" | "masters">, layer: Layer): ClusterSpec {
+export function layerToSpec({ name, masters }: Pick<ClusterSpec, "name" | "masters">, layer: Layer): ClusterSpec {
   const { roles = [], front, apiUrls = [], serving, grpcServer, store = DEFAULT_STORE, ...settings } = layer;
   const hasApi = roles.includes("apiserver");
   return {
     name,
     ...settings,
-    ...(hasApi && filled({ front, loops: LOOPS.filter((loop) => roles.includes(loop)) })),
+    ...(hasApi && omitUndefined({ front, loops: LOOPS.filter((loop) => roles.includes(loop)) })),
     masters: masters.map(({ apiUrl: _url, serving: _serving, ...master }, i) => ({
       ...master,
-      ...(hasApi && filled({ apiUrl: apiUrls[i] ?? undefined })),
-      ...((serving ?? grpcServer) && { serving: { ...serving, ...filled({ grpcServer }) } }),
+      ...(hasApi && omitUndefined({ apiUrl: apiUrls[i] ?? undefined })),
+      ...((serving ?? grpcServer) && { serving: { ...serving, ...omitUndefined({ grpcServer }) } }),
     })),
     store,
   };
@@ -72,12 +72,16 @@ export interface Provenance {
   readonly ports?: "auto" | "fixed" | undefined;
 }
 
-export function provenanceOf(spec: ClusterSpec, { origins, ports }: Pick<Provenance, "ports"> & { readonly origins: Origins }): Provenance {
-  const from = (...kinds: readonly Origin[]): Layer => only(storedLayer(spec), (key) => kinds.includes(origins[key] ?? "chosen"));
-  return { file: from("file"), chosen: from("flag", "chosen", "default"), ports };
+export function buildProvenance(
+  spec: ClusterSpec,
+  { origins, ports }: Pick<Provenance, "ports"> & { readonly origins: Origins },
+): Provenance {
+  const settingsFrom = (...kinds: readonly Origin[]): Layer =>
+    filterLayer(storedLayer(spec), (key) => kinds.includes(origins[key] ?? "chosen"));
+  return { file: settingsFrom("file"), chosen: settingsFrom("flag", "chosen", "default"), ports };
 }
 
-export function storedOrigin(key: LayerKey, stored: Layer, provenance: Provenance | undefined): Origin {
+export function findStoredOrigin(key: LayerKey, stored: Layer, provenance: Provenance | undefined): Origin {
   // No flag sets these keys. They may grant access, which must end when the line is removed from the file.
   if (key === "store" || key === "serving") return "file";
   if (key === "grpcServer") return "chosen";

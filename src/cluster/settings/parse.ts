@@ -1,4 +1,4 @@
-import { filled } from "../../lib/base/index.js";
+import { omitUndefined } from "../../lib/base/index.js";
 import { readYaml, type YamlFile } from "../../lib/base/yaml/index.js";
 import { isSecure, type TlsSettings } from "../../lib/host/index.js";
 import { ConfigError } from "./error.js";
@@ -27,7 +27,7 @@ export function parseClusterConfig(text: string, file: string): ClusterSpec {
   return {
     name: metadata?.values.name ?? "trimast",
     ...pickKeys(spec.values, CLUSTER_WIDE),
-    ...filled({ unset: spec.values.unset }),
+    ...omitUndefined({ unset: spec.values.unset }),
     masters: mastersOf(spec),
     store: storeOf(spec.values.store),
   };
@@ -80,7 +80,7 @@ export interface FileSettings {
 export function parseSettings(text: string, source: Source): FileSettings {
   const { metadata, spec } = readFile(text, source, SETTINGS_FILE);
   const name = metadata?.values.name;
-  if (spec === undefined) return { cluster: filled({ name }) };
+  if (spec === undefined) return { cluster: omitUndefined({ name }) };
   refuseLoneKeys(spec);
   for (const [setting, why] of Object.entries(NOT_FOR_MACHINES))
     if (setting in spec.values) throw spec.refuse(`${setting}: leave it out, ${why}`, setting as keyof typeof NOT_FOR_MACHINES);
@@ -88,7 +88,7 @@ export function parseSettings(text: string, source: Source): FileSettings {
   const serving = pickKeys(spec.values, SERVING);
   const store = spec.values.store && storeOf(spec.values.store);
   return {
-    cluster: { ...filled({ name, store, unset: spec.values.unset }), ...pickKeys(spec.values, CLUSTER_WIDE) },
+    cluster: { ...omitUndefined({ name, store, unset: spec.values.unset }), ...pickKeys(spec.values, CLUSTER_WIDE) },
     ...(Object.keys(serving).length > 0 && { serving }),
   };
 }

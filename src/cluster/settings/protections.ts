@@ -10,56 +10,64 @@ interface Protection {
   /** Returns true if `next` protects less than `last`. */
   readonly isWeakened: (last: ClusterSpec, next: ClusterSpec) => boolean;
   /** The consequence of losing the protection. It completes the sentence "The cluster ...". */
-  readonly harm: string;
+  readonly consequence: string;
   /** Data that was exposed once stays exposed, so deleting a line is not enough: the file must list the key in `spec.unset`. */
   readonly needsUnset?: true;
 }
-type Comparison = Protection["isWeakened"];
+type WeakeningTest = Protection["isWeakened"];
 type List = readonly (string | number)[] | undefined;
 
-const whenGone =
-  (read: (spec: ClusterSpec) => unknown): Comparison =>
+const weakenedIfRemoved =
+  (read: (spec: ClusterSpec) => unknown): WeakeningTest =>
   (last, next) =>
     Boolean(read(last)) && !read(next);
-/** Returns true if `list` has an item that `than` lacks. A "*" in `than` covers every item. */
-const hasMore = (list: List, than: List): boolean => !than?.includes("*") && (list ?? []).some((item) => !than?.includes(item));
-const whenGrantGrows =
-  (key: keyof Pick<ServingSettings, "allowedUsers" | "allowedHosts" | "allowedOrigins">): Comparison =>
+/** Returns true if `list` has an item that `baseline` lacks. A "*" in `baseline` covers every item. */
+const hasExtraItems = (list: List, baseline: List): boolean =>
+  !baseline?.includes("*") && (list ?? []).some((item) => !baseline?.includes(item));
+const weakenedIfAllowListGrows =
+  (key: keyof Pick<ServingSettings, "allowedUsers" | "allowedHosts" | "allowedOrigins">): WeakeningTest =>
   (last, next) =>
-    hasMore(next.masters[0]?.serving?.[key], last.masters[0]?.serving?.[key]);
-const clientTlsIsGone = whenGone(({ masters }) => masters.some((m) => m.clientUrls.some(isSecure)));
-const peerTlsIsGone = whenGone(({ masters }) => masters.some((m) => m.peerUrls.some(isSecure)));
+    hasExtraItems(next.masters[0]?.serving?.[key], last.masters[0]?.serving?.[key]);
+const isClientTlsRemoved = weakenedIfRemoved(({ masters }) => masters.some((m) => m.clientUrls.some(isSecure)));
+const isPeerTlsRemoved = weakenedIfRemoved(({ masters }) => masters.some((m) => m.peerUrls.some(isSecure)));
 
 /** The settings that protect a cluster, by their keys in its file. */
 export const PROTECTIONS: Readonly<Record<string, Protection>> = {
-  encryptionConfig: { isWeakened: whenGone((s) => s.encryptionConfig), harm: "would use plain text without it", needsUnset: true },
-  tls: {
-    isWeakened: (last, next) => clientTlsIsGone(last, next) || peerTlsIsGone(last, next),
-    harm: "would use plain text without it",
+  encryptionConfig: {
+    isWeakened: weakenedIfRemoved((s) => s.encryptionConfig),
+    consequence: "would use plain text without it",
     needsUnset: true,
   },
-  admissionConfig: { isWeakened: whenGone((s) => s.admissionConfig), harm: "would admit objects that it refuses now" },
+  tls: {
+    isWeakened: (last, next) => isClientTlsRemoved(last, next) || isPeerTlsRemoved(last, next),
+    consequence: "would use plain text without it",
+    needsUnset: true,
+  },
+  admissionConfig: { isWeakened: weakenedIfRemoved((s) => s.admissionConfig), consequence: "would admit objects that it refuses now" },
   enableAdmissionPlugins: {
-    isWeakened: (last, next) => hasMore(last.enableAdmissionPlugins, next.enableAdmissionPlugins),
-    harm: "would run fewer admission plugins",
+    isWeakened: (last, next) => hasExtraItems(last.enableAdmissionPlugins, next.enableAdmissionPlugins),
+    consequence: "would run fewer admission plugins",
   },
   disableAdmissionPlugins: {
-    isWeakened: (last, next) => hasMore(next.disableAdmissionPlugins, last.disableAdmissionPlugins),
-    harm: "would run fewer admission plugins",
+    isWeakened: (last, next) => hasExtraItems(next.disableAdmissionPlugins, last.disableAdmissionPlugins),
+    consequence: "would run fewer admission plugins",
   },
-  auditPolicy: { isWeakened: whenGone((s) => s.auditPolicy), harm: "would stop writing its audit log" },
-  auditWebhook: { isWeakened: whenGone((s) => s.auditWebhook), harm: "would stop sending audit events" },
-  authenticationConfig: { isWeakened: whenGone((s) => s.authenticationConfig), harm: "would lose its rules for anonymous access" },
-  authorizationConfig: { isWeakened: whenGone((s) => s.authorizationConfig), harm: "would stop calling its authorizers" },
+  auditPolicy: { isWeakened: weakenedIfRemoved((s) => s.auditPolicy), consequence: "would stop writing its audit log" },
+  auditWebhook: { isWeakened: weakenedIfRemoved((s) => s.auditWebhook), consequence: "would stop sending audit events" },
+  authenticationConfig: {
+    isWeakened: weakenedIfRemoved((s) => s.authenticationConfig),
+    consequence: "would lose its rules for anonymous access",
+  },
+  authorizationConfig: { isWeakened: weakenedIfRemoved((s) => s.authorizationConfig), consequence: "would stop calling its authorizers" },
   seccompDefault: {
     // `up` sets this key on every cluster, so its absence is no loss for a cluster that runs no containers.
     isWeakened: (last, next) =>
       last.seccompDefault === true && (last.runtime === undefined ? next.seccompDefault === false : !next.seccompDefault),
-    harm: "would run containers without a seccomp profile",
+    consequence: "would run containers without a seccomp profile",
   },
-  allowedUsers: { isWeakened: whenGrantGrows("allowedUsers"), harm: "would open its store to more local users" },
-  allowedHosts: { isWeakened: whenGrantGrows("allowedHosts"), harm: "would accept requests for more host names" },
-  allowedOrigins: { isWeakened: whenGrantGrows("allowedOrigins"), harm: "would accept requests from more web pages" },
+  allowedUsers: { isWeakened: weakenedIfAllowListGrows("allowedUsers"), consequence: "would open its store to more local users" },
+  allowedHosts: { isWeakened: weakenedIfAllowListGrows("allowedHosts"), consequence: "would accept requests for more host names" },
+  allowedOrigins: { isWeakened: weakenedIfAllowListGrows("allowedOrigins"), consequence: "would accept requests from more web pages" },
 };
 
 export interface SettingsChange {
@@ -84,17 +92,17 @@ export const findWeakened = (change: SettingsChange): readonly string[] => weake
  */
 export function guardProtections({ last, next, file }: SettingsChange): readonly string[] {
   const weakened = weakenedProtections({ last, next, file });
-  for (const [key, { harm, needsUnset }] of weakened) {
+  for (const [key, { consequence, needsUnset }] of weakened) {
     if (file === undefined)
       throw new SettingsRefused(
         "file",
-        `these settings weaken the cluster's ${key}: it ${harm}`,
+        `these settings weaken the cluster's ${key}: it ${consequence}`,
         `name the cluster's own file with --config FILE${needsUnset ? `; to continue without ${key}, add \`unset: [${key}]\` to its spec` : ""}`,
       );
     if (needsUnset)
       throw new SettingsRefused(
         "file",
-        `the cluster has ${key}, and ${harm}`,
+        `the cluster has ${key}, and ${consequence}`,
         `put spec.${key} back; if the removal is intended, add \`unset: [${key}]\` to spec`,
       );
   }
@@ -108,16 +116,16 @@ export function guardProtections({ last, next, file }: SettingsChange): readonly
 export const protectingSettings = (spec: ClusterSpec): Partial<ClusterSpec> =>
   Object.fromEntries(Object.entries(spec).filter(([key, value]) => key in PROTECTIONS && key !== "disableAdmissionPlugins" && value));
 
-const GRANTS = ["allowedUsers", "allowedHosts", "allowedOrigins"] as const;
+const ALLOW_LISTS = ["allowedUsers", "allowedHosts", "allowedOrigins"] as const;
 
 /** Adds the protections with which one master ran to the stored settings of its cluster. It never weakens those, and keeps their ports. */
 export function withProtectionsOf(used: ClusterSpec, stored: ClusterSpec): ClusterSpec {
-  const wider = GRANTS.filter((key) => whenGrantGrows(key)(used, stored));
+  const widenedLists = ALLOW_LISTS.filter((key) => weakenedIfAllowListGrows(key)(used, stored));
   const masters = stored.masters.map((master) => {
-    const ran = used.masters.find(({ name }) => name === master.name);
-    const grants = wider.map((key) => [key, commonItems(master.serving?.[key], ran?.serving?.[key])]);
+    const usedMaster = used.masters.find(({ name }) => name === master.name);
+    const grants = widenedLists.map((key) => [key, commonItems(master.serving?.[key], usedMaster?.serving?.[key])]);
     const narrowed = grants.length === 0 ? master : { ...master, serving: { ...master.serving, ...Object.fromEntries(grants) } };
-    return clientTlsIsGone(used, stored) && ran?.tls?.client ? withClientTls(narrowed, ran.tls.client) : narrowed;
+    return isClientTlsRemoved(used, stored) && usedMaster?.tls?.client ? withClientTls(narrowed, usedMaster.tls.client) : narrowed;
   });
   const stillDisabled = stored.disableAdmissionPlugins?.filter((plugin) => used.disableAdmissionPlugins?.includes(plugin));
   return { ...stored, ...protectingSettings(used), masters, ...(stillDisabled && { disableAdmissionPlugins: stillDisabled }) };

@@ -8,8 +8,8 @@ export interface Resolved<T> {
 export type Env = Readonly<Record<string, string | undefined>>;
 
 /** Returns the flag's value, or else that of its TRIMAST_ variable. If neither is set, callers use the file and then the default. */
-export function pick(flag: string | undefined, name: string, env: Env): Resolved<string> | undefined {
-  if (flag !== undefined) return { value: flag, origin: "flag", from: `--${name}` };
+export function readFlagOrEnv(flagValue: string | undefined, name: string, env: Env): Resolved<string> | undefined {
+  if (flagValue !== undefined) return { value: flagValue, origin: "flag", from: `--${name}` };
   const variable = `TRIMAST_${name.toUpperCase().replaceAll("-", "_")}`;
   const value = env[variable];
   return value === undefined || value === "" ? undefined : { value, origin: "environment", from: variable };

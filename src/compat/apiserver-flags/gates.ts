@@ -58,14 +58,14 @@ const OFF_BY_DEFAULT = `
   TaintTolerationComparisonOperators TopologyAwareWorkloadScheduling TopologyManagerPolicyAlphaOptions UserNamespacesHostNetworkSupport
   VolumeLimitScaling WindowsCPUAndMemoryAffinity WindowsHostNetwork WorkloadAwarePreemption WorkloadWithJob`;
 
-const namesIn = (text: string): readonly string[] =>
+const splitNames = (text: string): readonly string[] =>
   text
     .replaceAll("\n", " ")
     .split(" ")
     .filter((name) => name !== "");
 
 /** The outcome of a flag that sets a feature gate or an API. */
-export type Switch =
+export type ToggleResult =
   | { readonly kind: "unchanged" }
   /** The flag enables something that Trimast lacks. Requests that use it fail, and everything else works. */
   | { readonly kind: "missing"; readonly what: string }
@@ -82,11 +82,11 @@ const GROUPS: ReadonlyMap<string, string> = new Map([
 ]);
 
 /** Disabling a gate is refused, since that may be meant to restrict access. `isOn` is undefined if the value is not a boolean. */
-export function gateSwitch(gate: string, isOn: boolean | undefined): Switch {
+export function evaluateGate(gate: string, isOn: boolean | undefined): ToggleResult {
   const name = gate.startsWith("kube:") ? gate.slice("kube:".length) : gate;
-  const refused = (why: string): Switch => ({ kind: "refused", why });
-  const byDefault = namesIn(ON_BY_DEFAULT).includes(name);
-  if (!byDefault && !GROUPS.has(name) && !namesIn(OFF_BY_DEFAULT).includes(name)) return refused(`unrecognized feature gate: ${name}`);
+  const refused = (why: string): ToggleResult => ({ kind: "refused", why });
+  const byDefault = splitNames(ON_BY_DEFAULT).includes(name);
+  if (!byDefault && !GROUPS.has(name) && !splitNames(OFF_BY_DEFAULT).includes(name)) return refused(`unrecognized feature gate: ${name}`);
   if (isOn === undefined) return refused(`write ${name}=true or ${name}=false`);
   if (name === "AllBeta" && !isOn) return refused("gates cannot be switched off, and most beta gates are on");
   if (isOn === byDefault) return { kind: "unchanged" };

@@ -1,7 +1,7 @@
 import { parseGoDuration } from "../../cluster/settings/index.js";
 import { parseIp } from "../../lib/base/ip/index.js";
 import { FlagError } from "./error.js";
-import { gateSwitch, type Switch } from "./gates.js";
+import { evaluateGate, type ToggleResult } from "./gates.js";
 import { FLAGS, type FlagRow, type FlagType } from "./table.js";
 
 // Parses the command line of `trimast kube-apiserver` as Go's pflag does. `table.ts` lists every flag of kube-apiserver
@@ -67,11 +67,11 @@ const TYPES: Readonly<Record<FlagType, readonly [expected: string, isValid: (tex
 /** Returns the flag that an argument names, and the value that is attached to it. */
 function splitArgument(argument: string): readonly [name: string, value: string | undefined] {
   if (argument.startsWith("--")) {
-    const at = argument.indexOf("=");
+    const equalsIndex = argument.indexOf("=");
     // Kubernetes' programs accept underscores in place of hyphens.
-    const name = argument.slice(2, at < 0 ? undefined : at).replaceAll("_", "-");
+    const name = argument.slice(2, equalsIndex < 0 ? undefined : equalsIndex).replaceAll("_", "-");
     if (!ROWS.has(name)) throw new FlagError(`unknown flag: --${name}`, "usage");
-    return [name, at < 0 ? undefined : argument.slice(at + 1)];
+    return [name, equalsIndex < 0 ? undefined : argument.slice(equalsIndex + 1)];
   }
   const name = SHORTHANDS[argument.charAt(1)];
   if (name === undefined) throw new FlagError(`unknown shorthand flag: '${argument.charAt(1)}' in ${argument}`, "usage");
@@ -101,8 +101,8 @@ function collectValues(args: readonly string[]): ReadonlyMap<string, readonly st
 
 function checkFlag(name: string, row: FlagRow, values: readonly string[]): void {
   const [expected, isValid] = TYPES[row.type];
-  const wrong = values.find((value) => !isValid(value) && !(name === "version" && value === "raw"));
-  if (wrong !== undefined) throw new FlagError(`invalid argument ${JSON.stringify(wrong)} for "--${name}" flag: expected ${expected}`);
+  const invalid = values.find((value) => !isValid(value) && !(name === "version" && value === "raw"));
+  if (invalid !== undefined) throw new FlagError(`invalid argument ${JSON.stringify(invalid)} for "--${name}" flag: expected ${expected}`);
   if (row.fate !== "refused") return;
   // For a flag that is not a list, only the last value counts.
   for (const value of row.type === "strings" || row.type === "stringArray" ? values : values.slice(-1))
@@ -111,25 +111,25 @@ function checkFlag(name: string, row: FlagRow, values: readonly string[]): void 
 }
 
 /** Returns what the "NAME=VALUE" entries of a flag enable but Trimast lacks. Throws FlagError for an entry that is refused. */
-export function missingOf(
+export function findUnsupported(
   flag: FlagName,
   entries: readonly string[],
-  switchOf: (name: string, value: string) => Switch,
+  evaluate: (name: string, value: string) => ToggleResult,
 ): readonly string[] {
   const missing = entries
     .filter((entry) => entry !== "")
     .flatMap((entry) => {
       const [name = "", value = ""] = entry.split("=").map((part) => part.trim());
-      const found = switchOf(name, value);
-      if (found.kind === "refused") throw new FlagError(`--${flag}=${entry}: ${found.why}`);
-      return found.kind === "missing" ? [found.what] : [];
+      const result = evaluate(name, value);
+      if (result.kind === "refused") throw new FlagError(`--${flag}=${entry}: ${result.why}`);
+      return result.kind === "missing" ? [result.what] : [];
     });
   return [...new Set(missing)];
 }
 /** Returns the enabled gates that Trimast lacks. */
-export function missingGates(flags: Flags): readonly string[] {
+export function findUnsupportedGates(flags: Flags): readonly string[] {
   const entries = flags.list("feature-gates").flatMap((list) => list.split(","));
-  return missingOf("feature-gates", entries, (name, value) => gateSwitch(name, readBoolean(value)));
+  return findUnsupported("feature-gates", entries, (name, value) => evaluateGate(name, readBoolean(value)));
 }
 
 /** Reads arguments as pflag does. Throws FlagError. */
@@ -137,17 +137,18 @@ export function parseFlags(args: readonly string[]): Flags {
   const values = collectValues(args);
   const rows = [...values].map(([name, all]) => ({ name, all, row: ROWS.get(name) as FlagRow }));
   for (const { name, row, all } of rows) checkFlag(name, row, all);
-  const valuesOf = (name: FlagName): readonly string[] => values.get(name) ?? (FLAGS[name].byDefault === "" ? [] : [FLAGS[name].byDefault]);
-  const text = (name: FlagName): string => valuesOf(name).at(-1) ?? "";
+  const getValues = (name: FlagName): readonly string[] =>
+    values.get(name) ?? (FLAGS[name].byDefault === "" ? [] : [FLAGS[name].byDefault]);
+  const text = (name: FlagName): string => getValues(name).at(-1) ?? "";
   const flags: Flags = {
     has: (name) => values.has(name),
     text,
-    list: (name) => (FLAGS[name].type === "strings" ? valuesOf(name).flatMap((value) => splitCsv(value) ?? []) : valuesOf(name)),
+    list: (name) => (FLAGS[name].type === "strings" ? getValues(name).flatMap((value) => splitCsv(value) ?? []) : getValues(name)),
     number: (name) => (FLAGS[name].type === "duration" ? parseGoDuration(text(name)) : Number(text(name))),
     isOn: (name) => readBoolean(text(name)) === true,
     notes: rows.filter(({ row }) => row.fate === "accepted").map(({ name, row }) => ({ flag: `--${name}`, instead: row.text })),
   };
   // The result is not needed, but the call throws for a gate that is refused.
-  missingGates(flags);
+  findUnsupportedGates(flags);
   return flags;
 }

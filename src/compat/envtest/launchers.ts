@@ -39,9 +39,9 @@ export function writeLaunchers(options: EnvtestOptions, report: Report<Warning>)
   const directory = resolve(options.directory || defaultDirectory(trimast, options.env));
   const launchers = new Map(["etcd", "kube-apiserver"].map((verb) => [join(directory, verb), [...trimast, verb]]));
   makeDirectory(directory);
-  for (const path of launchers.keys()) if (ownerOf(path) === "other") throw foreignFileError(path);
+  for (const path of launchers.keys()) if (classifyFile(path) === "other") throw foreignFileError(path);
   const kubectl = join(directory, "kubectl");
-  if (ownerOf(kubectl) !== "other") {
+  if (classifyFile(kubectl) !== "other") {
     const program = findKubectl(options.env);
     if (program !== undefined) launchers.set(kubectl, [program]);
     else {
@@ -73,7 +73,7 @@ const foreignFileError = (path: string): OperationError =>
     fix: "trimast envtest --dir EMPTY_FOLDER",
   });
 
-function ownerOf(path: string): "none" | "trimast" | "other" {
+function classifyFile(path: string): "none" | "trimast" | "other" {
   const file = lstatSync(path, { throwIfNoEntry: false });
   if (file === undefined) return "none";
   return file.isFile() && file.size <= LAUNCHER_BYTES_MAX && readFileSync(path, "utf8").startsWith(HEADER) ? "trimast" : "other";
@@ -87,7 +87,7 @@ function findKubectl(env: NodeJS.ProcessEnv): string | undefined {
     .find((path) => {
       try {
         accessSync(path, constants.X_OK);
-        return statSync(path).isFile() && ownerOf(realpathSync(path)) === "other";
+        return statSync(path).isFile() && classifyFile(realpathSync(path)) === "other";
       } catch {
         return false;
       }
@@ -101,7 +101,7 @@ function writeLauncher(path: string, command: readonly string[]): void {
   const temporary = `${path}.${randomUUID()}.tmp`;
   try {
     writeFileSync(temporary, `${HEADER}exec ${command.map(quote).join(" ")} "$@"\n`, { mode: 0o755, flag: "wx" });
-    if (ownerOf(path) === "other") throw foreignFileError(path);
+    if (classifyFile(path) === "other") throw foreignFileError(path);
     renameSync(temporary, path);
   } finally {
     rmSync(temporary, { force: true });

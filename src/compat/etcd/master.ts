@@ -9,7 +9,7 @@ import {
   STORE,
   type StoreSettings,
 } from "../../cluster/settings/index.js";
-import { filled } from "../../lib/base/index.js";
+import { omitUndefined } from "../../lib/base/index.js";
 import { OperationError } from "../../operations/base/index.js";
 import { withFeatureGates } from "./feature-gates.js";
 import { type EtcdSettings, isTrue, readFlags } from "./flags.js";
@@ -126,7 +126,7 @@ export function servingOf(settings: EtcdSettings): ServingSettings {
   };
   const jsonGateway = settings.has("enable-grpc-gateway") ? isTrue(settings.get("enable-grpc-gateway")) : undefined;
   return {
-    ...filled({ ...connections, jsonGateway }),
+    ...omitUndefined({ ...connections, jsonGateway }),
     ...readFlags(SERVING, settings),
   };
 }

@@ -1,6 +1,6 @@
 import { existsSync } from "node:fs";
 import { resolve } from "node:path";
-import { refuseUnfinishedRestore } from "../../cluster/directory/index.js";
+import { throwIfRestoreUnfinished } from "../../cluster/directory/index.js";
 import type { Log } from "../../lib/host/index.js";
 import { refuseForeignMember } from "../../operations/start/index.js";
 import { discoverCluster } from "./discovery.js";
@@ -13,7 +13,7 @@ import { placeLog } from "./wal-directory.js";
  * checks its data directory. The link to `--wal-dir` is written only after all checks have passed.
  */
 export async function prepareMember(settings: EtcdSettings, log: Log): Promise<EtcdMaster> {
-  refuseUnfinishedRestore(dataDirOf(settings));
+  throwIfRestoreUnfinished(dataDirOf(settings));
   // etcd ignores its --initial-* flags where there is data.
   const master = etcdMaster(existsSync(resolve(dataDirOf(settings), "wal")) ? settings : await discoverCluster(settings, log));
   refuseForeignMember(master.dataDir, master.cluster);

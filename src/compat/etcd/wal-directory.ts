@@ -1,6 +1,6 @@
 import { lstatSync, mkdirSync, readdirSync, readlinkSync, symlinkSync } from "node:fs";
 import { join, resolve } from "node:path";
-import { quoted } from "../../cluster/settings/index.js";
+import { shellQuote } from "../../cluster/settings/index.js";
 import { OperationError } from "../../operations/base/index.js";
 
 /** `--wal-dir`: the log lies on another disk, and the data directory has a link to it. */
@@ -13,12 +13,12 @@ export function placeLog(dataDir: string, walDir: string): void {
     const known = resolve(dataDir, readlinkSync(log));
     if (known === place) return;
     throw new OperationError("wrongDirectory", `the log of ${dataDir} is in ${known}, not in ${place}`, {
-      fix: `--wal-dir ${quoted(known)}`,
+      fix: `--wal-dir ${shellQuote(known)}`,
     });
   }
   if (present !== undefined) {
     throw new OperationError("wrongDirectory", `${dataDir} has its log in ${log}, not in ${place}`, {
-      fix: `leave --wal-dir out; or move the log while the member is stopped: mv ${quoted(log)} ${quoted(place)} && ln -s ${quoted(place)} ${quoted(log)}`,
+      fix: `leave --wal-dir out; or move the log while the member is stopped: mv ${shellQuote(log)} ${shellQuote(place)} && ln -s ${shellQuote(place)} ${shellQuote(log)}`,
     });
   }
   mkdirSync(place, { recursive: true, mode: 0o700 });
@@ -28,7 +28,7 @@ export function placeLog(dataDir: string, walDir: string): void {
       "foreignFiles",
       `${place} is not empty, and ${dataDir} knows nothing of a log there: ${foreign.slice(0, 3).join(", ")}`,
       {
-        fix: `--wal-dir ${quoted(join(place, "trimast"))}`,
+        fix: `--wal-dir ${shellQuote(join(place, "trimast"))}`,
       },
     );
   mkdirSync(dataDir, { recursive: true, mode: 0o700 });

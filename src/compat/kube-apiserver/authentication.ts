@@ -10,7 +10,7 @@ import { readKubeconfig } from "../../kube/client/index.js";
 import { readText } from "../../lib/host/text/index.js";
 import { certificatePems } from "../../lib/pki/codec/index.js";
 import { FLAGS, FlagError, type FlagName, type Flags, splitCsv } from "../apiserver-flags/index.js";
-import { attributeToFlag, between, fromFile, oneOf, readCertificates } from "./values.js";
+import { attributeToFlag, readCertificates, readChoice, readFileFlag, readNumberInRange } from "./values.js";
 
 // Converts the authentication flags of `trimast kube-apiserver`, which are those of kube-apiserver, into the API
 // server's options. Each function throws FlagError for an invalid flag or file.
@@ -18,15 +18,15 @@ import { attributeToFlag, between, fromFile, oneOf, readCertificates } from "./v
 type AuthenticationConfig = NonNullable<ApiServerOptions["authentication"]>;
 
 /** Builds the authenticators from the flags. `file` is the parsed --authentication-config. */
-export function authenticationOf(flags: Flags, file: AuthenticationConfig | undefined) {
+export function buildAuthentication(flags: Flags, file: AuthenticationConfig | undefined) {
   if (file?.anonymous !== undefined && flags.has("anonymous-auth"))
     throw new FlagError("--anonymous-auth cannot be set when --authentication-config has the field anonymous");
-  const caPem = fromFile(flags, "client-ca-file", readCertificates) ?? "";
-  const oidc = oidcOf(flags);
+  const caPem = readFileFlag(flags, "client-ca-file", readCertificates) ?? "";
+  const oidc = buildOidcConfig(flags);
   if (oidc !== undefined && file !== undefined)
     throw new FlagError("--authentication-config and the --oidc-* flags are mutually exclusive");
   const authentication = file ?? oidc;
-  const tokenTerms = tokenTermsOf(flags);
+  const tokenTerms = readTokenSettings(flags);
   const conflictingIssuer = authentication?.issuers.find(({ url }) => tokenTerms.issuers.includes(url));
   if (conflictingIssuer !== undefined)
     throw new FlagError(`--service-account-issuer=${conflictingIssuer.url}: an OpenID issuer has this URL too`);
@@ -34,20 +34,20 @@ export function authenticationOf(flags: Flags, file: AuthenticationConfig | unde
     caPem,
     authentication,
     tokenTerms,
-    tokenKey: signingKeyOf(flags),
-    staticTokens: fromFile(flags, "token-auth-file", readTokens),
+    tokenKey: readSigningKey(flags),
+    staticTokens: readFileFlag(flags, "token-auth-file", readTokens),
     refusesBootstrapTokens: !flags.isOn("enable-bootstrap-token-auth"),
-    requestHeader: requestHeaderOf(flags, caPem),
-    tokenReviewer: fromFile(flags, "authentication-token-webhook-config-file", (path) => ({
+    requestHeader: buildRequestHeaderConfig(flags, caPem),
+    tokenReviewer: readFileFlag(flags, "authentication-token-webhook-config-file", (path) => ({
       ...readKubeconfig(path),
-      reviewVersion: oneOf(flags, "authentication-token-webhook-version", ["v1", "v1beta1"]),
+      reviewVersion: readChoice(flags, "authentication-token-webhook-version", ["v1", "v1beta1"]),
       ttlMs: flags.number("authentication-token-webhook-cache-ttl"),
     })),
   } satisfies Partial<ApiServerOptions>;
 }
 
-function signingKeyOf(flags: Flags): string {
-  const pem = fromFile(flags, "service-account-signing-key-file", (path) => {
+function readSigningKey(flags: Flags): string {
+  const pem = readFileFlag(flags, "service-account-signing-key-file", (path) => {
     const text = readText(path);
     if (!text.includes("PRIVATE KEY-----") || tokenAlgorithmOf(createPrivateKey(text)) === undefined)
       throw new Error(`${path} contains no RSA or ECDSA private key`);
@@ -75,16 +75,16 @@ function readPublicKeys(path: string): readonly KeyObject[] {
 
 /** These are Kubernetes' limits for a token's lifetime. */
 const [LIFE_SECONDS_MIN, LIFE_SECONDS_MAX] = [3_600, 2 ** 32];
-function tokenTermsOf(flags: Flags): TokenTerms {
+function readTokenSettings(flags: Flags): TokenTerms {
   const [first, ...others] = flags.list("service-account-issuer");
   if (first === undefined) throw new FlagError("--service-account-issuer is a required flag");
   const issuers = [first, ...others] as const;
-  const wrong = issuers.find((one, i) => one === "" || issuers.indexOf(one) !== i || (one.includes(":") && !URL.canParse(one)));
-  if (wrong !== undefined)
-    throw new FlagError(`--service-account-issuer=${wrong}: write a URL or a name without a colon, and each only once`);
+  const invalid = issuers.find((one, i) => one === "" || issuers.indexOf(one) !== i || (one.includes(":") && !URL.canParse(one)));
+  if (invalid !== undefined)
+    throw new FlagError(`--service-account-issuer=${invalid}: write a URL or a name without a colon, and each only once`);
   const audiences = flags.list("api-audiences");
   const isLimited = flags.number("service-account-max-token-expiration") !== 0;
-  const lifeMs = () => between(flags, "service-account-max-token-expiration", LIFE_SECONDS_MIN * 1_000, LIFE_SECONDS_MAX * 1_000);
+  const lifeMs = () => readNumberInRange(flags, "service-account-max-token-expiration", LIFE_SECONDS_MIN * 1_000, LIFE_SECONDS_MAX * 1_000);
   return {
     issuers,
     audiences: audiences.length === 0 ? issuers : audiences,
@@ -109,7 +109,7 @@ function readTokens(path: string): readonly StaticToken[] {
 const OIDC_FLAGS = (Object.keys(FLAGS) as FlagName[]).filter((name) => name.startsWith("oidc-"));
 const OIDC_ALGORITHMS = ["RS", "ES", "PS"].flatMap((kind) => ["256", "384", "512"].map((bits) => kind + bits));
 /** The --oidc-* flags stand for an AuthenticationConfiguration with one issuer, and are checked as one. */
-function oidcOf(flags: Flags): AuthenticationConfig | undefined {
+function buildOidcConfig(flags: Flags): AuthenticationConfig | undefined {
   if (!OIDC_FLAGS.some((name) => flags.has(name) && flags.text(name) !== "")) return undefined;
   const [url, audience] = [flags.text("oidc-issuer-url"), flags.text("oidc-client-id")];
   if (url === "" || audience === "")
@@ -120,7 +120,7 @@ function oidcOf(flags: Flags): AuthenticationConfig | undefined {
   const [claim, groups] = [flags.text("oidc-username-claim"), flags.text("oidc-groups-claim")];
   const prefix = flags.text("oidc-username-prefix") || (claim === "email" ? "" : `${url}#`);
   const jwt = {
-    issuer: { url, audiences: [audience], certificateAuthority: fromFile(flags, "oidc-ca-file", readCertificates) },
+    issuer: { url, audiences: [audience], certificateAuthority: readFileFlag(flags, "oidc-ca-file", readCertificates) },
     claimMappings: {
       username: { claim, prefix: prefix === "-" ? "" : prefix },
       groups: groups === "" ? undefined : { claim: groups, prefix: flags.text("oidc-groups-prefix") },
@@ -142,11 +142,11 @@ const HEADERS = [
   { part: "group", flag: "requestheader-group-headers", header: "X-Remote-Group" },
   { part: "extra", flag: "requestheader-extra-headers-prefix", header: "X-Remote-Extra-" },
 ] as const;
-function requestHeaderOf(flags: Flags, usersCa: string): ApiServerOptions["requestHeader"] {
+function buildRequestHeaderConfig(flags: Flags, usersCa: string): ApiServerOptions["requestHeader"] {
   for (const { flag, header } of HEADERS)
     if (flags.list(flag).some((name) => name.toLowerCase() !== header.toLowerCase()))
       throw new FlagError(`--${flag}: only ${header} is supported`);
-  const ca = fromFile(flags, "requestheader-client-ca-file", readCertificates);
+  const ca = readFileFlag(flags, "requestheader-client-ca-file", readCertificates);
   if (ca === undefined) return undefined;
   const names = flags.list("requestheader-allowed-names");
   if (names.length === 0 && certificatePems(ca).some((pem) => usersCa.includes(pem)))

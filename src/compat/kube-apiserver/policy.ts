@@ -13,7 +13,7 @@ import type { Host } from "../../lib/host/index.js";
 import { readText } from "../../lib/host/text/index.js";
 import { admissionOf } from "../../master/process/index.js";
 import { FLAGS, FlagError, type FlagName, type Flags } from "../apiserver-flags/index.js";
-import { attributeToFlag, between, fromFile, oneOf } from "./values.js";
+import { attributeToFlag, readChoice, readFileFlag, readNumberInRange } from "./values.js";
 
 // Converts the authorization, admission and audit flags of `trimast kube-apiserver`, which are those of kube-apiserver,
 // into the API server's options. Each function throws FlagError for an invalid flag or file.
@@ -25,7 +25,7 @@ const MODE_FLAGS = (Object.keys(FLAGS) as FlagName[]).filter(
 const WEBHOOK_MS_MAX = 30_000;
 
 /** Returns the authorizers in their order. `file` has those of --authorization-config. */
-export function authorizersOf(flags: Flags, file: readonly Configured[] | undefined): readonly Configured[] {
+export function buildAuthorizers(flags: Flags, file: readonly Configured[] | undefined): readonly Configured[] {
   if (file !== undefined) {
     const other = MODE_FLAGS.find((name) => flags.has(name));
     if (other !== undefined) throw new FlagError(`--authorization-config and --${other} are mutually exclusive`);
@@ -37,19 +37,19 @@ export function authorizersOf(flags: Flags, file: readonly Configured[] | undefi
   if (modes.includes("Webhook") !== (flags.text("authorization-webhook-config-file") !== ""))
     throw new FlagError("--authorization-mode=Webhook and --authorization-webhook-config-file must be specified together");
   return modes.map((kind) => {
-    if (kind === "Webhook") return webhookAuthorizerOf(flags);
+    if (kind === "Webhook") return buildWebhookAuthorizer(flags);
     if (kind === "AlwaysAllow" || kind === "AlwaysDeny" || kind === "Node" || kind === "RBAC") return { kind };
     throw new FlagError(`--authorization-mode=${kind} is not supported: must be one of AlwaysAllow, AlwaysDeny, Node, RBAC, Webhook`);
   });
 }
-function webhookAuthorizerOf(flags: Flags): Configured {
+function buildWebhookAuthorizer(flags: Flags): Configured {
   const kubeconfig = flags.text("authorization-webhook-config-file");
   return {
     kind: "Webhook",
     name: "default",
     kubeconfig,
     at: attributeToFlag("authorization-webhook-config-file", () => readKubeconfig(kubeconfig)),
-    reviewVersion: oneOf(flags, "authorization-webhook-version", ["v1", "v1beta1"]),
+    reviewVersion: readChoice(flags, "authorization-webhook-version", ["v1", "v1beta1"]),
     timeoutMs: WEBHOOK_MS_MAX,
     allowedMs: flags.number("authorization-webhook-cache-authorized-ttl"),
     refusedMs: flags.number("authorization-webhook-cache-unauthorized-ttl"),
@@ -58,17 +58,17 @@ function webhookAuthorizerOf(flags: Flags): Configured {
   };
 }
 
-function pluginsIn(flags: Flags, name: FlagName): readonly string[] {
+function readPluginNames(flags: Flags, name: FlagName): readonly string[] {
   const unknown = flags.list(name).find((plugin) => !PLUGIN_NAMES.includes(plugin));
   if (unknown !== undefined) throw new FlagError(`--${name}: plugin "${unknown}" is unknown; must be one of ${PLUGIN_NAMES.join(", ")}`);
   return flags.list(name);
 }
 function chosenPlugins(flags: Flags): { readonly enabled: readonly string[]; readonly disabled: readonly string[] } {
-  const [enabled, disabled] = [pluginsIn(flags, "enable-admission-plugins"), pluginsIn(flags, "disable-admission-plugins")];
+  const [enabled, disabled] = [readPluginNames(flags, "enable-admission-plugins"), readPluginNames(flags, "disable-admission-plugins")];
   if (flags.has("admission-control")) {
     if (enabled.length + disabled.length > 0)
       throw new FlagError("--admission-control and --enable-admission-plugins or --disable-admission-plugins are mutually exclusive");
-    const only = pluginsIn(flags, "admission-control");
+    const only = readPluginNames(flags, "admission-control");
     return { enabled: only, disabled: PLUGIN_NAMES.filter((name) => !only.includes(name)) };
   }
   const both = enabled.find((name) => disabled.includes(name));
@@ -76,7 +76,7 @@ function chosenPlugins(flags: Flags): { readonly enabled: readonly string[]; rea
   // Trimast's clusters enable NodeRestriction by default, as kubeadm's do, but kube-apiserver does not.
   return { enabled, disabled: enabled.includes("NodeRestriction") ? disabled : [...disabled, "NodeRestriction"] };
 }
-export function admissionFrom(flags: Flags): Admission {
+export function buildAdmission(flags: Flags): Admission {
   const config = flags.text("admission-control-config-file");
   const { enabled, disabled } = chosenPlugins(flags);
   const admission = attributeToFlag("admission-control-config-file", () =>
@@ -98,18 +98,18 @@ const OLD_FILES_MAX = 10_000;
 const MEGABYTE = 1024 * 1024;
 
 /** Returns undefined unless there is both a policy and a destination for events, as in Kubernetes. */
-export function auditorOf(flags: Flags, host: Pick<Host, "clock" | "log" | "random">): Auditor | undefined {
-  const policy = fromFile(flags, "audit-policy-file", (path) => parsePolicy(readText(path), path));
-  const webhook = fromFile(flags, "audit-webhook-config-file", (path) => auditWebhookOf(flags, path));
+export function buildAuditor(flags: Flags, host: Pick<Host, "clock" | "log" | "random">): Auditor | undefined {
+  const policy = readFileFlag(flags, "audit-policy-file", (path) => parsePolicy(readText(path), path));
+  const webhook = readFileFlag(flags, "audit-webhook-config-file", (path) => buildAuditWebhook(flags, path));
   const hasDestination = webhook !== undefined || flags.text("audit-log-path") !== "";
   if ((policy !== undefined) !== hasDestination)
     host.log.warn("no audit events are recorded: that needs --audit-policy-file, and --audit-log-path or --audit-webhook-config-file");
   if (policy === undefined || !hasDestination) return undefined;
   const rotation = {
-    bytesMax: between(flags, "audit-log-maxsize", 0) * MEGABYTE || Number.POSITIVE_INFINITY,
-    oldFilesMax: between(flags, "audit-log-maxbackup", 0, OLD_FILES_MAX) || OLD_FILES_MAX,
+    bytesMax: readNumberInRange(flags, "audit-log-maxsize", 0) * MEGABYTE || Number.POSITIVE_INFINITY,
+    oldFilesMax: readNumberInRange(flags, "audit-log-maxbackup", 0, OLD_FILES_MAX) || OLD_FILES_MAX,
   };
-  const file = fromFile(flags, "audit-log-path", (path) => {
+  const file = readFileFlag(flags, "audit-log-path", (path) => {
     if (path === "-" || path === "/dev/stdout") return (line: string) => void process.stdout.write(line);
     // A log that cannot be written stops the start, instead of losing every event.
     mkdirSync(dirname(path), { recursive: true });
@@ -118,22 +118,22 @@ export function auditorOf(flags: Flags, host: Pick<Host, "clock" | "log" | "rand
   });
   return new Auditor({ ...host, policy, file, rotation, webhook });
 }
-function auditWebhookOf(flags: Flags, path: string): AuditWebhook {
+function buildAuditWebhook(flags: Flags, path: string): AuditWebhook {
   const backoff = flags.has("audit-webhook-batch-initial-backoff")
     ? "audit-webhook-batch-initial-backoff"
     : "audit-webhook-initial-backoff";
   const rate = () => ({
-    perSecond: between(flags, "audit-webhook-batch-throttle-qps", Number.MIN_VALUE),
-    burst: between(flags, "audit-webhook-batch-throttle-burst", 1),
+    perSecond: readNumberInRange(flags, "audit-webhook-batch-throttle-qps", Number.MIN_VALUE),
+    burst: readNumberInRange(flags, "audit-webhook-batch-throttle-burst", 1),
   });
   return {
     at: readKubeconfig(path),
-    mode: oneOf(flags, "audit-webhook-mode", ["batch", "blocking", "blocking-strict"]),
-    backoffMs: between(flags, backoff, 0),
+    mode: readChoice(flags, "audit-webhook-mode", ["batch", "blocking", "blocking-strict"]),
+    backoffMs: readNumberInRange(flags, backoff, 0),
     batches: {
-      bufferSize: between(flags, "audit-webhook-batch-buffer-size", 1),
-      sizeMax: between(flags, "audit-webhook-batch-max-size", 1),
-      waitMs: between(flags, "audit-webhook-batch-max-wait", 0),
+      bufferSize: readNumberInRange(flags, "audit-webhook-batch-buffer-size", 1),
+      sizeMax: readNumberInRange(flags, "audit-webhook-batch-max-size", 1),
+      waitMs: readNumberInRange(flags, "audit-webhook-batch-max-wait", 0),
       rate: flags.isOn("audit-webhook-batch-throttle-enable") ? rate() : undefined,
     },
   };

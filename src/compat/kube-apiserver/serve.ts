@@ -9,11 +9,19 @@ import { type ApiConfig, assembleApi } from "../../master/process/api-assembly/i
 import type { ApiHost } from "../../master/process/index.js";
 import { connectStore, type Files, readFiles } from "../../master/process/index.js";
 import { FlagError, type FlagName, type Flags } from "../apiserver-flags/index.js";
-import { authenticationOf } from "./authentication.js";
-import { admissionFrom, auditorOf, authorizersOf } from "./policy.js";
-import { addressesOf, checkSwitches, nodePortsOf, protocolOf, serviceCidrsOf, servingCertificate } from "./serving.js";
+import { buildAuthentication } from "./authentication.js";
+import { buildAdmission, buildAuditor, buildAuthorizers } from "./policy.js";
+import { checkGatesAndApis, readAddresses, readNodePortRange, readServiceCidrs, readTlsProtocol, servingCertificate } from "./serving.js";
 import { privilegedClient, standaloneControllers } from "./standalone.js";
-import { attributeToFlag, between, fromFile, type KeyPair, oneOf, pairOf, readCertificates } from "./values.js";
+import {
+  attributeToFlag,
+  type KeyPair,
+  readCertificates,
+  readChoice,
+  readFileFlag,
+  readKeyPairFlags,
+  readNumberInRange,
+} from "./values.js";
 
 // Starts the API server of `trimast kube-apiserver`, which takes kube-apiserver's flags and uses a remote etcd or
 // Trimast store. It validates all flags and files first, and then connects to the store and serves.
@@ -34,22 +42,22 @@ const RELEASE_MS_MAX = 2_000;
 
 function createLog(flags: Flags): Log {
   const level = flags.number("v") >= DEBUG_LEVEL ? "debug" : "info";
-  const log = createNodeLog({ level, format: oneOf(flags, "logging-format", ["text", "json"]) });
+  const log = createNodeLog({ level, format: readChoice(flags, "logging-format", ["text", "json"]) });
   for (const note of flags.notes) log.warn("flag has no effect", note);
   return log;
 }
 
-function storeOf(flags: Flags) {
+function readStoreOptions(flags: Flags) {
   const endpoints = flags.list("etcd-servers");
   if (endpoints.length === 0) throw new FlagError("--etcd-servers must be specified");
   attributeToFlag("etcd-servers", () => endpoints.map(endpointOf));
-  const pems = { ca: fromFile(flags, "etcd-cafile", readCertificates), ...pairOf(flags, "etcd-certfile", "etcd-keyfile") };
+  const pems = { ca: readFileFlag(flags, "etcd-cafile", readCertificates), ...readKeyPairFlags(flags, "etcd-certfile", "etcd-keyfile") };
   const files = Object.entries(pems).flatMap(([name, pem]) => (pem === undefined ? [] : [[name, Buffer.from(pem)] as const]));
   return { endpoints, ...(files.length === 0 ? {} : { tls: Object.fromEntries(files) }) };
 }
 
 /** Returns undefined for the default prefix. */
-function prefixOf(flags: Flags): string | undefined {
+function readEtcdPrefix(flags: Flags): string | undefined {
   const prefix = posix.resolve("/", flags.text("etcd-prefix"));
   if (prefix === "/registry") return undefined;
   if (prefix === "/") throw new FlagError("--etcd-prefix: write a folder, such as /registry");
@@ -61,10 +69,10 @@ function prefixOf(flags: Flags): string | undefined {
   return prefix;
 }
 
-function filesOf(flags: Flags): Files {
+function readConfigFiles(flags: Flags): Files {
   const none = { authentication: undefined, authorization: undefined, encryption: undefined };
   const read = <K extends keyof typeof none>(kind: K, name: FlagName) =>
-    fromFile(flags, name, (path) => readFiles({ ...none, [kind]: path })[kind]);
+    readFileFlag(flags, name, (path) => readFiles({ ...none, [kind]: path })[kind]);
   return {
     authentication: read("authentication", "authentication-config"),
     authorization: read("authorization", "authorization-config"),
@@ -74,16 +82,16 @@ function filesOf(flags: Flags): Files {
 
 /** Reads and checks everything that the flags name, before any file is written. */
 function configure(flags: Flags, host: ApiHost) {
-  checkSwitches(flags, host.log);
-  const files = filesOf(flags);
-  const addresses = addressesOf(flags);
-  const authentication = authenticationOf(flags, files.authentication?.value);
-  const authorization = authorizersOf(flags, files.authorization?.value);
+  checkGatesAndApis(flags, host.log);
+  const files = readConfigFiles(flags);
+  const addresses = readAddresses(flags);
+  const authentication = buildAuthentication(flags, files.authentication?.value);
+  const authorization = buildAuthorizers(flags, files.authorization?.value);
   const allowsAll = authorization.some(({ kind }) => kind === "AlwaysAllow");
   if (allowsAll && flags.isOn("anonymous-auth"))
     host.log.warn("anonymous requests are refused, because the authorization mode is AlwaysAllow");
-  const kubeletClient = pairOf(flags, "kubelet-client-certificate", "kubelet-client-key");
-  const frontProxy = pairOf(flags, "proxy-client-cert-file", "proxy-client-key-file");
+  const kubeletClient = readKeyPairFlags(flags, "kubelet-client-certificate", "kubelet-client-key");
+  const frontProxy = readKeyPairFlags(flags, "proxy-client-cert-file", "proxy-client-key-file");
   const checked = {
     ...addresses.options,
     ...authentication,
@@ -91,18 +99,18 @@ function configure(flags: Flags, host: ApiHost) {
     ...(frontProxy && { frontProxy }),
     authorization,
     refusesAnonymous: allowsAll || !flags.isOn("anonymous-auth"),
-    admission: admissionFrom(flags),
+    admission: buildAdmission(flags),
     files,
     followsEncryption: flags.isOn("encryption-provider-config-automatic-reload"),
-    tracing: fromFile(flags, "tracing-config-file", (path) => parseTracing(readText(path), path)),
-    serviceCidrs: serviceCidrsOf(flags),
-    nodePorts: nodePortsOf(flags),
-    historyMs: between(flags, "etcd-compaction-interval", 0),
-    eventTtlMs: between(flags, "event-ttl", EVENT_TTL_MS_MIN, Number.MAX_SAFE_INTEGER),
+    tracing: readFileFlag(flags, "tracing-config-file", (path) => parseTracing(readText(path), path)),
+    serviceCidrs: readServiceCidrs(flags),
+    nodePorts: readNodePortRange(flags),
+    historyMs: readNumberInRange(flags, "etcd-compaction-interval", 0),
+    eventTtlMs: readNumberInRange(flags, "event-ttl", EVENT_TTL_MS_MIN, Number.MAX_SAFE_INTEGER),
     pages: { hosts: [addresses.host], origins: [] },
   } satisfies Partial<ApiConfig>;
-  const protocol = protocolOf(flags);
-  const audit = auditorOf(flags, host);
+  const protocol = readTlsProtocol(flags);
+  const audit = buildAuditor(flags, host);
   const readServing = servingCertificate(flags, [addresses.at.host, addresses.host, checked.advertise.ip], checked.serviceCidrs);
   const ca = [authentication.caPem, authentication.requestHeader?.ca ?? ""].filter((pem) => pem !== "");
   const tls = { ...readServing(), ca, protocol };
@@ -132,7 +140,7 @@ function watchCertificate(read: () => KeyPair, tls: ApiServerOptions["tls"], api
  * Warns if the flag differs from the stored Service ranges. As in Kubernetes, a cluster keeps the ranges that it was
  * created with.
  */
-async function warnOfOtherRanges(api: RunningApiServer, cidrs: readonly string[], { clock, log }: ApiHost): Promise<void> {
+async function warnIfServiceCidrsDiffer(api: RunningApiServer, cidrs: readonly string[], { clock, log }: ApiHost): Promise<void> {
   const ranges = privilegedClient(api, clock, "system:apiserver").resource<ServiceCIDR>(RESOURCES.serviceCidrs);
   const stored = (await ranges.get("kubernetes").catch(() => undefined))?.spec?.cidrs?.join();
   if (stored !== undefined && stored !== cidrs.join())
@@ -153,9 +161,9 @@ async function start(flags: Flags, controllers: readonly string[], disposers: Di
   const host = { clock: createNodeClock(), log: createLog(flags), random: createNodeRandom() };
   const { clock, log } = host;
   const startControllers = standaloneControllers(controllers);
-  const store = storeOf(flags);
-  const prefix = prefixOf(flags);
-  const delayMs = between(flags, "shutdown-delay-duration", 0);
+  const store = readStoreOptions(flags);
+  const prefix = readEtcdPrefix(flags);
+  const delayMs = readNumberInRange(flags, "shutdown-delay-duration", 0);
   const { readServing, at, options } = configure(flags, host);
   const remote = await connectStore(store, { clock, waits: (why) => log.warn("waiting for the store", { why }) }, disposers);
   const etcd = prefix === undefined ? remote : prefixedStore(remote, prefix);
@@ -165,7 +173,7 @@ async function start(flags: Flags, controllers: readonly string[], disposers: Di
   const running = startControllers(api, host);
   disposers.defer(() => Promise.race([running.stop(), pause(clock, RELEASE_MS_MAX, new AbortController().signal)]));
   const ready = api.ready.then(async () => {
-    await warnOfOtherRanges(api, options.serviceCidrs, host);
+    await warnIfServiceCidrsDiffer(api, options.serviceCidrs, host);
     log.info("serving securely", { ...at, controllers: controllers.join() || "none" });
   });
   const stop = async (): Promise<void> => {

@@ -8,9 +8,9 @@ import type { Log } from "../../lib/host/index.js";
 import { CIPHER_SUITES, opensslCiphers } from "../../lib/host/index.js";
 import { hostPort } from "../../lib/http/index.js";
 import { selfSigned } from "../../lib/pki/index.js";
-import { advertisedBy, identityOf } from "../../master/process/index.js";
-import { FlagError, type Flags, missingGates, missingOf, readBoolean, type Switch } from "../apiserver-flags/index.js";
-import { attributeToFlag, between, type KeyPair, oneOf, pairOf, readPair } from "./values.js";
+import { apiServerIdentity, chooseAdvertisedAddress } from "../../master/process/index.js";
+import { FlagError, type Flags, findUnsupported, findUnsupportedGates, readBoolean, type ToggleResult } from "../apiserver-flags/index.js";
+import { attributeToFlag, type KeyPair, readChoice, readKeyPairFlags, readNumberInRange, readPair } from "./values.js";
 
 // Reads the flags of `trimast kube-apiserver` that concern serving: addresses, Service ranges, TLS, and the enabled
 // APIs and feature gates. They are kube-apiserver's own flags. Each function throws FlagError for an invalid value.
@@ -20,9 +20,9 @@ const PORT_MAX = 65_535;
 const HOST_BITS_MIN = 3;
 
 /** Returns the address on which the server listens, and the one that it advertises. */
-export function addressesOf(flags: Flags) {
-  const at = { host: flags.text("bind-address") || "0.0.0.0", port: between(flags, "secure-port", 1, PORT_MAX) };
-  const defaultAdvertise = advertisedBy({ host: flags.text("advertise-address") || at.host, port: at.port }, undefined);
+export function readAddresses(flags: Flags) {
+  const at = { host: flags.text("bind-address") || "0.0.0.0", port: readNumberInRange(flags, "secure-port", 1, PORT_MAX) };
+  const defaultAdvertise = chooseAdvertisedAddress({ host: flags.text("advertise-address") || at.host, port: at.port }, undefined);
   if (isIP(defaultAdvertise.ip) === 6)
     throw new FlagError(`${defaultAdvertise.ip} cannot be advertised, since Services are IPv4 first: set --advertise-address`);
   // A server that listens on all addresses is reached at the machine's own.
@@ -33,11 +33,11 @@ export function addressesOf(flags: Flags) {
   const jwksUri = flags.text("service-account-jwks-uri") || undefined;
   if (jwksUri !== undefined && !(URL.canParse(jwksUri) && jwksUri.startsWith("https://")))
     throw new FlagError(`--service-account-jwks-uri=${jwksUri}: write an https URL`);
-  const identity = identityOf(advertise, `https://${hostPort(at)}`);
+  const identity = apiServerIdentity(advertise, `https://${hostPort(at)}`);
   return { at, host, options: { listen: [at], advertise, identity, published: { address, jwksUri } } satisfies Partial<ApiServerOptions> };
 }
 
-export function serviceCidrsOf(flags: Flags): readonly string[] {
+export function readServiceCidrs(flags: Flags): readonly string[] {
   const text = flags.text("service-cluster-ip-range");
   const cidrs = text.split(",").map((cidr) => cidr.trim());
   const isValidRange = (cidr: string, i: number): boolean => {
@@ -57,7 +57,7 @@ function canonicalCidr(cidr: string): string {
 }
 
 /** Parses FROM-TO, FROM+OFFSET or a single port. */
-export function nodePortsOf(flags: Flags): { readonly from: number; readonly to: number } {
+export function readNodePortRange(flags: Flags): { readonly from: number; readonly to: number } {
   const text = flags.text("service-node-port-range");
   const isOffset = text.includes("+");
   const [from = 0, second = from, ...more] = text.split(isOffset ? "+" : "-").map(Number);
@@ -67,19 +67,19 @@ export function nodePortsOf(flags: Flags): { readonly from: number; readonly to:
   return { from, to };
 }
 
-export function protocolOf(flags: Flags): NonNullable<ApiServerOptions["tls"]["protocol"]> {
+export function readTlsProtocol(flags: Flags): NonNullable<ApiServerOptions["tls"]["protocol"]> {
   const suites = flags.list("tls-cipher-suites");
   const unknown = suites.find((suite) => !CIPHER_SUITES.includes(suite));
   if (unknown !== undefined)
     throw new FlagError(`--tls-cipher-suites: ${unknown} is not supported; must be one of ${CIPHER_SUITES.join(", ")}`);
-  const minVersion = oneOf(flags, "tls-min-version", ["VersionTLS12", "VersionTLS13"]) === "VersionTLS12" ? "TLSv1.2" : "TLSv1.3";
+  const minVersion = readChoice(flags, "tls-min-version", ["VersionTLS12", "VersionTLS13"]) === "VersionTLS12" ? "TLSv1.2" : "TLSv1.3";
   return { minVersion, ...(suites.length === 0 ? {} : { ciphers: opensslCiphers(suites) }) };
 }
 
 /** Returns a reader of the serving certificate. Without one, a self-signed certificate is written to --cert-dir first. */
 export function servingCertificate(flags: Flags, hosts: readonly string[], serviceCidrs: readonly string[]): () => KeyPair {
-  const named = () => pairOf(flags, "tls-cert-file", "tls-private-key-file");
-  if (named() !== undefined) return () => named() as KeyPair;
+  const readConfiguredPair = () => readKeyPairFlags(flags, "tls-cert-file", "tls-private-key-file");
+  if (readConfiguredPair() !== undefined) return () => readConfiguredPair() as KeyPair;
   const directory = flags.text("cert-dir");
   const [certFile, keyFile] = [join(directory, "apiserver.crt"), join(directory, "apiserver.key")];
   if (directory !== "" && (existsSync(certFile) || existsSync(keyFile)))
@@ -115,7 +115,7 @@ const LEVELS: ReadonlyMap<string, { readonly hasServed: boolean; readonly missin
 ]);
 const API_KEY = /^[^/]*\/v\d+((alpha|beta)\d+)?(\/[a-z0-9]+)?$/;
 /** Returns the APIs that --runtime-config enables but Trimast lacks. Disabling one is refused, since that may be meant to restrict access. */
-function missingApis(flags: Flags): readonly string[] {
+function findUnsupportedApis(flags: Flags): readonly string[] {
   const served = new Set(
     builtinRows.flatMap(({ group, resource, versions }) =>
       versions.flatMap(({ name }) =>
@@ -123,7 +123,7 @@ function missingApis(flags: Flags): readonly string[] {
       ),
     ),
   );
-  return missingOf("runtime-config", flags.list("runtime-config"), (key, value): Switch => {
+  return findUnsupported("runtime-config", flags.list("runtime-config"), (key, value): ToggleResult => {
     const isOn = readBoolean(value || "true");
     if (isOn === undefined) return { kind: "refused", why: `write ${key}=true or ${key}=false` };
     const { hasServed, missing } = LEVELS.get(key) ?? (served.has(key) ? { hasServed: true } : { hasServed: false, missing: key });
@@ -134,8 +134,10 @@ function missingApis(flags: Flags): readonly string[] {
   });
 }
 /** Logs one warning for all APIs and gates that the flags enable but Trimast lacks. Throws FlagError for a refused one. */
-export function checkSwitches(flags: Flags, log: Pick<Log, "warn">): void {
-  const lists = Object.entries({ apis: missingApis(flags), gates: missingGates(flags) }).filter(([, names]) => names.length > 0);
+export function checkGatesAndApis(flags: Flags, log: Pick<Log, "warn">): void {
+  const lists = Object.entries({ apis: findUnsupportedApis(flags), gates: findUnsupportedGates(flags) }).filter(
+    ([, names]) => names.length > 0,
+  );
   if (lists.length === 0) return;
   const named = Object.fromEntries(lists.map(([field, names]) => [field, names.join(", ")]));
   log.warn("not served, although the flags ask for it: only the default APIs and feature gates of 1.36 exist", named);

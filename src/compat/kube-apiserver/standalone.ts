@@ -29,14 +29,14 @@ export function standaloneControllers(names: readonly string[]) {
   });
   return (api: Api, host: Pick<Host, "clock" | "log" | "random">): { stop(): Promise<void> } => {
     if (rows.length === 0) return { stop: async () => {} };
-    const userOf = (account: string) =>
+    const toUserName = (account: string) =>
       account === "" ? "system:kube-controller-manager" : `system:serviceaccount:kube-system:${account}`;
     return runControllers([...new Set(rows)], {
       ...host,
       identity: randomUUID(),
       // These controllers have their own Lease, so that a real controller manager does not wait for them.
       election: { name: "trimast-controllers" },
-      client: (account) => privilegedClient(api, host.clock, userOf(account)),
+      client: (account) => privilegedClient(api, host.clock, toUserName(account)),
     });
   };
 }

@@ -16,12 +16,12 @@ export function attributeToFlag<T>(name: FlagName, read: () => T): T {
 }
 
 /** Applies `read` to the file that a flag names. Returns undefined if the flag is empty. */
-export function fromFile<T>(flags: Flags, name: FlagName, read: (path: string) => T): T | undefined {
+export function readFileFlag<T>(flags: Flags, name: FlagName, read: (path: string) => T): T | undefined {
   const path = flags.text(name);
   return path === "" ? undefined : attributeToFlag(name, () => read(path));
 }
 
-export function oneOf<const T extends string>(flags: Flags, name: FlagName, values: readonly T[]): T {
+export function readChoice<const T extends string>(flags: Flags, name: FlagName, values: readonly T[]): T {
   const value = values.find((one) => one === flags.text(name));
   if (value === undefined) throw new FlagError(`--${name}=${flags.text(name)}: write ${values.join(" or ")}`);
   return value;
@@ -30,7 +30,7 @@ export function oneOf<const T extends string>(flags: Flags, name: FlagName, valu
 /** This is the longest delay of a timer, and more than any count needs. */
 const NUMBER_MAX = 2 ** 31 - 1;
 
-export function between(flags: Flags, name: FlagName, min: number, max = NUMBER_MAX): number {
+export function readNumberInRange(flags: Flags, name: FlagName, min: number, max = NUMBER_MAX): number {
   const value = flags.number(name);
   if (value < min || value > max) throw new FlagError(`--${name}=${flags.text(name)} is too ${value < min ? "small" : "large"}`);
   return value;
@@ -58,7 +58,7 @@ export function readPair(certFile: string, keyFile: string): KeyPair {
   return pair;
 }
 /** Returns undefined if neither flag is set. */
-export function pairOf(flags: Flags, cert: FlagName, key: FlagName): KeyPair | undefined {
+export function readKeyPairFlags(flags: Flags, cert: FlagName, key: FlagName): KeyPair | undefined {
   if ((flags.text(cert) === "") !== (flags.text(key) === "")) throw new FlagError(`--${cert} and --${key} must be specified together`);
-  return fromFile(flags, cert, (path) => readPair(path, flags.text(key)));
+  return readFileFlag(flags, cert, (path) => readPair(path, flags.text(key)));
 }

@@ -17,7 +17,7 @@ import { withUnknownOutcome } from "./store-error.js";
 /** This header makes Trimast's clients retry on another master immediately. It is only set for requests that stored nothing. */
 const ASIDE_HEADERS = new Map([["trimast-aside", "true"]]);
 const RETRY_SECONDS = 1;
-const NO_SINK: ByteSink = { write: () => true, end: () => {}, queuedBytes: 0 };
+const DISCARDING_SINK: ByteSink = { write: () => true, end: () => {}, queuedBytes: 0 };
 
 type Stream = Extract<ApiResponse, { readonly kind: "stream" }>;
 interface PendingRequest {
@@ -40,14 +40,14 @@ export class AsideGate {
   get isAside(): boolean {
     return this.#asideReason !== undefined;
   }
-  stepAside(why: string): void {
-    this.#asideReason = why;
+  stepAside(reason: string): void {
+    this.#asideReason = reason;
     for (const pending of this.#pending) {
-      const info = infoOf(pending.request);
+      const info = parseRequestInfo(pending.request);
       // Logs, exec and proxies wait for a node or a pod, not for the store.
       if (pending.isRefused || !info.isResource || (isLongRunning(info) && info.verb !== "watch")) continue;
       const { request, work } = pending;
-      const error = refusal(info, why);
+      const error = createRetryableError(info, reason);
       pending.isRefused = true;
       work.end(error);
       pending.resolve(
@@ -66,10 +66,11 @@ export class AsideGate {
     for (const end of [...this.#watches]) end();
   }
 
-  pass(request: ApiRequest, handle: (request: ApiRequest) => Promise<ApiResponse>): Promise<ApiResponse> {
+  handleRequest(request: ApiRequest, handle: (request: ApiRequest) => Promise<ApiResponse>): Promise<ApiResponse> {
     if (this.#asideReason !== undefined) {
-      const info = infoOf(request);
-      if (info.isResource) return Promise.resolve(refusedResponse(request, info, refusal(info, this.#asideReason), ASIDE_HEADERS));
+      const info = parseRequestInfo(request);
+      if (info.isResource)
+        return Promise.resolve(refusedResponse(request, info, createRetryableError(info, this.#asideReason), ASIDE_HEADERS));
     }
     return new Promise((resolve, reject) => {
       const work = new Work(request);
@@ -81,8 +82,8 @@ export class AsideGate {
           this.#pending.remove(slot);
           if (response.kind !== "stream") resolve(response);
           // A stream releases its resources only when it is closed, so start it and close it at once.
-          else if (pending.isRefused) response.start(NO_SINK).closed();
-          else resolve(infoOf(request).verb === "watch" ? this.#trackWatch(request, response) : response);
+          else if (pending.isRefused) response.start(DISCARDING_SINK).closed();
+          else resolve(parseRequestInfo(request).verb === "watch" ? this.#trackWatch(request, response) : response);
         },
         (error: unknown) => {
           this.#pending.remove(slot);
@@ -115,11 +116,11 @@ export class AsideGate {
   }
 }
 
-const infoOf = ({ method, url }: ApiRequest): RequestInfo => requestInfo(method, url);
+const parseRequestInfo = ({ method, url }: ApiRequest): RequestInfo => requestInfo(method, url);
 
 /** client-go retries both errors. If the retries fail, its reflector relists after any watch error except 429. */
-function refusal(info: RequestInfo, why: string): StatusError {
-  const message = `the store has no quorum or no leader at the moment for this master (${why}); another master is ready`;
+function createRetryableError(info: RequestInfo, reason: string): StatusError {
+  const message = `the store has no quorum or no leader at the moment for this master (${reason}); another master is ready`;
   const details = { retryAfterSeconds: RETRY_SECONDS };
   return info.verb === "watch" ? tooManyRequests(message, RETRY_SECONDS) : failure("ServiceUnavailable", message, { details });
 }

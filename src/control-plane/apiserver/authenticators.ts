@@ -9,7 +9,7 @@ import {
 } from "./authentication/index.js";
 import { type TokenReviewer, WebhookTokens } from "./authorization/index.js";
 import { type ApiRequest, type ApiResponse, type Authenticator, certificates, loopback } from "./chain/index.js";
-import { withoutRemovedNodes } from "./nodes/index.js";
+import { rejectRemovedNodes } from "./nodes/index.js";
 import type { ObjectReader } from "./resources/index.js";
 import type { Cacher } from "./storage/index.js";
 import {
@@ -88,7 +88,7 @@ export function authenticating(
     loopback,
     { authenticate: (request) => proxies.headers?.authenticate(request) ?? NONE },
     // TLS accepts both authorities. A proxy's certificate alone stands for no user.
-    except(withoutRemovedNodes(certificates(nowMs), reader, cacher), (request) => proxies.isProxyOnly(request)),
+    except(rejectRemovedNodes(certificates(nowMs), reader, cacher), (request) => proxies.isProxyOnly(request)),
     tokens,
   ];
   return {

@@ -2,7 +2,7 @@ import type { Soon } from "../../lib/host/index.js";
 import type { AdmissionPlugin } from "./admission/index.js";
 import { roleOfNodes } from "./bootstrap/index.js";
 import { type Attributes, type Authorizer, decide } from "./chain/index.js";
-import { boundPods, nodeAuthorizer, nodeRestriction } from "./nodes/index.js";
+import { createBoundPodsLookup, nodeAuthorizer, nodeRestriction } from "./nodes/index.js";
 import { allowsResource, rulesIn } from "./rbac/index.js";
 import { storedObjects } from "./registry/index.js";
 import { isForImages } from "./registry-clients.js";
@@ -36,7 +36,7 @@ export function nodeAccess({ reader, cacher, table, authorizers }: NodeAccessPar
   return {
     authorizer: nodeAuthorizer({
       reader,
-      podsOf: boundPods(cacher, decode),
+      podsOf: createBoundPodsLookup(cacher, decode),
       isCommon: (attributes) => (attributes.isResource ? rules.some((rule) => allowsResource(rule, attributes)) : isImageRead(attributes)),
     }),
     restriction: nodeRestriction({ reader, mayRequestAudience }),

@@ -25,7 +25,7 @@ import type { User } from "./resources/index.js";
 import { RefusedWithWarnings } from "./route.js";
 import { Passage, STAGES, type StageParts } from "./stages.js";
 import type { StartGate } from "./start-gate.js";
-import { storeError, withUnknownOutcome } from "./store-error.js";
+import { translateStoreError, withUnknownOutcome } from "./store-error.js";
 import { asExpired, warningHeaders } from "./verbs/index.js";
 
 export type { PathHandler } from "./stages.js";
@@ -157,7 +157,7 @@ export class ApiServer {
     return refusedResponse(passage.request, passage.info, known, headers);
   }
   #statusOf(error: unknown): StatusError {
-    const known = error instanceof StatusError ? error : storeError(error);
+    const known = error instanceof StatusError ? error : translateStoreError(error);
     if (known !== undefined) return known;
     this.#options.log.error("internal error", {
       why: error instanceof Error ? (error.stack ?? error.message) : String(error),

@@ -5,7 +5,7 @@ import { isHealthPath } from "./health.js";
 import { refusedResponse } from "./refused.js";
 
 /** A waiting request checks this often whether the local store member has become unhealthy. */
-const SICKNESS_POLL_MS = 100;
+const HEALTH_POLL_MS = 100;
 /**
  * A start can take arbitrarily long, for example while a KMS plugin is down. This is less than the 32 s that kubectl allows for discovery,
  * so kubectl receives the error and retries. The built-in controllers and scheduler wait for `ready` first, and never hit this limit.
@@ -42,12 +42,12 @@ export class StartGate {
   }
   open(): void {
     if (this.#state === "loading") this.#state = "open";
-    this.#release();
+    this.#releaseWaiting();
   }
   /** Call this when the server stops or cannot load. A gate that has not opened then refuses all requests. */
   abandon(): void {
     if (this.#state === "loading") this.#state = "abandoned";
-    this.#release();
+    this.#releaseWaiting();
   }
 
   /** Resolves to an error response, or to undefined when the request may proceed. */
@@ -59,8 +59,8 @@ export class StartGate {
     return refusedResponse(request, info, failure("ServiceUnavailable", NOT_LOADED, { details: { retryAfterSeconds: 1 } }));
   }
 
-  /** Resolves when all requests are released, when `forMs` has passed, or when the client disconnects. */
-  #hold(signal: AbortSignal, forMs: number): Promise<void> {
+  /** Resolves when all requests are released, when `timeoutMs` has passed, or when the client disconnects. */
+  #hold(signal: AbortSignal, timeoutMs: number): Promise<void> {
     if (signal.aborted) return Promise.resolve();
     return new Promise((resolve) => {
       const release = (): void => {
@@ -69,22 +69,22 @@ export class StartGate {
         this.#waiting.delete(release);
         resolve();
       };
-      const timer = this.#options.clock.after(forMs, release);
+      const timer = this.#options.clock.after(timeoutMs, release);
       signal.addEventListener("abort", release);
       this.#waiting.add(release);
-      this.#pollSickness();
+      this.#pollHealth();
     });
   }
-  #pollSickness(): void {
+  #pollHealth(): void {
     const { clock, isSick } = this.#options;
     if (isSick === undefined || this.#waiting.size === 0) return;
-    this.#poll ??= clock.after(SICKNESS_POLL_MS, () => {
+    this.#poll ??= clock.after(HEALTH_POLL_MS, () => {
       this.#poll = undefined;
-      if (isSick()) this.#release();
-      else this.#pollSickness();
+      if (isSick()) this.#releaseWaiting();
+      else this.#pollHealth();
     });
   }
-  #release(): void {
+  #releaseWaiting(): void {
     this.#poll?.cancel();
     this.#poll = undefined;
     for (const release of this.#waiting) release();

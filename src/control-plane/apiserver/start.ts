@@ -35,7 +35,7 @@ import {
 import { configuredAdmission } from "./configured.js";
 import { customRules, DEFINITIONS, Definitions, definitionRow, terminatingKinds, webhookConverters } from "./custom/index.js";
 import { Encryption, encryptedStore, KeysAway, type Rule, WAITS } from "./encryption/index.js";
-import { FaultInterceptor, resourceNamed, storedResources } from "./faults/index.js";
+import { FaultInterceptor, resolveResourceName, storedResources } from "./faults/index.js";
 import { Fairness, FlowSchemaStatuses } from "./flowcontrol/index.js";
 import { type ApiServerIdentity, IdentityLease, leaseNameOf } from "./identity/index.js";
 import { type AllowedPages, type ListenAt, type Listener, type ListenerOptions, listen } from "./listener/index.js";
@@ -49,7 +49,7 @@ import { builtinRows, type ResourceRow, ResourceTable } from "./resources/index.
 import { ApiServer, type PathHandler } from "./server.js";
 import { AddressKeeper, Claims, clusterRanges, endpointsRemover, type PortRange, serviceHooks } from "./services/index.js";
 import { StartGate } from "./start-gate.js";
-import { adopt, type SteppingAside, steppingAside } from "./stepping-aside.js";
+import { createSteppingAside, registerListener, type SteppingAside } from "./stepping-aside.js";
 import { Cacher, Compactor, isDeadline, ObjectStore, RevisionCompacted, type StoreCalls } from "./storage/index.js";
 import { type NodeTls, Outgoings, streamAction } from "./streams/index.js";
 import { ISSUER, TokenTracking } from "./tokens/index.js";
@@ -477,7 +477,7 @@ export async function startApiServer(options: ApiServerOptions): Promise<Running
     clock: options.clock,
     tls: options.tls,
     ...(options.pages === undefined ? {} : { pages: options.pages }),
-    handle: (request) => reportedTo(api.interceptor, request, asideGate.pass(request, handle)),
+    handle: (request) => reportedTo(api.interceptor, request, asideGate.handleRequest(request, handle)),
   };
   const listening = listen(serving, options.listen);
   // Nothing runs before the ports are open, so there is nothing to stop if a port is in use.
@@ -486,7 +486,7 @@ export async function startApiServer(options: ApiServerOptions): Promise<Running
   const listeners = [...(await listening)];
   return {
     ...exposed,
-    resourceNamed: (name, object) => cacher.current().then(() => resourceNamed(api.table, name, object)),
+    resourceNamed: (name, object) => cacher.current().then(() => resolveResourceName(api.table, name, object)),
     storedResources: () => storedResources(api.table),
     requestsElsewhere: elsewhere,
     serve: (paths) => void more.paths.push(paths),
@@ -498,9 +498,9 @@ export async function startApiServer(options: ApiServerOptions): Promise<Running
     ready,
     listen: async (at) => {
       const [more] = await listen(serving, [at]);
-      return adopt(more as Listener, listeners, asideGate);
+      return registerListener(more as Listener, listeners, asideGate);
     },
-    ...steppingAside(asideGate, listeners, addresses),
+    ...createSteppingAside(asideGate, listeners, addresses),
     stop: async () => {
       life.isStopping = true;
       life.startGate.abandon();

@@ -14,11 +14,11 @@ export interface SteppingAside {
   stepAside(why: string): void;
   comeBack(): void;
   /** Asks clients to reconnect, but keeps serving. */
-  sendAway(what: { readonly endsWatches: boolean }): void;
+  sendAway(options: { readonly endsWatches: boolean }): void;
 }
 
 /** Adds a listener that was opened later to `listeners`, until it is closed. */
-export function adopt(listener: Listener, listeners: Listener[], gate: AsideGate): Listener {
+export function registerListener(listener: Listener, listeners: Listener[], gate: AsideGate): Listener {
   // While the server has stepped aside, every connection is closed after its next request.
   listener.leaving.isLasting = gate.isAside;
   listeners.push(listener);
@@ -29,7 +29,7 @@ export function adopt(listener: Listener, listeners: Listener[], gate: AsideGate
   return { ...listener, close };
 }
 
-export function steppingAside(gate: AsideGate, listeners: readonly Listener[], addresses: ApiAddresses): SteppingAside {
+export function createSteppingAside(gate: AsideGate, listeners: readonly Listener[], addresses: ApiAddresses): SteppingAside {
   const setAside = (isAside: boolean): void => {
     for (const { leaving } of listeners) leaving.isLasting = isAside;
     addresses.setAside(isAside);

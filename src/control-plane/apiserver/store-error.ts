@@ -10,7 +10,7 @@ const errorWithoutReason = (message: string): StatusError =>
   new StatusError({ kind: "Status", apiVersion: "v1", metadata: {}, status: "Failure", message, code: SERVER_ERROR });
 
 /** Converts an etcd error to an API Status, for a request that has stored nothing. Returns undefined for any other error. */
-export function storeError(error: unknown): StatusError | undefined {
+export function translateStoreError(error: unknown): StatusError | undefined {
   if (error instanceof RemoteError && error.code === GRPC.deadlineExceeded) return timeout("the store did not answer in time");
   if (!(error instanceof EtcdError)) {
     if (!isUnavailable(error)) return undefined;

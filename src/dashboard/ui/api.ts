@@ -26,7 +26,7 @@ export interface Asked {
 }
 
 /** A request to the API as this session's user. Rejects with Refused, or a TypeError where no master answers. */
-export async function ask(
+export async function fetchApi(
   path: string,
   { method = "GET", body, type = "application/json", accept, signal }: Asked = {},
 ): Promise<Response> {
@@ -44,7 +44,7 @@ export async function ask(
   const causes = (details?.causes ?? []).flatMap(({ field, message: why = "" }) => (field === undefined ? [] : [{ field, message: why }]));
   throw new Refused(response.status, message, causes);
 }
-export const askJson = async <T>(path: string, asked?: Asked): Promise<T> => (await ask(path, asked)).json() as Promise<T>;
+export const fetchJson = async <T>(path: string, asked?: Asked): Promise<T> => (await fetchApi(path, asked)).json() as Promise<T>;
 
 interface Status {
   readonly message?: string;

@@ -1,4 +1,4 @@
-import { present, type Random } from "../../lib/base/index.js";
+import { assertDefined, type Random } from "../../lib/base/index.js";
 
 // Defines the faults that a chaos test injects into masters (control-plane processes, each with one member of the
 // store). An attack is a kind of fault together with a way to choose its victims. The nemesis (`nemesis.ts`) performs
@@ -38,7 +38,7 @@ export interface Attack {
 const SLOW_MS_MIN = 10;
 const SLOW_MS_MAX = 160;
 
-export function shuffled<T>(random: Random, list: readonly T[]): T[] {
+export function shuffle<T>(random: Random, list: readonly T[]): T[] {
   const copy = [...list];
   for (let i = copy.length - 1; i > 0; i--) {
     const j = random.below(i + 1);
@@ -49,10 +49,10 @@ export function shuffled<T>(random: Random, list: readonly T[]): T[] {
 
 type ChooseVictims = (context: AttackContext) => Promise<readonly string[]>;
 /** Draws no random number even if there is no leader, because the cluster's state must not change what a seed does next. */
-const chooseLeader: ChooseVictims = async ({ masters }) => [(await masters.leader()) ?? present(masters.names[0], "a master")];
-const chooseOne: ChooseVictims = async ({ masters: { names }, random }) => [present(names[random.below(names.length)], "a master")];
+const chooseLeader: ChooseVictims = async ({ masters }) => [(await masters.leader()) ?? assertDefined(masters.names[0], "a master")];
+const chooseOne: ChooseVictims = async ({ masters: { names }, random }) => [assertDefined(names[random.below(names.length)], "a master")];
 const chooseMinority: ChooseVictims = async ({ masters: { names }, random }) =>
-  shuffled(random, names).slice(0, 1 + random.below(Math.max(1, Math.floor((names.length - 1) / 2))));
+  shuffle(random, names).slice(0, 1 + random.below(Math.max(1, Math.floor((names.length - 1) / 2))));
 
 const defineAttack =
   (length: number, inject: (context: AttackContext, victims: readonly string[]) => unknown) =>

@@ -20,15 +20,15 @@ export interface AuditResult {
   readonly unknown: readonly string[];
 }
 
-const writeKeyOf = ({ side, resource, name, revision }: AuditedWrite): string => `${revision} ${side === "api" ? resource : ""} ${name}`;
+const toWriteKey = ({ side, resource, name, revision }: AuditedWrite): string => `${revision} ${side === "api" ? resource : ""} ${name}`;
 
 /** Finds lost writes whose revision was reused for the same name. In that case the history alone looks complete. */
 function* findReplaced(writes: readonly AuditedWrite[]): Generator<AuditedWrite> {
   const latest = new Map<string, AuditedWrite>();
   for (const write of writes) {
-    const existing = latest.get(writeKeyOf(write));
+    const existing = latest.get(toWriteKey(write));
     if (existing !== undefined) yield existing;
-    latest.set(writeKeyOf(write), write);
+    latest.set(toWriteKey(write), write);
   }
 }
 
@@ -41,50 +41,50 @@ type ReadHistory = (master: string, range: RevisionRange) => Promise<ChangesPage
  */
 export class WriteAudit {
   readonly #masters: readonly string[];
-  readonly #read: ReadHistory;
+  readonly #readHistory: ReadHistory;
   readonly #examples: AuditResult["examples"][number][] = [];
-  readonly #unknown = new Set<string>();
+  readonly #uncheckedReasons = new Set<string>();
   #pending: AuditedWrite[] = [];
   #lastVerified = new Set<AuditedWrite>();
-  #lost = 0;
+  #lostCount = 0;
 
   constructor(masters: readonly string[], read: ReadHistory) {
     this.#masters = masters;
-    this.#read = read;
+    this.#readHistory = read;
   }
 
   get result(): AuditResult {
-    return { lost: this.#lost, examples: this.#examples, unknown: [...this.#unknown] };
+    return { lost: this.#lostCount, examples: this.#examples, unknown: [...this.#uncheckedReasons] };
   }
   /** Adds the changes of one request. Several may have the same name, because long keys and ranges are truncated. */
   add(changes: readonly AuditedWrite[]): void {
-    if (this.#pending.length < PENDING_MAX) this.#pending.push(...new Map(changes.map((write) => [writeKeyOf(write), write])).values());
-    else this.#unknown.add(`more than ${PENDING_MAX} writes arrived between two checks`);
+    if (this.#pending.length < PENDING_MAX) this.#pending.push(...new Map(changes.map((write) => [toWriteKey(write), write])).values());
+    else this.#uncheckedReasons.add(`more than ${PENDING_MAX} writes arrived between two checks`);
   }
 
   async check(): Promise<void> {
-    const fresh = this.#pending;
+    const newWrites = this.#pending;
     this.#pending = [];
-    const writes = [...this.#lastVerified, ...fresh].sort((a, b) => a.revision - b.revision);
+    const writes = [...this.#lastVerified, ...newWrites].sort((a, b) => a.revision - b.revision);
     const lost = new Map<AuditedWrite, string>();
     for (const master of this.#masters) {
       try {
         for await (const write of this.#findMissing(master, writes)) if (!lost.has(write)) lost.set(write, master);
       } catch (error) {
-        this.#unknown.add(`the history of ${master} could not be read: ${(error as Error).message}`);
+        this.#uncheckedReasons.add(`the history of ${master} could not be read: ${(error as Error).message}`);
       }
     }
     for (const write of findReplaced(writes)) if (!lost.has(write)) lost.set(write, "any master");
-    this.#lost += lost.size;
+    this.#lostCount += lost.size;
     for (const [write, master] of lost) if (this.#examples.length < EXAMPLES_MAX) this.#examples.push({ ...write, master });
-    this.#lastVerified = new Set((fresh.length > 0 ? fresh : writes).filter((write) => !lost.has(write)));
+    this.#lastVerified = new Set((newWrites.length > 0 ? newWrites : writes).filter((write) => !lost.has(write)));
   }
 
   async *#findMissing(master: string, writes: readonly AuditedWrite[]): AsyncGenerator<AuditedWrite> {
     for (let remaining = writes; remaining[0] !== undefined; ) {
       const from = remaining[0].revision;
       const to = Math.min(from + PAGE_REVISIONS_MAX - 1, remaining.at(-1)?.revision ?? from);
-      const page = await this.#read(master, { from, to });
+      const page = await this.#readHistory(master, { from, to });
       const end = page.kind === "compacted" ? Math.max(from, page.revision) : to;
       const covered = remaining.filter(({ revision }) => revision <= end);
       remaining = remaining.slice(covered.length);
@@ -92,7 +92,7 @@ export class WriteAudit {
         const log = new Log(page.changes);
         yield* covered.filter((write) => !log.has(write));
       } else if (covered.some((write) => !this.#lastVerified.has(write)))
-        this.#unknown.add("some writes were compacted before they were checked");
+        this.#uncheckedReasons.add("some writes were compacted before they were checked");
     }
   }
 }

@@ -23,15 +23,15 @@ interface ReadOptions extends RevisionRange {
 
 const ALL_KEYS = { key: Uint8Array.of(0), rangeEnd: Uint8Array.of(0) };
 /** Every revision from this one on has at least one change. */
-const FIRST_CHANGE = 2;
+const FIRST_CHANGE_REVISION = 2;
 
 /** Visits all events of one member, waiting until it has reached `to`. If a compaction prevents that, returns the compaction's revision. */
 export async function visitHistory(
-  open: (sink: WatchSink) => WatchStream,
+  openWatch: (sink: WatchSink) => WatchStream,
   { from, to, signal, prevKv = false }: RevisionRange & { readonly signal: AbortSignal; readonly prevKv?: boolean },
   visit: (event: WatchEvent) => void,
 ): Promise<number | undefined> {
-  if (to < Math.max(from, FIRST_CHANGE)) return undefined;
+  if (to < Math.max(from, FIRST_CHANGE_REVISION)) return undefined;
   let stream: WatchStream | undefined;
   return new Promise<number | undefined>((resolve, reject) => {
     const deliver = ({ canceled, compactRevision, cancelReason, events }: WatchResponse): void => {
@@ -41,17 +41,17 @@ export async function visitHistory(
       if ((events.at(-1)?.kv.modRevision ?? 0) >= to) resolve(undefined);
     };
     signal.addEventListener("abort", () => reject(new Error(`the history did not reach revision ${to} in time`)), { once: true });
-    stream = open({ deliver, closed: (error) => reject(new Error(error?.message ?? "the store closed the watch")) });
+    stream = openWatch({ deliver, closed: (error) => reject(new Error(error?.message ?? "the store closed the watch")) });
     stream.create({ ...ALL_KEYS, startRevision: from, progressNotify: false, filters: [], prevKv, watchId: 0n, fragment: false });
   }).finally(() => stream?.close());
 }
 
 export async function readChanges(
-  open: (sink: WatchSink) => WatchStream,
+  openWatch: (sink: WatchSink) => WatchStream,
   { keyText, valueText, ...range }: ReadOptions,
 ): Promise<ChangesPage> {
   const changes: Change[] = [];
-  const revision = await visitHistory(open, range, ({ type, kv }) => {
+  const revision = await visitHistory(openWatch, range, ({ type, kv }) => {
     changes.push({ revision: kv.modRevision, key: keyText(kv.key), value: type === "put" ? valueText(kv.value) : undefined });
   });
   return revision === undefined ? { kind: "changes", changes } : { kind: "compacted", revision };

@@ -1,6 +1,15 @@
 import { utf8 } from "../../lib/base/index.js";
 import { KEY_BYTES_MAX } from "../table/index.js";
-import { type Change, type History, LEASED, type Operation, type Read, type Receipt, type WatchRecord, type Write } from "./history.js";
+import {
+  type Change,
+  type History,
+  LEASED_KEY_PREFIX,
+  type Operation,
+  type Read,
+  type Receipt,
+  type WatchRecord,
+  type Write,
+} from "./history.js";
 
 // Checks the consistency of the store after a chaos test, in the style of Jepsen. The history holds what the test's
 // clients sent and received, and the log holds what the store committed. Every written value is unique, so each put can
@@ -15,14 +24,14 @@ export type Finding = {
 /** Indexes the final log, on which all masters agree, to look up each key's value at any revision. */
 export class Log {
   readonly changes: readonly Change[];
-  readonly last: number;
+  readonly lastRevision: number;
   readonly #byKey = new Map<string, Change[]>();
   readonly #byRevision = new Map<number, Change[]>();
   readonly #byValue = new Map<string, Change[]>();
 
   constructor(changes: readonly Change[]) {
     this.changes = changes;
-    this.last = changes.at(-1)?.revision ?? 1;
+    this.lastRevision = changes.at(-1)?.revision ?? 1;
     for (const c of changes) {
       append(this.#byRevision, c.revision, c);
       append(this.#byKey, c.key, c);
@@ -31,7 +40,7 @@ export class Log {
   }
 
   /** Returns the key's value right after `revision`. */
-  at(key: string, revision: number): string | undefined {
+  valueAt(key: string, revision: number): string | undefined {
     const list = this.#byKey.get(key) ?? [];
     let low = 0;
     let high = list.length;
@@ -55,10 +64,10 @@ export class Log {
     // The common prefix of a range may end in the middle of a UTF-8 character.
     const prefix = isGone && name.endsWith("*") ? name.slice(0, -1).split("\uFFFD")[0] : undefined;
     // Journals truncate long keys.
-    const isSame = (key: string): boolean => key === name || (utf8(name).length >= KEY_BYTES_MAX && key.startsWith(name.slice(0, -1)));
+    const isSameKey = (key: string): boolean => key === name || (utf8(name).length >= KEY_BYTES_MAX && key.startsWith(name.slice(0, -1)));
     const isNamed = (key: string): boolean => {
       if (side === "api") return key.endsWith(`/${name}`);
-      return prefix === undefined ? isSame(key) : key.startsWith(prefix);
+      return prefix === undefined ? isSameKey(key) : key.startsWith(prefix);
     };
     return (this.#byRevision.get(revision) ?? []).some(({ key, value }) => (value === undefined) === (isGone === true) && isNamed(key));
   }
@@ -73,13 +82,13 @@ export class Log {
 export function checkHistory(history: History, log: Log): Finding[] {
   const writes = history.operations.filter((op): op is Write => op.kind === "write");
   return [
-    ...writes.flatMap((w) => checkWrite(w, log)),
+    ...writes.flatMap((write) => checkWrite(write, log)),
     ...checkUniqueRevisions(writes),
     ...checkInvented(writes, log),
     ...history.operations.flatMap((op) => (op.kind === "read" ? checkRead(op, log) : [])),
     ...checkRealTime(history.operations, log),
-    ...history.watches.flatMap((w) => checkWatch(w, log)),
-    ...history.leaseLosses.filter((l) => l.endMs < l.aliveUntilMs).map(leaseFinding),
+    ...history.watches.flatMap((write) => checkWatch(write, log)),
+    ...history.leaseLosses.filter((l) => l.endMs < l.aliveUntilMs).map(toLeaseFinding),
   ];
 }
 
@@ -94,83 +103,99 @@ export function checkMembersAgree(logs: ReadonlyMap<string, readonly Change[]>):
   });
 }
 
-function checkWrite(w: Write, log: Log): Finding[] {
-  const out = w.outcome;
-  const occurrences = w.changes.map((c) => (c.value === undefined ? [] : log.puts(c.key, c.value)));
-  const label = describe(w);
+function checkWrite(write: Write, log: Log): Finding[] {
+  const outcome = write.outcome;
+  const occurrences = write.changes.map((c) => (c.value === undefined ? [] : log.puts(c.key, c.value)));
+  const label = describeOperation(write);
   const duplicated = occurrences.find((p) => p.length > 1);
   if (duplicated)
     return [
       { rule: "invented", text: `${label} took place ${duplicated.length} times: at ${duplicated.map((c) => c.revision).join(", ")}` },
     ];
-  if (out.kind === "conditionFailed" || out.kind === "refused") {
+  if (outcome.kind === "conditionFailed" || outcome.kind === "refused") {
     const applied = occurrences.find((p) => p.length > 0);
-    if (applied) return [{ rule: "invented", text: `${label} was answered with ${out.kind} and took place at ${applied[0]?.revision}` }];
+    if (applied)
+      return [{ rule: "invented", text: `${label} was answered with ${outcome.kind} and took place at ${applied[0]?.revision}` }];
   }
-  const revisions = new Set(w.changes.flatMap((c, i) => (c.value === undefined ? [] : [occurrences[i]?.[0]?.revision])));
+  const revisions = new Set(write.changes.flatMap((c, i) => (c.value === undefined ? [] : [occurrences[i]?.[0]?.revision])));
   if (revisions.size > 1) return [{ rule: "lost", text: `${label} took place in part: ${[...revisions].join(", ")}` }];
-  if (out.kind === "conditionFailed") return checkFailedCondition(w, out, log);
-  const revision = out.kind === "done" ? out.revision : occurrences.find((p) => p.length > 0)?.[0]?.revision;
-  return [...checkAcknowledged(w, log), ...(revision === undefined ? [] : checkCondition(w, revision, log))];
+  if (outcome.kind === "conditionFailed") return checkFailedCondition(write, outcome, log);
+  const revision = outcome.kind === "done" ? outcome.revision : occurrences.find((p) => p.length > 0)?.[0]?.revision;
+  return [...checkAcknowledged(write, log), ...(revision === undefined ? [] : checkCondition(write, revision, log))];
 }
 
-function checkAcknowledged(w: Write, log: Log): Finding[] {
-  const out = w.outcome;
-  if (out.kind !== "done") return [];
-  return w.changes.flatMap(({ key, value }): Finding[] => {
-    if (value === undefined) return checkDeletion(w, { key, ...out }, log);
+function checkAcknowledged(write: Write, log: Log): Finding[] {
+  const outcome = write.outcome;
+  if (outcome.kind !== "done") return [];
+  return write.changes.flatMap(({ key, value }): Finding[] => {
+    if (value === undefined) return checkDeletion(write, { key, ...outcome }, log);
     const at = log.puts(key, value)[0]?.revision;
-    return at === out.revision
+    return at === outcome.revision
       ? []
-      : [{ rule: "lost", text: `acknowledged ${describe(w)} at revision ${out.revision} is at ${at ?? "no revision"}` }];
+      : [{ rule: "lost", text: `acknowledged ${describeOperation(write)} at revision ${outcome.revision} is at ${at ?? "no revision"}` }];
   });
 }
 
-function checkDeletion(w: Write, ack: { readonly key: string; readonly revision: number; readonly changed: boolean }, log: Log): Finding[] {
+function checkDeletion(
+  write: Write,
+  ack: { readonly key: string; readonly revision: number; readonly changed: boolean },
+  log: Log,
+): Finding[] {
   const { key, revision, changed } = ack;
   if (changed)
     return log.has({ side: "store", name: key, revision, isGone: true })
       ? []
-      : [{ rule: "lost", text: `acknowledged ${describe(w)} at revision ${revision} is not in the log` }];
-  const storedValue = log.at(key, revision);
+      : [{ rule: "lost", text: `acknowledged ${describeOperation(write)} at revision ${revision} is not in the log` }];
+  const storedValue = log.valueAt(key, revision);
   return storedValue === undefined
     ? []
-    : [{ rule: "read", text: `${describe(w)} found nothing at ${revision}, the log says ${storedValue}` }];
+    : [{ rule: "read", text: `${describeOperation(write)} found nothing at ${revision}, the log says ${storedValue}` }];
 }
 
 /** A revision belongs to one write: two acknowledgements with one revision mean that one of them did not take place. */
 function checkUniqueRevisions(writes: readonly Write[]): Finding[] {
   const owners = new Map<number, Write>();
-  return writes.flatMap((w): Finding[] => {
-    if (w.outcome.kind !== "done" || !w.outcome.changed) return [];
-    const other = owners.get(w.outcome.revision);
-    owners.set(w.outcome.revision, w);
+  return writes.flatMap((write): Finding[] => {
+    if (write.outcome.kind !== "done" || !write.outcome.changed) return [];
+    const other = owners.get(write.outcome.revision);
+    owners.set(write.outcome.revision, write);
     return other
-      ? [{ rule: "lost", text: `${describe(w)} and ${describe(other)} were both acknowledged at revision ${w.outcome.revision}` }]
+      ? [
+          {
+            rule: "lost",
+            text: `${describeOperation(write)} and ${describeOperation(other)} were both acknowledged at revision ${write.outcome.revision}`,
+          },
+        ]
       : [];
   });
 }
 
-function checkCondition(w: Write, revision: number, log: Log): Finding[] {
-  if (w.condition === undefined) return [];
-  const before = log.at(w.condition.key, revision - 1);
-  return before === w.condition.value
+function checkCondition(write: Write, revision: number, log: Log): Finding[] {
+  if (write.condition === undefined) return [];
+  const before = log.valueAt(write.condition.key, revision - 1);
+  return before === write.condition.value
     ? []
     : [
         {
           rule: "read",
-          text: `${describe(w)} took place at ${revision} though ${w.condition.key} held ${before}, not ${w.condition.value}`,
+          text: `${describeOperation(write)} took place at ${revision} though ${write.condition.key} held ${before}, not ${write.condition.value}`,
         },
       ];
 }
 
-function checkFailedCondition(w: Write, out: { readonly revision: number; readonly found: string | undefined }, log: Log): Finding[] {
-  if (w.condition === undefined) return [];
-  const storedValue = log.at(w.condition.key, out.revision);
-  if (storedValue !== out.found)
-    return [{ rule: "read", text: `${describe(w)} found ${out.found} at ${out.revision}, the log says ${storedValue}` }];
-  return storedValue === w.condition.value
-    ? [{ rule: "read", text: `${describe(w)} was refused at ${out.revision} though its condition held` }]
+function checkFailedCondition(
+  write: Write,
+  outcome: { readonly revision: number; readonly found: string | undefined },
+  log: Log,
+): Finding[] {
+  if (write.condition === undefined) return [];
+  const storedValue = log.valueAt(write.condition.key, outcome.revision);
+  if (storedValue !== outcome.found)
+    return [
+      { rule: "read", text: `${describeOperation(write)} found ${outcome.found} at ${outcome.revision}, the log says ${storedValue}` },
+    ];
+  return storedValue === write.condition.value
+    ? [{ rule: "read", text: `${describeOperation(write)} was refused at ${outcome.revision} though its condition held` }]
     : [];
 }
 
@@ -178,7 +203,7 @@ function checkFailedCondition(w: Write, out: { readonly revision: number; readon
 function checkInvented(writes: readonly Write[], log: Log): Finding[] {
   const requestedPuts = new Set<string>();
   const deletes = new Map<string, number>();
-  for (const { key, value } of writes.flatMap((w) => (w.outcome.kind === "refused" ? [] : w.changes))) {
+  for (const { key, value } of writes.flatMap((write) => (write.outcome.kind === "refused" ? [] : write.changes))) {
     if (value === undefined) deletes.set(key, (deletes.get(key) ?? 0) + 1);
     else requestedPuts.add(`${key}=${value}`);
   }
@@ -189,7 +214,7 @@ function checkInvented(writes: readonly Write[], log: Log): Finding[] {
   }
   for (const key of log.keys()) {
     const count = log.deletes(key).length;
-    if (!key.startsWith(LEASED) && count > (deletes.get(key) ?? 0))
+    if (!key.startsWith(LEASED_KEY_PREFIX) && count > (deletes.get(key) ?? 0))
       findings.push({ rule: "invented", text: `${key} was deleted ${count} times, asked for ${deletes.get(key) ?? 0} times` });
   }
   return findings;
@@ -197,7 +222,7 @@ function checkInvented(writes: readonly Write[], log: Log): Finding[] {
 
 function checkRead(read: Read, log: Log): Finding[] {
   return read.found.flatMap(({ key, value }): Finding[] => {
-    const storedValue = log.at(key, read.revision);
+    const storedValue = log.valueAt(key, read.revision);
     return storedValue === value
       ? []
       : [{ rule: "read", text: `a read of ${key} at revision ${read.revision} gave ${value}, the log says ${storedValue}` }];
@@ -209,39 +234,39 @@ function checkRead(read: Read, log: Log): Finding[] {
  */
 function checkRealTime(operations: readonly Operation[], log: Log): Finding[] {
   const positioned = operations.flatMap((op) => {
-    const at = logPositionOf(op, log);
+    const at = findLogPosition(op, log);
     return at === undefined ? [] : [{ op, ...at }];
   });
   const byEnd = positioned.filter((p) => p.isAcknowledged).sort((a, b) => a.op.endMs - b.op.endMs);
   const byStart = [...positioned].sort((a, b) => a.op.startMs - b.op.startMs);
   const findings: Finding[] = [];
-  let highest = 0;
+  let highestAcknowledged = 0;
   let at = 0;
   for (const { op, revision, changed } of byStart) {
     for (; at < byEnd.length && (byEnd[at] as { op: Operation }).op.endMs < op.startMs; at++) {
-      highest = Math.max(highest, (byEnd[at] as { revision: number }).revision);
+      highestAcknowledged = Math.max(highestAcknowledged, (byEnd[at] as { revision: number }).revision);
     }
-    if (revision < (changed ? highest + 1 : highest)) {
+    if (revision < (changed ? highestAcknowledged + 1 : highestAcknowledged)) {
       findings.push({
         rule: "order",
-        text: `${describe(op)} began at ${op.startMs.toFixed(1)} ms and is at revision ${revision}, though ${highest} was answered before`,
+        text: `${describeOperation(op)} began at ${op.startMs.toFixed(1)} ms and is at revision ${revision}, though ${highestAcknowledged} was answered before`,
       });
     }
   }
   return findings;
 }
 
-function logPositionOf(
+function findLogPosition(
   op: Operation,
   log: Log,
 ): { readonly revision: number; readonly changed: boolean; readonly isAcknowledged: boolean } | undefined {
   if (op.kind === "read") return op.serializable ? undefined : { revision: op.revision, changed: false, isAcknowledged: true };
-  const out = op.outcome;
-  switch (out.kind) {
+  const outcome = op.outcome;
+  switch (outcome.kind) {
     case "done":
-      return { revision: out.revision, changed: out.changed, isAcknowledged: true };
+      return { revision: outcome.revision, changed: outcome.changed, isAcknowledged: true };
     case "conditionFailed":
-      return { revision: out.revision, changed: false, isAcknowledged: true };
+      return { revision: outcome.revision, changed: false, isAcknowledged: true };
     case "refused":
       return undefined;
     case "unknown": {
@@ -257,12 +282,12 @@ function checkWatch(watch: WatchRecord, log: Log): Finding[] {
   const difference = firstDifference(expected.map(formatChange), watch.heard.map(formatChange));
   const name = `client ${watch.client}'s watch of "${watch.prefix}" from ${watch.from}`;
   if (difference !== undefined) return [{ rule: "watch", text: `${name}: ${difference}` }];
-  const mismatch = watch.heard.find((h) => h.before !== log.at(h.key, h.revision - 1));
+  const mismatch = watch.heard.find((h) => h.before !== log.valueAt(h.key, h.revision - 1));
   return mismatch
     ? [
         {
           rule: "watch",
-          text: `${name}: ${formatChange(mismatch)} came with the previous value ${mismatch.before}, the log says ${log.at(mismatch.key, mismatch.revision - 1)}`,
+          text: `${name}: ${formatChange(mismatch)} came with the previous value ${mismatch.before}, the log says ${log.valueAt(mismatch.key, mismatch.revision - 1)}`,
         },
       ]
     : [];
@@ -276,12 +301,12 @@ function firstDifference(expected: readonly string[], actual: readonly string[])
 }
 
 const formatChange = (c: Change): string => `${c.revision} ${c.key}${c.value === undefined ? " deleted" : `=${c.value}`}`;
-const leaseFinding = (l: { readonly key: string; readonly endMs: number; readonly aliveUntilMs: number }): Finding => ({
+const toLeaseFinding = (l: { readonly key: string; readonly endMs: number; readonly aliveUntilMs: number }): Finding => ({
   rule: "lease",
   text: `${l.key} was gone at ${l.endMs.toFixed(0)} ms, its lease was renewed until ${l.aliveUntilMs.toFixed(0)} ms`,
 });
 
-export function describe(op: Operation): string {
+export function describeOperation(op: Operation): string {
   if (op.kind === "read") return `client ${op.client}'s read of ${op.found.map((f) => f.key).join(",")}`;
   const what = op.changes.map((c) => (c.value === undefined ? `delete ${c.key}` : `put ${c.key}=${c.value}`)).join(" and ");
   return `client ${op.client}'s ${what}${op.condition ? ` if ${op.condition.key}=${op.condition.value}` : ""}`;

@@ -86,4 +86,4 @@ export interface History {
 export const emptyHistory = (): History => ({ operations: [], watches: [], leaseLosses: [] });
 
 /** The store itself deletes the keys with this prefix when their lease ends. */
-export const LEASED = "lease/";
+export const LEASED_KEY_PREFIX = "lease/";

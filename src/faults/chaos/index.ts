@@ -1,4 +1,4 @@
-export { type Attack, killAttack, type Masters, MINORITY_ATTACKS, shuffled } from "./attacks.js";
+export { type Attack, killAttack, type Masters, MINORITY_ATTACKS, shuffle } from "./attacks.js";
 export { type AuditResult, WriteAudit } from "./audit.js";
 export { type ChangesPage, type RevisionRange, readChanges, visitHistory } from "./changes.js";
 export { checkHistory, checkMembersAgree, type Finding, Log } from "./checker.js";
@@ -6,7 +6,7 @@ export {
   type Change,
   emptyHistory,
   type History,
-  LEASED,
+  LEASED_KEY_PREFIX,
   type LeaseRecord,
   type Operation,
   type Read,

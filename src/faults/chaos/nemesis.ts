@@ -1,5 +1,5 @@
 import type { Random } from "../../lib/base/index.js";
-import { type Attack, type Masters, shuffled } from "./attacks.js";
+import { type Attack, type Masters, shuffle } from "./attacks.js";
 
 // Schedules the faults of a chaos test. As in Jepsen, the nemesis is the part of the test that injects faults while
 // clients use the cluster.
@@ -43,7 +43,7 @@ export class Nemesis {
   /** Goes through every kind once, in a random order, then draws by weight. */
   async run(): Promise<void> {
     const { attacks, random, calmMs, wait, beforeFault } = this.#options;
-    const untried = shuffled(random, attacks);
+    const untried = shuffle(random, attacks);
     while (!this.#isStopped) {
       await wait(calmMs / 2 + random.below(calmMs));
       if (!this.#isStopped) await beforeFault?.();

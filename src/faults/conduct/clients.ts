@@ -48,7 +48,7 @@ export function mergeFaults(faults: readonly FaultView[]): readonly FaultView[] 
   });
 }
 
-export function viewOfClients(masters: readonly MasterReport[]): ClientsView {
+export function summarizeClients(masters: readonly MasterReport[]): ClientsView {
   const reports = masters.flatMap(({ master, reports: own = [] }) => own.map((report) => ({ master, ...report })));
   const unknown = masters.filter(({ reports: own }) => own === undefined).map(({ master }) => master);
   // Before the newest journal started, the record of what clients were sent is incomplete.
@@ -61,13 +61,17 @@ export function viewOfClients(masters: readonly MasterReport[]): ClientsView {
   const users = [...new Set([...events, ...watches, ...faults].map(({ user }) => user))].sort();
   const clients = users.map((user) => {
     const own = <T extends { readonly user: string }>(all: readonly T[]): readonly T[] => all.filter((item) => item.user === user);
-    return viewOfClient(user, own(events), { watches: own(watches), faults: own(faults), conduct: latestCases(own(conduct)) });
+    return summarizeClient(user, own(events), { watches: own(watches), faults: own(faults), conduct: latestViolations(own(conduct)) });
   });
   const watchesLeftOut = reports.reduce((sum, report) => sum + report.watchesLeftOut, 0);
   return { ...(Number.isFinite(sinceMs) && { sinceMs }), unknown, watchesLeftOut, clients };
 }
 
-function viewOfClient(user: string, events: readonly ClientEvent[], rest: Pick<ClientView, "watches" | "faults" | "conduct">): ClientView {
+function summarizeClient(
+  user: string,
+  events: readonly ClientEvent[],
+  rest: Pick<ClientView, "watches" | "faults" | "conduct">,
+): ClientView {
   const writes = events.filter((event) => event.kind === "write");
   const lastSeenMs = events.at(-1)?.atMs;
   return {
@@ -81,9 +85,9 @@ function viewOfClient(user: string, events: readonly ClientEvent[], rest: Pick<C
   };
 }
 
-export function latestCases(cases: readonly Misconduct[]): ClientView["conduct"] {
+export function latestViolations(violations: readonly Misconduct[]): ClientView["conduct"] {
   const latest = new Map<string, ClientView["conduct"][number]>();
-  for (const item of cases) {
+  for (const item of violations) {
     const key = `${item.rule} ${item.resource}`;
     latest.set(key, { ...item, count: (latest.get(key)?.count ?? 0) + 1 });
   }

@@ -1,4 +1,4 @@
-import { type ClientEvent, isHousekeeping, isSameResource, LEASES, requestOf } from "../table/index.js";
+import { type ClientEvent, isHousekeeping, isSameResource, LEASES, toRequestKey } from "../table/index.js";
 
 // Detects common bugs of Kubernetes and etcd clients ("misconduct"), such as overwriting a version that the client
 // never read or retrying without backoff. The input is the journal in which the servers record each client's requests
@@ -22,16 +22,16 @@ export interface Misconduct {
   readonly atMs: number;
 }
 
-/** This many failures of one write within `RETRIES_MS` are a violation. client-go's work queue, whose backoff starts at 5 ms, causes eight. */
+/** This many failures of one write within `RETRY_WINDOW_MS` are a violation. client-go's work queue, whose backoff starts at 5 ms, causes eight. */
 export const RETRIES_MAX = 20;
-export const RETRIES_MS = 1_000;
+export const RETRY_WINDOW_MS = 1_000;
 
 type EventOf<Kind extends ClientEvent["kind"]> = Extract<ClientEvent, { readonly kind: Kind }>;
 
 /** Tracks what one client has seen and done, according to the journal. */
 class ClientState {
   /** Maps each resource and name to the newest version that the client has received. */
-  readonly shown = new Map<string, { readonly revision: number; readonly isGone?: true }>();
+  readonly seenVersions = new Map<string, { readonly revision: number; readonly isGone?: true }>();
   /** Maps each resource to the revision of the client's newest list. */
   readonly listRevisions = new Map<string, number>();
   /** Holds the watches that ended and have not been followed by a read or a resumption. */
@@ -76,7 +76,7 @@ export class ConductJudge {
   #judgeLease({ leases, candidateWrites }: ClientState, event: EventOf<"write">): Violation {
     if (leases.size === 0 || isHousekeeping(event) || event.isDryRun) return undefined;
     const isStored = event.outcome === "stored";
-    if (!isStored && candidateWrites.has(requestOf(event))) return undefined;
+    if (!isStored && candidateWrites.has(toRequestKey(event))) return undefined;
     const otherHolders = [...leases].map(([name, ownHolder]) => {
       const { holder = "", user = event.user, sinceMs = 0 } = this.#holders.get(name) ?? {};
       // A write that was sent in time and stored nothing did no harm, however late its response is.
@@ -88,7 +88,7 @@ export class ConductJudge {
     if (first === undefined || otherHolders.includes(undefined)) return undefined;
     return [
       "wrote without its Lease",
-      `${isStored ? "wrote" : "tried to write"} ${objectPathOf(event)} while ${first.holder} held its Lease ${first.name}`,
+      `${isStored ? "wrote" : "tried to write"} ${formatObjectPath(event)} while ${first.holder} held its Lease ${first.name}`,
     ];
   }
 
@@ -97,7 +97,7 @@ export class ConductJudge {
     const versions = event.kind === "write" ? event.changed : received;
     for (const { name, ...version } of versions) {
       const key = `${event.resource} ${name}`;
-      if (version.revision >= (client.shown.get(key)?.revision ?? 0)) client.shown.set(key, version);
+      if (version.revision >= (client.seenVersions.get(key)?.revision ?? 0)) client.seenVersions.set(key, version);
     }
     if (event.kind === "read" && event.revision !== undefined) {
       client.listRevisions.set(event.resource, Math.max(event.revision, client.listRevisions.get(event.resource) ?? 0));
@@ -110,7 +110,7 @@ export class ConductJudge {
 
   #updateLeases({ leases, candidateWrites }: ClientState, event: EventOf<"write">): void {
     const { resource, holder, user, atMs } = event;
-    if (leases.size === 0) candidateWrites.add(requestOf(event));
+    if (leases.size === 0) candidateWrites.add(toRequestKey(event));
     if (resource !== LEASES || holder === undefined) return;
     const name = event.changed[0]?.name ?? event.name;
     const existing = this.#holders.get(name);
@@ -123,36 +123,36 @@ export class ConductJudge {
 /** Holds the violated rule and a description, or is undefined if no rule was violated. */
 type Violation = readonly [Rule, string] | undefined;
 
-const objectPathOf = ({ resource, name, changed }: EventOf<"write">): string =>
+const formatObjectPath = ({ resource, name, changed }: EventOf<"write">): string =>
   [resource, name || changed[0]?.name].filter(Boolean).join("/");
 
 /** Only a client that has seen an older version acts on stale data. One that has seen nothing writes blindly on purpose. */
-function judgeStaleWrite({ shown, listRevisions }: ClientState, event: EventOf<"write">): Violation {
+function judgeStaleWrite({ seenVersions, listRevisions }: ClientState, event: EventOf<"write">): Violation {
   const { replaced, resource, name, verb } = event;
-  const lastSeen = shown.get(`${resource} ${name}`);
+  const lastSeen = seenVersions.get(`${resource} ${name}`);
   if (replaced === undefined || lastSeen === undefined || lastSeen.isGone) return undefined;
   const knownRevision = Math.max(lastSeen.revision, listRevisions.get(resource) ?? 0);
   if (verb === "delete" && knownRevision < replaced.createdAt) {
-    const text = `deleted ${objectPathOf(event)}, which was made anew at revision ${replaced.createdAt}; it knew only the object before that`;
+    const text = `deleted ${formatObjectPath(event)}, which was made anew at revision ${replaced.createdAt}; it knew only the object before that`;
     return ["deleted unseen", `${text}, and sent no UID as a precondition`];
   }
   if (verb !== "update" || knownRevision >= replaced.revision) return undefined;
   return [
     "overwrote unseen",
-    `overwrote version ${replaced.revision} of ${objectPathOf(event)} without a resourceVersion; it knew only version ${lastSeen.revision}`,
+    `overwrote version ${replaced.revision} of ${formatObjectPath(event)} without a resourceVersion; it knew only version ${lastSeen.revision}`,
   ];
 }
 
 function judgeRetry({ failures }: ClientState, event: EventOf<"write">): Violation {
   // Creations and keys have no name, so many of them at once are not retries of a single write.
   if (event.side === "api" && event.name === "") return undefined;
-  const key = `${event.verb} ${objectPathOf(event)} ${event.subresource}`;
-  const times = [...(failures.get(key) ?? []).filter((atMs) => atMs > event.atMs - RETRIES_MS), event.atMs];
+  const key = `${event.verb} ${formatObjectPath(event)} ${event.subresource}`;
+  const times = [...(failures.get(key) ?? []).filter((atMs) => atMs > event.atMs - RETRY_WINDOW_MS), event.atMs];
   failures.set(key, times.length < RETRIES_MAX ? times : []);
   if (times.length < RETRIES_MAX) return undefined;
   return [
     "retried without waiting",
-    `repeated "${event.verb} ${objectPathOf(event)}" ${RETRIES_MAX} times within a second while it failed`,
+    `repeated "${event.verb} ${formatObjectPath(event)}" ${RETRIES_MAX} times within a second while it failed`,
   ];
 }
 

@@ -1,2 +1,2 @@
-export { type ClientsView, type ClientView, latestCases, type MasterReport, mergeFaults, viewOfClients } from "./clients.js";
+export { type ClientsView, type ClientView, latestViolations, type MasterReport, mergeFaults, summarizeClients } from "./clients.js";
 export { ConductJudge, type Misconduct, RETRIES_MAX, type Rule } from "./conduct.js";

@@ -1,5 +1,5 @@
-import { filled } from "../../lib/base/index.js";
-import { type ClientFault, type FaultView, isAimedAt, rowOf, type Subject, timesOf } from "../table/index.js";
+import { omitUndefined } from "../../lib/base/index.js";
+import { type ClientFault, type FaultView, getFaultDefinition, isAimedAt, maxHits, type Subject } from "../table/index.js";
 import type { Tally } from "./tally.js";
 
 // Tracks one fault that is injected into a client's requests, such as failed writes or a silent watch, from the moment
@@ -25,7 +25,7 @@ export class Armed {
 
   /** The count is capped at the fault's limit, because the tally that masters share also counts attempts made after the last hit. */
   get hits(): number {
-    return Math.min(this.tally.hits, timesOf(this.fault));
+    return Math.min(this.tally.hits, maxHits(this.fault));
   }
   /** The two setters exist for compatibility: release 0.4.0 let programs assign these counters through `MasterFaults`, on a local tally. */
   set hits(count: number) {
@@ -44,15 +44,15 @@ export class Armed {
   }
   /** Returns false if another master has just claimed the last hit. */
   claimHit(): boolean {
-    return this.tally.claimHit(timesOf(this.fault));
+    return this.tally.claimHit(maxHits(this.fault));
   }
   /** Returns whether the fault has used all of its hits. */
   get isSpent(): boolean {
-    return this.hits >= timesOf(this.fault);
+    return this.hits >= maxHits(this.fault);
   }
   /** Returns whether the fault can be removed: it has no hits left, and its kind does not hold back events or responses. */
   get isUseless(): boolean {
-    return this.isSpent && !rowOf(this.fault.kind).holds;
+    return this.isSpent && !getFaultDefinition(this.fault.kind).holds;
   }
   /** Returns whether the fault should hit this request now. */
   isDue(subject: Subject): boolean {
@@ -89,6 +89,6 @@ export class Armed {
   /** Returns the fault's current state as plain data, for reports. */
   view(nowMs: number): FaultView {
     const leftMs = this.#expiresAtMs === undefined ? undefined : Math.max(0, Math.round(this.#expiresAtMs - nowMs));
-    return { ...this.fault, id: this.id, hits: this.hits, ...filled({ leftMs, isTotal: this.tally.isShared || undefined }) };
+    return { ...this.fault, id: this.id, hits: this.hits, ...omitUndefined({ leftMs, isTotal: this.tally.isShared || undefined }) };
   }
 }

@@ -1,8 +1,8 @@
-import { filled } from "../../lib/base/index.js";
+import { omitUndefined } from "../../lib/base/index.js";
 import type { Clock, Timer } from "../../lib/host/index.js";
 import type { Happening, Shown, Subject, WatchEnd, WatchSubject, WatchView } from "../table/index.js";
 import type { Armed } from "./armed.js";
-import { HELD_BYTES_MAX, SHOWN_MAX } from "./limits.js";
+import { BUFFERED_BYTES_MAX, OBJECTS_PER_EVENT_MAX } from "./limits.js";
 
 // Applies injected faults to watches. The API server and the store (the two "sides") pass all events of a watch through
 // a `WatchGate`. An `Armed` is a fault that is currently set.
@@ -49,8 +49,8 @@ export class WatchGate {
   readonly #openedMs: number;
   /** Maps each fault that holds this watch to the function that unsubscribes the gate from it. */
   #holdingFaults: Map<Armed, () => void> | undefined;
-  #held: HeldDelivery[] | undefined;
-  #heldBytes = 0;
+  #buffered: HeldDelivery[] | undefined;
+  #bufferedBytes = 0;
   #timer: Timer | undefined;
   #lastSentRevision: number | undefined;
   #isOver = false;
@@ -67,7 +67,7 @@ export class WatchGate {
     return this.#isOver;
   }
   get isHolding(): boolean {
-    return this.#held !== undefined;
+    return this.#buffered !== undefined;
   }
   /** Returns whether a fault of this kind has hit the watch and is still active. */
   isHitBy(kind: Armed["fault"]["kind"]): boolean {
@@ -77,12 +77,12 @@ export class WatchGate {
   /** Sends a batch to the client, or buffers it while a fault delays the watch. */
   pass(delivery: Delivery): void {
     if (this.#isOver) return;
-    if (this.#held === undefined && this.#delayOf(delivery) === 0) return this.#send(delivery);
-    this.#held ??= [];
-    this.#held.push({ delivery, atMs: this.#host.clock.monotonicMs() });
-    this.#heldBytes += delivery.bytes;
-    if (this.#heldBytes > HELD_BYTES_MAX) this.#terminate("reset", () => this.#controls.reset());
-    else if (this.#held.length === 1) this.#flushDue();
+    if (this.#buffered === undefined && this.#delayMsFor(delivery) === 0) return this.#send(delivery);
+    this.#buffered ??= [];
+    this.#buffered.push({ delivery, atMs: this.#host.clock.monotonicMs() });
+    this.#bufferedBytes += delivery.bytes;
+    if (this.#bufferedBytes > BUFFERED_BYTES_MAX) this.#terminate("reset", () => this.#controls.reset());
+    else if (this.#buffered.length === 1) this.#flushDue();
   }
 
   noteProgress(revision: number): void {
@@ -110,8 +110,8 @@ export class WatchGate {
     this.#isOver = true;
     this.#timer?.cancel();
     for (const unsubscribe of this.#holdingFaults?.values() ?? []) unsubscribe();
-    const unsent = this.#held?.find(({ delivery }) => !delivery.isInitial && delivery.shown.length > 0)?.delivery.shown[0]?.revision;
-    this.#held = undefined;
+    const unsent = this.#buffered?.find(({ delivery }) => !delivery.isInitial && delivery.shown.length > 0)?.delivery.shown[0]?.revision;
+    this.#buffered = undefined;
     this.#holdingFaults = undefined;
     this.#host.closed(this);
     const { selection } = this.subject;
@@ -120,14 +120,14 @@ export class WatchGate {
       watch: this.id,
       selection,
       how,
-      ...filled({ sent: this.#lastSentRevision, unsent, isTimeout: isTimeout || undefined }),
+      ...omitUndefined({ sent: this.#lastSentRevision, unsent, isTimeout: isTimeout || undefined }),
     });
   }
 
   view(): WatchView {
     const { side, user, resource, selection } = this.subject;
     const nowMs = this.#host.clock.monotonicMs();
-    const events = this.#held?.filter(({ delivery }) => delivery.shown.length > 0) ?? [];
+    const events = this.#buffered?.filter(({ delivery }) => delivery.shown.length > 0) ?? [];
     return {
       side,
       user,
@@ -146,7 +146,7 @@ export class WatchGate {
   }
 
   /** Initial events are not delayed, because even a master with a lagging cache has an initial state to send. */
-  #delayOf({ isInitial }: Delivery): number {
+  #delayMsFor({ isInitial }: Delivery): number {
     let delayMs = 0;
     for (const { fault } of this.#holdingFaults?.keys() ?? []) {
       if (fault.kind === "watch-silent" || fault.kind === "no-leader") return Number.POSITIVE_INFINITY;
@@ -158,28 +158,28 @@ export class WatchGate {
   /** Sends the held events that are due, and sets a timer for the next. */
   #flushDue(): void {
     this.#timer?.cancel();
-    for (let next = this.#held?.[0]; next !== undefined; next = this.#held?.[0]) {
-      const leftMs = next.atMs + this.#delayOf(next.delivery) - this.#host.clock.monotonicMs();
+    for (let next = this.#buffered?.[0]; next !== undefined; next = this.#buffered?.[0]) {
+      const leftMs = next.atMs + this.#delayMsFor(next.delivery) - this.#host.clock.monotonicMs();
       if (leftMs === Number.POSITIVE_INFINITY) return;
       if (leftMs > 0) {
         this.#timer = this.#host.clock.after(leftMs, () => this.#flushDue());
         return;
       }
-      this.#held?.shift();
-      this.#heldBytes -= next.delivery.bytes;
+      this.#buffered?.shift();
+      this.#bufferedBytes -= next.delivery.bytes;
       this.#send(next.delivery);
     }
-    this.#held = undefined;
+    this.#buffered = undefined;
   }
 
   #send({ shown, isInitial, progress, send }: Delivery): void {
     if (!isInitial) this.#lastSentRevision = shown.at(-1)?.revision ?? this.#lastSentRevision;
     // Record large batches in chunks, because an omitted name would look as if it had never been sent.
-    for (let offset = 0; offset < shown.length; offset += SHOWN_MAX)
+    for (let offset = 0; offset < shown.length; offset += OBJECTS_PER_EVENT_MAX)
       this.#host.record(this.subject, {
         kind: "sent",
         watch: this.id,
-        shown: shown.slice(offset, offset + SHOWN_MAX),
+        shown: shown.slice(offset, offset + OBJECTS_PER_EVENT_MAX),
         ...(isInitial && { isInitial }),
       });
     if (progress !== undefined) this.noteProgress(progress);

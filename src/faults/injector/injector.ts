@@ -1,4 +1,4 @@
-import { filled } from "../../lib/base/index.js";
+import { omitUndefined } from "../../lib/base/index.js";
 import type { Clock } from "../../lib/host/index.js";
 import {
   type ClientEvent,
@@ -6,13 +6,13 @@ import {
   type ClientsReport,
   type FaultKind,
   type FaultView,
+  getFaultDefinition,
   type Happening,
   isAimedAt,
   type Moment,
-  problemOf,
   type Response,
-  rowOf,
   type Subject,
+  validateFault,
   type WatchStart,
   type WatchSubject,
 } from "../table/index.js";
@@ -49,12 +49,12 @@ export class Injector {
   /** An owner sets this to count the responses to clients. Responses to masters and nodes are omitted. */
   onResponse: ((response: Response) => void) | undefined;
   readonly #clock: Clock;
-  readonly #armed = new Map<string, Armed>();
+  readonly #armedFaults = new Map<string, Armed>();
   readonly #gates = new Set<WatchGate>();
   readonly #journal: Journal;
   readonly #listeners = new Set<(event: ClientEvent) => void>();
   readonly #setListeners = new Set<(armed: Armed) => void>();
-  readonly #host: GateHost;
+  readonly #gateHost: GateHost;
   readonly #onChange: () => void;
   #lastFaultId = 0;
   #lastWatchId = 0;
@@ -65,15 +65,15 @@ export class Injector {
     this.#clock = clock;
     this.#onChange = changed;
     this.#journal = new Journal(clock, () => this.#updateIsActive());
-    this.#host = { clock, record: (subject, what) => this.record(subject, what), closed: (gate) => this.#gates.delete(gate) };
+    this.#gateHost = { clock, record: (subject, happening) => this.record(subject, happening), closed: (gate) => this.#gates.delete(gate) };
   }
 
   // ---------------------------------------------------------------- for the owner
 
   /** Sets a fault, which hits open watches immediately. It replaces any fault with the same ID. */
   set(fault: ClientFault, id = `fault-${++this.#lastFaultId}`, tally: Tally = new LocalTally()): Armed {
-    const isFull = this.#armed.size >= FAULTS_MAX && !this.#armed.has(id);
-    const problem = this.#isStopped ? "the cluster is stopped" : problemOf(fault);
+    const isFull = this.#armedFaults.size >= FAULTS_MAX && !this.#armedFaults.has(id);
+    const problem = this.#isStopped ? "the cluster is stopped" : validateFault(fault);
     if (problem !== undefined || isFull) {
       tally.close();
       throw new FaultRefused(problem ?? `${FAULTS_MAX} faults are set already: heal them first`);
@@ -81,7 +81,7 @@ export class Injector {
     this.end(id);
     const armed = new Armed(id, fault, this.#clock.monotonicMs(), tally);
     if (tally.isShared) this.#pollSharedTally(armed);
-    this.#armed.set(id, armed);
+    this.#armedFaults.set(id, armed);
     this.#journal.observe(fault.user);
     const timer = fault.forMs === undefined ? undefined : this.#clock.after(fault.forMs, () => this.end(id));
     armed.whenEnded(() => timer?.cancel());
@@ -90,14 +90,14 @@ export class Injector {
     return armed;
   }
   end(id: string): void {
-    const armed = this.#armed.get(id);
-    this.#armed.delete(id);
+    const armed = this.#armedFaults.get(id);
+    this.#armedFaults.delete(id);
     armed?.end();
     this.#updateIsActive();
   }
   /** Ends all faults. */
   heal(): void {
-    for (const id of [...this.#armed.keys()]) this.end(id);
+    for (const id of [...this.#armedFaults.keys()]) this.end(id);
   }
   /** Ends all faults and cancels all timers. */
   stop(): void {
@@ -122,7 +122,7 @@ export class Injector {
   }
 
   faults(): readonly FaultView[] {
-    return [...this.#armed.values()].map((armed) => this.viewOf(armed));
+    return [...this.#armedFaults.values()].map((armed) => this.viewOf(armed));
   }
   viewOf(armed: Armed): FaultView {
     return armed.view(this.#clock.monotonicMs());
@@ -140,7 +140,9 @@ export class Injector {
 
   /** If this returns false, the user's calls need no further inspection. */
   observes(user: string): boolean {
-    return this.#listeners.size > 0 || this.#journal.observes(user) || [...this.#armed.values()].some(({ fault }) => fault.user === user);
+    return (
+      this.#listeners.size > 0 || this.#journal.observes(user) || [...this.#armedFaults.values()].some(({ fault }) => fault.user === user)
+    );
   }
   /**
    * Adds an event to the journal and passes it to the listeners. `isOwn` marks a request of the cluster's own
@@ -166,7 +168,7 @@ export class Injector {
   /** Like `take`, for a write that changed something. The write is also counted by faults that skip their first matches. */
   takeStored(subject: Subject): Armed | undefined {
     const taken = this.take("stored write", subject);
-    for (const armed of this.#armed.values()) if (isAimedAt(armed.fault, subject) && armed.isSkipping) armed.tally.countStored();
+    for (const armed of this.#armedFaults.values()) if (isAimedAt(armed.fault, subject) && armed.isSkipping) armed.tally.countStored();
     return taken;
   }
   /** Counts a hit. Returns false if the fault has no hits left. */
@@ -194,7 +196,7 @@ export class Injector {
 
   /** Every watch has a gate from its start, because a fault may be set while it is open. Call `begin` when `controls` can be used. */
   openWatch(subject: WatchSubject, controls: WatchControls): WatchGate {
-    const gate = new WatchGate(++this.#lastWatchId, subject, controls, this.#host);
+    const gate = new WatchGate(++this.#lastWatchId, subject, controls, this.#gateHost);
     this.#gates.add(gate);
     return gate;
   }
@@ -211,7 +213,7 @@ export class Injector {
       watch: gate.id,
       selection,
       ...start,
-      ...filled({ after, acceptsFragments: acceptsFragments || undefined }),
+      ...omitUndefined({ after, acceptsFragments: acceptsFragments || undefined }),
     });
     // A watch of the store may wait for a revision that its member has not reached.
     const expired = this.expiredFor(subject, subject.side === "api" ? start.present : undefined);
@@ -225,7 +227,7 @@ export class Injector {
   }
 
   #hitOpenWatches(armed: Armed): void {
-    const { at } = rowOf(armed.fault.kind);
+    const { at } = getFaultDefinition(armed.fault.kind);
     const gates = at === "watch" || at === "call" ? [...this.#gates].filter(({ subject }) => isAimedAt(armed.fault, subject)) : [];
     for (const gate of gates) gate.apply(armed);
     if (gates[0] === undefined) return;
@@ -250,10 +252,10 @@ export class Injector {
     armed.whenEnded(() => timer.cancel());
   }
   #dueFaults(at: Moment, subject: Subject): readonly Armed[] {
-    return [...this.#armed.values()].filter((armed) => rowOf(armed.fault.kind).at === at && armed.isDue(subject));
+    return [...this.#armedFaults.values()].filter((armed) => getFaultDefinition(armed.fault.kind).at === at && armed.isDue(subject));
   }
   #updateIsActive(): void {
-    this.isActive = this.#armed.size > 0 || this.#listeners.size > 0 || this.#journal.isOn;
+    this.isActive = this.#armedFaults.size > 0 || this.#listeners.size > 0 || this.#journal.isOn;
     this.#onChange();
   }
 }

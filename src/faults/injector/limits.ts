@@ -6,11 +6,11 @@ export const FAULTS_MAX = 100;
 /** A journal keeps this many events. When it is full, the older half is dropped. */
 export const JOURNAL_EVENTS_MAX = 10_000;
 /** One event names at most this many objects. For a longer list, the revision still shows how much the client knows. */
-export const SHOWN_MAX = 500;
+export const OBJECTS_PER_EVENT_MAX = 500;
 /** Limits the total number of object names in a journal's events. */
 export const JOURNAL_NAMES_MAX = 100_000;
 /** A fault holds back at most this much of one watch. Beyond that the watch is reset, as for a client that does not read. */
-export const HELD_BYTES_MAX = 16 * 1024 * 1024;
+export const BUFFERED_BYTES_MAX = 16 * 1024 * 1024;
 /** A report lists at most this many open watches. */
 export const REPORTED_WATCHES_MAX = 2_000;
 /** Client activity is recorded for this long after a fault was set or a report was requested. */

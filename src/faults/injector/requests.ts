@@ -1,6 +1,6 @@
 import type { ClientFault, ClientsReport, FaultView } from "../table/index.js";
 import type { Injector } from "./injector.js";
-import type { Tally, TallyPlace } from "./tally.js";
+import type { Tally, TallyLocation } from "./tally.js";
 
 // Defines the messages that control a fault injector from another process or thread: setting a fault for a client,
 // ending one or all faults ("heal"), and fetching a report of client activity. A tally is the fault's hit counter,
@@ -8,7 +8,7 @@ import type { Tally, TallyPlace } from "./tally.js";
 
 /** A request from the owner of a cluster to an injector in another process or thread. */
 export type InjectorRequest =
-  | { readonly kind: "set"; readonly id: string; readonly fault: ClientFault; readonly tally?: TallyPlace }
+  | { readonly kind: "set"; readonly id: string; readonly fault: ClientFault; readonly tally?: TallyLocation }
   | { readonly kind: "end"; readonly id: string }
   | { readonly kind: "heal" }
   /** A report also keeps the journal recording. */
@@ -20,7 +20,11 @@ export interface InjectorAnswer {
   readonly reports: readonly ClientsReport[];
 }
 
-export function answerRequest(injector: Injector, request: InjectorRequest, openTally: (place: TallyPlace) => Tally): InjectorAnswer {
+export function handleInjectorRequest(
+  injector: Injector,
+  request: InjectorRequest,
+  openTally: (location: TallyLocation) => Tally,
+): InjectorAnswer {
   switch (request.kind) {
     case "set":
       return { set: injector.viewOf(injector.set(request.fault, request.id, request.tally && openTally(request.tally))), reports: [] };

@@ -37,7 +37,7 @@ export class LocalTally implements Tally {
 }
 
 /** Locates the file of a tally that masters share. `seat` is the zero-based index of this master in it. */
-export interface TallyPlace {
+export interface TallyLocation {
   readonly file: string;
   readonly seat: number;
 }

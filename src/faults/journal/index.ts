@@ -1,3 +1,3 @@
 export type { JournalEntry } from "./lines.js";
 export { JournalReader } from "./reader.js";
-export { JOURNALS_VARIABLE, keepJournalFile } from "./writer.js";
+export { JOURNALS_VARIABLE, startJournalFile } from "./writer.js";

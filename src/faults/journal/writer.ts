@@ -15,7 +15,7 @@ const FILE_BYTES_MAX = 1024 ** 3;
  * this master is killed. `side` says whether they come from the API server or the store. Does nothing outside a chaos
  * run.
  */
-export function keepJournalFile(injector: Injector, side: Side, folder = process.env[JOURNALS_VARIABLE], bytesMax = FILE_BYTES_MAX): void {
+export function startJournalFile(injector: Injector, side: Side, folder = process.env[JOURNALS_VARIABLE], bytesMax = FILE_BYTES_MAX): void {
   if (folder === undefined) return;
   const path = join(folder, `${process.pid}-${Date.now()}-${side}`);
   const file = openSync(path, "ax");

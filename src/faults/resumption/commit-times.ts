@@ -8,19 +8,19 @@ import { COMMIT_TIMES_MAX } from "./limits.js";
 export class CommitTimes {
   #samples: { revision: number; readonly atMs: number }[] = [];
 
-  get newest(): number {
+  get newestRevision(): number {
     return this.#samples.at(-1)?.revision ?? 0;
   }
   /** Calls must be made in chronological order. */
-  note(revision: number, atMs: number): void {
+  record(revision: number, atMs: number): void {
     const last = this.#samples.at(-1);
-    if (revision <= this.newest) return;
+    if (revision <= this.newestRevision) return;
     if (last?.atMs === atMs) last.revision = revision;
     else this.#samples.push({ revision, atMs });
     if (this.#samples.length > COMMIT_TIMES_MAX) this.#samples = this.#samples.slice(COMMIT_TIMES_MAX / 2);
   }
   /** Returns infinity for a revision that has not been seen yet. */
-  msOf(revision: number): number {
+  estimateCommitMs(revision: number): number {
     let [low, high] = [0, this.#samples.length];
     while (low < high) {
       const middle = (low + high) >>> 1;

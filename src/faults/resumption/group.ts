@@ -1,6 +1,6 @@
 import type { Coverage } from "../table/index.js";
-import { READ_AFTER_OPEN_MS, RECENT_MAX, REOPEN_MS, SUCCESSOR_DOUBT_MS } from "./limits.js";
-import { type EndedWatch, isEndedByFault, type Opening, type Watch } from "./watch.js";
+import { READ_AFTER_OPEN_MS, RECENT_MAX, REOPEN_WITHOUT_FAULT_MS, SUCCESSOR_AMBIGUITY_MS } from "./limits.js";
+import { type EndedWatch, isEndedByFault, type Watch, type WatchOpening } from "./watch.js";
 
 // Works out which new watch resumes which ended one, so that a chaos run can check that clients resume their watches
 // correctly. The protocols do not link the two, so they are matched by user, scope (the watched keys), revision and
@@ -33,28 +33,28 @@ function rankRevision(after: number | undefined, sent: number | undefined, posit
  * A lower rank is a better match. The start revision matters most, and then whether the old watch ended before the new
  * one opened.
  */
-function rankOf(ended: EndedWatch, { opening: { after, atMs, client } }: Watch): number {
+function rankMatch(ended: EndedWatch, { opening: { after, atMs, client } }: Watch): number {
   if (ended.opening.client !== client) return OTHER_CLIENT_RANK;
   const { sent, position } = ended.progressAt(atMs);
   return 2 * rankRevision(after, sent, position) + Number(ended.end.atMs > atMs);
 }
 
 /** Returns the best match. On a tie, the watch that ended last wins. */
-function bestPredecessorOf(candidates: readonly EndedWatch[], next: Watch): EndedWatch | undefined {
+function findBestPredecessor(candidates: readonly EndedWatch[], next: Watch): EndedWatch | undefined {
   let best: { readonly watch: EndedWatch; readonly rank: number } | undefined;
   for (const watch of candidates) {
-    const rank = rankOf(watch, next);
+    const rank = rankMatch(watch, next);
     if (best === undefined || rank < best.rank || (rank === best.rank && watch.end.atMs > best.watch.end.atMs)) best = { watch, rank };
   }
   return best?.watch;
 }
 
-const isExactMatch = (ended: EndedWatch, next: Watch): boolean => rankOf(ended, next) < 2;
+const isExactMatch = (ended: EndedWatch, next: Watch): boolean => rankMatch(ended, next) < 2;
 
 /** Holds the watches of one user with one scope. They are indistinguishable, so ends and openings are matched by count. */
-export class Group {
+export class WatchGroup {
   /** The group's first opening, which identifies the user and the scope. */
-  readonly subject: Opening;
+  readonly firstOpening: WatchOpening;
   /** Ended watches that have no successor yet. */
   awaitingSuccessor: EndedWatch[] = [];
   /** Holds the latest reads of the group's keys. */
@@ -74,8 +74,8 @@ export class Group {
   /** A read is only known to be a poll when no watch is opened right after it. */
   #possiblePollMs: number | undefined;
 
-  constructor(subject: Opening) {
-    this.subject = subject;
+  constructor(subject: WatchOpening) {
+    this.firstOpening = subject;
   }
 
   get isIdle(): boolean {
@@ -84,7 +84,7 @@ export class Group {
 
   open(watch: Watch): void {
     const { atMs } = watch.opening;
-    this.#notePoll(atMs);
+    this.#confirmPoll(atMs);
     this.#possiblePollMs = undefined;
     this.#openCount++;
     this.#openedMs = atMs;
@@ -94,8 +94,8 @@ export class Group {
     this.#openCount--;
     this.awaitingSuccessor.push(watch);
   }
-  read(read: Read): void {
-    this.#notePoll(read.atMs);
+  recordRead(read: Read): void {
+    this.#confirmPoll(read.atMs);
     if (this.#openCount > 0 && read.atMs - this.#openedMs > READ_AFTER_OPEN_MS) this.#possiblePollMs ??= read.atMs;
     this.reads.push(read);
     if (this.reads.length > RECENT_MAX) this.readsDroppedUntilMs = this.reads.splice(0, RECENT_MAX / 2).at(-1)?.atMs ?? read.atMs;
@@ -105,29 +105,31 @@ export class Group {
   settle(nowMs: number): readonly Pair[] {
     for (const watch of this.#unmatched.splice(0)) this.#match(watch);
     this.#dropAbandoned(nowMs);
-    const settled = this.#pairs.filter(({ next }) => next.opening.atMs + SUCCESSOR_DOUBT_MS < nowMs);
+    const settled = this.#pairs.filter(({ next }) => next.opening.atMs + SUCCESSOR_AMBIGUITY_MS < nowMs);
     this.#pairs = this.#pairs.slice(settled.length);
     return settled;
   }
 
-  #notePoll(atMs: number): void {
+  #confirmPoll(atMs: number): void {
     if (this.#possiblePollMs === undefined || atMs - this.#possiblePollMs <= READ_AFTER_OPEN_MS) return;
     this.polledMs = this.#possiblePollMs;
     this.#possiblePollMs = undefined;
   }
   #dropAbandoned(nowMs: number): void {
-    this.awaitingSuccessor = this.awaitingSuccessor.filter((watch) => isEndedByFault(watch) || watch.end.atMs + REOPEN_MS >= nowMs);
+    this.awaitingSuccessor = this.awaitingSuccessor.filter(
+      (watch) => isEndedByFault(watch) || watch.end.atMs + REOPEN_WITHOUT_FAULT_MS >= nowMs,
+    );
   }
 
   #match(next: Watch): void {
     const { atMs } = next.opening;
     this.#dropAbandoned(atMs);
     const candidates = this.awaitingSuccessor.filter((watch) => watch !== next && watch.end.fromMs <= atMs && watch.opening.atMs <= atMs);
-    const ended = bestPredecessorOf(candidates, next);
+    const ended = findBestPredecessor(candidates, next);
     if (ended === undefined) {
       this.unrelatedOpeningMs = atMs;
       for (const pair of this.#pairs) {
-        const isRecent = pair.next.opening.atMs + SUCCESSOR_DOUBT_MS >= atMs;
+        const isRecent = pair.next.opening.atMs + SUCCESSOR_AMBIGUITY_MS >= atMs;
         if (isRecent && !isExactMatch(pair.ended, pair.next)) pair.isAmbiguous = true;
       }
       return;

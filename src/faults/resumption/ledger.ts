@@ -1,11 +1,11 @@
 import type { ClientEvent, Coverage, Scope } from "../table/index.js";
 import { CommitTimes } from "./commit-times.js";
-import { Group, type Pair } from "./group.js";
-import { AFTERMATH_MS, CLOSE_DELAY_MS, GROUPS_MAX } from "./limits.js";
+import { type Pair, WatchGroup } from "./group.js";
+import { CLOSE_DELAY_MS, FAULT_AFTERMATH_MS, GROUPS_MAX } from "./limits.js";
 import type { EventsQuery, MatchingEvents } from "./matching.js";
-import { judgeAbsence, judgeResumption, notJudged, type PendingVerdict, readsOf, type Verdict } from "./rules.js";
+import { findRelatedReads, judgeAbsence, judgeResumption, notJudged, type PendingVerdict, type Verdict } from "./rules.js";
 import { covers, isSingleKey, overlaps } from "./scope.js";
-import { type End, type EndedWatch, type FaultSpan, isEndedByFault, type Opening, Watch } from "./watch.js";
+import { type End, type EndedWatch, type FaultSpan, isEndedByFault, Watch, type WatchOpening } from "./watch.js";
 
 // Checks that clients resume their watches correctly during `trimast run --chaos`, which runs the user's command while
 // it kills, pauses and partitions masters. The ledger reads the masters' journals of client activity, pairs each watch
@@ -14,7 +14,7 @@ import { type End, type EndedWatch, type FaultSpan, isEndedByFault, type Opening
 
 /** The outcome for one watch that a fault ended. */
 export interface Resumption {
-  readonly watch: Opening;
+  readonly watch: WatchOpening;
   readonly endedMs: number;
   /** The index of the fault, or undefined if the watch's master died between two faults. */
   readonly fault: number | undefined;
@@ -27,32 +27,35 @@ export interface Resumption {
  * A resumption whose verdict may depend on the store's history. The caller runs the query, if there is one, and passes
  * the result to `conclude`.
  */
-export interface Case {
+export interface PendingResumption {
   readonly query: EventsQuery | undefined;
   conclude(events?: MatchingEvents): Resumption;
 }
 
 const NO_EVENTS: MatchingEvents = { all: { count: 0 }, deletions: { count: 0 } };
-const userKeyOf = ({ side, user }: ClientEvent): string => `${side} ${user}`;
+const toUserKey = ({ side, user }: ClientEvent): string => `${side} ${user}`;
 
 /** Indexes one user's groups. A read may cover many groups, but a read of one key covers only the groups of that key. */
 class UserGroups {
-  readonly all = new Map<string, Group>();
-  readonly #bySingleKey = new Map<string, Group[]>();
+  readonly all = new Map<string, WatchGroup>();
+  readonly #bySingleKey = new Map<string, WatchGroup[]>();
 
-  add(key: string, group: Group): void {
-    const { scope } = group.subject;
+  add(key: string, group: WatchGroup): void {
+    const { scope } = group.firstOpening;
     this.all.set(key, group);
     if (scope !== undefined && isSingleKey(scope))
       this.#bySingleKey.set(scope.start, [...(this.#bySingleKey.get(scope.start) ?? []), group]);
   }
   /** A watch that was not reopened may have been replaced by one with other keys or selectors. */
-  noteUnrelatedWatches(): void {
+  markPossiblyContinued(): void {
     const groups = [...this.all.values()];
     for (const watch of groups.flatMap(({ awaitingSuccessor }) => awaitingSuccessor)) {
       const { scope } = watch.opening;
-      const mayContinue = ({ unrelatedOpeningMs, subject }: Group): boolean =>
-        unrelatedOpeningMs >= watch.end.fromMs && scope !== undefined && subject.scope !== undefined && overlaps(subject.scope, scope);
+      const mayContinue = ({ unrelatedOpeningMs, firstOpening }: WatchGroup): boolean =>
+        unrelatedOpeningMs >= watch.end.fromMs &&
+        scope !== undefined &&
+        firstOpening.scope !== undefined &&
+        overlaps(firstOpening.scope, scope);
       if (groups.some(mayContinue)) watch.mayBeContinued = true;
     }
   }
@@ -62,7 +65,7 @@ class UserGroups {
     this.#bySingleKey.clear();
     for (const [key, group] of active) this.add(key, group);
   }
-  touchedBy(scope: Scope): Iterable<Group> {
+  candidatesForRead(scope: Scope): Iterable<WatchGroup> {
     return isSingleKey(scope) ? (this.#bySingleKey.get(scope.start) ?? []) : this.all.values();
   }
 }
@@ -70,14 +73,14 @@ class UserGroups {
 /** Follows the command's watches through the masters' journals. Events must be added in chronological order. */
 export class WatchLedger {
   /** Counts the watches that were opened. */
-  count = 0;
+  openedCount = 0;
   /** Maps each fault's index to the longest time from an event's commit to its delivery. */
   readonly gapsMs = new Map<number, number>();
   readonly #faults: () => readonly FaultSpan[];
   readonly #commits = new CommitTimes();
   readonly #users = new Map<string, UserGroups>();
   /** Indexes the open watches by journal and number. A watch has no group if there are too many groups. */
-  readonly #open = new Map<string, Map<number, readonly [Watch, Group | undefined]>>();
+  readonly #open = new Map<string, Map<number, readonly [Watch, WatchGroup | undefined]>>();
   /** The gaps of these watches are counted once it is known whether the client had left before they ended. */
   #ended: EndedWatch[] = [];
   #untracked: EndedWatch[] = [];
@@ -87,8 +90,8 @@ export class WatchLedger {
   }
 
   /** Call this for the writes of all users, including the cluster's own components. */
-  noteCommit(revision: number, atMs: number): void {
-    this.#commits.note(revision, atMs);
+  recordCommit(revision: number, atMs: number): void {
+    this.#commits.record(revision, atMs);
   }
   /** Adds one journal event. `source` names the journal, and so the master process that wrote it. */
   add(event: ClientEvent, source: string): void {
@@ -112,7 +115,7 @@ export class WatchLedger {
     readonly source: string;
     readonly atMs: number;
     readonly noticedMs: number;
-  }): readonly Opening[] {
+  }): readonly WatchOpening[] {
     const open = [...(this.#open.get(source)?.values() ?? [])];
     this.#open.delete(source);
     for (const [watch, group] of open) this.#close(watch, group, { how: "killed", atMs }, noticedMs);
@@ -120,66 +123,68 @@ export class WatchLedger {
   }
 
   /** Returns the cases that later events cannot change. Call it between two faults, and conclude the cases in order. */
-  settle(nowMs: number): readonly Case[] {
-    const cases = this.#groups.flatMap((group) => group.settle(nowMs).flatMap((pair) => this.#caseOfPair(group, pair) ?? []));
+  settle(nowMs: number): readonly PendingResumption[] {
+    const cases = this.#groups.flatMap((group) => group.settle(nowMs).flatMap((pair) => this.#evaluatePair(group, pair) ?? []));
     const tooMany = notJudged(`the command has watches of more than ${GROUPS_MAX} different scopes`);
-    const untracked = this.#untracked.splice(0).map((watch) => caseOf(watch, { after: 0, through: 0, decide: () => tooMany }));
+    const untracked = this.#untracked
+      .splice(0)
+      .map((watch) => createPendingResumption(watch, { after: 0, through: 0, decide: () => tooMany }));
     for (const watch of this.#ended.splice(0)) this.#countGaps(watch);
     for (const groups of this.#users.values()) {
-      groups.noteUnrelatedWatches();
+      groups.markPossiblyContinued();
       groups.dropIdle();
     }
     return [...cases, ...untracked];
   }
   /** Returns all remaining cases. Call it when the command has exited. */
-  finish(endMs: number): readonly Case[] {
+  finish(endMs: number): readonly PendingResumption[] {
     const cases = this.settle(Number.POSITIVE_INFINITY);
     for (const open of this.#open.values()) for (const [watch] of open.values()) this.#countGaps(watch);
-    const absent = this.#groups.flatMap((group) => group.awaitingSuccessor.map((watch) => this.#caseOfAbsence(group, watch, endMs)));
+    const absent = this.#groups.flatMap((group) => group.awaitingSuccessor.map((watch) => this.#evaluateAbsence(group, watch, endMs)));
     return [...cases, ...absent];
   }
 
-  get #groups(): readonly Group[] {
+  get #groups(): readonly WatchGroup[] {
     return [...this.#users.values()].flatMap(({ all }) => [...all.values()]);
   }
   /** Returns the indexes of the faults that overlap this period. */
   #faultsDuring(fromMs: number, toMs: number): readonly number[] {
     const faults = this.#faults();
-    const first = faults.findLastIndex(({ healedMs }) => healedMs + AFTERMATH_MS < fromMs) + 1;
+    const first = faults.findLastIndex(({ healedMs }) => healedMs + FAULT_AFTERMATH_MS < fromMs) + 1;
     return faults.slice(first).flatMap(({ startMs }, i) => (startMs <= toMs ? [first + i] : []));
   }
 
-  #addWatch(opening: Opening, source: string, id: number): void {
-    const groups = this.#users.get(userKeyOf(opening)) ?? new UserGroups();
-    this.#users.set(userKeyOf(opening), groups);
+  #addWatch(opening: WatchOpening, source: string, id: number): void {
+    const groups = this.#users.get(toUserKey(opening)) ?? new UserGroups();
+    this.#users.set(toUserKey(opening), groups);
     const key = JSON.stringify(opening.scope ?? [opening.resource, opening.selection]);
-    if (!groups.all.has(key) && groups.all.size < GROUPS_MAX) groups.add(key, new Group(opening));
+    if (!groups.all.has(key) && groups.all.size < GROUPS_MAX) groups.add(key, new WatchGroup(opening));
     const [watch, group] = [new Watch(opening), groups.all.get(key)];
     group?.open(watch);
     this.#open.set(source, (this.#open.get(source) ?? new Map()).set(id, [watch, group]));
-    this.count++;
+    this.openedCount++;
   }
   #addRead(event: ClientEvent, { scope, revision, isPartial }: Coverage): void {
-    for (const group of this.#users.get(userKeyOf(event))?.touchedBy(scope) ?? []) {
-      const watched = group.subject.scope;
+    for (const group of this.#users.get(toUserKey(event))?.candidatesForRead(scope) ?? []) {
+      const watched = group.firstOpening.scope;
       if (watched === undefined || !overlaps(scope, watched)) continue;
       // The last page of a read of the store begins at a later key than the first.
       const isLastPage = event.kind === "read" && event.isPaged === true && event.side === "store";
       const isComplete = !isPartial && covers(isLastPage ? { ...scope, start: watched.start } : scope, watched);
-      group.read({ atMs: event.atMs, revision, ...(!isComplete && { isPartial: true }) });
+      group.recordRead({ atMs: event.atMs, revision, ...(!isComplete && { isPartial: true }) });
     }
   }
   #addDelivery(watch: Watch, { shown, atMs }: Extract<ClientEvent, { readonly kind: "sent" }>): void {
     const [first = 0, last = 0] = [shown[0]?.revision, shown.at(-1)?.revision];
-    this.#commits.note(last, atMs);
+    this.#commits.record(last, atMs);
     watch.firstEvent ??= { revision: first, atMs };
     watch.advance(last, atMs, true);
     // A new watch may request old events. If it resumes another watch, its gap is measured with that case.
-    this.#noteGap(watch.gapsMs, Math.max(this.#commits.msOf(first), watch.opening.atMs), atMs);
+    this.#recordGap(watch.gapsMs, Math.max(this.#commits.estimateCommitMs(first), watch.opening.atMs), atMs);
   }
   #close(
     watch: Watch,
-    group: Group | undefined,
+    group: WatchGroup | undefined,
     { how, atMs, isTimeout }: Pick<End, "how" | "atMs"> & { readonly isTimeout?: true },
     noticedMs = atMs,
   ): void {
@@ -199,7 +204,7 @@ export class WatchLedger {
     else if (isEndedByFault(ended)) this.#untracked.push(ended);
   }
 
-  #noteGap(gapsMs: Map<number, number>, fromMs: number, toMs: number): void {
+  #recordGap(gapsMs: Map<number, number>, fromMs: number, toMs: number): void {
     if (fromMs > toMs) return;
     for (const fault of this.#faultsDuring(fromMs, toMs)) gapsMs.set(fault, Math.max(gapsMs.get(fault) ?? 0, toMs - fromMs));
   }
@@ -211,26 +216,31 @@ export class WatchLedger {
   }
 
   /** Returns undefined if no fault was involved. */
-  #caseOfPair(group: Group, pair: Pair): Case | undefined {
+  #evaluatePair(group: WatchGroup, pair: Pair): PendingResumption | undefined {
     const { ended, next } = pair;
     const { position } = ended.progressAt(next.opening.atMs);
     const pending = judgeResumption(group, pair);
-    const reads = readsOf(group, pair).filter(({ isPartial }) => !isPartial);
+    const reads = findRelatedReads(group, pair).filter(({ isPartial }) => !isPartial);
     if (!pair.isAmbiguous) next.priorPosition = Math.max(position, ...reads.map(({ revision }) => revision));
     if (ended.end.fault === undefined && ended.end.how !== "killed") return undefined;
-    return caseOf(ended, pending, ({ all: { first } }) => {
+    return createPendingResumption(ended, pending, ({ all: { first } }) => {
       if (pair.isAmbiguous) return;
       // After a new read or a skip, the watch is up to date from its opening. Otherwise its first delivery contains the missed events.
-      const missed = next.start > position ? first && { ...first, atMs: next.opening.atMs } : next.firstEvent;
-      if (missed !== undefined) this.#noteGap(this.gapsMs, this.#commits.msOf(Math.max(missed.revision, position + 1)), missed.atMs);
+      const missed = next.startRevision > position ? first && { ...first, atMs: next.opening.atMs } : next.firstEvent;
+      if (missed !== undefined)
+        this.#recordGap(this.gapsMs, this.#commits.estimateCommitMs(Math.max(missed.revision, position + 1)), missed.atMs);
     });
   }
-  #caseOfAbsence(group: Group, ended: EndedWatch, endMs: number): Case {
-    return caseOf(ended, judgeAbsence(group, ended, { endMs, revision: this.#commits.newest }));
+  #evaluateAbsence(group: WatchGroup, ended: EndedWatch, endMs: number): PendingResumption {
+    return createPendingResumption(ended, judgeAbsence(group, ended, { endMs, revision: this.#commits.newestRevision }));
   }
 }
 
-function caseOf(ended: EndedWatch, { after, through, decide }: PendingVerdict, measure: (events: MatchingEvents) => void = () => {}): Case {
+function createPendingResumption(
+  ended: EndedWatch,
+  { after, through, decide }: PendingVerdict,
+  measure: (events: MatchingEvents) => void = () => {},
+): PendingResumption {
   const { opening: watch, end, successor } = ended;
   const { scope } = watch;
   return {

@@ -1,4 +1,4 @@
-import type { Group, Pair, Read } from "./group.js";
+import type { Pair, Read, WatchGroup } from "./group.js";
 import { READ_AFTER_OPEN_MS } from "./limits.js";
 import type { EventCount, MatchingEvents } from "./matching.js";
 import type { EndedWatch } from "./watch.js";
@@ -28,36 +28,38 @@ export const notJudged = (why: string): Verdict => ({ kind: "not judged", why })
 export const OTHER_CLIENT = notJudged("it cannot be told from another client of that user");
 
 /** Proven events decide the verdict even if the count may be incomplete. */
-function verdictOf(kind: "repeated" | "skipped" | "deaf", events: EventCount, { unknown }: MatchingEvents, fallback: Verdict): Verdict {
+function decideVerdict(kind: "repeated" | "skipped" | "deaf", events: EventCount, { unknown }: MatchingEvents, fallback: Verdict): Verdict {
   if (events.count > 0) return { kind, ...events };
   return unknown === undefined ? fallback : notJudged(unknown);
 }
 
 /** Returns the reads that may belong to a resumption: from the end of one watch until shortly after the opening of the next. */
-export function readsOf({ reads }: Group, { ended, next }: Pair): readonly Read[] {
+export function findRelatedReads({ reads }: WatchGroup, { ended, next }: Pair): readonly Read[] {
   // A watch opens without a leader, but a read waits for one. So the time for the read begins when the fault is over.
   const untilMs = Math.max(next.opening.atMs, ended.end.span?.healedMs ?? 0) + READ_AFTER_OPEN_MS;
   return reads.filter(({ atMs, revision }) => atMs <= untilMs && (atMs >= ended.end.fromMs || revision === next.opening.after));
 }
 
 /** Judges a watch that has a successor. The strongest rules are applied first. */
-export function judgeResumption(group: Group, pair: Pair): PendingVerdict {
+export function judgeResumption(group: WatchGroup, pair: Pair): PendingVerdict {
   const { ended, next } = pair;
   const { after, initial, atMs } = next.opening;
   const { sent, position } = ended.progressAt(atMs);
-  const fixedVerdict = (verdict: Verdict): PendingVerdict => ({ after: position, through: next.start, decide: () => verdict });
-  const reads = readsOf(group, pair);
+  const fixedVerdict = (verdict: Verdict): PendingVerdict => ({ after: position, through: next.startRevision, decide: () => verdict });
+  const reads = findRelatedReads(group, pair);
   const completeReads = reads.filter(({ isPartial }) => !isPartial);
   if (pair.isAmbiguous) return fixedVerdict(OTHER_CLIENT);
   if (initial === "marked") return fixedVerdict(FINE);
   const isFromRead = completeReads.some(({ revision }) => revision === after);
   if (after !== undefined && after <= position)
-    return isFromRead ? fixedVerdict(FINE) : { after, through: sent, decide: (events) => verdictOf("repeated", events.all, events, FINE) };
+    return isFromRead
+      ? fixedVerdict(FINE)
+      : { after, through: sent, decide: (events) => decideVerdict("repeated", events.all, events, FINE) };
   const mayHaveLostReads = group.readsDroppedUntilMs >= ended.end.fromMs;
   const mayBePolling = reads.length > 0 && group.polledMs > ended.opening.atMs;
   if (mayHaveLostReads || mayBePolling) return fixedVerdict(OTHER_CLIENT);
   // Without a revision, only a read after the opening is certain to close the gap.
-  const closesGap = (read: Read): boolean => read.revision >= next.start && (after !== undefined || read.atMs >= atMs);
+  const closesGap = (read: Read): boolean => read.revision >= next.startRevision && (after !== undefined || read.atMs >= atMs);
   if (completeReads.some(closesGap)) return fixedVerdict(FINE);
   if (reads.length > completeReads.length) return fixedVerdict(notJudged("it read only a part of its keys again"));
   if (ended.end.how === "by the client" && group.hasShortWatches)
@@ -66,8 +68,8 @@ export function judgeResumption(group: Group, pair: Pair): PendingVerdict {
   const fallback: Verdict = after === undefined ? { kind: "would skip" } : FINE;
   return {
     after: knownRevision,
-    through: next.start,
-    decide: (events) => verdictOf("skipped", initial === "unmarked" ? events.deletions : events.all, events, fallback),
+    through: next.startRevision,
+    decide: (events) => decideVerdict("skipped", initial === "unmarked" ? events.deletions : events.all, events, fallback),
   };
 }
 
@@ -78,7 +80,7 @@ interface Absence {
 }
 
 /** Judges a watch that the server ended and that has no successor when the command exits. */
-export function judgeAbsence(group: Group, ended: EndedWatch, absence: Absence): PendingVerdict {
+export function judgeAbsence(group: WatchGroup, ended: EndedWatch, absence: Absence): PendingVerdict {
   const { atMs, fromMs } = ended.end;
   const { position } = ended.progressAt(atMs);
   const fixedVerdict = (verdict: Verdict): PendingVerdict => ({ after: position, through: position, decide: () => verdict });
@@ -89,5 +91,5 @@ export function judgeAbsence(group: Group, ended: EndedWatch, absence: Absence):
   if (hasRead) return fixedVerdict(notJudged("it read again, and opened no new watch"));
   if (ended.end.span?.isPause) return fixedVerdict(notJudged("it did not come back, but may have left while its master was paused"));
   const fallback = notJudged("it did not come back, but no event has happened since");
-  return { after: position, through: absence.revision, decide: (events) => verdictOf("deaf", events.all, events, fallback) };
+  return { after: position, through: absence.revision, decide: (events) => decideVerdict("deaf", events.all, events, fallback) };
 }

@@ -1,10 +1,10 @@
 import type { ClientEvent, WatchEnd } from "../table/index.js";
-import { DEAF_AFTER_BACKOFF_MS, DEAF_MS, SILENCE_MS, SILENCES_MAX } from "./limits.js";
+import { REOPEN_TIMEOUT_AFTER_BACKOFF_MS, REOPEN_TIMEOUT_MS, SILENCE_MS, SILENCES_MAX } from "./limits.js";
 
 // Tracks how far one watch has progressed, based on its master's journal. A chaos run uses this to check that the
 // watch's successor (the watch with which the client resumes it after a fault) starts at the right revision.
 
-export type Opening = Extract<ClientEvent, { readonly kind: "watch opened" }>;
+export type WatchOpening = Extract<ClientEvent, { readonly kind: "watch opened" }>;
 
 /** The period of a master fault, from its start until all masters accept writes again. */
 export interface FaultSpan {
@@ -33,7 +33,7 @@ interface Progress {
 
 /** One watch at one master. */
 export class Watch {
-  readonly opening: Opening;
+  readonly opening: WatchOpening;
   end: End | undefined;
   successor: Watch | undefined;
   /** This watch resumes one that a fault ended, so its client's backoff may have grown. */
@@ -46,23 +46,23 @@ export class Watch {
   /** Maps each fault's index to the longest time from an event's commit to its delivery. */
   readonly gapsMs = new Map<number, number>();
   #progress: Progress;
-  #lastMs: number;
+  #lastDeliveryMs: number;
   readonly #silences: (Progress & { readonly untilMs: number; readonly fromMs: number })[] = [];
 
-  constructor(opening: Opening) {
+  constructor(opening: WatchOpening) {
     this.opening = opening;
-    this.#progress = { sent: 0, position: this.start };
-    this.#lastMs = opening.atMs;
+    this.#progress = { sent: 0, position: this.startRevision };
+    this.#lastDeliveryMs = opening.atMs;
   }
 
   /** The watch's events come after this revision. */
-  get start(): number {
+  get startRevision(): number {
     return this.opening.after ?? this.opening.present ?? 0;
   }
 
   /** Returns how long the client may take to reopen this watch after it ends. */
   get reopenTimeoutMs(): number {
-    return this.followsFault ? DEAF_AFTER_BACKOFF_MS : DEAF_MS;
+    return this.followsFault ? REOPEN_TIMEOUT_AFTER_BACKOFF_MS : REOPEN_TIMEOUT_MS;
   }
 
   /**
@@ -70,11 +70,11 @@ export class Watch {
    * `progressAt`.
    */
   advance(revision: number, atMs: number, isEvent: boolean): void {
-    if (atMs - this.#lastMs >= SILENCE_MS) this.#silences.push({ ...this.#progress, fromMs: this.#lastMs, untilMs: atMs });
+    if (atMs - this.#lastDeliveryMs >= SILENCE_MS) this.#silences.push({ ...this.#progress, fromMs: this.#lastDeliveryMs, untilMs: atMs });
     if (this.#silences.length > SILENCES_MAX) this.#silences.shift();
     const { sent, position } = this.#progress;
     this.#progress = { sent: isEvent ? revision : sent, position: Math.max(position, revision) };
-    this.#lastMs = atMs;
+    this.#lastDeliveryMs = atMs;
   }
 
   /** A paused master keeps sending to a client that has left. Those events do not count for a successor that was opened earlier. */

@@ -1,6 +1,6 @@
 import type { ClientEvent } from "../table/index.js";
-import { fieldsOf, parsed } from "./fields.js";
-import { type Reference, workOf, writtenId } from "./reference.js";
+import { flattenFields, parseItem } from "./fields.js";
+import { type Reference, selectWorkWrites, writtenId } from "./reference.js";
 import { type Action, type Difference, type Finding, type Item, idOf, type Phase, type Plan, type Snapshot } from "./types.js";
 
 // Generates the `trimast try` plans (fault scenarios) that damage the children of the controller under test, which is
@@ -15,34 +15,34 @@ interface Body {
   readonly spec?: { readonly replicas?: unknown };
   readonly data?: Readonly<Record<string, string>>;
 }
-export const bodyOf = (item: Item): Body => (item.resource === "" ? {} : (parsed(item) as Body));
+export const parseBody = (item: Item): Body => (item.resource === "" ? {} : (parseItem(item) as Body));
 
 /** Objects commonly report readiness with these fields and values. */
-const READY: Readonly<Record<string, readonly string[]>> = {
+const READY_VALUES: Readonly<Record<string, readonly string[]>> = {
   "status.conditions[Ready].status": ["True"],
   "status.conditions[Available].status": ["True"],
   "status.ready": ["true"],
   "status.phase": ["Ready", "Running"],
   "status.state": ["Ready", "ready", "Running"],
 };
-const readyField = (item: Item): readonly [string, string] | undefined =>
-  [...fieldsOf(item, (uid) => uid)].find(([path, value]) => path.startsWith("status.") && READY[path]?.includes(value));
+const findReadyField = (item: Item): readonly [string, string] | undefined =>
+  [...flattenFields(item, (uid) => uid)].find(([path, value]) => path.startsWith("status.") && READY_VALUES[path]?.includes(value));
 
 /** These are not expected to be replaced: a volume's data cannot be recreated, and a Job has already run. */
 const NOT_REPLACED = ["persistentvolumeclaims", "jobs.batch", "pods"];
-const OWNERS_MAX = 5;
+const OWNER_DEPTH_MAX = 5;
 
 /** Returns the item followed by its chain of owners. */
-function ownerChainOf(item: Item, snapshot: Snapshot, depth = 0): readonly Item[] {
-  const uid = depth < OWNERS_MAX ? bodyOf(item).metadata?.ownerReferences?.[0]?.uid : undefined;
-  const owner = uid && [...snapshot.values()].find((other) => other.text.includes(uid) && bodyOf(other).metadata?.uid === uid);
-  return [item, ...(owner ? ownerChainOf(owner, snapshot, depth + 1) : [])];
+function findOwnerChain(item: Item, snapshot: Snapshot, depth = 0): readonly Item[] {
+  const uid = depth < OWNER_DEPTH_MAX ? parseBody(item).metadata?.ownerReferences?.[0]?.uid : undefined;
+  const owner = uid && [...snapshot.values()].find((other) => other.text.includes(uid) && parseBody(other).metadata?.uid === uid);
+  return [item, ...(owner ? findOwnerChain(owner, snapshot, depth + 1) : [])];
 }
 
 /** Returns the IDs of the objects that the program created. Server-side apply creates with a patch, so any write of a whole owned object counts. */
 function idsCreatedBy(events: readonly ClientEvent[], snapshot: Snapshot): ReadonlySet<string> {
-  const hasOwner = (item: Item | undefined): boolean => item !== undefined && bodyOf(item).metadata?.ownerReferences !== undefined;
-  const writes = workOf(events, new Set()).filter(({ side, subresource }) => side === "api" && subresource === "");
+  const hasOwner = (item: Item | undefined): boolean => item !== undefined && parseBody(item).metadata?.ownerReferences !== undefined;
+  const writes = selectWorkWrites(events, new Set()).filter(({ side, subresource }) => side === "api" && subresource === "");
   return new Set(
     writes.flatMap((write) =>
       write.changed
@@ -53,10 +53,10 @@ function idsCreatedBy(events: readonly ClientEvent[], snapshot: Snapshot): Reado
 }
 
 /** Returns the running pods that the program created, directly or through another controller. */
-export function podsOf(events: readonly ClientEvent[], snapshot: Snapshot): readonly Item[] {
+export function findRunningPods(events: readonly ClientEvent[], snapshot: Snapshot): readonly Item[] {
   const createdIds = idsCreatedBy(events, snapshot);
   return [...snapshot.values()].filter((item) => {
-    const ownerChain = item.resource === "pods" && readyField(item) !== undefined ? ownerChainOf(item, snapshot) : [];
+    const ownerChain = item.resource === "pods" && findReadyField(item) !== undefined ? findOwnerChain(item, snapshot) : [];
     return ownerChain.some((one) => createdIds.has(idOf(one))) && !ownerChain.some(({ resource }) => resource === "jobs.batch");
   });
 }
@@ -65,12 +65,12 @@ export function podsOf(events: readonly ClientEvent[], snapshot: Snapshot): read
  * Chooses a field of the child and a new value that its controller should revert. Returns undefined if there is no such
  * field.
  */
-function editOf(item: Item, { lens }: Reference): Pick<Extract<Action, { readonly do: "edit child" }>, "path" | "value"> | undefined {
-  const { spec, data = {}, immutable } = bodyOf(item);
+function chooseEdit(item: Item, { rules }: Reference): Pick<Extract<Action, { readonly do: "edit child" }>, "path" | "value"> | undefined {
+  const { spec, data = {}, immutable } = parseBody(item);
   if (typeof spec?.replicas === "number") return { path: ["spec", "replicas"], value: spec.replicas + 1 };
   const keys = Object.keys(data);
   // Data with a random part is typically written only once. The value "edit" is also valid base64.
-  if (immutable || keys[0] === undefined || keys.some((key) => lens.isMasked(idOf(item), `data.${key}`))) return undefined;
+  if (immutable || keys[0] === undefined || keys.some((key) => rules.isMasked(idOf(item), `data.${key}`))) return undefined;
   return { path: ["data", keys[0]], value: "edit" };
 }
 
@@ -79,19 +79,19 @@ function driftPlans(reference: Reference): readonly Plan[] {
   const {
     runs: [run = []],
     checkpoints,
-    lens,
+    rules,
   } = reference;
   const children = run.flatMap(({ events, snapshot }, step) =>
     [...idsCreatedBy(events, snapshot)]
-      .flatMap((id) => (lens.isFixed(id) && !run[step - 1]?.snapshot.has(id) ? (snapshot.get(id) ?? []) : []))
-      .filter((item) => bodyOf(item).metadata?.ownerReferences !== undefined && !NOT_REPLACED.includes(item.resource))
+      .flatMap((id) => (rules.isFixed(id) && !run[step - 1]?.snapshot.has(id) ? (snapshot.get(id) ?? []) : []))
+      .filter((item) => parseBody(item).metadata?.ownerReferences !== undefined && !NOT_REPLACED.includes(item.resource))
       .filter((item) => checkpoints[step]?.watches.some(({ resource }) => resource === item.resource))
       .map((item) => ({ item, step })),
   );
   return children
     .filter(({ item }, i) => children.findIndex((other) => other.item.resource === item.resource) === i)
     .flatMap(({ item, step }): readonly Plan[] => {
-      const [id, edit, before] = [idOf(item), editOf(item, reference), step + 1];
+      const [id, edit, before] = [idOf(item), chooseEdit(item, reference), step + 1];
       const deleted: Plan = { kind: "child-deleted", text: `its ${id} is deleted`, actions: [{ before, do: "delete child", id }] };
       if (edit === undefined) return [deleted];
       const text = `${edit.path.join(".")} of its ${id} is edited`;
@@ -100,30 +100,30 @@ function driftPlans(reference: Reference): readonly Plan[] {
 }
 
 /** `Available` and `Running` do not count: they also hold with fewer pods than desired, as for a Deployment during a rollout. */
-const claimsAllPods = (item: Item | undefined): boolean =>
+const reportsAllPodsReady = (item: Item | undefined): boolean =>
   item !== undefined &&
-  [...fieldsOf(item, (uid) => uid)].some(
-    ([path, value]) => READY[path]?.includes(value) && value !== "Running" && !path.includes("Available"),
+  [...flattenFields(item, (uid) => uid)].some(
+    ([path, value]) => READY_VALUES[path]?.includes(value) && value !== "Running" && !path.includes("Available"),
   );
 
 /**
  * Returns a plan that keeps the pods which this step adds pending, to check that their owners do not report readiness
  * early.
  */
-function unreadyPlan({ runs: [run = []], lens, locks }: Reference, step: number): Plan | undefined {
-  const podsAt = (at: number) => podsOf(eventsUntil(run, at), run[at]?.snapshot ?? new Map());
+function unreadyPlan({ runs: [run = []], rules, locks }: Reference, step: number): Plan | undefined {
+  const podsAt = (at: number) => findRunningPods(eventsUntil(run, at), run[at]?.snapshot ?? new Map());
   const [{ snapshot = new Map<string, Item>() } = {}, before] = [run[step], run[step - 1]?.snapshot];
   const [pods, events] = [podsAt(step), eventsUntil(run, step)];
   const added = pods.filter((pod) => !before?.has(idOf(pod)));
   if (before === undefined || added.length === 0) return undefined;
   const isFirst = podsAt(step - 1).length === 0;
-  const isReady = (item: Item | undefined): boolean => item !== undefined && readyField(item) !== undefined;
+  const isReady = (item: Item | undefined): boolean => item !== undefined && findReadyField(item) !== undefined;
   const createdIds = idsCreatedBy(events, snapshot);
-  const written = new Set(workOf(events, locks).map((write) => writtenId(write, write.name)));
-  const ownerIds = added.flatMap((pod) => ownerChainOf(pod, snapshot).map(idOf));
+  const written = new Set(selectWorkWrites(events, locks).map((write) => writtenId(write, write.name)));
+  const ownerIds = added.flatMap((pod) => findOwnerChain(pod, snapshot).map(idOf));
   const becameReady = (id: string): boolean => isReady(snapshot.get(id)) && !isReady(before.get(id));
   const candidates = [...written].filter(
-    (id) => lens.isFixed(id) && !createdIds.has(id) && (isFirst ? becameReady(id) : claimsAllPods(snapshot.get(id))),
+    (id) => rules.isFixed(id) && !createdIds.has(id) && (isFirst ? becameReady(id) : reportsAllPodsReady(snapshot.get(id))),
   );
   const owners = candidates.filter((id) => candidates.length === 1 || ownerIds.includes(id));
   return {
@@ -139,13 +139,13 @@ const eventsUntil = (run: readonly Phase[], step: number): readonly ClientEvent[
 
 function podPlans(reference: Reference): readonly Plan[] {
   const [run = []] = reference.runs;
-  const step = run.findIndex(({ events, snapshot }) => podsOf(events, snapshot).length > 0);
+  const step = run.findIndex(({ events, snapshot }) => findRunningPods(events, snapshot).length > 0);
   const phase = run[step];
   if (phase === undefined) return [];
   const unready = [...run.keys()].flatMap((at) => unreadyPlan(reference, at) ?? []);
   const createdIds = idsCreatedBy(phase.events, phase.snapshot);
   const watchesPods = reference.checkpoints[step]?.watches.some(({ resource }) => resource === "pods");
-  if (podsOf(phase.events, phase.snapshot).some((pod) => createdIds.has(idOf(pod))) && !watchesPods) return unready;
+  if (findRunningPods(phase.events, phase.snapshot).some((pod) => createdIds.has(idOf(pod))) && !watchesPods) return unready;
   return [
     ...unready,
     { kind: "pod-fails", text: "one of its pods fails", actions: [{ before: step + 1, do: "fail pod" }] },
@@ -157,16 +157,16 @@ export const childPlans = (reference: Reference): readonly Plan[] =>
   reference.isJob ? [] : [...podPlans(reference), ...driftPlans(reference)];
 
 /** Checks that none of these owners reports readiness while fewer than `pods` of the program's pods are running. */
-export function earlyReadiness(
+export function checkEarlyReadiness(
   { owners, pods = 1 }: { readonly owners: readonly string[]; readonly pods?: number },
   events: readonly ClientEvent[],
   snapshot: Snapshot,
 ): Finding | undefined {
-  const running = podsOf(events, snapshot).length;
+  const running = findRunningPods(events, snapshot).length;
   const runningText = running === 0 ? "no pod runs" : `only ${running} of ${pods} run`;
   const differences = owners.flatMap((object) => {
     const item = snapshot.get(object);
-    const field = item && (running === 0 || claimsAllPods(item)) ? readyField(item) : undefined;
+    const field = item && (running === 0 || reportsAllPodsReady(item)) ? findReadyField(item) : undefined;
     return field === undefined
       ? []
       : [
@@ -189,5 +189,5 @@ export function earlyReadiness(
  */
 export const isUnrepaired = (damage: Action, { object, path, isMissing }: Difference): boolean =>
   isMissing === true ||
-  Object.hasOwn(READY, path) ||
+  Object.hasOwn(READY_VALUES, path) ||
   (damage.do === "edit child" && object === damage.id && path === damage.path.join("."));

@@ -1,4 +1,4 @@
-import { fieldsOf, isBookkeeping, isGenerationUnchecked, parsed } from "./fields.js";
+import { flattenFields, isBookkeeping, isGenerationUnchecked, parseItem } from "./fields.js";
 import { isCounter, withoutFormerTemplates } from "./traces.js";
 import { type Difference, type Item, idOf, type Snapshot } from "./types.js";
 
@@ -18,38 +18,38 @@ export interface ComparisonRules {
 }
 
 export const ABSENT = "(absent)";
-const LEASED = " with a lease";
+const LEASED_SUFFIX = " with a lease";
 
 /** The name under which the leased keys of a folder are counted. */
-export const leasedKeysIn = (folder: string): string => `${folder}*${LEASED}`;
+export const leasedKeysIn = (folder: string): string => `${folder}*${LEASED_SUFFIX}`;
 /** Returns whether a folder has leased keys in addition to those that it has without faults. */
 export const isSecondHolder = ({ object, path, expected, isMissing }: Difference): boolean =>
-  object.endsWith(LEASED) && path === "" && expected !== ABSENT && !isMissing;
+  object.endsWith(LEASED_SUFFIX) && path === "" && expected !== ABSENT && !isMissing;
 
 interface Meta {
   readonly uid?: string;
   readonly generateName?: string;
   readonly ownerReferences?: readonly { readonly uid: string }[];
 }
-const metas = new WeakMap<Item, Meta>();
-function metaOf(item: Item): Meta {
-  const meta = metas.get(item) ?? (item.resource === "" ? {} : ((parsed(item) as { readonly metadata?: Meta }).metadata ?? {}));
-  metas.set(item, meta);
+const metadataCache = new WeakMap<Item, Meta>();
+function readMetadata(item: Item): Meta {
+  const meta = metadataCache.get(item) ?? (item.resource === "" ? {} : ((parseItem(item) as { readonly metadata?: Meta }).metadata ?? {}));
+  metadataCache.set(item, meta);
   return meta;
 }
 
 /** A chain of owners is followed to this depth. */
-const OWNERS_MAX = 4;
+const OWNER_DEPTH_MAX = 4;
 
 /** Wraps a snapshot and gives its items names that are the same in every run. */
 class NormalizedSnapshot {
   readonly #snapshot: Snapshot;
-  readonly #lens: ComparisonRules;
+  readonly #rules: ComparisonRules;
   #byUid: ReadonlyMap<string | undefined, Item> | undefined;
 
-  constructor(snapshot: Snapshot, lens: ComparisonRules) {
+  constructor(snapshot: Snapshot, rules: ComparisonRules) {
     this.#snapshot = snapshot;
-    this.#lens = lens;
+    this.#rules = rules;
   }
 
   /** Groups by name the items that are missing or different in the other snapshot. */
@@ -71,30 +71,30 @@ class NormalizedSnapshot {
   fieldsOf(items: readonly Item[]): ReadonlyMap<string, string> {
     const values = new Map<string, string[]>();
     for (const item of items)
-      for (const [path, value] of fieldsOf(item, (uid) => this.#uidText(uid))) values.set(path, [...(values.get(path) ?? []), value]);
+      for (const [path, value] of flattenFields(item, (uid) => this.#uidText(uid))) values.set(path, [...(values.get(path) ?? []), value]);
     return new Map([...values].map(([path, all]) => [path, all.sort().join(", ")]));
   }
 
   #nameOf(item: Item, depth = 0): string {
-    if (!item.isLeased && this.#lens.isFixed(idOf(item))) return idOf(item);
-    const { generateName = "", ownerReferences: [reference] = [] } = metaOf(item);
-    const owner = reference && depth < OWNERS_MAX ? this.#itemByUid(reference.uid) : undefined;
+    if (!item.isLeased && this.#rules.isFixed(idOf(item))) return idOf(item);
+    const { generateName = "", ownerReferences: [reference] = [] } = readMetadata(item);
+    const owner = reference && depth < OWNER_DEPTH_MAX ? this.#itemByUid(reference.uid) : undefined;
     // generateName derives from the owner's name, so omit it if that name is random too.
-    const start = owner !== undefined && !this.#lens.isFixed(idOf(owner)) ? "" : generateName;
+    const start = owner !== undefined && !this.#rules.isFixed(idOf(owner)) ? "" : generateName;
     const name = `${item.name.slice(0, item.name.lastIndexOf("/") + 1)}${start}*`;
-    return `${idOf({ resource: item.resource, name })}${item.isLeased ? LEASED : ""}${owner ? ` of ${this.#nameOf(owner, depth + 1)}` : ""}`;
+    return `${idOf({ resource: item.resource, name })}${item.isLeased ? LEASED_SUFFIX : ""}${owner ? ` of ${this.#nameOf(owner, depth + 1)}` : ""}`;
   }
   #uidText(uid: string): string {
     const item = this.#itemByUid(uid);
     return item === undefined ? "<UID of no present object>" : `<UID of ${this.#nameOf(item)}>`;
   }
   #itemByUid(uid: string): Item | undefined {
-    this.#byUid ??= new Map([...this.#snapshot.values()].map((item) => [metaOf(item).uid, item]));
+    this.#byUid ??= new Map([...this.#snapshot.values()].map((item) => [readMetadata(item).uid, item]));
     return this.#byUid.get(uid);
   }
 }
 
-function countText(count: number): string {
+function formatCount(count: number): string {
   if (count === 0) return ABSENT;
   return count === 1 ? "exists" : `${count} exist`;
 }
@@ -102,37 +102,37 @@ function countText(count: number): string {
 const countDifference = (object: string, expected: number, actual: number): Difference => ({
   object,
   path: "",
-  expected: countText(expected),
-  actual: countText(actual),
+  expected: formatCount(expected),
+  actual: formatCount(actual),
   ...(actual < expected && { isMissing: true }),
 });
 
 /** Lists missing and surplus objects first, then fields. Data that only records how a state was reached is ignored. */
-export const differences = (expected: Snapshot, actual: Snapshot, lens: ComparisonRules): readonly Difference[] =>
-  allDifferences(withoutFormerTemplates(expected), withoutFormerTemplates(actual), lens).filter(({ path }) => !isCounter(path));
+export const findDifferences = (expected: Snapshot, actual: Snapshot, rules: ComparisonRules): readonly Difference[] =>
+  findAllDifferences(withoutFormerTemplates(expected), withoutFormerTemplates(actual), rules).filter(({ path }) => !isCounter(path));
 
 /**
  * Also compares the rollout counters and old templates that `findDifferences` ignores, which only show that the state
  * was reached in another way.
  */
-export function allDifferences(expected: Snapshot, actual: Snapshot, lens: ComparisonRules): readonly Difference[] {
-  const [expectedView, actualView] = [new NormalizedSnapshot(expected, lens), new NormalizedSnapshot(actual, lens)];
+export function findAllDifferences(expected: Snapshot, actual: Snapshot, rules: ComparisonRules): readonly Difference[] {
+  const [expectedView, actualView] = [new NormalizedSnapshot(expected, rules), new NormalizedSnapshot(actual, rules)];
   const [expectedGroups, actualGroups] = [expectedView.groupsDifferingFrom(actual), actualView.groupsDifferingFrom(expected)];
-  const found = [...new Set([...expectedGroups.keys(), ...actualGroups.keys()])].sort().flatMap((object): readonly Difference[] => {
+  const unsorted = [...new Set([...expectedGroups.keys(), ...actualGroups.keys()])].sort().flatMap((object): readonly Difference[] => {
     const [left = [], right = []] = [expectedGroups.get(object), actualGroups.get(object)];
     if (left.length !== right.length) return [countDifference(object, expectedView.countOf(object), actualView.countOf(object))];
-    const [one, other] = [expectedView.fieldsOf(left), actualView.fieldsOf(right)];
-    const paths = [...new Set([...one.keys(), ...other.keys()])].filter(
+    const [expectedFields, actualFields] = [expectedView.fieldsOf(left), actualView.fieldsOf(right)];
+    const paths = [...new Set([...expectedFields.keys(), ...actualFields.keys()])].filter(
       (path) =>
-        one.get(path) !== other.get(path) &&
-        !lens.isMasked(object, path, other.get(path) ?? ABSENT) &&
-        !isGenerationUnchecked(path, one.get(path)),
+        expectedFields.get(path) !== actualFields.get(path) &&
+        !rules.isMasked(object, path, actualFields.get(path) ?? ABSENT) &&
+        !isGenerationUnchecked(path, expectedFields.get(path)),
     );
-    return paths.map((path) => ({ object, path, expected: one.get(path) ?? ABSENT, actual: other.get(path) ?? ABSENT }));
+    return paths.map((path) => ({ object, path, expected: expectedFields.get(path) ?? ABSENT, actual: actualFields.get(path) ?? ABSENT }));
   });
   const rank = ({ path }: Difference): number => {
     if (path === "") return 0;
     return path.startsWith("status") ? 2 : 1;
   };
-  return found.sort((a, b) => rank(a) - rank(b));
+  return unsorted.sort((a, b) => rank(a) - rank(b));
 }

@@ -1,5 +1,5 @@
 import type { ClientEvent } from "../table/index.js";
-import { type Reference, workOf, writtenId } from "./reference.js";
+import { type Reference, selectWorkWrites, writtenId } from "./reference.js";
 import type { Change, Difference, Finding } from "./types.js";
 
 // Detects data loss in `trimast try`, which tests a controller ("the program") by injecting faults. A controller may
@@ -9,9 +9,9 @@ import type { Change, Difference, Finding } from "./types.js";
 /** Only these resources are known to be inert. Any other object or key may trigger work, which would then be done twice. */
 const SCRATCH_RESOURCES = ["configmaps", "secrets"];
 
-function deletionsIn(events: readonly ClientEvent[], locks: ReadonlySet<string>): ReadonlyMap<string, number> {
+function countDeletions(events: readonly ClientEvent[], locks: ReadonlySet<string>): ReadonlyMap<string, number> {
   const counts = new Map<string, number>();
-  for (const write of workOf(events, locks)) {
+  for (const write of selectWorkWrites(events, locks)) {
     const isDeletion = write.side === "api" ? write.verb.startsWith("delete") : write.changed.some(({ isGone }) => isGone);
     for (const id of isDeletion ? new Set(write.changed.map(({ name }) => writtenId(write, name))) : [])
       counts.set(id, (counts.get(id) ?? 0) + 1);
@@ -19,7 +19,7 @@ function deletionsIn(events: readonly ClientEvent[], locks: ReadonlySet<string>)
   return counts;
 }
 
-function timesText(count: number): string {
+function formatDeletionCount(count: number): string {
   if (count === 0) return "never deleted";
   return count === 1 ? "deleted once" : `deleted ${count} times`;
 }
@@ -27,7 +27,7 @@ function timesText(count: number): string {
 /** A key is the program's own lock if, at each deletion, it had a lease and the program had written it last. It would have expired anyway. */
 function isOwnLock(id: string, events: readonly ClientEvent[], changes: readonly Change[]): boolean {
   const ownRevisions = new Set(
-    workOf(events, new Set()).flatMap(({ side, changed }) => (side === "store" ? changed.map(({ revision }) => revision) : [])),
+    selectWorkWrites(events, new Set()).flatMap(({ side, changed }) => (side === "store" ? changed.map(({ revision }) => revision) : [])),
   );
   const keyChanges = changes.filter(({ item }) => item.resource === "" && item.name === id);
   const replaced = keyChanges.flatMap(({ isGone, revision }, i) => (isGone && ownRevisions.has(revision) ? [keyChanges[i - 1]] : []));
@@ -44,25 +44,25 @@ const isScratch = (id: string, { runs }: Reference): boolean =>
  * whatever it recreates for a deleted owner. A retry that releases its lock or removes its scratch object once more
  * loses nothing, and is returned as a `trace`, which does not fail the test.
  */
-export function surplusDeletions(
+export function findExtraDeletions(
   reference: Reference,
   events: readonly ClientEvent[],
   changes: readonly Change[],
 ): { readonly alarm: Finding | undefined; readonly trace: readonly Difference[] } {
-  const { runs, lens, locks, isIgnored } = reference;
+  const { runs, rules, locks, isIgnored } = reference;
   const allowed = runs.map((run) =>
-    deletionsIn(
+    countDeletions(
       run.flatMap((phase) => phase.events),
       locks,
     ),
   );
-  const found = [...deletionsIn(events, locks)].flatMap(([object, count]): readonly Difference[] => {
+  const extraDeletions = [...countDeletions(events, locks)].flatMap(([object, count]): readonly Difference[] => {
     const allowedCount = Math.max(...allowed.map((counts) => counts.get(object) ?? 0));
-    const difference = { object, path: "", expected: timesText(allowedCount), actual: timesText(count) };
-    return lens.isFixed(object) && count > allowedCount && !isIgnored(difference) ? [difference] : [];
+    const difference = { object, path: "", expected: formatDeletionCount(allowedCount), actual: formatDeletionCount(count) };
+    return rules.isFixed(object) && count > allowedCount && !isIgnored(difference) ? [difference] : [];
   });
-  const trace = found.filter(({ object }) => isOwnLock(object, events, changes) || isScratch(object, reference));
-  const differences = found.filter((one) => !trace.includes(one));
+  const trace = extraDeletions.filter(({ object }) => isOwnLock(object, events, changes) || isScratch(object, reference));
+  const differences = extraDeletions.filter((one) => !trace.includes(one));
   const text = "it deleted what it does not delete without faults";
   return { alarm: differences.length === 0 ? undefined : { kind: "deleted", text, differences }, trace };
 }

@@ -1,4 +1,4 @@
-import { type ClientEvent, isHousekeeping, requestOf } from "../table/index.js";
+import { type ClientEvent, isHousekeeping, toRequestKey } from "../table/index.js";
 import type { Reference, Write } from "./reference.js";
 
 // Tracks the failed writes of the controller that `trimast try` tests. A controller with a recent failure may be
@@ -12,25 +12,25 @@ function replaces(later: Write, failed: Write): boolean {
 }
 
 /** Tracks refused or failed writes that no successful write has replaced yet. Their user may be about to retry them. */
-export class OpenFailures {
-  readonly #open = new Map<string, { readonly write: Write; readonly atMs: number }>();
+export class UnresolvedFailures {
+  readonly #unresolved = new Map<string, { readonly write: Write; readonly atMs: number }>();
 
   add(event: ClientEvent, atMs: number): void {
     if (event.kind !== "write" || isHousekeeping(event)) return;
     if (event.outcome === "refused" || event.outcome === "failed")
-      this.#open.set(`${event.user} ${requestOf(event)}`, { write: event, atMs });
-    else for (const [key, { write }] of this.#open) if (replaces(event, write)) this.#open.delete(key);
+      this.#unresolved.set(`${event.user} ${toRequestKey(event)}`, { write: event, atMs });
+    else for (const [key, { write }] of this.#unresolved) if (replaces(event, write)) this.#unresolved.delete(key);
   }
   /** Returns the requests whose last failure was after `sinceMs`. */
   since(sinceMs: number): readonly string[] {
-    return [...this.#open.values()].filter(({ atMs }) => atMs > sinceMs).map(({ write }) => requestOf(write));
+    return [...this.#unresolved.values()].filter(({ atMs }) => atMs > sinceMs).map(({ write }) => toRequestKey(write));
   }
 }
 
 /** Returns the requests that remained failed in this phase of every reference run, such as creating an existing object. They are not retried. */
-export function acceptedFailures({ runs }: Pick<Reference, "runs">, phase: number): readonly string[] {
+export function findAcceptedFailures({ runs }: Pick<Reference, "runs">, phase: number): readonly string[] {
   const [first = [], ...others] = runs.map((run) => {
-    const failures = new OpenFailures();
+    const failures = new UnresolvedFailures();
     for (const event of run[phase]?.events ?? []) failures.add(event, 0);
     return failures.since(Number.NEGATIVE_INFINITY);
   });

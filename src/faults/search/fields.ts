@@ -43,7 +43,7 @@ const UUID = /[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}/g;
 const TOKEN_VOLUME = /kube-api-access-[a-z0-9]{5}/g;
 
 /** Parses the item's value as JSON, or returns it as a string if it is not valid JSON. */
-export function parsed({ text }: Pick<Item, "text">): unknown {
+export function parseItem({ text }: Pick<Item, "text">): unknown {
   try {
     return JSON.parse(text);
   } catch {
@@ -53,30 +53,30 @@ export function parsed({ text }: Pick<Item, "text">): unknown {
 
 /** Sorts the keys of JSON that frameworks keep in annotations, because their order depends on a map or a response. */
 function withSortedKeys(text: string): string {
-  const value = text.startsWith("{") ? parsed({ text }) : undefined;
+  const value = text.startsWith("{") ? parseItem({ text }) : undefined;
   const sorted = (_: string, inner: unknown) =>
     isRecord(inner) ? Object.fromEntries(Object.entries(inner).sort(([a], [b]) => (a < b ? -1 : 1))) : inner;
   return isRecord(value) ? JSON.stringify(value, sorted) : text;
 }
 
-const OBSERVED = "observedGeneration";
+const OBSERVED_GENERATION = "observedGeneration";
 const CURRENT = "equal to metadata.generation";
 /** An observedGeneration must be current after a fault only if it is current without faults. */
 export const isGenerationUnchecked = (path: string, expected: string | undefined): boolean =>
-  path.endsWith(`.${OBSERVED}`) && expected !== CURRENT;
+  path.endsWith(`.${OBSERVED_GENERATION}`) && expected !== CURRENT;
 
 /** Maps each path of an item to its value. `nameOfUid` replaces a UID with its object's name, which exposes references to deleted objects. */
-export function fieldsOf(item: Item, nameOfUid: (uid: string) => string): ReadonlyMap<string, string> {
+export function flattenFields(item: Item, nameOfUid: (uid: string) => string): ReadonlyMap<string, string> {
   const fields = new Map<string, string>();
-  const body = parsed({ text: item.text.replace(TOKEN_VOLUME, "kube-api-access") });
+  const body = parseItem({ text: item.text.replace(TOKEN_VOLUME, "kube-api-access") });
   const generation = isRecord(body) && isRecord(body["metadata"]) ? body["metadata"]["generation"] : undefined;
   const visit = (value: unknown, path: string): void => {
-    if (Array.isArray(value)) for (const [key, inner] of elementsOf(value, path)) visit(inner, `${path}[${key}]`);
+    if (Array.isArray(value)) for (const [key, inner] of keyElements(value, path)) visit(inner, `${path}[${key}]`);
     else if (isRecord(value)) {
       // Elsewhere in a status it may be another object's generation.
       const isOwnStatus = path === "status" || (path.startsWith("status.") && path.includes("onditions["));
-      if (isOwnStatus && generation !== undefined && OBSERVED in value)
-        fields.set(`${path}.${OBSERVED}`, value[OBSERVED] === generation ? CURRENT : "behind metadata.generation");
+      if (isOwnStatus && generation !== undefined && OBSERVED_GENERATION in value)
+        fields.set(`${path}.${OBSERVED_GENERATION}`, value[OBSERVED_GENERATION] === generation ? CURRENT : "behind metadata.generation");
       for (const [key, inner] of Object.entries(value))
         if (!CLUSTER_ASSIGNED_FIELDS.has(key)) visit(inner, path === "" ? key : `${path}.${key}`);
     } else fields.set(path || "value", withSortedKeys(String(value)).replace(TIME, "<time>").replace(UUID, nameOfUid));
@@ -88,7 +88,7 @@ export function fieldsOf(item: Item, nameOfUid: (uid: string) => string): Readon
 }
 
 /** Keys finalizers, conditions and named elements by name, because their order depends on arrival or on a map in the program. */
-function elementsOf(list: readonly unknown[], path: string): readonly (readonly [string, unknown])[] {
+function keyElements(list: readonly unknown[], path: string): readonly (readonly [string, unknown])[] {
   if (path.endsWith("finalizers")) return list.map((name) => [String(name), "present"]);
   const keys = list.map((element) => (isRecord(element) ? element[path.endsWith("onditions") ? "type" : "name"] : undefined));
   const isKeyed = keys.every((key) => typeof key === "string") && new Set(keys).size === list.length;

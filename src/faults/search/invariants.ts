@@ -1,13 +1,13 @@
 import { type Activation, compile, DYN_DECL, environment, evaluate, fromJson, type Program } from "../../kube/cel/index.js";
 import type { Json } from "../../kube/meta/index.js";
-import { parsed } from "./fields.js";
+import { parseItem } from "./fields.js";
 import { type Change, type Finding, type Item, idOf, type Snapshot } from "./types.js";
 
 // Checks the user's invariants in `trimast try`, which tests a controller by injecting faults. An invariant is a CEL
 // expression over the cluster's objects and keys that must be true at every revision.
 
 /** This CEL variable holds the store's own keys and their values. */
-const KEYS = "keys";
+const KEYS_VARIABLE = "keys";
 
 export interface Invariants {
   readonly programs: readonly Program[];
@@ -24,9 +24,9 @@ export function compileInvariants(expressions: readonly string[], resources: rea
     [resource.split(".")[0] ?? "", resource].map((name) => [name.replace(/[.-]/g, "_"), resource] as const),
   );
   // If two resources have the same plural, the first one gets it.
-  const variables = new Map([...names.toReversed(), [KEYS, ""]]);
-  const declared = environment({ variables: Object.fromEntries([...variables.keys()].map((name) => [name, DYN_DECL])) });
-  const compiled = expressions.map((expression) => compile(expression, declared));
+  const variables = new Map([...names.toReversed(), [KEYS_VARIABLE, ""]]);
+  const celEnvironment = environment({ variables: Object.fromEntries([...variables.keys()].map((name) => [name, DYN_DECL])) });
+  const compiled = expressions.map((expression) => compile(expression, celEnvironment));
   const failed = compiled.find((one) => one.kind === "errors");
   return failed?.text ?? { programs: compiled.flatMap((one) => (one.kind === "program" ? [one.program] : [])), variables };
 }
@@ -52,7 +52,7 @@ export class InvariantChecker {
       changed.add(item.resource);
       if (changes[i + 1]?.revision === revision) continue;
       for (const program of programs.filter(({ references }) => [...references].some((name) => changed.has(variables.get(name) ?? name)))) {
-        const problem = this.#problemOf(program);
+        const problem = this.#findViolation(program);
         if (problem !== undefined)
           return {
             kind: "invariant",
@@ -65,19 +65,21 @@ export class InvariantChecker {
     return undefined;
   }
 
-  #problemOf(program: Program): string | undefined {
-    const activation: Activation = Object.fromEntries([...program.references].map((name) => [name, () => fromJson(this.#valueOf(name))]));
+  #findViolation(program: Program): string | undefined {
+    const activation: Activation = Object.fromEntries(
+      [...program.references].map((name) => [name, () => fromJson(this.#resolveVariable(name))]),
+    );
     const result = evaluate(program, activation);
     if (result.kind === "error") return `cannot be evaluated (${result.message})`;
     if (result.value === true) return undefined;
     return result.value === false ? "is false" : "is not a boolean";
   }
-  #valueOf(variable: string): Json {
+  #resolveVariable(variable: string): Json {
     const resource = this.#invariants.variables.get(variable);
     const items = [...this.#items.values()].filter((item) => item.resource === resource);
-    if (variable === KEYS) return Object.fromEntries(items.map(({ name, text }) => [name, text]));
+    if (variable === KEYS_VARIABLE) return Object.fromEntries(items.map(({ name, text }) => [name, text]));
     return items.map((item) => {
-      const value = this.#values.get(item) ?? (parsed(item) as Json);
+      const value = this.#values.get(item) ?? (parseItem(item) as Json);
       this.#values.set(item, value);
       return value;
     });

@@ -12,53 +12,53 @@ export type Family = (typeof FAMILIES)[number];
  * `spacing` is the inverse of a kind's priority: its n-th plan gets the rank n * spacing, and low ranks run first. A
  * short search thus favors the kinds that found most bugs in published studies.
  */
-const row = (family: Family, spacing: number) => ({ family, spacing });
+const defineKind = (family: Family, spacing: number) => ({ family, spacing });
 
 /** The API server or the store injects these faults. `../table/kinds.ts` describes each of them. */
 const SERVER_FAULT_KINDS = {
-  kill: row("life", 1),
-  "kill-before": row("life", 2),
-  "watch-expire": row("watches", 1),
-  "stale-list": row("reads", 1),
-  "lease-end": row("leases", 1),
-  "echo-late": row("watches", 2),
-  "watch-end": row("watches", 2),
-  "write-timeout": row("writes", 2),
-  "write-error": row("writes", 2),
-  "watch-silent": row("watches", 3),
-  "write-conflict": row("rival", 3),
-  "watch-gone": row("watches", 3),
-  "watch-late": row("watches", 4),
-  "watch-reset": row("watches", 4),
-  "no-leader": row("outages", 4),
-  "watch-fragments": row("watches", 4),
-  "kill-leader": row("writes", 6),
-  "write-cut": row("writes", 8),
-  "write-throttle": row("writes", 8),
-  "write-rival": row("rival", 2),
-  "read-error": row("reads", 2),
-  "discovery-error": row("reads", 4),
-  "page-error": row("reads", 6),
-  "page-expire": row("reads", 6),
-  "server-away": row("outages", 4),
-  "endpoint-down": row("outages", 4),
-  "token-expire": row("outages", 6),
-  goaway: row("outages", 8),
-  "connection-dead": row("outages", 12),
-  "renewals-withheld": row("leases", 10),
+  kill: defineKind("life", 1),
+  "kill-before": defineKind("life", 2),
+  "watch-expire": defineKind("watches", 1),
+  "stale-list": defineKind("reads", 1),
+  "lease-end": defineKind("leases", 1),
+  "echo-late": defineKind("watches", 2),
+  "watch-end": defineKind("watches", 2),
+  "write-timeout": defineKind("writes", 2),
+  "write-error": defineKind("writes", 2),
+  "watch-silent": defineKind("watches", 3),
+  "write-conflict": defineKind("rival", 3),
+  "watch-gone": defineKind("watches", 3),
+  "watch-late": defineKind("watches", 4),
+  "watch-reset": defineKind("watches", 4),
+  "no-leader": defineKind("outages", 4),
+  "watch-fragments": defineKind("watches", 4),
+  "kill-leader": defineKind("writes", 6),
+  "write-cut": defineKind("writes", 8),
+  "write-throttle": defineKind("writes", 8),
+  "write-rival": defineKind("rival", 2),
+  "read-error": defineKind("reads", 2),
+  "discovery-error": defineKind("reads", 4),
+  "page-error": defineKind("reads", 6),
+  "page-expire": defineKind("reads", 6),
+  "server-away": defineKind("outages", 4),
+  "endpoint-down": defineKind("outages", 4),
+  "token-expire": defineKind("outages", 6),
+  goaway: defineKind("outages", 8),
+  "connection-dead": defineKind("outages", 12),
+  "renewals-withheld": defineKind("leases", 10),
 } satisfies Record<FaultKind, unknown>;
 
 /** The test runner causes these faults itself, by controlling the program's process or by sending ordinary requests. */
 const RUNNER_FAULT_KINDS = {
-  down: row("life", 1),
-  restart: row("life", 2),
-  pause: row("life", 6),
-  "second-fault": row("recovery", 2),
-  "pod-unready": row("children", 2),
-  "child-deleted": row("children", 2),
-  "child-edited": row("children", 3),
-  "pod-fails": row("children", 4),
-  "pod-evicted": row("children", 4),
+  down: defineKind("life", 1),
+  restart: defineKind("life", 2),
+  pause: defineKind("life", 6),
+  "second-fault": defineKind("recovery", 2),
+  "pod-unready": defineKind("children", 2),
+  "child-deleted": defineKind("children", 2),
+  "child-edited": defineKind("children", 3),
+  "pod-fails": defineKind("children", 4),
+  "pod-evicted": defineKind("children", 4),
 };
 
 export const PLAN_KINDS = { ...SERVER_FAULT_KINDS, ...RUNNER_FAULT_KINDS };
@@ -66,10 +66,10 @@ export type PlanKind = keyof typeof PLAN_KINDS;
 export const isPlanKind = (text: string): text is PlanKind => Object.hasOwn(PLAN_KINDS, text);
 
 /** Kubernetes documents this fault, but kube-apiserver does not cause it. So its plans run only if they are requested by name. */
-export const ON_REQUEST: readonly PlanKind[] = ["watch-gone"];
+export const OPT_IN_KINDS: readonly PlanKind[] = ["watch-gone"];
 
 /** Expands the name of a kind or of a family to its kinds. */
-export const kindsNamed = (name: string): readonly PlanKind[] =>
+export const expandKindName = (name: string): readonly PlanKind[] =>
   Object.keys(PLAN_KINDS)
     .filter(isPlanKind)
-    .filter((kind) => kind === name || (PLAN_KINDS[kind].family === name && !ON_REQUEST.includes(kind)));
+    .filter((kind) => kind === name || (PLAN_KINDS[kind].family === name && !OPT_IN_KINDS.includes(kind)));

@@ -13,7 +13,7 @@ export interface GrantedLease {
   readonly isRenewed: boolean;
 }
 
-function grantsIn(events: readonly ClientEvent[]): readonly Omit<GrantedLease, "isRenewed">[] {
+function findGrants(events: readonly ClientEvent[]): readonly Omit<GrantedLease, "isRenewed">[] {
   return events.flatMap((event) => (event.kind === "lease granted" ? [{ id: event.lease, ttlSeconds: event.ttlSeconds ?? 0 }] : []));
 }
 
@@ -21,10 +21,10 @@ function grantsIn(events: readonly ClientEvent[]): readonly Omit<GrantedLease, "
  * Returns the leases that were granted in `events`. `allEvents` holds the program's events from all runs, and shows
  * which leases it renews.
  */
-export function leasesIn(events: readonly ClientEvent[], allEvents: readonly ClientEvent[] = events): readonly GrantedLease[] {
+export function findGrantedLeases(events: readonly ClientEvent[], allEvents: readonly ClientEvent[] = events): readonly GrantedLease[] {
   const renewed = new Set(allEvents.flatMap((event) => (event.kind === "lease renewal" ? [event.lease] : [])));
-  const ttls = new Set(grantsIn(allEvents).flatMap(({ id, ttlSeconds }) => (renewed.has(id) ? [ttlSeconds] : [])));
-  return grantsIn(events).map((grant) => ({ ...grant, isRenewed: ttls.has(grant.ttlSeconds) }));
+  const ttls = new Set(findGrants(allEvents).flatMap(({ id, ttlSeconds }) => (renewed.has(id) ? [ttlSeconds] : [])));
+  return findGrants(events).map((grant) => ({ ...grant, isRenewed: ttls.has(grant.ttlSeconds) }));
 }
 
 /** A fault can expire a lease by blocking its renewals. A long lease that is never renewed, such as for a cached result, outlasts every fault. */

@@ -1,16 +1,16 @@
 import { LEASES } from "../table/index.js";
-import { parsed } from "./fields.js";
-import { leasesIn } from "./leases.js";
+import { parseItem } from "./fields.js";
+import { findGrantedLeases } from "./leases.js";
 import type { Reference } from "./reference.js";
 import { DOWNTIME_SECONDS, type Item, type Phase, type Plan } from "./types.js";
-import { cancellingPairs, faultOf, stepsWithEvents, watchesOf } from "./watch-plans.js";
-import { type WriteTarget, writeTargetsOf } from "./write-plans.js";
+import { cancellingPairs, createWatchFault, listWatches, stepsWithEvents } from "./watch-plans.js";
+import { findWriteTargets, type WriteTarget } from "./write-plans.js";
 
 // Generates the `trimast try` plans (fault scenarios) that stop, restart or pause the controller under test, which is
 // called "the program", and "it" in a plan's text. The plans are derived from the `Reference`, which records runs of
 // the user's test steps without faults. Step 0 is the program's start.
 
-const downDuring = (from: number, to: number): Plan => ({
+const downtimePlan = (from: number, to: number): Plan => ({
   kind: "down",
   text: `it is down during ${from === to ? `step ${from}` : `steps ${from} to ${to}`}`,
   actions: [
@@ -21,7 +21,7 @@ const downDuring = (from: number, to: number): Plan => ({
 
 /** Returns the first write with which the program reacts to each step. */
 function firstWritesPerStep(reference: Reference): readonly (WriteTarget & { readonly step: number })[] {
-  const writeTargets = writeTargetsOf(reference);
+  const writeTargets = findWriteTargets(reference);
   return (reference.runs[0] ?? []).flatMap(({ events }, step) => {
     const writeTarget = step === 0 ? undefined : writeTargets.find(({ write }) => events.includes(write));
     return writeTarget === undefined ? [] : [{ ...writeTarget, step }];
@@ -49,33 +49,33 @@ function pausePlans(reference: Reference): readonly Plan[] {
     }));
 }
 
-const durationSecondsOf = (lease: Item): number =>
-  (parsed(lease) as { readonly spec?: { readonly leaseDurationSeconds?: number } }).spec?.leaseDurationSeconds ?? 0;
+const readLeaseDurationSeconds = (lease: Item): number =>
+  (parseItem(lease) as { readonly spec?: { readonly leaseDurationSeconds?: number } }).spec?.leaseDurationSeconds ?? 0;
 
 /** Other plans expire the program's locks while it is down. Here it has to wait for them, which is slow, so there is only one such plan. */
 function quickRestartPlans({ runs: [run = []], checkpoints }: Reference): readonly Plan[] {
   const holdsLock = ({ events, snapshot }: Phase): boolean =>
     events.some((event) => event.kind === "write" && event.resource === LEASES && event.holder) ||
-    (leasesIn(events).length > 0 && [...snapshot.values()].some(({ isLeased }) => isLeased));
+    (findGrantedLeases(events).length > 0 && [...snapshot.values()].some(({ isLeased }) => isLeased));
   const step = run.findIndex(holdsLock);
   const events = run.flatMap((phase) => phase.events);
   const written = events.flatMap((event) => (event.kind === "write" && event.resource === LEASES ? event.changed : []));
   const items = [...new Set(written.map(({ name }) => name))].flatMap((name) => run.at(-1)?.snapshot.get(`${LEASES}/${name}`) ?? []);
-  const ttlsSeconds = [...leasesIn(events).map(({ ttlSeconds }) => ttlSeconds), ...items.map(durationSecondsOf)];
+  const ttlsSeconds = [...findGrantedLeases(events).map(({ ttlSeconds }) => ttlSeconds), ...items.map(readLeaseDurationSeconds)];
   if (step < 0 || ttlsSeconds.some((seconds) => seconds > DOWNTIME_SECONDS)) return [];
   const next = checkpoints.findIndex(({ hasReacted }, i) => hasReacted && i > step);
   const actions = [{ before: next < 0 ? step + 1 : next, do: "restart", keepsLocks: true }] as const;
   return [{ kind: "restart", text: "it is restarted while its old locks still exist", actions, graceMs: DOWNTIME_SECONDS * 1_000 }];
 }
 
-export function lifePlans(reference: Reference): readonly Plan[] {
+export function lifecyclePlans(reference: Reference): readonly Plan[] {
   const {
     runs: [run = []],
     checkpoints,
     isJob,
   } = reference;
   if (isJob) return [];
-  const watches = watchesOf(reference);
+  const watches = listWatches(reference);
   const eventSteps = watches.flatMap((watch) => stepsWithEvents(watch, reference));
   const activeSteps = [...run.keys()].filter((step) => checkpoints[step]?.hasReacted || eventSteps.includes(step));
   const restart = (step: number): Plan => ({
@@ -88,8 +88,8 @@ export function lifePlans(reference: Reference): readonly Plan[] {
     ...activeSteps
       .filter((step) => step > 0)
       .toReversed()
-      .map((step) => downDuring(step, step)),
-    ...watches.flatMap((watch) => cancellingPairs(run, watch)).map(([from, to]) => downDuring(from, to)),
+      .map((step) => downtimePlan(step, step)),
+    ...watches.flatMap((watch) => cancellingPairs(run, watch)).map(([from, to]) => downtimePlan(from, to)),
     ...activeSteps.map(restart),
     ...quickRestartPlans(reference),
     ...pausePlans(reference),
@@ -98,7 +98,7 @@ export function lifePlans(reference: Reference): readonly Plan[] {
 
 /** Returns plans that inject a second fault while the program recovers from the first. */
 export function recoveryPlans(reference: Reference): readonly Plan[] {
-  const watchRecoveryPlans = watchesOf(reference).flatMap((watch) =>
+  const watchRecoveryPlans = listWatches(reference).flatMap((watch) =>
     stepsWithEvents(watch, reference)
       .slice(-1)
       .flatMap((step) =>
@@ -108,14 +108,14 @@ export function recoveryPlans(reference: Reference): readonly Plan[] {
             text: `its watch of ${watch.resource} misses step ${step} and ${first === "watch-end" ? "ends" : "expires"}; the next one ends before its first event`,
             actions: [
               { before: step, do: "hold", watch },
-              { after: step, do: "release", fault: faultOf(first, watch), again: faultOf("watch-end", watch) },
+              { after: step, do: "release", fault: createWatchFault(first, watch), again: createWatchFault("watch-end", watch) },
             ],
           }),
         ),
       ),
   );
   const writeRecoveryPlans = (reference.isJob ? [] : firstWritesPerStep(reference)).flatMap(({ step, trigger, text }) => {
-    const down = downDuring(step, step);
+    const down = downtimePlan(step, step);
     return (["write-error", "kill"] as const).map(
       (kind): Plan => ({
         kind: "second-fault",

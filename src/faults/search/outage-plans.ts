@@ -1,4 +1,4 @@
-import { durationText, type FaultKind, type Side } from "../table/index.js";
+import { type FaultKind, formatShortDuration, type Side } from "../table/index.js";
 import type { Reference } from "./reference.js";
 import type { Plan } from "./types.js";
 
@@ -21,13 +21,13 @@ function firstActiveStep(side: Side, { runs: [run = []], checkpoints }: Referenc
   return steps.find((step) => checkpoints[step]?.hasReacted) ?? steps[0] ?? end;
 }
 
-function plansOf(side: Side, reference: Reference, endpoints: number): readonly Plan[] {
+function plansForServer(side: Side, reference: Reference, endpointCount: number): readonly Plan[] {
   const [run = []] = reference.runs;
   const events = run.flatMap((phase) => phase.events).filter((event) => event.side === side);
   if (events.length === 0) return [];
   const server = side === "api" ? "the API" : "the store";
   const step = firstActiveStep(side, reference);
-  const planOf = (kind: FaultKind, before: number, what: string, forMs?: number): Plan => {
+  const createPlan = (kind: FaultKind, before: number, description: string, forMs?: number): Plan => {
     let when = `at step ${before}`;
     if (before === 0) when = "at its start";
     else if (before === run.length) when = "at the end";
@@ -35,18 +35,18 @@ function plansOf(side: Side, reference: Reference, endpoints: number): readonly 
     const duration = forMs !== undefined && (before === 0 ? { lastsMs: forMs } : { fault: { kind, side, forMs } });
     return {
       kind,
-      text: `${what} ${when}`,
+      text: `${description} ${when}`,
       actions: [{ before, do: "set", fault: { kind, side }, ...duration }],
       graceMs: SHORT_OUTAGE.graceMs,
     };
   };
   const serverAwayPlan = (before: number, { forMs, graceMs }: typeof SHORT_OUTAGE): Plan => ({
-    ...planOf("server-away", before, `${server} is away for ${durationText(forMs)}`, forMs),
+    ...createPlan("server-away", before, `${server} is away for ${formatShortDuration(forMs)}`, forMs),
     graceMs,
     excusesExit: true,
   });
   const endpointDownPlans = (before: number): readonly Plan[] =>
-    side === "store" && endpoints > 1 ? [planOf("endpoint-down", before, `one of its ${endpoints} endpoints goes down`)] : [];
+    side === "store" && endpointCount > 1 ? [createPlan("endpoint-down", before, `one of its ${endpointCount} endpoints goes down`)] : [];
   if (step === undefined) return [serverAwayPlan(0, SHORT_OUTAGE), ...endpointDownPlans(0)];
   return [
     serverAwayPlan(step, SHORT_OUTAGE),
@@ -54,13 +54,13 @@ function plansOf(side: Side, reference: Reference, endpoints: number): readonly 
     serverAwayPlan(step, LONG_OUTAGE),
     ...endpointDownPlans(step),
     ...endpointDownPlans(0),
-    planOf("goaway", step, `${server} sends GOAWAY`),
+    createPlan("goaway", step, `${server} sends GOAWAY`),
     // A leader is right to exit if it cannot renew its Lease.
-    { ...planOf("connection-dead", step, `its connections to ${server} go dead`), graceMs: DEAD_GRACE_MS, excusesExit: true },
-    ...(events.some(({ kind }) => kind === "new token") ? [planOf("token-expire", step, "its token expires")] : []),
+    { ...createPlan("connection-dead", step, `its connections to ${server} go dead`), graceMs: DEAD_GRACE_MS, excusesExit: true },
+    ...(events.some(({ kind }) => kind === "new token") ? [createPlan("token-expire", step, "its token expires")] : []),
   ];
 }
 
 /** These plans wait for the client's timers, so each runs at only one step. */
-export const outagePlans = (reference: Reference, endpoints: number): readonly Plan[] =>
-  (["api", "store"] as const).flatMap((side) => plansOf(side, reference, endpoints));
+export const outagePlans = (reference: Reference, endpointCount: number): readonly Plan[] =>
+  (["api", "store"] as const).flatMap((side) => plansForServer(side, reference, endpointCount));

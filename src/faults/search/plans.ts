@@ -1,11 +1,11 @@
-import { durationText, LEASES } from "../table/index.js";
+import { formatShortDuration, LEASES } from "../table/index.js";
 import { childPlans } from "./children.js";
 import { type Family, PLAN_KINDS, type PlanKind } from "./kinds.js";
-import { leasesIn, mayExpire } from "./leases.js";
-import { lifePlans, recoveryPlans } from "./life-plans.js";
+import { findGrantedLeases, mayExpire } from "./leases.js";
+import { lifecyclePlans, recoveryPlans } from "./life-plans.js";
 import { outagePlans } from "./outage-plans.js";
 import { readPlans } from "./read-plans.js";
-import { type Reference, workOf } from "./reference.js";
+import { type Reference, selectWorkWrites } from "./reference.js";
 import type { Plan } from "./types.js";
 import { watchPlans } from "./watch-plans.js";
 import { writePlans } from "./write-plans.js";
@@ -23,7 +23,7 @@ const LEASES_MAX = 8;
 function staleListPlans({ runs: [run = []], locks }: Reference): readonly Plan[] {
   const events = run.flatMap((phase) => phase.events);
   if (!events.some((event) => event.kind === "read" && event.acceptsStale)) return [];
-  const deletions = workOf(events, locks).filter(({ side, verb }) => side === "api" && verb === "delete");
+  const deletions = selectWorkWrites(events, locks).filter(({ side, verb }) => side === "api" && verb === "delete");
   return deletions.map(({ resource, name }, i) => ({
     kind: "stale-list",
     text: `it restarts at the end, and its lists show the moment before it deleted ${resource}/${name}`,
@@ -50,7 +50,7 @@ function secondCopyPlans({ runs: [run = []], checkpoints }: Reference): readonly
 /** Returns the plans for etcd clients: expired leases, a member without a leader, and fragmented watch responses. */
 function storePlans({ runs: [run = []] }: Reference): readonly Plan[] {
   const grants = run.flatMap(({ events }, phase) => events.filter(({ kind }) => kind === "lease granted").map(() => phase));
-  const leases = leasesIn(run.flatMap(({ events }) => events))
+  const leases = findGrantedLeases(run.flatMap(({ events }) => events))
     .flatMap((lease, nth): readonly Plan[] => {
       const actions = [{ before: (grants[nth] ?? 0) + 1, do: "end lease", nth }] as const;
       return mayExpire(lease) ? [{ kind: "lease-end", text: `its lease ${nth + 1} of ${grants.length} ends`, actions }] : [];
@@ -60,7 +60,7 @@ function storePlans({ runs: [run = []] }: Reference): readonly Plan[] {
     run[step]?.events.some(({ side, kind }) => side === "store" && kind !== "lease renewal" && kind !== "progress"),
   );
   const elections = activeSteps.map((step): Plan => {
-    const text = `its member has no leader for ${durationText(NO_LEADER_MS)} ${step === 0 ? "at its start" : `during step ${step}`}`;
+    const text = `its member has no leader for ${formatShortDuration(NO_LEADER_MS)} ${step === 0 ? "at its start" : `during step ${step}`}`;
     const fault = { kind: "no-leader", side: "store" } as const;
     // At the start the time counts from the first call: a program that starts slowly would miss the fault.
     const timed = step === 0 ? { fault, lastsMs: NO_LEADER_MS } : { fault: { ...fault, forMs: NO_LEADER_MS } };
@@ -73,19 +73,19 @@ function storePlans({ runs: [run = []] }: Reference): readonly Plan[] {
 }
 
 /** Returns the distinct plans that the reference suggests: first one of each family, then the others, the most promising first. */
-export function plansFor(reference: Reference, endpoints = 1): readonly Plan[] {
+export function generatePlans(reference: Reference, endpointCount = 1): readonly Plan[] {
   const all = [
     ...writePlans(reference),
     ...watchPlans(reference),
     ...staleListPlans(reference),
     ...secondCopyPlans(reference),
     ...storePlans(reference),
-    ...lifePlans(reference),
+    ...lifecyclePlans(reference),
     ...recoveryPlans(reference),
     ...childPlans(reference),
   ];
   // These plans would show nothing for a program that neither writes nor watches.
-  if (all.length > 0) all.push(...readPlans(reference), ...outagePlans(reference, endpoints));
+  if (all.length > 0) all.push(...readPlans(reference), ...outagePlans(reference, endpointCount));
   const counts = new Map<PlanKind, number>();
   const ranked = [...new Map(all.map((plan) => [JSON.stringify(plan.actions), plan])).values()].map((plan) => {
     counts.set(plan.kind, (counts.get(plan.kind) ?? 0) + 1);

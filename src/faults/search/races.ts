@@ -20,7 +20,7 @@ const looksRandom = (text: string): boolean =>
  * Returns the fields that differ between runs and do not look random. `differencesByRun` holds each later run's
  * differences from the first. Long values that never repeat count as random, however they look.
  */
-export function racesIn(differencesByRun: readonly (readonly Difference[])[]): readonly Race[] {
+export function findRaces(differencesByRun: readonly (readonly Difference[])[]): readonly Race[] {
   const byField = new Map(differencesByRun.flat().map((difference) => [`${difference.object} ${difference.path}`, difference]));
   return [...byField.values()].flatMap(({ object, path, expected }) => {
     const all = [

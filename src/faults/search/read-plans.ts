@@ -1,5 +1,5 @@
-import { filled } from "../../lib/base/index.js";
-import { type ClientEvent, durationText, isHousekeeping } from "../table/index.js";
+import { omitUndefined } from "../../lib/base/index.js";
+import { type ClientEvent, formatShortDuration, isHousekeeping } from "../table/index.js";
 import { folderOf, type Reference } from "./reference.js";
 import { idOf, type Plan, type PlannedFault } from "./types.js";
 
@@ -29,25 +29,25 @@ function firstOfEach<T>(all: readonly T[], keyOf: (one: T) => string): readonly 
   for (const one of all) if (!firsts.has(keyOf(one))) firsts.set(keyOf(one), one);
   return [...firsts.values()];
 }
-const whenText = (step: number): string => (step === 0 ? "at its start" : `in step ${step}`);
+const formatStep = (step: number): string => (step === 0 ? "at its start" : `in step ${step}`);
 const hasResults = ({ event }: Read): boolean => event.shown.some(({ isGone }) => !isGone);
 
-function readOf(event: ReadEvent, step: number, { lens }: Reference): Read {
+function describeRead(event: ReadEvent, step: number, { rules }: Reference): Read {
   const { side, verb, resource } = event;
-  const target = side === "api" || resource.endsWith("*") || lens.isFixed(resource) ? resource : folderOf(resource);
-  const name = side === "api" && lens.isFixed(idOf(event)) ? event.name : undefined;
-  const aim = filled({ target: target || undefined, verb: side === "api" ? verb : undefined, name });
-  return { step, event, fault: { kind: "read-error", side, ...aim }, text: `"${verb} ${[target, name].filter(Boolean).join("/")}"` };
+  const target = side === "api" || resource.endsWith("*") || rules.isFixed(resource) ? resource : folderOf(resource);
+  const name = side === "api" && rules.isFixed(idOf(event)) ? event.name : undefined;
+  const selector = omitUndefined({ target: target || undefined, verb: side === "api" ? verb : undefined, name });
+  return { step, event, fault: { kind: "read-error", side, ...selector }, text: `"${verb} ${[target, name].filter(Boolean).join("/")}"` };
 }
 
 /** Returns the reads that belong to the program's work and that every run made in the same step. */
-function readsOf(reference: Reference): readonly Read[] {
+function findCommonReads(reference: Reference): readonly Read[] {
   const [first = [], ...others] = reference.runs.map((run) =>
     run.map(({ events }, step) =>
       events
         .filter((event) => event.kind === "read")
         .filter((event) => event.verb !== "txn" && !isHousekeeping(event) && !reference.locks.has(idOf(event)))
-        .map((event) => readOf(event, step, reference)),
+        .map((event) => describeRead(event, step, reference)),
     ),
   );
   return first.flatMap((reads, step) =>
@@ -58,14 +58,14 @@ function readsOf(reference: Reference): readonly Read[] {
   );
 }
 
-const failOnce = (fault: PlannedFault, step: number, what: string): Plan => ({
+const failOnce = (fault: PlannedFault, step: number, description: string): Plan => ({
   kind: fault.kind,
-  text: `${what} ${whenText(step)}`,
+  text: `${description} ${formatStep(step)}`,
   actions: [{ before: step, do: "set", fault: { ...fault, times: 1 } }],
   ...(step === 0 && { excusesExit: true, graceMs: RETRY_GRACE_MS }),
 });
-const failTemporarily = (fault: PlannedFault, step: number, what: string): Plan => ({
-  ...failOnce(fault, step, `${what} for ${durationText(FAILING_MS)}`),
+const failTemporarily = (fault: PlannedFault, step: number, description: string): Plan => ({
+  ...failOnce(fault, step, `${description} for ${formatShortDuration(FAILING_MS)}`),
   actions: [{ before: step, do: "set", fault, lastsMs: FAILING_MS }],
   graceMs: RETRY_GRACE_MS,
 });
@@ -74,7 +74,12 @@ const failTemporarily = (fault: PlannedFault, step: number, what: string): Plan 
  * Fails a read after a restart, because reads at the first start find little. Returns no plan if there are never `minObjects` objects to
  * read.
  */
-function failAfterRestart(fault: PlannedFault, what: string, minObjects: number, { checkpoints, isJob }: Reference): readonly Plan[] {
+function failAfterRestart(
+  fault: PlannedFault,
+  description: string,
+  minObjects: number,
+  { checkpoints, isJob }: Reference,
+): readonly Plan[] {
   const { side, target = "" } = fault;
   const prefix = side === "api" ? `${target}/${fault.name ?? ""}` : target.replace("*", "");
   const counts = checkpoints.map(({ snapshot }) => [...snapshot.keys()].filter((id) => id.startsWith(prefix)).length);
@@ -86,7 +91,7 @@ function failAfterRestart(fault: PlannedFault, what: string, minObjects: number,
     { before: step + 1, do: "set", fault: { ...fault, times: 1 } },
     { before: step + 1, do: "start" },
   ];
-  return [{ ...failOnce(fault, 0, what), text: `it restarts after step ${step}, and ${what}`, actions }];
+  return [{ ...failOnce(fault, 0, description), text: `it restarts after step ${step}, and ${description}`, actions }];
 }
 
 function pagePlans(reads: readonly Read[], reference: Reference): readonly Plan[] {
@@ -94,14 +99,14 @@ function pagePlans(reads: readonly Read[], reference: Reference): readonly Plan[
     .filter(({ event }) => event.isPaged)
     .flatMap(({ step, event, fault: { side, target }, text }) =>
       (["page-error", "page-expire"] as const).flatMap((kind) => {
-        const fault = { kind, side, ...filled({ target }) };
-        const what = `a later page of its ${text} ${kind === "page-error" ? "fails" : "has expired"}`;
-        const restarted = step === 0 ? failAfterRestart(fault, what, 2, reference) : [];
-        const inPlace = side === "store" || event.shown.length > 1 ? [failOnce(fault, step, what)] : [];
-        return [...restarted, ...inPlace].map((plan) => ({ plan, what }));
+        const fault = { kind, side, ...omitUndefined({ target }) };
+        const description = `a later page of its ${text} ${kind === "page-error" ? "fails" : "has expired"}`;
+        const restarted = step === 0 ? failAfterRestart(fault, description, 2, reference) : [];
+        const inPlace = side === "store" || event.shown.length > 1 ? [failOnce(fault, step, description)] : [];
+        return [...restarted, ...inPlace].map((plan) => ({ plan, what: description }));
       }),
     );
-  return firstOfEach(plans, ({ what }) => what).map(({ plan }) => plan);
+  return firstOfEach(plans, ({ what: description }) => description).map(({ plan }) => plan);
 }
 
 /** The last discovery documents are preferred, because they describe the program's own kinds. */
@@ -120,20 +125,20 @@ function discoveryPlans({ runs: [run = []] }: Reference): readonly Plan[] {
 
 /** Reads that find something come first, because only for them does an error differ from "not found". */
 export function readPlans(reference: Reference): readonly Plan[] {
-  const reads = readsOf(reference);
-  const found = reads.filter(hasResults);
-  const once = ({ fault, step, text }: Read): Plan => failOnce(fault, step, `its ${text} fails`);
-  const kindOf = ({ fault }: Read): string => `${fault.verb} ${fault.side === "api" ? fault.target : folderOf(fault.target ?? "")}`;
+  const reads = findCommonReads(reference);
+  const readsWithResults = reads.filter(hasResults);
+  const failReadOnce = ({ fault, step, text }: Read): Plan => failOnce(fault, step, `its ${text} fails`);
+  const toReadKind = ({ fault }: Read): string => `${fault.verb} ${fault.side === "api" ? fault.target : folderOf(fault.target ?? "")}`;
   const startupReads = reads.filter(({ step }) => step === 0);
   const sides = [
     ...new Set([...startupReads.map(({ event }) => event), ...(reference.checkpoints[0]?.watches ?? [])].map(({ side }) => side)),
   ];
-  const later = [...found, ...reads].filter(({ step }) => step > 0);
+  const later = [...readsWithResults, ...reads].filter(({ step }) => step > 0);
   return [
-    ...found.map(once),
+    ...readsWithResults.map(failReadOnce),
     ...startupReads.flatMap(({ fault, text }) => failAfterRestart(fault, `its ${text} fails`, 1, reference)),
-    ...firstOfEach(reads, kindOf).map(once),
-    ...firstOfEach(later, kindOf).map(({ fault, step, text }) => failTemporarily(fault, step, `its ${text} fails`)),
+    ...firstOfEach(reads, toReadKind).map(failReadOnce),
+    ...firstOfEach(later, toReadKind).map(({ fault, step, text }) => failTemporarily(fault, step, `its ${text} fails`)),
     ...sides.map((side) => failTemporarily({ kind: "read-error", side }, 0, `its reads of the ${side === "api" ? "API" : "store"} fail`)),
     ...pagePlans(reads, reference),
     ...discoveryPlans(reference),

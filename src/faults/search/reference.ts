@@ -1,7 +1,7 @@
 import { type ClientEvent, isHousekeeping, isSameResource } from "../table/index.js";
-import { ABSENT, type ComparisonRules, differences } from "./compare.js";
+import { ABSENT, type ComparisonRules, findDifferences } from "./compare.js";
 import { isBookkeeping } from "./fields.js";
-import { hasEnumValues, type Race, racesIn } from "./races.js";
+import { findRaces, hasEnumValues, type Race } from "./races.js";
 import { learnRelations, type Relations } from "./relations.js";
 import { type Difference, idOf, type Phase, type Plan, type WatchTarget } from "./types.js";
 
@@ -22,7 +22,7 @@ export interface Checkpoint extends Pick<Phase, "snapshot" | "watches" | "longes
 export interface Reference {
   readonly runs: readonly (readonly Phase[])[];
   readonly checkpoints: readonly Checkpoint[];
-  readonly lens: ComparisonRules;
+  readonly rules: ComparisonRules;
   /** Returns whether a difference should not raise an alarm. */
   readonly isIgnored: (difference: Difference) => boolean;
   /** The fields that differ between the runs, as "OBJECT PATH". */
@@ -36,7 +36,7 @@ export interface Reference {
   readonly isJob: boolean;
 }
 /** The result is `differ` if the runs do not even produce the same objects, so that there is no reference. */
-export type Learned =
+export type ReferenceResult =
   | { readonly kind: "agreed"; readonly reference: Reference }
   | { readonly kind: "differ"; readonly phase: number; readonly differences: readonly Difference[] };
 
@@ -46,7 +46,7 @@ export const isSameWatch = (one: WatchTarget, other: WatchTarget): boolean =>
 export const writtenId = ({ side, resource }: Write, name: string): string => idOf({ resource: side === "api" ? resource : "", name });
 
 /** Returns the writes that changed something, except for leader election and Events. */
-export const workOf = (events: readonly ClientEvent[], locks: ReadonlySet<string>): readonly Write[] =>
+export const selectWorkWrites = (events: readonly ClientEvent[], locks: ReadonlySet<string>): readonly Write[] =>
   events
     .filter((event) => event.kind === "write")
     .filter(
@@ -54,14 +54,14 @@ export const workOf = (events: readonly ClientEvent[], locks: ReadonlySet<string
         write.outcome === "stored" && !isHousekeeping(write) && !write.changed.some(({ name }) => locks.has(writtenId(write, name))),
     );
 
-export function learnReference(runs: readonly (readonly Phase[])[], isIgnored: Reference["isIgnored"] = () => false): Learned {
+export function learnReference(runs: readonly (readonly Phase[])[], isIgnored: Reference["isIgnored"] = () => false): ReferenceResult {
   const [first = []] = runs;
   const idsOf = (run: readonly Phase[]) =>
     new Set(run.flatMap(({ snapshot, changes }) => [...snapshot.keys(), ...changes.map(({ item }) => idOf(item))]));
   const ids = runs.map(idsOf);
   const masks = new Map<string, Set<string>>();
   const races = new Map<string, Race>();
-  const lens: ComparisonRules = {
+  const rules: ComparisonRules = {
     isFixed: (id) => ids.every((own) => own.has(id)),
     isMasked: (object, path, value) =>
       races.get(`${object} ${path}`)?.values.some((seen) => seen === (value ?? seen)) ||
@@ -70,30 +70,30 @@ export function learnReference(runs: readonly (readonly Phase[])[], isIgnored: R
   for (const [phase, { snapshot }] of first.entries()) {
     const byRun = runs
       .slice(1)
-      .map((run) => differences(snapshot, run[phase]?.snapshot ?? new Map(), lens).filter((one) => !isIgnored(one)));
-    const found = byRun.flat();
-    const objects = found.filter(({ path }) => path === "");
+      .map((run) => findDifferences(snapshot, run[phase]?.snapshot ?? new Map(), rules).filter((one) => !isIgnored(one)));
+    const runDifferences = byRun.flat();
+    const objects = runDifferences.filter(({ path }) => path === "");
     if (objects.length > 0) return { kind: "differ", phase, differences: objects };
-    const racing = racesIn(byRun);
+    const racing = findRaces(byRun);
     for (const { object, path, values } of racing) {
       const earlier = races.get(`${object} ${path}`)?.values ?? [];
       races.set(`${object} ${path}`, { object, path, values: [...new Set([...earlier, ...values])].sort() });
     }
     const enumFields = new Set(racing.filter(hasEnumValues).map(({ object, path }) => `${object} ${path}`));
-    for (const difference of found.filter(({ object, path }) => !enumFields.has(`${object} ${path}`)))
-      masks.set(difference.object, (masks.get(difference.object) ?? new Set<string>()).add(maskOf(difference)));
+    for (const difference of runDifferences.filter(({ object, path }) => !enumFields.has(`${object} ${path}`)))
+      masks.set(difference.object, (masks.get(difference.object) ?? new Set<string>()).add(choosePathToMask(difference)));
   }
   const locks = new Set(
     runs.flat().flatMap(({ changes }) => changes.filter(({ item }) => isBookkeeping(item)).map(({ item }) => idOf(item))),
   );
   const checkpoints = first.map((phase, i) =>
-    checkpointOf(
-      { ...phase, watches: phase.watches.map((watch) => withStableResource(watch, lens)) },
+    buildCheckpoint(
+      { ...phase, watches: phase.watches.map((watch) => withStableResource(watch, rules)) },
       runs.flatMap((run) => run[i] ?? []),
       locks,
     ),
   );
-  const enumRaceFields = [...races].filter(([, race]) => hasEnumValues(race)).map(([place]) => place);
+  const enumRaceFields = [...races].filter(([, race]) => hasEnumValues(race)).map(([field]) => field);
   const masked = [
     ...new Set([...[...masks].flatMap(([object, paths]) => [...paths].map((path) => `${object} ${path}`)), ...enumRaceFields]),
   ];
@@ -103,7 +103,7 @@ export function learnReference(runs: readonly (readonly Phase[])[], isIgnored: R
     reference: {
       runs,
       checkpoints,
-      lens,
+      rules,
       isIgnored,
       masked,
       races: [...races.values()],
@@ -116,30 +116,30 @@ export function learnReference(runs: readonly (readonly Phase[])[], isIgnored: R
 
 /** A key with a random part, such as a lock's, is identified by its folder. */
 export const folderOf = (key: string): string => key.slice(0, key.lastIndexOf("/") + 1);
-const withStableResource = ({ side, resource }: WatchTarget, lens: ComparisonRules): WatchTarget => ({
+const withStableResource = ({ side, resource }: WatchTarget, rules: ComparisonRules): WatchTarget => ({
   side,
-  resource: side === "api" || resource.endsWith("*") || lens.isFixed(resource) ? resource : `${folderOf(resource)}*`,
+  resource: side === "api" || resource.endsWith("*") || rules.isFixed(resource) ? resource : `${folderOf(resource)}*`,
 });
 
 /** Masks the parent of a field that only some runs have, because its name may be random and differ again in the next run. */
-function maskOf({ path, expected, actual }: Difference): string {
+function choosePathToMask({ path, expected, actual }: Difference): string {
   const parentEnd = path.includes("[") ? path.indexOf("[") : path.lastIndexOf(".");
   return (expected === ABSENT || actual === ABSENT) && parentEnd > 0 ? path.slice(0, parentEnd) : path;
 }
 
-const checkpointOf = ({ snapshot, watches }: Phase, all: readonly Phase[], locks: ReadonlySet<string>): Checkpoint => ({
+const buildCheckpoint = ({ snapshot, watches }: Phase, all: readonly Phase[], locks: ReadonlySet<string>): Checkpoint => ({
   snapshot,
   watches: watches.filter((watch) => all.every((phase) => phase.watches.some((other) => isSameWatch(watch, other)))),
   longestPauseMs: Math.max(...all.map((phase) => phase.longestPauseMs)),
   hasExited: all.every((phase) => phase.hasExited),
-  hasReacted: all.every((phase) => workOf(phase.events, locks).length > 0),
+  hasReacted: all.every((phase) => selectWorkWrites(phase.events, locks).length > 0),
 });
 
 /**
  * A program that is kept from seeing a step's state is right to omit that state's effects, such as the PVC of a replica that is scaled
  * away again. The returned function checks whether a difference is such an omission.
  */
-export function omissionsOf({ runs: [run = []] }: Reference, { actions }: Plan): (difference: Difference) => boolean {
+export function createOmissionCheck({ runs: [run = []] }: Reference, { actions }: Plan): (difference: Difference) => boolean {
   const [from = 0] = actions.flatMap((action) =>
     (action.do === "hold" || action.do === "stop") && "before" in action ? [action.before] : [],
   );
@@ -149,7 +149,7 @@ export function omissionsOf({ runs: [run = []] }: Reference, { actions }: Plan):
   const before = run[from - 1]?.snapshot;
   const created = run.slice(from, to).flatMap(({ snapshot }) => [...snapshot].filter(([id]) => !before?.has(id)));
   const prefixes = [...new Set(created.map(([, { resource, name }]) => (resource === "" ? folderOf(name) : `${resource}/`)))];
-  return ({ object, isMissing }) => isMissing === true && prefixes.some((place) => object.startsWith(place));
+  return ({ object, isMissing }) => isMissing === true && prefixes.some((prefix) => object.startsWith(prefix));
 }
 
 /**

@@ -1,5 +1,5 @@
 import { LEASES } from "../table/index.js";
-import { fieldsOf, isBookkeeping, parsed } from "./fields.js";
+import { flattenFields, isBookkeeping, parseItem } from "./fields.js";
 import { type Difference, type Item, idOf, type Phase, type Snapshot } from "./types.js";
 
 // Checks random values, such as generated passwords, for `trimast try`, which tests a controller ("the program") by
@@ -30,23 +30,23 @@ function fromBase64(text: string): string {
 
 const valuesCache = new WeakMap<Item, ReadonlyMap<string, string>>();
 /** A Secret's data is decoded, so that it matches the same string elsewhere. */
-function valuesOf(item: Item): ReadonlyMap<string, string> {
+function decodeFields(item: Item): ReadonlyMap<string, string> {
   const decode = ([path, value]: readonly [string, string]) =>
     [path, item.resource === "secrets" && path.startsWith("data.") ? fromBase64(value) : value] as const;
-  const values = valuesCache.get(item) ?? new Map([...fieldsOf(item, (uid) => uid)].map(decode));
+  const values = valuesCache.get(item) ?? new Map([...flattenFields(item, (uid) => uid)].map(decode));
   valuesCache.set(item, values);
   return values;
 }
 function valueAt(snapshot: Snapshot | undefined, { object, path }: FieldRef): string | undefined {
   const item = snapshot?.get(object);
-  return item && valuesOf(item).get(path);
+  return item && decodeFields(item).get(path);
 }
-const partsOf = (item: Item) =>
-  (item.resource === "" ? {} : parsed(item)) as {
+const parseObject = (item: Item) =>
+  (item.resource === "" ? {} : parseItem(item)) as {
     readonly metadata?: { readonly uid?: string };
     readonly spec?: { readonly holderIdentity?: string };
   };
-const uidOf = (item: Item): string => partsOf(item).metadata?.uid ?? "";
+const uidOf = (item: Item): string => parseObject(item).metadata?.uid ?? "";
 
 /** Numbers may be counters or epoch seconds, and other strings with a time of day are timestamps in a custom format. */
 const mayBeTime = (value: string): boolean => (Number.isFinite(Number(value)) && !value.startsWith("0.")) || /\d\d:\d\d:\d\d/.test(value);
@@ -56,13 +56,13 @@ function randomFields(snapshots: readonly Snapshot[]): readonly (FieldRef & { re
   const [first = new Map<string, Item>(), second] = snapshots;
   const changed = [...first.values()].filter((item) => second?.get(idOf(item))?.text !== item.text);
   const names = changed
-    .flatMap((item) => [uidOf(item), (item.resource === LEASES && partsOf(item).spec?.holderIdentity) || ""])
+    .flatMap((item) => [uidOf(item), (item.resource === LEASES && parseObject(item).spec?.holderIdentity) || ""])
     .filter(Boolean);
   const isRandom = (value: string): boolean =>
     value.length >= RANDOM_CHARS_MIN && !mayBeTime(value) && !names.some((name) => value.includes(name));
   return changed
     .filter((item) => second !== undefined && !isBookkeeping(item))
-    .flatMap((item) => [...valuesOf(item).keys()].map((path) => ({ object: idOf(item), path })))
+    .flatMap((item) => [...decodeFields(item).keys()].map((path) => ({ object: idOf(item), path })))
     .map((field) => ({ ...field, values: snapshots.map((snapshot) => valueAt(snapshot, field) ?? "") }))
     .filter(({ values }) => new Set(values).size === values.length && values.every(isRandom));
 }
@@ -71,14 +71,14 @@ function neverChanges(run: readonly Phase[], { object, path }: FieldRef): boolea
   const versions = run.flatMap(({ snapshot, changes }) => [...changes.map(({ item }) => item), snapshot.get(object) ?? []].flat());
   const byUid = new Map<string, string>();
   for (const item of versions.filter((one) => idOf(one) === object)) {
-    const value = valuesOf(item).get(path);
+    const value = decodeFields(item).get(path);
     if ((byUid.get(uidOf(item)) ?? value) !== value) return false;
     if (value !== undefined) byUid.set(uidOf(item), value);
   }
   return true;
 }
 
-const keyOf = ({ object, path }: FieldRef): string => `${object} ${path}`;
+const formatField = ({ object, path }: FieldRef): string => `${object} ${path}`;
 
 export function learnRelations(runs: Runs, isIgnored: (difference: Difference) => boolean): Relations {
   const isRelevant = (field: FieldRef): boolean => !isIgnored({ ...field, expected: "", actual: "" });
@@ -91,7 +91,7 @@ export function learnRelations(runs: Runs, isIgnored: (difference: Difference) =
   // A value that the program generates at its start, such as its webhook's certificate, may be regenerated at each start.
   const startupValues = new Set(phases[0]?.map(({ values }) => values.join()));
   const later = phases.flat().filter(({ values }) => !startupValues.has(values.join()));
-  const fields = new Map(later.map(({ object, path }) => [keyOf({ object, path }), { object, path }]));
+  const fields = new Map(later.map(({ object, path }) => [formatField({ object, path }), { object, path }]));
   return { equal, constant: [...fields.values()].filter((field) => runs.every((run) => neverChanges(run, field))) };
 }
 
@@ -99,22 +99,22 @@ export function learnRelations(runs: Runs, isIgnored: (difference: Difference) =
  * Returns the violated relations. `previousIdleState` is this run's state when the program was last idle. The values
  * may be passwords, so they are not shown.
  */
-export function brokenRelations(
+export function findBrokenRelations(
   { equal, constant }: Relations,
   phase: number,
-  present: Snapshot,
-  previousRest: Snapshot | undefined,
+  current: Snapshot,
+  previousIdleState: Snapshot | undefined,
 ): readonly Difference[] {
   const unequal = (equal[phase] ?? []).flatMap((group) => {
-    const [first, ...others] = group.filter(({ object }) => present.has(object));
+    const [first, ...others] = group.filter(({ object }) => current.has(object));
     if (first === undefined) return [];
-    const mismatched = others.filter((field) => valueAt(present, field) !== valueAt(present, first));
-    return mismatched.map((field) => ({ ...field, expected: `equal to ${keyOf(first)}`, actual: "another value" }));
+    const mismatched = others.filter((field) => valueAt(current, field) !== valueAt(current, first));
+    return mismatched.map((field) => ({ ...field, expected: `equal to ${formatField(first)}`, actual: "another value" }));
   });
   const changed = constant.filter((field) => {
-    const [before, now] = [previousRest?.get(field.object), present.get(field.object)];
-    const value = valueAt(previousRest, field);
-    return before && now && uidOf(before) === uidOf(now) && value !== undefined && value !== valueAt(present, field);
+    const [before, now] = [previousIdleState?.get(field.object), current.get(field.object)];
+    const value = valueAt(previousIdleState, field);
+    return before && now && uidOf(before) === uidOf(now) && value !== undefined && value !== valueAt(current, field);
   });
   const broken = [...unequal, ...changed.map((field) => ({ ...field, expected: "never changes", actual: "has changed" }))];
   return broken.map((difference) => ({ ...difference, breaksRule: true }));

@@ -1,6 +1,6 @@
 import { type ClientEvent, RIVAL } from "../table/index.js";
 import { ABSENT } from "./compare.js";
-import { parsed } from "./fields.js";
+import { parseItem } from "./fields.js";
 import { type Change, type Finding, type Item, idOf } from "./types.js";
 
 // Detects lost updates in `trimast try`, which tests a controller ("the program") by injecting faults. The
@@ -9,7 +9,7 @@ import { type Change, type Finding, type Item, idOf } from "./types.js";
 
 function hasRivalAnnotation(item: Item): boolean {
   if (item.resource === "" || !item.text.includes(RIVAL.annotation)) return false;
-  const { metadata } = parsed(item) as {
+  const { metadata } = parseItem(item) as {
     readonly metadata: { readonly uid: string; readonly annotations?: Readonly<Record<string, string>> };
   };
   return metadata.annotations?.[RIVAL.annotation] === metadata.uid;
@@ -24,17 +24,17 @@ export type RivalVerdict = { readonly kind: "open" | "passed" } | { readonly kin
  * object from scratch.
  */
 export function judgeRival(changes: readonly Change[], events: readonly ClientEvent[]): RivalVerdict {
-  const marked = changes.find(({ item }) => hasRivalAnnotation(item));
-  if (marked === undefined) return { kind: "open" };
-  const object = idOf(marked.item);
+  const rivalChange = changes.find(({ item }) => hasRivalAnnotation(item));
+  if (rivalChange === undefined) return { kind: "open" };
+  const object = idOf(rivalChange.item);
   const writes = events
     .filter((event) => event.kind === "write")
     .filter(({ resource, changed }) => changed.some(({ name }) => idOf({ resource, name }) === object));
-  const writeOf = (change: Change) => writes.find(({ changed }) => changed.some(({ revision }) => revision === change.revision));
-  const later = changes.filter(({ item, revision }) => revision > marked.revision && idOf(item) === object);
+  const findWrite = (change: Change) => writes.find(({ changed }) => changed.some(({ revision }) => revision === change.revision));
+  const later = changes.filter(({ item, revision }) => revision > rivalChange.revision && idOf(item) === object);
   const loss = later.find(({ item, isGone }) => isGone || !hasRivalAnnotation(item));
-  if (loss === undefined) return { kind: later.some((change) => writeOf(change)?.subresource === "") ? "passed" : "open" };
-  const write = writeOf(loss);
+  if (loss === undefined) return { kind: later.some((change) => findWrite(change)?.subresource === "") ? "passed" : "open" };
+  const write = findWrite(loss);
   const isCreatedByProgram = writes.some(({ verb }) => verb === "create");
   if (loss.isGone || write?.verb !== "update" || (write.knowsRival ?? isCreatedByProgram)) return { kind: "passed" };
   const difference = {

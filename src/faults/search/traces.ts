@@ -1,7 +1,7 @@
 // `trimast try` compares the cluster's state after an injected fault with its state in a run without faults. This file
 // identifies data that only records how a state was reached, such as rollout counters. A fault may change that data
 // harmlessly, so the comparison ignores it.
-import { parsed } from "./fields.js";
+import { parseItem } from "./fields.js";
 import type { Item, Snapshot } from "./types.js";
 
 interface Body {
@@ -23,7 +23,7 @@ export const isCounter = (path: string): boolean => COUNTERS.has(path);
 function isFormerTemplate(item: Item): boolean {
   if (item.resource === "controllerrevisions.apps") return true;
   if (item.resource !== "replicasets.apps") return false;
-  const { metadata, spec, status } = parsed(item) as Body;
+  const { metadata, spec, status } = parseItem(item) as Body;
   return spec?.replicas === 0 && !status?.replicas && metadata?.ownerReferences?.[0]?.kind === "Deployment";
 }
 

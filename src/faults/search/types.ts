@@ -77,12 +77,12 @@ export type Action =
  * Says when an action runs. `before: 0` is before the program starts, and one past the last step is the end. `after` is
  * when the step's command has exited.
  */
-export type Cue = { readonly before: number } | { readonly after: number };
+export type ActionTiming = { readonly before: number } | { readonly after: number };
 
 export interface Plan {
   readonly kind: PlanKind;
   readonly text: string;
-  readonly actions: readonly (Cue & Action)[];
+  readonly actions: readonly (ActionTiming & Action)[];
   /**
    * This is added to the time that the program gets to converge, because a correct client's own timers may take this
    * long.

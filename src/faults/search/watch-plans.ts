@@ -1,4 +1,4 @@
-import { durationText, type FaultKind, rowOf, type Shown } from "../table/index.js";
+import { type FaultKind, formatShortDuration, getFaultDefinition, type Shown } from "../table/index.js";
 import { isSameWatch, type Reference } from "./reference.js";
 import type { Phase, Plan, PlannedFault, WatchTarget } from "./types.js";
 
@@ -17,12 +17,12 @@ const ENDINGS = {
 } as const satisfies Partial<Record<FaultKind, string>>;
 type Ending = keyof typeof ENDINGS;
 
-export const faultOf = (kind: FaultKind, { side, resource }: WatchTarget): PlannedFault => ({
+export const createWatchFault = (kind: FaultKind, { side, resource }: WatchTarget): PlannedFault => ({
   kind,
   side,
   ...(resource !== "*" && { target: resource }),
 });
-const sentIn = (phase: Phase | undefined, watch: WatchTarget): readonly Shown[] =>
+const findSentEvents = (phase: Phase | undefined, watch: WatchTarget): readonly Shown[] =>
   (phase?.events ?? []).flatMap((event) => (event.kind === "sent" && isSameWatch(event, watch) ? event.shown : []));
 
 /** Breaks the watch once, and twice in a row: the second break hits a client that has just reconnected. */
@@ -32,7 +32,7 @@ function breakPlans(watch: WatchTarget, step: number): readonly Plan[] {
     [1, 2].map((times) => ({
       kind,
       text: `its watch of ${watch.resource} ${ENDINGS[kind]} ${times === 2 ? "twice " : ""}${when}`,
-      actions: [{ before: step, do: "set", fault: { ...faultOf(kind, watch), times } }],
+      actions: [{ before: step, do: "set", fault: { ...createWatchFault(kind, watch), times } }],
     })),
   );
 }
@@ -45,7 +45,7 @@ function holdPlan(watch: WatchTarget, [from, to]: readonly [number, number], end
     text: `its watch of ${watch.resource} is silent during ${steps}, then ${ENDINGS[ending]}`,
     actions: [
       { before: from, do: "hold", watch },
-      { after: to, do: "release", fault: faultOf(ending, watch) },
+      { after: to, do: "release", fault: createWatchFault(ending, watch) },
     ],
   };
 }
@@ -55,7 +55,7 @@ export function cancellingPairs(run: readonly Phase[], watch: WatchTarget): read
   const last = new Map<string, { readonly step: number; readonly isGone: boolean }>();
   const pairs = new Map<string, readonly [number, number]>();
   for (const [step, phase] of run.entries()) {
-    for (const { name, isGone = false } of sentIn(phase, watch)) {
+    for (const { name, isGone = false } of findSentEvents(phase, watch)) {
       const before = last.get(name);
       if (before?.isGone === isGone) continue;
       if (before !== undefined && before.step > 0 && before.step < step) pairs.set(`${before.step} ${step}`, [before.step, step]);
@@ -68,10 +68,10 @@ export function cancellingPairs(run: readonly Phase[], watch: WatchTarget): read
 /** Returns the steps during which this watch was already open and delivered events. */
 export const stepsWithEvents = (watch: WatchTarget, { runs: [run = []], checkpoints }: Reference): readonly number[] =>
   [...run.keys()].filter(
-    (step) => checkpoints[step - 1]?.watches.some((open) => isSameWatch(open, watch)) && sentIn(run[step], watch).length > 0,
+    (step) => checkpoints[step - 1]?.watches.some((open) => isSameWatch(open, watch)) && findSentEvents(run[step], watch).length > 0,
   );
 
-function plansOf(watch: WatchTarget, reference: Reference): readonly Plan[] {
+function plansForWatch(watch: WatchTarget, reference: Reference): readonly Plan[] {
   const {
     runs: [run = []],
     checkpoints,
@@ -80,8 +80,8 @@ function plansOf(watch: WatchTarget, reference: Reference): readonly Plan[] {
   const pairs = cancellingPairs(run, watch).filter(([from]) => steps.includes(from));
   const delayPlan = (step: number): Plan => ({
     kind: "watch-late",
-    text: `its watch of ${watch.resource} is ${durationText(SKEW_MS)} late during step ${step}`,
-    actions: [{ before: step, do: "set", fault: { ...faultOf("watch-late", watch), delayMs: SKEW_MS, forMs: SKEW_MS } }],
+    text: `its watch of ${watch.resource} is ${formatShortDuration(SKEW_MS)} late during step ${step}`,
+    actions: [{ before: step, do: "set", fault: { ...createWatchFault("watch-late", watch), delayMs: SKEW_MS, forMs: SKEW_MS } }],
   });
   const endings: readonly Ending[] = ["watch-expire", "watch-gone", watch.side === "api" ? "watch-reset" : "watch-end"];
   return [
@@ -92,18 +92,21 @@ function plansOf(watch: WatchTarget, reference: Reference): readonly Plan[] {
       .flatMap((step) => [...breakPlans(watch, step), ...endings.map((ending) => holdPlan(watch, [step, step], ending))]),
     ...breakPlans(watch, 0),
     ...steps.filter((step) => (checkpoints[step - 1]?.watches.length ?? 0) > 1).map(delayPlan),
-  ].filter(({ actions }) => actions.every((action) => !("fault" in action) || rowOf(action.fault.kind)[watch.side] !== undefined));
+  ].filter(({ actions }) =>
+    actions.every((action) => !("fault" in action) || getFaultDefinition(action.fault.kind)[watch.side] !== undefined),
+  );
 }
 
-export function watchesOf({ checkpoints }: Reference): readonly WatchTarget[] {
+export function listWatches({ checkpoints }: Reference): readonly WatchTarget[] {
   const all = checkpoints.flatMap(({ watches }) => watches);
   return all.filter((watch, i) => all.findIndex((other) => isSameWatch(watch, other)) === i);
 }
 
 /** Watches that carry more events come first. */
 export function watchPlans(reference: Reference): readonly Plan[] {
-  const eventsOf = (watch: WatchTarget): number => (reference.runs[0] ?? []).slice(1).flatMap((phase) => sentIn(phase, watch)).length;
-  return watchesOf(reference)
-    .toSorted((a, b) => eventsOf(b) - eventsOf(a))
-    .flatMap((watch) => plansOf(watch, reference));
+  const countEvents = (watch: WatchTarget): number =>
+    (reference.runs[0] ?? []).slice(1).flatMap((phase) => findSentEvents(phase, watch)).length;
+  return listWatches(reference)
+    .toSorted((a, b) => countEvents(b) - countEvents(a))
+    .flatMap((watch) => plansForWatch(watch, reference));
 }

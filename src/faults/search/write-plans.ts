@@ -1,6 +1,6 @@
-import { filled } from "../../lib/base/index.js";
-import { durationText, type FaultKind, isAimedAt, rowOf } from "../table/index.js";
-import { folderOf, isSameWatch, type Reference, type Write, workOf, writtenId } from "./reference.js";
+import { omitUndefined } from "../../lib/base/index.js";
+import { type FaultKind, formatShortDuration, getFaultDefinition, isAimedAt } from "../table/index.js";
+import { folderOf, isSameWatch, type Reference, selectWorkWrites, type Write, writtenId } from "./reference.js";
 import type { Plan, PlannedFault } from "./types.js";
 
 // Generates the `trimast try` plans (fault scenarios) that inject a fault at one write of the controller under test,
@@ -31,27 +31,33 @@ const PLAN_TEXTS: Partial<Record<FaultKind, (write: string) => string>> = {
   "write-throttle": (write) => `its ${write}, is refused: too many requests`,
   "write-conflict": (write) => `a rival is faster than its ${write}`,
   "write-rival": (write) => `a rival annotates the object just before its ${write}`,
-  "echo-late": (write) => `its ${write}, comes back ${durationText(LATE_MS)} late while a rival writes`,
+  "echo-late": (write) => `its ${write}, comes back ${formatShortDuration(LATE_MS)} late while a rival writes`,
   "kill-leader": (write) => `the leader is killed at its ${write}`,
 };
 
-function triggerOf(write: Write, { lens }: Reference): Trigger {
+function createTrigger(write: Write, { rules }: Reference): Trigger {
   const { side, verb, resource, subresource, name } = write;
   if (side === "api")
-    return { side, target: resource, verb, subresource, ...filled({ name: lens.isFixed(writtenId(write, name)) ? name : undefined }) };
-  const target = lens.isFixed(resource) ? resource : folderOf(resource);
-  return { side, verb, ...filled({ target: target || undefined }) };
+    return {
+      side,
+      target: resource,
+      verb,
+      subresource,
+      ...omitUndefined({ name: rules.isFixed(writtenId(write, name)) ? name : undefined }),
+    };
+  const target = rules.isFixed(resource) ? resource : folderOf(resource);
+  return { side, verb, ...omitUndefined({ target: target || undefined }) };
 }
 
 /** Returns the writes of the first run that the other runs made too. */
-export function writeTargetsOf(reference: Reference): readonly WriteTarget[] {
+export function findWriteTargets(reference: Reference): readonly WriteTarget[] {
   const { runs, locks } = reference;
   const stored = runs.map((run) =>
     run.flatMap(({ events }) => events).filter((event) => event.kind === "write" && event.outcome === "stored"),
   );
-  const phases = (runs[0] ?? []).map(({ events }) => workOf(events, locks));
+  const phases = (runs[0] ?? []).map(({ events }) => selectWorkWrites(events, locks));
   return phases.flat().flatMap((write, i) => {
-    const trigger = triggerOf(write, reference);
+    const trigger = createTrigger(write, reference);
     const matching = stored.map((events) => events.filter((event) => isAimedAt({ ...trigger, kind: "kill", user: event.user }, event)));
     const skip = matching[0]?.indexOf(write) ?? 0;
     if (matching.some((events) => events.length <= skip)) return [];
@@ -66,14 +72,14 @@ export function writeTargetsOf(reference: Reference): readonly WriteTarget[] {
 
 /** Returns whether this kind of fault applies to the write. */
 function canHit(kind: FaultKind, { write }: WriteTarget, { checkpoints }: Reference): boolean {
-  if (rowOf(kind)[write.side] === undefined) return false;
+  if (getFaultDefinition(kind)[write.side] === undefined) return false;
   if (kind === "write-rival") return write.verb === "update" && write.subresource === "";
   if (kind === "write-conflict") return write.verb === "update" || write.verb === "patch" || write.comparesVersion === true;
   return kind !== "echo-late" || checkpoints.some(({ watches }) => watches.some((watch) => isSameWatch(watch, write)));
 }
 
 /** Ranks deletions and creations first, because they cannot simply be repeated, and then writes that have more to follow. */
-function priorityOf({ write, isIntermediate }: WriteTarget): number {
+function rankWrite({ write, isIntermediate }: WriteTarget): number {
   let priority = 0;
   if (write.verb.startsWith("delete")) priority += 4;
   if (write.verb === "create") priority += 2;
@@ -83,16 +89,16 @@ function priorityOf({ write, isIntermediate }: WriteTarget): number {
 }
 
 export function writePlans(reference: Reference): readonly Plan[] {
-  const writeTargets = writeTargetsOf(reference).toSorted((a, b) => priorityOf(b) - priorityOf(a));
-  const single = Object.entries(PLAN_TEXTS).flatMap(([name, textOf]) => {
+  const writeTargets = findWriteTargets(reference).toSorted((a, b) => rankWrite(b) - rankWrite(a));
+  const single = Object.entries(PLAN_TEXTS).flatMap(([name, describePlan]) => {
     const kind = name as FaultKind;
-    const delay = rowOf(kind).needs === "delay" && { delayMs: LATE_MS };
+    const delay = getFaultDefinition(kind).needs === "delay" && { delayMs: LATE_MS };
     return writeTargets
       .filter((writeTarget) => canHit(kind, writeTarget, reference))
       .map(
         ({ trigger, text }): Plan => ({
           kind,
-          text: textOf(text),
+          text: describePlan(text),
           actions: [{ before: 0, do: "set", fault: { kind, ...trigger, times: 1, ...delay } }],
         }),
       );
@@ -105,7 +111,7 @@ export function writePlans(reference: Reference): readonly Plan[] {
     const fault = { kind: "write-error", ...trigger } as const;
     return {
       kind: fault.kind,
-      text: `its ${text}, fails for ${durationText(OUTAGE_MS)}`,
+      text: `its ${text}, fails for ${formatShortDuration(OUTAGE_MS)}`,
       actions: [{ before: 0, do: "set", fault, lastsMs: OUTAGE_MS }],
     };
   });

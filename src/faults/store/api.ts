@@ -1,7 +1,7 @@
 import { type CallContext, type EtcdApi, EtcdError } from "../../store/etcd/api/index.js";
-import { FaultyCalls, type StoreParts, userOf } from "./calls.js";
+import { FaultyCalls, identifyUser, type StoreParts } from "./calls.js";
 import { ResponseCounter } from "./responses.js";
-import { firstWritten, storeSubject } from "./subjects.js";
+import { findFirstWrittenRange, storeSubject } from "./subjects.js";
 import { ExpiredTokens } from "./tokens.js";
 import { GatedStream, onNoLeader } from "./watch.js";
 
@@ -18,51 +18,51 @@ export function withClientFaults(parts: StoreParts): EtcdApi {
    * Returns the caller's name if its calls are recorded or targeted by a fault. Otherwise the call goes straight to the
    * store.
    */
-  const observedUserOf = (context: CallContext): string | undefined => {
+  const findObservedUser = (context: CallContext): string | undefined => {
     if (!injector.isActive) return undefined;
-    const user = userOf(parts, context);
+    const user = identifyUser(parts, context);
     return injector.observes(user) ? user : undefined;
   };
   const write: FaultyCalls["write"] = (user, context, request, execute) =>
-    responses.follow(context, firstWritten(request) !== undefined, calls.write(user, context, request, execute));
+    responses.track(context, findFirstWrittenRange(request) !== undefined, calls.write(user, context, request, execute));
   return {
     ...passThroughMethods(api),
     range: (context, request) => {
-      const user = observedUserOf(context);
-      return user === undefined ? api.range(context, request) : responses.follow(context, false, calls.range(user, context, request));
+      const user = findObservedUser(context);
+      return user === undefined ? api.range(context, request) : responses.track(context, false, calls.range(user, context, request));
     },
     put: (context, request) => {
-      const user = observedUserOf(context);
+      const user = findObservedUser(context);
       return user === undefined ? api.put(context, request) : write(user, context, request, () => api.put(context, request));
     },
     deleteRange: (context, request) => {
-      const user = observedUserOf(context);
+      const user = findObservedUser(context);
       return user === undefined
         ? api.deleteRange(context, request)
         : write(user, context, request, () => api.deleteRange(context, request));
     },
     txn: (context, request) => {
-      const user = observedUserOf(context);
+      const user = findObservedUser(context);
       return user === undefined ? api.txn(context, request) : write(user, context, request, () => api.txn(context, request));
     },
     leaseGrant: (context, request) => {
-      const user = observedUserOf(context);
-      return user === undefined ? api.leaseGrant(context, request) : responses.follow(context, true, calls.grant(user, context, request));
+      const user = findObservedUser(context);
+      return user === undefined ? api.leaseGrant(context, request) : responses.track(context, true, calls.grant(user, context, request));
     },
     leaseKeepAlive: (context, id) => {
-      const user = observedUserOf(context);
-      return user === undefined ? api.leaseKeepAlive(context, id) : responses.follow(context, false, calls.renew(user, context, id));
+      const user = findObservedUser(context);
+      return user === undefined ? api.leaseKeepAlive(context, id) : responses.track(context, false, calls.renew(user, context, id));
     },
     leaseRevoke: (context, id) => {
-      const user = observedUserOf(context);
+      const user = findObservedUser(context);
       if (user === undefined) return api.leaseRevoke(context, id);
       const revocation = calls.admit(storeSubject(user, "revoke"), context).then(() => api.leaseRevoke(context, id));
-      return responses.follow(context, true, revocation);
+      return responses.track(context, true, revocation);
     },
     watch: (context, sink) => {
-      const user = observedUserOf(context);
+      const user = findObservedUser(context);
       // With an invalid token, the store itself rejects each watcher of the stream with its usual error.
-      const isRefused = user !== undefined && tokens.refuses(user, context);
+      const isRefused = user !== undefined && tokens.shouldReject(user, context);
       return responses.openStream(() => new GatedStream(parts, isRefused ? { ...context, token: "expired" } : context, sink));
     },
     openKeepAlive: (context, end) => responses.openStream(() => openKeepAlive(parts, context, end)),
@@ -73,7 +73,7 @@ export function withClientFaults(parts: StoreParts): EtcdApi {
 function openKeepAlive(parts: StoreParts, context: CallContext, end: (error: Error) => void): { stop(): void } | undefined {
   const { api, injector } = parts;
   if (!context.requireLeader) return api.openKeepAlive?.(context, end);
-  const user = userOf(parts, context);
+  const user = identifyUser(parts, context);
   if (injector.isActive && injector.take("call", storeSubject(user, "renew"))) throw new EtcdError("noLeader");
   const monitor = api.openKeepAlive?.(context, end);
   const stopListening = onNoLeader(parts, user, () => end(new EtcdError("noLeader")));

@@ -15,9 +15,17 @@ import {
   type TxnRequest,
   type WithHeader,
 } from "../../store/etcd/api/index.js";
-import { type Armed, type Injector, SHOWN_MAX } from "../injector/index.js";
+import { type Armed, type Injector, OBJECTS_PER_EVENT_MAX } from "../injector/index.js";
 import { ANONYMOUS_USER, type FaultKind, type Subject } from "../table/index.js";
-import { changesOf, coverageOf, firstWritten, rangesIn, rangeText, shownOf, storeSubject } from "./subjects.js";
+import {
+  describeCoverage,
+  findFirstWrittenRange,
+  formatRange,
+  listChanges,
+  listReadRanges,
+  storeSubject,
+  toShownVersion,
+} from "./subjects.js";
 import type { ExpiredTokens } from "./tokens.js";
 
 // Injects faults into the store's unary etcd calls, and records these calls in the injector's journal. A `Subject`
@@ -35,7 +43,7 @@ export interface StoreParts {
 }
 
 /** Returns the user of a call's token or certificate, or "" if that cannot be determined yet. The call itself then waits, or is rejected. */
-export function userOf({ gate, portUser = ANONYMOUS_USER }: StoreParts, context: CallContext): string {
+export function identifyUser({ gate, portUser = ANONYMOUS_USER }: StoreParts, context: CallContext): string {
   if (!gate.on) return context.commonName || portUser;
   try {
     const identity = gate.identify(context);
@@ -70,7 +78,7 @@ export class FaultyCalls {
   }
 
   async range(user: string, context: CallContext, request: RangeRequest): ReturnType<EtcdApi["range"]> {
-    const subject = storeSubject(user, "range", rangeText(request));
+    const subject = storeSubject(user, "range", formatRange(request));
     const { injector } = this.#parts;
     this.#checkToken(subject, context);
     if (!request.serializable) await this.#injectNoLeader(subject, context);
@@ -78,9 +86,15 @@ export class FaultyCalls {
     const armed = injector.take("read", subject) ?? (isPaged ? injector.take("page", subject) : undefined);
     if (armed !== undefined) throw new EtcdError(armed.fault.kind === "page-expire" ? "compacted" : "timeout");
     const result = await this.#parts.api.range(context, request);
-    const shown = result.kvs.slice(0, SHOWN_MAX).map(shownOf);
+    const shown = result.kvs.slice(0, OBJECTS_PER_EVENT_MAX).map(toShownVersion);
     const { revision } = result.header;
-    injector.record(subject, { kind: "read", shown, revision, ...(isPaged && { isPaged }), ...coverageOf(request, result, revision) });
+    injector.record(subject, {
+      kind: "read",
+      shown,
+      revision,
+      ...(isPaged && { isPaged }),
+      ...describeCoverage(request, result, revision),
+    });
     return result;
   }
 
@@ -93,8 +107,8 @@ export class FaultyCalls {
     const { injector, clock } = this.#parts;
     const startMs = clock.monotonicMs();
     const elapsed = () => ({ tookMs: clock.monotonicMs() - startMs });
-    const writtenRange = firstWritten(request);
-    const subject = storeSubject(user, request.kind === "deleteRange" ? "delete" : request.kind, writtenRange && rangeText(writtenRange));
+    const writtenRange = findFirstWrittenRange(request);
+    const subject = storeSubject(user, request.kind === "deleteRange" ? "delete" : request.kind, writtenRange && formatRange(writtenRange));
     const result = await this.#injectBeforeWrite(subject, context, writtenRange && request)
       .then(execute)
       .catch((error: unknown) => {
@@ -102,18 +116,18 @@ export class FaultyCalls {
         throw error;
       });
     const { revision } = result.header;
-    for (const [range, read] of rangesIn(request, result)) {
-      const coverage = read && coverageOf(range, read, revision);
-      injector.record(storeSubject(user, "txn", rangeText(range)), { kind: "read", shown: [], revision, ...coverage });
+    for (const [range, read] of listReadRanges(request, result)) {
+      const coverage = read && describeCoverage(range, read, revision);
+      injector.record(storeSubject(user, "txn", formatRange(range)), { kind: "read", shown: [], revision, ...coverage });
     }
     if (writtenRange === undefined) return result;
-    const changed = changesOf(request, result, revision);
+    const changed = listChanges(request, result, revision);
     injector.record(subject, {
       kind: "write",
       outcome: changed.length > 0 ? "stored" : "unchanged",
       changed,
       ...(changed.length === 0 && elapsed()),
-      ...(versionComparisonOf(request) && { comparesVersion: true }),
+      ...(findVersionComparison(request) && { comparesVersion: true }),
     });
     const armed = changed.length > 0 ? injector.takeStored(subject) : undefined;
     if (armed?.fault.kind === "write-timeout") throw new EtcdError("timeout");
@@ -147,7 +161,7 @@ export class FaultyCalls {
     await this.#injectNoLeader(subject, context);
   }
   #checkToken({ user }: Subject, context: CallContext): void {
-    if (this.#tokens.refuses(user, context)) throw new EtcdError("invalidAuthToken");
+    if (this.#tokens.shouldReject(user, context)) throw new EtcdError("invalidAuthToken");
   }
   /** Acts like a member without a leader: rejects a call that requires a leader, and makes any other call wait. */
   async #injectNoLeader(subject: Subject, context: CallContext): Promise<void> {
@@ -161,7 +175,7 @@ export class FaultyCalls {
   async #injectBeforeWrite(subject: Subject, context: CallContext, write: Write | undefined): Promise<void> {
     await this.admit(subject, context);
     if (write === undefined) return;
-    const comparison = versionComparisonOf(write);
+    const comparison = findVersionComparison(write);
     const armed = this.#parts.injector.take("write", subject, (kind) => kind !== "write-conflict" || comparison !== undefined);
     if (armed?.fault.kind === "kill-before") await this.#waitForFaultEnd(armed, context);
     const errorCode = armed && ERROR_CODES[armed.fault.kind];
@@ -191,7 +205,7 @@ export class FaultyCalls {
   }
 }
 
-const versionComparisonOf = (write: Write): TxnRequest["compare"][number] | undefined =>
+const findVersionComparison = (write: Write): TxnRequest["compare"][number] | undefined =>
   write.kind === "txn"
     ? write.compare.find(({ target }) => (target.kind === "mod" || target.kind === "version") && target.number > 0)
     : undefined;

@@ -13,7 +13,7 @@ export class ResponseCounter {
   }
 
   /** Reports the call's outcome when it settles, unless the client has canceled it. Returns the same promise. */
-  follow<T>(context: CallContext, isWrite: boolean, call: Promise<T>): Promise<T> {
+  track<T>(context: CallContext, isWrite: boolean, call: Promise<T>): Promise<T> {
     if (this.#injector.onResponse === undefined) return call;
     const report = (isError: boolean): void => {
       if (!context.signal?.aborted) this.#injector.onResponse?.({ kind: "response", isWrite, isError });

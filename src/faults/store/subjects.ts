@@ -6,30 +6,30 @@ import { type Coverage, KEY_BYTES_MAX, type Scope, type Shown, type Subject, sin
 // what to which keys, a `Scope` is a key range, a `Coverage` is the range that a read returned, and a `Shown` is one
 // version of a key that the client has seen.
 
-export const keyText = (key: Bytes): string => utf8Text(key.subarray(0, KEY_BYTES_MAX));
+export const formatKey = (key: Bytes): string => utf8Text(key.subarray(0, KEY_BYTES_MAX));
 
 /** Formats a single key, or the common prefix of a range followed by a star. */
-export function rangeText({ key, rangeEnd }: KeyRange): string {
-  if (rangeEnd.length === 0) return keyText(key);
+export function formatRange({ key, rangeEnd }: KeyRange): string {
+  if (rangeEnd.length === 0) return formatKey(key);
   // A single zero byte means "no end", so there is no end key to share a prefix with.
   if (rangeEnd.length === 1 && rangeEnd[0] === 0) return "*";
   let prefixLength = 0;
   while (prefixLength < key.length && key[prefixLength] === rangeEnd[prefixLength]) prefixLength++;
   const isPrefix =
     prefixLength === key.length - 1 && rangeEnd.length === key.length && rangeEnd[prefixLength] === (key[prefixLength] ?? 0) + 1;
-  return `${keyText(isPrefix ? key : key.subarray(0, prefixLength))}*`;
+  return `${formatKey(isPrefix ? key : key.subarray(0, prefixLength))}*`;
 }
 
 /** Returns undefined if a key is too long for the journal. */
-export function scopeOf({ key, rangeEnd }: KeyRange): Scope | undefined {
+export function toScope({ key, rangeEnd }: KeyRange): Scope | undefined {
   if (Math.max(key.length, rangeEnd.length) > KEY_BYTES_MAX) return undefined;
   if (rangeEnd.length === 0) return singleKeyScope(latin1(key));
   return rangeEnd.length === 1 && rangeEnd[0] === 0 ? { start: latin1(key) } : { start: latin1(key), end: latin1(rangeEnd) };
 }
 
 /** `currentRevision` is the revision in the response's header. A count-only read covers no keys. */
-export function coverageOf(request: RangeRequest, { more }: RangeResult, currentRevision: number): { readonly covers?: Coverage } {
-  const scope = request.countOnly ? undefined : scopeOf(request);
+export function describeCoverage(request: RangeRequest, { more }: RangeResult, currentRevision: number): { readonly covers?: Coverage } {
+  const scope = request.countOnly ? undefined : toScope(request);
   const bounds = [request.minModRevision, request.maxModRevision, request.minCreateRevision, request.maxCreateRevision];
   const isPartial = more || bounds.some((revision) => revision > 0);
   const revision = request.revision > 0 ? request.revision : currentRevision;
@@ -45,31 +45,31 @@ export const storeSubject = (user: string, verb: string, resource = ""): Subject
   name: "",
 });
 
-export const shownOf = ({ key, modRevision }: KeyValue): Shown => ({ name: keyText(key), revision: modRevision });
+export const toShownVersion = ({ key, modRevision }: KeyValue): Shown => ({ name: formatKey(key), revision: modRevision });
 
 /** Returns the first range that an operation may write, in either branch, or undefined if it only reads. */
-export function firstWritten(op: RequestOp): KeyRange | undefined {
+export function findFirstWrittenRange(op: RequestOp): KeyRange | undefined {
   if (op.kind === "put") return { key: op.key, rangeEnd: new Uint8Array() };
   if (op.kind === "deleteRange") return op;
-  return op.kind === "txn" ? [...op.success, ...op.failure].map(firstWritten).find((range) => range !== undefined) : undefined;
+  return op.kind === "txn" ? [...op.success, ...op.failure].map(findFirstWrittenRange).find((range) => range !== undefined) : undefined;
 }
 
 /** Derives an operation's changes from its result. */
-export function changesOf(op: RequestOp, result: OpResult | undefined, revision: number): readonly Shown[] {
-  if (op.kind === "put") return [{ name: keyText(op.key), revision }];
+export function listChanges(op: RequestOp, result: OpResult | undefined, revision: number): readonly Shown[] {
+  if (op.kind === "put") return [{ name: formatKey(op.key), revision }];
   if (op.kind === "deleteRange" && result?.kind === "deleteRange")
-    return result.deleted === 0 ? [] : [{ name: rangeText(op), revision, isGone: true }];
+    return result.deleted === 0 ? [] : [{ name: formatRange(op), revision, isGone: true }];
   if (op.kind !== "txn" || result?.kind !== "txn") return [];
-  return (result.succeeded ? op.success : op.failure).flatMap((inner, i) => changesOf(inner, result.responses[i], revision));
+  return (result.succeeded ? op.success : op.failure).flatMap((inner, i) => listChanges(inner, result.responses[i], revision));
 }
 
 /** Returns the ranges that a transaction may read. Those of the executed branch have a result. */
-export function rangesIn(op: RequestOp, result?: OpResult): readonly (readonly [RangeRequest, RangeResult | undefined])[] {
+export function listReadRanges(op: RequestOp, result?: OpResult): readonly (readonly [RangeRequest, RangeResult | undefined])[] {
   if (op.kind === "range") return [[op, result?.kind === "range" ? result : undefined]];
   if (op.kind !== "txn") return [];
   const { succeeded, responses = [] } = result?.kind === "txn" ? result : {};
   return [
-    ...op.success.flatMap((inner, i) => rangesIn(inner, succeeded ? responses[i] : undefined)),
-    ...op.failure.flatMap((inner, i) => rangesIn(inner, succeeded ? undefined : responses[i])),
+    ...op.success.flatMap((inner, i) => listReadRanges(inner, succeeded ? responses[i] : undefined)),
+    ...op.failure.flatMap((inner, i) => listReadRanges(inner, succeeded ? undefined : responses[i])),
   ];
 }

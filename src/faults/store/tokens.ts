@@ -20,7 +20,7 @@ export class ExpiredTokens {
    * Returns whether the call's token must be rejected, either because it has already expired or because a fault expires
    * it now.
    */
-  refuses(user: string, { token }: CallContext): boolean {
+  shouldReject(user: string, { token }: CallContext): boolean {
     if (token === undefined) return false;
     if (this.#expired.has(token)) return true;
     const subject = storeSubject(user, "authenticate");

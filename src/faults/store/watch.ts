@@ -10,8 +10,8 @@ import {
 } from "../../store/etcd/api/index.js";
 import type { WatchGate } from "../injector/index.js";
 import type { Shown, WatchEnd, WatchStart, WatchSubject } from "../table/index.js";
-import { type StoreParts, userOf } from "./calls.js";
-import { rangeText, scopeOf, shownOf, storeSubject } from "./subjects.js";
+import { identifyUser, type StoreParts } from "./calls.js";
+import { formatRange, storeSubject, toScope, toShownVersion } from "./subjects.js";
 
 // Injects faults into the store's etcd watch streams. Each watcher's events pass through a `WatchGate`, with which the
 // fault injector records or delays them, or ends the watch.
@@ -27,11 +27,11 @@ interface Watcher {
 
 /** Estimates the size of an event without its key and values. */
 const EVENT_BYTES = 64;
-const shownBy = (event: WatchEvent): Shown => ({ ...shownOf(event.kv), ...(event.type === "delete" && { isGone: true }) });
-const bytesOf = ({ kv, prevKv }: WatchEvent): number => EVENT_BYTES + kv.key.length + kv.value.length + (prevKv?.value.length ?? 0);
+const toEventVersion = (event: WatchEvent): Shown => ({ ...toShownVersion(event.kv), ...(event.type === "delete" && { isGone: true }) });
+const estimateBytes = ({ kv, prevKv }: WatchEvent): number => EVENT_BYTES + kv.key.length + kv.value.length + (prevKv?.value.length ?? 0);
 
-function startOf(request: WatchCreateRequest, currentRevision: number): WatchStart {
-  const keys = scopeOf(request);
+function describeWatchStart(request: WatchCreateRequest, currentRevision: number): WatchStart {
+  const keys = toScope(request);
   const omits = request.filters.map((filter) => (filter === "noPut" ? "put" : "delete"));
   return {
     present: currentRevision,
@@ -57,7 +57,7 @@ export class GatedStream implements WatchStream {
   constructor(parts: StoreParts, context: CallContext, sink: WatchSink) {
     const { api, injector } = parts;
     this.#parts = parts;
-    this.#user = userOf(parts, context);
+    this.#user = identifyUser(parts, context);
     this.#sink = sink;
     const subject = storeSubject(this.#user, "watch");
     if (context.requireLeader && injector.isActive && injector.take("call", subject)) throw new EtcdError("noLeader");
@@ -75,7 +75,7 @@ export class GatedStream implements WatchStream {
 
   create(request: WatchCreateRequest): void {
     const subject = {
-      ...storeSubject(this.#user, "watch", rangeText(request)),
+      ...storeSubject(this.#user, "watch", formatRange(request)),
       selection: request.filters.join(),
       ...(request.startRevision > 0 && { after: request.startRevision - 1 }),
     };
@@ -131,7 +131,7 @@ export class GatedStream implements WatchStream {
       unreadBytes: () => 0,
     });
     this.#watchers.set(response.watchId, { gate, acceptsFragments: pending.request.fragment });
-    if (injector.isActive) injector.begin(gate, startOf(pending.request, response.header.revision));
+    if (injector.isActive) injector.begin(gate, describeWatchStart(pending.request, response.header.revision));
   }
   #onCanceled(response: WatchResponse): void {
     if (this.#expired.delete(response.watchId)) return;
@@ -148,9 +148,9 @@ export class GatedStream implements WatchStream {
       for (const [i, event] of events.entries())
         this.#sink.deliver({ ...response, events: [event], fragment: response.fragment || i < events.length - 1 });
     };
-    const bytes = events.reduce((sum, event) => sum + bytesOf(event), EVENT_BYTES);
+    const bytes = events.reduce((sum, event) => sum + estimateBytes(event), EVENT_BYTES);
     const progress = events.length === 0 ? response.header.revision : undefined;
-    gate.pass({ shown: events.map(shownBy), isInitial: false, progress, bytes, send });
+    gate.pass({ shown: events.map(toEventVersion), isInitial: false, progress, bytes, send });
   }
 
   #expire(created: WatchResponse, revision: number): void {

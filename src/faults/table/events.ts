@@ -172,7 +172,7 @@ export function isOwnComponent(user: string): boolean {
 }
 
 /** Returns a key that is equal for a request and its retries, whatever their outcomes. */
-export const requestOf = ({ verb, resource, name, subresource }: Subject): string => [verb, resource, name, subresource].join(" ");
+export const toRequestKey = ({ verb, resource, name, subresource }: Subject): string => [verb, resource, name, subresource].join(" ");
 
 /** Returns whether the client requested objects or keys, or hit a fault. Discovery and logins are only preparation. */
 export const isRequest = ({ kind }: Happening): boolean =>

@@ -1,4 +1,4 @@
-import { FAULT_KINDS, type FaultKind, isDiscoveryPath, isFaultKind, killsClient, rowOf, type Side } from "./kinds.js";
+import { FAULT_KINDS, type FaultKind, getFaultDefinition, isDiscoveryPath, isFaultKind, killsClient, type Side } from "./kinds.js";
 
 // Describes, matches and validates client faults: failures that are injected into the requests of one user, to test how
 // a controller copes with them. A fault applies to one side, which is either the Kubernetes API or the store's etcd
@@ -67,8 +67,8 @@ export function isAimedAt(fault: ClientFault, subject: Subject): boolean {
  * Returns how often the fault may hit. A duration lifts a kind's default of one hit, except for `token-expire`, because
  * no server rejects every token that it has just issued.
  */
-export function timesOf({ kind, times, forMs }: ClientFault): number {
-  const hitsOnce = rowOf(kind).isOnce && (forMs === undefined || kind === "token-expire");
+export function maxHits({ kind, times, forMs }: ClientFault): number {
+  const hitsOnce = getFaultDefinition(kind).isOnce && (forMs === undefined || kind === "token-expire");
   return times ?? (hitsOnce ? 1 : Number.POSITIVE_INFINITY);
 }
 
@@ -85,11 +85,11 @@ const isOptionalString = (value: unknown): boolean => value === undefined || typ
 const CONFLICTABLE_VERBS: Readonly<Record<Side, readonly string[]>> = { api: ["update", "patch", "delete"], store: ["txn"] };
 
 /** Returns why the fault cannot be set, or undefined if it can. Types are checked too, because it may come from a file or from JavaScript. */
-export function problemOf(fault: ClientFault): string | undefined {
+export function validateFault(fault: ClientFault): string | undefined {
   const { kind, side, user, delayMs, revision, skip, times, forMs } = fault;
   if (!isFaultKind(kind)) return `unknown fault ${kind}; must be one of ${FAULT_KINDS.join(", ")}`;
   if (side !== "api" && side !== "store") return `${side} is neither "api" nor "store"`;
-  const row = rowOf(kind);
+  const row = getFaultDefinition(kind);
   if (row[side] === undefined) return `${kind} applies only to ${SIDE_NAMES[side === "api" ? "store" : "api"]}`;
   if (typeof user !== "string" || user === "") return "a fault requires a user";
   if ((row.needs === "delay") !== (delayMs !== undefined)) return `${kind} ${delayMs === undefined ? "needs a" : "takes no"} delay`;
@@ -99,52 +99,53 @@ export function problemOf(fault: ClientFault): string | undefined {
   if (!isOptionalCount(times, 1) || !isOptionalCount(revision, 1)) return "a count or a revision must be a whole number, at least 1";
   if (![fault.target, fault.verb, fault.subresource, fault.name].every(isOptionalString))
     return "a resource, a key, a verb or a name must be a string";
-  return filterProblem(fault) ?? targetProblem(fault) ?? effectProblem(fault);
+  return validateFilters(fault) ?? validateTarget(fault) ?? validateEffect(fault);
 }
 
-function filterProblem({ kind, side, target, verb, subresource, name, skip }: ClientFault): string | undefined {
-  const { at } = rowOf(kind);
+function validateFilters({ kind, side, target, verb, subresource, name, skip }: ClientFault): string | undefined {
+  const { at } = getFaultDefinition(kind);
   const isWrite = at === "write" || at === "stored write";
   const isNamedRead = at === "read" && side === "api" && skip === undefined;
   if (!isWrite && !isNamedRead && (verb ?? subresource ?? name ?? skip) !== undefined)
     return `${kind} does not affect writes, so it takes no ${at === "read" && side === "api" ? "" : "verb, name or "}writes to skip`;
   if (side === "store" && (subresource ?? name) !== undefined) return "a store fault takes a key, not an object name";
-  const [what, verbs] = isWrite ? ["write", WRITE_VERBS[side]] : ["read", ["get", "list"]];
-  if (verb !== undefined && !verbs.includes(verb)) return `${verb} is not a ${what} verb; must be one of ${verbs.join(", ")}`;
+  const [operation, verbs] = isWrite ? ["write", WRITE_VERBS[side]] : ["read", ["get", "list"]];
+  if (verb !== undefined && !verbs.includes(verb)) return `${verb} is not a ${operation} verb; must be one of ${verbs.join(", ")}`;
   if (name !== undefined && ((verb === "create" && subresource === undefined) || target === undefined))
     return "a name requires a resource, and cannot be used with the verb create";
   return undefined;
 }
 
-function targetProblem({ kind, side, target }: ClientFault): string | undefined {
-  const { at } = rowOf(kind);
+function validateTarget({ kind, side, target }: ClientFault): string | undefined {
+  const { at } = getFaultDefinition(kind);
   if (target === undefined) return undefined;
   if (at === "discovery" && !isDiscoveryPath(target)) return `${kind} takes a path such as /apis or /apis/apps/v1, not ${target}`;
   return ["renewal", "call", "token", "connection"].includes(at) ? `${kind} takes no ${side === "api" ? "resource" : "key"}` : undefined;
 }
 
 /** Rejects settings that would never have an effect. */
-function effectProblem({ kind, side, verb, name, times, forMs }: ClientFault): string | undefined {
+function validateEffect({ kind, side, verb, name, times, forMs }: ClientFault): string | undefined {
   if ((kind === "write-conflict" || kind === "write-rival") && verb !== undefined && !CONFLICTABLE_VERBS[side].includes(verb))
     return `a ${verb} cannot fail with a conflict; ${kind} applies to ${CONFLICTABLE_VERBS[side].join(", ")}`;
   if (name !== undefined && (verb === "deletecollection" || verb === "list")) return `a ${verb} has no name`;
   if (kind === "goaway" && (times ?? forMs) !== undefined) return `${kind} hits once, and has neither a count nor a duration`;
   if ((killsClient(kind) || kind === "kill-leader") && (times ?? 1) > 1) return `${kind} hits once`;
-  const lastsUntilHealed = kind === "no-leader" || kind === "watch-expire" || kind === "watch-gone" || rowOf(kind).at === "connection";
+  const lastsUntilHealed =
+    kind === "no-leader" || kind === "watch-expire" || kind === "watch-gone" || getFaultDefinition(kind).at === "connection";
   return lastsUntilHealed && times !== undefined ? `${kind} lasts until it is healed, and has no count` : undefined;
 }
 
-export const durationText = (ms: number): string => (ms < 1_000 ? `${Math.round(ms)} ms` : `${Number((ms / 1_000).toFixed(1))} s`);
+export const formatShortDuration = (ms: number): string => (ms < 1_000 ? `${Math.round(ms)} ms` : `${Number((ms / 1_000).toFixed(1))} s`);
 
 /** Formats a fault, for example as "watch-late secrets 3 s". */
-export function faultText({ kind, side, target, verb, subresource, name, delayMs, revision }: ClientFault): string {
+export function formatFault({ kind, side, target, verb, subresource, name, delayMs, revision }: ClientFault): string {
   const targetPath = [target, name, subresource].filter(Boolean).join("/");
   const parts = [
     kind,
     side === "store" && "in the store",
     verb,
     targetPath,
-    delayMs && durationText(delayMs),
+    delayMs && formatShortDuration(delayMs),
     revision && `at revision ${revision}`,
   ];
   return parts.filter(Boolean).join(" ");

@@ -19,7 +19,7 @@ export type Moment =
   | "token"
   | "connection";
 
-export interface FaultRow {
+export interface FaultDefinition {
   readonly at: Moment;
   /** These describe what a client of each side experiences. A side without a description has no such fault. */
   readonly api?: string;
@@ -230,12 +230,12 @@ export const FAULTS = {
     finds: "clients that never connect again",
     isOnce: true,
   },
-} as const satisfies Record<string, FaultRow>;
+} as const satisfies Record<string, FaultDefinition>;
 
 export type FaultKind = keyof typeof FAULTS;
 export const FAULT_KINDS = Object.keys(FAULTS) as readonly FaultKind[];
 export const isFaultKind = (text: string): text is FaultKind => Object.hasOwn(FAULTS, text);
-export const rowOf = (kind: FaultKind): FaultRow => FAULTS[kind];
+export const getFaultDefinition = (kind: FaultKind): FaultDefinition => FAULTS[kind];
 export const killsClient = (kind: string): boolean => kind === "kill" || kind === "kill-before";
 /** This fault's target is the path of a discovery document, not a resource. */
 export const targetsPath = (kind: string): boolean => kind === "discovery-error";

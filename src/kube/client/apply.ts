@@ -17,17 +17,17 @@ export interface ApplyOptions extends WriteOptions {
   /** Takes fields from other managers, instead of failing with a conflict. */
   readonly force?: boolean;
 }
-const OPTIONS = ["namespace", "force", "fieldManager", "fieldValidation", "dryRun", "signal"];
+const OPTION_NAMES = ["namespace", "force", "fieldManager", "fieldValidation", "dryRun", "signal"];
 
 /** Each document is parsed as the apiserver would, which reads YAML 1.1. */
 function parseDocuments(text: string): readonly unknown[] {
-  const read = readYamlDocuments(text);
-  if (read.kind === "fault") throw new SyntaxError(`apply: invalid YAML in line ${read.line}: ${read.message}`);
-  return read.documents.flatMap(({ range }, at) => {
+  const parsed = readYamlDocuments(text);
+  if (parsed.kind === "fault") throw new SyntaxError(`apply: invalid YAML in line ${parsed.line}: ${parsed.message}`);
+  return parsed.documents.flatMap(({ range }, index) => {
     try {
       return parseStrictYaml(text.slice(range?.[0], range?.[2])) ?? [];
     } catch (cause) {
-      throw new SyntaxError(`apply: invalid YAML in document ${at + 1}: ${(cause as Error).message}`, { cause });
+      throw new SyntaxError(`apply: invalid YAML in document ${index + 1}: ${(cause as Error).message}`, { cause });
     }
   });
 }
@@ -35,12 +35,12 @@ function parseDocuments(text: string): readonly unknown[] {
 function readManifests(input: unknown): readonly Manifest[] {
   const values: readonly unknown[] = typeof input === "string" ? parseDocuments(input) : [input].flat();
   const objects = values.flatMap((value) => (isRecord(value) && value["kind"] === "List" ? (value["items"] ?? []) : [value]));
-  return objects.map((object: unknown, at) => {
+  return objects.map((object: unknown, index) => {
     if (!isRecord(object)) throw new TypeError(`apply takes objects or the text of YAML, not ${JSON.stringify(object)}; read a file first`);
     const { apiVersion, kind, metadata } = object;
-    const needed = { apiVersion, kind, "metadata.name": isRecord(metadata) ? metadata["name"] : undefined };
-    for (const [field, value] of Object.entries(needed))
-      if (typeof value !== "string" || value === "") throw new TypeError(`apply: object ${at + 1} needs ${field}, a string`);
+    const requiredFields = { apiVersion, kind, "metadata.name": isRecord(metadata) ? metadata["name"] : undefined };
+    for (const [field, value] of Object.entries(requiredFields))
+      if (typeof value !== "string" || value === "") throw new TypeError(`apply: object ${index + 1} needs ${field}, a string`);
     return object as unknown as Manifest;
   });
 }
@@ -57,21 +57,21 @@ async function findResource(client: RestClient, { apiVersion, kind }: Pick<Manif
     if (isNotFound(error)) return {};
     throw error;
   });
-  const row = resources.find((each) => each.kind === kind && !each.name.includes("/"));
+  const row = resources.find((candidate) => candidate.kind === kind && !candidate.name.includes("/"));
   return row && { group, version, kind, resource: row.name, namespaced: row.namespaced };
 }
 
 /** Waits until a CRD is served, so that the caller can use the new kind immediately. */
-async function awaitServed(client: RestClient, name: string, signal: AbortSignal | undefined): Promise<void> {
+async function waitUntilCrdServed(client: RestClient, name: string, signal: AbortSignal | undefined): Promise<void> {
   const deadlineMs = client.clock.monotonicMs() + DEFINITION_WAIT_MS_MAX;
   for (;;) {
     const { spec, status } = await client.resource(RESOURCES.customResourceDefinitions).get(name, signal && { signal });
-    const conditionOf = (type: string) => status.conditions?.find((condition) => condition.type === type);
-    const names = conditionOf("NamesAccepted");
+    const findCondition = (type: string) => status.conditions?.find((condition) => condition.type === type);
+    const names = findCondition("NamesAccepted");
     if (names?.status === "False") throw failure("Conflict", `the CRD ${name} is stored but not served: ${names.message}`);
     const served = spec.versions.filter((version) => version.served).map((version) => `${spec.group}/${version.name}`);
     const resources = await Promise.all(served.map((apiVersion) => findResource(client, { apiVersion, kind: spec.names.kind }, signal)));
-    if (conditionOf("Established")?.status === "True" && !resources.includes(undefined)) return;
+    if (findCondition("Established")?.status === "True" && !resources.includes(undefined)) return;
     if (client.clock.monotonicMs() > deadlineMs) throw failure("Timeout", `the CRD ${name} is stored but not yet established`);
     await new Promise<void>((resolve) => client.clock.after(DEFINITION_POLL_MS, resolve));
   }
@@ -79,20 +79,23 @@ async function awaitServed(client: RestClient, name: string, signal: AbortSignal
 
 /** Applies in order, and stops at the first error. Nothing is sent unless every object is well-formed. */
 export async function applyAll(client: RestClient, input: unknown, options: ApplyOptions & { fieldManager: string }): Promise<ApiObject[]> {
-  const unknown = Object.keys(options).find((field) => !OPTIONS.includes(field));
-  if (unknown !== undefined) throw new TypeError(`apply: options has no field "${unknown}": its fields are ${OPTIONS.join(", ")}`);
+  const unknownOption = Object.keys(options).find((field) => !OPTION_NAMES.includes(field));
+  if (unknownOption !== undefined)
+    throw new TypeError(`apply: options has no field "${unknownOption}": its fields are ${OPTION_NAMES.join(", ")}`);
   const { namespace, fieldValidation = "Strict", ...patchOptions } = options;
   const manifests = readManifests(input);
-  const stray = manifests.find(({ metadata }) => namespace && metadata.namespace && metadata.namespace !== namespace);
-  if (stray !== undefined)
-    throw new TypeError(`apply: ${stray.kind} "${stray.metadata.name}" is in namespace "${stray.metadata.namespace}", not "${namespace}"`);
+  const inOtherNamespace = manifests.find(({ metadata }) => namespace && metadata.namespace && metadata.namespace !== namespace);
+  if (inOtherNamespace !== undefined)
+    throw new TypeError(
+      `apply: ${inOtherNamespace.kind} "${inOtherNamespace.metadata.name}" is in namespace "${inOtherNamespace.metadata.namespace}", not "${namespace}"`,
+    );
   const applied: ApiObject[] = [];
   for (const manifest of manifests) {
     const { apiVersion, kind, metadata } = manifest;
-    const of = await findResource(client, manifest, options.signal);
-    if (of === undefined)
+    const resource = await findResource(client, manifest, options.signal);
+    if (resource === undefined)
       throw failure("NotFound", `the server has no kind "${kind}" in ${apiVersion}: check both, or apply its CRD first`);
-    const objects = client.resource(of, metadata.namespace || namespace || client.defaultNamespace);
+    const objects = client.resource(resource, metadata.namespace || namespace || client.defaultNamespace);
     try {
       applied.push(await objects.patch(metadata.name, "apply", manifest, { ...patchOptions, fieldValidation }));
     } catch (cause) {
@@ -100,7 +103,8 @@ export async function applyAll(client: RestClient, input: unknown, options: Appl
       const message = `${kind} "${metadata.name}" (${applied.length} before it were applied): ${cause.message}`;
       throw new StatusError({ ...cause.status, message }, { cause });
     }
-    if (of === RESOURCES.customResourceDefinitions && !options.dryRun) await awaitServed(client, metadata.name, options.signal);
+    if (resource === RESOURCES.customResourceDefinitions && !options.dryRun)
+      await waitUntilCrdServed(client, metadata.name, options.signal);
   }
   return applied;
 }

@@ -1,8 +1,8 @@
+import { ConnectionMonitor } from "./connection-monitor.js";
 import { http1Transport } from "./http1.js";
 import { Http2Connections } from "./http2.js";
 import type { HttpsOptions } from "./https-options.js";
 import { FAILOVERS_MAX } from "./limits.js";
-import { ConnectionMonitor } from "./lookout.js";
 import { outcomeOf } from "./outcome.js";
 import { findReady } from "./readiness.js";
 import { ApiServers, type Doubt } from "./servers.js";
@@ -11,7 +11,7 @@ import { type Transport, TransportError, type TransportRequest, type TransportRe
 /** An unhealthy API server adds this header to its error response if it knows that another one is ready. */
 const ASIDE_HEADER = "trimast-aside";
 
-interface Route {
+interface ServerConnections {
   readonly http1: Transport;
   /** Undefined without TLS. */
   readonly http2: Http2Connections | undefined;
@@ -25,13 +25,13 @@ interface Route {
 export class FailoverTransport implements Transport {
   readonly #options: HttpsOptions;
   readonly #servers: ApiServers;
-  readonly #routes = new Map<string, Route>();
+  readonly #routes = new Map<string, ServerConnections>();
 
   constructor(options: HttpsOptions) {
     this.#options = options;
     this.#servers = options.servers ?? new ApiServers(options.server);
     // A URL that cannot be used is reported here, not at the first request.
-    this.#route(this.#servers.current);
+    this.#connectionsFor(this.#servers.current);
   }
   close(): void {
     for (const { http1, http2 } of this.#routes.values()) {
@@ -43,7 +43,7 @@ export class FailoverTransport implements Transport {
   async request(request: TransportRequest): Promise<TransportResponse> {
     for (let failovers = 0; ; failovers++) {
       const server = this.#servers.current;
-      const { http1, http2, monitor } = this.#route(server);
+      const { http1, http2, monitor } = this.#connectionsFor(server);
       const { cuts } = monitor;
       try {
         const response = (await http2?.request(request)) ?? (await http1.request(request));
@@ -62,21 +62,21 @@ export class FailoverTransport implements Transport {
     }
   }
 
-  #suspectServer(server: string, why: Doubt): Promise<void> {
-    return this.#servers.doubt(server, why, async (servers) => {
+  #suspectServer(server: string, reason: Doubt): Promise<void> {
+    return this.#servers.doubt(server, reason, async (servers) => {
       const readiness = await findReady(servers, this.#options);
       // A server that has responded since was only slow. If all are slow, a client that failed over each time would never finish a request.
-      const hasResponded = why === "silent" && this.#routes.get(server)?.monitor.hasSilent !== true;
+      const hasResponded = reason === "silent" && this.#routes.get(server)?.monitor.hasSilent !== true;
       return hasResponded ? { ...readiness, ready: undefined } : readiness;
     });
   }
-  #route(server: string): Route {
+  #connectionsFor(server: string): ServerConnections {
     const existing = this.#routes.get(server);
     if (existing !== undefined) return existing;
     // Drop the routes to servers that are no longer listed, or they would accumulate.
     for (const former of this.#routes.keys()) if (!this.#servers.all.includes(former)) this.#routes.delete(former);
     const options = { ...this.#options, server };
-    const monitor = new ConnectionMonitor({ server, servers: this.#servers, doubt: (why) => void this.#suspectServer(server, why) });
+    const monitor = new ConnectionMonitor({ server, servers: this.#servers, doubt: (reason) => void this.#suspectServer(server, reason) });
     const http2 = new URL(server).protocol === "https:" ? new Http2Connections(options, monitor) : undefined;
     const route = { http1: http1Transport(options), http2, monitor };
     this.#routes.set(server, route);

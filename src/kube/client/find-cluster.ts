@@ -37,30 +37,30 @@ function readFile(path: string): KubeconfigFile {
  * (tools/clientcmd: loader.go, merged_client_builder.go). Throws KubeconfigError.
  */
 export function findCluster({ kubeconfig, context, env, serviceAccount = SERVICE_ACCOUNT }: ClusterSearch): FoundCluster {
-  const listed = env["KUBECONFIG"] ? env["KUBECONFIG"].split(delimiter) : [join(env["HOME"] || homedir(), ".kube", "config")];
-  const paths = kubeconfig === undefined ? [...new Set(listed)].filter((path) => existsSync(path)) : [kubeconfig];
+  const searchPaths = env["KUBECONFIG"] ? env["KUBECONFIG"].split(delimiter) : [join(env["HOME"] || homedir(), ".kube", "config")];
+  const paths = kubeconfig === undefined ? [...new Set(searchPaths)].filter((path) => existsSync(path)) : [kubeconfig];
   const files = paths.map(readFile);
   const name = context || currentContextOf(files);
   const isInPod = env["KUBERNETES_SERVICE_HOST"] && env["KUBERNETES_SERVICE_PORT"] && existsSync(join(serviceAccount, "token"));
   const namespaceFile = join(serviceAccount, "namespace");
-  const ownNamespace = (): string => {
+  const defaultNamespace = (): string => {
     if (!isInPod) return "default";
     if (env["POD_NAMESPACE"]) return env["POD_NAMESPACE"];
     const mountedNamespace = existsSync(namespaceFile) ? readText(namespaceFile).trim() : "";
     return mountedNamespace || "default";
   };
   if (name === undefined) {
-    if (isInPod) return { https: inClusterConfig(env, serviceAccount), namespace: ownNamespace() };
+    if (isInPod) return { https: inClusterConfig(env, serviceAccount), namespace: defaultNamespace() };
     throw new KubeconfigError(
       paths.length === 0
-        ? `no cluster is configured: ${listed.join(" and ")} not found, and this is not a pod. Set KUBECONFIG, or start one with \`trimast up\``
+        ? `no cluster is configured: ${searchPaths.join(" and ")} not found, and this is not a pod. Set KUBECONFIG, or start one with \`trimast up\``
         : `no current-context in ${paths.join(" or ")}: pass the option context, or run \`kubectl config use-context\``,
     );
   }
   try {
     const { https, namespace } = readContext(files, name);
-    return { https, namespace: namespace ?? ownNamespace() };
+    return { https, namespace: namespace ?? defaultNamespace() };
   } catch (cause) {
-    throw new KubeconfigError(`${(paths.length > 0 ? paths : listed).join(", ")}: ${(cause as Error).message}`, { cause });
+    throw new KubeconfigError(`${(paths.length > 0 ? paths : searchPaths).join(", ")}: ${(cause as Error).message}`, { cause });
   }
 }

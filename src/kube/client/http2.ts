@@ -4,6 +4,7 @@ import { type AnswerHandlers, HttpClientSession, type HttpRequest } from "../../
 import type { HeaderList } from "../../lib/wire/http2/index.js";
 import { Http2Sockets } from "../../lib/wire/socket/index.js";
 import { ByteQueue } from "./byte-queue.js";
+import type { ConnectionMonitor } from "./connection-monitor.js";
 import { type HttpsOptions, headersOf, tlsOf } from "./https-options.js";
 import {
   ANSWER_BYTES_MAX,
@@ -16,7 +17,6 @@ import {
   SERVER_SILENCE_MS,
   SOCKETS_MAX,
 } from "./limits.js";
-import type { ConnectionMonitor } from "./lookout.js";
 import { tunnelTo } from "./through-proxy.js";
 import { NotSentError, TransportError, type TransportRequest, type TransportResponse } from "./transport.js";
 

@@ -41,7 +41,7 @@ export {
   serviceAccountUser,
 } from "./loopback.js";
 export { controllerOf, deepFreeze, keyOf, type ObjectToSend, splitKey } from "./objects.js";
-export { changeOnce, createOnce, deleteByName, outcomeOf, repeatIfUnknown } from "./outcome.js";
+export { changeOnce, createOnce, deleteByName, outcomeOf, retryOnUnknownOutcome } from "./outcome.js";
 export { findReady } from "./readiness.js";
 export { Reflector, type ReflectorOptions, type ReflectorStore } from "./reflector.js";
 export {

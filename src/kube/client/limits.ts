@@ -1,7 +1,7 @@
 /** Retries after responses that ask to try later (429, or any with Retry-After), before the caller gets the error. client-go: 10. */
 export const RETRIES_MAX = 10;
 /** Maximum number of retries of an idempotent write after an unknown outcome. */
-export const UNKNOWN_REPEATS_MAX = 3;
+export const UNKNOWN_OUTCOME_RETRIES_MAX = 3;
 /** Longest single wait that a Retry-After may ask for, in seconds. */
 export const RETRY_AFTER_SECONDS_MAX = 60;
 /** Objects a page of a list. client-go's pager: 500. */
@@ -32,11 +32,11 @@ export const SERVER_ANSWER_MS = 5_000;
  * A connection with open requests is checked this often. It gets a PING after 1 s without data, and becomes suspect 0.75 s later; a
  * handshake becomes suspect after 1 s. It is closed that early only if a new connection finds a ready server.
  */
-export const LOOK_MS = 250;
-export const PING_AFTER_LOOKS = 4;
-export const SILENT_AFTER_LOOKS = 7;
+export const CONNECTION_CHECK_MS = 250;
+export const PING_AFTER_CHECKS = 4;
+export const SILENT_AFTER_CHECKS = 7;
 /** An upload of at least 128 KiB/s is not mistaken for an unresponsive server. */
-export const UPLOAD_BYTES_PER_LOOK = 32 * 1024;
+export const UPLOAD_BYTES_PER_CHECK = 32 * 1024;
 /** Timeout for a new connection and its response to /readyz. Source: --etcd-readycheck-timeout. */
 export const READY_MS_MAX = 2_000;
 /** Within that timeout, a server that is not ready is polled at this interval. */

@@ -1,7 +1,7 @@
 import type { ApiObject } from "../api/index.js";
 import { StatusError } from "../meta/index.js";
 import { isAlreadyExists, isConflict, isNotFound, reasonOf } from "./errors.js";
-import { CHANGE_CONFLICTS_MAX, UNKNOWN_REPEATS_MAX } from "./limits.js";
+import { CHANGE_CONFLICTS_MAX, UNKNOWN_OUTCOME_RETRIES_MAX } from "./limits.js";
 import type { ResourceClient } from "./resource-client.js";
 import { NotSentError, TransportError } from "./transport.js";
 
@@ -29,17 +29,17 @@ const isRequestError = (error: unknown): boolean => error instanceof StatusError
  * caused by its own earlier attempt. If it throws such an error, the caller gets the error of the unknown outcome instead.
  * There is no backoff: a store without a quorum takes seconds to respond, and an unhealthy API server sends Retry-After.
  */
-export async function repeatIfUnknown<T>(write: (mayBeStored: boolean) => Promise<T>): Promise<T> {
-  let unknown: unknown;
-  for (let repeats = 0; ; repeats++) {
+export async function retryOnUnknownOutcome<T>(write: (mayBeStored: boolean) => Promise<T>): Promise<T> {
+  let unknownOutcomeError: unknown;
+  for (let retries = 0; ; retries++) {
     try {
-      return await write(repeats > 0);
+      return await write(retries > 0);
     } catch (error) {
       if (!isRequestError(error)) throw error;
-      if (outcomeOf(error) === "notStored") throw unknown ?? error;
+      if (outcomeOf(error) === "notStored") throw unknownOutcomeError ?? error;
       // An internal error, such as a failing webhook or a full store, would recur on the next attempt.
-      if (reasonOf(error) === "InternalError" || repeats >= UNKNOWN_REPEATS_MAX) throw error;
-      unknown = error;
+      if (reasonOf(error) === "InternalError" || retries >= UNKNOWN_OUTCOME_RETRIES_MAX) throw error;
+      unknownOutcomeError = error;
     }
   }
 }
@@ -61,7 +61,7 @@ export async function changeOnce<T>({ read, isDone, write }: ConditionalChange<T
     const current = await read();
     if (isDone(current)) return false;
     try {
-      await repeatIfUnknown((mayBeStored) =>
+      await retryOnUnknownOutcome((mayBeStored) =>
         write(current).catch(async (error: unknown) => {
           const wasStoredEarlier = mayBeStored && isOutdated(error) && isDone(await read());
           if (!wasStoredEarlier) throw error;
@@ -78,9 +78,9 @@ export async function changeOnce<T>({ read, isDone, write }: ConditionalChange<T
  * Creates an object under a name that no other caller can have generated. If an earlier attempt has stored it,
  * `getExisting` supplies the result.
  */
-export function createOnce<T>(create: () => Promise<T>, stored: () => T | Promise<T>): Promise<T> {
-  return repeatIfUnknown((mayBeStored) =>
-    create().catch((error: unknown) => (mayBeStored && isAlreadyExists(error) ? stored() : Promise.reject(error))),
+export function createOnce<T>(create: () => Promise<T>, getExisting: () => T | Promise<T>): Promise<T> {
+  return retryOnUnknownOutcome((mayBeStored) =>
+    create().catch((error: unknown) => (mayBeStored && isAlreadyExists(error) ? getExisting() : Promise.reject(error))),
   );
 }
 
@@ -91,6 +91,6 @@ export async function deleteByName(objects: Pick<ResourceClient<ApiObject>, "get
   };
   const existing = await objects.get(name).catch(ignoreGone);
   if (existing === undefined) return false;
-  await repeatIfUnknown(() => objects.delete(name, { preconditions: { uid: existing.metadata.uid } }).catch(ignoreGone));
+  await retryOnUnknownOutcome(() => objects.delete(name, { preconditions: { uid: existing.metadata.uid } }).catch(ignoreGone));
   return true;
 }

@@ -26,11 +26,11 @@ export async function findReady(servers: readonly string[], access: Omit<HttpsOp
   const silent = new Set(servers);
   const unready = new Set<string>();
   let ready: string | undefined;
-  const awaited = new Set(servers);
-  const settle = (server: string, hasResponded: boolean): void => {
+  const pending = new Set(servers);
+  const markSettled = (server: string, hasResponded: boolean): void => {
     if (hasResponded) silent.delete(server);
-    awaited.delete(server);
-    if (awaited.size === 0) done.abort();
+    pending.delete(server);
+    if (pending.size === 0) done.abort();
   };
   const pollServer = async (server: string): Promise<void> => {
     const transport = http1Transport({ ...access, server });
@@ -39,7 +39,7 @@ export async function findReady(servers: readonly string[], access: Omit<HttpsOp
     try {
       while (!(await isReady(transport, signal))) {
         unready.add(server);
-        settle(server, true);
+        markSettled(server, true);
         await sleep(READY_AGAIN_MS, undefined, { signal });
       }
       silent.delete(server);
@@ -47,7 +47,7 @@ export async function findReady(servers: readonly string[], access: Omit<HttpsOp
       ready ??= server;
       done.abort();
     } catch (error) {
-      settle(server, error instanceof TransportError && error.code === "ECONNREFUSED");
+      markSettled(server, error instanceof TransportError && error.code === "ECONNREFUSED");
     } finally {
       transport.close();
     }

@@ -62,16 +62,16 @@ export class ApiServers {
     // With a single address, only silence needs a search, because it may be a load balancer with one silent backend.
     if (server !== this.#current || (why !== "silent" && this.all.length === 1)) return Promise.resolve();
     clearTimeout(this.#retryTimer);
-    this.#search ??= this.#choose(why, findReady).then((isSettled) => {
+    this.#search ??= this.#chooseServer(why, findReady).then((hasChosen) => {
       this.#search = undefined;
       // Other problems are reported again if they persist, but a server announces only once that it is leaving.
-      if (isSettled || why !== "leaving" || searches >= SEARCHES_MAX) return;
+      if (hasChosen || why !== "leaving" || searches >= SEARCHES_MAX) return;
       this.#retryTimer = setTimeout(() => this.doubt(server, why, findReady, searches + 1), SEARCH_AGAIN_MS).unref();
     });
     return this.#search;
   }
 
-  async #choose(why: Doubt, findReady: FindReady): Promise<boolean> {
+  async #chooseServer(why: Doubt, findReady: FindReady): Promise<boolean> {
     if (why === "leaving" && (await findReady([this.#current])).ready !== undefined) return true;
     const { ready, unready } = await findReady(this.all);
     // Without a quorum no server is ready, but a running one still serves from its cache.

@@ -25,7 +25,7 @@ type Named = { readonly metadata: Pick<Meta, "name"> };
 type NewObject<T> = (Input<T> | Sendable<T>) & ObjectToSend;
 type NamedObject<T> = Input<T> & Named;
 
-/** The type that `Given` must have to fit `Wanted`, leaving its `unknown` parts for the server to check. A field that `Wanted` lacks is `never`. */
+/** The type that `Given` must have to fit `Wanted`, leaving its `unknownField` parts for the server to check. A field that `Wanted` lacks is `never`. */
 type Fitting<Given, Wanted> = unknown extends Given | Wanted
   ? unknown
   : Given extends readonly (infer Item)[]
@@ -86,7 +86,7 @@ export interface ResourceDefinition {
 }
 const DEFINITION_FIELDS = ["group", "version", "kind", "plural", "namespaced"];
 
-function pluralOf(kind: string): string {
+function pluralize(kind: string): string {
   const name = kind.toLowerCase();
   if (["s", "x", "z", "ch", "sh"].some((ending) => name.endsWith(ending))) return `${name}es`;
   return name.endsWith("y") && !"aeiou".includes(name.at(-2) ?? "") ? `${name.slice(0, -1)}ies` : `${name}s`;
@@ -94,18 +94,18 @@ function pluralOf(kind: string): string {
 
 /** Describes a custom resource, for `client.resource` and `informers.of`. Throws TypeError for wrong fields. */
 export function defineResource<Spec, Status = unknown>(definition: ResourceDefinition): TypedResource<CustomObject<Spec, Status>> {
-  const unknown = Object.keys(definition ?? {}).find((field) => !DEFINITION_FIELDS.includes(field));
-  if (unknown !== undefined)
-    throw new TypeError(`defineResource has no field "${unknown}": its fields are ${DEFINITION_FIELDS.join(", ")}`);
-  const read = (field: "group" | "version" | "kind" | "plural"): string => {
+  const unknownField = Object.keys(definition ?? {}).find((field) => !DEFINITION_FIELDS.includes(field));
+  if (unknownField !== undefined)
+    throw new TypeError(`defineResource has no field "${unknownField}": its fields are ${DEFINITION_FIELDS.join(", ")}`);
+  const readNameField = (field: "group" | "version" | "kind" | "plural"): string => {
     const value = definition?.[field];
     if (typeof value === "string" && value !== "" && encodeURIComponent(value) === value) return value;
     throw new TypeError(`defineResource: ${field} must be a name without slashes or spaces, not ${JSON.stringify(value)}`);
   };
-  const [group, version, kind] = [read("group"), read("version"), read("kind")];
+  const [group, version, kind] = [readNameField("group"), readNameField("version"), readNameField("kind")];
   const { namespaced = true } = definition;
   if (typeof namespaced !== "boolean") throw new TypeError("defineResource: namespaced must be true or false");
-  const resource = definition.plural === undefined ? pluralOf(kind) : read("plural");
+  const resource = definition.plural === undefined ? pluralize(kind) : readNameField("plural");
   return { group, version, resource, kind, namespaced } as TypedResource<CustomObject<Spec, Status>>;
 }
 

@@ -28,9 +28,9 @@ export interface PortReport {
 }
 export const portKey = ({ port, protocol = "TCP" }: { readonly port: number; readonly protocol?: string }): string => `${protocol}/${port}`;
 
-type Texts = Readonly<Record<string, string>>;
+type StringMap = Readonly<Record<string, string>>;
 interface NodeView {
-  readonly metadata: { readonly labels?: Texts; readonly annotations?: Texts };
+  readonly metadata: { readonly labels?: StringMap; readonly annotations?: StringMap };
   readonly status?: {
     readonly conditions?: readonly { readonly type: string; readonly status: string }[];
     readonly addresses?: readonly { readonly address: string }[];
@@ -50,23 +50,23 @@ export const isNodeReady = ({ status }: NodeView): boolean =>
  * Returns undefined unless the node is ready and has the add-on. The node writes the report itself, so malformed parts and foreign
  * addresses are dropped.
  */
-export function livePorts(node: NodeView, addon: Addon): PortReport | undefined {
+export function readPortReport(node: NodeView, addon: Addon): PortReport | undefined {
   if (!isNodeReady(node) || !hasAddon(node, addon)) return undefined;
   const report = parseReport(node.metadata.annotations?.[OPEN_PORTS_KEY] ?? "");
   if (!isObject(report)) return undefined;
   const { addresses, hasFilter, balancers, ingress, gateways } = report;
-  const own = (node.status?.addresses ?? []).map(({ address }) => address);
+  const nodeAddresses = (node.status?.addresses ?? []).map(({ address }) => address);
   const services = Object.entries(isObject(balancers) ? balancers : {});
   return {
-    addresses: listOf(addresses).flatMap((address) => own.find((one) => one === address) ?? []),
+    addresses: asArray(addresses).flatMap((address) => nodeAddresses.find((candidate) => candidate === address) ?? []),
     hasFilter: hasFilter === true,
-    balancers: Object.fromEntries(services.map(([uid, ports]) => [uid, portsIn(ports)])),
-    ingress: listOf(ingress).filter(isPort),
-    gateways: gateways === undefined ? undefined : listOf(gateways).filter(isPort),
+    balancers: Object.fromEntries(services.map(([uid, ports]) => [uid, filterValidPorts(ports)])),
+    ingress: asArray(ingress).filter(isPort),
+    gateways: gateways === undefined ? undefined : asArray(gateways).filter(isPort),
   };
 }
-/** Returns everything that `livePorts` and `hasAddon` depend on. Nodes update their status far more often than this changes. */
-export function addonFacts(node: NodeView): string {
+/** Returns everything that `readPortReport` and `hasAddon` depend on. Nodes update their status far more often than this changes. */
+export function addonFingerprint(node: NodeView): string {
   const report = node.metadata.annotations?.[OPEN_PORTS_KEY];
   return JSON.stringify([isNodeReady(node), ADDONS.map((addon) => hasAddon(node, addon)), report, node.status?.addresses]);
 }
@@ -74,8 +74,8 @@ export function addonFacts(node: NodeView): string {
 const PORT_MAX = 65_535;
 const isPort = (value: Json | undefined): value is number =>
   typeof value === "number" && Number.isInteger(value) && value > 0 && value <= PORT_MAX;
-const listOf = (value: Json | undefined): readonly Json[] => (Array.isArray(value) ? value : []);
-const portsIn = (ports: Json | undefined): Readonly<Record<string, number>> =>
+const asArray = (value: Json | undefined): readonly Json[] => (Array.isArray(value) ? value : []);
+const filterValidPorts = (ports: Json | undefined): Readonly<Record<string, number>> =>
   Object.fromEntries(Object.entries(isObject(ports) ? ports : {}).flatMap(([key, port]) => (isPort(port) ? [[key, port]] : [])));
 function parseReport(text: string): Json | undefined {
   try {
@@ -86,8 +86,8 @@ function parseReport(text: string): Json | undefined {
 }
 
 interface IngressView {
-  readonly metadata: { readonly annotations?: Texts };
+  readonly metadata: { readonly annotations?: StringMap };
   readonly spec: { readonly ingressClassName?: string };
 }
-export const isOwnIngress = ({ metadata, spec }: IngressView): boolean =>
+export const hasTrimastIngressClass = ({ metadata, spec }: IngressView): boolean =>
   (spec.ingressClassName ?? metadata.annotations?.["kubernetes.io/ingress.class"]) === INGRESS_CLASS;

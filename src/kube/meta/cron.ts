@@ -45,7 +45,7 @@ export function parseCron(
 ): CronSchedule | { readonly kind: "invalid"; readonly message: string } {
   try {
     if (spec === "") throw new CronError("empty spec string");
-    const schedule = withoutZone(spec, isZone);
+    const schedule = stripTimeZone(spec, isZone);
     return schedule.startsWith("@") ? parseDescriptor(schedule) : parseFields(schedule);
   } catch (error) {
     if (error instanceof CronError) return { kind: "invalid", message: error.message };
@@ -53,7 +53,7 @@ export function parseCron(
   }
 }
 
-function withoutZone(spec: string, isZone: (name: string) => boolean): string {
+function stripTimeZone(spec: string, isZone: (name: string) => boolean): string {
   if (!/^(?:CRON_)?TZ=/.test(spec)) return spec;
   const space = spec.indexOf(" ");
   if (space < 0) throw new CronError("invalid schedule format: runtime error: slice bounds out of range [:-1]");
@@ -117,8 +117,8 @@ function parseRange(expression: string, bounds: Bounds): { readonly start: numbe
   const start = isStar ? bounds.min : parseValue(low, bounds);
   if (!isStar && moreEnds.length > 0) throw new CronError(`too many hyphens: ${expression}`);
   // "5/10" means "5-max/10".
-  const isOpen = isStar || (high === undefined && stride !== undefined);
-  const end = isOpen ? bounds.max : parseValue(high ?? low, bounds);
+  const isOpenEnded = isStar || (high === undefined && stride !== undefined);
+  const end = isOpenEnded ? bounds.max : parseValue(high ?? low, bounds);
   if (moreStrides.length > 0) throw new CronError(`too many slashes: ${expression}`);
   const step = parseNumber(stride ?? "1");
   if (start < bounds.min) throw new CronError(`beginning of range (${start}) below minimum (${bounds.min}): ${expression}`);

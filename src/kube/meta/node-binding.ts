@@ -21,11 +21,11 @@ export const canBind = (node: string): boolean => dnsSubdomainErrors(bindingName
 
 export function readBinding(configMap: object | undefined): NodeBinding {
   const { data } = (configMap ?? {}) as { readonly data?: Readonly<Record<string, string>> };
-  const listAt = (name: string): readonly string[] => (data?.[name] ?? "").split(/\s/).filter((key) => key !== "");
-  return { keys: listAt("keys"), wasRemoved: data?.["wasRemoved"] === "true", revokedKeys: listAt("revokedKeys") };
+  const readKeyList = (name: string): readonly string[] => (data?.[name] ?? "").split(/\s/).filter((key) => key !== "");
+  return { keys: readKeyList("keys"), wasRemoved: data?.["wasRemoved"] === "true", revokedKeys: readKeyList("revokedKeys") };
 }
 
-export const bindingObject = (node: string, { keys, wasRemoved, revokedKeys }: NodeBinding) => ({
+export const toBindingConfigMap = (node: string, { keys, wasRemoved, revokedKeys }: NodeBinding) => ({
   apiVersion: "v1",
   kind: "ConfigMap",
   metadata: { name: bindingName(node), namespace: NODE_BINDINGS.namespace, labels: { [NODE_BINDINGS.label]: "true" } },

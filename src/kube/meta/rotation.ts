@@ -13,9 +13,9 @@ export const ROTATION_PROBLEM_ANNOTATION = "trimast.dev/rotation-problem";
  * while its key is trusted.
  */
 export const FORMER_TOKEN_ANNOTATION = "trimast.dev/former-token";
-const MARK_CHARACTERS = 24;
+const FINGERPRINT_CHARACTERS = 24;
 /** The end of a token's signature: enough to tell tokens apart, and too little to use one. */
-export const tokenMark = (token: string): string => token.slice(-MARK_CHARACTERS);
+export const tokenFingerprint = (token: string): string => token.slice(-FINGERPRINT_CHARACTERS);
 
 /** The request that `trimast rotate` publishes for nodes. */
 export interface RotationRequest {

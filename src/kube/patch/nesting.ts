@@ -8,13 +8,13 @@ import { NESTING_MAX } from "../schema/index.js";
 export const TOO_DEEP = `lists and maps would be nested deeper than ${NESTING_MAX} levels`;
 
 /** Counts the levels of lists and maps below the value. It does not recurse, because the value may be too deep for that. */
-function depthOf(value: Json): number {
+function measureDepth(value: Json): number {
   let depth = -1;
   for (let level = [value]; level.length > 0; depth++) {
     const next: Json[] = [];
-    for (const holder of level) {
-      if (typeof holder !== "object" || holder === null) continue;
-      for (const item of Array.isArray(holder) ? holder : Object.values(holder)) if (isCollection(item)) next.push(item);
+    for (const parent of level) {
+      if (typeof parent !== "object" || parent === null) continue;
+      for (const item of Array.isArray(parent) ? parent : Object.values(parent)) if (isCollection(item)) next.push(item);
     }
     level = next;
   }
@@ -26,6 +26,6 @@ const isCollection = (value: Json | undefined): value is Json =>
 
 /** An object that already exceeds the limit, through its managed fields or from an earlier release, can still be patched but not made deeper. */
 export function isTooDeep(value: Json, original: Json): boolean {
-  const depth = depthOf(value);
-  return depth > NESTING_MAX && depth > depthOf(original);
+  const depth = measureDepth(value);
+  return depth > NESTING_MAX && depth > measureDepth(original);
 }

@@ -24,7 +24,7 @@ export function unreachable(value: never): never {
 }
 
 /** Returns `value`, which is present because of the invariant that `what` names. */
-export function present<T>(value: T | undefined | null, what: string): T {
+export function assertDefined<T>(value: T | undefined | null, what: string): T {
   if (value === undefined || value === null) throw new Bug(`missing: ${what}`);
   return value;
 }

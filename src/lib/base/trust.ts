@@ -2,7 +2,7 @@
  * Returns node:tls options that trust every certificate of a bundle, as Go's crypto/x509 does: a root, an intermediate, or a leaf.
  * By default OpenSSL accepts only chains that end at a self-signed one. Names, dates and key usages are checked either way.
  */
-export function trustIn<Pem>(bundle: Pem | undefined): { readonly ca?: Pem; readonly allowPartialTrustChain?: true } {
+export function tlsTrustOptions<Pem>(bundle: Pem | undefined): { readonly ca?: Pem; readonly allowPartialTrustChain?: true } {
   return bundle === undefined ? {} : { ca: bundle, allowPartialTrustChain: true };
 }
 

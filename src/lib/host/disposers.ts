@@ -8,9 +8,9 @@ export class Disposers {
   }
 
   /** Registers the resource's `stop` method, and returns the resource. */
-  use<T extends { stop(): unknown } | undefined>(part: T): T {
-    if (part !== undefined) this.defer(() => part.stop());
-    return part;
+  use<T extends { stop(): unknown } | undefined>(resource: T): T {
+    if (resource !== undefined) this.defer(() => resource.stop());
+    return resource;
   }
 
   /** Runs every disposer once, even if one fails, and rejects with the first error. A second call returns the same promise. */
@@ -50,6 +50,6 @@ export async function openAllOrNone<T extends { close(): unknown }>(opening: rea
   const opened = results.flatMap<T>((result) => (result.status === "fulfilled" ? result.value : []));
   const failure = results.find((result) => result.status === "rejected");
   if (failure === undefined) return opened;
-  await Promise.allSettled(opened.map((part) => part.close()));
+  await Promise.allSettled(opened.map((resource) => resource.close()));
   throw failure.reason;
 }

@@ -1,5 +1,4 @@
 export { unlessAborted } from "./abort.js";
-export { AfterSilence } from "./after-silence.js";
 export { type Clock, resolvesWithin, type Timer } from "./clock.js";
 export { DelayedTask } from "./delayed-task.js";
 export { descriptorOf } from "./descriptor.js";
@@ -9,6 +8,7 @@ export { Disposers, openAllOrNone, startOrUnwind } from "./disposers.js";
 export { addressOf, type Endpoint, endpointOf, isSecure, isUnix } from "./endpoint.js";
 export type { Host } from "./host.js";
 export type { Identifiers } from "./identifiers.js";
+export { IdleWriteDelay } from "./idle-write-delay.js";
 export { type Log, type LogFields, type LogLevel, SILENT } from "./log.js";
 export { type Link, type LinkHandlers, type Net, NO_NET } from "./net.js";
 export { JobQueue, RoundRobin } from "./round-robin.js";

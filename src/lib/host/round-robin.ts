@@ -5,9 +5,9 @@ import type { Clock } from "./clock.js";
  * All jobs together get this much time per event loop iteration, although a single step may take longer. It is small
  * because a write to the store needs several iterations.
  */
-const SHARE_MS_MAX = 2;
+const BUDGET_MS = 2;
 /** The same budget as a number of steps, for clocks that do not advance within a turn, such as the simulator's. */
-const SHARE_STEPS_MAX = 32;
+const BUDGET_STEPS = 32;
 
 /**
  * Runs long jobs in short steps, in turn, so that the event loop stays responsive. All jobs share one time budget per
@@ -55,14 +55,14 @@ export class RoundRobin {
     this.#clock.soon(this.#run);
   }
   readonly #run = (): void => {
-    const endMs = this.#clock.monotonicMs() + SHARE_MS_MAX;
-    let left = SHARE_STEPS_MAX;
+    const endMs = this.#clock.monotonicMs() + BUDGET_MS;
+    let stepsLeft = BUDGET_STEPS;
     // A job that is added again goes to the end, where this loop finds it.
     for (const step of this.#jobs) {
       this.#jobs.delete(step);
       if (step()) this.#jobs.add(step);
-      left--;
-      if (left === 0 || this.#clock.monotonicMs() >= endMs) break;
+      stepsLeft--;
+      if (stepsLeft === 0 || this.#clock.monotonicMs() >= endMs) break;
     }
     this.#isScheduled = false;
     this.#schedule();

@@ -15,7 +15,7 @@ const CERTIFICATE_CACHE_MAX = 1_000;
 const CERTIFICATES = new WeakMap<Socket, ShownCertificate>();
 const REVERIFIERS = new WeakMap<Socket, () => void>();
 /** Returns the client's certificate, if it presented one. The caller must check its validity period on each request. */
-export function certificateOf(socket: Socket): ShownCertificate | undefined {
+export function getClientCertificate(socket: Socket): ShownCertificate | undefined {
   const certificate = CERTIFICATES.get(socket);
   if (certificate === undefined || Date.now() <= certificate.untilMs) return certificate;
   // One of its CAs may have expired while another chain holds, and clients keep their connection after a 401.
@@ -31,18 +31,18 @@ export class ClientAuthorities {
   #trusted: readonly X509Certificate[] = [];
 
   constructor(pems: Pems) {
-    this.use(pems);
+    this.setTrustedCas(pems);
   }
 
-  use(pems: Pems): void {
+  setTrustedCas(pems: Pems): void {
     this.#trusted = readBundle([pems].flat().join("\n"));
     this.#verified.clear();
     const ids = new Set(this.#trusted.map(authorityId));
-    for (const socket of this.#sockets) if (!certificateOf(socket)?.authorities?.every((id) => ids.has(id))) socket.destroy();
+    for (const socket of this.#sockets) if (!getClientCertificate(socket)?.authorities?.every((id) => ids.has(id))) socket.destroy();
   }
 
   /** Call it after the handshake, which may have begun with other CAs than the current ones. */
-  identify(socket: TLSSocket): void {
+  verifyConnection(socket: TLSSocket): void {
     const peer: PeerCertificate | null = socket.getPeerCertificate();
     // `authorized` does not show that there is a certificate: Node sets it for each resumed TLS 1.3 session.
     if (peer?.raw === undefined) return;
@@ -75,19 +75,19 @@ export class ClientAuthorities {
     if (leaf === undefined) return undefined;
     const certificate = {
       ...describeUntrusted(peer),
-      rootFingerprint: fingerprintOf(issuers.at(-1) ?? leaf),
+      rootFingerprint: sha256Fingerprint(issuers.at(-1) ?? leaf),
       isTrusted: true,
       keyHash: publicKeyHash(leaf),
       authorities: [...byAuthority.keys()],
       fromMs: Math.max(...chains.flat().map(({ validFrom }) => Date.parse(validFrom))),
-      untilMs: expiryOf(chains.flat()),
+      untilMs: earliestExpiryMs(chains.flat()),
     };
-    remember(this.#verified, [peer.fingerprint256, certificate], CERTIFICATE_CACHE_MAX);
+    setWithLruEviction(this.#verified, [peer.fingerprint256, certificate], CERTIFICATE_CACHE_MAX);
     return certificate;
   }
 }
 
-const expiryOf = (chain: Chain): number => Math.min(...chain.map(({ validTo }) => Date.parse(validTo)));
+const earliestExpiryMs = (chain: Chain): number => Math.min(...chain.map(({ validTo }) => Date.parse(validTo)));
 
 /** For each trusted CA, the chain to it that expires last. */
 function longestLivedChains(chains: readonly Chain[]): ReadonlyMap<string, Chain> {
@@ -95,27 +95,27 @@ function longestLivedChains(chains: readonly Chain[]): ReadonlyMap<string, Chain
   for (const chain of chains) {
     const id = authorityId(chain.at(-1) as X509Certificate);
     const existing = byAuthority.get(id);
-    if (existing === undefined || expiryOf(chain) > expiryOf(existing)) byAuthority.set(id, chain);
+    if (existing === undefined || earliestExpiryMs(chain) > earliestExpiryMs(existing)) byAuthority.set(id, chain);
   }
   return byAuthority;
 }
 
-function remember<T>(map: Map<string, T>, [key, value]: readonly [string, T], sizeMax: number): void {
+function setWithLruEviction<T>(map: Map<string, T>, [key, value]: readonly [string, T], sizeMax: number): void {
   map.delete(key);
   map.set(key, value);
   const [oldest] = map.keys();
   if (map.size > sizeMax && oldest !== undefined) map.delete(oldest);
 }
 
-const fingerprintOf = ({ raw }: { readonly raw: Uint8Array }): string => createHash("sha256").update(raw).digest("hex");
+const sha256Fingerprint = ({ raw }: { readonly raw: Uint8Array }): string => createHash("sha256").update(raw).digest("hex");
 
 function describeUntrusted(peer: PeerCertificate): ShownCertificate {
   const subject = peer.subject as unknown as Readonly<Record<string, string | readonly string[] | undefined>> | undefined;
   return {
     commonName: [subject?.["CN"] ?? []].flat().at(-1) ?? "",
     organizations: [subject?.["O"] ?? []].flat(),
-    fingerprint: fingerprintOf(peer),
-    rootFingerprint: fingerprintOf(peer),
+    fingerprint: sha256Fingerprint(peer),
+    rootFingerprint: sha256Fingerprint(peer),
     isTrusted: false,
     keyHash: "",
     authorities: [],

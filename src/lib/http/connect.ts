@@ -2,7 +2,7 @@ import type { X509Certificate } from "node:crypto";
 import net, { isIP } from "node:net";
 import type { Duplex } from "node:stream";
 import tls, { type ConnectionOptions } from "node:tls";
-import { trustIn } from "../base/index.js";
+import { tlsTrustOptions } from "../base/index.js";
 import { connectThrough } from "../wire/socket/index.js";
 import { distrust } from "./server-trust.js";
 
@@ -62,7 +62,15 @@ async function secured(socket: Duplex, { host }: Target, { refuses, ...options }
   const { ca, rejectUnauthorized = true } = options;
   const isJudgedHere = ca !== undefined && rejectUnauthorized;
   const judged = isJudgedHere ? { rejectUnauthorized: false } : {};
-  const secure = tls.connect({ ...options, ...trustIn(ca), ...judged, socket, host: name, servername, ALPNProtocols: ["http/1.1"] });
+  const secure = tls.connect({
+    ...options,
+    ...tlsTrustOptions(ca),
+    ...judged,
+    socket,
+    host: name,
+    servername,
+    ALPNProtocols: ["http/1.1"],
+  });
   socket.on("error", (error) => secure.destroy(error));
   await opened(secure, "secureConnect", signal);
   // Once: Node takes it out of the connection.

@@ -4,15 +4,15 @@ import type { Duplex } from "node:stream";
 import type { TLSSocket } from "node:tls";
 import { ByteCollector, type Bytes } from "../base/index.js";
 import {
-  countRequests,
+  chargeUntilSent,
   declineUpgradesWithBody,
   hasUnanswered,
-  holdUntilSent,
-  noteUnsent,
+  reportBufferedBytes,
+  trackRequestMemory,
   untilDrained,
-  whenRoomForBody,
+  whenMemoryForBody,
 } from "../wire/socket/index.js";
-import { certificateOf } from "./authorities.js";
+import { getClientCertificate } from "./authorities.js";
 import { Disconnect } from "./disconnect.js";
 import { gzippedPieces, PieceWriter } from "./pieces.js";
 import { type Field, fieldsOf, GZIP_FIELDS, gzipped, lengthOf, wantsGzip } from "./response.js";
@@ -59,7 +59,7 @@ export function http1Server(serving: Serving): http.Server {
     else serveUpgrade(serving, request, { socket, head });
   });
   declineUpgradesWithBody(server);
-  countRequests(server);
+  trackRequestMemory(server);
   return server;
 }
 
@@ -144,7 +144,7 @@ function incomingRequest(rules: BodyRules, request: http.IncomingMessage, to: ht
     headerNames: () => Object.keys(headers),
     body: () => bodyOf(request, response, rules),
     takesPieces: response !== undefined,
-    certificate: certificateOf(request.socket),
+    certificate: getClientCertificate(request.socket),
     serverName: (request.socket as TLSSocket).servername || undefined,
     remoteAddress: request.socket.remoteAddress ?? "",
     get signal() {
@@ -180,7 +180,7 @@ function bodyOf(request: http.IncomingMessage, response: http.ServerResponse | u
       for (const event of ["error", "close"]) request.on(event, () => reject(errors.wentAway()));
     };
     if (response === undefined) read();
-    else whenRoomForBody(response, limits.bodyBytesMax, read);
+    else whenMemoryForBody(response, limits.bodyBytesMax, read);
   });
 }
 
@@ -209,13 +209,13 @@ async function send(
   if (gzip) fields.push(...GZIP_FIELDS);
   const { pieces } = answer;
   if (pieces !== undefined) {
-    holdUntilSent(response, pieces.heldBytes);
+    chargeUntilSent(response, pieces.heldBytes);
     response.writeHead(answer.code, headersOf(fields));
     return sendPieces(response, request.method === "HEAD" ? [] : gzip ? gzippedPieces(pieces) : pieces);
   }
   const body = gzip ? [await gzipped(answer.body)] : answer.body;
   const length = lengthOf(body);
-  holdUntilSent(response, length);
+  chargeUntilSent(response, length);
   response.writeHead(answer.code, headersOf([...fields, ["content-length", String(length)]]));
   if (request.method === "HEAD") {
     response.end();
@@ -230,7 +230,7 @@ function sendPieces(response: http.ServerResponse, pieces: Iterable<Bytes>): voi
   const writer = new PieceWriter(pieces, {
     write: (bytes) => {
       if (response.write(bytes)) return true;
-      noteUnsent(response.req.socket);
+      reportBufferedBytes(response.req.socket);
       return false;
     },
     end: () => void response.end(),
@@ -248,7 +248,7 @@ function stream(response: http.ServerResponse | Duplex, answer: StreamResponse):
     write: (bytes) => {
       if (over) return false;
       if (out.write(bytes)) return true;
-      noteUnsent(response instanceof http.ServerResponse ? response.req.socket : response);
+      reportBufferedBytes(response instanceof http.ServerResponse ? response.req.socket : response);
       return false;
     },
     end: () => {

@@ -3,7 +3,7 @@ import type { Bytes } from "../base/index.js";
 import type { Clock } from "../host/index.js";
 import { type HttpExchange, type HttpHandler, type HttpHead, HttpServerSession } from "../wire/http/index.js";
 import type { Drained, Http2Socket, Session, SessionEvents } from "../wire/socket/index.js";
-import { certificateOf } from "./authorities.js";
+import { getClientCertificate } from "./authorities.js";
 import { Disconnect } from "./disconnect.js";
 import type { Leaving } from "./leaving.js";
 import { gzippedPieces, PieceWriter } from "./pieces.js";
@@ -36,7 +36,7 @@ export function http2Session(at: At): (events: SessionEvents, out: Http2Socket) 
   const { clock, limits, errors, socket } = at;
   const facts = {
     get certificate() {
-      return certificateOf(socket);
+      return getClientCertificate(socket);
     },
     remoteAddress: socket.remoteAddress ?? "",
     serverName: socket.servername || undefined,

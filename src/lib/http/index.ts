@@ -9,7 +9,7 @@ export { hopByHop } from "./hops.js";
 export { type Listener, type ListenerOptions, type ListenerTls, listen } from "./listener.js";
 export { machineTrust } from "./machine-trust.js";
 export { listenPlain, type PlainListener, type PlainOptions } from "./plain.js";
-export { dialByVariables } from "./proxy-variables.js";
+export { dialWithProxyFromEnv } from "./proxy-variables.js";
 export { shortSocketPath } from "./socket-path.js";
 export { SpdyConnection, SpdyStream } from "./spdy-connection.js";
 export { acceptStreams } from "./spdy-streams.js";

@@ -2,7 +2,7 @@ import type { Socket } from "node:net";
 import tls, { type TLSSocket } from "node:tls";
 import { trustWholeBundle } from "../base/index.js";
 import { type Clock, descriptorOf, openAllOrNone } from "../host/index.js";
-import { countHttp1, Http2Sockets, OpenSockets, serveHttp1, sharedMemory } from "../wire/socket/index.js";
+import { getMemoryBudget, Http2Sockets, OpenSockets, serveHttp1, trackHttp1Memory } from "../wire/socket/index.js";
 import { type ListenAt, type TakenAddress, withAddress } from "./address.js";
 import { ClientAuthorities } from "./authorities.js";
 import { http1Server } from "./http1.js";
@@ -67,9 +67,9 @@ function listenOne(options: ListenerOptions, at: TakenAddress): Promise<Listener
   server.on("connection", (socket: Socket) => sockets.admit(socket, descriptorOf(socket)));
   server.on("secureConnection", (socket: TLSSocket) => {
     socket.on("error", () => socket.destroy());
-    authorities.identify(socket);
+    authorities.verifyConnection(socket);
     if (socket.alpnProtocol === "h2") return http2.take(socket, http2Session({ ...options, socket, leaving }));
-    countHttp1(socket, sharedMemory(limits.connectionsBytesMax));
+    trackHttp1Memory(socket, getMemoryBudget(limits.connectionsBytesMax));
     serveHttp1(http1, socket);
   });
   // Node reports a handshake timeout but leaves the socket open; destroy it.
@@ -91,7 +91,7 @@ function listenOne(options: ListenerOptions, at: TakenAddress): Promise<Listener
       const setTls = (tls: ListenerTls): void => {
         server.setSecureContext(contextOf(tls));
         trustWholeBundle(server);
-        authorities.use(tls.ca);
+        authorities.setTrustedCas(tls.ca);
       };
       resolve({ port, fd: descriptorOf(server), setTls, leaving, setAccepting: (is) => setAccepting(server, is), close });
     });

@@ -1,6 +1,6 @@
 import { readFileSync, statSync } from "node:fs";
 import { createSecureContext, rootCertificates, type SecureContext } from "node:tls";
-import { trustIn } from "../base/index.js";
+import { tlsTrustOptions } from "../base/index.js";
 
 /** Where systems keep the authorities that their administrators trust. Source: Go's crypto/x509/root_linux.go. */
 const BUNDLES = [
@@ -25,7 +25,7 @@ export function machineTrust(variables: Readonly<Record<string, string | undefin
   const version = files.map((path) => `${path} ${versionOf(path)}`).join();
   if (known?.version !== version) {
     const texts = files.flatMap((path) => textOf(path) ?? []);
-    known = { version, context: createSecureContext(trustIn([...rootCertificates, ...texts])) };
+    known = { version, context: createSecureContext(tlsTrustOptions([...rootCertificates, ...texts])) };
   }
   return known.context;
 }

@@ -1,6 +1,6 @@
 import { createServer } from "node:net";
 import { descriptorOf } from "../host/index.js";
-import { countHttp1, OpenSockets, serveHttp1, sharedMemory } from "../wire/socket/index.js";
+import { getMemoryBudget, OpenSockets, serveHttp1, trackHttp1Memory } from "../wire/socket/index.js";
 import { type ListenAt, type TakenAddress, withAddress } from "./address.js";
 import { http1Server } from "./http1.js";
 import type { ListenerOptions } from "./listener.js";
@@ -26,7 +26,7 @@ function listenWith(options: PlainOptions, at: TakenAddress): Promise<PlainListe
   const server = createServer({ noDelay: true, keepAlive: true, keepAliveInitialDelay: limits.silenceMs }, (socket) => {
     if (!sockets.admit(socket, descriptorOf(socket))) return;
     socket.on("error", () => socket.destroy());
-    countHttp1(socket, sharedMemory(limits.connectionsBytesMax));
+    trackHttp1Memory(socket, getMemoryBudget(limits.connectionsBytesMax));
     serveHttp1(http1, socket);
   });
   return new Promise((resolve, reject) => {

@@ -3,11 +3,11 @@ import { refuseProxy } from "../wire/socket/index.js";
 import { type Dial, dialTcp, dialThrough } from "./connect.js";
 
 /** Connects directly or through a proxy, according to HTTP_PROXY, HTTPS_PROXY and NO_PROXY. */
-export const dialByVariables =
+export const dialWithProxyFromEnv =
   (variables: Variables = process.env): Dial =>
   (target, signal) => {
     const proxy = proxyFor({ protocol: target.tls === undefined ? "http" : "https", host: target.host, port: target.port }, variables);
     if (proxy === undefined) return dialTcp(target, signal);
-    const refusal = refuseProxy(proxy);
-    return refusal === undefined ? dialThrough(proxy)(target, signal) : Promise.reject(new Error(refusal));
+    const proxyError = refuseProxy(proxy);
+    return proxyError === undefined ? dialThrough(proxy)(target, signal) : Promise.reject(new Error(proxyError));
   };

@@ -3,23 +3,24 @@ import { certificatePems, pemBlocks, writePem } from "./codec/index.js";
 
 /** The certificates of a PEM bundle, in order. Damaged ones are skipped. */
 export function readBundle(pem: string): readonly X509Certificate[] {
-  return certificatePems(pem).flatMap((one) => {
+  return certificatePems(pem).flatMap((certificate) => {
     try {
-      return [new X509Certificate(one)];
+      return [new X509Certificate(certificate)];
     } catch {
       return [];
     }
   });
 }
-export const writeBundle = (certificates: readonly X509Certificate[]): string => certificates.map((one) => one.toString()).join("");
+export const writeBundle = (certificates: readonly X509Certificate[]): string =>
+  certificates.map((certificate) => certificate.toString()).join("");
 
 /** Each private key of a PEM file, in order. */
 export const privateKeyPems = (pem: string): readonly string[] =>
   pemBlocks(pem).flatMap(({ type, bytes }) => (type.endsWith("PRIVATE KEY") ? [writePem(type, bytes)] : []));
 
 /** SHA-256 of the public key, in hexadecimal digits. It stays the same when a CA's certificate is renewed. A string is a private key's PEM. */
-export function publicKeyHash(of: X509Certificate | KeyObject | string): string {
-  const keyOrPem = of instanceof X509Certificate ? of.publicKey : of;
+export function publicKeyHash(source: X509Certificate | KeyObject | string): string {
+  const keyOrPem = source instanceof X509Certificate ? source.publicKey : source;
   const key = typeof keyOrPem === "string" ? createPublicKey(keyOrPem) : keyOrPem;
   return createHash("sha256")
     .update(key.export({ type: "spki", format: "der" }))

@@ -1,5 +1,5 @@
 import { createHash, type KeyObject, randomBytes, sign, type X509Certificate } from "node:crypto";
-import { type Bytes, NO_BYTES, present } from "../base/index.js";
+import { assertDefined, type Bytes, NO_BYTES } from "../base/index.js";
 import {
   bits,
   type DerElement,
@@ -71,7 +71,7 @@ export function writeName({ commonName, organizations }: Subject): Buffer {
 /** The identifier of a key: the hash of its bits alone (RFC 5280 4.2.1.2, method 1). */
 export function keyIdOf(key: KeyObject): Buffer {
   const [info] = readElements(key.export({ type: "spki", format: "der" })) ?? [];
-  const keyBits = present(elementsIn(info)[1], "a public key's bits").content.subarray(1);
+  const keyBits = assertDefined(elementsIn(info)[1], "a public key's bits").content.subarray(1);
   return createHash("sha1").update(keyBits).digest();
 }
 
@@ -104,7 +104,7 @@ export function isVersion1(certificate: X509Certificate): boolean {
 export function subjectOf(certificate: X509Certificate): Bytes {
   const fields = fieldsOf(certificate);
   // Certificates of version 1 do not contain the version.
-  return present(fields[fields[0]?.tag === VERSION_TAG ? 5 : 4], "a certificate's subject").whole;
+  return assertDefined(fields[fields[0]?.tag === VERSION_TAG ? 5 : 4], "a certificate's subject").whole;
 }
 function fieldsOf(certificate: X509Certificate): readonly DerElement[] {
   const [whole] = readElements(certificate.raw) ?? [];

@@ -36,18 +36,18 @@ export function verifyChains(
 ): readonly Chain[] {
   const [leaf, ...others] = presented;
   if (leaf === undefined || !meetsRequirements(leaf, requirements)) return [];
-  const distinct = new Map([...others, ...trusted].map((one) => [one.fingerprint256, one]));
+  const distinct = new Map([...others, ...trusted].map((member) => [member.fingerprint256, member]));
   const candidates = [...new Set([...trusted, ...distinct.values()])];
   const chains: Chain[] = [];
-  let checks = 0;
+  let signatureChecks = 0;
   const extend = (below: Chain, last: X509Certificate): void => {
     const chain = [...below, last];
     if (trusted.includes(last)) chains.push(chain);
     if (chain.length >= CHAIN_LENGTH_MAX || (below.length > 0 && readConstraints(last).role !== "CA")) return;
     for (const issuer of candidates) {
       if (!last.checkIssued(issuer)) continue;
-      checks++;
-      if (checks > SIGNATURE_CHECKS_MAX) return;
+      signatureChecks++;
+      if (signatureChecks > SIGNATURE_CHECKS_MAX) return;
       if (meetsRequirements(issuer, requirements) && maySign(issuer, chain) && isNextLink(issuer, chain, last)) extend(chain, issuer);
     }
   };
@@ -72,15 +72,15 @@ function meetsRequirements(certificate: X509Certificate, { nowMs, usage, isRevok
 /** `checkIssued` has checked the key usage. As in RFC 5280 and OpenSSL, but not in Go, a self-issued certificate does not add to the path length. */
 function maySign(issuer: X509Certificate, below: Chain): boolean {
   const { role, pathLengthMax } = readConstraints(issuer);
-  const intermediates = below.slice(1).filter((one) => one.subject !== one.issuer);
+  const intermediates = below.slice(1).filter((member) => member.subject !== member.issuer);
   return role !== "leaf" && intermediates.length <= pathLengthMax;
 }
 
 /** Also returns false for a CA that is already in the chain, because cross-certificates can form a loop. */
 function isNextLink(issuer: X509Certificate, chain: Chain, last: X509Certificate): boolean {
   try {
-    const isSame = (one: X509Certificate): boolean =>
-      one.subject === issuer.subject && one.subjectAltName === issuer.subjectAltName && one.publicKey.equals(issuer.publicKey);
+    const isSame = (member: X509Certificate): boolean =>
+      member.subject === issuer.subject && member.subjectAltName === issuer.subjectAltName && member.publicKey.equals(issuer.publicKey);
     return !chain.some(isSame) && findIssuer(last, [issuer]) !== undefined;
   } catch {
     // A peer may send a key that OpenSSL cannot decode, and reading it throws.

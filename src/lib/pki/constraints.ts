@@ -28,15 +28,15 @@ const KNOWN_EXTENSIONS: ReadonlySet<string> = new Set([
 
 export function readConstraints(certificate: X509Certificate): Constraints {
   const extensions = extensionsOf(certificate);
-  const find = (wanted: string): Extension | undefined => extensions.find(({ id }) => id === wanted);
+  const findExtension = (objectId: string): Extension | undefined => extensions.find(({ id }) => id === objectId);
   const hasUnknownCritical = extensions.some(({ id, isCritical }) => isCritical && !KNOWN_EXTENSIONS.has(id));
-  const basic = find(OBJECT_IDS.basicConstraints);
+  const basic = findExtension(OBJECT_IDS.basicConstraints);
   if (basic === undefined) {
     // Go accepts only version 1 here. OpenSSL, and thus earlier releases, also accept a root whose key usage allows signing certificates.
-    const isOldRoot = isVersion1(certificate) || find(OBJECT_IDS.keyUsage) !== undefined;
+    const isOldRoot = isVersion1(certificate) || findExtension(OBJECT_IDS.keyUsage) !== undefined;
     return { role: isOldRoot ? "old root" : "leaf", pathLengthMax: Number.POSITIVE_INFINITY, hasUnknownCritical };
   }
   const length = elementsIn(basic.value).find(({ tag }) => tag === TAG.integer);
-  const pathLengthMax = length?.content.reduce((sum, digit) => sum * 256 + digit, 0) ?? Number.POSITIVE_INFINITY;
+  const pathLengthMax = length?.content.reduce((sum, byte) => sum * 256 + byte, 0) ?? Number.POSITIVE_INFINITY;
   return { role: certificate.ca ? "CA" : "leaf", pathLengthMax, hasUnknownCritical };
 }

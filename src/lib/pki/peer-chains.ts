@@ -9,9 +9,10 @@ import { CHAIN_LENGTH_MAX, INTERMEDIATES_KEPT, OUT_OF_ORDER_READS_MAX, OUT_OF_OR
  */
 export function presentedChain(socket: TLSSocket): readonly X509Certificate[] {
   const chain = new Set<DetailedPeerCertificate>();
-  let at: DetailedPeerCertificate | undefined = socket.getPeerCertificate(true);
+  let current: DetailedPeerCertificate | undefined = socket.getPeerCertificate(true);
   // A root is its own issuer.
-  for (; at?.raw !== undefined && !chain.has(at) && chain.size < CHAIN_LENGTH_MAX; at = at.issuerCertificate) chain.add(at);
+  for (; current?.raw !== undefined && !chain.has(current) && chain.size < CHAIN_LENGTH_MAX; current = current.issuerCertificate)
+    chain.add(current);
   return [...chain].map(({ raw }) => new X509Certificate(raw));
 }
 
@@ -34,7 +35,7 @@ export class PeerChains {
     let chains = verifyChains(presented, trusted, requirements);
     if (chains.length === 0) chains = verifyChains([...presented, ...this.#intermediates.values()], trusted, requirements);
     if (chains.length === 0) chains = verifyChains(this.#readAllSent(socket, leaf), trusted, requirements);
-    for (const one of chains.flatMap((chain) => chain.slice(1))) if (!trusted.includes(one)) this.#remember(one);
+    for (const issuer of chains.flatMap((chain) => chain.slice(1))) if (!trusted.includes(issuer)) this.#remember(issuer);
     return chains;
   }
 
@@ -46,10 +47,10 @@ export class PeerChains {
     const peerReads = this.#readsByPeer.get(fingerprint256) ?? 0;
     if (this.#outOfOrderReads >= OUT_OF_ORDER_READS_MAX || peerReads >= OUT_OF_ORDER_READS_PER_PEER_MAX) return [];
     const sent: X509Certificate[] = [];
-    for (let at = socket.getPeerX509Certificate(); at !== undefined; at = at.issuerCertificate) sent.push(at);
-    const reads = sent.slice(1).length;
-    this.#outOfOrderReads += reads;
-    if (reads > 0) this.#readsByPeer.set(fingerprint256, peerReads + reads);
+    for (let current = socket.getPeerX509Certificate(); current !== undefined; current = current.issuerCertificate) sent.push(current);
+    const issuerCount = sent.slice(1).length;
+    this.#outOfOrderReads += issuerCount;
+    if (issuerCount > 0) this.#readsByPeer.set(fingerprint256, peerReads + issuerCount);
     return sent;
   }
   #remember(intermediate: X509Certificate): void {

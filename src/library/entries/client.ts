@@ -22,8 +22,8 @@ export interface ConnectOptions {
 }
 
 /** Validates an optional string that must not be empty. */
-const name = readers.orElse((value, path) => readers.text(value, path) || readers.refuse(path, "a name", value), undefined);
-const readOptions = readers.optionsOf({ kubeconfig: name, context: name, userAgent: name });
+const name = readers.withDefault((value, path) => readers.text(value, path) || readers.throwTypeError(path, "a name", value), undefined);
+const readOptions = readers.optionsObject({ kubeconfig: name, context: name, userAgent: name });
 
 /** Creates a client from KUBECONFIG, ~/.kube/config or the pod's service account, without sending a request. Rejects with KubeconfigError. */
 export async function connectCluster(options?: ConnectOptions): Promise<RestClient> {

@@ -1,14 +1,14 @@
 import { resolve } from "node:path";
 import { offLoopback } from "../../cluster/processes/index.js";
 import { type ClusterSpec, DEFAULT_STORE, type MasterSpec, parseDuration } from "../../cluster/settings/index.js";
-import { filled } from "../../lib/base/index.js";
+import { omitUndefined } from "../../lib/base/index.js";
 import type { TlsFiles } from "../../lib/host/index.js";
 import { readers } from "../../store/etcd/checked/index.js";
 import { optional, readName, readSignal } from "../kv/index.js";
 
 // Validates the options of `open()` in `trimast/kv`, which embeds an etcd-compatible store member in the caller's
 // process, and converts them into a cluster configuration. Each `read...` function takes a value and its path for error
-// messages, and throws a TypeError (through `refuse`) if the value is invalid.
+// messages, and throws a TypeError (through `throwTypeError`) if the value is invalid.
 
 export interface OpenOptions {
   readonly dataDir: string;
@@ -40,21 +40,22 @@ export interface OpenPlan {
   readonly signal: AbortSignal | undefined;
 }
 
-export const SINGLE = "embedded";
-const PATH = "open: options";
-const { fieldsOf, flag, optionsOf, orElse, record, refuse, text } = readers;
+export const SINGLE_MEMBER_NAME = "embedded";
+const OPTIONS_PATH = "open: options";
+const { requireObject, flag, optionsObject, withDefault, record, throwTypeError, text } = readers;
 
-const readPath: readers.Read<string> = (value, path) => resolve(text(value, path) || refuse(path, "the path of a file", value));
+const readPath: readers.Read<string> = (value, path) => resolve(text(value, path) || throwTypeError(path, "the path of a file", value));
 
 function readPeers(value: unknown, path: string): ReadonlyMap<string, string> {
   const peers = new Map<string, string>();
-  for (const [name, address] of Object.entries(fieldsOf(value, path))) {
-    const at = `${path}.${readName(name, `${path}: a key`)}`;
+  for (const [name, address] of Object.entries(requireObject(value, path))) {
+    const peerPath = `${path}.${readName(name, `${path}: a key`)}`;
     // Use a scheme without a default port, because URL would drop such a port.
-    const url = URL.canParse(`tcp://${text(address, at)}`) ? new URL(`tcp://${address}`) : undefined;
-    if (url === undefined || url.host !== address || !(Number(url.port) > 0)) return refuse(at, "host:port", address);
-    if (url.hostname === "0.0.0.0" || url.hostname === "[::]") refuse(at, "an address at which the others reach that member", address);
-    if ([...peers.values()].includes(url.host)) refuse(at, "an address that no other peer has", address);
+    const url = URL.canParse(`tcp://${text(address, peerPath)}`) ? new URL(`tcp://${address}`) : undefined;
+    if (url === undefined || url.host !== address || !(Number(url.port) > 0)) return throwTypeError(peerPath, "host:port", address);
+    if (url.hostname === "0.0.0.0" || url.hostname === "[::]")
+      throwTypeError(peerPath, "an address at which the others reach that member", address);
+    if ([...peers.values()].includes(url.host)) throwTypeError(peerPath, "an address that no other peer has", address);
     peers.set(name, url.host);
   }
   return peers;
@@ -62,44 +63,49 @@ function readPeers(value: unknown, path: string): ReadonlyMap<string, string> {
 
 /** The first releases had only these options. */
 const ORIGINAL_FIELDS = {
-  dataDir: (value: unknown, path: string) => text(value, path) || refuse(path, "the path of a directory", value),
-  listen: optional((value, path) => (/:\d{1,5}\/?$/.test(text(value, path)) ? text(value, path) : refuse(path, "host:port", value))),
+  dataDir: (value: unknown, path: string) => text(value, path) || throwTypeError(path, "the path of a directory", value),
+  listen: optional((value, path) =>
+    /:\d{1,5}\/?$/.test(text(value, path)) ? text(value, path) : throwTypeError(path, "host:port", value),
+  ),
 };
 const NEWER_FIELDS = {
   name: optional(readName),
   peers: optional(readPeers),
-  tls: optional(optionsOf({ certFile: readPath, keyFile: readPath, trustedCaFile: readPath })),
-  join: orElse(flag, false),
-  history: optional((value, path) => parseDuration(text(value, path)) || refuse(path, 'a duration such as "1h"', value)),
+  tls: optional(optionsObject({ certFile: readPath, keyFile: readPath, trustedCaFile: readPath })),
+  join: withDefault(flag, false),
+  history: optional((value, path) => parseDuration(text(value, path)) || throwTypeError(path, 'a duration such as "1h"', value)),
   signal: readSignal,
 };
-const readAll = optionsOf({ ...ORIGINAL_FIELDS, ...NEWER_FIELDS });
+const readAll = optionsObject({ ...ORIGINAL_FIELDS, ...NEWER_FIELDS });
 type Options = ReturnType<typeof readAll>;
 
 /** If only `dataDir` and `listen` are used, an unknown field causes just a warning, as in earlier releases. */
 function readOptions(options: unknown): Options {
-  const usesOnlyOriginalFields = Object.keys(fieldsOf(options, PATH)).every((field) => !Object.hasOwn(NEWER_FIELDS, field));
-  return readAll(usesOnlyOriginalFields ? record(ORIGINAL_FIELDS)(options, PATH) : options, PATH);
+  const usesOnlyOriginalFields = Object.keys(requireObject(options, OPTIONS_PATH)).every((field) => !Object.hasOwn(NEWER_FIELDS, field));
+  return readAll(usesOnlyOriginalFields ? record(ORIGINAL_FIELDS)(options, OPTIONS_PATH) : options, OPTIONS_PATH);
 }
 
 const insecureUrlMessage = (url: string): string =>
   `open: ${url.replace("http://", "")} is not a loopback address, and without TLS anybody on the network could read and change everything: add tls: { certFile, keyFile, trustedCaFile }`;
 
-function mastersOf({ name, peers, listen, tls, join }: Options): readonly MasterSpec[] {
+function buildMasterSpecs({ name, peers, listen, tls, join }: Options): readonly MasterSpec[] {
   const scheme = tls === undefined ? "http" : "https";
   const clientUrls = listen === undefined ? [] : [`${scheme}://${listen}`];
   const files: TlsFiles | undefined = tls && { kind: "files", ...tls, clientCertAuth: true };
-  const security = filled({ tls: files && filled({ peer: peers && files, client: listen === undefined ? undefined : files }) });
+  const security = omitUndefined({
+    tls: files && omitUndefined({ peer: peers && files, client: listen === undefined ? undefined : files }),
+  });
   if (peers === undefined) {
-    if (name !== undefined || join) throw new TypeError(`${PATH}.${join ? "join" : "name"} is for a replicated store: add peers`);
-    if (tls !== undefined && listen === undefined) throw new TypeError(`${PATH}.tls has nothing to protect: add peers or listen`);
+    if (name !== undefined || join) throw new TypeError(`${OPTIONS_PATH}.${join ? "join" : "name"} is for a replicated store: add peers`);
+    if (tls !== undefined && listen === undefined) throw new TypeError(`${OPTIONS_PATH}.tls has nothing to protect: add peers or listen`);
     const peerSide = { peerUrls: [], advertisePeerUrls: ["http://localhost:2380"] };
-    const singleMaster = [{ name: SINGLE, clientUrls, advertiseClientUrls: clientUrls, ...peerSide, ...security }];
+    const singleMaster = [{ name: SINGLE_MEMBER_NAME, clientUrls, advertiseClientUrls: clientUrls, ...peerSide, ...security }];
     // Only warn, because earlier releases accepted this.
     for (const url of offLoopback(singleMaster)) process.emitWarning(insecureUrlMessage(url), "TrimastWarning");
     return singleMaster;
   }
-  if (name === undefined || !peers.has(name)) refuse(`${PATH}.name`, `one of the peers (${[...peers.keys()].join(", ")})`, name);
+  if (name === undefined || !peers.has(name))
+    throwTypeError(`${OPTIONS_PATH}.name`, `one of the peers (${[...peers.keys()].join(", ")})`, name);
   const masters = [...peers].map(([peer, address]): MasterSpec => {
     const peerUrls = [`${scheme}://${address}`];
     const common = { name: peer, peerUrls, advertisePeerUrls: peerUrls, ...security };
@@ -115,9 +121,9 @@ function mastersOf({ name, peers, listen, tls, join }: Options): readonly Master
 /** Throws TypeError for wrong options. */
 export function planOpen(input: unknown): OpenPlan {
   const options = readOptions(input);
-  const { history, name = SINGLE, signal } = options;
+  const { history, name = SINGLE_MEMBER_NAME, signal } = options;
   const store =
     history === undefined ? DEFAULT_STORE : { ...DEFAULT_STORE, autoCompaction: { kind: "periodic", retentionMs: history } as const };
-  const cluster = { name: SINGLE, store, masters: mastersOf(options) };
+  const cluster = { name: SINGLE_MEMBER_NAME, store, masters: buildMasterSpecs(options) };
   return { cluster, name, dataDir: resolve(options.dataDir), initialState: options.join ? "existing" : "new", signal };
 }

@@ -17,8 +17,8 @@ import {
 } from "../../store/etcd/checked/index.js";
 import { type StoreMember, WrongDirectory } from "../../store/etcd/member/index.js";
 import { RemoteEtcd, type RemoteOptions } from "../../store/etcd/rpc/client/index.js";
-import { createKv, type Kv, optional, Scope, Session, StoreClosed } from "../kv/index.js";
-import { configuredUrls, judgePeers, judgeWithoutPeers, listedUrls, type PeersVerdict } from "./kv-members.js";
+import { AbortScope, createKv, type Kv, optional, Session, StoreClosed } from "../kv/index.js";
+import { checkPeers, checkWithoutPeers, configuredUrls, listedUrls, type PeersCheck } from "./kv-members.js";
 import { type OpenOptions, type OpenPlan, planOpen } from "./kv-options.js";
 
 // This is the entry point `trimast/kv`. `open` embeds an etcd-compatible store member in this process, and `connect`
@@ -77,7 +77,7 @@ export interface EmbeddedStore {
   close(): Promise<void>;
 }
 
-const { bytes, callback, flag, listOf, record, refuse, text } = readers;
+const { bytes, callback, flag, listOf, record, throwTypeError, text } = readers;
 /** A member that has no majority after this time logs a warning. */
 const WAIT_WARNING_MS = 10_000;
 const REPLAY_MS_MAX = 60_000;
@@ -95,7 +95,7 @@ export async function open(options?: OpenOptions): Promise<EmbeddedStore & Kv> {
   const lifetime = new Lifetime();
   if (options === undefined) {
     const member = await openInMemory();
-    return { ...handleOf(member, lifetime), api: checkedApi(member.api, lifetime), clientPorts: [] };
+    return { ...createHandle(member, lifetime), api: checkedApi(member.api, lifetime), clientPorts: [] };
   }
   const plan = planOpen(options);
   const log = createNodeLog({ level: "warn" });
@@ -105,7 +105,7 @@ export async function open(options?: OpenOptions): Promise<EmbeddedStore & Kv> {
     lifetime.end(new etcd.EtcdError("stopped", { more: `the store failed: ${why}`, cause }));
   };
   // A member that has failed must not go on waiting for a majority.
-  const wait = new Scope(plan.signal);
+  const wait = new AbortScope(plan.signal);
   lifetime.onEnd((error) => wait.abort(error));
   const starting = startOrUnwind((disposers) => start({ ...plan, signal: wait.signal }, log, fatal, disposers)).finally(() =>
     wait.detach(),
@@ -121,17 +121,17 @@ export async function open(options?: OpenOptions): Promise<EmbeddedStore & Kv> {
     .run(() => starting)
     .catch(async (error: unknown) => {
       // Wait for the stop, so that the directory is free for the caller's next attempt. The time limit covers a hanging disk.
-      const limit = new Scope().abortAfter(createNodeClock(), CLUSTER_LIMITS.STOP_MS_MAX, () => error);
+      const limit = new AbortScope().abortAfter(createNodeClock(), CLUSTER_LIMITS.STOP_MS_MAX, () => error);
       await unlessAborted(stop(), limit.signal).catch(() => {});
       limit.detach();
       throw error;
     });
   const { rangeSoon, putSoon, leaseKeepAliveSoon } = master.api;
   const api = Object.assign(checkedApi(master.api, lifetime), { rangeSoon, putSoon, leaseKeepAliveSoon });
-  return { ...handleOf({ api: master.api, stop }, lifetime), api, clientPorts: master.clientPorts.map((p) => p.port) };
+  return { ...createHandle({ api: master.api, stop }, lifetime), api, clientPorts: master.clientPorts.map((p) => p.port) };
 }
 
-function handleOf(member: { readonly api: etcd.EtcdApi; stop(): Promise<void> }, lifetime: Lifetime): Kv {
+function createHandle(member: { readonly api: etcd.EtcdApi; stop(): Promise<void> }, lifetime: Lifetime): Kv {
   const session = createSession(member.api);
   lifetime.onEnd((error) => session.end(error));
   return createKv(session, () => {
@@ -156,9 +156,9 @@ async function start(
       advice,
       log,
       fatal,
-      inspect: async ({ state }) => throwIfRefused(plan, judgeWithoutPeers(state.members.list())),
+      inspect: async ({ state }) => throwIfRefused(plan, checkWithoutPeers(state.members.list())),
     });
-  let opened: { readonly member: StoreMember; readonly verdict: PeersVerdict } | undefined;
+  let opened: { readonly member: StoreMember; readonly verdict: PeersCheck } | undefined;
   const inspect = async (member: StoreMember): Promise<void> => {
     opened = { member, verdict: await checkMemberIdentity(plan, member) };
   };
@@ -191,20 +191,20 @@ async function start(
 type Plan = Omit<OpenPlan, "signal">;
 
 /** After a crash, the last membership change may be only in the log. A single member commits its whole log by itself. */
-async function judgeAfterReplay(plan: Plan, member: StoreMember): Promise<PeersVerdict> {
+async function checkPeersAfterReplay(plan: Plan, member: StoreMember): Promise<PeersCheck> {
   const { commit, lastIndex } = member.raft.status();
   for (const endMs = member.nowMs() + REPLAY_MS_MAX; ; await sleep(REPLAY_POLL_MS)) {
-    const [own, members] = [member.state.members.get(member.id), member.state.members.list()];
-    const verdict: PeersVerdict = own === undefined ? { kind: "fits" } : judgePeers(plan, own, members);
+    const [localMember, members] = [member.state.members.get(member.id), member.state.members.list()];
+    const verdict: PeersCheck = localMember === undefined ? { kind: "fits" } : checkPeers(plan, localMember, members);
     const isReplayed = member.state.appliedIndex >= (members.length === 1 ? lastIndex : commit);
     if (verdict.kind === "fits" || isReplayed || member.stopped || member.nowMs() > endMs) return verdict;
   }
 }
 
-async function checkMemberIdentity(plan: Plan, member: StoreMember): Promise<PeersVerdict> {
+async function checkMemberIdentity(plan: Plan, member: StoreMember): Promise<PeersCheck> {
   // Earlier releases also opened a store with `join`, or with the peers that bootstrapped it, however its membership had changed since.
   const isTrusted = plan.initialState === "existing" || member.parts.config.initialMembers.length > 0;
-  const verdict = await judgeAfterReplay(plan, member);
+  const verdict = await checkPeersAfterReplay(plan, member);
   // A store that never had another member has joined nothing, and the other peers may have bootstrapped their own.
   const { members } = member.state;
   const wasAlwaysAlone = members.list().length === 1 && members.removed().length === 0 && plan.cluster.masters.length > 1;
@@ -212,7 +212,7 @@ async function checkMemberIdentity(plan: Plan, member: StoreMember): Promise<Pee
   return verdict;
 }
 
-function throwIfRefused(plan: Plan, verdict: PeersVerdict): void {
+function throwIfRefused(plan: Plan, verdict: PeersCheck): void {
   if (verdict.kind === "refused") throw new WrongDirectory(`${plan.dataDir} belongs to ${verdict.why}`);
 }
 
@@ -228,7 +228,7 @@ async function awaitMajority(master: RunningMaster, signal: AbortSignal | undefi
   const probe = etcd.rangeRequest({ key: utf8("health"), countOnly: true });
   const read = async (context: etcd.CallContext) => master.member.stopped || master.api.range(context, probe);
   await createSession(master.api)
-    .repeat(call, read)
+    .retry(call, read)
     .catch(() => {});
   signal?.throwIfAborted();
 }
@@ -236,7 +236,7 @@ async function awaitMajority(master: RunningMaster, signal: AbortSignal | undefi
 const readRemoteOptions = record({
   endpoints: (value, path) => {
     const endpoints = listOf(text)(value, path);
-    return endpoints.length > 0 ? endpoints : refuse(`${path}.length`, "1 or more", 0);
+    return endpoints.length > 0 ? endpoints : throwTypeError(`${path}.length`, "1 or more", 0);
   },
   tls: optional(record({ ca: optional(bytes), cert: optional(bytes), key: optional(bytes), insecureSkipVerify: optional(flag) })),
   user: optional(record({ name: text, password: text })),

@@ -4,42 +4,44 @@ import { readers } from "../../store/etcd/checked/index.js";
 import { HOLD_TTL_SECONDS, TTL_SECONDS_MAX } from "./limits.js";
 
 // Validates the arguments of the `trimast/kv` handle's methods, which may come from untyped JavaScript. A `Read<T>`
-// takes a value and its path for error messages, and returns the parsed value or throws a TypeError (through `refuse`).
+// takes a value and its path for error messages, and returns the parsed value or throws a TypeError (through `throwTypeError`).
 
-const { bytes, fieldsOf, flag, optionsOf, orElse, refuse, text } = readers;
+const { bytes, requireObject, flag, optionsObject, withDefault, throwTypeError, text } = readers;
 type Read<T> = readers.Read<T>;
-export const optional = <T>(read: Read<T>): Read<T | undefined> => orElse(read, undefined);
+export const optional = <T>(read: Read<T>): Read<T | undefined> => withDefault(read, undefined);
 
 export const readKey: Read<Bytes> = (value, path) => {
   const key = bytes(value, path);
-  return key.length > 0 ? key : refuse(path, "at least one byte long", "");
+  return key.length > 0 ? key : throwTypeError(path, "at least one byte long", "");
 };
-export const readName: Read<string> = (value, path) => text(value, path) || refuse(path, "a name", value);
+export const readName: Read<string> = (value, path) => text(value, path) || throwTypeError(path, "a name", value);
 
 export const readSignal = optional<AbortSignal>((value, path) =>
-  typeof fieldsOf(value, path)["addEventListener"] === "function" ? (value as AbortSignal) : refuse(path, "an AbortSignal", value),
+  typeof requireObject(value, path)["addEventListener"] === "function"
+    ? (value as AbortSignal)
+    : throwTypeError(path, "an AbortSignal", value),
 );
 const atLeast =
   (least: number): Read<number> =>
   (value, path) =>
     typeof value === "number" && Number.isSafeInteger(value) && value >= least
       ? value
-      : refuse(path, `a whole number from ${least}`, value);
+      : throwTypeError(path, `a whole number from ${least}`, value);
 
 export const readTtl: Read<number> = (value, path) => {
   const seconds = (typeof value === "string" ? (parseDuration(value) ?? 0) : 0) / 1000;
   const isValid = Number.isInteger(seconds) && seconds >= 1 && seconds <= TTL_SECONDS_MAX;
-  return isValid ? seconds : refuse(path, `whole seconds from "1s" to "${TTL_SECONDS_MAX / 3600}h"`, value);
+  return isValid ? seconds : throwTypeError(path, `whole seconds from "1s" to "${TTL_SECONDS_MAX / 3600}h"`, value);
 };
 
 const signal = readSignal;
-const prefix = orElse(flag, false);
+const prefix = withDefault(flag, false);
 const ifRevision = optional(atLeast(0));
 const ifHeld = optional((value, path) => {
-  const { key, fence } = fieldsOf(value, path);
+  const { key, fence } = requireObject(value, path);
   return { key: readName(key, `${path}.key`), fence: atLeast(1)(fence, `${path}.fence`) };
 });
-const lease = optional((value, path) => readers.lease(fieldsOf(value, path)["id"], `${path}.id`));
+const lease = optional((value, path) => readers.lease(requireObject(value, path)["id"], `${path}.id`));
 
 /**
  * Rejects conditions that are explicitly undefined. Otherwise `{ ifRevision: entry?.revision }` would become an
@@ -49,17 +51,17 @@ const withConditions =
   <T>(read: Read<T>): Read<T> =>
   (value, path) => {
     const options = read(value, path);
-    const input = fieldsOf(value ?? {}, path);
+    const input = requireObject(value ?? {}, path);
     if ("ifRevision" in input && input["ifRevision"] === undefined)
-      refuse(`${path}.ifRevision`, "a revision, or 0 for a key that must not exist", undefined);
-    if ("ifHeld" in input && input["ifHeld"] === undefined) refuse(`${path}.ifHeld`, "a lock or a leadership", undefined);
+      throwTypeError(`${path}.ifRevision`, "a revision, or 0 for a key that must not exist", undefined);
+    if ("ifHeld" in input && input["ifHeld"] === undefined) throwTypeError(`${path}.ifHeld`, "a lock or a leadership", undefined);
     return options;
   };
 
-export const readCallOptions = optionsOf({ signal });
-export const readListOptions = optionsOf({ limit: optional(atLeast(1)), signal });
-export const readPutOptions = withConditions(optionsOf({ ifRevision, ifHeld, lease, signal }));
-export const readUpdateOptions = withConditions(optionsOf({ ifHeld, lease, signal }));
-export const readDeleteOptions = withConditions(optionsOf({ prefix, ifRevision, ifHeld, signal }));
-export const readWatchOptions = optionsOf({ prefix, initial: orElse(flag, false), after: optional(atLeast(0)), signal });
-export const readHoldOptions = optionsOf({ ttl: orElse(readTtl, HOLD_TTL_SECONDS), signal });
+export const readCallOptions = optionsObject({ signal });
+export const readListOptions = optionsObject({ limit: optional(atLeast(1)), signal });
+export const readPutOptions = withConditions(optionsObject({ ifRevision, ifHeld, lease, signal }));
+export const readUpdateOptions = withConditions(optionsObject({ ifHeld, lease, signal }));
+export const readDeleteOptions = withConditions(optionsObject({ prefix, ifRevision, ifHeld, signal }));
+export const readWatchOptions = optionsObject({ prefix, initial: withDefault(flag, false), after: optional(atLeast(0)), signal });
+export const readHoldOptions = optionsObject({ ttl: withDefault(readTtl, HOLD_TTL_SECONDS), signal });

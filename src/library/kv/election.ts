@@ -2,8 +2,8 @@ import { utf8 } from "../../lib/base/index.js";
 import { putRequest } from "../../store/etcd/api/index.js";
 import { readers } from "../../store/etcd/checked/index.js";
 import { readCallOptions, readHoldOptions } from "./arguments.js";
-import { awaitClaim, type Claim, checkHolder, oldestOf, queueOf, runHolding, toLock } from "./claim.js";
 import { toEntry, write } from "./keys.js";
+import { acquire, checkHolder, type LockEntry, oldestKeyRequest, queueRange, runWhileHeld, toLock } from "./lock.js";
 import type { Session } from "./session.js";
 import type { Election, Entry, Leadership } from "./types.js";
 import { type Batches, openWatch } from "./watch.js";
@@ -13,12 +13,12 @@ import { type Batches, openWatch } from "./watch.js";
 
 const { bytes, callback } = readers;
 
-function toLeadership(session: Session, claim: Claim): Leadership {
+function toLeadership(session: Session, lockEntry: LockEntry): Leadership {
   return {
-    ...toLock(claim),
+    ...toLock(lockEntry),
     proclaim: async (value) => {
-      const put = putRequest({ key: utf8(claim.key), value: bytes(value, "proclaim: value"), lease: claim.lease.id });
-      await write(session, put, { ifHeld: claim });
+      const put = putRequest({ key: utf8(lockEntry.key), value: bytes(value, "proclaim: value"), lease: lockEntry.lease.id });
+      await write(session, put, { ifHeld: lockEntry });
     },
   };
 }
@@ -49,35 +49,38 @@ async function* eachLeader(name: string, batches: Batches): AsyncGenerator<Entry
 }
 
 export function createElection(session: Session, name: string): Election {
-  const readClaiming = (verb: string, value: unknown, options: unknown) => ({
+  const readLockRequest = (verb: string, value: unknown, options: unknown) => ({
     name,
     value: bytes(value, `${verb}: value`),
     ...readHoldOptions(options, `${verb}: options`),
   });
   return {
     lead: async (value, work, options) => {
-      const claiming = readClaiming("lead", value, options);
+      const lockRequest = readLockRequest("lead", value, options);
       callback(work, "lead: work");
       for (;;) {
-        const claim = await awaitClaim(session, claiming);
-        const leadership = toLeadership(session, claim);
-        const outcome = await runHolding(session, claim, claiming.signal, (signal) => work(signal, { ...leadership, signal }));
+        const lockEntry = await acquire(session, lockRequest);
+        const leadership = toLeadership(session, lockEntry);
+        const outcome = await runWhileHeld(session, lockEntry, lockRequest.signal, (signal) => work(signal, { ...leadership, signal }));
         if (outcome.kind === "done") return outcome.value;
       }
     },
     campaign: async (value, options) => {
-      const claim = await awaitClaim(session, readClaiming("campaign", value, options));
-      claim.lease.releaseOnClose();
-      return toLeadership(session, claim);
+      const lockEntry = await acquire(session, readLockRequest("campaign", value, options));
+      lockEntry.lease.releaseOnClose();
+      return toLeadership(session, lockEntry);
     },
     leader: async (options) => {
       const call = { what: `reading the leader of "${name}"`, ...readCallOptions(options, "leader: options") };
-      const [oldest] = (await session.repeat(call, (context) => session.api.range(context, oldestOf(name)))).kvs;
+      const [oldest] = (await session.retry(call, (context) => session.api.range(context, oldestKeyRequest(name)))).kvs;
       return oldest && checkHolder(name, toEntry(oldest));
     },
     observe: (options) =>
-      openWatch(session, queueOf(name), { initial: true, after: undefined, ...readCallOptions(options, "observe: options") }, (batches) =>
-        eachLeader(name, batches),
+      openWatch(
+        session,
+        queueRange(name),
+        { initial: true, after: undefined, ...readCallOptions(options, "observe: options") },
+        (batches) => eachLeader(name, batches),
       ),
   };
 }

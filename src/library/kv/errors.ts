@@ -18,16 +18,16 @@ export class RevisionConflict extends Error {
 /** A write was sent but got no response. It may have been applied, or may still be. */
 export class OutcomeUnknown extends Error {
   override readonly name = "OutcomeUnknown";
-  constructor(what: string, cause: unknown) {
-    super(`${what} may or may not have been applied (${messageOf(cause)}): read the key, or repeat it with ifRevision`, { cause });
+  constructor(operation: string, cause: unknown) {
+    super(`${operation} may or may not have been applied (${messageOf(cause)}): read the key, or repeat it with ifRevision`, { cause });
   }
 }
 
 /** No majority of the store responded in time. No key was written. */
 export class StoreUnavailable extends Error {
   override readonly name = "StoreUnavailable";
-  constructor(what: string, cause: unknown) {
-    super(`${what} failed (${messageOf(cause)}): check that a majority of the store's members runs and can be reached`, { cause });
+  constructor(operation: string, cause: unknown) {
+    super(`${operation} failed (${messageOf(cause)}): check that a majority of the store's members runs and can be reached`, { cause });
   }
 }
 
@@ -51,7 +51,7 @@ export class LockLost extends Error {
 
 export const messageOf = (error: unknown): string => (error instanceof Error ? error.message : String(error));
 
-function grpcCodeOf(error: unknown): number | undefined {
+function getGrpcCode(error: unknown): number | undefined {
   if (error instanceof EtcdError) return error.grpc;
   return error instanceof RemoteError ? error.code : undefined;
 }
@@ -60,7 +60,7 @@ export const hasCode = (error: unknown, code: EtcdError["code"]): boolean => err
 /** These gRPC statuses are not caused by the request itself. etcd's client reconnects after the first two. */
 const TRANSIENT_CODES: readonly (number | undefined)[] = [GRPC.unavailable, GRPC.internal, GRPC.deadlineExceeded, GRPC.cancelled];
 /** Returns whether a retry may succeed. */
-export const isTransient = (error: unknown): boolean => TRANSIENT_CODES.includes(grpcCodeOf(error)) || hasCode(error, "tooManyRequests");
+export const isTransient = (error: unknown): boolean => TRANSIENT_CODES.includes(getGrpcCode(error)) || hasCode(error, "tooManyRequests");
 /** These statuses report a condition of the store or a limit that the caller has to fix, which matters more than the write's outcome. */
 const STORE_CONDITION_CODES: readonly (number | undefined)[] = [GRPC.resourceExhausted, GRPC.dataLoss, GRPC.unimplemented];
-export const isCondition = (error: unknown): boolean => STORE_CONDITION_CODES.includes(grpcCodeOf(error));
+export const isStoreCondition = (error: unknown): boolean => STORE_CONDITION_CODES.includes(getGrpcCode(error));

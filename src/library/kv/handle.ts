@@ -2,13 +2,13 @@ import { NO_BYTES, NO_LEASE } from "../../lib/base/index.js";
 import { type KeyRange, putRequest } from "../../store/etcd/api/index.js";
 import { readers } from "../../store/etcd/checked/index.js";
 import * as read from "./arguments.js";
-import { awaitClaim, type Claim, runHolding, toLock, tryClaim } from "./claim.js";
 import { createElection } from "./election.js";
 import { oneKey, readRange, toText, update, withPrefix, write } from "./keys.js";
 import { grantLease, toLease } from "./lease.js";
+import { acquire, type LockEntry, runWhileHeld, toLock, tryAcquire } from "./lock.js";
 import type { Session } from "./session.js";
-import { UpdateTurns } from "./turns.js";
 import type { Entry, Hold, Kv, Lock } from "./types.js";
+import { UpdateQueues } from "./update-queues.js";
 import { eachChange, openWatch } from "./watch.js";
 
 // Builds the handle that `trimast/kv` gives to programs (see `Kv` in `types.ts`). Each method validates its arguments
@@ -20,17 +20,17 @@ const readKeys = (key: unknown, prefix: boolean, path: string): KeyRange =>
   prefix ? withPrefix(bytes(key, path)) : oneKey(read.readKey(key, path));
 
 function keyMethods(session: Session): Pick<Kv, "get" | "list" | "put" | "delete" | "update" | "watch"> {
-  const turns = new UpdateTurns(session);
+  const updateQueues = new UpdateQueues(session);
   return {
     get: async (key, options) => {
       const range = oneKey(read.readKey(key, "get: key"));
-      const reading = { what: `get "${toText(range.key)}"`, ...read.readCallOptions(options, "get: options") };
-      return (await readRange(session, range, reading)).entries[0];
+      const readOptions = { what: `get "${toText(range.key)}"`, ...read.readCallOptions(options, "get: options") };
+      return (await readRange(session, range, readOptions)).entries[0];
     },
     list: async (prefix, options) => {
       const start = bytes(prefix, "list: prefix");
-      const reading = { what: `list "${toText(start)}"`, ...read.readListOptions(options, "list: options") };
-      return (await readRange(session, withPrefix(start), reading)).entries;
+      const readOptions = { what: `list "${toText(start)}"`, ...read.readListOptions(options, "list: options") };
+      return (await readRange(session, withPrefix(start), readOptions)).entries;
     },
     put: async (key, value, options) => {
       const { lease = NO_LEASE, ...conditions } = read.readPutOptions(options, "put: options");
@@ -50,7 +50,7 @@ function keyMethods(session: Session): Pick<Kv, "get" | "list" | "put" | "delete
       const checked = async (current: Entry | undefined) => bytes(await change(current), "update: the result of change");
       const keyBytes = read.readKey(key, "update: key");
       const conditions = read.readUpdateOptions(options, "update: options");
-      return turns.run(keyBytes, conditions.signal, () => update(session, keyBytes, checked, conditions));
+      return updateQueues.run(keyBytes, conditions.signal, () => update(session, keyBytes, checked, conditions));
     },
     watch: (key, options) => {
       const { prefix, ...start } = read.readWatchOptions(options, "watch: options");
@@ -61,30 +61,32 @@ function keyMethods(session: Session): Pick<Kv, "get" | "list" | "put" | "delete
 }
 
 function lockMethods(session: Session): Pick<Kv, "lock" | "tryLock"> {
-  const readClaiming = (verb: string, name: unknown, options: unknown) => ({
+  const readLockRequest = (verb: string, name: unknown, options: unknown) => ({
     name: read.readName(name, `${verb}: name`),
     value: NO_BYTES,
     ...read.readHoldOptions(options, `${verb}: options`),
   });
-  const toCallerOwnedLock = (claim: Claim): Lock => {
-    claim.lease.releaseOnClose();
-    return toLock(claim);
+  const toCallerOwnedLock = (lockEntry: LockEntry): Lock => {
+    lockEntry.lease.releaseOnClose();
+    return toLock(lockEntry);
   };
-  const lock = async (name: unknown, second?: unknown, third?: unknown): Promise<unknown> => {
-    if (typeof second !== "function" && third === undefined)
-      return toCallerOwnedLock(await awaitClaim(session, readClaiming("lock", name, second)));
-    const work = callback<(hold: Hold) => unknown>(second, "lock: work");
-    const claiming = readClaiming("lock", name, third);
-    const claim = await awaitClaim(session, claiming);
-    const outcome = await runHolding(session, claim, claiming.signal, (signal) => work({ key: claim.key, fence: claim.fence, signal }));
+  const lock = async (name: unknown, workOrOptions?: unknown, lockOptions?: unknown): Promise<unknown> => {
+    if (typeof workOrOptions !== "function" && lockOptions === undefined)
+      return toCallerOwnedLock(await acquire(session, readLockRequest("lock", name, workOrOptions)));
+    const work = callback<(hold: Hold) => unknown>(workOrOptions, "lock: work");
+    const lockRequest = readLockRequest("lock", name, lockOptions);
+    const lockEntry = await acquire(session, lockRequest);
+    const outcome = await runWhileHeld(session, lockEntry, lockRequest.signal, (signal) =>
+      work({ key: lockEntry.key, fence: lockEntry.fence, signal }),
+    );
     if (outcome.kind === "lost") throw outcome.error;
     return outcome.value;
   };
   return {
     lock: lock as Kv["lock"],
     tryLock: async (name, options) => {
-      const claim = await tryClaim(session, readClaiming("tryLock", name, options));
-      return claim && toCallerOwnedLock(claim);
+      const lockEntry = await tryAcquire(session, readLockRequest("tryLock", name, options));
+      return lockEntry && toCallerOwnedLock(lockEntry);
     },
   };
 }

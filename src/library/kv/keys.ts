@@ -1,4 +1,4 @@
-import { type Bytes, type LeaseId, leaseId, NO_BYTES, NO_LEASE, present, utf8 } from "../../lib/base/index.js";
+import { assertDefined, type Bytes, type LeaseId, leaseId, NO_BYTES, NO_LEASE, utf8 } from "../../lib/base/index.js";
 import {
   type Compare,
   type DeleteRangeRequest,
@@ -13,7 +13,7 @@ import {
   type WithHeader,
 } from "../../store/etcd/api/index.js";
 import { hasCode, LeaseLost, LockLost, RevisionConflict } from "./errors.js";
-import { PAGE_KEYS, UPDATE_PAUSE_MS_MAX, UPDATE_TRIES_MAX } from "./limits.js";
+import { PAGE_KEYS, UPDATE_ATTEMPTS_MAX, UPDATE_PAUSE_MS_MAX } from "./limits.js";
 import { sleep } from "./scope.js";
 import type { Session } from "./session.js";
 import type { Entry, Hold } from "./types.js";
@@ -47,9 +47,9 @@ export const compareRevision = (key: Bytes, kind: "create" | "mod", number: numb
   result: "equal",
   target: { kind, number },
 });
-export const firstKeyOf = (result: OpResult | undefined): KeyValue | undefined => (result?.kind === "range" ? result.kvs[0] : undefined);
+export const getFirstKey = (result: OpResult | undefined): KeyValue | undefined => (result?.kind === "range" ? result.kvs[0] : undefined);
 
-interface Reading {
+interface ReadOptions {
   /** Describes the call in error messages. */
   readonly what: string;
   readonly signal: AbortSignal | undefined;
@@ -62,19 +62,19 @@ export interface Snapshot {
 }
 
 /** Reads page by page at one revision, and begins again if that revision is compacted meanwhile. */
-export async function readRange(session: Session, range: KeyRange, reading: Reading): Promise<Snapshot> {
-  const { limit = Number.POSITIVE_INFINITY } = reading;
+export async function readRange(session: Session, range: KeyRange, readOptions: ReadOptions): Promise<Snapshot> {
+  const { limit = Number.POSITIVE_INFINITY } = readOptions;
   const entries: Entry[] = [];
   let key = range.key;
   let revision = 0;
   for (;;) {
     const request = rangeRequest({ ...range, key, revision, limit: Math.min(PAGE_KEYS, limit - entries.length) });
     try {
-      const page = await session.repeat(reading, (context) => session.api.range(context, request));
+      const page = await session.retry(readOptions, (context) => session.api.range(context, request));
       if (revision === 0) revision = page.header.revision;
       entries.push(...page.kvs.map(toEntry));
       if (!page.more || entries.length >= limit) return { entries, revision };
-      key = Buffer.concat([present(page.kvs.at(-1), "a key of a page that has a successor").key, ZERO]);
+      key = Buffer.concat([assertDefined(page.kvs.at(-1), "a key of a page that has a successor").key, ZERO]);
     } catch (error) {
       if (!hasCode(error, "compacted")) throw error;
       key = range.key;
@@ -109,9 +109,9 @@ export async function write(
       throw hasCode(cause, "leaseNotFound") ? new LeaseLost(`${what} was refused: its lease has ended`, { cause }) : cause;
     });
   if (result.succeeded) return result;
-  if (ifHeld !== undefined && firstKeyOf(result.responses[0])?.createRevision !== ifHeld.fence)
+  if (ifHeld !== undefined && getFirstKey(result.responses[0])?.createRevision !== ifHeld.fence)
     throw new LockLost(`${what} was refused: "${ifHeld.key}" is not held any more`);
-  const current = firstKeyOf(result.responses.at(-1));
+  const current = getFirstKey(result.responses.at(-1));
   throw new RevisionConflict(name, ifRevision ?? 0, current && toEntry(current));
 }
 
@@ -133,7 +133,7 @@ export async function update(
       const { revision } = (await write(session, put, { ...options, ifRevision: current?.revision ?? 0 })).header;
       return toEntry({ ...put, modRevision: revision, createRevision: current?.createRevision ?? revision });
     } catch (error) {
-      if (!(error instanceof RevisionConflict) || tries >= UPDATE_TRIES_MAX) throw error;
+      if (!(error instanceof RevisionConflict) || tries >= UPDATE_ATTEMPTS_MAX) throw error;
     }
     await sleep(session.clock, session.random.below(Math.min(2 ** tries, UPDATE_PAUSE_MS_MAX)), session.closing);
   }

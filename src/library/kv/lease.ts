@@ -1,8 +1,8 @@
 import { type LeaseId, leaseId } from "../../lib/base/index.js";
 import type { Timer } from "../../lib/host/index.js";
 import { hasCode, LeaseLost, messageOf } from "./errors.js";
-import { CALL_MS_MAX, RENEWALS_PER_TTL, TRY_MS_MAX, TTL_TRUSTED } from "./limits.js";
-import { Scope, sleep } from "./scope.js";
+import { ATTEMPT_MS_MAX, CALL_MS_MAX, RENEWALS_PER_TTL, TTL_TRUSTED_FRACTION } from "./limits.js";
+import { AbortScope, sleep } from "./scope.js";
 import type { Session } from "./session.js";
 import type { Lease } from "./types.js";
 
@@ -15,17 +15,17 @@ interface Renewal {
   readonly sentMs: number;
 }
 
-export interface Granting {
+export interface GrantOptions {
   readonly ttl: number;
   readonly signal: AbortSignal | undefined;
   readonly limitMs?: number;
 }
 
 /** The client picks the ID, so that a grant whose response was lost can be repeated. */
-export async function grantLease(session: Session, { ttl, ...call }: Granting): Promise<KeptLease> {
+export async function grantLease(session: Session, { ttl, ...call }: GrantOptions): Promise<RenewingLease> {
   // The ID must be a positive signed 64-bit integer.
   const id = leaseId(session.random.uint64() >> 1n || 1n);
-  const first = await session.repeat({ what: "lease", ...call }, async (context) => {
+  const first = await session.retry({ what: "lease", ...call }, async (context) => {
     const sentMs = session.clock.monotonicMs();
     try {
       return { sentMs, ttl: (await session.api.leaseGrant(context, { id, ttl })).ttl };
@@ -34,18 +34,18 @@ export async function grantLease(session: Session, { ttl, ...call }: Granting): 
       return { sentMs, ttl: (await session.api.leaseKeepAlive(context, id)).ttl };
     }
   });
-  return new KeptLease(session, id, first);
+  return new RenewingLease(session, id, first);
 }
 
 /**
  * Renews a lease until it is released or lost. `signal` aborts in both cases, and before the store could expire the
  * lease if renewals fail.
  */
-export class KeptLease {
+export class RenewingLease {
   readonly id: LeaseId;
   readonly ttlSeconds: number;
   readonly #session: Session;
-  readonly #scope = new Scope();
+  readonly #scope = new AbortScope();
   readonly signal: AbortSignal = this.#scope.signal;
   #expiry: Timer | undefined;
   #releasing: Promise<void> | undefined;
@@ -56,7 +56,7 @@ export class KeptLease {
     this.ttlSeconds = first.ttl;
     this.#scope.follow(session.closing);
     this.#keepAlive(first)
-      .catch((cause: unknown) => this.#lose(`could not be renewed: ${messageOf(cause)}`, { cause }))
+      .catch((cause: unknown) => this.#markLost(`could not be renewed: ${messageOf(cause)}`, { cause }))
       .finally(() => this.#expiry?.cancel());
   }
 
@@ -66,26 +66,26 @@ export class KeptLease {
       const ttlMs = last.ttl * 1000;
       const msUntil = (share: number): number => Math.max(0, last.sentMs + ttlMs * share - clock.monotonicMs());
       this.#expiry?.cancel();
-      this.#expiry = clock.after(msUntil(TTL_TRUSTED), () => this.#lose("could not be renewed in time"));
+      this.#expiry = clock.after(msUntil(TTL_TRUSTED_FRACTION), () => this.#markLost("could not be renewed in time"));
       await sleep(clock, msUntil(1 / RENEWALS_PER_TTL), this.signal);
-      const tryMs = Math.min(ttlMs / RENEWALS_PER_TTL, TRY_MS_MAX);
+      const tryMs = Math.min(ttlMs / RENEWALS_PER_TTL, ATTEMPT_MS_MAX);
       const call = { what: "renewing a lease", signal: this.signal, limitMs: Number.POSITIVE_INFINITY, tryMs };
-      last = await this.#session.repeat(call, async (context) => {
+      last = await this.#session.retry(call, async (context) => {
         const sentMs = clock.monotonicMs();
         return { sentMs, ttl: (await api.leaseKeepAlive(context, this.id)).ttl };
       });
     }
-    this.#lose("expired or was revoked");
+    this.#markLost("expired or was revoked");
   }
 
-  #lose(why: string, options?: ErrorOptions): void {
+  #markLost(why: string, options?: ErrorOptions): void {
     this.#scope.abort(new LeaseLost(`lease ${this.id.toString(16)} ${why}`, options));
   }
 
   /** Revokes the lease. If it is already lost, this does not wait for the store, which may be unreachable. */
   async release(): Promise<void> {
     const isLost = this.#releasing === undefined && this.signal.reason instanceof LeaseLost;
-    this.#lose("was released");
+    this.#markLost("was released");
     this.#releasing ??= this.#revoke();
     if (!isLost) await this.#releasing;
   }
@@ -94,8 +94,8 @@ export class KeptLease {
     const session = this.#session;
     // Give up after the TTL, because the lease has expired by then anyway.
     const call = { what: "revoking a lease", signal: undefined, limitMs: Math.min(this.ttlSeconds * 1000, CALL_MS_MAX), isCleanup: true };
-    const revoking = session.repeat(call, (context) => session.api.leaseRevoke(context, this.id));
-    session.closeAfter(revoking);
+    const revoking = session.retry(call, (context) => session.api.leaseRevoke(context, this.id));
+    session.delayCloseUntil(revoking);
     return revoking.then(ignore, ignore);
   }
 
@@ -111,8 +111,8 @@ export class KeptLease {
 
 const ignore = (): void => {};
 
-export function toLease(kept: KeptLease): Lease {
-  const release = (): Promise<void> => kept.release();
-  kept.releaseOnClose();
-  return { id: kept.id, ttlSeconds: kept.ttlSeconds, signal: kept.signal, release, [Symbol.asyncDispose]: release };
+export function toLease(lease: RenewingLease): Lease {
+  const release = (): Promise<void> => lease.release();
+  lease.releaseOnClose();
+  return { id: lease.id, ttlSeconds: lease.ttlSeconds, signal: lease.signal, release, [Symbol.asyncDispose]: release };
 }

@@ -10,9 +10,9 @@ export const CALL_MS_MAX = 15_000;
  * This is the timeout for one attempt of a retriable call, so that an unresponsive server does not use up all of the
  * call's time.
  */
-export const TRY_MS_MAX = 5_000;
+export const ATTEMPT_MS_MAX = 5_000;
 /** The store's deadline for a write is this much earlier than the call's, so that the store can still report that the write reached no log. */
-export const VERDICT_MS = 500;
+export const DEADLINE_MARGIN_MS = 500;
 export const RETRY_PAUSE_MS = 100;
 /** The number of keys in one page of a list. */
 export const PAGE_KEYS = 500;
@@ -22,7 +22,7 @@ export const PAGE_KEYS = 500;
  */
 export const WATCH_BUFFER_EVENTS_MAX = 1_000;
 /** Maximum number of compare-and-set rounds of one `update`, and the longest random pause between two rounds. */
-export const UPDATE_TRIES_MAX = 100;
+export const UPDATE_ATTEMPTS_MAX = 100;
 export const UPDATE_PAUSE_MS_MAX = 100;
 /** After this time the next `update` of the same key starts anyway, because `change` may be waiting for it. */
 export const UPDATE_TURN_MS_MAX = 1_000;
@@ -33,6 +33,6 @@ export const TTL_SECONDS_MAX = 7 * 24 * 3600;
 /** A lease is renewed this often per TTL, as by etcd's client. */
 export const RENEWALS_PER_TTL = 3;
 /** The share of its TTL for which a holder trusts a lease. The rest allows for clock drift, and gives it time to stop. */
-export const TTL_TRUSTED = 0.9;
+export const TTL_TRUSTED_FRACTION = 0.9;
 /** `close` waits this long for callbacks to return and leases to be revoked. Remaining leases expire by themselves. */
 export const CLOSE_MS_MAX = 2_000;

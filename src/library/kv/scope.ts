@@ -5,7 +5,7 @@ import { type Clock, unlessAborted } from "../../lib/host/index.js";
  * An AbortController that also aborts when one of its parent signals does, or after a timeout. AbortSignal.any is
  * avoided because, on Node.js 20, a long-lived parent keeps all derived signals in memory.
  */
-export class Scope {
+export class AbortScope {
   readonly #controller = new AbortController();
   readonly #cleanups: (() => void)[] = [];
   readonly signal: AbortSignal = this.#controller.signal;
@@ -16,16 +16,16 @@ export class Scope {
   }
 
   /** Adds a parent signal. Its abort reason can be converted on the way. */
-  follow(parent: AbortSignal, reasonOf = (reason: unknown): unknown => reason): void {
+  follow(parent: AbortSignal, mapReason = (reason: unknown): unknown => reason): void {
     if (this.signal.aborted) return;
-    const abort = (): void => this.abort(reasonOf(parent.reason));
+    const abort = (): void => this.abort(mapReason(parent.reason));
     if (parent.aborted) return abort();
     parent.addEventListener("abort", abort);
     this.#cleanups.push(() => parent.removeEventListener("abort", abort));
   }
 
-  abortAfter(clock: Clock, ms: number, reasonOf: () => unknown): this {
-    const timer = clock.after(ms, () => this.abort(reasonOf()));
+  abortAfter(clock: Clock, ms: number, createReason: () => unknown): this {
+    const timer = clock.after(ms, () => this.abort(createReason()));
     this.#cleanups.push(() => timer.cancel());
     return this;
   }

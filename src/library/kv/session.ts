@@ -1,9 +1,9 @@
 import type { Random } from "../../lib/base/index.js";
 import { type Clock, unlessAborted } from "../../lib/host/index.js";
 import { type CallContext, type EtcdApi, EtcdError, outcomeOf } from "../../store/etcd/api/index.js";
-import { hasCode, isCondition, isTransient, OutcomeUnknown, StoreClosed, StoreUnavailable } from "./errors.js";
-import { CALL_MS_MAX, CLOSE_MS_MAX, RETRY_PAUSE_MS, TRY_MS_MAX, VERDICT_MS } from "./limits.js";
-import { Scope, sleep } from "./scope.js";
+import { hasCode, isStoreCondition, isTransient, OutcomeUnknown, StoreClosed, StoreUnavailable } from "./errors.js";
+import { ATTEMPT_MS_MAX, CALL_MS_MAX, CLOSE_MS_MAX, DEADLINE_MARGIN_MS, RETRY_PAUSE_MS } from "./limits.js";
+import { AbortScope, sleep } from "./scope.js";
 
 export interface SessionParts {
   readonly api: EtcdApi;
@@ -34,8 +34,8 @@ export class Session {
   readonly clock: Clock;
   readonly random: Random;
   readonly #nowMs: () => number;
-  readonly #ended = new Scope();
-  readonly #closing = new Scope(this.#ended.signal);
+  readonly #ended = new AbortScope();
+  readonly #closing = new AbortScope(this.#ended.signal);
   readonly #cleanups = new Set<Promise<unknown>>();
   readonly #startingWatches = new Set<Promise<unknown>>();
 
@@ -52,16 +52,16 @@ export class Session {
   }
 
   /** Retries a read or a lease call. These put no key, and are harmless if they are applied twice. */
-  async repeat<T>(call: Call, send: Send<T>): Promise<T> {
-    return this.#retry(call, (signal) => this.#try(send, signal, call.tryMs ?? TRY_MS_MAX));
+  async retry<T>(call: Call, send: Send<T>): Promise<T> {
+    return this.#retryLoop(call, (signal) => this.#attempt(send, signal, call.tryMs ?? ATTEMPT_MS_MAX));
   }
 
   /** Retries an idempotent write. It fails with `StoreUnavailable` only if no attempt can have been applied. */
-  async repeatWrite<T>(call: Call, send: Send<T>): Promise<T> {
+  async retryIdempotentWrite<T>(call: Call, send: Send<T>): Promise<T> {
     let mayBeStored = false;
     try {
-      return await this.#retry(call, (signal) =>
-        this.#try(send, signal, TRY_MS_MAX, VERDICT_MS).catch((error: unknown) => {
+      return await this.#retryLoop(call, (signal) =>
+        this.#attempt(send, signal, ATTEMPT_MS_MAX, DEADLINE_MARGIN_MS).catch((error: unknown) => {
           if (isOutcomeUnknown(error, signal)) mayBeStored = true;
           throw error;
         }),
@@ -74,22 +74,22 @@ export class Session {
   /** Retries the write only if it was certainly not applied. */
   async write<T>(call: Pick<Call, "what" | "signal">, send: Send<T>): Promise<T> {
     const dueMs = this.clock.monotonicMs() + CALL_MS_MAX;
-    return this.#retry(call, async (signal) => {
+    return this.#retryLoop(call, async (signal) => {
       if (this.#startingWatches.size > 0) await unlessAborted(Promise.allSettled(this.#startingWatches), signal);
       signal.throwIfAborted();
       const leftMs = dueMs - this.clock.monotonicMs();
       // An attempt that cannot get its response in time would turn a known outcome into an unknown one.
-      if (leftMs <= VERDICT_MS) throw new EtcdError("contextDeadline");
+      if (leftMs <= DEADLINE_MARGIN_MS) throw new EtcdError("contextDeadline");
       try {
-        return await this.#try(send, signal, leftMs, VERDICT_MS);
+        return await this.#attempt(send, signal, leftMs, DEADLINE_MARGIN_MS);
       } catch (error) {
-        throw isOutcomeUnknown(error, signal) && !isCondition(error) ? new OutcomeUnknown(call.what, error) : error;
+        throw isOutcomeUnknown(error, signal) && !isStoreCondition(error) ? new OutcomeUnknown(call.what, error) : error;
       }
     });
   }
 
-  async #retry<T>({ what, signal, limitMs = CALL_MS_MAX, isCleanup }: Call, attempt: (signal: AbortSignal) => Promise<T>): Promise<T> {
-    const scope = new Scope(signal, isCleanup ? this.#ended.signal : this.closing);
+  async #retryLoop<T>({ what, signal, limitMs = CALL_MS_MAX, isCleanup }: Call, attempt: (signal: AbortSignal) => Promise<T>): Promise<T> {
+    const scope = new AbortScope(signal, isCleanup ? this.#ended.signal : this.closing);
     let lastError: unknown;
     if (Number.isFinite(limitMs))
       scope.abortAfter(this.clock, limitMs, () => new StoreUnavailable(what, lastError ?? new EtcdError("timeout")));
@@ -109,28 +109,31 @@ export class Session {
     }
   }
 
-  async #try<T>(send: Send<T>, signal: AbortSignal, limitMs: number, verdictMs = 0): Promise<T> {
-    const scope = new Scope(signal).abortAfter(this.clock, limitMs, () => new EtcdError("contextDeadline"));
+  async #attempt<T>(send: Send<T>, signal: AbortSignal, limitMs: number, deadlineMarginMs = 0): Promise<T> {
+    const scope = new AbortScope(signal).abortAfter(this.clock, limitMs, () => new EtcdError("contextDeadline"));
     try {
-      return await unlessAborted(send({ signal: scope.signal, deadlineMonotonicMs: this.#nowMs() + limitMs - verdictMs }), scope.signal);
+      return await unlessAborted(
+        send({ signal: scope.signal, deadlineMonotonicMs: this.#nowMs() + limitMs - deadlineMarginMs }),
+        scope.signal,
+      );
     } finally {
       scope.detach();
     }
   }
 
   /** Holds writes back until a new watch has its first revision, so that `watch(k); put(k)` sees the put. */
-  writeAfter(start: Promise<unknown>): void {
+  delayWritesUntil(start: Promise<unknown>): void {
     keepWhilePending(this.#startingWatches, start);
   }
 
   /** Makes `close` wait for `cleanup`. */
-  closeAfter(cleanup: Promise<unknown>): void {
+  delayCloseUntil(cleanup: Promise<unknown>): void {
     keepWhilePending(this.#cleanups, cleanup);
   }
 
   async close(): Promise<void> {
     this.#closing.abort(new StoreClosed());
-    const limit = new Scope(this.#ended.signal).abortAfter(this.clock, CLOSE_MS_MAX, () => new StoreClosed());
+    const limit = new AbortScope(this.#ended.signal).abortAfter(this.clock, CLOSE_MS_MAX, () => new StoreClosed());
     while (this.#cleanups.size > 0 && !limit.signal.aborted)
       await unlessAborted(Promise.allSettled(this.#cleanups), limit.signal).catch(() => {});
     this.end(new StoreClosed());

@@ -12,7 +12,7 @@ import {
 import { isTransient, StoreClosed } from "./errors.js";
 import { readRange, toEntry, toText } from "./keys.js";
 import { RETRY_PAUSE_MS, WATCH_BUFFER_EVENTS_MAX } from "./limits.js";
-import { Scope, sleep } from "./scope.js";
+import { AbortScope, sleep } from "./scope.js";
 import type { Session } from "./session.js";
 import type { Change, Watch } from "./types.js";
 
@@ -84,13 +84,13 @@ async function* streamFrom(session: Session, range: KeyRange, startRevision: num
 }
 
 /** A server puts its own prefix before the text of the error. */
-function cancelErrorOf(reason: string): Error {
+function toCancelError(reason: string): Error {
   const code = etcdCodeOf(reason.slice(Math.max(0, reason.indexOf("etcdserver: "))));
   return code === undefined ? new RemoteError(GRPC.unknown, `the store ended the watch: ${reason}`) : new EtcdError(code);
 }
 
 /** Yields the changes after a revision, reopening the stream as needed. It ends only by throwing the signal's reason or a refusal. */
-export async function* follow(session: Session, range: KeyRange, after: number, signal: AbortSignal): Batches {
+export async function* followChanges(session: Session, range: KeyRange, after: number, signal: AbortSignal): Batches {
   let lastRevision = after;
   for (;;) {
     signal.throwIfAborted();
@@ -102,7 +102,7 @@ export async function* follow(session: Session, range: KeyRange, after: number, 
       signal,
     )) {
       isCompacted = compactRevision > 0;
-      if (canceled && !isCompacted && cancelReason !== "") throw cancelErrorOf(cancelReason);
+      if (canceled && !isCompacted && cancelReason !== "") throw toCancelError(cancelReason);
       if (canceled || isCompacted) break;
       // The header of a creation, or of a response with events, may be ahead of what was delivered.
       if (created) continue;
@@ -117,29 +117,39 @@ export async function* follow(session: Session, range: KeyRange, after: number, 
   }
 }
 
-interface Start {
+interface WatchStartOptions {
   readonly initial: boolean;
   readonly after: number | undefined;
   readonly signal: AbortSignal | undefined;
 }
 
 /** Uses a linearizable read, because a lagging member would start a watch "from now" in the past. */
-async function readStart(session: Session, range: KeyRange, { initial, after }: Start, signal: AbortSignal): Promise<Change | number> {
+async function readStart(
+  session: Session,
+  range: KeyRange,
+  { initial, after }: WatchStartOptions,
+  signal: AbortSignal,
+): Promise<Change | number> {
   if (initial) return readReset(session, range, signal);
   if (after !== undefined) return after;
   const request = rangeRequest({ key: range.key, countOnly: true });
-  return (await session.repeat({ ...UNLIMITED_CALL, signal }, (context) => session.api.range(context, request))).header.revision;
+  return (await session.retry({ ...UNLIMITED_CALL, signal }, (context) => session.api.range(context, request))).header.revision;
 }
 
 /** Starts the watch immediately, not at the first `next`. `select` maps the changes to the values that the reader gets. */
-export function openWatch<T>(session: Session, range: KeyRange, start: Start, select: (batches: Batches) => AsyncIterable<T>): Watch<T> {
-  const scope = new Scope(start.signal, session.closing);
+export function openWatch<T>(
+  session: Session,
+  range: KeyRange,
+  start: WatchStartOptions,
+  select: (batches: Batches) => AsyncIterable<T>,
+): Watch<T> {
+  const scope = new AbortScope(start.signal, session.closing);
   const starting = readStart(session, range, start, scope.signal);
-  session.writeAfter(starting);
+  session.delayWritesUntil(starting);
   async function* batches(): Batches {
     const first = await starting;
     if (typeof first !== "number") yield [first];
-    yield* follow(session, range, typeof first === "number" ? first : first.revision, scope.signal);
+    yield* followChanges(session, range, typeof first === "number" ? first : first.revision, scope.signal);
   }
   const isFailure = (error: unknown): boolean =>
     error !== scope.signal.reason || (error === session.closing.reason && !(error instanceof StoreClosed));

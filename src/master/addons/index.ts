@@ -12,12 +12,12 @@ import { hasAddon, isNodeReady, reportsAddons } from "../../kube/meta/index.js";
 import type { Clock, Log } from "../../lib/host/index.js";
 import { ensureIngressClass } from "../../networking/ingress/index.js";
 import {
+  createMetricsHandler,
   METRICS_API,
-  nodePlaces,
+  nodeDiskBackend,
   type Provisioner,
-  remoteFolder,
+  remoteVolumeFolder,
   startProvisioner,
-  usageReader,
   type VolumeFolder,
 } from "../../node/kubelet/index.js";
 
@@ -49,7 +49,7 @@ const volumesRow: ControllerRow = {
   reads: [RESOURCES.nodes],
   create: (context) => {
     const nodes = context.informers.of<Node>(RESOURCES.nodes);
-    const places = nodePlaces((name) => folderOf(context.client, nodes.lister.get(name)));
+    const places = nodeDiskBackend((name) => folderOf(context.client, nodes.lister.get(name)));
     let provisioner: Provisioner | undefined;
     let isStopped = false;
     return {
@@ -72,9 +72,9 @@ const volumesRow: ControllerRow = {
 function folderOf(client: RestClient, node: Node | undefined): VolumeFolder | undefined {
   if (node === undefined || !reportsAddons(node) || !isNodeReady(node)) return undefined;
   const { name } = node.metadata;
-  const folder = remoteFolder(client, name);
+  const folder = remoteVolumeFolder(client, name);
   if (hasAddon(node, "volumes")) return folder;
-  return { ...folder, make: async () => ({ impossible: `volumes are switched off on node ${name}; run the pod on another node` }) };
+  return { ...folder, create: async () => ({ impossible: `volumes are switched off on node ${name}; run the pod on another node` }) };
 }
 
 /** Runs the add-on controllers under leader election. They write the objects that nodes are not authorized to write. */
@@ -83,5 +83,5 @@ export const startAddonControllers = (options: ControllersOptions): RunningContr
 
 export const metricsGroup = (parts: { readonly client: RestClient; readonly clock: Clock; readonly log: Log }): LocalGroup => ({
   ...METRICS_API,
-  read: usageReader(parts),
+  read: createMetricsHandler(parts),
 });

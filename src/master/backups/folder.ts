@@ -7,7 +7,7 @@ import * as CLUSTER_LIMITS from "../../cluster/limits/index.js";
 import type { ClusterSpec } from "../../cluster/settings/index.js";
 import { clusterBackupPath } from "./cluster-backup.js";
 import type { Backup, BackupReason, Disk, SizedBackup } from "./plan.js";
-import { PART } from "./write.js";
+import { PART_SUFFIX } from "./write.js";
 
 // This module names, lists and deletes a master's backup files. A backup is a store snapshot (`.db`) and a `.cluster`
 // file with settings and keys. A configured backup folder may be shared by several machines, so each master uses a
@@ -20,7 +20,7 @@ const FOLDER_OPTIONS = { recursive: true, mode: CLUSTER_LIMITS.DIRECTORY_MODE } 
 const defaultFolder = (dataDir: string): string => resolve(dataDir, "backups");
 
 /** Identifies the master that owns a backup folder. */
-export interface Owner {
+export interface BackupOwner {
   readonly dataDir: string;
   readonly name: string;
   readonly spec: Pick<ClusterSpec, "backups">;
@@ -39,7 +39,7 @@ function createId(dataDir: string, name: string): string {
 }
 
 /** Returns the folder that this master writes into. It may not exist yet. */
-export function findFolder({ dataDir, name, spec }: Owner): string {
+export function resolveBackupFolder({ dataDir, name, spec }: BackupOwner): string {
   const configured = spec.backups?.folder;
   return configured === undefined
     ? defaultFolder(dataDir)
@@ -51,7 +51,7 @@ export async function createFolder(folder: string): Promise<void> {
 }
 
 /** Colons are removed from the time, because Windows does not allow them in file names. */
-export const fileNameOf = ({ name, time, reason, release }: Omit<Backup, "path">): string =>
+export const backupFileName = ({ name, time, reason, release }: Omit<Backup, "path">): string =>
   `${name}_${time.toISOString().replaceAll(":", "")}_${reason}_${release}.db`;
 
 function parseBackup(folder: string, file: string): Backup | undefined {
@@ -67,21 +67,23 @@ const newestFirst = (a: Backup, b: Backup): number => b.time.getTime() - a.time.
 export function listBackups(dataDir: string, spec: Pick<ClusterSpec, "backups">): readonly Backup[] {
   const filesIn = (folder: string): readonly string[] => (existsSync(folder) ? readdirSync(folder) : []);
   const names = filesIn(defaultFolder(dataDir)).flatMap((file) => (file.endsWith(ID_SUFFIX) ? [file.slice(0, -ID_SUFFIX.length)] : []));
-  const configured = names.filter((name) => readId(dataDir, name) !== undefined).map((name) => findFolder({ dataDir, name, spec }));
+  const configured = names
+    .filter((name) => readId(dataDir, name) !== undefined)
+    .map((name) => resolveBackupFolder({ dataDir, name, spec }));
   return [...new Set([defaultFolder(dataDir), ...configured])].flatMap((folder) => parseBackups(folder, filesIn(folder))).sort(newestFirst);
 }
 
-async function readFiles(folder: string): Promise<readonly string[]> {
+async function listFiles(folder: string): Promise<readonly string[]> {
   return readdir(folder).catch((error: NodeJS.ErrnoException) => (error.code === "ENOENT" ? [] : Promise.reject(error)));
 }
 
 /** Reads one master's backups, newest first. */
 export async function readBackups(folder: string, name: string): Promise<readonly SizedBackup[]> {
-  const own = parseBackups(folder, await readFiles(folder)).filter((backup) => backup.name === name);
-  return Promise.all(own.sort(newestFirst).map(async (backup) => ({ ...backup, bytes: (await stat(backup.path)).size })));
+  const masterBackups = parseBackups(folder, await listFiles(folder)).filter((backup) => backup.name === name);
+  return Promise.all(masterBackups.sort(newestFirst).map(async (backup) => ({ ...backup, bytes: (await stat(backup.path)).size })));
 }
 
-export async function readDisk(folder: string): Promise<Disk> {
+export async function readDiskSpace(folder: string): Promise<Disk> {
   const { blocks, bavail, bsize } = await statfs(folder);
   // Some network and FUSE file systems report no size.
   if (blocks === 0) return { totalBytes: Number.POSITIVE_INFINITY, freeBytes: Number.POSITIVE_INFINITY };
@@ -90,19 +92,19 @@ export async function readDisk(folder: string): Promise<Disk> {
 
 /** Renames the snapshot first, so that `removeUnfinished` cleans up after an interruption. */
 export async function removeBackup(path: string): Promise<void> {
-  await rename(path, `${path}${PART}`);
+  await rename(path, `${path}${PART_SUFFIX}`);
   await removeParts(path);
 }
 async function removeParts(path: string): Promise<void> {
   const cluster = clusterBackupPath(path);
-  for (const file of [cluster, `${cluster}${PART}`, `${path}${PART}`]) await rm(file, { force: true });
+  for (const file of [cluster, `${cluster}${PART_SUFFIX}`, `${path}${PART_SUFFIX}`]) await rm(file, { force: true });
 }
 
 /** Removes the partial files that a killed process left. A `.cluster` file without one is kept: its snapshot may have been compressed or moved. */
 export async function removeUnfinished(folder: string, name: string): Promise<void> {
-  const files = await readFiles(folder);
+  const files = await listFiles(folder);
   const unfinished = files
-    .flatMap((file) => (file.endsWith(PART) ? [file.slice(0, -PART.length)] : []))
+    .flatMap((file) => (file.endsWith(PART_SUFFIX) ? [file.slice(0, -PART_SUFFIX.length)] : []))
     .filter((file) => !files.includes(file));
   for (const backup of parseBackups(folder, unfinished)) if (backup.name === name) await removeParts(backup.path);
 }

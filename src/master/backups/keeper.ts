@@ -1,26 +1,26 @@
 import type { BackupStatus } from "../../cluster/control/index.js";
 import { readClusterFile } from "../../cluster/directory/index.js";
 import { type BackupSettings, type ClusterSpec, VERSION } from "../../cluster/settings/index.js";
-import { filled } from "../../lib/base/index.js";
+import { omitUndefined } from "../../lib/base/index.js";
 import { DelayedTask, type Host } from "../../lib/host/index.js";
 import { BackupFailed, toBackupFailed } from "./failure.js";
-import { findFolder, readBackups, removeUnfinished } from "./folder.js";
+import { readBackups, removeUnfinished, resolveBackupFolder } from "./folder.js";
 import { OVERDUE_MS, RETRY_MS, SCAN_INTERVAL_MS, STOP_MS_MAX } from "./limits.js";
-import { type BackupReason, findLast, type NextBackup, planNext, type SizedBackup } from "./plan.js";
+import { type BackupReason, findLatestBackup, type NextBackup, planNextBackup, type SizedBackup } from "./plan.js";
 import { saveBackup } from "./save.js";
-import type { Chunks } from "./write.js";
+import type { SnapshotChunks } from "./write.js";
 
 /** The store member that runs in this process. */
 export interface BackupSource {
-  snapshot(): Chunks;
+  snapshot(): SnapshotChunks;
   /**
    * Returns why the member's data is suspect (for example, it is under repair), or undefined. Suspect data is not
    * backed up, because it would displace good backups.
    */
-  doubt(): string | undefined;
+  suspectDataReason(): string | undefined;
 }
 
-export interface KeeperOptions {
+export interface BackupSchedulerOptions {
   /** The cluster's directory. */
   readonly dataDir: string;
   readonly name: string;
@@ -35,8 +35,8 @@ export interface KeeperOptions {
  * Saves periodic snapshots of the store for one running master (control-plane process), and further ones on request,
  * such as before an upgrade. Failures are logged, retried, and shown by `trimast status`.
  */
-export class BackupKeeper {
-  readonly #options: KeeperOptions;
+export class BackupScheduler {
+  readonly #options: BackupSchedulerOptions;
   readonly #task: DelayedTask;
   readonly #startedAtMonotonicMs: number;
   /** The backups found by the last scan of the folder, newest first. */
@@ -48,10 +48,10 @@ export class BackupKeeper {
   /** Serializes access to the folder. */
   #queue: Promise<unknown> = Promise.resolve();
   /** Callers with the same reason share a backup, which bounds the queue. */
-  readonly #requested = new Map<BackupReason, Promise<{ readonly path: string }>>();
+  readonly #pendingByReason = new Map<BackupReason, Promise<{ readonly path: string }>>();
   #isStopped = false;
 
-  constructor(options: KeeperOptions) {
+  constructor(options: BackupSchedulerOptions) {
     this.#options = options;
     const { clock } = options.host;
     this.#startedAtMonotonicMs = clock.monotonicMs();
@@ -82,18 +82,19 @@ export class BackupKeeper {
 
   /** Saves a backup now, or after the one in progress. Rejects with BackupFailed. */
   save(reason: BackupReason): Promise<{ readonly path: string }> {
-    const saved = this.#requested.get(reason) ?? this.#enqueue(() => this.#save(reason)).finally(() => this.#requested.delete(reason));
-    this.#requested.set(reason, saved);
+    const saved =
+      this.#pendingByReason.get(reason) ?? this.#enqueue(() => this.#save(reason)).finally(() => this.#pendingByReason.delete(reason));
+    this.#pendingByReason.set(reason, saved);
     return saved;
   }
 
   get status(): BackupStatus {
     const nowMs = this.#options.host.clock.wallMs();
-    const last = findLast(this.#backups, nowMs);
+    const last = findLatestBackup(this.#backups, nowMs);
     return {
       isOverdue: nowMs - this.#planNext().atMs > OVERDUE_MS,
       failures: this.#failureCount,
-      ...filled({
+      ...omitUndefined({
         last: last && {
           path: last.path,
           time: last.time.toISOString(),
@@ -102,7 +103,7 @@ export class BackupKeeper {
           bytes: last.bytes,
         },
         failure: this.#failure && { why: this.#failure.message, fix: this.#failure.fix },
-        doubt: this.#options.source.doubt(),
+        doubt: this.#options.source.suspectDataReason(),
       }),
     };
   }
@@ -111,7 +112,7 @@ export class BackupKeeper {
     const { host, settings } = this.#options;
     const nowMs = host.clock.wallMs();
     const startedMs = nowMs - (host.clock.monotonicMs() - this.#startedAtMonotonicMs);
-    return planNext({ backups: this.#backups, release: VERSION, intervalMs: settings.intervalMs, startedMs, nowMs });
+    return planNextBackup({ backups: this.#backups, release: VERSION, intervalMs: settings.intervalMs, startedMs, nowMs });
   }
 
   async #backUpIfDue(): Promise<boolean> {
@@ -123,7 +124,7 @@ export class BackupKeeper {
     if (this.#failure === this.#folderReadFailure) this.#failure = undefined;
     const { reason, atMs } = this.#planNext();
     const waitMs = atMs - host.clock.wallMs();
-    if (waitMs <= 0 && source.doubt() === undefined) await this.save(reason);
+    if (waitMs <= 0 && source.suspectDataReason() === undefined) await this.save(reason);
     this.#task.after(Math.min(waitMs > 0 ? waitMs : settings.intervalMs, SCAN_INTERVAL_MS));
     return true;
   }
@@ -143,7 +144,7 @@ export class BackupKeeper {
 
   async #readFolder(): Promise<void> {
     const { dataDir, name, settings } = this.#options;
-    const folder = findFolder({ dataDir, name, spec: { backups: settings } });
+    const folder = resolveBackupFolder({ dataDir, name, spec: { backups: settings } });
     await removeUnfinished(folder, name);
     this.#backups = await readBackups(folder, name);
   }
@@ -161,7 +162,7 @@ export class BackupKeeper {
     return saved;
   }
 
-  async *#readChunks(): Chunks {
+  async *#readChunks(): SnapshotChunks {
     for await (const chunk of this.#options.source.snapshot()) {
       this.#throwIfCannotSave();
       yield chunk;
@@ -169,7 +170,7 @@ export class BackupKeeper {
   }
   #throwIfCannotSave(): void {
     if (this.#isStopped) throw new BackupFailed("the master is stopping", "start it again");
-    const doubt = this.#options.source.doubt();
-    if (doubt !== undefined) throw new BackupFailed(doubt, "trimast status shows the state of its data");
+    const suspectReason = this.#options.source.suspectDataReason();
+    if (suspectReason !== undefined) throw new BackupFailed(suspectReason, "trimast status shows the state of its data");
   }
 }

@@ -2,7 +2,7 @@
 
 export const MEGABYTE = 1024 * 1024;
 /** Minimum delay of a scheduled backup after a start, so that the member can catch up and a new cluster can get its first objects. */
-export const SETTLE_MS = 30_000;
+export const FIRST_BACKUP_DELAY_MS = 30_000;
 /** Interval between scans of the folder. They are needed because the wall clock may jump and backups may be moved away. */
 export const SCAN_INTERVAL_MS = 60_000;
 /** Delay after a failed backup. It is long because each attempt reads the whole store. */
@@ -12,6 +12,6 @@ export const OVERDUE_MS = 15 * 60_000;
 /** A backup leaves this much space free, plus its own size for a snapshot from the leader. The store refuses writes below 64 MB. */
 export const RESERVE_BYTES = 256 * MEGABYTE;
 /** Bytes written between syncs and free-space checks. Syncing a whole backup in one call would stall the log's syncs. */
-export const STEP_BYTES = 8 * MEGABYTE;
+export const SYNC_INTERVAL_BYTES = 8 * MEGABYTE;
 /** How long a stopping master waits for a running backup to remove its files. The next start removes any that remain. */
 export const STOP_MS_MAX = 500;

@@ -1,6 +1,6 @@
 import type { BackupSettings } from "../../cluster/settings/index.js";
 import { BackupFailed, DISK_SPACE_FIX } from "./failure.js";
-import { MEGABYTE, RESERVE_BYTES, SETTLE_MS } from "./limits.js";
+import { FIRST_BACKUP_DELAY_MS, MEGABYTE, RESERVE_BYTES } from "./limits.js";
 
 // These pure functions hold the policy for a master's store backups: when the next one is due, whether it fits on the
 // disk, and which old ones to delete.
@@ -40,20 +40,20 @@ export interface NextBackup {
 }
 
 /** Returns the newest backup, ignoring any whose time is in the future because the clock was set back. */
-export const findLast = <B extends Backup>(backups: readonly B[], nowMs: number): B | undefined =>
+export const findLatestBackup = <B extends Backup>(backups: readonly B[], nowMs: number): B | undefined =>
   backups.find(({ time }) => time.getTime() <= nowMs);
 
 /** A backup is due immediately after an upgrade, and otherwise one interval after the last one. */
-export function planNext({ backups, release, intervalMs, startedMs, nowMs }: Schedule): NextBackup {
-  const last = findLast(backups, nowMs);
+export function planNextBackup({ backups, release, intervalMs, startedMs, nowMs }: Schedule): NextBackup {
+  const last = findLatestBackup(backups, nowMs);
   if (last !== undefined && last.release !== release) return { reason: "upgrade", atMs: startedMs };
-  const earliestMs = startedMs + Math.min(SETTLE_MS, intervalMs);
+  const earliestMs = startedMs + Math.min(FIRST_BACKUP_DELAY_MS, intervalMs);
   return { reason: "scheduled", atMs: last === undefined ? earliestMs : Math.max(earliestMs, last.time.getTime() + intervalMs) };
 }
 
 const allowedBytes = ({ totalBytes }: Disk, { diskPercent }: Pick<BackupSettings, "diskPercent">): number =>
   (totalBytes * diskPercent) / 100;
-const megabytes = (bytes: number): string => `${Math.ceil(bytes / MEGABYTE)} MB`;
+const formatMegabytes = (bytes: number): string => `${Math.ceil(bytes / MEGABYTE)} MB`;
 
 export interface DiskSpaceRequest {
   readonly folder: string;
@@ -70,13 +70,13 @@ export function checkDiskSpace(request: DiskSpaceRequest): BackupFailed | undefi
   const { folder, disk, reason, bytes, writtenBytes, diskPercent } = request;
   if (reason !== "recovery" && bytes > allowedBytes(disk, request))
     return new BackupFailed(
-      `a backup of ${megabytes(bytes)} is more than ${diskPercent}% of the disk of ${folder}`,
+      `a backup of ${formatMegabytes(bytes)} is more than ${diskPercent}% of the disk of ${folder}`,
       "raise spec.backups.diskPercent, or set spec.backups.folder to a larger disk",
     );
   const reserve = RESERVE_BYTES + bytes;
   if (disk.freeBytes - (bytes - writtenBytes) >= reserve) return undefined;
   return new BackupFailed(
-    `a backup of ${megabytes(bytes)} would leave less than ${megabytes(reserve)} free on the disk of ${folder}`,
+    `a backup of ${formatMegabytes(bytes)} would leave less than ${formatMegabytes(reserve)} free on the disk of ${folder}`,
     DISK_SPACE_FIX,
   );
 }
@@ -94,11 +94,11 @@ export function selectExpired(retention: Retention): readonly SizedBackup[] {
   const { backups, saved, keep, disk } = retention;
   if (saved.reason === "recovery") return [];
   // The new backup is kept first, then older ones. Backups that are dated in the future are the first to be deleted.
-  const rankOf = ({ path, time }: Backup): number => {
+  const retentionRank = ({ path, time }: Backup): number => {
     if (path === saved.path) return 0;
     return time <= saved.time ? 1 : 2;
   };
-  const ranked = backups.filter(({ reason }) => reason !== "recovery").sort((a, b) => rankOf(a) - rankOf(b));
+  const ranked = backups.filter(({ reason }) => reason !== "recovery").sort((a, b) => retentionRank(a) - retentionRank(b));
   const counts = new Map<BackupReason, number>();
   let bytes = 0;
   return ranked.filter((backup) => {

@@ -3,17 +3,17 @@ import type { ClusterFile } from "../../cluster/directory/index.js";
 import { DEFAULT_BACKUPS, VERSION } from "../../cluster/settings/index.js";
 import { clusterBackupOf } from "./cluster-backup.js";
 import { toBackupFailed } from "./failure.js";
-import { createFolder, fileNameOf, findFolder, readBackups, readDisk, removeBackup, removeUnfinished } from "./folder.js";
+import { backupFileName, createFolder, readBackups, readDiskSpace, removeBackup, removeUnfinished, resolveBackupFolder } from "./folder.js";
 import { type BackupReason, checkDiskSpace, selectExpired } from "./plan.js";
-import { type Chunks, type WriteBackup, writeBackup } from "./write.js";
+import { type SnapshotChunks, type WriteBackupOptions, writeBackup } from "./write.js";
 
-export interface SaveBackup {
+export interface SaveBackupOptions {
   /** The cluster's directory, not the member's. */
   readonly dataDir: string;
   /** The master's name. Only one backup at a time may be saved under a name. */
   readonly name: string;
   readonly reason: BackupReason;
-  readonly chunks: Chunks;
+  readonly chunks: SnapshotChunks;
   readonly file: Pick<ClusterFile, "spec" | "addedNodes">;
   /** Default: now. */
   readonly time?: Date;
@@ -21,23 +21,30 @@ export interface SaveBackup {
 
 /** Saves and verifies one backup, then deletes those that it replaces. It does so even if `spec.backups.enabled` is false. Rejects with
  *  BackupFailed. */
-export async function saveBackup(request: SaveBackup): Promise<{ readonly path: string }> {
+export async function saveBackup(request: SaveBackupOptions): Promise<{ readonly path: string }> {
   return saveAndPrune(request).catch((error: unknown) => Promise.reject(toBackupFailed(error)));
 }
 
-async function saveAndPrune({ dataDir, name, reason, chunks, file, time = new Date() }: SaveBackup): Promise<{ readonly path: string }> {
+async function saveAndPrune({
+  dataDir,
+  name,
+  reason,
+  chunks,
+  file,
+  time = new Date(),
+}: SaveBackupOptions): Promise<{ readonly path: string }> {
   const { keep, diskPercent } = file.spec.backups ?? DEFAULT_BACKUPS;
-  const folder = findFolder({ dataDir, name, spec: file.spec });
+  const folder = resolveBackupFolder({ dataDir, name, spec: file.spec });
   await createFolder(folder);
   await removeUnfinished(folder, name);
-  const named = { name, time, reason, release: VERSION };
-  const path = join(folder, fileNameOf(named));
-  const checkRoom: NonNullable<WriteBackup["checkRoom"]> = async (size) => {
-    const refusal = checkDiskSpace({ ...size, folder, reason, diskPercent, disk: await readDisk(folder) });
-    if (refusal !== undefined) throw refusal;
+  const metadata = { name, time, reason, release: VERSION };
+  const path = join(folder, backupFileName(metadata));
+  const checkRoom: NonNullable<WriteBackupOptions["checkRoom"]> = async (size) => {
+    const spaceError = checkDiskSpace({ ...size, folder, reason, diskPercent, disk: await readDiskSpace(folder) });
+    if (spaceError !== undefined) throw spaceError;
   };
   await writeBackup({ path, chunks, checkRoom, cluster: clusterBackupOf(dataDir, file) });
-  const [backups, disk] = [await readBackups(folder, name), await readDisk(folder)];
-  for (const expired of selectExpired({ backups, disk, keep, diskPercent, saved: { ...named, path } })) await removeBackup(expired.path);
+  const [backups, disk] = [await readBackups(folder, name), await readDiskSpace(folder)];
+  for (const expired of selectExpired({ backups, disk, keep, diskPercent, saved: { ...metadata, path } })) await removeBackup(expired.path);
   return { path };
 }

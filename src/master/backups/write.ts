@@ -4,23 +4,23 @@ import { type FileHandle, open, readFile, rename, rm } from "node:fs/promises";
 import { dirname } from "node:path";
 import * as CLUSTER_LIMITS from "../../cluster/limits/index.js";
 import { type ClusterBackup, clusterBackupPath, clusterBackupText } from "./cluster-backup.js";
-import { STEP_BYTES } from "./limits.js";
+import { SYNC_INTERVAL_BYTES } from "./limits.js";
 
 // This module writes a store snapshot, and optionally its companion `.cluster` file (settings and keys), so that a
 // crash never leaves an incomplete file under the final name.
 
 /** The Maintenance service's snapshot stream. Its last chunk is the SHA-256 of all previous ones. */
-export type Chunks = AsyncIterable<{ readonly blob: Uint8Array; readonly remainingBytes: number }>;
+export type SnapshotChunks = AsyncIterable<{ readonly blob: Uint8Array; readonly remainingBytes: number }>;
 
 export class SnapshotDamaged extends Error {
   override readonly name = "SnapshotDamaged";
 }
 
-export const PART = ".part";
+export const PART_SUFFIX = ".part";
 
-export interface WriteBackup {
+export interface WriteBackupOptions {
   readonly path: string;
-  readonly chunks: Chunks;
+  readonly chunks: SnapshotChunks;
   /** The contents of the `.cluster` file. If this is absent, no such file is written. */
   readonly cluster?: ClusterBackup | undefined;
   /** Called before the first byte and at intervals. A rejection aborts the backup. */
@@ -28,9 +28,9 @@ export interface WriteBackup {
 }
 
 /** Resolves with the snapshot's size. The files get their final names after both were read back, the snapshot last. A failure leaves no files. */
-export async function writeBackup(backup: WriteBackup): Promise<number> {
+export async function writeBackup(backup: WriteBackupOptions): Promise<number> {
   const { path, cluster } = backup;
-  const [part, clusterPart] = [`${path}${PART}`, `${clusterBackupPath(path)}${PART}`];
+  const [part, clusterPart] = [`${path}${PART_SUFFIX}`, `${clusterBackupPath(path)}${PART_SUFFIX}`];
   try {
     const { bytes, checksum } = await createFile(part, (handle) => writeChunks(handle, backup));
     await verifySnapshot(part, { bytes, checksum });
@@ -68,13 +68,13 @@ interface WrittenSnapshot {
   readonly checksum: Buffer;
 }
 
-async function writeChunks(handle: FileHandle, { chunks, checkRoom }: WriteBackup): Promise<WrittenSnapshot> {
+async function writeChunks(handle: FileHandle, { chunks, checkRoom }: WriteBackupOptions): Promise<WrittenSnapshot> {
   const hash = createHash("sha256");
   let [bytes, nextSyncAtBytes] = [0, 0];
   let lastChunk: Uint8Array = new Uint8Array(0);
   for await (const { blob, remainingBytes } of chunks) {
     if (bytes >= nextSyncAtBytes) {
-      nextSyncAtBytes = bytes + STEP_BYTES;
+      nextSyncAtBytes = bytes + SYNC_INTERVAL_BYTES;
       await handle.datasync();
       await checkRoom?.({ bytes: bytes + blob.length + remainingBytes, writtenBytes: bytes });
     }

@@ -2,7 +2,7 @@ import { X509Certificate } from "node:crypto";
 import { readdirSync, readFileSync } from "node:fs";
 import { basename, join, resolve } from "node:path";
 import { namedDirectories, readClusterFile } from "../../cluster/directory/index.js";
-import { type ClusterSpec, effectiveKeys, effectiveText, VERSION } from "../../cluster/settings/index.js";
+import { type ClusterSpec, effectiveKeys, formatEffectiveValue, VERSION } from "../../cluster/settings/index.js";
 import type { About, CertificateFrame, Setting } from "../../dashboard/server/feed/index.js";
 
 /** What a search for a fault begins with. Nothing in it is a secret. */
@@ -23,7 +23,7 @@ export function aboutCluster(dataDir: string): About {
 }
 
 const settingsOf = (spec: ClusterSpec): readonly Setting[] =>
-  effectiveKeys(spec).map((row) => ({ key: row.key, value: effectiveText(row), isSet: !row.isDefault }));
+  effectiveKeys(spec).map((row) => ({ key: row.key, value: formatEffectiveValue(row), isSet: !row.isDefault }));
 
 function certificatesIn(directory: string): readonly CertificateFrame[] {
   return readdirSync(directory)

@@ -1,14 +1,14 @@
 import {
   ClientFaultRefused,
   type ClusterView,
-  clientFaultsIn,
   endClientFault,
+  listClientFaults,
   observeClients,
   pollUntil,
   setClientFault,
 } from "../../cluster/members/index.js";
-import { type ClientsFrame, type FaultOrder, faultArguments } from "../../dashboard/server/feed/index.js";
-import { type ClientFault, killsClient, problemOf } from "../../faults/table/index.js";
+import { type ClientsFrame, type FaultCommand, toFaultCliArguments } from "../../dashboard/server/feed/index.js";
+import { type ClientFault, killsClient, validateFault } from "../../faults/table/index.js";
 import { ActRefused } from "./acts.js";
 import { runDetachedCli } from "./command.js";
 import { COMMAND_START_MS_MAX } from "./limits.js";
@@ -20,13 +20,13 @@ import { observeCluster } from "./quorum.js";
 /**
  * Returns the page's current data. Each call makes the masters record their clients' requests for a few more minutes.
  */
-export async function clientsFrame(dataDir: string, nowMs: () => number): Promise<ClientsFrame> {
+export async function buildClientsFrame(dataDir: string, nowMs: () => number): Promise<ClientsFrame> {
   const view = await observeCluster(dataDir);
   return { ...(await observeClients(view)), atMs: nowMs(), isReplay: view.file.recording !== undefined };
 }
 
 /** The fields of a fault that the page may set. The command line has more. */
-const FIELDS: Readonly<Record<string, string>> = {
+const FAULT_FIELD_TYPES: Readonly<Record<string, string>> = {
   kind: "string",
   side: "string",
   user: "string",
@@ -34,15 +34,15 @@ const FIELDS: Readonly<Record<string, string>> = {
   delayMs: "number",
   forMs: "number",
 };
-const FAULT_FIELDS = Object.entries(FIELDS).map(([name, type]) => `${name} (${type})`);
+const FAULT_FIELDS = Object.entries(FAULT_FIELD_TYPES).map(([name, type]) => `${name} (${type})`);
 export const FAULT_COMMAND_USAGE = `POST {"act": "end", "id": ID}, or {"act": "set", "fault": {...}} with ${FAULT_FIELDS.join(", ")}`;
 
-export function parseFaultCommand(text: string): FaultOrder | undefined {
+export function parseFaultCommand(text: string): FaultCommand | undefined {
   try {
     const { act, id, fault } = JSON.parse(text) as Readonly<Partial<Record<"act" | "id" | "fault", unknown>>>;
     if (act === "end") return typeof id === "string" ? { act, id } : undefined;
     if (act !== "set" || typeof fault !== "object" || fault === null) return undefined;
-    const isWellTyped = Object.entries(fault).every(([name, value]) => typeof value === FIELDS[name]);
+    const isWellTyped = Object.entries(fault).every(([name, value]) => typeof value === FAULT_FIELD_TYPES[name]);
     return isWellTyped ? { act, fault: fault as ClientFault } : undefined;
   } catch {
     return undefined;
@@ -50,7 +50,7 @@ export function parseFaultCommand(text: string): FaultOrder | undefined {
 }
 
 /** Sets a fault as `trimast fault` does, or ends one. `hits` is the number of open watches that the fault hit when it was set. */
-export async function orderFault(dataDir: string, command: FaultOrder): Promise<{ readonly hits?: number }> {
+export async function applyFaultCommand(dataDir: string, command: FaultCommand): Promise<{ readonly hits?: number }> {
   const view = await observeCluster(dataDir);
   if (view.file.recording !== undefined) throw new ActRefused("this cluster replays a recording, and does not support faults");
   if (command.act === "end") return endClientFault(view, command.id).then(() => ({}));
@@ -64,22 +64,22 @@ export async function orderFault(dataDir: string, command: FaultOrder): Promise<
   return { hits };
 }
 
-const hasPendingKillLeader = (view: ClusterView): boolean => clientFaultsIn(view).some(({ kind }) => kind === "kill-leader");
-let isStarting = false;
+const hasPendingKillLeader = (view: ClusterView): boolean => listClientFaults(view).some(({ kind }) => kind === "kill-leader");
+let isKillLeaderStarting = false;
 
 /**
  * Starts the fault `kill-leader`, which kills the Raft leader during the client's next write. A separate process
  * carries it out, because this master may be the leader by then, and the write must be released after the kill.
  */
 async function killLeaderAtWrite(dataDir: string, view: ClusterView, fault: ClientFault): Promise<void> {
-  const problem = problemOf(fault);
+  const problem = validateFault(fault);
   if (problem !== undefined) throw new ActRefused(problem);
   // Two faults that wait for the same write would kill two leaders.
-  if (isStarting || hasPendingKillLeader(view)) throw new ActRefused("another kill-leader fault is pending: end that one first");
-  isStarting = true;
+  if (isKillLeaderStarting || hasPendingKillLeader(view)) throw new ActRefused("another kill-leader fault is pending: end that one first");
+  isKillLeaderStarting = true;
   try {
     let hasSucceeded: boolean | undefined;
-    void runDetachedCli(["fault", ...faultArguments(fault, [`--data-dir=${dataDir}`])]).then((result) => {
+    void runDetachedCli(["fault", ...toFaultCliArguments(fault, [`--data-dir=${dataDir}`])]).then((result) => {
       hasSucceeded = result;
     });
     const isSet = await pollUntil(COMMAND_START_MS_MAX, async () =>
@@ -87,6 +87,6 @@ async function killLeaderAtWrite(dataDir: string, view: ClusterView, fault: Clie
     );
     if (isSet !== true) throw new ActRefused("kill-leader was not set; trimast fault --user NAME kill-leader shows the cause");
   } finally {
-    isStarting = false;
+    isKillLeaderStarting = false;
   }
 }

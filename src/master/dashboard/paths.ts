@@ -10,7 +10,7 @@ import type { EtcdApi } from "../../store/etcd/api/index.js";
 import { whyPod } from "../loops/index.js";
 import { aboutCluster } from "./about.js";
 import { ActRefused, actOn, actOnNode } from "./acts.js";
-import { FAULT_COMMAND_USAGE, orderFault, parseFaultCommand } from "./clients.js";
+import { applyFaultCommand, FAULT_COMMAND_USAGE, parseFaultCommand } from "./clients.js";
 import { historyFrom } from "./history.js";
 import { keyHistory, keyLevel, leasesIn } from "./keys.js";
 import { recordedStates } from "./recorded.js";
@@ -62,7 +62,7 @@ export function dashboardPaths(sources: Sources, at: PathParts): PathHandler {
       if (path === "/trimast/pulse") return await pulse(at);
       if (path === CLIENT_FAULTS_PATH) {
         const order = parseFaultCommand(utf8Text(await request.body()));
-        return order === undefined ? refused(400, FAULT_COMMAND_USAGE) : json(200, await orderFault(at.dataDir, order));
+        return order === undefined ? refused(400, FAULT_COMMAND_USAGE) : json(200, await applyFaultCommand(at.dataDir, order));
       }
       const [master, node] = [MASTER, NODE].map((pattern) => pattern.exec(path)?.[1]);
       if (master !== undefined) return await order(actOn, at, master, utf8Text(await request.body()));

@@ -3,9 +3,9 @@ import { readClusterFile } from "../../cluster/directory/index.js";
 import {
   brokenNow,
   type ClusterView,
-  clientFaultsIn,
   describeClientFault,
   isUnknown,
+  listClientFaults,
   type MemberView,
   observeMembers,
 } from "../../cluster/members/index.js";
@@ -30,7 +30,7 @@ export function frameOf(view: ClusterView, atMs: number): QuorumFrame {
 }
 
 function remedyOf(view: ClusterView, { what, fix }: { readonly what: string; readonly fix: string }): Remedy | undefined {
-  const fault = clientFaultsIn(view).find((one) => describeClientFault(one) === what);
+  const fault = listClientFaults(view).find((one) => describeClientFault(one) === what);
   if (fault !== undefined) return { kind: "client", id: fault.id, user: fault.user };
   // Healing applies to all masters, whichever one is named.
   if (fix === "trimast heal") return { kind: "masters", act: "heal", name: view.members[0]?.name ?? "" };

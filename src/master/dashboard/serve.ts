@@ -9,7 +9,7 @@ import { endpointOf, type Host } from "../../lib/host/index.js";
 import { type ListenAt, listenPlain, type PlainListener } from "../../lib/http/index.js";
 import type { EtcdApi } from "../../store/etcd/api/index.js";
 import { serveRoutes } from "../routes/index.js";
-import { clientsFrame } from "./clients.js";
+import { buildClientsFrame } from "./clients.js";
 import { CLIENTS_FRAME_MS, DASHBOARD_LIMITS } from "./limits.js";
 import { onceIn } from "./once.js";
 import { dashboardPaths } from "./paths.js";
@@ -99,6 +99,6 @@ function sourcesOf({ api, host, name, dataDir }: ServeDashboard): Sources {
     quorum: { path: "/trimast/quorum", read: () => quorumFrame(dataDir, nowMs) },
     store: { path: "/trimast/store", read: () => controlGet<StoreFrame>(controlSocketPath(dataDir, name), "/store") },
     requests: { path: "/trimast/requests", read: () => ({ atMs: nowMs(), ...api.recent() }) },
-    clients: { path: "/trimast/clients", read: () => clientsFrame(dataDir, nowMs), frameMs: CLIENTS_FRAME_MS },
+    clients: { path: "/trimast/clients", read: () => buildClientsFrame(dataDir, nowMs), frameMs: CLIENTS_FRAME_MS },
   };
 }

@@ -13,13 +13,13 @@ const KEY_BYTES_MAX = 4_096;
 const COUNTED_REVISIONS_MAX = 200_000;
 
 /** Reads this member's history without values, after it has caught up with the leader. The read is not recorded in journals. */
-export async function changedKeys(member: StoreMember, { from, to }: RevisionRange): Promise<ChangesPage> {
+export async function readChangedKeys(member: StoreMember, { from, to }: RevisionRange): Promise<ChangesPage> {
   await member.readable({ deadlineMonotonicMs: member.nowMs() + READ_MS_MAX });
   const keyText = (key: Bytes): string => utf8Text(key.subarray(0, KEY_BYTES_MAX));
   const range = { from, to: Math.min(to, member.mvcc.revision()) };
   // A compaction may remove a deletion at its own revision.
-  const revision = member.mvcc.compactRevision();
-  if (from <= revision) return { kind: "compacted", revision };
+  const compactRevision = member.mvcc.compactRevision();
+  if (from <= compactRevision) return { kind: "compacted", revision: compactRevision };
   return readChanges((sink) => member.openWatch(sink, {}), {
     ...range,
     keyText,
@@ -29,7 +29,7 @@ export async function changedKeys(member: StoreMember, { from, to }: RevisionRan
 }
 
 /** Returns, for each query, a summary of the events that a watch with the query's scope would have received. */
-export async function matchingEvents(member: StoreMember, queries: readonly EventsQuery[]): Promise<readonly MatchingEvents[]> {
+export async function countMatchingEvents(member: StoreMember, queries: readonly EventsQuery[]): Promise<readonly MatchingEvents[]> {
   await member.readable({ deadlineMonotonicMs: member.nowMs() + READ_MS_MAX });
   const to = Math.min(Math.max(0, ...queries.map(({ through }) => through)), member.mvcc.revision());
   const from = Math.max(Math.min(...queries.map(({ after }) => after)), member.mvcc.compactRevision(), to - COUNTED_REVISIONS_MAX) + 1;

@@ -1,5 +1,5 @@
-import { answerRequest, Injector, type InjectorAnswer, type InjectorRequest } from "../../faults/injector/index.js";
-import { keepJournalFile } from "../../faults/journal/index.js";
+import { handleInjectorRequest, Injector, type InjectorAnswer, type InjectorRequest } from "../../faults/injector/index.js";
+import { startJournalFile } from "../../faults/journal/index.js";
 import type { FaultView } from "../../faults/table/index.js";
 import { createNodeClock } from "../../lib/host/node/index.js";
 import { openTally } from "./tally.js";
@@ -26,7 +26,7 @@ export class ClientFaults {
   api: ApiInjector | undefined;
 
   constructor() {
-    keepJournalFile(this.store, "store");
+    startJournalFile(this.store, "store");
   }
 
   get all(): readonly FaultView[] {
@@ -35,12 +35,12 @@ export class ClientFaults {
 
   /** Passes a new fault to the injector of its side, and any other request to both injectors. */
   async answer(request: InjectorRequest): Promise<InjectorAnswer> {
-    if (request.kind === "set" && request.fault.side === "store") return answerRequest(this.store, request, openTally);
+    if (request.kind === "set" && request.fault.side === "store") return handleInjectorRequest(this.store, request, openTally);
     if (request.kind === "set") {
       if (this.api === undefined) throw new Error("this master has no API");
       return this.api.ask(request);
     }
-    const { reports } = answerRequest(this.store, request, openTally);
+    const { reports } = handleInjectorRequest(this.store, request, openTally);
     return { reports: [...reports, ...((await this.api?.ask(request))?.reports ?? [])] };
   }
 }

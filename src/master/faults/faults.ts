@@ -1,5 +1,5 @@
 import type { DiskFault, OwnFaults } from "../../cluster/control/index.js";
-import { filled, type MemberId } from "../../lib/base/index.js";
+import { type MemberId, omitUndefined } from "../../lib/base/index.js";
 import type { PeerFault, Peers } from "../../store/etcd/peer/index.js";
 import { ClientFaults } from "./clients.js";
 import { DiskFaultInjector } from "./disk.js";
@@ -20,7 +20,7 @@ export class MasterFaults {
 
   /** The faults that affect this master itself, as opposed to its links and its clients. */
   get own(): OwnFaults {
-    return filled({ disk: this.brake.fault, clockOffsetMs: this.clockOffsetMs[0] || undefined });
+    return omitUndefined({ disk: this.brake.fault, clockOffsetMs: this.clockOffsetMs[0] || undefined });
   }
 
   setDisk(fault: DiskFault | undefined, forMs?: number): void {

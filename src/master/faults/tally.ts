@@ -1,15 +1,15 @@
 import { closeSync, openSync, readSync, writeSync } from "node:fs";
-import type { Tally, TallyPlace } from "../../faults/injector/index.js";
+import type { Tally, TallyLocation } from "../../faults/injector/index.js";
 
 // An injected client fault may be limited to a number of hits (affected requests) across all masters on a machine. The masters count
 // them in a shared file, in which each byte is one of the following markers.
 
 /** A matching write was stored. Faults that skip their first matches count these. */
-const STORED = 0;
+const STORED_MARKER = 0;
 /** The fault hit watches that were already open. All such markers together count as one hit. */
-const OPEN_WATCHES = 1;
+const OPEN_WATCHES_MARKER = 1;
 /** A master claims a hit by writing this value plus its index (`seat`). */
-const FIRST_SEAT = 2;
+const FIRST_MASTER_MARKER = 2;
 
 const OWNER_ONLY = 0o600;
 const READ_BYTES = 4_096;
@@ -32,17 +32,17 @@ class FileTally implements Tally {
   /** The position of this master's latest claim among the claims of all masters. */
   #lastClaimPosition = 0;
 
-  constructor({ file, seat }: TallyPlace) {
+  constructor({ file, seat }: TallyLocation) {
     this.#fd = openSync(file, "a+", OWNER_ONLY);
-    this.#ownMarker = FIRST_SEAT + seat;
+    this.#ownMarker = FIRST_MASTER_MARKER + seat;
   }
 
   get hits(): number {
-    this.#read();
+    this.#readNewMarkers();
     return this.#hits;
   }
   get stored(): number {
-    this.#read();
+    this.#readNewMarkers();
     return this.#stored;
   }
   claimHit(max: number): boolean {
@@ -51,10 +51,10 @@ class FileTally implements Tally {
     return this.#lastClaimPosition <= max;
   }
   countOpenWatches(): void {
-    this.#append(OPEN_WATCHES);
+    this.#append(OPEN_WATCHES_MARKER);
   }
   countStored(): void {
-    this.#append(STORED);
+    this.#append(STORED_MARKER);
   }
   close(): void {
     if (this.#fd !== undefined) closeSync(this.#fd);
@@ -69,20 +69,20 @@ class FileTally implements Tally {
       // If the disk is full, this master counts locally.
       this.#count(marker);
     }
-    this.#read();
+    this.#readNewMarkers();
   }
-  #read(): void {
+  #readNewMarkers(): void {
     for (let length = READ_BYTES; this.#fd !== undefined && length === READ_BYTES; this.#offset += length) {
       length = readSync(this.#fd, this.#buffer, 0, READ_BYTES, this.#offset);
       for (const marker of this.#buffer.subarray(0, length)) this.#count(marker);
     }
   }
   #count(marker: number): void {
-    if (marker === STORED) this.#stored++;
-    else if (marker !== OPEN_WATCHES || !this.#hasOpenWatches) this.#hits++;
-    if (marker === OPEN_WATCHES) this.#hasOpenWatches = true;
+    if (marker === STORED_MARKER) this.#stored++;
+    else if (marker !== OPEN_WATCHES_MARKER || !this.#hasOpenWatches) this.#hits++;
+    if (marker === OPEN_WATCHES_MARKER) this.#hasOpenWatches = true;
     if (marker === this.#ownMarker) this.#lastClaimPosition = this.#hits;
   }
 }
 
-export const openTally = (place: TallyPlace): Tally => new FileTally(place);
+export const openTally = (place: TallyLocation): Tally => new FileTally(place);

@@ -30,7 +30,7 @@ export interface Machine {
 
 const CAPABILITIES = { CAP_NET_ADMIN: 12n, CAP_NET_RAW: 13n } as const;
 const NO_MAC = "00:00:00:00:00:00";
-const LOAD_BALANCER_ADVICEAddress = "or use a load balancer as spec.front, without spec.holdFront";
+const LOAD_BALANCER_ADVICE = "or use a load balancer as spec.front, without spec.holdFront";
 
 /** Lists the addresses of this machine's Ethernet interfaces. Interfaces without a carrier are left out. */
 export const readLinks = (): readonly Link[] =>
@@ -50,17 +50,17 @@ function readCapabilities(): bigint {
   return BigInt(`0x${hexMask}`);
 }
 
-const isSame = (a: readonly number[], b: readonly number[]): boolean => a.join() === b.join();
-const hostBitsOf = ({ ip, bits }: Cidr): number => 8 * ip.bytes.length - bits;
+const bytesEqual = (a: readonly number[], b: readonly number[]): boolean => a.join() === b.join();
+const hostBitCount = ({ ip, bits }: Cidr): number => 8 * ip.bytes.length - bits;
 
 /** Returns the link with the narrowest subnet that contains the address. */
 export const findLink = (links: readonly Link[], ip: Ip): Link | undefined =>
-  links.filter(({ cidr }) => hostBitsOf(cidr) > 0 && contains(cidr, ip)).sort((a, b) => b.cidr.bits - a.cidr.bits)[0];
+  links.filter(({ cidr }) => hostBitCount(cidr) > 0 && contains(cidr, ip)).sort((a, b) => b.cidr.bits - a.cidr.bits)[0];
 
 /** True for the subnet's network address, and for IPv4's broadcast address. */
 function isReserved(cidr: Cidr, { bytes }: Ip): boolean {
   const offset = bytes.reduce((sum, byte, i) => 256 * sum + byte - (masked(cidr)[i] ?? 0), 0);
-  return hostBitsOf(cidr) > 1 && (offset === 0 || (bytes.length === 4 && offset === 2 ** hostBitsOf(cidr) - 1));
+  return hostBitCount(cidr) > 1 && (offset === 0 || (bytes.length === 4 && offset === 2 ** hostBitCount(cidr) - 1));
 }
 
 export type FrontSpec = Pick<ClusterSpec, "front" | "masters">;
@@ -71,10 +71,10 @@ function checkAddress({ front, masters }: FrontSpec): Ip {
   if (parsed === undefined || parsed.sloppy)
     throw new FrontRefused(
       host === undefined ? "spec.holdFront needs spec.front and masters with an API" : `the front ${host} is not an IP address`,
-      `name an unused IP address of the masters' subnet, ${LOAD_BALANCER_ADVICEAddress}`,
+      `name an unused IP address of the masters' subnet, ${LOAD_BALANCER_ADVICE}`,
     );
   const ip = { ...parsed, bytes: plainBytes(parsed) };
-  const owner = masters.find((master) => hostsOf(master).some((own) => isSame(parseIp(own)?.bytes ?? [], ip.bytes)));
+  const owner = masters.find((master) => hostsOf(master).some((masterHost) => bytesEqual(parseIp(masterHost)?.bytes ?? [], ip.bytes)));
   if (owner !== undefined)
     throw new FrontRefused(`the front ${host} is the address of ${owner.name}`, "name an unused address of its subnet");
   if (masters.filter((master) => master.advertisePeerUrls.some(isLoopbackUrl)).length > 1)
@@ -87,21 +87,21 @@ export function checkFrontOn(machine: Machine, spec: FrontSpec): FrontAddress {
   const ip = checkAddress(spec);
   const address = formatIp(ip.bytes);
   if (machine.platform !== "linux")
-    throw new FrontRefused("masters can hold the front only on Linux", `run them on Linux, ${LOAD_BALANCER_ADVICEAddress}`);
+    throw new FrontRefused("masters can hold the front only on Linux", `run them on Linux, ${LOAD_BALANCER_ADVICE}`);
   // An address with a full-length prefix was added by an earlier Trimast process, and is ignored.
-  const own = machine.links.find(({ cidr }) => hostBitsOf(cidr) > 0 && isSame(cidr.ip.bytes, ip.bytes));
-  if (own !== undefined)
+  const conflictingLink = machine.links.find(({ cidr }) => hostBitCount(cidr) > 0 && bytesEqual(cidr.ip.bytes, ip.bytes));
+  if (conflictingLink !== undefined)
     throw new FrontRefused(
-      `the front ${address} is an address of this machine, on ${own.name}`,
+      `the front ${address} is an address of this machine, on ${conflictingLink.name}`,
       "name an unused address, or stop what assigns it",
     );
   const link = findLink(machine.links, ip);
   if (link === undefined) {
-    const subnets = machine.links.filter(({ cidr }) => cidr.ip.bytes.length === ip.bytes.length && hostBitsOf(cidr) > 0);
+    const subnets = machine.links.filter(({ cidr }) => cidr.ip.bytes.length === ip.bytes.length && hostBitCount(cidr) > 0);
     const list = subnets.map(({ name, cidr }) => `${formatCidr(cidr)} on ${name}`).join(", ") || "none";
     throw new FrontRefused(
       `the front ${address} is not in any subnet of this machine (${list})`,
-      `name an address of a subnet that all masters share, ${LOAD_BALANCER_ADVICEAddress}`,
+      `name an address of a subnet that all masters share, ${LOAD_BALANCER_ADVICE}`,
     );
   }
   if (isReserved(link.cidr, ip))

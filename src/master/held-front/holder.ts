@@ -1,5 +1,5 @@
 import type { FrontStatus } from "../../cluster/control/index.js";
-import { filled, hexId } from "../../lib/base/index.js";
+import { hexId, omitUndefined } from "../../lib/base/index.js";
 import { formatIp } from "../../lib/base/ip/index.js";
 import type { Host, Timer } from "../../lib/host/index.js";
 import type { CallContext } from "../../store/etcd/api/index.js";
@@ -8,17 +8,17 @@ import { type FrontAddress, findLink, type Link, readLinks } from "./check.js";
 import { type LeaseStore, readLease, replaceLease } from "./lease.js";
 import { LinkAddress } from "./link-address.js";
 import {
-  type Held,
+  addressLifetimeSeconds,
+  type HeldAddress,
   INITIAL_LEASE_STATE,
   isAnnouncementDue,
   type LeaseState,
-  lifetimeOf,
-  observe,
+  type LeaseTimings,
+  leaseTimings,
+  type MemberLeaseView,
   planStep,
   SECOND_MS,
-  type Times,
-  timesOf,
-  type View,
+  updateLeaseState,
 } from "./plan.js";
 
 /** Interval at which the member's local copy of the lease is polled. */
@@ -49,12 +49,12 @@ export interface HolderOptions {
  */
 export class FrontHolder {
   readonly #options: HolderOptions;
-  readonly #times: Times;
+  readonly #times: LeaseTimings;
   readonly #address: LinkAddress;
   readonly #addressText: string;
   #link: Link;
   #leaseState: LeaseState = INITIAL_LEASE_STATE;
-  #held: Held | undefined;
+  #held: HeldAddress | undefined;
   #failure: { readonly why: string; readonly atMs: number } | undefined;
   #phase: "starting" | "serving" | "stopped" = "starting";
   #currentStep: Promise<void> = Promise.resolve();
@@ -62,7 +62,7 @@ export class FrontHolder {
 
   constructor(options: HolderOptions) {
     this.#options = options;
-    this.#times = timesOf(options.electionMs);
+    this.#times = leaseTimings(options.electionMs);
     this.#address = new LinkAddress(options.place.ip);
     this.#addressText = formatIp(options.place.ip.bytes);
     this.#link = options.place.link;
@@ -82,7 +82,7 @@ export class FrontHolder {
     this.#timer?.cancel();
     await this.#currentStep;
     const wasHeld = this.#held !== undefined;
-    this.#leaseState = { ...this.#leaseState, askedMs: INITIAL_LEASE_STATE.askedMs };
+    this.#leaseState = { ...this.#leaseState, lastRequestMs: INITIAL_LEASE_STATE.lastRequestMs };
     await this.#step().catch((error: Error) => this.#recordFailure(error));
     this.#address.close();
     if (wasHeld && this.#options.member.peers.views().some(({ up }) => up)) await this.#waitForSuccessor();
@@ -96,7 +96,7 @@ export class FrontHolder {
 
   get status(): FrontStatus {
     const isHeld = this.#held !== undefined && this.#nowMs() < this.#held.untilMs;
-    return { address: this.#addressText, isHeld, ...filled({ failure: this.#failure?.why }) };
+    return { address: this.#addressText, isHeld, ...omitUndefined({ failure: this.#failure?.why }) };
   }
 
   #nowMs(): number {
@@ -119,21 +119,21 @@ export class FrontHolder {
    * Returns the Raft term if the NOSPACE alarm is raised. The lease cannot be written then, so the leader holds the
    * address.
    */
-  #fullInTerm(): number | undefined {
+  #noSpaceTerm(): number | undefined {
     const { member } = this.#options;
     return member.hasState && member.mvcc.alarms().some(({ alarm }) => alarm === "nospace") ? member.status.term : undefined;
   }
-  async #readView(): Promise<View> {
+  async #readView(): Promise<MemberLeaseView> {
     const { member, store } = this.#options;
-    const read = await readLease(store, AS_ROOT, { ...this.#times, serializable: true }).catch(() => "unreadable" as const);
+    const storedLease = await readLease(store, AS_ROOT, { ...this.#times, serializable: true }).catch(() => "unreadable" as const);
     if (this.#failure !== undefined && this.#nowMs() - this.#failure.atMs >= FAILED_PAUSE_MS) this.#failure = undefined;
-    const isHealthy = read !== "unreadable" && member.health.sickness === undefined && this.#failure === undefined;
+    const isHealthy = storedLease !== "unreadable" && member.health.sickness === undefined && this.#failure === undefined;
     return {
       id: hexId(member.id),
-      isFit: this.#phase === "serving" && isHealthy && !member.isLearner && !this.#options.isContested(),
+      isEligible: this.#phase === "serving" && isHealthy && !member.isLearner && !this.#options.isContested(),
       isLeader: member.isLeader,
-      lease: read === "unreadable" ? undefined : read,
-      fullInTerm: this.#fullInTerm(),
+      lease: storedLease === "unreadable" ? undefined : storedLease,
+      noSpaceTerm: this.#noSpaceTerm(),
     };
   }
 
@@ -141,7 +141,7 @@ export class FrontHolder {
     const { store, isListening } = this.#options;
     const view = await this.#readView();
     const timing = { ...this.#times, nowMs: this.#nowMs() };
-    this.#leaseState = observe(this.#leaseState, view, timing);
+    this.#leaseState = updateLeaseState(this.#leaseState, view, timing);
     const { modRevision } = this.#leaseState;
     const step = planStep(this.#leaseState, view, timing);
     if (step === "drop" || step === "release" || timing.nowMs >= (this.#held?.untilMs ?? 0)) await this.#removeAddress();
@@ -160,29 +160,29 @@ export class FrontHolder {
     await this.#address.announce(this.#link);
   }
 
-  async #confirmLeadership(context: CallContext, { fullInTerm }: View): Promise<boolean> {
+  async #confirmLeadership(context: CallContext, { noSpaceTerm }: MemberLeaseView): Promise<boolean> {
     await readLease(this.#options.store, context, { ...this.#times, serializable: false });
-    return this.#options.member.isLeader && this.#fullInTerm() === fullInTerm;
+    return this.#options.member.isLeader && this.#noSpaceTerm() === noSpaceTerm;
   }
 
   /** Resolves with false on any failure. It aborts when a new leader is elected, so that the next step retries immediately. */
   async #requestStore(request: (context: CallContext) => Promise<boolean>): Promise<boolean> {
     const { member } = this.#options;
-    const askedMs = this.#nowMs();
+    const lastRequestMs = this.#nowMs();
     const { leader } = member.status;
     const abort = new AbortController();
     const watch = member.observe((status) => {
       const hasNewLeader = status.leader !== leader && status.leader !== 0n;
       if (hasNewLeader) abort.abort();
     });
-    const deadlineMonotonicMs = askedMs + this.#times.holdMs - SECOND_MS;
-    const isDone = await request({ ...AS_ROOT, deadlineMonotonicMs, signal: abort.signal }).catch(() => false);
+    const deadlineMonotonicMs = lastRequestMs + this.#times.holdMs - SECOND_MS;
+    const hasSucceeded = await request({ ...AS_ROOT, deadlineMonotonicMs, signal: abort.signal }).catch(() => false);
     watch.stop();
-    if (!abort.signal.aborted) this.#leaseState = { ...this.#leaseState, askedMs };
-    return isDone;
+    if (!abort.signal.aborted) this.#leaseState = { ...this.#leaseState, lastRequestMs };
+    return hasSucceeded;
   }
 
-  async #addAddress(askedMs: number): Promise<void> {
+  async #addAddress(requestedAtMs: number): Promise<void> {
     const { place, host } = this.#options;
     if (this.#held === undefined) {
       // Look the link up again, because links can be renamed, replaced or readdressed while a master runs.
@@ -191,7 +191,7 @@ export class FrontHolder {
       this.#link = link;
     }
     const nowMs = this.#nowMs();
-    const seconds = lifetimeOf(this.#times, nowMs - askedMs);
+    const seconds = addressLifetimeSeconds(this.#times, nowMs - requestedAtMs);
     if (seconds === 0) return;
     await this.#address.hold(this.#link, seconds);
     if (this.#held === undefined) host.log.info("front address added", { address: this.#addressText, link: this.#link.name });

@@ -8,12 +8,12 @@ import type { Lease } from "./plan.js";
 
 export type LeaseStore = Pick<EtcdApi, "range" | "txn">;
 
-const KEY = utf8("/trimast.dev/front");
+const LEASE_KEY = utf8("/trimast.dev/front");
 
 /** A value in an unknown format counts as another holder's lease, and is replaced after `leaseMs`. */
 function parseLease(value: Uint8Array, leaseMs: number): Omit<Lease, "modRevision"> {
-  const [holder = "", written] = Buffer.from(value).toString().split(" ");
-  return { holder, leaseMs: Number.isSafeInteger(Number(written)) ? Number(written) : leaseMs };
+  const [holder = "", durationText] = Buffer.from(value).toString().split(" ");
+  return { holder, leaseMs: Number.isSafeInteger(Number(durationText)) ? Number(durationText) : leaseMs };
 }
 
 export async function readLease(
@@ -21,8 +21,8 @@ export async function readLease(
   context: CallContext,
   { serializable, leaseMs }: { readonly serializable: boolean; readonly leaseMs: number },
 ): Promise<Lease | undefined> {
-  const [pair] = (await store.range(context, rangeRequest({ key: KEY, serializable }))).kvs;
-  return pair && { ...parseLease(pair.value, leaseMs), modRevision: pair.modRevision };
+  const [keyValue] = (await store.range(context, rangeRequest({ key: LEASE_KEY, serializable }))).kvs;
+  return keyValue && { ...parseLease(keyValue.value, leaseMs), modRevision: keyValue.modRevision };
 }
 
 /** Writes `next`, or deletes the key if it is undefined. Resolves with false if the key is no longer at `modRevision`. */
@@ -31,11 +31,11 @@ export async function replaceLease(
   context: CallContext,
   { modRevision, next }: { readonly modRevision: number; readonly next?: Omit<Lease, "modRevision"> },
 ): Promise<boolean> {
-  const range = { key: KEY, rangeEnd: NO_BYTES };
+  const range = { key: LEASE_KEY, rangeEnd: NO_BYTES };
   const change: RequestOp =
     next === undefined
       ? { kind: "deleteRange", ...range, prevKv: false }
-      : putRequest({ key: KEY, value: utf8(`${next.holder} ${Math.ceil(next.leaseMs)}`) });
+      : putRequest({ key: LEASE_KEY, value: utf8(`${next.holder} ${Math.ceil(next.leaseMs)}`) });
   const compare = [{ ...range, result: "equal", target: { kind: "mod", number: modRevision } }] as const;
   return (await store.txn(context, { kind: "txn", compare, success: [change], failure: [] })).succeeded;
 }

@@ -12,7 +12,7 @@ import type { Link } from "./check.js";
  * late.
  * Sources: rtnetlink(7), packet(7), RFC 5227 section 2.3 (ARP announcement), RFC 4861 section 7.2.6 (unsolicited advertisement).
  */
-const PROGRAM = String.raw`use strict;
+const PERL_HELPER = String.raw`use strict;
 use warnings;
 use Errno qw(EADDRNOTAVAIL ENODEV);
 use Socket qw(AF_INET AF_INET6 SOCK_RAW SOCK_DGRAM);
@@ -124,7 +124,7 @@ export class LinkAddress {
   }
 
   async #start(): Promise<Helper> {
-    const child = await startProgram("perl", ["-e", PROGRAM, Buffer.from(this.#ip.bytes).toString("hex")], { stdio: "pipe" });
+    const child = await startProgram("perl", ["-e", PERL_HELPER, Buffer.from(this.#ip.bytes).toString("hex")], { stdio: "pipe" });
     // The program's exit is detected by the end of its output.
     child.stdin.on("error", () => {});
     child.stderr.resume();

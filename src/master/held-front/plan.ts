@@ -11,7 +11,7 @@ export interface Lease {
   readonly modRevision: number;
 }
 
-export interface Times {
+export interface LeaseTimings {
   readonly renewMs: number;
   /** The address may be held for this long after the start of a renewal. */
   readonly holdMs: number;
@@ -25,57 +25,57 @@ export const SECOND_MS = 1_000;
  * Derives the timings from the election timeout, so that a holder keeps the address through most elections, which take
  * one to two timeouts.
  */
-export function timesOf(electionMs: number): Times {
+export function leaseTimings(electionMs: number): LeaseTimings {
   const unit = Math.max(SECOND_MS, electionMs);
   return { renewMs: unit / 2, holdMs: 2.2 * unit, leaseMs: 2.5 * unit };
 }
 
 /** The current state as this master's own member sees it. */
-export interface View {
+export interface MemberLeaseView {
   readonly id: string;
   /** True for a healthy voter whose API responds. */
-  readonly isFit: boolean;
+  readonly isEligible: boolean;
   readonly isLeader: boolean;
   readonly lease: Lease | undefined;
   /** The current term while the store refuses writes for lack of space; undefined otherwise. */
-  readonly fullInTerm: number | undefined;
+  readonly noSpaceTerm: number | undefined;
 }
 
 /** All times are from the monotonic clock. */
 export interface LeaseState {
   readonly modRevision: number;
-  readonly changedMs: number;
-  readonly fullInTerm: number | undefined;
+  readonly changedAtMs: number;
+  readonly noSpaceTerm: number | undefined;
   /**
    * Until this time, a master that held the address under the other rule (by lease, or as leader of a full store), or as an earlier
    * leader, may still have it.
    */
   readonly blockedUntilMs: number;
   /** When this master last began a request to the store. */
-  readonly askedMs: number;
+  readonly lastRequestMs: number;
 }
 const NEVER = Number.NEGATIVE_INFINITY;
 export const INITIAL_LEASE_STATE: LeaseState = {
   modRevision: 0,
-  changedMs: NEVER,
-  fullInTerm: undefined,
+  changedAtMs: NEVER,
+  noSpaceTerm: undefined,
   blockedUntilMs: NEVER,
-  askedMs: NEVER,
+  lastRequestMs: NEVER,
 };
 
 /** Updates the state with a new reading of the lease. */
-export function observe(
+export function updateLeaseState(
   state: LeaseState,
-  { lease, fullInTerm }: View,
-  { nowMs, leaseMs }: Times & { readonly nowMs: number },
+  { lease, noSpaceTerm }: MemberLeaseView,
+  { nowMs, leaseMs }: LeaseTimings & { readonly nowMs: number },
 ): LeaseState {
   const modRevision = lease?.modRevision ?? 0;
   return {
     ...state,
     modRevision,
-    fullInTerm,
-    changedMs: modRevision === state.modRevision ? state.changedMs : nowMs,
-    blockedUntilMs: fullInTerm === state.fullInTerm ? state.blockedUntilMs : nowMs + Math.max(leaseMs, lease?.leaseMs ?? 0),
+    noSpaceTerm,
+    changedAtMs: modRevision === state.modRevision ? state.changedAtMs : nowMs,
+    blockedUntilMs: noSpaceTerm === state.noSpaceTerm ? state.blockedUntilMs : nowMs + Math.max(leaseMs, lease?.leaseMs ?? 0),
   };
 }
 
@@ -91,23 +91,24 @@ export type Step =
   /** Prove by a read that this member still leads a full store, and then hold the address. */
   | "confirm";
 
-export function planStep(state: LeaseState, view: View, { nowMs, renewMs }: Times & { readonly nowMs: number }): Step {
-  const { lease, isFit } = view;
-  const isDue = nowMs - state.askedMs >= renewMs;
-  const isMine = lease?.holder === view.id;
+export function planStep(state: LeaseState, view: MemberLeaseView, { nowMs, renewMs }: LeaseTimings & { readonly nowMs: number }): Step {
+  const { lease, isEligible } = view;
+  const isDue = nowMs - state.lastRequestMs >= renewMs;
+  const holdsLease = lease?.holder === view.id;
   if (nowMs < state.blockedUntilMs) return "drop";
-  if (view.fullInTerm !== undefined) {
-    if (!isFit || !view.isLeader) return "drop";
+  if (view.noSpaceTerm !== undefined) {
+    if (!isEligible || !view.isLeader) return "drop";
     return isDue ? "confirm" : "wait";
   }
-  if (!isFit) return isMine && isDue ? "release" : "drop";
-  if (isMine) return isDue ? "claim" : "wait";
-  const isFree = lease === undefined || nowMs - state.changedMs >= lease.leaseMs;
+  if (!isEligible) return holdsLease && isDue ? "release" : "drop";
+  if (holdsLease) return isDue ? "claim" : "wait";
+  const isFree = lease === undefined || nowMs - state.changedAtMs >= lease.leaseMs;
   return isFree && isDue ? "claim" : "drop";
 }
 
-/** Returns the whole seconds for which the address may be held after a request that took `tookMs`, or 0 if the response came too late. */
-export const lifetimeOf = ({ holdMs }: Times, tookMs: number): number => Math.max(0, Math.floor((holdMs - tookMs) / SECOND_MS));
+/** Returns the whole seconds for which the address may be held after a request that took `elapsedMs`, or 0 if the response came too late. */
+export const addressLifetimeSeconds = ({ holdMs }: LeaseTimings, elapsedMs: number): number =>
+  Math.max(0, Math.floor((holdMs - elapsedMs) / SECOND_MS));
 
 /** Announcements are repeated, because one may be lost, and because a master that was frozen may reply for the address once more. */
 const FREQUENT_ANNOUNCE_PERIOD_MS = 3_000;
@@ -117,7 +118,7 @@ const ANNOUNCE_MS = 10_000;
 const LISTEN_MS_MAX = 300;
 
 /** The period for which this master has the address, and when it last announced it by ARP. */
-export interface Held {
+export interface HeldAddress {
   readonly sinceMs: number;
   readonly untilMs: number;
   readonly announcedMs: number | undefined;
@@ -125,7 +126,7 @@ export interface Held {
 
 /** The address is announced only once it accepts connections. */
 export function isAnnouncementDue(
-  { sinceMs, announcedMs }: Held,
+  { sinceMs, announcedMs }: HeldAddress,
   { nowMs, isListening }: { readonly nowMs: number; readonly isListening: boolean },
 ): boolean {
   if (announcedMs === undefined) return isListening || nowMs - sinceMs >= LISTEN_MS_MAX;

@@ -36,12 +36,12 @@ export function startAddons({ api, client, nodesClient, ...options }: AddonsOpti
   };
   const failed = ({ message }: Error): void => log.warn("cannot start the controllers for nodes' add-ons", { why: message });
   const syncTask = new DelayedTask({ clock, failed, againMs: RETRY_MS, run: syncAddons });
-  const changed = (): void => syncTask.after(0);
+  const scheduleSync = (): void => syncTask.after(0);
   nodes.addHandlers({
-    add: changed,
-    delete: changed,
-    update: (old, now) => {
-      if (hasAddon(old, "metrics") !== hasAddon(now, "metrics")) changed();
+    add: scheduleSync,
+    delete: scheduleSync,
+    update: (old, updated) => {
+      if (hasAddon(old, "metrics") !== hasAddon(updated, "metrics")) scheduleSync();
     },
   });
   api.beforeDiscovery(async () => {

@@ -6,7 +6,7 @@ import {
   type Lease,
   type RestClient,
   releasedLease,
-  repeatIfUnknown,
+  retryOnUnknownOutcome,
 } from "../../kube/client/index.js";
 import type { Host } from "../../lib/host/index.js";
 
@@ -25,28 +25,32 @@ const RELEASE_TRIES_MAX = 3;
  */
 export async function releaseLeases(client: RestClient, identity: string): Promise<void> {
   const leases = client.resource<Lease>(RESOURCES.leases, NAMESPACE);
-  const release = async (name: string, tries: number): Promise<void> => {
+  const release = async (name: string, attempt: number): Promise<void> => {
     try {
       const lease = await leases.get(name);
       if (lease.spec?.holderIdentity === identity) await leases.update(releasedLease(lease, client.clock.wallMs()));
     } catch (error) {
-      if (isConflict(error) && tries < RELEASE_TRIES_MAX) return release(name, tries + 1);
+      if (isConflict(error) && attempt < RELEASE_TRIES_MAX) return release(name, attempt + 1);
       if (!isNotFound(error)) throw error;
     }
   };
-  await Promise.all(LEASES.map((name) => repeatIfUnknown(() => release(name, 1))));
+  await Promise.all(LEASES.map((name) => retryOnUnknownOutcome(() => release(name, 1))));
 }
 
 /**
  * Calls `onRelease` when a controller's or the scheduler's Lease is released. Standbys would otherwise notice only at
  * their next attempt, seconds later.
  */
-export function onReleased(client: RestClient, host: Pick<Host, "clock" | "random" | "log">, released: () => void): InformerFactory {
+export function watchLeaseReleases(
+  client: RestClient,
+  host: Pick<Host, "clock" | "random" | "log">,
+  onRelease: () => void,
+): InformerFactory {
   const informers = new InformerFactory({ ...host, client });
-  const changed = ({ metadata, spec }: Lease): void => {
-    if (LEASES.includes(metadata.name) && spec?.holderIdentity === "") released();
+  const handleUpdate = ({ metadata, spec }: Lease): void => {
+    if (LEASES.includes(metadata.name) && spec?.holderIdentity === "") onRelease();
   };
-  informers.of<Lease>(RESOURCES.leases, { namespace: NAMESPACE }).addHandlers({ update: (_before, lease) => changed(lease) });
+  informers.of<Lease>(RESOURCES.leases, { namespace: NAMESPACE }).addHandlers({ update: (_before, lease) => handleUpdate(lease) });
   informers.start();
   return informers;
 }

@@ -15,7 +15,7 @@ import {
 } from "../../kube/client/index.js";
 import type { Host } from "../../lib/host/index.js";
 import { type AddonsOptions, startAddons } from "./addons.js";
-import { onReleased } from "./handover.js";
+import { watchLeaseReleases } from "./handover.js";
 import { type RegistryPlace, startRegistry } from "./registry.js";
 import { readSchedulerConfig } from "./scheduler-config.js";
 
@@ -141,7 +141,7 @@ export function startLoops(options: LoopsOptions): RunningLoops {
   // A link that closed is the first news of a process that died.
   const watch = links.onLost(nudge);
   const observer = client(loopbackUser("system:apiserver", ["system:masters"]), "kube-apiserver");
-  const leases = onReleased(observer, { ...host, random: host.random.fork("leases") }, nudge);
+  const leases = watchLeaseReleases(observer, { ...host, random: host.random.fork("leases") }, nudge);
   return {
     setAside: (is) => {
       isAside = is;

@@ -23,8 +23,8 @@ export function readSchedulerConfig(file: string): Profiles {
 /** Returns undefined if release 0.2.0 would have refused the file too. */
 function parseLegacyConfig(text: string, file: string): Profiles | undefined {
   try {
-    const profiles = changeList(parseEarlierYaml(text), "profiles", (list) => list.map(convertLegacyProfile));
-    return parseSchedulerConfig(encodeJson(changeList(profiles, "extenders", (list) => list.map(convertLegacyExtender))), file);
+    const profiles = mapListField(parseEarlierYaml(text), "profiles", (list) => list.map(convertLegacyProfile));
+    return parseSchedulerConfig(encodeJson(mapListField(profiles, "extenders", (list) => list.map(convertLegacyExtender))), file);
   } catch {
     return undefined;
   }
@@ -35,22 +35,22 @@ const PLUGINS_WITH_IGNORED_ARGS: readonly Json[] = ["DefaultPreemption", "Volume
 
 /** In release 0.2.0 the last entry for a plugin won, and arguments that were not a mapping were ignored. */
 function convertLegacyProfile(profile: Json): Json {
-  return changeList(profile, "pluginConfig", (configs) => {
+  return mapListField(profile, "pluginConfig", (configs) => {
     const byName = new Map(configs.filter(isObject).map((config) => [config["name"] ?? "", config["args"]]));
     return [...byName]
       .filter(([name]) => !PLUGINS_WITH_IGNORED_ARGS.includes(name))
-      .map(([name, args]) => ({ name, args: isObject(args) ? without(args, "ignorePreferredTermsOfExistingPods") : {} }));
+      .map(([name, args]) => ({ name, args: isObject(args) ? omitKeys(args, "ignorePreferredTermsOfExistingPods") : {} }));
   });
 }
 
 function convertLegacyExtender(extender: Json): Json {
-  const supported = without(extender, "preemptVerb", "enableHTTPS", "tlsConfig");
-  return changeList(supported, "managedResources", (list) => list.map((managed) => without(managed, "ignoredByScheduler")));
+  const supported = omitKeys(extender, "preemptVerb", "enableHTTPS", "tlsConfig");
+  return mapListField(supported, "managedResources", (list) => list.map((managed) => omitKeys(managed, "ignoredByScheduler")));
 }
 
-function changeList(value: Json, key: string, change: (list: Json[]) => Json[]): Json {
+function mapListField(value: Json, key: string, change: (list: Json[]) => Json[]): Json {
   const list = isObject(value) ? value[key] : undefined;
   return isObject(value) && Array.isArray(list) ? { ...value, [key]: change(list) } : value;
 }
-const without = (value: Json, ...keys: readonly string[]): Json =>
+const omitKeys = (value: Json, ...keys: readonly string[]): Json =>
   isObject(value) ? Object.fromEntries(Object.entries(value).filter(([key]) => !keys.includes(key))) : value;

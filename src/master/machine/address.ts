@@ -15,21 +15,24 @@ const VIRTUAL_LINK_PREFIXES = ["tri", "docker", "cni", "veth", "virbr", "br-", "
 const isLinkLocal = (address: string): boolean => address.startsWith("169.254.") || address.startsWith("fe80:");
 
 /** Lists the addresses of all links that are up, except loopback and link-local ones. */
-export const ownAddresses = (): readonly LinkAddress[] =>
+export const listLocalAddresses = (): readonly LinkAddress[] =>
   Object.entries(networkInterfaces()).flatMap(([link, all = []]) =>
     all.flatMap(({ address, internal }) => (internal || isLinkLocal(address) ? [] : [{ link, address }])),
   );
 
 /** Returns the address at which other machines most likely reach this one. It prefers the link of the default route, and then IPv4. */
-export function usualAddress(own: readonly LinkAddress[] = ownAddresses(), defaultRouteLink = defaultLink()): LinkAddress | undefined {
+export function chooseDefaultAddress(
+  localAddresses: readonly LinkAddress[] = listLocalAddresses(),
+  defaultRouteLink = readDefaultRouteLink(),
+): LinkAddress | undefined {
   const rank = ({ link, address }: LinkAddress): number => (link === defaultRouteLink ? 0 : 2) + (isIP(address) === 4 ? 0 : 1);
-  const candidates = own.filter(
+  const candidates = localAddresses.filter(
     ({ link }) => link === defaultRouteLink || !VIRTUAL_LINK_PREFIXES.some((prefix) => link.startsWith(prefix)),
   );
   return candidates.toSorted((a, b) => rank(a) - rank(b))[0];
 }
 
-function defaultLink(): string | undefined {
+function readDefaultRouteLink(): string | undefined {
   try {
     const routes = readFileSync("/proc/net/route", "utf8")
       .split("\n")
@@ -45,9 +48,14 @@ function defaultLink(): string | undefined {
  * Returns the address that has replaced this one on its link, or undefined if the machine still has the old one or the
  * link has none. `virtualIp` is the cluster's shared API address, which is ignored because it moves between machines.
  */
-export function movedAddress({ link, address }: LinkAddress, shared: string | undefined, own = ownAddresses()): string | undefined {
-  if (own.some((one) => one.address === address)) return undefined;
-  return own.find((one) => one.link === link && isIP(one.address) === isIP(address) && one.address !== shared)?.address;
+export function findReplacementAddress(
+  { link, address }: LinkAddress,
+  virtualIp: string | undefined,
+  localAddresses = listLocalAddresses(),
+): string | undefined {
+  if (localAddresses.some((local) => local.address === address)) return undefined;
+  return localAddresses.find((local) => local.link === link && isIP(local.address) === isIP(address) && local.address !== virtualIp)
+    ?.address;
 }
 
-export const urlAt = (host: string, port: number): string => `https://${isIP(host) === 6 ? `[${host}]` : host}:${port}`;
+export const httpsUrl = (host: string, port: number): string => `https://${isIP(host) === 6 ? `[${host}]` : host}:${port}`;

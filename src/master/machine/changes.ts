@@ -1,8 +1,8 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import type { ClusterId } from "../../lib/base/index.js";
 import { type CallContext, type EtcdApi, type EtcdCode, EtcdError, isUnavailable, type Member } from "../../store/etcd/api/index.js";
-import { admit, type Candidate } from "./join/admission.js";
-import { CHANGE_MS_MAX, CHANGE_RETRY_MS } from "./limits.js";
+import { type Candidate, decideAdmission } from "./join/admission.js";
+import { MEMBERSHIP_CHANGE_MS_MAX, MEMBERSHIP_CHANGE_RETRY_MS } from "./limits.js";
 
 // These functions change the store's Raft membership when a master joins or rejoins the cluster.
 
@@ -22,8 +22,11 @@ const TRANSIENT_CODES: ReadonlySet<EtcdCode> = new Set([
  * Retries a membership change until it is accepted. `change` must reread the list each time, because an attempt that timed out may have
  * been applied.
  */
-export async function untilAccepted<T>(change: (context: CallContext) => Promise<T>, attemptMs = CHANGE_MS_MAX / 2): Promise<T> {
-  for (const deadlineMs = performance.now() + CHANGE_MS_MAX; ; await sleep(CHANGE_RETRY_MS)) {
+export async function retryMembershipChange<T>(
+  change: (context: CallContext) => Promise<T>,
+  attemptMs = MEMBERSHIP_CHANGE_MS_MAX / 2,
+): Promise<T> {
+  for (const deadlineMs = performance.now() + MEMBERSHIP_CHANGE_MS_MAX; ; await sleep(MEMBERSHIP_CHANGE_RETRY_MS)) {
     try {
       return await change({ deadlineMonotonicMs: performance.now() + attemptMs });
     } catch (error) {
@@ -38,12 +41,12 @@ export class AdmissionRefused extends Error {}
 interface AdmitOptions {
   readonly etcd: Pick<EtcdApi, "memberList" | "memberAdd" | "memberRemove">;
   /** Returns true if there is no connection to the master of that name. */
-  readonly isSilent: (name: string) => boolean;
+  readonly isDisconnected: (name: string) => boolean;
   /** Runs before each attempt changes anything, and may refuse by throwing. */
   readonly approve?: (hasNewName: boolean) => Promise<void>;
   readonly attemptMs?: number;
 }
-interface Admitted {
+interface AdmittedMember {
   readonly id: Member["id"];
   readonly clusterId: ClusterId;
   /** The member list before the change. */
@@ -56,12 +59,15 @@ interface Admitted {
  * Adds a member for `trimast join` and `trimast rejoin`. It is added as a learner, which does not affect the quorum if
  * it never starts. Rejects with AdmissionRefused.
  */
-export async function admitMember(candidate: Candidate, { etcd, isSilent, approve, attemptMs }: AdmitOptions): Promise<Admitted> {
+export async function admitMember(
+  candidate: Candidate,
+  { etcd, isDisconnected, approve, attemptMs }: AdmitOptions,
+): Promise<AdmittedMember> {
   const { name, peerUrls } = candidate;
   let replaced: Member | undefined;
-  return untilAccepted(async (context) => {
+  return retryMembershipChange(async (context) => {
     const { header, members } = await etcd.memberList(context, { linearizable: true });
-    const admission = admit(candidate, members, isSilent);
+    const admission = decideAdmission(candidate, members, isDisconnected);
     if (admission.kind === "refuse") throw new AdmissionRefused(admission.why);
     if (admission.kind === "add") replaced ??= admission.replaced.find((m) => m.name === name);
     await approve?.(admission.kind === "add" && replaced === undefined);

@@ -1,35 +1,43 @@
-export { type LinkAddress, movedAddress, ownAddresses, urlAt, usualAddress } from "./address.js";
-export { AdmissionRefused, admitMember, untilAccepted } from "./changes.js";
-export { isAt } from "./join/admission.js";
-export { freeName, isNameBound } from "./join/node-names.js";
-export { type JoinRequest, type MasterAnswer, refuseName, type WorkerAnswer } from "./join/protocol.js";
-export { handleJoin, type JoinParts } from "./join/route.js";
-export { type JoinToken, masterProof, parseJoinToken, TOKEN_KEYS, TOKEN_SECRETS, type TokenSecret, tokenField } from "./join/token.js";
-export { MembershipKeeper } from "./keeper.js";
-export * as MACHINE_LIMITS from "./limits.js";
-export { NODE_RESTART_MS_MAX, NODE_RESTART_MS_MIN, ROOM_LOOK_MS, SERVICE_STOP_MS_MAX, START_ROOM_BYTES_MIN } from "./limits.js";
-export { askForMembers, refuseRecovery } from "./recovery.js";
+export { chooseDefaultAddress, findReplacementAddress, httpsUrl, type LinkAddress, listLocalAddresses } from "./address.js";
+export { AdmissionRefused, admitMember, retryMembershipChange } from "./changes.js";
+export { hasPeerUrl } from "./join/admission.js";
+export { isNameBound, releaseNodeName } from "./join/node-names.js";
+export { type JoinRequest, type MasterJoinResponse, validateMachineName, type WorkerJoinResponse } from "./join/protocol.js";
+export { handleJoin, type JoinDependencies } from "./join/route.js";
 export {
-  asOldMasters,
-  changeRecovery,
+  computeMasterProof,
+  type JoinToken,
+  parseJoinToken,
+  TOKEN_KEYS,
+  TOKEN_SECRETS,
+  type TokenSecret,
+  tokenField,
+} from "./join/token.js";
+export { MembershipReconciler } from "./keeper.js";
+export * as MACHINE_LIMITS from "./limits.js";
+export { FREE_SPACE_POLL_MS, NODE_RESTART_MS_MAX, NODE_RESTART_MS_MIN, SERVICE_STOP_MS_MAX, START_FREE_BYTES_MIN } from "./limits.js";
+export { fetchMemberStatuses, findRecoveryObjection } from "./recovery.js";
+export {
   forgetOldMaster,
   inheritRecoveries,
   parseRecovery,
   RECOVERY_KEY,
   type RecoveryRecord,
   readRecovery,
+  toOldMasters,
+  updateRecoveryRecord,
   withoutMembers,
 } from "./recovery-record.js";
 export {
+  buildClusterSpec,
+  buildMasterSpec,
+  deriveMasterSettings,
   hostOf,
   type ListedMaster,
-  listedIn,
-  masterAt,
   readUnset,
-  resolveMachine,
-  settingsOf,
+  resolveMachineSpec,
   settingsPath,
-  specOf,
+  toListedMasters,
   withSettingsFile,
 } from "./settings.js";
-export { mayChange } from "./votes.js";
+export { isVoteChangePossible } from "./votes.js";

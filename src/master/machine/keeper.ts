@@ -3,12 +3,12 @@ import { placeOfUrl } from "../../lib/base/index.js";
 import { DelayedTask, type Log } from "../../lib/host/index.js";
 import type { Member } from "../../store/etcd/api/index.js";
 import { changeMembers, MemberApi, type StoreMember } from "../../store/etcd/member/index.js";
-import { urlAt } from "./address.js";
+import { httpsUrl } from "./address.js";
 import { ADDRESS_SEARCH_MS, BEHIND_ENTRIES_MAX, MASTERS_MAX, MEMBERSHIP_RECONCILE_MS } from "./limits.js";
 import { nextPeerUrls } from "./moves.js";
-import { mayChange, nextVoteChange, type VoterState } from "./votes.js";
+import { isVoteChangePossible, nextVoteChange, type VoterState } from "./votes.js";
 
-export interface KeeperOptions {
+export interface MembershipReconcilerOptions {
   readonly member: StoreMember;
   /** Requests a member's status from its client port. Resolves with undefined if there is no response. */
   readonly fetchStatus: (clientUrl: string) => Promise<MasterStatus | undefined>;
@@ -23,8 +23,8 @@ const AS_ROOT = { user: "root" } as const;
  * Raft member list. It updates the peer URL after an IP address change, and promotes or demotes the member so that the
  * number of voters stays odd. It also finds the new addresses of peers that have moved.
  */
-export class MembershipKeeper {
-  readonly #options: KeeperOptions;
+export class MembershipReconciler {
+  readonly #options: MembershipReconcilerOptions;
   readonly #api: MemberApi;
   readonly #log: Log;
   readonly #reconcileTask: DelayedTask;
@@ -34,7 +34,7 @@ export class MembershipKeeper {
   /** This master's pending promotion or demotion, and when `nextVoteChange` first returned it. */
   #pendingVoteChange: { readonly kind: string; readonly sinceMs: number } | undefined;
 
-  constructor(options: KeeperOptions) {
+  constructor(options: MembershipReconcilerOptions) {
     const { host } = options.member.parts;
     this.#options = options;
     this.#api = new MemberApi(options.member, { learnersMax: MASTERS_MAX });
@@ -48,9 +48,9 @@ export class MembershipKeeper {
       failed: (error) => this.#logFailure(error),
     });
     this.#reconcileTask.after(0);
-    const find = (): Promise<boolean> => this.#findMovedPeers().then(() => options.member.stopped);
+    const searchAddresses = (): Promise<boolean> => this.#findMovedPeers().then(() => options.member.stopped);
     const failed = ({ message }: Error): void => this.#log.warn("cannot query the other masters' addresses", { why: message });
-    this.#addressSearchTask = new DelayedTask({ clock: host.clock, againMs: ADDRESS_SEARCH_MS, run: find, failed });
+    this.#addressSearchTask = new DelayedTask({ clock: host.clock, againMs: ADDRESS_SEARCH_MS, run: searchAddresses, failed });
     this.#addressSearchTask.after(ADDRESS_SEARCH_MS);
   }
 
@@ -84,7 +84,7 @@ export class MembershipKeeper {
     for (const { id, url } of views) {
       const [clientUrl] = member.state.members.get(id)?.clientUrls ?? [];
       if (url === undefined || clientUrl === undefined) continue;
-      const status = await fetchStatus(urlAt(placeOfUrl(url).host, placeOfUrl(clientUrl).port));
+      const status = await fetchStatus(httpsUrl(placeOfUrl(url).host, placeOfUrl(clientUrl).port));
       for (const peer of status?.peers ?? []) {
         const moved = member.state.members.list().find(({ name }) => name === peer.name);
         if (moved !== undefined && peer.url !== undefined) member.peers.suggestAddress(moved.id, peer.url);
@@ -95,7 +95,7 @@ export class MembershipKeeper {
   async #updatePeerUrls({ id, peerUrls: oldUrls }: Member): Promise<void> {
     const { parts, state, peers } = this.#options.member;
     const connectedUrls = peers.views().flatMap(({ url }) => url ?? []);
-    const peerUrls = nextPeerUrls({ id, present: parts.config.advertisePeerUrls }, state.members.list(), connectedUrls);
+    const peerUrls = nextPeerUrls({ id, currentUrls: parts.config.advertisePeerUrls }, state.members.list(), connectedUrls);
     if (peerUrls === undefined) return;
     await this.#api.memberUpdate(AS_ROOT, { id, peerUrls });
     this.#log.info("the cluster has this master's new address", { from: oldUrls.join(), to: peerUrls.join() });
@@ -103,8 +103,8 @@ export class MembershipKeeper {
 
   async #reconcileVoterStatus(members: readonly Member[]): Promise<void> {
     const { member } = this.#options;
-    const fetchVoterStates = (): Promise<VoterState[]> => Promise.all(members.map((one) => this.#voterStateOf(one)));
-    const change = mayChange(members) ? nextVoteChange(await fetchVoterStates()) : undefined;
+    const fetchVoterStates = (): Promise<VoterState[]> => Promise.all(members.map((listed) => this.#fetchVoterState(listed)));
+    const change = isVoteChangePossible(members) ? nextVoteChange(await fetchVoterStates()) : undefined;
     if (change?.id !== member.id) {
       this.#pendingVoteChange = undefined;
       return;
@@ -119,7 +119,7 @@ export class MembershipKeeper {
     this.#log.info(change.kind === "promote" ? "promoted to a voter" : "demoted to a learner: the number of voters was even", {});
   }
 
-  async #voterStateOf({ id, name, isLearner, clientUrls: [url] }: Member): Promise<VoterState> {
+  async #fetchVoterState({ id, name, isLearner, clientUrls: [url] }: Member): Promise<VoterState> {
     const { member, fetchStatus } = this.#options;
     const { commit, leader } = member.status;
     const status = url === undefined ? undefined : await fetchStatus(url);

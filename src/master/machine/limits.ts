@@ -13,27 +13,27 @@ export const MASTER_TOKEN_MS = 60 * 60_000;
 export const WORKER_TOKEN_MS = 24 * 60 * 60_000;
 
 /** Timeout for a membership change. Members refuse one until their links have been up for 5 s, and while another is in progress. */
-export const CHANGE_MS_MAX = 20_000;
-export const CHANGE_RETRY_MS = 500;
+export const MEMBERSHIP_CHANGE_MS_MAX = 20_000;
+export const MEMBERSHIP_CHANGE_RETRY_MS = 500;
 
 /** How often a master reconciles its voter status and address with the member list. */
 export const MEMBERSHIP_RECONCILE_MS = 500;
 /** A master counts as caught up if at most this many committed entries are unapplied. */
 export const BEHIND_ENTRIES_MAX = 1_000;
 /** An even number of voters is tolerated for this long before one is demoted, because a replacement removes a member just before it adds one. */
-export const EVEN_MS_MAX = 3_000;
+export const EVEN_VOTERS_MS_MAX = 3_000;
 /** This longer delay applies instead while a learner is listed that does not respond yet. */
-export const EVEN_WITH_LEARNER_MS_MAX = 60_000;
+export const EVEN_VOTERS_WITH_LEARNER_MS_MAX = 60_000;
 
 /** How often a master with a missing link queries the reachable masters for the addresses of the others. */
 export const ADDRESS_SEARCH_MS = 3_000;
 /** How often the service checks whether the machine's own IP address has changed. */
-export const ADDRESS_LOOK_MS = 1_000;
+export const ADDRESS_POLL_MS = 1_000;
 
 /** With less free space, a master would exit at its next log segment (16 MiB). ext4 reports up to 16 MiB as free that not even root may use. */
-export const START_ROOM_BYTES_MIN = 32 * 1024 * 1024;
+export const START_FREE_BYTES_MIN = 32 * 1024 * 1024;
 /** How often the service checks the free disk space while it waits for some. */
-export const ROOM_LOOK_MS = 1_000;
+export const FREE_SPACE_POLL_MS = 1_000;
 /** If a master's start still finds the disk full, the next attempt waits this long, which gives the node a few rounds of eviction. */
 export const FULL_DISK_RETRY_MS = 60_000;
 

@@ -1,6 +1,6 @@
 import type { MemberId } from "../../lib/base/index.js";
 import type { Member } from "../../store/etcd/api/index.js";
-import { urlAt } from "./address.js";
+import { httpsUrl } from "./address.js";
 import { hostOf } from "./settings.js";
 
 type MemberEntry = Pick<Member, "id" | "peerUrls">;
@@ -14,13 +14,13 @@ const PLACEHOLDER_PORT = 1;
  * therefore first releases it, by switching to a placeholder port.
  */
 export function nextPeerUrls(
-  own: { readonly id: MemberId; readonly present: readonly string[] },
+  self: { readonly id: MemberId; readonly currentUrls: readonly string[] },
   members: readonly MemberEntry[],
   connectedUrls: readonly string[],
 ): readonly string[] | undefined {
-  const listedUrls = members.find(({ id }) => id === own.id)?.peerUrls ?? [];
-  if (listedUrls.join() === own.present.join()) return undefined;
-  const isTaken = members.some(({ id, peerUrls }) => id !== own.id && peerUrls.some((url) => own.present.includes(url)));
+  const listedUrls = members.find(({ id }) => id === self.id)?.peerUrls ?? [];
+  if (listedUrls.join() === self.currentUrls.join()) return undefined;
+  const isTaken = members.some(({ id, peerUrls }) => id !== self.id && peerUrls.some((url) => self.currentUrls.includes(url)));
   const isOldUrlInUse = listedUrls.some((url) => connectedUrls.includes(url));
-  return isTaken && isOldUrlInUse ? own.present.map((url) => urlAt(hostOf(url), PLACEHOLDER_PORT)) : own.present;
+  return isTaken && isOldUrlInUse ? self.currentUrls.map((url) => httpsUrl(hostOf(url), PLACEHOLDER_PORT)) : self.currentUrls;
 }

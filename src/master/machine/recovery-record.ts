@@ -1,4 +1,4 @@
-import type { OldMaster, RecoveryFacts } from "../../cluster/directory/index.js";
+import type { OldMaster, RecoveryInfo } from "../../cluster/directory/index.js";
 import { NO_BYTES, utf8, utf8Text } from "../../lib/base/index.js";
 import { type CallContext, type EtcdApi, EtcdError, putRequest, rangeRequest } from "../../store/etcd/api/index.js";
 import { ANCESTORS_MAX, OLD_MASTERS_MAX, RECORD_TRIES_MAX } from "./limits.js";
@@ -11,7 +11,7 @@ import { hostOf } from "./settings.js";
 /** The record is kept in the store, so that every master has it and a recovery from a later backup inherits it. */
 export const RECOVERY_KEY = "/trimast.dev/recovery";
 
-export interface RecoveryRecord extends RecoveryFacts {
+export interface RecoveryRecord extends RecoveryInfo {
   /** The ID of the cluster that `recover` created. A cluster that is restored from its backup has the key too, but ignores it. */
   readonly clusterId: string;
 }
@@ -30,26 +30,26 @@ export function parseRecovery(value: Uint8Array): RecoveryRecord | undefined {
 
 /** Reads the member's local copy, so it needs no quorum. */
 export async function readRecovery(store: Store, context: CallContext): Promise<RecoveryRecord | undefined> {
-  const [pair] = (await store.range(context, rangeRequest({ key: utf8(RECOVERY_KEY), serializable: true }))).kvs;
-  return pair && parseRecovery(pair.value);
+  const [keyValue] = (await store.range(context, rangeRequest({ key: utf8(RECOVERY_KEY), serializable: true }))).kvs;
+  return keyValue && parseRecovery(keyValue.value);
 }
 
 /**
  * Updates the record by compare-and-swap, and resolves with whether it was written. Nothing is written if `change`
  * returns undefined or the same contents.
  */
-export async function changeRecovery(
+export async function updateRecoveryRecord(
   store: Store,
   context: CallContext,
   change: (existing: RecoveryRecord | undefined) => RecoveryRecord | undefined,
 ): Promise<boolean> {
   const key = utf8(RECOVERY_KEY);
   for (let tries = 0; tries < RECORD_TRIES_MAX; tries++) {
-    const [pair] = (await store.range(context, rangeRequest({ key }))).kvs;
-    const existing = pair && parseRecovery(pair.value);
+    const [keyValue] = (await store.range(context, rangeRequest({ key }))).kvs;
+    const existing = keyValue && parseRecovery(keyValue.value);
     const next = change(existing);
     if (next === undefined || JSON.stringify(next) === JSON.stringify(existing)) return false;
-    const compare = [{ key, rangeEnd: NO_BYTES, result: "equal", target: { kind: "mod", number: pair?.modRevision ?? 0 } }] as const;
+    const compare = [{ key, rangeEnd: NO_BYTES, result: "equal", target: { kind: "mod", number: keyValue?.modRevision ?? 0 } }] as const;
     const success = [putRequest({ key, value: utf8(JSON.stringify(next)) })];
     if ((await store.txn(context, { kind: "txn", compare, success, failure: [] })).succeeded) return true;
   }
@@ -57,25 +57,26 @@ export async function changeRecovery(
 }
 
 /** Stops notifying an old master, given its name or address. Resolves with false if there is no such master. */
-export const forgetOldMaster = (store: Store, context: CallContext, which: string): Promise<boolean> =>
-  changeRecovery(
+export const forgetOldMaster = (store: Store, context: CallContext, nameOrHost: string): Promise<boolean> =>
+  updateRecoveryRecord(
     store,
     context,
-    (record) => record && { ...record, oldMasters: record.oldMasters.filter((m) => m.name !== which && hostOf(m.peerUrl) !== which) },
+    (record) =>
+      record && { ...record, oldMasters: record.oldMasters.filter((m) => m.name !== nameOrHost && hostOf(m.peerUrl) !== nameOrHost) },
   );
 
-export const asOldMasters = (members: readonly { readonly name: string; readonly peerUrls: readonly string[] }[]): readonly OldMaster[] =>
+export const toOldMasters = (members: readonly { readonly name: string; readonly peerUrls: readonly string[] }[]): readonly OldMaster[] =>
   members.flatMap(({ name, peerUrls }) => peerUrls.map((peerUrl) => ({ name, peerUrl })));
 
 /** Returns the first entry for each address, except for addresses of current members. */
 export const withoutMembers = (masters: readonly OldMaster[], memberUrls: readonly string[]): readonly OldMaster[] =>
   masters
-    .filter(({ peerUrl }, at) => !memberUrls.includes(peerUrl) && masters.findIndex((m) => m.peerUrl === peerUrl) === at)
+    .filter(({ peerUrl }, index) => !memberUrls.includes(peerUrl) && masters.findIndex((m) => m.peerUrl === peerUrl) === index)
     .slice(0, OLD_MASTERS_MAX);
 
 /** Merges in the records of earlier recoveries: their clusters are replaced too, and their old masters may still return. */
-export function inheritRecoveries(facts: RecoveryFacts, earlier: readonly RecoveryRecord[], ownUrls: readonly string[]): RecoveryFacts {
-  const ancestors = new Set([...facts.ancestors, ...earlier.flatMap((record) => [record.clusterId, ...record.ancestors])]);
-  const masters = [facts, ...earlier].flatMap(({ oldMasters }) => oldMasters.map(({ name, peerUrl }) => ({ name, peerUrl })));
-  return { ...facts, ancestors: [...ancestors].slice(0, ANCESTORS_MAX), oldMasters: withoutMembers(masters, ownUrls) };
+export function inheritRecoveries(recovery: RecoveryInfo, earlier: readonly RecoveryRecord[], ownUrls: readonly string[]): RecoveryInfo {
+  const ancestors = new Set([...recovery.ancestors, ...earlier.flatMap((record) => [record.clusterId, ...record.ancestors])]);
+  const masters = [recovery, ...earlier].flatMap(({ oldMasters }) => oldMasters.map(({ name, peerUrl }) => ({ name, peerUrl })));
+  return { ...recovery, ancestors: [...ancestors].slice(0, ANCESTORS_MAX), oldMasters: withoutMembers(masters, ownUrls) };
 }

@@ -10,7 +10,7 @@ type SurvivorStatus = Pick<
 >;
 
 /** Queries these client addresses, and then any further ones that the responses list. */
-export async function askForMembers(
+export async function fetchMemberStatuses(
   urls: readonly string[],
   fetchStatus: (clientUrl: string) => Promise<MasterStatus | undefined>,
 ): Promise<readonly MasterStatus[]> {
@@ -19,7 +19,7 @@ export async function askForMembers(
   const first = await fetchAll(urls);
   const listedUrls = first.flatMap(({ members = [] }) => members.flatMap(({ clientUrls = [] }) => clientUrls.slice(0, 1)));
   const all = [...first, ...(await fetchAll(new Set(listedUrls.filter((url) => !urls.includes(url)))))];
-  return all.filter((status, at) => all.findIndex(({ name }) => name === status.name) === at);
+  return all.filter((status, index) => all.findIndex(({ name }) => name === status.name) === index);
 }
 
 export interface Survivors {
@@ -28,7 +28,7 @@ export interface Survivors {
   /** False if the cluster is recovered from a backup. */
   readonly usesOwnData: boolean;
   /** The masters' responses, including this master's own if it is running. */
-  readonly answers: readonly SurvivorStatus[];
+  readonly statuses: readonly SurvivorStatus[];
 }
 
 /** A member whose data is in doubt does not count toward a majority. */
@@ -41,21 +41,25 @@ const hasUsableLog = ({ repairing, outOfService }: SurvivorStatus): boolean => r
  * Sorts by term and then index, as Raft does, because a deposed leader may have a long uncommitted tail. Releases before 0.5.0 report only
  * the index.
  */
-function newestFirst(answers: readonly SurvivorStatus[]): readonly SurvivorStatus[] {
-  const hasTerms = answers.every(({ lastTerm }) => lastTerm !== undefined);
-  return answers.toSorted((a, b) => (hasTerms ? (b.lastTerm ?? 0) - (a.lastTerm ?? 0) : 0) || b.raftIndex - a.raftIndex);
+function newestFirst(statuses: readonly SurvivorStatus[]): readonly SurvivorStatus[] {
+  const hasTerms = statuses.every(({ lastTerm }) => lastTerm !== undefined);
+  return statuses.toSorted((a, b) => (hasTerms ? (b.lastTerm ?? 0) - (a.lastTerm ?? 0) : 0) || b.raftIndex - a.raftIndex);
 }
 
 /** Returns why a recovery would be harmful, or undefined if the responses give no reason against it. */
-export function refuseRecovery({ name, usesOwnData, answers }: Survivors): { readonly why: string; readonly fix: string } | undefined {
-  const intact = answers.filter(hasIntactData);
-  const names = intact.map((one) => one.name);
-  const isMajority = (present: readonly string[]): boolean =>
-    answers.some(({ members = [] }) => {
+export function findRecoveryObjection({
+  name,
+  usesOwnData,
+  statuses,
+}: Survivors): { readonly why: string; readonly fix: string } | undefined {
+  const intact = statuses.filter(hasIntactData);
+  const names = intact.map((survivor) => survivor.name);
+  const isMajority = (memberNames: readonly string[]): boolean =>
+    statuses.some(({ members = [] }) => {
       const voters = members.filter((m) => !m.isLearner);
-      return voters.filter((m) => present.includes(m.name)).length > voters.length / 2;
+      return voters.filter((m) => memberNames.includes(m.name)).length > voters.length / 2;
     });
-  const withLeader = answers.find(({ leader, sickness }) => leader !== "" && sickness === undefined);
+  const withLeader = statuses.find(({ leader, sickness }) => leader !== "" && sickness === undefined);
   if (isMajority(names) || withLeader !== undefined) {
     const why = isMajority(names)
       ? `a majority of the masters answers: ${names.join(", ")}`
@@ -63,16 +67,16 @@ export function refuseRecovery({ name, usesOwnData, answers }: Survivors): { rea
     return { why, fix: usesOwnData ? "trimast status" : "to go back to the backup, stop the service on all masters first" };
   }
   if (!usesOwnData) return undefined;
-  if (isMajority([...names, name]) && !answers.some((one) => one.name === name))
+  if (isMajority([...names, name]) && !statuses.some((survivor) => survivor.name === name))
     return {
       why: `${name} and ${names.join(", ")} are a majority`,
       fix: `systemctl start trimast; if ${name} cannot start, recover on ${names[0]}`,
     };
-  const own = answers.find((one) => one.name === name);
+  const localStatus = statuses.find((survivor) => survivor.name === name);
   // If logs are equal, this master's own is preferred.
-  const [best] = newestFirst([...(own === undefined ? [] : [own]), ...answers].filter(hasUsableLog));
+  const [best] = newestFirst([...(localStatus === undefined ? [] : [localStatus]), ...statuses].filter(hasUsableLog));
   if (best === undefined || best.name === name) return undefined;
-  if (own !== undefined) return { why: `${best.name} has more of the log than ${name}`, fix: `trimast recover, on ${best.name}` };
+  if (localStatus !== undefined) return { why: `${best.name} has more of the log than ${name}`, fix: `trimast recover, on ${best.name}` };
   return {
     why: `${best.name} runs, and may have more of the log than ${name}`,
     fix: `start this master's service to compare them, or recover on ${best.name}`,

@@ -9,8 +9,8 @@ import {
   resolveSpec,
   storedLayer,
 } from "../../cluster/settings/index.js";
-import { filled, placeOfUrl } from "../../lib/base/index.js";
-import { urlAt } from "./address.js";
+import { omitUndefined, placeOfUrl } from "../../lib/base/index.js";
+import { httpsUrl } from "./address.js";
 
 // A master of `trimast init` or `trimast join` has no cluster configuration file that lists all masters. This module
 // builds its `ClusterSpec` from the settings that all masters share, the operator's settings.yaml, and the store's
@@ -18,7 +18,7 @@ import { urlAt } from "./address.js";
 
 /** The settings file that operators edit. It is read at each start, and omitted settings keep the values that the cluster was created with. */
 export const settingsPath = (dataDir: string): string => join(dataDir, "settings.yaml");
-export const settingsText = (dataDir: string): string | undefined =>
+export const readSettingsText = (dataDir: string): string | undefined =>
   existsSync(settingsPath(dataDir)) ? readFileSync(settingsPath(dataDir), "utf8") : undefined;
 
 interface MachineSources {
@@ -31,37 +31,37 @@ interface MachineSources {
 }
 
 /** Applies a settings file on top of the settings that the cluster was created with. */
-export async function resolveMachine(initialSettings: MasterSettings, file: string, sources: MachineSources = {}): Promise<Resolution> {
-  const { masters = [masterAt(initialSettings, "", "127.0.0.1")], last } = sources;
+export async function resolveMachineSpec(initialSettings: MasterSettings, file: string, sources: MachineSources = {}): Promise<Resolution> {
+  const { masters = [buildMasterSpec(initialSettings, "", "127.0.0.1")], last } = sources;
   const { cluster, serving = initialSettings.serving ?? {} } = existsSync(file) ? await readSettingsFile(file) : { cluster: {} };
   const { name, store } = initialSettings.cluster;
   return resolveSpec({
-    way: "master",
+    command: "master",
     isFile: true,
     wanted: { name, store, ...cluster, masters: masters.map((master) => ({ ...master, serving })) },
-    inherited: storedLayer({ ...initialSettings.cluster, masters: [masterAt(initialSettings, "", "127.0.0.1")] }),
+    inherited: storedLayer({ ...initialSettings.cluster, masters: [buildMasterSpec(initialSettings, "", "127.0.0.1")] }),
     stored: last && { spec: last },
   });
 }
 
 /** Reads the list `unset`: the keys that a settings file removes on purpose. A missing file has none. */
 export async function readUnset(file: string): Promise<Pick<ClusterSpec, "unset">> {
-  return existsSync(file) ? filled({ unset: (await readSettingsFile(file)).cluster.unset }) : {};
+  return existsSync(file) ? omitUndefined({ unset: (await readSettingsFile(file)).cluster.unset }) : {};
 }
 
 export async function withSettingsFile(initialSettings: MasterSettings, file: string): Promise<MasterSettings> {
-  const { masters, ...cluster } = (await resolveMachine(initialSettings, file)).spec;
-  return { ...initialSettings, cluster, ...filled({ serving: masters[0]?.serving }) };
+  const { masters, ...cluster } = (await resolveMachineSpec(initialSettings, file)).spec;
+  return { ...initialSettings, cluster, ...omitUndefined({ serving: masters[0]?.serving }) };
 }
 
 export const hostOf = (url: string): string => placeOfUrl(url).host;
 const portOf = (url: string): number => placeOfUrl(url).port;
 
 /** Builds the spec of a master that listens on `host`, with the cluster's shared ports. */
-export function masterAt({ ports, tls, serving }: MasterSettings, name: string, host: string): MasterSpec {
-  const [client, peer] = [[urlAt(host, ports.client)], [urlAt(host, ports.peer)]];
+export function buildMasterSpec({ ports, tls, serving }: MasterSettings, name: string, host: string): MasterSpec {
+  const [client, peer] = [[httpsUrl(host, ports.client)], [httpsUrl(host, ports.peer)]];
   const urls = { clientUrls: client, advertiseClientUrls: client, peerUrls: peer, advertisePeerUrls: peer };
-  return { name, ...urls, apiUrl: urlAt(host, ports.api), tls, ...filled({ serving }) };
+  return { name, ...urls, apiUrl: httpsUrl(host, ports.api), tls, ...omitUndefined({ serving }) };
 }
 
 export interface ListedMaster {
@@ -72,17 +72,17 @@ export interface ListedMaster {
 }
 
 /** Builds the spec with this master at its current address, and the others at their listed addresses. */
-export function specOf(settings: MasterSettings, own: MasterSpec, listed: readonly ListedMaster[]): ClusterSpec {
+export function buildClusterSpec(settings: MasterSettings, localMaster: MasterSpec, listed: readonly ListedMaster[]): ClusterSpec {
   const others = listed.flatMap(({ name, peerUrls, clientUrls }): MasterSpec[] => {
     const [client] = clientUrls;
-    if (client === undefined || name === own.name) return [];
+    if (client === undefined || name === localMaster.name) return [];
     const urls = { clientUrls, advertiseClientUrls: clientUrls, peerUrls, advertisePeerUrls: peerUrls };
-    return [{ ...masterAt(settings, name, hostOf(client)), ...urls }];
+    return [{ ...buildMasterSpec(settings, name, hostOf(client)), ...urls }];
   });
-  return { ...settings.cluster, masters: [own, ...others].sort((a, b) => (a.name < b.name ? -1 : 1)) };
+  return { ...settings.cluster, masters: [localMaster, ...others].sort((a, b) => (a.name < b.name ? -1 : 1)) };
 }
 
-export const listedIn = ({ masters }: Pick<ClusterSpec, "masters">): readonly ListedMaster[] =>
+export const toListedMasters = ({ masters }: Pick<ClusterSpec, "masters">): readonly ListedMaster[] =>
   masters.map(({ name, advertisePeerUrls, advertiseClientUrls }) => ({
     name,
     peerUrls: advertisePeerUrls,
@@ -90,11 +90,11 @@ export const listedIn = ({ masters }: Pick<ClusterSpec, "masters">): readonly Li
   }));
 
 /** Derives the settings for new masters from a cluster's configuration, or returns why that cluster cannot get new masters. */
-export function settingsOf({ masters, ...cluster }: ClusterSpec): MasterSettings | string {
+export function deriveMasterSettings({ masters, ...cluster }: ClusterSpec): MasterSettings | string {
   const { tls, serving, apiUrl, advertiseClientUrls: [client] = [], advertisePeerUrls: [peer] = [] } = masters[0] ?? {};
   if (apiUrl === undefined || client === undefined || peer === undefined) return "its masters serve no Kubernetes API";
   if (tls?.client?.kind !== "cluster" || tls.peer?.kind !== "cluster")
     return "its store does not use the cluster's certificates (spec.tls.cluster), as that of trimast init or trimast certs does";
   const ports = { client: portOf(client), peer: portOf(peer), api: portOf(apiUrl) };
-  return { cluster, ports, tls, ...filled({ serving }) };
+  return { cluster, ports, tls, ...omitUndefined({ serving }) };
 }

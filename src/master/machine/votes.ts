@@ -1,4 +1,4 @@
-import { EVEN_MS_MAX, EVEN_WITH_LEARNER_MS_MAX, VOTERS_MAX } from "./limits.js";
+import { EVEN_VOTERS_MS_MAX, EVEN_VOTERS_WITH_LEARNER_MS_MAX, VOTERS_MAX } from "./limits.js";
 
 // Masters keep the number of Raft voters odd, and as large as possible up to VOTERS_MAX, by promoting and demoting
 // themselves. Every master evaluates the same pure rule, and acts only if the rule selects it.
@@ -24,7 +24,7 @@ function neededLearners(voters: number): number {
 }
 
 /** Returns false if the member list alone rules out a change, so that no member has to be queried. */
-export function mayChange(members: readonly Pick<VoterState, "isLearner">[]): boolean {
+export function isVoteChangePossible(members: readonly Pick<VoterState, "isLearner">[]): boolean {
   const learners = members.filter((m) => m.isLearner).length;
   const voters = members.length - learners;
   return voters % 2 === 0 || learners >= neededLearners(voters);
@@ -44,5 +44,5 @@ export function nextVoteChange(members: readonly VoterState[]): VoteChange | und
   const isLearnerCatchingUp = voters.length < VOTERS_MAX && learners.some((member) => member.followsRule && member.state === "behind");
   const toDemote = voters.findLast((member) => member.followsRule && !member.isLeader);
   if (isLearnerCatchingUp || toDemote === undefined) return undefined;
-  return { kind: "demote", id: toDemote.id, afterMs: learners.length > 0 ? EVEN_WITH_LEARNER_MS_MAX : EVEN_MS_MAX };
+  return { kind: "demote", id: toDemote.id, afterMs: learners.length > 0 ? EVEN_VOTERS_WITH_LEARNER_MS_MAX : EVEN_VOTERS_MS_MAX };
 }

@@ -2,41 +2,41 @@ import type { Wal, WalContents, WalEntry, WalHardState, WalStart } from "../../s
 
 const RESOLVED = Promise.resolve();
 
-type Head = Pick<WalContents, "identity" | "start" | "hardState">;
+type WalHeader = Pick<WalContents, "identity" | "start" | "hardState">;
 
 /**
  * An in-memory write-ahead log for the members of in-process test clusters. Appends are durable immediately, and
  * survive a simulated kill of the member but not the end of the process.
  */
 export class MemoryLog {
-  #head: Head | undefined;
+  #head: WalHeader | undefined;
   #entries: WalEntry[] = [];
   /** Incremented by each kill, so that a killed member can no longer write. */
   #generation = 0;
 
   /** `head` makes the log start after a checkpoint. Without it, the log does not exist yet. */
-  constructor(head?: Head) {
+  constructor(head?: WalHeader) {
     this.#head = head;
   }
 
   open(): { readonly wal: Wal; readonly contents: WalContents } | "absent" {
     return this.#head === undefined
       ? "absent"
-      : { wal: this.#writer(), contents: { ...this.#head, entries: [...this.#entries], tornBytes: 0 } };
+      : { wal: this.#createWriter(), contents: { ...this.#head, entries: [...this.#entries], tornBytes: 0 } };
   }
-  create({ identity, start, hardState }: Head): Wal {
+  create({ identity, start, hardState }: WalHeader): Wal {
     this.#head = { identity, start, hardState };
     this.#entries = [];
-    return this.#writer();
+    return this.#createWriter();
   }
   kill(): void {
     this.#generation++;
   }
 
-  #writer(): Wal {
+  #createWriter(): Wal {
     this.#generation++;
     const generation = this.#generation;
-    const write = (change: (head: Head) => Head): Promise<void> => {
+    const write = (change: (head: WalHeader) => WalHeader): Promise<void> => {
       // The writes of a killed member never complete, as in a real crash.
       if (generation !== this.#generation || this.#head === undefined) return new Promise(() => {});
       this.#head = change(this.#head);
@@ -44,7 +44,7 @@ export class MemoryLog {
     };
     return {
       append: ({ entries, hardState }) => write((head) => this.#append(head, entries, hardState)),
-      cut: (start) => write((head) => this.#cut(head, start)),
+      cut: (start) => write((head) => this.#dropPrefix(head, start)),
       reset: (start, hardState) =>
         write((head) => {
           this.#entries = [];
@@ -56,12 +56,12 @@ export class MemoryLog {
     };
   }
   /** Entries replace those from their first index on. */
-  #append(head: Head, entries: readonly WalEntry[], hardState: WalHardState | null): Head {
+  #append(head: WalHeader, entries: readonly WalEntry[], hardState: WalHardState | null): WalHeader {
     if (entries[0] !== undefined) this.#entries.length = entries[0].index - head.start.index - 1;
     for (const entry of entries) this.#entries.push(entry);
     return hardState === null ? head : { ...head, hardState };
   }
-  #cut(head: Head, start: WalStart): Head {
+  #dropPrefix(head: WalHeader, start: WalStart): WalHeader {
     if (start.index <= head.start.index) return head;
     this.#entries = this.#entries.filter(({ index }) => index > start.index);
     return { ...head, start };

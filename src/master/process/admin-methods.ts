@@ -4,15 +4,15 @@ import { AdminService } from "../../lib/wire/gen/trimast-admin.js";
 import { type CallContext, EtcdError, GRPC } from "../../store/etcd/api/index.js";
 import { type MemberApi, type StoreMember, UpgradeRefused } from "../../store/etcd/member/index.js";
 import { RpcError, type RpcMethod, unary } from "../../store/etcd/rpc/index.js";
-import type { BackupFailed, BackupKeeper } from "../backups/index.js";
+import type { BackupFailed, BackupScheduler } from "../backups/index.js";
 
-export interface AdminParts {
+export interface AdminDependencies {
   readonly status: () => MasterStatus;
   /** Exits the process so that its service restarts it. It is undefined if no service manages the master. */
   readonly restart: (() => void) | undefined;
   /** Rejects if the master could not start again with its present settings. */
   readonly checkNextStart?: (() => Promise<void>) | undefined;
-  readonly backups: BackupKeeper | undefined;
+  readonly backups: BackupScheduler | undefined;
 }
 /** The delay lets the response be sent before the restart. */
 const RESTART_AFTER_MS = 50;
@@ -29,7 +29,7 @@ function isReleaseReplaced(error: unknown): boolean {
 }
 
 /** The advice is part of the message, because callers of every release show only that. */
-function restartRefusal(name: string, { message, fix }: Error & { readonly fix?: unknown }): RpcError {
+function restartRefusedError(name: string, { message, fix }: Error & { readonly fix?: unknown }): RpcError {
   const advice = typeof fix === "string" ? `   fix: on ${name}, ${fix}` : "";
   return new RpcError(GRPC.failedPrecondition, `${name} keeps running, because its next start would fail: ${message}${advice}`);
 }
@@ -38,8 +38,8 @@ function restartRefusal(name: string, { message, fix }: Error & { readonly fix?:
  * Returns the admin RPCs that Trimast adds to a member's etcd client port: status, restart, and the steps of a rolling
  * upgrade. gRPC reflection does not list them, so that it shows only etcd's services.
  */
-export function adminMethods(member: StoreMember, api: MemberApi, parts: AdminParts): readonly RpcMethod[] {
-  const { status, restart, checkNextStart, backups } = parts;
+export function adminMethods(member: StoreMember, api: MemberApi, deps: AdminDependencies): readonly RpcMethod[] {
+  const { status, restart, checkNextStart, backups } = deps;
   const raiseClusterVersion = (context: CallContext): Promise<boolean> =>
     api.finishUpgrade(context).catch((error: unknown) => {
       throw error instanceof UpgradeRefused ? new RpcError(GRPC.failedPrecondition, error.message) : error;
@@ -53,7 +53,7 @@ export function adminMethods(member: StoreMember, api: MemberApi, parts: AdminPa
       await member.gate.admin(context);
       if (restart === undefined) throw new RpcError(GRPC.failedPrecondition, "no service would start this master again");
       await checkNextStart?.().catch((error: Error) => {
-        if (!isReleaseReplaced(error)) throw restartRefusal(status().name, error);
+        if (!isReleaseReplaced(error)) throw restartRefusedError(status().name, error);
       });
       setTimeout(restart, RESTART_AFTER_MS);
       return {};

@@ -18,10 +18,10 @@ import { type ServiceCommand, VERSION } from "../../cluster/settings/index.js";
 import type { StoreFrame } from "../../dashboard/server/feed/index.js";
 import type { RevisionRange } from "../../faults/chaos/index.js";
 import type { InjectorRequest } from "../../faults/injector/index.js";
-import { check, filled, hexId, type MemberId, memberId, utf8 } from "../../lib/base/index.js";
+import { check, hexId, type MemberId, memberId, omitUndefined, utf8 } from "../../lib/base/index.js";
 import { rangeRequest } from "../../store/etcd/api/index.js";
-import { describeDeadlock, PUBLISHED_SPEAKS, type StoreMember } from "../../store/etcd/member/index.js";
-import { changedKeys, type MasterFaults, matchingEvents } from "../faults/index.js";
+import { describeDeadlock, PUBLISHED_CLUSTER_VERSION, type StoreMember } from "../../store/etcd/member/index.js";
+import { countMatchingEvents, type MasterFaults, readChangedKeys } from "../faults/index.js";
 import { peekRotation } from "../rotation/index.js";
 import type { LinkWatch } from "./link-watch.js";
 import type { Metrics } from "./metrics.js";
@@ -67,9 +67,9 @@ export async function openControl(options: ControlOptions): Promise<ControlServe
       options.faults.setClock(offsetMs, forMs);
     },
     "POST /clients": (body) => options.faults.clients.answer(body as InjectorRequest),
-    "POST /changes": (body) => changedKeys(options.member, body as RevisionRange),
+    "POST /changes": (body) => readChangedKeys(options.member, body as RevisionRange),
     "POST /matching-events": (body) =>
-      matchingEvents(options.member, (body as { readonly queries: Parameters<typeof matchingEvents>[1] }).queries),
+      countMatchingEvents(options.member, (body as { readonly queries: Parameters<typeof countMatchingEvents>[1] }).queries),
     "POST /peer-address": (body) => {
       const { id, url } = body as PeerAddressRequest;
       if (!URL.canParse(url)) throw new Error(`${url} is no URL`);
@@ -116,7 +116,7 @@ export function statusOf({
     term: status.term,
     leader: nameOf(member, status.leader),
     raftIndex: member.raft.status().lastIndex,
-    ...filled({ lastTerm: member.raft.termAt(member.raft.status().lastIndex), rivals: guard?.rivals }),
+    ...omitUndefined({ lastTerm: member.raft.termAt(member.raft.status().lastIndex), rivals: guard?.rivals }),
     commitIndex: member.raft.status().commit,
     appliedIndex: member.state.appliedIndex,
     revision: member.mvcc.revision(),
@@ -132,9 +132,9 @@ export function statusOf({
       .map((v) => ({ name: nameOf(member, v.id), up: v.up, url: v.url, sent: Object.fromEntries(v.messages), ...links.stateOf(v) })),
     members: member.state.members.list().map(({ name, peerUrls, clientUrls, isLearner }) => ({ name, peerUrls, clientUrls, isLearner })),
     alarms: member.mvcc.alarms().map((a) => `${nameOf(member, memberId(a.memberId))}:${a.alarm}`),
-    ...filled({ repairing, outOfService: member.outOfService, sickness: member.health.sickness }),
-    ...filled({ syncMs: syncMs && Math.round(syncMs), backups: backups?.status, front: front?.status, service, rotation }),
-    ...filled({ deadlock: deadlock && { why: describeDeadlock(deadlock), waitsFor: deadlock.silent } }),
+    ...omitUndefined({ repairing, outOfService: member.outOfService, sickness: member.health.sickness }),
+    ...omitUndefined({ syncMs: syncMs && Math.round(syncMs), backups: backups?.status, front: front?.status, service, rotation }),
+    ...omitUndefined({ deadlock: deadlock && { why: describeDeadlock(deadlock), waitsFor: deadlock.silent } }),
     isStarting: !links.isSettled,
     ...(member.hasState ? { versions: member.versions } : {}),
   };
@@ -166,7 +166,7 @@ async function probe({ member }: ControlOptions): Promise<ProbeAnswer> {
   const began = performance.now();
   const self = member.state.members.get(member.id);
   check(self !== undefined, "a member that runs knows itself");
-  const publish = { id: member.id, name: self.name, clientUrls: [...self.clientUrls], speaks: PUBLISHED_SPEAKS };
+  const publish = { id: member.id, name: self.name, clientUrls: [...self.clientUrls], speaks: PUBLISHED_CLUSTER_VERSION };
   await member.propose({ kind: "publish", publish }, {});
   const { leader, term } = member.status;
   return { ms: performance.now() - began, leader: nameOf(member, leader), term, appliedIndex: member.state.appliedIndex };

@@ -1,5 +1,5 @@
 export { admissionOf } from "./api/admission.js";
-export { advertisedBy, identityOf } from "./api/api.js";
+export { apiServerIdentity, chooseAdvertisedAddress } from "./api/api.js";
 export { type Files, readFiles } from "./api/api-files.js";
 export type { ApiHost } from "./api/api-settings.js";
 export { type ServeRemote, serveRemote } from "./api/remote-api.js";

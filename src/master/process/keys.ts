@@ -4,7 +4,7 @@ import { hexId, utf8 } from "../../lib/base/index.js";
 import type { Disposers, Host } from "../../lib/host/index.js";
 import { type EtcdApi, prefixEnd, rangeRequest } from "../../store/etcd/api/index.js";
 import type { StoreMember } from "../../store/etcd/member/index.js";
-import type { BackupKeeper } from "../backups/index.js";
+import type { BackupScheduler } from "../backups/index.js";
 import { KEYS_PREFIX, KeyFollower } from "../rotation/index.js";
 import type { ApiThread } from "./api/api-thread-host.js";
 import type { Security } from "./security.js";
@@ -16,14 +16,14 @@ export interface KeyMaintenanceOptions {
   readonly api: EtcdApi;
   readonly thread: ApiThread | undefined;
   readonly security: Security;
-  readonly backups: BackupKeeper | undefined;
+  readonly backups: BackupScheduler | undefined;
   readonly host: Pick<Host, "clock" | "log">;
 }
 
 const KEY_RECORD_RANGE = rangeRequest({ key: utf8(KEYS_PREFIX), rangeEnd: prefixEnd(utf8(KEYS_PREFIX)), keysOnly: true });
 
 /** Returns a string that changes whenever the key rotation's state changes in this member's copy of the store. */
-function recordStampOf({ hasState, mvcc }: StoreMember): string {
+function readRotationStamp({ hasState, mvcc }: StoreMember): string {
   if (!hasState) return "";
   const { kvs } = mvcc.peek(KEY_RECORD_RANGE);
   return kvs.map(({ modRevision }) => modRevision).join();
@@ -44,14 +44,14 @@ export function startKeyMaintenance(
       dataDir,
       clock,
       log,
-      member: hexId(member.id),
+      memberId: hexId(member.id),
       etcd: api,
-      recordStamp: () => recordStampOf(member),
+      recordStamp: () => readRotationStamp(member),
       reissue: () => prepareOwnCertificates(dataDir, cluster),
       reload: async () => thread?.reloadKeys(),
-      dropped: () => security.closeUntrusted?.(),
+      onOldCasDropped: () => security.closeUntrusted?.(),
       // Save a backup, because all earlier ones have the old keys. A failure is logged and shown in the status.
-      finished: () => void backups?.save("scheduled").catch(() => {}),
+      onFinished: () => void backups?.save("scheduled").catch(() => {}),
     }),
   );
 }

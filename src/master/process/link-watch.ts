@@ -1,6 +1,6 @@
 import type { LinkState } from "../../cluster/control/index.js";
 import * as CLUSTER_LIMITS from "../../cluster/limits/index.js";
-import { filled, hexId, type MemberId } from "../../lib/base/index.js";
+import { hexId, type MemberId, omitUndefined } from "../../lib/base/index.js";
 import type { Timer } from "../../lib/host/index.js";
 import { type Ping, pingPeer, type StoreMember } from "../../store/etcd/member/index.js";
 
@@ -9,8 +9,8 @@ const BROKEN_ROUNDS = 4;
 /** A link counts as slow after this many consecutive slow round trips, because a single one may have waited for a busy process. */
 const SLOW_TRIPS = 3;
 
-interface Link {
-  heardFrames: number;
+interface LinkStats {
+  receivedFrames: number;
   silentRounds: number;
   downRounds: number;
   tripsMs: readonly number[];
@@ -43,7 +43,7 @@ export function estimateClockDrift({ roundTripMs, wallMs }: Ping, ownWallMs: num
  */
 export class LinkWatch {
   readonly #member: StoreMember;
-  readonly #links = new Map<MemberId, Link>();
+  readonly #links = new Map<MemberId, LinkStats>();
   readonly #roundMs: number;
   #timer: Timer | undefined;
   #rounds = 0;
@@ -61,12 +61,12 @@ export class LinkWatch {
 
   stateOf({ id, up, heardFrames }: { readonly id: MemberId; readonly up: boolean; readonly heardFrames: number }): LinkState {
     const link = this.#links.get(id);
-    const ms = link?.tripsMs.length === SLOW_TRIPS ? Math.round(Math.min(...link.tripsMs)) : undefined;
+    const fastestTripMs = link?.tripsMs.length === SLOW_TRIPS ? Math.round(Math.min(...link.tripsMs)) : undefined;
     return {
-      isSilent: link !== undefined && link.silentRounds >= BROKEN_ROUNDS && link.heardFrames === heardFrames,
+      isSilent: link !== undefined && link.silentRounds >= BROKEN_ROUNDS && link.receivedFrames === heardFrames,
       cannotConnect: link !== undefined && link.downRounds >= BROKEN_ROUNDS && !up,
-      ...(ms === undefined ? {} : { roundTripMs: ms, isSlow: ms > this.#roundMs }),
-      ...filled({ clockAheadMs: link?.clockAheadMs }),
+      ...(fastestTripMs === undefined ? {} : { roundTripMs: fastestTripMs, isSlow: fastestTripMs > this.#roundMs }),
+      ...omitUndefined({ clockAheadMs: link?.clockAheadMs }),
     };
   }
 
@@ -85,18 +85,18 @@ export class LinkWatch {
     const views = member.peers.views();
     for (const id of this.#links.keys()) if (!views.some((view) => view.id === id)) this.#links.delete(id);
     for (const view of views) {
-      const link = this.#links.get(view.id) ?? { heardFrames: 0, silentRounds: 0, downRounds: 0, tripsMs: [], loggedProblem: undefined };
+      const link = this.#links.get(view.id) ?? { receivedFrames: 0, silentRounds: 0, downRounds: 0, tripsMs: [], loggedProblem: undefined };
       this.#links.set(view.id, link);
-      link.silentRounds = view.heardFrames === link.heardFrames ? link.silentRounds + 1 : 0;
+      link.silentRounds = view.heardFrames === link.receivedFrames ? link.silentRounds + 1 : 0;
       link.downRounds = view.up ? 0 : link.downRounds + 1;
-      link.heardFrames = view.heardFrames;
+      link.receivedFrames = view.heardFrames;
       this.#logChange(view.id, link, this.stateOf(view));
       void pingPeer(member, view.id).then((ping) => this.#measure(view.id, link, ping));
     }
     this.#timer = member.parts.host.clock.after(this.#roundMs, () => this.#runRound());
   }
 
-  #measure(id: MemberId, link: Link, ping: Ping | undefined): void {
+  #measure(id: MemberId, link: LinkStats, ping: Ping | undefined): void {
     const { clock, log } = this.#member.parts.host;
     const previousMs = link.clockAheadMs;
     link.tripsMs = ping === undefined ? [] : [...link.tripsMs, ping.roundTripMs].slice(-SLOW_TRIPS);
@@ -108,7 +108,7 @@ export class LinkWatch {
     else log.warn("prober found high clock drift", { peer: hexId(id), peerAheadMs: link.clockAheadMs });
   }
 
-  #logChange(id: MemberId, link: Link, state: LinkState): void {
+  #logChange(id: MemberId, link: LinkStats, state: LinkState): void {
     const loggedProblem = describeProblem(state);
     if (loggedProblem === link.loggedProblem) return;
     link.loggedProblem = loggedProblem;

@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
 import type { ControlServer, MasterFailure, MasterMessage, StartOthersRequest } from "../../cluster/control/index.js";
-import { DirectoryLocked, StartRefused, whenDirectoryIsGone } from "../../cluster/directory/index.js";
+import { DirectoryLocked, StartRefused, watchForDirectoryRemoval } from "../../cluster/directory/index.js";
 import * as CLUSTER_LIMITS from "../../cluster/limits/index.js";
 import { keepOwnLogShort } from "../../cluster/processes/index.js";
 import type { MasterArguments } from "../../cluster/settings/index.js";
@@ -138,7 +138,8 @@ async function main(file: string): Promise<void> {
   try {
     await runMaster(args, log);
     // Exit without a graceful stop, which would write into the directory again.
-    if (args.clusterDir !== undefined) whenDirectoryIsGone(args.clusterDir, () => die(log, `its directory ${args.clusterDir} is gone`));
+    if (args.clusterDir !== undefined)
+      watchForDirectoryRemoval(args.clusterDir, () => die(log, `its directory ${args.clusterDir} is gone`));
   } catch (error) {
     const failure = startFailureOf(error);
     log.error("the master cannot start", { member: args.name, code: failure.code, why: failure.message });

@@ -1,13 +1,13 @@
 import { createHash } from "node:crypto";
 import { closeSync } from "node:fs";
 import { join } from "node:path";
-import { DirectoryLocked, refuseUnfinishedRestore } from "../../cluster/directory/index.js";
+import { DirectoryLocked, throwIfRestoreUnfinished } from "../../cluster/directory/index.js";
 import * as CLUSTER_LIMITS from "../../cluster/limits/index.js";
 import { apiAddress } from "../../cluster/pki/index.js";
 import { DASHBOARD_URL } from "../../cluster/processes/index.js";
 import type { ClusterSpec, MasterArguments, MasterSpec } from "../../cluster/settings/index.js";
 import { withClientFaults } from "../../faults/store/index.js";
-import { type Bytes, check, filled } from "../../lib/base/index.js";
+import { type Bytes, check, omitUndefined } from "../../lib/base/index.js";
 import { type DiskLockHeld, type Disposers, type Host, type Log, type Net, startOrUnwind } from "../../lib/host/index.js";
 import {
   admitOwner,
@@ -18,18 +18,18 @@ import {
   type WireNetOptions,
   wireNet,
 } from "../../lib/host/node/index.js";
-import { ResponseQueue, sharedMemory } from "../../lib/wire/socket/index.js";
+import { getMemoryBudget, ResponseQueue } from "../../lib/wire/socket/index.js";
 import { openLevelBackend } from "../../store/backend/index.js";
 import { setAside } from "../../store/disposal/index.js";
 import { type Identity, WAL_DIRECTORY } from "../../store/etcd/decision/index.js";
 import { MEMBER_LIST_PATH, STANDING_PATH, StartGuard } from "../../store/etcd/guard/index.js";
-import { MEMBER_LIMITS, type MemberConfig, StoreMember, timesOf } from "../../store/etcd/member/index.js";
+import { deriveTimeouts, MEMBER_LIMITS, type MemberConfig, StoreMember } from "../../store/etcd/member/index.js";
 import { FRAME_BYTES_MAX, LINK_QUEUE_BYTES_MAX } from "../../store/etcd/peer/index.js";
 import { type ClientPort, etcdMethods, GRPC_OVERHEAD_BYTES, type RpcMethod } from "../../store/etcd/rpc/index.js";
 import { beginLoad, MVCC_FROM, MVCC_TO } from "../../store/mvcc/index.js";
 import { createRaft } from "../../store/raft/index.js";
 import { createWal, openWal } from "../../store/wal/index.js";
-import type { BackupKeeper } from "../backups/index.js";
+import type { BackupScheduler } from "../backups/index.js";
 import { MasterFaults, offsetClock } from "../faults/index.js";
 import { checkFront, type FrontAddress, FrontHolder, type HolderOptions } from "../held-front/index.js";
 import { MACHINE_LIMITS } from "../machine/index.js";
@@ -44,15 +44,15 @@ import { handleHttp } from "./http.js";
 import { startKeyMaintenance } from "./keys.js";
 import { LinkWatch } from "./link-watch.js";
 import { Metrics, sumOf } from "./metrics.js";
-import { createBackupKeeper } from "./own-backups.js";
+import { createBackupScheduler } from "./own-backups.js";
 import { securityOf } from "./security.js";
 import { slowRequests } from "./slow-requests.js";
-import { warnOfEtcd } from "./start/foreign.js";
-import { guardParts } from "./start/guard-parts.js";
+import { createEtcdPeerWarning } from "./start/foreign.js";
+import { buildGuardDependencies } from "./start/guard-parts.js";
 import { sha1 } from "./start/ids.js";
-import { OldMasters } from "./start/old-masters.js";
-import { checkPublishLimits, publishWhenPossible, withinLogLimit } from "./start/publish.js";
-import { type StartFields, type StartKind, serviceOf, startKindOf } from "./start/start-kind.js";
+import { OldMasterNotifier } from "./start/old-masters.js";
+import { capRequestSize, checkPublishLimits, publishWhenPossible } from "./start/publish.js";
+import { type StartFields, type StartKind, serviceCommandOf, toStartKind } from "./start/start-kind.js";
 
 // A master is one control-plane process: a Raft store member with its etcd client ports and, optionally, a Kubernetes
 // API server on a worker thread. This module starts one and wires its parts together. The start guard first checks that
@@ -95,7 +95,7 @@ export interface RunningMaster {
   /** Resolves when the API server is ready. It is undefined for a master without an API. */
   readonly serving: Promise<void> | undefined;
   /** Undefined if this master saves no automatic backups. */
-  readonly backups?: Pick<BackupKeeper, "save"> | undefined;
+  readonly backups?: Pick<BackupScheduler, "save"> | undefined;
   /** Returns the file descriptor of the front's socket, if this master has it. */
   frontFd(): number | undefined;
   /** By default, leadership is transferred first. Pass `transfer: false` when all members stop at once. */
@@ -105,105 +105,121 @@ export interface RunningMaster {
 type StartOptions = Omit<MasterOptions, keyof StartFields> & { readonly start: StartKind; readonly faults: MasterFaults };
 
 /** Starts a master. A failed start leaves nothing open, so the caller may try again. */
-export async function startMaster(given: MasterOptions): Promise<RunningMaster> {
-  const { faults = new MasterFaults() } = given;
-  const options: StartOptions = { ...given, start: startKindOf(given), cluster: withinLogLimit(given.cluster, given.log), faults };
+export async function startMaster(masterOptions: MasterOptions): Promise<RunningMaster> {
+  const { faults = new MasterFaults() } = masterOptions;
+  const options: StartOptions = {
+    ...masterOptions,
+    start: toStartKind(masterOptions),
+    cluster: capRequestSize(masterOptions.cluster, masterOptions.log),
+    faults,
+  };
   const spec = options.cluster.masters.find((m) => m.name === options.name);
   if (!spec)
     throw new Error(`no master named ${options.name}: the configuration has ${options.cluster.masters.map((m) => m.name).join(", ")}`);
-  refuseUnfinishedRestore(options.dataDir);
+  throwIfRestoreUnfinished(options.dataDir);
   checkPublishLimits(spec, options.cluster.store);
-  const frontPlace = options.cluster.holdFront ? checkFront(options.cluster) : undefined;
+  const frontAddress = options.cluster.holdFront ? checkFront(options.cluster) : undefined;
   const disk = options.faults.brake.disk(await createNodeDisk(options.dataDir));
   const lock = await disk.lock(".");
   if ("heldBy" in lock) throw lockedError(options.dataDir, lock);
   return startOrUnwind(async (disposers) => {
     disposers.defer(() => lock.release());
-    const thread = disposers.use(apiThread(options, spec));
+    const thread = disposers.use(startApiThreadIfNeeded(options, spec));
     faults.clients.api = thread?.injector;
-    const master = await run(options, spec, { disk, disposers, thread, frontPlace });
+    const master = await runMaster(options, spec, { disk, disposers, thread, frontAddress });
     // This descriptor would keep the port accepting after the API has closed its own. A failed start leaves it, because a second
     // attempt would close whatever has its number by then.
-    if (given.spareFd !== undefined && given.spareFd !== given.apiFd) closeSync(given.spareFd);
+    if (masterOptions.spareFd !== undefined && masterOptions.spareFd !== masterOptions.apiFd) closeSync(masterOptions.spareFd);
     return master;
   });
 }
 
 /** Starts the API thread, which loads its code while the store opens. Returns undefined for a master without an API. */
-function apiThread(options: StartOptions, spec: MasterSpec): ApiThread | undefined {
+function startApiThreadIfNeeded(options: StartOptions, spec: MasterSpec): ApiThread | undefined {
   const { log, fatal, loaded = () => {} } = options;
   const args = apiArguments(options, spec);
   if (args === undefined) loaded(true);
   const { clockOffsetMs } = options.faults;
-  const thread = args && { args: { ...args, clockOffsetMs }, log: log.with({ member: spec.name }), loaded: () => loaded(false), fatal };
+  const thread = args && {
+    args: { ...args, clockOffsetMs },
+    log: log.with({ member: spec.name }),
+    onLoaded: () => loaded(false),
+    onFatal: fatal,
+  };
   return thread && startApiThread(thread);
 }
 
 const PEER_LIMITS = { linkQueueBytesMax: LINK_QUEUE_BYTES_MAX, frameBytesMax: FRAME_BYTES_MAX };
 check(CLUSTER_LIMITS.REQUEST_BYTES_SETTING_MAX <= MEMBER_LIMITS.PROPOSAL_BYTES_MAX, "a leader must take what any member may propose");
 
-interface Opened {
+interface StartResources {
   readonly disk: Host["disk"];
   readonly disposers: Disposers;
   readonly thread: ApiThread | undefined;
-  readonly frontPlace: FrontAddress | undefined;
+  readonly frontAddress: FrontAddress | undefined;
 }
 
 /**
  * Returns undefined unless this master has an API, and the front is a virtual IP that the masters assign themselves.
  */
 function createFrontHolder(
-  { thread, frontPlace: place }: Opened,
+  { thread, frontAddress: place }: StartResources,
   parts: Omit<HolderOptions, "place" | "isListening">,
 ): FrontHolder | undefined {
   return place && thread && new FrontHolder({ ...parts, place, isListening: () => thread.frontFd() !== undefined });
 }
 
 /** Does all the work that precedes opening the member. */
-async function prepare(options: StartOptions, spec: MasterSpec, disk: Host["disk"]) {
+async function prepareMember(options: StartOptions, spec: MasterSpec, disk: Host["disk"]) {
   const { dataDir, start } = options;
   const clock = offsetClock(createNodeClock(), options.faults.clockOffsetMs);
   let guard: StartGuard | undefined;
   const log = options.log.with({ member: spec.name });
   const security = await securityOf(options.cluster, spec, { dataDir, clusterDir: start.clusterDir ?? dataDir, log });
-  const calls = (path: string, request: Bytes): Promise<Bytes> | undefined => guard?.answer(path, request);
+  const answerGuardCall = (path: string, request: Bytes): Promise<Bytes> | undefined => guard?.handlePeerRequest(path, request);
   const admit = admitOwner(spec.serving?.allowedUsers ?? []);
-  const limits = { ...PEER_LIMITS, silenceMs: timesOf(options.cluster.store).linkSilenceMs };
-  const net = await peerNet({ limits, calls, security: security.peer, admit, etcdRefused: warnOfEtcd(log, spec.name) });
+  const limits = { ...PEER_LIMITS, silenceMs: deriveTimeouts(options.cluster.store).linkSilenceMs };
+  const net = await createPeerNetwork({
+    limits,
+    calls: answerGuardCall,
+    security: security.peer,
+    admit,
+    etcdRefused: createEtcdPeerWarning(log, spec.name),
+  });
   const host: Host = { clock, net, log, disk, random: createNodeRandom() };
   const place = { ...options, clusterDir: start.clusterDir, spec, log };
-  const parts = guardParts(place, options, { ...host, security: security.peer });
+  const parts = buildGuardDependencies(place, options, { ...host, security: security.peer });
   guard = await StartGuard.check(parts);
   const { rejoinFix, forceFix } = parts.wording;
   return { host, security, admit, place, guard, config: { ...memberConfig(options, spec, guard.identity), rejoinFix, forceFix } };
 }
 
-async function run(options: StartOptions, spec: MasterSpec, at: Opened): Promise<RunningMaster> {
+async function runMaster(options: StartOptions, spec: MasterSpec, resources: StartResources): Promise<RunningMaster> {
   const { cluster, start, faults } = options;
-  const { disposers, thread } = at;
-  const { host, security, admit, place, guard, config } = await prepare(options, spec, at.disk);
+  const { disposers, thread } = resources;
+  const { host, security, admit, place, guard, config } = await prepareMember(options, spec, resources.disk);
   const metrics = new Metrics();
   let clientPorts: readonly ClientPort[] = [];
   // The ports close after the member, so that clients are served while it hands over the leadership.
   disposers.defer(() => Promise.all(clientPorts.map((port) => port.close())));
-  const member = await openMember(options, { host, config, removed: () => guard.removed(), metrics });
+  const member = await openMember(options, { host, config, removed: () => guard.onMemberRemoved(), metrics });
   let stopOptions = { transfer: false };
   disposers.defer(() => member.stop(stopOptions));
   disposers.use(guard);
-  await guard.opened(member);
-  const oldMasters = new OldMasters(place, member, guard);
+  await guard.onMemberOpened(member);
+  const oldMasters = new OldMasterNotifier(place, member, guard);
   await options.inspect?.(member);
   if (options.cluster.store.initialCorruptCheck && member.state.appliedIndex > 0) await member.compareData();
   const api = new MasterApi(member);
-  const inside = new MasterApi(member, { learnersMax: MACHINE_LIMITS.MASTERS_MAX });
-  const backups = createBackupKeeper(options, { member, api, metrics, host });
+  const internalApi = new MasterApi(member, { learnersMax: MACHINE_LIMITS.MASTERS_MAX });
+  const backups = createBackupScheduler(options, { member, api, metrics, host });
   const isContested = (): boolean => oldMasters.isContested;
-  const front = createFrontHolder(at, { member, store: api, host, electionMs: config.electionMs, isContested });
+  const front = createFrontHolder(resources, { member, store: api, host, electionMs: config.electionMs, isContested });
   // The thread started before the member, but needs it to release its Leases.
   disposers.defer(() => Promise.all([thread?.stop().then(() => front?.stop()), backups?.stop()]));
   disposers.use(faults.clients.store);
   disposers.defer(() => faults.setDisk(undefined));
-  const service = serviceOf(start);
+  const service = serviceCommandOf(start);
   const links = disposers.use(new LinkWatch(member));
   const watched = { name: spec.name, member, guard: oldMasters, metrics, backups, front, faults, links, service };
   options.opened?.(watched);
@@ -213,28 +229,31 @@ async function run(options: StartOptions, spec: MasterSpec, at: Opened): Promise
     checkNextStart: options.checkNextStart,
     backups,
   });
-  const serving = clientServing(spec, { member, api, metrics, faults, admin });
+  const serving = buildClientServing(spec, { member, api, metrics, faults, admin });
   void oldMasters.keepNotifying();
-  await guard.admit();
+  await guard.waitUntilSafeToServe();
   const published = publishWhenPossible(member, spec);
   // A joining member's store is empty until a snapshot arrives, so it serves nothing yet. Its own entry in the log follows everything older.
   if (member.state.appliedIndex === 0) await Promise.all([options.waiting?.(member), published]);
   clientPorts = await openClientPorts(spec, security, { admit, serving, handle: handleHttp({ member, api, metrics }) });
   metrics.traffic = () => sumOf(clientPorts.map((p) => p.traffic()));
-  const kube = await thread?.begin({ member, methods: etcdMethods(inside), nowMs: () => host.clock.monotonicMs() }, options.mayServe);
+  const kubeApi = await thread?.begin(
+    { member, methods: etcdMethods(internalApi), nowMs: () => host.clock.monotonicMs() },
+    options.mayServe,
+  );
   if (start.clusterDir !== undefined)
-    startKeyMaintenance({ thread, dataDir: start.clusterDir, cluster, member, api: inside, security, backups, host }, disposers);
+    startKeyMaintenance({ thread, dataDir: start.clusterDir, cluster, member, api: internalApi, security, backups, host }, disposers);
   backups?.start();
-  if (kube !== undefined) front?.start(kube.ready);
+  if (kubeApi !== undefined) front?.start(kubeApi.ready);
   return {
     member,
     api,
     backups,
     clientPorts,
-    serving: kube?.ready,
+    serving: kubeApi?.ready,
     frontFd: () => thread?.frontFd(),
-    stop: (how = { transfer: true }) => {
-      stopOptions = how;
+    stop: (requestedStop = { transfer: true }) => {
+      stopOptions = requestedStop;
       return disposers.dispose();
     },
   };
@@ -249,12 +268,12 @@ interface ServingParts {
 }
 
 /** Returns the RPC methods and the limits of the client ports. */
-function clientServing(spec: MasterSpec, { member, api, metrics, faults, admin }: ServingParts) {
+function buildClientServing(spec: MasterSpec, { member, api, metrics, faults, admin }: ServingParts) {
   const { clock, log } = member.parts.host;
   const withFaults = withClientFaults({ api, gate: member.gate, clock, injector: faults.clients.store });
-  const methods = [...metrics.counted(etcdMethods(withFaults, new ResponseQueue(sharedMemory()), () => member.isLearner)), ...admin];
+  const methods = [...metrics.counted(etcdMethods(withFaults, new ResponseQueue(getMemoryBudget()), () => member.isLearner)), ...admin];
   return {
-    ...observed(methods, { metrics, log, slowMs: spec.serving?.slowRequestMs }),
+    ...withRequestMetrics(methods, { metrics, log, slowMs: spec.serving?.slowRequestMs }),
     receiveBytesMax: member.parts.config.requestBytesMax + GRPC_OVERHEAD_BYTES,
     nowMs: () => clock.monotonicMs(),
     ...servingOf(spec.serving),
@@ -271,9 +290,9 @@ type MemberOptions = Pick<StartOptions, "cluster" | "dataDir" | "faults" | "fata
 
 export async function openMember(options: MemberOptions, { host, config, removed = () => {}, metrics }: MemberParts): Promise<StoreMember> {
   const { log, disk } = host;
-  const backendAt = { directory: "backend", nativeDirectory: join(options.dataDir, "backend") };
+  const backendPaths = { directory: "backend", nativeDirectory: join(options.dataDir, "backend") };
   let member: StoreMember | undefined;
-  const late = (ms: number): void => {
+  const onLateTick = (ms: number): void => {
     metrics.loopLag.observe(ms);
     if (ms <= config.heartbeatMs || member?.isLeader !== true || member.peers.views().length === 0) return;
     metrics.lateHeartbeats++;
@@ -283,9 +302,9 @@ export async function openMember(options: MemberOptions, { host, config, removed
     host,
     config,
     walDirectory: WAL_DIRECTORY,
-    openBackend: async () => metrics.timedBackend(options.faults.brake.backend(await openLevelBackend({ log, disk, ...backendAt }))),
+    openBackend: async () => metrics.timedBackend(options.faults.brake.backend(await openLevelBackend({ log, disk, ...backendPaths }))),
     discardBackend: async () => {
-      await setAside(disk, backendAt.directory);
+      await setAside(disk, backendPaths.directory);
     },
     openWal: async (from) => {
       const opened = await openWal(from);
@@ -301,32 +320,38 @@ export async function openMember(options: MemberOptions, { host, config, removed
     fatal: options.fatal,
     removed,
     roundTrip: (to, ms) => metrics.roundTrip(to, ms),
-    late,
+    late: onLateTick,
   });
   return member;
 }
 
 /** Returns the dashboard's address for a master that `up` did not start. */
-const dashboardOf = ({ dashboard = DASHBOARD_URL }: ClusterSpec): string | undefined => (dashboard === "off" ? undefined : dashboard);
+const defaultDashboardUrl = ({ dashboard = DASHBOARD_URL }: ClusterSpec): string | undefined =>
+  dashboard === "off" ? undefined : dashboard;
 
 function apiAddresses({ masters }: ClusterSpec, name: string): Pick<ApiArguments["spec"], "reachedAt" | "others"> {
-  const urlsOf = (some: readonly MasterSpec[]): readonly string[] => some.flatMap((master) => apiAddress({}, master) ?? []);
-  const [reachedAt] = urlsOf(masters.filter((master) => master.name === name));
-  return { ...filled({ reachedAt }), others: urlsOf(masters.filter((master) => master.name !== name)) };
+  const apiUrlsFor = (selected: readonly MasterSpec[]): readonly string[] => selected.flatMap((master) => apiAddress({}, master) ?? []);
+  const [reachedAt] = apiUrlsFor(masters.filter((master) => master.name === name));
+  return { ...omitUndefined({ reachedAt }), others: apiUrlsFor(masters.filter((master) => master.name !== name)) };
 }
 
 /** Returns the API thread's arguments as plain data, or undefined for a master without an API. */
 function apiArguments(options: StartOptions, { apiUrl, serving }: MasterSpec): ApiArguments | undefined {
   if (apiUrl === undefined) return undefined;
-  const { cluster, name, start, dataDir, frontFd, joinsFront, apiFd, dashboard = dashboardOf(cluster) } = options;
+  const { cluster, name, start, dataDir, frontFd, joinsFront, apiFd, dashboard = defaultDashboardUrl(cluster) } = options;
   return {
     name,
-    settings: { ...cluster, ...filled({ serving }) },
-    spec: { url: apiUrl, ...filled({ front: cluster.front }), ...apiAddresses(cluster, name), mayGrow: serviceOf(start) === "serve" },
+    settings: { ...cluster, ...omitUndefined({ serving }) },
+    spec: {
+      url: apiUrl,
+      ...omitUndefined({ front: cluster.front }),
+      ...apiAddresses(cluster, name),
+      mayGrow: serviceCommandOf(start) === "serve",
+    },
     clusterDir: start.clusterDir ?? dataDir,
     auditLog: join(dataDir, "audit.log"),
     dashboard: dashboard === undefined ? undefined : { url: dashboard, fd: options.dashboardFd },
-    ...filled({ frontFd, joinsFront, apiFd }),
+    ...omitUndefined({ frontFd, joinsFront, apiFd }),
   };
 }
 
@@ -346,17 +371,17 @@ export function memberConfig(
     peerListenUrls: spec.peerUrls,
     advertisePeerUrls: spec.advertisePeerUrls,
     forceNewCluster: options.forceNewCluster ?? false,
-    waitsForPeers: serviceOf(options.start) === "serve",
+    waitsForPeers: serviceCommandOf(options.start) === "serve",
     followsMoves: options.start.kind === "service",
   };
 }
 
-interface Observer {
+interface RequestMetricsOptions {
   readonly metrics: Metrics;
   readonly log: Log;
   readonly slowMs: number | undefined;
 }
-function observed(methods: readonly RpcMethod[], { metrics, log, slowMs }: Observer) {
+function withRequestMetrics(methods: readonly RpcMethod[], { metrics, log, slowMs }: RequestMetricsOptions) {
   const slow = slowMs === undefined ? undefined : slowRequests(methods, { slowMs, log });
   const observe = (path: string, code: number, tookMs?: number): void => {
     metrics.handled(path, code, tookMs);
@@ -370,7 +395,7 @@ function newSha256(): { update(bytes: Bytes): void; digest(): Bytes } {
   return { update: (bytes) => void hash.update(bytes), digest: () => hash.digest() };
 }
 
-async function peerNet(options: WireNetOptions): Promise<Net> {
+async function createPeerNetwork(options: WireNetOptions): Promise<Net> {
   if (process.env["TRIMAST_PEER_NET"] !== "grpc-js") return wireNet(options);
   // The grpc-js transport has no TLS, so it would send plain text to an https address.
   if (options.security !== undefined) throw new Error("TRIMAST_PEER_NET=grpc-js: peer TLS requires the default transport");

@@ -1,11 +1,11 @@
 import { DEFAULT_BACKUPS, type MasterArguments } from "../../cluster/settings/index.js";
 import type { Host } from "../../lib/host/index.js";
 import type { MemberApi, StoreMember } from "../../store/etcd/member/index.js";
-import { BackupKeeper } from "../backups/index.js";
+import { BackupScheduler } from "../backups/index.js";
 import type { Metrics } from "./metrics.js";
 import type { StartKind } from "./start/start-kind.js";
 
-interface BackupParts {
+interface BackupDependencies {
   readonly member: StoreMember;
   readonly api: MemberApi;
   readonly metrics: Metrics;
@@ -16,16 +16,16 @@ interface BackupParts {
  * Creates the scheduler of a master's automatic store backups, which does nothing until its `start` is called. Returns
  * undefined if backups are disabled. They are enabled by default only for masters that run as a service.
  */
-export function createBackupKeeper(
+export function createBackupScheduler(
   { cluster, name, start }: Pick<MasterArguments, "cluster" | "name"> & { readonly start: StartKind },
-  { member, api, metrics, host }: BackupParts,
-): BackupKeeper | undefined {
+  { member, api, metrics, host }: BackupDependencies,
+): BackupScheduler | undefined {
   const settings = cluster.backups ?? (start.kind === "service" ? DEFAULT_BACKUPS : undefined);
   if (start.clusterDir === undefined || settings?.enabled !== true) return undefined;
-  const source = { snapshot: () => api.snapshot({ user: "root" }), doubt: () => findDataProblem(member) };
-  const keeper = new BackupKeeper({ dataDir: start.clusterDir, name, cluster, settings, source, host });
-  metrics.backups = () => keeper.status;
-  return keeper;
+  const source = { snapshot: () => api.snapshot({ user: "root" }), suspectDataReason: () => findDataProblem(member) };
+  const scheduler = new BackupScheduler({ dataDir: start.clusterDir, name, cluster, settings, source, host });
+  metrics.backups = () => scheduler.status;
+  return scheduler;
 }
 
 /** Returns why the member's data should not be backed up now, or undefined if it is sound. */

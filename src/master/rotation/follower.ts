@@ -5,15 +5,15 @@ import { type Clock, DelayedTask, type Log } from "../../lib/host/index.js";
 import { publicKeyHash } from "../../lib/pki/index.js";
 import { type EtcdApi, isUnavailable } from "../../store/etcd/api/index.js";
 import { CALL_MS_MAX, POLL_MS } from "./limits.js";
-import { KINDS } from "./phases.js";
-import { KeyRecord, type NewKeys, type Recorded, type Report, type Rotation } from "./record.js";
-import { exchangeRenewed, hasRenewedAuthority } from "./renewed.js";
+import { KEYS_BY_ROTATION_KIND } from "./phases.js";
+import { type NewKeys, type Report, type Rotation, type RotationState, RotationStore } from "./record.js";
+import { hasRenewedCa, syncRenewedCas } from "./renewed.js";
 import { Recipient } from "./sealed.js";
 
 export interface FollowerOptions {
   readonly dataDir: string;
   /** This master's member id, in hexadecimal digits. */
-  readonly member: string;
+  readonly memberId: string;
   readonly etcd: EtcdApi;
   /** Returns a value that changes with the keys below `KEYS_PREFIX` in this member's copy of the store, or "" if there are none. */
   readonly recordStamp: () => string;
@@ -24,9 +24,9 @@ export interface FollowerOptions {
   /** Resolves when the running master uses the current contents of its files. */
   readonly reload: () => Promise<void>;
   /** Called when the former CAs were dropped. */
-  readonly dropped: () => void;
+  readonly onOldCasDropped: () => void;
   /** Called when a rotation in which this process took part has ended. */
-  readonly finished: () => void;
+  readonly onFinished: () => void;
 }
 
 /**
@@ -36,7 +36,7 @@ export interface FollowerOptions {
  */
 export class KeyFollower {
   readonly #options: FollowerOptions;
-  readonly #record: KeyRecord;
+  readonly #record: RotationStore;
   readonly #task: DelayedTask;
   /** The temporary key pair for which the new private keys are encrypted on their way through the store. */
   #recipient: Recipient | undefined;
@@ -49,7 +49,7 @@ export class KeyFollower {
   constructor(options: FollowerOptions) {
     const { etcd, clock, log } = options;
     this.#options = options;
-    this.#record = new KeyRecord(etcd, () => ({ user: "root", deadlineMonotonicMs: clock.monotonicMs() + CALL_MS_MAX }));
+    this.#record = new RotationStore(etcd, () => ({ user: "root", deadlineMonotonicMs: clock.monotonicMs() + CALL_MS_MAX }));
     const failed = (error: Error): void => {
       const { message } = error;
       if (!isUnavailable(error) && message !== this.#lastFailure) log.warn("cannot follow the cluster's keys", { why: message });
@@ -68,35 +68,35 @@ export class KeyFollower {
     const files = String(statSync(pkiDirectory(dataDir), { throwIfNoEntry: false })?.mtimeMs ?? "");
     const stamps = { files, record: recordStamp() };
     if (stamps.files === this.#handledStamps.files && stamps.record === this.#handledStamps.record) return;
-    const recorded = stamps.record === "" && !hasRenewedAuthority(dataDir) ? undefined : await this.#record.read();
-    if (recorded !== undefined && (await exchangeRenewed(dataDir, this.#record, recorded))) reissue();
-    if (recorded?.rotation === undefined) await reload();
-    else await this.#applyAndReport(recorded, recorded.rotation);
-    if (recorded?.rotation === undefined && this.#appliedPhase !== "") {
+    const state = stamps.record === "" && !hasRenewedCa(dataDir) ? undefined : await this.#record.read();
+    if (state !== undefined && (await syncRenewedCas(dataDir, this.#record, state))) reissue();
+    if (state?.rotation === undefined) await reload();
+    else await this.#applyAndReport(state, state.rotation);
+    if (state?.rotation === undefined && this.#appliedPhase !== "") {
       this.#appliedPhase = "";
-      this.#options.finished();
+      this.#options.onFinished();
     }
     this.#handledStamps = stamps;
     this.#lastFailure = "";
   }
 
-  async #applyAndReport(recorded: Recorded, rotation: Rotation): Promise<void> {
-    const { member, log, reload } = this.#options;
+  async #applyAndReport(state: RotationState, rotation: Rotation): Promise<void> {
+    const { memberId, log, reload } = this.#options;
     const { kind, phase } = rotation;
-    const isReported = (report: Report): boolean => JSON.stringify(report) === JSON.stringify(recorded.reports.get(member));
-    const send = async (report: Report): Promise<boolean> => !isReported(report) && this.#record.report(recorded, member, report);
+    const isReported = (report: Report): boolean => JSON.stringify(report) === JSON.stringify(state.reports.get(memberId));
+    const sendIfChanged = async (report: Report): Promise<boolean> => !isReported(report) && this.#record.report(state, memberId, report);
     // Applying takes the directory's lock, which changes the stamp: it must not be repeated for that reason alone.
     if (isReported({ phase, kind: "confirmed" }) && this.#appliedPhase === `${rotation.id}/${phase}`) return reload();
-    const report = await this.#apply(recorded, rotation).catch(async (error: Error) => {
-      await send({ phase, kind: "failed", problem: error.message });
+    const report = await this.#apply(state, rotation).catch(async (error: Error) => {
+      await sendIfChanged({ phase, kind: "failed", problem: error.message });
       throw error;
     });
-    if ((await send(report)) && report.kind === "confirmed") log.info("key rotation: phase confirmed", { keys: kind, phase });
+    if ((await sendIfChanged(report)) && report.kind === "confirmed") log.info("key rotation: phase confirmed", { keys: kind, phase });
   }
 
-  async #apply(recorded: Recorded, { id, kind, phase, next }: Rotation): Promise<Report> {
-    const { dataDir, reissue, reload, dropped } = this.#options;
-    const rings = KINDS[kind].map((name) => new KeyRing(dataDir, name)).filter((ring) => ring.isUsed);
+  async #apply(state: RotationState, { id, kind, phase, next }: Rotation): Promise<Report> {
+    const { dataDir, reissue, reload, onOldCasDropped } = this.#options;
+    const rings = KEYS_BY_ROTATION_KIND[kind].map((name) => new KeyRing(dataDir, name)).filter((ring) => ring.isUsed);
     const nextKeys = rings.map((ring) => {
       const key = next[ring.name];
       if (key === undefined) throw new Error(`it uses ${ring.keyFile}, which the master that began the rotation does not have`);
@@ -106,10 +106,10 @@ export class KeyFollower {
     for (const { ring, key } of nextKeys) {
       if (ring.find(key) !== undefined) continue;
       this.#recipient ??= new Recipient();
-      const sealed = recorded.deliveries.get(this.#options.member);
-      const opened = sealed && this.#recipient.open(sealed);
-      if (opened === undefined) return { phase, kind: "needsKeys", publicKey: this.#recipient.publicKey };
-      const delivered = (JSON.parse(opened) as NewKeys)[ring.name];
+      const sealed = state.deliveries.get(this.#options.memberId);
+      const decrypted = sealed && this.#recipient.open(sealed);
+      if (decrypted === undefined) return { phase, kind: "needsKeys", publicKey: this.#recipient.publicKey };
+      const delivered = (JSON.parse(decrypted) as NewKeys)[ring.name];
       if (delivered === undefined || publicKeyHash(delivered.keyPem) !== key) throw new Error(`it was sent a wrong ${ring.name}.key`);
       ring.trust(delivered);
     }
@@ -117,7 +117,7 @@ export class KeyFollower {
     if (phase === "drop") for (const { ring, key } of nextKeys) ring.dropOthers(key);
     if (kind === "authority") reissue();
     await reload();
-    if (kind === "authority" && phase === "drop") dropped();
+    if (kind === "authority" && phase === "drop") onOldCasDropped();
     this.#appliedPhase = `${id}/${phase}`;
     return { phase, kind: "confirmed" };
   }

@@ -13,6 +13,6 @@ export const PODS_GRACE_MS = 90_000;
  */
 export const HOLLOW_GRACE_MS = 20_000;
 /** Pause between two phases of a CA rotation. Processes next to a master read its kubeconfig every second, and not all of them confirm. */
-export const SETTLE_MS = 2_000;
+export const PHASE_PAUSE_MS = 2_000;
 /** The command prints what it is waiting for after this time. */
-export const QUIET_MS = 3_000;
+export const REPORT_WAIT_AFTER_MS = 3_000;

@@ -4,11 +4,11 @@ import type { RingName } from "../../cluster/pki/index.js";
 // three phases. This module defines the phases, and the pure function that decides the command's next action.
 
 /** The key files that each kind of rotation replaces. */
-export const KINDS = { tokens: ["sa"], authority: ["ca", "front-proxy-ca", "etcd-ca"] } as const satisfies Record<
+export const KEYS_BY_ROTATION_KIND = { tokens: ["sa"], authority: ["ca", "front-proxy-ca", "etcd-ca"] } as const satisfies Record<
   string,
   readonly RingName[]
 >;
-export type Kind = keyof typeof KINDS;
+export type RotationKind = keyof typeof KEYS_BY_ROTATION_KIND;
 
 /** In "trust" the new key is accepted alongside the old one, in "sign" it is used, and in "drop" the old one is refused. */
 export const PHASES = ["trust", "sign", "drop"] as const;
@@ -23,7 +23,7 @@ export interface Step {
   /** True if programs need time to read the rewritten objects before the next phase invalidates the old content. */
   readonly hasGrace: boolean;
 }
-export const STEPS: Readonly<Record<Kind, Readonly<Record<Phase, Step>>>> = {
+export const STEPS: Readonly<Record<RotationKind, Readonly<Record<Phase, Step>>>> = {
   tokens: {
     trust: { objects: "none", nodes: "none", hasGrace: false },
     sign: { objects: "tokenSecrets", nodes: "real", hasGrace: true },
@@ -37,24 +37,24 @@ export const STEPS: Readonly<Record<Kind, Readonly<Record<Phase, Step>>>> = {
 };
 
 /** A master, node or object that has not confirmed the phase. */
-export interface Pending {
+export interface PendingTarget {
   readonly name: string;
   /** The problem that it has reported, if any. */
   readonly problem?: string | undefined;
 }
 export interface Progress {
-  readonly kind: Kind;
+  readonly kind: RotationKind;
   readonly phase: Phase;
   /** The last phase to run. */
   readonly until: Phase;
-  readonly masters: readonly Pending[];
+  readonly masters: readonly PendingTarget[];
   /** `objects` and `nodes` are undefined until they have been examined. */
-  readonly objects?: readonly Pending[];
-  readonly nodes?: readonly Pending[];
+  readonly objects?: readonly PendingTarget[];
+  readonly nodes?: readonly PendingTarget[];
   readonly isGraceOver?: boolean;
 }
 export type Decision =
-  | { readonly kind: "wait"; readonly on: "masters" | "objects" | "nodes"; readonly pending: readonly Pending[] }
+  | { readonly kind: "wait"; readonly on: "masters" | "objects" | "nodes"; readonly pending: readonly PendingTarget[] }
   | { readonly kind: "rewrite"; readonly objects: Exclude<Step["objects"], "none"> }
   | { readonly kind: "ask"; readonly nodes: Exclude<Step["nodes"], "none"> }
   | { readonly kind: "grace" | "pause" | "finish" }
@@ -64,7 +64,7 @@ export type Decision =
  * Returns the next action. Objects are rewritten after the masters have confirmed, or a controller with the old keys
  * would revert them. Nodes come last, because they copy the objects into pods.
  */
-export function decide({ kind, phase, until, masters, objects, nodes, isGraceOver = false }: Progress): Decision {
+export function decideNextAction({ kind, phase, until, masters, objects, nodes, isGraceOver = false }: Progress): Decision {
   const step = STEPS[kind][phase];
   if (masters.length > 0) return { kind: "wait", on: "masters", pending: masters };
   if (step.objects !== "none") {

@@ -1,7 +1,7 @@
 import type { RingKey, RingName } from "../../cluster/pki/index.js";
 import { hexId, NO_BYTES, utf8, utf8Text } from "../../lib/base/index.js";
 import { type CallContext, type EtcdApi, prefixEnd, putRequest, type RequestOp, rangeRequest } from "../../store/etcd/api/index.js";
-import type { Kind, Phase } from "./phases.js";
+import type { Phase, RotationKind } from "./phases.js";
 import type { Sealed } from "./sealed.js";
 
 // `trimast rotate` and the masters coordinate a key rotation through keys in the store. The command writes the current
@@ -12,7 +12,7 @@ export interface Rotation {
   readonly id: string;
   /** A restored cluster has another id, and ignores a rotation that its backup contains. */
   readonly cluster: string;
-  readonly kind: Kind;
+  readonly kind: RotationKind;
   readonly phase: Phase;
   /** Hashes of the new public keys. */
   readonly next: Readonly<Partial<Record<RingName, string>>>;
@@ -28,7 +28,7 @@ export type Report = { readonly phase: Phase } & (
 );
 
 /** The rotation's keys in the store, as read at one revision. */
-export interface Recorded {
+export interface RotationState {
   readonly cluster: string;
   readonly rotation: Rotation | undefined;
   /** The revision of the rotation's last change, or 0 if there is no rotation. */
@@ -42,15 +42,15 @@ export interface Recorded {
 
 /** The prefix is outside /registry, so these keys are not Kubernetes resources. */
 export const KEYS_PREFIX = "/trimast.dev/keys/";
-const ROTATION = `${KEYS_PREFIX}rotation`;
-const PARTS = `${ROTATION}/`;
-const REPORTS = `${PARTS}reports/`;
-const DELIVERIES = `${PARTS}deliveries/`;
-const RENEWED = `${KEYS_PREFIX}renewed/`;
+const ROTATION_KEY = `${KEYS_PREFIX}rotation`;
+const ROTATION_CHILDREN_PREFIX = `${ROTATION_KEY}/`;
+const REPORTS_PREFIX = `${ROTATION_CHILDREN_PREFIX}reports/`;
+const DELIVERIES_PREFIX = `${ROTATION_CHILDREN_PREFIX}deliveries/`;
+const RENEWED_PREFIX = `${KEYS_PREFIX}renewed/`;
 
 const prefixRange = (prefix: string) => ({ key: utf8(prefix), rangeEnd: prefixEnd(utf8(prefix)) });
 const put = (key: string, value: unknown) => putRequest({ key: utf8(key), value: utf8(JSON.stringify(value)) });
-const remove = (prefix: string): RequestOp => ({ kind: "deleteRange", ...prefixRange(prefix), prevKv: false });
+const deletePrefix = (prefix: string): RequestOp => ({ kind: "deleteRange", ...prefixRange(prefix), prevKv: false });
 
 /** Reads a member's local copy, which needs no quorum but may be stale. */
 export function peekRotation(
@@ -58,7 +58,7 @@ export function peekRotation(
   cluster: string,
 ): Pick<Rotation, "kind" | "phase"> | undefined {
   try {
-    const value = valueAt(ROTATION);
+    const value = valueAt(ROTATION_KEY);
     const rotation = value && (JSON.parse(utf8Text(value)) as Rotation);
     return rotation?.cluster === cluster ? { kind: rotation.kind, phase: rotation.phase } : undefined;
   } catch {
@@ -71,7 +71,7 @@ export function peekRotation(
  * Reads and writes the rotation state. A write that takes `lastRead` is a compare-and-swap: it resolves with false if
  * the rotation has changed since that read.
  */
-export class KeyRecord {
+export class RotationStore {
   readonly #etcd: Pick<EtcdApi, "range" | "txn" | "put">;
   readonly #context: () => CallContext;
   constructor(etcd: Pick<EtcdApi, "range" | "txn" | "put">, context: () => CallContext) {
@@ -80,45 +80,45 @@ export class KeyRecord {
   }
 
   /** The read is linearizable, because a master that is replaying its log must not act on a past phase. */
-  async read(): Promise<Recorded> {
+  async read(): Promise<RotationState> {
     const { header, kvs } = await this.#etcd.range(this.#context(), rangeRequest(prefixRange(KEYS_PREFIX)));
     const entries = kvs.map(({ key, value, modRevision }) => ({ key: utf8Text(key), text: utf8Text(value), modRevision }));
     const valuesBelow = <T>(prefix: string): ReadonlyMap<string, T> =>
       new Map(entries.flatMap(({ key, text }) => (key.startsWith(prefix) ? [[key.slice(prefix.length), JSON.parse(text) as T]] : [])));
-    const entry = entries.find(({ key }) => key === ROTATION);
+    const entry = entries.find(({ key }) => key === ROTATION_KEY);
     const rotation = entry && (JSON.parse(entry.text) as Rotation);
     const cluster = hexId(header.clusterId);
     return {
       cluster,
       rotation: rotation?.cluster === cluster ? rotation : undefined,
       revision: entry?.modRevision ?? 0,
-      reports: valuesBelow(REPORTS),
-      deliveries: valuesBelow(DELIVERIES),
-      renewed: valuesBelow(RENEWED),
+      reports: valuesBelow(REPORTS_PREFIX),
+      deliveries: valuesBelow(DELIVERIES_PREFIX),
+      renewed: valuesBelow(RENEWED_PREFIX),
     };
   }
 
-  begin(seen: Recorded, rotation: Rotation): Promise<boolean> {
-    return this.#write(seen, [remove(PARTS), put(ROTATION, rotation)]);
+  begin(lastRead: RotationState, rotation: Rotation): Promise<boolean> {
+    return this.#write(lastRead, [deletePrefix(ROTATION_CHILDREN_PREFIX), put(ROTATION_KEY, rotation)]);
   }
-  advance(seen: Recorded, rotation: Rotation): Promise<boolean> {
-    return this.#write(seen, [put(ROTATION, rotation)]);
+  advance(lastRead: RotationState, rotation: Rotation): Promise<boolean> {
+    return this.#write(lastRead, [put(ROTATION_KEY, rotation)]);
   }
-  finish(seen: Recorded): Promise<boolean> {
-    return this.#write(seen, [remove(ROTATION)]);
+  finish(lastRead: RotationState): Promise<boolean> {
+    return this.#write(lastRead, [deletePrefix(ROTATION_KEY)]);
   }
-  report(seen: Recorded, member: string, report: Report): Promise<boolean> {
-    return this.#write(seen, [put(REPORTS + member, report)]);
+  report(lastRead: RotationState, member: string, report: Report): Promise<boolean> {
+    return this.#write(lastRead, [put(REPORTS_PREFIX + member, report)]);
   }
-  deliver(seen: Recorded, member: string, keys: Sealed): Promise<boolean> {
-    return this.#write(seen, [put(DELIVERIES + member, keys)]);
+  deliver(lastRead: RotationState, member: string, keys: Sealed): Promise<boolean> {
+    return this.#write(lastRead, [put(DELIVERIES_PREFIX + member, keys)]);
   }
   async shareRenewed(id: string, certPem: string): Promise<void> {
-    await this.#etcd.put(this.#context(), put(RENEWED + id, certPem));
+    await this.#etcd.put(this.#context(), put(RENEWED_PREFIX + id, certPem));
   }
 
-  async #write({ revision }: Recorded, success: readonly RequestOp[]): Promise<boolean> {
-    const unchanged = { key: utf8(ROTATION), rangeEnd: NO_BYTES, result: "equal", target: { kind: "mod", number: revision } } as const;
+  async #write({ revision }: RotationState, success: readonly RequestOp[]): Promise<boolean> {
+    const unchanged = { key: utf8(ROTATION_KEY), rangeEnd: NO_BYTES, result: "equal", target: { kind: "mod", number: revision } } as const;
     return (await this.#etcd.txn(this.#context(), { kind: "txn", compare: [unchanged], success, failure: [] })).succeeded;
   }
 }

@@ -1,34 +1,34 @@
 import type { X509Certificate } from "node:crypto";
 import { isTimely, KeyRing } from "../../cluster/pki/index.js";
 import { isRenewedCa, publicKeyHash, readBundle } from "../../lib/pki/index.js";
-import { KINDS } from "./phases.js";
-import type { KeyRecord, Recorded } from "./record.js";
+import { KEYS_BY_ROTATION_KIND } from "./phases.js";
+import type { RotationState, RotationStore } from "./record.js";
 
 // A master renews a CA certificate that expires soon, keeping the same key. Masters on different machines exchange
 // these certificates through the store, so that all end up with the same one.
 
 /** Compares by expiry and then by fingerprint, so that masters that renew at the same time agree on one certificate. */
-function isNewer(one: X509Certificate, other: X509Certificate): boolean {
-  const laterMs = Date.parse(one.validTo) - Date.parse(other.validTo);
-  return laterMs === 0 ? one.fingerprint256 > other.fingerprint256 : laterMs > 0;
+function isNewer(candidate: X509Certificate, other: X509Certificate): boolean {
+  const laterMs = Date.parse(candidate.validTo) - Date.parse(other.validTo);
+  return laterMs === 0 ? candidate.fingerprint256 > other.fingerprint256 : laterMs > 0;
 }
 
-const authoritiesOf = (dataDir: string) =>
-  KINDS.authority.flatMap((name) => {
+const listCaCertificates = (dataDir: string) =>
+  KEYS_BY_ROTATION_KIND.authority.flatMap((name) => {
     const ring = new KeyRing(dataDir, name);
     return ring.certificates().map((certificate) => ({ ring, certificate }));
   });
 const isValidRenewedCa = (certificate: X509Certificate): boolean => isRenewedCa(certificate) && isTimely(certificate, 0);
-export const hasRenewedAuthority = (dataDir: string): boolean =>
-  authoritiesOf(dataDir).some(({ certificate }) => isValidRenewedCa(certificate));
+export const hasRenewedCa = (dataDir: string): boolean =>
+  listCaCertificates(dataDir).some(({ certificate }) => isValidRenewedCa(certificate));
 
 /** Adopts the CA certificates that other masters have renewed, and publishes those that were renewed here. Returns whether a file has changed. */
-export async function exchangeRenewed(dataDir: string, record: KeyRecord, { renewed }: Recorded): Promise<boolean> {
+export async function syncRenewedCas(dataDir: string, record: RotationStore, { renewed }: RotationState): Promise<boolean> {
   let hasChanged = false;
-  for (const { ring, certificate } of authoritiesOf(dataDir)) {
+  for (const { ring, certificate } of listCaCertificates(dataDir)) {
     const id = publicKeyHash(certificate);
     const shared = readBundle(renewed.get(id) ?? "").find(
-      (one) => publicKeyHash(one) === id && one.verify(certificate.publicKey) && isTimely(one, 0),
+      (candidate) => publicKeyHash(candidate) === id && candidate.verify(certificate.publicKey) && isTimely(candidate, 0),
     );
     if (shared !== undefined && isNewer(shared, certificate)) {
       ring.replaceCertificate(shared);

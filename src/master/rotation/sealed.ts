@@ -24,33 +24,33 @@ export interface Sealed {
 
 const CIPHER = "aes-256-gcm";
 const KEY_BYTES = 32;
-const TAG = { authTagLength: 16 } as const;
+const TAG_OPTIONS = { authTagLength: 16 } as const;
 /** A constant nonce is safe, because each sender's key encrypts only one message. */
 const NONCE = Buffer.alloc(12);
 
-const toText = (key: KeyObject): string => key.export({ type: "spki", format: "der" }).toString("base64");
-function deriveKey(privateKey: KeyObject, other: string, { to, from }: Pick<Sealed, "to" | "from">): Buffer {
-  const publicKey = createPublicKey({ key: Buffer.from(other, "base64"), type: "spki", format: "der" });
+const encodePublicKey = (key: KeyObject): string => key.export({ type: "spki", format: "der" }).toString("base64");
+function deriveKey(privateKey: KeyObject, peerPublicKey: string, { to, from }: Pick<Sealed, "to" | "from">): Buffer {
+  const publicKey = createPublicKey({ key: Buffer.from(peerPublicKey, "base64"), type: "spki", format: "der" });
   return Buffer.from(hkdfSync("sha256", diffieHellman({ privateKey, publicKey }), to + from, "trimast rotation", KEY_BYTES));
 }
 
-export function seal(plain: string, to: string): Sealed {
+export function seal(plaintext: string, to: string): Sealed {
   const { publicKey, privateKey } = generateKeyPairSync("x25519");
-  const from = toText(publicKey);
-  const cipher = createCipheriv(CIPHER, deriveKey(privateKey, to, { to, from }), NONCE, TAG);
-  const text = Buffer.concat([cipher.update(plain, "utf8"), cipher.final()]).toString("base64");
+  const from = encodePublicKey(publicKey);
+  const cipher = createCipheriv(CIPHER, deriveKey(privateKey, to, { to, from }), NONCE, TAG_OPTIONS);
+  const text = Buffer.concat([cipher.update(plaintext, "utf8"), cipher.final()]).toString("base64");
   return { to, from, text, tag: cipher.getAuthTag().toString("base64") };
 }
 
 /** The private key exists only in memory, so the store's history, backups and recordings never reveal what was sealed for it. */
 export class Recipient {
   readonly #pair = generateKeyPairSync("x25519");
-  readonly publicKey = toText(this.#pair.publicKey);
+  readonly publicKey = encodePublicKey(this.#pair.publicKey);
 
   /** Returns undefined if the message was sealed for another recipient. Throws if it was altered. */
   open(sealed: Sealed): string | undefined {
     if (sealed.to !== this.publicKey) return undefined;
-    const decipher = createDecipheriv(CIPHER, deriveKey(this.#pair.privateKey, sealed.from, sealed), NONCE, TAG);
+    const decipher = createDecipheriv(CIPHER, deriveKey(this.#pair.privateKey, sealed.from, sealed), NONCE, TAG_OPTIONS);
     decipher.setAuthTag(Buffer.from(sealed.tag, "base64"));
     return Buffer.concat([decipher.update(sealed.text, "base64"), decipher.final()]).toString("utf8");
   }

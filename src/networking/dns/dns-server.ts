@@ -3,7 +3,7 @@ import { createServer } from "node:http";
 import type { Socket } from "node:net";
 import { pipeline } from "node:stream/promises";
 import { type Bytes, concatBytes, EXPOSITION_TYPE, familiesText, NO_BYTES } from "../../lib/base/index.js";
-import { HttpSockets, type Listener, type NodeNetwork, OpenSockets, type Place } from "../network/index.js";
+import { type AddressAndPort, HttpSockets, type Listener, type NodeNetwork, OpenSockets } from "../network/index.js";
 import { ordersOf, reordered } from "./address-order.js";
 import { AnswerCache } from "./answer-cache.js";
 import { type Answered, DnsMetrics } from "./dns-metrics.js";
@@ -17,10 +17,10 @@ export interface DnsServerOptions extends ResolverOptions {
   readonly address: string;
 }
 export interface DnsPlaces {
-  readonly udp: Place;
-  readonly tcp: Place;
+  readonly udp: AddressAndPort;
+  readonly tcp: AddressAndPort;
   /** Over HTTP, at any path. */
-  readonly metrics: Place;
+  readonly metrics: AddressAndPort;
 }
 
 /** Answers the cluster's names from what this process knows, and passes on the others. */
@@ -65,7 +65,7 @@ export class DnsServer {
     if (this.#isClosed) this.close();
     return places;
   }
-  async #listen(accept: (socket: Socket) => void): Promise<Place> {
+  async #listen(accept: (socket: Socket) => void): Promise<AddressAndPort> {
     const { network, address } = this.#options;
     const listener = await network.listen({ address, port: 0 }, accept);
     this.#listeners.push(listener);

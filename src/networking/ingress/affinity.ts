@@ -1,5 +1,5 @@
 import type { Clock } from "../../lib/host/index.js";
-import type { Place } from "../network/index.js";
+import type { AddressAndPort } from "../network/index.js";
 import type { ServiceRule } from "../proxy/rules/index.js";
 
 /** At most this many clients are remembered for all Services together. Beyond that, the least recently seen one is evicted. */
@@ -9,13 +9,18 @@ const CLIENTS_MAX = 65_535;
 export class SessionAffinity {
   readonly #clock: Clock;
   /** The least recently used entry comes first. */
-  readonly #clients = new Map<string, { readonly endpoint: Place; readonly usedMs: number }>();
+  readonly #clients = new Map<string, { readonly endpoint: AddressAndPort; readonly usedMs: number }>();
   constructor(clock: Clock) {
     this.#clock = clock;
   }
 
   /** Returns the client's last endpoint if it is still a candidate, and otherwise `fallback`. */
-  choose(rule: Pick<ServiceRule, "name" | "affinitySeconds">, client: string, candidates: readonly Place[], fallback: Place): Place {
+  choose(
+    rule: Pick<ServiceRule, "name" | "affinitySeconds">,
+    client: string,
+    candidates: readonly AddressAndPort[],
+    fallback: AddressAndPort,
+  ): AddressAndPort {
     const key = `${rule.name} ${client}`;
     const nowMs = this.#clock.monotonicMs();
     const existing = this.#clients.get(key);

@@ -21,7 +21,7 @@ export class Certificates {
   }
   /** Call this before looking up these Secrets, which are given as NAMESPACE/NAME. */
   async follow(keys: readonly string[]): Promise<void> {
-    if (this.#named !== undefined) await this.#named.follow(keys);
+    if (this.#named !== undefined) await this.#named.setWatchedKeys(keys);
     else if (keys.length > 0) await this.load();
   }
   /** Loads all TLS Secrets. Call this before looking up arbitrary ones. */

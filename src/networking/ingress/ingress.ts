@@ -1,22 +1,22 @@
 import type { Socket } from "node:net";
 import { type Ingress, type Node, RESOURCES, type Service } from "../../kube/api/index.js";
 import type { RestClient } from "../../kube/client/index.js";
-import { addonFacts, isOwnIngress, isSwitchedOff, type PortReport } from "../../kube/meta/index.js";
+import { addonFingerprint, hasTrimastIngressClass, isSwitchedOff, type PortReport } from "../../kube/meta/index.js";
 import { DelayedTask, type Log } from "../../lib/host/index.js";
-import { type Listener, listenOnMachine, machineNetwork, type NodeNetwork, type Place } from "../network/index.js";
+import { type AddressAndPort, type Listener, listenOnMachine, machineNetwork, type NodeNetwork } from "../network/index.js";
 import { balancerAt } from "./balanced-ports.js";
 import { Certificates } from "./certificates.js";
 import { Entrances, type OpenPorts } from "./entrances.js";
 import { type Directions, HttpFront, type Received, type ServerCertificate } from "./front/index.js";
-import { type Gateway, type GatewayPlan, type PlannedGateway, placeGateways, planGateways, reportedPlace } from "./gateway/index.js";
+import { type Gateway, type GatewayPlan, type PlannedGateway, placeGateways, planGateways, readReportedExposure } from "./gateway/index.js";
 import { GatewayApi } from "./gateway-api.js";
 import { NamedSecrets } from "./named-secrets.js";
 import { OwnAddresses } from "./own-addresses.js";
 import { PORTS, Reports, type Served } from "./reports.js";
 import { decide, type Port, type PortSource, type Ports, portsOf, secretFor, sourceOf } from "./routes/index.js";
-import { Services, type ServicesOptions } from "./services.js";
+import { BackendSelector, type BackendSelectorOptions } from "./services.js";
 
-export interface IngressOptions extends ServicesOptions {
+export interface IngressOptions extends BackendSelectorOptions {
   readonly client: RestClient;
   readonly log: Log;
   readonly network: NodeNetwork;
@@ -53,7 +53,7 @@ interface Open {
 export class IngressController {
   readonly #options: IngressOptions;
   readonly #task: DelayedTask;
-  readonly #services: Services;
+  readonly #services: BackendSelector;
   readonly #certificates: Certificates;
   readonly #gateways: GatewayApi;
   readonly #ownAddresses: OwnAddresses;
@@ -74,7 +74,7 @@ export class IngressController {
     const failed = (error: Error): void => log.warn("cannot apply Ingress rules", { why: error.message });
     this.#task = new DelayedTask({ clock, failed, againMs: AGAIN_MS, run: () => this.#apply().finally(this.#applied) });
     const changed = (): void => this.#task.after(GATHER_MS);
-    this.#services = new Services(options);
+    this.#services = new BackendSelector(options);
     this.#certificates = new Certificates(informers, changed, options.readsSecrets ? undefined : new NamedSecrets(options, changed));
     this.#gateways = new GatewayApi({ ...options, changed });
     this.#ownAddresses = new OwnAddresses({ ...options, address: options.ownAddress });
@@ -97,7 +97,7 @@ export class IngressController {
     };
     const nodeChanged = (old: Node, now: Node): void => {
       if (now.metadata.name === nodeName && isSwitchedOff(old, "ingress") !== isSwitchedOff(now, "ingress")) changed();
-      else if (addonFacts(old) !== addonFacts(now)) ofGateways();
+      else if (addonFingerprint(old) !== addonFingerprint(now)) ofGateways();
     };
     this.#stopListening.push(
       informers.of<Node>(RESOURCES.nodes).addHandlers({ add: ofGateways, update: nodeChanged, delete: ofGateways }),
@@ -132,7 +132,7 @@ export class IngressController {
   async #apply(): Promise<boolean> {
     const { informers, nodeName, readsGateways, report } = this.#options;
     const isOff = isSwitchedOff(informers.of<Node>(RESOURCES.nodes).lister.get(nodeName), "ingress");
-    const ingresses = isOff ? [] : informers.of<Ingress>(RESOURCES.ingresses).lister.list().filter(isOwnIngress);
+    const ingresses = isOff ? [] : informers.of<Ingress>(RESOURCES.ingresses).lister.list().filter(hasTrimastIngressClass);
     const { gateways, routes } = isOff ? NO_GATEWAYS : await this.#planGateways();
     const ofIngresses = ingresses.map(sourceOf).flatMap((source): readonly PortSource[] => [
       { port: PORTS.http, isSecure: false, source },
@@ -174,7 +174,7 @@ export class IngressController {
    */
   #wasInternal(gateway: Gateway): boolean {
     const isServedInternally = this.#open?.own.has(gateway.metadata.uid) === true;
-    return this.#ownAddresses.has(gateway) || (isServedInternally && reportedPlace(gateway) !== "machine");
+    return this.#ownAddresses.has(gateway) || (isServedInternally && readReportedExposure(gateway) !== "machine");
   }
   /**
    * On a rootless node, the pod network has the machine's address too, and no privileged ports. Pods reach a Gateway there at its
@@ -231,7 +231,7 @@ export class IngressController {
     return listenOnMachine(network, { address: "0.0.0.0", port }, accept);
   }
   /** Creates entrances in the node's own network. Their clients use the listener's port, whichever port is really open. */
-  #innerEntrances(front: HttpFront, placeFor: (port: number) => Place): Entrances {
+  #innerEntrances(front: HttpFront, placeFor: (port: number) => AddressAndPort): Entrances {
     return new Entrances({
       ...{ front, certificate: (at, host) => this.#certificate(at, host) },
       listen: (port, accept) => this.#options.network.listen(placeFor(port), accept),
@@ -273,7 +273,7 @@ export class IngressController {
 /** On a rootless node, an endpoint at the machine's address is either a `hostNetwork` pod in the node's network, or a server of the machine itself. */
 function withMachineServers(network: NodeNetwork, machineAddress: string): NodeNetwork {
   if (network.isMachine) return network;
-  const connect = (to: Place): Promise<Socket> =>
+  const connect = (to: AddressAndPort): Promise<Socket> =>
     to.address === machineAddress ? network.connect(to).catch(() => machineNetwork().connect(to)) : network.connect(to);
   return { ...network, connect };
 }

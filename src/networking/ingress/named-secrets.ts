@@ -5,7 +5,7 @@ export const TLS_SECRETS = "type=kubernetes.io/tls";
 /** The number is limited because each Secret needs its own watch. */
 export const NAMED_SECRETS_MAX = 500;
 /** Routes wait at most this long for a Secret. If it arrives later, that counts as a change. */
-const READ_MS_MAX = 2_000;
+const SYNC_TIMEOUT_MS = 2_000;
 
 /**
  * Watches the TLS Secrets that Ingresses refer to, for a node's ingress proxy. Each has its own watch, because a node
@@ -13,31 +13,31 @@ const READ_MS_MAX = 2_000;
  */
 export class NamedSecrets {
   readonly #options: InformerFactoryOptions;
-  readonly #changed: () => void;
+  readonly #onChange: () => void;
   readonly #watched = new Map<string, { readonly informers: InformerFactory; readonly secrets: Informer<Secret> }>();
   #isClosed = false;
-  constructor(options: InformerFactoryOptions, changed: () => void) {
+  constructor(options: InformerFactoryOptions, onChange: () => void) {
     this.#options = options;
-    this.#changed = changed;
+    this.#onChange = onChange;
   }
 
   /** `keys` lists all Secrets that are needed from now on, as NAMESPACE/NAME. */
-  async follow(keys: readonly string[]): Promise<void> {
-    const wanted = new Set(this.#isClosed ? [] : [...new Set(keys)].slice(0, NAMED_SECRETS_MAX));
+  async setWatchedKeys(keys: readonly string[]): Promise<void> {
+    const desiredKeys = new Set(this.#isClosed ? [] : [...new Set(keys)].slice(0, NAMED_SECRETS_MAX));
     for (const [key, { informers }] of this.#watched) {
-      if (wanted.has(key)) continue;
+      if (desiredKeys.has(key)) continue;
       this.#watched.delete(key);
       void informers.stop();
     }
-    const added = [...wanted].filter((key) => !this.#watched.has(key)).map((key) => this.#watch(key));
+    const added = [...desiredKeys].filter((key) => !this.#watched.has(key)).map((key) => this.#watch(key));
     if (added.length === 0) return;
-    const read = new AbortController();
-    await Promise.race([Promise.all(added), pause(this.#options.clock, READ_MS_MAX, read.signal)]);
-    read.abort();
+    const cancelTimeout = new AbortController();
+    await Promise.race([Promise.all(added), pause(this.#options.clock, SYNC_TIMEOUT_MS, cancelTimeout.signal)]);
+    cancelTimeout.abort();
   }
   close(): void {
     this.#isClosed = true;
-    void this.follow([]);
+    void this.setWatchedKeys([]);
   }
   has(key: string): boolean {
     return this.#watched.has(key);
@@ -50,7 +50,7 @@ export class NamedSecrets {
     const [namespace = "", name = ""] = key.split("/");
     const informers = new InformerFactory(this.#options);
     const secrets = informers.of<Secret>(RESOURCES.secrets, { namespace, fieldSelector: `metadata.name=${name},${TLS_SECRETS}` });
-    secrets.addHandlers({ add: this.#changed, update: this.#changed, delete: this.#changed });
+    secrets.addHandlers({ add: this.#onChange, update: this.#onChange, delete: this.#onChange });
     this.#watched.set(key, { informers, secrets });
     informers.start();
     return informers.synced();

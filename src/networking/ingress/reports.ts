@@ -1,6 +1,6 @@
 import { type Ingress, type Node, RESOURCES } from "../../kube/api/index.js";
 import { CoreEventRecorder, type InformerFactory, type InformerFactoryOptions } from "../../kube/client/index.js";
-import { livePorts } from "../../kube/meta/index.js";
+import { readPortReport } from "../../kube/meta/index.js";
 import type { Certificates } from "./certificates.js";
 import type { OpenPorts } from "./entrances.js";
 import type { PlannedGateway, PlannedRoute } from "./gateway/index.js";
@@ -80,7 +80,7 @@ export class Reports {
   #gatewayNodes(): readonly { readonly name: string; readonly address: string; readonly ports: readonly number[] }[] {
     const nodes = this.#options.informers.of<Node>(RESOURCES.nodes).lister.list();
     const serving = nodes.flatMap((node) => {
-      const { addresses: [address] = [], gateways: ports } = livePorts(node, "ingress") ?? {};
+      const { addresses: [address] = [], gateways: ports } = readPortReport(node, "ingress") ?? {};
       return address === undefined || ports === undefined ? [] : [{ name: node.metadata.name, address, ports }];
     });
     return serving.sort((a, b) => (a.name < b.name ? -1 : 1));

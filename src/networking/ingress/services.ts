@@ -2,20 +2,20 @@ import { type Endpoint, type EndpointSlice, RESOURCES, type Service, type Servic
 import type { InformerFactory, Lister } from "../../kube/client/index.js";
 import type { Random } from "../../lib/base/index.js";
 import type { Clock } from "../../lib/host/index.js";
-import type { Place } from "../network/index.js";
+import type { AddressAndPort } from "../network/index.js";
 import { type NodePlace, type OwnServices, ruleFor, type ServiceRule } from "../proxy/rules/index.js";
 import { SessionAffinity } from "./affinity.js";
 import { type Backend, protocolOf, type Received } from "./front/index.js";
 import type { RouteBackend } from "./routes/index.js";
 
-export interface ServicesOptions {
+export interface BackendSelectorOptions {
   readonly clock: Clock;
   readonly random: Random;
   readonly informers: InformerFactory;
   /** The Services that this node serves itself. */
   readonly ownServices: OwnServices;
   /** Returns this node's topology, for routing. The result is compared by identity, so it must be the same object until it changes. */
-  nodePlace(): NodePlace;
+  nodeTopology(): NodePlace;
 }
 
 /**
@@ -28,7 +28,7 @@ type Request = Pick<Received, "method" | "headers" | "address">;
 interface CachedRule {
   readonly service: Service;
   readonly slices: readonly EndpointSlice[];
-  readonly here: NodePlace;
+  readonly topology: NodePlace;
   readonly rule: ServiceRule;
 }
 const BY_SERVICE = "ingress/service";
@@ -38,15 +38,15 @@ const SERVICE_LABEL = "kubernetes.io/service-name";
  * Chooses an endpoint for each request to the ingress proxy, by the same rules as the Service proxy. It does not use
  * the cluster IP, because a pooled connection would stay with its pod after that pod has left the Service.
  */
-export class Services {
+export class BackendSelector {
   readonly services: Lister<Service>;
-  readonly #options: ServicesOptions;
+  readonly #options: BackendSelectorOptions;
   readonly #slices: Lister<EndpointSlice>;
   readonly #affinity: SessionAffinity;
   /** Rules are cached, because a Service may have thousands of endpoints, which are too many to scan for each request. */
   readonly #rules = new WeakMap<ServicePort, CachedRule>();
 
-  constructor(options: ServicesOptions) {
+  constructor(options: BackendSelectorOptions) {
     this.#options = options;
     const { informers, clock } = options;
     this.services = informers.of<Service>(RESOURCES.services).lister;
@@ -68,21 +68,23 @@ export class Services {
   }
 
   /** Chooses a backend for the request. Endpoints in `failed` are avoided, unless there are no others. */
-  find(route: RouteBackend, request: Request, failed: readonly Place[] = []): BackendLookup {
+  find(route: RouteBackend, request: Request, failed: readonly AddressAndPort[] = []): BackendLookup {
     const service = this.services.named(route.namespace, route.service);
-    const port = service?.spec.ports?.find((one) => (one.port === route.port || one.name === route.port) && one.protocol === "TCP");
+    const port = service?.spec.ports?.find(
+      (candidate) => (candidate.port === route.port || candidate.name === route.port) && candidate.protocol === "TCP",
+    );
     if (service === undefined || port === undefined) return { kind: "missing" };
     const endpoint = this.#chooseEndpoint(this.#ruleFor(service, port), request.address, failed);
     if (endpoint === undefined) return { kind: "empty" };
     const { isSecure, isHttp2 } = protocolOf(port.appProtocol, request);
-    const reselect = (avoided: readonly Place[]): Backend | undefined => {
+    const reselect = (avoided: readonly AddressAndPort[]): Backend | undefined => {
       const next = this.find(route, request, avoided);
       return next.kind === "place" ? next.backend : undefined;
     };
     return { kind: "place", backend: { address: endpoint.address, port: endpoint.port, isSecure, isHttp2, reselect } };
   }
 
-  #chooseEndpoint(rule: ServiceRule, client: string, failed: readonly Place[]): Place | undefined {
+  #chooseEndpoint(rule: ServiceRule, client: string, failed: readonly AddressAndPort[]): AddressAndPort | undefined {
     if (rule.inside.kind !== "to") return undefined;
     const candidates = withoutFailed(rule.inside.backends, failed);
     const randomEndpoint = candidates[this.#options.random.below(candidates.length)];
@@ -93,21 +95,24 @@ export class Services {
   #ruleFor(service: Service, port: ServicePort): ServiceRule {
     const { metadata, spec } = service;
     const slices = this.#slices.by(BY_SERVICE, `${metadata.namespace}/${metadata.name}`);
-    const here = this.#options.nodePlace();
+    const topology = this.#options.nodeTopology();
     const cached = this.#rules.get(port);
-    if (cached?.service === service && cached.here === here && haveSameElements(cached.slices, slices)) return cached.rule;
+    if (cached?.service === service && cached.topology === topology && haveSameElements(cached.slices, slices)) return cached.rule;
     const family = spec.ipFamilies?.[0] === "IPv6" ? "IPv6" : "IPv4";
-    const rule = ruleFor(service, port, { slices, here, own: this.#options.ownServices, family });
-    this.#rules.set(port, { service, slices, here, rule });
+    const rule = ruleFor(service, port, { slices, here: topology, own: this.#options.ownServices, family });
+    this.#rules.set(port, { service, slices, topology, rule });
     return rule;
   }
 }
 
-const haveSameElements = <T>(a: readonly T[], b: readonly T[]): boolean => a.length === b.length && a.every((one, i) => one === b[i]);
+const haveSameElements = <T>(a: readonly T[], b: readonly T[]): boolean =>
+  a.length === b.length && a.every((candidate, i) => candidate === b[i]);
 
-function withoutFailed(endpoints: readonly Place[], failed: readonly Place[]): readonly Place[] {
+function withoutFailed(endpoints: readonly AddressAndPort[], failed: readonly AddressAndPort[]): readonly AddressAndPort[] {
   if (failed.length === 0) return endpoints;
-  const others = endpoints.filter(({ address, port }) => !failed.some((one) => one.address === address && one.port === port));
+  const others = endpoints.filter(
+    ({ address, port }) => !failed.some((candidate) => candidate.address === address && candidate.port === port),
+  );
   return others.length > 0 ? others : endpoints;
 }
 

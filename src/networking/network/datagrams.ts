@@ -1,5 +1,5 @@
 import type { Socket } from "node:dgram";
-import type { Listener, NodeNetwork, Place } from "./node-network.js";
+import type { AddressAndPort, Listener, NodeNetwork } from "./node-network.js";
 
 /** Clients of one port. A new one takes the place of the one that was silent longest. */
 const CLIENTS_MAX = 1_024;
@@ -8,7 +8,7 @@ const SILENT_MS_MAX = 30_000;
 
 interface Flow {
   readonly socket: Promise<Socket>;
-  readonly to: Place;
+  readonly to: AddressAndPort;
   readonly timer: NodeJS.Timeout;
 }
 
@@ -18,11 +18,11 @@ export interface DatagramRelay {
   /** Where backends are: often the same. */
   readonly to: Pick<NodeNetwork, "bindUdp">;
   /** undefined: the client's datagrams are dropped. */
-  choose(client: string): Place | undefined;
+  choose(client: string): AddressAndPort | undefined;
 }
 
 /** Passes datagrams on. Each client has a socket of its own towards its backend, by which answers find back. */
-export async function relayDatagrams(at: Place, { from, to: network, choose }: DatagramRelay): Promise<Listener> {
+export async function relayDatagrams(at: AddressAndPort, { from, to: network, choose }: DatagramRelay): Promise<Listener> {
   const front = await from.bindUdp(at);
   /** In the order of their last datagram. */
   const flows = new Map<string, Flow>();
@@ -32,7 +32,7 @@ export async function relayDatagrams(at: Place, { from, to: network, choose }: D
     clearTimeout(flow?.timer);
     flow?.socket.then((socket) => socket.close()).catch(() => {});
   };
-  const begin = (key: string, client: Place, to: Place): Flow => {
+  const begin = (key: string, client: AddressAndPort, to: AddressAndPort): Flow => {
     const [oldest] = flows.keys();
     if (flows.size >= CLIENTS_MAX && oldest !== undefined) end(oldest);
     const socket = network.bindUdp({ address: "0.0.0.0", port: 0 }).then((back) => {

@@ -1,6 +1,6 @@
 import { rm } from "node:fs/promises";
 import { connect, createServer, type Socket } from "node:net";
-import type { Listener, NodeNetwork, Place } from "./node-network.js";
+import type { AddressAndPort, Listener, NodeNetwork } from "./node-network.js";
 import { joinSockets } from "./relay.js";
 
 /**
@@ -46,7 +46,7 @@ async function answer(socket: Socket, line: string, { network, isInside }: Insid
 }
 
 /** undefined: there is no door, or the address is not behind it. Rejects as a socket that cannot connect. */
-export function throughDoor(path: string, { address, port }: Place, signal: AbortSignal): Promise<Socket | undefined> {
+export function throughDoor(path: string, { address, port }: AddressAndPort, signal: AbortSignal): Promise<Socket | undefined> {
   return new Promise((resolve, reject) => {
     const socket = connect({ path, allowHalfOpen: true });
     const leave = (): void => {

@@ -1,7 +1,7 @@
 import type { Socket } from "node:net";
 import { relayDatagrams } from "./datagrams.js";
 import { machineNetwork } from "./machine-network.js";
-import type { Listener, NodeNetwork, Place } from "./node-network.js";
+import type { AddressAndPort, Listener, NodeNetwork } from "./node-network.js";
 import { openRelay, relayTo } from "./relay.js";
 
 /** Connections through one port at a time. */
@@ -13,14 +13,19 @@ const SHIFTED_BELOW = 1_024;
 const SECOND: Readonly<Record<string, string>> = { "0.0.0.0": "::", "127.0.0.1": "::1" };
 
 /** Listens at a TCP port of the machine, or at the shifted one where this user may not; over IPv6 too, where the machine has it. */
-export const listenOnMachine = (network: NodeNetwork, at: Place, accept: (socket: Socket) => void): Promise<Listener> =>
+export const listenOnMachine = (network: NodeNetwork, at: AddressAndPort, accept: (socket: Socket) => void): Promise<Listener> =>
   openOnMachine(at, async (place) => {
     refuseReserved(network, place.port);
     return machineNetwork().listen(place, accept);
   });
 
 /** Opens a port of the machine that leads to a place in the node's own network. */
-export function openMachinePort(network: NodeNetwork, at: Place, to: Place, protocol: "tcp" | "udp" = "tcp"): Promise<Listener> {
+export function openMachinePort(
+  network: NodeNetwork,
+  at: AddressAndPort,
+  to: AddressAndPort,
+  protocol: "tcp" | "udp" = "tcp",
+): Promise<Listener> {
   if (protocol === "tcp") {
     const relay = relayTo(() => network.connect(to), { connectionsMax: CONNECTIONS_MAX });
     return openRelay(relay, (accept) => listenOnMachine(network, at, accept));
@@ -28,10 +33,13 @@ export function openMachinePort(network: NodeNetwork, at: Place, to: Place, prot
   return openDatagramPort(network, at, () => to);
 }
 /** `choose`: where a client's datagrams go; undefined: nowhere. */
-export const openDatagramPort = (network: NodeNetwork, at: Place, choose: (client: string) => Place | undefined): Promise<Listener> =>
-  openOnMachine(at, (place) => relayDatagrams(place, { from: machineNetwork(), to: network, choose }));
+export const openDatagramPort = (
+  network: NodeNetwork,
+  at: AddressAndPort,
+  choose: (client: string) => AddressAndPort | undefined,
+): Promise<Listener> => openOnMachine(at, (place) => relayDatagrams(place, { from: machineNetwork(), to: network, choose }));
 
-async function openOnMachine(at: Place, open: (at: Place) => Promise<Listener>): Promise<Listener> {
+async function openOnMachine(at: AddressAndPort, open: (at: AddressAndPort) => Promise<Listener>): Promise<Listener> {
   const first = await open(at).catch((error: NodeJS.ErrnoException) => {
     if (error.code !== "EACCES" || at.port >= SHIFTED_BELOW) throw error;
     const port = at.port + SHIFT;

@@ -3,7 +3,7 @@ import type { Socket } from "node:net";
 import type { ProgramOptions, ProgramResult } from "../../lib/host/programs/index.js";
 
 /** IPv4 address and port. */
-export interface Place {
+export interface AddressAndPort {
   readonly address: string;
   readonly port: number;
 }
@@ -34,9 +34,9 @@ export interface NodeNetwork {
   run(command: readonly string[], options?: ProgramOptions): Promise<ProgramResult>;
   /** As `run`, but every exit code is a result. */
   try(command: readonly string[], options?: ProgramOptions): Promise<ProgramResult>;
-  listen(at: Place, accept: (socket: Socket) => void, options?: ListenOptions): Promise<Listener>;
-  bindUdp(at: Place): Promise<UdpSocket>;
-  connect(to: Place): Promise<Socket>;
+  listen(at: AddressAndPort, accept: (socket: Socket) => void, options?: ListenOptions): Promise<Listener>;
+  bindUdp(at: AddressAndPort): Promise<UdpSocket>;
+  connect(to: AddressAndPort): Promise<Socket>;
   close(): void;
 }
 

@@ -1,7 +1,7 @@
 import type { NodeNetwork } from "./node-network.js";
 
 /** `nft` reads all of the machine's rules first, which takes long if there are many. */
-export const NFT_MS = 30_000;
+export const NFT_TIMEOUT_MS = 30_000;
 
 /**
  * A Perl script that prints the ruleset's generation, which each transaction increments. nft has no command for it.
@@ -18,12 +18,12 @@ const PRINT_GENERATION = `
 `;
 
 /** Runs tasks one after the other. */
-export class Serial {
-  #busy: Promise<unknown> = Promise.resolve();
+export class SerialQueue {
+  #lastTask: Promise<unknown> = Promise.resolve();
 
   run<T>(work: () => Promise<T>): Promise<T> {
-    const next = this.#busy.then(work);
-    this.#busy = next.catch(() => {});
+    const next = this.#lastTask.then(work);
+    this.#lastTask = next.catch(() => {});
     return next;
   }
 }
@@ -32,7 +32,7 @@ export class Serial {
 export class Ruleset {
   static readonly #all = new WeakMap<NodeNetwork, Ruleset>();
   readonly #network: NodeNetwork;
-  readonly #serial = new Serial();
+  readonly #serial = new SerialQueue();
   #ownTransactions = 0;
 
   private constructor(network: NodeNetwork) {
@@ -47,7 +47,7 @@ export class Ruleset {
   /** Applies nft commands as one transaction. They must change something: the kernel does not count an empty transaction. */
   load(commands: string): Promise<void> {
     return this.#serial.run(async () => {
-      await this.#network.run(["nft", "-f", "-"], { input: commands, timeoutMs: NFT_MS });
+      await this.#network.run(["nft", "-f", "-"], { input: commands, timeoutMs: NFT_TIMEOUT_MS });
       this.#ownTransactions++;
     });
   }

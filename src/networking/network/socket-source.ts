@@ -1,5 +1,5 @@
 import { type Child, signalChild, startChild, whyNotStarted } from "../../lib/host/programs/index.js";
-import type { Place } from "./node-network.js";
+import type { AddressAndPort } from "./node-network.js";
 
 /**
  * Sockets belong to the network in which they were made, whichever process uses them later. So a small program inside of another network makes them, and
@@ -93,7 +93,7 @@ export class SocketSource {
   constructor(enter: readonly string[]) {
     this.#enter = enter;
   }
-  async make(kind: SocketKind, { address, port }: Place, isTransparent = false): Promise<MadeSocket> {
+  async make(kind: SocketKind, { address, port }: AddressAndPort, isTransparent = false): Promise<MadeSocket> {
     const { child, requests } = this.#started();
     if (requests.length >= REQUESTS_MAX) throw new Error("too many connections begin at once");
     return new Promise((resolve, reject) => {

@@ -1,4 +1,4 @@
-import { KeptTable, type NodeNetwork } from "../network/index.js";
+import { ManagedNftTable, type NodeNetwork } from "../network/index.js";
 import { DIALECTS, NO_CONTENT, type TableContent, tableChanges } from "./nftables/index.js";
 import type { Family } from "./rules/index.js";
 
@@ -13,13 +13,13 @@ export interface KernelTableOptions {
 
 /** A table of the kernel's packet filter, changed where its content changed. */
 export class KernelTable {
-  readonly kept: KeptTable;
+  readonly kept: ManagedNftTable;
   readonly #options: KernelTableOptions;
   #content: TableContent | undefined;
   constructor(options: KernelTableOptions) {
     const { network, table, family = "IPv4" } = options;
     this.#options = options;
-    this.kept = new KeptTable(network, `${DIALECTS[family].ip} ${table}`);
+    this.kept = new ManagedNftTable(network, `${DIALECTS[family].ip} ${table}`);
   }
 
   set(content: TableContent): Promise<void> {

@@ -1,7 +1,7 @@
 import { type Namespace, type NetworkPolicy, type Pod, RESOURCES } from "../../kube/api/index.js";
 import { type Informer, InformerFactory, type InformerFactoryOptions } from "../../kube/client/index.js";
 import { type Clock, DelayedTask, type Log } from "../../lib/host/index.js";
-import type { KeptTable, NodeNetwork } from "../network/index.js";
+import type { ManagedNftTable, NodeNetwork } from "../network/index.js";
 import { KernelTable } from "./kernel-table.js";
 import { type FrameFacts, policyContent, policyFrame } from "./nftables/index.js";
 import { policyRules } from "./policies/index.js";
@@ -65,7 +65,7 @@ export class NetworkPolicies {
     // Also without policies: an earlier process may have left its table.
     changed();
   }
-  get tables(): readonly KeptTable[] {
+  get tables(): readonly ManagedNftTable[] {
     return this.#tables.map(({ table }) => table.kept);
   }
   /** What is enforced stays so. */

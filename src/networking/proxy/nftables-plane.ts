@@ -1,4 +1,4 @@
-import { type KeptTable, NFT_MS, type NodeNetwork } from "../network/index.js";
+import { type ManagedNftTable, NFT_TIMEOUT_MS, type NodeNetwork } from "../network/index.js";
 import { KernelTable } from "./kernel-table.js";
 import { type FrameFacts, tableContent, tableFrame } from "./nftables/index.js";
 import type { DataPlane, DesiredTraffic } from "./plane.js";
@@ -10,7 +10,7 @@ export interface NftablesOptions extends FrameFacts {
 
 /** True if this machine has nft, and lets this process use it. */
 export const hasNftables = (network: NodeNetwork): Promise<boolean> =>
-  network.run(["nft", "list", "tables"], { timeoutMs: NFT_MS }).then(
+  network.run(["nft", "list", "tables"], { timeoutMs: NFT_TIMEOUT_MS }).then(
     () => true,
     () => false,
   );
@@ -24,7 +24,7 @@ export class NftablesPlane implements DataPlane {
     this.#options = options;
     this.#table = new KernelTable({ ...options, frame: tableFrame(options) });
   }
-  get table(): KeptTable {
+  get table(): ManagedNftTable {
     return this.#table.kept;
   }
   apply({ rules, ranges }: DesiredTraffic): Promise<void> {

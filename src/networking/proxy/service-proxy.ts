@@ -5,7 +5,7 @@ import { isHollowNode } from "../../kube/meta/index.js";
 import type { Family as MetricFamily } from "../../lib/base/index.js";
 import { type Clock, DelayedTask, type Log } from "../../lib/host/index.js";
 import type { NodeNetwork } from "../network/index.js";
-import { keepHalfClosed } from "./half-closed.js";
+import { raiseCloseWaitTimeout } from "./half-closed.js";
 import { HealthServer } from "./health-server.js";
 import { MachinePorts } from "./machine-ports.js";
 import type { DataPlane, DesiredTraffic } from "./plane.js";
@@ -22,7 +22,7 @@ import {
   withExpected,
   withoutSpared,
 } from "./rules/index.js";
-import { forgetFlows, staleFlows } from "./stale-flows.js";
+import { deleteConntrackEntries, findStaleFlows } from "./stale-flows.js";
 import { StatusServer } from "./status-server.js";
 
 export interface ServiceProxyOptions {
@@ -138,7 +138,7 @@ export class ServiceProxy {
     const { ports, plane, network, log } = this.#options;
     const failed = ({ message }: Error): void => log.info("half-closed connections keep the kernel's time limit", { why: message });
     // The sysctl exists only once a rule needs connection tracking.
-    if (!plane.listens) await keepHalfClosed(network).catch(failed);
+    if (!plane.listens) await raiseCloseWaitTimeout(network).catch(failed);
     if (ports === undefined || !this.#opensPorts) return;
     await Promise.all([this.#healthServer.open(ports.health), this.#statusServer.open(ports.status)]);
   }
@@ -186,7 +186,7 @@ export class ServiceProxy {
     const before = this.#rules;
     this.#rules = rules;
     for (const resolve of waiting) resolve();
-    await forgetFlows(network, staleFlows(before, rules, address));
+    await deleteConntrackEntries(network, findStaleFlows(before, rules, address));
     return true;
   }
   async #carryOut(here: NodePlace, services: readonly Service[], slices: readonly EndpointSlice[]): Promise<readonly ServiceRule[]> {

@@ -13,7 +13,7 @@ interface Flow {
   readonly port: number;
   readonly backend: Backend;
 }
-function flowsOf({ clusterIp, externalIps, balancerIps, port, nodePort, serving }: ServiceRule): readonly Flow[] {
+function listFlows({ clusterIp, externalIps, balancerIps, port, nodePort, serving }: ServiceRule): readonly Flow[] {
   const frontends = [
     ...[clusterIp, ...externalIps, ...balancerIps].map((address) => ({ address, port })),
     ...(nodePort === undefined ? [] : [{ address: undefined, port: nodePort }]),
@@ -24,7 +24,7 @@ function flowsOf({ clusterIp, externalIps, balancerIps, port, nodePort, serving 
  * Returns the flows that began before the Service had the address, and so were never translated. A cluster IP has none: its whole range is
  * dropped.
  */
-function untranslatedFlowsOf({ externalIps, balancerIps, port, nodePort }: ServiceRule, nodeAddress: string): readonly Flow[] {
+function listUntranslatedFlows({ externalIps, balancerIps, port, nodePort }: ServiceRule, nodeAddress: string): readonly Flow[] {
   const frontends = [
     ...[...externalIps, ...balancerIps].map((address) => ({ address, port })),
     ...(nodePort === undefined ? [] : [{ address: nodeAddress, port: nodePort }]),
@@ -32,29 +32,29 @@ function untranslatedFlowsOf({ externalIps, balancerIps, port, nodePort }: Servi
   return frontends.map((frontend) => ({ ...frontend, backend: frontend }));
 }
 /** Returns the UDP flows of `rules` that `others` lack. */
-function flowsMissingFrom(rules: Rules, others: Rules, of: (rule: ServiceRule) => readonly Flow[]): readonly Flow[] {
-  const keyed = (some: Rules): ReadonlyMap<string, Flow> => {
-    const flows = some.filter(({ protocol }) => protocol === "udp").flatMap(of);
+function flowsMissingFrom(rules: Rules, others: Rules, getFlows: (rule: ServiceRule) => readonly Flow[]): readonly Flow[] {
+  const indexFlows = (ruleList: Rules): ReadonlyMap<string, Flow> => {
+    const flows = ruleList.filter(({ protocol }) => protocol === "udp").flatMap(getFlows);
     return new Map(flows.map((flow) => [`${flow.address} ${flow.port} ${flow.backend.address} ${flow.backend.port}`, flow]));
   };
-  const shared = keyed(others);
-  return [...keyed(rules)].filter(([key]) => !shared.has(key)).map(([, flow]) => flow);
+  const otherFlows = indexFlows(others);
+  return [...indexFlows(rules)].filter(([key]) => !otherFlows.has(key)).map(([, flow]) => flow);
 }
 
 /**
  * Returns the flows that a change of the rules makes stale. kube-proxy compares the whole conntrack table with its endpoints, but here the
  * table also has the flows of other nodes and clusters on the machine, with the same Service addresses.
  */
-export const staleFlows = (before: Rules, now: Rules, nodeAddress: string): readonly Flow[] => [
-  ...flowsMissingFrom(before, now, flowsOf),
-  ...flowsMissingFrom(now, before, (rule) => untranslatedFlowsOf(rule, nodeAddress)),
+export const findStaleFlows = (before: Rules, current: Rules, nodeAddress: string): readonly Flow[] => [
+  ...flowsMissingFrom(before, current, listFlows),
+  ...flowsMissingFrom(current, before, (rule) => listUntranslatedFlows(rule, nodeAddress)),
 ];
 
 /**
  * Deletes conntrack entries. The kernel keeps sending a flow's packets to its first backend, and UDP clients do not notice when that is
  * gone. If the `conntrack` program is missing, the entries last as long as the client keeps sending.
  */
-export async function forgetFlows(network: NodeNetwork, flows: readonly Flow[]): Promise<void> {
+export async function deleteConntrackEntries(network: NodeNetwork, flows: readonly Flow[]): Promise<void> {
   for (const { address, port, backend } of flows.slice(0, FLOWS_MAX)) {
     const family = familyOf(backend.address).toLowerCase();
     const frontend = [...(address === undefined ? [] : ["--orig-dst", address]), "--orig-port-dst", `${port}`];

@@ -5,7 +5,7 @@ import { HttpSockets, type Listener, listenOnMachine, type NodeNetwork } from ".
 
 const [OK, NOT_FOUND] = [200, 404];
 const CONNECTIONS_MAX = 64;
-const PLAIN = "text/plain; charset=utf-8";
+const TEXT_PLAIN = "text/plain; charset=utf-8";
 
 export interface StatusServerOptions {
   readonly network: NodeNetwork;
@@ -21,7 +21,7 @@ export interface StatusServerOptions {
 export class StatusServer {
   readonly #options: StatusServerOptions;
   readonly #sockets = new HttpSockets(
-    createServer((request, response) => this.#answer(request, response)),
+    createServer((request, response) => this.#respond(request, response)),
     CONNECTIONS_MAX,
   );
   #listener: Listener | undefined;
@@ -38,10 +38,10 @@ export class StatusServer {
   }
   async #open(port: number): Promise<void> {
     const { network, log } = this.#options;
-    const failed = ({ message }: Error): undefined => {
+    const logListenFailure = ({ message }: Error): undefined => {
       log.info("the service proxy's metrics are served by the kubelet alone", { port, why: message });
     };
-    this.#listener = await listenOnMachine(network, { address: "127.0.0.1", port }, this.#sockets.accept).catch(failed);
+    this.#listener = await listenOnMachine(network, { address: "127.0.0.1", port }, this.#sockets.accept).catch(logListenFailure);
     if (this.#isClosed) this.#listener?.close();
   }
   get port(): number | undefined {
@@ -53,15 +53,15 @@ export class StatusServer {
     this.#sockets.close();
   }
 
-  #answer(request: IncomingMessage, response: ServerResponse): void {
+  #respond(request: IncomingMessage, response: ServerResponse): void {
     request.resume();
     const send = (code: number, type: string, text: string): void => {
       response.writeHead(code, { "content-type": type, "x-content-type-options": "nosniff", connection: "close" }).end(text);
     };
     const path = request.url?.split("?")[0];
     if (path === "/metrics") send(OK, EXPOSITION_TYPE, familiesText(this.#options.families()));
-    else if (path === "/proxyMode") send(OK, PLAIN, this.#options.mode);
-    else if (path === "/healthz") send(OK, PLAIN, "ok");
-    else send(NOT_FOUND, PLAIN, "404 page not found\n");
+    else if (path === "/proxyMode") send(OK, TEXT_PLAIN, this.#options.mode);
+    else if (path === "/healthz") send(OK, TEXT_PLAIN, "ok");
+    else send(NOT_FOUND, TEXT_PLAIN, "404 page not found\n");
   }
 }

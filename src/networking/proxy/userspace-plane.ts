@@ -1,5 +1,5 @@
 import type { Log } from "../../lib/host/index.js";
-import { type Listener, type NodeNetwork, type Place, relayDatagrams, relayTo } from "../network/index.js";
+import { type AddressAndPort, type Listener, type NodeNetwork, relayDatagrams, relayTo } from "../network/index.js";
 import type { DataPlane, DesiredTraffic } from "./plane.js";
 import type { Backend, ServiceRule, Target } from "./rules/index.js";
 
@@ -17,7 +17,7 @@ interface Opened {
   listener: Listener | undefined;
 }
 interface Wanted {
-  readonly at: Place;
+  readonly at: AddressAndPort;
   readonly protocol: "tcp" | "udp";
   readonly target: Target;
   readonly hasAffinity: boolean;
@@ -82,7 +82,7 @@ export class UserspacePlane implements DataPlane {
 function wantedOf(rule: ServiceRule): readonly Wanted[] {
   const { protocol, port, nodePort } = rule;
   if (protocol === "sctp") return [];
-  const open = (at: Place, target: Target): readonly Wanted[] =>
+  const open = (at: AddressAndPort, target: Target): readonly Wanted[] =>
     target.kind === "to" ? [{ at, protocol, target, hasAffinity: rule.affinitySeconds > 0 }] : [];
   return [
     ...open({ address: rule.clusterIp, port }, rule.inside),
@@ -102,7 +102,7 @@ function chosen(target: Target, client: string | undefined): Backend | undefined
   return backends[number % backends.length];
 }
 
-function openTcp(network: NodeNetwork, at: Place, choose: (client: string) => Backend | undefined): Promise<Listener> {
+function openTcp(network: NodeNetwork, at: AddressAndPort, choose: (client: string) => Backend | undefined): Promise<Listener> {
   const relay = relayTo(
     ({ remoteAddress = "" }) => {
       const backend = choose(remoteAddress);

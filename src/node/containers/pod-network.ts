@@ -1,6 +1,6 @@
 import { basename, dirname } from "node:path";
 import { runProgram } from "../../lib/host/programs/index.js";
-import { KeptTable, type Listener, type NodeNetwork, openMachinePort } from "../../networking/network/index.js";
+import { type Listener, ManagedNftTable, type NodeNetwork, openMachinePort } from "../../networking/network/index.js";
 import { CriError, type PortMapping } from "../cri/api/index.js";
 import { holdPorts } from "./held-ports.js";
 import { forwardsOf, hostPortRules, secondHostPortRules } from "./host-ports.js";
@@ -37,7 +37,7 @@ export class PodNetwork {
   /** Ports of the machine, by the pod's id: relays where the node's network is another one, and held for the packet filter where it is the machine's. */
   readonly #machinePorts = new Map<string, readonly Listener[]>();
   /** Holds the rules for host ports by pod ID. */
-  readonly #tables = new Map<string, readonly KeptTable[]>();
+  readonly #tables = new Map<string, readonly ManagedNftTable[]>();
   #forwards = false;
   #forwardsSecond = false;
   constructor(node: NodeNetwork, group: number) {
@@ -45,7 +45,7 @@ export class PodNetwork {
     this.#group = group;
   }
 
-  get tables(): readonly KeptTable[] {
+  get tables(): readonly ManagedNftTable[] {
     return [...this.#tables.values()].flat();
   }
 
@@ -132,7 +132,7 @@ export class PodNetwork {
       ip6: secondAddress && secondHostPortRules({ table, address: secondAddress, ports }),
     };
     const all = Object.entries(byFamily).flatMap(([family, rules]) =>
-      rules ? [{ kept: new KeptTable(this.#node, `${family} ${table}`), rules }] : [],
+      rules ? [{ kept: new ManagedNftTable(this.#node, `${family} ${table}`), rules }] : [],
     );
     this.#tables.set(
       id,

@@ -8,11 +8,11 @@ import { requireExecution, requireFileOwners, takeFolder } from "../../lib/host/
 import type { Clock, Log } from "../../lib/host/index.js";
 import {
   heldNetwork,
-  keepTables,
   linkGroup,
   machineNetwork,
   type NodeNetwork,
   type ReservedPorts,
+  startRepairLoop,
 } from "../../networking/network/index.js";
 import {
   type Container,
@@ -126,7 +126,7 @@ export class ContainerRuntime implements CriApi {
     this.network = from.network;
     this.linkGroup = linkGroup(from.options.directory);
     this.#pods = from.pods;
-    this.#tableKeeper = keepTables(() => from.links.tables, from.options);
+    this.#tableKeeper = startRepairLoop(() => from.links.tables, from.options);
     this.#containers = from.containers;
     this.#processes = from.processes;
     this.#exits = from.exits;

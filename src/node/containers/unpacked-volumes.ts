@@ -7,13 +7,14 @@ import { asRootOfOwnIds } from "./volume-archive.js";
 
 /** tar does not sync what it unpacks. One call for each file system is cheaper than one for each file. */
 export const syncVolumeFolders = (folders: readonly string[]): Promise<void> =>
-  run("sync", process.platform === "linux" ? ["-f", ...folders] : []);
+  runAsNamespaceRoot("sync", process.platform === "linux" ? ["-f", ...folders] : []);
 
-export const moveVolumes = (paths: readonly string[], folder: string): Promise<void> => run("mv", ["-n", "--", ...paths, folder]);
+export const moveVolumes = (paths: readonly string[], folder: string): Promise<void> =>
+  runAsNamespaceRoot("mv", ["-n", "--", ...paths, folder]);
 
-export const removeVolumes = (paths: readonly string[]): Promise<void> => run("rm", ["-rf", "--", ...paths]);
+export const removeVolumes = (paths: readonly string[]): Promise<void> => runAsNamespaceRoot("rm", ["-rf", "--", ...paths]);
 
-async function run(program: string, args: readonly string[]): Promise<void> {
+async function runAsNamespaceRoot(program: string, args: readonly string[]): Promise<void> {
   const result = await asRootOfOwnIds(program, args);
   if (result.exitCode !== 0) throw new ProgramError(`${program}: ${result.stderr.trim()}`, result);
 }

@@ -1,7 +1,7 @@
 import { createReadStream } from "node:fs";
 import { mkdir, readFile, rename, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
-import { present } from "../../lib/base/index.js";
+import { assertDefined } from "../../lib/base/index.js";
 import { ignoreFullDisk } from "../../lib/host/folders/index.js";
 import type { AppliedLayer } from "./apply-layer.js";
 import { BlobStore, type ByteSource } from "./blob-store.js";
@@ -226,7 +226,10 @@ export class ImageStore {
     const decoded = decodeConfig(await this.blobs.readSmall(config.digest), { anyRootfs: !isNew });
     if (decoded.diffIds.length !== layers.length)
       throw new ImageFormatError("the manifest and the configuration disagree about the layers");
-    const sources = layers.map((layer, i) => ({ blob: layer.digest, diffId: present(decoded.diffIds[i], "as many diff ids as layers") }));
+    const sources = layers.map((layer, i) => ({
+      blob: layer.digest,
+      diffId: assertDefined(decoded.diffIds[i], "as many diff ids as layers"),
+    }));
     const sizeBytes = layers.reduce((sum, layer) => sum + layer.sizeBytes, config.sizeBytes);
     const unpacked = await this.#layers.unpack(sources);
     return { archived: [], ...named, id: config.digest, manifest: digest, sizeBytes, layers: unpacked, config: decoded };

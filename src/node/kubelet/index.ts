@@ -2,11 +2,11 @@ export { ApiAccess } from "./access/reviews.js";
 export type { Access } from "./access/types.js";
 export { machineAddress, secondMachineAddress } from "./agent/index.js";
 export {
-  hollowPlaces,
+  hollowNodeBackend,
   isHollowClass,
-  nodePlaces,
+  nodeDiskBackend,
   type Provisioner,
-  remoteFolder,
+  remoteVolumeFolder,
   startProvisioner,
   type VolumeBackend,
   type VolumeFolder,
@@ -20,7 +20,7 @@ export { DEFAULT_STAGES, type Stage } from "./hollow/stages.js";
 export { parseStages, StageError } from "./hollow/stages-file.js";
 export { parseStoredStages, type StoredStages } from "./hollow/stored-stages.js";
 export { METRICS_API } from "./metrics/documents.js";
-export { usageReader } from "./metrics/in-master.js";
+export { createMetricsHandler } from "./metrics/in-master.js";
 export { METRICS_SERVER_NAME } from "./metrics/registration.js";
 export { type MetricsServer, serveMetrics } from "./metrics/server.js";
 export { type Kubelet, type KubeletOptions, removeMachineLeftovers, startKubelet, USUAL_ROOT } from "./node.js";

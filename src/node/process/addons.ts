@@ -43,7 +43,7 @@ export class NodeAddons {
     this.#task.after(0);
   }
   /** Call this once all parts have reported. Until then the previous process's report is kept, so that a restart takes no address from a Service. */
-  complete(): void {
+  markReportComplete(): void {
     this.#isComplete = true;
     this.#task.after(0);
   }
@@ -56,7 +56,7 @@ export class NodeAddons {
    * Resolves when the control plane has created the default IngressClass and StorageClass, or after a timeout. An
    * Ingress that is created before its class gets none.
    */
-  async untilClassesExist(): Promise<void> {
+  async waitForDefaultClasses(): Promise<void> {
     const { client, clock } = this.#options;
     const { signal } = this.#stopped;
     const classesExist = async (): Promise<boolean> => {
@@ -65,8 +65,8 @@ export class NodeAddons {
       const { items } = await client.resource(RESOURCES.storageClasses).list({ signal });
       return items.length > 0 && !items.some(isHollowClass);
     };
-    const deadline = clock.monotonicMs() + CLASSES_MS_MAX;
-    while (!signal.aborted && clock.monotonicMs() < deadline && !(await classesExist().catch(() => false)))
+    const deadlineMs = clock.monotonicMs() + CLASSES_MS_MAX;
+    while (!signal.aborted && clock.monotonicMs() < deadlineMs && !(await classesExist().catch(() => false)))
       await pause(clock, CLASSES_POLL_MS, signal);
   }
 

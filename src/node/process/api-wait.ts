@@ -10,21 +10,21 @@ const RETRY_MS = 50;
 const FAST_RETRY_PERIOD_MS = 10_000;
 const SLOW_RETRY_MS = 1_000;
 
-export interface Wait {
+export interface WaitOptions {
   readonly clock: Clock;
   /** The API's URL, used only in logs and errors. */
   readonly server: string;
   /** The timeout for the whole wait. */
-  readonly msMax: number;
+  readonly timeoutMs: number;
   /** Aborts the wait early. */
   readonly signal?: AbortSignal | undefined;
   readonly log?: Log;
 }
-export interface ApiWait extends Wait {
+export interface ApiWaitOptions extends WaitOptions {
   readonly client: RestClient;
 }
 /** Polls /readyz until the API is ready. After the timeout it rejects with the last error. */
-export async function untilApiIsReady({ client, ...wait }: ApiWait): Promise<void> {
+export async function waitForApiReady({ client, ...wait }: ApiWaitOptions): Promise<void> {
   // An authorization mode may deny nodes this path. A 403 also shows that the API is serving.
   const ignoreForbidden = (error: unknown): void => {
     if (!isForbidden(error)) throw error;
@@ -32,12 +32,13 @@ export async function untilApiIsReady({ client, ...wait }: ApiWait): Promise<voi
   await retry(wait, (signal) => client.text({ method: "GET", path: "/readyz", signal }).catch(ignoreForbidden), isPermanent);
 }
 /** Retries `work` as long as it fails because no master is reachable or serving yet. */
-export const untilReachable = <T>(wait: Wait, work: () => Promise<T>): Promise<T> => retry(wait, work, (error) => !isOutage(error));
+export const retryUntilReachable = <T>(wait: WaitOptions, work: () => Promise<T>): Promise<T> =>
+  retry(wait, work, (error) => !isOutage(error));
 
-const codeOf = (error: unknown): string => String((error as NodeJS.ErrnoException).code ?? "");
+const errorCode = (error: unknown): string => String((error as NodeJS.ErrnoException).code ?? "");
 /** Wrong credentials or a different CA are permanent errors, which waiting would only hide. */
 const isPermanent = (error: unknown): boolean =>
-  error instanceof StatusError ? error.status.code === 401 : ["CERT", "SIGNATURE"].some((word) => codeOf(error).includes(word));
+  error instanceof StatusError ? error.status.code === 401 : ["CERT", "SIGNATURE"].some((word) => errorCode(error).includes(word));
 const OUTAGE_CODES = [
   "ECONNREFUSED",
   "ECONNRESET",
@@ -51,16 +52,16 @@ const OUTAGE_CODES = [
 ];
 function isOutage(error: unknown): boolean {
   if (error instanceof StatusError) return error.status.code >= 500 || error.status.code === 429;
-  return OUTAGE_CODES.includes(codeOf(error)) || (error instanceof TransportError && !isPermanent(error));
+  return OUTAGE_CODES.includes(errorCode(error)) || (error instanceof TransportError && !isPermanent(error));
 }
 
-async function retry<T>(wait: Wait, work: (signal: AbortSignal) => Promise<T>, isFinal: (error: unknown) => boolean): Promise<T> {
-  const { clock, server, msMax, signal, log } = wait;
+async function retry<T>(wait: WaitOptions, work: (signal: AbortSignal) => Promise<T>, isFinal: (error: unknown) => boolean): Promise<T> {
+  const { clock, server, timeoutMs, signal, log } = wait;
   const timeout = new AbortController();
   let why = "no answer";
   let retryMs = RETRY_MS;
   const timers = [
-    clock.after(msMax, () => timeout.abort()),
+    clock.after(timeoutMs, () => timeout.abort()),
     clock.after(FAST_RETRY_PERIOD_MS, () => {
       retryMs = SLOW_RETRY_MS;
       log?.warn("waiting for the API", { server, why });
@@ -82,5 +83,5 @@ async function retry<T>(wait: Wait, work: (signal: AbortSignal) => Promise<T>, i
     for (const timer of timers) timer.cancel();
   }
   if (signal?.aborted) throw new Error("stopped while the API was not ready");
-  throw new Error(`the API at ${server} was not ready within ${msMax / 1_000} s: ${why}`);
+  throw new Error(`the API at ${server} was not ready within ${timeoutMs / 1_000} s: ${why}`);
 }

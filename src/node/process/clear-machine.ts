@@ -5,13 +5,13 @@ import { imageSocket, runtimeDirectory } from "../containers/index.js";
 import { isServed } from "../images/service/index.js";
 import { removeMachineLeftovers } from "../kubelet/index.js";
 import { endPods } from "./end-pods.js";
-import { removeTraffic } from "./traffic/leftovers.js";
+import { removeNodeNetworking } from "./traffic/leftovers.js";
 
 /**
  * Removes everything that stopped nodes have left on this machine: their pods, network rules, and other leftovers.
  * `root` has one folder for each node. Throws if a node is still running.
  */
-export async function clearNodes(root: string): Promise<void> {
+export async function cleanUpStoppedNodes(root: string): Promise<void> {
   const names = existsSync(root) ? readdirSync(root) : [];
   for (const nodeName of names) {
     const folder = resolve(root, nodeName);
@@ -19,7 +19,7 @@ export async function clearNodes(root: string): Promise<void> {
     if (runtime === undefined) continue;
     if (await isServed(imageSocket(runtime))) throw new Error(`the node ${nodeName} still runs in ${root}: stop its process first`);
     await endPods(folder, undefined);
-    await removeTraffic(machineNetwork(), { folder, linkGroup: linkGroup(join(folder, "runtime")) });
+    await removeNodeNetworking(machineNetwork(), { folder, linkGroup: linkGroup(join(folder, "runtime")) });
     await removeMachineLeftovers({ nodeName, root: folder });
   }
 }

@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { serveControl } from "../../cluster/control/index.js";
-import { whenDirectoryIsGone } from "../../cluster/directory/index.js";
+import { watchForDirectoryRemoval } from "../../cluster/directory/index.js";
 import { keepOwnLogShort, type NodesArguments, type ProcessArguments, type ProcessMessage } from "../../cluster/processes/index.js";
 import type { OwnProcess } from "../../cluster/settings/index.js";
 import { createNodeLog } from "../../lib/host/node/index.js";
@@ -39,7 +39,7 @@ async function run(file: string): Promise<void> {
   const args = JSON.parse(readFileSync(file, "utf8")) as ProcessArguments;
   if (args.socket !== undefined) await serveControl(args.socket, { "GET /ping": () => ({ pid: process.pid }) });
   // Use SIGTERM, as `down` does, so that a node shuts its pods down before it exits.
-  whenDirectoryIsGone(dirname(dirname(file)), () => process.kill(process.pid, "SIGTERM"));
+  watchForDirectoryRemoval(dirname(dirname(file)), () => process.kill(process.pid, "SIGTERM"));
   const ready = (): void => tell({ kind: "ready" });
   await STARTS[args.component](args as never, ready);
   ready();

@@ -1,7 +1,7 @@
 import { existsSync, readdirSync } from "node:fs";
 import { join } from "node:path";
 import { type Node, type Pod, RESOURCES } from "../../kube/api/index.js";
-import { deleteByName, isNotFound, readKubeconfig, repeatIfUnknown } from "../../kube/client/index.js";
+import { deleteByName, isNotFound, readKubeconfig, retryOnUnknownOutcome } from "../../kube/client/index.js";
 import { withClient } from "./with-client.js";
 
 export interface FormerNodesOptions {
@@ -25,7 +25,7 @@ export async function deleteFormerNodes({ kubeconfig, root, machineNodes }: Form
       for (const { metadata } of items) {
         const preconditions = { uid: metadata.uid };
         const pods = client.resource<Pod>(RESOURCES.pods, metadata.namespace);
-        await repeatIfUnknown(() => pods.delete(metadata.name, { gracePeriodSeconds: 0, preconditions }).catch(unlessGone));
+        await retryOnUnknownOutcome(() => pods.delete(metadata.name, { gracePeriodSeconds: 0, preconditions }).catch(unlessGone));
       }
     }
   });

@@ -21,7 +21,7 @@ import {
 } from "../kubelet/index.js";
 import { followKubeconfig } from "./identity/credentials.js";
 import { NodeTrust } from "./identity/trust.js";
-import { Masters } from "./masters.js";
+import { ApiServerTracker } from "./masters.js";
 import { type Surroundings, surroundHollow } from "./surroundings.js";
 import { serveUsage } from "./usage.js";
 
@@ -53,7 +53,7 @@ export async function runNodes(args: NodesArguments, ready: () => void = () => {
   const { stages, warnings } = stagesOf(args);
   for (const why of warnings) log.warn("stages of an earlier release", { why });
   const given = readKubeconfig(args.kubeconfig);
-  const masters = new Masters(given.server);
+  const masters = new ApiServerTracker(given.server);
   const access = { ...given, servers: masters.servers, connections: NODE_CONNECTIONS };
   followKubeconfig(access, { kubeconfig: args.kubeconfig, clock, log });
   let carried: HollowNodes | undefined;
@@ -81,22 +81,22 @@ export async function runNodes(args: NodesArguments, ready: () => void = () => {
   process.on("SIGTERM", stop);
   process.on("SIGINT", stop);
   if (args.attached) process.on("disconnect", stop);
-  masters.follow({ client, clock, random: createNodeRandom(), log });
+  masters.watchEndpoints({ client, clock, random: createNodeRandom(), log });
   nodes.start();
   await nodes.registered();
   log.info("hollow nodes registered", { first: args.first, count: args.count, port: endpoint?.port ?? 0 });
   const names = Array.from({ length: args.count }, (_, i) => `node-${args.first + i}`);
-  const trusted = (ca: string): void => {
+  const onCaChanged = (ca: string): void => {
     endpoint?.trust(ca);
     // The metrics server reloads the front proxy's CA by itself.
     metrics?.trust(ca).catch(() => {});
   };
-  new NodeTrust({ client, clock, random: createNodeRandom(), log, access, kubeconfig: args.kubeconfig, names, trusted });
+  new NodeTrust({ client, clock, random: createNodeRandom(), log, access, kubeconfig: args.kubeconfig, names, onCaChanged });
   ready();
   // After `ready`, because the process that started this one waits for the nodes.
   surroundings = await surroundHollow({ client, clock, random: createNodeRandom(), log }, (name) => nodes.has(name));
   metrics = await serveUsage(args.kubeconfig, { ...at, pods: () => nodes.bound() }, masters.servers);
-  if (access.ca !== undefined) trusted(access.ca);
+  if (access.ca !== undefined) onCaChanged(access.ca);
 }
 const STOP_MS_MAX = 2_000;
 
@@ -118,7 +118,7 @@ async function serveEndpoint(
   return { ...server, trust: (next) => server.setTls({ ...tls, ca: next }) };
 }
 
-export { untilReachable } from "./api-wait.js";
+export { retryUntilReachable } from "./api-wait.js";
 export { drainNode, findStrandedClaims } from "./drain.js";
 export { deleteFormerNodes } from "./former-nodes.js";
 export { isSavedCertificateRefused, moveToServer, nodeCredentials, renewIfDue } from "./identity/credentials.js";
@@ -135,4 +135,4 @@ export { withClient } from "./with-client.js";
  * Shuts down the pods of the nodes below a root directory, and removes their mounts, links, routes, packet filter rules and cgroups. It
  * runs as root, and rejects if a node's process is still running. The nodes' files are left for `removeNodes` to delete.
  */
-export const clearNodes = async (root: string): Promise<void> => (await import("./clear-machine.js")).clearNodes(root);
+export const clearNodes = async (root: string): Promise<void> => (await import("./clear-machine.js")).cleanUpStoppedNodes(root);

@@ -14,16 +14,16 @@ import type { CriServer } from "../cri/server/index.js";
 import { claimsFolder } from "../kubelet/claims/folder/index.js";
 import { ApiAccess, type Kubelet, type KubeletOptions, machineAddress, startKubelet, USUAL_ROOT, unmountBelow } from "../kubelet/index.js";
 import { NodeAddons } from "./addons.js";
-import { untilApiIsReady, untilReachable } from "./api-wait.js";
+import { retryUntilReachable, waitForApiReady } from "./api-wait.js";
 import { clusterMirrors } from "./cluster-images.js";
 import { ensureEngineNetwork, otherProxy } from "./engine-network.js";
 import { CertificateMetrics } from "./identity/certificate-metrics.js";
-import { explainRefusal, keepRenewed, nodeCredentials } from "./identity/credentials.js";
+import { explainUnauthorized, nodeCredentials, startCredentialRenewal } from "./identity/credentials.js";
 import { NodeTrust } from "./identity/trust.js";
-import { Masters } from "./masters.js";
+import { ApiServerTracker } from "./masters.js";
 import { takeNodeFolder } from "./node-folder.js";
-import { mastersPorts } from "./reserved-ports.js";
-import { reportRun } from "./run-report.js";
+import { reservedMasterPorts } from "./reserved-ports.js";
+import { startProcessAnnotations } from "./run-report.js";
 import { ServingCertificate } from "./serving.js";
 import type { TrafficOptions } from "./traffic/options.js";
 import type { Traffic } from "./traffic/traffic.js";
@@ -148,12 +148,12 @@ export async function runKubelet(args: KubeletArguments): Promise<RunningKubelet
   const { runtime, address = machineAddress(), name = hostname().toLowerCase() } = args;
   const root = resolve(args.root, name);
   takeNodeFolder(root);
-  const masters = new Masters(readKubeconfig(args.kubeconfig).server, root);
+  const masters = new ApiServerTracker(readKubeconfig(args.kubeconfig).server, root);
   const clock = createNodeClock();
   const log = createNodeLog({});
-  const wait = { clock, log, server: masters.servers.current, msMax: args.apiMsMax, signal: args.signal };
-  const refuse = (error: unknown): Promise<never> => Promise.reject(explainRefusal(error, { name, directory: root }));
-  const credentials = await untilReachable(wait, () =>
+  const wait = { clock, log, server: masters.servers.current, timeoutMs: args.apiMsMax, signal: args.signal };
+  const refuse = (error: unknown): Promise<never> => Promise.reject(explainUnauthorized(error, { name, directory: root }));
+  const credentials = await retryUntilReachable(wait, () =>
     nodeCredentials({ kubeconfig: args.kubeconfig, name, directory: root, servers: masters.servers }),
   ).catch(refuse);
   const { ca } = credentials;
@@ -165,8 +165,8 @@ export async function runKubelet(args: KubeletArguments): Promise<RunningKubelet
   const identity = { kubeconfig: args.kubeconfig, name, directory: root, clock, log };
   const serving = new ServingCertificate({ ...identity, client, address, ca, failed: () => certificates.serverFailures++ });
   const pull = { mirrors: clusterMirrors(credentials) };
-  const own = { directory: join(root, "runtime"), clock, log, pull, reservedPorts: mastersPorts(args) };
-  const cri = await openCri(runtime, untilApiIsReady({ ...wait, client }).catch(refuse), own);
+  const own = { directory: join(root, "runtime"), clock, log, pull, reservedPorts: reservedMasterPorts(args) };
+  const cri = await openCri(runtime, waitForApiReady({ ...wait, client }).catch(refuse), own);
   const parts = { client, clock, random: createNodeRandom(), log };
   const informers = new InformerFactory(parts);
   let traffic: Traffic | undefined;
@@ -187,24 +187,32 @@ export async function runKubelet(args: KubeletArguments): Promise<RunningKubelet
     transport.close();
     throw error;
   });
-  const following = masters.follow(parts);
-  const trusted = (): void => kubelet.setTls({ ...serving.used, ca: credentials.ca ?? ca });
-  serving.start(trusted);
-  const real = { ...identity, serving, renewVolumes: kubelet.renewVolumes };
-  const trust = new NodeTrust({ ...parts, ...identity, access: credentials, names: [name], trusted, real });
+  const following = masters.watchEndpoints(parts);
+  const onCaChanged = (): void => kubelet.setTls({ ...serving.used, ca: credentials.ca ?? ca });
+  serving.start(onCaChanged);
+  const realNode = { ...identity, serving, renewVolumes: kubelet.renewVolumes };
+  const trust = new NodeTrust({ ...parts, ...identity, access: credentials, names: [name], onCaChanged, realNode });
   const door = runtime.kind === "own" && runtime.nodeNetwork !== undefined ? join(args.root, "pods.sock") : undefined;
   const addons = new NodeAddons({ ...parts, nodeName: name, addons: addonsOf(args) });
-  const node = { address, nodeName: name, folder: root, addons, door, searches: kubelet.searches, cloud: localCloud(args) };
+  const node = {
+    address,
+    nodeName: name,
+    folder: root,
+    addons,
+    podDialSocket: door,
+    dnsSearchPath: kubelet.searches,
+    cloud: localCloud(args),
+  };
   const place = { ...parts, ...node, informers, servers: masters.servers };
   traffic = cri instanceof EngineCri ? await engineTraffic(cri, args, place) : await carryTraffic({ ...place, runtime: cri });
   const stopNetwork = runtime.kind === "socket" ? ensureEngineNetwork({ ...parts, nodeName: name, directory: runtime.networks }) : () => {};
   const server = runtime.kind === "own" ? await serveRuntime(cri, join(root, "runtime/cri.sock")) : undefined;
-  const renewal = keepRenewed(credentials, { ...identity, failed: () => certificates.clientFailures++ });
-  const report = reportRun(place, runtime.kind === "own");
+  const renewal = startCredentialRenewal(credentials, { ...identity, failed: () => certificates.clientFailures++ });
+  const report = startProcessAnnotations(place, runtime.kind === "own");
   return {
     name,
     port: kubelet.port,
-    untilClassesExist: () => addons.untilClassesExist(),
+    untilClassesExist: () => addons.waitForDefaultClasses(),
     stop: async ({ endsPods } = { endsPods: false }) => {
       traffic?.stopWaiting();
       for (const part of [addons, renewal, serving]) part.stop();
@@ -251,12 +259,12 @@ async function engineTraffic(
   { runtime, root, kubeconfig, carriesServices = true }: KubeletArguments,
   place: Omit<TrafficOptions, "runtime">,
 ): Promise<Traffic | undefined> {
-  const network = machineNetwork(mastersPorts({ root, kubeconfig }));
+  const network = machineNetwork(reservedMasterPorts({ root, kubeconfig }));
   const other = runtime.kind === "socket" && carriesServices ? await otherProxy(network, runtime.networks) : undefined;
   if (other !== undefined) place.log.info("services and DNS are provided by another program", { program: other });
   if (other !== undefined || !carriesServices) {
     // No ports are open here, whatever an earlier process reported.
-    place.addons.complete();
+    place.addons.markReportComplete();
     return undefined;
   }
   const group = linkGroup(resolve(root, place.nodeName));

@@ -7,13 +7,13 @@ import { ApiServers, InformerFactory, type InformerFactoryOptions, serversOf } f
 import { FRONT_ANNOTATION } from "../../kube/meta/index.js";
 import { placeOfUrl } from "../../lib/base/index.js";
 
-const FILE = "masters.json";
+const CACHE_FILE = "masters.json";
 
 /**
  * Tracks the API server addresses that a node can fail over to: the one in its kubeconfig, those of the live masters,
  * and the front (the load-balanced address that all masters share), which stays valid when masters are replaced.
  */
-export class Masters {
+export class ApiServerTracker {
   readonly servers: ApiServers;
   readonly #server: string;
   readonly #file: string | undefined;
@@ -21,20 +21,20 @@ export class Masters {
   /** The addresses are saved in `directory`, so that the node can start while the master in its kubeconfig is down. */
   constructor(server: string, directory?: string) {
     this.#server = server;
-    this.#file = directory === undefined ? undefined : join(directory, FILE);
-    this.servers = new ApiServers(server, this.#read());
+    this.#file = directory === undefined ? undefined : join(directory, CACHE_FILE);
+    this.servers = new ApiServers(server, this.#readSavedServers());
   }
 
   /** Watches the EndpointSlice of the `kubernetes` Service for the masters' addresses. */
-  follow(parts: InformerFactoryOptions): { stop(): Promise<void> } {
-    const informers = new InformerFactory(parts);
+  watchEndpoints(options: InformerFactoryOptions): { stop(): Promise<void> } {
+    const informers = new InformerFactory(options);
     // Masters on loopback publish only a placeholder address, and a URL with a path belongs to a proxy.
     if (isLoopback(placeOfUrl(this.#server).host) || new URL(this.#server).pathname !== "/") return informers;
     const onSlice = (slice: EndpointSlice): void => {
       try {
         this.#updateServers([...serversOf(slice), slice.metadata.annotations?.[FRONT_ANNOTATION]]);
       } catch (error) {
-        parts.log.warn("cannot save the masters' addresses", { why: (error as Error).message });
+        options.log.warn("cannot save the masters' addresses", { why: (error as Error).message });
       }
     };
     informers
@@ -52,7 +52,7 @@ export class Masters {
       replaceFile(this.#file, `${JSON.stringify({ server: this.#server, others })}\n`);
   }
   /** Returns nothing if the file is missing, corrupt, or from a kubeconfig with another server. The addresses are then learned again. */
-  #read(): readonly string[] {
+  #readSavedServers(): readonly string[] {
     if (this.#file === undefined) return [];
     try {
       const { server, others } = JSON.parse(readFileSync(this.#file, "utf8")) as { readonly server: unknown; readonly others: unknown };

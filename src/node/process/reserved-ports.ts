@@ -10,16 +10,18 @@ import type { ReservedPorts } from "../../networking/network/index.js";
  * from restarting. The masters are found through cluster.json next to the node's root directory or kubeconfig, which is
  * read on each call because masters are added and removed.
  */
-export function mastersPorts({ root, kubeconfig }: { readonly root: string; readonly kubeconfig: string }): ReservedPorts {
+export function reservedMasterPorts({ root, kubeconfig }: { readonly root: string; readonly kubeconfig: string }): ReservedPorts {
   const directories = [...new Set([root, kubeconfig].map((path) => dirname(resolve(path))))];
-  let last: readonly number[] = [];
+  let lastPorts: readonly number[] = [];
   return () => {
     try {
-      const files = directories.filter((directory) => existsSync(clusterFilePath(directory))).flatMap((one) => readClusterFile(one) ?? []);
-      last = files.flatMap(({ spec }) => portsOfCluster(spec));
+      const files = directories
+        .filter((directory) => existsSync(clusterFilePath(directory)))
+        .flatMap((directory) => readClusterFile(directory) ?? []);
+      lastPorts = files.flatMap(({ spec }) => portsOfCluster(spec));
     } catch {
       // The master reports a damaged file. Its ports stay reserved meanwhile.
     }
-    return last;
+    return lastPorts;
   };
 }

@@ -2,7 +2,7 @@ import { networkInterfaces } from "node:os";
 import { type Node, RESOURCES, type Service, type ServicePort } from "../../kube/api/index.js";
 import { readKubeconfig } from "../../kube/client/index.js";
 import { isHollowNode } from "../../kube/meta/index.js";
-import { machineNetwork, type Place } from "../../networking/network/index.js";
+import { type AddressAndPort, machineNetwork } from "../../networking/network/index.js";
 import { withClient } from "./with-client.js";
 
 export interface ServiceAddress {
@@ -33,7 +33,7 @@ export async function answeringAddresses(
     if (nodes.items.every(isHollowNode)) return [];
     const reachable = { nodes: nodes.items.filter((node) => !isHollowNode(node)), carried: await carriedHere(service) };
     const here = addressesWithListeners();
-    const isOthers = ({ address, port }: Place): boolean => here.has(address) && isPortOfOthers(port);
+    const isOthers = ({ address, port }: AddressAndPort): boolean => here.has(address) && isPortOfOthers(port);
     const found = (service.spec.ports ?? [])
       .filter(({ protocol }) => protocol === "TCP")
       .map(async (port) => {
@@ -71,7 +71,7 @@ const RULES_BYTES_MAX = 256 * 1_048_576;
 const NO_ADDRESS = /[^0-9a-f.:]+/;
 
 /** The most public ones first. */
-function placesOf({ spec, status }: Service, { port, nodePort }: ServicePort, { nodes, carried }: Reachable): readonly Place[] {
+function placesOf({ spec, status }: Service, { port, nodePort }: ServicePort, { nodes, carried }: Reachable): readonly AddressAndPort[] {
   const tcp = (spec.ports ?? []).filter(({ protocol }) => protocol === "TCP").map((one) => one.port);
   const balancers = (status?.loadBalancer?.ingress ?? []).flatMap(({ ip, ports = [] }) => {
     // An ordinary user's machine has other ports than the service: they are in its ports' order.
@@ -92,10 +92,10 @@ const schemeOf = ({ name = "", port, appProtocol }: ServicePort): string =>
   port === HTTPS_PORT || name === "https" || appProtocol === "https" ? "https" : "http";
 
 /** All are asked at once, since those without a way there take long to fail. */
-async function firstThatAnswers(places: readonly Place[]): Promise<Place | undefined> {
+async function firstThatAnswers(places: readonly AddressAndPort[]): Promise<AddressAndPort | undefined> {
   const network = machineNetwork();
   const after = (ms: number, result: boolean): Promise<boolean> => new Promise((resolve) => setTimeout(() => resolve(result), ms).unref());
-  const answers = async (place: Place): Promise<boolean> => {
+  const answers = async (place: AddressAndPort): Promise<boolean> => {
     const socket = await network.connect(place).catch(() => undefined);
     if (socket === undefined) return false;
     socket.on("error", () => {});

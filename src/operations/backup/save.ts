@@ -29,9 +29,9 @@ export interface SavedBackup {
  * keys and, on request, an archive of the local volumes.
  */
 export async function saveBackup({ store, file, dataDir, withVolumes }: SaveOptions): Promise<SavedBackup> {
-  const special = [file, clusterBackupPath(file)].find(isSpecialFile);
-  if (special !== undefined)
-    throw new OperationError("wrongValue", `${special} is not a regular file`, {
+  const specialFile = [file, clusterBackupPath(file)].find(isSpecialFile);
+  if (specialFile !== undefined)
+    throw new OperationError("wrongValue", `${specialFile} is not a regular file`, {
       fix: "name a file: a snapshot is read back before it gets its name",
     });
   if (withVolumes && dataDir === undefined)

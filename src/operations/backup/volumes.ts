@@ -28,14 +28,14 @@ export async function saveVolumes(snapshot: string, dataDir: string, shouldArchi
   if (!shouldArchive) return { kind: "leftOut", volumes };
   const file = volumesBackupPath(snapshot);
   const { archiveVolumes } = await import("../../node/containers/index.js");
-  const { bytes, isChanged } = await archiveVolumes(file, foldersOf(dataDir, volumes), checksumOf(snapshot)).catch(throwVolumesError);
+  const { bytes, isChanged } = await archiveVolumes(file, pathsToArchive(dataDir, volumes), checksumOf(snapshot)).catch(throwVolumesError);
   return { kind: "saved", volumes, file, bytes, isChanged };
 }
 
 /** Returns a volume's path relative to the data directory. */
 export const volumePath = ({ node, name }: LocalVolume): string => join(claimsFolder(node), name);
 /** Lists the paths to archive: each volume, and the JSON file next to it that names its PVC. */
-const foldersOf = (dataDir: string, volumes: readonly LocalVolume[]) => ({
+const pathsToArchive = (dataDir: string, volumes: readonly LocalVolume[]) => ({
   base: dataDir,
   paths: volumes.map(volumePath).flatMap((path) => [path, ...[`${path}.json`].filter((file) => existsSync(join(dataDir, file)))]),
 });

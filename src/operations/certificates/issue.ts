@@ -13,7 +13,7 @@ export interface IssueOptions {
   readonly dataDir: string;
 }
 
-export interface Issued {
+export interface IssuedCertificates {
   /** The directory that the CAs come from. Undefined if they are new. */
   readonly source: string | undefined;
   /** Masters that got their first certificates from existing CAs. The cluster may be running without them. */
@@ -26,13 +26,13 @@ export interface Issued {
  * Implements `trimast certs`: it writes the certificates for masters on separate machines, which the user then copies
  * there. Running it again with the same folder keeps the CAs and adds what is missing.
  */
-export function issueCertificates({ spec, folder, dataDir }: IssueOptions): Issued {
+export function issueCertificates({ spec, folder, dataDir }: IssueOptions): IssuedCertificates {
   mkdirSync(folder, { recursive: true, mode: CLUSTER_LIMITS.DIRECTORY_MODE });
   const existingNames = readdirSync(folder);
   const source = makeMachineFolders(spec, { out: folder, from: [...existingNames.map((name) => join(folder, name)), dataDir] });
   const names = spec.masters.map(({ name }) => name);
   const firstMasterDir = join(folder, names[0] ?? "");
-  const write = (name: string, text: string): string => {
+  const writeOutputFile = (name: string, text: string): string => {
     replaceFile(join(folder, name), text);
     return join(folder, name);
   };
@@ -41,12 +41,12 @@ export function issueCertificates({ spec, folder, dataDir }: IssueOptions): Issu
     source,
     added: source === undefined ? [] : names.filter((name) => !existingNames.includes(name)),
     kubeconfig: existsSync(kubeconfigPath(firstMasterDir))
-      ? write("kubeconfig", readFileSync(kubeconfigPath(firstMasterDir), "utf8"))
+      ? writeOutputFile("kubeconfig", readFileSync(kubeconfigPath(firstMasterDir), "utf8"))
       : undefined,
     storeClient: client && {
-      ca: write("etcd-ca.crt", client.caPem),
-      cert: write("etcd-client.crt", client.certPem),
-      key: write("etcd-client.key", client.keyPem),
+      ca: writeOutputFile("etcd-ca.crt", client.caPem),
+      cert: writeOutputFile("etcd-client.crt", client.certPem),
+      key: writeOutputFile("etcd-client.key", client.keyPem),
     },
   };
 }

@@ -1,1 +1,1 @@
-export { findVictim, killVictim, runOnFaultHit, type Victim } from "./hit.js";
+export { findTargetProcess, killTargetProcess, runOnFaultHit, type TargetProcess } from "./hit.js";

@@ -3,7 +3,7 @@ import { closeSync, existsSync, fdatasyncSync, mkdtempSync, openSync, rmSync, st
 import { createServer } from "node:net";
 import { cpus, freemem, platform, release, totalmem } from "node:os";
 import { join } from "node:path";
-import { clusterKindOf, isElsewhere, livingMasters, readClusterFile } from "../../cluster/directory/index.js";
+import { detectClusterKind, isElsewhere, livingMasters, readClusterFile } from "../../cluster/directory/index.js";
 import { statusOf } from "../../cluster/members/index.js";
 import { describePortOwner, ownerOfPort, portsTaken } from "../../cluster/processes/index.js";
 import { advise, type ClusterSpec, shippedCluster, VERSION } from "../../cluster/settings/index.js";
@@ -170,7 +170,9 @@ async function ports(dataDir: string): Promise<readonly Finding[]> {
     const owner = ownerOfPort(t.port);
     const isOurs = owner === undefined ? answering.has(t.member) : living.some((m) => m.pid === owner.pid);
     if (isOurs) return good(`port ${t.port}: ${t.member}, which runs`);
-    return careful(`port ${t.port} (${t.member}) is used by ${describePortOwner(t.port)}: ${advise("portInUse", clusterKindOf(dataDir))}`);
+    return careful(
+      `port ${t.port} (${t.member}) is used by ${describePortOwner(t.port)}: ${advise("portInUse", detectClusterKind(dataDir))}`,
+    );
   });
 }
 

@@ -19,10 +19,11 @@ export interface LocalNode {
 }
 
 /** Returns the nodes on this machine, beginning with one that runs. A changed host name is tolerated. */
-export async function findNodes(place: NodeLocation): Promise<readonly LocalNode[]> {
-  const roots = "rootDir" in place ? [place.rootDir] : [...new Set([join(place.dataDir, "node"), join(ROOT_DIR, "node"), ROOT_DIR])];
+export async function findNodes(location: NodeLocation): Promise<readonly LocalNode[]> {
+  const roots =
+    "rootDir" in location ? [location.rootDir] : [...new Set([join(location.dataDir, "node"), join(ROOT_DIR, "node"), ROOT_DIR])];
   let stopped: readonly LocalNode[] | undefined;
-  for (const directories of roots.map(runtimesIn).filter((group) => group.length > 0)) {
+  for (const directories of roots.map(listRuntimeDirectories).filter((group) => group.length > 0)) {
     const nodes = await Promise.all(
       directories.map(async (directory) => ({ directory, isRunning: await isServed(imageSocket(directory)) })),
     );
@@ -33,7 +34,7 @@ export async function findNodes(place: NodeLocation): Promise<readonly LocalNode
   if (stopped === undefined) throw new OperationError("noNode", `no node keeps images in ${roots.join(" or ")}`);
   return stopped;
 }
-function runtimesIn(root: string): readonly string[] {
+function listRuntimeDirectories(root: string): readonly string[] {
   const names = existsSync(root) ? readdirSync(root) : [];
   return names.flatMap((name) => runtimeDirectory(join(root, name)) ?? []);
 }
@@ -42,7 +43,7 @@ function runtimesIn(root: string): readonly string[] {
  * Returns whether the command must run in a user namespace. A rootless node's image files have owners that exist only
  * there. A running node needs none, because it changes the files itself.
  */
-export const needsNamespace = (nodes: readonly LocalNode[]): boolean =>
+export const needsUserNamespace = (nodes: readonly LocalNode[]): boolean =>
   nodes.some(({ isRunning }) => !isRunning) && process.getuid?.() !== 0;
 
 /** Opens each node's images for `work`: through the node if it runs, or else in its directory. */

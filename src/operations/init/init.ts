@@ -1,7 +1,7 @@
 import { existsSync, readFileSync } from "node:fs";
 import { isDeepStrictEqual } from "node:util";
 import {
-  holdsMemberData,
+  hasMemberData,
   MACHINE_FORMAT,
   type MachineFile,
   type MasterSettings,
@@ -11,9 +11,9 @@ import {
   writeMachineFile,
 } from "../../cluster/directory/index.js";
 import { type ClusterSpec, DEFAULT_STORE, LOOPS, readSettingsFile } from "../../cluster/settings/index.js";
-import { filled } from "../../lib/base/index.js";
+import { omitUndefined } from "../../lib/base/index.js";
 import { readText } from "../../lib/host/text/index.js";
-import { MACHINE_LIMITS, masterAt, settingsPath, withSettingsFile } from "../../master/machine/index.js";
+import { buildMasterSpec, MACHINE_LIMITS, settingsPath, withSettingsFile } from "../../master/machine/index.js";
 import { OperationError, type Report, type Warning } from "../base/index.js";
 import {
   alreadySetUpError,
@@ -22,13 +22,13 @@ import {
   finishFounding,
   frontSettings,
   type LaunchEvent,
-  launch,
+  launchService,
   type MachineSetupOptions,
-  refuseChangedSetup,
-  refuseTakenPorts,
-  refuseUnfitMachine,
-  refuseUninstalled,
-  refuseUnusableSettings,
+  runPreflightChecks,
+  throwIfPortsInUse,
+  throwIfSettingsUnusable,
+  throwIfSetupDiffers,
+  throwIfUninstalling,
 } from "../machine/index.js";
 import { checkNewSettings } from "../start/index.js";
 import type { Invitation } from "../tokens/index.js";
@@ -48,7 +48,7 @@ export interface InitOptions extends MachineSetupOptions {
 
 export type InitEvent = Warning | LaunchEvent | { readonly kind: "founded" | "foundedEarlier"; readonly machine: MachineFile };
 
-const NEW_CLUSTER: MasterSettings = {
+const NEW_CLUSTER_SETTINGS: MasterSettings = {
   cluster: { name: "trimast", loops: LOOPS, seccompDefault: true, store: DEFAULT_STORE },
   ports: MACHINE_LIMITS.PORTS,
   tls: { client: { kind: "cluster" }, peer: { kind: "cluster" } },
@@ -63,29 +63,33 @@ export async function initMachine(options: InitOptions, report: Report<InitEvent
   const { dataDir, unit } = options;
   const existing = readMachineFile(dataDir);
   const canResume =
-    existing !== undefined && (existing.phase.kind !== "founding" || holdsMemberData(masterDirectory(dataDir, existing.name)));
+    existing !== undefined && (existing.phase.kind !== "founding" || hasMemberData(masterDirectory(dataDir, existing.name)));
   const machine = canResume ? await checkRepeatedInit(existing, options, report) : await createMachineFile(options);
   const invitations = machine.phase.kind === "founding" ? await finishFounding(dataDir, machine) : undefined;
   report({ kind: invitations ? "founded" : "foundedEarlier", machine });
-  await launch({ dataDir, machine, unit }, report);
+  await launchService({ dataDir, machine, unit }, report);
   return invitations;
 }
 
 async function createMachineFile(options: InitOptions): Promise<MachineFile> {
   const { dataDir, front, tlsSan = options.defaultTlsSan } = options;
   const setup = chooseMachineSetup(options);
-  const cluster = { ...NEW_CLUSTER.cluster, ...(front !== undefined && frontSettings(front, NEW_CLUSTER.ports)), ...filled({ tlsSan }) };
-  const settings = { ...NEW_CLUSTER, cluster };
-  const text = options.config === undefined ? undefined : await settingsFileText(options.config, dataDir);
+  const cluster = {
+    ...NEW_CLUSTER_SETTINGS.cluster,
+    ...(front !== undefined && frontSettings(front, NEW_CLUSTER_SETTINGS.ports)),
+    ...omitUndefined({ tlsSan }),
+  };
+  const settings = { ...NEW_CLUSTER_SETTINGS, cluster };
+  const text = options.config === undefined ? undefined : await readPortableSettings(options.config, dataDir);
   const effective = await withSettingsFile(settings, options.config ?? settingsPath(dataDir));
   if (options.front !== undefined && (effective.cluster.front !== settings.cluster.front || !effective.cluster.holdFront))
     throw new OperationError("wrongValue", `--front and ${options.config} both set the shared address`, { fix: "leave one of them out" });
   if (options.tlsSan !== undefined && !isDeepStrictEqual(effective.cluster.tlsSan, settings.cluster.tlsSan))
     throw new OperationError("wrongValue", `--tls-san and ${options.config} both set tlsSan`, { fix: "leave one of them out" });
-  const master = masterAt(effective, setup.name, setup.address);
-  refuseUnusableSettings({ ...effective.cluster, masters: [master] });
-  await refuseUnfitMachine(dataDir, setup, options.unit);
-  await refuseTakenPorts(master);
+  const master = buildMasterSpec(effective, setup.name, setup.address);
+  throwIfSettingsUnusable({ ...effective.cluster, masters: [master] });
+  await runPreflightChecks(dataDir, setup, options.unit);
+  await throwIfPortsInUse(master);
   await checkNewSettings({ ...effective.cluster, masters: [master] }, undefined);
   const machine = writeMachineFile(dataDir, {
     formatVersion: MACHINE_FORMAT,
@@ -102,9 +106,9 @@ async function createMachineFile(options: InitOptions): Promise<MachineFile> {
  * Reads the configuration file, and rejects relative paths, because the text is copied into each master's data
  * directory.
  */
-async function settingsFileText(file: string, dataDir: string): Promise<string> {
-  const [here, copied] = [await readSettingsFile(file), await readSettingsFile(file, settingsPath(dataDir))];
-  if (isDeepStrictEqual(here, copied)) return readText(file);
+async function readPortableSettings(file: string, dataDir: string): Promise<string> {
+  const [inPlace, copied] = [await readSettingsFile(file), await readSettingsFile(file, settingsPath(dataDir))];
+  if (isDeepStrictEqual(inPlace, copied)) return readText(file);
   throw new OperationError("wrongSettings", `${file} has relative paths, and is copied to each master`, { fix: "write absolute paths" });
 }
 
@@ -113,22 +117,22 @@ async function checkRepeatedInit(machine: MachineFile, options: InitOptions, rep
   const { phase, role, name, token } = machine;
   if (phase.kind === "recovering")
     throw new OperationError("wrongMachineState", `the recovery of ${name} has not finished`, { fix: "trimast recover" });
-  refuseUninstalled(machine);
+  throwIfUninstalling(machine);
   if (token !== undefined && token.id !== "" && phase.kind !== "founding")
     throw new OperationError(
       "wrongMachineState",
       `this machine ${phase.kind === "ready" ? "has joined" : "is joining"} a cluster as the ${role} ${name}`,
     );
-  refuseChangedSetup(options, machine);
-  if (options.front !== undefined && frontSettings(options.front, NEW_CLUSTER.ports).front !== machine.settings?.cluster.front)
+  throwIfSetupDiffers(options, machine);
+  if (options.front !== undefined && frontSettings(options.front, NEW_CLUSTER_SETTINGS.ports).front !== machine.settings?.cluster.front)
     throw alreadySetUpError(machine, "--front");
   const storedSettingsText = existsSync(settingsPath(dataDir)) ? readFileSync(settingsPath(dataDir), "utf8") : undefined;
   const hasOtherTlsSan = options.tlsSan && !isDeepStrictEqual(options.tlsSan, machine.settings?.cluster.tlsSan);
-  if (hasOtherTlsSan || (options.config !== undefined && (await settingsFileText(options.config, dataDir)) !== storedSettingsText))
+  if (hasOtherTlsSan || (options.config !== undefined && (await readPortableSettings(options.config, dataDir)) !== storedSettingsText))
     throw new OperationError("wrongMachineState", alreadySetUpError(machine, hasOtherTlsSan ? "--tls-san" : "--config").message, {
       fix: `edit ${settingsPath(dataDir)} on each master, then: trimast restart --rolling`,
     });
-  await refuseUnfitMachine(dataDir, machine, options.unit);
+  await runPreflightChecks(dataDir, machine, options.unit);
   // The first run may have stored objects already, and settings.yaml may have been edited since.
   if (phase.kind === "founding") for (const text of await checkSettings(dataDir, machine)) report({ kind: "warning", text });
   return machine;

@@ -1,6 +1,6 @@
 import { existsSync } from "node:fs";
 import {
-  holdsOurLog,
+  hasTrimastWal,
   type MachineFile,
   masterDirectory,
   readMachineFile,
@@ -10,15 +10,22 @@ import {
 } from "../../cluster/directory/index.js";
 import { placeSharedKeys, prepareCertificates } from "../../cluster/pki/index.js";
 import type { HttpsOptions } from "../../kube/client/index.js";
-import { filled, hexId } from "../../lib/base/index.js";
-import { type JoinToken, type MasterAnswer, settingsPath, type WorkerAnswer } from "../../master/machine/index.js";
+import { hexId, omitUndefined } from "../../lib/base/index.js";
+import { type JoinToken, type MasterJoinResponse, settingsPath, type WorkerJoinResponse } from "../../master/machine/index.js";
 import { enrollNode } from "../../node/process/index.js";
 import { OperationError, type Report, type Warning } from "../base/index.js";
-import { guardSettings, lastSpec, readOwnMaster, recordSpec, refuseTakenPorts, refuseUnusableSettings } from "../machine/index.js";
+import {
+  readLastSpec,
+  readLocalMaster,
+  recordSpec,
+  resolveCheckedSettings,
+  throwIfPortsInUse,
+  throwIfSettingsUnusable,
+} from "../machine/index.js";
 import { joinKubeconfigPath, nodeRoot, stopService } from "../service/index.js";
 import { checkNewSettings } from "../start/index.js";
 import { type JoinEndpoint, sendJoinRequest } from "./inviter.js";
-import { guardJoinedSettings } from "./protections.js";
+import { checkJoinedProtections } from "./protections.js";
 
 // These are the steps of `trimast join` that contact the cluster and change the data directory, for a worker and for a
 // master (a control-plane machine with a store member).
@@ -48,7 +55,7 @@ export type JoinStepEvent =
 
 export async function joinAsWorker({ dataDir, machine, endpoint }: JoinContext, report: Report<JoinStepEvent>): Promise<MachineFile> {
   const { name, address, node } = machine;
-  const settings = await sendJoinRequest<WorkerAnswer>(endpoint, { role: "worker", name, address });
+  const settings = await sendJoinRequest<WorkerJoinResponse>(endpoint, { role: "worker", name, address });
   if (node?.seccompDefault && !settings.seccompDefault)
     report({
       kind: "warning",
@@ -57,12 +64,12 @@ export async function joinAsWorker({ dataDir, machine, endpoint }: JoinContext, 
   writeMachineFile(dataDir, machine);
   await stopService(dataDir);
   replaceFile(joinKubeconfigPath(dataDir), endpoint.kubeconfig);
-  await enroll(dataDir, machine);
+  await enrollWorker(dataDir, machine);
   report({ kind: "workerJoined", machine });
   return writeMachineFile(dataDir, { ...machine, phase: { kind: "ready" }, node: { ...settings, images: node?.images ?? [] } });
 }
 
-export const enroll = (dataDir: string, { name }: MachineFile): Promise<HttpsOptions> =>
+export const enrollWorker = (dataDir: string, { name }: MachineFile): Promise<HttpsOptions> =>
   enrollNode({ kubeconfig: joinKubeconfigPath(dataDir), root: nodeRoot(dataDir), name }).catch((error: Error) => {
     throw new OperationError("cannotJoin", `${name} cannot get a certificate: ${error.message}`, { cause: error });
   });
@@ -81,8 +88,8 @@ export async function joinAsMaster(
   const memberId = await findUsableMemberId(directory);
   const previous = readMachineFile(dataDir);
   // Without a settings.yaml the machine gets the cluster's, which is compared with its last start.
-  const current = previous?.settings && existsSync(settingsPath(dataDir)) ? await guardSettings(dataDir, previous) : undefined;
-  const specInForce = current?.spec ?? (previous?.settings && lastSpec(dataDir));
+  const current = previous?.settings && existsSync(settingsPath(dataDir)) ? await resolveCheckedSettings(dataDir, previous) : undefined;
+  const effectiveSpec = current?.spec ?? (previous?.settings && readLastSpec(dataDir));
 
   // 1. Store the claim (the random secret that lets this machine reuse the token) before sending it. A running master
   // keeps its phase, and so keeps running until the cluster has responded.
@@ -91,20 +98,20 @@ export async function joinAsMaster(
     previous?.settings === undefined ? machine : { ...previous, token: { ...machine.token, id: previous.token?.id ?? "" } },
   );
   const request = { role: "master", name, address, proof: token.proof ?? "", claim: machine.token.claim } as const;
-  const answer = await sendJoinRequest<MasterAnswer>(endpoint, { ...request, ...filled({ memberId }) });
-  const warnings = [...(current?.warnings ?? []), ...(await guardJoinedSettings(dataDir, answer, specInForce))];
+  const response = await sendJoinRequest<MasterJoinResponse>(endpoint, { ...request, ...omitUndefined({ memberId }) });
+  const warnings = [...(current?.warnings ?? []), ...(await checkJoinedProtections(dataDir, response, effectiveSpec))];
   for (const text of warnings) report({ kind: "warning", text });
 
   // 2. From here on the service does not start, so settings, keys and data can be replaced.
-  const admitted = writeMachineFile(dataDir, { ...machine, settings: answer.settings });
+  const admitted = writeMachineFile(dataDir, { ...machine, settings: response.settings });
   await stopService(dataDir);
-  await writeSettingsAndKeys(dataDir, admitted, answer);
-  const setAside = answer.isMember ? undefined : await becomeMember(directory, answer);
+  await writeSettingsAndKeys(dataDir, admitted, response);
+  const setAside = response.isMember ? undefined : await becomeMember(directory, response);
 
   // 3. The machine is complete, and the service may start.
   const ready = writeMachineFile(dataDir, { ...admitted, phase: { kind: "ready" } });
-  const newMemberRole = answer.hasReplaced ? "replacement" : "learner";
-  report({ kind: "masterJoined", machine: ready, as: answer.isMember ? "member" : newMemberRole, setAside });
+  const newMemberRole = response.hasReplaced ? "replacement" : "learner";
+  report({ kind: "masterJoined", machine: ready, as: response.isMember ? "member" : newMemberRole, setAside });
   return ready;
 }
 
@@ -112,18 +119,22 @@ export async function joinAsMaster(
 async function findUsableMemberId(directory: string): Promise<string | undefined> {
   const ids = await (await import("../member-data/index.js")).storedIds(directory);
   if (ids === undefined) return undefined;
-  const hasLostWal = !holdsOurLog(directory) && readStartRecord(directory)?.id === hexId(ids.id);
+  const hasLostWal = !hasTrimastWal(directory) && readStartRecord(directory)?.id === hexId(ids.id);
   return hasLostWal ? undefined : hexId(ids.id);
 }
 
 /** Writes the cluster's settings and keys, and certificates for this machine's address. */
-async function writeSettingsAndKeys(dataDir: string, machine: MachineFile, { settingsFile, keys, masters }: MasterAnswer): Promise<void> {
+async function writeSettingsAndKeys(
+  dataDir: string,
+  machine: MachineFile,
+  { settingsFile, keys, masters }: MasterJoinResponse,
+): Promise<void> {
   // An existing file may have settings that are meant for this machine alone.
   if (settingsFile !== undefined && !existsSync(settingsPath(dataDir))) replaceFile(settingsPath(dataDir), settingsFile);
-  const { spec, master } = await readOwnMaster(dataDir, machine, masters);
-  refuseUnusableSettings(spec);
-  await refuseTakenPorts(master);
-  await checkNewSettings({ ...spec, masters: [master] }, lastSpec(dataDir));
+  const { spec, master } = await readLocalMaster(dataDir, machine, masters);
+  throwIfSettingsUnusable(spec);
+  await throwIfPortsInUse(master);
+  await checkNewSettings({ ...spec, masters: [master] }, readLastSpec(dataDir));
   placeSharedKeys(dataDir, keys);
   prepareCertificates(dataDir, spec, [master]);
   recordSpec(dataDir, spec);

@@ -1,3 +1,3 @@
 export { parseServer } from "./inviter.js";
 export { type JoinEvent, type JoinOptions, joinMachine } from "./join.js";
-export { type Reconnected, reconnectMachine } from "./reconnect.js";
+export { type ReconnectResult, reconnectMachine } from "./reconnect.js";

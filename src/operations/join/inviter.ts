@@ -3,7 +3,7 @@ import { connect, isIP } from "node:net";
 import { JOIN_PATH } from "../../cluster/directory/index.js";
 import { fromKubeconfig, type HttpsOptions, StatusError } from "../../kube/client/index.js";
 import { placeOfUrl } from "../../lib/base/index.js";
-import { type JoinRequest, type JoinToken, MACHINE_LIMITS, urlAt } from "../../master/machine/index.js";
+import { httpsUrl, type JoinRequest, type JoinToken, MACHINE_LIMITS } from "../../master/machine/index.js";
 import { kubeconfigFor, withClient } from "../../node/process/index.js";
 import { OperationError } from "../base/index.js";
 import { inTemporaryDirectory } from "../machine/index.js";
@@ -25,7 +25,7 @@ const CONNECT_MS_MAX = 10_000;
 /** Returns the API's URL for an IP address, a host name or a URL, each with or without a port. */
 export function parseServer(address: string): string {
   const { api } = MACHINE_LIMITS.PORTS;
-  const url = isIP(address) !== 0 ? urlAt(address, api) : `https://${address.replace("https://", "")}`;
+  const url = isIP(address) !== 0 ? httpsUrl(address, api) : `https://${address.replace("https://", "")}`;
   const parsed = URL.canParse(url) ? new URL(url) : undefined;
   if (parsed?.pathname !== "/" || parsed.username !== "")
     throw new OperationError("wrongValue", "the first argument is a master's address, such as 10.0.0.1 or 10.0.0.1:6443", {
@@ -42,7 +42,7 @@ export async function connectToJoinEndpoint(server: string, token: JoinToken): P
   // The data directory is not touched before the cluster has admitted the machine.
   return inTemporaryDirectory("trimast-join-", async (root) => {
     try {
-      const kubeconfig = readFileSync(await kubeconfigFor({ server, token: token.forNode, root }), "utf8");
+      const kubeconfig = readFileSync(await kubeconfigFor({ server, token: token.nodeToken, root }), "utf8");
       return { access: fromKubeconfig(kubeconfig, { directory: root }), kubeconfig, ownAddress };
     } catch (error) {
       throw new OperationError("cannotJoin", (error as Error).message, { cause: error });
@@ -62,20 +62,20 @@ function findLocalAddress(server: string): Promise<string> {
   });
 }
 
-export function sendJoinRequest<Answer>({ access }: JoinEndpoint, request: JoinRequest): Promise<Answer> {
-  const signal = AbortSignal.timeout(3 * MACHINE_LIMITS.CHANGE_MS_MAX);
-  return withClient(access, "trimast", (client) => client.json<Answer>({ method: "POST", path: JOIN_PATH, body: request, signal })).catch(
-    (error: unknown) => Promise.reject(toJoinError(access.server, error)),
-  );
+export function sendJoinRequest<JoinResponse>({ access }: JoinEndpoint, request: JoinRequest): Promise<JoinResponse> {
+  const signal = AbortSignal.timeout(3 * MACHINE_LIMITS.MEMBERSHIP_CHANGE_MS_MAX);
+  return withClient(access, "trimast", (client) =>
+    client.json<JoinResponse>({ method: "POST", path: JOIN_PATH, body: request, signal }),
+  ).catch((error: unknown) => Promise.reject(toJoinError(access.server, error)));
 }
 
 function toJoinError(server: string, error: unknown): OperationError {
   const { message } = error as Error;
   const code = error instanceof StatusError ? error.status.code : undefined;
-  const refuse = (what: string, fix?: string): OperationError =>
+  const joinError = (what: string, fix?: string): OperationError =>
     new OperationError("cannotJoin", what, { cause: error, ...(fix && { fix }) });
-  if (code === 401) return refuse("the token has expired, was used or was removed");
-  if (code === 404) return refuse(`the master at ${server} runs a release without trimast join`, "upgrade the masters first");
-  if (code === 403) return refuse(message);
-  return refuse(message, code === 409 ? "trimast status, on a master" : "repeat the command; trimast status, on a master");
+  if (code === 401) return joinError("the token has expired, was used or was removed");
+  if (code === 404) return joinError(`the master at ${server} runs a release without trimast join`, "upgrade the masters first");
+  if (code === 403) return joinError(message);
+  return joinError(message, code === 409 ? "trimast status, on a master" : "repeat the command; trimast status, on a master");
 }

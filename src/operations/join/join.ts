@@ -5,24 +5,24 @@ import { isRemovedMaster, MACHINE_FORMAT, type MachineFile, readClusterFile, rea
 import type { ClusterView } from "../../cluster/members/index.js";
 import { kubeconfigPath } from "../../cluster/pki/index.js";
 import { readKubeconfig } from "../../kube/client/index.js";
-import { filled } from "../../lib/base/index.js";
-import { type JoinToken, ownAddresses } from "../../master/machine/index.js";
+import { omitUndefined } from "../../lib/base/index.js";
+import { type JoinToken, listLocalAddresses } from "../../master/machine/index.js";
 import { isSavedCertificateRefused, pinOf } from "../../node/process/index.js";
 import { OperationError, type Report, type Warning } from "../base/index.js";
 import {
   alreadySetUpError,
   chooseMachineSetup,
   type LaunchEvent,
-  launch,
+  launchService,
   type MachineSetupOptions,
-  refuseChangedSetup,
-  refuseUnfitMachine,
-  refuseUninstalled,
+  runPreflightChecks,
+  throwIfSetupDiffers,
+  throwIfUninstalling,
   waitForVoters,
 } from "../machine/index.js";
-import { joinKubeconfigPath, nodeRoot, serviceProcesses } from "../service/index.js";
+import { joinKubeconfigPath, nodeRoot, readServiceProcesses } from "../service/index.js";
 import { deleteToken } from "../tokens/index.js";
-import { enroll, type JoinContext, type JoinStepEvent, joinAsMaster, joinAsWorker } from "./enter.js";
+import { enrollWorker, type JoinContext, type JoinStepEvent, joinAsMaster, joinAsWorker } from "./enter.js";
 import { connectToJoinEndpoint, type JoinEndpoint } from "./inviter.js";
 
 export interface JoinOptions extends MachineSetupOptions {
@@ -46,13 +46,13 @@ export type JoinEvent =
 export async function joinMachine(options: JoinOptions, report: Report<JoinEvent>): Promise<void> {
   const { dataDir, token, unit } = options;
   const existing = readEstablishedMachine(options);
-  const isDone = existing?.phase.kind === "ready" && existing.token?.id === token.id && !(await isRemoved(dataDir, existing));
+  const hasAlreadyJoined = existing?.phase.kind === "ready" && existing.token?.id === token.id && !(await isRemoved(dataDir, existing));
   const joinInRole = options.role === "master" ? joinAsMaster : joinAsWorker;
-  const machine = isDone ? existing : await joinInRole(await prepareJoin(options, existing), report);
-  if (isDone) report({ kind: "joinedEarlier", name: machine.name });
+  const machine = hasAlreadyJoined ? existing : await joinInRole(await prepareJoin(options, existing), report);
+  if (hasAlreadyJoined) report({ kind: "joinedEarlier", name: machine.name });
   if (machine.role === "master") await deleteUsedToken(options, report);
-  const access = machine.role === "worker" ? await enroll(dataDir, machine) : undefined;
-  const isUp = await launch({ dataDir, machine, unit, ...filled({ access }) }, report);
+  const access = machine.role === "worker" ? await enrollWorker(dataDir, machine) : undefined;
+  const isUp = await launchService({ dataDir, machine, unit, ...omitUndefined({ access }) }, report);
   if (isUp && machine.role === "master") report({ kind: "votersSettled", view: await waitForVoters(dataDir) });
 }
 
@@ -69,40 +69,40 @@ const isRemoved = async (dataDir: string, { role, name }: MachineFile): Promise<
 function readEstablishedMachine(options: JoinOptions): MachineFile | undefined {
   const machine = readMachineFile(options.dataDir);
   if (machine === undefined || (machine.phase.kind === "joining" && machine.settings === undefined)) return undefined;
-  refuseUninstalled(machine);
+  throwIfUninstalling(machine);
   if (machine.role !== options.role) throw alreadySetUpError(machine, "--worker");
   const { address: _mayHaveChanged, ...fixedOptions } = options;
-  refuseChangedSetup(fixedOptions, machine);
+  throwIfSetupDiffers(fixedOptions, machine);
   return machine;
 }
 
 async function prepareJoin(options: JoinOptions, existing: MachineFile | undefined): Promise<JoinContext> {
   const { dataDir, token, server, role } = options;
   const endpoint = await connectToJoinEndpoint(server, token);
-  if (existing !== undefined) refuseOtherCluster(dataDir, existing, endpoint);
+  if (existing !== undefined) throwIfOtherCluster(dataDir, existing, endpoint);
   const existingSetup = existing && { name: existing.name, hasNode: existing.node !== undefined };
-  const hasOldAddress = ownAddresses().some(({ address }) => address === existing?.address);
+  const hasOldAddress = listLocalAddresses().some(({ address }) => address === existing?.address);
   const setup = chooseMachineSetup({ ...options, ...existingSetup }, hasOldAddress ? existing?.address : endpoint.ownAddress);
-  await refuseUnfitMachine(dataDir, setup, options.unit);
+  await runPreflightChecks(dataDir, setup, options.unit);
   const previousToken = readMachineFile(dataDir)?.token;
   const machine = {
     formatVersion: MACHINE_FORMAT,
     phase: { kind: "joining" },
     role,
     ...setup,
-    ...filled({ settings: existing?.settings, node: existing?.node }),
+    ...omitUndefined({ settings: existing?.settings, node: existing?.node }),
     token: { id: token.id, claim: previousToken?.claim ?? randomUUID() },
   } as const;
   return { dataDir, machine, token, endpoint };
 }
 
 /** A command that is pasted on the wrong machine must not take it out of its cluster. A machine that missed a CA rotation may still join. */
-function refuseOtherCluster(dataDir: string, { role, name, phase }: MachineFile, { access }: JoinEndpoint): void {
+function throwIfOtherCluster(dataDir: string, { role, name, phase }: MachineFile, { access }: JoinEndpoint): void {
   const kubeconfig = role === "master" ? kubeconfigPath(dataDir) : joinKubeconfigPath(dataDir);
   if (!existsSync(kubeconfig) || phase.kind === "joining" || isRemovedMaster(dataDir, name)) return;
   if (pinOf(readKubeconfig(kubeconfig).ca ?? "") === pinOf(access.ca ?? "")) return;
   const isKnownMaster = readClusterFile(dataDir)?.spec.masters.some((m) => m.name !== name && m.apiUrl === access.server) === true;
-  const mayAcceptNewCa = role === "master" ? isKnownMaster : serviceProcesses(dataDir).service === undefined;
+  const mayAcceptNewCa = role === "master" ? isKnownMaster : readServiceProcesses(dataDir).service === undefined;
   if (mayAcceptNewCa) return;
   throw new OperationError(
     "wrongMachineState",

@@ -1,13 +1,13 @@
 import { existsSync, writeFileSync } from "node:fs";
 import { type ClusterSpec, findWeakened } from "../../cluster/settings/index.js";
-import { type MasterAnswer, readUnset, resolveMachine, settingsPath } from "../../master/machine/index.js";
+import { type MasterJoinResponse, readUnset, resolveMachineSpec, settingsPath } from "../../master/machine/index.js";
 import { OperationError } from "../base/index.js";
 import { inTemporaryDirectory } from "../machine/index.js";
 
 // A protection is a security setting, such as encryption at rest or the audit log. One master without it would weaken
 // the whole cluster, so `trimast join` checks the joining master's settings.
 
-type OfferedSettings = Pick<MasterAnswer, "settings" | "settingsFile" | "specInForce">;
+type ClusterSettingsResponse = Pick<MasterJoinResponse, "settings" | "settingsFile" | "specInForce">;
 
 const ABORT_HINT = "The cluster already lists this machine: to give up, run trimast remove NAME on a master";
 
@@ -18,17 +18,23 @@ const PER_MACHINE_KEYS = ["allowedUsers", "allowedHosts", "allowedOrigins"];
  * Throws if the settings that this master would have after joining protect less than the cluster's, or than its `current` ones. A
  * settings.yaml that the machine kept may be outdated, so only `spec.unset` gives up a protection. Returns warnings, and changes nothing.
  */
-export function guardJoinedSettings(dataDir: string, offer: OfferedSettings, current: ClusterSpec | undefined): Promise<readonly string[]> {
+export function checkJoinedProtections(
+  dataDir: string,
+  clusterSettings: ClusterSettingsResponse,
+  current: ClusterSpec | undefined,
+): Promise<readonly string[]> {
   return inTemporaryDirectory("trimast-join-", async (directory) => {
-    const [ownFile, offeredFile] = [settingsPath(dataDir), settingsPath(directory)];
-    if (offer.settingsFile !== undefined) writeFileSync(offeredFile, offer.settingsFile);
+    const [ownFile, clusterFile] = [settingsPath(dataDir), settingsPath(directory)];
+    if (clusterSettings.settingsFile !== undefined) writeFileSync(clusterFile, clusterSettings.settingsFile);
     const hasOwnFile = existsSync(ownFile);
-    const file = hasOwnFile ? ownFile : offeredFile;
-    const next = (await resolveMachine(offer.settings, file)).spec;
+    const file = hasOwnFile ? ownFile : clusterFile;
+    const next = (await resolveMachineSpec(clusterSettings.settings, file)).spec;
     const { unset = [] } = await readUnset(file);
     const findWeakerThan = (last: ClusterSpec): readonly string[] => findWeakened({ last, next, file: { unset } });
 
-    const weakerThanCluster = findWeakerThan(offer.specInForce ?? (await resolveMachine(offer.settings, offeredFile)).spec);
+    const weakerThanCluster = findWeakerThan(
+      clusterSettings.specInForce ?? (await resolveMachineSpec(clusterSettings.settings, clusterFile)).spec,
+    );
     const refused = weakerThanCluster.filter((key) => !(hasOwnFile && PER_MACHINE_KEYS.includes(key)));
     if (refused.length > 0)
       throw new OperationError("wrongSettings", `this master would weaken the cluster's ${refused.join(", ")}`, {

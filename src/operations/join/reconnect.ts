@@ -3,13 +3,13 @@ import { ControlRefused, controlPost, type PeerAddressRequest } from "../../clus
 import { controlSocketPath, type MachineFile, type MasterSettings, signal } from "../../cluster/directory/index.js";
 import { pollUntil, statusOf } from "../../cluster/members/index.js";
 import { StatusError } from "../../kube/client/index.js";
-import { hostOf, urlAt } from "../../master/machine/index.js";
+import { hostOf, httpsUrl } from "../../master/machine/index.js";
 import { moveToServer } from "../../node/process/index.js";
 import { OperationError } from "../base/index.js";
-import { alreadySetUpError, refuseChangedSetup } from "../machine/index.js";
-import { clusterIn } from "../observe/index.js";
+import { alreadySetUpError, throwIfSetupDiffers } from "../machine/index.js";
+import { requireClusterFile } from "../observe/index.js";
 import { createStatusFetcher } from "../observe/remote/index.js";
-import { joinKubeconfigPath, nodeRoot, serviceProcesses, UNIT } from "../service/index.js";
+import { joinKubeconfigPath, nodeRoot, readServiceProcesses, UNIT } from "../service/index.js";
 import type { JoinOptions } from "./join.js";
 
 /** Each step may take this long, because both services may be restarting with their new addresses. */
@@ -17,7 +17,7 @@ const STEP_MS_MAX = 20_000;
 const POLL_MS = 300;
 const JOIN_WITH_TOKEN_HINT = "after trimast recover, remove or a missed rotation, join with a token: trimast token create, on a master";
 
-export type Reconnected =
+export type ReconnectResult =
   /** The address is this machine's own, so there was nothing to do. */
   | { readonly kind: "ownAddress"; readonly host: string }
   | { readonly kind: "master"; readonly peer: string; readonly host: string }
@@ -28,9 +28,9 @@ export type Reconnected =
  * already in the cluster the current address of one master. The machine authenticates with its own certificates, and no
  * data changes.
  */
-export async function reconnectMachine(options: Omit<JoinOptions, "token">, machine: MachineFile): Promise<Reconnected> {
+export async function reconnectMachine(options: Omit<JoinOptions, "token">, machine: MachineFile): Promise<ReconnectResult> {
   if (options.role === "worker" && machine.role !== "worker") throw alreadySetUpError(machine, "--worker");
-  refuseChangedSetup(options, machine);
+  throwIfSetupDiffers(options, machine);
   const target = { dataDir: options.dataDir, name: machine.name, server: options.server };
   return machine.settings === undefined ? reconnectWorker(target) : reconnectMaster(target, machine.settings);
 }
@@ -41,37 +41,37 @@ interface ReconnectTarget {
   readonly server: string;
 }
 
-async function reconnectMaster({ dataDir, name, server }: ReconnectTarget, { ports }: MasterSettings): Promise<Reconnected> {
+async function reconnectMaster({ dataDir, name, server }: ReconnectTarget, { ports }: MasterSettings): Promise<ReconnectResult> {
   const [host, socket] = [hostOf(server), controlSocketPath(dataDir, name)];
-  const fetchStatus = createStatusFetcher(dataDir, clusterIn(dataDir));
-  const other = await pollUntil(STEP_MS_MAX, () => fetchStatus(urlAt(host, ports.client)), POLL_MS);
-  if (other === undefined)
-    throw new OperationError("cannotJoin", `no master with this cluster's certificates answers at ${urlAt(host, ports.client)}`, {
+  const fetchStatus = createStatusFetcher(dataDir, requireClusterFile(dataDir));
+  const peerStatus = await pollUntil(STEP_MS_MAX, () => fetchStatus(httpsUrl(host, ports.client)), POLL_MS);
+  if (peerStatus === undefined)
+    throw new OperationError("cannotJoin", `no master with this cluster's certificates answers at ${httpsUrl(host, ports.client)}`, {
       fix: `name a master's present IP address, and start its service; ${JOIN_WITH_TOKEN_HINT}`,
     });
-  if (other.name === name) return { kind: "ownAddress", host };
-  const request: PeerAddressRequest = { id: other.id, url: urlAt(host, ports.peer) };
-  const tryLink = async (): Promise<true | undefined> => {
+  if (peerStatus.name === name) return { kind: "ownAddress", host };
+  const request: PeerAddressRequest = { id: peerStatus.id, url: httpsUrl(host, ports.peer) };
+  const tryConnect = async (): Promise<true | undefined> => {
     await controlPost(socket, "/peer-address", request).catch((error: unknown) => {
       if (error instanceof ControlRefused)
-        throw new OperationError("cannotJoin", `${name} rejected the address of ${other.name}: ${error.message}`, {
+        throw new OperationError("cannotJoin", `${name} rejected the address of ${peerStatus.name}: ${error.message}`, {
           fix: `after an upgrade: systemctl restart ${UNIT}; ${JOIN_WITH_TOKEN_HINT}`,
         });
     });
-    const isConnected = (await statusOf({ socket }))?.peers.some((peer) => peer.name === other.name && peer.up);
+    const isConnected = (await statusOf({ socket }))?.peers.some((peer) => peer.name === peerStatus.name && peer.up);
     return isConnected ? true : undefined;
   };
-  if (await pollUntil(STEP_MS_MAX, tryLink, POLL_MS)) return { kind: "master", peer: other.name, host };
+  if (await pollUntil(STEP_MS_MAX, tryConnect, POLL_MS)) return { kind: "master", peer: peerStatus.name, host };
   if ((await statusOf({ socket })) === undefined)
     throw new OperationError("cannotJoin", `the master ${name} is not running`, {
       fix: `systemctl start ${UNIT}, then repeat the command; ${JOIN_WITH_TOKEN_HINT}`,
     });
-  throw new OperationError("cannotJoin", `${name} cannot connect to ${other.name} at ${request.url}`, {
+  throw new OperationError("cannotJoin", `${name} cannot connect to ${peerStatus.name} at ${request.url}`, {
     fix: `open that port; journalctl -u ${UNIT} shows a refusal; ${JOIN_WITH_TOKEN_HINT}`,
   });
 }
 
-async function reconnectWorker({ dataDir, name, server }: ReconnectTarget): Promise<Reconnected> {
+async function reconnectWorker({ dataDir, name, server }: ReconnectTarget): Promise<ReconnectResult> {
   const credentials = { kubeconfig: joinKubeconfigPath(dataDir), name, directory: resolve(nodeRoot(dataDir), name) };
   await moveToServer(credentials, server, AbortSignal.timeout(STEP_MS_MAX)).catch((error: Error) => {
     const isRefused = error instanceof StatusError && error.status.code === 401;
@@ -80,7 +80,7 @@ async function reconnectWorker({ dataDir, name, server }: ReconnectTarget): Prom
       : `name a master's present address, and connect the masters first; ${JOIN_WITH_TOKEN_HINT}`;
     throw new OperationError("cannotJoin", `${name} cannot use ${server}: ${error.message}`, { fix, cause: error });
   });
-  const { service, node } = serviceProcesses(dataDir);
+  const { service, node } = readServiceProcesses(dataDir);
   // The service restarts the node, and its containers keep running.
   if (node !== undefined) signal(node, "SIGTERM");
   return { kind: "worker", isServiceRunning: service !== undefined };

@@ -1,14 +1,14 @@
 import { MasterFailed } from "../../cluster/directory/index.js";
 import { MasterEnded, MasterStuck } from "../../cluster/members/index.js";
 import { OperationError } from "../base/index.js";
-import { endedAfterStart } from "../observe/index.js";
+import { exitedAfterStartError } from "../observe/index.js";
 
 function toOperationError(dataDir: string, error: unknown): unknown {
   if (error instanceof MasterFailed && error.failure.refusal === undefined)
     return new OperationError(error.failure.code === "locked" ? "locked" : "startFailed", error.message, {
       fix: `see ${dataDir}/logs/${error.master}.log`,
     });
-  if (error instanceof MasterEnded) return endedAfterStart(dataDir, [error.master]);
+  if (error instanceof MasterEnded) return exitedAfterStartError(dataDir, [error.master]);
   if (!(error instanceof MasterStuck)) return error;
   return error.during === "end"
     ? new OperationError("noResponse", error.message)

@@ -4,7 +4,7 @@ import { containerNodes, viewOfNode } from "../../cluster/processes/index.js";
 import { fixFor } from "../../cluster/settings/index.js";
 import { restartNode, startNode } from "../../node/lifecycle/index.js";
 import { OperationError, type Report } from "../base/index.js";
-import { clusterIn } from "../observe/index.js";
+import { requireClusterFile } from "../observe/index.js";
 
 // `trimast start` and `trimast restart` accept the names of masters and of local nodes that run containers. This module
 // handles the nodes.
@@ -17,17 +17,17 @@ export function splitNames(
   { spec }: ClusterFile,
   names: readonly string[],
 ): { readonly nodes: readonly ContainerNode[]; readonly masters: readonly string[] } {
-  const all = names.flatMap((part) => part.split(",")).filter((name) => name !== "");
+  const requestedNames = names.flatMap((part) => part.split(",")).filter((name) => name !== "");
   const masters = new Set(spec.masters.map(({ name }) => name));
-  const nodes = containerNodes(dataDir, spec).filter(({ name }) => all.includes(name) && !masters.has(name));
-  return { nodes, masters: all.filter((name) => !nodes.some((node) => node.name === name)) };
+  const nodes = containerNodes(dataDir, spec).filter(({ name }) => requestedNames.includes(name) && !masters.has(name));
+  return { nodes, masters: requestedNames.filter((name) => !nodes.some((node) => node.name === name)) };
 }
 
 export type NodeEvent = { readonly kind: "alreadyRunning" | "nodeStarted" | "nodeRestarted"; readonly name: string };
 
 /** Starts the nodes that are down. Resolves with the process names of all requested nodes. */
 export async function startNodes(dataDir: string, nodes: readonly ContainerNode[], report: Report<NodeEvent>): Promise<readonly string[]> {
-  const file = clusterIn(dataDir);
+  const file = requireClusterFile(dataDir);
   if (nodes.length > 0 && livingMasters(file).length === 0)
     throw new OperationError("wrongMasterState", "a node needs the API, and no master runs", { fix: fixFor("mastersDown") });
   const start = async (node: ContainerNode): Promise<void> => {
@@ -49,10 +49,10 @@ export async function restartNodes(
   report: Report<NodeEvent>,
 ): Promise<readonly string[]> {
   for (const node of nodes) {
-    await explainNodeFailure(node, restartNode(dataDir, clusterIn(dataDir), node));
+    await explainNodeFailure(node, restartNode(dataDir, requireClusterFile(dataDir), node));
     report({ kind: "nodeRestarted", name: node.name });
   }
-  return livingSupervisor(clusterIn(dataDir))?.restart === true ? [] : nodes.map(({ processName }) => processName);
+  return livingSupervisor(requireClusterFile(dataDir))?.restart === true ? [] : nodes.map(({ processName }) => processName);
 }
 
 export const explainNodeFailure = (node: ContainerNode, work: Promise<void>): Promise<void> =>

@@ -23,7 +23,7 @@ export interface DeleteOptions {
   /** The masters whose folders are in the directory. */
   readonly names: readonly string[];
   /** This file is deleted last, so that a repeat still recognizes the directory. */
-  readonly last: string;
+  readonly lastFile: string;
   /** Removes the cluster's context from the user's kubeconfig files, which only the caller knows. */
   readonly removeContext: () => Promise<void>;
 }
@@ -39,7 +39,7 @@ export type ResetResult =
 
 /** Implements `trimast reset`: it stops a local cluster, and deletes its data, logs, keys and settings. */
 export async function resetCluster({ dataDir, confirm, removeContext }: ResetOptions): Promise<ResetResult> {
-  const names = mastersIn(dataDir) ?? mastersOfRestore(dataDir);
+  const names = readMasterNames(dataDir) ?? readRestoringMasterNames(dataDir);
   if (names === undefined) return { kind: "noCluster" };
   const volumes = localVolumes(dataDir);
   if (!(await confirm(volumes))) return { kind: "declined" };
@@ -47,11 +47,11 @@ export async function resetCluster({ dataDir, confirm, removeContext }: ResetOpt
     if (error instanceof ClusterFileBroken) return 0;
     throw error;
   });
-  return { kind: "deleted", stopped, volumes, kept: await deleteClusterFiles({ dataDir, names, last: "cluster.json", removeContext }) };
+  return { kind: "deleted", stopped, volumes, kept: await deleteClusterFiles({ dataDir, names, lastFile: "cluster.json", removeContext }) };
 }
 
 /** Call this after all processes of the directory have ended. Resolves with the files that stay because Trimast did not write them. */
-export async function deleteClusterFiles({ dataDir, names, last, removeContext }: DeleteOptions): Promise<readonly string[]> {
+export async function deleteClusterFiles({ dataDir, names, lastFile, removeContext }: DeleteOptions): Promise<readonly string[]> {
   await removeNode(dataDir);
   await discardVolumes(dataDir, {});
   await removeContext();
@@ -59,9 +59,9 @@ export async function deleteClusterFiles({ dataDir, names, last, removeContext }
   // A socket whose path would be too long is outside the directory.
   for (const name of [...names, "run"]) rmSync(controlSocketPath(dataDir, name), { force: true });
   const folder = clusterFolder(names);
-  const left = removeOwned(dataDir, folder, last);
+  const remaining = removeOwned(dataDir, folder, lastFile);
   const foreign = foreignFiles(dataDir, folder);
-  return left.length > 0 && foreign.length > 0 ? foreign : left;
+  return remaining.length > 0 && foreign.length > 0 ? foreign : remaining;
 }
 
 /** Removes the node that ran containers beside the masters. It needs a moment after them to end its pods. */
@@ -82,17 +82,17 @@ const NODE_ENDED_MS_MAX = 30_000;
 const NODE_POLL_MS = 200;
 
 /** Returns the names of the directory's masters, or undefined if it has no cluster. */
-function mastersIn(dataDir: string): readonly string[] | undefined {
+function readMasterNames(dataDir: string): readonly string[] | undefined {
   try {
     return readClusterFile(dataDir)?.spec.masters.map((m) => m.name);
   } catch (error) {
     if (!(error instanceof ClusterFileBroken)) throw error;
   }
   const masters = findMasters(dataDir);
-  const living = masters.find((m) => m.process !== undefined);
-  if (living)
-    throw new OperationError("clusterRunning", `${living.name} runs in ${dataDir}`, {
-      fix: `kill ${living.process?.pid}, then repeat the command`,
+  const runningMaster = masters.find((m) => m.process !== undefined);
+  if (runningMaster)
+    throw new OperationError("clusterRunning", `${runningMaster.name} runs in ${dataDir}`, {
+      fix: `kill ${runningMaster.process?.pid}, then repeat the command`,
     });
   return masters.length === 0 ? undefined : masters.map((m) => m.name);
 }
@@ -101,7 +101,7 @@ function mastersIn(dataDir: string): readonly string[] | undefined {
  * Returns the masters that an interrupted restore has recorded in its marker file. Such a directory has no cluster.json
  * yet.
  */
-function mastersOfRestore(dataDir: string): readonly string[] | undefined {
+function readRestoringMasterNames(dataDir: string): readonly string[] | undefined {
   const mark = readMark(dataDir);
   return typeof mark === "object" && !mark.members.includes(".") ? mark.members : undefined;
 }

@@ -6,14 +6,14 @@ import {
   livingMasters,
   livingProcesses,
   livingSupervisor,
-  refuseLostData,
-  refuseUnfinishedRestore,
+  throwIfDataLost,
+  throwIfRestoreUnfinished,
 } from "../../cluster/directory/index.js";
-import { type ClusterView, hasQuorum, linkTroubles, pollUntil, startMasters } from "../../cluster/members/index.js";
+import { type ClusterView, findLinkProblems, hasQuorum, pollUntil, startMasters } from "../../cluster/members/index.js";
 import { ProcessLate, processPlans, startProcess } from "../../cluster/processes/index.js";
 import { OperationError, type Report, type Warning } from "../base/index.js";
-import { clusterIn, masterNames, observe, refuseIfOriginalRuns, Started } from "../observe/index.js";
-import { keepSchedulerConfig, storedWarnings } from "../start/index.js";
+import { observeLocalCluster, parseMasterNames, requireClusterFile, StartedProcesses, throwIfOriginalIsRunning } from "../observe/index.js";
+import { keepSchedulerConfig, storedSettingsWarnings } from "../start/index.js";
 import { explainMasterFailure } from "./master-errors.js";
 import { type NodeEvent, splitNames, startNodes } from "./nodes.js";
 
@@ -43,30 +43,30 @@ export interface StartOptions {
  * daemons.
  */
 export async function startCluster({ dataDir, names, all, report }: StartOptions): Promise<void> {
-  refuseUnfinishedRestore(dataDir);
-  refuseIfOriginalRuns(dataDir);
-  const file = clusterIn(dataDir);
-  const alive = new Set(livingMasters(file).map((m) => m.name));
+  throwIfRestoreUnfinished(dataDir);
+  throwIfOriginalIsRunning(dataDir);
+  const file = requireClusterFile(dataDir);
+  const runningNames = new Set(livingMasters(file).map((m) => m.name));
   const { nodes, masters } = splitNames(dataDir, file, names);
-  const requested = all ? file.spec.masters.map((m) => m.name) : masterNames(file.spec, masters);
+  const requested = all ? file.spec.masters.map((m) => m.name) : parseMasterNames(file.spec, masters);
   if (requested.length + nodes.length === 0)
     throw new OperationError("usage", "start needs the name of a master or node, or --all", { fix: "trimast start --all" });
-  for (const name of requested) if (alive.has(name)) report({ kind: "alreadyRunning", name });
-  const stoppedNames = selectLocalMembers(dataDir, file, requested, { named: !all }).filter((n) => !alive.has(n));
+  for (const name of requested) if (runningNames.has(name)) report({ kind: "alreadyRunning", name });
+  const stoppedNames = selectLocalMembers(dataDir, file, requested, { named: !all }).filter((n) => !runningNames.has(n));
   const beganMs = performance.now();
-  const withData = stoppedNames.filter((name) => !hasLostData(dataDir, name));
+  const startableNames = stoppedNames.filter((name) => !hasLostData(dataDir, name));
   const startSettings = await readStartSettings(dataDir, file);
-  for (const text of await storedWarnings({ ...file, spec: startSettings.spec })) report({ kind: "warning", text });
-  const started = new Started(dataDir);
-  await explainMasterFailure(dataDir, startMasters(dataDir, startSettings, withData));
-  started.add(...withData);
-  started.check();
-  for (const name of withData) report({ kind: "masterStarted", name, tookMs: performance.now() - beganMs });
-  refuseLostData(dataDir, file.spec, stoppedNames);
+  for (const text of await storedSettingsWarnings({ ...file, spec: startSettings.spec })) report({ kind: "warning", text });
+  const started = new StartedProcesses(dataDir);
+  await explainMasterFailure(dataDir, startMasters(dataDir, startSettings, startableNames));
+  started.add(...startableNames);
+  started.throwIfAnyExited();
+  for (const name of startableNames) report({ kind: "masterStarted", name, tookMs: performance.now() - beganMs });
+  throwIfDataLost(dataDir, file.spec, stoppedNames);
   if (!all) started.add(...(await startNodes(dataDir, nodes, report)));
   if (all && (await hasQuorumOnceConnected(dataDir, report))) await startStoppedComponents(dataDir, started, report);
-  report({ kind: "startsDone", view: await observe(dataDir) });
-  started.check();
+  report({ kind: "startsDone", view: await observeLocalCluster(dataDir) });
+  started.throwIfAnyExited();
 }
 
 const CONNECT_MS_MAX = 30_000;
@@ -78,8 +78,8 @@ const CONNECT_POLL_MS = 500;
  */
 async function hasQuorumOnceConnected(dataDir: string, report: Report<StartEvent>): Promise<boolean> {
   const checkQuorum = async (): Promise<{ readonly hasQuorum: boolean } | undefined> => {
-    const { quorum, members } = await observe(dataDir);
-    const isConnecting = !hasQuorum(quorum) && linkTroubles(members).some(({ kind }) => kind === "noConnection");
+    const { quorum, members } = await observeLocalCluster(dataDir);
+    const isConnecting = !hasQuorum(quorum) && findLinkProblems(members).some(({ kind }) => kind === "noConnection");
     return isConnecting ? undefined : { hasQuorum: hasQuorum(quorum) };
   };
   const first = await checkQuorum();
@@ -97,8 +97,8 @@ export function selectLocalMembers(
   names: readonly string[],
   { named }: { readonly named: boolean },
 ): readonly string[] {
-  const elsewhere = new Set(spec.masters.filter((m) => isElsewhere(dataDir, m)).map((m) => m.name));
-  const remoteName = names.find((name) => elsewhere.has(name));
+  const remoteNames = new Set(spec.masters.filter((m) => isElsewhere(dataDir, m)).map((m) => m.name));
+  const remoteName = names.find((name) => remoteNames.has(name));
   if (named && remoteName !== undefined)
     throw new OperationError("wrongMasterState", `${remoteName} runs on another machine`, { fix: "repeat the command there" });
   const removed = names.find((name) => isRemovedMaster(dataDir, name));
@@ -106,12 +106,12 @@ export function selectLocalMembers(
     throw new OperationError("wrongMasterState", `${removed} was removed from the cluster, and cannot be started`, {
       fix: "trimast status",
     });
-  return names.filter((name) => !isRemovedMaster(dataDir, name) && !elsewhere.has(name));
+  return names.filter((name) => !isRemovedMaster(dataDir, name) && !remoteNames.has(name));
 }
 
 /** Starts the stopped components that run in separate processes. A foreground `trimast up` does that itself. */
-export async function startStoppedComponents(dataDir: string, started: Started, report: Report<StartEvent>): Promise<void> {
-  const file = clusterIn(dataDir);
+export async function startStoppedComponents(dataDir: string, started: StartedProcesses, report: Report<StartEvent>): Promise<void> {
+  const file = requireClusterFile(dataDir);
   if (livingSupervisor(file) !== undefined) return;
   const running = new Set(livingProcesses(file).map(({ name }) => name));
   for (const plan of processPlans(file).filter(({ name }) => !running.has(name))) {

@@ -30,9 +30,9 @@ export function stopCluster(dataDir: string, report: Report<Warning>): Promise<n
  */
 function ambiguousPidWarnings(file: ClusterFile | undefined): readonly string[] {
   if (file === undefined) return [];
-  const up = file.supervisor === undefined ? [] : [{ ...file.supervisor, name: "up" }];
+  const supervisorEntries = file.supervisor === undefined ? [] : [{ ...file.supervisor, name: "up" }];
   const killCommand = process.platform === "win32" ? "taskkill /F /PID" : "kill";
-  return [...file.masters, ...(file.nodes ?? []), ...up]
+  return [...file.masters, ...(file.nodes ?? []), ...supervisorEntries]
     .filter((entry) => isDoubtful(entry))
     .map(({ name, pid }) => `process ${pid} may be ${name} or another program: left alone. If it is Trimast's: ${killCommand} ${pid}`);
 }
@@ -46,8 +46,8 @@ export async function stopAll(dataDir: string): Promise<number> {
   const processesEnded = stopProcesses(dataDir);
   if (supervisor) {
     const accepted = await controlPost(supervisor.socket, "/stop", {}).catch(() => undefined);
-    const gone = accepted && (await pollUntil(EXIT_TIMEOUT_MS, () => (processState(supervisor) === "gone" ? true : undefined)));
-    if (!gone) signal(supervisor, "SIGKILL");
+    const hasExited = accepted && (await pollUntil(EXIT_TIMEOUT_MS, () => (processState(supervisor) === "gone" ? true : undefined)));
+    if (!hasExited) signal(supervisor, "SIGKILL");
   }
   const remaining = masters.filter((m) => processState(m) !== "gone");
   await explainMasterFailure(dataDir, endMasters(dataDir, remaining, { transfer: false }));

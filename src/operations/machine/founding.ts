@@ -4,15 +4,15 @@ import { kubeconfigPath, prepareCertificates } from "../../cluster/pki/index.js"
 import { type HttpsOptions, readKubeconfig } from "../../kube/client/index.js";
 import { hexId } from "../../lib/base/index.js";
 import { SILENT } from "../../lib/host/index.js";
-import { changeRecovery, untilAccepted } from "../../master/machine/index.js";
+import { retryMembershipChange, updateRecoveryRecord } from "../../master/machine/index.js";
 import { OperationError } from "../base/index.js";
-import { type Invitation, invite } from "../tokens/index.js";
-import { readOwnMaster, recordSpec } from "./settings.js";
+import { createInvitation, type Invitation } from "../tokens/index.js";
+import { readLocalMaster, recordSpec } from "./settings.js";
 
 const POLL_MS = 200;
 const API_READY_MS_MAX = 120_000;
 /** The number of join tokens to create. Two more masters make a new cluster highly available. */
-const INVITATIONS = 2;
+const INITIAL_TOKEN_COUNT = 2;
 
 /**
  * Bootstraps a new cluster for `trimast init` and `trimast recover`, taking the machine from the phase `founding` to
@@ -20,7 +20,7 @@ const INVITATIONS = 2;
  * machines. Only this start may create a new Raft log; a start by the service never does.
  */
 export async function finishFounding(dataDir: string, { recovery, ...machine }: MachineFile): Promise<readonly Invitation[]> {
-  const { spec, master } = await readOwnMaster(dataDir, machine, []);
+  const { spec, master } = await readLocalMaster(dataDir, machine, []);
   const { name, apiUrl: server = "" } = master;
   prepareCertificates(dataDir, spec, [master]);
   recordSpec(dataDir, spec);
@@ -45,9 +45,10 @@ export async function finishFounding(dataDir: string, { recovery, ...machine }: 
       running.serving?.then(resolve, reject);
     });
     const record = recovery && { ...recovery, clusterId: hexId(running.member.parts.config.clusterId) };
-    if (record !== undefined) await untilAccepted((context) => changeRecovery(running.api, { ...context, user: "root" }, () => record));
+    if (record !== undefined)
+      await retryMembershipChange((context) => updateRecoveryRecord(running.api, { ...context, user: "root" }, () => record));
     const access = { ...readKubeconfig(kubeconfigPath(dataDir)), server };
-    while (invitations.length < INVITATIONS) invitations.push(await inviteWithRetry(dataDir, access));
+    while (invitations.length < INITIAL_TOKEN_COUNT) invitations.push(await inviteWithRetry(dataDir, access));
   } finally {
     await running.stop({ transfer: false });
   }
@@ -59,7 +60,7 @@ export async function finishFounding(dataDir: string, { recovery, ...machine }: 
 async function inviteWithRetry(dataDir: string, access: HttpsOptions): Promise<Invitation> {
   let lastError = "";
   const attempt = (): Promise<Invitation | undefined> =>
-    invite(dataDir, access, "master").catch(({ message }: Error) => {
+    createInvitation(dataDir, access, "master").catch(({ message }: Error) => {
       lastError = message;
       return undefined;
     });

@@ -1,13 +1,13 @@
 export { finishFounding, MasterNotStarted } from "./founding.js";
-export { isNodeReady, type LaunchEvent, launch } from "./launch.js";
+export { isNodeReady, type LaunchEvent, launchService } from "./launch.js";
 export {
   alreadySetUpError,
   chooseMachineSetup,
   type MachineSetupOptions,
-  refuseChangedSetup,
-  refuseTakenPorts,
-  refuseUnfitMachine,
-  refuseUninstalled,
+  runPreflightChecks,
+  throwIfPortsInUse,
+  throwIfSetupDiffers,
+  throwIfUninstalling,
   type UnitCommand,
   withCurrentAddress,
 } from "./place.js";
@@ -15,12 +15,12 @@ export {
   checkNextStart,
   checkSettings,
   frontSettings,
-  guardSettings,
-  lastSpec,
-  type OwnMaster,
-  readOwnMaster,
+  type LocalMaster,
+  readLastSpec,
+  readLocalMaster,
   recordSpec,
-  refuseUnusableSettings,
+  resolveCheckedSettings,
+  throwIfSettingsUnusable,
 } from "./settings.js";
 export { waitForVoters } from "./settled.js";
 export { inTemporaryDirectory } from "./temporary.js";

@@ -6,7 +6,7 @@ import { type Node, RESOURCES } from "../../kube/api/index.js";
 import { type HttpsOptions, readKubeconfig } from "../../kube/client/index.js";
 import { withClient } from "../../node/process/index.js";
 import { OperationError, type Report } from "../base/index.js";
-import { hasSystemd, installUnit, serviceProcesses, UNIT } from "../service/index.js";
+import { hasSystemd, installUnit, readServiceProcesses, UNIT } from "../service/index.js";
 import type { UnitCommand } from "./place.js";
 
 // This is the last step of `trimast init`, `join` and `recover`: it installs and starts the machine's systemd service.
@@ -29,23 +29,23 @@ export interface LaunchOptions {
 }
 
 /** Starts the service, and waits until its master and node are ready. Returns false if the user has to start the service. */
-export async function launch({ dataDir, machine, unit, access }: LaunchOptions, report: Report<LaunchEvent>): Promise<boolean> {
+export async function launchService({ dataDir, machine, unit, access }: LaunchOptions, report: Report<LaunchEvent>): Promise<boolean> {
   if (unit !== undefined && hasSystemd()) {
     await installUnit({ dataDir, ...unit }).catch((error: Error) => {
       throw new OperationError("startFailed", `the service cannot be started: ${error.message}`, { fix: `systemctl status ${UNIT}` });
     });
     report({ kind: "unitStarted" });
-  } else if (serviceProcesses(dataDir).service === undefined) {
+  } else if (readServiceProcesses(dataDir).service === undefined) {
     report({ kind: "serviceNeeded" });
     return false;
   }
   const { name, role, node } = machine;
   if (role === "master") {
-    await waitFor(dataDir, `master ${name}`, () => statusOf({ socket: controlSocketPath(dataDir, name) }).then(isHealthy));
+    await waitUntilReady(dataDir, `master ${name}`, () => statusOf({ socket: controlSocketPath(dataDir, name) }).then(isHealthy));
     report({ kind: "ready", part: "master", name });
   }
   if (node !== undefined) {
-    await waitFor(dataDir, `node ${name}`, () => isNodeReady(access ?? readKubeconfig(kubeconfigPath(dataDir)), name));
+    await waitUntilReady(dataDir, `node ${name}`, () => isNodeReady(access ?? readKubeconfig(kubeconfigPath(dataDir)), name));
     report({ kind: "ready", part: "node", name });
   }
   return true;
@@ -54,13 +54,13 @@ export async function launch({ dataDir, machine, unit, access }: LaunchOptions, 
 /** A service that has not run steadily for this long has stopped, or crashes at each start. */
 const UNSTABLE_MS_MAX = 60_000;
 
-async function waitFor(dataDir: string, what: string, isReady: () => Promise<boolean>): Promise<void> {
+async function waitUntilReady(dataDir: string, subject: string, isReady: () => Promise<boolean>): Promise<void> {
   let lastProcess = { pid: 0, sinceMs: performance.now() };
   let lastStableMs = performance.now();
   const outcome = await pollUntil(
     READY_MS_MAX,
     async () => {
-      const pid = serviceProcesses(dataDir).service?.pid ?? 0;
+      const pid = readServiceProcesses(dataDir).service?.pid ?? 0;
       const nowMs = performance.now();
       if (pid !== lastProcess.pid) lastProcess = { pid, sinceMs: nowMs };
       const isStable = pid !== 0 && nowMs - lastProcess.sinceMs > UNSTABLE_MS_MAX / 2;
@@ -71,7 +71,7 @@ async function waitFor(dataDir: string, what: string, isReady: () => Promise<boo
     POLL_MS,
   );
   const why = outcome === "absent" ? "its service does not stay up" : "it may still be catching up";
-  if (outcome !== "ready") throw new OperationError("notReady", `${what} is not ready: ${why}`, { fix: `journalctl -u ${UNIT}` });
+  if (outcome !== "ready") throw new OperationError("notReady", `${subject} is not ready: ${why}`, { fix: `journalctl -u ${UNIT}` });
 }
 const POLL_MS = 200;
 

@@ -4,9 +4,16 @@ import { hostname } from "node:os";
 import { isMachineDirectory, type MachineFile, readClusterFile } from "../../cluster/directory/index.js";
 import { describePortOwner, portsTaken } from "../../cluster/processes/index.js";
 import type { MasterSpec } from "../../cluster/settings/index.js";
-import { hostOf, type LinkAddress, movedAddress, ownAddresses, refuseName, usualAddress } from "../../master/machine/index.js";
+import {
+  chooseDefaultAddress,
+  findReplacementAddress,
+  hostOf,
+  type LinkAddress,
+  listLocalAddresses,
+  validateMachineName,
+} from "../../master/machine/index.js";
 import { OperationError } from "../base/index.js";
-import { hasSystemd, UNIT_PATH, type UnitFacts, unitOf } from "../service/index.js";
+import { hasSystemd, UNIT_PATH, type UnitOptions, unitOwnership } from "../service/index.js";
 import { refuseForeignFiles, refuseFullDisk } from "../start/index.js";
 
 // `trimast init`, `join` and `recover` set up a machine. This module chooses its name and address, and has the
@@ -23,32 +30,34 @@ export interface MachineSetupOptions {
   /** The command of the systemd unit. If it is undefined, no unit is installed. */
   readonly unit: UnitCommand | undefined;
 }
-export type UnitCommand = Omit<UnitFacts, "dataDir">;
+export type UnitCommand = Omit<UnitOptions, "dataDir">;
 export type MachineSetup = Pick<MachineFile, "name" | "address" | "link" | "node">;
 
 /** Chooses the name, address and node of a new machine. An address in the options takes precedence over `detectedAddress`. */
 export function chooseMachineSetup(options: MachineSetupOptions, detectedAddress?: string): MachineSetup {
   const { name = hostname().toLowerCase(), images = [], hasNode } = options;
-  const why = refuseName(name);
+  const why = validateMachineName(name);
   if (why !== undefined) throw new OperationError("wrongValue", `${name} cannot be the machine's name: ${why}`, { fix: "add --name NAME" });
   if (!hasNode && images.length > 0) throw new OperationError("wrongValue", "--images is for the node, and --no-node leaves that out");
-  return { name, ...addressOf(options.address ?? detectedAddress), ...(hasNode && { node: { images } }) };
+  return { name, ...resolveLocalAddress(options.address ?? detectedAddress), ...(hasNode && { node: { images } }) };
 }
 
-function addressOf(address: string | undefined): LinkAddress {
-  const own = ownAddresses();
-  const found = address === undefined ? usualAddress(own) : own.find((one) => one.address === address);
-  if (found !== undefined) return found;
+function resolveLocalAddress(address: string | undefined): LinkAddress {
+  const localAddresses = listLocalAddresses();
+  const match = address === undefined ? chooseDefaultAddress(localAddresses) : localAddresses.find((local) => local.address === address);
+  if (match !== undefined) return match;
   if (address === undefined)
     throw new OperationError("machineUnfit", "this machine has no address that others could reach", {
       fix: "for one machine alone: trimast up",
     });
   const why = isIP(address) === 0 ? "is not an IP address" : "is not an address at which other machines reach this one";
-  throw new OperationError("wrongValue", `${address} ${why}`, { fix: `--address ${usualAddress(own)?.address ?? "IP"}` });
+  throw new OperationError("wrongValue", `${address} ${why}`, {
+    fix: `--address ${chooseDefaultAddress(localAddresses)?.address ?? "IP"}`,
+  });
 }
 
 /** Throws if the options differ from the machine's setup. A repeated command only finishes what the first one began. */
-export function refuseChangedSetup({ name, address, images, hasNode }: MachineSetupOptions, machine: MachineFile): void {
+export function throwIfSetupDiffers({ name, address, images, hasNode }: MachineSetupOptions, machine: MachineFile): void {
   const differences = {
     "--name": name !== undefined && name !== machine.name,
     "--address": address !== undefined && address !== machine.address,
@@ -69,17 +78,17 @@ export const alreadySetUpError = ({ role, name, address }: MachineFile, flag: st
 
 /** Returns the machine with its interface's new address, if that has changed. The cluster's virtual IP does not count. */
 export function withCurrentAddress(machine: MachineFile, front = machine.settings?.cluster.front): MachineFile {
-  const address = movedAddress(machine, front && hostOf(front));
+  const address = findReplacementAddress(machine, front && hostOf(front));
   return address === undefined ? machine : { ...machine, address };
 }
 
-export function refuseUninstalled({ phase, name }: MachineFile): void {
+export function throwIfUninstalling({ phase, name }: MachineFile): void {
   if (phase.kind === "uninstalling")
     throw new OperationError("wrongMachineState", `${name} is partly uninstalled`, { fix: "trimast uninstall, then repeat the command" });
 }
 
 /** Checks the directory, the disk, systemd and the container runtime. Call it before anything is written. */
-export async function refuseUnfitMachine(dataDir: string, setup: MachineSetup, unit: UnitCommand | undefined): Promise<void> {
+export async function runPreflightChecks(dataDir: string, setup: MachineSetup, unit: UnitCommand | undefined): Promise<void> {
   if (!isMachineDirectory(dataDir)) {
     if (readClusterFile(dataDir) !== undefined)
       throw new OperationError("wrongMachineState", `${dataDir} holds a cluster of trimast up or trimast master`, {
@@ -93,7 +102,7 @@ export async function refuseUnfitMachine(dataDir: string, setup: MachineSetup, u
 }
 
 function checkCanInstallUnit(dataDir: string, { program }: UnitCommand): void {
-  if (unitOf(dataDir) === "other")
+  if (unitOwnership(dataDir) === "other")
     throw new OperationError("machineUnfit", `${UNIT_PATH} exists, and was not written for ${dataDir}`, {
       fix: "remove it, or add --no-service",
     });
@@ -116,7 +125,7 @@ async function checkCanRunNode(): Promise<void> {
     });
 }
 
-export async function refuseTakenPorts(master: MasterSpec): Promise<void> {
+export async function throwIfPortsInUse(master: MasterSpec): Promise<void> {
   const [taken] = await portsTaken([master]);
   if (taken !== undefined)
     throw new OperationError("portInUse", `port ${taken.port} (${taken.use}) is used by ${describePortOwner(taken.port)}`, {

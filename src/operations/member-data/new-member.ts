@@ -10,7 +10,7 @@ import { COST, clusterIdOf, createPasswords, foundersOf, lockedError, memberIdOf
 import { openLevelBackend, type Replacement } from "../../store/backend/index.js";
 import type { EtcdTail } from "../../store/etcd/database/index.js";
 import { writeIdentity } from "../../store/etcd/guard/index.js";
-import { beginIncarnation, ClusterMembers, restoredSource, SPEAKS } from "../../store/etcd/member/index.js";
+import { beginIncarnation, ClusterMembers, restoredSource, SUPPORTED_CLUSTER_VERSION } from "../../store/etcd/member/index.js";
 import {
   beginLoad,
   encodeNumbers,
@@ -116,7 +116,7 @@ async function writeFiles(options: NewMember, source: MemberSource): Promise<Res
     const { at, pairs } = await fill(options, source, replacement);
     const origin = [source.checksum(), options.bumpRevision, options.replaces ?? ""];
     const members = new ClusterMembers(options.clusterId ?? restoredClusterId(foundersId, origin), founders);
-    members.clusterVersion = SPEAKS;
+    members.clusterVersion = SUPPORTED_CLUSTER_VERSION;
     await replacement.commit({ appliedIndex: at.index, appliedTerm: at.term, state: members.encode() });
     // Loads all of it as a start does: what a start would refuse is refused here.
     const hashPassword = createPasswords(COST.normal).hash;

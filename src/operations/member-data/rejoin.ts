@@ -1,14 +1,14 @@
-import { holdsMemberData, readStartRecord } from "../../cluster/directory/index.js";
+import { hasMemberData, readStartRecord } from "../../cluster/directory/index.js";
 import type { MasterSpec } from "../../cluster/settings/index.js";
 import { hexId } from "../../lib/base/index.js";
 import { createNodeDisk } from "../../lib/host/node/index.js";
-import { AdmissionRefused, admitMember, isAt } from "../../master/machine/index.js";
+import { AdmissionRefused, admitMember, hasPeerUrl } from "../../master/machine/index.js";
 import type { EtcdApi, Member } from "../../store/etcd/api/index.js";
-import { type Ids, WAL_DIRECTORY } from "../../store/etcd/decision/index.js";
+import { type MemberAndClusterId, WAL_DIRECTORY } from "../../store/etcd/decision/index.js";
 import { writeIdentity } from "../../store/etcd/guard/index.js";
 import { readMemberIdentity } from "../../store/etcd/member/index.js";
 import { whileLocked } from "./new-member.js";
-import { setAside } from "./replacement.js";
+import { moveDataAside } from "./replacement.js";
 
 export interface RejoinOptions {
   /** A client of another member of the cluster. */
@@ -36,40 +36,40 @@ export async function rejoinMember(options: RejoinOptions): Promise<Rejoined> {
   const { dataDir } = options;
   return whileLocked(dataDir, async () => {
     const { id, clusterId, replaced } = (await findUnusedEntry(options)) ?? (await replaceEntry(options));
-    const setAsideDir = setAside(dataDir);
+    const setAsideDir = moveDataAside(dataDir);
     await writeIdentity(await createNodeDisk(dataDir), { id, clusterId, wantsVote: true });
     return { id: hexId(id), clusterId: hexId(clusterId), removedId: replaced && hexId(replaced.id), setAside: setAsideDir };
   });
 }
 
-type Entry = Ids & { readonly replaced?: Member | undefined };
+type MemberEntry = MemberAndClusterId & { readonly replaced?: Member | undefined };
 
 /**
  * Finds a member that was added but never started. If it is the second voter there is no quorum until it starts, so this read is not
  * linearizable.
  */
-async function findUnusedEntry({ api, master, dataDir, timeoutMs }: RejoinOptions): Promise<Entry | undefined> {
+async function findUnusedEntry({ api, master, dataDir, timeoutMs }: RejoinOptions): Promise<MemberEntry | undefined> {
   const { header, members } = await api.memberList({ deadlineMonotonicMs: performance.now() + timeoutMs }, { linearizable: false });
-  const entry = members.find((m) => isAt(m, master.advertisePeerUrls));
+  const entry = members.find((m) => hasPeerUrl(m, master.advertisePeerUrls));
   if (entry?.name !== "" || readStartRecord(dataDir)?.id === hexId(entry.id)) return undefined;
-  return (await mayHaveLogOf(dataDir, entry)) ? undefined : { id: entry.id, clusterId: header.clusterId };
+  return (await mayHaveWalOf(dataDir, entry)) ? undefined : { id: entry.id, clusterId: header.clusterId };
 }
 
-async function mayHaveLogOf(dataDir: string, { id }: Member): Promise<boolean> {
-  if (!holdsMemberData(dataDir)) return false;
+async function mayHaveWalOf(dataDir: string, { id }: Member): Promise<boolean> {
+  if (!hasMemberData(dataDir)) return false;
   // A log that cannot be read may belong to this member.
   const owner = await readMemberIdentity(await createNodeDisk(dataDir), WAL_DIRECTORY).catch(() => undefined);
   return owner === undefined || owner.memberId === id;
 }
 
 /** The entry is found by address instead of by name, because only the member at this master's address is known to be stopped. */
-async function replaceEntry({ api, master, timeoutMs }: RejoinOptions): Promise<Entry> {
+async function replaceEntry({ api, master, timeoutMs }: RejoinOptions): Promise<MemberEntry> {
   const peerUrls = master.advertisePeerUrls;
   const { members } = await api.memberList({ deadlineMonotonicMs: performance.now() + timeoutMs }, { linearizable: true });
-  const stopped = members.find((m) => isAt(m, peerUrls));
-  const sameNameMember = members.find((m) => m.name === master.name && m !== stopped);
+  const stoppedMember = members.find((m) => hasPeerUrl(m, peerUrls));
+  const sameNameMember = members.find((m) => m.name === master.name && m !== stoppedMember);
   if (sameNameMember !== undefined)
     throw new AdmissionRefused(`the cluster has a ${master.name} at ${sameNameMember.peerUrls.join()}, member ${hexId(sameNameMember.id)}`);
-  const isSilent = (name: string): boolean => name === stopped?.name;
-  return admitMember({ name: stopped?.name || master.name, peerUrls }, { etcd: api, isSilent, attemptMs: timeoutMs });
+  const isDisconnected = (name: string): boolean => name === stoppedMember?.name;
+  return admitMember({ name: stoppedMember?.name || master.name, peerUrls }, { etcd: api, isDisconnected, attemptMs: timeoutMs });
 }

@@ -1,7 +1,7 @@
 import { cpSync, existsSync, mkdirSync, readdirSync, renameSync } from "node:fs";
 import { join } from "node:path";
 import {
-  holdsMemberData,
+  hasMemberData,
   IDENTITY_FILE,
   isIgnoredFile,
   MEMBER_FOLDER,
@@ -18,7 +18,7 @@ import { createNodeClock, createNodeDisk, createNodeRandom } from "../../lib/hos
 import { MasterFaults } from "../../master/faults/index.js";
 import { Metrics, memberConfig, openMember, successorClusterId } from "../../master/process/index.js";
 import type { SnapshotChunk } from "../../store/etcd/api/index.js";
-import { type Ids, WAL_DIRECTORY } from "../../store/etcd/decision/index.js";
+import { type MemberAndClusterId, WAL_DIRECTORY } from "../../store/etcd/decision/index.js";
 import { readIdentityFile, writeIdentity } from "../../store/etcd/guard/index.js";
 import { MemberApi, readMemberIdentity } from "../../store/etcd/member/index.js";
 import { type Restored, whileLocked } from "./new-member.js";
@@ -40,12 +40,12 @@ export interface StoppedMaster {
 const FILES_NOT_SET_ASIDE = /^(LOCK|control\.sock|images|fixtures|audit\.log.*|before-rejoin-\d+)$/;
 
 /** Moves a member's data into a folder inside the directory, which may be a mount point. */
-export function setAside(dataDir: string): string | undefined {
+export function moveDataAside(dataDir: string): string | undefined {
   const names = readdirSync(dataDir).filter((name) => !FILES_NOT_SET_ASIDE.test(name) && !isIgnoredFile(name));
   if (names.length === 0) return undefined;
-  let number = 1;
-  while (existsSync(join(dataDir, `before-rejoin-${number}`))) number++;
-  const folder = join(dataDir, `before-rejoin-${number}`);
+  let suffix = 1;
+  while (existsSync(join(dataDir, `before-rejoin-${suffix}`))) suffix++;
+  const folder = join(dataDir, `before-rejoin-${suffix}`);
   mkdirSync(folder, { mode: CLUSTER_LIMITS.DIRECTORY_MODE });
   for (const name of names) renameSync(join(dataDir, name), join(folder, name));
   syncDirectory(folder);
@@ -54,11 +54,11 @@ export function setAside(dataDir: string): string | undefined {
 }
 
 /** Reads the IDs from the log, or from identity.json, which a joining master has before its first start. */
-export async function storedIds(memberDirectory: string): Promise<Ids | undefined> {
+export async function storedIds(memberDirectory: string): Promise<MemberAndClusterId | undefined> {
   if (!existsSync(memberDirectory)) return undefined;
   const disk = await createNodeDisk(memberDirectory);
-  const logged = await readMemberIdentity(disk, WAL_DIRECTORY).catch(() => undefined);
-  if (logged !== undefined) return { id: memberId(logged.memberId), clusterId: clusterId(logged.clusterId) };
+  const walIdentity = await readMemberIdentity(disk, WAL_DIRECTORY).catch(() => undefined);
+  if (walIdentity !== undefined) return { id: memberId(walIdentity.memberId), clusterId: clusterId(walIdentity.clusterId) };
   const file = await readIdentityFile(disk);
   return typeof file === "string" ? undefined : file;
 }
@@ -69,7 +69,7 @@ export function becomeMember(
   ids: { readonly memberId: string; readonly clusterId: string },
 ): Promise<string | undefined> {
   return whileLocked(directory, async () => {
-    const setAsideDir = setAside(directory);
+    const setAsideDir = moveDataAside(directory);
     await writeIdentity(await createNodeDisk(directory), {
       id: memberId(BigInt(`0x${ids.memberId}`)),
       clusterId: clusterId(BigInt(`0x${ids.clusterId}`)),
@@ -101,12 +101,12 @@ export function snapshotAlone<T>(stopped: StoppedMaster, save: (chunks: AsyncIte
   const copyAndSave = async (copy: string): Promise<T> => {
     const ids = await storedIds(directory);
     if (ids === undefined) throw new Error(`${directory} has no log that can be read`);
-    if (!holdsMemberData(directory)) throw new Error(`${directory} holds no data`);
-    for (const name of MEMBER_FILES.filter((one) => existsSync(join(directory, one))))
+    if (!hasMemberData(directory)) throw new Error(`${directory} holds no data`);
+    for (const name of MEMBER_FILES.filter((file) => existsSync(join(directory, file))))
       cpSync(join(directory, name), join(copy, name), { recursive: true, dereference: true });
     const host = { clock: createNodeClock(), random: createNodeRandom(), disk: await createNodeDisk(copy), net: NO_NET, log };
-    const alone = { cluster, forceNewCluster: true, start: { kind: "standalone", identityFromData: true } } as const;
-    const config = memberConfig(alone, master, { ...ids, members: [], founder: false, isRestored: false });
+    const standaloneOptions = { cluster, forceNewCluster: true, start: { kind: "standalone", identityFromData: true } } as const;
+    const config = memberConfig(standaloneOptions, master, { ...ids, members: [], founder: false, isRestored: false });
     let fail: (error: unknown) => void = () => {};
     const options = { cluster, dataDir: copy, faults: new MasterFaults(), fatal: (error: unknown) => fail(error) };
     const member = await openMember(options, { host, config, metrics: new Metrics() });
@@ -119,7 +119,7 @@ export function snapshotAlone<T>(stopped: StoppedMaster, save: (chunks: AsyncIte
   return whileLocked(directory, () => inScratchDirectory(stopped.dataDir, "old", copyAndSave));
 }
 
-export interface Recovered extends Restored {
+export interface RecoveredMember extends Restored {
   /** The folder to which the master's old data was moved. */
   readonly setAside: string | undefined;
 }
@@ -133,13 +133,13 @@ export function recoverMember(
   backup: string,
   replaces = "0",
   bumpRevision: number = CLUSTER_LIMITS.KUBERNETES_BUMP,
-): Promise<Recovered> {
+): Promise<RecoveredMember> {
   const directory = masterDirectory(dataDir, master.name);
-  const restoreAndMove = async (staged: string): Promise<Recovered> => {
-    const alone = { cluster: { ...cluster, masters: [master] }, name: master.name, dataDir: staged, log };
+  const restoreAndMove = async (staged: string): Promise<RecoveredMember> => {
+    const restoreOptions = { cluster: { ...cluster, masters: [master] }, name: master.name, dataDir: staged, log };
     const newId = successorClusterId(clusterId(BigInt(`0x${replaces}`)));
-    const restored = await restoreBackup({ ...alone, file: backup, bumpRevision, clusterId: newId });
-    const setAsideDir = setAside(directory);
+    const restored = await restoreBackup({ ...restoreOptions, file: backup, bumpRevision, clusterId: newId });
+    const setAsideDir = moveDataAside(directory);
     // The log moves last: a directory with a log counts as a member's.
     for (const name of ["backend", IDENTITY_FILE, WAL_DIRECTORY]) renameSync(join(staged, name), join(directory, name));
     syncDirectory(directory);

@@ -1,13 +1,13 @@
 export { existingKubeconfig } from "./kubeconfig.js";
-export { masterName, masterNames } from "./names.js";
-export { endedAfterStart, Started } from "./started.js";
+export { parseMasterNames, requireMasterName } from "./names.js";
+export { exitedAfterStartError, StartedProcesses } from "./started.js";
 export {
-  clusterIn,
   copyError,
-  observe,
   observeEverywhere,
-  refOfMember,
-  refuseIfOriginalRuns,
+  observeLocalCluster,
+  requireClusterFile,
+  requireLocalProcess,
   runningKubeconfig,
+  throwIfOriginalIsRunning,
   withRemoteMembers,
 } from "./view.js";

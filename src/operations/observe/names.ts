@@ -5,7 +5,7 @@ import { OperationError } from "../base/index.js";
  * Validates a master's name from the command line, and returns it. For an unknown name it throws, and suggests the
  * closest of the masters, `nodes` and "leader".
  */
-export function masterName(
+export function requireMasterName(
   spec: { readonly masters: readonly { readonly name: string }[] },
   name: string,
   nodes: readonly string[] = [],
@@ -13,16 +13,16 @@ export function masterName(
   const masters = spec.masters.map((m) => m.name);
   if (masters.includes(name)) return name;
   const names = [...masters, ...nodes];
-  const near = nearest(name, [...names, "leader"]);
+  const suggestion = nearest(name, [...names, "leader"]);
   throw new OperationError(
     "noSuchMaster",
-    `no master ${nodes.length > 0 ? "or node " : ""}named ${name}: there are ${names.join(", ")}${near === undefined ? "" : `. Did you mean ${near}?`}`,
+    `no master ${nodes.length > 0 ? "or node " : ""}named ${name}: there are ${names.join(", ")}${suggestion === undefined ? "" : `. Did you mean ${suggestion}?`}`,
   );
 }
 
 /** Validates a list of arguments, each of which may have several names separated by commas. */
-export const masterNames = (spec: ClusterSpec, list: readonly string[]): readonly string[] =>
+export const parseMasterNames = (spec: ClusterSpec, list: readonly string[]): readonly string[] =>
   list
     .flatMap((part) => part.split(","))
     .filter((n) => n !== "")
-    .map((n) => masterName(spec, n));
+    .map((n) => requireMasterName(spec, n));

@@ -1,13 +1,13 @@
 import { isRemovedMaster, livingMasters, livingProcesses, logPath } from "../../cluster/directory/index.js";
-import { quoted } from "../../cluster/settings/index.js";
+import { shellQuote } from "../../cluster/settings/index.js";
 import { OperationError } from "../base/index.js";
-import { clusterIn } from "./view.js";
+import { requireClusterFile } from "./view.js";
 
 /**
  * Tracks the background processes that one CLI command has started, by their names in cluster.json, so that the command
  * can fail if one of them exits early.
  */
-export class Started {
+export class StartedProcesses {
   readonly #dataDir: string;
   readonly #names = new Set<string>();
   readonly #failed = new Set<string>();
@@ -25,18 +25,18 @@ export class Started {
   }
 
   /** Throws if one of the processes has ended. */
-  check(): void {
-    const file = clusterIn(this.#dataDir);
-    const living = new Set([...livingMasters(file), ...livingProcesses(file)].map(({ name }) => name));
+  throwIfAnyExited(): void {
+    const file = requireClusterFile(this.#dataDir);
+    const runningNames = new Set([...livingMasters(file), ...livingProcesses(file)].map(({ name }) => name));
     // A master that finds at its start that it was removed from the cluster exits on purpose.
     const members = [...this.#names].filter((name) => !isRemovedMaster(this.#dataDir, name));
-    const ended = members.filter((name) => this.#failed.has(name) || !living.has(name));
+    const ended = members.filter((name) => this.#failed.has(name) || !runningNames.has(name));
     if (ended.length === 0) return;
-    throw endedAfterStart(this.#dataDir, ended);
+    throw exitedAfterStartError(this.#dataDir, ended);
   }
 }
 
-export function endedAfterStart(dataDir: string, names: readonly string[]): OperationError {
-  const logs = names.map((name) => quoted(logPath(dataDir, name)));
+export function exitedAfterStartError(dataDir: string, names: readonly string[]): OperationError {
+  const logs = names.map((name) => shellQuote(logPath(dataDir, name)));
   return new OperationError("processEnded", `${names.join(", ")} ended after the start`, { fix: `see ${logs.join(" and ")}` });
 }

@@ -9,9 +9,9 @@ import {
   readClusterFile,
   readMachineFile,
 } from "../../cluster/directory/index.js";
-import { askEverywhere, type ClusterView, type MemberView, observeMembers } from "../../cluster/members/index.js";
+import { addRemoteStatuses, type ClusterView, type MemberView, observeMembers } from "../../cluster/members/index.js";
 import { kubeconfigPath } from "../../cluster/pki/index.js";
-import { fixFor, quoted } from "../../cluster/settings/index.js";
+import { fixFor, shellQuote } from "../../cluster/settings/index.js";
 import { nearest } from "../../lib/base/index.js";
 import type { ProcessRef } from "../../lib/host/process/index.js";
 import type { Reason } from "../base/index.js";
@@ -21,17 +21,17 @@ import { OperationError } from "../base/index.js";
 // the members, and explain why a directory has no usable cluster.
 
 /** Reads the directory's cluster.json. Throws if no cluster was started there. */
-export function clusterIn(dataDir: string): ClusterFile {
+export function requireClusterFile(dataDir: string): ClusterFile {
   const file = readClusterFile(dataDir);
   if (file !== undefined) return file;
   if (isMachineDirectory(dataDir)) throw noMasterError(dataDir);
   const name = givenName(dataDir);
   if (name === undefined) throw new OperationError("notRunning", `no cluster in ${dataDir}`);
-  const otherNames = namedDirectories().flatMap((one) => (one.name === name ? [] : [one.name]));
+  const otherNames = namedDirectories().flatMap((entry) => (entry.name === name ? [] : [entry.name]));
   // A short name is similar to every other one, so it gets no suggestion.
-  const near = name.length < NAME_LETTERS_MIN ? undefined : nearest(name, otherNames);
-  throw new OperationError("notRunning", `no cluster is named ${name}${near === undefined ? "" : `. Did you mean ${near}?`}`, {
-    fix: near === undefined ? `trimast up --name ${name}` : "trimast ls",
+  const suggestion = name.length < NAME_LETTERS_MIN ? undefined : nearest(name, otherNames);
+  throw new OperationError("notRunning", `no cluster is named ${name}${suggestion === undefined ? "" : `. Did you mean ${suggestion}?`}`, {
+    fix: suggestion === undefined ? `trimast up --name ${name}` : "trimast ls",
   });
 }
 const NAME_LETTERS_MIN = 4;
@@ -50,14 +50,14 @@ export function runningKubeconfig(dataDir: string): string {
 /** Builds the error for a directory that is a copy of another. `what` names the obstacle that was found. */
 export const copyError = (reason: Reason, what: string, original: string): OperationError =>
   new OperationError(reason, `${what}. This directory is a copy of ${original}, with the same ports`, {
-    fix: `trimast reset --yes, for a new cluster here; or stop the original: trimast down --data-dir ${quoted(original)}`,
+    fix: `trimast reset --yes, for a new cluster here; or stop the original: trimast down --data-dir ${shellQuote(original)}`,
   });
 
 /**
  * Throws if the directory is a copy of a running cluster's. A copy has the original's addresses and keys, so its
  * requests would reach the original cluster, and its masters would join it.
  */
-export function refuseIfOriginalRuns(dataDir: string): void {
+export function throwIfOriginalIsRunning(dataDir: string): void {
   const file = readClusterFile(dataDir);
   if (file?.copiedFrom === undefined) return;
   const original = readClusterFile(file.copiedFrom);
@@ -75,7 +75,7 @@ const noMasterError = (dataDir: string): OperationError =>
       });
 
 /** Returns the cluster's state as the processes on this machine report it. */
-export const observe = async (dataDir: string): Promise<ClusterView> => observeMembers(dataDir, clusterIn(dataDir));
+export const observeLocalCluster = async (dataDir: string): Promise<ClusterView> => observeMembers(dataDir, requireClusterFile(dataDir));
 
 /** Adds the reports of members on other machines. gRPC is loaded only if there is such a member. */
 export async function withRemoteMembers(dataDir: string, localView: ClusterView): Promise<ClusterView> {
@@ -83,16 +83,17 @@ export async function withRemoteMembers(dataDir: string, localView: ClusterView)
   const onCertTimeError = (url: string): void => {
     untimelyUrls.push(url);
   };
-  const view = await askEverywhere(localView, async (url) =>
+  const view = await addRemoteStatuses(localView, async (url) =>
     (await import("./remote/index.js")).createStatusFetcher(dataDir, localView.file, onCertTimeError)(url),
   );
   return { ...view, untimelyUrls };
 }
 
-export const observeEverywhere = async (dataDir: string): Promise<ClusterView> => withRemoteMembers(dataDir, await observe(dataDir));
+export const observeEverywhere = async (dataDir: string): Promise<ClusterView> =>
+  withRemoteMembers(dataDir, await observeLocalCluster(dataDir));
 
 /** Returns the process of a member that runs on this machine, or throws an error that says why there is none. */
-export const refOfMember = (m: MemberView): ProcessRef & { readonly socket: string } => {
+export const requireLocalProcess = (m: MemberView): ProcessRef & { readonly socket: string } => {
   if (m.state === "removed") throw new OperationError("wrongMasterState", `${m.name} was removed from the cluster`);
   if (m.state === "connected" || (m.state === "unreachable" && m.process === undefined))
     throw new OperationError("wrongMasterState", `${m.name} runs on another machine`, { fix: "repeat the command there" });

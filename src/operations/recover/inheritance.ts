@@ -1,14 +1,14 @@
-import type { RecoveryFacts } from "../../cluster/directory/index.js";
+import type { RecoveryInfo } from "../../cluster/directory/index.js";
 import { listBackups } from "../../master/backups/index.js";
-import { asOldMasters, inheritRecoveries } from "../../master/machine/index.js";
+import { inheritRecoveries, toOldMasters } from "../../master/machine/index.js";
 import type { Report, Warning } from "../base/index.js";
-import type { OwnMaster } from "../machine/index.js";
+import type { LocalMaster } from "../machine/index.js";
 import { type BackupOrigin, readOrigin } from "../member-data/index.js";
 
-interface Sources {
+interface InheritanceSources {
   readonly dataDir: string;
-  readonly own: OwnMaster;
-  readonly facts: RecoveryFacts;
+  readonly localMaster: LocalMaster;
+  readonly facts: RecoveryInfo;
   readonly source: BackupOrigin;
 }
 
@@ -18,18 +18,21 @@ interface Sources {
  * other backups.
  */
 export async function inheritFromBackups(
-  { dataDir, own, facts, source }: Sources,
+  { dataDir, localMaster, facts, source }: InheritanceSources,
   report: Report<Warning>,
-): Promise<{ readonly revision: number; readonly facts: RecoveryFacts }> {
+): Promise<{ readonly revision: number; readonly facts: RecoveryInfo }> {
   const origins: BackupOrigin[] = [];
-  for (const { path } of listBackups(dataDir, own.spec))
+  for (const { path } of listBackups(dataDir, localMaster.spec))
     await readOrigin(path).then(
       (origin) => origins.push(origin),
       ({ message }: Error) => report({ kind: "warning", text: `the revision of a backup is unknown: ${message}` }),
     );
   const [latest = source] = [...origins, source].sort((a, b) => b.revision - a.revision);
   // Backups in between may list masters that were removed since.
-  const oldMasters = [...facts.oldMasters, ...asOldMasters([...latest.members, ...source.members])];
-  const earlier = [latest, source].flatMap(({ recovery }) => recovery ?? []);
-  return { revision: latest.revision, facts: inheritRecoveries({ ...facts, oldMasters }, earlier, own.master.advertisePeerUrls) };
+  const oldMasters = [...facts.oldMasters, ...toOldMasters([...latest.members, ...source.members])];
+  const earlierRecoveries = [latest, source].flatMap(({ recovery }) => recovery ?? []);
+  return {
+    revision: latest.revision,
+    facts: inheritRecoveries({ ...facts, oldMasters }, earlierRecoveries, localMaster.master.advertisePeerUrls),
+  };
 }

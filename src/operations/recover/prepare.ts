@@ -1,25 +1,25 @@
 import { FrontRefused, MACHINE_FORMAT, type MachineFile, readMachineFile } from "../../cluster/directory/index.js";
 import * as CLUSTER_LIMITS from "../../cluster/limits/index.js";
-import { type ClusterSpec, guardProtections, quoted, SettingsRefused } from "../../cluster/settings/index.js";
+import { type ClusterSpec, guardProtections, SettingsRefused, shellQuote } from "../../cluster/settings/index.js";
 import { type ClusterBackup, readClusterBackup } from "../../master/backups/index.js";
-import { listedIn, readUnset, settingsOf, settingsPath } from "../../master/machine/index.js";
+import { deriveMasterSettings, readUnset, settingsPath, toListedMasters } from "../../master/machine/index.js";
 import { OperationError, type Report, type Warning } from "../base/index.js";
 import {
   checkSettings,
   chooseMachineSetup,
   frontSettings,
+  type LocalMaster,
   type MachineSetupOptions,
-  type OwnMaster,
-  readOwnMaster,
-  refuseChangedSetup,
-  refuseUnfitMachine,
-  refuseUninstalled,
-  refuseUnusableSettings,
+  readLocalMaster,
+  runPreflightChecks,
+  throwIfSettingsUnusable,
+  throwIfSetupDiffers,
+  throwIfUninstalling,
   type UnitCommand,
   withCurrentAddress,
 } from "../machine/index.js";
 import { readOrigin } from "../member-data/index.js";
-import { unitOf } from "../service/index.js";
+import { unitOwnership } from "../service/index.js";
 
 // `trimast recover` makes this machine the only master of a new cluster after quorum was lost for good, from its own
 // data or from a backup. This module is the read-only first step, which gathers and validates the inputs.
@@ -34,20 +34,20 @@ export interface RecoverOptions extends MachineSetupOptions {
 }
 
 /** The backup from which the cluster is recovered. `cluster` is its companion file with settings and keys. */
-export interface Source {
+export interface SourceBackup {
   readonly path: string;
   readonly cluster: ClusterBackup | undefined;
   readonly revision: number;
 }
 
-export interface Recovery {
+export interface RecoveryContext {
   readonly dataDir: string;
   /** machine.json before this run. It is undefined on a new machine. */
   readonly existing: MachineFile | undefined;
   readonly machine: MachineFile;
-  readonly own: OwnMaster;
+  readonly localMaster: LocalMaster;
   /** The backup to continue from, or undefined for the master's own data. */
-  readonly source: Source | undefined;
+  readonly source: SourceBackup | undefined;
   readonly bump: number;
   readonly unit: UnitCommand | undefined;
 }
@@ -56,27 +56,34 @@ export interface Recovery {
  * Reads the machine's setup and the backup. Throws if the recovered master could not start, or would lose a security
  * setting.
  */
-export async function prepareRecovery(options: RecoverOptions, report: Report<Warning>): Promise<Recovery> {
+export async function prepareRecovery(options: RecoverOptions, report: Report<Warning>): Promise<RecoveryContext> {
   const { dataDir, bump = CLUSTER_LIMITS.KUBERNETES_BUMP } = options;
   const existing = readMachineFile(dataDir);
   const from = options.from ?? (existing?.phase.kind === "recovering" ? existing.phase.backup : undefined);
   const source = from === undefined ? undefined : await readSource(from);
-  const machine = withFront(existing === undefined ? newMachine(options, source) : survivingMachine(existing, options), options);
-  const unit = existing === undefined || unitOf(dataDir) === "own" ? options.unit : undefined;
-  await refuseUnfitMachine(dataDir, machine, unit);
-  const own = await readOwnMaster(
+  const machine = withVirtualIp(existing === undefined ? newMachine(options, source) : survivingMachine(existing, options), options);
+  const unit = existing === undefined || unitOwnership(dataDir) === "own" ? options.unit : undefined;
+  await runPreflightChecks(dataDir, machine, unit);
+  const localMaster = await readLocalMaster(
     dataDir,
     machine,
-    existing === undefined ? listedIn(source?.cluster?.spec ?? { masters: [] }) : undefined,
+    existing === undefined ? toListedMasters(source?.cluster?.spec ?? { masters: [] }) : undefined,
   );
-  refuseUnfitSettings(options, machine, own);
-  const warnings = [...(await checkSettings(dataDir, machine)), ...(await guardBackupSettings(dataDir, own.spec, source?.cluster?.spec))];
+  validateRecoverySettings(options, machine, localMaster);
+  const warnings = [
+    ...(await checkSettings(dataDir, machine)),
+    ...(await checkBackupProtections(dataDir, localMaster.spec, source?.cluster?.spec)),
+  ];
   for (const text of warnings) report({ kind: "warning", text });
-  return { dataDir, existing, machine, own, source, bump, unit };
+  return { dataDir, existing, machine, localMaster, source, bump, unit };
 }
 
 /** A machine keeps its own settings, even if the backup's were stricter. Without the backup's encryption, its Secrets would be unreadable. */
-export async function guardBackupSettings(dataDir: string, next: ClusterSpec, saved: ClusterSpec | undefined): Promise<readonly string[]> {
+export async function checkBackupProtections(
+  dataDir: string,
+  next: ClusterSpec,
+  saved: ClusterSpec | undefined,
+): Promise<readonly string[]> {
   if (saved === undefined) return [];
   const path = settingsPath(dataDir);
   const file = await readUnset(path);
@@ -93,7 +100,7 @@ export async function guardBackupSettings(dataDir: string, next: ClusterSpec, sa
   }
 }
 
-async function readSource(path: string): Promise<Source> {
+async function readSource(path: string): Promise<SourceBackup> {
   const { revision } = await readOrigin(path);
   try {
     return { path, revision, cluster: readClusterBackup(path) };
@@ -106,18 +113,18 @@ async function readSource(path: string): Promise<Source> {
 }
 
 function survivingMachine(machine: MachineFile, options: RecoverOptions): MachineFile {
-  refuseUninstalled(machine);
+  throwIfUninstalling(machine);
   if (machine.settings === undefined)
     throw new OperationError("wrongMachineState", `${machine.name} is not a master`, {
       fix: "repeat the command on a master, or with --from on a new machine",
     });
   const moved = withCurrentAddress(machine);
-  refuseChangedSetup(options, moved);
+  throwIfSetupDiffers(options, moved);
   return moved;
 }
 
 /** A new machine takes the settings and the keys from the backup. */
-function newMachine(options: RecoverOptions, source: Source | undefined): MachineFile {
+function newMachine(options: RecoverOptions, source: SourceBackup | undefined): MachineFile {
   if (source === undefined)
     throw new OperationError("wrongMachineState", "this machine is not a master of trimast init or join", {
       fix: "trimast recover --from BACKUP",
@@ -126,15 +133,15 @@ function newMachine(options: RecoverOptions, source: Source | undefined): Machin
     throw new OperationError("clusterBackupUnreadable", `${source.path}.cluster is missing: it has the cluster's keys`, {
       fix: "copy both files of the backup",
     });
-  const settings = settingsOf(source.cluster.spec);
+  const settings = deriveMasterSettings(source.cluster.spec);
   if (typeof settings === "string")
     throw new OperationError("wrongMachineState", `the backup's cluster cannot be recovered here: ${settings}`, {
-      fix: `trimast snapshot restore ${quoted(source.path)} --data-dir DIR`,
+      fix: `trimast snapshot restore ${shellQuote(source.path)} --data-dir DIR`,
     });
   return { formatVersion: MACHINE_FORMAT, phase: { kind: "recovering" }, role: "master", ...chooseMachineSetup(options), settings };
 }
 
-function withFront(machine: MachineFile, { front }: RecoverOptions): MachineFile {
+function withVirtualIp(machine: MachineFile, { front }: RecoverOptions): MachineFile {
   const { settings } = machine;
   if (front === undefined || settings === undefined) return machine;
   const { front: _front, holdFront: _holdFront, ...others } = settings.cluster;
@@ -142,14 +149,14 @@ function withFront(machine: MachineFile, { front }: RecoverOptions): MachineFile
   return { ...machine, settings: { ...settings, cluster } };
 }
 
-function refuseUnfitSettings(options: RecoverOptions, machine: MachineFile, { spec }: OwnMaster): void {
+function validateRecoverySettings(options: RecoverOptions, machine: MachineFile, { spec }: LocalMaster): void {
   const isOverridden = spec.front !== machine.settings?.cluster.front || (options.front !== false && !spec.holdFront);
   if (options.front !== undefined && isOverridden)
     throw new OperationError("wrongValue", `a flag and ${settingsPath(options.dataDir)} both set the shared address`, {
       fix: "leave one of them out",
     });
   try {
-    refuseUnusableSettings(spec);
+    throwIfSettingsUnusable(spec);
   } catch (error) {
     if (!(error instanceof FrontRefused)) throw error;
     throw new OperationError("cannotHoldFront", error.message, {

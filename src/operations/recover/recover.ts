@@ -1,11 +1,11 @@
-import { holdsMemberData, type MachineFile, masterDirectory, type OldMaster, writeMachineFile } from "../../cluster/directory/index.js";
+import { hasMemberData, type MachineFile, masterDirectory, type OldMaster, writeMachineFile } from "../../cluster/directory/index.js";
 import { hasOtherKeys } from "../../master/backups/index.js";
 import type { Report } from "../base/index.js";
-import { finishFounding, type LaunchEvent, launch } from "../machine/index.js";
+import { finishFounding, type LaunchEvent, launchService } from "../machine/index.js";
 import type { Invitation } from "../tokens/index.js";
-import { prepareRecovery, type RecoverOptions, type Recovery } from "./prepare.js";
+import { prepareRecovery, type RecoverOptions, type RecoveryContext } from "./prepare.js";
 import { noDataError, type ReplaceEvent, replaceCluster } from "./replace.js";
-import { refuseUnneededRecovery } from "./survivors.js";
+import { checkRecoveryIsNeeded } from "./survivors.js";
 
 /** The summary that the user must confirm before anything is changed. */
 export interface RecoveryPlan {
@@ -18,7 +18,7 @@ export interface RecoveryPlan {
   readonly backup: { readonly revision: number; readonly savedAt: string | undefined; readonly hasOtherKeys: boolean } | undefined;
 }
 
-export interface Recovered {
+export interface RecoveryResult {
   /** Join tokens for the next masters. */
   readonly invitations: readonly Invitation[];
   /** Masters of the replaced cluster. If they come back, they are notified and stop serving. */
@@ -36,30 +36,34 @@ export async function recoverMachine(
   options: RecoverOptions,
   confirm: Confirm,
   report: Report<RecoverEvent>,
-): Promise<Recovered | undefined> {
+): Promise<RecoveryResult | undefined> {
   const recovery = await prepareRecovery(options, report);
   const { dataDir, machine, unit } = recovery;
-  // In the phase `founding`, an interrupted run has already replaced the data. That is kept, unless this run requests
+  // In the phase `recoveredMachine`, an interrupted run has already replaced the data. That is kept, unless this run requests
   // another source or revision.
   const isReplaced = machine.phase.kind === "founding" && options.from === undefined && options.bump === undefined;
-  const founding = isReplaced ? writeMachineFile(dataDir, machine) : await confirmAndReplace(recovery, confirm, report);
-  if (founding === undefined) return undefined;
-  const invitations = await finishFounding(dataDir, founding);
-  await launch({ dataDir, machine: founding, unit }, report);
-  return { invitations, oldMasters: founding.recovery?.oldMasters ?? [] };
+  const recoveredMachine = isReplaced ? writeMachineFile(dataDir, machine) : await confirmAndReplace(recovery, confirm, report);
+  if (recoveredMachine === undefined) return undefined;
+  const invitations = await finishFounding(dataDir, recoveredMachine);
+  await launchService({ dataDir, machine: recoveredMachine, unit }, report);
+  return { invitations, oldMasters: recoveredMachine.recovery?.oldMasters ?? [] };
 }
 
-async function confirmAndReplace(recovery: Recovery, confirm: Confirm, report: Report<ReplaceEvent>): Promise<MachineFile | undefined> {
-  const { dataDir, existing, machine, own, source } = recovery;
+async function confirmAndReplace(
+  recovery: RecoveryContext,
+  confirm: Confirm,
+  report: Report<ReplaceEvent>,
+): Promise<MachineFile | undefined> {
+  const { dataDir, existing, machine, localMaster, source } = recovery;
   const directory = masterDirectory(dataDir, machine.name);
-  if (source === undefined && !holdsMemberData(directory)) throw noDataError(recovery, `${directory} holds no data`);
+  if (source === undefined && !hasMemberData(directory)) throw noDataError(recovery, `${directory} holds no data`);
   const keys = existing === undefined ? source?.cluster : undefined;
-  const statuses = await refuseUnneededRecovery({ dataDir, own, keys, usesOwnData: source === undefined });
+  const statuses = await checkRecoveryIsNeeded({ dataDir, localMaster, keys, usesOwnData: source === undefined });
   return (await confirm(describePlan(recovery))) ? replaceCluster(recovery, statuses, report) : undefined;
 }
 
-function describePlan({ dataDir, machine: { name }, own, source, bump }: Recovery): RecoveryPlan {
-  const others = own.spec.masters.map((master) => master.name).filter((other) => other !== name);
+function describePlan({ dataDir, machine: { name }, localMaster, source, bump }: RecoveryContext): RecoveryPlan {
+  const others = localMaster.spec.masters.map((master) => master.name).filter((other) => other !== name);
   const backup = source && {
     revision: source.revision,
     savedAt: source.cluster?.savedAt,

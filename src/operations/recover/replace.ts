@@ -1,24 +1,24 @@
 import { existsSync } from "node:fs";
 import type { MasterStatus } from "../../cluster/control/index.js";
 import {
-  holdsMemberData,
+  hasMemberData,
   type MachineFile,
   masterDirectory,
-  type RecoveryFacts,
+  type RecoveryInfo,
   readStartRecord,
   writeMachineFile,
 } from "../../cluster/directory/index.js";
-import { quoted } from "../../cluster/settings/index.js";
-import { filled, hexId } from "../../lib/base/index.js";
+import { shellQuote } from "../../cluster/settings/index.js";
+import { hexId, omitUndefined } from "../../lib/base/index.js";
 import { SILENT } from "../../lib/host/index.js";
 import { listBackups, placeKeys, saveBackup } from "../../master/backups/index.js";
-import { asOldMasters, listedIn } from "../../master/machine/index.js";
+import { toListedMasters, toOldMasters } from "../../master/machine/index.js";
 import { OperationError, type Report, type Warning } from "../base/index.js";
 import { recordSpec } from "../machine/index.js";
 import { readOrigin, recoverMember, type StoppedMaster, snapshotAlone, storedIds } from "../member-data/index.js";
 import { stopService } from "../service/index.js";
 import { inheritFromBackups } from "./inheritance.js";
-import type { Recovery } from "./prepare.js";
+import type { RecoveryContext } from "./prepare.js";
 
 export type ReplaceEvent =
   | Warning
@@ -41,40 +41,49 @@ export type ReplaceEvent =
  * README).
  */
 export async function replaceCluster(
-  recovery: Recovery,
+  recovery: RecoveryContext,
   statuses: readonly MasterStatus[],
   report: Report<ReplaceEvent>,
 ): Promise<MachineFile> {
-  const { dataDir, machine, own, source, bump } = recovery;
+  const { dataDir, machine, localMaster, source, bump } = recovery;
   const replaces = await findReplacedCluster(recovery);
-  const gathered = gatherFacts(recovery, statuses, replaces);
+  const knownState = collectKnownState(recovery, statuses, replaces);
 
   // 1. From here on the service does not start, so the data stays as it is while it is saved.
-  writeMachineFile(dataDir, { ...machine, ...gathered, phase: { kind: "recovering", ...filled({ backup: source?.path, replaces }) } });
+  writeMachineFile(dataDir, {
+    ...machine,
+    ...knownState,
+    phase: { kind: "recovering", ...omitUndefined({ backup: source?.path, replaces }) },
+  });
   await stopService(dataDir);
   if (source?.cluster !== undefined) placeKeys(dataDir, source.cluster);
   const backup = await saveOwnData(recovery, report);
   const origin = await readOrigin(backup);
-  const inherited = await inheritFromBackups({ dataDir, own, facts: gathered.recovery, source: origin }, report);
-  const highest = Math.max(gathered.knownRevision, inherited.revision);
-  const planned = { ...machine, recovery: inherited.facts, knownRevision: highest + bump };
+  const inherited = await inheritFromBackups({ dataDir, localMaster, facts: knownState.recovery, source: origin }, report);
+  const highestRevision = Math.max(knownState.knownRevision, inherited.revision);
+  const planned = { ...machine, recovery: inherited.facts, knownRevision: highestRevision + bump };
 
   // 2. From here on the member's directory may be half replaced, so a repeat reads the backup instead.
-  writeMachineFile(dataDir, { ...planned, phase: { kind: "recovering", backup, ...filled({ replaces }) } });
+  writeMachineFile(dataDir, { ...planned, phase: { kind: "recovering", backup, ...omitUndefined({ replaces }) } });
   const member = await recoverMember(stoppedMaster(recovery), backup, replaces, planned.knownRevision - origin.revision);
-  recordSpec(dataDir, { ...own.spec, masters: [own.master] });
+  recordSpec(dataDir, { ...localMaster.spec, masters: [localMaster.master] });
 
   // 3. The data is complete, so a repeat only starts the new cluster.
-  const founding = writeMachineFile(dataDir, { ...planned, phase: { kind: "founding" } });
-  const revisions = { keptRevision: origin.revision, highestKnownRevision: highest, newRevision: member.revision };
+  const recoveredMachine = writeMachineFile(dataDir, { ...planned, phase: { kind: "founding" } });
+  const revisions = { keptRevision: origin.revision, highestKnownRevision: highestRevision, newRevision: member.revision };
   report({ kind: "replaced", name: machine.name, clusterId: member.clusterId, setAside: member.setAside, ...revisions });
-  return founding;
+  return recoveredMachine;
 }
 
-const stoppedMaster = ({ dataDir, own }: Recovery): StoppedMaster => ({ dataDir, cluster: own.spec, master: own.master, log: SILENT });
+const stoppedMaster = ({ dataDir, localMaster }: RecoveryContext): StoppedMaster => ({
+  dataDir,
+  cluster: localMaster.spec,
+  master: localMaster.master,
+  log: SILENT,
+});
 
 /** Returns the old cluster's id. After an interrupted run the member's directory may have the new id already, so the phase comes first. */
-async function findReplacedCluster({ dataDir, machine: { name, phase } }: Recovery): Promise<string | undefined> {
+async function findReplacedCluster({ dataDir, machine: { name, phase } }: RecoveryContext): Promise<string | undefined> {
   const directory = masterDirectory(dataDir, name);
   const ids = await storedIds(directory);
   const recordedId = phase.kind === "recovering" ? phase.replaces : undefined;
@@ -83,14 +92,14 @@ async function findReplacedCluster({ dataDir, machine: { name, phase } }: Recove
 }
 
 /** Collects the old masters and the highest revision from the settings, from masters that responded, and from an interrupted run. */
-function gatherFacts(
-  { machine, own, source }: Recovery,
+function collectKnownState(
+  { machine, localMaster, source }: RecoveryContext,
   statuses: readonly MasterStatus[],
   replaces: string | undefined,
-): { readonly recovery: RecoveryFacts; readonly knownRevision: number } {
+): { readonly recovery: RecoveryInfo; readonly knownRevision: number } {
   const { ancestors = [], oldMasters = [] } = machine.recovery ?? {};
   const listedMasters = [
-    ...[own.spec, source?.cluster?.spec ?? own.spec].flatMap(listedIn),
+    ...[localMaster.spec, source?.cluster?.spec ?? localMaster.spec].flatMap(toListedMasters),
     ...statuses.flatMap(({ members = [] }) => members),
   ];
   return {
@@ -98,20 +107,20 @@ function gatherFacts(
     recovery: {
       beganWallMs: Date.now(),
       ancestors: replaces === undefined ? ancestors : [replaces, ...ancestors],
-      oldMasters: [...asOldMasters(listedMasters), ...oldMasters],
+      oldMasters: [...toOldMasters(listedMasters), ...oldMasters],
     },
   };
 }
 
 /** Saves the master's own data as a backup, and returns the path of the backup to continue from. */
-async function saveOwnData(recovery: Recovery, report: Report<ReplaceEvent>): Promise<string> {
-  const { dataDir, existing, machine, own, source } = recovery;
+async function saveOwnData(recovery: RecoveryContext, report: Report<ReplaceEvent>): Promise<string> {
+  const { dataDir, existing, machine, localMaster, source } = recovery;
   const { name, phase } = machine;
   const isHalfReplaced = phase.kind === "recovering" && phase.backup !== undefined;
-  if (source !== undefined && (isHalfReplaced || !holdsMemberData(masterDirectory(dataDir, name)))) return source.path;
+  if (source !== undefined && (isHalfReplaced || !hasMemberData(masterDirectory(dataDir, name)))) return source.path;
   try {
     const { path } = await snapshotAlone(stoppedMaster(recovery), (chunks) =>
-      saveBackup({ dataDir, name, reason: "recovery", chunks, file: { spec: own.spec } }),
+      saveBackup({ dataDir, name, reason: "recovery", chunks, file: { spec: localMaster.spec } }),
     );
     report({ kind: "ownDataSaved", name, path });
     return source?.path ?? path;
@@ -127,9 +136,9 @@ async function saveOwnData(recovery: Recovery, report: Report<ReplaceEvent>): Pr
   }
 }
 
-export function noDataError({ dataDir, own: { spec } }: Recovery, what: string): OperationError {
+export function noDataError({ dataDir, localMaster: { spec } }: RecoveryContext, what: string): OperationError {
   const newest = listBackups(dataDir, spec).find(({ path }) => existsSync(path));
   return new OperationError("cannotRepair", what, {
-    fix: `recover on another master, or: trimast recover --from ${newest ? quoted(newest.path) : "BACKUP"}`,
+    fix: `recover on another master, or: trimast recover --from ${newest ? shellQuote(newest.path) : "BACKUP"}`,
   });
 }

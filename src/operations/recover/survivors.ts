@@ -2,14 +2,14 @@ import type { MasterStatus } from "../../cluster/control/index.js";
 import type { ClusterFile } from "../../cluster/directory/index.js";
 import { prepareCertificates } from "../../cluster/pki/index.js";
 import { type ClusterBackup, placeKeys } from "../../master/backups/index.js";
-import { askForMembers, refuseRecovery } from "../../master/machine/index.js";
+import { fetchMemberStatuses, findRecoveryObjection } from "../../master/machine/index.js";
 import { OperationError } from "../base/index.js";
-import { inTemporaryDirectory, type OwnMaster } from "../machine/index.js";
+import { inTemporaryDirectory, type LocalMaster } from "../machine/index.js";
 import { createStatusFetcher } from "../observe/remote/index.js";
 
 interface SurvivorCheck {
   readonly dataDir: string;
-  readonly own: OwnMaster;
+  readonly localMaster: LocalMaster;
   /** The backup whose keys are used if the machine has none yet. */
   readonly keys: ClusterBackup | undefined;
   readonly usesOwnData: boolean;
@@ -19,9 +19,9 @@ interface SurvivorCheck {
  * A safety check of `trimast recover`. It queries all known masters, and throws if the cluster can continue without a
  * recovery, or if another master has newer data. Otherwise it resolves with their statuses.
  */
-export async function refuseUnneededRecovery({
+export async function checkRecoveryIsNeeded({
   dataDir,
-  own: { spec, master },
+  localMaster: { spec, master },
   keys,
   usesOwnData,
 }: SurvivorCheck): Promise<readonly MasterStatus[]> {
@@ -30,15 +30,15 @@ export async function refuseUnneededRecovery({
   const fetchStatuses = (directory: string): Promise<readonly MasterStatus[]> => {
     // With an expired or missing certificate, every master would seem to be down.
     prepareCertificates(directory, spec, [master]);
-    return askForMembers(urls, createStatusFetcher(directory, file));
+    return fetchMemberStatuses(urls, createStatusFetcher(directory, file));
   };
-  const answers = keys === undefined ? await fetchStatuses(dataDir) : await withKeys(keys, fetchStatuses);
-  const refusal = refuseRecovery({ name: master.name, usesOwnData, answers });
-  if (refusal !== undefined) throw new OperationError("recoveryNotNeeded", refusal.why, { fix: refusal.fix });
-  return answers;
+  const statuses = keys === undefined ? await fetchStatuses(dataDir) : await withTemporaryKeys(keys, fetchStatuses);
+  const objection = findRecoveryObjection({ name: master.name, usesOwnData, statuses });
+  if (objection !== undefined) throw new OperationError("recoveryNotNeeded", objection.why, { fix: objection.fix });
+  return statuses;
 }
 
-function withKeys<T>(keys: ClusterBackup, work: (directory: string) => Promise<T>): Promise<T> {
+function withTemporaryKeys<T>(keys: ClusterBackup, work: (directory: string) => Promise<T>): Promise<T> {
   return inTemporaryDirectory("trimast-recover-", (directory) => {
     placeKeys(directory, keys);
     return work(directory);

@@ -1,27 +1,27 @@
 import {
   type ClusterFile,
-  clusterKindOf,
   DirectoryLocked,
-  holdsOurLog,
+  detectClusterKind,
+  hasTrimastWal,
   isRemovedMaster,
   isSpread,
   livingMasters,
   MasterFailed,
   masterDirectory,
   readClusterFile,
-  refuseUnfinishedRestore,
+  throwIfRestoreUnfinished,
 } from "../../cluster/directory/index.js";
 import { MasterStuck, startMasters } from "../../cluster/members/index.js";
 import { answersAt, isOwnAddress } from "../../cluster/processes/index.js";
-import { advise, type ClusterSpec, type MasterSpec, quoted } from "../../cluster/settings/index.js";
-import { filled, hexId, present } from "../../lib/base/index.js";
-import { AdmissionRefused, untilAccepted } from "../../master/machine/index.js";
+import { advise, type ClusterSpec, type MasterSpec, shellQuote } from "../../cluster/settings/index.js";
+import { assertDefined, hexId, omitUndefined } from "../../lib/base/index.js";
+import { AdmissionRefused, retryMembershipChange } from "../../master/machine/index.js";
 import { type Credentials, EtcdError } from "../../store/etcd/api/index.js";
 import { RemoteEtcd, type RemoteOptions } from "../../store/etcd/rpc/client/index.js";
 import { OperationError, type Report } from "../base/index.js";
 import { type StartEvent, startCluster } from "../lifecycle/index.js";
 import type { Rejoined } from "../member-data/index.js";
-import { clusterIn, masterName, refuseIfOriginalRuns, Started } from "../observe/index.js";
+import { requireClusterFile, requireMasterName, StartedProcesses, throwIfOriginalIsRunning } from "../observe/index.js";
 import { explainStoreError, isQuorumLost } from "../observe/remote/index.js";
 import { checkNewSettings, keepSchedulerConfig } from "../start/index.js";
 import { type TlsFlags, tlsFor } from "../store-tls/index.js";
@@ -63,7 +63,7 @@ export async function rejoinMaster(options: RejoinOptions): Promise<{ readonly i
   const { dataDir, name, timeoutMs, report } = options;
   const target = await checkTarget(options);
   const { master, isLocal } = target;
-  const started = new Started(dataDir);
+  const started = new StartedProcesses(dataDir);
   if (isLocal) await startOthers(target, started, report);
   const { rejoinMember } = await import("../member-data/index.js");
   const clients = createClients(target, options);
@@ -77,7 +77,7 @@ export async function rejoinMaster(options: RejoinOptions): Promise<{ readonly i
     report({ kind: "rejoined", ...rejoined });
     if (!isLocal) return { isStarted: false };
     await startCluster({ dataDir, names: [name], all: false, report });
-    started.check();
+    started.throwIfAnyExited();
     await promote(api, rejoined.id, report);
     return { isStarted: true };
   } finally {
@@ -90,7 +90,7 @@ export async function rejoinMaster(options: RejoinOptions): Promise<{ readonly i
  * earlier release, which does not.
  */
 async function promote(api: RemoteEtcd, id: string, report: Report<RejoinEvent>): Promise<void> {
-  await untilAccepted(async (context) => {
+  await retryMembershipChange(async (context) => {
     const learner = (await api.memberList(context, { linearizable: true })).members.find((m) => m.isLearner && hexId(m.id) === id);
     if (learner !== undefined) await api.memberPromote(context, learner.id);
   }).catch((error: Error) => {
@@ -100,17 +100,17 @@ async function promote(api: RemoteEtcd, id: string, report: Report<RejoinEvent>)
 }
 
 async function checkTarget({ dataDir, name, configured, timeoutMs }: RejoinOptions): Promise<Target> {
-  refuseUnfinishedRestore(dataDir);
-  refuseIfOriginalRuns(dataDir);
-  const spec = configured ?? clusterIn(dataDir).spec;
-  masterName(spec, name);
-  const master = present(
+  throwIfRestoreUnfinished(dataDir);
+  throwIfOriginalIsRunning(dataDir);
+  const spec = configured ?? requireClusterFile(dataDir).spec;
+  requireMasterName(spec, name);
+  const master = assertDefined(
     spec.masters.find((m) => m.name === name),
     "a master that was found by name",
   );
   if (spec.masters.length === 1)
     throw new OperationError("wrongMasterState", `${name} is the only master: there is no other one to copy the data from`, {
-      fix: `move ${quoted(masterDirectory(dataDir, name))} away, then: trimast snapshot restore FILE --data-dir ${quoted(dataDir)}`,
+      fix: `move ${shellQuote(masterDirectory(dataDir, name))} away, then: trimast snapshot restore FILE --data-dir ${shellQuote(dataDir)}`,
     });
   const isLocal = configured === undefined && !isSpread(spec, master);
   const file = readClusterFile(dataDir);
@@ -118,20 +118,20 @@ async function checkTarget({ dataDir, name, configured, timeoutMs }: RejoinOptio
     throw new OperationError("wrongMasterState", `${name} is running`, {
       fix: isLocal ? `trimast kill ${name}, then repeat the command` : "stop its service, then repeat the command",
     });
-  await refuseOtherMachine(master);
+  await throwIfRunningElsewhere(master);
   // The old member must not be removed for a master that then cannot start.
   if (isLocal) await checkNewSettings({ ...spec, masters: [master] }, undefined);
   return { dataDir, spec, master, isLocal, timeoutMs };
 }
 
 /** On the wrong machine, a rejoin would remove a member that works. */
-async function refuseOtherMachine(master: MasterSpec): Promise<void> {
+async function throwIfRunningElsewhere(master: MasterSpec): Promise<void> {
   const { name, peerUrls, advertisePeerUrls } = master;
-  const isOwn = await Promise.all(peerUrls.map(isOwnAddress));
-  if (isOwn.includes(false))
+  const areLocalAddresses = await Promise.all(peerUrls.map(isOwnAddress));
+  if (areLocalAddresses.includes(false))
     throw new OperationError("wrongMasterState", `${name} runs on another machine`, { fix: "repeat the command there" });
-  const answering = await Promise.all(advertisePeerUrls.map(answersAt));
-  const url = advertisePeerUrls[answering.indexOf(true)];
+  const areListening = await Promise.all(advertisePeerUrls.map(answersAt));
+  const url = advertisePeerUrls[areListening.indexOf(true)];
   if (url !== undefined)
     throw new OperationError("wrongMasterState", `${name} is running, or another program listens at ${url}`, {
       fix: "stop it, then repeat the command on its machine",
@@ -139,12 +139,12 @@ async function refuseOtherMachine(master: MasterSpec): Promise<void> {
 }
 
 /** `up` does not start a cluster while one master is refused, so the others are started here: one at a time, because another may fail too. */
-async function startOthers({ dataDir, spec, master }: Target, started: Started, report: Report<RejoinEvent>): Promise<void> {
+async function startOthers({ dataDir, spec, master }: Target, started: StartedProcesses, report: Report<RejoinEvent>): Promise<void> {
   for (const { name } of spec.masters) {
-    const file = clusterIn(dataDir);
+    const file = requireClusterFile(dataDir);
     const isRunning = livingMasters(file).some((m) => m.name === name);
     if (name === master.name || isRunning) continue;
-    const canStart = !isRemovedMaster(dataDir, name) && holdsOurLog(masterDirectory(dataDir, name));
+    const canStart = !isRemovedMaster(dataDir, name) && hasTrimastWal(masterDirectory(dataDir, name));
     if (!canStart) continue;
     started.add(name);
     try {
@@ -164,10 +164,10 @@ interface Client {
   readonly options: Omit<RemoteOptions, "endpoints">;
 }
 
-function createClients({ dataDir, spec, master }: Target, { endpoints: named, tls, user }: RejoinOptions): readonly Client[] {
-  const endpoints = named ?? spec.masters.flatMap((m) => (m === master ? [] : m.advertiseClientUrls.slice(0, 1)));
+function createClients({ dataDir, spec, master }: Target, { endpoints: explicitEndpoints, tls, user }: RejoinOptions): readonly Client[] {
+  const endpoints = explicitEndpoints ?? spec.masters.flatMap((m) => (m === master ? [] : m.advertiseClientUrls.slice(0, 1)));
   const file: ClusterFile = { formatVersion: 1, spec, origin: "", masters: [] };
-  const options = filled({ tls: tlsFor(tls, endpoints, { dataDir, file }), user, ignoreProxy: named === undefined });
+  const options = omitUndefined({ tls: tlsFor(tls, endpoints, { dataDir, file }), user, ignoreProxy: explicitEndpoints === undefined });
   return endpoints.map((endpoint) => ({ endpoint, options, api: new RemoteEtcd({ endpoints: [endpoint], ...options }) }));
 }
 
@@ -182,17 +182,17 @@ async function chooseMember(target: Target, clients: readonly Client[]): Promise
     const outcomes = await Promise.allSettled(
       clients.map(async (client) => ({ client, ...(await client.api.memberList(context, { linearizable })) })),
     );
-    const answers = outcomes.flatMap((outcome) => (outcome.status === "fulfilled" ? [outcome.value] : []));
-    const clusters = new Set(answers.map(({ header, members }) => [header.clusterId, ...members.map((m) => m.id)].join()));
+    const responses = outcomes.flatMap((outcome) => (outcome.status === "fulfilled" ? [outcome.value] : []));
+    const clusters = new Set(responses.map(({ header, members }) => [header.clusterId, ...members.map((m) => m.id)].join()));
     if (clusters.size > 1) {
-      const which = answers.map(
+      const descriptions = responses.map(
         ({ client, header, members }) => `${client.endpoint}: ${hexId(header.clusterId)} with ${members.length} members`,
       );
-      throw new OperationError("otherCluster", `the other masters are not one cluster (${which.join("; ")})`, {
+      throw new OperationError("otherCluster", `the other masters are not one cluster (${descriptions.join("; ")})`, {
         fix: "repeat the command with --endpoints and a master of the correct cluster",
       });
     }
-    if (answers[0] !== undefined) return answers[0].client;
+    if (responses[0] !== undefined) return responses[0].client;
     failure = outcomes.find((outcome) => outcome.status === "rejected")?.reason;
   }
   const endpoints = clients.map(({ endpoint }) => endpoint);
@@ -215,9 +215,9 @@ async function toRejoinError({ dataDir, master, timeoutMs }: Target, clients: re
       fix: "start them, or run trimast status on their machines; then repeat the command",
       cause: error,
     });
-  const force = advise("majorityLost", clusterKindOf(dataDir, "master"), { dataDir });
+  const forceAdvice = advise("majorityLost", detectClusterKind(dataDir, "master"), { dataDir });
   return new OperationError("noQuorum", `the other masters have no quorum: ${error.message}`, {
-    fix: `start them. If a majority is lost for good, ${force} for the one with the newest data, then ${advise("memberLost", "master", { name: master.name, dataDir })}`,
+    fix: `start them. If a majority is lost for good, ${forceAdvice} for the one with the newest data, then ${advise("memberLost", "master", { name: master.name, dataDir })}`,
     cause: error,
   });
 }

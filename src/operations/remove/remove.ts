@@ -4,10 +4,10 @@ import { type ClusterView, hasQuorum, type MemberView, majority } from "../../cl
 import { containerNodes, nodeGroupsOf } from "../../cluster/processes/index.js";
 import { type Node, type PersistentVolume, RESOURCES } from "../../kube/api/index.js";
 import { deleteByName, type HttpsOptions } from "../../kube/client/index.js";
-import { filled, nearest } from "../../lib/base/index.js";
+import { nearest, omitUndefined } from "../../lib/base/index.js";
 import { createNodeClock } from "../../lib/host/node/index.js";
 import { releaseLeases } from "../../master/loops/index.js";
-import { forgetOldMaster, freeName, hostOf, isNameBound, untilAccepted } from "../../master/machine/index.js";
+import { forgetOldMaster, hostOf, isNameBound, releaseNodeName, retryMembershipChange } from "../../master/machine/index.js";
 import { drainNode, findStrandedClaims, withClient } from "../../node/process/index.js";
 import { Catalog } from "../../node/registry/catalog/index.js";
 import type { CallContext, Member } from "../../store/etcd/api/index.js";
@@ -35,7 +35,7 @@ export type RemoveEvent =
  * The kind of machine that was removed. An `oldMaster` belonged to a cluster that `trimast recover` replaced, and was
  * only on the list of addresses to notify.
  */
-export type Removed = "thisMachine" | "otherMachine" | "oldMaster";
+export type RemovedMachineKind = "thisMachine" | "otherMachine" | "oldMaster";
 
 interface Removal extends RemoveOptions {
   readonly view: ClusterView;
@@ -50,7 +50,7 @@ interface Removal extends RemoveOptions {
  * Implements `trimast remove`: it drains a machine's node, removes its store member if it is a master, and revokes its
  * certificate. It deletes nothing on that machine, and can be repeated.
  */
-export async function removeMachine(options: RemoveOptions, report: Report<RemoveEvent>): Promise<Removed> {
+export async function removeMachine(options: RemoveOptions, report: Report<RemoveEvent>): Promise<RemovedMachineKind> {
   const { dataDir, name } = options;
   const view = await observeEverywhere(dataDir);
   checkClusterAllowsRemoval(dataDir, view, name);
@@ -58,7 +58,7 @@ export async function removeMachine(options: RemoveOptions, report: Report<Remov
   const master = view.members.find(
     (m) => m.state !== "removed" && (m.name === name || (m.name === m.peerUrl && hostOf(m.peerUrl) === name)),
   );
-  if (master !== undefined) refuseQuorumLoss(view, master);
+  if (master !== undefined) throwIfQuorumWouldBeLost(view, master);
   const admin = await findAdminAccess(
     dataDir,
     view.members.filter((m) => m !== master),
@@ -88,32 +88,32 @@ async function runRemoval(removal: Removal, report: Report<RemoveEvent>): Promis
   const { dataDir, name, view, master, admin, hasNode, isBound } = removal;
   const isRunning = master === undefined ? await isNodeReady(admin, name) : master.status !== undefined;
   if (isRunning && hasNode) await drain(removal, report);
-  await withStoreOf(dataDir, view, async (clientOf) => {
-    const others = clientOf(view.members.filter((m) => m !== master));
+  await withStoreClients(dataDir, view, async (connectTo) => {
+    const others = connectTo(view.members.filter((m) => m !== master));
     if (master !== undefined) {
-      await removeMember(view, master, clientOf);
+      await removeMember(view, master, connectTo);
       report({ kind: "memberRemoved", name: master.name });
     }
     // The image registry's catalog has its own list of masters.
-    await untilAccepted(() => new Catalog(others, createNodeClock()).forget(name));
+    await retryMembershipChange(() => new Catalog(others, createNodeClock()).forget(name));
   });
   // A removed master can no longer release the leases of its scheduler and controllers itself.
   if (master !== undefined) await withClient(admin, "trimast", (client) => releaseLeases(client, name));
   // The certificate is revoked before the Node is deleted, or a running node would register again.
-  await withClient(admin, "trimast", (client) => freeName(client, name));
+  await withClient(admin, "trimast", (client) => releaseNodeName(client, name));
   if (!hasNode && !isBound) return;
   await withClient(admin, "trimast", (client) => deleteByName(client.resource<Node>(RESOURCES.nodes), name));
   report({ kind: "nodeDeleted", name });
 }
 
 /** Lists the names of the masters and nodes that `trimast up` starts from this directory. */
-const startedByUp = (dataDir: string, { file, members }: ClusterView): readonly string[] => [
+const namesStartedByUp = (dataDir: string, { file, members }: ClusterView): readonly string[] => [
   ...[...members, ...containerNodes(dataDir, file.spec)].map(({ name }) => name),
   ...nodeGroupsOf(file).flatMap(({ first, count }) => Array.from({ length: count }, (_, i) => `node-${first + i}`)),
 ];
 
 function checkClusterAllowsRemoval(dataDir: string, view: ClusterView, name: string): void {
-  if (!isOnNetwork(view.file.spec) && startedByUp(dataDir, view).includes(name))
+  if (!isOnNetwork(view.file.spec) && namesStartedByUp(dataDir, view).includes(name))
     throw new OperationError("wrongMachineState", `the masters of ${dataDir} are all on this machine, and ${name} starts with them`, {
       fix: "for a node: kubectl delete node NAME",
     });
@@ -129,7 +129,7 @@ function checkClusterAllowsRemoval(dataDir: string, view: ClusterView, name: str
 
 const isVoter = ({ status }: MemberView): boolean => status !== undefined && status.role !== "learner";
 
-function refuseQuorumLoss({ members, quorum }: ClusterView, leaving: MemberView): void {
+function throwIfQuorumWouldBeLost({ members, quorum }: ClusterView, leaving: MemberView): void {
   if (!isVoter(leaving)) return;
   const healthy = members.filter((m) => m !== leaving && isHealthy(m.status));
   if (quorum.members === 1 && healthy.length === 0)
@@ -145,17 +145,20 @@ function refuseQuorumLoss({ members, quorum }: ClusterView, leaving: MemberView)
 
 function checkStrandedClaims({ name, force }: RemoveOptions, claims: readonly string[], report: Report<Warning>): void {
   if (claims.length === 0) return;
-  const what = `only ${name} has the volumes of these PVCs, so their pods cannot run elsewhere: ${claims.join(", ")}`;
+  const message = `only ${name} has the volumes of these PVCs, so their pods cannot run elsewhere: ${claims.join(", ")}`;
   if (!force)
-    throw new OperationError("machineNeeded", what, {
+    throw new OperationError("machineNeeded", message, {
       fix: "copy the data and delete the PVCs, or add --force: the data stays on that machine",
     });
-  report({ kind: "warning", text: what });
+  report({ kind: "warning", text: message });
 }
 
-function unknownMachineError(name: string, known: readonly string[]): OperationError {
-  const near = nearest(name, known);
-  return new OperationError("noSuchMaster", `no master or node is named ${name}${near === undefined ? "" : `. Did you mean ${near}?`}`);
+function unknownMachineError(name: string, knownNames: readonly string[]): OperationError {
+  const suggestion = nearest(name, knownNames);
+  return new OperationError(
+    "noSuchMaster",
+    `no master or node is named ${name}${suggestion === undefined ? "" : `. Did you mean ${suggestion}?`}`,
+  );
 }
 
 async function drain({ admin, name, force }: Removal, report: Report<RemoveEvent>): Promise<void> {
@@ -166,34 +169,36 @@ async function drain({ admin, name, force }: Removal, report: Report<RemoveEvent
   report({ kind: "warning", text: `${name} is not drained: ${why}` });
 }
 
-type ClientOf = (members: readonly MemberView[]) => RemoteEtcd;
+type ConnectToMembers = (members: readonly MemberView[]) => RemoteEtcd;
 
 const forgetIfOldMaster = (dataDir: string, view: ClusterView, name: string): Promise<boolean> =>
-  withStoreOf(dataDir, view, (clientOf) => untilAccepted((context) => forgetOldMaster(clientOf(view.members), context, name)));
+  withStoreClients(dataDir, view, (connectTo) =>
+    retryMembershipChange((context) => forgetOldMaster(connectTo(view.members), context, name)),
+  );
 
-async function withStoreOf<T>(dataDir: string, { file }: ClusterView, work: (clientOf: ClientOf) => Promise<T>): Promise<T> {
+async function withStoreClients<T>(dataDir: string, { file }: ClusterView, work: (connectTo: ConnectToMembers) => Promise<T>): Promise<T> {
   const clients: RemoteEtcd[] = [];
-  const clientOf: ClientOf = (members) => {
-    const answering = members.filter(({ status }) => status !== undefined);
+  const connectTo: ConnectToMembers = (members) => {
+    const responding = members.filter(({ status }) => status !== undefined);
     // A learner refuses changes. If only one is left, it is about to be promoted.
-    const endpoints = (answering.some(isVoter) ? answering.filter(isVoter) : members).map((m) => m.clientUrl || m.peerUrl);
-    const client = new RemoteEtcd({ endpoints, ignoreProxy: true, ...filled({ tls: tlsFor({}, endpoints, { dataDir, file }) }) });
+    const endpoints = (responding.some(isVoter) ? responding.filter(isVoter) : members).map((m) => m.clientUrl || m.peerUrl);
+    const client = new RemoteEtcd({ endpoints, ignoreProxy: true, ...omitUndefined({ tls: tlsFor({}, endpoints, { dataDir, file }) }) });
     clients.push(client);
     return client;
   };
-  return work(clientOf).finally(() => {
+  return work(connectTo).finally(() => {
     for (const client of clients) client.close();
   });
 }
 
 /** Before the only voter is removed, a learner is promoted. A leader that is removed transfers its leadership by itself. */
-async function removeMember({ members, quorum }: ClusterView, master: MemberView, clientOf: ClientOf): Promise<void> {
-  const others = clientOf(members.filter((m) => m !== master));
+async function removeMember({ members, quorum }: ClusterView, master: MemberView, connectTo: ConnectToMembers): Promise<void> {
+  const others = connectTo(members.filter((m) => m !== master));
   const successor = quorum.members === 1 && isVoter(master) ? members.find((m) => m !== master && isHealthy(m.status)) : undefined;
-  const leavingClient = clientOf([master]);
+  const leavingClient = connectTo([master]);
   const findMember = async (context: CallContext, client: RemoteEtcd, { name, peerUrl }: MemberView): Promise<Member | undefined> =>
     (await client.memberList(context, { linearizable: true })).members.find((m) => m.name === name || m.peerUrls.includes(peerUrl));
-  await untilAccepted(async (context) => {
+  await retryMembershipChange(async (context) => {
     const learner = successor && (await findMember(context, leavingClient, successor));
     if (learner?.isLearner) await leavingClient.memberPromote(context, learner.id);
     const member = await findMember(context, others, master);

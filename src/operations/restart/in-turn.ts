@@ -1,20 +1,20 @@
 import { judgeStop, pollUntil } from "../../cluster/members/index.js";
 import { OperationError, type Report, type Warning } from "../base/index.js";
-import type { Started } from "../observe/index.js";
+import type { StartedProcesses } from "../observe/index.js";
 import { observeEverywhere } from "../observe/index.js";
 
 // This is the loop of a rolling restart: it restarts one process at a time, and stops a store member only if the others
 // keep a quorum.
 
 /** How long a restarted process may fail to respond. A large store takes long to load. */
-const SILENT_MS_MAX = 120_000;
+const NO_RESPONSE_MS_MAX = 120_000;
 /** The time limit for a master that responds again, but is still catching up or filling its API's cache. */
 const READY_MS_MAX = 600_000;
 /** After a restart the others need a moment to report their links as healthy. */
 const SAFE_TO_STOP_MS_MAX = 30_000;
 const POLL_MS = 250;
 
-export interface Restarted {
+export interface RestartedEvent {
   readonly kind: "restarted";
   readonly name: string;
   /** The release that the process runs now, or null if it is unknown. */
@@ -38,8 +38,8 @@ export interface Restartable {
 interface RestartContext {
   readonly dataDir: string;
   readonly keepsQuorum: boolean;
-  readonly started: Started;
-  readonly report: Report<Restarted | Warning>;
+  readonly started: StartedProcesses;
+  readonly report: Report<RestartedEvent | Warning>;
 }
 
 /** Restarts the processes in order. Each is ready again before the next one stops. */
@@ -57,13 +57,13 @@ export async function restartSequentially(processes: readonly Restartable[], con
 
 async function waitUntilSafeToStop(name: string, { dataDir, started, report }: RestartContext): Promise<void> {
   const checkStop = async () => {
-    const verdict = judgeStop((await observeEverywhere(dataDir)).members, name);
-    started.check();
-    return verdict === "notYet" ? undefined : verdict;
+    const safety = judgeStop((await observeEverywhere(dataDir)).members, name);
+    started.throwIfAnyExited();
+    return safety === "notYet" ? undefined : safety;
   };
-  const verdict = await pollUntil(SAFE_TO_STOP_MS_MAX, checkStop, POLL_MS);
-  if (verdict === "onlyVoter") report({ kind: "warning", text: `${name} is the only voter: writes wait while it restarts` });
-  else if (verdict !== "safe")
+  const safety = await pollUntil(SAFE_TO_STOP_MS_MAX, checkStop, POLL_MS);
+  if (safety === "onlyVoter") report({ kind: "warning", text: `${name} is the only voter: writes wait while it restarts` });
+  else if (safety !== "safe")
     throw new OperationError("machineNeeded", `${name} was not restarted: the quorum would be lost`, {
       fix: "trimast status shows what to fix first. If writes may wait, restart one master by its name, without --rolling",
     });
@@ -72,11 +72,11 @@ async function waitUntilSafeToStop(name: string, { dataDir, started, report }: R
 async function waitUntilReady({ name, progress }: Restartable, beganMs: number, { started }: RestartContext): Promise<RestartOutcome> {
   let lastResponseMs = performance.now();
   const poll = async () => {
-    started.check();
+    started.throwIfAnyExited();
     const state = (await progress?.(beganMs)) ?? { release: null };
     if (state === "starting") lastResponseMs = performance.now();
     const isDone = state !== "silent" && state !== "starting";
-    const hasTimedOut = performance.now() - lastResponseMs > SILENT_MS_MAX;
+    const hasTimedOut = performance.now() - lastResponseMs > NO_RESPONSE_MS_MAX;
     return isDone || hasTimedOut ? state : undefined;
   };
   const state = await pollUntil(READY_MS_MAX, poll, POLL_MS);

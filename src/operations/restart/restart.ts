@@ -2,17 +2,17 @@ import { existsSync } from "node:fs";
 import { isHealthy } from "../../cluster/control/index.js";
 import {
   argumentsPath,
-  clusterKindOf,
+  detectClusterKind,
   isMachineDirectory,
   isOnNetwork,
   livingSupervisor,
-  refuseUnfinishedRestore,
+  throwIfRestoreUnfinished,
 } from "../../cluster/directory/index.js";
 import { type ClusterView, type MemberView, restartMasters, STATUS_TIMEOUT_MS } from "../../cluster/members/index.js";
 import { endForSuccessors } from "../../cluster/processes/index.js";
 import { advise, VERSION } from "../../cluster/settings/index.js";
 import { findReady } from "../../kube/client/index.js";
-import { filled, present } from "../../lib/base/index.js";
+import { assertDefined, omitUndefined } from "../../lib/base/index.js";
 import { GRPC } from "../../store/etcd/api/index.js";
 import { RemoteAdmin, RemoteError } from "../../store/etcd/rpc/client/index.js";
 import { OperationError, type Report } from "../base/index.js";
@@ -26,13 +26,21 @@ import {
   startStoppedComponents,
 } from "../lifecycle/index.js";
 import { apiUrlOf, readAdminAccess } from "../observe/api/index.js";
-import { clusterIn, masterName, masterNames, observe, observeEverywhere, refuseIfOriginalRuns, Started } from "../observe/index.js";
-import { checkNewSettings, storedWarnings } from "../start/index.js";
+import {
+  observeEverywhere,
+  observeLocalCluster,
+  parseMasterNames,
+  requireClusterFile,
+  requireMasterName,
+  StartedProcesses,
+  throwIfOriginalIsRunning,
+} from "../observe/index.js";
+import { checkNewSettings, storedSettingsWarnings } from "../start/index.js";
 import { tlsFor } from "../store-tls/index.js";
-import { type Restartable, type Restarted, restartSequentially } from "./in-turn.js";
+import { type Restartable, type RestartedEvent, restartSequentially } from "./in-turn.js";
 import { findWorkers } from "./workers.js";
 
-export type RestartEvent = StartEvent | Restarted | { readonly kind: "restartsDone"; readonly view: ClusterView };
+export type RestartEvent = StartEvent | RestartedEvent | { readonly kind: "restartsDone"; readonly view: ClusterView };
 
 export interface RestartOptions {
   readonly dataDir: string;
@@ -51,42 +59,46 @@ export interface RestartOptions {
  * afterwards, so a rolling restart of all upgrades the cluster.
  */
 export async function restartCluster({ dataDir, names, rolling, report }: RestartOptions): Promise<void> {
-  refuseUnfinishedRestore(dataDir);
+  throwIfRestoreUnfinished(dataDir);
   const view = await observeEverywhere(dataDir);
   const { file } = view;
   const { nodes, masters } = splitNames(dataDir, file, names);
-  const named = names.length > 0;
-  const chosen = named ? masters.map((name) => findMaster(view, name)) : view.members.filter((m) => m.state !== "removed");
-  if (rolling || isRunByServices(dataDir, view)) chosen.sort((a, b) => restartPriority(a) - restartPriority(b));
-  const started = new Started(dataDir);
-  const run = { dataDir, started, report };
+  const hasExplicitNames = names.length > 0;
+  const candidates = hasExplicitNames ? masters.map((name) => findMaster(view, name)) : view.members.filter((m) => m.state !== "removed");
+  if (rolling || isRunByServices(dataDir, view)) candidates.sort((a, b) => restartPriority(a) - restartPriority(b));
+  const started = new StartedProcesses(dataDir);
+  const context = { dataDir, started, report };
   if (isRunByServices(dataDir, view)) {
-    const wanted = chosen.filter((m) => rolling || named || file.masters.some((local) => local.name === m.name));
+    const targets = candidates.filter((m) => rolling || hasExplicitNames || file.masters.some((local) => local.name === m.name));
     await restartSequentially(
-      wanted.map((m) => asRestartable(dataDir, m, prepareServiceRestart(dataDir, m))),
-      { ...run, keepsQuorum: rolling || wanted.length > 1 },
+      targets.map((m) => asRestartable(dataDir, m, prepareServiceRestart(dataDir, m))),
+      { ...context, keepsQuorum: rolling || targets.length > 1 },
     );
   } else {
-    const own = chosen.map((m) => m.name).filter((name) => named || file.spec.masters.some((m) => m.name === name));
-    const wanted = selectLocalMembers(dataDir, file, masterNames(file.spec, own), { named });
+    const configuredNames = candidates
+      .map((m) => m.name)
+      .filter((name) => hasExplicitNames || file.spec.masters.some((m) => m.name === name));
+    const targets = selectLocalMembers(dataDir, file, parseMasterNames(file.spec, configuredNames), { named: hasExplicitNames });
     const { spec } = await readStartSettings(dataDir, file);
     // A running master has read its files already. If one is missing or broken now, the master would stay down.
-    if (wanted.length > 0) await checkNewSettings({ ...spec, masters: spec.masters.filter((m) => wanted.includes(m.name)) }, undefined);
-    for (const text of await storedWarnings({ ...file, spec })) report({ kind: "warning", text });
-    const each = wanted.map((name) => asRestartable(dataDir, findMaster(view, name), () => restartLocalMasters(dataDir, [name], started)));
-    const together = { name: wanted.join(","), restart: () => restartLocalMasters(dataDir, wanted, started) };
-    if (wanted.length > 0) await restartSequentially(rolling ? each : [together], { ...run, keepsQuorum: rolling });
+    if (targets.length > 0) await checkNewSettings({ ...spec, masters: spec.masters.filter((m) => targets.includes(m.name)) }, undefined);
+    for (const text of await storedSettingsWarnings({ ...file, spec })) report({ kind: "warning", text });
+    const oneByOne = targets.map((name) =>
+      asRestartable(dataDir, findMaster(view, name), () => restartLocalMasters(dataDir, [name], started)),
+    );
+    const allAtOnce = { name: targets.join(","), restart: () => restartLocalMasters(dataDir, targets, started) };
+    if (targets.length > 0) await restartSequentially(rolling ? oneByOne : [allAtOnce], { ...context, keepsQuorum: rolling });
     started.add(...(await restartNodes(dataDir, nodes, report)));
-    if (!named) await restartProcesses(dataDir, started, report);
+    if (!hasExplicitNames) await restartProcesses(dataDir, started, report);
   }
-  if (rolling && !named) await restartSequentially(await findWorkers(dataDir, view, report), { ...run, keepsQuorum: false });
+  if (rolling && !hasExplicitNames) await restartSequentially(await findWorkers(dataDir, view, report), { ...context, keepsQuorum: false });
   report({ kind: "restartsDone", view: await observeEverywhere(dataDir) });
-  started.check();
+  started.throwIfAnyExited();
 }
 
 function findMaster({ members }: ClusterView, name: string): MemberView {
-  const member = present(
-    members.find((m) => m.name === masterName({ masters: members }, name)),
+  const member = assertDefined(
+    members.find((m) => m.name === requireMasterName({ masters: members }, name)),
     "a master that was found by name",
   );
   if (member.state === "removed") throw new OperationError("wrongMasterState", `${name} was removed from the cluster`);
@@ -136,15 +148,15 @@ const LEGACY_UNIT_HINT = "; with the unit from the manual of 0.3.0: systemctl re
 function prepareServiceRestart(dataDir: string, { name, status, clientUrl }: MemberView): () => Promise<void> {
   if (status === undefined)
     throw new OperationError("wrongMasterState", `${name} does not answer: nothing was restarted`, {
-      fix: `${advise("mastersDown", clusterKindOf(dataDir))}; for one that is gone for good, trimast status shows what to do`,
+      fix: `${advise("mastersDown", detectClusterKind(dataDir))}; for one that is gone for good, trimast status shows what to do`,
     });
   if (status.service === undefined)
     throw new OperationError("wrongMasterState", `${name} runs an earlier release, or not under a service: nothing was restarted`, {
       fix: `${advise("needsRestart", isMachineDirectory(dataDir) ? "init" : "master")}, on one machine after the other${isMachineDirectory(dataDir) ? "" : LEGACY_UNIT_HINT}`,
     });
   return async () => {
-    const tls = tlsFor({}, [clientUrl], { dataDir, file: clusterIn(dataDir) });
-    const admin = new RemoteAdmin({ endpoints: [clientUrl], ignoreProxy: true, ...filled({ tls }) });
+    const tls = tlsFor({}, [clientUrl], { dataDir, file: requireClusterFile(dataDir) });
+    const admin = new RemoteAdmin({ endpoints: [clientUrl], ignoreProxy: true, ...omitUndefined({ tls }) });
     await admin
       .restart({ deadlineMonotonicMs: performance.now() + 5 * STATUS_TIMEOUT_MS })
       .catch((error: Error) => Promise.reject(toRestartError(name, error)))
@@ -162,32 +174,32 @@ function toRestartError(name: string, error: Error): OperationError {
   });
 }
 
-async function restartLocalMasters(dataDir: string, names: readonly string[], started: Started): Promise<void> {
-  refuseIfOriginalRuns(dataDir);
-  await explainMasterFailure(dataDir, restartMasters(dataDir, await readStartSettings(dataDir, clusterIn(dataDir)), names));
+async function restartLocalMasters(dataDir: string, names: readonly string[], started: StartedProcesses): Promise<void> {
+  throwIfOriginalIsRunning(dataDir);
+  await explainMasterFailure(dataDir, restartMasters(dataDir, await readStartSettings(dataDir, requireClusterFile(dataDir)), names));
   started.add(...names);
-  const supervisor = livingSupervisor(clusterIn(dataDir));
-  if (supervisor !== undefined) await refuseOtherRelease(dataDir, names, supervisor.pid);
+  const supervisor = livingSupervisor(requireClusterFile(dataDir));
+  if (supervisor !== undefined) await throwIfOtherRelease(dataDir, names, supervisor.pid);
 }
 
-/** `up` starts masters from the package that it was started from, which is not always the one of this command. */
-async function refuseOtherRelease(dataDir: string, names: readonly string[], up: number): Promise<void> {
-  const { members } = await observe(dataDir);
+/** `supervisorPid` starts masters from the package that it was started from, which is not always the one of this command. */
+async function throwIfOtherRelease(dataDir: string, names: readonly string[], supervisorPid: number): Promise<void> {
+  const { members } = await observeLocalCluster(dataDir);
   const other = members.find(({ name, status }) => names.includes(name) && status !== undefined && status.version !== VERSION);
   if (other === undefined) return;
   const version = other.status?.version;
   const release = version === undefined ? "an older release" : `release ${version}`;
   throw new OperationError(
     "otherRelease",
-    `${other.name} runs ${release} again: trimast up (pid ${up}) started it. This is release ${VERSION}`,
+    `${other.name} runs ${release} again: trimast up (pid ${supervisorPid}) started it. This is release ${VERSION}`,
   );
 }
 
 /**
  * Restarts the node processes, whose containers keep running. A foreground `trimast up` manages its processes itself.
  */
-async function restartProcesses(dataDir: string, started: Started, report: Report<RestartEvent>): Promise<void> {
-  const file = clusterIn(dataDir);
+async function restartProcesses(dataDir: string, started: StartedProcesses, report: Report<RestartEvent>): Promise<void> {
+  const file = requireClusterFile(dataDir);
   if (livingSupervisor(file) !== undefined) return;
   await endForSuccessors(file);
   await startStoppedComponents(dataDir, started, report);

@@ -1,10 +1,10 @@
 import { type ClusterView, pollUntil } from "../../cluster/members/index.js";
 import { NODE_ANNOTATIONS } from "../../cluster/processes/index.js";
 import { type Node, RESOURCES } from "../../kube/api/index.js";
-import { type HttpsOptions, isNotFound, repeatIfUnknown } from "../../kube/client/index.js";
+import { type HttpsOptions, isNotFound, retryOnUnknownOutcome } from "../../kube/client/index.js";
 import { withClient } from "../../node/process/index.js";
 import type { Report, Warning } from "../base/index.js";
-import { findAdminAccess, isReady, REAL_NODES, releaseOf } from "../observe/api/index.js";
+import { findAdminAccess, isReady, nodeRelease, REAL_NODES_SELECTOR } from "../observe/api/index.js";
 import type { Restartable } from "./in-turn.js";
 
 // `trimast restart --rolling` also restarts the node processes of workers on other machines, through the API. Each
@@ -15,13 +15,15 @@ import type { Restartable } from "./in-turn.js";
 const API_MS_MAX = 30_000;
 const POLL_MS = 500;
 
-const runIdOf = ({ metadata }: Node): string | undefined => metadata.annotations?.[NODE_ANNOTATIONS.run];
+const readRunId = ({ metadata }: Node): string | undefined => metadata.annotations?.[NODE_ANNOTATIONS.run];
 
 /** Returns why a node cannot be restarted from here, with advice, or undefined if it can. */
 export function whyNotRestartable(node: Node): string | undefined {
   if (!isReady(node)) return "it is off, or not ready   fix: start its machine, or there: systemctl restart trimast";
-  if (releaseOf(node) === null) return "it runs an earlier release, or another kubelet   fix: on its machine, systemctl restart trimast";
-  return runIdOf(node) === undefined ? "no worker's service runs it   fix: on its machine, end its process and start it again" : undefined;
+  if (nodeRelease(node) === null) return "it runs an earlier release, or another kubelet   fix: on its machine, systemctl restart trimast";
+  return readRunId(node) === undefined
+    ? "no worker's service runs it   fix: on its machine, end its process and start it again"
+    : undefined;
 }
 
 /** Returns the nodes that do not restart with a master, and warns of each that cannot be restarted from here. */
@@ -34,7 +36,7 @@ export async function findWorkers(
   const admin =
     (await pollUntil(API_MS_MAX, () => findAdminAccess(dataDir).catch(() => undefined), POLL_MS)) ?? (await findAdminAccess(dataDir));
   const { items } = await withClient(admin, "trimast", (client) =>
-    client.resource<Node>(RESOURCES.nodes).listAll({ labelSelector: REAL_NODES }),
+    client.resource<Node>(RESOURCES.nodes).listAll({ labelSelector: REAL_NODES_SELECTOR }),
   );
   const restartedWithMasters = [...nodes, ...members.filter(({ status }) => status?.service === "serve")].map(({ name }) => name);
   const workers: Restartable[] = [];
@@ -47,25 +49,25 @@ export async function findWorkers(
 }
 
 /** A restart needs only permission to patch the Node, which already allows evicting its pods. */
-function restartableByAnnotation(admin: HttpsOptions, before: Node): Restartable {
-  const { name } = before.metadata;
-  const patch = { metadata: { annotations: { [NODE_ANNOTATIONS.restart]: runIdOf(before) } } };
+function restartableByAnnotation(admin: HttpsOptions, originalNode: Node): Restartable {
+  const { name } = originalNode.metadata;
+  const patch = { metadata: { annotations: { [NODE_ANNOTATIONS.restart]: readRunId(originalNode) } } };
   return {
     name,
     restart: () =>
-      withClient(admin, "trimast", (client) => repeatIfUnknown(() => client.resource(RESOURCES.nodes).patch(name, "merge", patch))).catch(
-        (error: unknown) => {
-          if (!isNotFound(error)) throw error;
-        },
-      ),
+      withClient(admin, "trimast", (client) =>
+        retryOnUnknownOutcome(() => client.resource(RESOURCES.nodes).patch(name, "merge", patch)),
+      ).catch((error: unknown) => {
+        if (!isNotFound(error)) throw error;
+      }),
     progress: async () => {
       const node = await withClient(admin, "trimast", (client) => client.resource<Node>(RESOURCES.nodes).get(name)).catch(
-        (error: unknown) => (isNotFound(error) ? undefined : before),
+        (error: unknown) => (isNotFound(error) ? undefined : originalNode),
       );
       if (node === undefined) return "deleted";
-      const release = releaseOf(node);
+      const release = nodeRelease(node);
       // An earlier release, whose version is unknown, leaves the old run ID in place after a rollback.
-      if (runIdOf(node) === runIdOf(before) && release !== null) return "silent";
+      if (readRunId(node) === readRunId(originalNode) && release !== null) return "silent";
       return isReady(node) ? { release } : "starting";
     },
   };

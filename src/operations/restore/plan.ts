@@ -14,7 +14,7 @@ import {
   shippedCluster,
   shippedPath,
 } from "../../cluster/settings/index.js";
-import { filled } from "../../lib/base/index.js";
+import { omitUndefined } from "../../lib/base/index.js";
 
 // `trimast snapshot restore` has up to three sources of settings: the backup, the cluster that the target directory
 // already has, and the user's options. This module chooses among them, and refuses to drop a protection (a security
@@ -32,7 +32,7 @@ export interface RecordedSettings {
  * The cluster that the user requested: their own configuration file, or a built-in ("shipped") one with a given number
  * of masters.
  */
-export interface WantedCluster {
+export interface RequestedCluster {
   readonly wanted: ClusterSpec;
   readonly isFile: boolean;
   readonly origin: string;
@@ -44,7 +44,7 @@ export interface PlanInput {
   /** True if the directory lacks the backup's keys, so that its cluster may be an unrelated one. */
   readonly mayBeOtherCluster?: boolean;
   readonly backup?: RecordedSettings | undefined;
-  readonly cluster?: WantedCluster | undefined;
+  readonly cluster?: RequestedCluster | undefined;
   /**
    * True if only one member is restored. `trimast master` will start it, which uses only its configuration file and
    * inherits nothing.
@@ -62,17 +62,19 @@ const MASTERS_BY_DEFAULT = 3;
 /** Decides the settings of the restored cluster. Pure; throws SettingsRefused if a protection would be lost. */
 export function planRestore(input: PlanInput): RestorePlan {
   const { directory, backup, cluster } = input;
-  const last = directory === undefined ? backup : withNeedsOfData(directory, input);
+  const last = directory === undefined ? backup : withSettingsRequiredByData(directory, input);
   const plan = resolveSettings(input, last);
   if (last === undefined) return { ...plan, warnings: [] };
   const weakened = guardProtections({ last: last.spec, next: plan.spec, file: cluster?.isFile ? cluster.wanted : undefined });
-  const lost = changedKeys(last.spec, plan.spec).flatMap(({ key, isDefault }) => (isDefault ? [key] : []));
-  const whose = directory === undefined ? "backup" : "directory";
+  const lostKeys = changedKeys(last.spec, plan.spec).flatMap(({ key, isDefault }) => (isDefault ? [key] : []));
+  const settingsSource = directory === undefined ? "backup" : "directory";
   const gainsEncryption =
     directory !== undefined && directory.spec.encryptionConfig !== last.spec.encryptionConfig && plan.spec.encryptionConfig !== undefined;
   const warnings = [
-    ...(lost.length === 0 ? [] : [`settings of the ${whose}'s cluster that the new one lacks: ${lost.join(", ")}`]),
-    ...weakened.filter((key) => !lost.includes(key)).map((key) => `the file changes ${key}: the cluster is less restricted than before`),
+    ...(lostKeys.length === 0 ? [] : [`settings of the ${settingsSource}'s cluster that the new one lacks: ${lostKeys.join(", ")}`]),
+    ...weakened
+      .filter((key) => !lostKeys.includes(key))
+      .map((key) => `the file changes ${key}: the cluster is less restricted than before`),
     ...(gainsEncryption ? [`the backup's data is encrypted, so the cluster gets an encryptionConfig: ${plan.spec.encryptionConfig}`] : []),
   ];
   return { ...plan, warnings: [...warnings, ...compareWithBackup(input, plan.spec)] };
@@ -98,18 +100,21 @@ function compareWithBackup({ directory, backup, cluster, mayBeOtherCluster }: Pl
  * Adds the settings that the backup's data depends on: its Secrets may be encrypted, and its Services may have IPv6
  * addresses.
  */
-function withNeedsOfData(directory: RecordedSettings, { backup, cluster }: PlanInput): RecordedSettings {
-  const own = directory.spec.encryptionConfig;
-  const needed = backup?.spec.encryptionConfig;
-  const isDecided = cluster?.wanted.encryptionConfig !== undefined || cluster?.wanted.unset?.includes("encryptionConfig") === true;
-  if (own !== undefined && needed !== undefined && own !== needed && !isDecided)
+function withSettingsRequiredByData(directory: RecordedSettings, { backup, cluster }: PlanInput): RecordedSettings {
+  const directoryEncryption = directory.spec.encryptionConfig;
+  const backupEncryption = backup?.spec.encryptionConfig;
+  const isChosenByUser = cluster?.wanted.encryptionConfig !== undefined || cluster?.wanted.unset?.includes("encryptionConfig") === true;
+  if (directoryEncryption !== undefined && backupEncryption !== undefined && directoryEncryption !== backupEncryption && !isChosenByUser)
     throw new SettingsRefused(
       "file",
-      `the backup was encrypted with ${needed}, and the directory's cluster uses ${own}, which may lack its keys`,
+      `the backup was encrypted with ${backupEncryption}, and the directory's cluster uses ${directoryEncryption}, which may lack its keys`,
       "add --config FILE, with an encryptionConfig that has the backup's keys",
     );
-  const needs = filled({ encryptionConfig: own ?? needed, dualStack: backup?.spec.dualStack || undefined });
-  return { ...directory, spec: { ...directory.spec, ...needs } };
+  const required = omitUndefined({
+    encryptionConfig: directoryEncryption ?? backupEncryption,
+    dualStack: backup?.spec.dualStack || undefined,
+  });
+  return { ...directory, spec: { ...directory.spec, ...required } };
 }
 
 function resolveSettings(
@@ -121,31 +126,31 @@ function resolveSettings(
   if (isOneMember) {
     const stored = cluster === undefined ? directory : undefined;
     if (stored !== undefined)
-      return { ...resolveSpec({ way: "master", wanted: stored.spec, isFile: false, stored }), origin: stored.origin };
-    return { ...resolveSpec({ way: "master", wanted, isFile: true }), origin };
+      return { ...resolveSpec({ command: "master", wanted: stored.spec, isFile: false, stored }), origin: stored.origin };
+    return { ...resolveSpec({ command: "master", wanted, isFile: true }), origin };
   }
-  if (last === undefined) return { ...resolveSpec({ way: "up", wanted, isFile, wantsAuto, inherited: {} }), origin };
+  if (last === undefined) return { ...resolveSpec({ command: "up", wanted, isFile, wantsAuto, inherited: {} }), origin };
   if (cluster === undefined)
-    return { ...resolveSpec({ way: "up", wanted: last.spec, isFile: false, wantsAuto, stored: last }), origin: last.origin };
+    return { ...resolveSpec({ command: "up", wanted: last.spec, isFile: false, wantsAuto, stored: last }), origin: last.origin };
   // `stored` is not passed, because a restore may change what a start must not: the masters, their addresses and their TLS.
-  const masters = isFile ? wanted : withTlsOf(last.spec, wanted);
-  return { ...resolveSpec({ way: "up", wanted: masters, isFile, wantsAuto, inherited: inheritedFrom(last.spec) }), origin };
+  const masters = isFile ? wanted : withInheritedTls(last.spec, wanted);
+  return { ...resolveSpec({ command: "up", wanted: masters, isFile, wantsAuto, inherited: inheritedSettings(last.spec) }), origin };
 }
 
 /** Returns the settings that a cluster keeps on other masters, unless the user's file sets them or lists them in `unset`. */
-const inheritedFrom = (spec: ClusterSpec): Layer => ({
+const inheritedSettings = (spec: ClusterSpec): Layer => ({
   roles: rolesIn(spec),
   nodes: 0,
   ...componentSettings(spec),
   ...protectingSettings(spec),
-  ...filled({ dualStack: spec.dualStack }),
+  ...omitUndefined({ dualStack: spec.dualStack }),
 });
 
 /**
  * Carries TLS with generated certificates over to the built-in configuration's masters. A user's own certificates may
  * not fit other masters, so they are not copied, and the restore is then refused.
  */
-function withTlsOf(last: ClusterSpec, shipped: ClusterSpec): ClusterSpec {
+function withInheritedTls(last: ClusterSpec, shipped: ClusterSpec): ClusterSpec {
   const tls = last.masters[0]?.tls;
   if (tls === undefined || tls.client?.kind === "files" || tls.peer?.kind === "files") return shipped;
   const secure = (urls: readonly string[], side: "client" | "peer"): readonly string[] =>

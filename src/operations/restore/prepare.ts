@@ -2,7 +2,7 @@ import { existsSync } from "node:fs";
 import { join } from "node:path";
 import {
   type ClusterFile,
-  clusterKindOf,
+  detectClusterKind,
   isElsewhere,
   isMachineDirectory,
   livingMasters,
@@ -10,8 +10,8 @@ import {
   readMark,
 } from "../../cluster/directory/index.js";
 import { withFreePorts } from "../../cluster/processes/index.js";
-import { advise, type ClusterSpec, type Provenance, provenanceOf, quoted } from "../../cluster/settings/index.js";
-import { filled } from "../../lib/base/index.js";
+import { advise, buildProvenance, type ClusterSpec, type Provenance, shellQuote } from "../../cluster/settings/index.js";
+import { omitUndefined } from "../../lib/base/index.js";
 import {
   type ClusterBackup,
   ClusterBackupUnreadable,
@@ -21,9 +21,9 @@ import {
   readClusterBackup,
 } from "../../master/backups/index.js";
 import { OperationError } from "../base/index.js";
-import { masterName } from "../observe/index.js";
+import { requireMasterName } from "../observe/index.js";
 import { checkNewSettings, refuseForeignFiles } from "../start/index.js";
-import { planRestore, type WantedCluster } from "./plan.js";
+import { planRestore, type RequestedCluster } from "./plan.js";
 
 // This is the read-only first step of `trimast snapshot restore` and of an import from etcd. It finds the cluster's
 // keys and settings, and checks the target directory.
@@ -33,7 +33,7 @@ export interface Destination {
   readonly dataDir: string;
   /** A `.cluster` file or a data directory that replaces the file beside the snapshot. */
   readonly from?: string | undefined;
-  readonly cluster?: WantedCluster | undefined;
+  readonly cluster?: RequestedCluster | undefined;
   /** Restores only this member. The others are on other machines. */
   readonly member?: string | undefined;
   /** True if free ports are to be chosen automatically. */
@@ -43,48 +43,48 @@ export interface Destination {
 }
 
 /** The file or directory that has the cluster's keys and settings, which a snapshot lacks. */
-export interface Source {
+export interface KeysSource {
   readonly path: string;
   readonly backup: ClusterBackup;
 }
 
-export interface Prepared {
+export interface PreparedRestore {
   readonly spec: ClusterSpec;
   readonly origin: string;
   readonly provenance: Provenance;
   readonly warnings: readonly string[];
   /** The members that are written here. */
   readonly names: readonly string[];
-  readonly source: Source | undefined;
+  readonly source: KeysSource | undefined;
   /** The cluster that the directory has, if the restore is in place. */
   readonly before: ClusterFile | undefined;
 }
 
 /** Reads the backup's and the directory's settings, and makes every check that needs no write. */
-export async function prepareRestore(file: string, destination: Destination): Promise<Prepared> {
+export async function prepareRestore(file: string, destination: Destination): Promise<PreparedRestore> {
   const { dataDir, cluster, member, wantsAuto } = destination;
   if (isMachineDirectory(dataDir))
     throw new OperationError("wrongMachineState", `${dataDir} belongs to the service of trimast init or join`, {
-      fix: `${advise("allDataLost", clusterKindOf(dataDir))}; for a second cluster, name another --data-dir`,
+      fix: `${advise("allDataLost", detectClusterKind(dataDir))}; for a second cluster, name another --data-dir`,
     });
   const source = readSource(file, destination);
   const before = readClusterFile(dataDir);
   if (before && livingMasters(before).length > 0) throw new OperationError("clusterRunning", `masters run in ${dataDir}`);
   const backup = source && { ...source.backup, origin: source.path };
   const isOneMember = member !== undefined;
-  const authority = ["ca.crt", "etcd-ca.crt"].find((name) => backup?.keys[name] !== undefined);
-  const mayBeOtherCluster = authority !== undefined && !existsSync(join(dataDir, "pki", authority));
+  const caFile = ["ca.crt", "etcd-ca.crt"].find((name) => backup?.keys[name] !== undefined);
+  const mayBeOtherCluster = caFile !== undefined && !existsSync(join(dataDir, "pki", caFile));
   const plan = planRestore({ directory: before, mayBeOtherCluster, backup, cluster, isOneMember, wantsAuto });
   const spec = wantsAuto && !isOneMember ? await withFreePorts(plan.spec) : plan.spec;
-  const names = isOneMember ? [masterName(spec, member)] : spec.masters.map(({ name }) => name);
-  const provenance = provenanceOf(spec, { ...plan, ...(wantsAuto && { ports: "auto" }) });
+  const names = isOneMember ? [requireMasterName(spec, member)] : spec.masters.map(({ name }) => name);
+  const provenance = buildProvenance(spec, { ...plan, ...(wantsAuto && { ports: "auto" }) });
   const prepared = { spec, origin: plan.origin, provenance, warnings: plan.warnings, names, source, before };
-  refuseTarget(dataDir, prepared);
+  validateTargetDirectory(dataDir, prepared);
   // A single member's settings are not recorded, and its certificates are copied after the restore.
   if (isOneMember) return prepared;
-  const here = { ...spec, masters: spec.masters.filter((m) => !isElsewhere(dataDir, m)) };
-  await checkNewSettings(here, (before ?? backup)?.spec);
-  return { ...prepared, warnings: [...plan.warnings, ...(await checkInheritedFiles(here, before?.spec))] };
+  const localSpec = { ...spec, masters: spec.masters.filter((m) => !isElsewhere(dataDir, m)) };
+  await checkNewSettings(localSpec, (before ?? backup)?.spec);
+  return { ...prepared, warnings: [...plan.warnings, ...(await checkInheritedFiles(localSpec, before?.spec))] };
 }
 
 /** The files that a backup's settings name may be copied to this machine after the restore, so a missing one is only a warning. */
@@ -96,11 +96,11 @@ function checkInheritedFiles(spec: ClusterSpec, last: ClusterSpec | undefined): 
   );
 }
 
-function readSource(file: string, { from, dataDir }: Destination): Source | undefined {
+function readSource(file: string, { from, dataDir }: Destination): KeysSource | undefined {
   try {
     if (from !== undefined) return { path: from, backup: clusterBackupFrom(from) };
-    const beside = readClusterBackup(file);
-    if (beside !== undefined) return { path: clusterBackupPath(file), backup: beside };
+    const companion = readClusterBackup(file);
+    if (companion !== undefined) return { path: clusterBackupPath(file), backup: companion };
     // A directory whose members were moved away still has the cluster's keys.
     if (readClusterFile(dataDir) !== undefined) return { path: dataDir, backup: clusterBackupFrom(dataDir) };
     return undefined;
@@ -110,7 +110,7 @@ function readSource(file: string, { from, dataDir }: Destination): Source | unde
   }
 }
 
-function refuseTarget(dataDir: string, { spec, names, source }: Prepared): void {
+function validateTargetDirectory(dataDir: string, { spec, names, source }: PreparedRestore): void {
   const mark = readMark(dataDir);
   if (typeof mark !== "object") refuseForeignFiles(dataDir, spec);
   else {
@@ -121,11 +121,11 @@ function refuseTarget(dataDir: string, { spec, names, source }: Prepared): void 
       throw new OperationError(
         "unfinishedRestore",
         `the restore of ${unfinished.name} into ${dataDir} did not finish`,
-        filled({ fix: mark.command }),
+        omitUndefined({ fix: mark.command }),
       );
   }
   if (source && hasOtherKeys(dataDir, source.backup))
     throw new OperationError("directoryNotEmpty", `${join(dataDir, "pki")} holds other keys than ${source.path}`, {
-      fix: `choose another --data-dir, or move ${quoted(join(dataDir, "pki"))} away; --from ${quoted(dataDir)} keeps what is there`,
+      fix: `choose another --data-dir, or move ${shellQuote(join(dataDir, "pki"))} away; --from ${shellQuote(dataDir)} keeps what is there`,
     });
 }

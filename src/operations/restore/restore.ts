@@ -12,13 +12,13 @@ import {
 import * as CLUSTER_LIMITS from "../../cluster/limits/index.js";
 import { withoutApi } from "../../cluster/processes/index.js";
 import type { ClusterSpec } from "../../cluster/settings/index.js";
-import { filled } from "../../lib/base/index.js";
+import { omitUndefined } from "../../lib/base/index.js";
 import { SILENT } from "../../lib/host/index.js";
 import { BackupUnreadable, placeKeys } from "../../master/backups/index.js";
 import { OperationError } from "../base/index.js";
 import type { Imported, NewMember, Restored } from "../member-data/index.js";
-import { placeSchedulerConfig } from "../start/index.js";
-import { type Destination, type Prepared, prepareRestore } from "./prepare.js";
+import { writeSchedulerConfigCopy } from "../start/index.js";
+import { type Destination, type PreparedRestore, prepareRestore } from "./prepare.js";
 import { NO_VOLUMES, type RestoredVolumes, type StagedVolumes, stageVolumes } from "./staged-volumes.js";
 import { restoreInto } from "./target.js";
 
@@ -74,7 +74,7 @@ export async function importEtcdDirectory(options: EtcdOptions): Promise<Restore
   const prepared = await prepareRestore(etcdDirectory, options);
   const spec = prepared.source === undefined ? { ...withoutApi(prepared.spec), nodes: 0 } : prepared.spec;
   const { importEtcd } = await import("../member-data/index.js");
-  const stages: Stages<Imported> = {
+  const stages: StagingSteps<Imported> = {
     stageVolumes: async () => NO_VOLUMES,
     stageMember: (member) => importEtcd({ ...member, bumpRevision: 0, etcdDirectory, etcdWalDirectory }).catch(throwImportError),
   };
@@ -87,7 +87,7 @@ function throwImportError(error: unknown): never {
   throw new OperationError("snapshotUnreadable", error.message, { fix, cause: error });
 }
 
-interface Stages<Member> {
+interface StagingSteps<Member> {
   stageVolumes(): Promise<StagedVolumes>;
   stageMember(member: Omit<NewMember, "bumpRevision">): Promise<Member>;
 }
@@ -98,14 +98,14 @@ interface Stages<Member> {
  */
 function writeCluster<Member extends Restored>(
   destination: Destination,
-  prepared: Prepared,
-  stages: Stages<Member>,
+  prepared: PreparedRestore,
+  stages: StagingSteps<Member>,
 ): Promise<RestoredCluster<Member>> {
   const { dataDir, command } = destination;
   const { spec, names, source, warnings } = prepared;
   return restoreInto(dataDir, { command, members: names }, async (restoration) => {
     const stagedVolumes = await stages.stageVolumes();
-    const common = { cluster: spec, log: SILENT, stageOnly: true, ...filled({ replaces: replacedClusterId(spec, destination) }) };
+    const common = { cluster: spec, log: SILENT, stageOnly: true, ...omitUndefined({ replaces: replacedClusterId(spec, destination) }) };
     const members = new Map<string, Member>();
     for (const name of names) members.set(name, await stages.stageMember({ ...common, name, dataDir: join(dataDir, name) }));
     restoration.publish();
@@ -114,7 +114,7 @@ function writeCluster<Member extends Restored>(
     // With a cluster.json beside a single member, `up` would create empty members in place of those on other machines.
     if (destination.member === undefined) recordSettings(dataDir, prepared);
     for (const [name, { memberId, clusterId }] of members) writeStartRecord(join(dataDir, name), { id: memberId, clusterId });
-    const hollowNodes = addedNodesOf(prepared).reduce((sum, { count }) => sum + count, spec.nodes ?? 0);
+    const hollowNodes = addedNodeGroups(prepared).reduce((sum, { count }) => sum + count, spec.nodes ?? 0);
     return { members, spec, hollowNodes, sourcePath: source?.path, hasKeys: hasKeys(dataDir), volumes, warnings };
   });
 }
@@ -125,21 +125,21 @@ function replacedClusterId(spec: ClusterSpec, { dataDir, member }: Destination):
   return spec.masters.map((m) => readStartRecord(join(dataDir, m.name))?.clusterId).find((id) => id !== undefined);
 }
 
-const addedNodesOf = ({ before, source }: Prepared): readonly NodeGroup[] => (before ?? source?.backup)?.addedNodes ?? [];
+const addedNodeGroups = ({ before, source }: PreparedRestore): readonly NodeGroup[] => (before ?? source?.backup)?.addedNodes ?? [];
 
 const hasKeys = (dataDir: string): boolean => ["ca.crt", "ca.key", "sa.key"].every((name) => existsSync(join(pkiDirectory(dataDir), name)));
 
-function recordSettings(dataDir: string, prepared: Prepared): void {
+function recordSettings(dataDir: string, prepared: PreparedRestore): void {
   const { origin, provenance, before } = prepared;
   const spec = withSchedulerConfig(dataDir, prepared);
-  const facts = { origin, provenance, addedNodes: addedNodesOf(prepared), ...filled({ startedBy: before?.startedBy }) };
-  updateClusterFile(dataDir, () => ({ formatVersion: 1, spec, ...facts, masters: [] }));
+  const metadata = { origin, provenance, addedNodes: addedNodeGroups(prepared), ...omitUndefined({ startedBy: before?.startedBy }) };
+  updateClusterFile(dataDir, () => ({ formatVersion: 1, spec, ...metadata, masters: [] }));
 }
 
 /** If the scheduler's configuration file is gone, the backup's copy replaces it, unless the directory has a copy of its own. */
-function withSchedulerConfig(dataDir: string, { spec, source, before }: Prepared): ClusterSpec {
+function withSchedulerConfig(dataDir: string, { spec, source, before }: PreparedRestore): ClusterSpec {
   const text = source?.backup.schedulerConfig;
   if (spec.schedulerConfig === undefined || text === undefined || existsSync(spec.schedulerConfig)) return spec;
   if (before !== undefined && existsSync(schedulerCopyPath(dataDir))) return spec;
-  return { ...spec, schedulerConfig: placeSchedulerConfig(dataDir, text) };
+  return { ...spec, schedulerConfig: writeSchedulerConfigCopy(dataDir, text) };
 }

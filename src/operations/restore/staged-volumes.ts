@@ -2,7 +2,7 @@ import { existsSync, lstatSync, mkdirSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
 import { type LocalVolume, localVolumes, type Restoration, STAGING_FOLDER } from "../../cluster/directory/index.js";
 import * as CLUSTER_LIMITS from "../../cluster/limits/index.js";
-import { quoted } from "../../cluster/settings/index.js";
+import { shellQuote } from "../../cluster/settings/index.js";
 import { checksumOf, volumesBackupPath } from "../../master/backups/index.js";
 import { throwVolumesError, volumePath } from "../backup/index.js";
 import { OperationError } from "../base/index.js";
@@ -11,7 +11,7 @@ import { OperationError } from "../base/index.js";
 // moves ("publishes") the volumes into place. Their fingerprints are recorded in the restore's marker file, so that a
 // retry removes only what the restore itself has put there.
 
-const containers = () => import("../../node/containers/index.js");
+const importContainersModule = () => import("../../node/containers/index.js");
 
 /** The only paths that are ever moved or removed, whatever an archive's index or a mark says. */
 const VOLUME_PATH = /^node\/(?!\.\.?\/)[^/]+\/claims\/pvc-[^/]+$/;
@@ -28,19 +28,19 @@ export interface StagedVolumes {
 export const NO_VOLUMES: StagedVolumes = { publish: async () => ({ kind: "none" }) };
 
 /** Unpacks the backup's volumes into the staging folder. It refuses to replace a volume in the data directory, which may be newer. */
-export async function stageVolumes(snapshot: string, dataDir: string, known: readonly LocalVolume[]): Promise<StagedVolumes> {
+export async function stageVolumes(snapshot: string, dataDir: string, recordedVolumes: readonly LocalVolume[]): Promise<StagedVolumes> {
   const archive = volumesBackupPath(snapshot);
   if (!existsSync(archive)) {
-    const volumes = known.filter((volume) => !existsSync(join(dataDir, volumePath(volume))));
+    const volumes = recordedVolumes.filter((volume) => !existsSync(join(dataDir, volumePath(volume))));
     return volumes.length === 0 ? NO_VOLUMES : { publish: async () => ({ kind: "missing", volumes }) };
   }
-  const { readVolumeIndex, unpackVolumes } = await containers();
+  const { readVolumeIndex, unpackVolumes } = await importContainersModule();
   const index = await readVolumeIndex(archive).catch(throwVolumesError);
   const paths = index.paths.filter((path) => VOLUME_PATH.test(path));
-  const present = paths.find((path) => existsSync(join(dataDir, path)));
-  if (present !== undefined)
-    throw new OperationError("volumesFailed", `${join(dataDir, present)} already exists`, {
-      fix: `move ${quoted(join(dataDir, "node"))} away to take the backup's volumes, or ${quoted(archive)} to keep those that are there`,
+  const conflictingPath = paths.find((path) => existsSync(join(dataDir, path)));
+  if (conflictingPath !== undefined)
+    throw new OperationError("volumesFailed", `${join(dataDir, conflictingPath)} already exists`, {
+      fix: `move ${shellQuote(join(dataDir, "node"))} away to take the backup's volumes, or ${shellQuote(archive)} to keep those that are there`,
     });
   if (index.snapshot !== checksumOf(snapshot))
     throw new OperationError("volumesFailed", `${archive} was written with another snapshot than ${snapshot}`);
@@ -53,10 +53,10 @@ export async function stageVolumes(snapshot: string, dataDir: string, known: rea
 }
 
 async function publish(dataDir: string, paths: readonly string[], restoration: Restoration): Promise<RestoredVolumes> {
-  const { moveVolumes, removeVolumes, syncVolumeFolders } = await containers();
+  const { moveVolumes, removeVolumes, syncVolumeFolders } = await importContainersModule();
   const staging = resolve(dataDir, STAGING_FOLDER);
   await syncVolumeFolders([staging]);
-  restoration.noteVolumes(Object.fromEntries(paths.map((path) => [path, fingerprintOf(join(staging, path))])));
+  restoration.recordVolumes(Object.fromEntries(paths.map((path) => [path, volumeFingerprint(join(staging, path))])));
   const folders = [...new Set(paths.map((path) => dirname(path)))];
   for (const folder of folders) {
     mkdirSync(join(dataDir, folder), { recursive: true, mode: CLUSTER_LIMITS.DIRECTORY_MODE });
@@ -69,7 +69,7 @@ async function publish(dataDir: string, paths: readonly string[], restoration: R
 }
 
 /** The fingerprint survives a rename, and differs for a volume of the same name that a user put there. */
-function fingerprintOf(path: string): string {
+function volumeFingerprint(path: string): string {
   const stats = lstatSync(path, { bigint: true, throwIfNoEntry: false });
   return stats === undefined ? "" : `${stats.ino} ${stats.mtimeNs}`;
 }
@@ -77,12 +77,13 @@ function fingerprintOf(path: string): string {
 /** Removes the staging folder, and the volumes that an unfinished restore has moved out of it. */
 export async function discardVolumes(dataDir: string, published: Restoration["volumes"]): Promise<void> {
   const staging = resolve(dataDir, STAGING_FOLDER);
-  const isOurs = (path: string): boolean => VOLUME_PATH.test(path) && fingerprintOf(join(dataDir, path)) === published[path];
+  const wasPublishedByRestore = (path: string): boolean =>
+    VOLUME_PATH.test(path) && volumeFingerprint(join(dataDir, path)) === published[path];
   const paths = Object.keys(published)
-    .filter(isOurs)
+    .filter(wasPublishedByRestore)
     .map((path) => resolve(dataDir, path));
   if (paths.length === 0 && !existsSync(staging)) return;
-  const { moveVolumes, removeVolumes } = await containers();
+  const { moveVolumes, removeVolumes } = await importContainersModule();
   // Each volume is moved back before it is deleted, because one that was half deleted in place would no longer match
   // its fingerprint.
   for (const [i, path] of paths.entries()) {

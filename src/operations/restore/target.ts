@@ -12,19 +12,19 @@ export async function restoreInto<T>(
 ): Promise<T> {
   const restoration = Restoration.begin(dataDir, mark);
   try {
-    await discardOwnVolumes(dataDir, restoration);
+    await discardRestoredVolumes(dataDir, restoration);
     const result = await write(restoration);
     restoration.finish();
     return result;
   } catch (error) {
     // If this cleanup fails, the marker file still lists the volumes for the next attempt.
-    await discardOwnVolumes(dataDir, restoration).catch(() => {});
+    await discardRestoredVolumes(dataDir, restoration).catch(() => {});
     restoration.abandon();
     throw error;
   }
 }
 
-async function discardOwnVolumes(dataDir: string, restoration: Restoration): Promise<void> {
+async function discardRestoredVolumes(dataDir: string, restoration: Restoration): Promise<void> {
   await discardVolumes(dataDir, restoration.volumes);
-  restoration.noteVolumes({});
+  restoration.recordVolumes({});
 }

@@ -3,30 +3,30 @@ import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { masterDirectory, REMOVED_FILE } from "../../cluster/directory/index.js";
 import { KeyRing, kubeconfigPath, type RingName } from "../../cluster/pki/index.js";
-import { httpsTransport, pause, RestClient, readKubeconfig, repeatIfUnknown } from "../../kube/client/index.js";
+import { httpsTransport, pause, RestClient, readKubeconfig, retryOnUnknownOutcome } from "../../kube/client/index.js";
 import { hexId } from "../../lib/base/index.js";
 import type { Clock } from "../../lib/host/index.js";
 import { publicKeyHash, writeBundle } from "../../lib/pki/index.js";
 import {
   type Decision,
-  decide,
-  KeyRecord,
-  KINDS,
-  type Kind,
+  decideNextAction,
+  KEYS_BY_ROTATION_KIND,
   ROTATION_LIMITS as LIMITS,
   type NewKeys,
-  type Pending,
+  type PendingTarget,
   type Phase,
   type Progress,
-  type Recorded,
   type Rotation,
+  type RotationKind,
+  type RotationState,
+  RotationStore,
   seal,
 } from "../../master/rotation/index.js";
 import { GRPC, type Member, RemoteError } from "../../store/etcd/api/index.js";
 import { RemoteAdmin, RemoteEtcd, type RemoteOptions } from "../../store/etcd/rpc/client/index.js";
 import { OperationError, type Report } from "../base/index.js";
 import { explainStoreError } from "../observe/remote/index.js";
-import { type NodeRotationStatus, requestNodeRotation, withdrawRequest } from "./nodes.js";
+import { clearNodeRotationRequest, type NodeRotationStatus, requestNodeRotation } from "./nodes.js";
 import { deleteJoinTokens, publishBundles, renewTokenSecrets } from "./objects.js";
 
 // This is the coordinator of `trimast rotate`, which replaces the cluster's CAs or its token signing key in three
@@ -40,20 +40,20 @@ class RotationRefused extends OperationError {
   }
 }
 
-export type Wait = Extract<Decision, { readonly kind: "wait" }> | { readonly kind: "error"; readonly message: string };
+export type WaitReason = Extract<Decision, { readonly kind: "wait" }> | { readonly kind: "error"; readonly message: string };
 export type RotationEvent =
   | { readonly kind: "resumed" | "confirmed"; readonly phase: Phase }
-  | { readonly kind: "waiting"; readonly phase: Phase; readonly wait: Wait }
+  | { readonly kind: "waiting"; readonly phase: Phase; readonly wait: WaitReason }
   | { readonly kind: "grace"; readonly phase: Phase; readonly ms: number };
-export type Outcome =
+export type RotationOutcome =
   | { readonly kind: "finished"; readonly rotated: readonly RingName[] }
   | { readonly kind: "paused"; readonly phase: Phase }
-  | { readonly kind: "timedOut"; readonly phase: Phase; readonly wait: Wait };
+  | { readonly kind: "timedOut"; readonly phase: Phase; readonly wait: WaitReason };
 
 export interface DriverOptions {
   /** The data directory of a master on this machine. */
   readonly dataDir: string;
-  readonly kind: Kind;
+  readonly kind: RotationKind;
   readonly until: Phase;
   readonly skippedNodes: readonly string[];
   /** By default the grace period depends on the kinds of nodes that the cluster has. */
@@ -70,19 +70,19 @@ export interface DriverOptions {
 const ID_BYTES = 6;
 
 /** Begins a rotation, or resumes the one that the store records. */
-export const rotateKeys = (options: DriverOptions): Promise<Outcome> =>
-  new Driver(options).run().catch((error: unknown) => {
+export const rotateKeys = (options: DriverOptions): Promise<RotationOutcome> =>
+  new RotationDriver(options).run().catch((error: unknown) => {
     throw explainStoreError(error, options.endpoints, LIMITS.CALL_MS_MAX);
   });
 
-interface Store {
-  readonly record: KeyRecord;
-  readonly seen: Recorded;
+interface StoreSession {
+  readonly record: RotationStore;
+  readonly state: RotationState;
   readonly members: readonly Member[];
 }
-const nameOf = ({ name, id }: Member): string => name || hexId(id);
+const memberLabel = ({ name, id }: Member): string => name || hexId(id);
 
-class Driver {
+class RotationDriver {
   readonly #options: DriverOptions;
   #endpoints: readonly string[];
   #nodes: NodeRotationStatus | undefined;
@@ -93,13 +93,13 @@ class Driver {
     this.#endpoints = options.endpoints;
   }
 
-  async run(): Promise<Outcome> {
+  async run(): Promise<RotationOutcome> {
     const { clock, timeoutMs, report } = this.#options;
     let rotation = await this.#withStore((store) => this.#beginOrResume(store));
     let sinceMs = clock.monotonicMs();
     let lastReported = "";
     for (;;) {
-      const result = await this.#withStore((store) => this.#advance(store, rotation)).catch((error: Error): Wait => {
+      const result = await this.#withStore((store) => this.#advance(store, rotation)).catch((error: Error): WaitReason => {
         if (error instanceof RotationRefused) throw error;
         return { kind: "error", message: error.message };
       });
@@ -111,7 +111,7 @@ class Driver {
       } else {
         const waitState = { phase: rotation.phase, wait: result };
         if (nowMs - sinceMs >= timeoutMs) return { kind: "timedOut", ...waitState };
-        if (nowMs - sinceMs >= LIMITS.QUIET_MS && lastReported !== JSON.stringify(waitState)) {
+        if (nowMs - sinceMs >= LIMITS.REPORT_WAIT_AFTER_MS && lastReported !== JSON.stringify(waitState)) {
           lastReported = JSON.stringify(waitState);
           report({ kind: "waiting", ...waitState });
         }
@@ -123,13 +123,13 @@ class Driver {
   #context() {
     return { deadlineMonotonicMs: this.#options.clock.monotonicMs() + LIMITS.CALL_MS_MAX };
   }
-  async #withStore<T>(work: (store: Store) => Promise<T>): Promise<T> {
+  async #withStore<T>(work: (store: StoreSession) => Promise<T>): Promise<T> {
     const etcd = new RemoteEtcd(this.#options.remote(this.#endpoints));
     try {
-      const record = new KeyRecord(etcd, () => this.#context());
-      const seen = await record.read();
+      const record = new RotationStore(etcd, () => this.#context());
+      const state = await record.read();
       const { members } = await etcd.memberList(this.#context(), { linearizable: true });
-      return await work({ record, seen, members });
+      return await work({ record, state, members });
     } catch (error) {
       // The next round begins with another member: this one may hang, or be a learner.
       this.#endpoints = [...this.#endpoints.slice(1), ...this.#endpoints.slice(0, 1)];
@@ -143,19 +143,19 @@ class Driver {
     const { dataDir, clock } = this.#options;
     if (!new KeyRing(dataDir, "ca").isUsed) return undefined;
     const client = new RestClient({ transport: httpsTransport(readKubeconfig(kubeconfigPath(dataDir))), clock, userAgent: "trimast" });
-    return repeatIfUnknown(() => work(client)).finally(() => client.close());
+    return retryOnUnknownOutcome(() => work(client)).finally(() => client.close());
   }
 
-  async #beginOrResume({ record, seen, members }: Store): Promise<Rotation> {
+  async #beginOrResume({ record, state, members }: StoreSession): Promise<Rotation> {
     const { dataDir, kind, report } = this.#options;
-    const rings = KINDS[kind].map((name) => new KeyRing(dataDir, name)).filter((ring) => ring.isUsed);
+    const rings = KEYS_BY_ROTATION_KIND[kind].map((name) => new KeyRing(dataDir, name)).filter((ring) => ring.isUsed);
     this.#checkDirectory(rings, members);
     await this.#checkReleases(members);
-    const existing = seen.rotation;
+    const existing = state.rotation;
     if (existing !== undefined && existing.kind !== kind)
       throw new RotationRefused(`a rotation of the ${existing.kind} is in phase ${existing.phase}`, `trimast rotate ${existing.kind}`);
     if (existing !== undefined) {
-      const holders = members.filter(({ id }) => seen.reports.get(hexId(id))?.kind === "confirmed").map(nameOf);
+      const holders = members.filter(({ id }) => state.reports.get(hexId(id))?.kind === "confirmed").map(memberLabel);
       if (this.#readKeys(existing) !== undefined) {
         report({ kind: "resumed", phase: existing.phase });
         return existing;
@@ -168,8 +168,8 @@ class Driver {
     // The keys go to disk first, because a rotation whose keys were lost could not be resumed.
     for (const { ring, key } of keys) ring.trust(key);
     const next = Object.fromEntries(keys.map(({ ring, key }) => [ring.name, publicKeyHash(key.keyPem)]));
-    const rotation: Rotation = { id: randomBytes(ID_BYTES).toString("hex"), cluster: seen.cluster, kind, phase: "trust", next };
-    if (!(await record.begin(seen, rotation))) throw new RotationRefused("another rotation has just begun", "repeat the command");
+    const rotation: Rotation = { id: randomBytes(ID_BYTES).toString("hex"), cluster: state.cluster, kind, phase: "trust", next };
+    if (!(await record.begin(state, rotation))) throw new RotationRefused("another rotation has just begun", "repeat the command");
     return rotation;
   }
   #checkDirectory(rings: readonly KeyRing[], members: readonly Member[]): void {
@@ -183,10 +183,10 @@ class Driver {
         `the cluster has no ${kind === "tokens" ? "API, and so no tokens" : "CA of its own"}`,
         "trimast config print",
       );
-    const keyless = rings.find((ring) => !ring.canSign);
-    if (keyless !== undefined)
+    const ringWithoutKey = rings.find((ring) => !ring.canSign);
+    if (ringWithoutKey !== undefined)
       throw new RotationRefused(
-        `${keyless.keyFile} is missing, and a rotation would leave the new key there`,
+        `${ringWithoutKey.keyFile} is missing, and a rotation would leave the new key there`,
         "copy it to every master first",
       );
   }
@@ -199,24 +199,32 @@ class Driver {
       admin.close();
       return failure instanceof RemoteError && failure.code === GRPC.unimplemented;
     };
-    const earlier = (await Promise.all(members.map(async (member) => ((await runsEarlierRelease(member)) ? [nameOf(member)] : [])))).flat();
-    if (earlier.length > 0)
+    const outdatedMasters = (
+      await Promise.all(members.map(async (member) => ((await runsEarlierRelease(member)) ? [memberLabel(member)] : [])))
+    ).flat();
+    if (outdatedMasters.length > 0)
       throw new RotationRefused(
-        `an earlier release, which cannot change its keys, runs on ${earlier.join(", ")}`,
+        `an earlier release, which cannot change its keys, runs on ${outdatedMasters.join(", ")}`,
         "install this release there, then: trimast restart --rolling",
       );
   }
   #readKeys({ kind, next }: Rotation): NewKeys | undefined {
-    const names = KINDS[kind].filter((name) => next[name] !== undefined);
+    const names = KEYS_BY_ROTATION_KIND[kind].filter((name) => next[name] !== undefined);
     const keys = names.map((name) => [name, new KeyRing(this.#options.dataDir, name).find(next[name] ?? "")] as const);
     return keys.every(([, key]) => key !== undefined) ? Object.fromEntries(keys) : undefined;
   }
 
   /** Runs one round of the rotation. */
-  async #advance(store: Store, expected: Rotation): Promise<Wait | Exclude<Outcome, { kind: "timedOut" }> | InProgress> {
-    const { record, seen } = store;
-    const { rotation } = seen;
-    const finished = { kind: "finished", rotated: KINDS[expected.kind].filter((name) => expected.next[name] !== undefined) } as const;
+  async #advance(
+    store: StoreSession,
+    expected: Rotation,
+  ): Promise<WaitReason | Exclude<RotationOutcome, { kind: "timedOut" }> | InProgress> {
+    const { record, state } = store;
+    const { rotation } = state;
+    const finished = {
+      kind: "finished",
+      rotated: KEYS_BY_ROTATION_KIND[expected.kind].filter((name) => expected.next[name] !== undefined),
+    } as const;
     // Another command, or a write whose response was lost, may have advanced the rotation.
     if (rotation === undefined) return finished;
     if (rotation.id !== expected.id) throw new RotationRefused("another command has begun a new rotation", "let that one finish");
@@ -225,21 +233,21 @@ class Driver {
       this.#nodes = undefined;
       return { kind: "inProgress", rotation };
     }
-    const decision = await this.#observe(store, rotation);
+    const decision = await this.#evaluatePhase(store, rotation);
     if (decision.kind === "wait") {
       this.#confirmedMs = undefined;
       return decision;
     }
     this.#recordConfirmation(rotation.phase, decision);
     if (decision.kind === "pause") return { kind: "paused", phase: rotation.phase };
-    if (decision.kind === "begin" && this.#hasWaited(rotation.kind === "authority" ? LIMITS.SETTLE_MS : 0)) {
+    if (decision.kind === "begin" && this.#hasWaited(rotation.kind === "authority" ? LIMITS.PHASE_PAUSE_MS : 0)) {
       if (rotation.kind === "authority" && decision.phase === "sign") await this.#withApi(deleteJoinTokens);
-      await record.advance(seen, { ...rotation, phase: decision.phase });
+      await record.advance(state, { ...rotation, phase: decision.phase });
     }
     if (decision.kind !== "finish") return { kind: "inProgress", rotation };
     if (rotation.kind === "authority") await this.#withApi(deleteJoinTokens);
-    await this.#withApi(withdrawRequest);
-    return (await record.finish(seen)) ? finished : { kind: "inProgress", rotation };
+    await this.#withApi(clearNodeRotationRequest);
+    return (await record.finish(state)) ? finished : { kind: "inProgress", rotation };
   }
   #recordConfirmation(phase: Phase, decision: Decision): void {
     if (this.#confirmedMs !== undefined) return;
@@ -260,13 +268,13 @@ class Driver {
   /**
    * Performs the steps that `decideNextAction` requests and collects their results, until it returns a final decision.
    */
-  async #observe(store: Store, rotation: Rotation): Promise<Exclude<Decision, { readonly kind: "rewrite" | "ask" }>> {
+  async #evaluatePhase(store: StoreSession, rotation: Rotation): Promise<Exclude<Decision, { readonly kind: "rewrite" | "ask" }>> {
     const { dataDir, until, skippedNodes: skipped } = this.#options;
     const bundle = (name: RingName): string => writeBundle(new KeyRing(dataDir, name).certificates());
     const masters = await this.#deliverKeys(store, rotation);
     let progress: Progress = { ...rotation, until, masters, isGraceOver: this.#hasWaited(this.#graceMs()) };
     for (;;) {
-      const decision = decide(progress);
+      const decision = decideNextAction(progress);
       if (decision.kind === "rewrite") {
         const objects = await this.#withApi((client) =>
           decision.objects === "bundles"
@@ -276,7 +284,7 @@ class Driver {
         progress = { ...progress, objects: objects ?? [] };
       } else if (decision.kind === "ask") {
         this.#nodes = await this.#withApi((client) =>
-          requestNodeRotation(client, { rotation, which: decision.nodes, skipped, ca: bundle("ca") }),
+          requestNodeRotation(client, { rotation, nodeScope: decision.nodes, skipped, ca: bundle("ca") }),
         );
         progress = { ...progress, nodes: this.#nodes?.pending ?? [] };
       } else return decision;
@@ -286,18 +294,18 @@ class Driver {
    * Encrypts the new keys for each master that has requested them, and returns the masters that have not confirmed the
    * phase.
    */
-  async #deliverKeys({ record, seen, members }: Store, rotation: Rotation): Promise<readonly Pending[]> {
-    const pending: Pending[] = [];
+  async #deliverKeys({ record, state, members }: StoreSession, rotation: Rotation): Promise<readonly PendingTarget[]> {
+    const pending: PendingTarget[] = [];
     for (const member of members) {
       const id = hexId(member.id);
-      const last = seen.reports.get(id);
+      const last = state.reports.get(id);
       const report = last?.phase === rotation.phase ? last : undefined;
       if (report?.kind === "confirmed") continue;
-      pending.push({ name: nameOf(member), problem: report?.kind === "failed" ? report.problem : undefined });
-      if (report?.kind !== "needsKeys" || seen.deliveries.get(id)?.to === report.publicKey) continue;
+      pending.push({ name: memberLabel(member), problem: report?.kind === "failed" ? report.problem : undefined });
+      if (report?.kind !== "needsKeys" || state.deliveries.get(id)?.to === report.publicKey) continue;
       const keys = this.#readKeys(rotation);
       if (keys === undefined) throw new Error(`the new keys are no longer in ${this.#options.dataDir}`);
-      await record.deliver(seen, id, seal(JSON.stringify(keys), report.publicKey));
+      await record.deliver(state, id, seal(JSON.stringify(keys), report.publicKey));
     }
     return pending;
   }

@@ -1,22 +1,22 @@
 import { type ConfigMap, type Node, RESOURCES } from "../../kube/api/index.js";
 import { isNotFound, type RestClient } from "../../kube/client/index.js";
 import { isHollowNode, NODE_TRUST, ROTATION_ANNOTATION, ROTATION_PROBLEM_ANNOTATION, type RotationRequest } from "../../kube/meta/index.js";
-import type { Pending, Rotation } from "../../master/rotation/index.js";
+import type { PendingTarget, Rotation } from "../../master/rotation/index.js";
 
 // This is the coordinator's side of a key rotation on nodes. It publishes the current phase in an annotation on a
 // ConfigMap that all nodes watch, and each node confirms it in an annotation on its Node.
 
-const trustMaps = (client: RestClient) => client.resource<ConfigMap>(RESOURCES.configMaps, NODE_TRUST.namespace);
+const trustConfigMaps = (client: RestClient) => client.resource<ConfigMap>(RESOURCES.configMaps, NODE_TRUST.namespace);
 
 export interface NodeRotationStatus {
-  readonly pending: readonly Pending[];
+  readonly pending: readonly PendingTarget[];
   readonly count: number;
   /** True if some of the nodes are not simulated (hollow). */
   readonly hasReal: boolean;
 }
 interface NodeRotationOptions {
   readonly rotation: Rotation;
-  readonly which: "real" | "all";
+  readonly nodeScope: "real" | "all";
   readonly skipped: readonly string[];
   /** The CA as PEM, for a cluster in which no controller publishes it. */
   readonly ca: string;
@@ -25,26 +25,26 @@ interface NodeRotationOptions {
 /** Publishes the phase, and returns the nodes that have not confirmed it yet. */
 export async function requestNodeRotation(
   client: RestClient,
-  { rotation, which, skipped, ca }: NodeRotationOptions,
+  { rotation, nodeScope, skipped, ca }: NodeRotationOptions,
 ): Promise<NodeRotationStatus> {
   const { id, phase, next } = rotation;
   const request: RotationRequest = { step: `${id}/${phase}`, phase, ...(next.ca === undefined ? {} : { authority: next.ca }) };
   const annotations = { [ROTATION_ANNOTATION]: JSON.stringify(request) };
-  const maps = trustMaps(client);
+  const maps = trustConfigMaps(client);
   const map = await maps.get(NODE_TRUST.name).catch(ignoreNotFound);
   if (map === undefined) await maps.create({ metadata: { ...NODE_TRUST, annotations }, data: { "ca.crt": ca } });
   else if (map.metadata.annotations?.[ROTATION_ANNOTATION] !== annotations[ROTATION_ANNOTATION])
     await maps.patch(NODE_TRUST.name, "merge", { metadata: { annotations } });
   const { items } = await client.resource<Node>(RESOURCES.nodes).listAll();
-  const nodes = items.filter((node) => (which === "all" || !isHollowNode(node)) && !skipped.includes(node.metadata.name));
+  const nodes = items.filter((node) => (nodeScope === "all" || !isHollowNode(node)) && !skipped.includes(node.metadata.name));
   const pending = nodes
     .filter(({ metadata }) => metadata.annotations?.[ROTATION_ANNOTATION] !== request.step)
     .map(({ metadata }) => ({ name: metadata.name, problem: metadata.annotations?.[ROTATION_PROBLEM_ANNOTATION] }));
   return { pending, count: nodes.length, hasReal: nodes.some((node) => !isHollowNode(node)) };
 }
 
-export async function withdrawRequest(client: RestClient): Promise<void> {
-  await trustMaps(client)
+export async function clearNodeRotationRequest(client: RestClient): Promise<void> {
+  await trustConfigMaps(client)
     .patch(NODE_TRUST.name, "merge", { metadata: { annotations: { [ROTATION_ANNOTATION]: null } } })
     .catch(ignoreNotFound);
 }

@@ -1,9 +1,9 @@
 import {
   controlSocketPath,
   findUnfinishedSetup,
-  holdsMemberData,
+  hasMemberData,
   isRemovedMaster,
-  lostDataRefusal,
+  lostDataError,
   type MachineFile,
   masterDirectory,
   readMachineFile,
@@ -17,19 +17,19 @@ import { writeFailureOf } from "../../lib/host/folders/index.js";
 import type { Log } from "../../lib/host/index.js";
 import { createNodeClock } from "../../lib/host/node/index.js";
 import { refOf } from "../../lib/host/process/index.js";
-import { MACHINE_LIMITS, MembershipKeeper, specOf } from "../../master/machine/index.js";
+import { buildClusterSpec, MACHINE_LIMITS, MembershipReconciler } from "../../master/machine/index.js";
 import { OperationError } from "../base/index.js";
 import {
   checkNextStart,
   checkSettings,
+  type LocalMaster,
   MasterNotStarted,
-  type OwnMaster,
-  readOwnMaster,
+  readLocalMaster,
   recordSpec,
   withCurrentAddress,
 } from "../machine/index.js";
-import { clusterIn } from "../observe/index.js";
-import { isDiskFull, nodeArguments, recordProcess, serviceProcesses, superviseNode, waitForDiskSpace } from "../service/index.js";
+import { requireClusterFile } from "../observe/index.js";
+import { isDiskFull, nodeArguments, readServiceProcesses, recordProcess, superviseNode, waitForDiskSpace } from "../service/index.js";
 
 /**
  * Implements `trimast serve`, the long-running service of a machine that `trimast init` or `join` has set up. The
@@ -37,7 +37,7 @@ import { isDiskFull, nodeArguments, recordProcess, serviceProcesses, superviseNo
  * rejects if the service cannot start, and otherwise runs until the process exits.
  */
 export async function serveMachine(dataDir: string, log: Log): Promise<never> {
-  const { service } = serviceProcesses(dataDir);
+  const { service } = readServiceProcesses(dataDir);
   if (service !== undefined)
     throw new OperationError("locked", `process ${service.pid} serves ${dataDir}`, { fix: "systemctl status trimast" });
   const machine = readReadyMachine(dataDir);
@@ -54,9 +54,9 @@ export async function serveMachine(dataDir: string, log: Log): Promise<never> {
       throw new MasterNotStarted(machine.name, error);
     });
   else {
-    const moved = followAddress(dataDir, machine, log);
+    const currentMachine = followAddress(dataDir, machine, log);
     for (const name of ["SIGTERM", "SIGINT"]) process.on(name, () => process.exit(0));
-    await superviseNode(dataDir, () => nodeArguments(dataDir, moved), log);
+    await superviseNode(dataDir, () => nodeArguments(dataDir, currentMachine), log);
   }
   return new Promise(() => {});
 }
@@ -67,12 +67,12 @@ export async function serveMachine(dataDir: string, log: Log): Promise<never> {
  */
 async function isMasterNeeded(dataDir: string, machine: MachineFile): Promise<boolean> {
   if (machine.role !== "master") return false;
-  const { spec } = await readOwnMaster(dataDir, machine);
+  const { spec } = await readLocalMaster(dataDir, machine);
   const { createStatusFetcher } = await import("../observe/remote/index.js");
   const fetchStatus = createStatusFetcher(dataDir, { formatVersion: 1, spec, origin: "", masters: [] });
   const urls = spec.masters.flatMap(({ name, advertiseClientUrls }) => (name === machine.name ? [] : advertiseClientUrls.slice(0, 1)));
-  const answers = await Promise.all(urls.map((url) => fetchStatus(url)));
-  return !answers.some((status) => status !== undefined && status.leader !== "");
+  const statuses = await Promise.all(urls.map((url) => fetchStatus(url)));
+  return !statuses.some((status) => status !== undefined && status.leader !== "");
 }
 
 /**
@@ -80,15 +80,15 @@ async function isMasterNeeded(dataDir: string, machine: MachineFile): Promise<bo
  * process exits so that it is restarted normally, because on a full disk the node cannot probe its file system's
  * features. Returns only if a node cannot help.
  */
-async function runNodeUntilDiskHasSpace(dataDir: string, stored: MachineFile, log: Log, atLeastMs: number): Promise<void> {
-  const spec = stored.role === "master" ? (await readOwnMaster(dataDir, stored)).spec : undefined;
-  if (stored.node === undefined || spec?.masters.length === 1 || isRemovedMaster(dataDir, stored.name)) return;
+async function runNodeUntilDiskHasSpace(dataDir: string, storedMachine: MachineFile, log: Log, atLeastMs: number): Promise<void> {
+  const spec = storedMachine.role === "master" ? (await readLocalMaster(dataDir, storedMachine)).spec : undefined;
+  if (storedMachine.node === undefined || spec?.masters.length === 1 || isRemovedMaster(dataDir, storedMachine.name)) return;
   log.warn("the disk is full: only the node runs until there is room", {
     dataDir,
     fix: "delete the pod and the PVC that filled it, or other files",
   });
   for (const name of ["SIGTERM", "SIGINT"]) process.on(name, () => process.exit(0));
-  void superviseNode(dataDir, () => nodeArguments(dataDir, withCurrentAddress(stored, spec?.front), spec), log);
+  void superviseNode(dataDir, () => nodeArguments(dataDir, withCurrentAddress(storedMachine, spec?.front), spec), log);
   await waitForDiskSpace(dataDir, atLeastMs);
   log.info("the disk has room: ending for a restart", { dataDir });
   process.exit(0);
@@ -105,32 +105,32 @@ function readReadyMachine(dataDir: string): MachineFile {
 }
 
 /** Records and returns the machine's current address. If it changes later, the process exits, and its next start uses the new one. */
-function followAddress(dataDir: string, stored: MachineFile, log: Log, front?: string): MachineFile {
-  const machine = withCurrentAddress(stored, front);
-  if (machine !== stored) {
+function followAddress(dataDir: string, storedMachine: MachineFile, log: Log, front?: string): MachineFile {
+  const machine = withCurrentAddress(storedMachine, front);
+  if (machine !== storedMachine) {
     writeMachineFile(dataDir, machine);
-    log.warn("the machine has another address", { from: stored.address, to: machine.address });
+    log.warn("the machine has another address", { from: storedMachine.address, to: machine.address });
   }
-  const watch = setInterval(() => {
+  const addressTimer = setInterval(() => {
     if (withCurrentAddress(machine, front) === machine) return;
-    clearInterval(watch);
+    clearInterval(addressTimer);
     log.warn("the machine's address has changed: ending for a restart", { from: machine.address });
     process.kill(process.pid, "SIGTERM");
-  }, MACHINE_LIMITS.ADDRESS_LOOK_MS);
+  }, MACHINE_LIMITS.ADDRESS_POLL_MS);
   return machine;
 }
 
-async function serveMaster(dataDir: string, stored: MachineFile, log: Log): Promise<void> {
-  const { front } = (await readOwnMaster(dataDir, stored)).spec;
-  const machine = followAddress(dataDir, stored, log, front);
-  const own = await readOwnMaster(dataDir, machine);
-  const { spec, master, settings } = own;
+async function serveMaster(dataDir: string, storedMachine: MachineFile, log: Log): Promise<void> {
+  const { front } = (await readLocalMaster(dataDir, storedMachine)).spec;
+  const machine = followAddress(dataDir, storedMachine, log, front);
+  const localMaster = await readLocalMaster(dataDir, machine);
+  const { spec, master, settings } = localMaster;
   const { name } = master;
   const { runMaster } = await import("../../master/process/index.js");
   const { storedIds } = await import("../member-data/index.js");
   const directory = masterDirectory(dataDir, name);
-  checkMembership(dataDir, own);
-  if (!holdsMemberData(directory) && (await storedIds(directory)) === undefined) throw lostDataRefusal(dataDir, spec, name);
+  checkMembership(dataDir, localMaster);
+  if (!hasMemberData(directory) && (await storedIds(directory)) === undefined) throw lostDataError(dataDir, spec, name);
   await waitForClock({ dataDir, clock: createNodeClock(), log });
   for (const warning of await checkSettings(dataDir, machine)) log.warn(warning);
   prepareCertificates(dataDir, spec, [master]);
@@ -156,14 +156,14 @@ async function serveMaster(dataDir: string, stored: MachineFile, log: Log): Prom
   );
   // This is loaded now, because an upgrade of the package deletes this release's files.
   const { createStatusFetcher } = await import("../observe/remote/index.js");
-  new MembershipKeeper({
+  new MembershipReconciler({
     member,
-    fetchStatus: (url) => createStatusFetcher(dataDir, clusterIn(dataDir))(url),
-    onMembersChanged: (members) => recordSpec(dataDir, specOf(settings, master, members)),
+    fetchStatus: (url) => createStatusFetcher(dataDir, requireClusterFile(dataDir))(url),
+    onMembersChanged: (members) => recordSpec(dataDir, buildClusterSpec(settings, master, members)),
   });
 }
 
-function checkMembership(dataDir: string, { master }: OwnMaster): void {
+function checkMembership(dataDir: string, { master }: LocalMaster): void {
   if (isRemovedMaster(dataDir, master.name))
     throw new OperationError("wrongMachineState", `${master.name} was removed from its cluster`, {
       fix: `trimast uninstall; or, to bring it back: ${advise("memberLost", "init")}`,

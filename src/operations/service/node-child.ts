@@ -7,7 +7,7 @@ import type { ClusterSpec } from "../../cluster/settings/index.js";
 import type { Log } from "../../lib/host/index.js";
 import { startChild, waitForEnd } from "../../lib/host/programs/index.js";
 import { NODE_RESTART_MS_MAX, NODE_RESTART_MS_MIN } from "../../master/machine/index.js";
-import { recordProcess, serviceProcesses } from "./processes.js";
+import { readServiceProcesses, recordProcess } from "./processes.js";
 
 // `trimast serve`, the service of a machine that has joined a cluster, runs the node (kubelet and container runtime) as
 // a child process. This module builds its arguments and restarts it when it exits.
@@ -46,11 +46,11 @@ export function superviseNode(dataDir: string, args: () => readonly string[], lo
 
 async function runNodeWithRestarts(dataDir: string, args: () => readonly string[], log: Log): Promise<never> {
   // The node of the service's last run may still be ending.
-  while (serviceProcesses(dataDir).node !== undefined) await sleep(NODE_RESTART_MS_MIN / 10);
+  while (readServiceProcesses(dataDir).node !== undefined) await sleep(NODE_RESTART_MS_MIN / 10);
   // Only a worker's node may request a restart of the service. Otherwise permission to patch Nodes would allow
   // restarting masters, and so breaking the quorum.
   const env = { ...process.env, [WORKER_VARIABLE]: readMachineFile(dataDir)?.role === "worker" ? "1" : undefined };
-  for (let pauseMs = NODE_RESTART_MS_MIN; ; ) {
+  for (let backoffMs = NODE_RESTART_MS_MIN; ; ) {
     const beganMs = performance.now();
     const child = startChild(process.execPath, [bundled("trimast.js"), ...args()], { env, stdio: ["ignore", "inherit", "inherit", "ipc"] });
     child.once("message", () => {
@@ -60,8 +60,8 @@ async function runNodeWithRestarts(dataDir: string, args: () => readonly string[
     if (child.pid !== undefined) recordProcess(dataDir, "node", child.pid);
     await waitForEnd(child);
     const wasStable = performance.now() - beganMs > NODE_RESTART_MS_MAX;
-    pauseMs = wasStable ? NODE_RESTART_MS_MIN : Math.min(2 * pauseMs, NODE_RESTART_MS_MAX);
-    log.warn("the node has ended, starting it again", { code: child.exitCode ?? child.signalCode ?? "", afterMs: pauseMs });
-    await sleep(pauseMs);
+    backoffMs = wasStable ? NODE_RESTART_MS_MIN : Math.min(2 * backoffMs, NODE_RESTART_MS_MAX);
+    log.warn("the node has ended, starting it again", { code: child.exitCode ?? child.signalCode ?? "", afterMs: backoffMs });
+    await sleep(backoffMs);
   }
 }

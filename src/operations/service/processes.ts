@@ -14,13 +14,13 @@ import { stopUnit } from "./systemd.js";
 /** The service's own process, and its child that runs the node. */
 type ServiceProcesses = Partial<Record<"service" | "node", ProcessRef>>;
 
-const pathOf = (dataDir: string): string => join(dataDir, "run", "service.pids");
+const pidFilePath = (dataDir: string): string => join(dataDir, "run", "service.pids");
 const POLL_MS = 50;
 
 /** Returns the recorded processes that are still alive. */
-export function serviceProcesses(dataDir: string): ServiceProcesses {
+export function readServiceProcesses(dataDir: string): ServiceProcesses {
   try {
-    const all = JSON.parse(readFileSync(pathOf(dataDir), "utf8")) as Required<ServiceProcesses>;
+    const all = JSON.parse(readFileSync(pidFilePath(dataDir), "utf8")) as Required<ServiceProcesses>;
     return Object.fromEntries(Object.entries(all).filter(([, ref]) => isAlive(ref)));
   } catch {
     // The service has not run yet, or a power cut has emptied the file.
@@ -28,17 +28,17 @@ export function serviceProcesses(dataDir: string): ServiceProcesses {
   }
 }
 
-export function recordProcess(dataDir: string, which: keyof ServiceProcesses, pid: number): void {
-  mkdirSync(dirname(pathOf(dataDir)), { recursive: true, mode: CLUSTER_LIMITS.DIRECTORY_MODE });
-  const text = JSON.stringify({ ...serviceProcesses(dataDir), [which]: refOf(pid) });
+export function recordProcess(dataDir: string, role: keyof ServiceProcesses, pid: number): void {
+  mkdirSync(dirname(pidFilePath(dataDir)), { recursive: true, mode: CLUSTER_LIMITS.DIRECTORY_MODE });
+  const text = JSON.stringify({ ...readServiceProcesses(dataDir), [role]: refOf(pid) });
   try {
-    replaceFile(pathOf(dataDir), text);
+    replaceFile(pidFilePath(dataDir), text);
   } catch (error) {
     ignoreFullDisk(error);
-    const existing = statSync(pathOf(dataDir), { throwIfNoEntry: false });
+    const existing = statSync(pidFilePath(dataDir), { throwIfNoEntry: false });
     if (existing === undefined) throw error;
     // Overwriting in place reuses the file's block, so it also works on a full disk.
-    writeFileSync(pathOf(dataDir), text.padEnd(existing.size), { flag: "r+" });
+    writeFileSync(pidFilePath(dataDir), text.padEnd(existing.size), { flag: "r+" });
   }
 }
 
@@ -48,9 +48,9 @@ export function recordProcess(dataDir: string, which: keyof ServiceProcesses, pi
  */
 export async function stopService(dataDir: string): Promise<void> {
   await stopUnit(dataDir);
-  const running = (): readonly ProcessRef[] => Object.values(serviceProcesses(dataDir));
+  const running = (): readonly ProcessRef[] => Object.values(readServiceProcesses(dataDir));
   for (const name of ["SIGTERM", "SIGKILL"] as const) {
-    for (const one of running()) signal(one, name);
+    for (const ref of running()) signal(ref, name);
     const deadlineMs = performance.now() + SERVICE_STOP_MS_MAX;
     while (running().length > 0 && performance.now() < deadlineMs) await sleep(POLL_MS);
   }

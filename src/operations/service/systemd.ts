@@ -19,12 +19,12 @@ const unitHeader = (dataDir: string): string =>
   `# Written by trimast for ${JSON.stringify(resolve(dataDir))}; trimast uninstall removes it.`;
 
 /** Returns whether the unit runs this data directory. An `other` unit was written by hand or for another directory, and is never touched. */
-export function unitOf(dataDir: string): "absent" | "own" | "other" {
+export function unitOwnership(dataDir: string): "absent" | "own" | "other" {
   if (!existsSync(UNIT_PATH)) return "absent";
   return readFileSync(UNIT_PATH, "utf8").startsWith(`${unitHeader(dataDir)}\n`) ? "own" : "other";
 }
 
-export interface UnitFacts {
+export interface UnitOptions {
   readonly dataDir: string;
   /** The path of the Node.js executable. */
   readonly node: string;
@@ -37,7 +37,7 @@ export interface UnitFacts {
 /** Quotes a word as systemd.syntax(7) requires: as in C, with `%` and `$` doubled. */
 const quote = (word: string): string => (/^[\w/.=@-]+$/.test(word) ? word : JSON.stringify(word).replace(/[%$]/g, "$&$&"));
 
-export function unitText({ dataDir, node, program, stayDownCode }: UnitFacts): string {
+export function renderUnit({ dataDir, node, program, stayDownCode }: UnitOptions): string {
   const directory = resolve(dataDir);
   const command = [node, ...ENGINE_FLAGS, program, "serve", ...(directory === MACHINE_DIRECTORY ? [] : ["--data-dir", directory])];
   const environment = Object.entries(MASTER_ENVIRONMENT).map(([name, value]) => `${name}=${value}`);
@@ -71,20 +71,20 @@ WantedBy=multi-user.target
 
 const systemctl = (...args: readonly string[]): Promise<unknown> => runProgram("systemctl", args, { timeoutMs: 4 * SERVICE_STOP_MS_MAX });
 
-export async function installUnit(facts: UnitFacts): Promise<void> {
-  replaceFile(UNIT_PATH, unitText(facts));
+export async function installUnit(options: UnitOptions): Promise<void> {
+  replaceFile(UNIT_PATH, renderUnit(options));
   chmodSync(UNIT_PATH, UNIT_MODE);
   await systemctl("daemon-reload");
   await systemctl("enable", "--now", UNIT);
 }
 
 export async function stopUnit(dataDir: string): Promise<void> {
-  if (hasSystemd() && unitOf(dataDir) === "own") await systemctl("stop", UNIT);
+  if (hasSystemd() && unitOwnership(dataDir) === "own") await systemctl("stop", UNIT);
 }
 
 /** Returns false if this directory has no unit. */
 export async function removeUnit(dataDir: string): Promise<boolean> {
-  if (!hasSystemd() || unitOf(dataDir) !== "own") return false;
+  if (!hasSystemd() || unitOwnership(dataDir) !== "own") return false;
   await systemctl("disable", "--now", UNIT);
   rmSync(UNIT_PATH);
   await systemctl("daemon-reload");

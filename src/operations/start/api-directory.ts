@@ -9,7 +9,7 @@ import { refuseForeignFiles } from "./data-directory.js";
 // provide its certificates.
 
 /** Throws if the directory has files of other programs, unless it already has a CA. */
-export function refuseForeignApiDirectory(dataDir: string): void {
+export function validateApiDirectory(dataDir: string): void {
   if (!existsSync(join(dataDir, "pki", "ca.crt"))) refuseForeignFiles(dataDir, { masters: [] });
 }
 

@@ -6,7 +6,7 @@ import { OperationError } from "../base/index.js";
  * Lists the files that masters read at their start. The scheduler's configuration is checked separately, because a copy
  * can replace it.
  */
-function filesOf(spec: ClusterSpec): readonly unknown[] {
+function referencedFiles(spec: ClusterSpec): readonly unknown[] {
   const apiFiles = spec.loops === undefined ? [] : namedSettingFiles(spec).filter((file) => file !== spec.schedulerConfig);
   return [...apiFiles, ...spec.masters.flatMap(({ tls }) => [tls?.client, tls?.peer]).filter((side) => side?.kind === "files")];
 }
@@ -17,8 +17,8 @@ function filesOf(spec: ClusterSpec): readonly unknown[] {
  * `next` lists only the masters of this machine. Without `last`, all files count as new.
  */
 export async function checkNewSettings(next: ClusterSpec, last: ClusterSpec | undefined): Promise<void> {
-  const previousFiles = last === undefined ? [] : filesOf(last);
-  if (filesOf(next).every((file) => previousFiles.some((other) => isDeepStrictEqual(file, other)))) return;
+  const previousFiles = last === undefined ? [] : referencedFiles(last);
+  if (referencedFiles(next).every((file) => previousFiles.some((other) => isDeepStrictEqual(file, other)))) return;
   const { checkSettingFiles } = await import("../../master/process/index.js");
   await checkSettingFiles(next).catch((error: Error) => {
     throw new OperationError("startFailed", error.message, {

@@ -10,8 +10,8 @@ import {
   DEFAULT_DATA_DIR,
   findMasters,
   foreignFiles,
+  hasTrimastWal,
   holdsEtcdData,
-  holdsOurLog,
   isForeignClusterFile,
   MEMBER_FOLDER,
   masterDirectory,
@@ -22,7 +22,7 @@ import {
 } from "../../cluster/directory/index.js";
 import { kubeconfigPath } from "../../cluster/pki/index.js";
 import type { ClusterSpec } from "../../cluster/settings/index.js";
-import { quoted } from "../../cluster/settings/index.js";
+import { shellQuote } from "../../cluster/settings/index.js";
 import { existingFolder, freeBytesAt } from "../../lib/host/folders/index.js";
 import { OperationError } from "../base/index.js";
 
@@ -62,7 +62,7 @@ export function prepareUndo(dataDir: string, { masters }: ClusterSpec): () => vo
 export function refuseForeignFiles(dataDir: string, spec: Pick<ClusterSpec, "masters">): void {
   if (readClusterFile(dataDir) !== undefined) return;
   const masters = spec.masters.map((m) => m.name);
-  if (masters.some((name) => holdsOurLog(join(dataDir, name)))) return;
+  if (masters.some((name) => hasTrimastWal(join(dataDir, name)))) return;
   refuse(dataDir, clusterFolder(masters), { foreign: foreignByContent(dataDir), named: namedFiles(spec) });
 }
 
@@ -109,7 +109,7 @@ function foreignByContent(dataDir: string): readonly string[] {
 
 /** The same for a member's own directory, as etcd's --data-dir names it. */
 export function refuseForeignMember(directory: string, spec: Pick<ClusterSpec, "masters">): void {
-  if (!holdsOurLog(directory)) refuse(directory, MEMBER_FOLDER, { foreign: [], named: namedFiles(spec) });
+  if (!hasTrimastWal(directory)) refuse(directory, MEMBER_FOLDER, { foreign: [], named: namedFiles(spec) });
 }
 
 interface KnownFiles {
@@ -119,7 +119,7 @@ interface KnownFiles {
 
 function refuse(directory: string, folder: OwnedFolder, known: KnownFiles): void {
   if (holdsEtcdData(directory)) {
-    const fix = `trimast import ${quoted(directory)} brings the data over; or name another --data-dir`;
+    const fix = `trimast import ${shellQuote(directory)} brings the data over; or name another --data-dir`;
     throw new OperationError("etcdData", `${directory} holds the data of a real etcd (${join(directory, "member")})`, { fix });
   }
   if (statSync(directory, { throwIfNoEntry: false })?.isDirectory() === false)
@@ -131,7 +131,7 @@ function refuse(directory: string, folder: OwnedFolder, known: KnownFiles): void
     "foreignFiles",
     `${directory} holds files that are not Trimast's: ${foreign.slice(0, NAMED_MAX).join(", ")}${more}`,
     {
-      fix: `name a directory of its own: --data-dir ${quoted(freshName(directory))}`,
+      fix: `name a directory of its own: --data-dir ${shellQuote(freshName(directory))}`,
     },
   );
 }

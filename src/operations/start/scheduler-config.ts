@@ -16,7 +16,7 @@ export async function keepSchedulerConfig(dataDir: string, spec: ClusterSpec): P
       () => true,
       () => false,
     );
-    if (isValid) placeSchedulerConfig(dataDir, readText(file));
+    if (isValid) writeSchedulerConfigCopy(dataDir, readText(file));
     return spec;
   }
   if (existsSync(copy)) return { ...spec, schedulerConfig: copy };
@@ -39,7 +39,7 @@ export async function readSchedulerWarnings(path: string | undefined): Promise<r
   }
 }
 
-export function placeSchedulerConfig(dataDir: string, text: string): string {
+export function writeSchedulerConfigCopy(dataDir: string, text: string): string {
   mkdirSync(dataDir, { recursive: true, mode: CLUSTER_LIMITS.DIRECTORY_MODE });
   replaceFile(schedulerCopyPath(dataDir), text);
   return schedulerCopyPath(dataDir);

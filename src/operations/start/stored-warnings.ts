@@ -7,7 +7,7 @@ type Cluster = Pick<ClusterFile, "spec" | "addedNodes">;
  * Returns warnings for the CLI to print at a start, about settings that an earlier release stored but this one would
  * reject as new input. The processes log them too, but few people read those logs.
  */
-export async function storedWarnings(cluster: Cluster): Promise<readonly string[]> {
+export async function storedSettingsWarnings(cluster: Cluster): Promise<readonly string[]> {
   const { store, schedulerConfig } = cluster.spec;
   const isCopy = schedulerConfig !== undefined && isSchedulerCopy(schedulerConfig);
   // A master that cannot read it fails with the same error; one that runs is not affected.

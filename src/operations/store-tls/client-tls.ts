@@ -1,7 +1,7 @@
 import { existsSync, readFileSync } from "node:fs";
 import { resolve } from "node:path";
 import { type ClusterFile, clusterCertificate, masterDirectory, ownCertificate } from "../../cluster/directory/index.js";
-import { pick } from "../../cluster/settings/index.js";
+import { readFlagOrEnv } from "../../cluster/settings/index.js";
 import { isSecure } from "../../lib/host/index.js";
 import type { RemoteTls } from "../../store/etcd/rpc/client/index.js";
 import { OperationError } from "../base/index.js";
@@ -26,9 +26,9 @@ export function tlsFor(
 }
 
 function fromFlags(flags: TlsFlags): RemoteTls | undefined {
-  const ca = pick(flags.cacert, "cacert", process.env);
-  const cert = pick(flags.cert, "cert", process.env);
-  const key = pick(flags.key, "key", process.env);
+  const ca = readFlagOrEnv(flags.cacert, "cacert", process.env);
+  const cert = readFlagOrEnv(flags.cert, "cert", process.env);
+  const key = readFlagOrEnv(flags.key, "key", process.env);
   if ((cert === undefined) !== (key === undefined))
     throw new OperationError("wrongValue", "--cert and --key belong together: one of them is missing", { fix: "--cert FILE --key FILE" });
   return readTls({ ca, cert, key }, flags.insecureSkipTlsVerify);

@@ -1,1 +1,1 @@
-export { createNodeToken, createToken, deleteToken, type Invitation, invite, listTokens, removeTokens } from "./tokens.js";
+export { createInvitation, createNodeToken, createToken, deleteToken, type Invitation, listTokens, removeTokens } from "./tokens.js";

@@ -2,10 +2,10 @@ import { isLoopback } from "../../cluster/settings/index.js";
 import { RESOURCES } from "../../kube/api/index.js";
 import { deleteByName, type HttpsOptions } from "../../kube/client/index.js";
 import {
+  computeMasterProof,
+  deriveMasterSettings,
   hostOf,
   MACHINE_LIMITS,
-  masterProof,
-  settingsOf,
   TOKEN_KEYS,
   TOKEN_SECRETS,
   type TokenSecret,
@@ -14,7 +14,7 @@ import {
 import { createBootstrapToken, kubeconfigText, pinOf, withClient } from "../../node/process/index.js";
 import { OperationError, type Report } from "../base/index.js";
 import { findAdminAccess, readAdminAccess } from "../observe/api/index.js";
-import { clusterIn } from "../observe/index.js";
+import { requireClusterFile } from "../observe/index.js";
 
 // This module implements `trimast token`, which manages the bootstrap tokens with which machines join the cluster, like
 // `kubeadm token`.
@@ -29,12 +29,17 @@ export interface Invitation {
 }
 
 /** Creates a token with which a machine joins at the server of `access`. */
-export async function invite(dataDir: string, access: HttpsOptions, role: Invitation["role"], ttlMs?: number): Promise<Invitation> {
+export async function createInvitation(
+  dataDir: string,
+  access: HttpsOptions,
+  role: Invitation["role"],
+  ttlMs?: number,
+): Promise<Invitation> {
   const { MASTER_TOKEN_MS, WORKER_TOKEN_MS, PORTS } = MACHINE_LIMITS;
   const defaultTtlMs = role === "master" ? MASTER_TOKEN_MS : WORKER_TOKEN_MS;
   const expiration = new Date(Date.now() + (ttlMs ?? defaultTtlMs)).toISOString();
   const bearer = await createBootstrapToken(access, { expiration, [TOKEN_KEYS.role]: role });
-  const proof = role === "master" ? [masterProof(dataDir, { bearer, expiration })] : [];
+  const proof = role === "master" ? [computeMasterProof(dataDir, { bearer, expiration })] : [];
   const token = [bearer, pinOf(access.ca ?? ""), ...proof].join(":");
   const { host, hostname, port } = new URL(access.server);
   const address = Number(port) === PORTS.api && !hostname.startsWith("[") ? hostname : host;
@@ -59,12 +64,12 @@ export async function createToken(
   { dataDir, ttlMs }: TokenOptions,
   role: Invitation["role"],
 ): Promise<{ readonly invitation: Invitation; readonly server: string }> {
-  const { spec } = clusterIn(dataDir);
-  if (role === "master") checkMastersCanJoin(dataDir, settingsOf(spec));
+  const { spec } = requireClusterFile(dataDir);
+  if (role === "master") checkMastersCanJoin(dataDir, deriveMasterSettings(spec));
   const access = await findAdminAccess(dataDir);
   // Other machines reach the masters of `up --listen` only at their shared address.
   const server = (isLoopback(hostOf(access.server)) ? spec.front : undefined) ?? access.server;
-  return { invitation: await invite(dataDir, { ...access, server }, role, ttlMs), server };
+  return { invitation: await createInvitation(dataDir, { ...access, server }, role, ttlMs), server };
 }
 
 export interface NodeToken {
@@ -79,15 +84,20 @@ export interface NodeToken {
 export async function createNodeToken({ dataDir, ttlMs }: TokenOptions): Promise<NodeToken> {
   const access = readAdminAccess(dataDir);
   const { server, ca = "" } = access;
-  const { token } = await invite(dataDir, access, "worker", ttlMs).catch((error: Error) => {
+  const { token } = await createInvitation(dataDir, access, "worker", ttlMs).catch((error: Error) => {
     throw new OperationError("apiUnreachable", `the API does not answer at ${server}: ${error.message}`, { fix: "trimast status" });
   });
   const [bearer = ""] = token.split(":");
-  return { server, token, kubeconfig: kubeconfigText(server, ca, bearer), seccompDefault: clusterIn(dataDir).spec.seccompDefault === true };
+  return {
+    server,
+    token,
+    kubeconfig: kubeconfigText(server, ca, bearer),
+    seccompDefault: requireClusterFile(dataDir).spec.seccompDefault === true,
+  };
 }
 
-function checkMastersCanJoin(dataDir: string, settings: ReturnType<typeof settingsOf>): void {
-  const hasKey = masterProof(dataDir, { bearer: "", expiration: "" }) !== undefined;
+function checkMastersCanJoin(dataDir: string, settings: ReturnType<typeof deriveMasterSettings>): void {
+  const hasKey = computeMasterProof(dataDir, { bearer: "", expiration: "" }) !== undefined;
   const keyProblem = hasKey ? undefined : "this machine lacks pki/etcd-ca.key";
   // A string in place of the settings is the reason why there are none.
   const why = typeof settings === "string" ? settings : keyProblem;
@@ -97,7 +107,7 @@ function checkMastersCanJoin(dataDir: string, settings: ReturnType<typeof settin
     });
 }
 
-const SECRETS = `/api/v1/namespaces/${TOKEN_SECRETS.namespace}/secrets`;
+const SECRETS_PATH = `/api/v1/namespaces/${TOKEN_SECRETS.namespace}/secrets`;
 
 export interface ListedToken {
   readonly id: string;
@@ -109,7 +119,7 @@ export interface ListedToken {
 export async function listTokens(dataDir: string): Promise<readonly ListedToken[]> {
   const query = { fieldSelector: `type=${TOKEN_SECRETS.type}` };
   const { items } = await withClient(await findAdminAccess(dataDir), "trimast", (client) =>
-    client.json<{ readonly items: readonly TokenSecret[] }>({ method: "GET", path: SECRETS, query }),
+    client.json<{ readonly items: readonly TokenSecret[] }>({ method: "GET", path: SECRETS_PATH, query }),
   );
   return items.map((secret) => ({
     id: tokenField(secret, "token-id"),
@@ -133,10 +143,11 @@ export async function removeTokens(
   report: Report<{ readonly kind: "removed"; readonly id: string }>,
 ): Promise<void> {
   const access = await findAdminAccess(dataDir);
-  const unknown: string[] = [];
+  const unknownIds: string[] = [];
   for (const id of ids) {
     if (await deleteToken(access, id)) report({ kind: "removed", id });
-    else unknown.push(id);
+    else unknownIds.push(id);
   }
-  if (unknown.length > 0) throw new OperationError("wrongValue", `there is no token ${unknown.join(", ")}`, { fix: "trimast token ls" });
+  if (unknownIds.length > 0)
+    throw new OperationError("wrongValue", `there is no token ${unknownIds.join(", ")}`, { fix: "trimast token ls" });
 }

@@ -21,8 +21,8 @@ export interface UninstallOptions {
   /** Removes only the service and the pods. */
   readonly keepData: boolean;
   readonly confirm: (plan: UninstallPlan) => Promise<boolean>;
-  /** Deletes the directory's files as `reset` does. `last` is deleted after all others. */
-  readonly deleteFiles: (deletion: { readonly names: readonly string[]; readonly last: string }) => Promise<void>;
+  /** Deletes the directory's files as `reset` does. `lastFile` is deleted after all others. */
+  readonly deleteFiles: (deletion: { readonly names: readonly string[]; readonly lastFile: string }) => Promise<void>;
 }
 
 export type StoredData =
@@ -38,7 +38,7 @@ export interface UninstallPlan {
 
 export type UninstallEvent = { readonly kind: "unitRemoved" };
 
-export type Uninstalled =
+export type UninstallResult =
   | { readonly kind: "declined" }
   | { readonly kind: "noMachine"; readonly hadUnit: boolean }
   | { readonly kind: "dataKept"; readonly name: string }
@@ -49,13 +49,13 @@ export type Uninstalled =
  * Implements `trimast uninstall`, like `kubeadm reset`: it removes the service, pods and data that `init` or `join` set
  * up on this machine. Files that Trimast did not write are kept.
  */
-export async function uninstallMachine(options: UninstallOptions, report: Report<UninstallEvent>): Promise<Uninstalled> {
+export async function uninstallMachine(options: UninstallOptions, report: Report<UninstallEvent>): Promise<UninstallResult> {
   const { dataDir, keepData } = options;
   const machine = readMachineFile(dataDir);
   if (machine === undefined) return { kind: "noMachine", hadUnit: await removeUnit(dataDir) };
   const { name } = machine;
   const view = readClusterFile(dataDir) && (await observeEverywhere(dataDir));
-  if (view !== undefined) refuseQuorumLoss(view, machine);
+  if (view !== undefined) throwIfQuorumWouldBeLost(view, machine);
   if (!(await options.confirm({ machine, data: keepData ? [] : listData(dataDir, machine) }))) return { kind: "declined" };
 
   // From here on the service does not start, and only a repeat of this operation is accepted.
@@ -68,7 +68,7 @@ export async function uninstallMachine(options: UninstallOptions, report: Report
     return { kind: "dataKept", name };
   }
   // A repeat recognizes the directory by machine.json, so that file is deleted last.
-  await options.deleteFiles({ names: [name], last: "machine.json" });
+  await options.deleteFiles({ names: [name], lastFile: "machine.json" });
   return { kind: "deleted", name, mayBeListed: isListedElsewhere(view, machine) };
 }
 
@@ -76,10 +76,10 @@ async function removePods(dataDir: string): Promise<void> {
   if (existsSync(nodeRoot(dataDir))) await (await import("../../node/process/index.js")).clearNodes(nodeRoot(dataDir));
 }
 
-function refuseQuorumLoss({ members, quorum }: ClusterView, { name }: MachineFile): void {
-  const own = members.find((m) => m.name === name)?.status;
+function throwIfQuorumWouldBeLost({ members, quorum }: ClusterView, { name }: MachineFile): void {
+  const localStatus = members.find((m) => m.name === name)?.status;
   const hasOthers = members.some((m) => m.name !== name && m.status !== undefined);
-  const isHealthyVoter = isHealthy(own) && own.role !== "learner";
+  const isHealthyVoter = isHealthy(localStatus) && localStatus.role !== "learner";
   const hasBareQuorum = hasQuorum(quorum) && quorum.canLose === 0;
   if (isHealthyVoter && hasOthers && hasBareQuorum)
     throw new OperationError("machineNeeded", `the other masters would have no quorum without ${name}`, {
@@ -100,13 +100,13 @@ function listData(dataDir: string, { name }: MachineFile): readonly StoredData[]
     ["keys", pkiDirectory(dataDir)],
   ] as const;
   return [
-    ...folders.flatMap(([kind, path]) => (existsSync(path) ? [{ kind, path, bytes: bytesIn(path) }] : [])),
+    ...folders.flatMap(([kind, path]) => (existsSync(path) ? [{ kind, path, bytes: directorySize(path) }] : [])),
     ...(existsSync(nodeRoot(dataDir)) ? [{ kind: "node", path: nodeRoot(dataDir) } as const] : []),
     ...(volumes.length > 0 ? [{ kind: "volumes", volumes } as const] : []),
   ];
 }
 
-const bytesIn = (directory: string): number =>
+const directorySize = (directory: string): number =>
   readdirSync(directory, { recursive: true, encoding: "utf8" }).reduce(
     (sum, name) => sum + (lstatSync(join(directory, name), { throwIfNoEntry: false })?.size ?? 0),
     0,

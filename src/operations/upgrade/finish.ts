@@ -27,17 +27,17 @@ export interface UpgradeOptions {
  * is no rollback afterwards, so the members save backups first. Repeating it changes nothing.
  */
 export async function raiseClusterVersion({ members, timeoutMs, confirm, report }: UpgradeOptions): Promise<Versions | "declined"> {
-  const { member, versions } = await findMember(members, timeoutMs ?? REQUEST_TIMEOUT_MS);
+  const { member, versions } = await findRespondingMember(members, timeoutMs ?? REQUEST_TIMEOUT_MS);
   if (versions.clusterVersion >= versions.newestVersion) return versions;
   if (versions.blockers.length > 0)
     throw upgradeBlockedError(`not running this release, or not reachable: ${versions.blockers.join(", ")}`);
   if (!(await confirm())) return "declined";
   const backups = await backUpAll(members, { required: member, timeoutMs: timeoutMs ?? BACKUP_TIMEOUT_MS }, report);
   for (const { name, path } of backups) report({ kind: "backupSaved", name, path });
-  const raiseMs = timeoutMs ?? RAISE_TIMEOUT_MS;
-  return callFinishUpgrade(member, { dryRun: false, timeoutMs: raiseMs }).catch((error: unknown) => {
+  const raiseTimeoutMs = timeoutMs ?? RAISE_TIMEOUT_MS;
+  return callFinishUpgrade(member, { dryRun: false, timeoutMs: raiseTimeoutMs }).catch((error: unknown) => {
     if (error instanceof RemoteError && error.code === GRPC.failedPrecondition) throw upgradeBlockedError(error.message);
-    throw explainStoreError(error, member.endpoints, raiseMs);
+    throw explainStoreError(error, member.endpoints, raiseTimeoutMs);
   });
 }
 
@@ -75,15 +75,15 @@ async function backUpAll(
       admin.close();
     }
   };
-  const answers = (await Promise.all(members.map(backUp))).flat();
-  const failed = answers.find(({ why }) => why !== "");
+  const results = (await Promise.all(members.map(backUp))).flat();
+  const failed = results.find(({ why }) => why !== "");
   if (failed !== undefined)
     throw new OperationError("upgradeBlocked", `${failed.name} cannot save a backup first: ${failed.why}`, { fix: failed.fix });
-  return answers.filter(({ path }) => path !== "");
+  return results.filter(({ path }) => path !== "");
 }
 
 /** Returns the first member that responds. Others may be down, or run an earlier release. */
-async function findMember(
+async function findRespondingMember(
   members: readonly RemoteOptions[],
   timeoutMs: number,
 ): Promise<{ readonly member: RemoteOptions; readonly versions: Versions }> {
@@ -94,7 +94,7 @@ async function findMember(
     const errors: readonly unknown[] = (failure as AggregateError).errors;
     const endpoints = members.flatMap((member) => member.endpoints);
     const isUnimplemented = (error: unknown): boolean => error instanceof RemoteError && error.code === GRPC.unimplemented;
-    const outdatedEndpoints = endpoints.filter((_, at) => isUnimplemented(errors[at]));
+    const outdatedEndpoints = endpoints.filter((_, index) => isUnimplemented(errors[index]));
     const refusal = errors.find((error) => error instanceof EtcdError && !isUnavailable(error));
     if (refusal === undefined && outdatedEndpoints.length > 0)
       throw upgradeBlockedError(`not running this release: ${outdatedEndpoints.join(", ")}`);

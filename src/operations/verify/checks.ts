@@ -15,22 +15,22 @@ export interface Check {
 }
 export type Finding = Omit<Check, "subject">;
 
-export const CLUSTER = "cluster";
+export const CLUSTER_SUBJECT = "cluster";
 
-export const sound = (part: Check["part"], detail: string): Finding => ({ part, verdict: "sound", detail });
-export const unsound = (part: Check["part"], detail: string, fix?: string): Finding => ({
+export const soundFinding = (part: Check["part"], detail: string): Finding => ({ part, verdict: "sound", detail });
+export const unsoundFinding = (part: Check["part"], detail: string, fix?: string): Finding => ({
   part,
   verdict: "unsound",
   detail,
   ...(fix === undefined ? {} : { fix }),
 });
-export const unknown = (part: Check["part"], detail: string, fix: string): Finding => ({ part, verdict: "unknown", detail, fix });
+export const unknownFinding = (part: Check["part"], detail: string, fix: string): Finding => ({ part, verdict: "unknown", detail, fix });
 
-export const about = (subject: string, ...findings: readonly Finding[]): readonly Check[] =>
+export const checksFor = (subject: string, ...findings: readonly Finding[]): readonly Check[] =>
   findings.map((finding) => ({ subject, ...finding }));
 
 /** Returns the worst verdict. An empty list of checks does not count as sound. */
-export function verdictOf(checks: readonly Check[]): Verdict {
+export function overallVerdict(checks: readonly Check[]): Verdict {
   if (checks.some((check) => check.verdict === "unsound")) return "unsound";
   return checks.length > 0 && checks.every((check) => check.verdict === "sound") ? "sound" : "unknown";
 }
@@ -38,5 +38,5 @@ export function verdictOf(checks: readonly Check[]): Verdict {
 export const messageOf = (error: unknown): string => (error instanceof Error ? error.message : String(error));
 
 /** An I/O error proves nothing about the data, so the verdict is unknown. */
-export const unreadable = (part: Check["part"], error: unknown): Finding =>
-  unknown(part, `cannot be read: ${messageOf(error)}`, "remove the cause, or run as the directory's owner; then verify again");
+export const unreadableFinding = (part: Check["part"], error: unknown): Finding =>
+  unknownFinding(part, `cannot be read: ${messageOf(error)}`, "remove the cause, or run as the directory's owner; then verify again");

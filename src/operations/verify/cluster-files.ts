@@ -5,13 +5,13 @@ import {
   type ClusterFile,
   ClusterFileTooNew,
   clusterFilePath,
-  clusterKindOf,
+  detectClusterKind,
   pkiDirectory,
   readClusterFile,
-  withOwnProcesses,
+  withoutOriginalProcesses,
 } from "../../cluster/directory/index.js";
 import { advise } from "../../cluster/settings/index.js";
-import { type Finding, messageOf, sound, unknown, unreadable, unsound } from "./checks.js";
+import { type Finding, messageOf, soundFinding, unknownFinding, unreadableFinding, unsoundFinding } from "./checks.js";
 
 // This is the part of `trimast verify` that checks a data directory's cluster.json, keys and certificates.
 
@@ -23,30 +23,31 @@ export function inspectClusterFile(dataDir: string): { readonly file?: ClusterFi
     text = readFileSync(path, "utf8");
   } catch (error) {
     if (!["ENOENT", "ENOTDIR"].includes((error as NodeJS.ErrnoException).code ?? ""))
-      return { finding: unreadable("configuration", error) };
+      return { finding: unreadableFinding("configuration", error) };
   }
   try {
     const file = readClusterFile(dataDir);
     if (file === undefined) return {};
     // A damaged or missing file has been rebuilt in memory from the arguments of the last start, so its text is compared.
-    if (matchesStoredText(file, text, dataDir)) return { file, finding: sound("configuration", `${path} is intact`) };
+    if (matchesStoredText(file, text, dataDir)) return { file, finding: soundFinding("configuration", `${path} is intact`) };
     return {
       file,
-      finding: unsound(
+      finding: unsoundFinding(
         "configuration",
         `${path} is missing or damaged`,
-        `${advise("stopped", clusterKindOf(dataDir))}; a start writes it again`,
+        `${advise("stopped", detectClusterKind(dataDir))}; a start writes it again`,
       ),
     };
   } catch (error) {
-    if (error instanceof ClusterFileTooNew) return { finding: unknown("configuration", error.message, "use the release that wrote it") };
-    if ((error as NodeJS.ErrnoException).code !== undefined) return { finding: unreadable("configuration", error) };
-    return { finding: unsound("configuration", messageOf(error), advise("clusterFileLost", clusterKindOf(dataDir))) };
+    if (error instanceof ClusterFileTooNew)
+      return { finding: unknownFinding("configuration", error.message, "use the release that wrote it") };
+    if ((error as NodeJS.ErrnoException).code !== undefined) return { finding: unreadableFinding("configuration", error) };
+    return { finding: unsoundFinding("configuration", messageOf(error), advise("clusterFileLost", detectClusterKind(dataDir))) };
   }
 }
 
 function matchesStoredText(file: ClusterFile, text: string | undefined, dataDir: string): boolean {
-  const stored = tryParse(() => withOwnProcesses(JSON.parse(text ?? "") as ClusterFile, dataDir));
+  const stored = tryParse(() => withoutOriginalProcesses(JSON.parse(text ?? "") as ClusterFile, dataDir));
   return JSON.stringify(stored) === JSON.stringify(file);
 }
 
@@ -60,7 +61,7 @@ function tryParse<T>(parse: () => T): T | undefined {
 
 /** These keys cannot be regenerated, because everything that they have signed would be refused. */
 const IRREPLACEABLE = /^(ca|etcd-ca|front-proxy-ca|sa)\.key$/;
-const fixFor = (name: string): string =>
+const adviceForKeyFile = (name: string): string =>
   IRREPLACEABLE.test(name)
     ? "put it back from a backup: snapshot save writes the keys to FILE.cluster"
     : "the next start makes it again if the CA's key is here; otherwise copy it from the machine that has that key";
@@ -71,13 +72,13 @@ export function inspectKeys(dataDir: string): readonly Finding[] {
   if (!existsSync(directory)) return [];
   try {
     const names = readdirSync(directory).filter((name) => /\.(key|crt)$/.test(name));
-    const faults = names.flatMap((name) => {
-      const fault = findPemProblem(join(directory, name));
-      return fault === undefined ? [] : [unsound("keys", `${join(directory, name)} ${fault}`, fixFor(name))];
+    const problems = names.flatMap((name) => {
+      const problem = findPemProblem(join(directory, name));
+      return problem === undefined ? [] : [unsoundFinding("keys", `${join(directory, name)} ${problem}`, adviceForKeyFile(name))];
     });
-    return faults.length > 0 ? faults : [sound("keys", `the ${names.length} keys and certificates in ${directory} are intact`)];
+    return problems.length > 0 ? problems : [soundFinding("keys", `the ${names.length} keys and certificates in ${directory} are intact`)];
   } catch (error) {
-    return [unreadable("keys", error)];
+    return [unreadableFinding("keys", error)];
   }
 }
 
@@ -92,6 +93,6 @@ function findPemProblem(path: string): string | undefined {
   if (key === undefined) return "is damaged";
   const certificateFile = path.replace(/key$/, "crt");
   const certificatePem = existsSync(certificateFile) ? readFileSync(certificateFile, "utf8") : "";
-  const fits = tryParse(() => new X509Certificate(certificatePem))?.checkPrivateKey(key) ?? true;
-  return fits ? undefined : `does not belong to ${certificateFile}`;
+  const matchesCertificate = tryParse(() => new X509Certificate(certificatePem))?.checkPrivateKey(key) ?? true;
+  return matchesCertificate ? undefined : `does not belong to ${certificateFile}`;
 }

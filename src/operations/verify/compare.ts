@@ -1,5 +1,5 @@
 import type { HashKvResult } from "../../store/etcd/api/index.js";
-import { about, type Check, CLUSTER, type Finding, messageOf, sound, unknown, unsound } from "./checks.js";
+import { type Check, CLUSTER_SUBJECT, checksFor, type Finding, messageOf, soundFinding, unknownFinding, unsoundFinding } from "./checks.js";
 
 // This is the part of `trimast verify` that compares the members' data by their MVCC hashes, like etcd's corruption
 // check. If members differ, the majority is taken to be right.
@@ -13,7 +13,7 @@ export interface Replica {
   /** Its revision at `appliedIndex`. */
   readonly revision: number;
   /** The newest revision to compare. Running members share one. */
-  readonly upTo: number;
+  readonly compareRevision: number;
   hashAt(revision: number): Promise<HashKvResult>;
 }
 
@@ -31,7 +31,7 @@ export interface Pair {
 /** Compares every two replicas at the newest revision that both have. Each hash is computed once. */
 export function comparePairs(replicas: readonly Replica[]): Promise<readonly Pair[]> {
   const cached = replicas.map(withCache);
-  return Promise.all(cached.flatMap((a, at) => cached.slice(at + 1).map(async (b) => ({ a, b, outcome: await comparePair(a, b) }))));
+  return Promise.all(cached.flatMap((a, index) => cached.slice(index + 1).map(async (b) => ({ a, b, outcome: await comparePair(a, b) }))));
 }
 
 function withCache(replica: Replica): Replica {
@@ -54,24 +54,25 @@ const lacksWrites = (a: Replica, b: Replica): boolean => a.appliedIndex >= b.app
 
 async function comparePair(a: Replica, b: Replica): Promise<Outcome> {
   if (lacksWrites(a, b) || lacksWrites(b, a)) {
-    const at = ({ name, revision, appliedIndex }: Replica): string => `${name} has revision ${revision} at index ${appliedIndex}`;
-    return { kind: "different", why: `${at(a)}, ${at(b)}` };
+    const describePosition = ({ name, revision, appliedIndex }: Replica): string =>
+      `${name} has revision ${revision} at index ${appliedIndex}`;
+    return { kind: "different", why: `${describePosition(a)}, ${describePosition(b)}` };
   }
-  const revision = Math.min(a.upTo, b.upTo);
+  const revision = Math.min(a.compareRevision, b.compareRevision);
   try {
-    const [ofA, ofB] = await Promise.all([a.hashAt(revision), b.hashAt(revision)]);
+    const [hashA, hashB] = await Promise.all([a.hashAt(revision), b.hashAt(revision)]);
     // A hash covers the history since the last compaction.
-    if (ofA.compactRevision !== ofB.compactRevision)
-      return { kind: "unknown", why: `${a.name} is compacted at revision ${ofA.compactRevision}, ${b.name} at ${ofB.compactRevision}` };
-    if (ofA.hash === ofB.hash) return { kind: "same", revision };
-    return { kind: "different", why: `at revision ${revision} ${a.name} has the hash ${ofA.hash}, ${b.name} ${ofB.hash}` };
+    if (hashA.compactRevision !== hashB.compactRevision)
+      return { kind: "unknown", why: `${a.name} is compacted at revision ${hashA.compactRevision}, ${b.name} at ${hashB.compactRevision}` };
+    if (hashA.hash === hashB.hash) return { kind: "same", revision };
+    return { kind: "different", why: `at revision ${revision} ${a.name} has the hash ${hashA.hash}, ${b.name} ${hashB.hash}` };
   } catch (error) {
     return { kind: "unknown", why: messageOf(error) };
   }
 }
 
 const includesMember = ({ a, b }: Pair, name: string): boolean => a.name === name || b.name === name;
-const othersWith = (pairs: readonly Pair[], name: string, kind: Outcome["kind"]): readonly string[] =>
+const peersWithOutcome = (pairs: readonly Pair[], name: string, kind: Outcome["kind"]): readonly string[] =>
   pairs
     .filter((pair) => includesMember(pair, name) && pair.outcome.kind === kind)
     .map(({ a, b }) => (a.name === name ? b.name : a.name))
@@ -79,9 +80,9 @@ const othersWith = (pairs: readonly Pair[], name: string, kind: Outcome["kind"])
 
 /** Returns a majority that agrees within itself and differs from this member, or undefined if there is none. */
 function majorityAgainst(pairs: readonly Pair[], name: string, voters: number): readonly string[] | undefined {
-  const against = othersWith(pairs, name, "different");
-  return against
-    .map((one) => against.filter((other) => other === one || othersWith(pairs, one, "same").includes(other)))
+  const differingPeers = peersWithOutcome(pairs, name, "different");
+  return differingPeers
+    .map((candidate) => differingPeers.filter((other) => other === candidate || peersWithOutcome(pairs, candidate, "same").includes(other)))
     .find((group) => group.length * 2 > voters);
 }
 
@@ -95,20 +96,26 @@ const COMPARE_FIX = "verify again while all members run";
  * Turns the comparisons into checks for the report. `voters` counts all voters of the cluster, including those that
  * were not compared.
  */
-export function judge(replicas: readonly Replica[], pairs: readonly Pair[], voters: number): readonly Check[] {
+export function evaluateComparisons(replicas: readonly Replica[], pairs: readonly Pair[], voters: number): readonly Check[] {
   const outvoted = new Set(replicas.map(({ name }) => name).filter((name) => majorityAgainst(pairs, name, voters) !== undefined));
   const remainingPairs = pairs.filter(({ a, b }) => !outvoted.has(a.name) && !outvoted.has(b.name));
   const undecided = reasonsFor(remainingPairs, "different");
   if (undecided.length > 0)
-    return about(CLUSTER, unsound("data", `the members' data differ, and no majority agrees: ${undecided.join("; ")}`, NO_MAJORITY_FIX));
+    return checksFor(
+      CLUSTER_SUBJECT,
+      unsoundFinding("data", `the members' data differ, and no majority agrees: ${undecided.join("; ")}`, NO_MAJORITY_FIX),
+    );
   return replicas.flatMap((replica) => {
     const majority = majorityAgainst(pairs, replica.name, voters);
-    if (majority === undefined) return about(replica.name, agreementFinding(replica.name, remainingPairs));
+    if (majority === undefined) return checksFor(replica.name, agreementFinding(replica.name, remainingPairs));
     const [why] = reasonsFor(
       pairs.filter((pair) => includesMember(pair, replica.name)),
       "different",
     );
-    return about(replica.name, unsound("data", `differs from the majority (${majority.join(", ")}): ${why}`, rebuildFix(replica)));
+    return checksFor(
+      replica.name,
+      unsoundFinding("data", `differs from the majority (${majority.join(", ")}): ${why}`, rebuildFix(replica)),
+    );
   });
 }
 
@@ -116,21 +123,24 @@ const reasonsFor = (pairs: readonly Pair[], kind: "different" | "unknown"): read
   pairs.flatMap(({ outcome }) => (outcome.kind === kind ? [outcome.why] : []));
 
 function agreementFinding(name: string, pairs: readonly Pair[]): Finding {
-  const own = pairs.filter((pair) => includesMember(pair, name));
-  const revisions = own.flatMap(({ outcome }) => (outcome.kind === "same" ? [outcome.revision] : []));
-  const [why = "no other member's data is available"] = reasonsFor(own, "unknown");
-  if (revisions.length === 0) return unknown("data", `not compared: ${why}`, COMPARE_FIX);
+  const memberPairs = pairs.filter((pair) => includesMember(pair, name));
+  const revisions = memberPairs.flatMap(({ outcome }) => (outcome.kind === "same" ? [outcome.revision] : []));
+  const [why = "no other member's data is available"] = reasonsFor(memberPairs, "unknown");
+  if (revisions.length === 0) return unknownFinding("data", `not compared: ${why}`, COMPARE_FIX);
   const upTo = Math.max(...revisions);
-  const newest = own.filter(({ outcome }) => outcome.kind === "same" && outcome.revision === upTo);
-  return sound("data", `the same as on ${othersWith(newest, name, "same").join(", ")}, up to revision ${upTo}`);
+  const newest = memberPairs.filter(({ outcome }) => outcome.kind === "same" && outcome.revision === upTo);
+  return soundFinding("data", `the same as on ${peersWithOutcome(newest, name, "same").join(", ")}, up to revision ${upTo}`);
 }
 
 /** A single member has no peer to compare with, but hashing it still reads every record. */
 export async function checkSingleReplica(replica: Replica): Promise<readonly Check[]> {
   try {
     await replica.hashAt(0);
-    return about(replica.name, sound("data", "all records are readable; there is no other member to compare with"));
+    return checksFor(replica.name, soundFinding("data", "all records are readable; there is no other member to compare with"));
   } catch (error) {
-    return about(replica.name, unknown("data", messageOf(hashError(replica, replica.upTo, error)), "remove the cause, and verify again"));
+    return checksFor(
+      replica.name,
+      unknownFinding("data", messageOf(hashError(replica, replica.compareRevision, error)), "remove the cause, and verify again"),
+    );
   }
 }

@@ -1,5 +1,5 @@
-import { adviceFor, type Findings, type OpenPlan, planOpen, type Survey } from "../../store/etcd/member/index.js";
-import { type Finding, sound, unknown, unsound } from "./checks.js";
+import { buildAdvice, type Findings, type OpenPlan, planOpen, type Survey } from "../../store/etcd/member/index.js";
+import { type Finding, soundFinding, unknownFinding, unsoundFinding } from "./checks.js";
 
 /**
  * This is the part of `trimast verify` that describes a stopped member's directory. Its input is a survey: the result
@@ -7,8 +7,8 @@ import { type Finding, sound, unknown, unsound } from "./checks.js";
  * would. The findings say which of them is damaged, and whether the next start would repair it or refuse.
  */
 
-export type AdviceTarget = Parameters<typeof adviceFor>[1];
-type Resume = Extract<OpenPlan, { kind: "resume" }>;
+export type AdviceTarget = Parameters<typeof buildAdvice>[1];
+type ResumePlan = Extract<OpenPlan, { kind: "resume" }>;
 
 export interface DescribeOptions {
   readonly member: AdviceTarget;
@@ -20,16 +20,19 @@ export interface DescribeOptions {
 export function describeSurvey(survey: Survey, { member, isConfigured, hasLogDisk }: DescribeOptions): readonly Finding[] {
   const { findings } = survey;
   const plan = planOpen(isConfigured ? findings : withFlags(findings, { hasConfiguredPeers: true }));
-  if (plan.kind === "bootstrap") return [noData(member)];
-  const parts = [recordFinding(survey), logFinding(findings, plan), stateFinding(survey, plan)];
+  if (plan.kind === "bootstrap") return [noDataFinding(member)];
+  const partFindings = [recordFinding(survey), logFinding(findings, plan), stateFinding(survey, plan)];
   if (hasLogDisk && findings.log.kind === "absent")
-    return [...parts, startFinding({ kind: "refuse", refusal: "logAbsent", why: "the log is missing" }, member, parts)];
-  const start = startFinding(plan, member, parts);
-  if (isConfigured) return [...parts, start];
-  const alone = startFinding(planOpen(withFlags(findings, { hasConfiguredPeers: false })), member, parts);
-  if (alone.detail === start.detail) return [...parts, start];
-  const detail = `depends on the flags. With other members in --initial-cluster, ${start.detail}; without, ${alone.detail}`;
-  return [...parts, unknown("start", detail, `with other members: ${start.fix ?? "nothing"}. Without: ${alone.fix ?? "nothing"}`)];
+    return [...partFindings, startFinding({ kind: "refuse", refusal: "logAbsent", why: "the log is missing" }, member, partFindings)];
+  const start = startFinding(plan, member, partFindings);
+  if (isConfigured) return [...partFindings, start];
+  const startWithoutPeers = startFinding(planOpen(withFlags(findings, { hasConfiguredPeers: false })), member, partFindings);
+  if (startWithoutPeers.detail === start.detail) return [...partFindings, start];
+  const detail = `depends on the flags. With other members in --initial-cluster, ${start.detail}; without, ${startWithoutPeers.detail}`;
+  return [
+    ...partFindings,
+    unknownFinding("start", detail, `with other members: ${start.fix ?? "nothing"}. Without: ${startWithoutPeers.fix ?? "nothing"}`),
+  ];
 }
 
 /**
@@ -42,62 +45,68 @@ const withFlags = (findings: Findings, flags: Pick<Findings, "hasConfiguredPeers
   founders: findings.founders === "unknown" ? "configured" : findings.founders,
 });
 
-export const noData = (member: AdviceTarget): Finding =>
-  unsound("directory", "holds no data", `if ${member.name} has never run, start it. Otherwise: ${adviceFor("oldCopy", member)}`);
+export const noDataFinding = (member: AdviceTarget): Finding =>
+  unsoundFinding("directory", "holds no data", `if ${member.name} has never run, start it. Otherwise: ${buildAdvice("oldCopy", member)}`);
 
 function recordFinding({ copies }: Survey): Finding {
-  if (copies.record === "absent") return sound("record", "none yet, as after a restore or a release before 0.4.0");
-  if (copies.record === "damaged") return unsound("record", "no copy of the promise record (term and vote) is readable");
-  if (copies.unsound.length > 0) return unsound("record", `${copies.unsound.join()} is missing or damaged; the other copy is intact`);
-  return sound("record", `both copies are intact, term ${copies.record.term}`);
+  if (copies.record === "absent") return soundFinding("record", "none yet, as after a restore or a release before 0.4.0");
+  if (copies.record === "damaged") return unsoundFinding("record", "no copy of the promise record (term and vote) is readable");
+  if (copies.unsound.length > 0)
+    return unsoundFinding("record", `${copies.unsound.join()} is missing or damaged; the other copy is intact`);
+  return soundFinding("record", `both copies are intact, term ${copies.record.term}`);
 }
 
 function logFinding({ log }: Findings, plan: OpenPlan): Finding {
-  if (log.kind === "absent") return unsound("log", "the log is missing");
-  if (log.kind === "damaged") return unsound("log", log.why);
+  if (log.kind === "absent") return unsoundFinding("log", "the log is missing");
+  if (log.kind === "damaged") return unsoundFinding("log", log.why);
   if (plan.kind === "refuse") {
     const lacksEntries = plan.refusal === "onlyLogLost" || plan.refusal === "votesUnknown";
     // A refusal that is caused by the promise record has its own finding.
-    if (lacksEntries && !plan.why.includes("promise record")) return unsound("log", plan.why);
+    if (lacksEntries && !plan.why.includes("promise record")) return unsoundFinding("log", plan.why);
   }
   // `floor` is set if the log may have lost its end, and `isProven` if the lost entries were acknowledged.
-  if (plan.kind === "resume" && plan.floor?.isProven) return unsound("log", `acknowledged entries are missing: ${describeLogLoss(plan)}`);
+  if (plan.kind === "resume" && plan.floor?.isProven)
+    return unsoundFinding("log", `acknowledged entries are missing: ${describeLogLoss(plan)}`);
   if (plan.kind === "resume" && plan.floor !== undefined)
-    return unknown("log", `entries may be missing, as after a power cut: ${describeLogLoss(plan)}`, "start the member, and verify again");
+    return unknownFinding(
+      "log",
+      `entries may be missing, as after a power cut: ${describeLogLoss(plan)}`,
+      "start the member, and verify again",
+    );
   const last = log.runs.at(-1)?.entries.at(-1) ?? log.start;
-  return sound("log", `all checksums match, up to index ${last?.index ?? 0}`);
+  return soundFinding("log", `all checksums match, up to index ${last?.index ?? 0}`);
 }
-const describeLogLoss = ({ logDamage }: Resume): string =>
+const describeLogLoss = ({ logDamage }: ResumePlan): string =>
   logDamage ?? "an earlier start found that, and the member has not caught up since";
 
-function stateFinding({ findings: { state: found }, state }: Survey, plan: OpenPlan): Finding {
-  if (found.kind === "damaged") return unsound("state", found.why);
-  if (found.kind === "empty" || state === undefined) return unsound("state", "the stored state is missing");
-  if (plan.kind === "resume" && plan.stateDamage !== undefined) return unsound("state", plan.stateDamage);
-  if (plan.kind === "refuse" && plan.refusal === "onlyStateLost") return unsound("state", plan.why);
+function stateFinding({ findings: { state: stateStatus }, state }: Survey, plan: OpenPlan): Finding {
+  if (stateStatus.kind === "damaged") return unsoundFinding("state", stateStatus.why);
+  if (stateStatus.kind === "empty" || state === undefined) return unsoundFinding("state", "the stored state is missing");
+  if (plan.kind === "resume" && plan.stateDamage !== undefined) return unsoundFinding("state", plan.stateDamage);
+  if (plan.kind === "refuse" && plan.refusal === "onlyStateLost") return unsoundFinding("state", plan.why);
   const { mvcc, appliedIndex } = state;
-  return sound("state", `all checksums match: ${mvcc.keyCount()} keys, revision ${mvcc.revision()}, index ${appliedIndex}`);
+  return soundFinding("state", `all checksums match: ${mvcc.keyCount()} keys, revision ${mvcc.revision()}, index ${appliedIndex}`);
 }
 
-function startFinding(plan: OpenPlan, member: AdviceTarget, parts: readonly Finding[]): Finding {
-  if (plan.kind === "bootstrap") return noData(member);
-  if (plan.kind === "refuse") return unsound("start", `the next start refuses: ${plan.why}`, adviceFor(plan.refusal, member));
-  const isRecordRewritten = parts.some(({ part, verdict }) => part === "record" && verdict !== "sound");
-  const repairs = [...(isRecordRewritten ? ["rewrites the promise record"] : []), ...repairsOf(plan)];
-  if (repairs.length === 0) return sound("start", "the next start loads this data as it is");
+function startFinding(plan: OpenPlan, member: AdviceTarget, partFindings: readonly Finding[]): Finding {
+  if (plan.kind === "bootstrap") return noDataFinding(member);
+  if (plan.kind === "refuse") return unsoundFinding("start", `the next start refuses: ${plan.why}`, buildAdvice(plan.refusal, member));
+  const isRecordRewritten = partFindings.some(({ part, verdict }) => part === "record" && verdict !== "sound");
+  const repairs = [...(isRecordRewritten ? ["rewrites the promise record"] : []), ...describeRepairs(plan)];
+  if (repairs.length === 0) return soundFinding("start", "the next start loads this data as it is");
   const detail = `the next start ${repairs.join(", and ")}`;
   const needsPeers = plan.hasPeers && (plan.state === "snapshot" || plan.floor !== undefined);
   const fix = needsPeers ? `start ${member.name} while the other members run` : `start ${member.name}`;
-  return parts.some(({ verdict }) => verdict === "unsound") ? unsound("start", detail, fix) : sound("start", detail);
+  return partFindings.some(({ verdict }) => verdict === "unsound") ? unsoundFinding("start", detail, fix) : soundFinding("start", detail);
 }
 
 const STATE_REPAIRS = {
   load: [],
   replay: ["rebuilds the state from the log"],
   snapshot: ["fetches the state from the other members"],
-} as const satisfies Record<Resume["state"], readonly string[]>;
+} as const satisfies Record<ResumePlan["state"], readonly string[]>;
 
-function repairsOf({ state, log, floor, hasPeers }: Resume): readonly string[] {
+function describeRepairs({ state, log, floor, hasPeers }: ResumePlan): readonly string[] {
   const missing = hasPeers ? "fetches missing entries from the other members" : "continues without the incomplete end of the log";
   return [
     ...(log === "rewrite" ? ["rewrites the log from what is readable"] : []),
@@ -106,10 +115,10 @@ function repairsOf({ state, log, floor, hasPeers }: Resume): readonly string[] {
   ];
 }
 
-export function alarmFinding(alarm: string, concerns: string): Finding {
+export function alarmFinding(alarm: string, memberName: string): Finding {
   const fix =
     alarm === "corrupt"
       ? "repair the member whose data differs, if one does; then etcdctl alarm disarm"
       : "free disk space, or compact and defragment, or raise the quota; then etcdctl alarm disarm";
-  return unsound("alarm", `${alarm.toUpperCase()} is raised for ${concerns}`, fix);
+  return unsoundFinding("alarm", `${alarm.toUpperCase()} is raised for ${memberName}`, fix);
 }

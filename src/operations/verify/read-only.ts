@@ -51,11 +51,15 @@ export class BackendCopies {
  * Returns a value that changes when a member writes. The lock alone would miss a member in another network namespace, or one that starts
  * meanwhile.
  */
-export async function writeStamp(directory: string): Promise<string> {
+export async function modificationStamp(directory: string): Promise<string> {
   // If stat fails, the error serves as the stamp. The code that needs the file reports it.
-  const stampOf = (path: string): Promise<string> => stat(path).then(({ size, mtimeMs }) => `${path} ${size} ${mtimeMs}`, String);
-  const below = async (path: string): Promise<readonly string[]> =>
+  const fileStamp = (path: string): Promise<string> => stat(path).then(({ size, mtimeMs }) => `${path} ${size} ${mtimeMs}`, String);
+  const listRecursively = async (path: string): Promise<readonly string[]> =>
     (await readdir(path, { recursive: true }).catch(() => [])).map((name) => join(path, name));
-  const paths = [join(directory, "LOCK"), ...(await below(join(directory, "wal"))), ...(await below(join(directory, "backend")))];
-  return (await Promise.all(paths.sort().map(stampOf))).join("\n");
+  const paths = [
+    join(directory, "LOCK"),
+    ...(await listRecursively(join(directory, "wal"))),
+    ...(await listRecursively(join(directory, "backend"))),
+  ];
+  return (await Promise.all(paths.sort().map(fileStamp))).join("\n");
 }

@@ -1,13 +1,13 @@
 import { existsSync, statSync } from "node:fs";
 import { dirname, join } from "node:path";
 import {
-  clusterKindOf,
-  hasLogDisk,
+  detectClusterKind,
+  hasSeparateWalDir,
   IDENTITY_FILE,
   isSpread,
-  refuseLostData,
-  refuseUnfinishedRestore,
   StartRefused,
+  throwIfDataLost,
+  throwIfRestoreUnfinished,
 } from "../../cluster/directory/index.js";
 import { advise, type ClusterSpec, DEFAULT_STORE, type MasterSpec, type Problem } from "../../cluster/settings/index.js";
 import { type ClusterId, clusterId, hexId, type MemberId, memberId } from "../../lib/base/index.js";
@@ -20,10 +20,10 @@ import type { HashKvResult, Member } from "../../store/etcd/api/index.js";
 import { MEMBER_LIMITS, readMemberIdentity, type Survey, surveyMember, WrongDirectory } from "../../store/etcd/member/index.js";
 import { beginLoad, MVCC_FROM, MVCC_TO } from "../../store/mvcc/index.js";
 import { openWal, WalCorrupt, WalTooNew } from "../../store/wal/index.js";
-import { type Finding, unknown, unreadable, unsound } from "./checks.js";
+import { type Finding, unknownFinding, unreadableFinding, unsoundFinding } from "./checks.js";
 import type { Replica } from "./compare.js";
-import { type AdviceTarget, alarmFinding, describeSurvey, noData } from "./findings.js";
-import { type BackendCopies, readOnlyDisk, writeStamp } from "./read-only.js";
+import { type AdviceTarget, alarmFinding, describeSurvey, noDataFinding } from "./findings.js";
+import { type BackendCopies, modificationStamp, readOnlyDisk } from "./read-only.js";
 
 // This is the part of `trimast verify` that inspects the directory of a stopped member. It surveys the WAL, the backend
 // and the promise record (the stored Raft term and vote) as a start would, but read-only. Founders are the members of
@@ -55,56 +55,56 @@ type LoadedState = NonNullable<Survey["state"]>;
 /** Reads a directory as a start does, and writes nothing there. The replica can be hashed until `copies` is closed. */
 export async function inspectStopped(memberDir: MemberDirectory, copies: BackendCopies): Promise<StoppedMember> {
   const { name, directory } = memberDir;
-  const before = await writeStamp(directory);
+  const stampBefore = await modificationStamp(directory);
   const inspected = await inspect(memberDir, copies).catch((error: unknown) => ({ name, findings: [failureFinding(error)] }));
-  if ((await writeStamp(directory)) === before) return inspected;
+  if ((await modificationStamp(directory)) === stampBefore) return inspected;
   const fix = "stop the member that uses it, or ask it: trimast verify --endpoints URL";
-  return { name, findings: [unknown("directory", `${directory} changed while it was read`, fix)] };
+  return { name, findings: [unknownFinding("directory", `${directory} changed while it was read`, fix)] };
 }
 
 function failureFinding(error: unknown): Finding {
-  if (error instanceof StartRefused) return unsound("start", `the next start refuses: ${error.refusal.what}`, error.refusal.fix);
-  if (error instanceof WrongDirectory) return unsound("start", `the next start refuses: ${error.message}`);
+  if (error instanceof StartRefused) return unsoundFinding("start", `the next start refuses: ${error.refusal.what}`, error.refusal.fix);
+  if (error instanceof WrongDirectory) return unsoundFinding("start", `the next start refuses: ${error.message}`);
   if (error instanceof WalTooNew || error instanceof BackendTooNew)
-    return unknown("directory", error.message, "verify it with the release that wrote it");
-  return unreadable("directory", error);
+    return unknownFinding("directory", error.message, "verify it with the release that wrote it");
+  return unreadableFinding("directory", error);
 }
 
 async function inspect(memberDir: MemberDirectory, copies: BackendCopies): Promise<StoppedMember> {
   const { name, directory, configured } = memberDir;
-  refuseUnfinishedRestore(directory);
-  if (configured !== undefined) refuseLostData(dirname(directory), configured.cluster, [name]);
+  throwIfRestoreUnfinished(directory);
+  if (configured !== undefined) throwIfDataLost(dirname(directory), configured.cluster, [name]);
   // Opening a disk would create the directory.
   if (statSync(directory, { throwIfNoEntry: false }) === undefined)
-    return { name, findings: [noData(toAdviceTarget(memberDir, configuredIds(memberDir)?.id ?? memberId(0n)))] };
+    return { name, findings: [noDataFinding(toAdviceTarget(memberDir, configuredIds(memberDir)?.id ?? memberId(0n)))] };
   const disk = readOnlyDisk(await createNodeDisk(directory));
-  const ids = await idsOf(memberDir, disk);
-  if (ids === undefined) return { name, findings: [unsound("directory", NO_OWNER, NO_OWNER_FIX)] };
-  const survey = await surveyOf(memberDir, { disk, ids, copies });
+  const ids = await resolveIds(memberDir, disk);
+  if (ids === undefined) return { name, findings: [unsoundFinding("directory", UNKNOWN_MEMBER_DETAIL, UNKNOWN_MEMBER_FIX)] };
+  const survey = await surveyDirectory(memberDir, { disk, ids, copies });
   await survey.wal?.close();
   const { state } = survey;
   const member = toAdviceTarget(memberDir, ids.id, state?.members.get(ids.id));
   const findings = [
-    ...describeSurvey(survey, { member, isConfigured: configured !== undefined, hasLogDisk: hasLogDisk(directory) }),
+    ...describeSurvey(survey, { member, isConfigured: configured !== undefined, hasLogDisk: hasSeparateWalDir(directory) }),
     ...(await setAsideFindings(disk)),
     ...(state === undefined ? [] : alarmFindings(state)),
   ];
-  const loaded = state && { replica: replicaOf({ ...memberDir, name: member.name }, state), members: state.members.list() };
+  const loaded = state && { replica: toReplica({ ...memberDir, name: member.name }, state), members: state.members.list() };
   return { name: member.name, findings, ids, ...(loaded === undefined ? {} : { loaded }) };
 }
 
-const NO_OWNER = "neither a promise record nor a log says which member this is";
-const NO_OWNER_FIX = "with other members: remove this one, move its directory away and add it again. Without: restore a snapshot";
+const UNKNOWN_MEMBER_DETAIL = "neither a promise record nor a log says which member this is";
+const UNKNOWN_MEMBER_FIX = "with other members: remove this one, move its directory away and add it again. Without: restore a snapshot";
 
 function toAdviceTarget({ name, directory, configured }: MemberDirectory, id: MemberId, stored?: Member): AdviceTarget {
   const advertisePeerUrls = configured?.master.advertisePeerUrls ?? stored?.peerUrls ?? ["PEER-URL"];
   if (configured === undefined) return { id, name: stored?.name || name, advertisePeerUrls };
   const dataDir = dirname(directory);
-  const fixFor = (problem: Problem): string => advise(problem, clusterKindOf(dataDir), { name, dataDir });
+  const fixFor = (problem: Problem): string => advise(problem, detectClusterKind(dataDir), { name, dataDir });
   return { id, name, advertisePeerUrls, rejoinFix: fixFor("memberLost"), forceFix: fixFor("majorityLost") };
 }
 
-const foundersOf = ({ masters, store }: ClusterSpec): readonly Member[] =>
+const configuredFounders = ({ masters, store }: ClusterSpec): readonly Member[] =>
   masters.map(({ name, advertisePeerUrls: peerUrls }) => ({
     id: memberIdOf(peerUrls, store.token),
     name,
@@ -116,11 +116,14 @@ const foundersOf = ({ masters, store }: ClusterSpec): readonly Member[] =>
 function configuredIds({ configured }: MemberDirectory): Ids | undefined {
   if (configured === undefined) return undefined;
   const { cluster, master } = configured;
-  return { id: memberIdOf(master.advertisePeerUrls, cluster.store.token), clusterId: clusterIdOf(foundersOf(cluster).map((m) => m.id)) };
+  return {
+    id: memberIdOf(master.advertisePeerUrls, cluster.store.token),
+    clusterId: clusterIdOf(configuredFounders(cluster).map((m) => m.id)),
+  };
 }
 
 /** Returns the IDs with which a start would open the directory. Founders on one machine must match their configuration. */
-async function idsOf(memberDir: MemberDirectory, disk: Disk): Promise<Ids | undefined> {
+async function resolveIds(memberDir: MemberDirectory, disk: Disk): Promise<Ids | undefined> {
   const hasOwnIds = (await disk.readFile(IDENTITY_FILE)) !== undefined;
   const identityFromData =
     memberDir.configured === undefined || isSpread(memberDir.configured.cluster, memberDir.configured.master) || hasOwnIds;
@@ -133,15 +136,15 @@ async function idsOf(memberDir: MemberDirectory, disk: Disk): Promise<Ids | unde
   return owner === undefined ? expected : { id: memberId(owner.memberId), clusterId: clusterId(owner.clusterId) };
 }
 
-function surveyOf(
+function surveyDirectory(
   memberDir: MemberDirectory,
   from: { readonly disk: Disk; readonly ids: Ids; readonly copies: BackendCopies },
 ): Promise<Survey> {
   const { disk, ids, copies } = from;
-  const own = configuredIds(memberDir);
-  const founders = memberDir.configured === undefined ? [] : foundersOf(memberDir.configured.cluster);
-  const isFounder = own?.id === ids.id && own.clusterId === ids.clusterId;
-  const seeds = founders.filter((m) => m.id !== own?.id);
+  const expectedIds = configuredIds(memberDir);
+  const founders = memberDir.configured === undefined ? [] : configuredFounders(memberDir.configured.cluster);
+  const isFounder = expectedIds?.id === ids.id && expectedIds.clusterId === ids.clusterId;
+  const seeds = founders.filter((m) => m.id !== expectedIds?.id);
   const store = memberDir.configured?.cluster.store ?? DEFAULT_STORE;
   return surveyMember(
     {
@@ -162,16 +165,16 @@ async function setAsideFindings(disk: Disk): Promise<readonly Finding[]> {
   const paths = [...(await listSetAside(disk, ".")), ...(await listSetAside(disk, WAL_DIRECTORY))];
   if (paths.length === 0) return [];
   const fix = "start the member: it removes these files when it has verified what replaces them";
-  return [unsound("repair", `an earlier repair has not finished, and keeps the damaged files: ${paths.join(", ")}`, fix)];
+  return [unsoundFinding("repair", `an earlier repair has not finished, and keeps the damaged files: ${paths.join(", ")}`, fix)];
 }
 
 const alarmFindings = ({ mvcc, members }: LoadedState): readonly Finding[] =>
-  mvcc.alarms().map(({ alarm, memberId: id }) => alarmFinding(alarm, nameIn(members.list(), memberId(id))));
+  mvcc.alarms().map(({ alarm, memberId: id }) => alarmFinding(alarm, memberNameById(members.list(), memberId(id))));
 
-export const nameIn = (members: readonly Member[], id: MemberId): string =>
+export const memberNameById = (members: readonly Member[], id: MemberId): string =>
   id === 0n ? "all members" : members.find((m) => m.id === id)?.name || hexId(id);
 
-function replicaOf({ name, directory }: MemberDirectory, { mvcc, appliedIndex }: LoadedState): Replica {
+function toReplica({ name, directory }: MemberDirectory, { mvcc, appliedIndex }: LoadedState): Replica {
   const hashAt = async (revision: number): Promise<HashKvResult> => {
     const run = mvcc.beginHash(revision);
     for (;;) {
@@ -179,7 +182,7 @@ function replicaOf({ name, directory }: MemberDirectory, { mvcc, appliedIndex }:
       if (result !== undefined) return result;
     }
   };
-  return { name, directory, appliedIndex, revision: mvcc.revision(), upTo: mvcc.revision(), hashAt };
+  return { name, directory, appliedIndex, revision: mvcc.revision(), compareRevision: mvcc.revision(), hashAt };
 }
 
 const MEMBER_FILES = [WAL_DIRECTORY, "backend", "promise.1", "promise.2"] as const;

@@ -1,15 +1,25 @@
 import { existsSync, readdirSync } from "node:fs";
 import { basename, resolve } from "node:path";
-import { clusterKindOf, isElsewhere, isRemovedMaster, masterDirectory, readMark } from "../../cluster/directory/index.js";
+import { detectClusterKind, isElsewhere, isRemovedMaster, masterDirectory, readMark } from "../../cluster/directory/index.js";
 import { advise, type ClusterSpec } from "../../cluster/settings/index.js";
 import { hexId } from "../../lib/base/index.js";
 import { isDirectoryLocked } from "../../lib/host/node/index.js";
 import type { Member } from "../../store/etcd/api/index.js";
-import { about, type Check, CLUSTER, sound, unknown, unreadable, unsound, type Verdict, verdictOf } from "./checks.js";
+import {
+  type Check,
+  CLUSTER_SUBJECT,
+  checksFor,
+  overallVerdict,
+  soundFinding,
+  unknownFinding,
+  unreadableFinding,
+  unsoundFinding,
+  type Verdict,
+} from "./checks.js";
 import { inspectClusterFile, inspectKeys } from "./cluster-files.js";
-import { checkSingleReplica, comparePairs, judge, type Replica } from "./compare.js";
+import { checkSingleReplica, comparePairs, evaluateComparisons, type Replica } from "./compare.js";
 import { BackendCopies } from "./read-only.js";
-import { type ConnectOptions, inspectRunning, type RunningCluster, replicasOf } from "./running.js";
+import { type ConnectOptions, inspectRunning, prepareReplicas, type RunningCluster } from "./running.js";
 import { inspectStopped, looksLikeMember, type MemberDirectory, type StoppedMember } from "./stopped.js";
 
 export interface VerifyOptions extends ConnectOptions {
@@ -29,7 +39,7 @@ interface Layout {
   readonly checks: readonly Check[];
   readonly directories: readonly MemberDirectory[];
   /** Masters on other machines. */
-  readonly elsewhere: readonly Endpoint[];
+  readonly remoteEndpoints: readonly Endpoint[];
   /** True if the directory belongs to a single member, so that the others are not expected in it. */
   readonly isOneMember: boolean;
 }
@@ -37,7 +47,7 @@ interface Endpoint {
   readonly name: string;
   readonly url: string;
 }
-const EMPTY_LAYOUT: Layout = { checks: [], directories: [], elsewhere: [], isOneMember: false };
+const EMPTY_LAYOUT: Layout = { checks: [], directories: [], remoteEndpoints: [], isOneMember: false };
 
 /** A comparison is tried this often, because a compaction can invalidate it, and etcd's status may show a revision older than its index. */
 const COMPARISONS_MAX = 3;
@@ -47,45 +57,50 @@ const COMPARISONS_MAX = 3;
  * the network, and compares their data. A report without checks means that no data of Trimast was found.
  */
 export async function verifyStore(options: VerifyOptions): Promise<VerifyReport> {
-  const layout = options.dataDir === undefined ? EMPTY_LAYOUT : layoutOf(options.dataDir);
+  const layout = options.dataDir === undefined ? EMPTY_LAYOUT : discoverLayout(options.dataDir);
   const copies = new BackendCopies();
   try {
     const { stopped, inUse } = await inspectDirectories(layout.directories, copies);
-    const endpoints = options.endpoints?.map((url) => ({ name: url, url })) ?? [...inUse.flatMap(endpointOf), ...layout.elsewhere];
+    const endpoints = options.endpoints?.map((url) => ({ name: url, url })) ?? [
+      ...inUse.flatMap(configuredEndpoints),
+      ...layout.remoteEndpoints,
+    ];
     const isStopped = (member: Member): boolean => stopped.some(({ ids, name }) => (ids ? ids.id === member.id : name === member.name));
     const running = await inspectRunning(endpoints, options, isStopped);
     const checks = [
       ...layout.checks,
-      ...stopped.flatMap(({ name, findings }) => about(name, ...findings)),
-      ...(options.endpoints === undefined ? inUse.filter((memberDir) => endpointOf(memberDir).length === 0).flatMap(inUseChecks) : []),
+      ...stopped.flatMap(({ name, findings }) => checksFor(name, ...findings)),
+      ...(options.endpoints === undefined
+        ? inUse.filter((memberDir) => configuredEndpoints(memberDir).length === 0).flatMap(inUseChecks)
+        : []),
       ...running.checks,
       ...(await compareMembers({ layout, stopped, running }, options)),
     ];
-    return { verdict: verdictOf(checks), checks };
+    return { verdict: overallVerdict(checks), checks };
   } finally {
     await copies.close();
   }
 }
 
-function layoutOf(dataDir: string): Layout {
+function discoverLayout(dataDir: string): Layout {
   try {
     const { file, finding } = inspectClusterFile(dataDir);
-    const checks = finding === undefined ? [] : about(CLUSTER, finding, ...inspectKeys(dataDir));
+    const checks = finding === undefined ? [] : checksFor(CLUSTER_SUBJECT, finding, ...inspectKeys(dataDir));
     if (file !== undefined) return clusterLayout(dataDir, file.spec, checks);
     if (!existsSync(dataDir)) return { ...EMPTY_LAYOUT, checks };
-    const below = readdirSync(dataDir).map((name) => ({ name, directory: masterDirectory(dataDir, name) }));
-    const directories = below.filter(({ directory }) => looksLikeMember(directory));
+    const subdirectories = readdirSync(dataDir).map((name) => ({ name, directory: masterDirectory(dataDir, name) }));
+    const directories = subdirectories.filter(({ directory }) => looksLikeMember(directory));
     const isOneMember = looksLikeMember(dataDir) || (directories.length === 0 && readMark(dataDir) !== "absent");
     if (isOneMember) return { ...EMPTY_LAYOUT, isOneMember, directories: [{ name: basename(resolve(dataDir)), directory: dataDir }] };
     if (finding !== undefined || directories.length === 0) return { ...EMPTY_LAYOUT, checks, directories };
-    const missing = unsound(
+    const missing = unsoundFinding(
       "configuration",
       `${dataDir} has no cluster.json`,
-      advise("clusterFileLost", clusterKindOf(dataDir, "unknown")),
+      advise("clusterFileLost", detectClusterKind(dataDir, "unknown")),
     );
-    return { ...EMPTY_LAYOUT, checks: about(CLUSTER, missing), directories };
+    return { ...EMPTY_LAYOUT, checks: checksFor(CLUSTER_SUBJECT, missing), directories };
   } catch (error) {
-    return { ...EMPTY_LAYOUT, checks: about(CLUSTER, unreadable("directory", error)) };
+    return { ...EMPTY_LAYOUT, checks: checksFor(CLUSTER_SUBJECT, unreadableFinding("directory", error)) };
   }
 }
 
@@ -96,20 +111,27 @@ function clusterLayout(dataDir: string, cluster: ClusterSpec, checks: readonly C
     .map((master) => ({ name: master.name, directory: masterDirectory(dataDir, master.name), configured: { cluster, master } }));
   const remote = all.filter(({ configured }) => isElsewhere(dataDir, configured.master));
   return {
-    checks: [...checks, ...removed.flatMap(({ name }) => about(name, sound("directory", "not read: it was removed from the cluster")))],
+    checks: [
+      ...checks,
+      ...removed.flatMap(({ name }) => checksFor(name, soundFinding("directory", "not read: it was removed from the cluster"))),
+    ],
     directories: all.filter((memberDir) => !remote.includes(memberDir)),
-    elsewhere: remote.flatMap(endpointOf),
+    remoteEndpoints: remote.flatMap(configuredEndpoints),
     isOneMember: false,
   };
 }
 
-const endpointOf = ({ name, configured }: MemberDirectory): readonly Endpoint[] =>
+const configuredEndpoints = ({ name, configured }: MemberDirectory): readonly Endpoint[] =>
   configured?.master.advertiseClientUrls.slice(0, 1).map((url) => ({ name, url })) ?? [];
 
 const inUseChecks = ({ name, directory }: MemberDirectory): readonly Check[] =>
-  about(
+  checksFor(
     name,
-    unknown("directory", `${directory} is in use, so it was not read`, "ask the member: trimast verify --endpoints URL; or stop it first"),
+    unknownFinding(
+      "directory",
+      `${directory} is in use, so it was not read`,
+      "ask the member: trimast verify --endpoints URL; or stop it first",
+    ),
   );
 
 /** The directories are inspected one at a time, because each reads a whole store. */
@@ -121,7 +143,7 @@ async function inspectDirectories(directories: readonly MemberDirectory[], copie
       if (await isDirectoryLocked(memberDir.directory)) inUse.push(memberDir);
       else stopped.push(await inspectStopped(memberDir, copies));
     } catch (error) {
-      stopped.push({ name: memberDir.name, findings: [unreadable("directory", error)] });
+      stopped.push({ name: memberDir.name, findings: [unreadableFinding("directory", error)] });
     }
   }
   return { stopped, inUse };
@@ -140,23 +162,26 @@ async function compareMembers({ layout, stopped, running }: Inspected, connectOp
   );
   if (clusterIds.size > 1) {
     const detail = `the members belong to different clusters: ${[...clusterIds].map(hexId).join(", ")}`;
-    return about(CLUSTER, unsound("data", detail, "replace the members that belong to the wrong cluster, and keep their directories"));
+    return checksFor(
+      CLUSTER_SUBJECT,
+      unsoundFinding("data", detail, "replace the members that belong to the wrong cluster, and keep their directories"),
+    );
   }
   const members = running.members ?? loaded[0]?.members ?? [];
   const voters = members.filter((member) => !member.isLearner).length;
   const directoryOf = (name: string): string | undefined => layout.directories.find((memberDir) => memberDir.name === name)?.directory;
   for (let attempt = 1; ; attempt++) {
-    const live = (await replicasOf(running.comparable, connectOptions)).map((replica) => ({
+    const live = (await prepareReplicas(running.comparable, connectOptions)).map((replica) => ({
       ...replica,
       directory: directoryOf(replica.name),
     }));
     const replicas: readonly Replica[] = [...live, ...loaded.map(({ replica }) => replica)];
-    const [only] = replicas;
-    if (only === undefined) return [];
-    if (replicas.length === 1 && members.length === 1) return checkSingleReplica(only);
+    const [firstReplica] = replicas;
+    if (firstReplica === undefined) return [];
+    if (replicas.length === 1 && members.length === 1) return checkSingleReplica(firstReplica);
     if (layout.isOneMember && live.length === 0) return [];
     const pairs = await comparePairs(replicas);
     const isSettled = live.length === 0 || pairs.every(({ outcome }) => outcome.kind === "same");
-    if (isSettled || attempt === COMPARISONS_MAX) return judge(replicas, pairs, voters);
+    if (isSettled || attempt === COMPARISONS_MAX) return evaluateComparisons(replicas, pairs, voters);
   }
 }

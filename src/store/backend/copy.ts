@@ -4,12 +4,12 @@ import { basename, join, resolve } from "node:path";
 import { SILENT } from "../../lib/host/index.js";
 import { createNodeDisk } from "../../lib/host/node/index.js";
 import { removeScratch } from "../disposal/index.js";
-import { ifPresent, onDisk, readTwice } from "./failures.js";
+import { ignoreMissingFile, retryOnceIfDamaged, withDiskErrors } from "./failures.js";
 import { CURRENT, generationName, parseCurrent } from "./files.js";
 import { inspectDatabase } from "./inspect/database.js";
 import type { LevelBackend } from "./level.js";
-import { MARKER, MARKER_TEXT, parseMarker } from "./marker.js";
-import { inspectionFor, openLevelBackend, refuseOrphans } from "./open.js";
+import { MARKER_FILE, MARKER_TEXT, parseMarker } from "./marker.js";
+import { assertNoOrphanedDatabase, chooseInspection, openLevelBackend } from "./open.js";
 
 // Lets offline tools read the LevelDB backend of a stopped member. Opening LevelDB writes to its files, so the tools
 // work on a copy.
@@ -20,7 +20,7 @@ import { inspectionFor, openLevelBackend, refuseOrphans } from "./open.js";
  */
 export async function withBackendCopy<T>(nativeDirectory: string, run: (backend: LevelBackend) => Promise<T>): Promise<T> {
   const disk = await createNodeDisk(tmpdir());
-  const scratch = await onDisk(tmpdir(), "mkdir", () => mkdtemp(join(tmpdir(), "trimast-copy-")));
+  const scratch = await withDiskErrors(tmpdir(), "mkdir", () => mkdtemp(join(tmpdir(), "trimast-copy-")));
   try {
     await copyBackend({ from: resolve(nativeDirectory), to: scratch });
     const backend = await openLevelBackend({ disk, directory: basename(scratch), nativeDirectory: scratch, log: SILENT });
@@ -34,29 +34,30 @@ export async function withBackendCopy<T>(nativeDirectory: string, run: (backend:
   }
 }
 
-interface Paths {
+interface CopyPaths {
   readonly from: string;
   readonly to: string;
 }
 
-const within = ({ from, to }: Paths, name: string): Paths => ({ from: join(from, name), to: join(to, name) });
-const readIfPresent = (path: string): Promise<Buffer | undefined> => ifPresent(path, "read", () => readFile(path));
-const copy = ({ from, to }: Paths): Promise<void> => onDisk(to, "copy to", () => copyFile(from, to));
+const joinBoth = ({ from, to }: CopyPaths, name: string): CopyPaths => ({ from: join(from, name), to: join(to, name) });
+const readIfPresent = (path: string): Promise<Buffer | undefined> => ignoreMissingFile(path, "read", () => readFile(path));
+const copy = ({ from, to }: CopyPaths): Promise<void> => withDiskErrors(to, "copy to", () => copyFile(from, to));
 /** Links are safe: LevelDB never writes to a finished table, and deleting one only deletes the link. Windows allows links only to administrators. */
-const link = process.platform === "win32" ? copy : ({ from, to }: Paths): Promise<void> => onDisk(to, "link", () => symlink(from, to));
+const linkOrCopy =
+  process.platform === "win32" ? copy : ({ from, to }: CopyPaths): Promise<void> => withDiskErrors(to, "link", () => symlink(from, to));
 
-async function copyBackend(backend: Paths): Promise<void> {
+async function copyBackend(backend: CopyPaths): Promise<void> {
   const { from } = backend;
-  const current = await readTwice(async () => parseCurrent(await readIfPresent(join(from, CURRENT)), from));
-  if (current === undefined) return refuseOrphans((await ifPresent(from, "list", () => readdir(from))) ?? [], from);
-  const marker = within(backend, MARKER);
-  const stop = parseMarker(await readIfPresent(marker.from));
-  const database = within(backend, generationName(current.generation));
-  const files = await inspectDatabase(database.from, { ...inspectionFor(current, stop), everything: true });
-  await copy(within(backend, CURRENT));
+  const current = await retryOnceIfDamaged(async () => parseCurrent(await readIfPresent(join(from, CURRENT)), from));
+  if (current === undefined) return assertNoOrphanedDatabase((await ignoreMissingFile(from, "list", () => readdir(from))) ?? [], from);
+  const marker = joinBoth(backend, MARKER_FILE);
+  const lastShutdown = parseMarker(await readIfPresent(marker.from));
+  const database = joinBoth(backend, generationName(current.generation));
+  const files = await inspectDatabase(database.from, { ...chooseInspection(current, lastShutdown), verifyAllBlocks: true });
+  await copy(joinBoth(backend, CURRENT));
   // The copy may have a torn record too, but its blocks need no second verification.
-  if (stop !== "clean") await onDisk(marker.to, "write", () => writeFile(marker.to, MARKER_TEXT.killed));
-  await onDisk(database.to, "mkdir", () => mkdir(database.to));
-  for (const name of files.others) await copy(within(database, name));
-  for (const name of files.tables) await link(within(database, name));
+  if (lastShutdown !== "clean") await withDiskErrors(marker.to, "write", () => writeFile(marker.to, MARKER_TEXT.killed));
+  await withDiskErrors(database.to, "mkdir", () => mkdir(database.to));
+  for (const name of files.others) await copy(joinBoth(database, name));
+  for (const name of files.tables) await linkOrCopy(joinBoth(database, name));
 }

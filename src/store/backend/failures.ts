@@ -5,7 +5,7 @@ import { BackendDamaged } from "./types.js";
 // DiskError means that the operating system failed a call, which is no evidence against the data.
 
 /** Runs a call of node:fs. An errno becomes a DiskError that names the file. */
-export async function onDisk<T>(path: string, operation: string, call: () => Promise<T>): Promise<T> {
+export async function withDiskErrors<T>(path: string, operation: string, call: () => Promise<T>): Promise<T> {
   try {
     return await call();
   } catch (error) {
@@ -15,25 +15,25 @@ export async function onDisk<T>(path: string, operation: string, call: () => Pro
   }
 }
 
-/** Like `onDisk`, but returns undefined if the file does not exist. */
-export async function ifPresent<T>(path: string, operation: string, call: () => Promise<T>): Promise<T | undefined> {
+/** Like `withDiskErrors`, but returns undefined if the file does not exist. */
+export async function ignoreMissingFile<T>(path: string, operation: string, call: () => Promise<T>): Promise<T | undefined> {
   try {
-    return await onDisk(path, operation, call);
+    return await withDiskErrors(path, operation, call);
   } catch (error) {
     if (error instanceof DiskError && error.code === "ENOENT") return undefined;
     throw error;
   }
 }
 
-/** Like `onDisk`, for a file that the database refers to. A missing file is reported as damage; no other errno is. */
-export async function mustExist<T extends object>(path: string, operation: string, call: () => Promise<T>): Promise<T> {
-  const result = await ifPresent(path, operation, call);
+/** Like `withDiskErrors`, for a file that the database refers to. A missing file is reported as damage; no other errno is. */
+export async function requireFile<T extends object>(path: string, operation: string, call: () => Promise<T>): Promise<T> {
+  const result = await ignoreMissingFile(path, operation, call);
   if (result === undefined) throw new BackendDamaged(`${path} is missing`);
   return result;
 }
 
 /** Repeats a read that found damage, once: a fault in memory or on the bus must not condemn a sound file. */
-export async function readTwice<T>(read: () => Promise<T>): Promise<T> {
+export async function retryOnceIfDamaged<T>(read: () => Promise<T>): Promise<T> {
   try {
     return await read();
   } catch (error) {
@@ -42,7 +42,7 @@ export async function readTwice<T>(read: () => Promise<T>): Promise<T> {
   }
 }
 
-interface Coded {
+interface ErrorFields {
   readonly code?: string;
   readonly message?: string;
   readonly syscall?: string;
@@ -86,11 +86,11 @@ function parseIoError(message: string): { readonly path: string | undefined; rea
  * Translates a LevelDB error. Corruption and a missing table become BackendDamaged; every other IO error becomes a DiskError. Errors that
  * do not come from the files, such as a use after close, pass through.
  */
-export function levelFailure(error: unknown, location: string, operation: "open" | "read" | "checkpoint"): unknown {
+export function translateLevelError(error: unknown, location: string, operation: "open" | "read" | "checkpoint"): unknown {
   if (error instanceof BackendDamaged || error instanceof DiskError) return error;
   // abstract-level wraps LevelDB's error.
-  let inner = error as Coded;
-  while (inner.cause !== undefined) inner = inner.cause as Coded;
+  let inner = error as ErrorFields;
+  while (inner.cause !== undefined) inner = inner.cause as ErrorFields;
   const { code, message = "" } = inner;
   const options = { cause: error };
   if (code !== undefined && inner.syscall !== undefined) return new DiskError(code, inner.path ?? location, operation, options);
@@ -99,7 +99,7 @@ export function levelFailure(error: unknown, location: string, operation: "open"
   if (operation !== "open" && code !== "LEVEL_IO_ERROR" && !message.startsWith("IO error")) return error;
   const { path = location, text } = parseIoError(message);
   // LevelDB also calls a file locked if the file system has no locks.
-  const errno = ERRNO_TEXTS.find(([known]) => text.includes(known))?.[1] ?? (code === "LEVEL_LOCKED" ? "EBUSY" : undefined);
+  const errno = ERRNO_TEXTS.find(([errnoText]) => text.includes(errnoText))?.[1] ?? (code === "LEVEL_LOCKED" ? "EBUSY" : undefined);
   if (errno === "ENOENT" && path.endsWith(".ldb")) return new BackendDamaged(`${path} is missing`, options);
   return new DiskError(errno ?? "EIO", path, errno === undefined ? `${operation} (${text})` : operation, options);
 }

@@ -4,7 +4,7 @@ import { type Bytes, check } from "../../lib/base/index.js";
 import { DiskError, type Log } from "../../lib/host/index.js";
 import { addPack, bucketOf, copyDigests, type Digests, digestOf, firstDifference, removePack } from "./digest.js";
 import { Directory } from "./directory.js";
-import { ifPresent, levelFailure, mustExist, readTwice } from "./failures.js";
+import { ignoreMissingFile, requireFile, retryOnceIfDamaged, translateLevelError } from "./failures.js";
 import { CHANGED_PACKS_MAX, OPEN_SLICE_KEYS, PACK_BYTES, RECLAIM_BYTES_MIN, SCAN_SLICE_BYTES, SCAN_SLICE_PACKS } from "./limits.js";
 import { isMetaKey, MetaKeys, metaKeyBehind } from "./meta-keys.js";
 import { type NativeDb, openNative } from "./native.js";
@@ -72,7 +72,7 @@ export class Generation {
   static async open(location: string, options: GenerationOptions): Promise<Generation> {
     const db = await openNative(location, options);
     try {
-      const keys = await readTwice(() => storedKeys(db, location));
+      const keys = await retryOnceIfDamaged(() => storedKeys(db, location));
       const generation = new Generation(db, location, keys, options);
       await generation.#noteLeftovers(keys);
       return generation;
@@ -199,7 +199,7 @@ export class Generation {
     try {
       yield* this.#scan(range, pin);
     } catch (error) {
-      const failure = levelFailure(error, this.location, "read");
+      const failure = translateLevelError(error, this.location, "read");
       throw failure instanceof BackendDamaged ? await this.#scanAgain(range, pin, failure) : failure;
     }
   }
@@ -244,11 +244,11 @@ export class Generation {
 
   /** Bytes of all files. */
   async sizeBytes(): Promise<number> {
-    const names = await mustExist(this.location, "list", () => readdir(this.location));
+    const names = await requireFile(this.location, "list", () => readdir(this.location));
     // Files that a compaction removes meanwhile count as 0 bytes.
     const sizes = names.map(async (name) => {
       const path = join(this.location, name);
-      return (await ifPresent(path, "stat", () => stat(path)))?.size ?? 0;
+      return (await ignoreMissingFile(path, "stat", () => stat(path)))?.size ?? 0;
     });
     return (await Promise.all(sizes)).reduce((sum, size) => sum + size, 0);
   }
@@ -294,13 +294,13 @@ export class Generation {
         if (stored !== undefined) verify(key, stored);
         return stored;
       } catch (error) {
-        if (!(isFirst && levelFailure(error, this.location, "read") instanceof BackendDamaged)) throw this.#failure(error, "read");
+        if (!(isFirst && translateLevelError(error, this.location, "read") instanceof BackendDamaged)) throw this.#failure(error, "read");
       }
     }
   }
 
   #failure(error: unknown, operation: "read" | "checkpoint"): unknown {
-    const failure = levelFailure(error, this.location, operation);
+    const failure = translateLevelError(error, this.location, operation);
     if (failure instanceof BackendDamaged) this.#hasMetDamage = true;
     return failure;
   }
@@ -354,7 +354,7 @@ export class Generation {
         return stored;
       });
     } catch (error) {
-      const failure = levelFailure(error, this.location, "read");
+      const failure = translateLevelError(error, this.location, "read");
       if (!(failure instanceof BackendDamaged)) throw failure;
       return keys.map((key) => (key === undefined ? undefined : this.#read(key, verifyPack)));
     }
@@ -426,7 +426,7 @@ async function storedKeys(db: NativeDb, location: string): Promise<StoredKeys> {
       last = slice[slice.length - 1];
     }
   } catch (error) {
-    throw levelFailure(error, location, "read");
+    throw translateLevelError(error, location, "read");
   } finally {
     await keys.close();
   }

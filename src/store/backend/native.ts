@@ -1,6 +1,6 @@
 import type { ClassicLevel } from "classic-level";
 import { Level } from "level";
-import { levelFailure } from "./failures.js";
+import { translateLevelError } from "./failures.js";
 import { WRITE_BUFFER_BYTES } from "./limits.js";
 import type { SpaceKey } from "./types.js";
 
@@ -28,7 +28,7 @@ export async function openNative(
   try {
     await db.open();
   } catch (error) {
-    throw levelFailure(error, location, "open");
+    throw translateLevelError(error, location, "open");
   }
   return db;
 }

@@ -2,13 +2,13 @@ import { join } from "node:path";
 import { check } from "../../lib/base/index.js";
 import type { Disk } from "../../lib/host/index.js";
 import { removeGeneration } from "../disposal/index.js";
-import { readTwice } from "./failures.js";
+import { retryOnceIfDamaged } from "./failures.js";
 import { CURRENT, type Current, FORMAT, generationName, generationOf, parseCurrent, writeCurrent } from "./files.js";
 import { EVERYTHING, Generation } from "./generation.js";
 import { type InspectOptions, inspectDatabase } from "./inspect/database.js";
 import { LevelBackend } from "./level.js";
 import { CACHE_BYTES } from "./limits.js";
-import { RunningMarker, type Stop } from "./marker.js";
+import { RunningMarker, type ShutdownKind } from "./marker.js";
 import { BackendDamaged, type BackendOptions } from "./types.js";
 
 // Opens a member's LevelDB backend. Its directory holds numbered LevelDB databases ("generations"), and a CURRENT file
@@ -19,58 +19,66 @@ import { BackendDamaged, type BackendOptions } from "./types.js";
  * Opens the backend in `directory`, creating it when there is none. Throws BackendDamaged, BackendTooNew or DiskError; then nothing stays
  * open. The files are inspected before anything is written.
  */
-export async function openLevelBackend(given: BackendOptions): Promise<LevelBackend> {
-  const options = { ...given, cacheBytes: given.cacheBytes ?? CACHE_BYTES };
+export async function openLevelBackend(backendOptions: BackendOptions): Promise<LevelBackend> {
+  const options = { ...backendOptions, cacheBytes: backendOptions.cacheBytes ?? CACHE_BYTES };
   const { disk, directory, nativeDirectory, log } = options;
-  const stored = await readTwice(async () => parseCurrent(await disk.readFile(`${directory}/${CURRENT}`), nativeDirectory));
+  const stored = await retryOnceIfDamaged(async () => parseCurrent(await disk.readFile(`${directory}/${CURRENT}`), nativeDirectory));
   const current = stored ?? (await createCurrent(options));
   const marker = new RunningMarker(disk, directory);
-  const stop = await marker.read();
-  if (stop !== "clean") log.warn("backend was not closed cleanly, verifying all records", {});
+  const lastShutdown = await marker.read();
+  if (lastShutdown !== "clean") log.warn("backend was not closed cleanly, verifying all records", {});
   const location = join(nativeDirectory, generationName(current.generation));
-  const inspection = inspectionFor(current, stop);
+  const inspection = chooseInspection(current, lastShutdown);
   await inspectDatabase(location, inspection);
   // This also syncs the directory, so CURRENT is durable before it serves as the proof for a removal.
   await marker.write("suspect");
   // A backend that was never used is empty, so it needs no migration.
-  const unpacked = current.format < FORMAT.packs && current.used;
+  const needsMigration = current.format < FORMAT.packs && current.used;
   let opened: { close(): Promise<void> } | undefined;
   try {
-    const generation = await Generation.open(location, { ...options, mayCreate: inspection.expects === "nothing", unpacked });
+    const generation = await Generation.open(location, {
+      ...options,
+      mayCreate: inspection.expects === "nothing",
+      unpacked: needsMigration,
+    });
     opened = generation;
     if (current.used && generation.meta === undefined) throw new BackendDamaged(`${location} has lost its checkpoint`);
     const backend = new LevelBackend(options, { marker, current, generation });
     opened = backend;
-    await removeStale(disk, directory, current);
-    if (unpacked) await rewrite(backend, log);
+    await removeStaleGenerations(disk, directory, current);
+    if (needsMigration) await migrateToPacks(backend, log);
     return backend;
   } catch (error) {
     try {
       await opened?.close();
       // An error other than damage is no evidence against the blocks, so the previous marker is restored.
-      await marker.write(error instanceof BackendDamaged ? "suspect" : stop);
-    } catch (second) {
-      log.warn("cannot close the backend after a failed open", { why: String(second) });
+      await marker.write(error instanceof BackendDamaged ? "suspect" : lastShutdown);
+    } catch (closeError) {
+      log.warn("cannot close the backend after a failed open", { why: String(closeError) });
     }
     throw error;
   }
 }
 
-export function inspectionFor(current: Current, stop: Stop): InspectOptions {
+export function chooseInspection(current: Current, lastShutdown: ShutdownKind): InspectOptions {
   // FORMAT.barring, which locks out earlier releases, is only written while a database is open, so the database must exist.
-  const unused = current.format >= FORMAT.barring ? "database" : "nothing";
-  return { expects: current.used ? "checkpoint" : unused, wasClosed: stop === "clean", everything: stop === "suspect" };
+  const expectedIfUnused = current.format >= FORMAT.barring ? "database" : "nothing";
+  return {
+    expects: current.used ? "checkpoint" : expectedIfUnused,
+    wasClosedCleanly: lastShutdown === "clean",
+    verifyAllBlocks: lastShutdown === "suspect",
+  };
 }
 
 /** CURRENT is created before the first database. A directory with a database but no CURRENT is not Trimast's, or has lost the file. */
-export function refuseOrphans(names: readonly string[], nativeDirectory: string): void {
+export function assertNoOrphanedDatabase(names: readonly string[], nativeDirectory: string): void {
   if (names.some((name) => generationOf(name) !== undefined)) {
     throw new BackendDamaged(`${nativeDirectory} holds a database, but the file ${CURRENT}, which names the active one, is missing`);
   }
 }
 
 async function createCurrent({ disk, directory, nativeDirectory }: BackendOptions): Promise<Current> {
-  refuseOrphans(await disk.list(directory), nativeDirectory);
+  assertNoOrphanedDatabase(await disk.list(directory), nativeDirectory);
   await makeDurableDirectory(disk, directory);
   const current = { generation: 1, used: false, format: FORMAT.packs };
   await writeCurrent(disk, directory, current);
@@ -87,7 +95,7 @@ async function makeDurableDirectory(disk: Disk, directory: string): Promise<void
 }
 
 /** Removes replacements that were never committed, and generations that a committed one replaced. */
-async function removeStale(disk: Disk, directory: string, current: Current): Promise<void> {
+async function removeStaleGenerations(disk: Disk, directory: string, current: Current): Promise<void> {
   for (const name of await disk.list(directory)) {
     const number = generationOf(name);
     if (number === undefined || number === current.generation) continue;
@@ -96,7 +104,7 @@ async function removeStale(disk: Disk, directory: string, current: Current): Pro
 }
 
 /** Converts the backend to packs by replacing it with a copy of itself, so that a crash leaves the old one intact. */
-async function rewrite(backend: LevelBackend, log: BackendOptions["log"]): Promise<void> {
+async function migrateToPacks(backend: LevelBackend, log: BackendOptions["log"]): Promise<void> {
   const meta = backend.checkpointed;
   check(meta !== undefined, "a used backend has a checkpoint");
   log.info("migrating the backend to this version's format", {});

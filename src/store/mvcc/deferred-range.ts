@@ -16,33 +16,34 @@ export class DeferredRange implements RangeResult {
   #result: RangeResult | undefined;
 
   constructor(store: Store, request: RangeRequest) {
-    const at = revisionToRead(store, request);
+    const revision = revisionToRead(store, request);
     // The range sees the transaction's earlier writes, but not its later ones.
-    const subs = at > store.current ? store.pendingSubs : undefined;
-    this.steps = () => longRange(store, request, at, new WorkMeter(LONG_STEP_WORK), subs);
+    const visibleWrites = revision > store.current ? store.pendingSubs : undefined;
+    this.steps = () => longRange(store, request, revision, new WorkMeter(LONG_STEP_WORK), visibleWrites);
   }
-  get #read(): RangeResult {
+  get #materialized(): RangeResult {
     this.#result ??= runAll(this.steps());
     return this.#result;
   }
   get kvs(): readonly KeyValue[] {
-    return this.#read.kvs;
+    return this.#materialized.kvs;
   }
   get more(): boolean {
-    return this.#read.more;
+    return this.#materialized.more;
   }
   get count(): number {
-    return this.#read.count;
+    return this.#materialized.count;
   }
 }
 
-export const hasDeferred = (op: OpResult): boolean => (op.kind === "txn" ? op.responses.some(hasDeferred) : op instanceof DeferredRange);
+export const hasDeferredRange = (op: OpResult): boolean =>
+  op.kind === "txn" ? op.responses.some(hasDeferredRange) : op instanceof DeferredRange;
 
 /** Returns the result with all deferred ranges read. Throws EtcdError compacted. */
-export function* readDeferred(txn: TxnResult): Steps<TxnResult> {
+export function* readDeferredRanges(txn: TxnResult): Steps<TxnResult> {
   const responses: OpResult[] = [];
   for (const op of txn.responses) {
-    if (op.kind === "txn") responses.push(yield* readDeferred(op));
+    if (op.kind === "txn") responses.push(yield* readDeferredRanges(op));
     else if (op instanceof DeferredRange) {
       responses.push(yield* op.steps());
       yield;

@@ -1,4 +1,4 @@
-export { hasDeferred, readDeferred } from "./deferred-range.js";
+export { hasDeferredRange, readDeferredRanges } from "./deferred-range.js";
 export * as mvccLimits from "./limits.js";
 export { StoreContradiction } from "./load.js";
 export { beginLoad, createMvcc } from "./mvcc.js";

@@ -2,7 +2,7 @@ import type { Bytes, Steps, WorkMeter } from "../../lib/base/index.js";
 import { EtcdError, type KeyValue, type RangeRequest, type RangeResult } from "../etcd/api/index.js";
 import { NONE } from "./index/revision-log.js";
 import { BYTES_PER_WORK, RECORD_WORK } from "./limits.js";
-import { answer, countFromLog, NO_KVS, passes, pointRange, recordWork, revisionsOf } from "./range-items.js";
+import { buildKeyValue, countFromLog, NO_KVS, passesRevisionFilters, pointRange, recordWork, revisionsOf } from "./range-items.js";
 import { type Ordering, sortedIndexes } from "./sort.js";
 import type { Store } from "./store.js";
 import { hasRevisionFilters, isDefaultOrder, isSorted, keySpan } from "./validate.js";
@@ -17,11 +17,11 @@ const ALL_SUBS = Number.POSITIVE_INFINITY;
  * Reads a range at `revision`, seeing only the first `subs` writes of that revision. Commands may be applied between
  * its steps, and it throws EtcdError "compacted" if one of them compacts that revision.
  */
-export function* longRange(store: Store, request: RangeRequest, at: number, meter: WorkMeter, subs = ALL_SUBS): Steps<RangeResult> {
+export function* longRange(store: Store, request: RangeRequest, revision: number, meter: WorkMeter, subs = ALL_SUBS): Steps<RangeResult> {
   const span = keySpan(request);
-  if (span.kind === "point") return pointRange(store, request, at);
-  const steps = new RangeRun(store, request, { at, subs }, meter).result(span.from, span.to);
-  const oldestNeeded = subs === ALL_SUBS ? at : at - 1;
+  if (span.kind === "point") return pointRange(store, request, revision);
+  const steps = new RangeReader(store, request, { at: revision, subs }, meter).result(span.from, span.to);
+  const oldestNeeded = subs === ALL_SUBS ? revision : revision - 1;
   for (;;) {
     if (oldestNeeded < store.compactRevision) throw new EtcdError("compacted");
     const next = steps.next();
@@ -37,17 +37,17 @@ const UNORDERED_READS_MAX = 32;
  * One running range read. Between steps it keeps slots and never positions: compaction moves records, but a key that
  * exists at a readable revision keeps its slot.
  */
-class RangeRun {
+class RangeReader {
   readonly #store: Store;
   readonly #request: RangeRequest;
-  readonly #at: number;
+  readonly #revision: number;
   readonly #subs: number;
   readonly #meter: WorkMeter;
 
   constructor(store: Store, request: RangeRequest, view: { readonly at: number; readonly subs: number }, meter: WorkMeter) {
     this.#store = store;
     this.#request = request;
-    this.#at = view.at;
+    this.#revision = view.at;
     this.#subs = view.subs;
     this.#meter = meter;
   }
@@ -60,22 +60,23 @@ class RangeRun {
     // Even with a sort target, if no order is given, etcd takes the first limit + 1 keys in key order and sorts only those.
     const slotsMax = isDefaultOrder(request) && !hasRevisionFilters(request) ? limit + 1 : Number.POSITIVE_INFINITY;
     let slots: number[] = [];
-    const rest = yield* this.#scan(from, to, (slot) => slots.push(slot) < slotsMax);
-    const count = slots.length + (rest === undefined ? 0 : yield* this.#count(rest, to));
+    const resumeKey = yield* this.#scan(from, to, (slot) => slots.push(slot) < slotsMax);
+    const count = slots.length + (resumeKey === undefined ? 0 : yield* this.#count(resumeKey, to));
     if (hasRevisionFilters(request)) slots = yield* this.#filter(slots);
     if (isSorted(request)) slots = yield* this.#sort(slots);
     const more = slots.length > limit;
     if (more) slots.length = limit;
     const readsRecords = !request.keysOnly || request.sortTarget === "value";
-    const kvs = yield* this.#map<KeyValue>(slots, readsRecords, (pos) => answer(this.#store, request, pos));
+    const kvs = yield* this.#readEach<KeyValue>(slots, readsRecords, (pos) => buildKeyValue(this.#store, request, pos));
     return { kind: "range", kvs, more, count };
   }
 
   /** Returns the position of the key's record that this read sees, or NONE if the key did not exist then. */
-  #posOf(slot: number): number {
+  #visiblePosition(slot: number): number {
     const { table, log } = this.#store;
     let pos = table.head[slot] as number;
-    while (pos !== NONE && (log.main(pos) > this.#at || (log.main(pos) === this.#at && log.sub(pos) >= this.#subs))) pos = log.older(pos);
+    while (pos !== NONE && (log.main(pos) > this.#revision || (log.main(pos) === this.#revision && log.sub(pos) >= this.#subs)))
+      pos = log.older(pos);
     return pos === NONE || log.isTombstone(pos) ? NONE : pos;
   }
 
@@ -86,7 +87,7 @@ class RangeRun {
     for (let from = start; ; from = state.next) {
       state.next = undefined as string | undefined;
       store.tree.scan(from, to, (slot) => {
-        if (this.#posOf(slot) !== NONE) state.wantsMore = visit(slot);
+        if (this.#visiblePosition(slot) !== NONE) state.wantsMore = visit(slot);
         if (this.#meter.spend(1) || !state.wantsMore) state.next = `${store.table.keys[slot]}\0`;
         return state.next === undefined;
       });
@@ -96,7 +97,7 @@ class RangeRun {
   }
 
   *#count(from: string, to: string | undefined): Steps<number> {
-    const loggedCount = this.#subs === ALL_SUBS ? countFromLog(this.#store, from, to, this.#at) : undefined;
+    const loggedCount = this.#subs === ALL_SUBS ? countFromLog(this.#store, from, to, this.#revision) : undefined;
     if (loggedCount !== undefined) return loggedCount;
     let count = 0;
     yield* this.#scan(from, to, () => {
@@ -107,7 +108,9 @@ class RangeRun {
   }
 
   *#filter(slots: readonly number[]): Steps<number[]> {
-    const passed = yield* this.#map(slots, this.#isOld, (pos) => passes(this.#request, revisionsOf(this.#store, pos)));
+    const passed = yield* this.#readEach(slots, this.#isHistorical, (pos) =>
+      passesRevisionFilters(this.#request, revisionsOf(this.#store, pos)),
+    );
     const chosen: number[] = [];
     for (let i = 0; i < slots.length; i++) {
       if (passed[i]) chosen.push(slots[i] as number);
@@ -119,14 +122,14 @@ class RangeRun {
    * True for a read of a past revision. It must load records to get their revisions, because the index holds only the
    * newest ones.
    */
-  get #isOld(): boolean {
-    return this.#at < this.#store.readRevision;
+  get #isHistorical(): boolean {
+    return this.#revision < this.#store.readRevision;
   }
 
   /** Equal elements stay in key order, in both directions. */
   *#sort(slots: number[]): Steps<number[]> {
     if (this.#request.sortTarget === "key") return slots.reverse();
-    const order = yield* sortedIndexes(slots.length, yield* this.#ordering(slots), this.#meter);
+    const order = yield* sortedIndexes(slots.length, yield* this.#createOrdering(slots), this.#meter);
     const sorted: number[] = [];
     for (let i = 0; i < order.length; i++) {
       sorted.push(slots[order[i] as number] as number);
@@ -134,13 +137,13 @@ class RangeRun {
     }
     return sorted;
   }
-  *#ordering(slots: readonly number[]): Steps<Ordering> {
+  *#createOrdering(slots: readonly number[]): Steps<Ordering> {
     const store = this.#store;
     const { sortTarget, sortOrder } = this.#request;
     const sign = sortOrder === "descend" ? -1 : 1;
     if (sortTarget === "value") {
       let bytes = 0;
-      const values = yield* this.#map(slots, true, (pos) => {
+      const values = yield* this.#readEach(slots, true, (pos) => {
         bytes += store.log.bytes(pos);
         return store.keyValueAt(pos).value;
       });
@@ -149,7 +152,7 @@ class RangeRun {
     }
     const revisionField = sortTarget === "create" ? "createRevision" : "modRevision";
     const field = sortTarget === "version" ? "version" : revisionField;
-    const numbers = yield* this.#map(slots, this.#isOld, (pos) => revisionsOf(store, pos)[field]);
+    const numbers = yield* this.#readEach(slots, this.#isHistorical, (pos) => revisionsOf(store, pos)[field]);
     return { work: 1, compare: (a, b) => sign * ((numbers[a] as number) - (numbers[b] as number)) };
   }
 
@@ -157,22 +160,22 @@ class RangeRun {
    * Calls `read` for each slot. Records are read in the order in which they were written, which is how the backend packs them: in
    * key order, each one could cost a read and a checksum of its whole pack.
    */
-  *#map<T>(slots: readonly number[], readsRecords: boolean, read: (pos: number) => T): Steps<T[]> {
+  *#readEach<T>(slots: readonly number[], readsRecords: boolean, read: (pos: number) => T): Steps<T[]> {
     const store = this.#store;
-    const order = readsRecords && slots.length > UNORDERED_READS_MAX ? yield* this.#writeOrder(slots) : undefined;
+    const order = readsRecords && slots.length > UNORDERED_READS_MAX ? yield* this.#sortByWriteOrder(slots) : undefined;
     const results = new Array<T>(slots.length);
     for (let i = 0; i < slots.length; i++) {
       const index = order?.[i] ?? i;
       const slot = slots[index] as number;
-      const pos = this.#posOf(slot);
+      const pos = this.#visiblePosition(slot);
       results[index] = read(pos);
       if (this.#meter.spend(readsRecords || store.table.head[slot] !== pos ? recordWork(store, pos) : INDEX_READ_WORK)) yield;
     }
     return results;
   }
-  *#writeOrder(slots: readonly number[]): Steps<Uint32Array> {
+  *#sortByWriteOrder(slots: readonly number[]): Steps<Uint32Array> {
     // Within a block of the log, positions are in the order of revisions.
-    const positions = yield* this.#map(slots, false, (pos) => pos);
+    const positions = yield* this.#readEach(slots, false, (pos) => pos);
     const compare = (a: number, b: number): number => (positions[a] as number) - (positions[b] as number);
     return yield* sortedIndexes(slots.length, { work: 1, compare }, this.#meter);
   }

@@ -12,7 +12,7 @@ import {
 } from "../etcd/api/index.js";
 import { BYTES_PER_WORK, RECORD_WORK } from "./limits.js";
 import { longRange } from "./long-range.js";
-import { rangeFault, revisionToRead } from "./range.js";
+import { checkRangeRevision, revisionToRead } from "./range.js";
 import type { Store } from "./store.js";
 import { decide, missingOrder } from "./txn.js";
 
@@ -23,18 +23,18 @@ import { decide, missingOrder } from "./txn.js";
 export class ReadOnlyTxn {
   readonly #store: Store;
   readonly #meter: WorkMeter;
-  readonly #now: number;
+  readonly #revision: number;
 
   constructor(store: Store, meter: WorkMeter) {
     this.#store = store;
     this.#meter = meter;
-    this.#now = store.readRevision;
+    this.#revision = store.readRevision;
   }
 
   /** Throws EtcdError, including `compacted` if a command between two steps compacts the revision that it reads. */
   *run(request: TxnRequest): Steps<TxnResult> {
     let succeeded = true;
-    for (const compare of request.compare) succeeded &&= yield* this.#holds(compare);
+    for (const compare of request.compare) succeeded &&= yield* this.#evaluateCompare(compare);
     const responses: OpResult[] = [];
     for (const op of succeeded ? request.success : request.failure) {
       if (op.kind === "txn") responses.push(yield* this.run(op));
@@ -44,28 +44,28 @@ export class ReadOnlyTxn {
   }
 
   *#range(request: RangeRequest): Steps<RangeResult> {
-    const fault = rangeFault(this.#store, request);
-    if (fault !== undefined) throw new EtcdError(fault);
-    const result = yield* longRange(this.#store, request, revisionToRead(this.#store, request, this.#now), this.#meter);
+    const errorCode = checkRangeRevision(this.#store, request);
+    if (errorCode !== undefined) throw new EtcdError(errorCode);
+    const result = yield* longRange(this.#store, request, revisionToRead(this.#store, request, this.#revision), this.#meter);
     // Reading a single key does not use the meter, so charge it here: a transaction may read many large keys.
     if (this.#meter.spend(RECORD_WORK + (result.kvs[0]?.encoded?.length ?? 0) / BYTES_PER_WORK)) yield;
     return result;
   }
 
-  *#holds(compare: Compare): Steps<boolean> {
+  *#evaluateCompare(compare: Compare): Steps<boolean> {
     const { key, rangeEnd, target, result } = compare;
     const { kvs } = yield* this.#range(rangeRequest({ key, rangeEnd, keysOnly: target.kind !== "value" && target.kind !== "lease" }));
     if (kvs.length === 0) return target.kind !== "value" && decide(result, missingOrder(compare));
     const work = target.kind === "value" ? RECORD_WORK + target.value.length / BYTES_PER_WORK : RECORD_WORK;
     for (const kv of kvs) {
-      if (!decide(result, orderOf(kv, compare))) return false;
+      if (!decide(result, compareWithTarget(kv, compare))) return false;
       if (this.#meter.spend(work)) yield;
     }
     return true;
   }
 }
 
-function orderOf(kv: KeyValue, { target }: Compare): number {
+function compareWithTarget(kv: KeyValue, { target }: Compare): number {
   switch (target.kind) {
     case "version":
       return Math.sign(kv.version - target.number);

@@ -9,9 +9,9 @@ interface Write {
   readonly from: string;
   readonly to: string | undefined;
   /** The position at which etcd checks this write within its branch: direct deletes first, then each nested transaction, then each direct put. */
-  turn: number;
+  checkOrder: number;
 }
-const OWN_DELETES = -1;
+const DIRECT_DELETE_ORDER = -1;
 
 /**
  * Whether a branch puts a key twice, or puts into an interval that it deletes. Deletes may overlap. The two branches of one nested
@@ -21,27 +21,30 @@ const OWN_DELETES = -1;
 export function hasOverlap(ops: readonly RequestOp[]): boolean {
   // A branch with one plain operation, as in nearly all transactions, cannot conflict.
   if (ops.length < 2 && ops[0]?.kind !== "txn") return false;
-  return writesOf(ops) === "overlap";
+  return collectWrites(ops) === "overlap";
 }
 
 /** Collects all writes of the branch, including those of nested transactions. */
-function writesOf(ops: readonly RequestOp[]): Write[] | "overlap" {
+function collectWrites(ops: readonly RequestOp[]): Write[] | "overlap" {
   const writes: Write[] = [];
-  for (const [at, op] of ops.entries()) {
-    if (op.kind === "put") writes.push({ from: latin1(op.key), to: undefined, turn: ops.length + at });
-    else if (op.kind === "deleteRange") writes.push(deleteOf(op));
-    else if (op.kind === "txn" && (addNested(writes, op.success, at) === "overlap" || addNested(writes, op.failure, at) === "overlap"))
+  for (const [opIndex, op] of ops.entries()) {
+    if (op.kind === "put") writes.push({ from: latin1(op.key), to: undefined, checkOrder: ops.length + opIndex });
+    else if (op.kind === "deleteRange") writes.push(toDeleteInterval(op));
+    else if (
+      op.kind === "txn" &&
+      (addNested(writes, op.success, opIndex) === "overlap" || addNested(writes, op.failure, opIndex) === "overlap")
+    )
       return "overlap";
   }
   // A lone nested transaction has already been checked by the recursion.
-  return ops.length > 1 && overlaps(writes.sort(byKey)) ? "overlap" : writes;
+  return ops.length > 1 && hasConflict(writes.sort(byKey)) ? "overlap" : writes;
 }
 
-function addNested(writes: Write[], branch: readonly RequestOp[], turn: number): "overlap" | undefined {
-  const nested = writesOf(branch);
+function addNested(writes: Write[], branch: readonly RequestOp[], checkOrder: number): "overlap" | undefined {
+  const nested = collectWrites(branch);
   if (nested === "overlap") return nested;
   for (const write of nested) {
-    write.turn = turn;
+    write.checkOrder = checkOrder;
     writes.push(write);
   }
   return undefined;
@@ -51,9 +54,9 @@ function addNested(writes: Write[], branch: readonly RequestOp[], turn: number):
  * Here a range_end of "\0" is taken literally, so that such a delete overlaps no put: etcd accepts a delete "from this key on" together
  * with a put.
  */
-function deleteOf(op: DeleteRangeRequest): Write {
+function toDeleteInterval(op: DeleteRangeRequest): Write {
   const from = latin1(op.key);
-  return { from, to: op.rangeEnd.length === 0 ? `${from}\0` : latin1(op.rangeEnd), turn: OWN_DELETES };
+  return { from, to: op.rangeEnd.length === 0 ? `${from}\0` : latin1(op.rangeEnd), checkOrder: DIRECT_DELETE_ORDER };
 }
 
 /** Deletes come before puts of the same key. */
@@ -66,18 +69,18 @@ function byKey(a: Write, b: Write): number {
  * A put conflicts with a put of the same key that has another `checkOrder`, and with a covering delete that has a lower
  * one.
  */
-function overlaps(sorted: readonly Write[]): boolean {
-  const deletes = new Heap<Write>((a, b) => a.turn < b.turn);
+function hasConflict(sorted: readonly Write[]): boolean {
+  const deletes = new Heap<Write>((a, b) => a.checkOrder < b.checkOrder);
   let lastPut: Write | undefined;
   for (const write of sorted) {
     if (write.to !== undefined) {
       deletes.push(write);
       continue;
     }
-    if (lastPut?.from === write.from && lastPut.turn !== write.turn) return true;
+    if (lastPut?.from === write.from && lastPut.checkOrder !== write.checkOrder) return true;
     lastPut = write;
     while (deletes.size > 0 && (deletes.peek()?.to ?? "") <= write.from) deletes.pop();
-    if ((deletes.peek()?.turn ?? write.turn) < write.turn) return true;
+    if ((deletes.peek()?.checkOrder ?? write.checkOrder) < write.checkOrder) return true;
   }
   return false;
 }

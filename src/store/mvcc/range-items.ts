@@ -16,9 +16,9 @@ export function pointRange(store: Store, request: RangeRequest, at: number): Ran
   const pos = slot === NONE ? NONE : store.posAt(slot, at);
   if (pos === NONE) return { kind: "range", kvs: NO_KVS, more: false, count: 0 };
   if (request.countOnly) return { kind: "range", kvs: NO_KVS, more: false, count: 1 };
-  if (hasRevisionFilters(request) && !passes(request, revisionsOf(store, pos)))
+  if (hasRevisionFilters(request) && !passesRevisionFilters(request, revisionsOf(store, pos)))
     return { kind: "range", kvs: NO_KVS, more: false, count: 1 };
-  return { kind: "range", kvs: [answer(store, request, pos)], more: false, count: 1 };
+  return { kind: "range", kvs: [buildKeyValue(store, request, pos)], more: false, count: 1 };
 }
 
 /**
@@ -60,14 +60,14 @@ export function revisionsOf(store: Store, pos: number): Revisions {
   };
 }
 
-export function passes(request: RangeRequest, kv: Revisions): boolean {
+export function passesRevisionFilters(request: RangeRequest, kv: Revisions): boolean {
   if (request.maxModRevision !== 0 && kv.modRevision > request.maxModRevision) return false;
   if (request.minModRevision !== 0 && kv.modRevision < request.minModRevision) return false;
   if (request.maxCreateRevision !== 0 && kv.createRevision > request.maxCreateRevision) return false;
   return request.minCreateRevision === 0 || kv.createRevision >= request.minCreateRevision;
 }
 
-export function answer(store: Store, request: RangeRequest, pos: number): KeyValue {
+export function buildKeyValue(store: Store, request: RangeRequest, pos: number): KeyValue {
   if (!request.keysOnly) return store.keyValueAt(pos);
   if (request.sortTarget === "value") return withoutValue(store.keyValueAt(pos));
   return new IndexKeyValue(store.table.keys[store.log.slot(pos)] as string, revisionsOf(store, pos));

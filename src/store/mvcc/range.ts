@@ -3,7 +3,7 @@ import { EtcdError, type KeyValue, type RangeRequest, type RangeResult } from ".
 import { NONE } from "./index/revision-log.js";
 import { READ_STEP_WORK, RECORD_WORK } from "./limits.js";
 import { longRange } from "./long-range.js";
-import { answer, countFromLog, NO_KVS, pointRange, recordWork } from "./range-items.js";
+import { buildKeyValue, countFromLog, NO_KVS, pointRange, recordWork } from "./range-items.js";
 import type { Store } from "./store.js";
 import { hasRevisionFilters, isSorted, keySpan, validateRange } from "./validate.js";
 
@@ -17,62 +17,62 @@ export const range = (store: Store, request: RangeRequest): RangeResult =>
 
 /** Reads a range, or returns undefined if that takes more than one step of work. */
 export function shortRange(store: Store, request: RangeRequest): RangeResult | undefined {
-  const at = revisionToRead(store, request);
-  if (request.rangeEnd.length === 0) return pointRange(store, request, at);
-  const isPlain = request.countOnly || !(isSorted(request) || hasRevisionFilters(request));
-  return isPlain ? keyOrderRange(store, request, at) : oneStep(store, request, at);
+  const revision = revisionToRead(store, request);
+  if (request.rangeEnd.length === 0) return pointRange(store, request, revision);
+  const isInKeyOrder = request.countOnly || !(isSorted(request) || hasRevisionFilters(request));
+  return isInKeyOrder ? keyOrderRange(store, request, revision) : tryInOneStep(store, request, revision);
 }
-const oneStep = (store: Store, request: RangeRequest, at: number): RangeResult | undefined =>
-  runIfShort(longRange(store, request, at, new WorkMeter(READ_STEP_WORK)));
+const tryInOneStep = (store: Store, request: RangeRequest, revision: number): RangeResult | undefined =>
+  runIfShort(longRange(store, request, revision, new WorkMeter(READ_STEP_WORK)));
 
 /** Validates the request and returns the revision to read: the requested one, or else `currentRevision`. Throws EtcdError. */
-export function revisionToRead(store: Store, request: RangeRequest, now = store.readRevision): number {
-  const fault = validateRange(request);
-  if (fault !== undefined) throw new EtcdError(fault);
-  if (request.revision > now) throw new EtcdError("futureRevision");
-  const at = request.revision <= 0 ? now : request.revision;
-  if (at < store.compactRevision) throw new EtcdError("compacted");
-  return at;
+export function revisionToRead(store: Store, request: RangeRequest, currentRevision = store.readRevision): number {
+  const errorCode = validateRange(request);
+  if (errorCode !== undefined) throw new EtcdError(errorCode);
+  if (request.revision > currentRevision) throw new EtcdError("futureRevision");
+  const revision = request.revision <= 0 ? currentRevision : request.revision;
+  if (revision < store.compactRevision) throw new EtcdError("compacted");
+  return revision;
 }
 
 /** Collects the positions of the current range, because no record is read until the range is known to be short. */
 const positions = new Uint32Array(Math.ceil(READ_STEP_WORK / RECORD_WORK));
 
 /** Returns keys up to the limit and only counts the rest. */
-function keyOrderRange(store: Store, request: RangeRequest, at: number): RangeResult | undefined {
+function keyOrderRange(store: Store, request: RangeRequest, revision: number): RangeResult | undefined {
   const span = keySpan(request);
-  if (span.kind === "point") return pointRange(store, request, at);
+  if (span.kind === "point") return pointRange(store, request, revision);
   if (request.countOnly) {
-    const count = countFromLog(store, span.from, span.to, at);
-    return count === undefined ? oneStep(store, request, at) : { kind: "range", kvs: NO_KVS, more: false, count };
+    const count = countFromLog(store, span.from, span.to, revision);
+    return count === undefined ? tryInOneStep(store, request, revision) : { kind: "range", kvs: NO_KVS, more: false, count };
   }
   const limit = request.limit > 0 ? request.limit : Number.POSITIVE_INFINITY;
   let length = 0;
   let work = 0;
-  let rest: string | undefined;
+  let firstKeyAfterLimit: string | undefined;
   store.tree.scan(span.from, span.to, (slot) => {
-    const pos = store.posAt(slot, at);
+    const pos = store.posAt(slot, revision);
     if (pos === NONE) work++;
-    else if (length === limit) rest = store.table.keys[slot];
+    else if (length === limit) firstKeyAfterLimit = store.table.keys[slot];
     else {
       positions[length++] = pos;
       work += request.keysOnly ? RECORD_WORK : recordWork(store, pos);
     }
-    return rest === undefined && work < READ_STEP_WORK;
+    return firstKeyAfterLimit === undefined && work < READ_STEP_WORK;
   });
   if (work >= READ_STEP_WORK) return undefined;
-  const beyond = rest === undefined ? 0 : countFromLog(store, rest, span.to, at);
-  if (beyond === undefined) return oneStep(store, request, at);
+  const countAfterLimit = firstKeyAfterLimit === undefined ? 0 : countFromLog(store, firstKeyAfterLimit, span.to, revision);
+  if (countAfterLimit === undefined) return tryInOneStep(store, request, revision);
   const kvs: KeyValue[] = [];
-  for (let i = 0; i < length; i++) kvs.push(answer(store, request, positions[i] as number));
-  return { kind: "range", kvs, more: beyond > 0, count: length + beyond };
+  for (let i = 0; i < length; i++) kvs.push(buildKeyValue(store, request, positions[i] as number));
+  return { kind: "range", kvs, more: countAfterLimit > 0, count: length + countAfterLimit };
 }
 
 /**
  * Checks a range inside a transaction before anything is executed. After the first compaction a negative revision counts as compacted: etcd
  * compares it before it interprets it as "newest".
  */
-export function rangeFault(store: Store, request: RangeRequest): "futureRevision" | "compacted" | undefined {
+export function checkRangeRevision(store: Store, request: RangeRequest): "futureRevision" | "compacted" | undefined {
   if (request.revision === 0) return undefined;
   if (request.revision > store.current) return "futureRevision";
   return request.revision < store.compactRevision ? "compacted" : undefined;

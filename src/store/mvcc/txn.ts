@@ -17,7 +17,7 @@ import type {
 } from "../etcd/api/index.js";
 import { DeferredRange } from "./deferred-range.js";
 import { APPLY_SPANS_MAX, LEASE_OVERHEAD_BYTES, RECORD_OVERHEAD_BYTES } from "./limits.js";
-import { rangeFault, shortRange } from "./range.js";
+import { checkRangeRevision, shortRange } from "./range.js";
 import type { Store } from "./store.js";
 
 const NO_PREVIOUS: PutResult = { kind: "put", prevKv: undefined };
@@ -94,7 +94,7 @@ export function planFault(store: Store, plan: Plan): EtcdCode | undefined {
   let nested = 0;
   for (const op of plan.ops) {
     let fault: EtcdCode | undefined;
-    if (op.kind === "range") fault = rangeFault(store, op);
+    if (op.kind === "range") fault = checkRangeRevision(store, op);
     else if (op.kind === "put") fault = putFault(store, op);
     else if (op.kind === "txn") fault = planFault(store, plan.nested[nested++] as Plan);
     if (fault !== undefined) return fault;

@@ -3,7 +3,7 @@ import { floorObjection, hasWholeTerm } from "./floor.js";
 import { ELECTION_BACKOFF_MAX } from "./limits.js";
 import { changed } from "./membership.js";
 import { newPeer, type Peer } from "./progress.js";
-import { type Ballot, decideElection, type Outcome, tally } from "./quorum.js";
+import { type Ballot, decideElection, type Outcome, tallyVotes } from "./quorum.js";
 import { advanceCommit } from "./replication.js";
 import { becomeFollower, leaderProtected, resetRandomizedElectionTimeout, retryDelay, setLeader } from "./roles.js";
 import { isAlone, isVoter, type State } from "./state.js";
@@ -180,9 +180,9 @@ function countVotes(s: State): boolean {
 
 function outcomeOf(s: State, votes: ReadonlyMap<MemberId, Ballot>): Outcome {
   const { voters } = s.membership;
-  const withoutLimit = tally(voters, votes, Number.POSITIVE_INFINITY);
+  const withoutLimit = tallyVotes(voters, votes, Number.POSITIVE_INFINITY);
   const outcome = s.faults.lossesUnlimited === true ? withoutLimit : decideElection(electorateOf(s), votes);
-  if (outcome === "won" && tally(voters, votes, 0) !== "won") s.config.onRule?.("unanimousOverride");
+  if (outcome === "won" && tallyVotes(voters, votes, 0) !== "won") s.config.onRule?.("unanimousOverride");
   if (outcome === "lost" && withoutLimit !== "lost") s.config.onRule?.("tooManyLosses");
   return outcome;
 }

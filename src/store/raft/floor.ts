@@ -63,7 +63,7 @@ export function checkAcknowledged(s: State, acknowledged: Index): void {
  * No entry of the current term reaches a floor without an index, so request the end of the leader's log: this member acknowledged nothing
  * beyond it. The request is a read with a random context, so that a response to an earlier process cannot be mistaken for its response.
  */
-export function askLeaderForFloor(s: State): void {
+export function requestFloorIndex(s: State): void {
   if (s.floor?.index !== UNKNOWN_INDEX || s.floor.term !== s.term || s.now < s.floorRequest.notBefore) return;
   const context = s.floorRequest.context || FLOOR_CONTEXT_MIN + s.config.random.below(2 ** 32);
   s.floorRequest = { context, notBefore: s.now + s.config.heartbeatTicks };
@@ -71,7 +71,7 @@ export function askLeaderForFloor(s: State): void {
 }
 
 /** The lowered floor is not stored: after a restart the leader is asked again. A leader of an earlier release only reports its commit index. */
-export function onFloorAnswer(s: State, m: Extract<Message, { kind: "readIndexAnswer" }>): void {
+export function onFloorIndexResponse(s: State, m: Extract<Message, { kind: "readIndexAnswer" }>): void {
   if (s.floor?.index !== UNKNOWN_INDEX || s.floor.term !== s.term) return;
   s.config.onRule?.("floorLowered");
   s.floor = { ...s.floor, index: m.lastIndex ?? m.index };

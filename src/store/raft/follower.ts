@@ -1,5 +1,5 @@
 import { check, type Index, index, NO_MEMBER, type Term } from "../../lib/base/index.js";
-import { askLeaderForFloor, checkAcknowledged } from "./floor.js";
+import { checkAcknowledged, requestFloorIndex } from "./floor.js";
 import { INDEX_MAX, TERM_MAX } from "./limits.js";
 import { requestSnapshot, wantsSnapshot } from "./lost-state.js";
 import { becomeFollower, follow } from "./roles.js";
@@ -116,7 +116,7 @@ export function onHeartbeat(s: State, m: Heartbeat): void {
   if (s.installing === null) commitVerified(s, m.commit);
   // A heartbeat's commit index is never beyond what we acknowledged.
   checkAcknowledged(s, index(Math.max(m.commit, m.acknowledged ?? 0)));
-  askLeaderForFloor(s);
+  requestFloorIndex(s);
   // Request the snapshot here, because an idle leader sends no append to reject.
   if (wantsSnapshot(s, m.commit)) requestSnapshot(s, index(s.log.last + 1));
   s.commitWriteDue = true;

@@ -29,7 +29,7 @@ export interface Acknowledged {
 export class Pace {
   readonly #limits: PaceLimits;
   #bytes: number;
-  #fastest = Number.POSITIVE_INFINITY;
+  #baselineDelay = Number.POSITIVE_INFINITY;
   #shrunkAt = Number.NEGATIVE_INFINITY;
 
   constructor(limits: PaceLimits) {
@@ -44,8 +44,8 @@ export class Pace {
 
   /** The size limit of one message. A high-latency link is only kept full by several messages in flight. */
   get messageBytes(): number {
-    const isLong = Number.isFinite(this.#fastest) && this.#fastest > this.#limits.queueingMax / 2;
-    return isLong ? this.#bytes / MESSAGES_ON_A_LONG_LINK : this.#bytes;
+    const isHighLatency = Number.isFinite(this.#baselineDelay) && this.#baselineDelay > this.#limits.queueingMax / 2;
+    return isHighLatency ? this.#bytes / MESSAGES_ON_A_LONG_LINK : this.#bytes;
   }
 
   /** Adjusts the window when the peer has acknowledged a message. */
@@ -54,10 +54,11 @@ export class Pace {
     const delay = now - sentAt;
     // With so little in flight, the delay is the link's latency. A link that has become slower must not count as congested forever.
     const isUnqueued = bytesInFlight <= bytesMin * UNQUEUED_FACTOR;
-    this.#fastest = isUnqueued && delay > this.#fastest + queueingMax ? delay - queueingMax / 2 : Math.min(this.#fastest, delay);
+    this.#baselineDelay =
+      isUnqueued && delay > this.#baselineDelay + queueingMax ? delay - queueingMax / 2 : Math.min(this.#baselineDelay, delay);
     // Ignore data that was sent before the window was last reduced.
     if (sentAt < this.#shrunkAt) return;
-    if (delay > this.#fastest + queueingMax) {
+    if (delay > this.#baselineDelay + queueingMax) {
       this.#bytes = Math.max(bytesMin, Math.min(this.#bytes, bytesInFlight) / 2);
       this.#shrunkAt = now;
     } else if (bytesInFlight * 2 >= this.#bytes) this.#bytes = Math.min(bytesMax, this.#bytes + bytes / 2);

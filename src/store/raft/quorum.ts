@@ -23,12 +23,12 @@ export type Outcome = "won" | "lost" | "pending";
  * number have lost entries, the candidate must win among the next voters too.
  */
 export function decideElection({ voters, next }: Electorate, votes: ReadonlyMap<MemberId, Ballot>): Outcome {
-  if (next === undefined) return tally(voters, votes);
-  const present = tally(voters, votes, voters.length - majority(voters.length) + 1);
-  if (present === "won" || next === "unknown") return present;
-  const both = [tally(voters, votes), tally(next, votes)];
-  if (both.every((outcome) => outcome === "won")) return "won";
-  return both.includes("lost") ? present : "pending";
+  if (next === undefined) return tallyVotes(voters, votes);
+  const currentOutcome = tallyVotes(voters, votes, voters.length - majority(voters.length) + 1);
+  if (currentOutcome === "won" || next === "unknown") return currentOutcome;
+  const outcomes = [tallyVotes(voters, votes), tallyVotes(next, votes)];
+  if (outcomes.every((outcome) => outcome === "won")) return "won";
+  return outcomes.includes("lost") ? currentOutcome : "pending";
 }
 
 /**
@@ -36,7 +36,11 @@ export function decideElection({ voters, next }: Electorate, votes: ReadonlyMap<
  * a committed entry was on a majority, so one of its holders still has it and found the candidate's log complete. This assumes that a tail
  * that looks torn really is. Without voters the election is lost: an empty membership has no leader.
  */
-export function tally(voters: readonly MemberId[], votes: ReadonlyMap<MemberId, Ballot>, lossesMax = majority(voters.length)): Outcome {
+export function tallyVotes(
+  voters: readonly MemberId[],
+  votes: ReadonlyMap<MemberId, Ballot>,
+  lossesMax = majority(voters.length),
+): Outcome {
   if (voters.length === 0) return "lost";
   const count = (ballot: Ballot | undefined): number => voters.filter((id) => votes.get(id) === ballot).length;
   const needed = majority(voters.length);

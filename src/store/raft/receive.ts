@@ -1,6 +1,6 @@
 import { type MemberId, NO_MEMBER, unreachable } from "../../lib/base/index.js";
 import { inLease, onConnectionLost, onTimeoutNow, onVoteAnswer, onVoteRequest } from "./election.js";
-import { onFloorAnswer } from "./floor.js";
+import { onFloorIndexResponse } from "./floor.js";
 import { onAppend, onHeartbeat, onSnapshot } from "./follower.js";
 import { FLOOR_CONTEXT_MIN, TERM_MAX } from "./limits.js";
 import type { Peer } from "./progress.js";
@@ -62,7 +62,7 @@ function dispatch(s: State, m: Message): void {
     case "readIndexAnswer":
       if (m.from !== s.leader) return;
       if (s.forwardedReads.delete(m.context)) s.out.read(m.context, m.index);
-      else if (m.context >= FLOOR_CONTEXT_MIN && m.context === s.floorRequest.context) onFloorAnswer(s, m);
+      else if (m.context >= FLOOR_CONTEXT_MIN && m.context === s.floorRequest.context) onFloorIndexResponse(s, m);
       return;
     case "readIndexRefused":
       if (s.forwardedReads.delete(m.context)) s.out.refuseRead(m.context);

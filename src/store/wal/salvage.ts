@@ -35,44 +35,44 @@ export async function salvageWal(options: Pick<WalOptions, "disk" | "directory">
   const segments: Segment[] = [];
   for (const sequence of sequences) {
     const bytes = (await disk.readFile(`${directory}/${segmentName(sequence)}`)) ?? new Uint8Array(0);
-    const header = headerOf(bytes, sequence, identity);
+    const header = readValidHeader(bytes, sequence, identity);
     segments.unshift({ sequence, bytes, header });
     if (header?.chainStart) break;
   }
-  const runs = new Runs();
-  for (const segment of segments) scan(segment, identity, runs);
+  const runs = new RunCollector();
+  for (const segment of segments) scanSegment(segment, identity, runs);
   return { ...runs.finish(), position: { segment: sequences[0] ?? 0, batch: runs.nextBatch } };
 }
 
-function headerOf(bytes: Bytes, sequence: number, identity: WalIdentity): SegmentHeader | undefined {
+function readValidHeader(bytes: Bytes, sequence: number, identity: WalIdentity): SegmentHeader | undefined {
   const outcome = decodeSegmentHeader(bytes.subarray(0, SECTOR_BYTES));
   if (outcome.kind !== "ok") return undefined;
   const { header } = outcome;
-  const isOurs = header.identity.clusterId === identity.clusterId && header.identity.memberId === identity.memberId;
-  return isOurs && header.sequence === sequence ? header : undefined;
+  const hasSameIdentity = header.identity.clusterId === identity.clusterId && header.identity.memberId === identity.memberId;
+  return hasSameIdentity && header.sequence === sequence ? header : undefined;
 }
 
 /** Scans every sector. The salt is derived from the file name, so batches can be found even without the segment's header. */
-function scan({ sequence, bytes, header }: Segment, identity: WalIdentity, runs: Runs): void {
+function scanSegment({ sequence, bytes, header }: Segment, identity: WalIdentity, runs: RunCollector): void {
   const seed = saltSeed(header?.salt ?? saltOf(identity, sequence));
   runs.beginSegment(header);
-  let tail = SEGMENT_HEADER_BYTES;
+  let lastBatchEnd = SEGMENT_HEADER_BYTES;
   // A hint is an empty batch that marks the end of the log.
-  let isHinted = false;
-  for (let offset = tail; offset + SECTOR_BYTES <= bytes.length; ) {
-    const batch = wholeBatchAt(bytes, offset, seed, header);
+  let endsWithHint = false;
+  for (let offset = lastBatchEnd; offset + SECTOR_BYTES <= bytes.length; ) {
+    const batch = readCompleteBatch(bytes, offset, seed, header);
     offset += batch?.bytes ?? SECTOR_BYTES;
     if (batch === undefined) continue;
     runs.add(batch);
-    isHinted = batch.header.hint;
-    tail = offset;
+    endsWithHint = batch.header.hint;
+    lastBatchEnd = offset;
   }
-  const rest = bytes.subarray(tail);
+  const rest = bytes.subarray(lastBatchEnd);
   runs.isEndKnown = bytes.length === (header?.sizeBytes ?? bytes.length) && !hasBatchHeader(rest, seed, runs.nextBatch);
-  if (!isHinted) runs.isEndKnown &&= header !== undefined && isUnwritten(rest, header, runs.awaited);
+  if (!endsWithHint) runs.isEndKnown &&= header !== undefined && isUnwritten(rest, header, runs.expectedBatch);
 }
 
-function wholeBatchAt(bytes: Bytes, offset: number, seed: number, segment: SegmentHeader | undefined): ReadBatch | undefined {
+function readCompleteBatch(bytes: Bytes, offset: number, seed: number, segment: SegmentHeader | undefined): ReadBatch | undefined {
   const header = decodeBatchHeader(bytes.subarray(offset, offset + SECTOR_BYTES), seed);
   if (header === undefined) return undefined;
   const payload = bytes.subarray(offset + BATCH_HEADER_BYTES, offset + BATCH_HEADER_BYTES + header.payloadBytes);
@@ -94,60 +94,60 @@ function isUnwritten(rest: Bytes, { fresh }: SegmentHeader, awaited: Awaited | u
 }
 
 /** Sorts batches into runs: a run ends where the next readable batch is not the successor of the last one. */
-class Runs {
+class RunCollector {
   readonly #finished: WalRun[] = [];
   #current: { readonly replay: Replay; readonly before: WalStart | undefined } | undefined;
   #start: WalStart | undefined;
-  awaited: Awaited | undefined;
+  expectedBatch: Awaited | undefined;
   /** One more than the highest number of a complete batch. */
   nextBatch = 0;
   isEndKnown = false;
 
   beginSegment(header: SegmentHeader | undefined): void {
     // A damaged header may have begun a new chain, so nothing continues across it.
-    if (header === undefined) return this.#end();
+    if (header === undefined) return this.#finishRun();
     const first = { sequence: header.firstBatch, previousCrc: header.previousCrc };
-    if (!this.#follows(first)) {
-      this.#end();
+    if (!this.#isExpected(first)) {
+      this.#finishRun();
       this.#current = { replay: new Replay(header), before: header.last };
     }
     this.#start = header.start;
-    this.#await(first);
+    this.#expectNext(first);
   }
 
   add(batch: ReadBatch): void {
     const { header } = batch;
-    if (!this.#follows(header) || this.#current?.replay.add(batch) !== undefined) {
-      this.#end();
+    if (!this.#isExpected(header) || this.#current?.replay.add(batch) !== undefined) {
+      this.#finishRun();
       this.#current = { replay: new Replay({ ...header, last: header.start }), before: undefined };
       this.#current.replay.add(batch);
     }
     this.#start = header.start;
-    this.#await(header.hint ? header : { sequence: header.sequence + 1, previousCrc: header.headerCrc });
+    this.#expectNext(header.hint ? header : { sequence: header.sequence + 1, previousCrc: header.headerCrc });
   }
 
   finish(): Omit<SalvagedWal, "position"> {
-    this.#end();
+    this.#finishRun();
     return { start: this.#start, runs: this.#finished, isEndKnown: this.isEndKnown };
   }
 
-  #follows({ sequence, previousCrc }: Awaited): boolean {
-    return this.awaited?.sequence === sequence && this.awaited.previousCrc === previousCrc;
+  #isExpected({ sequence, previousCrc }: Awaited): boolean {
+    return this.expectedBatch?.sequence === sequence && this.expectedBatch.previousCrc === previousCrc;
   }
 
-  #await({ sequence, previousCrc }: Awaited): void {
-    this.awaited = { sequence, previousCrc };
+  #expectNext({ sequence, previousCrc }: Awaited): void {
+    this.expectedBatch = { sequence, previousCrc };
     this.nextBatch = Math.max(this.nextBatch, sequence);
   }
 
-  #end(): void {
-    this.awaited = undefined;
+  #finishRun(): void {
+    this.expectedBatch = undefined;
     if (this.#current === undefined) return;
     const { replay, before } = this.#current;
     const entries = replay.all();
     // A later batch may have replaced the entry that the segment's header names.
-    const isBefore = before !== undefined && (entries[0]?.index ?? before.index + 1) === before.index + 1;
-    this.#finished.push({ before: isBefore ? before : undefined, entries, hardState: replay.hardState });
+    const precedesEntries = before !== undefined && (entries[0]?.index ?? before.index + 1) === before.index + 1;
+    this.#finished.push({ before: precedesEntries ? before : undefined, entries, hardState: replay.hardState });
     this.#current = undefined;
   }
 }

@@ -1,6 +1,6 @@
 import { get } from "node:https";
 import type { Access } from "../../cluster/pki/index.js";
-import { trustIn } from "../../lib/base/index.js";
+import { tlsTrustOptions } from "../../lib/base/index.js";
 
 const READY_MS_MAX = 10_000;
 const HTTP_OK = 200;
@@ -10,7 +10,13 @@ const HTTP_OK = 200;
  * the next.
  */
 export function requireApiReady(url: string, { ca, admin }: Access): Promise<void> {
-  const options = { ...trustIn(ca), cert: admin.certPem, key: admin.keyPem, agent: false, signal: AbortSignal.timeout(READY_MS_MAX) };
+  const options = {
+    ...tlsTrustOptions(ca),
+    cert: admin.certPem,
+    key: admin.keyPem,
+    agent: false,
+    signal: AbortSignal.timeout(READY_MS_MAX),
+  };
   return new Promise((resolve, reject) => {
     get(`${url}/readyz`, options, (response) => {
       if (response.resume().statusCode === HTTP_OK) resolve();

@@ -20,9 +20,9 @@ export interface ChaosOptions {
   readonly journals: string;
   readonly seed: number;
   /** Resolves when the command under test has exited. */
-  readonly ended: Promise<unknown>;
+  readonly commandExited: Promise<unknown>;
   /** Resolves if the user interrupts the final check. */
-  readonly givenUp: Promise<unknown>;
+  readonly interrupted: Promise<unknown>;
 }
 
 /** All times are wall-clock times, as in the journals. */
@@ -40,7 +40,7 @@ export interface ChaosReport {
 }
 
 /** Injects faults into the masters until the command has exited, then heals them and checks the last writes. */
-export async function runChaos({ dataDir, journals, seed, ended, givenUp }: ChaosOptions): Promise<ChaosReport> {
+export async function runChaos({ dataDir, journals, seed, commandExited, interrupted }: ChaosOptions): Promise<ChaosReport> {
   const startMs = Date.now();
   const masters = new ClusterMasters(dataDir);
   const audit = new WriteAudit(masters.names, (name, range) => masters.history(name, range));
@@ -73,7 +73,7 @@ export async function runChaos({ dataDir, journals, seed, ended, givenUp }: Chao
   readJournals(startMs);
   const readTimer = setInterval(() => readJournals(Date.now() - READ_EVERY_MS), READ_EVERY_MS);
   const nemesisRun = nemesis.run().catch((error: Error) => troubles.push(`the faults ended early: ${error.message}`));
-  await ended;
+  await commandExited;
   const endMs = Date.now();
   clearInterval(readTimer);
   nemesis.stop();
@@ -86,7 +86,7 @@ export async function runChaos({ dataDir, journals, seed, ended, givenUp }: Chao
     await tally.judgeLastWatches(endMs);
     return [];
   };
-  const unchecked = await Promise.race([runFinalCheck(), givenUp.then(() => ["the last check was interrupted"])]);
+  const unchecked = await Promise.race([runFinalCheck(), interrupted.then(() => ["the last check was interrupted"])]);
   masters.release();
   if (masters.exitedUnexpectedly.size > 0) troubles.push(`${[...masters.exitedUnexpectedly].join(",")} ended without a fault of --chaos`);
   return {

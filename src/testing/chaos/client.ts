@@ -1,7 +1,7 @@
 import { adminAccess, kubeconfigText, readPki } from "../../cluster/pki/index.js";
 import type { ClusterSpec } from "../../cluster/settings/index.js";
 import { type FaultRecord, faultsDuring, type Gap } from "../../faults/chaos/index.js";
-import { ConductJudge, latestCases, type Misconduct } from "../../faults/conduct/index.js";
+import { ConductJudge, latestViolations, type Misconduct } from "../../faults/conduct/index.js";
 import type { JournalEntry } from "../../faults/journal/index.js";
 import type { ClientEvent, Response } from "../../faults/table/index.js";
 import { issue } from "../../lib/pki/index.js";
@@ -39,10 +39,10 @@ export interface ClientSummary {
   /** The time at which the command last received a response or an event. */
   readonly lastServedMs: number;
   readonly watches: WatchSummary;
-  readonly conduct: ReturnType<typeof latestCases>;
+  readonly conduct: ReturnType<typeof latestViolations>;
 }
 
-export const lengthMsOf = ({ startMs, endMs }: Gap): number => endMs - startMs;
+export const gapDurationMs = ({ startMs, endMs }: Gap): number => endMs - startMs;
 
 /** Summarizes the command's requests, which are all requests except those of masters and nodes. */
 export class ClientTally {
@@ -61,7 +61,7 @@ export class ClientTally {
   }
 
   get summary(): ClientSummary {
-    return { ...this.#counts, requestGaps: this.#requestGaps, watches: this.#watches.summary, conduct: latestCases(this.#misconduct) };
+    return { ...this.#counts, requestGaps: this.#requestGaps, watches: this.#watches.summary, conduct: latestViolations(this.#misconduct) };
   }
   add(entry: JournalEntry): void {
     const { ledger } = this.#watches;
@@ -71,7 +71,7 @@ export class ClientTally {
       for (const watch of ledger.endSource(entry)) this.#judgeConduct({ ...watch, kind: "watch ended", how: "reset" });
       return;
     }
-    if (entry.kind === "write") ledger.noteCommit(entry.changed.at(-1)?.revision ?? 0, entry.atMs);
+    if (entry.kind === "write") ledger.recordCommit(entry.changed.at(-1)?.revision ?? 0, entry.atMs);
     if (entry.isOwn) return;
     if (entry.kind === "write") this.#counts.writes += entry.changed.length;
     if (entry.kind === "sent") this.#counts.lastServedMs = entry.atMs;
@@ -100,6 +100,6 @@ export class ClientTally {
     this.#respondedMs = atMs;
     if (gap === undefined) return;
     for (const fault of faultsDuring(this.#faults, gap))
-      if (lengthMsOf(gap) >= lengthMsOf(this.#requestGaps.get(fault) ?? gap)) this.#requestGaps.set(fault, gap);
+      if (gapDurationMs(gap) >= gapDurationMs(this.#requestGaps.get(fault) ?? gap)) this.#requestGaps.set(fault, gap);
   }
 }

@@ -8,12 +8,12 @@ import { commandKubeconfig } from "./client.js";
 // Prepares the files that `trimast run --chaos` needs in its temporary directory. A journal is the file in which a
 // master records client requests.
 
-export const journalsIn = (tempDir: string): string => join(tempDir, "journals");
+export const journalsPath = (tempDir: string): string => join(tempDir, "journals");
 
 /** Creates the folder for the masters' journals, and returns the variables that point the masters to it. */
 export function prepareJournals(tempDir: string): NodeJS.ProcessEnv {
-  mkdirSync(journalsIn(tempDir));
-  return { [JOURNALS_VARIABLE]: journalsIn(tempDir) };
+  mkdirSync(journalsPath(tempDir));
+  return { [JOURNALS_VARIABLE]: journalsPath(tempDir) };
 }
 
 /** Writes the kubeconfig of the command under test, and returns the variables that point the command to it. */

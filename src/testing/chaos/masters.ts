@@ -26,20 +26,20 @@ export class ClusterMasters implements Masters {
 
   constructor(dataDir: string) {
     this.#dataDir = dataDir;
-    this.names = this.#readFile().spec.masters.map(({ name }) => name);
+    this.names = this.#readClusterFile().spec.masters.map(({ name }) => name);
   }
 
   async leader(): Promise<string | undefined> {
-    return (await observeMembers(this.#dataDir, this.#readFile())).quorum.leader ?? undefined;
+    return (await observeMembers(this.#dataDir, this.#readClusterFile())).quorum.leader ?? undefined;
   }
   async kill(name: string): Promise<void> {
-    const master = this.#processOf(name);
+    const master = this.#findProcess(name);
     this.#killed.add(name);
     signal(master, "SIGKILL");
     if (!(await pollUntil(EXIT_TIMEOUT_MS, () => !isAlive(master) || undefined))) throw new Error(`${name} did not exit`);
   }
   pause(name: string): void {
-    signal(this.#processOf(name), "SIGSTOP");
+    signal(this.#findProcess(name), "SIGSTOP");
   }
   /** Partitions the masters in `side` from the others. */
   async cut(side: readonly string[]): Promise<void> {
@@ -57,7 +57,7 @@ export class ClusterMasters implements Masters {
    * up with the leader.
    */
   async matchingEvents(queries: readonly EventsQuery[]): Promise<readonly MatchingEvents[]> {
-    return this.#post(livingMasters(this.#readFile())[0]?.name ?? "every master", "/matching-events", { queries });
+    return this.#post(livingMasters(this.#readClusterFile())[0]?.name ?? "every master", "/matching-events", { queries });
   }
 
   async heal(): Promise<void> {
@@ -80,7 +80,7 @@ export class ClusterMasters implements Masters {
 
   /** If the supervisor is gone, the cluster was stopped on purpose, and masters started now would outlive the run. */
   #requireRunning(): ClusterFile {
-    const file = this.#readFile();
+    const file = this.#readClusterFile();
     if (this.#isReleased || file.supervisor === undefined || !isAlive(file.supervisor)) throw new Error("the cluster was stopped");
     return file;
   }
@@ -98,18 +98,18 @@ export class ClusterMasters implements Masters {
     for (const { apiUrl } of file.spec.masters) if (access !== undefined && apiUrl !== undefined) await requireApiReady(apiUrl, access);
   }
 
-  #readFile(): ClusterFile {
+  #readClusterFile(): ClusterFile {
     const file = readClusterFile(this.#dataDir);
     if (file === undefined) throw new Error("the cluster was deleted");
     return file;
   }
-  #processOf(name: string): MasterProcess {
-    const master = livingMasters(this.#readFile()).find((candidate) => candidate.name === name);
+  #findProcess(name: string): MasterProcess {
+    const master = livingMasters(this.#readClusterFile()).find((candidate) => candidate.name === name);
     if (master === undefined) throw new Error(`${name} is down`);
     return master;
   }
   async #post<T>(name: string, path: string, body: object): Promise<T> {
-    return controlPost<T>(this.#processOf(name).socket, path, body, { timeoutMs: RESPONSE_MS_MAX });
+    return controlPost<T>(this.#findProcess(name).socket, path, body, { timeoutMs: RESPONSE_MS_MAX });
   }
   #setLinks(name: string, request: FaultRequest): Promise<void> {
     return this.#post(name, "/faults", request);

@@ -1,9 +1,9 @@
 import type { FaultRecord } from "../../faults/chaos/index.js";
 import {
-  type Case,
   type EventsQuery,
   type FaultSpan,
   type MatchingEvents,
+  type PendingResumption,
   type Resumption,
   type Verdict,
   WatchLedger,
@@ -50,7 +50,7 @@ const QUERIES_MAX = 200;
 /** After this time, the remaining cases of a round are not judged. */
 const ROUND_MS_MAX = 30_000;
 
-const spanOf = (fault: FaultRecord): FaultSpan => ({
+const toFaultSpan = (fault: FaultRecord): FaultSpan => ({
   startMs: fault.startMs,
   isPause: fault.name.startsWith("pause"),
   get healedMs() {
@@ -71,33 +71,33 @@ export class WatchTally {
     const spans: FaultSpan[] = [];
     this.#countEvents = countEvents;
     this.ledger = new WatchLedger(() => {
-      spans.push(...faults.slice(spans.length).map(spanOf));
+      spans.push(...faults.slice(spans.length).map(toFaultSpan));
       return spans;
     });
   }
 
   get summary(): WatchSummary {
-    const { count: opened, gapsMs } = this.ledger;
+    const { openedCount: opened, gapsMs } = this.ledger;
     const findings = [...this.#findings.values()];
     return { opened, verdicts: this.#verdicts, findings, byFault: this.#byFault, gapsMs, isComplete: this.#isComplete };
   }
 
-  async judge(casesOf: (ledger: WatchLedger) => readonly Case[]): Promise<void> {
-    const cases = casesOf(this.ledger);
+  async judge(collectCases: (ledger: WatchLedger) => readonly PendingResumption[]): Promise<void> {
+    const cases = collectCases(this.ledger);
     // Deduplicate the queries: identical watches that one kill ends have the same query.
     const queries = [...new Map(cases.flatMap(({ query }) => (query ? [[JSON.stringify(query), query] as const] : []))).values()];
     const responses = new Map<string, MatchingEvents | undefined>();
     const deadlineMs = performance.now() + ROUND_MS_MAX;
-    let unknown = "there was no time to read its history";
+    let unknownReason = "there was no time to read its history";
     try {
       while (queries.length > 0 && performance.now() < deadlineMs) {
         const batch = queries.splice(0, QUERIES_MAX);
         for (const [i, events] of (await this.#countEvents(batch)).entries()) responses.set(JSON.stringify(batch[i]), events);
       }
     } catch (error) {
-      unknown = `the history could not be read: ${(error as Error).message}`;
+      unknownReason = `the history could not be read: ${(error as Error).message}`;
     }
-    const unknownResult: MatchingEvents = { all: { count: 0 }, deletions: { count: 0 }, unknown };
+    const unknownResult: MatchingEvents = { all: { count: 0 }, deletions: { count: 0 }, unknown: unknownReason };
     for (const { query, conclude } of cases) this.#add(conclude(query && (responses.get(JSON.stringify(query)) ?? unknownResult)));
   }
   async finish(endMs: number): Promise<void> {

@@ -8,18 +8,18 @@ import { type Disposers, startOrUnwind } from "../../lib/host/index.js";
 import { readText } from "../../lib/host/text/index.js";
 import type { MemoryStore } from "../../store/backend/index.js";
 import { asRoot } from "./as-root.js";
-import { viewOfClients } from "./clients.js";
+import { reportClients } from "./clients.js";
 import { setFault } from "./faults.js";
-import { apiFront, storeFront } from "./front.js";
+import { createApiProxy, createStoreProxy } from "./front.js";
+import { KillableClock } from "./killable-clock.js";
 import { Masters } from "./masters.js";
-import { KillableClock } from "./mortal-clock.js";
 import { dialNodes, type RunningNodes, startNodes } from "./nodes.js";
 import { checkOptions } from "./options.js";
 import { Ports } from "./ports.js";
 import { recordStore } from "./recording.js";
 import type { ClusterOptions, TestCluster } from "./types.js";
 import { realWaiting, waitingMethods } from "./waiting.js";
-import { millisecondsOf, realWorld, type World } from "./world.js";
+import { realWorld, toMilliseconds, type World } from "./world.js";
 
 // Assembles the in-process cluster that `startCluster` returns to tests: masters with in-memory stores, optional
 // simulated nodes, and a fault injector. The `World` supplies the clock and the randomness, which are either real or
@@ -73,21 +73,21 @@ async function assemble(
   const injector = new Injector(clock);
   let nodes: RunningNodes | undefined;
   const loops = options.loops === true ? LOOPS : options.loops || [];
-  const masters = await Masters.start(masterCountOf(options, sourceImage), sourceImage?.store, {
+  const masters = await Masters.start(resolveMasterCount(options, sourceImage), sourceImage?.store, {
     world,
     loops,
     injector,
     dial: dialNodes(() => nodes, world.dial),
   });
-  const [handle, etcd] = [apiFront(masters), storeFront(masters, world)];
+  const [handle, etcd] = [createApiProxy(masters), createStoreProxy(masters, world)];
   const ports = new Ports({ world, masters, injector, handle, etcd });
-  const clientOf = (transport: Transport, own = clock): RestClient =>
-    new RestClient({ transport, clock: own, userAgent: "trimast-testing" });
-  const as = (identity: LoopbackUser): RestClient => clientOf(withTimeAdvance(loopbackTransport({ handle, identity }), world));
+  const createClient = (transport: Transport, clientClock = clock): RestClient =>
+    new RestClient({ transport, clock: clientClock, userAgent: "trimast-testing" });
+  const as = (identity: LoopbackUser): RestClient => createClient(withTimeAdvance(loopbackTransport({ handle, identity }), world));
   const client = as(ADMIN);
   const nodesClock = new KillableClock(clock);
   let stopping: Promise<void> | undefined;
-  disposers.defer(() => nodesClock.die());
+  disposers.defer(() => nodesClock.kill());
   disposers.defer(async () => {
     const nodesStopped = nodes?.stop();
     await ports.close();
@@ -95,7 +95,7 @@ async function assemble(
     await Promise.all([nodesStopped, masters.stop()]);
   });
   disposers.use(injector);
-  const nodesClient = clientOf(loopbackTransport({ handle, identity: NODES_USER }), nodesClock);
+  const nodesClient = createClient(loopbackTransport({ handle, identity: NODES_USER }), nodesClock);
   nodes = await startOrUnwind((own) => startNodes(options, { ...world, clock: nodesClock }, nodesClient, own));
   for (const { file, text } of manifests) await client.apply(text).catch((error: Error) => Promise.reject(prefixWithFile(error, file)));
   const cluster: StartedCluster["cluster"] = {
@@ -112,7 +112,7 @@ async function assemble(
       return stopping;
     },
   };
-  return { cluster, masters, injector, image: () => during(imageOf(masters)) };
+  return { cluster, masters, injector, image: () => during(captureImage(masters)) };
 }
 
 const faultMethods = ({ during }: World, masters: Masters, injector: Injector, ports: Ports) =>
@@ -120,22 +120,22 @@ const faultMethods = ({ during }: World, masters: Masters, injector: Injector, p
     leader: () => masters.leader?.name,
     kill: (nameOrRole) => during(masters.kill(nameOrRole)),
     start: (name) => during(masters.restart(name)),
-    partition: async (nameOrRole, duration) => masters.partition(nameOrRole, duration === undefined ? undefined : millisecondsOf(duration)),
+    partition: async (nameOrRole, duration) => masters.partition(nameOrRole, duration === undefined ? undefined : toMilliseconds(duration)),
     fault: (options) => during(setFault(options, injector, masters, ports)),
     heal: () => {
       injector.heal();
       return during(masters.heal());
     },
-    clients: () => viewOfClients(injector, masters.serving?.name ?? ""),
+    clients: () => reportClients(injector, masters.serving?.name ?? ""),
   }) satisfies Partial<TestCluster>;
 
-async function imageOf(masters: Masters): Promise<Image> {
+async function captureImage(masters: Masters): Promise<Image> {
   const source = masters.leader ?? masters.serving;
   if (source === undefined) throw new Error("no master is running");
   return { store: await source.store.image(), masters: masters.count };
 }
 
-function masterCountOf({ masters }: ClusterOptions, sourceImage: Image | undefined): number {
+function resolveMasterCount({ masters }: ClusterOptions, sourceImage: Image | undefined): number {
   if (sourceImage !== undefined && masters !== undefined && masters !== sourceImage.masters)
     throw new RangeError(`a clone must have the ${sourceImage.masters} masters of its original`);
   return sourceImage?.masters ?? masters ?? 1;
@@ -151,13 +151,13 @@ const withTimeAdvance = (transport: Transport, { during }: World): Transport => 
 const EXTENSIONS = [".yaml", ".yml", ".json"];
 /** Like `kubectl apply -f`, reads a folder's files in name order and skips subfolders. Kustomizations are skipped: they are not API objects. */
 function readManifests(paths: readonly string[]): readonly { readonly file: string; readonly text: string }[] {
-  const filesOf = (path: string): readonly string[] => {
+  const listManifestFiles = (path: string): readonly string[] => {
     if (!statSync(path).isDirectory()) return [path];
     const names = readdirSync(path).filter((name) => EXTENSIONS.includes(extname(name)) && !name.startsWith("kustomiz"));
     if (names.length === 0) throw new Error(`apply: ${path} has no manifests; subfolders are not read`);
     return names.sort().map((name) => join(path, name));
   };
-  return paths.flatMap(filesOf).map((file) => ({ file, text: readText(file) }));
+  return paths.flatMap(listManifestFiles).map((file) => ({ file, text: readText(file) }));
 }
 
 function prefixWithFile(error: Error, file: string): Error {

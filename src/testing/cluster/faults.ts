@@ -1,9 +1,9 @@
 import { type Armed, FaultRefused, type Injector } from "../../faults/injector/index.js";
-import { type ClientFault, type FaultKind, isFaultKind, killsClient, rowOf, targetsPath } from "../../faults/table/index.js";
-import { filled } from "../../lib/base/index.js";
+import { type ClientFault, type FaultKind, getFaultDefinition, isFaultKind, killsClient, targetsPath } from "../../faults/table/index.js";
+import { omitUndefined } from "../../lib/base/index.js";
 import type { Masters } from "./masters.js";
 import type { Ports } from "./ports.js";
-import { type Duration, millisecondsOf } from "./world.js";
+import { type Duration, toMilliseconds } from "./world.js";
 
 // Implements `TestCluster.fault()`, which injects a failure into the requests of one client. A fault "hits" a request
 // when it affects it, and an `Armed` is a fault that is currently set.
@@ -38,10 +38,10 @@ export async function setFault(options: FaultOptions, injector: Injector, master
     throw new TypeError(
       'the fault "kill" or "kill-before" needs a function `kill` that terminates the client; other faults do not accept one',
     );
-  const { api, needs, at } = isFaultKind(options.kind) ? rowOf(options.kind) : { api: "", needs: undefined, at: undefined };
+  const { api, needs, at } = isFaultKind(options.kind) ? getFaultDefinition(options.kind) : { api: "", needs: undefined, at: undefined };
   const side = store || api === undefined ? "store" : "api";
   const [relaysNeeded, option] = rest.kind === "endpoint-down" ? [3, "endpoints: 3"] : [1, "outages: true"];
-  if (at === "connection" && ports.relaysOf(side, rest.user) < relaysNeeded)
+  if (at === "connection" && ports.countRelays(side, rest.user) < relaysNeeded)
     throw new FaultRefused(`${rest.kind} needs ports for this client alone: first call env, https or grpc with { user, ${option} }`);
   const { serving } = masters;
   if (serving === undefined) throw new Error("no master is running");
@@ -52,8 +52,8 @@ export async function setFault(options: FaultOptions, injector: Injector, master
   const currentRevision = serving.store.member.mvcc.revision();
   if ((rest.revision ?? 0) > currentRevision) throw new FaultRefused(`the store is only at revision ${currentRevision}`);
   const revision = rest.revision ?? (needs === "revision" ? currentRevision : undefined);
-  const [delayMs, forMs] = [delay, duration].map((time) => (time === undefined ? undefined : millisecondsOf(time)));
-  const armed = injector.set({ ...rest, side, ...filled({ target, revision, name, delayMs, forMs }) });
+  const [delayMs, forMs] = [delay, duration].map((time) => (time === undefined ? undefined : toMilliseconds(time)));
+  const armed = injector.set({ ...rest, side, ...omitUndefined({ target, revision, name, delayMs, forMs }) });
   if (kill !== undefined) onFirstHit(injector, armed, kill);
   if (options.kind === "kill-leader") onFirstHit(injector, armed, () => masters.kill("leader"));
   return {

@@ -18,7 +18,7 @@ import type { World } from "./world.js";
 const ABORTED_RESPONSE: ApiResponse = { kind: "bytes", code: 503, headers: new Map(), body: [] };
 
 /** Gives the API a single address. A request goes to the serving master, and is reset if that master dies or another one takes over. */
-export function apiFront(masters: Masters): (request: ApiRequest) => Promise<ApiResponse> {
+export function createApiProxy(masters: Masters): (request: ApiRequest) => Promise<ApiResponse> {
   return (request) =>
     new Promise((resolve, reject) => {
       let isAborted = false;
@@ -47,7 +47,7 @@ export function apiFront(masters: Masters): (request: ApiRequest) => Promise<Api
 }
 
 /** Gives the store a single address. A call whose master dies fails as if its connection were lost. */
-export function storeFront(masters: Masters, { during }: World): EtcdApi {
+export function createStoreProxy(masters: Masters, { during }: World): EtcdApi {
   const serving = (): MasterInstance => {
     if (masters.serving === undefined) throw new EtcdError("stopped");
     return masters.serving;
@@ -125,10 +125,10 @@ export function followStore(
   onEvents: (events: WatchResponse["events"]) => void,
 ): { stop(): void } {
   let lastRevision = after;
-  let end: () => void;
+  let stopFollowing: () => void;
   const scheduleRetry = (): void => {
     const timer = clock.after(RETRY_MS, open);
-    end = () => timer.cancel();
+    stopFollowing = () => timer.cancel();
   };
   const deliver = ({ events }: WatchResponse): void => {
     lastRevision = events.at(-1)?.kv.modRevision ?? lastRevision;
@@ -137,7 +137,7 @@ export function followStore(
   function open(): void {
     try {
       const stream = etcd.watch({}, { deliver, closed: scheduleRetry });
-      end = () => stream.close();
+      stopFollowing = () => stream.close();
       stream.create({
         ...ALL_KEYS,
         startRevision: lastRevision + 1,
@@ -153,5 +153,5 @@ export function followStore(
     }
   }
   open();
-  return { stop: () => end() };
+  return { stop: () => stopFollowing() };
 }

@@ -8,8 +8,8 @@ import { type RunningLoops, startLoops } from "../../master/loops/index.js";
 import type { MemoryMember } from "../../master/memory/index.js";
 import { assembleApi } from "../../master/process/api-assembly/index.js";
 import { asRoot } from "./as-root.js";
-import type { KillableClock } from "./mortal-clock.js";
-import { tlsOf, type World } from "./world.js";
+import type { KillableClock } from "./killable-clock.js";
+import { toServerTls, type World } from "./world.js";
 
 // Runs one master of an in-process test cluster: a store member with an API server, controllers and a scheduler (the
 // last two are called "loops"). Only one master at a time serves clients, and `masters.ts` chooses it.
@@ -93,16 +93,16 @@ export class MasterInstance {
   /**
    * Suspends the controllers and the scheduler, and aborts all calls so that the clients reconnect to another master.
    */
-  stepAside(): void {
+  stopTakingClients(): void {
     this.#loops?.setAside(true);
     const callbacks = [...this.#abortCallbacks];
     this.#abortCallbacks.clear();
     for (const abort of callbacks) abort();
   }
-  die(): void {
-    this.#clock.die();
+  kill(): void {
+    this.#clock.kill();
     this.#loops = undefined;
-    this.stepAside();
+    this.stopTakingClients();
   }
   /** Stops gracefully and releases this master's Leases, which needs a quorum. */
   async stopServing(): Promise<void> {
@@ -153,7 +153,7 @@ export class MasterInstance {
       caPem: keys.ca,
       advertise: ADVERTISED,
       keepsRoles: isFailover(),
-      tls: tlsOf(keys),
+      tls: toServerTls(keys),
       listen: [],
     };
   }

@@ -1,10 +1,10 @@
-import { present } from "../../lib/base/index.js";
+import { assertDefined } from "../../lib/base/index.js";
 import type { Timer } from "../../lib/host/index.js";
 import { SimNet } from "../../lib/host/sim/index.js";
 import { MemoryFiles, openMember } from "../../master/memory/index.js";
 import type { MemoryStore } from "../../store/backend/index.js";
+import { KillableClock } from "./killable-clock.js";
 import { MasterInstance, type SharedDependencies } from "./master.js";
-import { KillableClock } from "./mortal-clock.js";
 
 /** Holds a master's identity and data, which survive a kill. `instance` is undefined while the master is down. */
 interface MasterSlot {
@@ -174,7 +174,7 @@ export class Masters {
     slot.files.kill();
     this.#net.kill(slot.name);
     if (instance === this.#serving) this.#serving = undefined;
-    instance?.die();
+    instance?.kill();
     // Pick a successor now, so that clients wait during the election instead of being refused.
     if (this.#serving === undefined) this.#chooseServing();
   }
@@ -187,7 +187,7 @@ export class Masters {
     const next = healthy.find((instance) => instance === this.leader) ?? healthy[0] ?? previous ?? this.#running[0];
     if (next === previous) return;
     this.#serving = next;
-    previous?.stepAside();
+    previous?.stopTakingClients();
     // The error is not lost: callers that need the API receive it.
     next?.serve().catch(() => undefined);
   }
@@ -204,7 +204,7 @@ export class Masters {
     }
     this.#chooseServing();
     if (!this.#hasQuorum || this.#isStopped) return;
-    const serving = present(this.#serving, "a serving master, since there is a quorum");
+    const serving = assertDefined(this.#serving, "a serving master, since there is a quorum");
     // Also stop waiting if this master is killed meanwhile, or is the partitioned one.
     await new Promise<unknown>((resolve, reject) => {
       const untrack = serving.trackCall(() => resolve(undefined));

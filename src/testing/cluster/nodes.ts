@@ -6,13 +6,13 @@ import {
   ApiAccess,
   HollowNodes,
   hollowNode,
-  hollowPlaces,
+  hollowNodeBackend,
   hollowRuntime,
   type Stage,
   serveNode,
   startProvisioner,
 } from "../../node/kubelet/index.js";
-import { nodeCountOf } from "./options.js";
+import { normalizeNodeCount } from "./options.js";
 import type { World } from "./world.js";
 
 // Starts the hollow nodes of an in-process test cluster. As in Kubemark, a hollow node registers and reports pod
@@ -43,7 +43,7 @@ export async function startNodes(
   client: RestClient,
   disposers: Disposers,
 ): Promise<RunningNodes | undefined> {
-  const count = nodeCountOf(requestedCount);
+  const count = normalizeNodeCount(requestedCount);
   if (count === 0) return undefined;
   let hollowNodes: HollowNodes | undefined;
   const runtime = hollowRuntime(
@@ -68,7 +68,7 @@ export async function startNodes(
   disposers.defer(() => Promise.all([nodes.stop(), provisioner?.stop()]));
   nodes.start();
   await nodes.registered();
-  const places = hollowPlaces((name) => nodes.has(name));
+  const places = hollowNodeBackend((name) => nodes.has(name));
   provisioner = await startProvisioner({ client, clock, random: random.fork("claims"), log: SILENT, places, hollow: true });
   return { port: endpoint.port, stop: disposers.dispose };
 }

@@ -16,21 +16,22 @@ export function checkOptions(options: ClusterOptions): void {
     throw new RangeError(`loops must be true or a list of ${LOOPS.join(", ")}, not ${JSON.stringify(loops)}`);
   if (apply !== undefined && !Array.isArray(apply))
     throw new TypeError('apply must be a list of files and folders, such as ["config/crd"]');
-  if (options.stages?.length && nodeCountOf(nodes) === 0)
+  if (options.stages?.length && normalizeNodeCount(nodes) === 0)
     process.emitWarning("the option stages has no effect without nodes", "TrimastWarning");
   for (const [name, value] of Object.entries(options))
-    if (value !== undefined && !OPTIONS.some((known) => known === name)) process.emitWarning(ignoredOptionWarning(name), "TrimastWarning");
+    if (value !== undefined && !OPTIONS.some((option) => option === name))
+      process.emitWarning(ignoredOptionWarning(name), "TrimastWarning");
 }
 
 /** Programs written for 0.3.0 pass `Number(process.env.N)` or `n / 2`. As in that release, NaN means no nodes and a fraction is rounded down. */
 function checkNodes(nodes: number): void {
   if (typeof nodes !== "number" || nodes > Number.MAX_SAFE_INTEGER)
     throw new RangeError(`nodes must be a count, not ${typeof nodes === "number" ? nodes : JSON.stringify(nodes)}`);
-  const count = nodeCountOf(nodes);
+  const count = normalizeNodeCount(nodes);
   if (count !== nodes) process.emitWarning(`nodes must be a count: ${nodes} is treated as ${count}`, "TrimastWarning");
 }
 
-export const nodeCountOf = (nodes = 0): number => (nodes > 0 ? Math.floor(nodes) : 0);
+export const normalizeNodeCount = (nodes = 0): number => (nodes > 0 ? Math.floor(nodes) : 0);
 
 function ignoredOptionWarning(name: string): string {
   if (VIRTUAL_TIME_OPTIONS.includes(name))

@@ -1,5 +1,5 @@
 import type { Armed, Injector } from "../../faults/injector/index.js";
-import { isAimedAt, rowOf, type Subject } from "../../faults/table/index.js";
+import { getFaultDefinition, isAimedAt, type Subject } from "../../faults/table/index.js";
 import { type Disposers, startOrUnwind } from "../../lib/host/index.js";
 import { admitOwner } from "../../lib/host/node/index.js";
 import { Relay } from "./relay.js";
@@ -57,7 +57,7 @@ async function assemble(server: Port, { injector, side, user, endpoints }: Clien
     disposers.defer(() => relay.close());
   }
   const stopListening = injector.onSet((armed) => {
-    if (rowOf(armed.fault.kind).at !== "connection" || !isAimedAt(armed.fault, subject)) return;
+    if (getFaultDefinition(armed.fault.kind).at !== "connection" || !isAimedAt(armed.fault, subject)) return;
     if (lastUsedRelay !== undefined && relays.some(({ hasClients }) => hasClients)) return inject(armed);
     if (armed.fault.kind === "goaway") return injector.end(armed.id);
     pendingFaults.add(armed);

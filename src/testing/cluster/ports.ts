@@ -6,13 +6,13 @@ import { type ApiRequest, type ApiResponse, listen, withPasswords } from "../../
 import type { Injector } from "../../faults/injector/index.js";
 import { withClientFaults } from "../../faults/store/index.js";
 import { ANONYMOUS_USER, type Side } from "../../faults/table/index.js";
-import { present } from "../../lib/base/index.js";
+import { assertDefined } from "../../lib/base/index.js";
 import { openLoopbackPort } from "../../master/process/index.js";
 import { type CallContext, type EtcdApi, EtcdError } from "../../store/etcd/api/index.js";
 import type { Masters } from "./masters.js";
 import { type Endpoints, openEndpoints, type Port } from "./outages.js";
 import { HOST } from "./relay.js";
-import { tlsOf, type World } from "./world.js";
+import { toServerTls, type World } from "./world.js";
 
 // Opens the loopback ports through which programs outside this process reach an in-process test cluster. A side is one
 // of its two servers: the API server or the store. A relay is a TCP proxy in front of such a port, at which connection
@@ -39,7 +39,7 @@ interface PortsOptions {
 }
 
 const OWNER_ONLY = 0o600;
-const keyOf = (side: Side, user: string, relays: number): string => `${side} ${relays} ${user}`;
+const toEndpointsKey = (side: Side, user: string, relays: number): string => `${side} ${relays} ${user}`;
 
 /** Holds a cluster's sockets and files. Each is created on first use. */
 export class Ports {
@@ -68,15 +68,15 @@ export class Ports {
   }
 
   /** Returns the number of endpoints at which connection faults can hit this user. */
-  relaysOf(side: Side, user: string): number {
-    return [3, 1].find((relays) => this.#opened.has(keyOf(side, user, relays))) ?? 0;
+  countRelays(side: Side, user: string): number {
+    return [3, 1].find((relays) => this.#opened.has(toEndpointsKey(side, user, relays))) ?? 0;
   }
 
   /** Returns this process's environment without the variables that would point a client to another cluster. */
   async env(credentials: Credentials = {}): Promise<NodeJS.ProcessEnv> {
     const [{ kubeconfig }, endpoint] = await Promise.all([this.https(credentials), this.grpc(credentials)]);
     this.#throwIfClosed();
-    this.#directory ??= mkdtempSync(join(this.#options.world.temporary ?? tmpdir(), "trimast-testing-"));
+    this.#directory ??= mkdtempSync(join(this.#options.world.tempDir ?? tmpdir(), "trimast-testing-"));
     const file = join(this.#directory, `kubeconfig-${++this.#fileCount}`);
     writeFileSync(file, kubeconfig, { mode: OWNER_ONLY });
     return clientEnvironment({ kubeconfig: file, endpoints: [endpoint], temporary: this.#directory });
@@ -99,18 +99,18 @@ export class Ports {
       if (relays === 0) return { ports: [server.port], close: () => server.close() };
       return openEndpoints(server, { injector: this.#options.injector, side, user, endpoints: relays });
     };
-    const opened = this.#opened.get(keyOf(side, user, relays)) ?? open();
-    this.#opened.set(keyOf(side, user, relays), opened);
+    const opened = this.#opened.get(toEndpointsKey(side, user, relays)) ?? open();
+    this.#opened.set(toEndpointsKey(side, user, relays), opened);
     return opened;
   }
   async #openApi(): Promise<Port> {
     const { world } = this.#options;
     const handle = withPasswords((request) => {
-      world.heard?.();
+      world.onApiRequest?.();
       return this.#options.handle(request);
     });
-    const [listener] = await listen({ handle, clock: world.clock, tls: tlsOf(world.keys) }, [{ host: HOST, port: 0 }]);
-    const { port, leaving, close } = present(listener, "a listener");
+    const [listener] = await listen({ handle, clock: world.clock, tls: toServerTls(world.keys) }, [{ host: HOST, port: 0 }]);
+    const { port, leaving, close } = assertDefined(listener, "a listener");
     return { port, sendAway: () => leaving.sendAway(), close };
   }
   #openStore(portUser: string): Promise<Port> {

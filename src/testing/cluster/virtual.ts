@@ -9,7 +9,7 @@ import { Trace } from "./trace.js";
 import type { ClusterOptions, TestCluster } from "./types.js";
 import { VirtualTime } from "./virtual-time.js";
 import { virtualWaiting, waitingMethods } from "./waiting.js";
-import { type Duration, millisecondsOf, type World } from "./world.js";
+import { type Duration, toMilliseconds, type World } from "./world.js";
 
 export interface VirtualOptions extends ClusterOptions {
   /** Time stands still until the test moves it. Default: the machine's time. */
@@ -87,7 +87,7 @@ async function startAt({ seed, startMs, from }: Beginning, options: ClusterOptio
     ...waitingMethods(virtualWaiting(time, () => member()?.state.appliedIndex ?? 0)),
     seed,
     now,
-    advance: async (ms) => time.reach(time.nowMs + millisecondsOf(ms)),
+    advance: async (ms) => time.reach(time.nowMs + toMilliseconds(ms)),
     trace: () => trace.read(),
     clone: async (more = {}) => {
       const from = await image();

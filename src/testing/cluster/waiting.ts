@@ -1,7 +1,7 @@
 import type { Clock } from "../../lib/host/index.js";
 import type { TestCluster } from "./types.js";
 import type { VirtualTime } from "./virtual-time.js";
-import { millisecondsOf } from "./world.js";
+import { toMilliseconds } from "./world.js";
 
 /** Without a change of the store, a condition is looked at so often: what it reads may be the test's own. */
 const LOOK_MS = 1_000;
@@ -29,13 +29,13 @@ export const realWaiting = (clock: Clock): Waiting => ({
 });
 
 export const waitingMethods = (waiting: Waiting): Pick<TestCluster, "until" | "eventually"> => ({
-  until: async (probe, within) => waitFor(waiting, probe, millisecondsOf(within)),
+  until: async (probe, within) => waitFor(waiting, probe, toMilliseconds(within)),
   eventually: async (assertions, within) => {
     const holds = async (): Promise<true> => {
       await assertions();
       return true;
     };
-    await waitFor(waiting, holds, millisecondsOf(within));
+    await waitFor(waiting, holds, toMilliseconds(within));
   },
 });
 

@@ -15,9 +15,9 @@ export interface World extends Pick<Host, "clock" | "random">, Pick<ApiServerOpt
   readonly keys: Keys;
   readonly election?: LoopsOptions["election"];
   /** The directory for the files of child processes. It defaults to the system's temporary directory. */
-  readonly temporary?: string;
+  readonly tempDir?: string;
   /** Called for each request on the API server's socket. */
-  readonly heard?: () => void;
+  readonly onApiRequest?: () => void;
   /** If set and a client enables the store's authentication, the API and `etcd` act as root, and faults still identify clients by port. */
   readonly ownsStore?: boolean;
   /** Wraps every promise that the test itself awaits, so that time advances as far as that promise needs. */
@@ -30,7 +30,7 @@ export const realWorld = (keys: Keys): World => ({ clock: createNodeClock(), ran
  * Returns the API server's TLS options. They are getters, so that the certificate is only generated when the first
  * socket is opened.
  */
-export const tlsOf = ({ server, ca }: Keys) => ({
+export const toServerTls = ({ server, ca }: Keys) => ({
   get key() {
     return server.key;
   },
@@ -43,7 +43,7 @@ export const tlsOf = ({ server, ca }: Keys) => ({
 /** A number of milliseconds, or a string such as "90s" or "1h30m". */
 export type Duration = number | string;
 
-export function millisecondsOf(time: Duration): number {
+export function toMilliseconds(time: Duration): number {
   const ms = typeof time === "number" ? time : parseDuration(time);
   if (ms === undefined || !(ms >= 0 && Number.isFinite(ms))) {
     throw new RangeError(`${JSON.stringify(time)} is not a valid duration: use milliseconds, or a string such as "90s" or "1h30m"`);

@@ -1,3 +1,3 @@
 export { CommandNotStarted, startCommand } from "./command.js";
-export { keepDirectory, tellParent } from "./keep.js";
+export { runCleanupProcess, sendToParent } from "./keep.js";
 export { CleanupProcess } from "./keeper.js";

@@ -16,12 +16,12 @@ export interface ClusterCommands<Flags> {
 
 const ignore = (): void => {};
 
-export function tellParent<Code>(event: CleanupEvent<Code>): void {
+export function sendToParent<Code>(event: CleanupEvent<Code>): void {
   if (process.connected) process.send?.(event, undefined, undefined, ignore);
 }
 
 /** Makes this process the owner of a new temporary directory, which it removes when its parent ends in any way. */
-export function keepDirectory<Flags>({ up, reset }: ClusterCommands<Flags>): void {
+export function runCleanupProcess<Flags>({ up, reset }: ClusterCommands<Flags>): void {
   // Signals for a whole process tree arrive here too. They are ignored, because the parent decides when the command is over.
   for (const name of ["SIGINT", "SIGTERM", "SIGHUP"]) process.on(name, ignore);
   const directory = makeDirectory();
@@ -55,7 +55,7 @@ export function keepDirectory<Flags>({ up, reset }: ClusterCommands<Flags>): voi
   });
   process.on("disconnect", exitAfterCleanup);
   startHeartbeat(directory);
-  tellParent({ kind: "directory", path: directory });
+  sendToParent({ kind: "directory", path: directory });
   if (!process.connected) exitAfterCleanup();
 }
 

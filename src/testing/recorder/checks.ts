@@ -2,7 +2,7 @@ import { existsSync } from "node:fs";
 import { hasQuorum } from "../../cluster/members/index.js";
 import { fixFor } from "../../cluster/settings/index.js";
 import { OperationError } from "../../operations/base/index.js";
-import { observe } from "../../operations/observe/index.js";
+import { observeLocalCluster } from "../../operations/observe/index.js";
 
 // These checks run before `trimast record` writes a cluster's history to a file.
 
@@ -12,7 +12,7 @@ export function refuseExistingFile(path: string): void {
 
 /** Throws if a recording cannot begin. A live recording can wait for a quorum, but a recording of only the history needs one now. */
 export async function checkRecordable(dataDir: string, file: string, { needsQuorum }: { readonly needsQuorum: boolean }): Promise<void> {
-  const { quorum } = await observe(dataDir);
+  const { quorum } = await observeLocalCluster(dataDir);
   if (!needsQuorum && quorum.up === 0)
     throw new OperationError("notRunning", `no master runs in ${dataDir}`, { fix: fixFor("mastersDown") });
   refuseExistingFile(file);

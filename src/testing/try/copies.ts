@@ -1,18 +1,18 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import { folderOf, type GrantedLease, LEADER_ANNOTATION, leasedKeysIn, leasesIn, mayExpire } from "../../faults/search/index.js";
+import { findGrantedLeases, folderOf, type GrantedLease, LEADER_ANNOTATION, leasedKeysIn, mayExpire } from "../../faults/search/index.js";
 import { type ClientEvent, isRequest, LEASES } from "../../faults/table/index.js";
 import { RESOURCES } from "../../kube/api/index.js";
 import { leaseId, utf8Text } from "../../lib/base/index.js";
-import { BACKOFF_MS, RESTARTS_MAX, RETURN_FACTOR, START_MS_MAX } from "./limits.js";
+import { BACKOFF_MS, RECOVERY_WAIT_FACTOR, RESTARTS_MAX, START_MS_MAX } from "./limits.js";
 import type { GroupProcess } from "./process.js";
-import { PROGRAM, type Stage, subjectOf } from "./stage.js";
+import { createUserSubject, PROGRAM, type Stage } from "./stage.js";
 
 // Starts, kills and restarts the controller that `trimast try` tests ("the program"). A run has one copy (replica) of
 // it, or two if it tests leader election. The `Stage` holds the run's cluster and the recorded requests, and
 // `stage.disturb` logs an intervention and restarts the wait for the program to become idle.
 
 /** One copy of the program under test in one run, across all restarts of its process. */
-export class Copy {
+export class ProgramCopy {
   readonly user: string;
   process: GroupProcess | undefined;
   /** This is true between a kill and the next start. */
@@ -47,7 +47,7 @@ export class Copy {
     const { requests, nowMs, base } = this.#stage;
     if (requests > this.#requestsBefore) this.#firstContactMs ??= nowMs;
     // A program that reached the API a while ago but has requested no resource may be waiting for a CRD that a step creates.
-    const waitsForCrd = this.#firstContactMs !== undefined && nowMs - this.#firstContactMs > RETURN_FACTOR * base.scenario.quietMs;
+    const waitsForCrd = this.#firstContactMs !== undefined && nowMs - this.#firstContactMs > RECOVERY_WAIT_FACTOR * base.scenario.quietMs;
     this.#hasMadeRequest = waitsForCrd || this.events.some(isRequest);
     if (this.#hasMadeRequest) this.#stage.resetPauseTracking();
   }
@@ -94,7 +94,7 @@ export class Copy {
       await this.stop(`${reason}, and starts again`, { keepsLocks });
       if (delayMs > 0) await sleep(delayMs, undefined, { signal: this.#stage.base.signal });
       between();
-      this.#stage.injector.record(subjectOf(this.user), { kind: "restarted" });
+      this.#stage.injector.record(createUserSubject(this.user), { kind: "restarted" });
       await this.start();
     } finally {
       this.isRestarting = false;
@@ -103,7 +103,7 @@ export class Copy {
   }
 
   /** Revokes a store lease as if it had expired. Returns false if it was already gone. */
-  async expire({ id: hex }: GrantedLease): Promise<boolean> {
+  async expireLease({ id: hex }: GrantedLease): Promise<boolean> {
     const { etcd } = this.#stage.cluster;
     const id = leaseId(BigInt.asIntN(64, BigInt(`0x${hex}`)));
     try {
@@ -117,17 +117,17 @@ export class Copy {
   }
   /** Lists the keys whose lease `expireLease` revoked, unless the program has renewed a similar lease. Such keys may be meant to expire. */
   get unrenewedKeys(): readonly string[] {
-    return this.#leasesIn(this.#stage.events).flatMap(({ id, isRenewed }) => (isRenewed ? [] : (this.#revokedLeases.get(id) ?? [])));
+    return this.#findLeases(this.#stage.events).flatMap(({ id, isRenewed }) => (isRenewed ? [] : (this.#revokedLeases.get(id) ?? [])));
   }
   /** Revokes the leases that dead processes left, as a longer wait would. Returns undefined if there are none. */
-  expireLingering(): Promise<unknown> | undefined {
+  expireLingeringLeases(): Promise<unknown> | undefined {
     const leases = this.#lingeringLeases.splice(0);
     if (leases.length === 0) return undefined;
     this.#stage.disturb(`the leases of ${this.user}'s earlier processes expire`);
-    return Promise.all(leases.map((lease) => this.expire(lease)));
+    return Promise.all(leases.map((lease) => this.expireLease(lease)));
   }
-  #leasesIn(events: readonly ClientEvent[]): readonly GrantedLease[] {
-    return leasesIn(events, [...this.#eventsWithoutFaults, ...this.#stage.events]);
+  #findLeases(events: readonly ClientEvent[]): readonly GrantedLease[] {
+    return findGrantedLeases(events, [...this.#eventsWithoutFaults, ...this.#stage.events]);
   }
 
   /** Returns the events of the current process. */
@@ -146,7 +146,7 @@ export class Copy {
     const written = events.flatMap((event) =>
       event.kind === "write" && event.side === "api" ? event.changed.map(({ name }) => `${event.resource}/${name}`) : [],
     );
-    const items = [...new Set(written)].flatMap((id) => history.present.get(id) ?? []);
+    const items = [...new Set(written)].flatMap((id) => history.currentState.get(id) ?? []);
     for (const { resource, name: qualifiedName, text } of items) {
       const [namespace = "", name = ""] = qualifiedName.split("/");
       if (resource === LEASES)
@@ -155,8 +155,8 @@ export class Copy {
       const lock = cluster.client.resource(resource === "configmaps" ? RESOURCES.configMaps : RESOURCES.endpoints, namespace);
       await lock.patch(name, "merge", { metadata: { annotations: { [LEADER_ANNOTATION]: "{}" } } });
     }
-    for (const lease of this.#leasesIn(events)) {
-      if (mayExpire(lease)) await this.expire(lease);
+    for (const lease of this.#findLeases(events)) {
+      if (mayExpire(lease)) await this.expireLease(lease);
       else this.#lingeringLeases.push(lease);
     }
   }

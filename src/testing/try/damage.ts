@@ -1,4 +1,4 @@
-import { type Action, bodyOf, type Item, idOf, podsOf, type Snapshot } from "../../faults/search/index.js";
+import { type Action, findRunningPods, type Item, idOf, parseBody, type Snapshot } from "../../faults/search/index.js";
 import { RESOURCES } from "../../kube/api/index.js";
 import type { Stage } from "./stage.js";
 
@@ -16,8 +16,8 @@ export interface Damage {
 /** A kubelet reports this status for a pod that it evicted for lack of memory. */
 const EVICTED_STATUS = { status: { phase: "Failed", reason: "Evicted", conditions: [{ type: "Ready", status: "False" }] } };
 
-function pathOf(item: Item): string {
-  const { apiVersion = "v1" } = bodyOf(item);
+function toApiPath(item: Item): string {
+  const { apiVersion = "v1" } = parseBody(item);
   const [name, namespace] = item.name.split("/").reverse();
   const scope = namespace === undefined ? "" : `/namespaces/${namespace}`;
   return `/${apiVersion.includes("/") ? "apis" : "api"}/${apiVersion}${scope}/${item.resource.split(".")[0]}/${name}`;
@@ -26,9 +26,9 @@ function pathOf(item: Item): string {
 /** Deletes or edits the child, or fails or evicts the pod. Returns undefined if this run has no such child. */
 export async function damageChild(stage: Stage, action: DamageAction): Promise<Damage | undefined> {
   const { history, events, cluster } = stage;
-  const victim = "id" in action ? history.present.get(action.id) : podsOf(events, history.present)[0];
+  const victim = "id" in action ? history.currentState.get(action.id) : findRunningPods(events, history.currentState)[0];
   if (victim === undefined) return undefined;
-  const path = pathOf(victim);
+  const path = toApiPath(victim);
   const patch = { method: "PATCH", contentType: "application/merge-patch+json" } as const;
   if (action.do === "fail pod") await cluster.client.json({ ...patch, path: `${path}/status`, body: EVICTED_STATUS });
   else if (action.do === "edit child")
@@ -39,15 +39,15 @@ export async function damageChild(stage: Stage, action: DamageAction): Promise<D
 }
 
 /** Omits the damaged child: a failed or terminating object may linger, and must not count as its own replacement. */
-export function withoutVictim(present: Snapshot, { action, victim }: Damage): Snapshot {
-  const remaining = present.get(idOf(victim));
-  if (action.do === "edit child" || remaining === undefined || bodyOf(remaining).metadata?.uid !== bodyOf(victim).metadata?.uid)
-    return present;
-  return new Map([...present].filter(([, item]) => item !== remaining));
+export function withoutVictim(state: Snapshot, { action, victim }: Damage): Snapshot {
+  const remaining = state.get(idOf(victim));
+  if (action.do === "edit child" || remaining === undefined || parseBody(remaining).metadata?.uid !== parseBody(victim).metadata?.uid)
+    return state;
+  return new Map([...state].filter(([, item]) => item !== remaining));
 }
 
 export async function cordonNodes(stage: Stage, unschedulable: boolean): Promise<void> {
-  for (const { name } of [...stage.history.present.values()].filter(({ resource }) => resource === "nodes"))
+  for (const { name } of [...stage.history.currentState.values()].filter(({ resource }) => resource === "nodes"))
     await stage.cluster.client.resource(RESOURCES.nodes).patch(name, "merge", { spec: { unschedulable } });
   stage.disturb(unschedulable ? "all nodes are cordoned" : "the nodes take pods again");
 }

@@ -7,16 +7,20 @@ import type { Stage } from "./stage.js";
 // replay` can show. The `Stage` holds the run's cluster and log, and the verdict is the result that ends the log.
 
 /** `basePath` is a path without an extension. */
-export const filesAt = (basePath: string) => ({ plan: `${basePath}.json`, recording: `${basePath}.recording.gz`, log: `${basePath}.log` });
+export const evidenceFilePaths = (basePath: string) => ({
+  plan: `${basePath}.json`,
+  recording: `${basePath}.recording.gz`,
+  log: `${basePath}.log`,
+});
 
 export function saveLog(stage: Stage, basePath: string, verdict: string): void {
   stage.log.add("verdict", verdict);
   mkdirSync(dirname(basePath), { recursive: true });
-  writeFileSync(filesAt(basePath).log, stage.log.text, { mode: CLUSTER_LIMITS.FILE_MODE });
+  writeFileSync(evidenceFilePaths(basePath).log, stage.log.text, { mode: CLUSTER_LIMITS.FILE_MODE });
 }
 
 /** Saves the run's log and recording. */
 export async function saveEvidence(stage: Stage, basePath: string, verdict: string): Promise<void> {
   saveLog(stage, basePath, verdict);
-  await stage.cluster.record(filesAt(basePath).recording);
+  await stage.cluster.record(evidenceFilePaths(basePath).recording);
 }

@@ -28,13 +28,13 @@ export class History {
   static async read(etcd: EtcdApi, resources: Resources): Promise<History> {
     const history = new History(resources);
     const { kvs, header } = await etcd.range({}, rangeRequest(ALL_KEYS));
-    for (const item of kvs.flatMap((kv) => history.#itemOf(kv) ?? [])) history.#items.set(idOf(item), item);
+    for (const item of kvs.flatMap((kv) => history.#toItem(kv) ?? [])) history.#items.set(idOf(item), item);
     history.revision = header.revision;
     return history;
   }
 
   /** The snapshot changes with the store, so copy it to keep it. */
-  get present(): Snapshot {
+  get currentState(): Snapshot {
     return this.#items;
   }
   get resources(): readonly string[] {
@@ -49,7 +49,7 @@ export class History {
     let isWork = false;
     for (const { type, kv } of events) {
       this.revision = kv.modRevision;
-      const current = this.#itemOf(kv);
+      const current = this.#toItem(kv);
       if (current === undefined) continue;
       const [id, isGone] = [idOf(current), type === "delete"];
       const previous = this.#items.get(id);
@@ -63,16 +63,16 @@ export class History {
     return isWork;
   }
 
-  #itemOf({ key: bytes, value, lease }: KeyValue): Item | undefined {
+  #toItem({ key: bytes, value, lease }: KeyValue): Item | undefined {
     const [key, text] = [utf8Text(bytes), utf8Text(value)];
     if (key === COMPACTION_KEY) return undefined;
     if (!key.startsWith(REGISTRY_PREFIX)) return { resource: "", name: key, text, isLeased: lease !== 0n };
-    const prefix = this.#prefixOf(key) ?? this.#prefixOf(key, this.#readResources());
+    const prefix = this.#findResourcePrefix(key) ?? this.#findResourcePrefix(key, this.#readResources());
     // Skip the API server's internal records, such as its addresses.
     if (prefix === undefined) return undefined;
     return { resource: this.#resources.get(prefix) ?? "", name: key.slice(prefix.length), text, isLeased: false };
   }
-  #prefixOf(key: string, newResources: ReadonlyMap<string, string> = new Map()): string | undefined {
+  #findResourcePrefix(key: string, newResources: ReadonlyMap<string, string> = new Map()): string | undefined {
     for (const [prefix, resource] of newResources) this.#resources.set(prefix, resource);
     const firstSegmentEnd = key.indexOf("/", REGISTRY_PREFIX.length) + 1;
     return [key.slice(0, firstSegmentEnd), key.slice(0, key.indexOf("/", firstSegmentEnd) + 1)].find((prefix) =>

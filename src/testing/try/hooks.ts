@@ -1,6 +1,6 @@
 import type { Finding } from "../../faults/search/index.js";
 import type { Stage } from "./stage.js";
-import { stepLimitOf, titleOf } from "./steps.js";
+import { formatStepTitle, resolveStepLimitMs } from "./steps.js";
 import { NoVerdict } from "./types.js";
 
 // Runs the user's `--before-each` and `--check` shell commands during a run of `trimast try`, which tests a controller
@@ -10,11 +10,11 @@ type WaitUntil = (isDone: () => boolean) => Promise<void>;
 
 /** Returns undefined on success, and otherwise a description of the failure with the hook's last output. */
 async function runHook(stage: Stage, name: string, text: string, waitUntil: WaitUntil): Promise<string | undefined> {
-  const deadlineMs = stage.nowMs + stepLimitOf(stage.base.scenario);
+  const deadlineMs = stage.nowMs + resolveStepLimitMs(stage.base.scenario);
   const command = await stage.startCommand(text, name);
   await waitUntil(() => command.hasEnded || stage.nowMs > deadlineMs);
   if (command.hasSucceeded) return undefined;
-  const summary = `--${name} ${command.hasEnded ? command.endText : "does not end"}: ${titleOf(text)}`;
+  const summary = `--${name} ${command.hasEnded ? command.exitDescription : "does not end"}: ${formatStepTitle(text)}`;
   await command.kill();
   return [summary, ...command.lastLines.map((line) => `| ${line}`)].join("\n");
 }

@@ -34,12 +34,12 @@ export const IDLE_MS_MIN = 2;
 /** Even if the reference runs show no pause at all, the program gets this long to continue. */
 export const SETTLE_MS_MIN = 100;
 /** After a fault or a failed write, the quiet period grows by this factor, because many clients retry after exactly one second. */
-export const DISTURBED_FACTOR = 1.25;
+export const AFTER_FAULT_FACTOR = 1.25;
 /**
  * A run waits this multiple of the quiet period for a watch to reopen, for failed writes to be retried, or for a program that has only
  * used discovery to continue.
  */
-export const RETURN_FACTOR = 3;
+export const RECOVERY_WAIT_FACTOR = 3;
 /** The first run waits this multiple of the quiet period, to learn whether the program pauses in its work. */
 export const FIRST_REST_FACTOR = 6;
 /** Later reference runs wait this multiple of the longest pause seen so far. */
@@ -61,7 +61,7 @@ export const DENIALS_MAX = 20;
 /** At most this many differences between the reference runs are reported. */
 export const DIFFERENCES_MAX = 20;
 /** Only a fault's first hits renew the patience. Otherwise a client that retries against a lasting fault would renew it forever. */
-export const DISTURBING_HITS_MAX = 3;
+export const PATIENCE_RENEWING_HITS_MAX = 3;
 /** With a fault, a step and its rest may take this multiple of their usual time, on top of the limits of all their waits. */
 export const DEADLINE_FACTOR = 3;
 /** The delay from a watch's reopening to the second fault. The client has read the response headers by then. */

@@ -1,7 +1,7 @@
 import type { Finding } from "../../faults/search/index.js";
 import { LONG_WAIT_MS } from "./limits.js";
 import type { Stage } from "./stage.js";
-import type { Late } from "./types.js";
+import type { LateOutcome } from "./types.js";
 
 // In `trimast try`, the controller under test ("the program") has a limited time after a fault, the patience, to reach
 // the expected state. Otherwise it raises an alarm (a `Finding`). The run may then wait once more, for much longer: if
@@ -10,7 +10,7 @@ import type { Late } from "./types.js";
 /** Distinguishes a program that is slow to recover from one that never does, by waiting beyond the patience. */
 export class LongWait {
   /** The first alarm of the run that has healed. */
-  late: Late | undefined;
+  late: LateOutcome | undefined;
   /** The run's deadlines are extended by this much. */
   grantedMs = 0;
   readonly #stage: Stage;
@@ -44,7 +44,7 @@ export class LongWait {
    * Call this when a wait has succeeded. `sinceMs` is in real time, which the program's own timers follow. Without `delay`, the alarm is
    * not reported as late.
    */
-  noteHealed(delay: { readonly step: number; readonly sinceMs: number } | undefined): void {
+  recordHealed(delay: { readonly step: number; readonly sinceMs: number } | undefined): void {
     if (this.#currentWait === undefined) return;
     const { finding } = this.#currentWait;
     if (delay !== undefined)

@@ -22,7 +22,7 @@ interface Reply {
 const isRoot = (): boolean => process.getuid?.() === 0;
 
 /** A network namespace with only a loopback interface, on which some ports of this process appear. */
-export class Network {
+export class NetworkNamespace {
   readonly #holder: Child;
   readonly #pendingRequests = new Map<number, (result: Error | Server | Socket) => void>();
   readonly #servers = new Map<number, Promise<Server>>();

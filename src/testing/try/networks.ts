@@ -1,26 +1,26 @@
 import { readFileSync } from "node:fs";
 import { type Dial, dialTcp } from "../../lib/http/index.js";
-import { Network } from "./network.js";
+import { NetworkNamespace } from "./network.js";
 
 // With `--isolate`, `trimast try` runs the controller under test ("the program") and the user's shell steps in network
 // namespaces, so that parallel runs can use the same fixed ports. A second copy is a second replica of the program,
 // which tests of leader election start.
 
 /** Returns the URL of the API server in the environment's kubeconfig. */
-export const serverOf = ({ KUBECONFIG = "" }: NodeJS.ProcessEnv): URL =>
+export const readServerUrl = ({ KUBECONFIG = "" }: NodeJS.ProcessEnv): URL =>
   new URL(/server: (\S+)/.exec(readFileSync(KUBECONFIG, "utf8"))?.[1] ?? "");
 
-const portsOf = (env: NodeJS.ProcessEnv): readonly number[] =>
-  [serverOf(env), ...(env["ETCD_ENDPOINTS"] ?? "").split(",")].map((url) => Number(new URL(url).port));
+const listClusterPorts = (env: NodeJS.ProcessEnv): readonly number[] =>
+  [readServerUrl(env), ...(env["ETCD_ENDPOINTS"] ?? "").split(",")].map((url) => Number(new URL(url).port));
 
 /** Holds a run's network namespaces: one for the program and the steps, and one for a second copy. Each is created on first use. */
-export class Networks {
-  readonly #byName = new Map<"first" | "second", Network>();
+export class NetworkNamespaces {
+  readonly #byName = new Map<"first" | "second", NetworkNamespace>();
 
   enter(name: "first" | "second", env: NodeJS.ProcessEnv): Promise<readonly string[]> {
-    const network = this.#byName.get(name) ?? new Network();
+    const network = this.#byName.get(name) ?? new NetworkNamespace();
     this.#byName.set(name, network);
-    return network.enter(portsOf(env));
+    return network.enter(listClusterPorts(env));
   }
   /** Connects to a webhook. A second copy is preferred, because the first may be paused. */
   readonly dial: Dial = (target, signal) => {

@@ -1,6 +1,6 @@
 import { posix } from "node:path";
 import { type Action, isPlanKind, type Plan } from "../../faults/search/index.js";
-import { type ClientFault, isFaultKind, problemOf, rowOf } from "../../faults/table/index.js";
+import { type ClientFault, getFaultDefinition, isFaultKind, validateFault } from "../../faults/table/index.js";
 import { isRecord } from "../../lib/base/index.js";
 import { isIgnoreRule } from "./ci/ignore.js";
 import type { Scenario } from "./types.js";
@@ -17,7 +17,8 @@ export interface PlanFile {
   readonly reference?: string | undefined;
 }
 
-export const planFileText = (file: PlanFile): string => `${JSON.stringify({ formatVersion: FORMAT_VERSION, ...file }, undefined, 2)}\n`;
+export const serializePlanFile = (file: PlanFile): string =>
+  `${JSON.stringify({ formatVersion: FORMAT_VERSION, ...file }, undefined, 2)}\n`;
 
 type Validator = (value: unknown) => boolean;
 const isCount: Validator = (value) => typeof value === "number" && Number.isFinite(value) && value >= 0;
@@ -29,7 +30,9 @@ const isWatch: Validator = (value) =>
 const isFault: Validator = (value) => {
   if (!isRecord(value) || !isFaultKind(String(value["kind"]))) return false;
   const fault = value as unknown as ClientFault;
-  return problemOf({ ...fault, user: "program", ...(rowOf(fault.kind).needs === "revision" && { revision: 1 }) }) === undefined;
+  return (
+    validateFault({ ...fault, user: "program", ...(getFaultDefinition(fault.kind).needs === "revision" && { revision: 1 }) }) === undefined
+  );
 };
 const optional =
   (check: Validator): Validator =>
@@ -112,13 +115,17 @@ export function parsePlanFile(text: string): PlanFile {
   checkFields(scenario, SCENARIO_FIELDS, "scenario");
   checkFields(plan, PLAN_FIELDS, "plan");
   for (const [i, action] of plan.actions.entries()) {
-    const cue = isRecord(action) && "after" in action ? "after" : "before";
+    const timingField = isRecord(action) && "after" in action ? "after" : "before";
     // Steps count from 1. `before` may also be 0 (the program's start) or one past the last step (the end).
-    const firstStep = cue === "after" ? 1 : 0;
-    const lastStep = scenario.steps.length + (cue === "before" ? 1 : 0);
+    const firstStep = timingField === "after" ? 1 : 0;
+    const lastStep = scenario.steps.length + (timingField === "before" ? 1 : 0);
     const isStep: Validator = (value) => Number.isInteger(value) && Number(value) >= firstStep && Number(value) <= lastStep;
     const isKnownAction = isRecord(action) && Object.hasOwn(ACTION_FIELDS, action.do);
-    checkFields(action, { do: () => isKnownAction, [cue]: isStep, ...(isKnownAction && ACTION_FIELDS[action.do]) }, `plan.actions[${i}]`);
+    checkFields(
+      action,
+      { do: () => isKnownAction, [timingField]: isStep, ...(isKnownAction && ACTION_FIELDS[action.do]) },
+      `plan.actions[${i}]`,
+    );
   }
   return { scenario, plan, reference };
 }

@@ -1,5 +1,5 @@
 import type { Finding, Plan } from "../../faults/search/index.js";
-import type { Prepared } from "./prepare.js";
+import type { PreparedSearch } from "./prepare.js";
 import { Run } from "./run.js";
 import { Stage } from "./stage.js";
 import type { Outcome } from "./types.js";
@@ -9,7 +9,7 @@ import type { Outcome } from "./types.js";
 // run's cluster.
 
 /** Holds everything that is needed to play a plan. */
-export type Setting = Pick<Prepared, "base" | "reference" | "invariants">;
+export type PlayInputs = Pick<PreparedSearch, "base" | "reference" | "invariants">;
 
 /** The functions are called while the run's cluster still exists. */
 export interface PlayOptions {
@@ -17,12 +17,12 @@ export interface PlayOptions {
   readonly stop?: AbortSignal;
   /** Decides whether a wrong state gets extra time to heal. */
   readonly isWorthWaiting?: (stage: Stage, finding: Finding) => boolean;
-  readonly ended?: (stage: Stage, outcome: Outcome) => Promise<void>;
-  readonly stopped?: (stage: Stage) => void;
+  readonly onEnded?: (stage: Stage, outcome: Outcome) => Promise<void>;
+  readonly onStopped?: (stage: Stage) => void;
 }
 
-export async function playOnce({ base, reference, invariants }: Setting, plan: Plan, options: PlayOptions = {}): Promise<Outcome> {
-  const { stop, isWorthWaiting, ended, stopped } = options;
+export async function playOnce({ base, reference, invariants }: PlayInputs, plan: Plan, options: PlayOptions = {}): Promise<Outcome> {
+  const { stop, isWorthWaiting, onEnded, onStopped } = options;
   const stage = await Stage.open(base, invariants);
   stage.stop = stop;
   try {
@@ -31,10 +31,10 @@ export async function playOnce({ base, reference, invariants }: Setting, plan: P
       reference,
       isWorthWaiting: (finding) => isWorthWaiting?.(stage, finding) === true,
     }).play();
-    await ended?.(stage, outcome);
+    await onEnded?.(stage, outcome);
     return outcome;
   } catch (error) {
-    if (base.signal.aborted || error === stop?.reason) stopped?.(stage);
+    if (base.signal.aborted || error === stop?.reason) onStopped?.(stage);
     throw error;
   } finally {
     await stage.close();

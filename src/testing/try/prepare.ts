@@ -12,18 +12,18 @@ import {
   type Reference,
   type Snapshot,
 } from "../../faults/search/index.js";
-import { present } from "../../lib/base/index.js";
-import type { SetupState } from "./ci/carried.js";
+import { assertDefined } from "../../lib/base/index.js";
+import type { SetupState } from "./ci/cached-reference.js";
 import { isIgnoredBy, namesObject } from "./ci/ignore.js";
-import { filesAt, saveEvidence, saveLog } from "./evidence.js";
+import { evidenceFilePaths, saveEvidence, saveLog } from "./evidence.js";
 import { DIFFERENCES_MAX, FIRST_REST_FACTOR, PAUSE_FACTOR, REFERENCE_RUNS } from "./limits.js";
-import { missingCertificates, withAccount } from "./project/credentials.js";
+import { createMissingCertificates, withAccount } from "./project/credentials.js";
 import { findInstalled, type Workload } from "./project/installed.js";
 import { findMountProblem } from "./project/mounts.js";
 import { Run } from "./run.js";
-import { type Base, Stage } from "./stage.js";
-import { stepLimitOf, titleOf } from "./steps.js";
-import { NoVerdict, type Scenario, type Surroundings } from "./types.js";
+import { type SearchInputs, Stage } from "./stage.js";
+import { formatStepTitle, resolveStepLimitMs } from "./steps.js";
+import { NoVerdict, type RunEnvironment, type Scenario } from "./types.js";
 
 // Prepares a search of `trimast try`, which tests a controller ("the program") by injecting faults. It runs the user's
 // setup once and saves the store as an image, which every later run clones. It then runs the test steps several times
@@ -31,9 +31,9 @@ import { NoVerdict, type Scenario, type Surroundings } from "./types.js";
 // rest when it has stopped changing the cluster, and `NoVerdict` is the error that aborts the search.
 
 /** Holds the cluster image on which plans are played, and the reference with which they are compared. */
-export class Prepared {
-  readonly base: Base;
-  readonly ground: SetupState;
+export class PreparedSearch {
+  readonly base: SearchInputs;
+  readonly setupState: SetupState;
   invariants: Invariants | undefined;
   /** Includes the resources that the steps or the program define. */
   resources: readonly string[] = [];
@@ -45,17 +45,17 @@ export class Prepared {
   #isPeriodic = false;
   #rechecked: Promise<void> | undefined;
 
-  constructor(base: Base, start: Snapshot) {
-    this.ground = { scenario: base.scenario, start, ca: base.keys.ca };
+  constructor(base: SearchInputs, start: Snapshot) {
+    this.setupState = { scenario: base.scenario, start, ca: base.keys.ca };
     this.base = base;
     this.#restMs = this.#longestRestMs;
   }
   get reference(): Reference {
-    return present(this.#reference, "a recorded reference");
+    return assertDefined(this.#reference, "a recorded reference");
   }
 
   /** Adds runs without faults to the reference, and calls `onRunFinished` after each. Throws NoVerdict. */
-  async learn(onRunFinished: (runs: number) => void = () => {}): Promise<void> {
+  async recordReference(onRunFinished: (runs: number) => void = () => {}): Promise<void> {
     const { scenario, isParallel } = this.base;
     const addRun = (): Promise<void> => this.#addRun().then(() => onRunFinished(this.#runs.length));
     await addRun();
@@ -69,14 +69,14 @@ export class Prepared {
         "reference",
         message,
         isParallel ? `${fix}. ${PARALLEL_FIX}` : fix,
-        learned.differences.slice(0, DIFFERENCES_MAX).map(differenceLine),
+        learned.differences.slice(0, DIFFERENCES_MAX).map(formatDifference),
       );
     }
     this.#reference = learned.reference;
   }
   /** A field with few possible values may have matched by chance, so the first alarm about fields doubles the number of reference runs. */
   recheck(): Promise<void> {
-    this.#rechecked ??= this.learn();
+    this.#rechecked ??= this.recordReference();
     return this.#rechecked;
   }
 
@@ -95,7 +95,7 @@ export class Prepared {
       this.#restMs = Math.min(this.#longestRestMs, Math.max(this.base.scenario.quietMs, PAUSE_FACTOR * pauseMs));
       // The resources that the steps or the program define are known only after a run.
       this.resources = stage.history.resources;
-      checkIgnored(stage);
+      checkIgnoreRules(stage);
       this.invariants ??= await compileAndCheckInvariants(stage);
     } catch (error) {
       saveLogIfStopped(stage);
@@ -120,7 +120,7 @@ async function awaitParallelRuns(runs: readonly Promise<void>[]): Promise<void> 
   if (failed !== undefined) throw failed.reason;
 }
 
-function checkIgnored({ base, history, start }: Stage): void {
+function checkIgnoreRules({ base, history, start }: Stage): void {
   const objects = [...history.resources, ...start.keys(), ...history.changes.map(({ item }) => idOf(item))];
   // An object may exist only after a fault, so it is enough that the rule's resource exists.
   const unmatchedRule = base.scenario.ignore?.find(
@@ -135,13 +135,13 @@ function checkIgnored({ base, history, start }: Stage): void {
 }
 
 /** Runs the setup. Throws NoVerdict. */
-export const prepare = (scenario: Scenario, surroundings: Surroundings): Promise<Prepared> =>
-  setUp({ ...surroundings, scenario, keys: temporaryPki(), image: undefined });
+export const prepare = (scenario: Scenario, environment: RunEnvironment): Promise<PreparedSearch> =>
+  setUp({ ...environment, scenario, keys: temporaryPki(), image: undefined });
 
-const differenceLine = ({ object, expected, actual }: Difference): string => `${object}: ${expected} in one run, ${actual} in another`;
+const formatDifference = ({ object, expected, actual }: Difference): string => `${object}: ${expected} in one run, ${actual} in another`;
 
 /** Sets up the cluster that every run clones. */
-async function setUp(base: Base): Promise<Prepared> {
+async function setUp(base: SearchInputs): Promise<PreparedSearch> {
   const { setup, quietMs, patienceMs } = base.scenario;
   const stage = await Stage.open(base);
   const waitUntil = async (isDone: () => boolean): Promise<void> => {
@@ -153,11 +153,11 @@ async function setUp(base: Base): Promise<Prepared> {
   };
   try {
     for (const [i, step] of setup.entries()) {
-      stage.touch();
+      stage.recordActivity();
       const command = await stage.startStep(step, `setup ${i + 1}`);
-      await waitUntil(() => command.hasEnded || stage.isQuietFor(stepLimitOf(base.scenario)));
+      await waitUntil(() => command.hasEnded || stage.isQuietFor(resolveStepLimitMs(base.scenario)));
       if (command.hasSucceeded) continue;
-      const message = `step ${i + 1} of the setup ${command.hasEnded ? command.endText : "does not end"}: ${titleOf(step)}`;
+      const message = `step ${i + 1} of the setup ${command.hasEnded ? command.exitDescription : "does not end"}: ${formatStepTitle(step)}`;
       throw new NoVerdict(
         "input",
         message,
@@ -166,16 +166,16 @@ async function setUp(base: Base): Promise<Prepared> {
       );
     }
     await waitForRest();
-    const { present: objects } = stage.history;
+    const { currentState: objects } = stage.history;
     const { account, workload } = findInstalled(base.scenario, objects);
-    for (const secret of workload === undefined ? [] : missingCertificates(workload, objects, base.keys)) {
+    for (const secret of workload === undefined ? [] : createMissingCertificates(workload, objects, base.keys)) {
       await stage.cluster.client.apply(JSON.stringify(secret));
-      stage.touch();
+      stage.recordActivity();
     }
     await waitForRest();
     const keys = account === undefined ? base.keys : withAccount(base.keys, account);
     const hasMounts = workload !== undefined && (await checkWorkload(base, workload));
-    return new Prepared({ ...base, keys, workload, account, hasMounts, image: await stage.image() }, new Map(objects));
+    return new PreparedSearch({ ...base, keys, workload, account, hasMounts, image: await stage.image() }, new Map(objects));
   } catch (error) {
     saveLogIfStopped(stage);
     throw error;
@@ -185,7 +185,7 @@ async function setUp(base: Base): Promise<Prepared> {
 }
 
 /** Warns about the parts of its pod that the program does not get. Returns whether the volumes can be mounted at their real paths. */
-async function checkWorkload({ scenario, temporary, warn }: Base, { container }: Workload): Promise<boolean> {
+async function checkWorkload({ scenario, temporary, warn }: SearchInputs, { container }: Workload): Promise<boolean> {
   const [, ...commandArgs] = container.command ?? [];
   if (scenario.asPod && commandArgs.length > 0)
     warn?.(`--as-pod: the words after -- replace the container's command, which also has: ${commandArgs.join(" ")}`);
@@ -215,9 +215,12 @@ async function playWithoutFaults(stage: Stage, restMs: number): Promise<Run> {
 }
 
 async function failWithoutFaults(stage: Stage, text: string, fix: string): Promise<never> {
-  const stem = stage.base.referenceFiles;
-  if (stem !== undefined) await saveEvidence(stage, stem, text);
-  const details = stem === undefined ? [] : [`look: trimast replay ${filesAt(stem).recording}      output: ${filesAt(stem).log}`];
+  const basePath = stage.base.referenceFiles;
+  if (basePath !== undefined) await saveEvidence(stage, basePath, text);
+  const details =
+    basePath === undefined
+      ? []
+      : [`look: trimast replay ${evidenceFilePaths(basePath).recording}      output: ${evidenceFilePaths(basePath).log}`];
   throw new NoVerdict("reference", `without any fault: ${text}`, fix, details);
 }
 

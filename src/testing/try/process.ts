@@ -1,7 +1,7 @@
 import { isRunnable, signalGroup } from "../../lib/host/process/index.js";
 import { type Child, hasEnded, startChild, waitForEnd, whyNotStarted } from "../../lib/host/programs/index.js";
 import { OUTPUT_CHARS_MAX } from "./limits.js";
-import type { Surroundings } from "./types.js";
+import type { RunEnvironment } from "./types.js";
 
 // Starts the child processes of one `trimast try` run, which are the controller under test ("the program") and the
 // user's shell steps, and collects their output.
@@ -40,9 +40,9 @@ export class OutputTail {
 }
 
 /** A process, or a step in the run's shell. */
-export type Command = Pick<GroupProcess, "hasEnded" | "hasSucceeded" | "endText" | "lastLines" | "kill">;
+export type Command = Pick<GroupProcess, "hasEnded" | "hasSucceeded" | "exitDescription" | "lastLines" | "kill">;
 
-interface ProcessOptions extends Pick<Surroundings, "guard"> {
+interface ProcessOptions extends Pick<RunEnvironment, "guard"> {
   readonly env: NodeJS.ProcessEnv;
   readonly log: RunLog;
   /** Set this for a cmd.exe command line: cmd.exe does not understand the backslashes with which Node.js would escape its quotes. */
@@ -101,7 +101,7 @@ export class GroupProcess {
     return this.hasEnded && this.#child.exitCode === 0;
   }
   /** Describes how the process ended, such as "exited with 1". */
-  get endText(): string {
+  get exitDescription(): string {
     const { exitCode, signalCode } = this.#child;
     return this.#startError ?? (signalCode === null ? `exited with ${exitCode}` : `was ended by ${signalCode}`);
   }

@@ -6,9 +6,9 @@ import type { Stage } from "./stage.js";
  * controller under test ("the program") updates it, which causes a conflict. From then on, this class checks that the
  * program's retry keeps the annotation.
  */
-export class RivalWatch {
+export class LostUpdateCheck {
   /** This is true while the program may still retry the write that lost the conflict. */
-  isOpen = true;
+  isPending = true;
   readonly #stage: Stage;
   readonly #deadlineMs: number;
   #lastJudgedCount = 0;
@@ -21,11 +21,11 @@ export class RivalWatch {
   /** Returns a finding if the annotation was overwritten. */
   poll(): Finding | undefined {
     const { history, events, nowMs } = this.#stage;
-    if (nowMs >= this.#deadlineMs) this.isOpen = false;
+    if (nowMs >= this.#deadlineMs) this.isPending = false;
     if (this.#lastJudgedCount === history.changes.length + events.length) return undefined;
     this.#lastJudgedCount = history.changes.length + events.length;
     const verdict = judgeRival(history.changes, events);
-    if (verdict.kind !== "open") this.isOpen = false;
+    if (verdict.kind !== "open") this.isPending = false;
     return verdict.kind === "lost" ? verdict.finding : undefined;
   }
 }

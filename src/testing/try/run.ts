@@ -1,43 +1,43 @@
 import {
-  acceptedFailures,
-  allDifferences,
-  brokenRelations,
   type Checkpoint,
+  createOmissionCheck,
   type Difference,
-  differences,
   type Finding,
   type FindingKind,
+  findAcceptedFailures,
+  findAllDifferences,
+  findBrokenRelations,
+  findDifferences,
+  findExtraDeletions,
   isAboutValues,
   isSameWatch,
   isSecondHolder,
   isUnrepaired,
-  omissionsOf,
   type Phase,
   type Plan,
   type Reference,
   requiredWatches,
   type Snapshot,
-  surplusDeletions,
-  workOf,
+  selectWorkWrites,
 } from "../../faults/search/index.js";
-import { durationText } from "../../faults/table/index.js";
-import { Copy } from "./copies.js";
+import { formatShortDuration } from "../../faults/table/index.js";
+import { ProgramCopy } from "./copies.js";
 import { withoutVictim } from "./damage.js";
-import { Director } from "./director.js";
 import { runBeforeEach, runCheck } from "./hooks.js";
 import {
+  AFTER_FAULT_FACTOR,
   DEADLINE_FACTOR,
-  DISTURBED_FACTOR,
-  RETURN_FACTOR,
+  RECOVERY_WAIT_FACTOR,
   SETTLE_MS_MIN,
   START_MS_MAX,
   STEP_WAITS_FACTOR,
   TAKEOVER_MS_MAX,
 } from "./limits.js";
 import { LongWait } from "./long-wait.js";
+import { PlanExecutor } from "./plan-executor.js";
 import type { Command } from "./process.js";
 import { PROGRAM, type Stage } from "./stage.js";
-import { stepLimitOf, titleOf } from "./steps.js";
+import { formatStepTitle, resolveStepLimitMs } from "./steps.js";
 import type { Outcome } from "./types.js";
 
 // Performs one run of `trimast try`, which tests a controller ("the program", or "it" in messages) with the user's
@@ -55,7 +55,7 @@ class Ended extends Error {
   }
 }
 
-const findingOf = (kind: FindingKind, text: string, process: Command | undefined): Finding => ({
+const createFinding = (kind: FindingKind, text: string, process: Command | undefined): Finding => ({
   kind,
   text: [text, ...(process?.lastLines ?? []).map((line) => `| ${line}`)].join("\n"),
   differences: [],
@@ -77,8 +77,8 @@ export class Run {
   isPeriodic = false;
   readonly #stage: Stage;
   readonly #reference: Reference | undefined;
-  readonly #copy: Copy;
-  readonly #director: Director;
+  readonly #copy: ProgramCopy;
+  readonly #executor: PlanExecutor;
   readonly #isOmission: (difference: Difference) => boolean;
   readonly #longWait: LongWait;
   /** Holds the first differences that affected only the history, not the state. */
@@ -97,14 +97,14 @@ export class Run {
     this.#plan = planRun?.plan;
     this.#reference = planRun?.reference;
     this.#restMs = "restMs" in mode ? mode.restMs : stage.base.scenario.quietMs;
-    this.#isOmission = planRun === undefined ? () => false : omissionsOf(planRun.reference, planRun.plan);
+    this.#isOmission = planRun === undefined ? () => false : createOmissionCheck(planRun.reference, planRun.plan);
     this.#longWait = new LongWait(stage, (finding) => planRun?.isWorthWaiting?.(finding) === true);
-    this.#copy = new Copy(
+    this.#copy = new ProgramCopy(
       stage,
       PROGRAM,
       planRun?.reference.runs.flat().flatMap(({ events }) => events),
     );
-    this.#director = new Director(stage, this.#copy, planRun?.plan);
+    this.#executor = new PlanExecutor(stage, this.#copy, planRun?.plan);
   }
 
   /** Returns whether the program made a request before the run ended. */
@@ -121,15 +121,15 @@ export class Run {
         (isDone) => this.#waitUntil(isDone),
         (finding) => this.#raiseAlarm(finding),
       );
-      this.#noteHealed();
-      return this.#reference === undefined || this.#director.hasHit ? this.#passingOutcome : { kind: "not reached" };
+      this.#recordHealed();
+      return this.#reference === undefined || this.#executor.hasHit ? this.#passingOutcome : { kind: "not reached" };
     } catch (error) {
       if (error instanceof Ended) return error.outcome;
       throw error;
     } finally {
       // Stop the program first, or it would react to whatever is released when the faults end.
       await this.#stage.stopProcesses();
-      await this.#director.finish();
+      await this.#executor.finish();
     }
   }
 
@@ -140,18 +140,18 @@ export class Run {
   async #playSteps(): Promise<void> {
     const { steps } = this.#stage.base.scenario;
     this.#beginPhase(0);
-    await this.#director.cue({ before: 0 });
+    await this.#executor.runActionsAt({ before: 0 });
     await this.#copy.start();
     await this.#endPhase();
     for (const [i, step] of steps.entries()) {
       await this.#injectBeforeStep(i + 1);
       this.#beginPhase(i + 1);
       await this.#runStep(step);
-      if (this.#director.isHolding) await this.#settleWhileHeld();
-      await this.#director.cue({ after: i + 1 });
-      if (!this.#director.isHolding) await this.#endPhase();
+      if (this.#executor.isHolding) await this.#settleWhileHeld();
+      await this.#executor.runActionsAt({ after: i + 1 });
+      if (!this.#executor.isHolding) await this.#endPhase();
     }
-    if (await this.#director.cue({ before: steps.length + 1 })) await this.#waitForRest();
+    if (await this.#executor.runActionsAt({ before: steps.length + 1 })) await this.#waitForRest();
     await this.#expectWatches();
   }
 
@@ -167,9 +167,9 @@ export class Run {
 
   /** Delays the step until the program is back or has a successor, except for lasting faults, which are meant to overlap the step. */
   async #injectBeforeStep(step: number): Promise<void> {
-    const director = this.#director;
-    const hasActed = await director.cue({ before: step });
-    const overlapsStep = director.isHolding || director.hasTimedFault || director.isCutOffAt(step);
+    const executor = this.#executor;
+    const hasActed = await executor.runActionsAt({ before: step });
+    const overlapsStep = executor.isHolding || executor.hasTimedFault || executor.isCutOffAt(step);
     if (hasActed && !overlapsStep) await this.#waitForRest();
   }
 
@@ -186,7 +186,7 @@ export class Run {
     const phaseRecord = { events: events.slice(this.#phaseStart.events), changes: history.changes.slice(this.#phaseStart.changes) };
     this.phases.push({
       ...phaseRecord,
-      snapshot: new Map(history.present),
+      snapshot: new Map(history.currentState),
       watches,
       longestPauseMs,
       tookMs: this.#stage.nowMs - this.#phaseStart.ms,
@@ -196,48 +196,48 @@ export class Run {
 
   /** A step may need the program, for example as a webhook. If it fails while the plan has the program down, it is retried afterwards. */
   async #runStep(step: string): Promise<void> {
-    const director = this.#director;
-    const [wasHolding, restarts] = [director.isHolding, this.#copy.restarts];
-    const { failedReads, leaderKill } = director;
+    const executor = this.#executor;
+    const [wasHolding, restarts] = [executor.isHolding, this.#copy.restarts];
+    const { failedReads, leaderKill } = executor;
     const first = await this.#runCommand(step);
     if (first.hasSucceeded) return;
-    const text = `step ${this.#step} ${first.endText}: ${titleOf(step)}`;
-    const hasLostMaster = leaderKill !== "over" && director.leaderKill !== "none";
-    const hasFailedReads = director.failedReads > failedReads;
-    let mayBeCausedByPlan = wasHolding || hasLostMaster || hasFailedReads || director.isPaused || director.isCutOffAt(this.#step);
-    if (this.#copy.isDown || this.#copy.restarts > restarts || director.isPaused) {
-      await director.releaseEarly();
-      const waitMs = RETURN_FACTOR * this.#stage.base.scenario.quietMs;
-      await this.#waitUntil(() => !this.#copy.isStarting && !(director.isPaused && director.isBusy));
+    const text = `step ${this.#step} ${first.exitDescription}: ${formatStepTitle(step)}`;
+    const hasLostMaster = leaderKill !== "over" && executor.leaderKill !== "none";
+    const hasFailedReads = executor.failedReads > failedReads;
+    let mayBeCausedByPlan = wasHolding || hasLostMaster || hasFailedReads || executor.isPaused || executor.isCutOffAt(this.#step);
+    if (this.#copy.isDown || this.#copy.restarts > restarts || executor.isPaused) {
+      await executor.releaseEarly();
+      const waitMs = RECOVERY_WAIT_FACTOR * this.#stage.base.scenario.quietMs;
+      await this.#waitUntil(() => !this.#copy.isStarting && !(executor.isPaused && executor.isBusy));
       const deadlineMs = this.#stage.nowMs + this.#patienceMs;
       await this.#waitUntil(() => this.#isQuietFor(waitMs) || this.#stage.nowMs > deadlineMs);
-      const second = await this.#runCommand(step);
-      if (second.hasSucceeded) return;
+      const secondCopy = await this.#runCommand(step);
+      if (secondCopy.hasSucceeded) return;
       // A different error may be caused by the partial effects of the first attempt.
-      if (second.lastLines.join() !== first.lastLines.join()) mayBeCausedByPlan = true;
+      if (secondCopy.lastLines.join() !== first.lastLines.join()) mayBeCausedByPlan = true;
     }
     if (mayBeCausedByPlan) throw new Ended({ kind: "inconclusive", why: text });
     this.#fail("step", text, first);
   }
   async #runCommand(step: string): ReturnType<Stage["startStep"]> {
     const stage = this.#stage;
-    const limitMs = stepLimitOf(stage.base.scenario);
+    const limitMs = resolveStepLimitMs(stage.base.scenario);
     stage.stepFirstRequestMs = undefined;
     const command = await stage.startStep(step, `step ${this.#step}`);
     await this.#waitUntil(async () => {
       // A step may also wait for the program without any request, such as by polling its port.
       const isOverdue = this.#isQuietFor(limitMs / 2) || stage.nowMs - this.#phaseStart.ms > this.#referenceDurationMs + limitMs / 2;
-      if (command.hasEnded || isOverdue || stage.stepFirstRequestMs !== undefined) this.#director.stepHasBegun();
+      if (command.hasEnded || isOverdue || stage.stepFirstRequestMs !== undefined) this.#executor.onStepBegun();
       if (command.hasEnded) return true;
-      if (this.#director.isHolding && (isOverdue || this.#isStepWaiting)) await this.#director.releaseEarly();
-      if (!this.#isQuietFor(limitMs + (this.#plan?.graceMs ?? 0)) || this.#director.isBusy) return false;
-      const finding = findingOf("step", `step ${this.#step} does not end: ${titleOf(step)}`, command);
+      if (this.#executor.isHolding && (isOverdue || this.#isStepWaiting)) await this.#executor.releaseEarly();
+      if (!this.#isQuietFor(limitMs + (this.#plan?.graceMs ?? 0)) || this.#executor.isBusy) return false;
+      const finding = createFinding("step", `step ${this.#step} does not end: ${formatStepTitle(step)}`, command);
       // A step limit that the user has set is a hard deadline, like an explicit patience.
       if (stage.base.scenario.stepLimitMs === undefined) this.#raiseAlarm(finding);
       else this.#endWithFinding(finding);
       return false;
     });
-    if (command.hasSucceeded) this.#noteHealed();
+    if (command.hasSucceeded) this.#recordHealed();
     stage.resetPauseTracking();
     return command;
   }
@@ -258,7 +258,7 @@ export class Run {
     if (this.#plan === undefined) return Number.POSITIVE_INFINITY;
     const faults = this.#plan.actions.map((action) => (action.do === "set" ? (action.lastsMs ?? action.fault.forMs ?? 0) : 0));
     const usualMs = this.#reference?.runs[0]?.[this.#step]?.tookMs ?? 0;
-    const waitsMs = stepLimitOf(this.#stage.base.scenario) + START_MS_MAX + TAKEOVER_MS_MAX;
+    const waitsMs = resolveStepLimitMs(this.#stage.base.scenario) + START_MS_MAX + TAKEOVER_MS_MAX;
     return waitsMs + this.#longWait.grantedMs + DEADLINE_FACTOR * (usualMs + this.#patienceMs) + faults.reduce((sum, ms) => sum + ms, 0);
   }
   get #checkpoint(): Checkpoint | undefined {
@@ -268,8 +268,8 @@ export class Run {
   get #settleMs(): number {
     const { quietMs } = this.#stage.base.scenario;
     // Those pauses were measured with a single copy. With two, the faster one reaches the state before the other has acted.
-    if (this.#director.second !== undefined && this.#copy.process?.hasEnded === false) return quietMs;
-    if (this.#director.withheld === "nodes") return quietMs;
+    if (this.#executor.secondCopy !== undefined && this.#copy.process?.hasEnded === false) return quietMs;
+    if (this.#executor.withheld === "nodes") return quietMs;
     const pauseMs = this.#checkpoint?.longestPauseMs;
     return pauseMs === undefined ? this.#restMs : Math.min(quietMs, SETTLE_MS_MIN + 2 * pauseMs);
   }
@@ -285,16 +285,16 @@ export class Run {
     let sinceMs = stage.nowMs;
     let restedMs = 0;
     let reachedMs: number | undefined;
-    const accepted = this.#reference === undefined ? [] : acceptedFailures(this.#reference, this.#step);
+    const accepted = this.#reference === undefined ? [] : findAcceptedFailures(this.#reference, this.#step);
     let compared: { readonly revision: number; readonly isSame: boolean } | undefined;
     await this.#waitUntil(() => {
       const { nowMs } = stage;
-      if (this.#copy.isStarting || this.#director.isBusy) sinceMs = nowMs;
+      if (this.#copy.isStarting || this.#executor.isBusy) sinceMs = nowMs;
       const isPastPatience = nowMs - Math.max(sinceMs, stage.disturbedMs ?? 0) > patienceMs;
-      const isRecovering = nowMs - (stage.disturbedMs ?? Number.NEGATIVE_INFINITY) < quietMs * DISTURBED_FACTOR;
+      const isRecovering = nowMs - (stage.disturbedMs ?? Number.NEGATIVE_INFINITY) < quietMs * AFTER_FAULT_FACTOR;
       const isAtRest = sinceMs !== nowMs && !isRecovering && this.#isQuietFor(this.#settleMs);
       if (isAtRest && compared?.revision !== stage.history.revision)
-        compared = { revision: stage.history.revision, isSame: this.#differences().length === 0 };
+        compared = { revision: stage.history.revision, isSame: this.#findStateDifferences().length === 0 };
       if (isAtRest && compared?.isSame) {
         reachedMs ??= nowMs;
         if (isPastPatience || (this.#hasRecovered && !this.#mayRetry(reachedMs, accepted))) return true;
@@ -310,33 +310,33 @@ export class Run {
       }
       if (!isPastPatience || this.#longWait.isRunning) return false;
       // A heartbeat may arrive at this very moment. That is not an alarm if the program rested recently and the state is right.
-      if (hasRested && this.#differences().length === 0) return true;
+      if (hasRested && this.#findStateDifferences().length === 0) return true;
       this.#raiseAlarm(this.#findingAtRest(hasRested));
       return false;
     });
-    this.#noteHealed();
+    this.#recordHealed();
     // Later steps would show the traces of the repair, which may also need deletions.
-    if (this.#director.damage !== undefined || this.#director.rival !== undefined) throw new Ended(this.#passingOutcome);
-    this.#lastRestState = new Map(stage.history.present);
+    if (this.#executor.damage !== undefined || this.#executor.rival !== undefined) throw new Ended(this.#passingOutcome);
+    this.#lastRestState = new Map(stage.history.currentState);
     this.#judgeHistory();
   }
   /** Checks the history, because the program may have lost data or left traces on its way to the right state. */
   #judgeHistory(): void {
     const [reference, { events, history }] = [this.#reference, this.#stage];
     if (reference === undefined) return;
-    const { alarm, trace } = surplusDeletions(reference, events, history.changes);
+    const { alarm, trace } = findExtraDeletions(reference, events, history.changes);
     if (alarm !== undefined) this.#endWithFinding(alarm);
-    const expected = this.#checkpoint?.snapshot ?? history.present;
-    const found = [
+    const expected = this.#checkpoint?.snapshot ?? history.currentState;
+    const stateDifferences = [
       ...trace,
-      ...allDifferences(expected, history.present, reference.lens).filter((difference) => this.#isRelevant(difference)),
+      ...findAllDifferences(expected, history.currentState, reference.rules).filter((difference) => this.#isRelevant(difference)),
     ];
     // Without a fault, such a trace says nothing about the plan.
-    if (found.length === 0 || this.#isBeforeFirstHit) return;
+    if (stateDifferences.length === 0 || this.#isBeforeFirstHit) return;
     const finding: Finding = {
       kind: "state",
-      text: `${this.#afterText}, the state is right, and only its history differs`,
-      differences: found,
+      text: `${this.#stepDescription}, the state is right, and only its history differs`,
+      differences: stateDifferences,
     };
     this.#traceOutcome ??= { kind: "another trace", finding, step: this.#step };
   }
@@ -344,8 +344,8 @@ export class Run {
   #mayRetry(reachedMs: number, accepted: readonly string[]): boolean {
     const { nowMs, failures, base } = this.#stage;
     const { quietMs } = base.scenario;
-    if (nowMs - reachedMs >= RETURN_FACTOR * quietMs) return false;
-    return failures.since(nowMs - DISTURBED_FACTOR * quietMs).some((request) => !accepted.includes(request));
+    if (nowMs - reachedMs >= RECOVERY_WAIT_FACTOR * quietMs) return false;
+    return failures.since(nowMs - AFTER_FAULT_FACTOR * quietMs).some((request) => !accepted.includes(request));
   }
   /** Returns whether the program has reopened its usual watches, or has exited as in the reference. A missing watch shows at the next step. */
   get #hasRecovered(): boolean {
@@ -355,20 +355,23 @@ export class Run {
     const isWatching = watches.every((watch) => open.some((other) => isSameWatch(watch, other)));
     const { nowMs, disturbedMs = Number.NEGATIVE_INFINITY, base } = this.#stage;
     const mayBackOff = nowMs - disturbedMs < (this.#plan?.graceMs ?? 0);
-    return isWatching || (!mayBackOff && this.#stage.isQuietFor(RETURN_FACTOR * base.scenario.quietMs));
+    return isWatching || (!mayBackOff && this.#stage.isQuietFor(RECOVERY_WAIT_FACTOR * base.scenario.quietMs));
   }
-  #differences(): Finding["differences"] {
+  #findStateDifferences(): Finding["differences"] {
     const expected = this.#checkpoint?.snapshot;
-    if (expected === undefined || this.#reference === undefined || this.#director.rival !== undefined) return [];
-    const { lens, relations, isIgnored } = this.#reference;
-    const { present } = this.#stage.history;
-    const { damage } = this.#director;
+    if (expected === undefined || this.#reference === undefined || this.#executor.rival !== undefined) return [];
+    const { rules, relations, isIgnored } = this.#reference;
+    const { currentState } = this.#stage.history;
+    const { damage } = this.#executor;
     if (damage !== undefined)
-      return differences(expected, withoutVictim(present, damage), lens).filter(
+      return findDifferences(expected, withoutVictim(currentState, damage), rules).filter(
         (difference) => isUnrepaired(damage.action, difference) && !isIgnored(difference),
       );
-    const found = [...differences(expected, present, lens), ...brokenRelations(relations, this.#step, present, this.#lastRestState)];
-    return found.filter((difference) => this.#isRelevant(difference));
+    const stateDifferences = [
+      ...findDifferences(expected, currentState, rules),
+      ...findBrokenRelations(relations, this.#step, currentState, this.#lastRestState),
+    ];
+    return stateDifferences.filter((difference) => this.#isRelevant(difference));
   }
   #isRelevant(difference: Difference): boolean {
     return !this.#isOmission(difference) && !this.#reference?.isIgnored(difference);
@@ -378,36 +381,37 @@ export class Run {
     const stage = this.#stage;
     const sinceMs = stage.nowMs;
     await this.#waitUntil(() => {
-      const required = this.#reference === undefined ? [] : requiredWatches(this.#reference, (this.#director.second ?? this.#copy).events);
+      const required =
+        this.#reference === undefined ? [] : requiredWatches(this.#reference, (this.#executor.secondCopy ?? this.#copy).events);
       const missing = required.find((watch) => !stage.watches.some((open) => isSameWatch(watch, open)));
       if (missing !== undefined && stage.nowMs > Math.max(sinceMs, stage.disturbedMs ?? 0) + this.#patienceMs)
-        this.#raiseAlarm(findingOf("deaf", `it is deaf: its watch of ${missing.resource} stays away after the last step`, undefined));
+        this.#raiseAlarm(createFinding("deaf", `it is deaf: its watch of ${missing.resource} stays away after the last step`, undefined));
       return missing === undefined;
     });
-    this.#noteHealed();
+    this.#recordHealed();
   }
 
-  get #afterText(): string {
+  get #stepDescription(): string {
     return this.#step === 0 ? "after its start" : `after step ${this.#step}`;
   }
   /** `hasRested` is true if the program rested in the second half of the patience, or in an equally long period at the end of the long wait. */
   #findingAtRest(hasRested: boolean): Finding {
     const { history, events } = this.#stage;
-    const [found, after] = [this.#differences(), this.#afterText];
-    const waited = durationText(this.#patienceMs + this.#longWait.spentMs);
+    const [stateDifferences, after] = [this.#findStateDifferences(), this.#stepDescription];
+    const waited = formatShortDuration(this.#patienceMs + this.#longWait.spentMs);
     if (!hasRested) {
       const { resource = "", name = "" } = history.changes.at(-1)?.item ?? {};
       const text = `it does not come to rest within ${waited} ${after}; the last change was to ${[resource, name].filter(Boolean).join("/")}`;
-      return { kind: "restless", text, differences: found };
+      return { kind: "restless", text, differences: stateDifferences };
     }
     const isDeaf =
       this.#checkpoint?.hasReacted &&
       this.#step > 0 &&
-      workOf(events.slice(this.#phaseStart.events), this.#reference?.locks ?? new Set()).length === 0;
+      selectWorkWrites(events.slice(this.#phaseStart.events), this.#reference?.locks ?? new Set()).length === 0;
     const hasFailed = events.slice(this.#phaseStart.events).some((event) => event.kind === "write" && event.outcome !== "unchanged");
     if (isDeaf && !hasFailed)
-      return { kind: "deaf", text: `it is deaf: step ${this.#step} gets no reaction within ${waited}`, differences: found };
-    return { kind: "state", text: `${after}, the state still differs ${waited} later`, differences: found };
+      return { kind: "deaf", text: `it is deaf: step ${this.#step} gets no reaction within ${waited}`, differences: stateDifferences };
+    return { kind: "state", text: `${after}, the state still differs ${waited} later`, differences: stateDifferences };
   }
 
   // ---------------------------------------------------------------- Checks during every wait
@@ -415,15 +419,15 @@ export class Run {
   async #waitUntil(isDone: () => boolean | Promise<boolean>): Promise<void> {
     for (; ; await this.#stage.tick()) {
       this.#copy.poll();
-      this.#director.poll();
-      const { finding = this.#director.finding, nowMs } = this.#stage;
+      this.#executor.poll();
+      const { finding = this.#executor.finding, nowMs } = this.#stage;
       if (finding !== undefined && !this.#isIgnored(finding)) this.#endWithFinding(finding);
       if (nowMs - this.#phaseStart.ms > this.#phaseMsMax)
         this.#fail("restless", `step ${this.#step} and its rest do not end by the plan's deadline`, undefined);
       await this.#superviseProgram();
       const isReached = await isDone();
-      if (this.#director.inconclusiveReason !== undefined)
-        throw new Ended({ kind: "inconclusive", why: this.#director.inconclusiveReason });
+      if (this.#executor.inconclusiveReason !== undefined)
+        throw new Ended({ kind: "inconclusive", why: this.#executor.inconclusiveReason });
       if (isReached) return;
     }
   }
@@ -435,25 +439,30 @@ export class Run {
   async #superviseProgram(): Promise<void> {
     const copy = this.#copy;
     const { process, isRestarting } = copy;
-    if (copy.isStartOverdue) this.#fail("died", `it made no request within ${durationText(START_MS_MAX)} of its start`, process);
-    const { second, excusesExit } = this.#director;
-    if (second?.hasMadeRequest && second.process?.hasEnded) this.#fail("died", `its second copy ${second.process.endText}`, second.process);
-    if (process === undefined || isRestarting || copy.isDown || !process.hasEnded || second !== undefined) return;
+    if (copy.isStartOverdue) this.#fail("died", `it made no request within ${formatShortDuration(START_MS_MAX)} of its start`, process);
+    const { secondCopy, excusesExit } = this.#executor;
+    if (secondCopy?.hasMadeRequest && secondCopy.process?.hasEnded)
+      this.#fail("died", `its second copy ${secondCopy.process.exitDescription}`, secondCopy.process);
+    if (process === undefined || isRestarting || copy.isDown || !process.hasEnded || secondCopy !== undefined) return;
     const { asPod = false, restarts } = this.#stage.base.scenario;
     const isJob = !asPod && (this.#reference?.isJob ?? copy.hasMadeRequest);
     if (process.hasSucceeded && isJob) return;
     // A program may exit on purpose to be restarted, for example with the certificate that it has just made.
     const isRestarted =
       this.#reference === undefined ? asPod && (copy.hasMadeRequest || copy.restarts > 0) : isJob || excusesExit || restarts || asPod;
-    this.#director.programHasExited();
-    if (isRestarted && copy.mayRestart) return copy.restart(process.endText, { delayMs: asPod ? copy.nextBackoffMs() : 0 });
-    this.#fail("died", `it ${process.endText}${copy.restarts > 0 && isRestarted ? `, after ${copy.restarts} restarts` : ""}`, process);
+    this.#executor.onProgramExit();
+    if (isRestarted && copy.mayRestart) return copy.restart(process.exitDescription, { delayMs: asPod ? copy.nextBackoffMs() : 0 });
+    this.#fail(
+      "died",
+      `it ${process.exitDescription}${copy.restarts > 0 && isRestarted ? `, after ${copy.restarts} restarts` : ""}`,
+      process,
+    );
   }
 
   /** Raises an alarm that could heal. It returns only if the run continues to wait. */
   #raiseAlarm(finding: Finding): void {
     // The only problem may be a lock that a dead process holds. Revoking it renews the patience.
-    if (this.#copy.expireLingering() !== undefined) return;
+    if (this.#copy.expireLingeringLeases() !== undefined) return;
     const { unrenewedKeys } = this.#copy;
     const differences = finding.differences.filter(({ object, isMissing }) => !isMissing || !unrenewedKeys.includes(object));
     if (differences.length === 0 && finding.differences.length > 0)
@@ -461,13 +470,13 @@ export class Run {
     const alarm = { ...finding, differences };
     if (differences.some(isSecondHolder) || !this.#longWait.startOrContinue(alarm)) this.#endWithFinding(alarm);
   }
-  #noteHealed(): void {
+  #recordHealed(): void {
     // Before the fault has hit, a slow run says nothing about the plan.
     const sinceMs = Math.max(this.#phaseStart.realMs, this.#stage.disturbedRealMs);
-    this.#longWait.noteHealed(this.#isBeforeFirstHit ? undefined : { step: this.#step, sinceMs });
+    this.#longWait.recordHealed(this.#isBeforeFirstHit ? undefined : { step: this.#step, sinceMs });
   }
   #fail(kind: FindingKind, text: string, process: Command | undefined): never {
-    return this.#endWithFinding(findingOf(kind, text, process));
+    return this.#endWithFinding(createFinding(kind, text, process));
   }
   #endWithFinding(finding: Finding): never {
     const { denied, closedPorts } = this.#stage;
@@ -485,6 +494,6 @@ export class Run {
     throw new Ended({ kind: "failed", finding: { ...finding, text }, step: this.#step });
   }
   get #isBeforeFirstHit(): boolean {
-    return (this.#plan?.actions.length ?? 0) > 0 && !this.#director.hasHit && this.#stage.disturbedMs === undefined;
+    return (this.#plan?.actions.length ?? 0) > 0 && !this.#executor.hasHit && this.#stage.disturbedMs === undefined;
   }
 }

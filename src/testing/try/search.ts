@@ -8,14 +8,14 @@ import {
   type Plan,
   type Reference,
 } from "../../faults/search/index.js";
-import { type AcceptedAlarms, causeOf, symptomsOf } from "./ci/alarms.js";
-import { fingerprintOf, packReference, unpackReference } from "./ci/carried.js";
-import { callOf, cluesOf, type Evidence } from "./ci/causes.js";
-import { filesAt, saveEvidence, saveLog } from "./evidence.js";
+import { type AcceptedAlarms, listSymptoms, toCauseKey } from "./ci/alarms.js";
+import { fingerprintFinding, packReference, unpackReference } from "./ci/cached-reference.js";
+import { describeFailedCall, type Evidence, listClues } from "./ci/causes.js";
+import { evidenceFilePaths, saveEvidence, saveLog } from "./evidence.js";
 import { CONFIRMATIONS_MAX } from "./limits.js";
-import { type PlanFile, planFileText } from "./plan-file.js";
-import { type PlayOptions, playOnce, type Setting } from "./play.js";
-import type { Prepared } from "./prepare.js";
+import { type PlanFile, serializePlanFile } from "./plan-file.js";
+import { type PlayInputs, type PlayOptions, playOnce } from "./play.js";
+import type { PreparedSearch } from "./prepare.js";
 import type { Stage } from "./stage.js";
 import type { PlanResult, StoppedPlan } from "./types.js";
 
@@ -34,14 +34,14 @@ export interface SearchOptions {
   /** Signals the time limit. It stops the plans in progress, except those that have raised an alarm. */
   readonly stop: AbortSignal;
   /** Returns the path of a plan's files, without an extension. */
-  readonly stemOf: (number: number) => string;
+  readonly basePathFor: (number: number) => string;
   readonly accepted: AcceptedAlarms;
-  readonly stopped: (plan: StoppedPlan) => void;
-  readonly finished: (result: PlanResult) => void;
+  readonly onStopped: (plan: StoppedPlan) => void;
+  readonly onFinished: (result: PlanResult) => void;
 }
 
 /** Plays the plans in order, within the limits. An interruption also stops the plans in progress, and the results so far are returned. */
-export async function playPlans(prepared: Prepared, plans: readonly Plan[], options: SearchOptions): Promise<readonly PlanResult[]> {
+export async function playPlans(prepared: PreparedSearch, plans: readonly Plan[], options: SearchOptions): Promise<readonly PlanResult[]> {
   const { signal } = prepared.base;
   const results: PlanResult[] = [];
   const judge = new Judge(prepared, options);
@@ -52,7 +52,7 @@ export async function playPlans(prepared: Prepared, plans: readonly Plan[], opti
     for (let next = queue.shift(); next !== undefined && mayContinue(); next = queue.shift()) {
       const result = await judge.judge({ number: next[0] + 1, plan: next[1] });
       results.push(result);
-      options.finished(result);
+      options.onFinished(result);
       await judge.confirmations();
     }
   };
@@ -76,40 +76,40 @@ interface FirstPlay extends Pick<PlayOptions, "isWorthWaiting" | "stop"> {
 
 /** Plays a plan for the first time, and keeps its log and recording if it fails or is late. */
 async function playFirst(
-  setting: Setting,
+  setting: PlayInputs,
   { number, plan }: NumberedPlan,
-  { stemOf, stopped, accepted }: SearchOptions,
+  { basePathFor, onStopped, accepted }: SearchOptions,
   { isReportable = () => true, ...playOptions }: FirstPlay,
 ): Promise<{ readonly result: PlanResult; readonly evidence: Evidence }> {
-  const stem = stemOf(number);
+  const basePath = basePathFor(number);
   const startMs = performance.now();
   let judged: Pick<PlanResult, "verdict" | "files"> | undefined;
   let evidence: Evidence = { failedCall: undefined, log: "" };
   const outcome = await playOnce(setting, plan, {
     ...playOptions,
-    ended: async (stage, end) => {
+    onEnded: async (stage, end) => {
       evidence = { failedCall: stage.failedCall, log: stage.log.text, lastingAlarm: stage.lastingAlarm };
       if (end.kind !== "failed" && end.kind !== "late") return;
       if (!isReportable(stage, end)) judged = { verdict: "unconfirmed" };
       else if (accepted.accept(plan, end.finding)) judged = { verdict: "accepted" };
       else {
-        await saveEvidence(stage, stem, end.kind === "late" ? `late: ${end.finding.text}` : end.finding.text);
-        judged = { verdict: end.kind, files: filesAt(stem) };
+        await saveEvidence(stage, basePath, end.kind === "late" ? `late: ${end.finding.text}` : end.finding.text);
+        judged = { verdict: end.kind, files: evidenceFilePaths(basePath) };
       }
     },
-    stopped: (stage) => {
-      saveLog(stage, stem, "none: the plan was stopped");
-      stopped({ number, plan, log: filesAt(stem).log });
+    onStopped: (stage) => {
+      saveLog(stage, basePath, "none: the plan was stopped");
+      onStopped({ number, plan, log: evidenceFilePaths(basePath).log });
     },
   });
   return { result: { number, plan, outcome, verdict: outcome.kind, tookMs: Math.round(performance.now() - startMs), ...judged }, evidence };
 }
 
-const valueKeyOf = ({ object, path, actual }: Difference): string => `${object} ${path} ${actual}`;
+const toValueKey = ({ object, path, actual }: Difference): string => `${object} ${path} ${actual}`;
 
 /** Assigns verdicts to the plans of one search, using the results of earlier plans. */
 class Judge {
-  readonly #prepared: Prepared;
+  readonly #prepared: PreparedSearch;
   readonly #options: SearchOptions;
   /** Maps each cause to whether a replay reproduced it. The promise settles when all such replays have ended. */
   readonly #confirmed = new Map<string, Promise<boolean>>();
@@ -120,7 +120,7 @@ class Judge {
   /** Maps each verdict and clue to the number of the plan whose report covers it. */
   readonly #reported = new Map<string, number>();
 
-  constructor(prepared: Prepared, options: SearchOptions) {
+  constructor(prepared: PreparedSearch, options: SearchOptions) {
     this.#prepared = prepared;
     this.#options = options;
   }
@@ -133,33 +133,34 @@ class Judge {
   async judge(numbered: NumberedPlan): Promise<PlanResult> {
     const { plan } = numbered;
     const { hasDeadline, accepted, stop } = this.#options;
-    const alarmKeyOf = (finding: Finding, failedCall: string | undefined): string => `${callOf(plan, failedCall)}\n${causeOf(finding)}`;
+    const toAlarmKey = (finding: Finding, failedCall: string | undefined): string =>
+      `${describeFailedCall(plan, failedCall)}\n${toCauseKey(finding)}`;
     const isWorthWaiting = ({ failedCall }: Stage, finding: Finding): boolean =>
       !hasDeadline &&
-      !this.#persistentAlarms.has(alarmKeyOf(finding, failedCall)) &&
+      !this.#persistentAlarms.has(toAlarmKey(finding, failedCall)) &&
       !this.#isRace(finding) &&
       !accepted.accept(plan, finding);
     const { result: first, evidence } = await playFirst(this.#prepared, numbered, this.#options, { stop, isWorthWaiting });
     const { outcome } = first;
     if (!("finding" in outcome) || first.verdict === "accepted") return first;
-    if (outcome.kind === "race") for (const difference of outcome.finding.differences) this.#racingValues.add(valueKeyOf(difference));
+    if (outcome.kind === "race") for (const difference of outcome.finding.differences) this.#racingValues.add(toValueKey(difference));
     const result = outcome.kind === "failed" ? await this.#confirm(first, outcome.finding) : first;
     if (result.verdict === "failed" && evidence.lastingAlarm)
-      this.#persistentAlarms.add(alarmKeyOf(evidence.lastingAlarm, evidence.failedCall));
+      this.#persistentAlarms.add(toAlarmKey(evidence.lastingAlarm, evidence.failedCall));
     this.#savePlan(result, outcome);
-    return this.#withEarlierReport(result, cluesOf(plan, result.verdict === "race" ? { ...outcome, kind: "race" } : outcome, evidence));
+    return this.#withEarlierReport(result, listClues(plan, result.verdict === "race" ? { ...outcome, kind: "race" } : outcome, evidence));
   }
 
   #isRace(finding: Finding): boolean {
-    const { lens } = this.#prepared.reference;
+    const { rules } = this.#prepared.reference;
     const isRacing = (difference: Difference): boolean =>
-      lens.isMasked(difference.object, difference.path, difference.actual) || this.#racingValues.has(valueKeyOf(difference));
+      rules.isMasked(difference.object, difference.path, difference.actual) || this.#racingValues.has(toValueKey(difference));
     return isAboutValues(finding) && finding.differences.every(isRacing);
   }
 
   /** An alarm is reported only if this plan, or another one, fails again in the same way. */
   async #confirm(result: PlanResult, finding: Finding): Promise<PlanResult> {
-    const cause = causeOf(finding);
+    const cause = toCauseKey(finding);
     const confirmation = Promise.resolve(this.#confirmed.get(cause)).then(
       (isConfirmed) => isConfirmed || this.#failsAgain(result.plan, finding),
     );
@@ -186,10 +187,10 @@ class Judge {
 
   #savePlan({ plan, verdict, files }: PlanResult, { finding, step }: Failure): void {
     if (files === undefined) return;
-    const { base, reference: learned, resources, ground, containerEnvs } = this.#prepared;
-    const carried = { reference: learned, resources, alarm: fingerprintOf(finding, step) };
-    const reference = verdict === "failed" || verdict === "late" ? packReference(carried, ground, containerEnvs) : undefined;
-    writeFileSync(files.plan, planFileText({ scenario: base.scenario, plan, reference }));
+    const { base, reference: learned, resources, setupState, containerEnvs } = this.#prepared;
+    const cached = { reference: learned, resources, alarm: fingerprintFinding(finding, step) };
+    const reference = verdict === "failed" || verdict === "late" ? packReference(cached, setupState, containerEnvs) : undefined;
+    writeFileSync(files.plan, serializePlanFile({ scenario: base.scenario, plan, reference }));
   }
   #withEarlierReport(result: PlanResult, clues: readonly string[]): PlanResult {
     const keys = clues.map((clue) => `${result.verdict} ${clue}`);
@@ -203,22 +204,24 @@ class Judge {
  * Plays a plan once against the reference in its file. The program may have changed since, and may correctly reach another state. So only
  * a pass counts, or the exact alarm that the file was written for. Returns undefined if the reference has to be learned again.
  */
-export async function playCarried(
-  { base, ground }: Prepared,
+export async function playWithCachedReference(
+  { base, setupState }: PreparedSearch,
   file: PlanFile,
   options: SearchOptions,
 ): Promise<{ readonly reference: Reference; readonly results: readonly PlanResult[] } | undefined> {
-  const carried = file.reference === undefined ? undefined : unpackReference(file.reference, ground);
-  if (carried === undefined) return undefined;
-  const { reference, resources, alarm } = carried;
+  const cached = file.reference === undefined ? undefined : unpackReference(file.reference, setupState);
+  if (cached === undefined) return undefined;
+  const { reference, resources, alarm } = cached;
   const invariants = base.scenario.invariants.length === 0 ? undefined : compileInvariants(base.scenario.invariants, resources);
   if (typeof invariants === "string") return undefined;
-  const isKnown = (stage: Stage, { finding, step }: Failure): boolean =>
-    stage.disturbedMs !== undefined && fingerprintOf(finding, step) === alarm;
+  const isRecordedAlarm = (stage: Stage, { finding, step }: Failure): boolean =>
+    stage.disturbedMs !== undefined && fingerprintFinding(finding, step) === alarm;
   try {
-    const { result } = await playFirst({ base, reference, invariants }, { number: 1, plan: file.plan }, options, { isReportable: isKnown });
+    const { result } = await playFirst({ base, reference, invariants }, { number: 1, plan: file.plan }, options, {
+      isReportable: isRecordedAlarm,
+    });
     if (!["passed", "another trace", "failed", "accepted"].includes(result.verdict)) return undefined;
-    if (result.files !== undefined) writeFileSync(result.files.plan, planFileText({ ...file, scenario: base.scenario }));
+    if (result.files !== undefined) writeFileSync(result.files.plan, serializePlanFile({ ...file, scenario: base.scenario }));
     return { reference, results: [result] };
   } catch (error) {
     if (!base.signal.aborted) throw error;
@@ -228,5 +231,5 @@ export async function playCarried(
 
 function isSameAlarm(first: Finding, second: Finding): boolean {
   if (first.differences.length === 0) return first.kind === second.kind;
-  return symptomsOf(first).some((symptom) => symptomsOf(second).includes(symptom));
+  return listSymptoms(first).some((symptom) => listSymptoms(second).includes(symptom));
 }

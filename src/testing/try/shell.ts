@@ -3,7 +3,7 @@ import { dirname, join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { POLL_MS, SHELL_EXIT_MS_MAX } from "./limits.js";
 import { type Command, type GroupProcess, OutputTail, type RunLog } from "./process.js";
-import { leadInOf, settingsOf } from "./steps.js";
+import { extractLeadIn, extractSettings } from "./steps.js";
 import type { ShellName } from "./types.js";
 
 // Runs the user's test steps for `trimast try`. Each step is a shell command, and all steps of a run share one shell,
@@ -53,7 +53,7 @@ interface ShellOptions {
  * Steps find neighboring files by `$0` and, in bash, by `BASH_SOURCE`. The latter is the path from which the running function was loaded,
  * and cannot be assigned. So the driver is loaded from another folder, by the same relative path as the steps' file.
  */
-function commandOf({ name, file, directory }: ShellOptions): readonly string[] {
+function buildShellCommand({ name, file, directory }: ShellOptions): readonly string[] {
   // If its stdin is a socket, bash reads ~/.bashrc, which may set another KUBECONFIG.
   const shell = name === "bash" ? [name, "--norc", "-c"] : [name, "-c"];
   if (file === undefined) return [...shell, `${DRIVER}\n_try_serve`];
@@ -65,7 +65,7 @@ function commandOf({ name, file, directory }: ShellOptions): readonly string[] {
   return [...shell, 'cd "$1" && . "$0" && cd "$OLDPWD" && shift && _try_serve', path, folder];
 }
 
-const toLine = (text: string): string => `'${text.replaceAll("'", "'\\''").replaceAll("\n", `'"$_try_newline"'`)}'\n`;
+const quoteAsLine = (text: string): string => `'${text.replaceAll("'", "'\\''").replaceAll("\n", `'"$_try_newline"'`)}'\n`;
 
 /** etcdctl rejects this flag if ETCDCTL_ENDPOINTS is also set. */
 export const hasEndpointsFlag = (text: string): boolean => text.includes("--endpoints");
@@ -88,8 +88,10 @@ class Step implements Command {
   get hasSucceeded(): boolean {
     return this.status === SUBSHELL_ALIVE || this.status === "0";
   }
-  get endText(): string {
-    return this.status === undefined ? `lost its shell (${this.#shell.endText})` : `exited with ${this.hasSucceeded ? 0 : this.status}`;
+  get exitDescription(): string {
+    return this.status === undefined
+      ? `lost its shell (${this.#shell.exitDescription})`
+      : `exited with ${this.hasSucceeded ? 0 : this.status}`;
   }
   get lastLines(): readonly string[] {
     return this.tail.lines;
@@ -113,7 +115,7 @@ export class StepShell {
 
   constructor(options: ShellOptions, log: RunLog, spawn: (command: readonly string[], onOutput: (text: string) => void) => GroupProcess) {
     this.#log = log;
-    this.#process = spawn(commandOf(options), (text) => this.#read(text));
+    this.#process = spawn(buildShellCommand(options), (text) => this.#read(text));
   }
 
   get isInStep(): boolean {
@@ -123,15 +125,15 @@ export class StepShell {
     return this.isInStep && this.#process.isRunnable;
   }
   start(step: string, name: string): Command {
-    if (hasEndpointsFlag(leadInOf(step))) this.#definesEndpoints = true;
+    if (hasEndpointsFlag(extractLeadIn(step))) this.#definesEndpoints = true;
     const etcdctlSetup =
       this.#definesEndpoints || hasEndpointsFlag(step)
         ? "unset ETCDCTL_ENDPOINTS"
         : `export ETCDCTL_ENDPOINTS="\${ETCDCTL_ENDPOINTS-\${ETCD_ENDPOINTS-}}"`;
     if (this.#step?.status === SUBSHELL_ALIVE) this.#lostSettings = "";
     if (this.#step?.status === "0") this.#lostSettings += `${this.#step.settings}\n`;
-    this.#step = new Step(name, settingsOf(step), this.#process);
-    this.#process.input?.write(toLine(`${etcdctlSetup}; ${this.#lostSettings}${step}`));
+    this.#step = new Step(name, extractSettings(step), this.#process);
+    this.#process.input?.write(quoteAsLine(`${etcdctlSetup}; ${this.#lostSettings}${step}`));
     return this.#step;
   }
   /** An idle shell first gets to run its EXIT traps. */

@@ -10,42 +10,42 @@ import {
   type Invariants,
   isBookkeeping,
   isSameWatch,
-  OpenFailures,
   type Snapshot,
+  UnresolvedFailures,
   type WatchTarget,
 } from "../../faults/search/index.js";
 import {
   type ClientEvent,
-  faultText,
+  formatFault,
   isHousekeeping,
   isOwnComponent,
   isRequest,
   type Shown,
   type Subject,
 } from "../../faults/table/index.js";
-import { filled } from "../../lib/base/index.js";
+import { omitUndefined } from "../../lib/base/index.js";
 import { type Dial, dialTcp } from "../../lib/http/index.js";
 import { followStore, type Image, type Keys, realWorld, type StartedCluster, startIn, type World } from "../cluster/inside/index.js";
 import { History } from "./history.js";
 import {
   BUSY_TIME_FACTOR,
   DENIALS_MAX,
-  DISTURBING_HITS_MAX,
   EVENTS_MAX,
   IDLE_MS_MIN,
+  PATIENCE_RENEWING_HITS_MAX,
   POLL_ELAPSED_MS_MAX,
   POLL_MS,
   POLLS_PER_BUSY_CHECK,
 } from "./limits.js";
-import { Networks, serverOf } from "./networks.js";
+import { NetworkNamespaces, readServerUrl } from "./networks.js";
 import { type Command, GroupProcess, RunLog } from "./process.js";
 import { clientNameOf } from "./project/credentials.js";
 import type { Account, Workload } from "./project/installed.js";
-import { StandIn } from "./project/stand-in.js";
+import { PodEmulator } from "./project/pod-emulator.js";
 import { hasEndpointsFlag, StepShell } from "./shell.js";
 import { SteadyClock } from "./steady-clock.js";
 import { shellFor } from "./steps.js";
-import type { Scenario, Surroundings } from "./types.js";
+import type { RunEnvironment, Scenario } from "./types.js";
 
 // A `Stage` is the environment of one run of `trimast try`, which tests a controller ("the program") by injecting
 // faults: a new in-process cluster, the child processes, and a record of the program's requests. It also keeps the
@@ -57,15 +57,15 @@ import type { Scenario, Surroundings } from "./types.js";
 export const PROGRAM = "program";
 export const SECOND_COPY = "program-2";
 const isProgram = (user: string): boolean => user === PROGRAM || user === SECOND_COPY;
-export const subjectOf = (user: string): Subject => ({ side: "api", user, verb: "", resource: "", subresource: "", name: "" });
+export const createUserSubject = (user: string): Subject => ({ side: "api", user, verb: "", resource: "", subresource: "", name: "" });
 
 /** Converts a poll interval to the run's time. During `busyMs` the program needed a CPU, or this process did, possibly to serve it. */
-function countedMs({ idleMs, busyMs }: { readonly idleMs: number; readonly busyMs: number }): number {
+function toRunTimeMs({ idleMs, busyMs }: { readonly idleMs: number; readonly busyMs: number }): number {
   return (idleMs + busyMs * BUSY_TIME_FACTOR) * Math.min(1, POLL_ELAPSED_MS_MAX / (idleMs + busyMs));
 }
 
 /** All runs of a search share these inputs. */
-export interface Base extends Surroundings {
+export interface SearchInputs extends RunEnvironment {
   readonly scenario: Scenario;
   readonly keys: Keys;
   /** The store's content after the setup. It is undefined while the setup itself runs. */
@@ -78,7 +78,7 @@ export interface Base extends Surroundings {
 
 /** Holds the cluster of one run, and everything that is observed in it. */
 export class Stage {
-  readonly base: Base;
+  readonly base: SearchInputs;
   readonly cluster: StartedCluster["cluster"];
   readonly injector: Injector;
   readonly history: History;
@@ -90,7 +90,7 @@ export class Stage {
   readonly denied = new Set<string>();
   /** The ports of webhooks that a step has called, and on which the running program has not listened since. */
   readonly closedPorts = new Set<number>();
-  readonly failures = new OpenFailures();
+  readonly failures = new UnresolvedFailures();
   /** Holds the variables that `--for` added to the program's environment. */
   containerEnv: NodeJS.ProcessEnv = {};
   /** The time of the current step's first read, write or watch. Until then the step is starting, or busy outside the cluster. */
@@ -118,7 +118,7 @@ export class Stage {
   /** Counts all requests on the API server's socket, from any user. */
   requests = 0;
   readonly #started: StartedCluster & { readonly clock: SteadyClock };
-  readonly #networks = new Networks();
+  readonly #networks = new NetworkNamespaces();
   readonly #judge = new ConductJudge();
   /** Holds the watches whose last attempt hit a fault that no longer renews the patience. */
   readonly #futileWatches = new Set<string>();
@@ -128,7 +128,7 @@ export class Stage {
   readonly #subscriptions: { stop(): void }[];
   #shell: StepShell | undefined;
   #directory: string | undefined;
-  readonly #standIn: StandIn | undefined;
+  readonly #podEmulator: PodEmulator | undefined;
   readonly #copies: GroupProcess[] = [];
   #checkedChangeCount = 0;
   #polls = 0;
@@ -138,7 +138,7 @@ export class Stage {
   #finding: Finding | undefined;
 
   private constructor(
-    base: Base,
+    base: SearchInputs,
     started: StartedCluster & { readonly clock: SteadyClock },
     history: History,
     invariants: Invariants | undefined,
@@ -148,35 +148,35 @@ export class Stage {
     this.cluster = started.cluster;
     this.injector = started.injector;
     this.history = history;
-    this.start = new Map(history.present);
-    this.#standIn = base.workload && base.account && new StandIn(base.workload, base.account, history, started.cluster);
-    this.injector.clientNameOf = (user) => this.#standIn?.tokens.copyOf(user) ?? clientNameOf(user);
+    this.start = new Map(history.currentState);
+    this.#podEmulator = base.workload && base.account && new PodEmulator(base.workload, base.account, history, started.cluster);
+    this.injector.clientNameOf = (user) => this.#podEmulator?.tokens.findCopy(user) ?? clientNameOf(user);
     this.injector.onDenied = (user, request) => {
-      if (isProgram(user)) this.#noteDenial(request);
+      if (isProgram(user)) this.#recordDenial(request);
     };
     this.#checker = invariants && new InvariantChecker(invariants, this.start);
     const world = { ...realWorld(base.keys), clock: started.clock };
     const storeWatch = followStore(this.cluster.etcd, world, history.revision, (events) => {
       const isActivity = history.add(events);
-      if (isActivity) this.touch();
+      if (isActivity) this.recordActivity();
     });
     this.#subscriptions = [storeWatch, this.injector.listen((event) => this.#onEvent(event))];
   }
   /** Always starts three masters, because a clone has as many as its original, and some plans kill the leader. */
-  static async open(base: Base, invariants?: Invariants): Promise<Stage> {
+  static async open(base: SearchInputs, invariants?: Invariants): Promise<Stage> {
     const { scenario, keys, image, temporary } = base;
     const options = { masters: 3, loops: scenario.controllers, nodes: scenario.nodes };
     let stage: Stage | undefined;
-    const heard = (): void => {
+    const onApiRequest = (): void => {
       if (stage !== undefined) stage.requests++;
     };
     const dial: Dial = (target, signal) => (stage === undefined ? dialTcp : stage.#dialWebhook)(target, signal);
     const localWebhook: NonNullable<World["localWebhook"]> = (service) => {
-      const port = stage === undefined ? undefined : stage.#standIn?.targetPortFor(service);
+      const port = stage === undefined ? undefined : stage.#podEmulator?.targetPortFor(service);
       return port === undefined ? undefined : { port, caPem: keys.ca };
     };
     const real = realWorld(keys);
-    const world = { ...real, clock: new SteadyClock(real.clock), temporary, dial, localWebhook, heard, ownsStore: true };
+    const world = { ...real, clock: new SteadyClock(real.clock), tempDir: temporary, dial, localWebhook, onApiRequest, ownsStore: true };
     try {
       const started = await startIn(world, options, image);
       const history = await History.read(started.cluster.etcd, () => started.masters.serving?.api?.storedResources() ?? new Map());
@@ -197,7 +197,7 @@ export class Stage {
     await sleep(POLL_MS);
     this.base.signal.throwIfAborted();
     if (this.isStoppable) this.stop?.throwIfAborted();
-    this.#standIn?.refreshFiles();
+    this.#podEmulator?.refreshFiles();
     const { idle, active } = performance.eventLoopUtilization(before.load);
     // A response or an event wakes the program, which invalidates the last busy check.
     const isDue = this.#polls % POLLS_PER_BUSY_CHECK === 0 || this.requests + this.events.length > before.traffic;
@@ -205,12 +205,12 @@ export class Stage {
     if (isDue) this.#isBusy = undefined;
     // The check only decides how idle time counts, so skip it if many jobs leave this process no idle time.
     if (idle >= IDLE_MS_MIN) this.#isBusy ??= this.#processes.some((child) => child.isRunnable);
-    this.nowMs += countedMs(this.#isBusy !== false ? { idleMs: 0, busyMs: idle + active } : { idleMs: idle, busyMs: active });
+    this.nowMs += toRunTimeMs(this.#isBusy !== false ? { idleMs: 0, busyMs: idle + active } : { idleMs: idle, busyMs: active });
   }
   isQuietFor(ms: number): boolean {
     return this.nowMs - this.activeMs >= ms;
   }
-  touch(): void {
+  recordActivity(): void {
     this.longestPauseMs = Math.max(this.longestPauseMs, this.nowMs - this.activeMs);
     this.activeMs = this.nowMs;
   }
@@ -220,9 +220,9 @@ export class Stage {
     this.longestPauseMs = 0;
   }
   /** Logs a fault or another intervention, which restarts the quiet period and the patience. */
-  disturb(what: string): void {
-    this.log.add("fault", what);
-    this.touch();
+  disturb(description: string): void {
+    this.log.add("fault", description);
+    this.recordActivity();
     this.disturbedMs = this.activeMs;
     this.disturbedRealMs = performance.now();
   }
@@ -247,19 +247,19 @@ export class Stage {
 
   /** Opens the program's ports, which must exist before a connection fault is set. */
   async openPorts(): Promise<void> {
-    await this.#envOf(PROGRAM);
+    await this.#buildEnv(PROGRAM);
   }
   /** Starts a copy of the program with its own credentials and its own store port. */
   async startCopy(user: string): Promise<GroupProcess> {
     const { command, scenario, keys, hasMounts } = this.base;
-    const env = await this.#envOf(user);
-    const container = await this.#standIn?.containerOf(
+    const env = await this.#buildEnv(user);
+    const container = await this.#podEmulator?.ensureContainer(
       user,
       this.#ensureRunDirectory(),
-      hasMounts ? { ca: keys.ca, server: serverOf(env) } : undefined,
+      hasMounts ? { ca: keys.ca, server: readServerUrl(env) } : undefined,
     );
     this.containerEnv = container?.env ?? {};
-    const argv = container?.commandOf(command, { takesArgs: scenario.asPod === true }) ?? command;
+    const argv = container?.buildCommand(command, { takesArgs: scenario.asPod === true }) ?? command;
     const copy = await this.#spawn(user, argv, { ...env, ...this.containerEnv });
     this.#copies.push(copy);
     return copy;
@@ -269,7 +269,7 @@ export class Stage {
     const { scenario, image, guard } = this.base;
     const shell = image === undefined ? scenario.setupShell : scenario.stepsShell;
     if (shell === undefined) return this.startCommand(step, name);
-    const options = { env: await this.#envOf(undefined), log: this.log, guard };
+    const options = { env: await this.#buildEnv(undefined), log: this.log, guard };
     if (this.#shell === undefined) {
       const prefix = await this.#namespacePrefix(shell, options.env);
       const file = image === undefined ? scenario.setupFile : scenario.stepsFile;
@@ -285,7 +285,7 @@ export class Stage {
   }
   /** Runs a command as the administrator, in a separate shell. */
   async startCommand(text: string, name: string): Promise<Command> {
-    const env = await this.#envOf(undefined);
+    const env = await this.#buildEnv(undefined);
     const etcdctlEnv = hasEndpointsFlag(text) ? {} : { ETCDCTL_ENDPOINTS: env["ETCD_ENDPOINTS"] };
     this.log.add(name, `$ ${text}`);
     const shell = shellFor(text);
@@ -304,8 +304,9 @@ export class Stage {
     if (this.#directory !== undefined) await rm(this.#directory, { recursive: true, force: true }).catch(() => {});
   }
 
-  async #envOf(user: string | undefined): Promise<NodeJS.ProcessEnv> {
-    const credentials = user === undefined ? {} : filled({ user, outages: this.hasOutages, endpoints: this.base.scenario.endpoints });
+  async #buildEnv(user: string | undefined): Promise<NodeJS.ProcessEnv> {
+    const credentials =
+      user === undefined ? {} : omitUndefined({ user, outages: this.hasOutages, endpoints: this.base.scenario.endpoints });
     const env = this.#envs.get(user) ?? this.cluster.env(credentials);
     this.#envs.set(user, env);
     // The cluster removes its own folder synchronously, which with kubectl's many files would stall the other jobs.
@@ -331,11 +332,11 @@ export class Stage {
       }
     }
   };
-  #noteDenial(request: string): void {
+  #recordDenial(request: string): void {
     if (this.denied.has(request) || this.denied.size >= DENIALS_MAX) return;
     this.denied.add(request);
     this.log.add("rbac", `denied: ${request}`);
-    this.base.denied?.(request);
+    this.base.onDenied?.(request);
   }
   /** The setup is never isolated: it may have to download a chart. */
   async #namespacePrefix(name: string, env: NodeJS.ProcessEnv): Promise<readonly string[]> {
@@ -351,7 +352,7 @@ export class Stage {
 
   #isAboutLocks(event: ClientEvent): boolean {
     const isLock = ({ name }: Shown): boolean => {
-      const item = this.history.present.get(`${event.resource}/${name}`);
+      const item = this.history.currentState.get(`${event.resource}/${name}`);
       return item !== undefined && isBookkeeping(item);
     };
     return isHousekeeping(event) || (event.kind === "sent" && event.shown.every(isLock));
@@ -368,22 +369,22 @@ export class Stage {
     if (misconduct !== undefined && misconduct.rule !== this.excusedRule)
       this.#finding ??= { kind: "conduct", text: `it ${misconduct.text}`, differences: [] };
     // Reads and no-op writes are not activity, since a program may poll. Nor are endless watch retries, whose pace would decide the alarm.
-    const isActivity = event.kind === "sent" || (event.kind === "watch opened" && !this.#futileWatches.delete(watchKeyOf(event)));
-    if (isActivity && !this.#isAboutLocks(event)) this.touch();
+    const isActivity = event.kind === "sent" || (event.kind === "watch opened" && !this.#futileWatches.delete(toWatchKey(event)));
+    if (isActivity && !this.#isAboutLocks(event)) this.recordActivity();
     if (event.kind === "fault") this.#onFaultHit(event);
     // A program that mistakes this page for the whole list never hits the fault itself.
     if (event.kind !== "read" || !event.isShortened) return;
     this.#shortPages++;
-    if (this.#shortPages <= DISTURBING_HITS_MAX) this.disturb(`"list ${event.resource}" gets a short page`);
+    if (this.#shortPages <= PATIENCE_RENEWING_HITS_MAX) this.disturb(`"list ${event.resource}" gets a short page`);
   }
   #onFaultHit(event: Extract<ClientEvent, { readonly kind: "fault" }>): void {
     const fault = this.injector.faults().find(({ id }) => id === event.fault);
     const request = [event.verb, event.resource, event.name].filter(Boolean).join(" ");
     this.failedCall ??= [event.verb, event.resource, event.subresource].filter(Boolean).join(" ");
-    if ((fault?.hits ?? 0) <= DISTURBING_HITS_MAX)
-      this.disturb(`${fault === undefined ? event.fault : faultText(fault)} hits "${request}"`);
-    else if (event.verb === "watch") this.#futileWatches.add(watchKeyOf(event));
+    if ((fault?.hits ?? 0) <= PATIENCE_RENEWING_HITS_MAX)
+      this.disturb(`${fault === undefined ? event.fault : formatFault(fault)} hits "${request}"`);
+    else if (event.verb === "watch") this.#futileWatches.add(toWatchKey(event));
   }
 }
 
-const watchKeyOf = ({ user, side, resource }: Subject): string => [user, side, resource].join(" ");
+const toWatchKey = ({ user, side, resource }: Subject): string => [user, side, resource].join(" ");

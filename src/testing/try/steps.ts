@@ -10,7 +10,7 @@ import type { Scenario, ShellName } from "./types.js";
  * Returns how long a step may run without a change in the cluster. The default is never below the program's time to
  * recover (the patience), because a step may wait for the program.
  */
-export const stepLimitOf = ({ stepLimitMs, patienceMs }: Scenario): number => stepLimitMs ?? Math.max(STEP_LIMIT_MS, patienceMs);
+export const resolveStepLimitMs = ({ stepLimitMs, patienceMs }: Scenario): number => stepLimitMs ?? Math.max(STEP_LIMIT_MS, patienceMs);
 
 /** Matches a line that only changes the shell's state. */
 const isPreamble = (line: string): boolean =>
@@ -34,7 +34,7 @@ export function shellFor(text: string): ShellName | undefined {
 const SHELLS = ["sh", "dash", "ash", "bash"];
 
 /** Converts the options of a shebang such as `#!/bin/bash -e` to a `set` command. Throws a SyntaxError for options that `set` does not accept. */
-function settingsOfFirstLine(line: string): readonly string[] {
+function parseShebangOptions(line: string): readonly string[] {
   const words = line.startsWith("#!") ? line.slice(2).trim().split(/\s+/) : [];
   const index = words.findIndex((word) => SHELLS.includes(word.slice(word.lastIndexOf("/") + 1)));
   // "-" and "--" only end the options, and bash is always started with --norc.
@@ -46,19 +46,19 @@ function settingsOfFirstLine(line: string): readonly string[] {
 }
 
 /** Returns the shebang's interpreter if it is not a shell that can run the steps. */
-export function otherInterpreterOf(text: string): string | undefined {
+export function findUnsupportedInterpreter(text: string): string | undefined {
   const words = text.startsWith("#!") ? (text.split("\n", 1)[0] ?? "").slice(2).trim().split(/\s+/) : [];
   const names = words.map((word) => word.slice(word.lastIndexOf("/") + 1));
   return names.some((name) => SHELLS.includes(name)) ? undefined : names.find((name) => name !== "env" && !name.startsWith("-"));
 }
 
 /** A step may turn on extended patterns for the later ones, so bash parses each with them. */
-const parseOnly = (shell: ShellName): readonly string[] => (shell === "bash" ? ["-n", "-O", "extglob"] : ["-n"]);
+const syntaxCheckFlags = (shell: ShellName): readonly string[] => (shell === "bash" ? ["-n", "-O", "extglob"] : ["-n"]);
 
 /** Has the shell parse the command without running it. An open quote, here-document or continuation swallows the closing brace. */
 async function isComplete(command: string, shell: ShellName | undefined): Promise<boolean> {
   if (shell === undefined) return !["\\", "|", "&&"].some((end) => command.trimEnd().endsWith(end));
-  return (await tryProgram(shell, parseOnly(shell), { input: `{ ${command}\n}\n` })).exitCode === 0;
+  return (await tryProgram(shell, syntaxCheckFlags(shell), { input: `{ ${command}\n}\n` })).exitCode === 0;
 }
 
 /** Returns the index of the last line of the command that begins at `first`. */
@@ -69,14 +69,14 @@ async function findEnd(lines: readonly string[], first: number, shell: ShellName
     const word = HERE_DOCUMENT.exec(lines[index] ?? "")?.[1];
     index = Math.max(index + 1, word === undefined ? 0 : lines.indexOf(word, index));
   }
-  const syntaxError = shell && (await tryProgram(shell, parseOnly(shell), { input: lines.join("\n") })).stderr.trim();
+  const syntaxError = shell && (await tryProgram(shell, syntaxCheckFlags(shell), { input: lines.join("\n") })).stderr.trim();
   throw new SyntaxError(`line ${first + 1}: ${syntaxError || "the command or its here-document has no end"}`);
 }
 
 /** Splits the text into steps, each a complete shell command. Comments and blank lines are skipped. Rejects with a SyntaxError. */
 export async function parseSteps(text: string, shell: ShellName | undefined): Promise<readonly string[]> {
   const lines = text.split(/\r\n|\r|\n/);
-  const leadIn = shell === undefined ? [] : [...settingsOfFirstLine(lines[0] ?? "")];
+  const leadIn = shell === undefined ? [] : [...parseShebangOptions(lines[0] ?? "")];
   const steps: string[] = [];
   for (let index = 0; index < lines.length; index++) {
     const first = index;
@@ -97,17 +97,17 @@ export async function parseSteps(text: string, shell: ShellName | undefined): Pr
 }
 
 /** Returns the step's lead-in, or "" if it has none. */
-export const leadInOf = (step: string): string => step.slice(0, Math.max(0, step.indexOf(MAIN_COMMAND_MARK)));
+export const extractLeadIn = (step: string): string => step.slice(0, Math.max(0, step.indexOf(MAIN_COMMAND_MARK)));
 
 /** Returns the part of a step's lead-in that can run again without starting a background job twice. */
-export function settingsOf(step: string): string {
-  const lines = leadInOf(step).split("\n");
+export function extractSettings(step: string): string {
+  const lines = extractLeadIn(step).split("\n");
   return (lines.some((line) => line.endsWith("&")) ? lines.filter(isPreamble) : lines).join("\n");
 }
 
 const TITLE_CHARS_MAX = 80;
 /** Returns the first line of the step's main command. */
-export function titleOf(step: string): string {
+export function formatStepTitle(step: string): string {
   const lines = (step.split(MAIN_COMMAND_MARK).at(-1) ?? "").split("\n");
   const line = lines.find((one) => !isPreamble(one)) ?? lines[0] ?? "";
   return line.length > TITLE_CHARS_MAX ? `${line.slice(0, TITLE_CHARS_MAX - 3)}...` : line;

@@ -51,7 +51,7 @@ export interface Scenario {
 }
 
 /** Holds the inputs that belong to this invocation, and so are not saved in a plan file. */
-export interface Surroundings {
+export interface RunEnvironment {
   /** The program's command line. */
   readonly command: readonly string[];
   /** The directory for the runs' temporary files. */
@@ -64,12 +64,12 @@ export interface Surroundings {
   /** This is true if runs are played in parallel. */
   readonly isParallel?: boolean;
   /** Called once in a run for each request of the program that RBAC denies. */
-  readonly denied?: (request: string) => void;
+  readonly onDenied?: (request: string) => void;
   readonly warn?: (text: string) => void;
 }
 
 /** An alarm that ended by itself, `healedMs` after the fault or the step that led to it. */
-export interface Late {
+export interface LateOutcome {
   readonly kind: "late";
   readonly finding: Finding;
   readonly step: number;
@@ -84,7 +84,7 @@ export type Outcome =
   | { readonly kind: "passed" | "not reached" }
   | { readonly kind: "inconclusive"; readonly why: string }
   | { readonly kind: "failed" | "another trace" | "race"; readonly finding: Finding; readonly step: number }
-  | Late;
+  | LateOutcome;
 
 export interface PlanResult {
   /** The plan's position in the search, counted from 1. */
@@ -114,11 +114,11 @@ export interface StoppedPlan extends Pick<PlanResult, "number" | "plan"> {
  */
 export class NoVerdict extends Error {
   override readonly name = "NoVerdict";
-  readonly about: "start" | "reference" | "input";
+  readonly category: "start" | "reference" | "input";
   readonly fix: string;
-  constructor(about: NoVerdict["about"], what: string, fix: string, details: readonly string[] = []) {
-    super([what, ...details].join("\n"));
-    this.about = about;
+  constructor(about: NoVerdict["category"], message: string, fix: string, details: readonly string[] = []) {
+    super([message, ...details].join("\n"));
+    this.category = about;
     this.fix = fix;
   }
 }

@@ -2,7 +2,7 @@ import { execFileSync } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { controlGet, type MasterStatus } from "../../../src/cluster/control/index.js";
 import { controlSocketPath, logPath } from "../../../src/cluster/directory/index.js";
-import { present, type Random, seededRandom } from "../../../src/lib/base/index.js";
+import { assertDefined, type Random, seededRandom } from "../../../src/lib/base/index.js";
 import { RemoteEtcd } from "../../../src/store/etcd/rpc/client/index.js";
 import { PROGRAM, TestApi } from "../../kit/api.js";
 import { awakeMs, until } from "../../kit/until.js";
@@ -156,7 +156,7 @@ class Clients implements Surroundings {
   }
 
   send(master: number, sent: Sent): Promise<Reply> {
-    const connections = present(this.#masters[master], "a master");
+    const connections = assertDefined(this.#masters[master], "a master");
     const protocol = this.#random.chance(1, 2) ? "HTTP/1.1" : "HTTP/2";
     const onEnded = (): void => {
       if (sent.signal.aborted) this.count(`${protocol}: disconnects that the server confirmed`);

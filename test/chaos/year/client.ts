@@ -5,7 +5,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { readClusterFile } from "../../../src/cluster/directory/index.js";
 import { kubeconfigPath } from "../../../src/cluster/pki/index.js";
 import { ApiServers, httpsTransport, isAlreadyExists, RestClient, readKubeconfig } from "../../../src/kube/client/index.js";
-import { present, utf8 } from "../../../src/lib/base/index.js";
+import { assertDefined, utf8 } from "../../../src/lib/base/index.js";
 import { createNodeClock } from "../../../src/lib/host/node/index.js";
 import { tlsFor } from "../../../src/operations/store-tls/client-tls.js";
 import { putRequest } from "../../../src/store/etcd/api/index.js";
@@ -30,14 +30,14 @@ const [kind, pointer = ""] = process.argv.slice(2) as [ClientKind, string];
 
 function look() {
   const dataDir = readFileSync(pointer, "utf8");
-  const file = present(readClusterFile(dataDir), "cluster.json");
+  const file = assertDefined(readClusterFile(dataDir), "cluster.json");
   const endpoints = file.spec.masters.flatMap((m) => m.advertiseClientUrls);
   const access = readKubeconfig(kubeconfigPath(dataDir));
   return {
     access,
     endpoints,
     apis: file.spec.masters.flatMap((m) => m.apiUrl ?? []),
-    tls: present(tlsFor({}, endpoints, { dataDir, file }), "TLS"),
+    tls: assertDefined(tlsFor({}, endpoints, { dataDir, file }), "TLS"),
   };
 }
 let known = look();

@@ -2,7 +2,7 @@ import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
 import { FLAGS, type FlagRow, helpText, parseFlags, RESTRICTING_GATES, splitCsv } from "../../../src/compat/apiserver-flags/index.js";
-import { checkSwitches, nodePortsOf, serviceCidrsOf } from "../../../src/compat/kube-apiserver/serving.js";
+import { checkGatesAndApis, readNodePortRange, readServiceCidrs } from "../../../src/compat/kube-apiserver/serving.js";
 
 const SAMPLES = { bool: "true", string: "x", int: "7", float: "0.5", duration: "1m30s", ip: "127.0.0.1", strings: "a,b", stringArray: "a" };
 const ROWS = Object.entries<FlagRow>(FLAGS);
@@ -10,7 +10,7 @@ const rowsThat = (fate: FlagRow["fate"]) => ROWS.filter(([, row]) => row.fate ==
 
 function warningsOf(flags: ReturnType<typeof parseFlags>): readonly unknown[] {
   const warnings: unknown[] = [];
-  checkSwitches(flags, { warn: (_text, fields) => void warnings.push(fields) });
+  checkGatesAndApis(flags, { warn: (_text, fields) => void warnings.push(fields) });
   return warnings;
 }
 
@@ -103,7 +103,7 @@ test.each([
 ])("%s is refused", (line, why) => {
   expect(() => {
     const flags = parseFlags(line.split(" "));
-    for (const check of [warningsOf, serviceCidrsOf, nodePortsOf]) check(flags);
+    for (const check of [warningsOf, readServiceCidrs, readNodePortRange]) check(flags);
   }).toThrow(why);
 });
 
@@ -127,5 +127,5 @@ test("gates and APIs may be set to what they are; ranges are read as Kubernetes 
     "--service-node-port-range=100+10",
   ]);
   expect(warningsOf(flags)).toEqual([]);
-  expect([serviceCidrsOf(flags), nodePortsOf(flags)]).toEqual([["10.0.0.0/24", "fd00::/112"], { from: 100, to: 110 }]);
+  expect([readServiceCidrs(flags), readNodePortRange(flags)]).toEqual([["10.0.0.0/24", "fd00::/112"], { from: 100, to: 110 }]);
 });

@@ -11,7 +11,7 @@ import { seededRandom } from "../../../src/lib/base/index.js";
 import { SILENT } from "../../../src/lib/host/index.js";
 import { createNodeClock } from "../../../src/lib/host/node/index.js";
 import { type MemoryMember, openInMemory } from "../../../src/master/memory/index.js";
-import { Front } from "../../../src/master/process/api/front.js";
+import { FrontListener } from "../../../src/master/process/api/front.js";
 import type { EtcdApi } from "../../../src/store/etcd/api/index.js";
 import { IS_WINDOWS } from "../../kit/systems.js";
 import { until } from "../../kit/until.js";
@@ -177,15 +177,15 @@ test.skipIf(IS_WINDOWS)("a shared address that was not inherited goes to the oth
   const free = await wire({ port: 0 });
   free.close();
   const holders = new Set<RunningApiServer>();
-  const frontOf = (api: RunningApiServer): Front => {
+  const frontOf = (api: RunningApiServer): FrontListener => {
     const held = (fd: number | undefined): void => void (fd === undefined ? holders.delete(api) : holders.add(api));
-    const front = new Front({
+    const front = new FrontListener({
       api,
       host: { clock, log: SILENT },
-      at: { host: "127.0.0.1", port: free.port },
+      address: { host: "127.0.0.1", port: free.port },
       fd: undefined,
-      joins: false,
-      held,
+      listensWhenReady: false,
+      onSocketChanged: held,
     });
     undo.push(() => front.stop());
     return front;

@@ -58,7 +58,7 @@ async function send(
 ) {
   const handle: LoopbackHandle = (request) => {
     running++;
-    return gate.pass(request, (passed) => at.api.server.handle(passed).finally(() => running--));
+    return gate.handleRequest(request, (passed) => at.api.server.handle(passed).finally(() => running--));
   };
   const transport = loopbackTransport({ handle, identity: loopbackUser("root", ["system:masters"]) });
   const patchType = Array.isArray(body) ? "application/json-patch+json" : "application/merge-patch+json";

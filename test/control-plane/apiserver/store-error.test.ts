@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { errorResponse } from "../../../src/control-plane/apiserver/chain/responses.js";
-import { storeError, withUnknownOutcome } from "../../../src/control-plane/apiserver/store-error.js";
-import { present } from "../../../src/lib/base/index.js";
+import { translateStoreError, withUnknownOutcome } from "../../../src/control-plane/apiserver/store-error.js";
+import { assertDefined } from "../../../src/lib/base/index.js";
 import { EtcdError, GRPC, RemoteError } from "../../../src/store/etcd/api/index.js";
 
 test.each([
@@ -12,7 +12,7 @@ test.each([
   { error: new RemoteError(GRPC.unavailable, "Connection dropped"), notStored: [503, "1"], unknown: [500, undefined] },
   { error: new RemoteError(GRPC.deadlineExceeded, "Deadline exceeded"), notStored: [504, undefined], unknown: [504, undefined] },
 ])("the store's $error.message gets Retry-After only if nothing is stored", ({ error, notStored, unknown }) => {
-  const status = present(storeError(error), "an error of the store");
+  const status = assertDefined(translateStoreError(error), "an error of the store");
   const answers = [status, withUnknownOutcome(status)].map((each) => errorResponse(each, false));
   expect(answers.map(({ code, headers }) => [code, headers.get("retry-after")])).toEqual([notStored, unknown]);
 });

@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { balancerAddresses, entrancesOf, ingressAddresses } from "../../../src/control-plane/cloud/addresses/plan.js";
+import { balancerAddresses, findBalancerNodes, ingressAddresses } from "../../../src/control-plane/cloud/addresses/plan.js";
 import type { EndpointSlice, Ingress, Node, Service } from "../../../src/kube/api/index.js";
 import { ADDONS, ADDONS_KEY, OPEN_PORTS_KEY } from "../../../src/kube/meta/index.js";
 
@@ -54,7 +54,9 @@ describe("a load balancer's addresses", () => {
     const nodes = [node(2, second), node(1)];
     const service = { metadata: { uid: "uid" }, spec: { type: "LoadBalancer", ports: [{ port: 80 }], ...spec } } as unknown as Service;
     const slices = [{ endpoints: pods.map((nodeName) => ({ nodeName })) }] as unknown as readonly EndpointSlice[];
-    expect(balancerAddresses(service, { entrances: entrancesOf(nodes), nodes, slices, api }).map(({ ip }) => ip)).toEqual(expected);
+    expect(balancerAddresses(service, { balancerNodes: findBalancerNodes(nodes), nodes, slices, api }).map(({ ip }) => ip)).toEqual(
+      expected,
+    );
   });
 });
 

@@ -1,6 +1,6 @@
 import { X509Certificate } from "node:crypto";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { judgeClaim } from "../../../src/control-plane/controllers/certificateapproving/binding.js";
+import { decideBinding } from "../../../src/control-plane/controllers/certificateapproving/binding.js";
 import { isOpen, permissionsOf, servingApproval } from "../../../src/control-plane/controllers/certificateapproving/plan.js";
 import type { CertificateSigningRequest, Draft, Node, Service } from "../../../src/kube/api/index.js";
 import { type ApiObject, RESOURCES, startCluster, type TestCluster } from "../../../src/testing/cluster/index.js";
@@ -133,7 +133,8 @@ test.each([
   ["administrator", undefined, "a", "b", "in use", "ka"],
 ] as const)("the key k of a %s that has %s, with '%s' bound, '%s' revoked and %s: %s", (by, currentKey, keys, revoked, state, expected) => {
   const binding = { keys: [...keys], revokedKeys: [...revoked], wasRemoved: revoked !== "" };
-  const judge = (isCaRotating: boolean) => judgeClaim({ node: "n1", keyHash: "k", by, currentKey }, binding, { state, isCaRotating });
+  const judge = (isCaRotating: boolean) =>
+    decideBinding({ node: "n1", keyHash: "k", requester: by, currentKey }, binding, { state, isCaRotating });
   expect(judge(false)).toMatchObject(expected === "denied" ? { kind: "deny" } : { binding: { ...binding, keys: [...expected] } });
   expect(judge(true).kind).toBe(by === "node" && state === "no node" ? "deny" : judge(false).kind);
 });

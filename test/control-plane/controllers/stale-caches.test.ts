@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { Expectations } from "../../../src/control-plane/controllers/framework/expectations.js";
 import { EXPECTATIONS_MS } from "../../../src/control-plane/controllers/framework/limits.js";
-import { Takeover } from "../../../src/control-plane/controllers/shared/takeover.js";
+import { TakeoverGuard } from "../../../src/control-plane/controllers/shared/takeover.js";
 import { RESOURCES } from "../../../src/kube/api/index.js";
 
 test("a key whose expectations are not met is enqueued again for the time that they have left", () => {
@@ -21,7 +21,7 @@ test("after a takeover no pod is created for an owner of which the cache has an 
     spec: { template: {} },
   });
   const client = { metadata: () => ({ get: async () => versioned("2"), listAll: async () => ({ items: [] }) }) };
-  const takeover = new Takeover({ client, clock: { wallMs: () => 1_000, monotonicMs: () => 0 } } as never, RESOURCES.jobs);
-  await expect(takeover.confirm(versioned("1") as never, [])).rejects.toThrow("the cache is behind");
-  await expect(takeover.confirm(versioned("2") as never, [])).resolves.toBeUndefined();
+  const takeover = new TakeoverGuard({ client, clock: { wallMs: () => 1_000, monotonicMs: () => 0 } } as never, RESOURCES.jobs);
+  await expect(takeover.assertCacheIsCurrent(versioned("1") as never, [])).rejects.toThrow("the cache is behind");
+  await expect(takeover.assertCacheIsCurrent(versioned("2") as never, [])).resolves.toBeUndefined();
 });

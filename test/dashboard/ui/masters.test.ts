@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import type { MemberFrame, QuorumFrame } from "../../../src/dashboard/server/feed/index.js";
-import { displayStateOf, summaryOf } from "../../../src/dashboard/ui/parts/masters.js";
+import { getDisplayState, summarizeQuorum } from "../../../src/dashboard/ui/parts/masters.js";
 
 const HERE: MemberFrame = { name: "m1", state: "running" };
 const frame = (state: MemberFrame["state"], more: Partial<QuorumFrame>): QuorumFrame => ({
@@ -14,5 +14,5 @@ test.each([
   { frame: frame("unreachable", { leader: null, up: 1 }), m2: "unknown", text: "1 of 3 masters, quorum unknown from here" },
   { frame: frame("down", { leader: null, up: 1 }), m2: "down", text: "1 of 3 masters, no quorum" },
 ])("with the other masters $m2, the page says: $text", ({ frame, m2, text }) => {
-  expect([frame.members.map(displayStateOf)[1], summaryOf(frame).text]).toEqual([m2, text]);
+  expect([frame.members.map(getDisplayState)[1], summarizeQuorum(frame).text]).toEqual([m2, text]);
 });

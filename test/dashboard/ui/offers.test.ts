@@ -1,14 +1,16 @@
 import { expect, test } from "vitest";
-import { faultArguments } from "../../../src/dashboard/server/feed/index.js";
+import { toFaultCliArguments } from "../../../src/dashboard/server/feed/index.js";
 import { availableFaults } from "../../../src/dashboard/ui/clients/offers.js";
-import { FAULT_KINDS, problemOf, rowOf } from "../../../src/faults/table/index.js";
+import { FAULT_KINDS, getFaultDefinition, validateFault } from "../../../src/faults/table/index.js";
 
 test.each(["api", "store"] as const)("every fault of the table for the %s is offered, and can be set as it is offered", (side) => {
   const faults = availableFaults({ user: "app", side, target: "x", delayMs: 500, forMs: 10_000 }).flatMap(([, some]) => some);
   expect(faults.map(({ kind }) => kind).sort()).toEqual(
-    FAULT_KINDS.filter((kind) => rowOf(kind)[side] !== undefined && rowOf(kind).at !== "connection").sort(),
+    FAULT_KINDS.filter((kind) => getFaultDefinition(kind)[side] !== undefined && getFaultDefinition(kind).at !== "connection").sort(),
   );
-  const problems = faults.flatMap((fault) => problemOf(rowOf(fault.kind).needs === "revision" ? { ...fault, revision: 7 } : fault) ?? []);
+  const problems = faults.flatMap(
+    (fault) => validateFault(getFaultDefinition(fault.kind).needs === "revision" ? { ...fault, revision: 7 } : fault) ?? [],
+  );
   expect(problems).toEqual([]);
   expect(faults.filter(({ target }) => target === undefined).map(({ kind }) => kind)).toEqual(
     side === "api" ? ["discovery-error", "renewals-withheld"] : ["renewals-withheld", "lease-end", "no-leader", "token-expire"],
@@ -17,5 +19,5 @@ test.each(["api", "store"] as const)("every fault of the table for the %s is off
 
 test("a fault as arguments of the command line, where neither a user nor a key is taken for a flag", () => {
   const fault = { kind: "watch-late", side: "store", user: "-a b", target: "--k", delayMs: 1_500, forMs: 60_000 } as const;
-  expect(faultArguments(fault, [])).toEqual(["--user=-a b", "--for=60s", "--store", "--", "watch-late", "--k", "1500ms"]);
+  expect(toFaultCliArguments(fault, [])).toEqual(["--user=-a b", "--for=60s", "--store", "--", "watch-late", "--k", "1500ms"]);
 });

@@ -4,8 +4,8 @@ import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
 import { readMachineFile, writeMachineFile } from "../../../src/cluster/directory/index.js";
 import { VERSION } from "../../../src/cluster/settings/index.js";
-import { present } from "../../../src/lib/base/index.js";
-import { serviceProcesses } from "../../../src/operations/service/index.js";
+import { assertDefined } from "../../../src/lib/base/index.js";
+import { readServiceProcesses } from "../../../src/operations/service/index.js";
 import { Workshop } from "../../kit/command-line.js";
 import { Fleet } from "../../kit/fleet.js";
 import { missingForMachines } from "../../kit/machines.js";
@@ -102,11 +102,11 @@ function init(): void {
   });
 
   test("masters restart, then the worker's service; a node that is off is named", async () => {
-    const before = serviceProcesses(fleet.dataDir("w")).service?.pid;
+    const before = readServiceProcesses(fleet.dataDir("w")).service?.pid;
     const { code, text } = await fleet.exec("c", fleet.command("restart", "--rolling"));
     expect([code, restarted(text).toSorted(), restarted(text).at(-1)], text).toEqual([0, ["a", "b", "c", "w"], "w"]);
     expect(text).toContain("node old is not restarted: it is off");
-    expect(serviceProcesses(fleet.dataDir("w")).service?.pid).not.toBe(before);
+    expect(readServiceProcesses(fleet.dataDir("w")).service?.pid).not.toBe(before);
   });
 
   test("remove strands a worker's volume only with --force", async () => {
@@ -127,7 +127,7 @@ function init(): void {
     await fleet.stop("c", "SIGKILL");
     await until("a reads its cache", async () => /old +unknown/.test(await status()));
     await fleet.stop("a", "SIGKILL");
-    const machine = present(readMachineFile(fleet.dataDir("a")), "machine.json");
+    const machine = assertDefined(readMachineFile(fleet.dataDir("a")), "machine.json");
     writeMachineFile(fleet.dataDir("a"), { ...machine, phase: { kind: "recovering" } });
     const text = await status();
     expect(text).toMatch(/a is recovering .*trimast recover/);

@@ -1,9 +1,16 @@
 import { expect, test } from "vitest";
 import { createNamed } from "../../../src/control-plane/controllers/shared/create.js";
 import { RESOURCES } from "../../../src/kube/api/index.js";
-import { deleteByName, NotSentError, outcomeOf, RestClient, repeatIfUnknown, TransportError } from "../../../src/kube/client/index.js";
+import {
+  deleteByName,
+  NotSentError,
+  outcomeOf,
+  RestClient,
+  retryOnUnknownOutcome,
+  TransportError,
+} from "../../../src/kube/client/index.js";
 import { utf8Text } from "../../../src/lib/base/index.js";
-import { freeName } from "../../../src/master/machine/join/node-names.js";
+import { releaseNodeName } from "../../../src/master/machine/join/node-names.js";
 import { setCordon } from "../../../src/node/process/drain.js";
 import { requestCertificate } from "../../../src/node/process/identity/certificates.js";
 import { applyRbac } from "../../../src/node/process/identity/token.js";
@@ -44,7 +51,7 @@ test.each<[string, readonly Answer[], string]>([
   ["repetitions end", [UNKNOWN, UNKNOWN, UNKNOWN, UNKNOWN], "may or may not"],
 ])("%s", async (_, answers, message) => {
   const { maps, bodies } = scripted(...answers);
-  await expect(repeatIfUnknown(() => maps.create(A))).rejects.toThrow(message);
+  await expect(retryOnUnknownOutcome(() => maps.create(A))).rejects.toThrow(message);
   expect(bodies()).toHaveLength(answers.length);
 });
 
@@ -108,6 +115,6 @@ test.each([
 ])("freeing a node's name after an unknown outcome %s", async (_, data, expected) => {
   const empty = { body: { metadata: {}, items: [] } };
   const { client, methods } = scripted({ body: { ...A, data: { keys: "old" } } }, UNKNOWN, { body: { ...A, data } }, empty, empty);
-  await freeName(client, "n");
+  await releaseNodeName(client, "n");
   expect(methods()).toBe(expected);
 });

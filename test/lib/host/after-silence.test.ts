@@ -1,12 +1,12 @@
 import { expect, test } from "vitest";
-import { AfterSilence } from "../../../src/lib/host/index.js";
+import { IdleWriteDelay } from "../../../src/lib/host/index.js";
 
 /** Makes one write in each turn of the event loop that `writesAt` names, and returns how many turns each one waited. */
 function waits(turnMs: number, writesAt: readonly number[]): readonly number[] {
   const soon: (() => void)[] = [];
   const waited: number[] = [];
   let turn = 0;
-  const silence = new AfterSilence({ monotonicMs: () => turn * turnMs, soon: (run) => void soon.push(run) });
+  const silence = new IdleWriteDelay({ monotonicMs: () => turn * turnMs, soon: (run) => void soon.push(run) });
   for (; turn < 100; turn++) {
     for (const run of soon.splice(0)) run();
     const began = turn;

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { batchCommand, findBatchFile } from "../../../src/lib/host/programs/batch-files.js";
+import { buildBatchCommand, findBatchFile } from "../../../src/lib/host/programs/batch-files.js";
 
 // `npm run windows` starts real batch files. These tables hold the rules on any system.
 
@@ -32,8 +32,8 @@ test.each([
   ["C:\\a\\", '"C:\\a\\\\"'],
   ["%PATH%", '"%%cd:~,%PATH%%cd:~,%"'],
 ])("the argument %s is written as %s", (argument, written) =>
-  expect(batchCommand("C:\\x.cmd", [argument], {})[1].at(-1)).toBe(`""C:\\x.cmd" ${written}"`),
+  expect(buildBatchCommand("C:\\x.cmd", [argument], {})[1].at(-1)).toBe(`""C:\\x.cmd" ${written}"`),
 );
 
 test("a line break is refused, because cmd.exe would drop the rest", () =>
-  expect(() => batchCommand("C:\\x.cmd", ["a\nb"], {})).toThrow("cannot contain a line break"));
+  expect(() => buildBatchCommand("C:\\x.cmd", ["a\nb"], {})).toThrow("cannot contain a line break"));

@@ -3,16 +3,16 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { TABLE_READ_BYTES } from "../../../src/lib/host/node/limits.js";
-import { type Ends, findClients, readSocketTable } from "../../../src/lib/host/node/socket-table.js";
+import { type AddressPairs, findClients, readSocketTable } from "../../../src/lib/host/node/socket-table.js";
 
 const SERVER = "0100007F:094B";
 const MAPPED = "0000000000000000FFFF0000";
 const clientAt = (port: string): string => `0100007F:${port}`;
-const endsOf = (port: string): Ends => ["", MAPPED].map((prefix) => ({ client: prefix + clientAt(port), server: prefix + SERVER }));
+const endsOf = (port: string): AddressPairs => ["", MAPPED].map((prefix) => ({ client: prefix + clientAt(port), server: prefix + SERVER }));
 const row = (own: string, peer: string, user: number, inode: number): string =>
   `  12: ${own} ${peer} 01 00000000:00000000 00:00000000 00000000 ${`${user}`.padStart(5)}        0 ${inode} 1 0000000000000000 20 4 30 10 -1   \n`;
 
-async function find(connections: readonly Ends[], tables: { readonly tcp: readonly string[]; readonly tcp6?: readonly string[] }) {
+async function find(connections: readonly AddressPairs[], tables: { readonly tcp: readonly string[]; readonly tcp6?: readonly string[] }) {
   let pieces = 0;
   async function* read(path: string): AsyncIterable<string> {
     for (const piece of (path.endsWith("6") ? tables.tcp6 : tables.tcp) ?? []) {

@@ -7,7 +7,7 @@ import { afterEach, beforeEach, describe, expect, test, vi } from "vitest";
 import type { Link, LinkHandlers, Net } from "../../../src/lib/host/index.js";
 import { type AdmitSocket, callPeerPort, grpcNet, wireNet } from "../../../src/lib/host/node/index.js";
 import { ADMISSION_MS_MAX } from "../../../src/lib/host/node/limits.js";
-import { userKey } from "../../../src/lib/host/node/user-key.js";
+import { readOrCreateUserKey } from "../../../src/lib/host/node/user-key.js";
 import { missingLinux } from "../../kit/missing.js";
 import { lacks } from "../../kit/needs.js";
 import { freePorts } from "../../kit/ports.js";
@@ -107,12 +107,12 @@ describe.skipIf(lacks(missingLinux()))("the proof of a member's user", () => {
   });
 
   test("a key that others could read, or that is of another boot, is replaced", () => {
-    const [first, path] = [userKey(), join(cache, "trimast/peer.key")];
-    expect(userKey()).toEqual(first);
+    const [first, path] = [readOrCreateUserKey(), join(cache, "trimast/peer.key")];
+    expect(readOrCreateUserKey()).toEqual(first);
     chmodSync(path, 0o644);
-    expect(userKey()).not.toEqual(first);
+    expect(readOrCreateUserKey()).not.toEqual(first);
     const older = Buffer.alloc(first?.length ?? 0);
     writeFileSync(path, older);
-    expect(userKey()).not.toEqual(older);
+    expect(readOrCreateUserKey()).not.toEqual(older);
   });
 });

@@ -13,7 +13,7 @@ import { connect as connectTo, dialTcp } from "../../../src/lib/http/connect.js"
 import { subjectOf, writeCertificate, writeName } from "../../../src/lib/pki/certificate.js";
 import { basicConstraints, subjectKeyId, usageExtensions } from "../../../src/lib/pki/extensions.js";
 import { authorityIds, type Issued, issue, keyPemOf, type LeafRequest, newKeyPair, selfSigned } from "../../../src/lib/pki/index.js";
-import { clientOf } from "../../../src/store/etcd/rpc/client/channel.js";
+import { createGrpcClient } from "../../../src/store/etcd/rpc/client/channel.js";
 import { CHAIN_CASES, make, user } from "../pki/chain-cases.js";
 import { ask, client, PROTOCOLS } from "./clients.js";
 import { Field, textResponse } from "./field.js";
@@ -113,7 +113,7 @@ const CLIENTS: Readonly<Record<string, (port: number, ca: string) => Promise<boo
     }),
   "the store's client": (port, ca) =>
     new Promise((resolve) => {
-      const client = clientOf(`https://${HOST}:${port}`, { tls: { ca: Buffer.from(ca) } });
+      const client = createGrpcClient(`https://${HOST}:${port}`, { tls: { ca: Buffer.from(ca) } });
       cleanUps.push(() => client.close());
       const same = (bytes: Buffer): Buffer => bytes;
       client.makeUnaryRequest("/a/b", same, same, Buffer.alloc(0), (error) => resolve(error?.details === "reached"));

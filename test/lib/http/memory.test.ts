@@ -5,7 +5,7 @@ import { gunzipSync } from "node:zlib";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { listenPlain } from "../../../src/lib/http/index.js";
 import type { HttpResponse } from "../../../src/lib/http/types.js";
-import { sharedMemory } from "../../../src/lib/wire/socket/index.js";
+import { getMemoryBudget } from "../../../src/lib/wire/socket/index.js";
 import { until } from "../../kit/until.js";
 import { Raw } from "../wire/raw.js";
 import { ask, client, PROTOCOLS, type Protocol } from "./clients.js";
@@ -24,8 +24,8 @@ function clientOf(protocol: Protocol, field: Field) {
 }
 /** Without the heads of the open requests. */
 function bodyBytesIn(limit: number): number {
-  sharedMemory(limit).recount();
-  return sharedMemory(limit).buffered;
+  getMemoryBudget(limit).recount();
+  return getMemoryBudget(limit).buffered;
 }
 const inPieces = (pieces: () => Iterator<Uint8Array>): HttpResponse => ({
   kind: "bytes",
@@ -93,7 +93,7 @@ describe("the memory limit over HTTP/1.1", () => {
     for (let i = 0; i < 4; i++) silentReader(field, "GET /large HTTP/1.1\r\nHost: a\r\n\r\n");
     await until("all were served", async () => served === 4);
     expect((await ask(clientOf("HTTP/1.1", field), { method: "POST", path: "/echo", body: "x" })).code).toBe(200);
-    expect(Math.round(sharedMemory(40 * MB).total / MB)).toBe(32);
+    expect(Math.round(getMemoryBudget(40 * MB).total / MB)).toBe(32);
   });
 
   test("does not count a chunked body that has arrived against a response that lasts", async () => {
@@ -111,7 +111,7 @@ describe("the memory limit over HTTP/1.1", () => {
 
   test("lets large uploads wait for room, while small ones pass", async () => {
     const field = await open(7 * MB);
-    const memory = sharedMemory(7 * MB);
+    const memory = getMemoryBudget(7 * MB);
     const stalled = [1, 2].map(() => silentReader(field, `POST /echo HTTP/1.1\r\nHost: a\r\nContent-Length: ${2 * MB}\r\n\r\nx`));
     await until("they are counted", async () => bodyBytesIn(7 * MB) === 4 * MB);
     let begun = false;

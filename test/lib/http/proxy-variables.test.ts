@@ -3,8 +3,8 @@ import { createServer, type Server } from "node:http";
 import { type AddressInfo, connect } from "node:net";
 import { networkInterfaces } from "node:os";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { proxyExceptions, proxyFor } from "../../../src/lib/host/proxy/index.js";
-import { dialByVariables, HttpClient } from "../../../src/lib/http/index.js";
+import { buildNoProxyVariables, proxyFor } from "../../../src/lib/host/proxy/index.js";
+import { dialWithProxyFromEnv, HttpClient } from "../../../src/lib/http/index.js";
 
 const PROXY = { HTTPS_PROXY: "http://proxy:3128", http_proxy: "other:80" };
 describe("which proxy leads to a server", () => {
@@ -74,7 +74,7 @@ describe("a machine behind a proxy", () => {
     }
   });
   const ask = async (HTTP_PROXY: string): Promise<string> => {
-    const client = new HttpClient({ dial: dialByVariables({ HTTP_PROXY }) });
+    const client = new HttpClient({ dial: dialWithProxyFromEnv({ HTTP_PROXY }) });
     const { response } = await client.send({ target: { host: "registry.example", port: 80 }, method: "GET", path: "/", headers: [] });
     return (await response.toArray()).join("");
   };
@@ -100,5 +100,5 @@ test.each([
     { NO_PROXY: "*", no_proxy: "*", no_grpc_proxy: "*,h" },
   ],
 ])("with %j another program gets the exceptions %j", (variables, expected) => {
-  expect(proxyExceptions(["h"], variables)).toEqual(expected);
+  expect(buildNoProxyVariables(["h"], variables)).toEqual(expected);
 });

@@ -1,16 +1,16 @@
 import { afterEach, describe, expect, test, vi } from "vitest";
 import { HTTP2_LIMITS } from "../../../src/lib/wire/http2/index.js";
-import { ResponseQueue, SharedMemory, ThreadTotals } from "../../../src/lib/wire/socket/index.js";
-import { RESPONSES_RUNNING_MAX, ROOM_LOOK_MS, ROOM_WAIT_MS_MAX, STALLED_MS_MAX } from "../../../src/lib/wire/socket/limits.js";
+import { ConnectionMemoryBudget, ResponseQueue, ThreadTotals } from "../../../src/lib/wire/socket/index.js";
+import { MEMORY_POLL_MS, MEMORY_WAIT_MS_MAX, RESPONSES_RUNNING_MAX, STALLED_MS_MAX } from "../../../src/lib/wire/socket/limits.js";
 import { END_HEADERS, frame, Recorder, request, requestHead, settings, TYPE, uint32 } from "./frames.js";
 
 const MB = 1024 * 1024;
 afterEach(() => void vi.useRealTimers());
 
-function holderOf(memory: SharedMemory, heldBytes: number) {
+function holderOf(memory: ConnectionMemoryBudget, heldBytes: number) {
   const holder = { heldBytes, sentBytes: 0, lastReportedBytes: 0, disconnect: vi.fn() };
   memory.add(holder);
-  memory.note(holder);
+  memory.updateUsage(holder);
   return holder;
 }
 
@@ -52,7 +52,7 @@ describe("a paced connection", () => {
 describe("large responses", () => {
   function blocked() {
     vi.useFakeTimers();
-    const memory = new SharedMemory(100 * MB);
+    const memory = new ConnectionMemoryBudget(100 * MB);
     const [holder, small, begun] = [holderOf(memory, 30 * MB), holderOf(memory, 1_000), vi.fn()];
     const queue = new ResponseQueue(memory);
     for (let i = 0; i <= RESPONSES_RUNNING_MAX; i++) void queue.enter().then(begun);
@@ -64,7 +64,7 @@ describe("large responses", () => {
     await vi.advanceTimersByTimeAsync(STALLED_MS_MAX / 2);
     expect(begun).not.toHaveBeenCalled();
     holder.heldBytes = 0;
-    await vi.advanceTimersByTimeAsync(ROOM_LOOK_MS);
+    await vi.advanceTimersByTimeAsync(MEMORY_POLL_MS);
     expect(begun).toHaveBeenCalledTimes(RESPONSES_RUNNING_MAX);
     queue.leave();
     expect([queue.length, vi.getTimerCount()]).toEqual([0, 0]);
@@ -72,27 +72,27 @@ describe("large responses", () => {
 
   test("take the memory of a stalled reader", async () => {
     const { holder, small, begun } = blocked();
-    await vi.advanceTimersByTimeAsync(STALLED_MS_MAX + ROOM_LOOK_MS);
+    await vi.advanceTimersByTimeAsync(STALLED_MS_MAX + MEMORY_POLL_MS);
     expect([holder.disconnect, small.disconnect, begun].map((f) => f.mock.calls.length)).toEqual([1, 0, RESPONSES_RUNNING_MAX]);
   });
 
   test("leave a slow reader open, and begin one by one beside it", async () => {
     const { holder, begun } = blocked();
     setInterval(() => holder.sentBytes++, STALLED_MS_MAX / 2);
-    await vi.advanceTimersByTimeAsync(ROOM_WAIT_MS_MAX + ROOM_LOOK_MS);
+    await vi.advanceTimersByTimeAsync(MEMORY_WAIT_MS_MAX + MEMORY_POLL_MS);
     expect([holder.disconnect, begun].map((f) => f.mock.calls.length)).toEqual([0, 1]);
   });
 });
 
 test("two threads have one limit, and the one that uses most closes a connection even while it is idle", () => {
   vi.useFakeTimers();
-  const [store, api, totals] = [new SharedMemory(100 * MB), new SharedMemory(100 * MB), new ThreadTotals("store")];
+  const [store, api, totals] = [new ConnectionMemoryBudget(100 * MB), new ConnectionMemoryBudget(100 * MB), new ThreadTotals("store")];
   store.shareWith(totals);
   api.shareWith(new ThreadTotals("api", totals.buffer));
   const large = holderOf(store, 90 * MB);
-  vi.advanceTimersByTime(ROOM_LOOK_MS);
+  vi.advanceTimersByTime(MEMORY_POLL_MS);
   expect(large.disconnect).not.toHaveBeenCalled();
   const modest = holderOf(api, 20 * MB);
-  vi.advanceTimersByTime(ROOM_LOOK_MS);
+  vi.advanceTimersByTime(MEMORY_POLL_MS);
   expect([large.disconnect, modest.disconnect].map((f) => f.mock.calls.length)).toEqual([1, 0]);
 });

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { type BackupReason, checkDiskSpace, planNext, type SizedBackup, selectExpired } from "../../../src/master/backups/plan.js";
+import { type BackupReason, checkDiskSpace, planNextBackup, type SizedBackup, selectExpired } from "../../../src/master/backups/plan.js";
 
 const [HOUR, MB] = [3_600_000, 1024 * 1024];
 const at = (hour: number, reason: BackupReason = "scheduled", more: Partial<SizedBackup> = {}): SizedBackup => ({
@@ -20,7 +20,10 @@ test.each([
   { name: "and only one", backups: [at(100, "upgrade"), at(99, "scheduled", { release: "1" })], reason: "scheduled", atMs: 106 * HOUR },
   { name: "one from the future does not stop the schedule", backups: [at(9_000), at(98)], reason: "scheduled", atMs: 104 * HOUR },
 ])("schedule: $name", ({ backups, reason, atMs }) => {
-  expect(planNext({ backups, release: "2", intervalMs: 6 * HOUR, startedMs: 100 * HOUR, nowMs: 100 * HOUR })).toEqual({ reason, atMs });
+  expect(planNextBackup({ backups, release: "2", intervalMs: 6 * HOUR, startedMs: 100 * HOUR, nowMs: 100 * HOUR })).toEqual({
+    reason,
+    atMs,
+  });
 });
 
 test.each([

@@ -6,7 +6,7 @@ import { clusterFolder, foreignFiles } from "../../../src/cluster/directory/inde
 import { DEFAULT_BACKUPS, VERSION } from "../../../src/cluster/settings/index.js";
 import { parseClusterConfig } from "../../../src/cluster/settings/parse.js";
 import { createNodeClock, createNodeLog } from "../../../src/lib/host/node/index.js";
-import { BackupKeeper, listBackups, readClusterBackup, type SaveBackup, saveBackup } from "../../../src/master/backups/index.js";
+import { BackupScheduler, listBackups, readClusterBackup, type SaveBackupOptions, saveBackup } from "../../../src/master/backups/index.js";
 import { folderFor } from "../../kit/folder.js";
 import { HAS_MODES } from "../../kit/systems.js";
 import { until } from "../../kit/until.js";
@@ -20,14 +20,14 @@ const specOf = (backups: string) =>
   );
 
 /** `beforeEnd` runs before the checksum is sent. */
-async function* chunksOf(beforeEnd: () => void = () => {}): SaveBackup["chunks"] {
+async function* chunksOf(beforeEnd: () => void = () => {}): SaveBackupOptions["chunks"] {
   const blob = randomBytes(100_352);
   yield { blob, remainingBytes: 0 };
   beforeEnd();
   yield { blob: createHash("sha256").update(blob).digest(), remainingBytes: 0 };
 }
 let seconds = 0;
-const save = (dataDir: string, backups: string, more: Partial<SaveBackup> = {}) =>
+const save = (dataDir: string, backups: string, more: Partial<SaveBackupOptions> = {}) =>
   saveBackup({
     dataDir,
     name: "m1",
@@ -68,7 +68,7 @@ test("a backup that breaks off, or that the disk changed, leaves nothing and rep
 
 test("one that is too large for the disk is refused before it is written", async () => {
   const dataDir = newDirectory();
-  async function* huge(): SaveBackup["chunks"] {
+  async function* huge(): SaveBackupOptions["chunks"] {
     yield { blob: randomBytes(512), remainingBytes: 2 ** 52 };
     expect.fail("it was read on");
   }
@@ -101,12 +101,12 @@ test("a master removes what a killed one left, saves none while its data is in d
     wallMs: () => real.wallMs() + aheadMs,
     monotonicMs: () => real.monotonicMs() + aheadMs,
   };
-  const keeper = new BackupKeeper({
+  const keeper = new BackupScheduler({
     dataDir,
     name: "m1",
     cluster: specOf("{}"),
     settings: { ...DEFAULT_BACKUPS, intervalMs: 20 },
-    source: { snapshot: chunksOf, doubt: () => doubt },
+    source: { snapshot: chunksOf, suspectDataReason: () => doubt },
     host: { clock, log: createNodeLog({ level: "error" }) },
   });
   keeper.start();

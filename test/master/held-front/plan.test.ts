@@ -1,15 +1,23 @@
 import { expect, test } from "vitest";
 import { shippedCluster } from "../../../src/cluster/settings/index.js";
-import { present } from "../../../src/lib/base/index.js";
+import { assertDefined } from "../../../src/lib/base/index.js";
 import { parseCidr } from "../../../src/lib/base/ip/index.js";
 import { checkFrontOn, type Link, type Machine } from "../../../src/master/held-front/check.js";
-import { INITIAL_LEASE_STATE, lifetimeOf, observe, planStep, type Step, timesOf, type View } from "../../../src/master/held-front/plan.js";
+import {
+  addressLifetimeSeconds,
+  INITIAL_LEASE_STATE,
+  leaseTimings,
+  type MemberLeaseView,
+  planStep,
+  type Step,
+  updateLeaseState,
+} from "../../../src/master/held-front/plan.js";
 
-const TIMES = timesOf(1_000);
+const TIMES = leaseTimings(1_000);
 const of = (holder: string, modRevision = 1, leaseMs = TIMES.leaseMs) => ({ lease: { holder, modRevision, leaseMs } });
-const FULL: Partial<View> = { fullInTerm: 3, isLeader: true };
+const FULL: Partial<MemberLeaseView> = { noSpaceTerm: 3, isLeader: true };
 
-const stories: Readonly<Record<string, readonly (readonly [nowMs: number, view: Partial<View>, step: Step])[]>> = {
+const stories: Readonly<Record<string, readonly (readonly [nowMs: number, view: Partial<MemberLeaseView>, step: Step])[]>> = {
   "a free lease is claimed, and renewed twice a second": [
     [0, {}, "claim"],
     [100, of("me"), "wait"],
@@ -29,11 +37,11 @@ const stories: Readonly<Record<string, readonly (readonly [nowMs: number, view: 
     [0, of("me"), "claim"],
     [100, of("b", 2), "drop"],
   ],
-  "a learner or a sick master claims nothing": [[0, { isFit: false }, "drop"]],
+  "a learner or a sick master claims nothing": [[0, { isEligible: false }, "drop"]],
   "a sick holder drops at once, and releases": [
     [0, of("me"), "claim"],
-    [50, { ...of("me"), isFit: false }, "drop"],
-    [500, { ...of("me"), isFit: false }, "release"],
+    [50, { ...of("me"), isEligible: false }, "drop"],
+    [500, { ...of("me"), isEligible: false }, "release"],
   ],
   "in a full store the leader takes over when the holder must have dropped it": [
     [0, FULL, "drop"],
@@ -41,16 +49,16 @@ const stories: Readonly<Record<string, readonly (readonly [nowMs: number, view: 
     [2_600, FULL, "wait"],
   ],
   "but no follower": [
-    [0, { fullInTerm: 3 }, "drop"],
-    [9_000, { fullInTerm: 3 }, "drop"],
+    [0, { noSpaceTerm: 3 }, "drop"],
+    [9_000, { noSpaceTerm: 3 }, "drop"],
   ],
   "the next leader waits too": [
-    [0, { fullInTerm: 2 }, "drop"],
+    [0, { noSpaceTerm: 2 }, "drop"],
     [9_000, FULL, "drop"],
     [11_500, FULL, "confirm"],
   ],
   "and so do all when the alarm ends": [
-    [0, { fullInTerm: 3 }, "drop"],
+    [0, { noSpaceTerm: 3 }, "drop"],
     [9_000, {}, "drop"],
     [11_500, {}, "claim"],
   ],
@@ -59,10 +67,10 @@ const stories: Readonly<Record<string, readonly (readonly [nowMs: number, view: 
 test.each(Object.entries(stories))("%s", (_, story) => {
   let memory = INITIAL_LEASE_STATE;
   const steps = story.map(([nowMs, more]) => {
-    const view: View = { id: "me", isFit: true, isLeader: false, lease: undefined, fullInTerm: undefined, ...more };
-    memory = observe(memory, view, { ...TIMES, nowMs });
+    const view: MemberLeaseView = { id: "me", isEligible: true, isLeader: false, lease: undefined, noSpaceTerm: undefined, ...more };
+    memory = updateLeaseState(memory, view, { ...TIMES, nowMs });
     const step = planStep(memory, view, { ...TIMES, nowMs });
-    if (step !== "wait" && step !== "drop") memory = { ...memory, askedMs: nowMs };
+    if (step !== "wait" && step !== "drop") memory = { ...memory, lastRequestMs: nowMs };
     return step;
   });
   expect(steps).toEqual(story.map(([, , step]) => step));
@@ -71,14 +79,15 @@ test.each(Object.entries(stories))("%s", (_, story) => {
 test.each([100, 1_000, 1_700, 5_000])(
   "the address ends before the lease, however late the answer (election timeout %i ms)",
   (electionMs) => {
-    const times = timesOf(electionMs);
-    expect(1_000 * lifetimeOf(times, 10)).toBeGreaterThan(2 * times.renewMs);
+    const times = leaseTimings(electionMs);
+    expect(1_000 * addressLifetimeSeconds(times, 10)).toBeGreaterThan(2 * times.renewMs);
     for (let tookMs = 0; tookMs < 2 * times.leaseMs; tookMs += 37)
-      if (lifetimeOf(times, tookMs) > 0) expect(tookMs + 1_000 * lifetimeOf(times, tookMs)).toBeLessThan(times.leaseMs - 250);
+      if (addressLifetimeSeconds(times, tookMs) > 0)
+        expect(tookMs + 1_000 * addressLifetimeSeconds(times, tookMs)).toBeLessThan(times.leaseMs - 250);
   },
 );
 
-const link = (name: string, cidr: string): Link => ({ name, mac: "02:00:00:00:00:01", cidr: present(parseCidr(cidr), "a subnet") });
+const link = (name: string, cidr: string): Link => ({ name, mac: "02:00:00:00:00:01", cidr: assertDefined(parseCidr(cidr), "a subnet") });
 const LINKS = [link("wide", "10.0.9.9/8"), link("eth0", "10.0.0.1/24"), link("eth0", "10.0.0.100/32"), link("eth1", "fd00::1/64")];
 const MACHINE: Machine = { platform: "linux", links: LINKS, capabilities: 3n << 12n, hasPerl: true };
 const urls = ["https://10.0.0.2:2380"];

@@ -1,11 +1,11 @@
 import { describe, expect, test } from "vitest";
 import { memberId } from "../../../src/lib/base/index.js";
-import { movedAddress, usualAddress } from "../../../src/master/machine/address.js";
-import { admit } from "../../../src/master/machine/join/admission.js";
-import { readJoinRequest, refuseName } from "../../../src/master/machine/join/protocol.js";
-import { refuseRecovery } from "../../../src/master/machine/recovery.js";
-import { mayChange, nextVoteChange, type VoterState } from "../../../src/master/machine/votes.js";
-import { unitText } from "../../../src/operations/service/systemd.js";
+import { chooseDefaultAddress, findReplacementAddress } from "../../../src/master/machine/address.js";
+import { decideAdmission } from "../../../src/master/machine/join/admission.js";
+import { parseJoinRequest, validateMachineName } from "../../../src/master/machine/join/protocol.js";
+import { findRecoveryObjection } from "../../../src/master/machine/recovery.js";
+import { isVoteChangePossible, nextVoteChange, type VoterState } from "../../../src/master/machine/votes.js";
+import { renderUnit } from "../../../src/operations/service/systemd.js";
 import { IS_WINDOWS } from "../../kit/systems.js";
 
 describe("votes", () => {
@@ -43,7 +43,7 @@ describe("votes", () => {
   ])("%s: %s", (text, expected) => {
     const change = nextVoteChange(seatsOf(text));
     expect(change === undefined ? "nothing" : `${change.kind} ${change.id}`).toBe(expected);
-    if (change !== undefined) expect(mayChange(seatsOf(text))).toBe(true);
+    if (change !== undefined) expect(isVoteChangePossible(seatsOf(text))).toBe(true);
   });
 
   test("healthy masters come to rest with the largest odd number of voters, from any start", () => {
@@ -80,23 +80,23 @@ describe("admission", () => {
     ["the address of an interrupted join", { name: "n", peerUrl: "at3" }, "add 3"],
     ["both", { name: "silent", peerUrl: "at3" }, "add 2 3"],
   ])("%s", (_, candidate, expected) => {
-    const admission = admit({ ...candidate, peerUrls: [candidate.peerUrl] }, MEMBERS, (name) => name === "silent");
+    const admission = decideAdmission({ ...candidate, peerUrls: [candidate.peerUrl] }, MEMBERS, (name) => name === "silent");
     expect([admission.kind, ...(admission.kind === "add" ? admission.replaced.map(({ id }) => id) : [])].join(" ")).toBe(expected);
   });
   test("a full cluster takes only replacements", () => {
     const nine = Array.from({ length: 9 }, (_, at) => member(at + 1, `m${at + 1}`));
-    expect(["new", "m9"].map((name) => admit({ name, peerUrls: ["at0"] }, nine, () => true).kind)).toEqual(["refuse", "add"]);
+    expect(["new", "m9"].map((name) => decideAdmission({ name, peerUrls: ["at0"] }, nine, () => true).kind)).toEqual(["refuse", "add"]);
   });
   test.each(["", "A", "a/b", "..", "a..b", "-a", "pki", "node", "localhost", "x".repeat(64)])("%j is no name", (name) => {
-    expect(refuseName(name)).toBeDefined();
-    expect(readJoinRequest({ role: "worker", name, address: "10.0.0.1" })).toBeUndefined();
+    expect(validateMachineName(name)).toBeDefined();
+    expect(parseJoinRequest({ role: "worker", name, address: "10.0.0.1" })).toBeUndefined();
   });
   test.each([
     null,
     [],
     { role: "master", name: "a", address: "10.0.0.1", proof: "p", claim: "" },
     { role: "worker", name: "a", address: "b" },
-  ])("%j is no request", (value) => expect(readJoinRequest(value)).toBeUndefined());
+  ])("%j is no request", (value) => expect(parseJoinRequest(value)).toBeUndefined());
 });
 
 describe("a recovery on a", () => {
@@ -139,7 +139,7 @@ describe("a recovery on a", () => {
     ["a is the learner of a lost voter", true, [answer("a", { members: members("b", "a") })], undefined],
     ["a is the only master, and runs", false, [answer("a", { members: members("a") })], "a majority"],
   ])("%s", (_, usesOwnData, answers, why) => {
-    expect(refuseRecovery({ name: "a", usesOwnData, answers })?.why).toEqual(why && expect.stringContaining(why));
+    expect(findRecoveryObjection({ name: "a", usesOwnData, statuses: answers })?.why).toEqual(why && expect.stringContaining(why));
   });
 });
 
@@ -147,20 +147,20 @@ describe("addresses", () => {
   const at = (link: string, address: string) => ({ link, address });
   test("the usual one is on the link of the default route, and never one of pods or engines", () => {
     const own = [at("docker0", "172.17.0.1"), at("eth0", "fd00::1"), at("eth0", "10.0.0.1"), at("eth1", "10.1.0.1")];
-    expect([usualAddress(own, "eth1")?.address, usualAddress(own, "none")?.address]).toEqual(["10.1.0.1", "10.0.0.1"]);
+    expect([chooseDefaultAddress(own, "eth1")?.address, chooseDefaultAddress(own, "none")?.address]).toEqual(["10.1.0.1", "10.0.0.1"]);
   });
   test.each([
     ["it is still there", [at("eth0", "10.0.0.2"), at("eth0", "10.0.0.1")], undefined],
     ["the cable is pulled", [at("eth1", "10.1.0.1")], undefined],
     ["only the shared one is left", [at("eth0", "10.0.0.100"), at("eth0", "fd00::1")], undefined],
     ["its link has another", [at("eth1", "10.1.0.1"), at("eth0", "10.0.0.100"), at("eth0", "10.0.0.2")], "10.0.0.2"],
-  ])("%s", (_, own, expected) => expect(movedAddress(at("eth0", "10.0.0.1"), "10.0.0.100", own)).toBe(expected));
+  ])("%s", (_, own, expected) => expect(findReplacementAddress(at("eth0", "10.0.0.1"), "10.0.0.100", own)).toBe(expected));
 });
 
 // Windows has no systemd, and other paths.
 test.skipIf(IS_WINDOWS)("the unit runs serve without flags, and quotes a directory that needs it", () => {
   const facts = { node: "/usr/bin/node", program: "/usr/bin/trimast", stayDownCode: 78 };
-  expect(unitText({ ...facts, dataDir: "/var/lib/trimast" })).toMatch(/^ExecStart=\/usr\/bin\/node --.* \/usr\/bin\/trimast serve$/m);
-  expect(unitText({ ...facts, dataDir: '/srv/a b/100%$"' })).toContain('serve --data-dir "/srv/a b/100%%$$\\""\n');
-  expect(unitText({ ...facts, dataDir: "/d" })).toContain("OOMScoreAdjust=-999\nOOMPolicy=continue\n");
+  expect(renderUnit({ ...facts, dataDir: "/var/lib/trimast" })).toMatch(/^ExecStart=\/usr\/bin\/node --.* \/usr\/bin\/trimast serve$/m);
+  expect(renderUnit({ ...facts, dataDir: '/srv/a b/100%$"' })).toContain('serve --data-dir "/srv/a b/100%%$$\\""\n');
+  expect(renderUnit({ ...facts, dataDir: "/d" })).toContain("OOMScoreAdjust=-999\nOOMPolicy=continue\n");
 });

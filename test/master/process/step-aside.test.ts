@@ -1,10 +1,10 @@
 import { expect, test } from "vitest";
 import { ownEndpoint } from "../../../src/master/process/api/api.js";
 import {
-  ASK_AGAIN_MS,
   DISK_GRACE_MS,
   NO_QUORUM_WATCH_MS,
-  type Others,
+  type OtherMastersState,
+  PROBE_INTERVAL_MS,
   StepAside,
   UNKNOWN_WATCH_MS,
 } from "../../../src/master/process/api/step-aside.js";
@@ -12,7 +12,7 @@ import type { Sickness } from "../../../src/store/etcd/member/index.js";
 import { ManualClock } from "../../kube/client/manual-clock.js";
 import { silent } from "../../kube/client/scripted.js";
 
-function master(others: Others) {
+function master(others: OtherMastersState) {
   const clock = new ManualClock();
   const acts: string[] = [];
   let changed = (): void => {};
@@ -27,13 +27,13 @@ function master(others: Others) {
   new StepAside({
     health,
     host: { clock, log: silent },
-    askOthers: async () => {
+    probeOtherMasters: async () => {
       world.asked++;
       return world.others;
     },
     stepAside: (why) => acts.push(`aside ${why}`),
-    comeBack: () => acts.push("back"),
-    sendAway: ({ endsWatches }) => acts.push(endsWatches ? "end watches" : "goaway"),
+    resumeServing: () => acts.push("back"),
+    promptReconnect: ({ endsWatches }) => acts.push(endsWatches ? "end watches" : "goaway"),
   });
   const become = async (sickness: Sickness | undefined, forMs: number): Promise<void> => {
     health.sickness = sickness;
@@ -56,7 +56,7 @@ test("it serves again when the last ready master fails", async () => {
   const { acts, world, become, clock } = master("ready");
   await become("behind", 1);
   world.others = "none";
-  await clock.advance(2 * ASK_AGAIN_MS);
+  await clock.advance(2 * PROBE_INTERVAL_MS);
   expect(acts).toEqual(["aside behind", "back"]);
 });
 

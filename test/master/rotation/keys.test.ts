@@ -5,8 +5,8 @@ import { join } from "node:path";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import { ensurePki, KeyRing, placeSharedKeys, sharedKeys } from "../../../src/cluster/pki/index.js";
 import { findIssuer, publicKeyHash, readBundle } from "../../../src/lib/pki/index.js";
-import { KeyRecord } from "../../../src/master/rotation/record.js";
-import { exchangeRenewed } from "../../../src/master/rotation/renewed.js";
+import { RotationStore } from "../../../src/master/rotation/record.js";
+import { syncRenewedCas } from "../../../src/master/rotation/renewed.js";
 import { Recipient, seal } from "../../../src/master/rotation/sealed.js";
 import { startCluster } from "../../../src/testing/cluster/index.js";
 
@@ -63,8 +63,8 @@ test("masters that renew their CAs at the same time keep the keys, and end with 
   const renewed = [a, b].map((directory) => ensurePki(directory, WANTS));
   expect(renewed[0]?.ca).not.toBe(renewed[1]?.ca);
   const cluster = await startCluster({ loops: [] });
-  const record = new KeyRecord(cluster.etcd, () => ({}));
-  for (const directory of [a, b, a]) await exchangeRenewed(directory, record, await record.read());
+  const record = new RotationStore(cluster.etcd, () => ({}));
+  for (const directory of [a, b, a]) await syncRenewedCas(directory, record, await record.read());
   await cluster.stop();
   const [first, second] = [a, b].map((directory) => ensurePki(directory, WANTS));
   expect([first?.ca, first?.frontProxy?.ca]).toEqual([second?.ca, second?.frontProxy?.ca]);

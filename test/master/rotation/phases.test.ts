@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { type Decision, decide, type Progress } from "../../../src/master/rotation/index.js";
+import { type Decision, decideNextAction, type Progress } from "../../../src/master/rotation/index.js";
 
 const LATE = [{ name: "late" }];
 const DONE = { objects: [], nodes: [] };
@@ -25,5 +25,5 @@ const ROWS: readonly Row[] = [
   ["the last phase cannot pause", { kind: "authority", phase: "drop", until: "sign", ...DONE }, { kind: "finish" }],
 ];
 test.each(ROWS)("%s", (_name, progress, decision) => {
-  expect(decide({ until: "drop", masters: [], ...progress })).toEqual(decision);
+  expect(decideNextAction({ until: "drop", masters: [], ...progress })).toEqual(decision);
 });

@@ -9,7 +9,7 @@ import { Indexer, type InformerFactory } from "../../../src/kube/client/index.js
 import { seededRandom } from "../../../src/lib/base/index.js";
 import { createNodeClock } from "../../../src/lib/host/node/index.js";
 import { HttpFront } from "../../../src/networking/ingress/index.js";
-import { Services } from "../../../src/networking/ingress/services.js";
+import { BackendSelector } from "../../../src/networking/ingress/services.js";
 import { machineNetwork } from "../../../src/networking/network/index.js";
 import { until } from "../../kit/until.js";
 import { ManualClock } from "../../kube/client/manual-clock.js";
@@ -33,8 +33,8 @@ function webService(spec: object = {}, appProtocol?: string) {
     addHandlers: ({ update }: { update: typeof changed }) => (changed = update),
   };
   const informers = { of: (resource: unknown) => (resource === RESOURCES.services ? { lister: serviceCache } : slices) };
-  const services = new Services({
-    ...{ clock, random: seededRandom(1), ownServices: new Map(), nodePlace: () => HERE },
+  const services = new BackendSelector({
+    ...{ clock, random: seededRandom(1), ownServices: new Map(), nodeTopology: () => HERE },
     informers: informers as unknown as InformerFactory,
   });
   const setEndpoint = (port: number, more: object = {}): void => {

@@ -34,7 +34,7 @@ function started(transport: ScriptedTransport) {
     ...{ nodeName: "n1", readsSecrets: true, readsGateways: true, report },
     ...{ clock, log: silent, network: machineNetwork(), address: "192.0.2.1", ownAddress: "10.0.0.1", random: seededRandom(1) },
     ownServices: new Map(),
-    nodePlace: () => ({ name: "n1", zone: "", hollow: new Set(), machine: new Set() }),
+    nodeTopology: () => ({ name: "n1", zone: "", hollow: new Set(), machine: new Set() }),
     client: new RestClient({ transport, clock, userAgent: "test/1" }),
     informers: { of: () => informer } as unknown as InformerFactory,
   });

@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, beforeEach, describe, expect, onTestFinished, test, vi } from "vitest";
-import { heldNetwork, KeptTable, type NodeNetwork } from "../../../src/networking/network/index.js";
+import { heldNetwork, ManagedNftTable, type NodeNetwork } from "../../../src/networking/network/index.js";
 import { NftablesPlane } from "../../../src/networking/proxy/index.js";
 import { ProxyHealth } from "../../../src/networking/proxy/proxy-health.js";
 import type { ServiceRule } from "../../../src/networking/proxy/rules/index.js";
@@ -70,7 +70,7 @@ describe.skipIf(lacks(missingRoot() ?? missingProgram("nft", "unshare", "nsenter
   });
 
   test("is not listed until another program changes a rule", async () => {
-    const other = new KeptTable(network, "ip other");
+    const other = new ManagedNftTable(network, "ip other");
     await apply(3, 6);
     await apply(3, 6);
     await other.write(() => "add table ip other\n");
@@ -93,7 +93,7 @@ describe.skipIf(lacks(missingRoot() ?? missingProgram("nft", "unshare", "nsenter
   });
 
   test("makes the proxy unhealthy until it can be restored", async () => {
-    const health = new ProxyHealth(new MovableClock(), ["IPv4"], () => plane.table.isAway);
+    const health = new ProxyHealth(new MovableClock(), ["IPv4"], () => plane.table.isMissing);
     await nft("flush ruleset");
     const failing = vi.spyOn(network, "run").mockRejectedValue(new Error("out of memory"));
     await expect(plane.table.repair().finally(() => failing.mockRestore())).rejects.toThrow("out of memory");

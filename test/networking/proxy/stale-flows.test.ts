@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { expect, test } from "vitest";
 import { heldNetwork } from "../../../src/networking/network/index.js";
 import { NftablesPlane, type ServiceRule } from "../../../src/networking/proxy/index.js";
-import { forgetFlows, staleFlows } from "../../../src/networking/proxy/stale-flows.js";
+import { deleteConntrackEntries, findStaleFlows } from "../../../src/networking/proxy/stale-flows.js";
 import { missingProgram } from "../../kit/missing.js";
 import { lacks } from "../../kit/needs.js";
 import { missingForContainers } from "../../node/containers/machine.js";
@@ -23,14 +23,17 @@ const rule = (address: string, port = 53, nodePort?: number): ServiceRule => {
 };
 
 test("flows end with their endpoint, and with its service", () => {
-  expect(staleFlows([rule("10.244.0.2")], [rule("10.244.0.2")], NODE)).toEqual([]);
+  expect(findStaleFlows([rule("10.244.0.2")], [rule("10.244.0.2")], NODE)).toEqual([]);
   const gone = [{ address: SERVICE, port: 53, backend: { address: "10.244.0.2", port: 53 } }];
-  expect([staleFlows([rule("10.244.0.2")], [rule("10.244.0.3")], NODE), staleFlows([rule("10.244.0.2")], [], NODE)]).toEqual([gone, gone]);
+  expect([findStaleFlows([rule("10.244.0.2")], [rule("10.244.0.3")], NODE), findStaleFlows([rule("10.244.0.2")], [], NODE)]).toEqual([
+    gone,
+    gone,
+  ]);
 });
 
 test("flows go on to an endpoint that gets no new clients and still answers", () => {
   const [old, next] = [rule("10.244.0.2"), rule("10.244.0.3")];
-  expect(staleFlows([old], [{ ...next, serving: [...old.serving, ...next.serving] }], NODE)).toEqual([]);
+  expect(findStaleFlows([old], [{ ...next, serving: [...old.serving, ...next.serving] }], NODE)).toEqual([]);
 });
 
 const NODE_PORT = 30_053;
@@ -67,7 +70,7 @@ test.skipIf(lacks(missing)).each([
     await plane.apply({ rules: now, ranges });
     // The kernel remembers the flow.
     expect(await ask()).toBe("0");
-    await forgetFlows(network, staleFlows(before, now, NODE));
+    await deleteConntrackEntries(network, findStaleFlows(before, now, NODE));
     expect(await ask()).toBe("1");
     for (const socket of [client, ...servers]) socket.close();
   } finally {

@@ -10,7 +10,7 @@ import { SILENT } from "../../../src/lib/host/index.js";
 import { createNodeClock } from "../../../src/lib/host/node/index.js";
 import { claimsFolder, nodesFolder } from "../../../src/node/kubelet/claims/folder/index.js";
 import { PROVISIONER, STANDARD_CLASS, volumeFor, volumeNameOf } from "../../../src/node/kubelet/claims/objects.js";
-import { nodePlaces, type Provisioner, startProvisioner, volumeFolder } from "../../../src/node/kubelet/index.js";
+import { nodeDiskBackend, type Provisioner, startProvisioner, volumeFolder } from "../../../src/node/kubelet/index.js";
 import { startCluster } from "../../../src/testing/cluster/index.js";
 import { openSecureApi, type SecureApi } from "../../kit/secure-api.js";
 import { until } from "../../kit/until.js";
@@ -18,7 +18,7 @@ import { until } from "../../kit/until.js";
 const MIB = 1024 * 1024;
 const dataDir = mkdtempSync(join(tmpdir(), "growth-"));
 const root = claimsFolder(nodesFolder(dataDir), "n1");
-const places = nodePlaces((name) => (name === "n1" ? volumeFolder(root) : undefined));
+const places = nodeDiskBackend((name) => (name === "n1" ? volumeFolder(root) : undefined));
 let api: SecureApi;
 let client: RestClient;
 let provisioner: Provisioner | undefined;
@@ -52,7 +52,7 @@ async function bind(name: string, volumeMode: "Block" | "Filesystem", node = "n1
   const claim = await claims().create({ metadata: { name }, spec });
   const volumeName = volumeNameOf(claim);
   const path = join(root, volumeName);
-  await volumeFolder(root).make(volumeName, { claim: `default/${name}`, bytes: 0n, isDisk: false });
+  await volumeFolder(root).create(volumeName, { claim: `default/${name}`, bytes: 0n, isDisk: false });
   // By hand, since the node makes disks only where it can attach them.
   if (volumeMode === "Block") {
     rmSync(path, { recursive: true });

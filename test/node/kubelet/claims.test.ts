@@ -10,8 +10,8 @@ import { SILENT } from "../../../src/lib/host/index.js";
 import { createNodeClock } from "../../../src/lib/host/node/index.js";
 import { claimsFolder, nodesFolder, volumesIn } from "../../../src/node/kubelet/claims/folder/index.js";
 import {
-  hollowPlaces,
-  nodePlaces,
+  hollowNodeBackend,
+  nodeDiskBackend,
   type Provisioner,
   startProvisioner,
   type VolumeBackend,
@@ -32,11 +32,11 @@ beforeAll(async () => {
   api = await openSecureApi();
   client = api.as("admin", ["system:masters"]);
   hollow = await provision(
-    hollowPlaces((name) => name === "h1"),
+    hollowNodeBackend((name) => name === "h1"),
     true,
   );
   provisioner = await provision(
-    nodePlaces((name) => (name === "n1" ? volumeFolder(root) : undefined)),
+    nodeDiskBackend((name) => (name === "n1" ? volumeFolder(root) : undefined)),
     false,
   );
 });
@@ -142,7 +142,7 @@ test("a file beside each volume names its claim, also for volumes of earlier rel
   expect(noted()?.claim).toBeUndefined();
   await provisioner.stop();
   provisioner = await provision(
-    nodePlaces((name) => (name === "n1" ? volumeFolder(root) : undefined)),
+    nodeDiskBackend((name) => (name === "n1" ? volumeFolder(root) : undefined)),
     false,
   );
   await until("it is written again", () => noted()?.claim === "default/noted");

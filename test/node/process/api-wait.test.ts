@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { type RestClient, TransportError } from "../../../src/kube/client/index.js";
 import { failure } from "../../../src/kube/meta/index.js";
-import { untilApiIsReady, untilReachable } from "../../../src/node/process/api-wait.js";
+import { retryUntilReachable, waitForApiReady } from "../../../src/node/process/api-wait.js";
 import { MovableClock } from "../../kit/movable-clock.js";
 import { until } from "../../kit/until.js";
 
@@ -20,7 +20,7 @@ test("a node that starts before its masters waits until they are ready", async (
   const clock = new MovableClock();
   let isReady = false;
   const { api, client } = apiThat(() => (isReady ? Promise.resolve("ok") : Promise.reject(new Error("connection refused"))));
-  const waiting = untilApiIsReady({ client, clock, server, msMax: 10_000 });
+  const waiting = waitForApiReady({ client, clock, server, timeoutMs: 10_000 });
   await until("it has asked more than once", () => api.tries > 1);
   isReady = true;
   await waiting;
@@ -29,7 +29,7 @@ test("a node that starts before its masters waits until they are ready", async (
 test("it says for how long it waited, and for what", async () => {
   const clock = new MovableClock();
   const { api, client } = apiThat(() => Promise.reject(new Error("connection refused")));
-  const waiting = untilApiIsReady({ client, clock, server, msMax: 10_000 });
+  const waiting = waitForApiReady({ client, clock, server, timeoutMs: 10_000 });
   const refused = expect(waiting).rejects.toThrow(`the API at ${server} was not ready within 10 s: connection refused`);
   await until("it has asked", () => api.tries > 0);
   clock.advance(10_000);
@@ -40,18 +40,18 @@ test("a stop ends the wait, also one that came before it began", async () => {
   const clock = new MovableClock();
   const { api, client } = apiThat(() => Promise.reject(new Error("connection refused")));
   const signal = AbortSignal.abort();
-  await expect(untilApiIsReady({ client, clock, server, msMax: 1_000, signal })).rejects.toThrow("stopped while the API was not ready");
+  await expect(waitForApiReady({ client, clock, server, timeoutMs: 1_000, signal })).rejects.toThrow("stopped while the API was not ready");
   expect(api.tries).toBe(0);
 });
 
 test("wrong credentials end the wait at once", async () => {
   const { api, client } = apiThat(() => Promise.reject(failure("Unauthorized", "Unauthorized")));
-  await expect(untilApiIsReady({ client, clock: new MovableClock(), server, msMax: 10_000 })).rejects.toThrow("Unauthorized");
+  await expect(waitForApiReady({ client, clock: new MovableClock(), server, timeoutMs: 10_000 })).rejects.toThrow("Unauthorized");
   expect(api.tries).toBe(1);
 });
 
 test("a first request is repeated while no master answers, but not after another failure", async () => {
   const errors = [new TransportError("ECONNREFUSED", "refused"), failure("ServiceUnavailable", "starting"), new Error("no such token")];
   const work = () => Promise.reject(errors.shift());
-  await expect(untilReachable({ clock: new MovableClock(), server, msMax: 60_000 }, work)).rejects.toThrow("no such token");
+  await expect(retryUntilReachable({ clock: new MovableClock(), server, timeoutMs: 60_000 }, work)).rejects.toThrow("no such token");
 });

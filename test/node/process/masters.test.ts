@@ -9,7 +9,7 @@ import { seededRandom } from "../../../src/lib/base/index.js";
 import { SILENT } from "../../../src/lib/host/index.js";
 import { createNodeClock } from "../../../src/lib/host/node/index.js";
 import { machineNetwork } from "../../../src/networking/network/index.js";
-import { Masters } from "../../../src/node/process/masters.js";
+import { ApiServerTracker } from "../../../src/node/process/masters.js";
 import { openApiRelay } from "../../../src/node/process/traffic/api-relay.js";
 import { openSecureApi } from "../../kit/secure-api.js";
 import { until } from "../../kit/until.js";
@@ -21,8 +21,8 @@ test("a node learns the masters' addresses and their front, and knows them at it
   const api = await openSecureApi({ advertise: { ip: "192.0.2.50", port: 6443, scope: "shared", own: { ip: "192.0.2.1", port: 6443 } } });
   // The client is in this process: none of these addresses is dialed.
   const parts = { client: api.as("admin", ["system:masters"]), clock: createNodeClock(), random: seededRandom(1), log: SILENT };
-  const [masters, local] = [new Masters(GIVEN, directory), new Masters("https://127.0.0.1:6443")];
-  const following = [local.follow(parts), masters.follow(parts)];
+  const [masters, local] = [new ApiServerTracker(GIVEN, directory), new ApiServerTracker("https://127.0.0.1:6443")];
+  const following = [local.watchEndpoints(parts), masters.watchEndpoints(parts)];
   onTestFinished(async () => {
     await Promise.all(following.map((one) => one.stop()));
     await api.stop();
@@ -30,10 +30,10 @@ test("a node learns the masters' addresses and their front, and knows them at it
   });
   await until("it has learned", () => masters.servers.all.includes(LISTED));
   expect(local.servers.others).toEqual([]);
-  expect(new Masters(GIVEN, directory).servers.all).toEqual([GIVEN, LISTED, FRONT]);
-  expect(new Masters("https://192.0.2.200:6443", directory).servers.others).toEqual([]);
+  expect(new ApiServerTracker(GIVEN, directory).servers.all).toEqual([GIVEN, LISTED, FRONT]);
+  expect(new ApiServerTracker("https://192.0.2.200:6443", directory).servers.others).toEqual([]);
   writeFileSync(join(directory, "masters.json"), "{");
-  expect(new Masters(GIVEN, directory).servers.all).toEqual([GIVEN]);
+  expect(new ApiServerTracker(GIVEN, directory).servers.all).toEqual([GIVEN]);
 });
 
 async function master(name: string) {

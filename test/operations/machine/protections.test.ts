@@ -4,10 +4,10 @@ import { join } from "node:path";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { MACHINE_FORMAT, type MachineFile, type MasterSettings } from "../../../src/cluster/directory/index.js";
 import { type ClusterSpec, DEFAULT_STORE, LOOPS } from "../../../src/cluster/settings/index.js";
-import { MACHINE_LIMITS, masterAt, settingsPath } from "../../../src/master/machine/index.js";
-import { guardJoinedSettings } from "../../../src/operations/join/protections.js";
+import { buildMasterSpec, MACHINE_LIMITS, settingsPath } from "../../../src/master/machine/index.js";
+import { checkJoinedProtections } from "../../../src/operations/join/protections.js";
 import { checkNextStart, recordSpec } from "../../../src/operations/machine/index.js";
-import { guardBackupSettings } from "../../../src/operations/recover/prepare.js";
+import { checkBackupProtections } from "../../../src/operations/recover/prepare.js";
 
 const settings: MasterSettings = {
   cluster: { name: "trimast", loops: LOOPS, store: DEFAULT_STORE },
@@ -16,7 +16,7 @@ const settings: MasterSettings = {
 };
 const specWith = (more: Partial<ClusterSpec> = {}): ClusterSpec => ({
   ...settings.cluster,
-  masters: [masterAt(settings, "a", "127.0.0.1")],
+  masters: [buildMasterSpec(settings, "a", "127.0.0.1")],
   ...more,
 });
 const fileOf = (spec: object): string => `apiVersion: trimast.dev/v1alpha1\nkind: Cluster\nspec: ${JSON.stringify(spec)}\n`;
@@ -31,23 +31,23 @@ afterEach(() => rmSync(dataDir, { recursive: true, force: true }));
 test.each(["encryptionConfig", "admissionConfig", "auditPolicy"])("a master that joins does not lose %s", async (key) => {
   const strict = { [key]: join(dataDir, "file.yaml") };
   const offer = { settings, settingsFile: fileOf(strict) };
-  expect(await guardJoinedSettings(dataDir, offer, undefined)).toEqual([]);
+  expect(await checkJoinedProtections(dataDir, offer, undefined)).toEqual([]);
   const edited = { settings, settingsFile: fileOf({}), specInForce: specWith(strict) };
-  await expect(guardJoinedSettings(dataDir, edited, undefined)).rejects.toThrow(`weaken the cluster's ${key}`);
-  await expect(guardJoinedSettings(dataDir, { settings }, specWith(strict))).rejects.toThrow(`weaken this machine's ${key}`);
+  await expect(checkJoinedProtections(dataDir, edited, undefined)).rejects.toThrow(`weaken the cluster's ${key}`);
+  await expect(checkJoinedProtections(dataDir, { settings }, specWith(strict))).rejects.toThrow(`weaken this machine's ${key}`);
   writeSettings({});
-  await expect(guardJoinedSettings(dataDir, offer, undefined)).rejects.toThrow(`weaken the cluster's ${key}`);
+  await expect(checkJoinedProtections(dataDir, offer, undefined)).rejects.toThrow(`weaken the cluster's ${key}`);
   writeSettings({ unset: [key] });
-  expect(await guardJoinedSettings(dataDir, offer, specWith(strict))).toEqual([]);
+  expect(await checkJoinedProtections(dataDir, offer, specWith(strict))).toEqual([]);
 });
 
 test("a recovery needs the backup's encryption, and names other protections that the machine lacks", async () => {
   const [encrypted, audited] = [specWith({ encryptionConfig: "/e.yaml" }), specWith({ auditPolicy: "/a.yaml" })];
-  expect(await guardBackupSettings(dataDir, encrypted, specWith())).toEqual([]);
-  expect(await guardBackupSettings(dataDir, specWith(), audited)).toEqual([expect.stringContaining("auditPolicy")]);
-  await expect(guardBackupSettings(dataDir, specWith(), encrypted)).rejects.toThrow("weaker than the backup's");
+  expect(await checkBackupProtections(dataDir, encrypted, specWith())).toEqual([]);
+  expect(await checkBackupProtections(dataDir, specWith(), audited)).toEqual([expect.stringContaining("auditPolicy")]);
+  await expect(checkBackupProtections(dataDir, specWith(), encrypted)).rejects.toThrow("weaker than the backup's");
   writeSettings({ unset: ["encryptionConfig"] });
-  expect(await guardBackupSettings(dataDir, specWith(), encrypted)).toEqual([]);
+  expect(await checkBackupProtections(dataDir, specWith(), encrypted)).toEqual([]);
 });
 
 test("the check before a restart reads files that are in use already", async () => {

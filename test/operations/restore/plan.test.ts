@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { type ClusterSpec, provenanceOf, resolveSpec, shippedCluster } from "../../../src/cluster/settings/index.js";
+import { buildProvenance, type ClusterSpec, resolveSpec, shippedCluster } from "../../../src/cluster/settings/index.js";
 import { parseClusterConfig } from "../../../src/cluster/settings/parse.js";
 import { type PlanInput, planRestore } from "../../../src/operations/restore/plan.js";
 
@@ -14,8 +14,8 @@ function file(keys: object) {
   return { wanted: parseClusterConfig(text, "/c.yaml"), isFile: true, origin: "c.yaml" };
 }
 function recorded(keys: object) {
-  const resolved = resolveSpec({ way: "up", ...file(keys) });
-  return { spec: resolved.spec, provenance: provenanceOf(resolved.spec, resolved), origin: "c.yaml" };
+  const resolved = resolveSpec({ command: "up", ...file(keys) });
+  return { spec: resolved.spec, provenance: buildProvenance(resolved.spec, resolved), origin: "c.yaml" };
 }
 const THREE = { wanted: shippedCluster(3), isFile: false, origin: "three-masters.yaml" };
 const FILES = { encryptionConfig: "/enc.yaml", admissionConfig: "/admission.yaml", auditPolicy: "/audit.yaml" };

@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { expect, test } from "vitest";
 import type { Out } from "../../../src/cli/out.js";
 import { PLAIN } from "../../../src/cli/style.js";
-import { warnOfStored } from "../../../src/cli/warnings.js";
+import { printStoredWarnings } from "../../../src/cli/warnings.js";
 import { schedulerCopyPath } from "../../../src/cluster/directory/index.js";
 import type { ClusterSpec } from "../../../src/cluster/settings/index.js";
 import { keepSchedulerConfig } from "../../../src/operations/start/scheduler-config.js";
@@ -28,6 +28,6 @@ test("a copy that cannot be read is a warning, and the command goes on", async (
   writeFileSync(copy, "profiles: [");
   const warnings: string[] = [];
   const out = { complain: (line: string) => warnings.push(line), errorStyle: PLAIN } as unknown as Out;
-  await warnOfStored({ spec: specWith(copy) }, out);
+  await printStoredWarnings({ spec: specWith(copy) }, out);
   expect(warnings).toEqual([expect.stringContaining("scheduler-config.yaml")]);
 });

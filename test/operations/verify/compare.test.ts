@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { comparePairs, judge, type Replica } from "../../../src/operations/verify/compare.js";
+import { comparePairs, evaluateComparisons, type Replica } from "../../../src/operations/verify/compare.js";
 
 interface Shape {
   /** By revision; a missing one is compacted. */
@@ -16,9 +16,9 @@ async function verdicts(voters: number, ...shapes: readonly Shape[]): Promise<st
       if (hash === undefined) throw new Error("compacted");
       return { hash, hashRevision, compactRevision: compacted };
     };
-    return { name: `m${at + 1}`, directory: undefined, appliedIndex: index, revision, upTo: revision, hashAt };
+    return { name: `m${at + 1}`, directory: undefined, appliedIndex: index, revision, compareRevision: revision, hashAt };
   });
-  return judge(replicas, await comparePairs(replicas), voters)
+  return evaluateComparisons(replicas, await comparePairs(replicas), voters)
     .map(({ subject, verdict }) => `${subject} ${verdict}`)
     .join(", ");
 }

@@ -1,6 +1,6 @@
 import type { RestClient } from "../../../src/kube/client/index.js";
 import { KUBERNETES_VERSION } from "../../../src/kube/meta/index.js";
-import { present, type Random } from "../../../src/lib/base/index.js";
+import { assertDefined, type Random } from "../../../src/lib/base/index.js";
 import type { Log } from "../../../src/lib/host/index.js";
 import { SimClock } from "../../../src/lib/host/sim/index.js";
 import { HollowNodes, hollowNode } from "../../../src/node/kubelet/index.js";
@@ -70,7 +70,7 @@ export class SimulatedCluster implements LoopsCluster {
   async #master(name: string): Promise<Node> {
     const stage = this.#stage;
     if (name === "leader") await this.#demand("a leader is elected", () => stage.leader !== undefined);
-    return present(name === "leader" ? stage.leader : stage.nodes.find((node) => node.name === name), name);
+    return assertDefined(name === "leader" ? stage.leader : stage.nodes.find((node) => node.name === name), name);
   }
   async #demand(what: string, holds: () => boolean): Promise<void> {
     if (!(await this.#stage.waitFor(START_MS_MAX, holds))) throw new Violation(`never: ${what}`);

@@ -1,4 +1,4 @@
-import { shuffled } from "../../../src/faults/chaos/index.js";
+import { shuffle } from "../../../src/faults/chaos/index.js";
 import { crc32c, type Random, seededRandom } from "../../../src/lib/base/index.js";
 import { API_FAULTS } from "../../chaos/attack.js";
 import { type LoopsOptions, playLoops } from "../../chaos/loops/campaign.js";
@@ -53,7 +53,7 @@ async function play(stage: Stage, seed: number, { bug = "none" }: SeedOptions, c
 
 /** Many short seeds find more than few long ones: the next change of leader repairs what a lost wake-up has left. */
 const optionsOf = (random: Random): Omit<LoopsOptions, "seed" | "progress"> => ({
-  faults: shuffled(random, API_FAULTS),
+  faults: shuffle(random, API_FAULTS),
   durationMs: 2_000,
   harmMs: pick(random, HARMS_MS),
   calmMs: 600,

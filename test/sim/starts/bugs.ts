@@ -96,8 +96,8 @@ const TABLE = {
     seed: 13,
     caughtAs: /though a member has refused it/,
     member: ({ denials }) => {
-      const hear = denials.hear.bind(denials);
-      denials.hear = (from, witness) => hear(from, { ...witness, seenTag: undefined });
+      const hear = denials.handleDenial.bind(denials);
+      denials.handleDenial = (from, witness) => hear(from, { ...witness, seenTag: undefined });
     },
   },
   joinNeedsQuorum: {
@@ -165,12 +165,12 @@ const TABLE = {
     seed: 15,
     caughtAs: /the sound m\d is refused/,
     guard: (parts) => {
-      const ask: typeof parts.calls.ask = async (url, call) => {
-        const answer = await parts.calls.ask(url, call);
+      const ask: typeof parts.calls.request = async (url, call) => {
+        const answer = await parts.calls.request(url, call);
         if (!(answer instanceof Uint8Array) || !call.path.endsWith("Standing")) return answer;
         return Buffer.from(Buffer.from(answer).toString().replace('"isRestored":false', '"isRestored":true'));
       };
-      return { ...parts, calls: { ...parts.calls, ask } };
+      return { ...parts, calls: { ...parts.calls, request: ask } };
     },
   },
 } as const satisfies Record<string, BugHooks>;

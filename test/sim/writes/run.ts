@@ -1,6 +1,6 @@
 import { CallError, type Webhooks } from "../../../src/control-plane/apiserver/webhooks/index.js";
 import type { Transport } from "../../../src/kube/client/index.js";
-import { crc32c, latin1, present, type Random, seededRandom, utf8 } from "../../../src/lib/base/index.js";
+import { assertDefined, crc32c, latin1, type Random, seededRandom, utf8 } from "../../../src/lib/base/index.js";
 import { SimClock } from "../../../src/lib/host/sim/index.js";
 import { BUGS } from "../bugs.js";
 import { Truth } from "../history.js";
@@ -41,7 +41,7 @@ export async function runWritesSeed(seed: number, options: SeedOptions = {}): Pr
 /** Seeds 1 to 6 meet each fault, and any 144 in a row each pair of them. */
 function faultsOf(seed: number): readonly Fault[] {
   const { length } = FAULT_NAMES;
-  return [seed, seed + length / 2 + Math.floor(seed / length)].map((at) => present(FAULT_NAMES[at % length], "a fault"));
+  return [seed, seed + length / 2 + Math.floor(seed / length)].map((at) => assertDefined(FAULT_NAMES[at % length], "a fault"));
 }
 
 class Story implements Surroundings, Harms {
@@ -122,7 +122,7 @@ class Story implements Surroundings, Harms {
   }
   async begin(harm: Harm, master: number): Promise<void> {
     const world = this.#world;
-    const node = present(world.nodes[master], "a master");
+    const node = assertDefined(world.nodes[master], "a master");
     const links = world.nodes.flatMap(({ name }) => (name === node.name ? [] : [[name, node.name] as const, [node.name, name] as const]));
     const harms: Readonly<Record<Harm, () => unknown>> = {
       kill: () => world.crash(node, "kill"),
@@ -153,14 +153,14 @@ class Story implements Surroundings, Harms {
   /** A paused master gets the request, and the news of a disconnect, when it runs again. */
   send(master: number, sent: Sent): Promise<Reply> {
     const { stage } = this;
-    const node = present(this.#world.nodes[master], "a master");
+    const node = assertDefined(this.#world.nodes[master], "a master");
     const { clock } = node;
     const door = this.#masters.doorOf(node);
     if (door === undefined) return stage.sleep(LATENCY_MS).then(() => ({ kind: "unreachable" }));
     const toServer = (run: () => void): void => stage.later(LATENCY_MS, () => clock.deliver(run));
     const gone = new AbortController();
     return new Promise((resolve) => {
-      const open = present(this.#connections.get(node), "its connections");
+      const open = assertDefined(this.#connections.get(node), "its connections");
       const end = (reply: Reply): void => {
         open.delete(reset);
         sent.signal.removeEventListener("abort", disconnect);

@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { build } from "esbuild";
 import { describe, expect, test } from "vitest";
 import { utf8 } from "../../../src/lib/base/index.js";
-import { levelFailure, readTwice } from "../../../src/store/backend/failures.js";
+import { retryOnceIfDamaged, translateLevelError } from "../../../src/store/backend/failures.js";
 import { BackendDamaged, type LevelBackend, withBackendCopy } from "../../../src/store/backend/index.js";
 import { OPEN_VERIFY_BYTES } from "../../../src/store/backend/limits.js";
 import { meta, scanned } from "../../conformance/backend.js";
@@ -191,13 +191,13 @@ describe("failures of the machine", () => {
   ])("LevelDB's $text is a DiskError with the file", ({ text, code }) => {
     const error = new Error(`IO error: /d/000005.ldb: ${text}`);
     for (const operation of ["open", "read", "checkpoint"] as const) {
-      expect(levelFailure(error, "/d", operation)).toMatchObject({ name: "DiskError", code, path: "/d/000005.ldb" });
+      expect(translateLevelError(error, "/d", operation)).toMatchObject({ name: "DiskError", code, path: "/d/000005.ldb" });
     }
   });
 
   test("damage that a second read does not show is none", async () => {
     let reads = 0;
-    expect(await readTwice(async () => (++reads === 1 ? Promise.reject(new BackendDamaged("once")) : "sound"))).toBe("sound");
+    expect(await retryOnceIfDamaged(async () => (++reads === 1 ? Promise.reject(new BackendDamaged("once")) : "sound"))).toBe("sound");
   });
 
   test("an open that fails after LevelDB has opened closes it, and leaves no marker", async () => {

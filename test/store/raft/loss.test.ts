@@ -1,7 +1,7 @@
 import { describe, expect, test } from "vitest";
 import { index, term } from "../../../src/lib/base/index.js";
 import { type Objection, UNKNOWN_INDEX } from "../../../src/store/raft/index.js";
-import { type Ballot, tally } from "../../../src/store/raft/quorum.js";
+import { type Ballot, tallyVotes } from "../../../src/store/raft/quorum.js";
 import { ELECTION_TICKS, floorAt, id, ids, kinds, log, Single, sent, snapshotAt } from "./single.js";
 
 const askVote = (s: Single, lastTerm: number, lastIndex: number, preVote = false) =>
@@ -93,7 +93,7 @@ test.each<[readonly (Ballot | undefined)[], string]>([
   [[], "lost"],
 ])("an election with the ballots %j is %s", (ballots, outcome) => {
   const voters = ids(...ballots.map((_, i) => i + 1));
-  expect(tally(voters, new Map(ballots.flatMap((ballot, i) => (ballot === undefined ? [] : [[id(i + 1), ballot] as const]))))).toBe(
+  expect(tallyVotes(voters, new Map(ballots.flatMap((ballot, i) => (ballot === undefined ? [] : [[id(i + 1), ballot] as const]))))).toBe(
     outcome,
   );
 });

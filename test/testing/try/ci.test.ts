@@ -2,13 +2,13 @@ import { once } from "node:events";
 import { brotliDecompressSync } from "node:zlib";
 import { describe, expect, onTestFinished, test, vi } from "vitest";
 import { TRY_LEARNING_GRACE_MS } from "../../../src/cli/limits.js";
-import { tryRequestOf } from "../../../src/cli/try/flags.js";
+import { parseTryFlags } from "../../../src/cli/try/flags.js";
 import { TimeLimit } from "../../../src/cli/try/time-limit.js";
-import { differences, type Finding, type Item, idOf, learnReference, type Plan } from "../../../src/faults/search/index.js";
-import { present } from "../../../src/lib/base/index.js";
-import { AcceptedAlarms, alarmLines, causeOf, symptomsOf } from "../../../src/testing/try/ci/alarms.js";
-import { packReference, type SetupState, unpackReference } from "../../../src/testing/try/ci/carried.js";
-import { cluesOf } from "../../../src/testing/try/ci/causes.js";
+import { type Finding, findDifferences, type Item, idOf, learnReference, type Plan } from "../../../src/faults/search/index.js";
+import { assertDefined } from "../../../src/lib/base/index.js";
+import { AcceptedAlarms, alarmLines, listSymptoms, toCauseKey } from "../../../src/testing/try/ci/alarms.js";
+import { packReference, type SetupState, unpackReference } from "../../../src/testing/try/ci/cached-reference.js";
+import { listClues } from "../../../src/testing/try/ci/causes.js";
 import { isIgnoredBy } from "../../../src/testing/try/ci/ignore.js";
 
 test.each([
@@ -34,7 +34,7 @@ test.each([
   { ignore: ["pods:status.conditions[*].reason"] },
   { jobs: "many" },
   { accept: "try/alarms.txt" },
-])("%j is refused", (flags) => expect(tryRequestOf(flags)).rejects.toThrow(`--${Object.keys(flags)[0]}`));
+])("%j is refused", (flags) => expect(parseTryFlags(flags)).rejects.toThrow(`--${Object.keys(flags)[0]}`));
 
 test("shards partition the plans, whatever order and texts each has learned", async () => {
   const numbers = [...Array(60).keys()];
@@ -45,7 +45,7 @@ test("shards partition the plans, whatever order and texts each has learned", as
   });
   const played: unknown[] = [];
   for (const own of [1, 2, 3]) {
-    const plans = (await tryRequestOf({ shard: `${own}/3` })).choose([...numbers.slice(own), ...numbers.slice(0, own)].map(planAt));
+    const plans = (await parseTryFlags({ shard: `${own}/3` })).selectPlans([...numbers.slice(own), ...numbers.slice(0, own)].map(planAt));
     expect(plans.length).toBeGreaterThan(10);
     played.push(...plans.map(({ actions }) => JSON.stringify(actions)));
   }
@@ -57,7 +57,7 @@ test.each([
   [{ only: "watches" }, 0],
   [{ only: "watch-gone" }, 1],
 ])("a fault that kube-apiserver does not cause is played only by name: %j", async (flags, count) => {
-  const { offer, choose } = await tryRequestOf(flags);
+  const { dropOptInPlans: offer, selectPlans: choose } = await parseTryFlags(flags);
   expect(choose(offer([{ kind: "watch-gone", text: "", actions: [] }]))).toHaveLength(count);
 });
 
@@ -94,7 +94,7 @@ describe("alarms", () => {
   test("with different symptoms have one cause if the same call failed, or the program logged the same line", () => {
     const logOf = (line: string): string => `   1.500 program   12:00:0${line.length % 10} ${line}: injected by the fault read-error\n`;
     const clues = (path: string, failedCall: string, line: string) =>
-      cluesOf(
+      listClues(
         { kind: "read-error", text: "", actions: [] },
         { kind: "failed", finding: about(path), step: 1 },
         { failedCall, log: logOf(line) },
@@ -105,7 +105,7 @@ describe("alarms", () => {
   });
   test("of one crash do not hide another", () => {
     const crash = (output: string): Finding => ({ kind: "died", text: `it exited with 1\n| ${output}`, differences: [] });
-    expect(new Set(["10:01 refused", "10:02 refused", "10:02 nil pointer"].map(crash).map(causeOf)).size).toBe(2);
+    expect(new Set(["10:01 refused", "10:02 refused", "10:02 nil pointer"].map(crash).map(toCauseKey)).size).toBe(2);
     const at = (target: string): Plan => ({
       kind: "kill",
       text: "",
@@ -121,12 +121,12 @@ describe("alarms", () => {
     ["deaf", "its watch of ingresses.networking.k8s.io stays away", "deaf its watch of ingresses.networking.k8s.io stays away"],
     ["conduct", "it wrote s3buckets/a/db-xkqzt while copy-7 held it", "conduct it wrote s3buckets/a/* while * held it"],
   ] as const)("of kind %s have a lasting symptom", (kind, text, symptom) =>
-    expect(symptomsOf({ kind, text, differences: [] })).toEqual([symptom]),
+    expect(listSymptoms({ kind, text, differences: [] })).toEqual([symptom]),
   );
 });
 
 describe("the reference in a plan's file", async () => {
-  const { scenario } = await tryRequestOf({});
+  const { scenario } = await parseTryFlags({});
   const item = (resource: string, body: object): Item => ({ resource, name: "a/b", text: JSON.stringify(body), isLeased: false });
   const snapshotOf = (...items: readonly Item[]) => new Map(items.map((one) => [idOf(one), one]));
   function worldOf(n: number, password = "hunter22") {
@@ -146,8 +146,8 @@ describe("the reference in a plan's file", async () => {
     ["other", ["metadata.annotations.applied", "data.password"]],
   ])("judges a run after another setup: %s", (password, paths) => {
     const later = worldOf(2, password);
-    const { checkpoints, lens, isIgnored } = present(unpackReference(packed, later.ground), "it fits").reference;
-    const found = differences(checkpoints[0]?.snapshot ?? new Map(), later.snapshot, lens);
+    const { checkpoints, rules: lens, isIgnored } = assertDefined(unpackReference(packed, later.ground), "it fits").reference;
+    const found = findDifferences(checkpoints[0]?.snapshot ?? new Map(), later.snapshot, lens);
     expect(found.filter((one) => !isIgnored(one)).map(({ path }) => path)).toEqual(paths);
   });
   test("has no value of a Secret", () => {

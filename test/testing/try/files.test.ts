@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { otherInterpreterOf, parsePlanFile, parseSteps, titleOf } from "../../../src/testing/try/index.js";
+import { findUnsupportedInterpreter, formatStepTitle, parsePlanFile, parseSteps } from "../../../src/testing/try/index.js";
 import { IS_WINDOWS } from "../../kit/systems.js";
 
 // Steps are read by sh or bash.
@@ -24,7 +24,7 @@ describe.skipIf(IS_WINDOWS)("steps", () => {
   ])("begin with the options of %s", async (line, set) => expect(await parseSteps(`${line}\na`, "bash")).toEqual([`${set}\n#:step\na`]));
   test("refuse an option that only a shell's start has, and name another interpreter", async () => {
     await expect(parseSteps("#!/bin/bash -l\na", "bash")).rejects.toThrow(/^line 1: .* -l/);
-    expect(["#!/usr/bin/env zsh", "#!/bin/sh -", "zsh"].map(otherInterpreterOf)).toEqual(["zsh", undefined, undefined]);
+    expect(["#!/usr/bin/env zsh", "#!/bin/sh -", "zsh"].map(findUnsupportedInterpreter)).toEqual(["zsh", undefined, undefined]);
   });
   test("know a here-string from a here-document", async () => {
     expect(await parseSteps("a <<<word\nb", "bash")).toEqual(["a <<<word", "b"]);
@@ -36,7 +36,7 @@ describe.skipIf(IS_WINDOWS)("steps", () => {
     await expect(parseSteps(text, "sh")).rejects.toThrow(/^line 2: /);
   });
   test("are named by their own first line", async () => {
-    expect((await parseSteps("set -e\nf() {\nx\n}\nkubectl apply -f - <<EOF\nx\nEOF", "sh")).map(titleOf)).toEqual([
+    expect((await parseSteps("set -e\nf() {\nx\n}\nkubectl apply -f - <<EOF\nx\nEOF", "sh")).map(formatStepTitle)).toEqual([
       "kubectl apply -f - <<EOF",
     ]);
   });

@@ -2,14 +2,14 @@
 import { setImmediate as turn } from "node:timers/promises";
 import { afterEach, beforeAll, describe, expect, test, vi } from "vitest";
 import { temporaryPki } from "../../../src/cluster/pki/index.js";
-import { learnReference, type Plan, plansFor, type Reference } from "../../../src/faults/search/index.js";
+import { generatePlans, learnReference, type Plan, type Reference } from "../../../src/faults/search/index.js";
 import { type Happening, LEASES, type Outcome, type Subject } from "../../../src/faults/table/index.js";
 import { RESOURCES } from "../../../src/kube/api/index.js";
 import { LONG_WAIT_MS, POLL_MS, STEP_LIMIT_MS } from "../../../src/testing/try/limits.js";
 import { prepare } from "../../../src/testing/try/prepare.js";
 import type { GroupProcess } from "../../../src/testing/try/process.js";
 import { Run } from "../../../src/testing/try/run.js";
-import { type Base, PROGRAM, SECOND_COPY, Stage, subjectOf } from "../../../src/testing/try/stage.js";
+import { createUserSubject, PROGRAM, SECOND_COPY, type SearchInputs, Stage } from "../../../src/testing/try/stage.js";
 import type { Scenario } from "../../../src/testing/try/types.js";
 
 const QUIET_MS = 1_000;
@@ -26,7 +26,7 @@ const SCENARIO: Scenario = {
 };
 const surroundings = { command: [], temporary: "", guard: () => {}, signal: new AbortController().signal };
 const keys = temporaryPki();
-let image: Base["image"];
+let image: SearchInputs["image"];
 
 /** What a script can do. Times count from the start of the step. */
 interface Scene {
@@ -45,7 +45,7 @@ interface Script {
 }
 
 const record = (stage: Stage, subject: Partial<Subject>, happening: Happening): void =>
-  stage.injector.record({ ...subjectOf(PROGRAM), resource: "secrets", ...subject }, happening);
+  stage.injector.record({ ...createUserSubject(PROGRAM), resource: "secrets", ...subject }, happening);
 const read = (stage: Stage, user: string): void => record(stage, { user, verb: "list" }, { kind: "read", shown: [] });
 const write = (stage: Stage, outcome: Outcome, subject: Partial<Subject> = {}): void =>
   record(stage, { verb: "create", ...subject }, { kind: "write", outcome, changed: [] });
@@ -180,7 +180,7 @@ test("a heartbeat at the end of the patience is no alarm while the state is righ
     step === 0 ? one : { ...one, watches: [{ side: "api", resource: "pods" } as const] },
   );
   const step = ({ stage, every, endStep }: Scene): void => {
-    every(PATIENCE_MS / 4, () => stage.touch());
+    every(PATIENCE_MS / 4, () => stage.recordActivity());
     endStep();
   };
   expect((await play([], { step }, { ...idle, checkpoints })).outcome).toEqual({ kind: "not reached" });
@@ -205,7 +205,7 @@ describe("a step", () => {
     follow(taking(2 * PATIENCE_MS));
     const scenario = { ...SCENARIO, setup: ["slow"], steps: [] };
     const prepared = await prepare(scenario, surroundings);
-    await prepared.learn();
+    await prepared.recordReference();
     expect(prepared.reference.runs).toHaveLength(3);
     await expect(prepare({ ...scenario, stepLimitMs: PATIENCE_MS }, surroundings)).rejects.toThrow("does not end");
   });
@@ -256,7 +256,7 @@ test.each([
     { after: 1, do: "release", fault: { kind: "watch-end", side: "api" } },
   ];
   const step = ({ stage, every, endStep }: Scene): void => {
-    every(POLL_MS, () => (stage.injector.faults().some(({ kind }) => kind === "watch-silent") ? stage.touch() : endStep()));
+    every(POLL_MS, () => (stage.injector.faults().some(({ kind }) => kind === "watch-silent") ? stage.recordActivity() : endStep()));
     if (!waits) endStep();
   };
   expect((await play(actions, { step })).outcome).toEqual({ kind: "not reached" });
@@ -265,14 +265,14 @@ test.each([
 describe("every plan ends", () => {
   test("although the program retries against a fault that lasts", async () => {
     const step = ({ stage, every, endStep }: Scene): void => {
-      every(500, () => stage.injector.take("write", subjectOf(PROGRAM)));
+      every(500, () => stage.injector.take("write", createUserSubject(PROGRAM)));
       endStep();
     };
     const { endMs } = await play([{ before: 0, do: "set", fault: { kind: "write-error", side: "api" } }], { step });
     expect(endMs).toBeLessThan(2 * PATIENCE_MS);
   });
   test("although a step waits while the program keeps changing things", async () => {
-    const { outcome } = await play([], { step: ({ stage, every }) => every(500, () => stage.touch()) });
+    const { outcome } = await play([], { step: ({ stage, every }) => every(500, () => stage.recordActivity()) });
     expect(outcome).toMatchObject({ kind: "failed", finding: { text: expect.stringContaining("deadline") } });
   });
 });
@@ -284,7 +284,7 @@ test.each([
 ])("a step that fails while the program is killed is repeated, and %s", async (_, second, kind) => {
   const errors = ["refused", second];
   const step = ({ stage, at, endStep }: Scene): void => {
-    stage.injector.takeStored(subjectOf(PROGRAM));
+    stage.injector.takeStored(createUserSubject(PROGRAM));
     at(100, () => endStep(errors.shift()));
   };
   const { outcome } = await play([{ before: 0, do: "set", fault: { kind: "kill", side: "api" } }], { step });
@@ -354,7 +354,7 @@ test("a watch that stays away after the last step is an alarm", async () => {
 test.each([POLL_MS, 200, 2 * QUIET_MS])("a watch that is tried every %i ms against its expiry gets the same alarm", async (ms) => {
   const checkpoints = idle.checkpoints.map((one) => ({ ...one, watches: [{ side: "api", resource: "pods" } as const] }));
   const step = ({ stage: { injector }, every, endStep }: Scene): void => {
-    const subject = { ...subjectOf(PROGRAM), verb: "watch", resource: "pods", selection: "", after: 1 };
+    const subject = { ...createUserSubject(PROGRAM), verb: "watch", resource: "pods", selection: "", after: 1 };
     const controls = { end: () => {}, reset: () => {}, expire: () => {}, unreadBytes: () => 0 };
     const watch = (): void => injector.begin(injector.openWatch(subject, controls), {});
     watch();
@@ -411,6 +411,6 @@ test("a stall of this process is no time for the cluster, whose masters would el
 
 test("a member has no leader from the program's first call on, however late that is", async () => {
   const start = (stage: Stage): void => record(stage, { side: "store", verb: "range" }, { kind: "read", shown: [] });
-  const [plan] = plansFor(await referenceOf({ start })).filter(({ kind }) => kind === "no-leader");
+  const [plan] = generatePlans(await referenceOf({ start })).filter(({ kind }) => kind === "no-leader");
   expect(plan?.actions).toEqual([{ before: 0, do: "set", fault: { kind: "no-leader", side: "store" }, lastsMs: 1_500 }]);
 });

@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test, vi } from "vitest";
 import type { Finding } from "../../../src/faults/search/index.js";
-import { AcceptedAlarms, type Prepared, playPlans, prepare } from "../../../src/testing/try/index.js";
+import { AcceptedAlarms, type PreparedSearch, playPlans, prepare } from "../../../src/testing/try/index.js";
 import { playOnce } from "../../../src/testing/try/play.js";
 import { Run } from "../../../src/testing/try/run.js";
 import type { Stage } from "../../../src/testing/try/stage.js";
@@ -13,12 +13,12 @@ import type { Outcome } from "../../../src/testing/try/types.js";
 vi.mock("../../../src/testing/try/play.js");
 
 const temporary = mkdtempSync(join(tmpdir(), "trimast-search-"));
-let prepared: Prepared;
+let prepared: PreparedSearch;
 beforeAll(async () => {
   const scenario = { setup: [], steps: [], invariants: [], nodes: 0, controllers: false, restarts: false, quietMs: 1, patienceMs: 2 };
   prepared = await prepare(scenario, { command: [], temporary, guard: () => {}, signal: new AbortController().signal });
   vi.spyOn(Run.prototype, "play").mockResolvedValue({ kind: "passed" });
-  await prepared.learn();
+  await prepared.recordReference();
   await prepared.recheck();
 });
 afterAll(() => rmSync(temporary, { recursive: true, force: true }));
@@ -54,11 +54,11 @@ async function search(scripts: readonly Script[], stop = new AbortController().s
       if (lasts.kind === "state" && waitsFor(lasts)) stage.lastingAlarm = lasts;
       outcome = { kind: "failed", finding: lasts, step: 2 };
     }
-    await options.ended?.(stage, outcome);
+    await options.onEnded?.(stage, outcome);
     return outcome;
   });
   const plans = scripts.map((_, i) => ({ kind: "write-error", text: `${i}`, actions: [] }) as const);
-  const quiet = { stopped: () => {}, finished: () => {}, stemOf: (number: number) => join(temporary, `${number}`) };
+  const quiet = { onStopped: () => {}, onFinished: () => {}, basePathFor: (number: number) => join(temporary, `${number}`) };
   const results = await playPlans(prepared, plans, {
     ...quiet,
     jobs: 1,

@@ -26,7 +26,7 @@ describe.each(["sh", "bash"] as const)("steps in %s", (name) => {
       for (const step of await parseSteps(script, name)) {
         const command = shell.start(step, "step");
         await until("the step ends", () => command.hasEnded);
-        results.push([...command.lastLines, ...(command.hasSucceeded ? [] : [command.endText])].join(","));
+        results.push([...command.lastLines, ...(command.hasSucceeded ? [] : [command.exitDescription])].join(","));
       }
     } finally {
       await shell.kill();

@@ -31,7 +31,7 @@ import { CHECK_MS, CHECK_MS_MAX, LOSSES_MAX, SETTLE_MS } from "./limits.js";
 import { type LocalGroup, serveLocalGroup, toDiscoveryGroup } from "./local-group.js";
 import { ask, type FrontProxyTls, type Incoming, passOn, passUpgradeOn } from "./outgoing.js";
 import { authorizedPath } from "./path.js";
-import { LOCAL, Routes } from "./routes.js";
+import { LOCAL_ROUTE, Routes } from "./routes.js";
 import { METRICS_GROUP, STAND_IN, standInOf } from "./stand-in.js";
 
 export interface AggregatorParts {
@@ -155,13 +155,13 @@ export class Aggregator {
     if (path === undefined) return Promise.resolve(NO_PAGE);
     const passed = this.#pass({ request, user, work }, known.remote, path);
     if (info.verb !== "watch") return passed;
-    return passed.then((response) => endWhen(response, (end) => this.#routes.follow(known.remote.name, routeOf(known), end)));
+    return passed.then((response) => endWhen(response, (end) => this.#routes.onRouteChange(known.remote.name, routeOf(known), end)));
   }
   /** Calls `taken` once another server takes over this group and version, so that local watches can end. Returns a function that unsubscribes. */
   onTakenOver(group: string, version: string, taken: () => void): () => void {
     // `answer` forwards nothing below /api, so an ended watch would restart here and end again immediately.
     if (group === "") return () => {};
-    return this.#routes.follow(`${version}.${group}`, LOCAL, taken);
+    return this.#routes.onRouteChange(`${version}.${group}`, LOCAL_ROUTE, taken);
   }
   async #pass(incoming: Incoming, asked: Remote, path: string): Promise<ApiResponse> {
     const { remote, reached } = await this.#route(asked);

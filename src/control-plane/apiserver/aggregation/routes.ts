@@ -1,5 +1,5 @@
 /** The route of a group and version that this API server serves itself, because no APIService delegates it. */
-export const LOCAL = "";
+export const LOCAL_ROUTE = "";
 
 interface Subscriber {
   readonly name: string;
@@ -16,23 +16,23 @@ export class Routes {
   readonly #subscribers = new Set<Subscriber>();
 
   /** `name` has the form "VERSION.GROUP". Equal results mean the same server. */
-  of(name: string): string {
-    return this.#byName.get(name) ?? LOCAL;
+  routeFor(name: string): string {
+    return this.#byName.get(name) ?? LOCAL_ROUTE;
   }
   set(byName: ReadonlyMap<string, string>): void {
-    const before = this.#byName;
+    const previous = this.#byName;
     this.#byName = byName;
-    if (before.size === byName.size && [...before].every(([name, route]) => byName.get(name) === route)) return;
+    if (previous.size === byName.size && [...previous].every(([name, route]) => byName.get(name) === route)) return;
     for (const subscriber of [...this.#subscribers]) {
-      if (this.of(subscriber.name) === subscriber.route) continue;
+      if (this.routeFor(subscriber.name) === subscriber.route) continue;
       const wasSubscribed = this.#subscribers.delete(subscriber);
       if (wasSubscribed) subscriber.onMoved();
     }
   }
   /** Calls `onMoved` once when the route of `name` changes, or immediately if it already has. Returns a function that unsubscribes. */
-  follow(name: string, route: string, onMoved: () => void): () => void {
+  onRouteChange(name: string, route: string, onMoved: () => void): () => void {
     const subscriber = { name, route, onMoved };
-    if (this.of(name) === route) this.#subscribers.add(subscriber);
+    if (this.routeFor(name) === route) this.#subscribers.add(subscriber);
     else onMoved();
     return () => {
       this.#subscribers.delete(subscriber);

@@ -3,7 +3,7 @@ import { Slots } from "../../../lib/base/index.js";
 import type { Clock, Timer } from "../../../lib/host/index.js";
 import { isLongRunning } from "./long-running.js";
 import type { ApiResponse, RequestInfo, RequestWork } from "./types.js";
-import { tooLate } from "./work.js";
+import { requestTimeoutError } from "./work.js";
 
 /** Kubernetes --request-timeout. */
 export const REQUEST_MS_MAX = 60_000;
@@ -36,7 +36,7 @@ export class Deadlines {
     work.endAt(dueMs, this.#clock);
     return new Promise((resolve, reject) => {
       const giveUp = (): void => {
-        const why = tooLate();
+        const why = requestTimeoutError();
         reject(why);
         work.end(why);
       };

@@ -6,9 +6,9 @@ import type { ApiRequest, RequestWork } from "./types.js";
 type Client = Pick<ApiRequest, "signal" | "isGone">;
 type MonotonicClock = Pick<Clock, "monotonicMs">;
 
-export const tooLate = (): StatusError => new Terminated(timeout("request did not complete within the allotted timeout"));
+export const requestTimeoutError = (): StatusError => new Terminated(timeout("request did not complete within the allotted timeout"));
 /** Only logs and metrics see this error. They show 504, as in Kubernetes. */
-const clientGone = (): StatusError => timeout("the client went away before its request was complete");
+const clientGoneError = (): StatusError => timeout("the client went away before its request was complete");
 
 /**
  * The cancellation state of one API request, like Go's context: it ends at the deadline, or when the client
@@ -60,7 +60,7 @@ export class Work implements RequestWork {
     const reason = this.#findEndReason();
     if (this.#controller !== undefined) return this.#controller.signal;
     this.#controller = new AbortController();
-    if (reason === undefined) this.#client.signal.addEventListener("abort", () => this.end(clientGone()), { once: true });
+    if (reason === undefined) this.#client.signal.addEventListener("abort", () => this.end(clientGoneError()), { once: true });
     else this.#controller.abort(reason);
     return this.#controller.signal;
   }
@@ -68,8 +68,8 @@ export class Work implements RequestWork {
   /** Checks the clock too, because after a pause of this process, responses may be handled before the deadline's timer fires. */
   #findEndReason(): StatusError | undefined {
     if (this.#endReason !== undefined) return this.#endReason;
-    if (this.#client.isGone ?? this.#client.signal.aborted) this.end(clientGone());
-    else if (this.#clock !== undefined && this.#clock.monotonicMs() >= this.dueMs) this.end(tooLate());
+    if (this.#client.isGone ?? this.#client.signal.aborted) this.end(clientGoneError());
+    else if (this.#clock !== undefined && this.#clock.monotonicMs() >= this.dueMs) this.end(requestTimeoutError());
     return this.#endReason;
   }
 }

@@ -9,21 +9,21 @@ export const terminatingKinds = (definitions: Definitions): AdmissionPlugin => (
   admit: (request) => {
     if (request.operation !== "CREATE") return;
     const { group, resource } = request.row;
-    const gone = () => notFound(DEFINITIONS, `${resource}.${group}`);
-    const terminating = () =>
+    const notFoundError = () => notFound(DEFINITIONS, `${resource}.${group}`);
+    const terminatingError = () =>
       forbidden({ group, resource }, request.name, "create not allowed while custom resource definition is terminating");
-    const known = definitions.stateOf(group, resource);
-    if (known === undefined) throw gone();
-    if (known.isTerminating) throw terminating();
+    const crd = definitions.stateOf(group, resource);
+    if (crd === undefined) throw notFoundError();
+    if (crd.isTerminating) throw terminatingError();
     // The cached CRD may be stale, so the write is made conditional on its revision. `check` runs if the CRD has
     // changed.
     request.createWithin?.({
       ...DEFINITIONS,
-      name: known.name,
-      revision: known.revision,
+      name: crd.name,
+      revision: crd.revision,
       check: (current) => {
-        if (current === undefined) throw gone();
-        if (current.metadata.deletionTimestamp) throw terminating();
+        if (current === undefined) throw notFoundError();
+        if (current.metadata.deletionTimestamp) throw terminatingError();
       },
     });
   },

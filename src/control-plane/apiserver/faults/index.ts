@@ -1,2 +1,2 @@
 export { FaultInterceptor } from "./interceptor.js";
-export { resourceNamed, storedResources } from "./subjects.js";
+export { resolveResourceName, storedResources } from "./subjects.js";

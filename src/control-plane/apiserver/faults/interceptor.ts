@@ -1,30 +1,30 @@
-import { type Armed, type Injector, SHOWN_MAX } from "../../../faults/injector/index.js";
+import { type Armed, type Injector, OBJECTS_PER_EVENT_MAX } from "../../../faults/injector/index.js";
 import { type FaultKind, isDiscoveryPath, LEASES, type Shown, type Subject } from "../../../faults/table/index.js";
 import { failure, internalError, type KubeObject, StatusError, timeout, tooManyRequests } from "../../../kube/meta/index.js";
-import { filled } from "../../../lib/base/index.js";
+import { omitUndefined } from "../../../lib/base/index.js";
 import { type ApiRequest, type ApiResponse, isLongRunning, requestInfo, requestWith } from "../chain/index.js";
 import { prefixOf, storedObjects } from "../registry/index.js";
 import { RevisionCompacted, type StoredWrite } from "../storage/index.js";
 import type { Exchange, Interceptor } from "../verbs/index.js";
 import { acceptsPages, injectDiscoveryFaults, injectReadFaults, SHORT_PAGE_ITEMS, withShortPage } from "./reads.js";
-import { replacedBy } from "./replaced.js";
-import { annotate, showsRival, touch, touchOwner } from "./rival.js";
-import { isFromCluster, nameIn, ruleTextOf, scopeOf, subjectOf, watchSubjectOf } from "./subjects.js";
-import { GatedSink, tooOld } from "./watch.js";
+import { findReplacedVersion } from "./replaced.js";
+import { addRivalAnnotation, includesRivalWrite, touchObject, touchOwner } from "./rival.js";
+import { describeRequiredRule, isFromCluster, objectNameFromKey, toScope, toSubject, toWatchSubject } from "./subjects.js";
+import { FaultInjectingSink, tooOldMessage } from "./watch.js";
 
-type Serve = (x: Exchange) => Promise<ApiResponse>;
+type Serve = (exchange: Exchange) => Promise<ApiResponse>;
 
 const RETRY_AFTER_SECONDS = 1;
 /** The messages name the injected fault, so that it is not mistaken for a real one. */
-const REFUSALS: Partial<Record<FaultKind, () => StatusError>> = {
+const INJECTED_ERRORS: Partial<Record<FaultKind, () => StatusError>> = {
   "kill-before": () => internalError("injected by the fault kill-before"),
   "write-error": () => internalError("injected by the fault write-error"),
   "write-throttle": () => tooManyRequests("Too many requests, injected by the fault write-throttle", RETRY_AFTER_SECONDS),
 };
-const HTTP_TOO_MANY = 429;
+const HTTP_TOO_MANY_REQUESTS = 429;
 const HTTP_SERVER_ERROR = 500;
-const isServerError = (code: number): boolean => code === HTTP_TOO_MANY || code >= HTTP_SERVER_ERROR;
-const codeOf = (error: unknown): number => (error instanceof StatusError ? error.status.code : undefined) ?? HTTP_SERVER_ERROR;
+const isServerError = (code: number): boolean => code === HTTP_TOO_MANY_REQUESTS || code >= HTTP_SERVER_ERROR;
+const httpStatusOf = (error: unknown): number => (error instanceof StatusError ? error.status.code : undefined) ?? HTTP_SERVER_ERROR;
 
 /**
  * The API server's side of fault injection, which tests how controllers cope with failures. For each request it takes a
@@ -42,8 +42,8 @@ export class FaultInterceptor implements Interceptor {
     return this.#injector.isActive;
   }
   clientNameOf: Interceptor["clientNameOf"] = (user) => this.#injector.clientNameOf(user);
-  denied: Interceptor["denied"] = (user, info) => this.#injector.onDenied?.(this.clientNameOf(user), ruleTextOf(info));
-  watch: Interceptor["watch"] = (x, watch) => new GatedSink(this.#injector, x, watch);
+  denied: Interceptor["denied"] = (user, info) => this.#injector.onDenied?.(this.clientNameOf(user), describeRequiredRule(info));
+  watch: Interceptor["watch"] = (exchange, watch) => new FaultInjectingSink(this.#injector, exchange, watch);
   path: Interceptor["path"] = (path, user) => injectDiscoveryFaults(this.#injector, path, this.clientNameOf(user));
 
   /** Probes and metrics requests are not counted, because programs other than the client send them too. */
@@ -55,98 +55,102 @@ export class FaultInterceptor implements Interceptor {
       onResponse({ kind: "response", isWrite: request.method !== "GET", isError: isServerError(code) });
   }
 
-  async request(x: Exchange, serve: Serve): Promise<ApiResponse> {
-    if (x.found.row.stored === undefined || !this.#injector.observes(this.clientNameOf(x.user))) return serve(x);
-    const subject = subjectOf(x);
-    if (subject.verb === "watch") return this.#beginWatch(x, serve);
-    if (isLongRunning(x.info)) return serve(x);
-    if (subject.verb === "list" || subject.verb === "get") injectReadFaults(this.#injector, subject, x.info);
-    if (subject.verb === "list") return this.#list(x, subject, serve);
-    return subject.verb === "get" ? this.#get(x, subject, serve) : this.#write(x, subject, serve);
+  async request(exchange: Exchange, serve: Serve): Promise<ApiResponse> {
+    if (exchange.found.row.stored === undefined || !this.#injector.observes(this.clientNameOf(exchange.user))) return serve(exchange);
+    const subject = toSubject(exchange);
+    if (subject.verb === "watch") return this.#beginWatch(exchange, serve);
+    if (isLongRunning(exchange.info)) return serve(exchange);
+    if (subject.verb === "list" || subject.verb === "get") injectReadFaults(this.#injector, subject, exchange.info);
+    if (subject.verb === "list") return this.#list(exchange, subject, serve);
+    return subject.verb === "get" ? this.#get(exchange, subject, serve) : this.#write(exchange, subject, serve);
   }
 
-  async #beginWatch(x: Exchange, serve: Serve): Promise<ApiResponse> {
-    const subject = watchSubjectOf(x);
+  async #beginWatch(exchange: Exchange, serve: Serve): Promise<ApiResponse> {
+    const subject = toWatchSubject(exchange);
     // Informers use such a watch in place of a list.
-    if (x.info.query.get("sendInitialEvents") === "true") injectReadFaults(this.#injector, { ...subject, verb: "list" }, x.info);
-    const armed = this.#injector.expiredFor(subject, x.api.cacher.revision);
-    if (armed?.fault.kind !== "watch-gone") return serve(x);
-    this.#injector.hit(armed, subject);
-    throw failure("Expired", tooOld(subject, armed.fault.revision ?? 0));
+    if (exchange.info.query.get("sendInitialEvents") === "true")
+      injectReadFaults(this.#injector, { ...subject, verb: "list" }, exchange.info);
+    const activeFault = this.#injector.expiredFor(subject, exchange.api.cacher.revision);
+    if (activeFault?.fault.kind !== "watch-gone") return serve(exchange);
+    this.#injector.hit(activeFault, subject);
+    throw failure("Expired", tooOldMessage(subject, activeFault.fault.revision ?? 0));
   }
 
-  async #get(x: Exchange, subject: Subject, serve: Serve): Promise<ApiResponse> {
-    let isShown = true;
+  async #get(exchange: Exchange, subject: Subject, serve: Serve): Promise<ApiResponse> {
+    let wasDelivered = true;
     try {
-      return await serve(x);
+      return await serve(exchange);
     } catch (error) {
-      isShown = !isServerError(codeOf(error));
+      wasDelivered = !isServerError(httpStatusOf(error));
       throw error;
     } finally {
       // The cache's version is at least as new as the one that the client received.
-      const { cacher } = x.api;
-      const found = cacher.get(`${prefixOf({ row: x.found.row, namespace: x.info.namespace })}${x.info.name}`);
+      const { cacher } = exchange.api;
+      const found = cacher.get(`${prefixOf({ row: exchange.found.row, namespace: exchange.info.namespace })}${exchange.info.name}`);
       const shown: Shown = found
         ? { name: subject.name, revision: found.revision }
         : { name: subject.name, revision: cacher.revision, isGone: true };
-      const covers = { scope: scopeOf(x), revision: cacher.revision };
-      this.#injector.record(subject, { kind: "read", shown: [shown], ...(isShown && { covers }) });
+      const covers = { scope: toScope(exchange), revision: cacher.revision };
+      this.#injector.record(subject, { kind: "read", shown: [shown], ...(wasDelivered && { covers }) });
     }
   }
 
-  async #list(x: Exchange, subject: Subject, serve: Serve): Promise<ApiResponse> {
-    const acceptsStale = x.info.query.get("resourceVersion") === "0";
-    const isPaged = acceptsPages(x.info);
-    const shortens = isPaged && Number(x.info.query.get("limit")) > SHORT_PAGE_ITEMS && this.#injector.awaits("page", subject);
+  async #list(exchange: Exchange, subject: Subject, serve: Serve): Promise<ApiResponse> {
+    const acceptsStale = exchange.info.query.get("resourceVersion") === "0";
+    const isPaged = acceptsPages(exchange.info);
+    const shouldShortenPage =
+      isPaged && Number(exchange.info.query.get("limit")) > SHORT_PAGE_ITEMS && this.#injector.awaits("page", subject);
     const observed: Exchange = {
-      ...x,
-      info: shortens ? withShortPage(x.info) : x.info,
+      ...exchange,
+      info: shouldShortenPage ? withShortPage(exchange.info) : exchange.info,
       listed: (items, revision, hasMore) => {
-        const shown = items.slice(0, SHOWN_MAX).map((item) => ({ name: nameIn(x, item.key), revision: item.revision }));
+        const shown = items
+          .slice(0, OBJECTS_PER_EVENT_MAX)
+          .map((item) => ({ name: objectNameFromKey(exchange, item.key), revision: item.revision }));
         this.#injector.record(subject, {
           kind: "read",
           shown,
           revision,
-          covers: { scope: scopeOf(x), revision, ...(hasMore && { isPartial: true }) },
+          covers: { scope: toScope(exchange), revision, ...(hasMore && { isPartial: true }) },
           ...(acceptsStale && { acceptsStale }),
           ...(isPaged && { isPaged }),
-          ...(shortens && hasMore && { isShortened: true }),
+          ...(shouldShortenPage && hasMore && { isShortened: true }),
         });
       },
     };
     const revision = acceptsStale ? this.#injector.take("list", subject)?.fault.revision : undefined;
     if (revision === undefined) return serve(observed);
-    const query = new URLSearchParams(x.info.query);
-    query.set("resourceVersion", String(Math.min(revision, x.api.cacher.revision)));
+    const query = new URLSearchParams(exchange.info.query);
+    query.set("resourceVersion", String(Math.min(revision, exchange.api.cacher.revision)));
     query.set("resourceVersionMatch", "Exact");
     // A list from the cache has no pages.
     query.delete("limit");
-    return serve({ ...observed, info: { ...x.info, query } }).catch((error: unknown) => {
+    return serve({ ...observed, info: { ...exchange.info, query } }).catch((error: unknown) => {
       if (error instanceof RevisionCompacted || (error instanceof StatusError && error.status.reason === "Expired")) return serve(observed);
       throw error;
     });
   }
 
-  async #write(x: Exchange, subject: Subject, serve: Serve): Promise<ApiResponse> {
+  async #write(exchange: Exchange, subject: Subject, serve: Serve): Promise<ApiResponse> {
     const writes: StoredWrite[] = [];
-    const resourcePrefix = prefixOf({ row: x.found.row, namespace: "" });
+    const resourcePrefix = prefixOf({ row: exchange.found.row, namespace: "" });
     let faultBeforeWrite: Armed | undefined;
     let isUnconditional = subject.verb === "delete";
     let knowsRival: boolean | undefined;
     const noteObject = (object: KubeObject): void => {
-      if (subject.verb === "update") knowsRival = showsRival(object);
+      if (subject.verb === "update") knowsRival = includesRivalWrite(object);
       isUnconditional = subject.verb === "update" && subject.subresource === "" && !object.metadata?.resourceVersion;
-      x.request.noteObject?.(object);
+      exchange.request.noteObject?.(object);
     };
-    let isDryRun = x.info.query.has("dryRun");
-    const beganMs = x.api.clock.monotonicMs();
-    const attempt = () => ({ tookMs: x.api.clock.monotonicMs() - beganMs, ...(isDryRun && { isDryRun }) });
+    let isDryRun = exchange.info.query.has("dryRun");
+    const beganMs = exchange.api.clock.monotonicMs();
+    const describeAttempt = () => ({ tookMs: exchange.api.clock.monotonicMs() - beganMs, ...(isDryRun && { isDryRun }) });
     let response: ApiResponse;
     try {
-      faultBeforeWrite = await this.#beforeWrite(x, subject);
+      faultBeforeWrite = await this.#beforeWrite(exchange, subject);
       response = await serve({
-        ...x,
-        request: requestWith(x.request, { noteObject }),
+        ...exchange,
+        request: requestWith(exchange.request, { noteObject }),
         wrote: (write) => {
           if (write.key.startsWith(resourcePrefix)) writes.push(write);
         },
@@ -155,61 +159,70 @@ export class FaultInterceptor implements Interceptor {
         },
       });
     } catch (error) {
-      const outcome = isServerError(codeOf(error)) ? "failed" : "refused";
-      this.#injector.record(subject, { kind: "write", outcome, changed: [], ...attempt() });
+      const outcome = isServerError(httpStatusOf(error)) ? "failed" : "refused";
+      this.#injector.record(subject, { kind: "write", outcome, changed: [], ...describeAttempt() });
       throw error;
     }
     const changed = writes
-      .slice(-SHOWN_MAX)
-      .map(({ key, revision, value }): Shown => ({ name: nameIn(x, key), revision, ...(value === undefined && { isGone: true }) }));
-    const last = writes.at(-1)?.value;
-    const holder = subject.resource === LEASES && last !== undefined ? holderIn(x, last) : undefined;
-    const known = filled({
+      .slice(-OBJECTS_PER_EVENT_MAX)
+      .map(
+        ({ key, revision, value }): Shown => ({
+          name: objectNameFromKey(exchange, key),
+          revision,
+          ...(value === undefined && { isGone: true }),
+        }),
+      );
+    const lastValue = writes.at(-1)?.value;
+    const holder = subject.resource === LEASES && lastValue !== undefined ? readLeaseHolder(exchange, lastValue) : undefined;
+    const details = omitUndefined({
       holder,
       knowsRival,
-      replaced: isUnconditional && writes[0] !== undefined ? await replacedBy(x, writes[0]) : undefined,
+      replaced: isUnconditional && writes[0] !== undefined ? await findReplacedVersion(exchange, writes[0]) : undefined,
     });
-    const result = writes.length > 0 ? ({ outcome: "stored" } as const) : ({ outcome: "unchanged", ...attempt() } as const);
-    this.#injector.record(subject, { kind: "write", ...result, changed, ...known });
-    if (faultBeforeWrite?.fault.kind === "echo-late" && last !== undefined) await touchOwner(x, last);
-    if (writes.length > 0) await this.#afterStored(x, subject);
+    const result = writes.length > 0 ? ({ outcome: "stored" } as const) : ({ outcome: "unchanged", ...describeAttempt() } as const);
+    this.#injector.record(subject, { kind: "write", ...result, changed, ...details });
+    if (faultBeforeWrite?.fault.kind === "echo-late" && lastValue !== undefined) await touchOwner(exchange, lastValue);
+    if (writes.length > 0) await this.#afterStored(exchange, subject);
     return response;
   }
 
   /** Throws if a fault rejects the write. */
-  async #beforeWrite(x: Exchange, subject: Subject): Promise<Armed | undefined> {
+  async #beforeWrite(exchange: Exchange, subject: Subject): Promise<Armed | undefined> {
     const { verb, resource, user, name } = subject;
-    const isChange = verb === "update" || verb === "patch";
-    const withheld = resource === LEASES && isChange ? this.#injector.take("renewal", subject) : undefined;
-    if (withheld !== undefined) {
-      await withheld.ended(x.request.signal);
+    const isUpdateOrPatch = verb === "update" || verb === "patch";
+    const withholdingFault = resource === LEASES && isUpdateOrPatch ? this.#injector.take("renewal", subject) : undefined;
+    if (withholdingFault !== undefined) {
+      await withholdingFault.ended(exchange.request.signal);
       throw timeout("injected by the fault renewals-withheld");
     }
     const targetsExistingObject = name !== "" && verb !== "create";
     const isApplicable = (kind: FaultKind): boolean => targetsExistingObject || (kind !== "write-conflict" && kind !== "write-rival");
-    const armed = this.#injector.take("write", subject, isApplicable);
-    const { kind, delayMs } = armed?.fault ?? {};
-    if (kind === "kill-before") await armed?.ended(x.request.signal);
-    const refusal = kind && REFUSALS[kind];
-    if (refusal !== undefined) throw refusal();
-    if (kind === "write-rival") await annotate(x);
+    const activeFault = this.#injector.take("write", subject, isApplicable);
+    const { kind, delayMs } = activeFault?.fault ?? {};
+    if (kind === "kill-before") await activeFault?.ended(exchange.request.signal);
+    const createError = kind && INJECTED_ERRORS[kind];
+    if (createError !== undefined) throw createError();
+    if (kind === "write-rival") await addRivalAnnotation(exchange);
     // `echo-late` adds a rival write only to patches. An update would be rejected, leaving no event to delay.
-    if (kind === "write-conflict" || (kind === "echo-late" && verb === "patch")) await touch(x);
+    if (kind === "write-conflict" || (kind === "echo-late" && verb === "patch")) await touchObject(exchange);
     if (kind === "echo-late" && delayMs !== undefined) {
-      this.#injector.set({ kind: "watch-late", side: "api", user, target: resource, delayMs, forMs: delayMs }, `${armed?.id} ${resource}`);
+      this.#injector.set(
+        { kind: "watch-late", side: "api", user, target: resource, delayMs, forMs: delayMs },
+        `${activeFault?.id} ${resource}`,
+      );
     }
-    return armed;
+    return activeFault;
   }
 
   async #afterStored({ request }: Exchange, subject: Subject): Promise<void> {
-    const armed = this.#injector.takeStored(subject);
-    if (armed?.fault.kind === "write-timeout") throw timeout("injected by the fault write-timeout");
-    if (armed?.fault.kind === "write-cut") request.reset?.();
-    else await armed?.ended(request.signal);
+    const activeFault = this.#injector.takeStored(subject);
+    if (activeFault?.fault.kind === "write-timeout") throw timeout("injected by the fault write-timeout");
+    if (activeFault?.fault.kind === "write-cut") request.reset?.();
+    else await activeFault?.ended(request.signal);
   }
 }
 
-function holderIn(x: Exchange, value: Uint8Array): string {
-  const { spec } = storedObjects(x.found.row).decode(value) as { readonly spec?: { readonly holderIdentity?: string } };
+function readLeaseHolder(exchange: Exchange, value: Uint8Array): string {
+  const { spec } = storedObjects(exchange.found.row).decode(value) as { readonly spec?: { readonly holderIdentity?: string } };
   return spec?.holderIdentity ?? "";
 }

@@ -14,26 +14,26 @@ const VERSIONS_MAX = 16;
  * the revision since which it had that content. Status and metadata do not count as content, because other controllers
  * change them all the time. Returns undefined if the store's history does not reach back far enough.
  */
-export async function replacedBy(
-  x: Exchange,
+export async function findReplacedVersion(
+  exchange: Exchange,
   { key, from }: StoredWrite,
 ): Promise<{ readonly revision: number; readonly createdAt: number } | undefined> {
-  const versionAt = (revision: number): Promise<KeyValue | undefined> =>
-    x.api.registry.store.etcd.range({}, rangeRequest({ key: utf8(key), revision })).then(
+  const readVersionAt = (revision: number): Promise<KeyValue | undefined> =>
+    exchange.api.registry.store.etcd.range({}, rangeRequest({ key: utf8(key), revision })).then(
       ({ kvs }) => kvs[0],
       () => undefined,
     );
-  const contentOf = (value: Bytes): Json => {
-    const { metadata: _metadata, status: _status, ...content } = storedObjects(x.found.row).decode(value);
+  const extractContent = (value: Bytes): Json => {
+    const { metadata: _metadata, status: _status, ...content } = storedObjects(exchange.found.row).decode(value);
     return content as Json;
   };
-  let version = from === 0 ? undefined : await versionAt(from);
+  let version = from === 0 ? undefined : await readVersionAt(from);
   for (let count = 0; version !== undefined && count < VERSIONS_MAX; count++) {
-    const found = { revision: version.modRevision, createdAt: version.createRevision };
-    if (x.info.verb !== "update" || found.revision === found.createdAt) return found;
-    const before = await versionAt(found.revision - 1);
-    if (before !== undefined && !equalJson(contentOf(before.value), contentOf(version.value))) return found;
-    version = before;
+    const revisions = { revision: version.modRevision, createdAt: version.createRevision };
+    if (exchange.info.verb !== "update" || revisions.revision === revisions.createdAt) return revisions;
+    const previous = await readVersionAt(revisions.revision - 1);
+    if (previous !== undefined && !equalJson(extractContent(previous.value), extractContent(version.value))) return revisions;
+    version = previous;
   }
   return undefined;
 }

@@ -9,19 +9,19 @@ import { type Api, type Exchange, targetOf } from "../verbs/index.js";
 // does. This provokes conflicts, and reveals clients that overwrite the changes of others.
 
 /** Rewrites the request's object, as a rival writer would. */
-export const touch = (x: Exchange): Promise<void> => rewrite(x.api, keyOf(targetOf(x)));
+export const touchObject = (exchange: Exchange): Promise<void> => bumpResourceVersion(exchange.api, keyOf(targetOf(exchange)));
 
 /**
  * Like `touchObject`, but adds an annotation. It bypasses admission, because the waiting client may be its own webhook. If another writer is
  * faster, that one acts as the rival.
  */
-export async function annotate(x: Exchange): Promise<void> {
-  const [{ row }, { registry, cacher }] = [x.found, x.api];
-  const { found } = await registry.store.get(keyOf(targetOf(x)));
+export async function addRivalAnnotation(exchange: Exchange): Promise<void> {
+  const [{ row }, { registry, cacher }] = [exchange.found, exchange.api];
+  const { found } = await registry.store.get(keyOf(targetOf(exchange)));
   if (found === undefined) return;
   const object = await readSoon(row, found);
   const { annotations, uid = "", managedFields = [] } = object.metadata;
-  if (annotations?.[RIVAL.annotation] === uid) return touch(x);
+  if (annotations?.[RIVAL.annotation] === uid) return touchObject(exchange);
   const fieldsV1 = { "f:metadata": { "f:annotations": { [`f:${RIVAL.annotation}`]: {} } } };
   const entry = { manager: RIVAL.manager, operation: "Update", apiVersion: object.apiVersion, fieldsType: "FieldsV1", fieldsV1 } as const;
   const metadata = {
@@ -29,7 +29,7 @@ export async function annotate(x: Exchange): Promise<void> {
     annotations: { ...annotations, [RIVAL.annotation]: uid },
     managedFields: [...managedFields, entry],
   };
-  const { value } = await storedObjects(row).encode({ ...object, metadata }, x.work);
+  const { value } = await storedObjects(row).encode({ ...object, metadata }, exchange.work);
   const written = await registry.store.update(found.key, found.revision, value, { ttlSeconds: row.stored?.ttlSeconds });
   if (written.kind === "ok") await cacher.waitFor(written.revision);
 }
@@ -38,24 +38,25 @@ export async function annotate(x: Exchange): Promise<void> {
  * Whether an update is based on a version with the rival's write, judging by its managedFields. Returns undefined if it
  * has none. The body has not been validated yet.
  */
-export function showsRival({ metadata }: KubeObject): boolean | undefined {
+export function includesRivalWrite({ metadata }: KubeObject): boolean | undefined {
   const entries = metadata?.managedFields;
   return Array.isArray(entries) && entries.length > 0 ? entries.some((entry) => entry?.manager === RIVAL.manager) : undefined;
 }
 
 /** Rewrites the owner of the object in `value`, which makes a controller reconcile both again. */
-export async function touchOwner(x: Exchange, value: Bytes): Promise<void> {
-  const { ownerReferences = [], namespace = "" } = storedObjects(x.found.row).decode(value).metadata;
+export async function touchOwner(exchange: Exchange, value: Bytes): Promise<void> {
+  const { ownerReferences = [], namespace = "" } = storedObjects(exchange.found.row).decode(value).metadata;
   const owner = ownerReferences.find(({ controller }) => controller) ?? ownerReferences[0];
-  const row = owner && x.api.table.byKind(parseApiVersion(owner.apiVersion)?.group ?? "", owner.kind);
-  if (owner !== undefined && row?.stored !== undefined) await rewrite(x.api, `${prefixOf({ row, namespace })}${owner.name}`);
+  const row = owner && exchange.api.table.byKind(parseApiVersion(owner.apiVersion)?.group ?? "", owner.kind);
+  if (owner !== undefined && row?.stored !== undefined)
+    await bumpResourceVersion(exchange.api, `${prefixOf({ row, namespace })}${owner.name}`);
 }
 
 /**
  * Stores the same content under a new resourceVersion, as a storage migration does, so the final state is unaffected.
  * Watches have the event when this resolves.
  */
-async function rewrite({ registry, cacher }: Api, key: string): Promise<void> {
+async function bumpResourceVersion({ registry, cacher }: Api, key: string): Promise<void> {
   try {
     const { header } = await registry.store.etcd.put(
       {},

@@ -11,7 +11,8 @@ import type { Exchange } from "../verbs/index.js";
 // resource.
 
 /** Extracts "namespace/name" or "name" from a key of the request's resource. */
-export const nameIn = ({ found }: Exchange, key: string): string => key.slice(prefixOf({ row: found.row, namespace: "" }).length);
+export const objectNameFromKey = ({ found }: Exchange, key: string): string =>
+  key.slice(prefixOf({ row: found.row, namespace: "" }).length);
 
 /**
  * True for requests of the cluster's own components. In-process calls carry an identity. Over sockets, components send
@@ -20,7 +21,7 @@ export const nameIn = ({ found }: Exchange, key: string): string => key.slice(pr
 export const isFromCluster = (request: ApiRequest): boolean =>
   request.identity !== undefined || request.header(COMPONENT_HEADER) !== undefined;
 
-export function subjectOf({ api, info, found, user, request }: Exchange): Subject {
+export function toSubject({ api, info, found, user, request }: Exchange): Subject {
   const { verb, subresource, namespace, name } = info;
   const isCollection = name === "" || verb === "list" || verb === "watch";
   const qualifiedName = namespace === "" ? name : `${namespace}/${name}`;
@@ -37,21 +38,21 @@ export function subjectOf({ api, info, found, user, request }: Exchange): Subjec
 }
 
 /** Describes what an RBAC rule would have to allow, such as "update deployments.apps/status in namespace shop". */
-export function ruleTextOf(info: Exchange["info"]): string {
+export function describeRequiredRule(info: Exchange["info"]): string {
   const { isResource, verb, path, subresource, namespace } = info;
   if (!isResource) return `${verb} ${path}`;
   return `${verb} ${groupResourceText(info)}${subresource && `/${subresource}`}${namespace && ` in namespace ${namespace}`}`;
 }
 
-export function watchSubjectOf(x: Exchange): WatchSubject {
-  const { namespace, query } = x.info;
+export function toWatchSubject(exchange: Exchange): WatchSubject {
+  const { namespace, query } = exchange.info;
   const selection = [namespace, query.get("labelSelector"), query.get("fieldSelector")].filter(Boolean).join(" ");
   const after = query.get("sendInitialEvents") === "true" ? 0 : Number(query.get("resourceVersion"));
-  return { ...subjectOf(x), selection, ...(after > 0 && { after }) };
+  return { ...toSubject(exchange), selection, ...(after > 0 && { after }) };
 }
 
 /** Returns the key range that a get, a list or a watch covers. */
-export function scopeOf({ found: { row }, info: { namespace, name, query } }: Exchange): Scope {
+export function toScope({ found: { row }, info: { namespace, name, query } }: Exchange): Scope {
   const prefix = prefixOf({ row, namespace });
   const isSingle = name !== "" && (namespace !== "" || !row.namespaced);
   // A prefix ends with "/", and "0" is the next character.
@@ -63,26 +64,30 @@ export function scopeOf({ found: { row }, info: { namespace, name, query } }: Ex
 
 const CLIENT_CHARS_MAX = 200;
 /** kubectl identifies each of its processes in a header. */
-const clientOf = ({ request }: Exchange): string =>
+const identifyClient = ({ request }: Exchange): string =>
   [request.header("kubectl-session"), request.header("user-agent")].filter(Boolean).join(" ").slice(0, CLIENT_CHARS_MAX);
 
-export function watchStartOf(x: Exchange): WatchStart {
-  const { query } = x.info;
-  const start = { client: clientOf(x), present: x.api.cacher.revision, ...(x.found.row.stored !== undefined && { scope: scopeOf(x) }) };
+export function describeWatchStart(exchange: Exchange): WatchStart {
+  const { query } = exchange.info;
+  const start = {
+    client: identifyClient(exchange),
+    present: exchange.api.cacher.revision,
+    ...(exchange.found.row.stored !== undefined && { scope: toScope(exchange) }),
+  };
   if (query.has("sendInitialEvents")) return query.get("sendInitialEvents") === "true" ? { ...start, initial: "marked" } : start;
   return Number(query.get("resourceVersion")) > 0 ? start : { ...start, initial: "unmarked" };
 }
 
-const namesOf = (row: ResourceRow): readonly string[] =>
+const listAliases = (row: ResourceRow): readonly string[] =>
   [row.resource, row.singular, row.kind.toLowerCase(), ...row.shortNames].flatMap((name) => [name, `${name}.${row.group}`]);
 
 /**
  * Resolves any name that kubectl accepts to the resource name that faults use. Throws if there is no such resource, or if `object` does
  * not fit its scope.
  */
-export function resourceNamed({ rows }: ResourceTable, name: string, object?: string): string {
+export function resolveResourceName({ rows }: ResourceTable, name: string, object?: string): string {
   const stored = rows.filter((row) => row.stored !== undefined);
-  const row = stored.find((one) => namesOf(one).includes(name.toLowerCase()));
+  const row = stored.find((candidate) => listAliases(candidate).includes(name.toLowerCase()));
   if (row !== undefined && object !== undefined && object.includes("/") !== row.namespaced)
     throw new Error(`an object of ${row.resource} is named as ${row.namespaced ? "NAMESPACE/NAME" : "NAME"}, not as ${object}`);
   if (row !== undefined) return groupResourceText(row);

@@ -4,70 +4,71 @@ import { expired } from "../../../kube/meta/index.js";
 import type { Bytes } from "../../../lib/base/index.js";
 import type { ByteSink } from "../chain/index.js";
 import type { Exchange, InterceptedWatch, WatchOutlet } from "../verbs/index.js";
-import { nameIn, watchStartOf, watchSubjectOf } from "./subjects.js";
+import { describeWatchStart, objectNameFromKey, toWatchSubject } from "./subjects.js";
 
-export const tooOld = ({ after = 0 }: WatchSubject, revision: number): string => `too old resource version: ${after} (${revision})`;
+export const tooOldMessage = ({ after = 0 }: WatchSubject, revision: number): string => `too old resource version: ${after} (${revision})`;
 
 /**
  * Sits between a watch and its client, so that injected faults can delay its events or end it. The watch announces each
  * event before it writes the bytes, and the injector's `WatchGate` decides when they are sent. While the injector is
  * inactive, everything passes straight through.
  */
-export class GatedSink implements WatchOutlet {
+export class FaultInjectingSink implements WatchOutlet {
   readonly share?: NonNullable<ByteSink["share"]>;
   readonly #injector: Injector;
   readonly #exchange: Exchange;
   readonly #sink: ByteSink;
   readonly #gate: WatchGate;
   /** Lists the events that the next write contains. */
-  #shown: Shown[] = [];
+  #pendingEvents: Shown[] = [];
   #isInitial = false;
   #isTimeout = false;
-  #progress: number | undefined;
+  #bookmarkRevision: number | undefined;
 
-  constructor(injector: Injector, x: Exchange, { sink, stop, errorFrame }: InterceptedWatch) {
+  constructor(injector: Injector, exchange: Exchange, { sink, stop, errorFrame }: InterceptedWatch) {
     this.#injector = injector;
-    this.#exchange = x;
+    this.#exchange = exchange;
     this.#sink = sink;
-    const subject = watchSubjectOf(x);
-    const endWith = (last: () => void): void => {
+    const subject = toWatchSubject(exchange);
+    const endWith = (finish: () => void): void => {
       stop();
-      last();
+      finish();
     };
     this.#gate = injector.openWatch(subject, {
       end: () => endWith(() => sink.end()),
       // Defer the reset, so that the response headers are sent first.
-      reset: () => endWith(() => x.api.clock.soon(() => (x.request.reset ? x.request.reset() : sink.end()))),
+      reset: () => endWith(() => exchange.api.clock.soon(() => (exchange.request.reset ? exchange.request.reset() : sink.end()))),
       expire: (revision) =>
         endWith(() => {
-          sink.write(errorFrame(expired(tooOld(subject, revision))));
+          sink.write(errorFrame(expired(tooOldMessage(subject, revision))));
           sink.end();
         }),
       unreadBytes: () => sink.queuedBytes,
     });
     const { share } = sink;
-    if (share !== undefined) this.share = (event) => (injector.isActive ? this.#pass(event.length, () => share(event)) : share(event));
+    if (share !== undefined)
+      this.share = (event) => (injector.isActive ? this.#sendThroughGate(event.length, () => share(event)) : share(event));
   }
 
   get queuedBytes(): number {
     return this.#sink.queuedBytes;
   }
   begin(): void {
-    if (this.#injector.isActive) this.#injector.begin(this.#gate, watchStartOf(this.#exchange));
+    if (this.#injector.isActive) this.#injector.begin(this.#gate, describeWatchStart(this.#exchange));
   }
   announce(key: string, revision: number, type: string, isInitial: boolean): void {
     if (!this.#injector.isActive) return;
-    this.#shown.push({ name: nameIn(this.#exchange, key), revision, ...(type === "DELETED" && { isGone: true }) });
+    this.#pendingEvents.push({ name: objectNameFromKey(this.#exchange, key), revision, ...(type === "DELETED" && { isGone: true }) });
     this.#isInitial ||= isInitial;
   }
   announceBookmark(revision: number): void {
-    if (this.#injector.isActive) this.#progress = revision;
+    if (this.#injector.isActive) this.#bookmarkRevision = revision;
   }
   announceTimeout(): void {
     this.#isTimeout = true;
   }
   write(bytes: Bytes): boolean {
-    return this.#injector.isActive ? this.#pass(bytes.length, () => this.#sink.write(bytes)) : this.#sink.write(bytes);
+    return this.#injector.isActive ? this.#sendThroughGate(bytes.length, () => this.#sink.write(bytes)) : this.#sink.write(bytes);
   }
   end(): void {
     const send = (): void => {
@@ -81,13 +82,13 @@ export class GatedSink implements WatchOutlet {
   }
 
   /** Events that the gate holds count as accepted, because the gate has its own limit. */
-  #pass(bytes: number, write: () => boolean): boolean {
+  #sendThroughGate(bytes: number, write: () => boolean): boolean {
     let isAccepted = true;
     const send = (): void => {
       isAccepted = write();
     };
-    const delivery = { shown: this.#shown, isInitial: this.#isInitial, progress: this.#progress, bytes, send };
-    [this.#shown, this.#isInitial, this.#progress] = [[], false, undefined];
+    const delivery = { shown: this.#pendingEvents, isInitial: this.#isInitial, progress: this.#bookmarkRevision, bytes, send };
+    [this.#pendingEvents, this.#isInitial, this.#bookmarkRevision] = [[], false, undefined];
     this.#gate.pass(delivery);
     return isAccepted;
   }

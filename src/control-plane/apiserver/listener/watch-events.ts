@@ -33,24 +33,24 @@ export class WatchEventSplitter {
 
   #split(bytes: Bytes): readonly Bytes[] {
     const events: Bytes[] = [];
-    let at = 0;
-    for (let end = this.#endOf(bytes, at); end <= bytes.length; end = this.#endOf(bytes, at)) {
-      events.push(bytes.subarray(this.#framing === "lines" ? at : at + LENGTH_BYTES, end));
-      at = end;
+    let offset = 0;
+    for (let end = this.#findEventEnd(bytes, offset); end <= bytes.length; end = this.#findEventEnd(bytes, offset)) {
+      events.push(bytes.subarray(this.#framing === "lines" ? offset : offset + LENGTH_BYTES, end));
+      offset = end;
     }
-    this.#neededBytes = this.#endOf(bytes, at) - at;
-    this.#length = bytes.length - at;
-    this.#parts = this.#length === 0 ? [] : [bytes.subarray(at)];
+    this.#neededBytes = this.#findEventEnd(bytes, offset) - offset;
+    this.#length = bytes.length - offset;
+    this.#parts = this.#length === 0 ? [] : [bytes.subarray(offset)];
     return events;
   }
 
   /** Returns the end of the event that starts at `offset`. The result exceeds `bytes.length` if the event is incomplete. */
-  #endOf(bytes: Bytes, at: number): number {
+  #findEventEnd(bytes: Bytes, offset: number): number {
     if (this.#framing === "lines") {
-      const newline = bytes.indexOf(NEWLINE, at);
+      const newline = bytes.indexOf(NEWLINE, offset);
       return newline < 0 ? bytes.length + 1 : newline + 1;
     }
-    if (bytes.length - at < LENGTH_BYTES) return at + LENGTH_BYTES;
-    return at + LENGTH_BYTES + new DataView(bytes.buffer, bytes.byteOffset + at).getUint32(0);
+    if (bytes.length - offset < LENGTH_BYTES) return offset + LENGTH_BYTES;
+    return offset + LENGTH_BYTES + new DataView(bytes.buffer, bytes.byteOffset + offset).getUint32(0);
   }
 }

@@ -1,4 +1,4 @@
-import { acceptance, isWebSocket, noteUnsent, WebSocketStream } from "../../../lib/wire/socket/index.js";
+import { acceptance, isWebSocket, reportBufferedBytes, WebSocketStream } from "../../../lib/wire/socket/index.js";
 import { CLOSE } from "../../../lib/wire/websocket/index.js";
 import {
   type ApiRequest,
@@ -31,14 +31,14 @@ export function withWatchSockets(handle: Handle): Handle {
   };
 }
 
-interface Refusal {
+interface HandshakeCheck {
   readonly applies: (request: ApiRequest) => boolean;
   readonly code: number;
   readonly why: string;
   readonly headers?: readonly (readonly [string, string])[];
 }
 /** These checks are in the order of golang.org/x/net/websocket, which gives no reason for the last two. */
-const REFUSALS: readonly Refusal[] = [
+const HANDSHAKE_CHECKS: readonly HandshakeCheck[] = [
   { applies: (request) => !request.header("sec-websocket-key"), code: 400, why: "mismatch challenge/response" },
   {
     applies: (request) => request.header("sec-websocket-version") !== "13",
@@ -52,27 +52,27 @@ const REFUSALS: readonly Refusal[] = [
     why: "a watch over a WebSocket needs an Origin header with a URL, such as the server's own",
   },
   {
-    applies: (request) => protocolsOf(request).includes(","),
+    applies: (request) => requestedProtocols(request).includes(","),
     code: 400,
     why: "a watch over a WebSocket takes at most one subprotocol besides a bearer token",
   },
 ];
-const protocolsOf = (request: ApiRequest): string => withoutToken(request.header("sec-websocket-protocol") ?? "").trim();
+const requestedProtocols = (request: ApiRequest): string => withoutToken(request.header("sec-websocket-protocol") ?? "").trim();
 
-const NO_SINK: ByteSink = { write: () => true, end: () => {}, queuedBytes: 0 };
+const DISCARDING_SINK: ByteSink = { write: () => true, end: () => {}, queuedBytes: 0 };
 
 function upgradeToWebSocket(request: ApiRequest, upgrade: Upgrade, watch: Stream): ApiResponse {
-  const refusal = REFUSALS.find(({ applies }) => applies(request));
-  if (refusal !== undefined) {
+  const failedCheck = HANDSHAKE_CHECKS.find(({ applies }) => applies(request));
+  if (failedCheck !== undefined) {
     // A stream releases its resources only when it is closed, so start it and close it at once.
-    watch.start(NO_SINK).closed();
-    return textResponse(refusal.code, `${refusal.why}\n`, new Map(refusal.headers));
+    watch.start(DISCARDING_SINK).closed();
+    return textResponse(failedCheck.code, `${failedCheck.why}\n`, new Map(failedCheck.headers));
   }
-  const accepted = Object.entries({ Connection: "Upgrade", ...acceptance(request, protocolsOf(request)) });
-  const kept = [...watch.headers].filter(([name]) => name !== "content-type" && name !== "content-length");
+  const upgradeHeaders = Object.entries({ Connection: "Upgrade", ...acceptance(request, requestedProtocols(request)) });
+  const watchHeaders = [...watch.headers].filter(([name]) => name !== "content-type" && name !== "content-length");
   const framing = String(watch.headers.get("content-type")).includes("protobuf") ? "lengths" : "lines";
   const start = (): StreamHandlers => forwardEvents(watch, upgrade, framing);
-  return { kind: "stream", code: 101, headers: new Map([...kept, ...accepted]), start };
+  return { kind: "stream", code: 101, headers: new Map([...watchHeaders, ...upgradeHeaders]), start };
 }
 
 function forwardEvents(watch: Stream, { socket, head }: Upgrade, framing: Framing): StreamHandlers {
@@ -93,7 +93,7 @@ function forwardEvents(watch: Stream, { socket, head }: Upgrade, framing: Framin
       const events = hasEnded ? [] : splitter.push(bytes);
       if (events === "too large") abandon(CLOSE.tooLarge);
       else for (const event of events) messages.write(event);
-      noteUnsent(socket);
+      reportBufferedBytes(socket);
       return !hasEnded && !messages.writableNeedDrain;
     },
     end: () => end(),

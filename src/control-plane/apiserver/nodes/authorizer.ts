@@ -1,14 +1,14 @@
 import type { Ingress, Pod } from "../../../kube/api/index.js";
-import { isOwnIngress, NODE_TRUST, parseFieldSelector } from "../../../kube/meta/index.js";
+import { hasTrimastIngressClass, NODE_TRUST, parseFieldSelector } from "../../../kube/meta/index.js";
 import type { Attributes, Authorizer, Decision } from "../chain/index.js";
 import type { ObjectReader } from "../resources/index.js";
-import type { BoundPods } from "./bound-pods.js";
+import type { BoundPodsLookup } from "./bound-pods.js";
 import { nodeOf } from "./identity.js";
 import { readObject } from "./read-object.js";
 import { type ReferencedResource, referencesOf, secretsOfVolume } from "./references.js";
 
 interface NodeAuthorizerParts {
-  readonly podsOf: BoundPods;
+  readonly podsOf: BoundPodsLookup;
   readonly reader: ObjectReader;
   /** Whether the role system:node allows it: what all nodes may do alike. */
   readonly isCommon: (attributes: Attributes) => boolean;
@@ -63,7 +63,7 @@ const secretOfNode: Rule = async (node, a, parts) => {
 async function isIngressCertificate(a: Attributes, reader: ObjectReader): Promise<boolean> {
   if (a.verb === "get" || !selects(a, "type", "kubernetes.io/tls")) return false;
   const ingresses = (await reader.list("networking.k8s.io", "ingresses", a.namespace)) as unknown as readonly Ingress[];
-  return ingresses.some((ingress) => isOwnIngress(ingress) && ingress.spec.tls?.some(({ secretName }) => secretName === a.name));
+  return ingresses.some((ingress) => hasTrimastIngressClass(ingress) && ingress.spec.tls?.some(({ secretName }) => secretName === a.name));
 }
 /** A node may read the ConfigMaps of its pods, and the CA bundle that nodes watch. */
 const configMapOfNode: Rule = (node, a, parts) =>

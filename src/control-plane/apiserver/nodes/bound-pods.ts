@@ -1,22 +1,22 @@
 import type { Pod } from "../../../kube/api/index.js";
 import { type Cacher, type DecodeStored, nodeTerm } from "../storage/index.js";
 
-const PODS = "/registry/pods/";
+const PODS_PREFIX = "/registry/pods/";
 
 /** Finds the pods that are bound to a node. */
-export type BoundPods = (node: string) => Promise<readonly Pod[]>;
+export type BoundPodsLookup = (node: string) => Promise<readonly Pod[]>;
 
 /**
  * Creates the lookup with which the node authorizer finds a node's pods. It waits for the watch cache and its index by
  * `spec.nodeName`. The index may return other pods too, so the result is filtered.
  */
-export const boundPods =
-  (cacher: Pick<Cacher, "loading" | "indexing" | "now">, decode: DecodeStored): BoundPods =>
+export const createBoundPodsLookup =
+  (cacher: Pick<Cacher, "loading" | "indexing" | "now">, decode: DecodeStored): BoundPodsLookup =>
   async (node) => {
-    const term = nodeTerm(node);
-    await cacher.loading(PODS);
-    await cacher.indexing(PODS, term);
-    return [...cacher.now(PODS, PODS, term).objects]
+    const indexTerm = nodeTerm(node);
+    await cacher.loading(PODS_PREFIX);
+    await cacher.indexing(PODS_PREFIX, indexTerm);
+    return [...cacher.now(PODS_PREFIX, PODS_PREFIX, indexTerm).objects]
       .filter(({ isReadable }) => isReadable)
       .map((item) => item.object(decode) as unknown as Pod)
       .filter(({ spec }) => spec.nodeName === node);

@@ -1,4 +1,4 @@
 export { nodeAuthorizer } from "./authorizer.js";
-export { boundPods } from "./bound-pods.js";
-export { withoutRemovedNodes } from "./removed.js";
+export { createBoundPodsLookup } from "./bound-pods.js";
+export { rejectRemovedNodes } from "./removed.js";
 export { nodeRestriction } from "./restriction.js";

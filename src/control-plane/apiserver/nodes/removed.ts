@@ -10,32 +10,32 @@ import { nodeOf } from "./identity.js";
 // one.
 
 const CONFIG_MAPS = `/registry/configmaps/${NODE_BINDINGS.namespace}/`;
-const keyOf = (node: string): string => `${CONFIG_MAPS}${bindingName(node)}`;
+const bindingStorageKey = (node: string): string => `${CONFIG_MAPS}${bindingName(node)}`;
 
 /** Returns a function that follows one node's binding. One subscription serves all, so a change does not visit the streams of other nodes. */
-function subscribeToBindings(cacher: Cacher): (node: string, changed: () => void) => () => void {
+function subscribeToBindings(cacher: Cacher): (node: string, onChange: () => void) => () => void {
   const byKey = new Map<string, Set<() => void>>();
   const notify = (key: string): void => {
-    for (const changed of [...(byKey.get(key) ?? [])]) changed();
+    for (const onChange of [...(byKey.get(key) ?? [])]) onChange();
   };
   cacher.subscribe(CONFIG_MAPS, { change: ({ key }) => notify(key), broken: () => [...byKey.keys()].forEach(notify) });
-  return (node, changed) => {
-    const key = keyOf(node);
-    const all = byKey.get(key) ?? new Set();
-    byKey.set(key, all.add(changed));
+  return (node, onChange) => {
+    const key = bindingStorageKey(node);
+    const listeners = byKey.get(key) ?? new Set();
+    byKey.set(key, listeners.add(onChange));
     return () => {
-      const wasSubscribed = all.delete(changed);
-      if (wasSubscribed && all.size === 0) byKey.delete(key);
+      const wasSubscribed = listeners.delete(onChange);
+      if (wasSubscribed && listeners.size === 0) byKey.delete(key);
     };
   };
 }
 
 /** Rejects a node's certificates after `trimast remove`, even if another machine has taken its name, and ends their open streams. */
-export function withoutRemovedNodes(certificates: Authenticator, reader: ObjectReader, cacher: Cacher): Authenticator {
+export function rejectRemovedNodes(certificates: Authenticator, reader: ObjectReader, cacher: Cacher): Authenticator {
   const isRevoked = (node: string, keyHash: string): Soon<boolean> => {
     const [{ namespace }, name] = [NODE_BINDINGS, bindingName(node)];
     // On a miss the reader would go to the store, for each request of a node without a binding.
-    if (cacher.get(keyOf(node)) === undefined) return false;
+    if (cacher.get(bindingStorageKey(node)) === undefined) return false;
     return onceThere(reader.get("", "configmaps", namespace, name), (object) => {
       const { wasRemoved, keys } = readBinding(object);
       return wasRemoved && !keys.includes(keyHash);

@@ -5,13 +5,13 @@ import { planDeletion } from "./deletion.js";
 import { readSoon, storedObjects, writeOptions } from "./objects.js";
 import { groupResource } from "./refusals.js";
 import type { Registry } from "./registry.js";
-import { tallied } from "./tally.js";
+import { withWriteTally } from "./tally.js";
 import type { Deleted, Lost, Target, Writer } from "./types.js";
 import type { Admit } from "./write.js";
 
 /** Deletes an object, or marks it as being deleted; repeated if it was changed in between. */
 export async function deleteObject(registry: Registry, target: Target, options: DeleteOptions, by: Writer, admit: Admit): Promise<Deleted> {
-  const writer = tallied(by);
+  const writer = withWriteTally(by);
   let marked: KubeObject | undefined;
   return registry.onStored<Deleted>(target, writer, async (found): Promise<Once> => {
     // A kubelet or controller that saw the mark may remove the object first, and even recreate it. This request still counts as deleting it.

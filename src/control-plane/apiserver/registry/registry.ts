@@ -10,9 +10,9 @@ import { readSoon, storedObject, storedObjects } from "./objects.js";
 import { prepareNew } from "./prepare.js";
 import { groupResource, taken } from "./refusals.js";
 import type { TalliedWriter } from "./tally.js";
-import { Turns } from "./turns.js";
 import type { Lost, RowHooks, Saved, Target, Writer } from "./types.js";
 import { attempt, type Change, Write, type WriteParts } from "./write.js";
+import { WriteQueues } from "./write-queues.js";
 
 type Recent = (key: string) => CachedObject | undefined;
 interface Outcome {
@@ -39,14 +39,14 @@ export class Registry {
   readonly ids: Identifiers;
   readonly #hooks: ReadonlyMap<string, RowHooks>;
   readonly #recent: Recent;
-  readonly #turns: Turns;
+  readonly #turns: WriteQueues;
   readonly #shared = new SharedParts();
   constructor(store: ObjectStore, { hooks = new Map(), recent = () => undefined, ids = SYSTEM_IDENTIFIERS }: RegistryOptions = {}) {
     this.store = store;
     this.ids = ids;
     this.#hooks = hooks;
     this.#recent = recent;
-    this.#turns = new Turns(store.clock);
+    this.#turns = new WriteQueues(store.clock);
   }
   hooksOf(target: Target): RowHooks | undefined {
     return this.#hooks.get(`${target.row.group}/${target.row.resource}`);
@@ -106,11 +106,11 @@ export class Registry {
     const key = keyOf(target);
     const { clock } = this.store;
     const untilMs = clock.monotonicMs() + UPDATE_MS_MAX;
-    let outcome = this.#turns.isTaken(key) ? undefined : await this.#firstAttempt(key, writer, once);
+    let outcome = this.#turns.hasQueue(key) ? undefined : await this.#firstAttempt(key, writer, once);
     if (outcome !== undefined && outcome.kind !== "lost") return outcome as T;
     // The object that the lost attempt saw will be outdated after the other writers' turns.
-    if (this.#turns.isTaken(key)) outcome = undefined;
-    const endTurn = await this.#turns.take(key, writer.work?.signal);
+    if (this.#turns.hasQueue(key)) outcome = undefined;
+    const endTurn = await this.#turns.waitForTurn(key, writer.work?.signal);
     try {
       for (let tries = 1; tries < UPDATE_ATTEMPTS_MAX && clock.monotonicMs() < untilMs; tries++) {
         outcome = await (outcome === undefined ? this.#firstAttempt(key, writer, once) : once((outcome as Lost).current));

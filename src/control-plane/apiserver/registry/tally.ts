@@ -6,25 +6,25 @@ import type { Writer } from "./types.js";
  * shows whether the object may have been written. The counts are also passed on to the tally of the whole request.
  */
 export class Tally implements WriteTally {
-  readonly #request: WriteTally | undefined;
-  #open = 0;
+  readonly #requestTally: WriteTally | undefined;
+  #possiblyStored = 0;
   constructor(request: WriteTally | undefined) {
-    this.#request = request;
+    this.#requestTally = request;
   }
   get mayBeStored(): boolean {
-    return this.#open > 0;
+    return this.#possiblyStored > 0;
   }
   sent(): void {
-    this.#open++;
-    this.#request?.sent();
+    this.#possiblyStored++;
+    this.#requestTally?.sent();
   }
   refused(): void {
-    this.#open--;
-    this.#request?.refused();
+    this.#possiblyStored--;
+    this.#requestTally?.refused();
   }
 }
 
 export interface TalliedWriter extends Writer {
   readonly tally: Tally;
 }
-export const tallied = (writer: Writer): TalliedWriter => ({ ...writer, tally: new Tally(writer.tally) });
+export const withWriteTally = (writer: Writer): TalliedWriter => ({ ...writer, tally: new Tally(writer.tally) });

@@ -7,7 +7,7 @@ import { keyOf } from "./keys.js";
 import { fromStored, parseStored, readSoon, reusable, storedObjects, toStored, writeOptions } from "./objects.js";
 import { diesWithUpdate, type NewParts, nameNew, prepareChanged, prepareNew } from "./prepare.js";
 import { checkRevision, echoed, groupResource, revisionOnCreate } from "./refusals.js";
-import { type TalliedWriter, tallied } from "./tally.js";
+import { type TalliedWriter, withWriteTally } from "./tally.js";
 import type { Lost, Reservation, RowHooks, Saved, Target, Writer } from "./types.js";
 
 /** Validating admission, called with the complete object; throws a StatusError to refuse it. */
@@ -54,7 +54,7 @@ export class Write {
   constructor(target: Target, change: Change, writer: Writer) {
     this.target = target;
     this.change = change;
-    this.writer = tallied(writer);
+    this.writer = withWriteTally(writer);
   }
 }
 

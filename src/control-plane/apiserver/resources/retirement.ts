@@ -17,16 +17,16 @@ export class Retirement {
    * Calls `listener` once. That happens immediately if the shape is already retired, as it may be for a request that was queued. Returns
    * a function that unsubscribes.
    */
-  subscribe(retired: () => void): () => void {
-    if (this.#isRetired) retired();
-    else this.#listeners.add(retired);
+  subscribe(listener: () => void): () => void {
+    if (this.#isRetired) listener();
+    else this.#listeners.add(listener);
     return () => {
-      this.#listeners.delete(retired);
+      this.#listeners.delete(listener);
     };
   }
   retire(): void {
     if (this.#isRetired) return;
     this.#isRetired = true;
-    for (const retired of [...this.#listeners]) retired();
+    for (const listener of [...this.#listeners]) listener();
   }
 }

@@ -12,12 +12,12 @@ import { LateLoad, type LateParts } from "./late-load.js";
 import { CACHE_WAIT_MS, HISTORY_AT_START, INDEXED_OBJECTS_MIN, REWATCH_PAUSE_MS } from "./limits.js";
 import { Locked } from "./locked.js";
 import { Packer } from "./packed.js";
-import { pagesOf } from "./pages.js";
+import { readPages } from "./pages.js";
 import { before, EMPTY, type Snapshot } from "./snapshot.js";
 import { SortedObjects } from "./sorted-objects.js";
 import type { ObjectStore } from "./store.js";
 import { type Subscriber, Subscribers } from "./subscribers.js";
-import { KEY, type Term } from "./terms.js";
+import { KEY_FACET, type Term } from "./terms.js";
 import type { Stored } from "./types.js";
 
 const ignore = (): void => {};
@@ -179,7 +179,7 @@ export class Cacher {
   /** Returns a promise while the term's index is being built. Await it before calling `now` or `snapshot` with this term. */
   indexing(prefix: string, term: Term | undefined): Promise<void> | undefined {
     const resource = resourceOf(prefix);
-    if (term === undefined || term.facet === KEY || this.#packed.has(resource)) return undefined;
+    if (term === undefined || term.facet === KEY_FACET || this.#packed.has(resource)) return undefined;
     const count = prefix === resource ? this.amount(prefix).objects : this.#sorted.count(prefix);
     return count < INDEXED_OBJECTS_MIN ? undefined : this.#indexesOf(prefix).prepare(prefix, term.facet);
   }
@@ -188,7 +188,7 @@ export class Cacher {
   }
   /** Returns the current objects, starting at a key. With a term, objects that do not have its value may be left out. */
   now(prefix: string, from: string, term?: Term): Snapshot {
-    if (term?.facet === KEY) {
+    if (term?.facet === KEY_FACET) {
       const object = term.value >= from ? this.#objects.get(term.value) : undefined;
       return object === undefined ? EMPTY : { objects: [object], count: 1 };
     }
@@ -268,7 +268,7 @@ export class Cacher {
    */
   async #fill(at: number, span: Span, isWanted = (): boolean => true): Promise<number> {
     let revision = at;
-    for await (const page of pagesOf(this.#store, span, at, { isPatient: true })) {
+    for await (const page of readPages(this.#store, span, at, { isPatient: true })) {
       revision = page.revision;
       if (this.#stopped || !isWanted()) break;
       this.#replace(page.items, page.span);

@@ -4,34 +4,34 @@ import { asBuffer, type Bytes } from "../../../lib/base/index.js";
 // The patterns read member by member from the first character, so that a name elsewhere is never mistaken for a metadata field.
 // JSON in an unexpected form does not match, and the caller decodes the object instead.
 
-const TEXT = String.raw`"[^"\\]*"`;
-const ESCAPED_TEXT = String.raw`"[^"\\]*(?:\\.[^"\\]*)*"`;
+const PLAIN_STRING = String.raw`"[^"\\]*"`;
+const ESCAPED_STRING = String.raw`"[^"\\]*(?:\\.[^"\\]*)*"`;
 /** Matches a member whose value is a string, a number, a boolean or null. */
-const SCALAR = String.raw`${TEXT}:(?:${ESCAPED_TEXT}|[\w.-]+)`;
-const TO_METADATA = String.raw`\{(?:"(?:kind|apiVersion)":${TEXT},)*"metadata":\{`;
+const SCALAR_MEMBER = String.raw`${PLAIN_STRING}:(?:${ESCAPED_STRING}|[\w.-]+)`;
+const UP_TO_METADATA = String.raw`\{(?:"(?:kind|apiVersion)":${PLAIN_STRING},)*"metadata":\{`;
 const METADATA_NAME = '"metadata":{';
-const METADATA = new RegExp(TO_METADATA, "y");
-const UID = new RegExp(`${TO_METADATA}(?:${SCALAR},)*?"uid":${TEXT}`, "y");
-const LABELS = new RegExp(String.raw`${TO_METADATA}(?:${SCALAR},)*"labels":(\{(?:${TEXT}:${TEXT},?)*\})`, "y");
+const METADATA = new RegExp(UP_TO_METADATA, "y");
+const UID = new RegExp(`${UP_TO_METADATA}(?:${SCALAR_MEMBER},)*?"uid":${PLAIN_STRING}`, "y");
+const LABELS = new RegExp(String.raw`${UP_TO_METADATA}(?:${SCALAR_MEMBER},)*"labels":(\{(?:${PLAIN_STRING}:${PLAIN_STRING},?)*\})`, "y");
 /** This is enough for the names, the UID and typical labels. */
 const HEAD_BYTES_MAX = 2_048;
 
 /** Decodes the first bytes as Latin-1, so that string offsets equal byte offsets. */
-export const headOf = (value: Bytes): string => asBuffer(value).toString("latin1", 0, HEAD_BYTES_MAX);
+export const decodeHead = (value: Bytes): string => asBuffer(value).toString("latin1", 0, HEAD_BYTES_MAX);
 
-function endOf(pattern: RegExp, json: string): number | undefined {
+function findMatchEnd(pattern: RegExp, json: string): number | undefined {
   pattern.lastIndex = 0;
   return pattern.test(json) ? pattern.lastIndex : undefined;
 }
 /** Returns the offset of the member `metadata`, if only kind and apiVersion precede it. */
 export function metadataStart(json: string): number | undefined {
-  const end = endOf(METADATA, json);
+  const end = findMatchEnd(METADATA, json);
   return end && end - METADATA_NAME.length;
 }
 /** Returns the offset just after the member `metadata.uid`. */
-export const uidEnd = (json: string): number | undefined => endOf(UID, json);
+export const uidEnd = (json: string): number | undefined => findMatchEnd(UID, json);
 /** Returns the JSON of `metadata.labels`, which has no escaped quotes. Returns undefined if there are no labels in the expected position. */
-export function labelsIn(json: string): string | undefined {
+export function extractLabelsJson(json: string): string | undefined {
   LABELS.lastIndex = 0;
   return LABELS.exec(json)?.[1];
 }

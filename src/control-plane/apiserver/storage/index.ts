@@ -9,7 +9,7 @@ export { deepFreeze, type Encoded } from "./handover.js";
 export type { CacheChange } from "./history.js";
 export { spanOf } from "./keys.js";
 export { CREATED_TOGETHER_MAX } from "./limits.js";
-export { pagesOf } from "./pages.js";
+export { readPages } from "./pages.js";
 export { prefixedStore } from "./prefixed.js";
 export type { Snapshot } from "./snapshot.js";
 export { type Made, ObjectStore, type WriteOptions } from "./store.js";

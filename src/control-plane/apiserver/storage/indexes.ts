@@ -48,7 +48,7 @@ class Index {
   }
 }
 
-interface Source {
+interface IndexSource {
   readonly clock: Clock;
   all(prefix: string): Iterable<CachedObject>;
   isCurrent(object: CachedObject): boolean;
@@ -56,22 +56,22 @@ interface Source {
 
 /** Builds indexes on demand for the selectors that clients use, and evicts the least recently used one. */
 export class Indexes {
-  readonly #source: Source;
+  readonly #source: IndexSource;
   /** The indexes, least recently used first. */
-  readonly #all = new Map<string, Index>();
+  readonly #byId = new Map<string, Index>();
 
-  constructor(source: Source) {
+  constructor(source: IndexSource) {
     this.#source = source;
   }
 
   /** Returns a promise while the index is being built in steps. `prefix` names a resource, or a namespace in it. */
   prepare(prefix: string, facet: Facet): Promise<void> | undefined {
     const id = prefix + facet.id;
-    const index = this.#all.get(id) ?? this.#startBuild(prefix, facet);
-    this.#all.delete(id);
-    this.#all.set(id, index);
-    const [oldest] = this.#all.keys();
-    if (this.#all.size > INDEXES_MAX && oldest !== undefined) this.#all.delete(oldest);
+    const index = this.#byId.get(id) ?? this.#startBuild(prefix, facet);
+    this.#byId.delete(id);
+    this.#byId.set(id, index);
+    const [oldest] = this.#byId.keys();
+    if (this.#byId.size > INDEXES_MAX && oldest !== undefined) this.#byId.delete(oldest);
     return index.building;
   }
   #startBuild(prefix: string, facet: Facet): Index {
@@ -84,17 +84,17 @@ export class Indexes {
   async #build(index: Index): Promise<void> {
     const { clock, all, isCurrent } = this.#source;
     const slicer = new TimeSlicer(clock);
-    let seen = 0;
+    let visitedCount = 0;
     for (const object of all(index.prefix)) {
-      seen++;
-      if (seen % INDEXED_AT_ONCE === 0) await slicer.next();
+      visitedCount++;
+      if (visitedCount % INDEXED_AT_ONCE === 0) await slicer.next();
       // Objects that changed in the meantime were already indexed by `replace`.
       if (isCurrent(object)) index.add(object);
     }
   }
 
   replace(previous: CachedObject | undefined, object: CachedObject | undefined): void {
-    for (const index of this.#all.values()) {
+    for (const index of this.#byId.values()) {
       if (!(previous ?? object)?.key.startsWith(index.prefix)) continue;
       if (previous !== undefined) index.remove(previous);
       if (object !== undefined) index.add(object);
@@ -103,7 +103,7 @@ export class Indexes {
 
   /** Returns the objects that may have the term's value, or undefined if no complete index was prepared for `scope`. */
   snapshot(scope: string, { facet, value }: Term, { prefix, from }: { prefix: string; from: string }): Snapshot | undefined {
-    const index = this.#all.get(scope + facet.id);
+    const index = this.#byId.get(scope + facet.id);
     return index === undefined || index.building !== undefined ? undefined : index.snapshot(value, prefix, from);
   }
 }

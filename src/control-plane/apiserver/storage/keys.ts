@@ -15,10 +15,11 @@ export interface Span {
   readonly to: string;
 }
 /** The first text behind all that begin with the prefix, which is not empty. */
-export const behind = (prefix: string): string => `${prefix.slice(0, -1)}${String.fromCharCode(prefix.charCodeAt(prefix.length - 1) + 1)}`;
-export const spanOf = (prefix: string): Span => ({ from: prefix, to: behind(prefix) });
+export const prefixRangeEnd = (prefix: string): string =>
+  `${prefix.slice(0, -1)}${String.fromCharCode(prefix.charCodeAt(prefix.length - 1) + 1)}`;
+export const spanOf = (prefix: string): Span => ({ from: prefix, to: prefixRangeEnd(prefix) });
 /** The keys of all objects but those of these resources. */
 export function spansBeside(resources: readonly string[]): readonly Span[] {
   const left = [...resources].sort().map(spanOf);
-  return [ROOT, ...left.map(({ to }) => to)].map((from, i) => ({ from, to: left[i]?.from ?? behind(ROOT) }));
+  return [ROOT, ...left.map(({ to }) => to)].map((from, i) => ({ from, to: left[i]?.from ?? prefixRangeEnd(ROOT) }));
 }

@@ -1,5 +1,5 @@
 import { isDeadline } from "./errors.js";
-import { behind, ROOT, resourceOf, type Span } from "./keys.js";
+import { prefixRangeEnd, ROOT, resourceOf, type Span } from "./keys.js";
 import { PAGE_BYTES_MAX, PAGE_BYTES_MIN, PAGE_GROWTH, PAGE_KEYS_FIRST, PAGE_KEYS_MAX, PAGE_PATIENCE } from "./limits.js";
 import type { ObjectStore } from "./store.js";
 import type { Page, Stored } from "./types.js";
@@ -7,7 +7,7 @@ import type { Page, Stored } from "./types.js";
 // Reads a large key range from the store in pages, for example to fill the watch cache, and adapts the page size so
 // that no call times out.
 
-export interface Paging {
+export interface PagingOptions {
   /** The common prefix of all keys, which is used for metrics. */
   readonly prefix?: string;
   /** Limits the keys of one page, if the caller is unlikely to need more. */
@@ -24,7 +24,7 @@ class PageSize {
   #bytes = PAGE_BYTES_MAX;
   #keys = PAGE_KEYS_FIRST;
 
-  constructor({ keysMax = PAGE_KEYS_MAX, like }: Paging) {
+  constructor({ keysMax = PAGE_KEYS_MAX, like }: PagingOptions) {
     this.#keysMax = Math.min(keysMax, PAGE_KEYS_MAX);
     if (like !== undefined && like.objects > 0) this.#keys = this.#keysThatFit(like.bytes / like.objects);
   }
@@ -44,7 +44,7 @@ class PageSize {
     this.#keys = Math.min(this.#keys, PAGE_KEYS_FIRST);
   }
   /** Either the objects are larger than before, or the link is slow. Reading one key reveals their size without another timeout. */
-  timedOut(): void {
+  shrinkAfterTimeout(): void {
     this.#bytes = Math.max(PAGE_BYTES_MIN, this.#bytes / PAGE_GROWTH);
     this.#keys = 1;
   }
@@ -54,14 +54,14 @@ class PageSize {
  * Reads a span at one revision (0 for the newest), and yields each page with the range that it covers. A page's `more` and `count` refer
  * only to its resource.
  */
-export async function* pagesOf(
+export async function* readPages(
   store: ObjectStore,
   span: Span,
-  at: number,
-  paging: Paging = {},
+  requestedRevision: number,
+  paging: PagingOptions = {},
 ): AsyncGenerator<Page & { readonly span: Span }> {
   const size = new PageSize(paging);
-  for (let { from, to } = span, revision = at; ; ) {
+  for (let { from, to } = span, revision = requestedRevision; ; ) {
     const page = await readPage(store, { from, to, revision }, size, paging);
     const last = page.more ? page.items.at(-1) : undefined;
     const next = last === undefined ? to : `${last.key}\0`;
@@ -71,20 +71,25 @@ export async function* pagesOf(
     const resource = last === undefined ? "" : resourceOf(last.key);
     if (last === undefined) size.reset();
     else size.adaptTo(page.items.filter(({ key }) => key.startsWith(resource)));
-    const stopsAtResourceEnd = resource !== "" && behind(resource) < span.to;
+    const stopsAtResourceEnd = resource !== "" && prefixRangeEnd(resource) < span.to;
     from = next;
-    to = stopsAtResourceEnd ? behind(resource) : span.to;
+    to = stopsAtResourceEnd ? prefixRangeEnd(resource) : span.to;
     revision = page.revision;
   }
 }
 
-async function readPage(store: ObjectStore, range: Span & { readonly revision: number }, size: PageSize, paging: Paging): Promise<Page> {
+async function readPage(
+  store: ObjectStore,
+  range: Span & { readonly revision: number },
+  size: PageSize,
+  paging: PagingOptions,
+): Promise<Page> {
   const read = (callMs: number): Promise<Page> => store.page(paging.prefix ?? ROOT, { ...range, limit: size.keys, callMs });
   try {
     return await read(store.callMs);
   } catch (error) {
     if (!isDeadline(error)) throw error;
-    size.timedOut();
+    size.shrinkAfterTimeout();
     return read(paging.isPatient ? store.callMs * PAGE_PATIENCE : store.callMs);
   }
 }

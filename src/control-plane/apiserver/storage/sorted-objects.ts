@@ -1,5 +1,5 @@
 import type { CachedObject } from "./cached-object.js";
-import { behind } from "./keys.js";
+import { prefixRangeEnd } from "./keys.js";
 import { SORTED_RUN_MAX } from "./limits.js";
 import type { Snapshot } from "./snapshot.js";
 
@@ -51,12 +51,12 @@ export class SortedObjects {
   /** Like `below`, but unaffected by later changes. It costs a pointer for each run. */
   snapshot(prefix: string, from = prefix): Snapshot {
     const first = from < prefix ? prefix : from;
-    const { runs, count } = this.#between(first, behind(prefix));
+    const { runs, count } = this.#between(first, prefixRangeEnd(prefix));
     for (const run of runs) SHARED.add(run);
     return { objects: objectsOf(runs, 0, { prefix, first }), count };
   }
   count(prefix: string): number {
-    return this.#between(prefix, behind(prefix)).count;
+    return this.#between(prefix, prefixRangeEnd(prefix)).count;
   }
   #between(first: string, end: string): { readonly runs: readonly Run[]; readonly count: number } {
     const runs = first < end ? this.#runs.slice(this.#runOf(first), this.#runOf(end) + 1) : [];

@@ -8,12 +8,12 @@ export interface Subscriber {
   broken(): void;
 }
 
-interface Group {
+interface FacetGroup {
   readonly facet: Facet;
   readonly byValue: Map<string, Set<Subscriber>>;
 }
 /** Subscribers that want every change are registered under this term. */
-const ANY: Term = { facet: { id: "any", read: () => "" }, value: "" };
+const MATCH_ALL: Term = { facet: { id: "any", read: () => "" }, value: "" };
 
 /**
  * Routes each change in the watch cache to the watches that it concerns: among the watches of 5,000 nodes, a pod's
@@ -22,18 +22,18 @@ const ANY: Term = { facet: { id: "any", read: () => "" }, value: "" };
  */
 export class Subscribers {
   /** Groups subscribers by the prefix of a resource or namespace, and then by facet. */
-  readonly #groups = new Map<string, Map<string, Group>>();
+  readonly #groups = new Map<string, Map<string, FacetGroup>>();
 
   /** Returns a function that unsubscribes. */
-  add(prefix: string, subscriber: Subscriber, { facet, value } = ANY): () => void {
-    const groups = this.#groups.get(prefix) ?? new Map<string, Group>();
+  add(prefix: string, subscriber: Subscriber, { facet, value } = MATCH_ALL): () => void {
+    const groups = this.#groups.get(prefix) ?? new Map<string, FacetGroup>();
     const group = groups.get(facet.id) ?? { facet, byValue: new Map<string, Set<Subscriber>>() };
-    const all = group.byValue.get(value) ?? new Set();
-    group.byValue.set(value, all.add(subscriber));
+    const subscribers = group.byValue.get(value) ?? new Set();
+    group.byValue.set(value, subscribers.add(subscriber));
     this.#groups.set(prefix, groups.set(facet.id, group));
     return () => {
-      const wasSubscribed = all.delete(subscriber);
-      if (!wasSubscribed || all.size > 0) return;
+      const wasSubscribed = subscribers.delete(subscriber);
+      if (!wasSubscribed || subscribers.size > 0) return;
       group.byValue.delete(value);
       if (group.byValue.size === 0) groups.delete(facet.id);
       if (groups.size === 0) this.#groups.delete(prefix);
@@ -50,7 +50,7 @@ export class Subscribers {
       const newValue = change.object && facet.read(change.object);
       const oldValue = change.previous && facet.read(change.previous);
       if (newValue === UNKNOWN || oldValue === UNKNOWN) {
-        for (const all of byValue.values()) deliver(all, change);
+        for (const subscribers of byValue.values()) deliver(subscribers, change);
         continue;
       }
       if (newValue !== undefined) deliver(byValue.get(newValue), change);
@@ -61,7 +61,8 @@ export class Subscribers {
   /** Terminates the subscribers of one resource, or of all resources by default. */
   terminate(resource = ""): void {
     const groups = [...this.#groups].flatMap(([prefix, byFacet]) => (prefix.startsWith(resource) ? [...byFacet.values()] : []));
-    for (const subscriber of groups.flatMap(({ byValue }) => [...byValue.values()].flatMap((all) => [...all]))) subscriber.broken();
+    for (const subscriber of groups.flatMap(({ byValue }) => [...byValue.values()].flatMap((subscribers) => [...subscribers])))
+      subscriber.broken();
   }
 }
 

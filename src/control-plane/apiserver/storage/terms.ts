@@ -1,5 +1,5 @@
 import type { CachedObject } from "./cached-object.js";
-import { headOf, labelsIn } from "./head.js";
+import { decodeHead, extractLabelsJson } from "./head.js";
 
 // Lets the watch cache index objects by key, node or label without parsing their JSON. A `Facet` reads one such
 // property by string search, and a `Term` pairs it with the value that a selector requires.
@@ -20,38 +20,38 @@ export interface Term {
   readonly value: string;
 }
 
-export const KEY: Facet = { id: "key", read: ({ key }) => key };
-const NODE: Facet = { id: "node", read: ({ searchable: json }) => (json === undefined ? UNKNOWN : nodeIn(json)) };
+export const KEY_FACET: Facet = { id: "key", read: ({ key }) => key };
+const NODE_FACET: Facet = { id: "node", read: ({ searchable: json }) => (json === undefined ? UNKNOWN : findNodeName(json)) };
 
-export const keyTerm = (key: string): Term => ({ facet: KEY, value: key });
+export const keyTerm = (key: string): Term => ({ facet: KEY_FACET, value: key });
 /** Selects by `spec.nodeName`, which must not be empty. */
-export const nodeTerm = (node: string): Term => ({ facet: NODE, value: node });
+export const nodeTerm = (node: string): Term => ({ facet: NODE_FACET, value: node });
 export function labelTerm(key: string, value: string): Term {
   const field = `"${key}":"`;
-  return { facet: { id: field, read: ({ searchable: json }) => (json === undefined ? UNKNOWN : labelIn(json, field)) }, value };
+  return { facet: { id: field, read: ({ searchable: json }) => (json === undefined ? UNKNOWN : findLabelValue(json, field)) }, value };
 }
 
-type Json = string | Buffer;
+type RawJson = string | Buffer;
 const LABELS = '"labels":{';
 const NODE_NAME = '"nodeName":"';
 
 /** A substring search can only prove that there are no labels. A match may belong to a template, or to any field of a custom object. */
-function labelIn(json: Json, field: string): Found {
-  const labels = labelsIn(typeof json === "string" ? json : headOf(json));
+function findLabelValue(json: RawJson, field: string): Found {
+  const labels = extractLabelsJson(typeof json === "string" ? json : decodeHead(json));
   if (labels === undefined) return json.includes(LABELS) ? UNKNOWN : undefined;
-  const at = labels.indexOf(field);
-  return at < 0 ? undefined : textUpTo('"', labels, at + field.length);
+  const offset = labels.indexOf(field);
+  return offset < 0 ? undefined : sliceUpTo('"', labels, offset + field.length);
 }
 /**
  * If the JSON has exactly one `nodeName` member, the object has that node or none, wherever `spec` is. Parsing up to `spec` would mean
  * reading all of managedFields.
  */
-function nodeIn(json: Json): Found {
-  const at = json.indexOf(NODE_NAME);
-  if (at < 0) return undefined;
-  return json.includes(NODE_NAME, at + 1) ? UNKNOWN : textUpTo('"', json, at + NODE_NAME.length);
+function findNodeName(json: RawJson): Found {
+  const offset = json.indexOf(NODE_NAME);
+  if (offset < 0) return undefined;
+  return json.includes(NODE_NAME, offset + 1) ? UNKNOWN : sliceUpTo('"', json, offset + NODE_NAME.length);
 }
-function textUpTo(mark: string, json: Json, from: number): string {
-  const end = json.indexOf(mark, from);
+function sliceUpTo(delimiter: string, json: RawJson, from: number): string {
+  const end = json.indexOf(delimiter, from);
   return typeof json === "string" ? json.slice(from, end) : json.toString("utf8", from, end);
 }

@@ -11,13 +11,13 @@ export interface StaticToken {
 }
 
 /** Tokens are looked up by digest, so that the time of a lookup reveals nothing about them. */
-const digestOf = (token: string): string => createHash("sha256").update(token).digest("base64");
+const hashToken = (token: string): string => createHash("sha256").update(token).digest("base64");
 
 /** Authenticates the bearer tokens of --token-auth-file. If a token is listed twice, the last line counts, as in Kubernetes. */
 export function staticTokens(lines: readonly StaticToken[]): TokenSource {
-  const users = new Map(lines.map(({ token, name, uid, groups }) => [digestOf(token), userOf(name, groups, { uid })]));
+  const users = new Map(lines.map(({ token, name, uid, groups }) => [hashToken(token), userOf(name, groups, { uid })]));
   return forApiAlone(async (token) => {
-    const user = users.get(digestOf(token));
+    const user = users.get(hashToken(token));
     return user && { kind: "user", user };
   });
 }

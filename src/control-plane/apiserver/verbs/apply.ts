@@ -37,7 +37,7 @@ import { withOwnersOf, writeOf } from "./ownership.js";
 import { isLarge, noteBodySize, pause } from "./pieces.js";
 import type { outputOf } from "./respond.js";
 import { checkName, checkNamespace, saved, write } from "./write.js";
-import { parseYamlInTurn } from "./yaml-body.js";
+import { parseYamlWithoutBlocking } from "./yaml-body.js";
 
 interface Given {
   readonly value: JsonObject;
@@ -71,7 +71,7 @@ function asObject({ value, repeated }: ParsedYaml): Given {
 }
 async function parsedAsYaml(x: Exchange, text: string): Promise<ParsedYaml> {
   try {
-    return await parseYamlInTurn(x, text);
+    return await parseYamlWithoutBlocking(x, text);
   } catch (error) {
     throw yamlFailure(error);
   }

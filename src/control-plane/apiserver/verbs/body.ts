@@ -28,7 +28,7 @@ import { noteEmptied } from "./emptied.js";
 import type { Exchange } from "./exchange.js";
 import { bodyFormat, type Format } from "./negotiation.js";
 import { isLarge, noteBodySize, pause } from "./pieces.js";
-import { parseYamlInTurn } from "./yaml-body.js";
+import { parseYamlWithoutBlocking } from "./yaml-body.js";
 
 /** The body as an object of `kind` with its defaults; warnings or a 400 for what is not in the schema. */
 export async function bodyObject(
@@ -62,7 +62,7 @@ async function ofBytes(x: Exchange, kind: KindSchema, how: How): Promise<Decoded
     throw error instanceof DecodeError ? undecodable(error, bytes, kind) : error;
   }
 }
-export const yamlBodyOf = async (x: Exchange, bytes: Bytes): Promise<Body> => parsedYamlBody(await parseYamlInTurn(x, bytes));
+export const yamlBodyOf = async (x: Exchange, bytes: Bytes): Promise<Body> => parsedYamlBody(await parseYamlWithoutBlocking(x, bytes));
 
 type Versions = (apiVersion: string) => KindSchema | undefined;
 const versionsOf =

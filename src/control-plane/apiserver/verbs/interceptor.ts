@@ -14,13 +14,13 @@ export interface Interceptor {
   clientNameOf(user: Exchange["user"]): string;
   /** Called when authorization denies a request. */
   denied(user: Exchange["user"], info: Exchange["info"]): void;
-  request(x: Exchange, serve: (x: Exchange) => Promise<ApiResponse>): Promise<ApiResponse>;
+  request(exchange: Exchange, serve: (exchange: Exchange) => Promise<ApiResponse>): Promise<ApiResponse>;
   /** Called before a request for a non-resource path. Throws to reject it. */
   path(path: string, user: Exchange["user"]): void;
   /** While the interceptor is active, this is called with the response to each request from a socket, even one that was rejected early. */
   responded(request: ApiRequest, response: ApiResponse): void;
   /** Called for every watch, because the interceptor may become active while it is open. */
-  watch(x: Exchange, watch: InterceptedWatch): WatchOutlet;
+  watch(exchange: Exchange, watch: InterceptedWatch): WatchOutlet;
 }
 
 export interface InterceptedWatch {

@@ -23,16 +23,16 @@ export interface LazyList {
 }
 
 /** Yields the same bytes as `encodeValue` for the whole list. Throws immediately if the list cannot be encoded in this format. */
-export function listPieces(x: Exchange, list: LazyList, { format }: Output): Iterable<Bytes> {
+export function encodeListInPieces(exchange: Exchange, list: LazyList, { format }: Output): Iterable<Bytes> {
   if (format === "protobuf") {
     const kind = kindOf(list.frame);
     return { [Symbol.iterator]: () => protobufPieces(list, kind) };
   }
-  return { [Symbol.iterator]: () => (format === "json" ? jsonPieces(x, list) : yamlPieces(list)) };
+  return { [Symbol.iterator]: () => (format === "json" ? jsonPieces(exchange, list) : yamlPieces(list)) };
 }
 
 /** Collects small parts into a piece. Strings are joined first: converting each one to bytes takes four times as long. */
-class Piece {
+class PieceBuffer {
   #parts: Bytes[] = [];
   #text = "";
   size = 0;
@@ -57,20 +57,20 @@ class Piece {
 
 const ELEMENT_INDENT = "\n    ";
 
-function* jsonPieces(x: Exchange, list: LazyList): Generator<Bytes> {
-  const isPretty = wantsPretty(x.request.header("user-agent"), x.info.query);
-  const frame = jsonOf(x, list.frame);
-  const inside = frame.lastIndexOf("[]") + 1;
-  const piece = new Piece();
-  piece.add(frame.slice(0, inside));
+function* jsonPieces(exchange: Exchange, list: LazyList): Generator<Bytes> {
+  const isPretty = wantsPretty(exchange.request.header("user-agent"), exchange.info.query);
+  const frame = jsonOf(exchange, list.frame);
+  const itemsOffset = frame.lastIndexOf("[]") + 1;
+  const piece = new PieceBuffer();
+  piece.add(frame.slice(0, itemsOffset));
   for (let i = 0; i < list.length; i++) {
     if (i > 0) piece.add(",");
-    const json = list.encoded?.(i) ?? jsonOf(x, list.element(i)).trimEnd();
+    const json = list.encoded?.(i) ?? jsonOf(exchange, list.element(i)).trimEnd();
     if (typeof json !== "string") for (const part of json) piece.add(part);
     else piece.add(isPretty ? ELEMENT_INDENT + json.replaceAll("\n", ELEMENT_INDENT) : json);
     if (piece.size >= LIST_PIECE_BYTES) yield piece.take();
   }
-  piece.add(`${isPretty && list.length > 0 ? "\n  " : ""}${frame.slice(inside)}`);
+  piece.add(`${isPretty && list.length > 0 ? "\n  " : ""}${frame.slice(itemsOffset)}`);
   yield piece.take();
 }
 
@@ -78,45 +78,45 @@ function* jsonPieces(x: Exchange, list: LazyList): Generator<Bytes> {
 function* yamlPieces(list: LazyList): Generator<Bytes> {
   const frame = encodeYaml(list.frame);
   const empty = " []\n";
-  const at = frame.lastIndexOf(empty);
-  yield utf8(`${frame.slice(0, at)}${list.length === 0 ? empty : "\n"}`);
+  const itemsOffset = frame.lastIndexOf(empty);
+  yield utf8(`${frame.slice(0, itemsOffset)}${list.length === 0 ? empty : "\n"}`);
   for (let i = 0; i < list.length; i++) yield utf8(encodeYaml([list.element(i)]));
-  yield utf8(frame.slice(at + empty.length));
+  yield utf8(frame.slice(itemsOffset + empty.length));
 }
 
 /** Caches the sizes of encoded items for each kind of list, so that only the first list encodes them twice. */
-const SIZES = new WeakMap<KindSchema, WeakMap<object, number>>();
+const ITEM_SIZES = new WeakMap<KindSchema, WeakMap<object, number>>();
 /** Looking up a cached size counts as this many bytes of work. */
 const LOOKUP_BYTES = 16;
 
 /** The frame begins with the total size of the items, so they are measured first, as kube-apiserver does. */
 function* protobufPieces(list: LazyList, kind: KindSchema): Generator<Bytes> {
-  const sizes = SIZES.get(kind) ?? new WeakMap<object, number>();
-  SIZES.set(kind, sizes);
-  let announced = 0;
+  const sizes = ITEM_SIZES.get(kind) ?? new WeakMap<object, number>();
+  ITEM_SIZES.set(kind, sizes);
+  let declaredBytes = 0;
   for (let i = 0, work = 0; i < list.length; i++) {
-    const known = sizes.get(list.identity(i));
-    const size = known ?? encodeListItem(list.element(i), kind).length;
-    if (known === undefined) sizes.set(list.identity(i), size);
-    announced += size;
-    work += known === undefined ? size : LOOKUP_BYTES;
+    const cachedSize = sizes.get(list.identity(i));
+    const size = cachedSize ?? encodeListItem(list.element(i), kind).length;
+    if (cachedSize === undefined) sizes.set(list.identity(i), size);
+    declaredBytes += size;
+    work += cachedSize === undefined ? size : LOOKUP_BYTES;
     if (work < LIST_PIECE_BYTES) continue;
     work = 0;
     // An empty piece lets the caller yield to the event loop.
     yield NO_BYTES;
   }
-  const [head, tail] = encodeListFrame(list.frame, kind, announced);
-  const piece = new Piece();
+  const [head, tail] = encodeListFrame(list.frame, kind, declaredBytes);
+  const piece = new PieceBuffer();
   piece.add(head);
   for (let i = 0; i < list.length; i++) {
     const item = encodeListItem(list.element(i), kind);
     sizes.set(list.identity(i), item.length);
-    announced -= item.length;
+    declaredBytes -= item.length;
     piece.add(item);
     if (piece.size >= LIST_PIECE_BYTES) yield piece.take();
   }
   // An object that is decoded again may differ, if its schema has changed. The client's next attempt finds the new sizes.
-  if (announced !== 0) throw new Error("the items of a list changed their size");
+  if (declaredBytes !== 0) throw new Error("the items of a list changed their size");
   piece.add(tail);
   yield piece.take();
 }

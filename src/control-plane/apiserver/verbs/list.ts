@@ -6,9 +6,9 @@ import { convertedAhead, fromStored, prefixOf, showsStored, storedObjects } from
 import {
   CachedObject,
   decodeAhead,
-  pagesOf,
   RevisionCompacted,
   RevisionInFuture,
+  readPages,
   type Snapshot,
   type Stored,
   spanOf,
@@ -17,7 +17,7 @@ import { convertAhead, isConverted } from "./ahead.js";
 import { decodeContinue, encodeContinue } from "./continue-token.js";
 import { type Exchange, targetOf } from "./exchange.js";
 import { LARGE_BODY_BYTES, SELECTED_AT_ONCE, WHOLE_LIST_BYTES_MAX } from "./limits.js";
-import { type LazyList, listPieces } from "./list-pieces.js";
+import { encodeListInPieces, type LazyList } from "./list-pieces.js";
 import { MEDIA_TYPES, type Output } from "./negotiation.js";
 import { type ListOptions, listOptions } from "./options.js";
 import { encodeValue, type ListMeta, outputOf, partial, shaped, tableRow, warningHeaders } from "./respond.js";
@@ -66,9 +66,9 @@ export async function listResponse(x: Exchange, listed: Listed, output: Output):
   if (isLarge) {
     // Only converted objects are held by this list. All others belong to the cache.
     const heldBytes = showsStored(row, version) ? items.length * ITEM_REFERENCE_BYTES : bytes;
-    return { kind: "bytes", code: 200, headers, body: [], pieces: { ...listPieces(x, shown, output), heldBytes } };
+    return { kind: "bytes", code: 200, headers, body: [], pieces: { ...encodeListInPieces(x, shown, output), heldBytes } };
   }
-  const body = isJoined ? [...listPieces(x, shown, output)] : [await encodeValue(x, wholeOf(shown, output), output)];
+  const body = isJoined ? [...encodeListInPieces(x, shown, output)] : [await encodeValue(x, wholeOf(shown, output), output)];
   return { kind: "bytes", code: 200, headers, body };
 }
 
@@ -240,7 +240,7 @@ function cachedOr(x: Exchange, stored: Stored): CachedObject {
 async function* storePages({ api }: Exchange, { prefix, from, revision, limit, filter }: Scan & { readonly revision: number }) {
   const how = { prefix, like: api.cacher.amount(prefix), ...(limit > 0 && filter.all ? { keysMax: limit } : {}) };
   try {
-    yield* pagesOf(api.registry.store, { from, to: spanOf(prefix).to }, revision, how);
+    yield* readPages(api.registry.store, { from, to: spanOf(prefix).to }, revision, how);
   } catch (error) {
     throw error instanceof RevisionInFuture ? tooLarge(revision, api.cacher.revision) : error;
   }

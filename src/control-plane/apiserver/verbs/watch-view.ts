@@ -12,20 +12,20 @@ import type { Filter } from "./selection.js";
 type EventType = "ADDED" | "MODIFIED" | "DELETED" | "BOOKMARK" | "ERROR";
 
 /** A watch event before it is encoded. A deleted object is sent in its last state, with the revision that deleted it. */
-export interface ShownEvent {
+export interface ViewEvent {
   readonly type: EventType;
   readonly object: CachedObject;
   readonly revision: number;
   bytes: Bytes | undefined;
 }
-export const eventOf = (type: EventType, object: CachedObject, revision = object.revision): ShownEvent => ({
+export const eventOf = (type: EventType, object: CachedObject, revision = object.revision): ViewEvent => ({
   type,
   object,
   revision,
   bytes: undefined,
 });
 
-export interface Wanted {
+export interface WatchViewOptions {
   readonly output: Output;
   readonly options: ListOptions;
   readonly filter: Filter;
@@ -45,21 +45,21 @@ export class WatchView {
   readonly #unregister: () => void;
   #watchCount = 0;
   #lastChange: CacheChange | undefined;
-  #lastEvent: ShownEvent | undefined;
+  #lastEvent: ViewEvent | undefined;
 
-  private constructor(x: Exchange, { output, filter }: Wanted, encodingKey: string, unregister: () => void) {
-    this.prefix = prefixOf(targetOf(x));
-    this.#exchange = x;
+  private constructor(exchange: Exchange, { output, filter }: WatchViewOptions, encodingKey: string, unregister: () => void) {
+    this.prefix = prefixOf(targetOf(exchange));
+    this.#exchange = exchange;
     this.#output = output;
     this.#filter = filter;
     this.#encodingKey = encodingKey;
     this.#unregister = unregister;
   }
   /** Each call must be paired with one call of `leave`. */
-  static join(x: Exchange, wanted: Wanted): WatchView {
-    const { row, version } = x.found;
-    const { output, options } = wanted;
-    const included = x.info.query.get("includeObject") ?? "";
+  static join(exchange: Exchange, viewOptions: WatchViewOptions): WatchView {
+    const { row, version } = exchange.found;
+    const { output, options } = viewOptions;
+    const included = exchange.info.query.get("includeObject") ?? "";
     const encodingKey = listKey([
       row.group,
       version.name,
@@ -69,10 +69,10 @@ export class WatchView {
       included,
       String(row.custom?.serial ?? ""),
     ]);
-    const key = listKey([encodingKey, prefixOf(targetOf(x)), x.info.name, options.labelSelector, options.fieldSelector]);
-    const views = VIEWS.get(x.api) ?? new Map<string, WatchView>();
-    const view = views.get(key) ?? new WatchView(x, wanted, encodingKey, () => views.delete(key));
-    VIEWS.set(x.api, views.set(key, view));
+    const key = listKey([encodingKey, prefixOf(targetOf(exchange)), exchange.info.name, options.labelSelector, options.fieldSelector]);
+    const views = VIEWS.get(exchange.api) ?? new Map<string, WatchView>();
+    const view = views.get(key) ?? new WatchView(exchange, viewOptions, encodingKey, () => views.delete(key));
+    VIEWS.set(exchange.api, views.set(key, view));
     view.#watchCount++;
     return view;
   }
@@ -81,11 +81,11 @@ export class WatchView {
     if (this.#watchCount === 0) this.#unregister();
   }
 
-  shows(object: CachedObject | undefined): object is CachedObject {
+  selects(object: CachedObject | undefined): object is CachedObject {
     return object !== undefined && (this.#filter.all || this.#filter.matches(object));
   }
   /** Returns undefined if the change does not concern this view. */
-  eventOf(change: CacheChange): ShownEvent | undefined {
+  eventOf(change: CacheChange): ViewEvent | undefined {
     if (change === this.#lastChange) return this.#lastEvent;
     const event = this.#select(change);
     // A view with one watch would keep the objects alive for nothing.
@@ -93,45 +93,45 @@ export class WatchView {
     return event;
   }
   /** An object that enters or leaves the selection is added or deleted for these clients. */
-  #select({ key, object, previous, revision }: CacheChange): ShownEvent | undefined {
+  #select({ key, object, previous, revision }: CacheChange): ViewEvent | undefined {
     if (!key.startsWith(this.prefix)) return undefined;
-    if (this.shows(object)) return eventOf(this.shows(previous) ? "MODIFIED" : "ADDED", object);
-    return this.shows(previous) ? eventOf("DELETED", previous, revision) : undefined;
+    if (this.selects(object)) return eventOf(this.selects(previous) ? "MODIFIED" : "ADDED", object);
+    return this.selects(previous) ? eventOf("DELETED", previous, revision) : undefined;
   }
 
   /** Encodes a change once for all watches that receive it. */
-  sharedBytes(event: ShownEvent): Bytes {
-    event.bytes ??= event.object.memo(`${event.type} ${this.#encodingKey} ${event.revision}`, () => this.bytes(event));
+  sharedBytes(event: ViewEvent): Bytes {
+    event.bytes ??= event.object.memo(`${event.type} ${this.#encodingKey} ${event.revision}`, () => this.encodeEvent(event));
     return event.bytes;
   }
-  bytes(event: ShownEvent): Bytes {
+  encodeEvent(event: ViewEvent): Bytes {
     const text = this.storedText(event);
     if (text !== undefined) return utf8(text);
-    const stored = this.#isStored(event) ? event.object.storedJson(storedObjects(this.#exchange.found.row).decode) : undefined;
+    const stored = this.#canSendStoredJson(event) ? event.object.storedJson(storedObjects(this.#exchange.found.row).decode) : undefined;
     if (stored) return concatBytes([utf8(`{"type":"${event.type}","object":`), stored, utf8("}\n")]);
-    return this.#output.as === "Table" ? this.tableBytes(event, false) : this.frame(event.type, this.value(event));
+    return this.#output.as === "Table" ? this.tableBytes(event, false) : this.encodeFrame(event.type, this.toClientObject(event));
   }
   /** Returns the encoded event as a string if the cache holds the object as one. */
-  storedText(event: ShownEvent): string | undefined {
-    const text = this.#isStored(event) ? event.object.storedText : undefined;
+  storedText(event: ViewEvent): string | undefined {
+    const text = this.#canSendStoredJson(event) ? event.object.storedText : undefined;
     return text && eventText(event.type, text);
   }
-  #isStored({ object, revision }: ShownEvent): boolean {
+  #canSendStoredJson({ object, revision }: ViewEvent): boolean {
     const { row, version } = this.#exchange.found;
     return this.#output.as === "object" && this.#output.format === "json" && showsStored(row, version) && revision === object.revision;
   }
-  tableBytes(event: ShownEvent, hasColumns: boolean): Bytes {
-    return this.frame(event.type, this.#table(this.#decodeForClient(event), hasColumns));
+  tableBytes(event: ViewEvent, hasColumns: boolean): Bytes {
+    return this.encodeFrame(event.type, this.#table(this.#decodeForClient(event), hasColumns));
   }
   bookmark(metadata: KubeObject["metadata"], hasColumns: boolean): Bytes {
     const { row, version } = this.#exchange.found;
     const object: KubeObject = { kind: row.kind, apiVersion: apiVersionOf({ group: row.group, version: version.name }), metadata };
-    return this.frame("BOOKMARK", this.#output.as === "Table" ? this.#table(object, hasColumns) : this.#inRequestedForm(object));
+    return this.encodeFrame("BOOKMARK", this.#output.as === "Table" ? this.#table(object, hasColumns) : this.#inRequestedForm(object));
   }
-  value(event: ShownEvent): KubeObject {
+  toClientObject(event: ViewEvent): KubeObject {
     return this.#inRequestedForm(this.#decodeForClient(event));
   }
-  frame(type: EventType, object: KubeObject | Json): Bytes {
+  encodeFrame(type: EventType, object: KubeObject | Json): Bytes {
     if (this.#output.format !== "protobuf") return utf8(eventText(type, encodeJson(object)));
     return lengthPrefixed(encodeWatchEvent(type, encodeProtobuf(object as KubeObject, kindOf(object as KubeObject))));
   }
@@ -145,16 +145,17 @@ export class WatchView {
   }
   #table(object: KubeObject, hasColumns: boolean): KubeObject {
     // Ages are those of the moment at which the event is sent, not of the request.
-    const now = { ...this.#exchange, nowMs: this.#exchange.api.clock.wallMs() };
-    return table(now, [object], this.#metaVersion(), { resourceVersion: object.metadata.resourceVersion ?? "" }, hasColumns);
+    const exchangeNow = { ...this.#exchange, nowMs: this.#exchange.api.clock.wallMs() };
+    return table(exchangeNow, [object], this.#metaVersion(), { resourceVersion: object.metadata.resourceVersion ?? "" }, hasColumns);
   }
-  #decodeForClient({ object, revision }: ShownEvent): KubeObject {
+  #decodeForClient({ object, revision }: ViewEvent): KubeObject {
     const { row, version } = this.#exchange.found;
     // If a webhook converts the kind, the object is in the client's version already.
     const stored = object.object(storedObjects(row).decode);
-    const at = revision === object.revision ? stored : { ...stored, metadata: { ...stored.metadata, resourceVersion: String(revision) } };
-    if (!version.conversion) return at;
-    const converted = version.conversion.fromStored([at]);
+    const atRevision =
+      revision === object.revision ? stored : { ...stored, metadata: { ...stored.metadata, resourceVersion: String(revision) } };
+    if (!version.conversion) return atRevision;
+    const converted = version.conversion.fromStored([atRevision]);
     return (converted as readonly KubeObject[])[0] as KubeObject;
   }
 }

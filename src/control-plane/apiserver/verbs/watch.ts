@@ -22,7 +22,7 @@ import { type ListOptions, listOptions } from "./options.js";
 import { outputOf, warningHeaders } from "./respond.js";
 import { badRevision } from "./revisions.js";
 import { filterOf } from "./selection.js";
-import { eventOf, type ShownEvent, type Wanted, WatchView } from "./watch-view.js";
+import { eventOf, type ViewEvent, WatchView, type WatchViewOptions } from "./watch-view.js";
 
 const INITIAL_EVENTS_END = "k8s.io/initial-events-end";
 
@@ -60,7 +60,7 @@ async function beginning(x: Exchange, options: ListOptions): Promise<Begin> {
   return { kind: "after", revision };
 }
 
-interface Plan extends Wanted {
+interface Plan extends WatchViewOptions {
   readonly begin: Begin;
 }
 
@@ -107,7 +107,7 @@ class Watch {
     this.#plan = plan;
     this.#view = WatchView.join(x, plan);
     this.#unsubscribe.push(() => this.#view.leave());
-    const errorFrame = (error: StatusError): Bytes => this.#view.frame("ERROR", error.status as unknown as Json);
+    const errorFrame = (error: StatusError): Bytes => this.#view.encodeFrame("ERROR", error.status as unknown as Json);
     this.#outlet = x.api.interceptor?.watch(x, { sink, stop: () => this.#stop(), errorFrame });
     this.#sink = this.#outlet ?? sink;
     this.#resource = prefixOf({ row: x.found.row, namespace: "" });
@@ -239,7 +239,7 @@ class Watch {
   /** Initial events are specific to this watch, so their bytes are not cached. */
   #show(object: CachedObject): void {
     if (!object.isReadable) return this.#failWith(object);
-    if (this.#view.shows(object)) this.#send(eventOf("ADDED", object), true);
+    if (this.#view.selects(object)) this.#send(eventOf("ADDED", object), true);
   }
 
   change(change: CacheChange): void {
@@ -261,7 +261,7 @@ class Watch {
     if (event !== undefined) this.#send(event, false);
   }
 
-  #send(event: ShownEvent, isInitial: boolean): void {
+  #send(event: ViewEvent, isInitial: boolean): void {
     if (this.#over) return;
     const { type, object, revision } = event;
     if (revision > this.#newestRevision) this.#newestRevision = revision;
@@ -273,12 +273,12 @@ class Watch {
     }
     if (!isInitial) return this.#write(this.#view.sharedBytes(event));
     const text = this.#view.storedText(event);
-    if (text === undefined) this.#write(this.#view.bytes(event));
+    if (text === undefined) this.#write(this.#view.encodeEvent(event));
     else this.#writeText(text);
   }
-  #toShare(event: ShownEvent): Parameters<NonNullable<ByteSink["share"]>>[0] {
+  #toShare(event: ViewEvent): Parameters<NonNullable<ByteSink["share"]>>[0] {
     const { key, size } = event.object;
-    return { type: event.type, key: key.slice(this.#resource.length), length: size, object: () => this.#view.value(event) };
+    return { type: event.type, key: key.slice(this.#resource.length), length: size, object: () => this.#view.toClientObject(event) };
   }
 
   #bookmark(metadata: { readonly annotations?: { [key: string]: string } }, revision = this.#x.api.cacher.revision): void {
@@ -305,7 +305,7 @@ class Watch {
   #error(error: StatusError): void {
     this.#stop();
     this.#writeSlice();
-    this.#sink.write(this.#view.frame("ERROR", error.status as unknown as Json));
+    this.#sink.write(this.#view.encodeFrame("ERROR", error.status as unknown as Json));
     this.#sink.end();
   }
   #write(bytes: Bytes): void {

@@ -14,12 +14,12 @@ const PARSERS = new WeakMap<Clock, { readonly ordinary: RoundRobin; readonly lar
  * Parses a YAML request body. A long one is parsed in steps, between which other requests are served. Throws or rejects
  * with DecodeError or StatusError.
  */
-export function parseYamlInTurn(x: Exchange, body: Bytes | string): Soon<ParsedYaml> {
+export function parseYamlWithoutBlocking(exchange: Exchange, body: Bytes | string): Soon<ParsedYaml> {
   if (body.length < STEPPED_YAML_BYTES) return parseYaml(body);
-  const { clock } = x.api;
+  const { clock } = exchange.api;
   const parsers = PARSERS.get(clock) ?? { ordinary: new RoundRobin(clock), large: new JobQueue(clock, LARGE_YAML_LIMITS) };
   PARSERS.set(clock, parsers);
-  const steps = untilRequestEnds(parseYamlSteps(body), x.work);
+  const steps = untilRequestEnds(parseYamlSteps(body), exchange.work);
   if (body.length < LARGE_BODY_BYTES) return parsers.ordinary.finish(steps);
   if (parsers.large.isFull) throw tooManyRequests("Too many requests, please try again later.", 1);
   return parsers.large.finish(steps);

@@ -1,5 +1,5 @@
 import type { EndpointSlice, Ingress, LoadBalancerIngress, Node, Service } from "../../../kube/api/index.js";
-import { isNodeReady, livePorts, type PortReport, portKey, reportsAddons } from "../../../kube/meta/index.js";
+import { isNodeReady, type PortReport, portKey, readPortReport, reportsAddons } from "../../../kube/meta/index.js";
 import { isBackend, relayedPorts } from "../balancing/index.js";
 
 // Computes the addresses for the status of LoadBalancer Services and Ingresses. There is no external load balancer:
@@ -7,23 +7,23 @@ import { isBackend, relayedPorts } from "../balancing/index.js";
 // are published.
 
 /** A node that can accept load balancer traffic. */
-export interface Entrance {
+export interface BalancerNode {
   readonly addresses: readonly string[];
   readonly report: PortReport;
 }
-export const entrancesOf = (nodes: readonly Node[]): readonly Entrance[] =>
+export const findBalancerNodes = (nodes: readonly Node[]): readonly BalancerNode[] =>
   nodes.filter(isBackend).flatMap((node) => {
-    const report = livePorts(node, "load-balancer");
+    const report = readPortReport(node, "load-balancer");
     return report === undefined ? [] : [{ addresses: report.addresses.map((ip) => addressForPods(ip, node)), report }];
   });
 /** A machine without a network has only its loopback address, which in a pod means the pod itself. The node's address in its pod CIDR replaces it. */
 function addressForPods(ip: string, { spec }: Node): string {
-  const bytes = spec?.podCIDR?.split("/")[0]?.split(".") ?? [];
-  return ip.startsWith("127.") && bytes.length === 4 ? bytes.with(3, String(Number(bytes[3]) + 1)).join(".") : ip;
+  const octets = spec?.podCIDR?.split("/")[0]?.split(".") ?? [];
+  return ip.startsWith("127.") && octets.length === 4 ? octets.with(3, String(Number(octets[3]) + 1)).join(".") : ip;
 }
 
 export interface BalancerFacts {
-  readonly entrances: readonly Entrance[];
+  readonly balancerNodes: readonly BalancerNode[];
   readonly nodes: readonly Node[];
   /** Holds the Service's own EndpointSlices. */
   readonly slices: readonly EndpointSlice[];
@@ -31,29 +31,29 @@ export interface BalancerFacts {
   readonly api: EndpointSlice | undefined;
 }
 /** Returns the addresses of the machines that have all ports of the Service open, IPv4 first. */
-export function balancerAddresses(service: Service, { entrances, nodes, slices, api }: BalancerFacts): readonly LoadBalancerIngress[] {
+export function balancerAddresses(service: Service, { balancerNodes, nodes, slices, api }: BalancerFacts): readonly LoadBalancerIngress[] {
   const servicePorts = relayedPorts(service);
   const hasIpv6 = service.spec.clusterIPs?.some(isIpv6) === true;
-  const open = entrances.flatMap(({ addresses, report }) => {
+  const candidates = balancerNodes.flatMap(({ addresses, report }) => {
     const opened = report.balancers[service.metadata.uid] ?? {};
-    const ports = servicePorts.map((one) => ({ port: opened[portKey(one)] ?? 0, protocol: one.protocol ?? "TCP" }));
+    const ports = servicePorts.map((entry) => ({ port: opened[portKey(entry)] ?? 0, protocol: entry.protocol ?? "TCP" }));
     if (ports.length === 0 || ports.some(({ port }) => port === 0)) return [];
     const ipMode = report.hasFilter ? ("VIP" as const) : ("Proxy" as const);
     return addresses.filter((ip) => hasIpv6 || !isIpv6(ip)).map((ip) => ({ ip, ipMode, ports }));
   });
   // Every node routes these addresses to the Service, so a false report could otherwise cut the nodes off from a master.
-  const usesApiPort = servicePorts.some(({ port, protocol }) => protocol !== "UDP" && api?.ports?.some((one) => one.port === port));
-  const masters = usesApiPort ? (api?.endpoints ?? []).flatMap(({ addresses }) => addresses) : [];
-  const all = sortByAddress(open.filter(({ ip }) => !masters.includes(ip)));
-  if (service.spec.externalTrafficPolicy !== "Local") return all;
+  const usesApiPort = servicePorts.some(({ port, protocol }) => protocol !== "UDP" && api?.ports?.some((entry) => entry.port === port));
+  const apiServerAddresses = usesApiPort ? (api?.endpoints ?? []).flatMap(({ addresses }) => addresses) : [];
+  const published = sortByAddress(candidates.filter(({ ip }) => !apiServerAddresses.includes(ip)));
+  if (service.spec.externalTrafficPolicy !== "Local") return published;
   // Machines without a pod drop the traffic. If there is no pod at all, keep all addresses, because installers wait for one.
   const withPods = addressesWithPods(nodes, slices);
-  return all.some(({ ip }) => withPods.has(ip)) ? all.filter(({ ip }) => withPods.has(ip)) : all;
+  return published.some(({ ip }) => withPods.has(ip)) ? published.filter(({ ip }) => withPods.has(ip)) : published;
 }
 function addressesWithPods(nodes: readonly Node[], slices: readonly EndpointSlice[]): ReadonlySet<string> {
   const ready = slices.flatMap(({ endpoints }) => endpoints ?? []).filter(({ conditions }) => conditions?.ready !== false);
   const names = new Set(ready.map(({ nodeName }) => nodeName));
-  return new Set(nodes.filter(({ metadata }) => names.has(metadata.name)).flatMap(addressesOf));
+  return new Set(nodes.filter(({ metadata }) => names.has(metadata.name)).flatMap(nodeAddresses));
 }
 
 const HTTP_PORT = 80;
@@ -61,16 +61,16 @@ type IngressAddress = NonNullable<NonNullable<NonNullable<Ingress["status"]>["lo
 /** Returns the addresses of the live nodes that serve Ingresses. Nodes before 0.4.0 write their own, which are kept while they are ready. */
 export function ingressAddresses(ingress: Ingress, nodes: readonly Node[]): readonly IngressAddress[] {
   const reported = nodes.flatMap((node): readonly IngressAddress[] => {
-    const { addresses: [ip] = [], ingress: open = [] } = livePorts(node, "ingress") ?? {};
-    if (ip === undefined || open.length === 0) return [];
-    return [open[0] === HTTP_PORT ? { ip } : { ip, ports: open.map((port) => ({ port, protocol: "TCP" })) }];
+    const { addresses: [ip] = [], ingress: openPorts = [] } = readPortReport(node, "ingress") ?? {};
+    if (ip === undefined || openPorts.length === 0) return [];
+    return [openPorts[0] === HTTP_PORT ? { ip } : { ip, ports: openPorts.map((port) => ({ port, protocol: "TCP" })) }];
   });
-  const legacyAddresses = new Set(nodes.filter((node) => !reportsAddons(node) && isNodeReady(node)).flatMap(addressesOf));
+  const legacyAddresses = new Set(nodes.filter((node) => !reportsAddons(node) && isNodeReady(node)).flatMap(nodeAddresses));
   return sortByAddress([...(ingress.status?.loadBalancer?.ingress ?? []).filter(({ ip = "" }) => legacyAddresses.has(ip)), ...reported]);
 }
 
 const isIpv6 = (ip: string): boolean => ip.includes(":");
-const addressesOf = ({ status }: Node): readonly string[] => (status?.addresses ?? []).map(({ address }) => address);
+const nodeAddresses = ({ status }: Node): readonly string[] => (status?.addresses ?? []).map(({ address }) => address);
 /** Also removes duplicates, because nodes may share a machine. */
 function sortByAddress<T extends { readonly ip?: string }>(entries: readonly T[]): readonly T[] {
   const unique = new Map(entries.map((entry) => [`${isIpv6(entry.ip ?? "") ? 6 : 4} ${entry.ip}`, entry]));

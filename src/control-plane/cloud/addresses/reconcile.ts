@@ -1,6 +1,6 @@
 import { type EndpointSlice, type Ingress, type Node, RESOURCES, type Service } from "../../../kube/api/index.js";
 import { type Informer, isNotFound, keyOf, timeText } from "../../../kube/client/index.js";
-import { addonFacts, equalJson, isOwnIngress, type Json, reportsAddons } from "../../../kube/meta/index.js";
+import { addonFingerprint, equalJson, hasTrimastIngressClass, type Json, reportsAddons } from "../../../kube/meta/index.js";
 import {
   type ControllerContext,
   type ControllerRow,
@@ -9,7 +9,7 @@ import {
   watching,
 } from "../../controllers/framework/types.js";
 import { isBackend, isConcerned, markReason, statusPatch, wantsBalancer } from "../balancing/index.js";
-import { balancerAddresses, type Entrance, entrancesOf, ingressAddresses } from "./plan.js";
+import { type BalancerNode, balancerAddresses, findBalancerNodes, ingressAddresses } from "./plan.js";
 
 // Two controllers that publish the addresses of nodes in the status of LoadBalancer Services and Ingresses. The nodes
 // run the load balancer and the ingress proxy as built-in add-ons, and report their open ports in annotations. A
@@ -18,7 +18,7 @@ import { balancerAddresses, type Entrance, entrancesOf, ingressAddresses } from 
 const SERVICE_LABEL = "kubernetes.io/service-name";
 const BY_SERVICE = "addresses/service";
 /** The reason in the condition that marks a Service's address as set by this controller. */
-const REASON = "NodePortsOpen";
+const CONDITION_REASON = "NodePortsOpen";
 const WORKERS = 2;
 
 /** Writes the addresses of live nodes into the status of LoadBalancer Services, as k3s' ServiceLB does. */
@@ -40,9 +40,9 @@ export const ingressAddressRow: ControllerRow = {
 
 /** Enqueues `keys` when a node is added or removed, changes its readiness, or reports other ports. */
 export function watchingAddons(nodes: Informer<Node>, keys: () => Iterable<string>): Watch {
-  const fingerprintOf = (node: Node): string => `${isBackend(node)} ${addonFacts(node)}`;
+  const nodeFingerprint = (node: Node): string => `${isBackend(node)} ${addonFingerprint(node)}`;
   return watching(nodes, (node, { kind, old = node }) => {
-    const isChanged = kind === "update" ? fingerprintOf(old) !== fingerprintOf(node) : reportsAddons(node);
+    const isChanged = kind === "update" ? nodeFingerprint(old) !== nodeFingerprint(node) : reportsAddons(node);
     return isChanged ? keys() : undefined;
   });
 }
@@ -51,35 +51,40 @@ function createBalancerController({ client, informers, clock, events }: Controll
   const services = informers.of<Service>(RESOURCES.services);
   const nodes = informers.of<Node>(RESOURCES.nodes);
   const slices = informers.of<EndpointSlice>(RESOURCES.endpointSlices);
-  const serviceOf = ({ metadata }: EndpointSlice): string => `${metadata.namespace}/${metadata.labels?.[SERVICE_LABEL]}`;
-  slices.addIndex(BY_SERVICE, (slice) => [serviceOf(slice)]);
-  const isLocal = (key: string): boolean => services.lister.get(key)?.spec.externalTrafficPolicy === "Local";
+  const serviceKey = ({ metadata }: EndpointSlice): string => `${metadata.namespace}/${metadata.labels?.[SERVICE_LABEL]}`;
+  slices.addIndex(BY_SERVICE, (slice) => [serviceKey(slice)]);
+  const hasLocalTrafficPolicy = (key: string): boolean => services.lister.get(key)?.spec.externalTrafficPolicy === "Local";
   // Reports are parsed once for all Services.
-  let entrances: readonly Entrance[] | undefined;
+  let balancerNodes: readonly BalancerNode[] | undefined;
   const nodesChanged = (): readonly string[] => {
-    entrances = undefined;
+    balancerNodes = undefined;
     return services.lister.list().filter(isConcerned).map(keyOf);
   };
   return {
     watches: [
       watching(services, (service) => (isConcerned(service) ? [keyOf(service)] : undefined)),
-      watching(slices, (slice) => [serviceOf(slice)].filter(isLocal)),
+      watching(slices, (slice) => [serviceKey(slice)].filter(hasLocalTrafficPolicy)),
       watchingAddons(nodes, nodesChanged),
     ],
     reconcile: async (key) => {
       const service = services.lister.get(key);
       if (service === undefined) return undefined;
-      const all = nodes.lister.list();
+      const allNodes = nodes.lister.list();
       // If no node reports add-ons, simulated (hollow) nodes assign their own addresses.
-      if (markReason(service) !== REASON && !all.some(reportsAddons)) return undefined;
-      entrances ??= entrancesOf(all);
-      const facts = { entrances, nodes: all, slices: slices.lister.by(BY_SERVICE, key), api: slices.lister.get("default/kubernetes") };
+      if (markReason(service) !== CONDITION_REASON && !allNodes.some(reportsAddons)) return undefined;
+      balancerNodes ??= findBalancerNodes(allNodes);
+      const facts = {
+        balancerNodes,
+        nodes: allNodes,
+        slices: slices.lister.by(BY_SERVICE, key),
+        api: slices.lister.get("default/kubernetes"),
+      };
       const addresses = wantsBalancer(service) ? balancerAddresses(service, facts) : [];
-      const status = statusPatch(service, addresses, timeText(clock.wallMs()), REASON);
+      const status = statusPatch(service, addresses, timeText(clock.wallMs()), CONDITION_REASON);
       if (status === undefined) return undefined;
       const { name, namespace, resourceVersion } = service.metadata;
-      const writes = client.resource<Service>(RESOURCES.services, namespace).unread;
-      await writes.patch(name, "merge", { metadata: { resourceVersion }, status }, { subresource: "status" }).catch(ignoreNotFound);
+      const api = client.resource<Service>(RESOURCES.services, namespace).unread;
+      await api.patch(name, "merge", { metadata: { resourceVersion }, status }, { subresource: "status" }).catch(ignoreNotFound);
       if (addresses.length > 0) events.event(service, "Normal", "EnsuredLoadBalancer", "Ensured load balancer");
       return undefined;
     },
@@ -91,19 +96,19 @@ function createIngressController({ client, informers }: ControllerContext): Runn
   const nodes = informers.of<Node>(RESOURCES.nodes);
   return {
     watches: [
-      watching(ingresses, (ingress) => (isOwnIngress(ingress) ? [keyOf(ingress)] : undefined)),
-      watchingAddons(nodes, () => ingresses.lister.list().filter(isOwnIngress).map(keyOf)),
+      watching(ingresses, (ingress) => (hasTrimastIngressClass(ingress) ? [keyOf(ingress)] : undefined)),
+      watchingAddons(nodes, () => ingresses.lister.list().filter(hasTrimastIngressClass).map(keyOf)),
     ],
     reconcile: async (key) => {
       const ingress = ingresses.lister.get(key);
-      const all = nodes.lister.list();
-      if (ingress === undefined || !isOwnIngress(ingress) || !all.some(reportsAddons)) return undefined;
-      const addresses = ingressAddresses(ingress, all);
+      const allNodes = nodes.lister.list();
+      if (ingress === undefined || !hasTrimastIngressClass(ingress) || !allNodes.some(reportsAddons)) return undefined;
+      const addresses = ingressAddresses(ingress, allNodes);
       if (equalJson((ingress.status?.loadBalancer?.ingress ?? []) as Json, addresses as Json)) return undefined;
       const { name, namespace, resourceVersion } = ingress.metadata;
       const patch = { metadata: { resourceVersion }, status: { loadBalancer: { ingress: addresses } } };
-      const writes = client.resource<Ingress>(RESOURCES.ingresses, namespace).unread;
-      await writes.patch(name, "merge", patch, { subresource: "status" }).catch(ignoreNotFound);
+      const api = client.resource<Ingress>(RESOURCES.ingresses, namespace).unread;
+      await api.patch(name, "merge", patch, { subresource: "status" }).catch(ignoreNotFound);
       return undefined;
     },
   };

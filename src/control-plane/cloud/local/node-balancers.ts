@@ -29,7 +29,7 @@ export class NodeBalancers {
   readonly #options: NodeBalancersOptions;
   readonly #task: DelayedTask;
   /** Holds the open balancers by Service UID. */
-  readonly #open = new Map<string, { readonly fingerprint: string; readonly balancer: Balancer }>();
+  readonly #openBalancers = new Map<string, { readonly fingerprint: string; readonly balancer: Balancer }>();
   /** Records why a Service has no ports on this machine, so that each reason is reported only once. */
   #problems = new Map<string, string>();
   readonly #stopListening: (() => void)[] = [];
@@ -45,65 +45,72 @@ export class NodeBalancers {
     await this.#reconcile();
     if (this.#isClosed) return;
     const { informers, nodeName } = this.#options;
-    const changed = (): void => this.#task.after(DEBOUNCE_MS);
-    const nodeChanged = (old: Node, now: Node): void => {
-      if (now.metadata.name === nodeName && servesLoadBalancers(old) !== servesLoadBalancers(now)) changed();
+    const scheduleReconcile = (): void => this.#task.after(DEBOUNCE_MS);
+    const nodeChanged = (old: Node, current: Node): void => {
+      if (current.metadata.name === nodeName && servesLoadBalancers(old) !== servesLoadBalancers(current)) scheduleReconcile();
     };
     this.#stopListening.push(
-      informers.of<Service>(RESOURCES.services).addHandlers({ add: changed, update: changed, delete: changed }),
+      informers
+        .of<Service>(RESOURCES.services)
+        .addHandlers({ add: scheduleReconcile, update: scheduleReconcile, delete: scheduleReconcile }),
       informers.of<Node>(RESOURCES.nodes).addHandlers({ update: nodeChanged }),
     );
-    changed();
+    scheduleReconcile();
   }
   close(): void {
     this.#isClosed = true;
     for (const stop of this.#stopListening) stop();
     this.#task.stop();
-    for (const { balancer } of this.#open.values()) balancer.close();
+    for (const { balancer } of this.#openBalancers.values()) balancer.close();
   }
 
   /**
    * Opens and closes ports to match the Services. Resolves with false if a port failed, so that the task is retried.
    */
   async #reconcile(): Promise<boolean> {
-    const services = this.#services();
-    const desired = new Map(services.map((service) => [service.metadata.uid, fingerprintOf(service)]));
-    for (const [uid, { fingerprint, balancer }] of this.#open) {
+    const services = this.#servicesByPriority();
+    const desired = new Map(services.map((service) => [service.metadata.uid, listenerFingerprint(service)]));
+    for (const [uid, { fingerprint, balancer }] of this.#openBalancers) {
       if (desired.get(uid) === fingerprint) continue;
       balancer.close();
-      this.#open.delete(uid);
+      this.#openBalancers.delete(uid);
     }
     const problems = new Map<string, string>();
     for (const service of services) {
       const { uid } = service.metadata;
-      if (this.#open.has(uid) || this.#isClosed) continue;
+      if (this.#openBalancers.has(uid) || this.#isClosed) continue;
       await this.#openPorts(service).catch(({ message }: Error) => {
         problems.set(uid, message);
         if (this.#problems.get(uid) !== message) this.#recordProblem(service, message);
       });
     }
     this.#problems = problems;
-    if (!this.#isClosed) this.#options.report(Object.fromEntries([...this.#open].map(([uid, { balancer }]) => [uid, balancer.ports])));
+    if (!this.#isClosed)
+      this.#options.report(Object.fromEntries([...this.#openBalancers].map(([uid, { balancer }]) => [uid, balancer.ports])));
     return problems.size === 0;
   }
   /**
    * Returns the Services in order of their priority for a port: first those that already have this machine's address, as after a restart,
    * then the oldest.
    */
-  #services(): readonly Service[] {
+  #servicesByPriority(): readonly Service[] {
     const { informers, nodeName, address } = this.#options;
     const node = informers.of<Node>(RESOURCES.nodes).lister.get(nodeName);
     if (node === undefined || !servesLoadBalancers(node)) return [];
-    const isHere = ({ status }: Service): number => Number(status?.loadBalancer?.ingress?.some(({ ip }) => ip === address) ?? false);
+    const hasLocalAddress = ({ status }: Service): number =>
+      Number(status?.loadBalancer?.ingress?.some(({ ip }) => ip === address) ?? false);
     const services = informers.of<Service>(RESOURCES.services).lister.list().filter(wantsBalancer);
-    return services.filter((service) => relayedPorts(service).length > 0).sort((a, b) => isHere(b) - isHere(a) || byAge(a, b));
+    return services
+      .filter((service) => relayedPorts(service).length > 0)
+      .sort((a, b) => hasLocalAddress(b) - hasLocalAddress(a) || byAge(a, b));
   }
   async #openPorts(service: Service): Promise<void> {
-    const used = [...this.#open.values()].reduce((sum, { balancer }) => sum + Object.keys(balancer.ports).length, 0);
-    if (used + relayedPorts(service).length > PORTS_MAX) throw new Error(`a node opens at most ${PORTS_MAX} ports for load balancers`);
+    const openPortCount = [...this.#openBalancers.values()].reduce((sum, { balancer }) => sum + Object.keys(balancer.ports).length, 0);
+    if (openPortCount + relayedPorts(service).length > PORTS_MAX)
+      throw new Error(`a node opens at most ${PORTS_MAX} ports for load balancers`);
     const balancer = await openBalancer(this.#options.network, service);
     if (this.#isClosed) balancer.close();
-    else this.#open.set(service.metadata.uid, { fingerprint: fingerprintOf(service), balancer });
+    else this.#openBalancers.set(service.metadata.uid, { fingerprint: listenerFingerprint(service), balancer });
   }
   #recordProblem(service: Service, why: string): void {
     const { events, nodeName } = this.#options;
@@ -113,4 +120,4 @@ export class NodeBalancers {
 }
 const servesLoadBalancers = (node: Node): boolean => isBackend(node) && !isSwitchedOff(node, "load-balancer");
 /** Serializes all fields that a Service's listeners depend on. */
-const fingerprintOf = ({ spec }: Service): string => JSON.stringify([spec.ports, spec.clusterIP, spec.loadBalancerSourceRanges]);
+const listenerFingerprint = ({ spec }: Service): string => JSON.stringify([spec.ports, spec.clusterIP, spec.loadBalancerSourceRanges]);

@@ -2,12 +2,12 @@ import { type CertificateSigningRequest, type ConfigMap, type Node, RESOURCES } 
 import { isNotFound, type RestClient } from "../../../kube/client/index.js";
 import {
   bindingName,
-  bindingObject,
   CURRENT_KEY_ANNOTATION,
   canBind,
   NODE_BINDINGS,
   type NodeBinding,
   readBinding,
+  toBindingConfigMap,
 } from "../../../kube/meta/index.js";
 import { certificatePems } from "../../../lib/pki/codec/index.js";
 import type { ControllerOptions } from "../framework/types.js";
@@ -20,58 +20,66 @@ const KEYS_MAX = 8;
 const USER_PREFIX = "system:node:";
 
 /** A request for a node's client certificate. */
-export interface Claim {
+export interface NodeCertRequest {
   readonly node: string;
   readonly keyHash: string;
   /** `node` means that the requester authenticated with a certificate for this name. */
-  readonly by: "token" | "node" | "administrator";
+  readonly requester: "token" | "node" | "administrator";
   /** Kubernetes' kubelet and nodes of earlier releases do not report their current key. */
   readonly currentKey?: string | undefined;
 }
-export interface NameFacts {
+export interface NodeNameFacts {
   /** A name is `in use` if a master has it, or if a machine has reported status on its Node. */
   readonly state: "no node" | "prepared" | "in use";
   readonly isCaRotating: boolean;
 }
-export type Verdict = { readonly kind: "bind"; readonly binding: NodeBinding } | { readonly kind: "deny"; readonly why: string };
+export type BindingDecision = { readonly kind: "bind"; readonly binding: NodeBinding } | { readonly kind: "deny"; readonly why: string };
 
-export function claimOf(
+export function parseNodeCertRequest(
   { metadata, spec }: CertificateSigningRequest,
   { commonName, keyHash }: Readonly<Record<"commonName" | "keyHash", string>>,
-): Claim {
-  const claim = { node: commonName.slice(USER_PREFIX.length), keyHash };
-  if (spec.groups?.includes("system:masters")) return { ...claim, by: "administrator" };
-  if (spec.username !== commonName) return { ...claim, by: "token" };
-  return { ...claim, by: "node", currentKey: metadata.annotations?.[CURRENT_KEY_ANNOTATION] };
+): NodeCertRequest {
+  const certRequest = { node: commonName.slice(USER_PREFIX.length), keyHash };
+  if (spec.groups?.includes("system:masters")) return { ...certRequest, requester: "administrator" };
+  if (spec.username !== commonName) return { ...certRequest, requester: "token" };
+  return { ...certRequest, requester: "node", currentKey: metadata.annotations?.[CURRENT_KEY_ANNOTATION] };
 }
 
-export function judgeClaim({ node, keyHash, by, currentKey }: Claim, binding: NodeBinding, facts: NameFacts): Verdict {
+export function decideBinding(
+  { node, keyHash, requester, currentKey }: NodeCertRequest,
+  binding: NodeBinding,
+  facts: NodeNameFacts,
+): BindingDecision {
   const keys = [...new Set([keyHash, ...(currentKey === undefined ? binding.keys : [currentKey])])].slice(0, KEYS_MAX);
-  const bind: Verdict = { kind: "bind", binding: { ...binding, keys } };
-  const taken = deny(`the name ${node} belongs to another machine: choose another --name, or run trimast remove ${node} on a master`);
-  const removed = deny(`the node ${node} was removed: repeat trimast join, or delete the node's key and start it with a token`);
-  const isFree = binding.keys.length === 0;
-  if (by === "administrator") return bind;
-  if (binding.revokedKeys.includes(keyHash)) return removed;
+  const approve: BindingDecision = { kind: "bind", binding: { ...binding, keys } };
+  const denyAsTaken = deny(`the name ${node} belongs to another machine: choose another --name, or run trimast remove ${node} on a master`);
+  const denyAsRemoved = deny(`the node ${node} was removed: repeat trimast join, or delete the node's key and start it with a token`);
+  const isUnbound = binding.keys.length === 0;
+  if (requester === "administrator") return approve;
+  if (binding.revokedKeys.includes(keyHash)) return denyAsRemoved;
   // Accept only the newest key, because an older one may have been replaced after a leak.
-  if (by === "token") {
-    const mayUseName = isFree ? facts.state !== "in use" : binding.keys[0] === keyHash;
-    return mayUseName ? bind : taken;
+  if (requester === "token") {
+    const mayUseName = isUnbound ? facts.state !== "in use" : binding.keys[0] === keyHash;
+    return mayUseName ? approve : denyAsTaken;
   }
-  if (isFree && binding.wasRemoved) return removed;
+  if (isUnbound && binding.wasRemoved) return denyAsRemoved;
   // Otherwise the node would get a certificate from the new CA without appearing in any list of nodes.
   if (facts.isCaRotating && facts.state === "no node") return deny(`there is no Node ${node}, and the CA is being replaced`);
-  return isFree || currentKey === undefined || binding.keys.includes(currentKey) ? bind : taken;
+  return isUnbound || currentKey === undefined || binding.keys.includes(currentKey) ? approve : denyAsTaken;
 }
-const deny = (why: string): Verdict => ({ kind: "deny", why });
+const deny = (why: string): BindingDecision => ({ kind: "deny", why });
 
 const ignoreNotFound = (error: unknown): Promise<undefined> => (isNotFound(error) ? Promise.resolve(undefined) : Promise.reject(error));
 /** Returns false for a Node that an administrator created before its kubelet started. */
 const hasReported = (node: Node | undefined): boolean => Boolean(node?.status?.nodeInfo?.kubeletVersion || node?.status?.addresses?.length);
 
 /** Decides on a request and, if it is approved, stores the binding. Rejects if the binding was changed meanwhile. */
-export async function bindName(client: RestClient, claim: Claim, { masters, rootCa = "" }: ControllerOptions): Promise<Verdict> {
-  const { node } = claim;
+export async function bindName(
+  client: RestClient,
+  certRequest: NodeCertRequest,
+  { masters, rootCa = "" }: ControllerOptions,
+): Promise<BindingDecision> {
+  const { node } = certRequest;
   if (!canBind(node)) return deny("a node's name is a lower-case DNS name of at most 240 characters");
   const bindings = client.resource<ConfigMap>(RESOURCES.configMaps, NODE_BINDINGS.namespace);
   const existing = await bindings.get(bindingName(node)).catch(ignoreNotFound);
@@ -79,9 +87,9 @@ export async function bindName(client: RestClient, claim: Claim, { masters, root
   const isInUse = masters?.().nodes.includes(node) || hasReported(registered);
   const unusedState = registered === undefined ? "no node" : "prepared";
   const state = isInUse ? "in use" : unusedState;
-  const verdict = judgeClaim(claim, readBinding(existing), { state, isCaRotating: certificatePems(rootCa).length > 1 });
-  if (verdict.kind === "deny") return verdict;
-  const object = bindingObject(node, verdict.binding);
+  const decision = decideBinding(certRequest, readBinding(existing), { state, isCaRotating: certificatePems(rootCa).length > 1 });
+  if (decision.kind === "deny") return decision;
+  const object = toBindingConfigMap(node, decision.binding);
   await (existing === undefined ? bindings.create(object) : bindings.update({ ...existing, data: object.data }));
-  return verdict;
+  return decision;
 }

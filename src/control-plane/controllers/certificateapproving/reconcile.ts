@@ -8,7 +8,7 @@ import {
 } from "../../../kube/api/index.js";
 import { isForbidden } from "../../../kube/client/index.js";
 import { type CertificateAsk, type ControllerContext, type ControllerRow, type RunningController, watching } from "../framework/types.js";
-import { bindName, claimOf } from "./binding.js";
+import { bindName, parseNodeCertRequest } from "./binding.js";
 import { isOpen, isServing, type Permission, permissionsOf, servingApproval } from "./plan.js";
 
 /** The permission may be granted after the request was created. Kubernetes asks again after 0.2 s, with growing pauses of up to 1,000 s. */
@@ -75,7 +75,7 @@ function create({ informers, client, options }: ControllerContext): RunningContr
       const permissions = permissionsOf(request, asked);
       for (const permission of permissions) {
         if (!(await mayHave(request, permission))) continue;
-        const verdict = await bindName(options.bindingClient ?? client, claimOf(request, asked), options);
+        const verdict = await bindName(options.bindingClient ?? client, parseNodeCertRequest(request, asked), options);
         return decide(request, verdict.kind === "bind" ? approval(permission.message) : denial(verdict.why));
       }
       return permissions.length === 0 ? undefined : ASK_AGAIN_MS;

@@ -11,7 +11,7 @@ import { PodControl, type PodDraft } from "../shared/pod-control.js";
 import { isBeingDeleted, isOver, selects } from "../shared/pods.js";
 import { hashLabel, REVISION_HASH } from "../shared/revisions.js";
 import { isJsonEqual } from "../shared/same.js";
-import { Takeover } from "../shared/takeover.js";
+import { TakeoverGuard } from "../shared/takeover.js";
 import { placementOf, templateFor } from "./placement.js";
 import { labelsFor, nextLookMs, type Observed, type Plan, plan, planUpdate, statusOf } from "./plan.js";
 
@@ -37,7 +37,7 @@ class DaemonSetController implements RunningController {
   readonly #nodes: Informer<Node>;
   readonly #expected: Expectations;
   readonly #control: PodControl;
-  readonly #takeover: Takeover;
+  readonly #takeover: TakeoverGuard;
   /** By "uid/node": when a failed pod was last replaced, and the pause before the next replacement. */
   readonly #failures = new Map<string, { readonly atMs: number; readonly pauseMs: number }>();
 
@@ -50,7 +50,7 @@ class DaemonSetController implements RunningController {
     this.#nodes = informers.of<Node>(RESOURCES.nodes);
     this.#expected = new Expectations(context.clock);
     this.#control = new PodControl(context, this.#expected);
-    this.#takeover = new Takeover(context, RESOURCES.daemonSets);
+    this.#takeover = new TakeoverGuard(context, RESOURCES.daemonSets);
     this.watches = [
       this.#expected,
       watching(this.#sets, (set, { kind, old }) => {
@@ -114,7 +114,7 @@ class DaemonSetController implements RunningController {
       requeueAfterMs = this.#failedLook(set, planned, requeueAfterMs);
       const isQuiet = planned.creates.length + planned.deletes.length === 0;
       const step = isQuiet ? planUpdate(observed) : planned;
-      if (step.creates.length > 0) await this.#takeover.confirm(set, pods);
+      if (step.creates.length > 0) await this.#takeover.assertCacheIsCurrent(set, pods);
       for (const { type, reason, message } of planned.events) this.#x.events.event(set, type, reason, message);
       failed = await this.#act(key, set, current.hash, step);
       if (isQuiet) await this.#cleanUp(set, current.old, pods);

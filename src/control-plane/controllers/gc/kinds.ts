@@ -12,7 +12,7 @@ export type OwnerLookup =
   /** The caller must get the owner from the API server. */
   | { readonly kind: "ask"; readonly resource: Discovered; readonly namespace: string };
 
-const keyOfKind = (group: string, kind: string): string => `${group}/${kind}`;
+const groupKindKey = (group: string, kind: string): string => `${group}/${kind}`;
 
 /**
  * Resolves owner references for the garbage collector, as Kubernetes' REST mapper does: the kind may be in lower case,
@@ -24,14 +24,19 @@ export class OwnerKinds {
   readonly #versions = new Map<string, readonly string[]>();
 
   set(resources: readonly Discovered[]): void {
-    const spelled = resources.flatMap((r) => spellingsOf(r.kind).map((kind) => [keyOfKind(r.group, kind), r] as const));
+    const allSpellings = resources.flatMap((resource) =>
+      spellingsOf(resource.kind).map((kind) => [groupKindKey(resource.group, kind), resource] as const),
+    );
     // Exact spellings come last, so that they win over the lower case of another kind.
-    this.#served = new Map([...spelled, ...resources.map((r) => [keyOfKind(r.group, r.kind), r] as const)]);
+    this.#served = new Map([
+      ...allSpellings,
+      ...resources.map((resource) => [groupKindKey(resource.group, resource.kind), resource] as const),
+    ]);
     for (const [key, { servedVersions }] of this.#served) this.#versions.set(key, servedVersions);
   }
 
   lookUp(graph: OwnerGraph, dependent: Node, reference: Readonly<OwnerReference>): OwnerLookup {
-    const key = keyOfKind(groupOf(reference.apiVersion), reference.kind);
+    const key = groupKindKey(groupOf(reference.apiVersion), reference.kind);
     const version = reference.apiVersion.slice(reference.apiVersion.indexOf("/") + 1);
     if (this.#versions.get(key)?.includes(version) !== true) return { kind: "unmapped" };
     if (graph.isAbsent(dependent, reference)) return { kind: "absent" };

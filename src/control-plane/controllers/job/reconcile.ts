@@ -8,7 +8,7 @@ import { candidatesOf, indexOwners, ownerIn } from "../shared/indexes.js";
 import { PodControl } from "../shared/pod-control.js";
 import { isBeingDeleted, selects } from "../shared/pods.js";
 import { isJsonEqual } from "../shared/same.js";
-import { Takeover } from "../shared/takeover.js";
+import { TakeoverGuard } from "../shared/takeover.js";
 import type { End } from "./ends.js";
 import { type Create, isTracked, plan } from "./plan.js";
 import { finishedCondition, INDEX, INDEX_FAILURES, INDEX_IGNORED, MANAGER, TRACKING } from "./tracking.js";
@@ -33,7 +33,7 @@ class JobController implements RunningController {
   readonly #pods: Informer<Pod>;
   readonly #expected: Expectations;
   readonly #control: PodControl;
-  readonly #takeover: Takeover;
+  readonly #takeover: TakeoverGuard;
   /** By the job's uid. */
   readonly #ends = new Map<string, readonly End[]>();
   /** By uid: pods whose finalizer was removed, until the cache shows that. */
@@ -47,7 +47,7 @@ class JobController implements RunningController {
     this.#pods = indexOwners(context.informers.of<Pod>(RESOURCES.pods));
     this.#expected = new Expectations(context.clock);
     this.#control = new PodControl(context, this.#expected);
-    this.#takeover = new Takeover(context, RESOURCES.jobs);
+    this.#takeover = new TakeoverGuard(context, RESOURCES.jobs);
     this.watches = [
       this.#expected,
       watching(this.#jobs, (job, { kind }) => {
@@ -111,7 +111,7 @@ class JobController implements RunningController {
     const { uid } = job.metadata;
     const observed = { former: this.#ends.get(uid) ?? [], released: this.#released, mayAct, nowMs: this.#x.clock.wallMs() };
     const planned = plan({ job, pods, ...observed });
-    if (planned.creates.length > 0) await this.#takeover.confirm(job, pods);
+    if (planned.creates.length > 0) await this.#takeover.assertCacheIsCurrent(job, pods);
     if (planned.ends.length > 0) this.#ends.set(uid, planned.ends);
     // Without its finalizer a pod is not counted.
     if (!planned.deletesAreFailures) await Promise.all(planned.deletes.filter(isTracked).map((pod) => this.#release(pod)));

@@ -7,7 +7,7 @@ import { candidatesOf, indexOwners, ownerIn } from "../shared/indexes.js";
 import { PodControl } from "../shared/pod-control.js";
 import { isActive, isBeingDeleted, isOver, selectorOf, selects } from "../shared/pods.js";
 import { isJsonEqual } from "../shared/same.js";
-import { Takeover } from "../shared/takeover.js";
+import { TakeoverGuard } from "../shared/takeover.js";
 import { nextLookMs, plan, statusOf } from "./plan.js";
 
 /** What differs between the two kinds that keep a number of pods. */
@@ -37,7 +37,7 @@ export class SetController<S extends ApiObject> implements RunningController {
   readonly #pods: Informer<Pod>;
   readonly #expected: Expectations;
   readonly #control: PodControl;
-  readonly #takeover: Takeover;
+  readonly #takeover: TakeoverGuard;
 
   constructor(context: ControllerContext, kind: SetKind<S>) {
     this.#x = context;
@@ -46,7 +46,7 @@ export class SetController<S extends ApiObject> implements RunningController {
     this.#pods = indexOwners(context.informers.of<Pod>(RESOURCES.pods));
     this.#expected = new Expectations(context.clock);
     this.#control = new PodControl(context, this.#expected);
-    this.#takeover = new Takeover(context, kind.resource);
+    this.#takeover = new TakeoverGuard(context, kind.resource);
     this.watches = [
       this.#expected,
       watching(this.#sets, (set, { kind: change, old }) => {
@@ -99,7 +99,7 @@ export class SetController<S extends ApiObject> implements RunningController {
     const nowMs = this.#x.clock.wallMs();
     let failed: unknown;
     if (mayAct && !isBeingDeleted(set)) {
-      if (active.length < set.spec.replicas) await this.#takeover.confirm(set, all);
+      if (active.length < set.spec.replicas) await this.#takeover.assertCacheIsCurrent(set, all);
       failed = await this.#act(key, set, active, nowMs);
     }
     const ending = all.filter((p) => isBeingDeleted(p) && !isOver(p) && claimOf(set, p, matches(p)) === "mine");

@@ -1,5 +1,5 @@
 import type { PodTemplateSpec } from "../../../kube/api/index.js";
-import { type ApiObject, controllerOf, isAlreadyExists, type ResourceClient, repeatIfUnknown } from "../../../kube/client/index.js";
+import { type ApiObject, controllerOf, isAlreadyExists, type ResourceClient, retryOnUnknownOutcome } from "../../../kube/client/index.js";
 import type { Random } from "../../../lib/base/index.js";
 import { GENERATED_BASE_MAX } from "../framework/limits.js";
 import { ownerReference } from "./claim.js";
@@ -25,7 +25,7 @@ export function createNamed<T extends ApiObject>(
   object: { readonly metadata: { readonly name: string } },
   ownerUid: string | undefined,
 ): Promise<T> {
-  return repeatIfUnknown(async (mayBeStored) => {
+  return retryOnUnknownOutcome(async (mayBeStored) => {
     try {
       return await client.create(object);
     } catch (error) {

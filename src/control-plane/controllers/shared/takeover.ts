@@ -9,7 +9,7 @@ type Owner = ApiObject & { readonly spec: { readonly template: PodTemplateSpec }
  * Guards a workload controller for a short time after it wins leader election. Its informer caches may lack the former
  * leader's last writes, and no expectations cover those, so acting on them would create the same pods again.
  */
-export class Takeover {
+export class TakeoverGuard {
   readonly #context: ControllerContext;
   readonly #resource: Resource;
   readonly #beganWallMs: number;
@@ -25,7 +25,7 @@ export class Takeover {
    * Call this before creating pods. Throws if the former leader may have worked on the owner and the server has changes that the cache
    * lacks.
    */
-  async confirm(owner: Owner, seen: readonly Pod[]): Promise<void> {
+  async assertCacheIsCurrent(owner: Owner, cachedPods: readonly Pod[]): Promise<void> {
     const { client, clock } = this.#context;
     const { namespace, name, uid, resourceVersion, creationTimestamp } = owner.metadata;
     if (clock.monotonicMs() > this.#endMs || Date.parse(creationTimestamp) > this.#beganWallMs) return;
@@ -35,8 +35,8 @@ export class Takeover {
       client.metadata(this.#resource, namespace).get(name),
       client.metadata(RESOURCES.pods, namespace).listAll({ labelSelector }),
     ]);
-    const known = new Set(seen.map((pod) => pod.metadata.uid));
-    const lacksPod = pods.items.some((pod) => controllerOf(pod)?.uid === uid && !known.has(pod.metadata.uid));
+    const cachedUids = new Set(cachedPods.map((pod) => pod.metadata.uid));
+    const lacksPod = pods.items.some((pod) => controllerOf(pod)?.uid === uid && !cachedUids.has(pod.metadata.uid));
     if (lacksPod || current.metadata.resourceVersion !== resourceVersion)
       throw new Error("the cache is behind the server after a takeover");
   }

@@ -12,12 +12,14 @@ export const podRemoverRow: ControllerRow = {
   workers: 5,
   reads: [RESOURCES.namespaces],
   create: ({ client, informers }) => {
-    const terminating: Watch = {
+    const terminatingNamespaces: Watch = {
       start: (enqueue) => {
-        const check = ({ metadata }: Namespace): void => {
+        const enqueueIfTerminating = ({ metadata }: Namespace): void => {
           if (metadata.deletionTimestamp !== undefined) enqueue(metadata.name);
         };
-        return informers.of<Namespace>(RESOURCES.namespaces).addHandlers({ add: check, update: (_, namespace) => check(namespace) });
+        return informers
+          .of<Namespace>(RESOURCES.namespaces)
+          .addHandlers({ add: enqueueIfTerminating, update: (_, namespace) => enqueueIfTerminating(namespace) });
       },
     };
     const reconcile = async (name: string): Promise<undefined> => {
@@ -30,6 +32,6 @@ export const podRemoverRow: ControllerRow = {
         await client.resource<Pod>(RESOURCES.pods, name).delete(metadata.name, options).catch(ifGone);
       }
     };
-    return { watches: [terminating], reconcile };
+    return { watches: [terminatingNamespaces], reconcile };
   },
 };

@@ -4,7 +4,7 @@ import type { NodeInfo } from "./node-info.js";
 import { FIT } from "./plugins/fit.js";
 import type { PodInfo } from "./pod-info.js";
 import { scoresOf } from "./scores.js";
-import { type Shortage, shortagesOf } from "./shortages.js";
+import { computeShortages, type Shortage } from "./shortages.js";
 import type { CycleOptions, NamedStage } from "./types.js";
 
 interface NodeVerdict {
@@ -28,7 +28,7 @@ function refusalBy({ name, stage }: NamedStage, pod: PodInfo, node: NodeInfo): N
     const rejection = stage.filter(node);
     if (rejection === undefined) return [];
     const { plugin, reasons } = rejection;
-    return [{ plugin, reasons, ...(plugin === FIT && { shortages: shortagesOf(pod, node, reasons) }) }];
+    return [{ plugin, reasons, ...(plugin === FIT && { shortages: computeShortages(pod, node, reasons) }) }];
   } catch (error) {
     return [{ plugin: name, reasons: [(error as Error).message] }];
   }

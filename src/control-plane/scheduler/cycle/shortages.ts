@@ -25,30 +25,30 @@ export interface Shortage {
 const INSUFFICIENT = "Insufficient ";
 
 /** Returns a shortage for each reason that concerns an amount. */
-export function shortagesOf(pod: PodInfo, node: NodeInfo, reasons: readonly string[]): readonly Shortage[] {
+export function computeShortages(pod: PodInfo, node: NodeInfo, reasons: readonly string[]): readonly Shortage[] {
   return reasons.flatMap((reason) => {
-    if (reason === "Too many pods") return [shortageOf(reason, "pods", [1, node.pods.size, node.maxPods])];
+    if (reason === "Too many pods") return [describeShortage(reason, "pods", [1, node.pods.size, node.maxPods])];
     if (!reason.startsWith(INSUFFICIENT)) return [];
     const resource = reason.slice(INSUFFICIENT.length);
-    const of = (amounts: Amounts): number => amountOf(amounts, resource);
-    return [shortageOf(reason, resource, [of(pod.requests.actual), of(node.requested), of(node.allocatable)])];
+    const amountIn = (amounts: Amounts): number => getResourceAmount(amounts, resource);
+    return [describeShortage(reason, resource, [amountIn(pod.requests.actual), amountIn(node.requested), amountIn(node.allocatable)])];
   });
 }
 
-function shortageOf(reason: string, resource: string, [requested, used, capacity]: readonly [number, number, number]): Shortage {
-  const left = Math.max(0, capacity - used);
+function describeShortage(reason: string, resource: string, [requested, used, capacity]: readonly [number, number, number]): Shortage {
+  const freeAmount = Math.max(0, capacity - used);
   const isBytes = resource === "memory" || resource === "ephemeral-storage" || resource.startsWith("hugepages-");
   // CPU is counted in millicores.
   const exponent = resource === "cpu" ? -3 : 0;
   const format = (amount: number): string =>
     formatQuantity(quantityOf(amount, exponent, isBytes && amount % 1_024 === 0 ? "BinarySI" : "DecimalSI"));
-  const [asked, free, allocatable] = [format(requested), format(left), format(capacity)];
+  const [asked, free, allocatable] = [format(requested), format(freeAmount), format(capacity)];
   const text = `asks for ${asked}, has ${capacity === 0 ? "none" : `${free} free of ${allocatable}`}`;
   const missing = format(requested + used - capacity);
-  return { reason, resource, asked, free, missing, allocatable, share: left / requested, exceedsNode: requested > capacity, text };
+  return { reason, resource, asked, free, missing, allocatable, share: freeAmount / requested, exceedsNode: requested > capacity, text };
 }
 
-function amountOf({ milliCpu, memory, ephemeralStorage, others }: Amounts, resource: string): number {
+function getResourceAmount({ milliCpu, memory, ephemeralStorage, others }: Amounts, resource: string): number {
   if (resource === "cpu") return milliCpu;
   if (resource === "memory") return memory;
   return resource === "ephemeral-storage" ? ephemeralStorage : (others.get(resource) ?? 0);

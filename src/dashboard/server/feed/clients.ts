@@ -14,10 +14,10 @@ export interface ClientsFrame extends ClientsView {
 /** The path is below `/trimast/masters/`, so that only an RBAC rule that allows killing any master also allows this. */
 export const CLIENT_FAULTS_PATH = "/trimast/masters/all/client-faults";
 /** The body of a POST to `CLIENT_FAULTS_PATH`. */
-export type FaultOrder = { readonly act: "set"; readonly fault: ClientFault } | { readonly act: "end"; readonly id: string };
+export type FaultCommand = { readonly act: "set"; readonly fault: ClientFault } | { readonly act: "end"; readonly id: string };
 
 /** Returns the arguments of `trimast fault` that set this fault. `extraFlags` holds additional flags that are not part of the fault. */
-export function faultArguments(fault: ClientFault, extraFlags: readonly string[]): readonly string[] {
+export function toFaultCliArguments(fault: ClientFault, extraFlags: readonly string[]): readonly string[] {
   const { kind, side, user, target, verb, name, skip, times, revision, delayMs, forMs } = fault;
   const formatDuration = (ms: number | undefined): string | undefined => {
     if (ms === undefined) return undefined;

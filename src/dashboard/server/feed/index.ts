@@ -1,5 +1,5 @@
 export type { About, CertificateFrame, Setting } from "./about.js";
-export { CLIENT_FAULTS_PATH, type ClientsFrame, type FaultOrder, faultArguments } from "./clients.js";
+export { CLIENT_FAULTS_PATH, type ClientsFrame, type FaultCommand, toFaultCliArguments } from "./clients.js";
 export { packed, unpacked } from "./framing.js";
 export type { KeyEntry, KeyHistory, KeyLevel, KeyState, LeaseFrame } from "./keys.js";
 export * as FEED_LIMITS from "./limits.js";

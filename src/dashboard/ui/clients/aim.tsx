@@ -1,9 +1,17 @@
 import { useState } from "preact/hooks";
 import type { ClientView } from "../../../faults/conduct/index.js";
-import { type ClientFault, durationText, faultText, killsClient, rowOf, type Side, timesOf } from "../../../faults/table/index.js";
-import { faultArguments } from "../../server/feed/index.js";
+import {
+  type ClientFault,
+  formatFault,
+  formatShortDuration,
+  getFaultDefinition,
+  killsClient,
+  maxHits,
+  type Side,
+} from "../../../faults/table/index.js";
+import { toFaultCliArguments } from "../../server/feed/index.js";
 import { Command } from "../parts/copy.jsx";
-import { say } from "../parts/notices.jsx";
+import { showNotice } from "../parts/notices.jsx";
 import { sendFaultCommand } from "../parts/orders.js";
 import { quoted } from "../parts/text.js";
 import { clusterInfo } from "../shell/about.js";
@@ -21,9 +29,9 @@ const BOTH_SIDES: readonly Side[] = ["api", "store"];
 /** Shows a button for each fault that can be aimed at this client. */
 export function FaultForm({ client }: { readonly client: ClientView }) {
   const sides = client.sides.length > 0 ? client.sides : BOTH_SIDES;
-  const [storedValues, choose] = useState<FormValues>({ user: client.user, side: "api", target: "", delayMs: 3_000, forMs: 0 });
+  const [storedValues, setValues] = useState<FormValues>({ user: client.user, side: "api", target: "", delayMs: 3_000, forMs: 0 });
   const values = { ...storedValues, side: sides.includes(storedValues.side) ? storedValues.side : (sides[0] ?? "api") };
-  const updateValues = (part: Partial<FormValues>): void => choose({ ...values, ...part });
+  const updateValues = (part: Partial<FormValues>): void => setValues({ ...values, ...part });
   const watchedResources = new Set(client.watches.filter(({ side }) => side === values.side).map(({ resource }) => resource));
   return (
     <section class="aim" aria-label="Aim a fault">
@@ -58,8 +66,8 @@ export function FaultForm({ client }: { readonly client: ClientView }) {
             <option key={resource} value={resource} />
           ))}
         </datalist>
-        <DurationSelect label="Delay" optionsMs={DELAYS_MS} value={values.delayMs} choose={(delayMs) => updateValues({ delayMs })} />
-        <DurationSelect label="Duration" optionsMs={DURATIONS_MS} value={values.forMs} choose={(forMs) => updateValues({ forMs })} />
+        <DurationSelect label="Delay" optionsMs={DELAYS_MS} value={values.delayMs} onChange={(delayMs) => updateValues({ delayMs })} />
+        <DurationSelect label="Duration" optionsMs={DURATIONS_MS} value={values.forMs} onChange={(forMs) => updateValues({ forMs })} />
       </div>
       {availableFaults(values).map(([group, faults]) => (
         <div key={group}>
@@ -79,15 +87,15 @@ interface DurationSelectProps {
   readonly label: string;
   readonly optionsMs: readonly number[];
   readonly value: number;
-  readonly choose: (ms: number) => void;
+  readonly onChange: (ms: number) => void;
 }
-const DurationSelect = ({ label, optionsMs, value, choose }: DurationSelectProps) => (
+const DurationSelect = ({ label, optionsMs, value, onChange }: DurationSelectProps) => (
   <label>
     {label}
-    <select value={value} onChange={({ currentTarget }) => choose(Number(currentTarget.value))}>
+    <select value={value} onChange={({ currentTarget }) => onChange(Number(currentTarget.value))}>
       {optionsMs.map((ms) => (
         <option key={ms} value={ms}>
-          {ms === 0 ? "until healed" : durationText(ms)}
+          {ms === 0 ? "until healed" : formatShortDuration(ms)}
         </option>
       ))}
     </select>
@@ -99,11 +107,11 @@ function FaultButton({ fault }: { readonly fault: ClientFault }) {
   const [isOpen, setOpen] = useState(false);
   const inject = (): void =>
     void sendFaultCommand({ act: "set", fault }).then(
-      ({ hits = 0 }) => say(`${user}: ${faultText(fault)} ${hits > 0 ? "has hit its open watches" : "is set"}`),
-      (error: Error) => say(error.message, "bad"),
+      ({ hits = 0 }) => showNotice(`${user}: ${formatFault(fault)} ${hits > 0 ? "has hit its open watches" : "is set"}`),
+      (error: Error) => showNotice(error.message, "bad"),
     );
   const needsCommandLine = killsClient(kind);
-  const tags = [target, delayMs !== undefined && durationText(delayMs), timesOf(fault) === 1 && "once"].filter(Boolean);
+  const tags = [target, delayMs !== undefined && formatShortDuration(delayMs), maxHits(fault) === 1 && "once"].filter(Boolean);
   return (
     <li class={isOpen ? "open" : ""}>
       <button
@@ -119,7 +127,7 @@ function FaultButton({ fault }: { readonly fault: ClientFault }) {
             </span>
           ))}
         </span>{" "}
-        <span>{rowOf(kind)[side]}</span> <span class="faint">Finds: {rowOf(kind).finds}</span>
+        <span>{getFaultDefinition(kind)[side]}</span> <span class="faint">Finds: {getFaultDefinition(kind).finds}</span>
       </button>
       {isOpen && <KillCommand fault={fault} />}
     </li>
@@ -131,7 +139,7 @@ function KillCommand({ fault }: { readonly fault: ClientFault }) {
   return (
     <div>
       <p>Only the command line may signal a process. Put your program's process ID in place of PID:</p>
-      <Command text={["trimast", "fault", ...faultArguments(fault, [...dataDirFlags, "--pid=PID"])].map(quoted).join(" ")} />
+      <Command text={["trimast", "fault", ...toFaultCliArguments(fault, [...dataDirFlags, "--pid=PID"])].map(quoted).join(" ")} />
     </div>
   );
 }

@@ -1,8 +1,8 @@
 import type { ClientView } from "../../../faults/conduct/index.js";
-import { durationText, type FaultView, faultText, rowOf, type Side } from "../../../faults/table/index.js";
+import { type FaultView, formatFault, formatShortDuration, getFaultDefinition, type Side } from "../../../faults/table/index.js";
 import type { ClientsFrame } from "../../server/feed/index.js";
 import { Icon } from "../parts/icon.jsx";
-import { say } from "../parts/notices.jsx";
+import { showNotice } from "../parts/notices.jsx";
 import { sendFaultCommand } from "../parts/orders.js";
 import { age, count, counted } from "../parts/text.js";
 
@@ -11,23 +11,23 @@ import { age, count, counted } from "../parts/text.js";
 // that it never saw.
 
 export const SIDE_NAMES: Readonly<Record<Side, string>> = { api: "Kubernetes API", store: "store" };
-const WATCHES_SHOWN = 100;
+const VISIBLE_WATCHES_MAX = 100;
 
-export const lagOf = ({ watches }: ClientView): number => Math.max(0, ...watches.map(({ lagMs }) => lagMs));
+export const maxWatchLagMs = ({ watches }: ClientView): number => Math.max(0, ...watches.map(({ lagMs }) => lagMs));
 
 interface ClientProps {
   readonly client: ClientView;
   readonly frame: ClientsFrame;
-  readonly mayEnd: boolean;
+  readonly mayHealFaults: boolean;
 }
 
 /** Shows one user's counts, active faults, conduct violations and watches. */
-export function Client({ client, frame, mayEnd }: ClientProps) {
+export function Client({ client, frame, mayHealFaults }: ClientProps) {
   const { user, sides, watches, faults, failedWrites, lastSeenMs } = client;
-  const lagMs = lagOf(client);
+  const lagMs = maxWatchLagMs(client);
   const figures = [
     ["Watches", count(watches.length), ""],
-    ["Lag", lagMs === 0 ? "none" : durationText(lagMs), lagMs === 0 ? "" : "warn"],
+    ["Lag", lagMs === 0 ? "none" : formatShortDuration(lagMs), lagMs === 0 ? "" : "warn"],
     ["Reads", count(client.reads), ""],
     ["Writes", count(client.writes), ""],
     ["Failed writes", count(failedWrites), failedWrites === 0 ? "" : "bad"],
@@ -52,7 +52,7 @@ export function Client({ client, frame, mayEnd }: ClientProps) {
       {faults.length > 0 && (
         <ul class="rows set" aria-label="Faults that are set">
           {faults.map((fault) => (
-            <Fault key={fault.id} fault={fault} mayEnd={mayEnd} />
+            <Fault key={fault.id} fault={fault} mayEnd={mayHealFaults} />
           ))}
         </ul>
       )}
@@ -62,22 +62,22 @@ export function Client({ client, frame, mayEnd }: ClientProps) {
   );
 }
 
-function Fault({ fault, mayEnd }: { readonly fault: FaultView; readonly mayEnd: boolean }) {
+function Fault({ fault, mayEnd: mayHealFaults }: { readonly fault: FaultView; readonly mayEnd: boolean }) {
   const { id, kind, side, hits, leftMs } = fault;
-  const end = (): void => void sendFaultCommand({ act: "end", id }).catch((error: Error) => say(error.message, "bad"));
+  const heal = (): void => void sendFaultCommand({ act: "end", id }).catch((error: Error) => showNotice(error.message, "bad"));
   return (
     <li>
       <span>
         <b class="warn">
-          <Icon name="fault" /> {faultText(fault)}
+          <Icon name="fault" /> {formatFault(fault)}
         </b>
-        : {rowOf(kind)[side]}
+        : {getFaultDefinition(kind)[side]}
       </span>
       <span class="faint">
         {counted(hits, "hit")}, {leftMs === undefined ? "until healed" : `${age(leftMs)} left`}
       </span>
-      {mayEnd && (
-        <button type="button" aria-label={`Heal ${faultText(fault)}`} onClick={end}>
+      {mayHealFaults && (
+        <button type="button" aria-label={`Heal ${formatFault(fault)}`} onClick={heal}>
           Heal
         </button>
       )}
@@ -85,7 +85,7 @@ function Fault({ fault, mayEnd }: { readonly fault: FaultView; readonly mayEnd: 
   );
 }
 
-function Conduct({ client: { conduct }, frame }: Omit<ClientProps, "mayEnd">) {
+function Conduct({ client: { conduct }, frame }: Omit<ClientProps, "mayHealFaults">) {
   return (
     <>
       <h3>Conduct</h3>
@@ -112,10 +112,12 @@ function Conduct({ client: { conduct }, frame }: Omit<ClientProps, "mayEnd">) {
 }
 
 function Watches({ watches }: Pick<ClientView, "watches">) {
-  const shown = [...watches].sort((a, b) => a.resource.localeCompare(b.resource) || b.openMs - a.openMs).slice(0, WATCHES_SHOWN);
+  const visibleWatches = [...watches]
+    .sort((a, b) => a.resource.localeCompare(b.resource) || b.openMs - a.openMs)
+    .slice(0, VISIBLE_WATCHES_MAX);
   return (
     <>
-      <h3>Watches{shown.length < watches.length && `, the first ${shown.length}`}</h3>
+      <h3>Watches{visibleWatches.length < watches.length && `, the first ${visibleWatches.length}`}</h3>
       {/* biome-ignore lint/a11y/noNoninteractiveTabindex: it scrolls, by keyboard too. */}
       <div class="scroll" tabIndex={0}>
         <table aria-label="Watches">
@@ -130,10 +132,10 @@ function Watches({ watches }: Pick<ClientView, "watches">) {
             </tr>
           </thead>
           <tbody>
-            {shown.map(({ resource, selection, master, openMs, lagMs, heldEvents }, i) => (
+            {visibleWatches.map(({ resource, selection, master, openMs, lagMs, heldEvents }, i) => (
               <tr key={i}>
                 <th scope="row">{resource}</th>
-                <td class={lagMs === 0 ? "number faint" : "number warn"}>{lagMs === 0 ? "none" : durationText(lagMs)}</td>
+                <td class={lagMs === 0 ? "number faint" : "number warn"}>{lagMs === 0 ? "none" : formatShortDuration(lagMs)}</td>
                 <td class={heldEvents === 0 ? "number faint" : "number warn"}>{count(heldEvents)}</td>
                 <td>{selection.trim() || <span class="faint">all</span>}</td>
                 <td>{master}</td>

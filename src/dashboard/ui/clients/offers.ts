@@ -1,4 +1,4 @@
-import { type ClientFault, FAULT_KINDS, type Moment, problemOf, rowOf, type Side } from "../../../faults/table/index.js";
+import { type ClientFault, FAULT_KINDS, getFaultDefinition, type Moment, type Side, validateFault } from "../../../faults/table/index.js";
 
 // Determines which faults the dashboard's fault form offers for a client. The fault table says for each kind on which
 // side (Kubernetes API or etcd API) it is available, which parameter it needs, and at which `Moment` of a request it
@@ -38,15 +38,15 @@ export function availableFaults({
   delayMs,
   forMs,
 }: FormValues): readonly (readonly [string, readonly ClientFault[]])[] {
-  const faults = FAULT_KINDS.filter((kind) => rowOf(kind)[side] !== undefined).map((kind): ClientFault => {
-    const { needs } = rowOf(kind);
+  const faults = FAULT_KINDS.filter((kind) => getFaultDefinition(kind)[side] !== undefined).map((kind): ClientFault => {
+    const { needs } = getFaultDefinition(kind);
     const fault = { kind, side, user, ...(needs === "delay" && { delayMs }), ...(forMs > 0 && { forMs }) };
     // The revision is only a placeholder for validation. The master fills in the store's revision.
-    const acceptsTarget = problemOf({ ...fault, target, ...(needs === "revision" && { revision: 1 }) }) === undefined;
+    const acceptsTarget = validateFault({ ...fault, target, ...(needs === "revision" && { revision: 1 }) }) === undefined;
     return target !== "" && acceptsTarget ? { ...fault, target } : fault;
   });
   return [...new Set(Object.values(GROUPS))]
     .filter((group) => group !== undefined)
-    .map((group) => [group, faults.filter(({ kind }) => GROUPS[rowOf(kind).at] === group)] as const)
+    .map((group) => [group, faults.filter(({ kind }) => GROUPS[getFaultDefinition(kind).at] === group)] as const)
     .filter(([, groupFaults]) => groupFaults.length > 0);
 }

@@ -1,6 +1,6 @@
 import { useEffect } from "preact/hooks";
 import type { ClientView } from "../../../faults/conduct/index.js";
-import { durationText } from "../../../faults/table/index.js";
+import { formatShortDuration } from "../../../faults/table/index.js";
 import { CLIENT_FAULTS_PATH, type ClientsFrame } from "../../server/feed/index.js";
 import { Command } from "../parts/copy.jsx";
 import { useFrame } from "../parts/follow.js";
@@ -8,7 +8,7 @@ import { useRights } from "../parts/rights.js";
 import { age, counted } from "../parts/text.js";
 import { linkToClient, query, setQuery } from "../route.js";
 import { FaultForm } from "./aim.jsx";
-import { Client, lagOf } from "./client.jsx";
+import { Client, maxWatchLagMs } from "./client.jsx";
 import "./clients.css";
 
 const emptyClientView = (user: string): ClientView => ({
@@ -37,7 +37,7 @@ export function Page() {
     if (user === "" && firstUser !== undefined) setQuery({ user: firstUser });
   }, [user, firstUser]);
   if (frame === undefined || why !== "") return <p role="status">{why || "Asking the masters …"}</p>;
-  const client = user === "" ? undefined : (frame.clients.find((one) => one.user === user) ?? emptyClientView(user));
+  const client = user === "" ? undefined : (frame.clients.find((candidate) => candidate.user === user) ?? emptyClientView(user));
   const maySetFaults = rights.has("aim") && !frame.isReplay;
   return (
     <div class="clients">
@@ -55,7 +55,7 @@ export function Page() {
       )}
       <Users frame={frame} selectedUser={user} />
       <div class="stack">
-        {client === undefined ? <NoClients /> : <Client client={client} frame={frame} mayEnd={maySetFaults} />}
+        {client === undefined ? <NoClients /> : <Client client={client} frame={frame} mayHealFaults={maySetFaults} />}
         {client && maySetFaults && <FaultForm key={user} client={client} />}
         {client && !maySetFaults && (
           <p class="faint">{frame.isReplay ? "A replay takes no faults." : "Only a user who may kill masters can set faults."}</p>
@@ -78,7 +78,7 @@ function Users({ frame, selectedUser }: { readonly frame: ClientsFrame; readonly
               </span>
               <span class="tags">
                 {client.faults.length > 0 && <span class="tag warn">{counted(client.faults.length, "fault")}</span>}
-                {lagOf(client) > 0 && <span class="tag warn">{durationText(lagOf(client))} behind</span>}
+                {maxWatchLagMs(client) > 0 && <span class="tag warn">{formatShortDuration(maxWatchLagMs(client))} behind</span>}
                 {client.conduct.length > 0 && <span class="tag bad">misconduct</span>}
               </span>
             </a>

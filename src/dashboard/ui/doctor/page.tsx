@@ -1,5 +1,5 @@
 import type { About } from "../../server/feed/index.js";
-import { useAsked } from "../parts/asked.js";
+import { useFetchedJson } from "../parts/asked.js";
 import { age } from "../parts/text.js";
 import { saveReport } from "./report.js";
 import "./doctor.css";
@@ -8,7 +8,7 @@ const SOON_MS = 30 * 86_400_000;
 
 /** What this cluster is made of, and one file for whoever looks for a fault in it. */
 export function Page() {
-  const { value: about, why } = useAsked<About>("/trimast/about");
+  const { value: about, why } = useFetchedJson<About>("/trimast/about");
   if (about === undefined) return <p role="status">{why}</p>;
   return (
     <div class="doctor">

@@ -1,6 +1,6 @@
 import type { About } from "../../server/feed/index.js";
 import type { Change, HistoryPage } from "../../server/history/index.js";
-import { askJson } from "../api.js";
+import { fetchJson } from "../api.js";
 
 /** Kinds whose values may be secrets. */
 const PRIVATE: ReadonlySet<string> = new Set(["Secret", "ConfigMap"]);
@@ -8,14 +8,14 @@ const withoutValues = (change: Change): Change => (PRIVATE.has(change.kind) ? { 
 
 /** Everything that the dashboard shows, as one file of JSON. What cannot be read says why. */
 export async function saveReport(about: About): Promise<void> {
-  const read = (path: string): Promise<unknown> => askJson(path).catch((error: Error) => ({ unreadable: error.message }));
+  const read = (path: string): Promise<unknown> => fetchJson(path).catch((error: Error) => ({ unreadable: error.message }));
   const [quorum, store, requests, nodes, events, history] = await Promise.all([
     read("/trimast/quorum"),
     read("/trimast/store"),
     read("/trimast/requests"),
     read("/api/v1/nodes"),
     read("/api/v1/events?limit=500"),
-    askJson<HistoryPage>("/trimast/history").then(
+    fetchJson<HistoryPage>("/trimast/history").then(
       (page) => page.changes.map(withoutValues),
       (error: Error) => ({ unreadable: error.message }),
     ),

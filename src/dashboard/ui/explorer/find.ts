@@ -1,4 +1,4 @@
-import { askJson } from "../api.js";
+import { fetchJson } from "../api.js";
 import { discover, type Kind, kinds, pathOf } from "../parts/kinds.js";
 import { type Listed, withQuery } from "../parts/live.js";
 import { linkTo } from "../route.js";
@@ -75,7 +75,7 @@ async function named(kind: Kind, text: string, signal: AbortSignal): Promise<rea
   known.set(kind.id, all);
   if (!all.isCut) return all.objects;
   const exact = withQuery(pathOf(kind), { fieldSelector: `metadata.name=${text}`, pretty: "false" });
-  return [...all.objects, ...namesIn(await askJson<MetadataList>(exact, { accept: METADATA, signal }))];
+  return [...all.objects, ...namesIn(await fetchJson<MetadataList>(exact, { accept: METADATA, signal }))];
 }
 
 async function list(kind: Kind, signal: AbortSignal) {
@@ -83,7 +83,7 @@ async function list(kind: Kind, signal: AbortSignal) {
   let next: string | undefined;
   do {
     const url = withQuery(pathOf(kind), { limit: String(PIECE), continue: next, pretty: "false" });
-    const piece = await askJson<MetadataList>(url, { accept: METADATA, signal });
+    const piece = await fetchJson<MetadataList>(url, { accept: METADATA, signal });
     objects.push(...namesIn(piece));
     next = piece.metadata?.continue || undefined;
   } while (next !== undefined && objects.length < LOOKED_AT_MAX);

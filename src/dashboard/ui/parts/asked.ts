@@ -1,5 +1,5 @@
 import { useEffect, useState } from "preact/hooks";
-import { askJson } from "../api.js";
+import { fetchJson } from "../api.js";
 
 export interface Asked<T> {
   readonly value: T | undefined;
@@ -8,7 +8,7 @@ export interface Asked<T> {
 }
 
 /** An answer of the API in a component; asked again when the path changes. "": nothing is asked. */
-export function useAsked<T>(path: string): Asked<T> {
+export function useFetchedJson<T>(path: string): Asked<T> {
   const [value, setValue] = useState<T>();
   const [why, setWhy] = useState("");
   const [turn, setTurn] = useState(0);
@@ -17,7 +17,7 @@ export function useAsked<T>(path: string): Asked<T> {
     setWhy("");
     if (path === "") setValue(undefined);
     else
-      askJson<T>(path, { signal: stop.signal }).then(setValue, (error: Error) => {
+      fetchJson<T>(path, { signal: stop.signal }).then(setValue, (error: Error) => {
         if (stop.signal.aborted) return;
         setValue(undefined);
         setWhy(error.message);

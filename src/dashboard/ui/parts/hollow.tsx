@@ -1,4 +1,4 @@
-import { useAsked } from "./asked.js";
+import { useFetchedJson } from "./asked.js";
 
 /**
  * This label marks hollow nodes: simulated nodes, as in kubemark, which report their pods as running but start no
@@ -16,7 +16,7 @@ export const Hollow = ({ children }: { readonly children: string }) => (
 
 /** Shows the hollow notice for the whole cluster if it has hollow nodes. */
 export function HollowClusterNotice() {
-  const { value } = useAsked<{ readonly items?: readonly unknown[] }>(FIRST_HOLLOW_NODE_PATH);
+  const { value } = useFetchedJson<{ readonly items?: readonly unknown[] }>(FIRST_HOLLOW_NODE_PATH);
   if ((value?.items?.length ?? 0) === 0) return null;
   return <Hollow>This cluster has hollow nodes. Pods on them run nothing, and their status is simulated.</Hollow>;
 }

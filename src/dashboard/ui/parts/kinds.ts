@@ -1,5 +1,5 @@
 import { signal } from "@preact/signals";
-import { askJson } from "../api.js";
+import { fetchJson } from "../api.js";
 import { followList } from "./live.js";
 
 /** A kind that the API can list, as discovery tells of it. */
@@ -41,7 +41,9 @@ const DISCOVER_AGAIN_MS = 500;
 
 export async function discover(): Promise<void> {
   try {
-    const answers = await Promise.all(["/api", "/apis"].map((path) => askJson<Discovered>(`${path}?pretty=false`, { accept: DISCOVERY })));
+    const answers = await Promise.all(
+      ["/api", "/apis"].map((path) => fetchJson<Discovered>(`${path}?pretty=false`, { accept: DISCOVERY })),
+    );
     const known = new Map(kinds.value.map((kind) => [textOf(kind), kind]));
     // A kind that is as it was stays the same object, so that nothing that shows it begins anew.
     kinds.value = answers.flatMap(kindsIn).map((kind) => known.get(textOf(kind)) ?? kind);

@@ -1,4 +1,4 @@
-import { askJson, Refused } from "../api.js";
+import { fetchJson, Refused } from "../api.js";
 import { feed } from "../feed.js";
 
 /** Objects of the API that stay up to date: listed in pieces, then watched, whichever master answers. */
@@ -69,7 +69,7 @@ class Live<L extends Listed, T extends Listed> {
     const { accept } = this.#options;
     for (let next: string | undefined, isFirst = true; ; isFirst = false) {
       const url = this.#url({ limit: String(isFirst ? PIECE_OBJECTS.first : PIECE_OBJECTS.later), continue: next });
-      const piece = await askJson<L>(url, { signal, ...(accept === undefined ? {} : { accept }) });
+      const piece = await fetchJson<L>(url, { signal, ...(accept === undefined ? {} : { accept }) });
       next = piece.metadata?.continue || undefined;
       if (signal.aborted) return "";
       this.#taker.listed(piece, { isFirst, isLast: next === undefined });

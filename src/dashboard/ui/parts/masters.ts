@@ -5,23 +5,28 @@ import type { MemberFrame, QuorumFrame } from "../../server/feed/index.js";
 // that responds.
 
 /** Returns a master's state in one word, as `trimast status` shows it. */
-export function displayStateOf({ state, isElsewhere, now }: MemberFrame): string {
+export function getDisplayState({ state, isElsewhere, now }: MemberFrame): string {
   if (now?.isSick) return "sick";
   return isElsewhere && state === "unreachable" ? "unknown" : state;
 }
 
-export const remoteMasterNames = ({ members }: QuorumFrame): readonly string[] => members.filter((m) => m.isElsewhere).map((m) => m.name);
+export const remoteMasterNames = ({ members }: QuorumFrame): readonly string[] =>
+  members.filter((member) => member.isElsewhere).map((member) => member.name);
 
 /**
  * Summarizes whether writes work and how many masters may still fail. Masters on other machines may be unhealthy, or
  * have a quorum among themselves.
  */
-export function summaryOf(frame: QuorumFrame): { readonly text: string; readonly count: string; readonly tone: "good" | "warn" | "bad" } {
+export function summarizeQuorum(frame: QuorumFrame): {
+  readonly text: string;
+  readonly count: string;
+  readonly tone: "good" | "warn" | "bad";
+} {
   const { leader, up, voters, canLose, members } = frame;
   const count = `${up} of ${voters} masters`;
   const isPartial = remoteMasterNames(frame).length > 0;
   if (leader === null) return { count, text: `${count}, ${isPartial ? "quorum unknown from here" : "no quorum"}`, tone: "bad" };
-  const tone = up < voters || members.some((m) => m.now?.isSick) ? "warn" : "good";
+  const tone = up < voters || members.some((member) => member.now?.isSick) ? "warn" : "good";
   if (isPartial) return { count, text: `${count} connected, health unknown from here`, tone };
   return { count, text: `${count}, ${canLose === 0 ? "the next failure stops writes" : `can lose ${canLose}`}`, tone };
 }

@@ -26,7 +26,7 @@ const remove = (id: number): void => {
   notices.value = notices.value.filter((notice) => notice.id !== id);
 };
 
-export function say(text: string, tone: Notice["tone"] = "good"): void {
+export function showNotice(text: string, tone: Notice["tone"] = "good"): void {
   const id = add({ text, tone });
   // Who reads slowly must not lose what went wrong.
   if (tone !== "bad") setTimeout(() => remove(id), SHOWN_MS);
@@ -38,7 +38,7 @@ export function doSoon(text: string, act: () => Promise<string>): void {
   setTimeout(() => {
     if (!notices.value.some((notice) => notice.id === id)) return;
     remove(id);
-    act().then(say, (error: Error) => say(error.message, "bad"));
+    act().then(showNotice, (error: Error) => showNotice(error.message, "bad"));
   }, TAKE_BACK_MS);
 }
 

@@ -1,5 +1,5 @@
-import { type Act, CLIENT_FAULTS_PATH, type FaultOrder } from "../../server/feed/index.js";
-import { ask, askJson } from "../api.js";
+import { type Act, CLIENT_FAULTS_PATH, type FaultCommand } from "../../server/feed/index.js";
+import { fetchApi, fetchJson } from "../api.js";
 
 // Sends the dashboard's commands to the server: actions on a master (control-plane process) or a node, such as kill or
 // pause, and faults for clients.
@@ -20,7 +20,7 @@ export async function sendCommand(path: `${"masters" | "nodes"}/${string}`, act:
   for (let retriesLeft = RESUME_RETRIES_MAX; ; retriesLeft--) {
     try {
       const options = act === "resume" ? { ...request, signal: AbortSignal.timeout(RESUME_TIMEOUT_MS) } : request;
-      await ask(`/trimast/${path}`, options);
+      await fetchApi(`/trimast/${path}`, options);
       return;
     } catch (error) {
       if ((error as Error).name !== "TimeoutError" || retriesLeft === 0) rethrowWithExplanation(error as Error);
@@ -28,5 +28,7 @@ export async function sendCommand(path: `${"masters" | "nodes"}/${string}`, act:
   }
 }
 
-export const sendFaultCommand = (command: FaultOrder): Promise<{ readonly hits?: number }> =>
-  askJson<{ readonly hits?: number }>(CLIENT_FAULTS_PATH, { method: "POST", body: JSON.stringify(command) }).catch(rethrowWithExplanation);
+export const sendFaultCommand = (command: FaultCommand): Promise<{ readonly hits?: number }> =>
+  fetchJson<{ readonly hits?: number }>(CLIENT_FAULTS_PATH, { method: "POST", body: JSON.stringify(command) }).catch(
+    rethrowWithExplanation,
+  );

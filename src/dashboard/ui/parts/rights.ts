@@ -1,5 +1,5 @@
 import { useEffect, useState } from "preact/hooks";
-import { askJson } from "../api.js";
+import { fetchJson } from "../api.js";
 
 /** What the session's user may do, as the API says. Asked once, then remembered for a while. */
 const REMEMBERED_MS = 60_000;
@@ -31,7 +31,7 @@ export function may(right: Right | PathRight): Promise<boolean> {
   if (known !== undefined && performance.now() - known.atMs < REMEMBERED_MS) return known.allowed;
   const spec = "path" in right ? { nonResourceAttributes: right } : { resourceAttributes: right };
   const review = { apiVersion: "authorization.k8s.io/v1", kind: "SelfSubjectAccessReview", spec };
-  const allowed = askJson<Review>("/apis/authorization.k8s.io/v1/selfsubjectaccessreviews", {
+  const allowed = fetchJson<Review>("/apis/authorization.k8s.io/v1/selfsubjectaccessreviews", {
     method: "POST",
     body: JSON.stringify(review),
   }).then(

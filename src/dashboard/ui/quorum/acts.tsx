@@ -53,55 +53,55 @@ const actionsWhileRunning = (peers: readonly string[]): ActionGroups => ({
 const QUORUM_BREAKING_ACTS: readonly Act[] = ["kill", "pause", "cut", "cutLink", "cutOneWay", "hangDisk"];
 const BUTTON_CLASSES: Readonly<Partial<Record<Act, string>>> = { kill: "danger", start: "main", resume: "main" };
 
-interface Report {
+interface ActionResult {
   readonly text: string;
   readonly tone: string;
   /** The action that has succeeded. */
   readonly act?: Act;
 }
-const NO_REPORT: Report = { text: "", tone: "" };
+const NO_RESULT: ActionResult = { text: "", tone: "" };
 const STATE_AFTER: Readonly<Partial<Record<Act, MemberFrame["state"]>>> = { kill: "down", pause: "paused", restart: "down" };
 
 /**
  * Whether the master's state no longer matches the last action. "unreachable" does not count, because a master is
  * briefly unreachable on its way to any state.
  */
-const isOutdated = ({ act }: Report, state: MemberFrame["state"]): boolean =>
+const isOutdated = ({ act }: ActionResult, state: MemberFrame["state"]): boolean =>
   act !== undefined && state !== "unreachable" && state !== (STATE_AFTER[act] ?? "running");
 
 interface MasterActionsProps {
   readonly frame: QuorumFrame;
   readonly member: MemberFrame;
   /** Keeps this master selected. Otherwise the card follows the leader. */
-  readonly keep: () => void;
+  readonly pinSelection: () => void;
 }
 
 /** Shows the actions for the selected master. An action that would stop all writes needs a second click to confirm. */
-export function MasterActions({ frame, member, keep }: MasterActionsProps) {
+export function MasterActions({ frame, member, pinSelection }: MasterActionsProps) {
   const { name, state, isElsewhere } = member;
   const stoppedActions = ACTIONS_WHILE_STOPPED[state];
   const peers = frame.members.filter((m) => m.name !== name && m.state !== "removed").map((m) => m.name);
   const [awaitingConfirmation, setAwaitingConfirmation] = useState<string>();
-  const [report, setReport] = useState(NO_REPORT);
+  const [result, setResult] = useState(NO_RESULT);
   // The master may be started or killed from elsewhere.
-  useEffect(() => setReport((last) => (isOutdated(last, state) ? NO_REPORT : last)), [state]);
-  const act = async (action: Action): Promise<void> => {
-    keep();
+  useEffect(() => setResult((last) => (isOutdated(last, state) ? NO_RESULT : last)), [state]);
+  const runAction = async (action: Action): Promise<void> => {
+    pinSelection();
     const wouldLoseQuorum = frame.canLose === 0 && frame.leader !== null && QUORUM_BREAKING_ACTS.includes(action.act);
     if (wouldLoseQuorum && awaitingConfirmation !== action.text) {
       setAwaitingConfirmation(action.text);
-      return setReport({ text: `No other master may fail: this stops all writes. Press "${action.text}" again to do it.`, tone: "warn" });
+      return setResult({ text: `No other master may fail: this stops all writes. Press "${action.text}" again to do it.`, tone: "warn" });
     }
     setAwaitingConfirmation(undefined);
-    setReport({ text: "…", tone: "faint" });
+    setResult({ text: "…", tone: "faint" });
     speedUpWriteProbe();
     const atMs = Date.now();
     try {
       await sendCommand(`masters/${name}`, action.act, action.peer);
       if (action.act === "kill") markKill(name, atMs);
-      setReport({ text: `${name} ${action.successText}`, tone: "", act: action.act });
+      setResult({ text: `${name} ${action.successText}`, tone: "", act: action.act });
     } catch (error) {
-      setReport({ text: (error as Error).message, tone: "bad" });
+      setResult({ text: (error as Error).message, tone: "bad" });
     }
   };
   return (
@@ -110,8 +110,8 @@ export function MasterActions({ frame, member, keep }: MasterActionsProps) {
         <h2>
           {name} <span class="faint">{roleOf(member)}</span>
         </h2>
-        <p role="status" class={report.tone}>
-          {report.text}
+        <p role="status" class={result.tone}>
+          {result.text}
         </p>
       </header>
       {isElsewhere ? (
@@ -130,7 +130,7 @@ export function MasterActions({ frame, member, keep }: MasterActionsProps) {
                   class={BUTTON_CLASSES[action.act]}
                   title={action.tooltip}
                   disabled={stoppedActions !== undefined && !(group in stoppedActions)}
-                  onClick={() => void act(action)}
+                  onClick={() => void runAction(action)}
                 >
                   {action.act === "kill" && <Icon name="fault" />}
                   {action.text}

@@ -1,5 +1,5 @@
 import type { QuorumFrame, Remedy } from "../../server/feed/index.js";
-import { say } from "../parts/notices.jsx";
+import { showNotice } from "../parts/notices.jsx";
 import { sendCommand, sendFaultCommand } from "../parts/orders.js";
 import { linkToClient } from "../route.js";
 import { speedUpWriteProbe } from "./pulse.js";
@@ -34,15 +34,15 @@ function ActionButton({ remedy }: { readonly remedy: Remedy }) {
     speedUpWriteProbe();
     const request =
       remedy.kind === "client" ? sendFaultCommand({ act: "end", id: remedy.id }) : sendCommand(`${remedy.kind}/${remedy.name}`, remedy.act);
-    request.catch((error: Error) => say(error.message, "bad"));
+    request.catch((error: Error) => showNotice(error.message, "bad"));
   };
   return (
     <button type="button" onClick={applyRemedy}>
-      {buttonLabelOf(remedy)}
+      {getButtonLabel(remedy)}
     </button>
   );
 }
-function buttonLabelOf(remedy: Remedy): string {
+function getButtonLabel(remedy: Remedy): string {
   if (remedy.kind === "client") return "Heal";
   const { act, name } = remedy;
   return act === "heal" ? "Heal all" : `${act.charAt(0).toUpperCase()}${act.slice(1)} ${name}`;

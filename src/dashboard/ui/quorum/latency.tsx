@@ -14,36 +14,38 @@ const DECADES = ["1 ms", "10 ms", "100 ms", "1 s", "10 s"] as const;
 const SPANS_MS = [15_000, 30_000, CHART_SPAN_MS] as const;
 const TICKS = [0, 1, 2, 3] as const;
 
-const yOf = (ms: number): number =>
+const latencyToY = (ms: number): number =>
   BASELINE_Y - (BASELINE_Y - MARGIN.top) * Math.min(1, Math.log10(Math.max(1, ms)) / (DECADES.length - 1));
 
 /** Charts the latency of the test writes that the dashboard sends, with marks for events such as a killed master or an election. */
 export function Latency() {
-  const place = useRef<HTMLDivElement>(null);
-  const width = useWidth(place);
+  const container = useRef<HTMLDivElement>(null);
+  const width = useWidth(container);
   const nowMs = Date.now();
   const visibleSamples = samples.value.filter(({ atMs }) => atMs > nowMs - CHART_SPAN_MS);
   const spanMs = SPANS_MS.find((ms) => nowMs - ms <= (visibleSamples[0]?.atMs ?? nowMs)) ?? CHART_SPAN_MS;
   const right = Math.max(MARGIN.left, width - MARGIN.right);
-  const xOf = (atMs: number): number => Math.max(MARGIN.left, right - ((right - MARGIN.left) * (nowMs - atMs)) / spanMs);
-  const points = visibleSamples.flatMap(({ atMs, ms }) => (ms === undefined ? [] : [`${xOf(atMs).toFixed(1)} ${yOf(ms).toFixed(1)}`]));
+  const timeToX = (atMs: number): number => Math.max(MARGIN.left, right - ((right - MARGIN.left) * (nowMs - atMs)) / spanMs);
+  const points = visibleSamples.flatMap(({ atMs, ms }) =>
+    ms === undefined ? [] : [`${timeToX(atMs).toFixed(1)} ${latencyToY(ms).toFixed(1)}`],
+  );
   const visibleMarks = marks.value.filter(({ atMs }) => atMs > nowMs - spanMs);
-  const positions = placeLabels(visibleMarks.map((mark) => ({ ...mark, x: xOf(mark.atMs) })));
+  const positions = placeLabels(visibleMarks.map((mark) => ({ ...mark, x: timeToX(mark.atMs) })));
   return (
     <section aria-label="Writes as this page feels them">
       <header>
         <h2>Write latency, from this page</h2>
         <Summary visibleSamples={visibleSamples} />
       </header>
-      <div ref={place} class="latency">
+      <div ref={container} class="latency">
         <svg
           width={width}
           height={HEIGHT}
           role="img"
-          aria-label={["Chart of the last writes", ...visibleMarks.map((m) => m.text)].join("; ")}
+          aria-label={["Chart of the last writes", ...visibleMarks.map((mark) => mark.text)].join("; ")}
         >
           {DECADES.map((text, i) => (
-            <g key={text} transform={`translate(0 ${yOf(10 ** i)})`}>
+            <g key={text} transform={`translate(0 ${latencyToY(10 ** i)})`}>
               <path class="axis" d={`M${MARGIN.left} 0H${right}`} />
               <text x={MARGIN.left - 8} y="4" text-anchor="end">
                 {text}
@@ -51,19 +53,25 @@ export function Latency() {
             </g>
           ))}
           {TICKS.map((i) => (
-            <text key={i} x={xOf(nowMs - (i * spanMs) / 3)} y={HEIGHT - 4} text-anchor={i === 0 ? "end" : "middle"}>
+            <text key={i} x={timeToX(nowMs - (i * spanMs) / 3)} y={HEIGHT - 4} text-anchor={i === 0 ? "end" : "middle"}>
               {i === 0 ? "now" : `${(i * spanMs) / 3_000} s ago`}
             </text>
           ))}
           {visibleSamples.flatMap(({ atMs, failedSinceMs: from }) =>
             from === undefined
               ? []
-              : [<path key={atMs} class="outage" d={`M${xOf(from)} ${MARGIN.top}H${xOf(atMs) + 1}V${BASELINE_Y}H${xOf(from)}z`} />],
+              : [
+                  <path
+                    key={atMs}
+                    class="outage"
+                    d={`M${timeToX(from)} ${MARGIN.top}H${timeToX(atMs) + 1}V${BASELINE_Y}H${timeToX(from)}z`}
+                  />,
+                ],
           )}
           <path class="trace" d={points.map((point, i) => `${i === 0 ? "M" : "L"}${point}`).join("")} />
           <path class="dots" d={points.map((point) => `M${point}h0`).join("")} />
           {visibleMarks.map((mark, i) => (
-            <EventMarker key={`${mark.atMs} ${mark.text}`} mark={mark} x={xOf(mark.atMs)} place={positions[i]} />
+            <EventMarker key={`${mark.atMs} ${mark.text}`} mark={mark} x={timeToX(mark.atMs)} place={positions[i]} />
           ))}
         </svg>
       </div>

@@ -1,6 +1,6 @@
 import { useEffect, useRef, useState } from "preact/hooks";
 import type { QuorumFrame } from "../../server/feed/index.js";
-import { useAsked } from "../parts/asked.js";
+import { useFetchedJson } from "../parts/asked.js";
 import { HollowClusterNotice } from "../parts/hollow.jsx";
 import { quorum, quorumRefused } from "../shell/quorum.js";
 import { MasterActions } from "./acts.jsx";
@@ -17,7 +17,7 @@ import "./quorum.css";
 
 /** Live, or as it was recorded. */
 export function Page() {
-  const { value: recorded, why } = useAsked<readonly QuorumFrame[]>("/trimast/recorded?topic=quorum");
+  const { value: recorded, why } = useFetchedJson<readonly QuorumFrame[]>("/trimast/recorded?topic=quorum");
   if (recorded === undefined && why === "") return null;
   return recorded === undefined || recorded.length === 0 ? <Live /> : <Recorded frames={recorded} />;
 }
@@ -43,7 +43,7 @@ function Live() {
       <div class="stack">
         <div class="masters">
           <Ring frame={frame} chosen={member?.name ?? ""} choose={choose} />
-          {member && <MasterActions key={member.name} frame={frame} member={member} keep={() => choose(member.name)} />}
+          {member && <MasterActions key={member.name} frame={frame} member={member} pinSelection={() => choose(member.name)} />}
         </div>
         {frame.nodes && <Nodes nodes={frame.nodes} />}
       </div>

@@ -1,5 +1,5 @@
 import { signal } from "@preact/signals";
-import { ask } from "../api.js";
+import { fetchApi } from "../api.js";
 
 // The write probe behind the dashboard's latency chart. The page keeps sending empty writes through Raft, and records
 // how long each takes.
@@ -29,8 +29,8 @@ export const speedUpWriteProbe = (): void => {
   fastUntilMs = Date.now() + FAST_PERIOD_MS;
 };
 
-const write = (): Promise<boolean> =>
-  ask("/trimast/pulse", { method: "POST", signal: AbortSignal.timeout(WRITE_TIMEOUT_MS) }).then(
+const sendProbeWrite = (): Promise<boolean> =>
+  fetchApi("/trimast/pulse", { method: "POST", signal: AbortSignal.timeout(WRITE_TIMEOUT_MS) }).then(
     () => true,
     () => false,
   );
@@ -43,10 +43,10 @@ export function startWriteProbe(): () => void {
   const probeLoop = async (): Promise<void> => {
     let failedSinceMs: number | undefined;
     // Discard the first write, whose latency would reflect the loading of the page.
-    await write();
+    await sendProbeWrite();
     while (!isStopped) {
       const startMs = Date.now();
-      const succeeded = await write();
+      const succeeded = await sendProbeWrite();
       const atMs = Date.now();
       // Consecutive failed attempts are merged into one sample.
       const recent = samples.value.filter((sample) => sample.atMs > atMs - CHART_SPAN_MS && sample.ms !== undefined);
@@ -57,7 +57,7 @@ export function startWriteProbe(): () => void {
       await new Promise((resolve) => setTimeout(resolve, atMs < fastUntilMs || !succeeded ? FAST_INTERVAL_MS : NORMAL_INTERVAL_MS));
       if (!document.hidden) continue;
       // Browsers throttle hidden pages, which would distort the samples, so wait until the page is visible.
-      await new Promise<void>((seen) => document.addEventListener("visibilitychange", () => seen(), { once: true }));
+      await new Promise<void>((resolve) => document.addEventListener("visibilitychange", () => resolve(), { once: true }));
       failedSinceMs = undefined;
     }
   };

@@ -1,6 +1,6 @@
 import { useEffect, useRef } from "preact/hooks";
 import type { LinkFrame, MemberFrame, QuorumFrame } from "../../server/feed/index.js";
-import { displayStateOf } from "../parts/masters.js";
+import { getDisplayState } from "../parts/masters.js";
 
 /** The ring is an ellipse, since screens are wider than they are high. */
 const RADIUS = { x: 140, y: 92 } as const;
@@ -18,7 +18,7 @@ const placeOf = (i: number, count: number): Point => {
   return { x: RADIUS.x * Math.cos(angle), y: RADIUS.y * Math.sin(angle) };
 };
 export function roleOf(member: MemberFrame): string {
-  const state = displayStateOf(member);
+  const state = getDisplayState(member);
   return state === "running" ? (member.now?.role ?? state) : state;
 }
 

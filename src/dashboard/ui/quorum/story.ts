@@ -1,6 +1,6 @@
 import { signal } from "@preact/signals";
 import type { QuorumFrame } from "../../server/feed/index.js";
-import { displayStateOf, remoteMasterNames } from "../parts/masters.js";
+import { getDisplayState, remoteMasterNames } from "../parts/masters.js";
 
 // Derives events, such as "b is down" or a new leader, by comparing consecutive status updates ("frames") from the
 // server. The dashboard shows them in its timeline, and as marks in the latency chart. A master is one control-plane
@@ -17,29 +17,29 @@ const EVENTS_MAX = 100;
 export const timeline = signal<readonly TimelineEvent[]>([]);
 
 /** Describes the changes of master states, leader and term between two frames, newest first. */
-export function eventsBetween(before: QuorumFrame, now: QuorumFrame): readonly TimelineEvent[] {
+export function eventsBetween(before: QuorumFrame, current: QuorumFrame): readonly TimelineEvent[] {
   const events: TimelineEvent[] = [];
   const addEvent = (text: string, label: string, tone: TimelineEvent["tone"]): void => {
-    events.push({ atMs: now.atMs, text, label, tone });
+    events.push({ atMs: current.atMs, text, label, tone });
   };
-  for (const member of now.members) {
+  for (const member of current.members) {
     const previous = before.members.find((other) => other.name === member.name);
-    const state = displayStateOf(member);
+    const state = getDisplayState(member);
     // A new process does not respond until its store is open.
     if (previous?.state === "down" && state === "unreachable") addEvent(`${member.name} is starting`, `${member.name} starting`, "warn");
-    else if (previous !== undefined && displayStateOf(previous) !== state)
+    else if (previous !== undefined && getDisplayState(previous) !== state)
       addEvent(`${member.name} is ${state}`, `${member.name} ${state}`, state === "running" || state === "connected" ? "good" : "bad");
   }
-  if (now.leader !== before.leader) {
-    if (now.leader === null)
-      addEvent(remoteMasterNames(now).length > 0 ? "no leader is known here" : "no leader: writes wait", "no leader", "bad");
-    else addEvent(`${now.leader} leads in term ${now.term}`, `${now.leader} elected`, "good");
-  } else if (now.term > before.term) addEvent(`term ${now.term}`, `term ${now.term}`, "warn");
+  if (current.leader !== before.leader) {
+    if (current.leader === null)
+      addEvent(remoteMasterNames(current).length > 0 ? "no leader is known here" : "no leader: writes wait", "no leader", "bad");
+    else addEvent(`${current.leader} leads in term ${current.term}`, `${current.leader} elected`, "good");
+  } else if (current.term > before.term) addEvent(`term ${current.term}`, `term ${current.term}`, "warn");
   return events.reverse();
 }
 /** Adds the changes between two frames to the timeline and to the latency chart. */
-export function recordEvents(before: QuorumFrame, now: QuorumFrame): void {
-  const events = eventsBetween(before, now);
+export function recordEvents(before: QuorumFrame, current: QuorumFrame): void {
+  const events = eventsBetween(before, current);
   if (events.length > 0) timeline.value = [...events, ...timeline.value].slice(0, EVENTS_MAX);
   for (const { label, tone } of [...events].reverse()) addMark(label, tone, Date.now());
 }

@@ -1,6 +1,6 @@
 import { useEffect } from "preact/hooks";
 import { feed } from "../feed.js";
-import { summaryOf } from "../parts/masters.js";
+import { summarizeQuorum } from "../parts/masters.js";
 import { linkTo } from "../route.js";
 import { followQuorum, quorum } from "./quorum.js";
 
@@ -10,7 +10,7 @@ export function Health() {
   const frame = quorum.value;
   if (feed.master.value === "") return <output class="health bad">no master answers</output>;
   if (frame === undefined) return <output class="health" />;
-  const { text, count, tone } = summaryOf(frame);
+  const { text, count, tone } = summarizeQuorum(frame);
   return (
     <a class={`health ${tone}`} href={linkTo("quorum")}>
       {count}

@@ -1,6 +1,6 @@
 import { useState } from "preact/hooks";
 import type { KeyHistory, KeyLevel, LeaseFrame, StoreFrame } from "../../server/feed/index.js";
-import { useAsked } from "../parts/asked.js";
+import { useFetchedJson } from "../parts/asked.js";
 import { useFrame } from "../parts/follow.js";
 import { age, count, counted, megabytes } from "../parts/text.js";
 import { query, setQuery } from "../route.js";
@@ -62,7 +62,7 @@ function Numbers({ frame }: { readonly frame: StoreFrame }) {
 
 function Level({ below }: { readonly below: string }) {
   const [after, setAfter] = useState("");
-  const { value, why } = useAsked<KeyLevel>(`/trimast/keys?${new URLSearchParams({ below, after })}`);
+  const { value, why } = useFetchedJson<KeyLevel>(`/trimast/keys?${new URLSearchParams({ below, after })}`);
   if (why !== "") return <p role="alert">{why}</p>;
   return (
     <ul class="level">
@@ -104,7 +104,7 @@ const Key = ({ name, below }: { readonly name: string; readonly below: string })
 );
 
 function KeyStates({ name }: { readonly name: string }) {
-  const { value, why, again } = useAsked<KeyHistory>(`/trimast/key?${new URLSearchParams({ name })}`);
+  const { value, why, again } = useFetchedJson<KeyHistory>(`/trimast/key?${new URLSearchParams({ name })}`);
   const [chosen, choose] = useState<number>();
   if (why !== "") return <p role="alert">{why}</p>;
   if (value === undefined) return null;
@@ -139,7 +139,7 @@ function readable(value: string): string {
 }
 
 function Leases() {
-  const { value, why, again } = useAsked<readonly LeaseFrame[]>("/trimast/leases");
+  const { value, why, again } = useFetchedJson<readonly LeaseFrame[]>("/trimast/leases");
   return (
     <section aria-label="Leases" class="leases">
       <h2>Leases</h2>

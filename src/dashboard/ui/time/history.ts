@@ -1,19 +1,19 @@
 import { computed, signal } from "@preact/signals";
 import type { Change, HistoryPage } from "../../server/history/index.js";
-import { askJson } from "../api.js";
+import { fetchJson } from "../api.js";
 
 /** Changes that the page keeps; a busy cluster writes more in an hour. The oldest ones go first. */
 const KEPT_MAX = 20_000;
 const EVERY_MS = 1_000;
 
-export interface Known {
+export interface LoadedHistory {
   readonly oldest: number;
   readonly newest: number;
   readonly changes: readonly Change[];
   /** This is false while there is more to read, in which case `newest` is not the current revision. */
   readonly isWhole: boolean;
 }
-export const known = signal<Known | undefined>(undefined);
+export const known = signal<LoadedHistory | undefined>(undefined);
 export const failure = signal("");
 
 /** Reads what the store remembers, and then what is new, while the page is open. */
@@ -23,7 +23,7 @@ export function followHistory(): () => void {
     while (!isOver) {
       try {
         const had = known.value;
-        const page = await askJson<HistoryPage>(`/trimast/history?from=${had === undefined ? 1 : had.newest + 1}`);
+        const page = await fetchJson<HistoryPage>(`/trimast/history?from=${had === undefined ? 1 : had.newest + 1}`);
         known.value = grown(had, page);
         failure.value = "";
         if (page.next !== undefined) continue;
@@ -39,7 +39,7 @@ export function followHistory(): () => void {
   };
 }
 
-function grown(had: Known | undefined, { oldest, newest, changes, next }: HistoryPage): Known {
+function grown(had: LoadedHistory | undefined, { oldest, newest, changes, next }: HistoryPage): LoadedHistory {
   const reached = next === undefined ? newest : next - 1;
   const all = [...(had?.changes ?? []), ...withTimes(changes, had?.changes.at(-1)?.atMs ?? 0)];
   const kept = all.slice(-KEPT_MAX);

@@ -1,6 +1,6 @@
 import { useEffect, useRef, useState } from "preact/hooks";
 import { type Change, type Difference, differences, type Value } from "../../server/history/index.js";
-import { askJson } from "../api.js";
+import { fetchJson } from "../api.js";
 import { groupOf, knownKinds, pathOf } from "../parts/kinds.js";
 import { known, timeOf } from "./history.js";
 
@@ -107,6 +107,6 @@ async function objectAt({ apiVersion, kind, namespace, name }: Change, revision:
       ["resourceVersionMatch", "Exact"],
     ] as const)
       query.set(k, v);
-  const { items } = await askJson<{ readonly items?: readonly Value[] }>(`${pathOf(served, namespace)}?${query}`);
+  const { items } = await fetchJson<{ readonly items?: readonly Value[] }>(`${pathOf(served, namespace)}?${query}`);
   return items?.[0];
 }

@@ -54,7 +54,12 @@ export function Page() {
           Hide changes by controllers, the scheduler and nodes
         </label>
       </form>
-      <Timeline known={all} shown={shown} moment={moment ?? all.newest} choose={(revision) => setQuery({ at: revision?.toString() })} />
+      <Timeline
+        loadedHistory={all}
+        visibleChanges={shown}
+        selectedRevision={moment ?? all.newest}
+        onSelect={(revision) => setQuery({ at: revision?.toString() })}
+      />
       {failure.value !== "" && <p role="alert">{failure.value}</p>}
       <div class="sides">
         <Changes changes={shown.slice(0, firstFrom(shown, (moment ?? all.newest) + 1))} choose={choose} />

@@ -1,5 +1,5 @@
 import { useEffect, useState } from "preact/hooks";
-import { askJson } from "../api.js";
+import { fetchJson } from "../api.js";
 import { type Kind, knownKinds, pathOf } from "../parts/kinds.js";
 import { count } from "../parts/text.js";
 
@@ -96,7 +96,7 @@ async function allAt(namespace: string, moment: number | undefined, signal: Abor
   const wanted = (await knownKinds()).filter((kind) => kind.isNamespaced && !LEFT_OUT.has(kind.plural));
   const lists = await Promise.all(
     wanted.map(async (kind) => {
-      const asked = askJson<Table>(`${pathOf(kind, namespace)}${query}`, { accept: TABLE, signal });
+      const asked = fetchJson<Table>(`${pathOf(kind, namespace)}${query}`, { accept: TABLE, signal });
       // Kinds that the user may not read, or that came later, are left out.
       return { kind, table: await asked.catch((error: Error) => (signal.aborted ? Promise.reject(error) : undefined)) };
     }),

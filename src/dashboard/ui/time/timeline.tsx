@@ -1,6 +1,6 @@
 import type { Change } from "../../server/history/index.js";
 import { count } from "../parts/text.js";
-import { type Known, timeOf } from "./history.js";
+import { type LoadedHistory, timeOf } from "./history.js";
 
 const BARS = 96;
 const CHART_HEIGHT = 20;
@@ -9,31 +9,31 @@ const BAR_HEIGHT_MIN = 0.6;
 const BAR_MS_MIN = 1_000;
 
 interface TimelineProps {
-  readonly known: Known;
-  readonly shown: readonly Change[];
-  readonly moment: number;
-  readonly choose: (revision: number | undefined) => void;
+  readonly loadedHistory: LoadedHistory;
+  readonly visibleChanges: readonly Change[];
+  readonly selectedRevision: number;
+  readonly onSelect: (revision: number | undefined) => void;
 }
 
 /**
  * The time slider of the dashboard's history page: a histogram of the changes to the cluster, and a slider that selects
  * the revision to view. Selecting `undefined` returns to the present.
  */
-export function Timeline({ known, shown, moment, choose }: TimelineProps) {
-  const { oldest, newest, isWhole } = known;
-  const isNow = moment >= newest;
-  const atMs = timeOf(moment);
+export function Timeline({ loadedHistory, visibleChanges, selectedRevision, onSelect }: TimelineProps) {
+  const { oldest, newest, isWhole } = loadedHistory;
+  const isNow = selectedRevision >= newest;
+  const atMs = timeOf(selectedRevision);
   return (
     <section class="timeline" aria-label="Time">
-      <Histogram known={known} shown={shown} moment={moment} />
+      <Histogram loadedHistory={loadedHistory} visibleChanges={visibleChanges} selectedRevision={selectedRevision} />
       <input
         type="range"
         aria-label="Moment"
         min={oldest}
         max={newest}
-        value={moment}
-        aria-valuetext={isNow ? "now" : `revision ${moment}`}
-        onInput={(event) => choose(Number(event.currentTarget.value) >= newest ? undefined : Number(event.currentTarget.value))}
+        value={selectedRevision}
+        aria-valuetext={isNow ? "now" : `revision ${selectedRevision}`}
+        onInput={(event) => onSelect(Number(event.currentTarget.value) >= newest ? undefined : Number(event.currentTarget.value))}
       />
       <p>
         {!isWhole && (
@@ -48,8 +48,8 @@ export function Timeline({ known, shown, moment, choose }: TimelineProps) {
         )}
         {isWhole && !isNow && (
           <>
-            <b>{atMs > 0 ? new Date(atMs).toLocaleTimeString() : "Before"}</b>, revision {count(moment)}{" "}
-            <button type="button" onClick={() => choose(undefined)}>
+            <b>{atMs > 0 ? new Date(atMs).toLocaleTimeString() : "Before"}</b>, revision {count(selectedRevision)}{" "}
+            <button type="button" onClick={() => onSelect(undefined)}>
               Back to now
             </button>
           </>
@@ -60,16 +60,16 @@ export function Timeline({ known, shown, moment, choose }: TimelineProps) {
 }
 
 /** Bars are grouped by time. Each revision is one change, so grouping by revision would make all bars equal. */
-function Histogram({ known: { changes }, shown, moment }: Omit<TimelineProps, "choose">) {
+function Histogram({ loadedHistory: { changes }, visibleChanges, selectedRevision }: Omit<TimelineProps, "onSelect">) {
   const fromMs = changes.find(({ atMs }) => atMs > 0)?.atMs ?? 0;
   const spanMs = (changes.at(-1)?.atMs ?? 0) - fromMs + 1;
   const barMs = Math.ceil(spanMs / BARS / BAR_MS_MIN) * BAR_MS_MIN;
   const bars = Array.from({ length: Math.ceil(spanMs / barMs) }, () => ({ changeCount: 0, isPast: false }));
-  for (const { atMs, revision } of shown) {
+  for (const { atMs, revision } of visibleChanges) {
     const bar = bars[Math.max(0, Math.floor((atMs - fromMs) / barMs))];
     if (bar === undefined) continue;
     bar.changeCount++;
-    bar.isPast ||= revision <= moment;
+    bar.isPast ||= revision <= selectedRevision;
   }
   const maxCount = Math.max(1, ...bars.map(({ changeCount }) => changeCount));
   const timeLabelAt = (fraction: number): string => new Date(fromMs + fraction * bars.length * barMs).toLocaleTimeString();

@@ -15,14 +15,14 @@ export interface Shortage {
 }
 
 /** One scheduler plugin's reasons for rejecting a node. */
-export interface Verdict {
+export interface PluginRejection {
   readonly plugin: string;
   readonly reasons: readonly string[];
   readonly shortages?: readonly Shortage[];
 }
-export interface NodeVerdict {
+export interface NodeResult {
   readonly node: string;
-  readonly refusals: readonly Verdict[];
+  readonly refusals: readonly PluginRejection[];
   readonly scores: readonly { readonly plugin: string; readonly score: number }[];
   readonly total: number;
 }
@@ -41,7 +41,7 @@ const REMEDIES: Readonly<Record<string, (node: string) => string>> = {
   NodeName: () => "the pod names its node: remove spec.nodeName",
 };
 
-function remedyOf({ resource, asked, free, missing, allocatable, share, exceedsNode }: Shortage): string {
+function adviseOnShortage({ resource, asked, free, missing, allocatable, share, exceedsNode }: Shortage): string {
   if (resource === "pods") return `the node takes ${allocatable} pods and is full: delete one of them, or add a node`;
   const lowerRequestAdvice = share > 0 ? `lower the pod's request of ${resource} from ${asked} to ${free} or less, or ` : "";
   if (exceedsNode)
@@ -50,15 +50,15 @@ function remedyOf({ resource, asked, free, missing, allocatable, share, exceedsN
 }
 
 /** Lists everything that must change for one node, or for every node, to accept the pod. */
-export const remediesFor = (refusals: readonly Verdict[], node: string): readonly string[] =>
+export const listRemedies = (refusals: readonly PluginRejection[], node: string): readonly string[] =>
   refusals.flatMap(({ plugin, reasons, shortages = [] }) =>
-    shortages.length > 0 ? shortages.map(remedyOf) : [REMEDIES[plugin]?.(node) ?? `${plugin} says: ${reasons.join(", ")}`],
+    shortages.length > 0 ? shortages.map(adviseOnShortage) : [REMEDIES[plugin]?.(node) ?? `${plugin} says: ${reasons.join(", ")}`],
   );
 
 /** Returns the node with the fewest rejection reasons and, among those, the smallest shortage. */
-export function closestFittingNode(nodes: readonly NodeVerdict[]): NodeVerdict | undefined {
-  const countReasons = ({ refusals }: NodeVerdict): number => refusals.flatMap(({ reasons }) => reasons).length;
-  const shortageScore = ({ refusals }: NodeVerdict): number =>
+export function closestFittingNode(nodes: readonly NodeResult[]): NodeResult | undefined {
+  const countReasons = ({ refusals }: NodeResult): number => refusals.flatMap(({ reasons }) => reasons).length;
+  const shortageScore = ({ refusals }: NodeResult): number =>
     refusals.flatMap(({ shortages = [] }) => shortages).reduce((sum, { share, exceedsNode }) => sum + (exceedsNode ? 2 : 1) - share, 0);
   return [...nodes].sort((a, b) => countReasons(a) - countReasons(b) || shortageScore(a) - shortageScore(b))[0];
 }

@@ -1,5 +1,5 @@
 import { useEffect, useState } from "preact/hooks";
-import { askJson } from "../api.js";
+import { fetchJson } from "../api.js";
 import { knownKinds, pathOf } from "../parts/kinds.js";
 import { age } from "../parts/text.js";
 
@@ -73,7 +73,7 @@ async function allEnding(): Promise<readonly EndingObject[]> {
     (await knownKinds()).map(async (kind) => {
       // Only namespaces say in their conditions what is left.
       const accept = kind.id === "namespaces" ? "application/json" : METADATA;
-      const list = await askJson<{ readonly items?: readonly Item[] }>(pathOf(kind), { accept }).catch(() => undefined);
+      const list = await fetchJson<{ readonly items?: readonly Item[] }>(pathOf(kind), { accept }).catch(() => undefined);
       return (list?.items ?? []).filter((item) => item.metadata.deletionTimestamp !== undefined).map((item) => ({ kind: kind.kind, item }));
     }),
   );

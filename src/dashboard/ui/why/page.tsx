@@ -1,5 +1,5 @@
 import type { SeenRequest } from "../../server/feed/index.js";
-import { type Asked, useAsked } from "../parts/asked.js";
+import { type Asked, useFetchedJson } from "../parts/asked.js";
 import { useFrame } from "../parts/follow.js";
 import { query, setQuery } from "../route.js";
 import { Ending } from "./ending.jsx";
@@ -17,7 +17,7 @@ const REFUSED_SHOWN = 10;
 
 /** Why things are as they are: pods without a node, objects that do not end, writes that were refused. */
 export function Page() {
-  const waiting = useAsked<Pods>("/api/v1/pods?fieldSelector=spec.nodeName=,status.phase=Pending&limit=100");
+  const waiting = useFetchedJson<Pods>("/api/v1/pods?fieldSelector=spec.nodeName=,status.phase=Pending&limit=100");
   const pod = query.value.get("pod") ?? "";
   return (
     <div class="why">

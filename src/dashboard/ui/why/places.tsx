@@ -1,18 +1,18 @@
-import { useAsked } from "../parts/asked.js";
-import { closestFittingNode, type NodeVerdict, remediesFor, type Verdict } from "./advice.js";
+import { useFetchedJson } from "../parts/asked.js";
+import { closestFittingNode, listRemedies, type NodeResult, type PluginRejection } from "./advice.js";
 
 /** As `trimast why --json` prints it. */
 interface Explanation {
   readonly node: string;
   readonly message: string;
-  readonly everywhere?: Verdict;
-  readonly nodes: readonly NodeVerdict[];
+  readonly everywhere?: PluginRejection;
+  readonly nodes: readonly NodeResult[];
 }
 
 /** What each plugin of the scheduler says of each node. */
 export function PodPlaces({ pod }: { readonly pod: string }) {
   const [name = "", namespace = "default"] = pod.split("/").reverse();
-  const { value, why, again } = useAsked<Explanation>(`/trimast/why?${new URLSearchParams({ namespace, pod: name })}`);
+  const { value, why, again } = useFetchedJson<Explanation>(`/trimast/why?${new URLSearchParams({ namespace, pod: name })}`);
   if (why !== "") return <p role="alert">{why}</p>;
   if (value === undefined) return <p role="status">Asking the scheduler's plugins …</p>;
   return (
@@ -57,7 +57,7 @@ export function PodPlaces({ pod }: { readonly pod: string }) {
   );
 }
 
-function Refusal({ plugin, reasons, shortages = [] }: Verdict) {
+function Refusal({ plugin, reasons, shortages = [] }: PluginRejection) {
   const lines = shortages.length > 0 ? shortages : reasons.map((reason) => ({ reason, text: "" }));
   return (
     <>
@@ -79,7 +79,7 @@ function Advice({ everywhere, nodes }: Explanation) {
     <div class="notice">
       <b>{everywhere ? `No node will do: ${everywhere.reasons.join(", ")}.` : `${node} comes closest. What would help:`}</b>
       <ul>
-        {remediesFor(refusals, node).map((step) => (
+        {listRemedies(refusals, node).map((step) => (
           <li key={step}>{step}</li>
         ))}
       </ul>

@@ -1,6 +1,6 @@
 import { isMap, isNode, isScalar, isSeq, type LineCounter, type YAMLMap } from "yaml";
 import { nearest } from "../index.js";
-import { noteLookalike } from "./lookalikes.js";
+import { describeLookalike } from "./lookalikes.js";
 
 // Helpers that validate the structure of a parsed YAML configuration file, with errors that name the line and column.
 
@@ -17,7 +17,7 @@ export interface YamlFile {
  */
 export function errorAt(file: YamlFile, node: unknown, message: string): Error {
   const values = (isSeq(node) ? node.items : [node]).filter(isScalar).map(({ value }) => String(value));
-  const note = noteLookalike(values.join(), "it");
+  const note = describeLookalike(values.join(), "it");
   return file.error(isNode(node) && node.range ? file.lines.linePos(node.range[0]) : { line: 1, col: 1 }, message + note);
 }
 
@@ -32,8 +32,8 @@ export function expectKeys(file: YamlFile, map: YAMLMap, names: readonly string[
   for (const { key } of map.items) {
     const name = isScalar(key) ? String(key.value) : "";
     if (names.includes(name)) continue;
-    const near = nearest(name, names);
-    const hint = near === undefined ? `known are ${names.join(", ") || "none"}` : `did you mean \`${near}\`?`;
+    const suggestion = nearest(name, names);
+    const hint = suggestion === undefined ? `known are ${names.join(", ") || "none"}` : `did you mean \`${suggestion}\`?`;
     throw errorAt(file, key, `unknown key \`${name}\`: ${hint}`);
   }
 }

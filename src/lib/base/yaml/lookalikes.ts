@@ -17,9 +17,9 @@ const LOOKALIKES = [
  * Returns a suffix for an error message if `text` has such a character, or "". These characters are valid YAML, so they only explain
  * another error.
  */
-export function noteLookalike(text: string, where: string): string {
+export function describeLookalike(text: string, where: string): string {
   for (const { characters, name, fix } of LOOKALIKES) {
-    const character = [...characters].find((one) => text.includes(one));
+    const character = [...characters].find((candidate) => text.includes(candidate));
     if (character === undefined) continue;
     const code = character.charCodeAt(0).toString(16).toUpperCase().padStart(4, "0");
     return ` (${where} has ${name}, U+${code}: ${fix})`;

@@ -11,7 +11,7 @@ import {
   type YAMLError,
 } from "yaml";
 import { runAll, type Steps } from "../index.js";
-import { noteLookalike } from "./lookalikes.js";
+import { describeLookalike } from "./lookalikes.js";
 
 // Wraps the `yaml` library so that untrusted input cannot overflow the stack or block the event loop for long. Errors
 // are returned, not thrown.
@@ -50,7 +50,7 @@ export const readYaml = (text: string, options: YamlOptions = {}): YamlRead => r
 
 /** Like `readYaml`, but in steps. */
 export function* readYamlSteps(text: string, { keepsLoneCr = false, ...options }: YamlOptions = {}): Steps<YamlRead> {
-  const parsed = yield* parseTokens(keepsLoneCr ? text : endLinesAtCr(text), 1);
+  const parsed = yield* parseTokens(keepsLoneCr ? text : normalizeLoneCr(text), 1);
   return parsed.kind === "fault" ? parsed : withoutStackTraces(() => composeFirst(parsed, options));
 }
 
@@ -58,12 +58,12 @@ export function* readYamlSteps(text: string, { keepsLoneCr = false, ...options }
 export function readYamlDocuments(
   text: string,
 ): { readonly kind: "documents"; readonly documents: readonly Document[]; readonly lines: LineCounter } | YamlFault {
-  const parsed = runAll(parseTokens(endLinesAtCr(text), Number.POSITIVE_INFINITY));
+  const parsed = runAll(parseTokens(normalizeLoneCr(text), Number.POSITIVE_INFINITY));
   if (parsed.kind === "fault") return parsed;
   const { tokens, lines } = parsed;
   const documents = withoutStackTraces(() => [...new Composer().compose(tokens, true, text.length)]);
   const error = documents.map(firstError).find((first) => first !== undefined);
-  return error === undefined ? { kind: "documents", documents, lines } : syntaxFault(parsed, error);
+  return error === undefined ? { kind: "documents", documents, lines } : createSyntaxError(parsed, error);
 }
 
 const COLLECTIONS: readonly string[] = ["block-map", "block-seq", "flow-collection"];
@@ -76,7 +76,7 @@ interface Tokens {
 }
 
 /** A lone CR also ends a line (YAML 1.2, section 5.4), which the library does not implement. */
-const endLinesAtCr = (text: string): string => text.replace(/\r(?!\n)/g, "\n");
+const normalizeLoneCr = (text: string): string => text.replace(/\r(?!\n)/g, "\n");
 
 /** Works like the library's `Parser.parse`, which keeps open collections in a list and does not recurse. Stops one document after `documentsMax`. */
 function* parseTokens(text: string, documentsMax: number): Steps<Tokens | YamlFault> {
@@ -93,11 +93,11 @@ function* parseTokens(text: string, documentsMax: number): Steps<Tokens | YamlFa
     }
     if (documents > documentsMax) break;
     // The document is at the bottom of the stack, and a scalar may be on top.
-    const beyond = parser.stack[YAML_NESTING_MAX + 1];
-    if (beyond !== undefined && COLLECTIONS.includes(beyond.type))
-      return fault(lines, beyond.offset, "TOO_DEEP", `lists and maps are nested deeper than ${YAML_NESTING_MAX} levels`);
+    const tooDeepNode = parser.stack[YAML_NESTING_MAX + 1];
+    if (tooDeepNode !== undefined && COLLECTIONS.includes(tooDeepNode.type))
+      return createError(lines, tooDeepNode.offset, "TOO_DEEP", `lists and maps are nested deeper than ${YAML_NESTING_MAX} levels`);
     count++;
-    if (count > YAML_TOKENS_MAX) return fault(lines, parser.offset, "TOO_LONG", `the text has more than ${YAML_TOKENS_MAX} tokens`);
+    if (count > YAML_TOKENS_MAX) return createError(lines, parser.offset, "TOO_LONG", `the text has more than ${YAML_TOKENS_MAX} tokens`);
     if (count % STEP_TOKENS === 0) yield;
   }
   if (documents <= documentsMax) tokens.push(...parser.end());
@@ -114,7 +114,7 @@ function withoutStackTraces<T>(compose: () => T): T {
   }
 }
 
-const fault = (lines: LineCounter, offset: number, code: string, message: string): YamlFault => ({
+const createError = (lines: LineCounter, offset: number, code: string, message: string): YamlFault => ({
   kind: "fault",
   code,
   message,
@@ -122,15 +122,15 @@ const fault = (lines: LineCounter, offset: number, code: string, message: string
 });
 
 /** Adds a hint about look-alike characters, such as curly quotes. The library may report them one line too early or too late. */
-function syntaxFault({ lines, text }: Tokens, { pos: [offset], code, message }: YAMLError): YamlFault {
+function createSyntaxError({ lines, text }: Tokens, { pos: [offset], code, message }: YAMLError): YamlFault {
   const { line } = lines.linePos(offset);
-  const notes = [line, line - 1, line + 1].map((number) => {
-    const start = lines.lineStarts[number - 1] ?? text.length;
+  const notes = [line, line - 1, line + 1].map((lineNumber) => {
+    const start = lines.lineStarts[lineNumber - 1] ?? text.length;
     // A byte order mark at the start is harmless, and so is anything in a comment.
-    const [content = ""] = text.slice(start === 0 && text[0] === "\ufeff" ? 1 : start, lines.lineStarts[number]).split("#", 1);
-    return noteLookalike(content, `line ${number}`);
+    const [content = ""] = text.slice(start === 0 && text[0] === "\ufeff" ? 1 : start, lines.lineStarts[lineNumber]).split("#", 1);
+    return describeLookalike(content, `line ${lineNumber}`);
   });
-  return fault(lines, offset, code, message + (notes.find((note) => note !== "") ?? ""));
+  return createError(lines, offset, code, message + (notes.find((note) => note !== "") ?? ""));
 }
 
 /** A reserved character, as in a Markdown fence, is the cause of other errors at its position, but the library reports it after them. */
@@ -145,8 +145,8 @@ function composeFirst(parsed: Tokens, { further = "refused", ...options }: YamlO
   // The `true` above makes the composer yield a document even for empty input.
   const document = documents.next().value as Document.Parsed;
   const error = firstError(document);
-  if (error !== undefined) return syntaxFault(parsed, error);
+  if (error !== undefined) return createSyntaxError(parsed, error);
   const second = further === "ignored" ? undefined : documents.next().value;
-  if (second) return fault(lines, second.range[0], "MULTIPLE_DOCS", "the file has multiple documents: keep one");
+  if (second) return createError(lines, second.range[0], "MULTIPLE_DOCS", "the file has multiple documents: keep one");
   return { kind: "document", document, lines };
 }

@@ -20,7 +20,7 @@ export function isSpecialFile(path: string): boolean {
 }
 
 function leadsToDescriptor(path: string): boolean {
-  const isDescriptor = (place: string): boolean => /^\/(dev|proc\/\w+)\/fd\/\d+$/.test(place);
+  const isDescriptor = (candidate: string): boolean => /^\/(dev|proc\/\w+)\/fd\/\d+$/.test(candidate);
   try {
     return isDescriptor(resolve(path)) || isDescriptor(resolve(dirname(path), readlinkSync(path)));
   } catch {

@@ -1,7 +1,7 @@
 import { writeSync } from "node:fs";
 import { escapeControls } from "../../base/index.js";
 import type { Log, LogFields, LogLevel } from "../index.js";
-import { withSourcePlaces } from "../start/index.js";
+import { applySourceMaps } from "../start/index.js";
 
 const SEVERITY: Readonly<Record<LogLevel, number>> = { debug: 10, info: 20, warn: 30, error: 40 };
 
@@ -51,7 +51,7 @@ function logWith(sink: Sink, context: LogFields): Log {
 
 /** Any field may contain a stack trace, whose frames name the bundle's files. */
 export const withSourceStacks = (fields: LogFields): LogFields =>
-  Object.fromEntries(Object.entries(fields).map(([name, value]) => [name, typeof value === "string" ? withSourcePlaces(value) : value]));
+  Object.fromEntries(Object.entries(fields).map(([name, value]) => [name, typeof value === "string" ? applySourceMaps(value) : value]));
 
 function jsonLine(sink: Sink, level: LogLevel, message: string, fields: LogFields): string {
   const line: Record<string, unknown> = { time: new Date(sink.wallMs()).toISOString(), level, message };

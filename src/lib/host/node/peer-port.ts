@@ -22,7 +22,7 @@ interface PeerPort {
  * `serve`.
  */
 export async function openPeerPort(endpoint: Endpoint, options: PeerPortOptions): Promise<PeerPort> {
-  const servers = await openAtEachAddress(endpoint, (at) => listen(at, options));
+  const servers = await openAtEachAddress(endpoint, (address) => listen(address, options));
   return {
     close: async () => {
       await Promise.all(servers.map((server) => server.close()));

@@ -1,7 +1,7 @@
 import type { Socket } from "node:net";
 import { socketsOfContainers } from "./containers.js";
 import { OWNER_BURST_MS, OWNER_PAUSE_MS_MAX, OWNER_SHARE } from "./limits.js";
-import { type Ends, endsOf, findClients, type ReadTable, readSocketTable } from "./socket-table.js";
+import { type AddressPairs, findClients, type ReadTable, readSocketTable, toAddressPairs } from "./socket-table.js";
 
 /** Resolves to undefined if the connection is allowed, otherwise to the reason for refusing it. */
 export type AdmitSocket = (socket: Socket) => Promise<string | undefined>;
@@ -44,7 +44,7 @@ interface SocketOwner {
   readonly isContained: boolean;
 }
 interface Lookup {
-  readonly socket: Ends;
+  readonly socket: AddressPairs;
   resolve(owner: SocketOwner | undefined): void;
 }
 
@@ -69,7 +69,7 @@ export class SocketOwners {
 
   ownerOf(socket: Socket): Promise<SocketOwner | undefined> {
     return new Promise((resolve) => {
-      this.#waiting.push({ socket: endsOf(socket), resolve });
+      this.#waiting.push({ socket: toAddressPairs(socket), resolve });
       if (!this.#isScanning) void this.#scanWhileAnyWait();
     });
   }

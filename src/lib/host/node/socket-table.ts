@@ -32,7 +32,7 @@ export async function* readSocketTable(path: string): AsyncIterable<string> {
 }
 
 /** The address pairs (client, then server) with which the row of a connection's client may begin. Empty if the connection is gone. */
-export type Ends = readonly { readonly client: string; readonly server: string }[];
+export type AddressPairs = readonly { readonly client: string; readonly server: string }[];
 
 export interface ClientRow {
   /** The connection's index in the list that was searched for. */
@@ -42,63 +42,68 @@ export interface ClientRow {
 }
 
 /** Yields the rows of these connections' clients, and stops reading once all are found. */
-export async function* findClients(connections: readonly Ends[], read: ReadTable): AsyncIterable<ClientRow> {
-  const sought = new Map(connections.flatMap((ends, index) => ends.map(({ client, server }) => [`${client} ${server}`, index] as const)));
+export async function* findClients(connections: readonly AddressPairs[], read: ReadTable): AsyncIterable<ClientRow> {
+  const pendingByAddress = new Map(
+    connections.flatMap((pairs, index) => pairs.map(({ client, server }) => [`${client} ${server}`, index] as const)),
+  );
   const servers = new Set(connections.flat().map(({ server }) => server));
   for (const table of TABLES) {
-    if (sought.size === 0) return;
+    if (pendingByAddress.size === 0) return;
     for await (const rows of read(table)) {
-      for (const columns of [...servers].flatMap((server) => rowsTo(rows, server))) {
-        const [index, inode] = [sought.get(`${columns[CLIENT]} ${columns[SERVER]}`), columns[INODE] ?? CLOSED];
-        if (index === undefined || inode === CLOSED) continue;
-        for (const { client, server } of connections[index] ?? []) sought.delete(`${client} ${server}`);
-        yield { index, user: Number(columns[USER]), inode };
+      for (const columns of [...servers].flatMap((server) => findRowsWithAddress(rows, server))) {
+        const [index, inode] = [
+          pendingByAddress.get(`${columns[CLIENT_COLUMN]} ${columns[SERVER_COLUMN]}`),
+          columns[INODE_COLUMN] ?? CLOSED_INODE,
+        ];
+        if (index === undefined || inode === CLOSED_INODE) continue;
+        for (const { client, server } of connections[index] ?? []) pendingByAddress.delete(`${client} ${server}`);
+        yield { index, user: Number(columns[USER_COLUMN]), inode };
       }
-      if (sought.size === 0) return;
+      if (pendingByAddress.size === 0) return;
     }
   }
 }
 
 /** Columns: number, the socket's own address, its peer's, state, queues, timer, retransmits, user, timeout, inode. */
-const [CLIENT, SERVER, USER, INODE] = [1, 2, 7, 9];
+const [CLIENT_COLUMN, SERVER_COLUMN, USER_COLUMN, INODE_COLUMN] = [1, 2, 7, 9];
 /** Inode of a socket that its program has closed. Its row then names user 0, although data of another user may still wait to be read. */
-const CLOSED = "0";
+const CLOSED_INODE = "0";
 
 /** The columns of each row that names this address. Other rows are not parsed. */
-function rowsTo(rows: string, server: string): readonly (readonly string[])[] {
-  const found: string[][] = [];
-  for (let at = rows.indexOf(server); at >= 0; ) {
-    const end = rows.indexOf("\n", at);
-    const row = rows.slice(rows.lastIndexOf("\n", at) + 1, end);
-    found.push(row.trim().split(/ +/, INODE + 1));
-    at = end < 0 ? end : rows.indexOf(server, end);
+function findRowsWithAddress(rows: string, server: string): readonly (readonly string[])[] {
+  const matchingRows: string[][] = [];
+  for (let offset = rows.indexOf(server); offset >= 0; ) {
+    const end = rows.indexOf("\n", offset);
+    const row = rows.slice(rows.lastIndexOf("\n", offset) + 1, end);
+    matchingRows.push(row.trim().split(/ +/, INODE_COLUMN + 1));
+    offset = end < 0 ? end : rows.indexOf(server, end);
   }
-  return found;
+  return matchingRows;
 }
 
 /**
  * Formats a connection's addresses as the tables do: in hexadecimal, each group of four bytes in the CPU's byte order. An IPv4 connection
  * of a dual-stack socket appears in the IPv6 table, as a mapped address.
  */
-export function endsOf({ remoteAddress = "", remotePort = 0, localAddress = "", localPort = 0 }: Socket): Ends {
-  const [remote, local] = [ipOf(remoteAddress), ipOf(localAddress)];
+export function toAddressPairs({ remoteAddress = "", remotePort = 0, localAddress = "", localPort = 0 }: Socket): AddressPairs {
+  const [remote, local] = [parseIpWithoutZone(remoteAddress), parseIpWithoutZone(localAddress)];
   if (remote === undefined || local === undefined) return [];
-  const ends = (prefix: readonly number[]): Ends[number] => {
-    const end = (ip: Ip, port: number): string => `${hexAddress([...prefix, ...plainBytes(ip)])}:${hexPort(port)}`;
-    return { client: end(remote, remotePort), server: end(local, localPort) };
+  const pairs = (prefix: readonly number[]): AddressPairs[number] => {
+    const formatAddress = (ip: Ip, port: number): string => `${hexAddress([...prefix, ...plainBytes(ip)])}:${hexPort(port)}`;
+    return { client: formatAddress(remote, remotePort), server: formatAddress(local, localPort) };
   };
-  return plainBytes(remote).length === WORD_BYTES ? [ends([]), ends(MAPPED_PREFIX)] : [ends([])];
+  return plainBytes(remote).length === WORD_BYTES ? [pairs([]), pairs(MAPPED_PREFIX)] : [pairs([])];
 }
 /** The tables have no zones, as in fe80::1%eth0. */
-const ipOf = (address: string): Ip | undefined => parseIp(address.split("%", 1)[0] ?? "");
+const parseIpWithoutZone = (address: string): Ip | undefined => parseIp(address.split("%", 1)[0] ?? "");
 const WORD_BYTES = 4;
 const MAPPED_PREFIX = [0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0xff, 0xff] as const;
-const isLittle = endianness() === "LE";
-const word = (bytes: readonly number[]): string =>
-  (isLittle ? [...bytes].reverse() : bytes)
+const isLittleEndian = endianness() === "LE";
+const hexWord = (bytes: readonly number[]): string =>
+  (isLittleEndian ? [...bytes].reverse() : bytes)
     .map((b) => b.toString(16).padStart(2, "0"))
     .join("")
     .toUpperCase();
 const hexAddress = (bytes: readonly number[]): string =>
-  Array.from({ length: bytes.length / WORD_BYTES }, (_, i) => word(bytes.slice(i * WORD_BYTES, (i + 1) * WORD_BYTES))).join("");
+  Array.from({ length: bytes.length / WORD_BYTES }, (_, i) => hexWord(bytes.slice(i * WORD_BYTES, (i + 1) * WORD_BYTES))).join("");
 const hexPort = (port: number): string => port.toString(16).padStart(4, "0").toUpperCase();

@@ -3,7 +3,7 @@ import { existsSync, readlinkSync } from "node:fs";
 import { connect, type NetConnectOpts, type Socket } from "node:net";
 import { PROOF_WAIT_MS } from "./limits.js";
 import { type AdmitSocket, isLoopback } from "./socket-owner.js";
-import { userKey } from "./user-key.js";
+import { readOrCreateUserKey } from "./user-key.js";
 
 /*
  * Lets a store member that connects over loopback prove that it runs as the same OS user as the listener, which is faster than looking up
@@ -26,8 +26,8 @@ const remoteEnd = (socket: Socket): string => formatEndpoint(socket.remoteAddres
 const namespaces = (): readonly string[] =>
   ["/proc/self/ns/net", "/proc/self/ns/time"].map((path) => (existsSync(path) ? readlinkSync(path) : ""));
 
-function proofFrame(from: string, to: string, dialledNs: bigint): Buffer | undefined {
-  const key = userKey();
+function buildProofFrame(from: string, to: string, dialledNs: bigint): Buffer | undefined {
+  const key = readOrCreateUserKey();
   if (key === undefined) return undefined;
   const time = Buffer.alloc(TIME_BYTES);
   time.writeBigUInt64BE(dialledNs);
@@ -41,20 +41,20 @@ export function connectWithProof(options: NetConnectOpts): Socket {
   const socket = connect(options);
   socket.cork();
   return socket.once("connect", () => {
-    const frame = isLoopback(socket.remoteAddress ?? "") ? proofFrame(localEnd(socket), remoteEnd(socket), dialledNs) : undefined;
+    const frame = isLoopback(socket.remoteAddress ?? "") ? buildProofFrame(localEnd(socket), remoteEnd(socket), dialledNs) : undefined;
     if (frame !== undefined && socket.writable) socket.write(frame);
     socket.uncork();
   });
 }
 
 function hasProof(socket: Socket, firstChunk: Buffer, boundNs: bigint): boolean {
-  const at = firstChunk.indexOf(FRAME_HEAD);
-  const end = at + FRAME_HEAD.length + PROOF_BYTES;
-  if (at < 0 || end > firstChunk.length) return false;
-  const dialledNs = firstChunk.readBigUInt64BE(at + FRAME_HEAD.length);
+  const frameOffset = firstChunk.indexOf(FRAME_HEAD);
+  const end = frameOffset + FRAME_HEAD.length + PROOF_BYTES;
+  if (frameOffset < 0 || end > firstChunk.length) return false;
+  const dialledNs = firstChunk.readBigUInt64BE(frameOffset + FRAME_HEAD.length);
   if (dialledNs <= boundNs || dialledNs > process.hrtime.bigint()) return false;
-  const expected = proofFrame(remoteEnd(socket), localEnd(socket), dialledNs);
-  return expected !== undefined && timingSafeEqual(expected, firstChunk.subarray(at, end));
+  const expected = buildProofFrame(remoteEnd(socket), localEnd(socket), dialledNs);
+  return expected !== undefined && timingSafeEqual(expected, firstChunk.subarray(frameOffset, end));
 }
 
 /** Admits a connection by its proof, or else as `admit` decides. Call it after the port is bound. No data is consumed. */
@@ -62,24 +62,24 @@ export function admitByProof(admit: AdmitSocket): AdmitSocket {
   const boundNs = process.hrtime.bigint();
   return (socket) =>
     new Promise((resolve) => {
-      let isLookedUp = false;
-      const decide = (refusal: string | undefined): void => {
+      let hasFallenBack = false;
+      const decide = (rejectionReason: string | undefined): void => {
         clearTimeout(timer);
         socket.off("readable", peek);
-        resolve(refusal);
+        resolve(rejectionReason);
       };
-      const lookUp = (): void => {
-        if (!isLookedUp) void admit(socket).then(decide);
-        isLookedUp = true;
+      const fallBackToAdmit = (): void => {
+        if (!hasFallenBack) void admit(socket).then(decide);
+        hasFallenBack = true;
       };
       const peek = (): void => {
         const firstChunk = socket.read() as Buffer | null;
         if (firstChunk === null) return decide("the connection is gone");
         socket.unshift(firstChunk);
         if (hasProof(socket, firstChunk, boundNs)) decide(undefined);
-        else lookUp();
+        else fallBackToAdmit();
       };
-      const timer = setTimeout(lookUp, PROOF_WAIT_MS).unref();
+      const timer = setTimeout(fallBackToAdmit, PROOF_WAIT_MS).unref();
       socket.once("readable", peek);
     });
 }

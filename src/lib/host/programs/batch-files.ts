@@ -4,50 +4,55 @@ import { win32 } from "node:path";
 // These functions find such a file, and build a safely quoted command line for it.
 
 type Variables = Readonly<Record<string, string | undefined>>;
-export interface Lookup {
+export interface LookupContext {
   readonly env: Variables;
   readonly cwd: string;
   isFile(path: string): boolean;
 }
 
-const USUAL_EXTENSIONS = ".COM;.EXE;.BAT;.CMD";
-const STARTABLE = /\.(com|exe|bat|cmd)$/i;
-const BATCH = /\.(bat|cmd)$/i;
+const DEFAULT_PATHEXT = ".COM;.EXE;.BAT;.CMD";
+const EXECUTABLE_EXTENSION = /\.(com|exe|bat|cmd)$/i;
+const BATCH_EXTENSION = /\.(bat|cmd)$/i;
 
 /** The names of variables ignore case on Windows, but those of a copy of `process.env` do not. */
-const variable = (env: Variables, name: string): string | undefined => Object.entries(env).find(([key]) => key.toUpperCase() === name)?.[1];
+const getEnvVariable = (env: Variables, name: string): string | undefined =>
+  Object.entries(env).find(([key]) => key.toUpperCase() === name)?.[1];
 
 /** Returns the batch file that a name stands for, unless a real program comes first. Windows looks in the working directory before the PATH. */
-export function findBatchFile(program: string, { env, cwd, isFile }: Lookup): string | undefined {
-  const extensions = STARTABLE.test(program)
+export function findBatchFile(program: string, { env, cwd, isFile }: LookupContext): string | undefined {
+  const extensions = EXECUTABLE_EXTENSION.test(program)
     ? [""]
-    : (variable(env, "PATHEXT") ?? USUAL_EXTENSIONS).split(";").filter((e) => STARTABLE.test(e));
-  const folders = /[\\/:]/.test(program) ? [cwd] : [cwd, ...(variable(env, "PATH") ?? "").split(";").filter((folder) => folder !== "")];
+    : (getEnvVariable(env, "PATHEXT") ?? DEFAULT_PATHEXT).split(";").filter((candidate) => EXECUTABLE_EXTENSION.test(candidate));
+  const folders = /[\\/:]/.test(program)
+    ? [cwd]
+    : [cwd, ...(getEnvVariable(env, "PATH") ?? "").split(";").filter((folder) => folder !== "")];
   const path = folders
     .flatMap((folder) => extensions.map((extension) => win32.resolve(cwd, folder.replaceAll('"', ""), program + extension)))
     .find(isFile);
-  return path !== undefined && BATCH.test(path) ? path : undefined;
+  return path !== undefined && BATCH_EXTENSION.test(path) ? path : undefined;
 }
 
 /** Arguments made of these characters are not special to cmd.exe. They stay unquoted, so that a batch file can compare `%1`. */
-const PLAIN = /^[\w#$*+./:?@\\-]+$/;
+const SAFE_ARGUMENT = /^[\w#$*+./:?@\\-]+$/;
 /** Expands to an empty substring of the variable `cd`. After a percent sign, it keeps cmd.exe from expanding `%NAME%`. */
-const NOTHING = "%cd:~,%";
+const EMPTY_EXPANSION = "%cd:~,%";
 
 /** Unlike caret escapes, this quoting also survives the second parse in a batch file that forwards `%*`. */
 function quote(argument: string): string {
-  if (PLAIN.test(argument) && !argument.endsWith("\\")) return argument;
+  if (SAFE_ARGUMENT.test(argument) && !argument.endsWith("\\")) return argument;
   // Backslashes before a quote must be doubled, and a doubled quote keeps cmd.exe inside the string.
-  const escaped = argument.replace(/\\+/g, (run, at: number) => ((argument[at + run.length] ?? '"') === '"' ? run + run : run));
-  return `"${escaped.replaceAll('"', '""').replaceAll("%", `%${NOTHING}`)}"`;
+  const escaped = argument.replace(/\\+/g, (backslashes, offset: number) =>
+    (argument[offset + backslashes.length] ?? '"') === '"' ? backslashes + backslashes : backslashes,
+  );
+  return `"${escaped.replaceAll('"', '""').replaceAll("%", `%${EMPTY_EXPANSION}`)}"`;
 }
 
 /** Returns the program and the arguments that start a batch file. They must be passed on verbatim. */
-export function batchCommand(file: string, args: readonly string[], env: Variables): readonly [string, readonly string[]] {
+export function buildBatchCommand(file: string, args: readonly string[], env: Variables): readonly [string, readonly string[]] {
   if (args.some((argument) => /[\r\n]/.test(argument)))
     throw new Error(`${file} is a batch file, whose arguments cannot contain a line break`);
-  const shell = win32.join(variable(env, "SYSTEMROOT") ?? "C:\\Windows", "System32", "cmd.exe");
-  const quotedFile = `"${file.replaceAll("%", `%${NOTHING}`)}"`;
+  const shell = win32.join(getEnvVariable(env, "SYSTEMROOT") ?? "C:\\Windows", "System32", "cmd.exe");
+  const quotedFile = `"${file.replaceAll("%", `%${EMPTY_EXPANSION}`)}"`;
   const commandLine = [quotedFile, ...args.map(quote)].join(" ");
   // The switches enable command extensions, disable delayed expansion and AutoRun, and strip only the outer quotes.
   return [shell, ["/e:ON", "/v:OFF", "/d", "/s", "/c", `"${commandLine}"`]];

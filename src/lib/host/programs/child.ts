@@ -2,7 +2,7 @@ import { type ChildProcess, type SpawnOptions, spawn } from "node:child_process"
 import { existsSync, statSync } from "node:fs";
 import { resolve as resolvePath } from "node:path";
 import type { Readable, Writable } from "node:stream";
-import { batchCommand, findBatchFile } from "./batch-files.js";
+import { buildBatchCommand, findBatchFile } from "./batch-files.js";
 import { withSearchPath } from "./find-program.js";
 import { notInstalled } from "./packages.js";
 import { ProgramError } from "./program-error.js";
@@ -25,7 +25,7 @@ export function startChild(program: string, args: readonly string[], options: Sp
   const child =
     batch === undefined
       ? spawn(program, args, { ...options, env })
-      : spawn(...batchCommand(batch, args, env), { ...options, env, windowsVerbatimArguments: true });
+      : spawn(...buildBatchCommand(batch, args, env), { ...options, env, windowsVerbatimArguments: true });
   child.on("error", () => {});
   return child;
 }

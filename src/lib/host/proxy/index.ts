@@ -1,1 +1,1 @@
-export { configuredProxy, type Protocol, proxyExceptions, proxyFor, type Variables } from "./variables.js";
+export { buildNoProxyVariables, configuredProxy, type Protocol, proxyFor, type Variables } from "./variables.js";

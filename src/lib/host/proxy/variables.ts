@@ -30,21 +30,21 @@ export function proxyFor({ protocol, host, port }: Server, variables: Variables)
   const proxy = configuredProxy(protocol, variables);
   if (proxy === undefined) return undefined;
   const name = host.toLowerCase();
-  const exceptions = (protocol === "grpc" && variables["no_grpc_proxy"]) || variables["NO_PROXY"] || variables["no_proxy"] || "";
-  return isThisMachine(name) || isExcepted(name, port, exceptions) ? undefined : proxy;
+  const noProxyList = (protocol === "grpc" && variables["no_grpc_proxy"]) || variables["NO_PROXY"] || variables["no_proxy"] || "";
+  return isThisMachine(name) || matchesNoProxy(name, port, noProxyList) ? undefined : proxy;
 }
 
 /** Returns the variables that make other programs, such as kubectl, curl and gRPC libraries, bypass the proxy for these hosts. */
-export function proxyExceptions(hosts: readonly string[], variables: Variables): Variables {
+export function buildNoProxyVariables(hosts: readonly string[], variables: Variables): Variables {
   if (!Object.values(PROXY_VARIABLES).some((names) => names.some((name) => variables[name]))) return {};
   const { NO_PROXY, no_proxy, no_grpc_proxy } = variables;
-  const extended = (list: string | undefined): string => [...new Set([list ?? "", ...hosts])].filter(Boolean).join(",");
+  const withHosts = (list: string | undefined): string => [...new Set([list ?? "", ...hosts])].filter(Boolean).join(",");
   // curl understands the asterisk only if it stands alone, and grpc-js does not understand it at all.
-  const unlessAll = (list: string | undefined): string => (list === "*" ? list : extended(list));
+  const withHostsUnlessWildcard = (list: string | undefined): string => (list === "*" ? list : withHosts(list));
   return {
-    NO_PROXY: unlessAll(NO_PROXY || no_proxy),
-    no_proxy: unlessAll(no_proxy || NO_PROXY),
-    no_grpc_proxy: extended(no_grpc_proxy || no_proxy || NO_PROXY),
+    NO_PROXY: withHostsUnlessWildcard(NO_PROXY || no_proxy),
+    no_proxy: withHostsUnlessWildcard(no_proxy || NO_PROXY),
+    no_grpc_proxy: withHosts(no_grpc_proxy || no_proxy || NO_PROXY),
   };
 }
 
@@ -54,7 +54,7 @@ function isThisMachine(host: string): boolean {
   const ip = parseIp(host);
   if (ip === undefined) return /(^|\.)localhost\.?$/.test(host);
   if (plainBytes(ip).every((byte) => byte === 0) || LOOPBACK.some((range) => range !== undefined && contains(range, ip))) return true;
-  return ownAddresses().some((own) => formatIp(plainBytes(own)) === formatIp(plainBytes(ip)));
+  return ownAddresses().some((localAddress) => formatIp(plainBytes(localAddress)) === formatIp(plainBytes(ip)));
 }
 
 function ownAddresses(): readonly Ip[] {
@@ -66,7 +66,7 @@ function ownAddresses(): readonly Ip[] {
   }
 }
 
-function isExcepted(host: string, port: number, list: string): boolean {
+function matchesNoProxy(host: string, port: number, list: string): boolean {
   const ip = parseIp(host);
   return list
     .toLowerCase()

@@ -1,1 +1,1 @@
-export { withSourcePlaces } from "./source-places.js";
+export { applySourceMaps } from "./source-maps.js";

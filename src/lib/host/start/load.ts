@@ -4,7 +4,7 @@ import { homedir } from "node:os";
 import { join } from "node:path";
 import { Script } from "node:vm";
 import { type CodeCache, openCodeCache } from "./code-cache.js";
-import { withSourcePlaces } from "./source-places.js";
+import { applySourceMaps } from "./source-maps.js";
 
 /** A part of a program, as a CommonJS module. */
 type Part = (exports: object, require: (id: string) => unknown, module: { exports: object }, dirname: string) => void;
@@ -99,7 +99,7 @@ function ensureHome(): void {
 
 /** Maps the stack to source positions before Node.js prints the error. */
 function showSource(error: unknown): void {
-  if (error instanceof Error && error.stack !== undefined) Reflect.set(error, "stack", withSourcePlaces(error.stack, __dirname));
+  if (error instanceof Error && error.stack !== undefined) Reflect.set(error, "stack", applySourceMaps(error.stack, __dirname));
 }
 
 let parts: Parts | undefined;

@@ -1,4 +1,4 @@
-import { type Bytes, present } from "../../base/index.js";
+import { assertDefined, type Bytes } from "../../base/index.js";
 import { FRAME, FRAME_HEADER_BYTES } from "./constants.js";
 import { bufferFor, release } from "./spares.js";
 
@@ -101,7 +101,7 @@ export class OutBuffer {
 
   /** Returns everything so far; the caller owns the buffer. */
   take(): Bytes {
-    const buffer = present(this.#buffer, "output to take");
+    const buffer = assertDefined(this.#buffer, "output to take");
     const out = buffer.subarray(0, this.#length);
     this.#hint = Math.max(FIRST_BYTES, Math.min(this.#length, HINT_BYTES_MAX));
     this.#buffer = undefined;

@@ -3,7 +3,7 @@ import type { Socket } from "node:net";
 import type { Duplex } from "node:stream";
 import { ParserSlots, scrubLastParser } from "./http1-parser.js";
 import { COUNTED_BYTES_MIN, ITEM_OVERHEAD_BYTES, PARSER_BYTES_MAX, REQUEST_OVERHEAD_BYTES, TRAILER_BYTES_MAX } from "./limits.js";
-import { type Holder, type SharedMemory, UNCOUNTED } from "./memory.js";
+import { type ConnectionMemoryBudget, type MemoryAccount, UNCOUNTED } from "./memory.js";
 
 // Accounts for the memory that each HTTP/1.1 connection uses, against the budget that all connections share
 // (memory.ts), so that slow or hostile clients cannot exhaust the server's memory. A "head" is a request line with its
@@ -13,8 +13,8 @@ import { type Holder, type SharedMemory, UNCOUNTED } from "./memory.js";
 const SCRUBBED_BYTES_MIN = 1024;
 
 /** Tracks the memory of an HTTP/1.1 connection: request heads, bodies that are being read or not sent yet, and its socket's write buffer. */
-class Http1MemoryAccount implements Holder {
-  readonly memory: SharedMemory;
+class Http1MemoryAccount implements MemoryAccount {
+  readonly memory: ConnectionMemoryBudget;
   readonly #socket: Socket;
   readonly #slots = new ParserSlots();
   lastReportedBytes = UNCOUNTED;
@@ -29,7 +29,7 @@ class Http1MemoryAccount implements Holder {
   /** The last request whose head was complete, until it has ended. */
   #request: IncomingMessage | undefined;
 
-  constructor(socket: Socket, memory: SharedMemory) {
+  constructor(socket: Socket, memory: ConnectionMemoryBudget) {
     this.#socket = socket;
     this.memory = memory;
   }
@@ -52,7 +52,7 @@ class Http1MemoryAccount implements Holder {
     if (request?.complete !== false) this.#partialHeadBytes += length;
     else if (isChunked(request)) this.#partialHeadBytes = Math.min(this.#partialHeadBytes + length, TRAILER_BYTES_MAX);
     this.#lastChunkBytes = length;
-    if (this.#partialHeadBytes >= COUNTED_BYTES_MIN) this.memory.note(this);
+    if (this.#partialHeadBytes >= COUNTED_BYTES_MIN) this.memory.updateUsage(this);
   };
   readonly scrubParser = (): void => {
     if (this.#socket.bytesRead >= SCRUBBED_BYTES_MIN) scrubLastParser();
@@ -78,7 +78,7 @@ class Http1MemoryAccount implements Holder {
   }
   beginUpgrade(request: IncomingMessage): void {
     this.#upgradeBytes = this.#finishHead(request);
-    this.memory.note(this);
+    this.memory.updateUsage(this);
   }
   /** Returns the memory to charge for the request. */
   #finishHead({ url = "", rawHeaders }: IncomingMessage): number {
@@ -88,14 +88,14 @@ class Http1MemoryAccount implements Holder {
     // are more, except for the last chunk, which may contain a body.
     const bytes = Math.max(textBytes, this.#partialHeadBytes - this.#lastChunkBytes);
     const lines = rawHeaders.length / 2;
-    this.#slots.note(lines, bytes);
+    this.#slots.recordHead(lines, bytes);
     this.#partialHeadBytes = 0;
     // The head is stored twice: in the parser, and as strings.
     return 2 * bytes + lines * ITEM_OVERHEAD_BYTES + REQUEST_OVERHEAD_BYTES;
   }
   chargeRequestState(bytes: number): void {
     this.#requestBytes += bytes;
-    this.memory.note(this);
+    this.memory.updateUsage(this);
   }
   chargeBodyUntilClosed(message: IncomingMessage | ServerResponse, bytes: number): void {
     message.once("close", () => this.#chargeBody(-bytes));
@@ -103,7 +103,7 @@ class Http1MemoryAccount implements Holder {
   }
   #chargeBody(bytes: number): void {
     this.#bodyBytes += bytes;
-    this.memory.note(this);
+    this.memory.updateUsage(this);
   }
   disconnect(): void {
     this.#socket.destroy();
@@ -113,16 +113,16 @@ const ACCOUNTS = new WeakMap<Duplex, Http1MemoryAccount>();
 const isChunked = ({ headers }: IncomingMessage): boolean => headers["transfer-encoding"] !== undefined;
 
 /** Starts charging the connection to `memory`. The functions below do nothing for sockets that are not registered here. */
-export function countHttp1(socket: Socket, memory: SharedMemory): void {
+export function trackHttp1Memory(socket: Socket, memory: ConnectionMemoryBudget): void {
   if (socket.destroyed) return;
   const account = new Http1MemoryAccount(socket, memory);
   ACCOUNTS.set(socket, account);
   memory.add(account);
-  socket.on("close", () => memory.forget(account));
+  socket.on("close", () => memory.unregister(account));
 }
 
 /** Counts the heads of a server's requests, from their first byte until nothing refers to them. Call it after adding the server's listeners. */
-export function countRequests(server: Server): void {
+export function trackRequestMemory(server: Server): void {
   server.on("connection", (socket: Duplex) => {
     const account = ACCOUNTS.get(socket);
     // Chunks are counted before Node parses them, and the parser is scrubbed after Node has released it.
@@ -141,32 +141,32 @@ export function countRequests(server: Server): void {
 }
 
 /** Counts the buffers of the protocol that a connection was upgraded to. */
-export function countUpgraded(socket: Duplex, protocol: { readonly heldBytes: number }): void {
+export function trackUpgradedMemory(socket: Duplex, protocol: { readonly heldBytes: number }): void {
   const account = ACCOUNTS.get(socket);
   if (account !== undefined) account.upgraded = protocol;
 }
 /** Adjusts the memory that is charged for a request's state other than buffers, such as watchers. `bytes` may be negative. */
-export const keepFor = (socket: Duplex, bytes: number): void => ACCOUNTS.get(socket)?.chargeRequestState(bytes);
+export const chargeConnectionMemory = (socket: Duplex, bytes: number): void => ACCOUNTS.get(socket)?.chargeRequestState(bytes);
 
 /** Call it when a write has returned false, or the buffers of an upgraded connection have grown. */
-export function noteUnsent(socket: Duplex): void {
+export function reportBufferedBytes(socket: Duplex): void {
   const account = ACCOUNTS.get(socket);
-  account?.memory.note(account);
+  account?.memory.updateUsage(account);
 }
 
 /** Counts bytes until the response has been sent. */
-export function holdUntilSent(response: ServerResponse, bytes: number): void {
+export function chargeUntilSent(response: ServerResponse, bytes: number): void {
   if (bytes >= COUNTED_BYTES_MIN) ACCOUNTS.get(response.req.socket)?.chargeBodyUntilClosed(response, bytes);
 }
 
 /** Calls `read` when there is room for the request's body, which is counted from then on. Meanwhile TCP holds the client back. */
-export function whenRoomForBody(response: ServerResponse, bytesMax: number, read: () => void): void {
+export function whenMemoryForBody(response: ServerResponse, bytesMax: number, read: () => void): void {
   const request = response.req;
   const isLengthUnknown = isChunked(request) && !request.complete;
   const bytes = isLengthUnknown ? bytesMax : Math.min(Number(request.headers["content-length"] ?? request.readableLength), bytesMax);
   const account = bytes < COUNTED_BYTES_MIN ? undefined : ACCOUNTS.get(request.socket);
   if (account === undefined) return read();
-  account.memory.whenRoom(bytes, () => {
+  account.memory.whenMemoryAvailable(bytes, () => {
     // A chunked body is charged at the maximum size only while it arrives: most are small, and a watch's response lasts for hours.
     if (!response.writableEnded) account.chargeBodyUntilClosed(isLengthUnknown ? request : response, bytes);
     read();
@@ -175,7 +175,7 @@ export function whenRoomForBody(response: ServerResponse, bytesMax: number, read
 
 /** Resolves when the response accepts data again, or is closed. */
 export function untilDrained(response: ServerResponse): Promise<void> {
-  noteUnsent(response.req.socket);
+  reportBufferedBytes(response.req.socket);
   return new Promise((resolve) => {
     if (response.destroyed) return resolve();
     const done = (): void => {

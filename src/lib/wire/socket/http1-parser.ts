@@ -14,7 +14,7 @@ export class ParserSlots {
   get bytes(): number {
     return this.#heads.at(-1)?.bytesWithEarlier ?? 0;
   }
-  note(headerLines: number, bytes: number): void {
+  recordHead(headerLines: number, bytes: number): void {
     const lines = Math.min(headerLines, SLOTS);
     while ((this.#heads.at(-1)?.lines ?? Number.POSITIVE_INFINITY) <= lines) this.#heads.pop();
     this.#heads.push({ lines, bytesWithEarlier: this.bytes + bytes });

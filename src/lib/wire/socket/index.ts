@@ -1,7 +1,15 @@
 export { readThroughStream, serveHttp1 } from "./http1.js";
-export { countHttp1, countRequests, holdUntilSent, keepFor, noteUnsent, untilDrained, whenRoomForBody } from "./http1-memory.js";
+export {
+  chargeConnectionMemory,
+  chargeUntilSent,
+  reportBufferedBytes,
+  trackHttp1Memory,
+  trackRequestMemory,
+  untilDrained,
+  whenMemoryForBody,
+} from "./http1-memory.js";
 export { CONNECTIONS_BYTES_MAX } from "./limits.js";
-export { SharedMemory, sharedMemory } from "./memory.js";
+export { ConnectionMemoryBudget, getMemoryBudget } from "./memory.js";
 export { OpenSockets } from "./open-sockets.js";
 export { ResponseQueue } from "./response-queue.js";
 export { type Drained, Http2Socket, Http2Sockets, type Http2SocketsOptions, type Session, type SessionEvents } from "./sockets.js";

@@ -9,18 +9,18 @@ export const WEBSOCKET_LINGER_MS = 5_000;
 /** Memory limit for all connections of a process together. It covers incomplete requests and unsent responses. */
 export const CONNECTIONS_BYTES_MAX = 512 * 1024 * 1024;
 /** Checks for idle connections per keep-alive interval or timeout, whichever is shorter. */
-export const KEEPALIVE_LOOKS = 4;
+export const KEEPALIVE_CHECKS_PER_PERIOD = 4;
 /** If a check is later than this many periods, the process was not running in between. */
 export const LATE_PERIODS_MAX = 2;
 /** Buffered output of this size is flushed at once, instead of at the end of the event loop iteration. */
-export const MUCH_BYTES = 4 * 1024;
+export const FLUSH_THRESHOLD_BYTES = 4 * 1024;
 /** Descriptors below RLIMIT_NOFILE that clients never get: for the log, the database and other members. etcd reserves as many. */
 export const DESCRIPTORS_RESERVED = 150;
 /** An upload begins when this many times its size is free, or half of the limit. */
-export const ROOM_FACTOR = 64;
+export const UPLOAD_HEADROOM_FACTOR = 64;
 /** How often waiting uploads are checked, and how long until one starts anyway. The connection that uses the most memory may then be closed. */
-export const ROOM_LOOK_MS = 50;
-export const ROOM_WAIT_MS_MAX = 10_000;
+export const MEMORY_POLL_MS = 50;
+export const MEMORY_WAIT_MS_MAX = 10_000;
 /** Large responses are produced only while the thread's connections use less than this share of the limit, and only this many at a time. */
 export const RESPONSES_SHARE = 1 / 4;
 export const RESPONSES_RUNNING_MAX = 2;
@@ -30,7 +30,7 @@ export const STALLED_MS_MAX = 5_000;
 /** Smaller HTTP/1.1 bodies are not counted: a connection's own buffers are as large. */
 export const COUNTED_BYTES_MIN = 16 * 1024;
 /** Responses that are produced on demand pause at this many unsent bytes. It must be at least a socket's high-water mark, or no `drain` follows. */
-export const BUSY_BYTES = 64 * 1024;
+export const PAUSE_THRESHOLD_BYTES = 64 * 1024;
 /** The memory that is charged for the objects of an open HTTP/1.1 request, and for each header line or WebSocket message. */
 export const REQUEST_OVERHEAD_BYTES = 4 * 1024;
 export const ITEM_OVERHEAD_BYTES = 200;

@@ -1,8 +1,8 @@
-import { CONNECTIONS_BYTES_MAX, ROOM_FACTOR, ROOM_LOOK_MS, ROOM_WAIT_MS_MAX } from "./limits.js";
+import { CONNECTIONS_BYTES_MAX, MEMORY_POLL_MS, MEMORY_WAIT_MS_MAX, UPLOAD_HEADROOM_FACTOR } from "./limits.js";
 import type { ThreadTotals } from "./thread-totals.js";
 
 /** The memory account of one connection. */
-export interface Holder {
+export interface MemoryAccount {
   /** The memory that the connection uses now, for incomplete requests and unsent responses. */
   readonly heldBytes: number;
   /** The part of `heldBytes` that stays while requests are open, however fast the client reads: headers and watchers. */
@@ -18,9 +18,9 @@ export interface Holder {
 /** The `lastReportedBytes` of an account that is not registered. */
 export const UNCOUNTED = -1;
 
-interface Waiting {
+interface PendingReservation {
   readonly bytes: number;
-  readonly take: () => void;
+  readonly proceed: () => void;
   waitedMs: number;
 }
 
@@ -28,18 +28,18 @@ interface Waiting {
  * One memory limit for all connections together: even if each stays within its own limit, ten thousand of them could fill the memory. Above
  * it, the connection that uses most is closed, so that no other client suffers.
  */
-export class SharedMemory {
-  readonly #max: number;
-  readonly #holders = new Set<Holder>();
+export class ConnectionMemoryBudget {
+  readonly #limitBytes: number;
+  readonly #registeredAccounts = new Set<MemoryAccount>();
   /** There is at most one entry for each request that is being served. */
-  readonly #waiting = new Set<Waiting>();
+  readonly #waiting = new Set<PendingReservation>();
   #total = 0;
-  #kept = 0;
+  #requestStateTotal = 0;
   #threads: ThreadTotals | undefined;
-  #isWatching = false;
+  #isPolling = false;
 
   constructor(bytesMax: number) {
-    this.#max = bytesMax;
+    this.#limitBytes = bytesMax;
   }
 
   get total(): number {
@@ -48,115 +48,115 @@ export class SharedMemory {
 
   /** The total, less the `requestStateBytes` that the last `recount` found. */
   get buffered(): number {
-    return this.#total - this.#kept;
+    return this.#total - this.#requestStateTotal;
   }
 
   get bytesMax(): number {
-    return this.#max;
+    return this.#limitBytes;
   }
-  get holders(): Iterable<Holder> {
-    return this.#holders;
+  get accounts(): Iterable<MemoryAccount> {
+    return this.#registeredAccounts;
   }
 
   /** From now on the limit also covers the connections of another thread. */
   shareWith(threads: ThreadTotals): void {
     this.#threads = threads;
-    this.#count(0);
+    this.#adjustTotal(0);
   }
-  #count(bytes: number): void {
+  #adjustTotal(bytes: number): void {
     this.#total += bytes;
-    this.#kept = Math.min(this.#kept, this.#total);
+    this.#requestStateTotal = Math.min(this.#requestStateTotal, this.#total);
     this.#threads?.publish(this.#total);
   }
   get #processTotal(): number {
     return this.#total + (this.#threads?.otherBytes ?? 0);
   }
   /** Only the thread that uses more than half closes connections: a flood at one port must not cost the other port's clients. */
-  get #isOver(): boolean {
-    return this.#total > this.#max / 2 && this.#processTotal > this.#max;
+  get #isOverLimit(): boolean {
+    return this.#total > this.#limitBytes / 2 && this.#processTotal > this.#limitBytes;
   }
   /** Polls the total, because the other thread may push it over the limit while this one is idle. */
-  #watch(): void {
-    if (this.#isWatching || this.#threads === undefined || this.#total <= this.#max / 2) return;
-    this.#isWatching = true;
+  #pollWhileHigh(): void {
+    if (this.#isPolling || this.#threads === undefined || this.#total <= this.#limitBytes / 2) return;
+    this.#isPolling = true;
     setTimeout(() => {
-      this.#isWatching = false;
-      this.#cutLargest();
-      this.#watch();
-    }, ROOM_LOOK_MS).unref();
+      this.#isPolling = false;
+      this.#disconnectLargest();
+      this.#pollWhileHigh();
+    }, MEMORY_POLL_MS).unref();
   }
 
-  add(holder: Holder): void {
-    holder.lastReportedBytes = 0;
-    this.#holders.add(holder);
+  add(account: MemoryAccount): void {
+    account.lastReportedBytes = 0;
+    this.#registeredAccounts.add(account);
   }
 
   /** Called when a connection has received or written something. */
-  note(holder: Holder): void {
-    const now = holder.heldBytes;
-    if (now === holder.lastReportedBytes || holder.lastReportedBytes === UNCOUNTED) return;
-    this.#count(now - holder.lastReportedBytes);
-    holder.lastReportedBytes = now;
-    if (this.#isOver) this.#cutLargest();
-    this.#watch();
+  updateUsage(account: MemoryAccount): void {
+    const currentBytes = account.heldBytes;
+    if (currentBytes === account.lastReportedBytes || account.lastReportedBytes === UNCOUNTED) return;
+    this.#adjustTotal(currentBytes - account.lastReportedBytes);
+    account.lastReportedBytes = currentBytes;
+    if (this.#isOverLimit) this.#disconnectLargest();
+    this.#pollWhileHigh();
   }
 
-  forget(holder: Holder): void {
-    if (!this.#holders.delete(holder)) return;
-    this.#count(-holder.lastReportedBytes);
-    holder.lastReportedBytes = UNCOUNTED;
+  unregister(account: MemoryAccount): void {
+    if (!this.#registeredAccounts.delete(account)) return;
+    this.#adjustTotal(-account.lastReportedBytes);
+    account.lastReportedBytes = UNCOUNTED;
   }
 
   /**
    * Back pressure: calls `proceed`, which should charge the bytes, when there is memory for them, or after MEMORY_WAIT_MS_MAX. A larger
    * request needs more headroom, so that small ones pass while large ones wait.
    */
-  whenRoom(bytes: number, take: () => void): void {
-    if (this.#hasRoom(bytes)) return take();
-    if (this.#waiting.size === 0) setTimeout(this.#admit, ROOM_LOOK_MS).unref();
-    this.#waiting.add({ bytes, take, waitedMs: 0 });
+  whenMemoryAvailable(bytes: number, proceed: () => void): void {
+    if (this.#hasRoom(bytes)) return proceed();
+    if (this.#waiting.size === 0) setTimeout(this.#admit, MEMORY_POLL_MS).unref();
+    this.#waiting.add({ bytes, proceed, waitedMs: 0 });
   }
   #hasRoom(bytes: number): boolean {
-    return this.#processTotal + Math.min(bytes * ROOM_FACTOR, this.#max / 2) <= this.#max;
+    return this.#processTotal + Math.min(bytes * UPLOAD_HEADROOM_FACTOR, this.#limitBytes / 2) <= this.#limitBytes;
   }
   readonly #admit = (): void => {
     this.recount();
     for (const waiting of this.#waiting) {
-      waiting.waitedMs += ROOM_LOOK_MS;
-      if (waiting.waitedMs < ROOM_WAIT_MS_MAX && !this.#hasRoom(waiting.bytes)) continue;
+      waiting.waitedMs += MEMORY_POLL_MS;
+      if (waiting.waitedMs < MEMORY_WAIT_MS_MAX && !this.#hasRoom(waiting.bytes)) continue;
       this.#waiting.delete(waiting);
-      waiting.take();
+      waiting.proceed();
     }
-    if (this.#waiting.size > 0) setTimeout(this.#admit, ROOM_LOOK_MS).unref();
+    if (this.#waiting.size > 0) setTimeout(this.#admit, MEMORY_POLL_MS).unref();
   };
 
   /** Updates `total`, and returns the account that uses the most memory. */
-  recount(): Holder | undefined {
-    let largest: Holder | undefined;
-    let kept = 0;
-    for (const holder of this.#holders) {
+  recount(): MemoryAccount | undefined {
+    let largest: MemoryAccount | undefined;
+    let requestStateSum = 0;
+    for (const account of this.#registeredAccounts) {
       // Sockets that were drained meanwhile did not call `updateUsage`.
-      const now = holder.heldBytes;
-      this.#count(now - holder.lastReportedBytes);
-      holder.lastReportedBytes = now;
-      kept += holder.requestStateBytes ?? 0;
-      if (now > (largest?.lastReportedBytes ?? 0)) largest = holder;
+      const currentBytes = account.heldBytes;
+      this.#adjustTotal(currentBytes - account.lastReportedBytes);
+      account.lastReportedBytes = currentBytes;
+      requestStateSum += account.requestStateBytes ?? 0;
+      if (currentBytes > (largest?.lastReportedBytes ?? 0)) largest = account;
     }
-    this.#kept = kept;
+    this.#requestStateTotal = requestStateSum;
     return largest;
   }
-  #cutLargest(): void {
+  #disconnectLargest(): void {
     const largest = this.recount();
-    if (largest === undefined || !this.#isOver) return;
-    this.forget(largest);
+    if (largest === undefined || !this.#isOverLimit) return;
+    this.unregister(largest);
     largest.disconnect();
   }
 }
 
-const BY_LIMIT = new Map<number, SharedMemory>();
+const BY_LIMIT = new Map<number, ConnectionMemoryBudget>();
 /** Returns the budget that all listeners of this thread with the same limit share, regardless of their address and protocol. */
-export function sharedMemory(bytesMax = CONNECTIONS_BYTES_MAX): SharedMemory {
-  const memory = BY_LIMIT.get(bytesMax) ?? new SharedMemory(bytesMax);
+export function getMemoryBudget(bytesMax = CONNECTIONS_BYTES_MAX): ConnectionMemoryBudget {
+  const memory = BY_LIMIT.get(bytesMax) ?? new ConnectionMemoryBudget(bytesMax);
   BY_LIMIT.set(bytesMax, memory);
   return memory;
 }

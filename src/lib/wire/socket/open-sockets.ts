@@ -10,7 +10,7 @@ export class OpenSockets implements Iterable<Socket> {
   readonly #max: number;
   readonly #all = new Set<Socket>();
   /** Sockets that may not have sent anything yet, oldest first. */
-  readonly #silent = new Set<Socket>();
+  readonly #idleSinceAccept = new Set<Socket>();
 
   constructor(max: number) {
     this.#max = max;
@@ -22,14 +22,14 @@ export class OpenSockets implements Iterable<Socket> {
    */
   admit(socket: Socket, descriptor: number | undefined): boolean {
     const isReserved = descriptor !== undefined && descriptor >= firstReservedDescriptor();
-    const hasRoom = (!isReserved && this.#all.size < this.#max) || this.#closeOldestSilent();
+    const hasRoom = (!isReserved && this.#all.size < this.#max) || this.#closeOldestIdle();
     // A reserved descriptor is never kept, but the client's next attempt finds the one that was just freed.
     if (isReserved || !hasRoom) {
       socket.destroy();
       return false;
     }
     this.#all.add(socket);
-    this.#silent.add(socket);
+    this.#idleSinceAccept.add(socket);
     socket.on("close", () => this.#forget(socket));
     return true;
   }
@@ -41,9 +41,9 @@ export class OpenSockets implements Iterable<Socket> {
     return this.#all.values();
   }
 
-  #closeOldestSilent(): boolean {
-    for (const socket of this.#silent) {
-      this.#silent.delete(socket);
+  #closeOldestIdle(): boolean {
+    for (const socket of this.#idleSinceAccept) {
+      this.#idleSinceAccept.delete(socket);
       if (socket.bytesRead > 0) continue;
       this.#forget(socket);
       socket.destroy();
@@ -53,7 +53,7 @@ export class OpenSockets implements Iterable<Socket> {
   }
   #forget(socket: Socket): void {
     this.#all.delete(socket);
-    this.#silent.delete(socket);
+    this.#idleSinceAccept.delete(socket);
   }
 }
 

@@ -1,5 +1,5 @@
-import { RESPONSES_RUNNING_MAX, RESPONSES_SHARE, ROOM_LOOK_MS, ROOM_WAIT_MS_MAX, STALLED_BYTES_MIN, STALLED_MS_MAX } from "./limits.js";
-import type { Holder, SharedMemory } from "./memory.js";
+import { MEMORY_POLL_MS, MEMORY_WAIT_MS_MAX, RESPONSES_RUNNING_MAX, RESPONSES_SHARE, STALLED_BYTES_MIN, STALLED_MS_MAX } from "./limits.js";
+import type { ConnectionMemoryBudget, MemoryAccount } from "./memory.js";
 
 interface Progress {
   readonly heldBytes: number;
@@ -9,15 +9,15 @@ interface Progress {
 
 /** Back pressure for large responses, whose size is known only after they are produced: they wait in order while earlier ones are unread. */
 export class ResponseQueue {
-  readonly #memory: SharedMemory;
+  readonly #memory: ConnectionMemoryBudget;
   readonly #waiting: (() => void)[] = [];
   #running = 0;
   /** Time for which responses have waited and none was being produced. */
   #blockedMs = 0;
-  #progress = new Map<Holder, Progress>();
+  #progress = new Map<MemoryAccount, Progress>();
   #timer: NodeJS.Timeout | undefined;
 
-  constructor(memory: SharedMemory) {
+  constructor(memory: ConnectionMemoryBudget) {
     this.#memory = memory;
   }
 
@@ -43,19 +43,19 @@ export class ResponseQueue {
       this.#blockedMs = 0;
       this.#waiting.shift()?.();
     }
-    if (this.#waiting.length > 0) this.#timer ??= setInterval(() => this.#poll(), ROOM_LOOK_MS).unref();
+    if (this.#waiting.length > 0) this.#timer ??= setInterval(() => this.#poll(), MEMORY_POLL_MS).unref();
     else this.#stopPolling();
   }
   /** Clients that read very slowly never count as stalled, so after MEMORY_WAIT_MS_MAX one response starts even without free memory. */
   #mayBegin(): boolean {
-    return this.#hasRoom || this.#blockedMs >= ROOM_WAIT_MS_MAX;
+    return this.#hasRoom || this.#blockedMs >= MEMORY_WAIT_MS_MAX;
   }
   get #hasRoom(): boolean {
     return this.#memory.buffered < this.#memory.bytesMax * RESPONSES_SHARE;
   }
 
   #poll(): void {
-    if (this.#running === 0) this.#blockedMs += ROOM_LOOK_MS;
+    if (this.#running === 0) this.#blockedMs += MEMORY_POLL_MS;
     this.#memory.recount();
     this.#closeStalled();
     this.#admit();
@@ -70,15 +70,15 @@ export class ResponseQueue {
   #closeStalled(): void {
     const previous = this.#progress;
     this.#progress = new Map();
-    for (const holder of this.#memory.holders) {
-      if (holder.lastReportedBytes - (holder.requestStateBytes ?? 0) < STALLED_BYTES_MIN) continue;
-      const { heldBytes, sentBytes } = holder;
-      const last = previous.get(holder);
-      const stalledMs = last?.heldBytes === heldBytes && last.sentBytes === sentBytes ? last.stalledMs + ROOM_LOOK_MS : 0;
-      if (stalledMs < STALLED_MS_MAX || this.#hasRoom) this.#progress.set(holder, { heldBytes, sentBytes, stalledMs });
+    for (const account of this.#memory.accounts) {
+      if (account.lastReportedBytes - (account.requestStateBytes ?? 0) < STALLED_BYTES_MIN) continue;
+      const { heldBytes, sentBytes } = account;
+      const last = previous.get(account);
+      const stalledMs = last?.heldBytes === heldBytes && last.sentBytes === sentBytes ? last.stalledMs + MEMORY_POLL_MS : 0;
+      if (stalledMs < STALLED_MS_MAX || this.#hasRoom) this.#progress.set(account, { heldBytes, sentBytes, stalledMs });
       else {
-        this.#memory.forget(holder);
-        holder.disconnect();
+        this.#memory.unregister(account);
+        account.disconnect();
       }
     }
   }

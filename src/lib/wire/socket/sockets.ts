@@ -1,7 +1,15 @@
 import type { Socket } from "node:net";
 import { ERROR, HTTP2_LIMITS, type Http2Connection, writeOutput } from "../http2/index.js";
-import { BUSY_BYTES, COUNTED_BYTES_MIN, HANDSHAKE_TIMEOUT_MS, KEEPALIVE_LOOKS, LATE_PERIODS_MAX, LINGER_MS, MUCH_BYTES } from "./limits.js";
-import { type Holder, type SharedMemory, sharedMemory, UNCOUNTED } from "./memory.js";
+import {
+  COUNTED_BYTES_MIN,
+  FLUSH_THRESHOLD_BYTES,
+  HANDSHAKE_TIMEOUT_MS,
+  KEEPALIVE_CHECKS_PER_PERIOD,
+  LATE_PERIODS_MAX,
+  LINGER_MS,
+  PAUSE_THRESHOLD_BYTES,
+} from "./limits.js";
+import { type ConnectionMemoryBudget, getMemoryBudget, type MemoryAccount, UNCOUNTED } from "./memory.js";
 
 /** The protocol on a socket, without the socket: HTTP/2 and the layers above it. */
 export interface Session {
@@ -44,7 +52,7 @@ export interface Http2SocketsOptions {
 
 interface Shared {
   readonly flusher: Flusher;
-  readonly memory: SharedMemory;
+  readonly memory: ConnectionMemoryBudget;
   readonly keepAlive: Http2SocketsOptions["keepAlive"];
   forget(socket: Http2Socket): void;
 }
@@ -58,13 +66,13 @@ export class Http2Sockets {
   constructor({ nowMs, keepAlive, bytesMax }: Http2SocketsOptions) {
     this.#shared = {
       flusher: new Flusher(),
-      memory: sharedMemory(bytesMax),
+      memory: getMemoryBudget(bytesMax),
       keepAlive,
       forget: (socket) => void this.#sockets.delete(socket),
     };
     const { intervalMs, timeoutMs } = keepAlive;
     if (intervalMs <= 0 || timeoutMs <= 0) return;
-    const periodMs = Math.max(1, Math.min(intervalMs, timeoutMs) / KEEPALIVE_LOOKS);
+    const periodMs = Math.max(1, Math.min(intervalMs, timeoutMs) / KEEPALIVE_CHECKS_PER_PERIOD);
     let [seenMs, awakeMs] = [nowMs(), 0];
     // One timer for all connections: a timer per connection, reset with every chunk, would cost too much. Time in which this process did
     // not run does not count as idle: data that arrived meanwhile is still unread.
@@ -118,7 +126,7 @@ const PING_PAYLOAD = Buffer.from("trimast?");
  * One connection's socket. Received bytes are processed at once, output is written once per loop turn. A client that does not read, or
  * stays silent, is disconnected.
  */
-export class Http2Socket implements Holder {
+export class Http2Socket implements MemoryAccount {
   readonly #socket: Socket;
   readonly #shared: Shared;
   readonly #session: Session;
@@ -148,7 +156,7 @@ export class Http2Socket implements Holder {
     socket.on("close", () => {
       clearTimeout(this.#timer);
       this.#session.connection.lost("socket closed");
-      shared.memory.forget(this);
+      shared.memory.unregister(this);
       shared.forget(this);
     });
     socket.on("end", () => this.#finish());
@@ -157,7 +165,7 @@ export class Http2Socket implements Holder {
   /** Streams whose data is passed on as it arrives use no memory, and need not wait. */
   #whenRoom(update: () => void): void {
     if (this.#session.heldBytes < COUNTED_BYTES_MIN) update();
-    else this.#shared.memory.whenRoom(HTTP2_LIMITS.STREAM_WINDOW_BYTES, update);
+    else this.#shared.memory.whenMemoryAvailable(HTTP2_LIMITS.STREAM_WINDOW_BYTES, update);
   }
 
   /** Closes the connection, unless its settings arrived while this process did not run. */
@@ -216,7 +224,7 @@ export class Http2Socket implements Holder {
 
   /** Only writes, before the turn ends: it must not close or wake the connection that has output now. */
   writeMuch(): void {
-    if (this.#session.connection.unwrittenBytes >= MUCH_BYTES) this.#write();
+    if (this.#session.connection.unwrittenBytes >= FLUSH_THRESHOLD_BYTES) this.#write();
   }
   #write(): void {
     writeOutput(this.#socket, this.#session.connection.takeOutput());
@@ -234,7 +242,7 @@ export class Http2Socket implements Holder {
     const hasMore = this.#waiting.size > 0 || this.#session.connection.isBurstOver;
     if (hasMore && this.#socket.writableLength === 0) setImmediate(() => this.#drained());
     if (this.#below !== undefined) this.#lookBelow();
-    this.#shared.memory.note(this);
+    this.#shared.memory.updateUsage(this);
     if (this.#ending && !this.#socket.writableEnded) this.#linger();
   }
 
@@ -245,7 +253,7 @@ export class Http2Socket implements Holder {
   }
   /** True if producers that lose nothing by waiting should pause, instead of filling a buffer. */
   get isBusy(): boolean {
-    return this.#socket.writableLength + this.#session.connection.unwrittenBytes > BUSY_BYTES;
+    return this.#socket.writableLength + this.#session.connection.unwrittenBytes > PAUSE_THRESHOLD_BYTES;
   }
   waitForDrain(waiting: Drained): void {
     this.#waiting.add(waiting);
@@ -258,7 +266,7 @@ export class Http2Socket implements Holder {
     const { connection } = this.#session;
     this.#heard = true;
     connection.receive(chunk);
-    this.#shared.memory.note(this);
+    this.#shared.memory.updateUsage(this);
     if (this.#timer === undefined || this.#ending || !connection.isSettled) return;
     clearTimeout(this.#timer);
     this.#timer = undefined;

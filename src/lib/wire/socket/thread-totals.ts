@@ -9,18 +9,18 @@ const UNIT_BYTES = 1024;
 export class ThreadTotals {
   readonly buffer: SharedArrayBuffer;
   readonly #cells: Int32Array;
-  readonly #own: number;
+  readonly #ownIndex: number;
 
   constructor(thread: (typeof THREADS)[number], buffer = new SharedArrayBuffer(THREADS.length * Int32Array.BYTES_PER_ELEMENT)) {
     this.buffer = buffer;
     this.#cells = new Int32Array(buffer);
-    this.#own = THREADS.indexOf(thread);
+    this.#ownIndex = THREADS.indexOf(thread);
   }
 
   publish(bytes: number): void {
-    Atomics.store(this.#cells, this.#own, Math.ceil(bytes / UNIT_BYTES));
+    Atomics.store(this.#cells, this.#ownIndex, Math.ceil(bytes / UNIT_BYTES));
   }
   get otherBytes(): number {
-    return Atomics.load(this.#cells, 1 - this.#own) * UNIT_BYTES;
+    return Atomics.load(this.#cells, 1 - this.#ownIndex) * UNIT_BYTES;
   }
 }

@@ -2,7 +2,7 @@ import { createHash } from "node:crypto";
 import { Duplex } from "node:stream";
 import { type Bytes, concatBytes, utf8Text } from "../../base/index.js";
 import { binaryMessage, CLOSE, closeFrame, pongFrame, textMessage, WEBSOCKET_GUID, WebSocketReader } from "../websocket/index.js";
-import { countUpgraded, noteUnsent } from "./http1-memory.js";
+import { reportBufferedBytes, trackUpgradedMemory } from "./http1-memory.js";
 import { ITEM_OVERHEAD_BYTES, WEBSOCKET_LINGER_MS, WEBSOCKET_UNREAD_MAX } from "./limits.js";
 
 interface Asking {
@@ -60,7 +60,7 @@ export class WebSocketStream extends Duplex {
     this.#socket = socket;
     this.#options = options;
     this.#reader = new WebSocketReader({ from: "client", ...options });
-    countUpgraded(socket, this);
+    trackUpgradedMemory(socket, this);
     if (head.length > 0 && !socket.readableEnded) socket.unshift(head);
     socket.on("data", (chunk: Bytes) => this.#receive(chunk));
     socket.on("error", () => {});
@@ -91,7 +91,7 @@ export class WebSocketStream extends Duplex {
     if (this.#isClosed || this.#socket.destroyed) return done(null);
     const frames = chunks.map(({ chunk }) => (this.#options.text ? textMessage(utf8Text(chunk)) : binaryMessage(chunk)));
     this.#socket.write(concatBytes(frames), done);
-    noteUnsent(this.#socket);
+    reportBufferedBytes(this.#socket);
   }
   override _final(done: (error?: Error | null) => void): void {
     this.#sendClose(this.#closeCode, "");
@@ -126,7 +126,7 @@ export class WebSocketStream extends Duplex {
         this.#endReading();
       }
     }
-    if (this.heldBytes > 0) noteUnsent(this.#socket);
+    if (this.heldBytes > 0) reportBufferedBytes(this.#socket);
   }
   #deliver(message: Bytes): void {
     if (this.readableEnded || this.destroyed) return;

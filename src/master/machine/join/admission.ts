@@ -16,21 +16,21 @@ export type Admission =
   | { readonly kind: "add"; readonly replaced: readonly Member[] }
   | { readonly kind: "refuse"; readonly why: string };
 
-export const isAt = (member: Member, peerUrls: readonly string[]): boolean => member.peerUrls.some((url) => peerUrls.includes(url));
+export const hasPeerUrl = (member: Member, peerUrls: readonly string[]): boolean => member.peerUrls.some((url) => peerUrls.includes(url));
 
 /**
  * Decides on a machine's request to join as a master. `isDisconnected` returns true if the deciding master has no
  * connection to the master of that name, in which case the candidate may replace it.
  */
-export function admit(candidate: Candidate, members: readonly Member[], isSilent: (name: string) => boolean): Admission {
+export function decideAdmission(candidate: Candidate, members: readonly Member[], isDisconnected: (name: string) => boolean): Admission {
   const { name, peerUrls, memberId } = candidate;
   const sameId = members.find((m) => hexId(m.id) === memberId);
   if (sameId !== undefined) return { kind: "member", member: sameId };
   const sameName = members.find((m) => m.name === name);
-  if (sameName !== undefined && !isSilent(name))
+  if (sameName !== undefined && !isDisconnected(name))
     return { kind: "refuse", why: `a master named ${name} is running at ${sameName.peerUrls.join()}: choose another --name` };
   // An entry without a name is from a join that was interrupted.
-  const sameAddress = members.find((m) => m !== sameName && isAt(m, peerUrls));
+  const sameAddress = members.find((m) => m !== sameName && hasPeerUrl(m, peerUrls));
   if (sameAddress !== undefined && sameAddress.name !== "")
     return {
       kind: "refuse",

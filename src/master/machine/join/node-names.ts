@@ -1,32 +1,37 @@
 import { type CertificateSigningRequest, RESOURCES } from "../../../kube/api/index.js";
-import { deleteByName, isNotFound, type RestClient, repeatIfUnknown } from "../../../kube/client/index.js";
-import { bindingName, bindingObject, canBind, NODE_BINDINGS, readBinding } from "../../../kube/meta/index.js";
+import { deleteByName, isNotFound, type RestClient, retryOnUnknownOutcome } from "../../../kube/client/index.js";
+import { bindingName, canBind, NODE_BINDINGS, readBinding, toBindingConfigMap } from "../../../kube/meta/index.js";
 import { REVOKED_KEYS_MAX } from "../limits.js";
 
 // When a node joins with a token, its name is bound to its public key, so that no other machine can get a certificate
 // for that name. Each binding is stored in a ConfigMap. This module checks and releases bindings.
 
-export const unlessMissing = (error: unknown): Promise<undefined> =>
+export const ignoreNotFound = (error: unknown): Promise<undefined> =>
   isNotFound(error) ? Promise.resolve(undefined) : Promise.reject(error);
-const bindingsOf = (client: RestClient) => client.resource(RESOURCES.configMaps, NODE_BINDINGS.namespace);
-const bindingOf = (client: RestClient, node: string) => bindingsOf(client).get(bindingName(node)).catch(unlessMissing).then(readBinding);
+const bindingsClient = (client: RestClient) => client.resource(RESOURCES.configMaps, NODE_BINDINGS.namespace);
+const fetchBinding = (client: RestClient, node: string) =>
+  bindingsClient(client).get(bindingName(node)).catch(ignoreNotFound).then(readBinding);
 
 /** Returns whether a machine has joined under this name with a token. Its Node object may not exist. */
 export async function isNameBound(client: RestClient, node: string): Promise<boolean> {
-  return canBind(node) && (await bindingOf(client, node)).keys.length > 0;
+  return canBind(node) && (await fetchBinding(client, node)).keys.length > 0;
 }
 
 /** Revokes all client certificates of this node, and lets another machine take its name. */
-export async function freeName(client: RestClient, node: string): Promise<void> {
+export async function releaseNodeName(client: RestClient, node: string): Promise<void> {
   if (!canBind(node)) return;
-  const before = await bindingOf(client, node);
+  const initialBinding = await fetchBinding(client, node);
   // The write is retried if its outcome is unknown, such as after a timeout. `mayBeStored` is true on such a retry.
-  await repeatIfUnknown(async (mayBeStored) => {
-    const { keys, wasRemoved, revokedKeys } = mayBeStored ? await bindingOf(client, node) : before;
+  await retryOnUnknownOutcome(async (mayBeStored) => {
+    const { keys, wasRemoved, revokedKeys } = mayBeStored ? await fetchBinding(client, node) : initialBinding;
     // The earlier attempt was stored. Any key that is bound now belongs to the name's next owner.
-    if (mayBeStored && wasRemoved && before.keys.every((key) => revokedKeys.includes(key))) return;
-    const freed = bindingObject(node, { keys: [], wasRemoved: true, revokedKeys: [...keys, ...revokedKeys].slice(0, REVOKED_KEYS_MAX) });
-    await bindingsOf(client).patch(bindingName(node), "apply", freed, { fieldManager: "trimast", force: true });
+    if (mayBeStored && wasRemoved && initialBinding.keys.every((key) => revokedKeys.includes(key))) return;
+    const releasedBinding = toBindingConfigMap(node, {
+      keys: [],
+      wasRemoved: true,
+      revokedKeys: [...keys, ...revokedKeys].slice(0, REVOKED_KEYS_MAX),
+    });
+    await bindingsClient(client).patch(bindingName(node), "apply", releasedBinding, { fieldManager: "trimast", force: true });
   });
   // A pending CSR would be mistaken for a request of the name's next owner.
   const requests = client.resource<CertificateSigningRequest>(RESOURCES.certificateSigningRequests);

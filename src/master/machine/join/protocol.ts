@@ -8,11 +8,11 @@ import type { ListedMaster } from "../settings.js";
 // These are the JSON request and responses that `trimast join` exchanges with an existing master. A machine joins
 // either as a worker, or as a master (a control-plane machine with a store member).
 
-interface Joiner {
+interface JoiningMachine {
   readonly name: string;
   readonly address: string;
 }
-export interface MasterRequest extends Joiner {
+export interface MasterJoinRequest extends JoiningMachine {
   readonly role: "master";
   /** The last part of a master's join token: an HMAC that proves that the token was created on a master. */
   readonly proof: string;
@@ -24,10 +24,10 @@ export interface MasterRequest extends Joiner {
   /** The member's ID in hexadecimal, if the machine has a member's data. */
   readonly memberId?: string;
 }
-export type JoinRequest = (Joiner & { readonly role: "worker" }) | MasterRequest;
+export type JoinRequest = (JoiningMachine & { readonly role: "worker" }) | MasterJoinRequest;
 
-export type WorkerAnswer = NodeSettings;
-export interface MasterAnswer {
+export type WorkerJoinResponse = NodeSettings;
+export interface MasterJoinResponse {
   /** True if the cluster already lists the request's `memberId`, so nothing was changed. */
   readonly isMember: boolean;
   /** True if an earlier member with this name was removed. */
@@ -48,22 +48,24 @@ export interface MasterAnswer {
 }
 
 /** A master's name is also that of its Node and of its folder in the data directory. */
-const NAME = /^[a-z0-9]([a-z0-9.-]{0,61}[a-z0-9])?$/;
-const FOLDERS = ["backups", "kubeconfig", "leader", "logs", "node", "pki", "recovering", "restoring", "run", "started"];
+const NAME_PATTERN = /^[a-z0-9]([a-z0-9.-]{0,61}[a-z0-9])?$/;
+const RESERVED_FOLDER_NAMES = ["backups", "kubeconfig", "leader", "logs", "node", "pki", "recovering", "restoring", "run", "started"];
 
 /** Returns why a machine cannot have this name, or undefined if it can. */
-export function refuseName(name: string): string | undefined {
-  if (!NAME.test(name) || name.includes("..")) return "a name must consist of at most 63 lower-case letters, digits, dashes and dots";
-  return FOLDERS.includes(name) || name === "localhost" ? "that name is reserved" : undefined;
+export function validateMachineName(name: string): string | undefined {
+  if (!NAME_PATTERN.test(name) || name.includes(".."))
+    return "a name must consist of at most 63 lower-case letters, digits, dashes and dots";
+  return RESERVED_FOLDER_NAMES.includes(name) || name === "localhost" ? "that name is reserved" : undefined;
 }
 
 const CLAIM_CHARS_MAX = 64;
 
 /** Returns undefined if the request is malformed. */
-export function readJoinRequest(value: unknown): JoinRequest | undefined {
+export function parseJoinRequest(value: unknown): JoinRequest | undefined {
   if (!isRecord(value)) return undefined;
   const { role, name, address, proof, claim, memberId } = value;
-  if (typeof name !== "string" || refuseName(name) !== undefined || typeof address !== "string" || isIP(address) === 0) return undefined;
+  if (typeof name !== "string" || validateMachineName(name) !== undefined || typeof address !== "string" || isIP(address) === 0)
+    return undefined;
   if (role === "worker") return { role, name, address };
   if (role !== "master" || typeof proof !== "string" || typeof claim !== "string") return undefined;
   if (claim === "" || claim.length > CLAIM_CHARS_MAX) return undefined;

@@ -4,23 +4,29 @@ import * as CLUSTER_LIMITS from "../../../cluster/limits/index.js";
 import { sharedKeys } from "../../../cluster/pki/index.js";
 import type { Links } from "../../../cluster/processes/index.js";
 import { type Node, RESOURCES } from "../../../kube/api/index.js";
-import { isConflict, type RestClient, repeatIfUnknown } from "../../../kube/client/index.js";
+import { isConflict, type RestClient, retryOnUnknownOutcome } from "../../../kube/client/index.js";
 import { badRequest, failure } from "../../../kube/meta/index.js";
-import { filled, hexId, utf8Text } from "../../../lib/base/index.js";
+import { hexId, omitUndefined, utf8Text } from "../../../lib/base/index.js";
 import type { Log } from "../../../lib/host/index.js";
 import { type EtcdApi, EtcdError } from "../../../store/etcd/api/index.js";
-import { urlAt } from "../address.js";
+import { httpsUrl } from "../address.js";
 import { AdmissionRefused, admitMember } from "../changes.js";
-import { settingsOf, settingsText } from "../settings.js";
-import { isNameBound, unlessMissing } from "./node-names.js";
-import { type JoinRequest, type MasterAnswer, type MasterRequest, readJoinRequest, type WorkerAnswer } from "./protocol.js";
-import { isMasterProof, TOKEN_KEYS, TOKEN_SECRETS, type TokenSecret, tokenField } from "./token.js";
+import { deriveMasterSettings, readSettingsText } from "../settings.js";
+import { ignoreNotFound, isNameBound } from "./node-names.js";
+import {
+  type JoinRequest,
+  type MasterJoinRequest,
+  type MasterJoinResponse,
+  parseJoinRequest,
+  type WorkerJoinResponse,
+} from "./protocol.js";
+import { TOKEN_KEYS, TOKEN_SECRETS, type TokenSecret, tokenField, verifyMasterProof } from "./token.js";
 
 // This is the server side of `trimast join`. A worker only has its name checked, and gets the node settings. A new
 // master also needs a single-use master token; it is added to the store as a learner, and gets the cluster's settings
 // and keys.
 
-export interface JoinParts {
+export interface JoinDependencies {
   readonly dataDir: string;
   readonly etcd: Pick<EtcdApi, "memberList" | "memberAdd" | "memberRemove" | "status">;
   /** A client with administrator permissions. */
@@ -30,19 +36,19 @@ export interface JoinParts {
 }
 
 const BOOTSTRAP_USER = "system:bootstrap:";
-const NEW_TOKEN = "trimast token create, on a master";
+const NEW_TOKEN_ADVICE = "trimast token create, on a master";
 
 /** Handles a request to JOIN_PATH that the API has authenticated and authorized. Throws StatusError. */
-export async function handleJoin(parts: JoinParts, user: string, body: Uint8Array): Promise<MasterAnswer | WorkerAnswer> {
-  const request = readJoinRequest(parseJson(body));
+export async function handleJoin(deps: JoinDependencies, user: string, body: Uint8Array): Promise<MasterJoinResponse | WorkerJoinResponse> {
+  const request = parseJoinRequest(parseJson(body));
   if (request === undefined) throw badRequest("the request to join is malformed");
-  if (!user.startsWith(BOOTSTRAP_USER)) throw failure("Forbidden", `a machine joins with a token: ${NEW_TOKEN}`);
-  if (request.role === "worker") return admitWorker(parts, request);
-  const secret = await verifyMasterToken(parts, user.slice(BOOTSTRAP_USER.length), request);
-  const settings = readMachineFile(parts.dataDir)?.settings ?? configuredSettings(parts.dataDir);
-  const entry = await admitMaster(parts, { request, secret, peerUrl: urlAt(request.address, settings.ports.peer) });
-  const [settingsFile, specInForce] = [settingsText(parts.dataDir), readClusterFile(parts.dataDir)?.spec];
-  return { ...entry, settings, ...filled({ settingsFile, specInForce }), keys: sharedKeys(parts.dataDir) };
+  if (!user.startsWith(BOOTSTRAP_USER)) throw failure("Forbidden", `a machine joins with a token: ${NEW_TOKEN_ADVICE}`);
+  if (request.role === "worker") return admitWorker(deps, request);
+  const secret = await verifyMasterToken(deps, user.slice(BOOTSTRAP_USER.length), request);
+  const settings = readMachineFile(deps.dataDir)?.settings ?? configuredSettings(deps.dataDir);
+  const entry = await admitMaster(deps, { request, secret, peerUrl: httpsUrl(request.address, settings.ports.peer) });
+  const [settingsFile, specInForce] = [readSettingsText(deps.dataDir), readClusterFile(deps.dataDir)?.spec];
+  return { ...entry, settings, ...omitUndefined({ settingsFile, specInForce }), keys: sharedKeys(deps.dataDir) };
 }
 
 function parseJson(body: Uint8Array): unknown {
@@ -55,28 +61,28 @@ function parseJson(body: Uint8Array): unknown {
 
 function configuredSettings(dataDir: string): MasterSettings {
   const spec = readClusterFile(dataDir)?.spec;
-  const settings = spec === undefined ? "its cluster.json is missing" : settingsOf(spec);
+  const settings = spec === undefined ? "its cluster.json is missing" : deriveMasterSettings(spec);
   if (typeof settings === "string") throw failure("Conflict", `this cluster does not accept more masters: ${settings}`);
   return settings;
 }
 
-async function admitWorker(parts: JoinParts, request: JoinRequest): Promise<WorkerAnswer> {
+async function admitWorker(deps: JoinDependencies, request: JoinRequest): Promise<WorkerJoinResponse> {
   const { name } = request;
-  const { members } = await parts.etcd.memberList({}, { linearizable: false });
+  const { members } = await deps.etcd.memberList({}, { linearizable: false });
   if (members.some((m) => m.name === name))
     throw failure("Conflict", `${name} is a master: choose another --name, or trimast remove ${name} first`);
-  await refuseRunningNode(parts, request);
-  const { seccompDefault, podLogsDir, containerLogsDir } = readClusterFile(parts.dataDir)?.spec ?? {};
-  return filled({ seccompDefault, podLogsDir, containerLogsDir });
+  await throwIfNodeIsRunning(deps, request);
+  const { seccompDefault, podLogsDir, containerLogsDir } = readClusterFile(deps.dataDir)?.spec ?? {};
+  return omitUndefined({ seccompDefault, podLogsDir, containerLogsDir });
 }
 
 /** Refuses the name of a running node, because cloned machines often have the same host name. */
-async function refuseRunningNode(parts: JoinParts, { name, address }: JoinRequest): Promise<void> {
-  const node = await parts.client.resource<Node>(RESOURCES.nodes).get(name).catch(unlessMissing);
+async function throwIfNodeIsRunning(deps: JoinDependencies, { name, address }: JoinRequest): Promise<void> {
+  const node = await deps.client.resource<Node>(RESOURCES.nodes).get(name).catch(ignoreNotFound);
   if (node === undefined) return;
   const isReady = node.status?.conditions?.some(({ type, status }) => type === "Ready" && status === "True") === true;
-  const nodeAddresses = node.status?.addresses?.filter(({ type }) => type === "InternalIP").map((one) => one.address) ?? [];
-  if (isReady && !nodeAddresses.includes(address) && !(await isStale(parts, node)))
+  const nodeAddresses = node.status?.addresses?.filter(({ type }) => type === "InternalIP").map((nodeAddress) => nodeAddress.address) ?? [];
+  if (isReady && !nodeAddresses.includes(address) && !(await isStaleAfterRecovery(deps, node)))
     throw failure("Conflict", `a node named ${name} is running at ${nodeAddresses.join()}: choose another --name`);
 }
 
@@ -84,17 +90,17 @@ async function refuseRunningNode(parts: JoinParts, { name, address }: JoinReques
  * Returns true if the Node is Ready only because `trimast recover` restored it so. A recovery bumps the revision, and a
  * node that is really running has renewed its Lease since that bump.
  */
-async function isStale({ client, etcd }: JoinParts, node: Node): Promise<boolean> {
-  const lease = await client.resource(RESOURCES.leases, "kube-node-lease").get(node.metadata.name).catch(unlessMissing);
+async function isStaleAfterRecovery({ client, etcd }: JoinDependencies, node: Node): Promise<boolean> {
+  const lease = await client.resource(RESOURCES.leases, "kube-node-lease").get(node.metadata.name).catch(ignoreNotFound);
   const { header } = await etcd.status({});
   return header.revision - Number((lease ?? node).metadata.resourceVersion) >= CLUSTER_LIMITS.KUBERNETES_BUMP;
 }
 
-async function refuseWorkersName(parts: JoinParts, request: MasterRequest): Promise<void> {
+async function throwIfNameIsWorker(deps: JoinDependencies, request: MasterJoinRequest): Promise<void> {
   const { name } = request;
-  if (await isNameBound(parts.client, name))
+  if (await isNameBound(deps.client, name))
     throw failure("Conflict", `${name} is a worker: choose another --name, or trimast remove ${name} first`);
-  await refuseRunningNode(parts, request);
+  await throwIfNodeIsRunning(deps, request);
 }
 
 const secretPath = (name: string): string => `/api/v1/namespaces/${TOKEN_SECRETS.namespace}/secrets/${name}`;
@@ -102,49 +108,50 @@ const secretPath = (name: string): string => `/api/v1/namespaces/${TOKEN_SECRETS
  * The claim is a random secret that lets the same machine retry with a used token. Only its hash is stored, because the
  * Secret is readable by users that may not join.
  */
-const claimHashOf = ({ claim, name }: MasterRequest): string => createHash("sha256").update(`${name} ${claim}`).digest("hex");
+const hashClaim = ({ claim, name }: MasterJoinRequest): string => createHash("sha256").update(`${name} ${claim}`).digest("hex");
 
-async function verifyMasterToken({ client, dataDir }: JoinParts, id: string, request: MasterRequest): Promise<TokenSecret> {
+async function verifyMasterToken({ client, dataDir }: JoinDependencies, id: string, request: MasterJoinRequest): Promise<TokenSecret> {
   const secret = await client.json<TokenSecret>({ method: "GET", path: secretPath(`${TOKEN_SECRETS.prefix}${id}`) });
-  const facts = { bearer: `${id}.${tokenField(secret, "token-secret")}`, expiration: tokenField(secret, "expiration") };
-  if (!isMasterProof(dataDir, facts, request.proof)) throw failure("Forbidden", `the token ${id} is not valid for masters: ${NEW_TOKEN}`);
-  if (![claimHashOf(request), ""].includes(tokenField(secret, TOKEN_KEYS.claim)))
-    throw failure("Forbidden", `the token ${id} was used by ${tokenField(secret, TOKEN_KEYS.usedBy)}: ${NEW_TOKEN}`);
+  const proofInput = { bearer: `${id}.${tokenField(secret, "token-secret")}`, expiration: tokenField(secret, "expiration") };
+  if (!verifyMasterProof(dataDir, proofInput, request.proof))
+    throw failure("Forbidden", `the token ${id} is not valid for masters: ${NEW_TOKEN_ADVICE}`);
+  if (![hashClaim(request), ""].includes(tokenField(secret, TOKEN_KEYS.claim)))
+    throw failure("Forbidden", `the token ${id} was used by ${tokenField(secret, TOKEN_KEYS.usedBy)}: ${NEW_TOKEN_ADVICE}`);
   return secret;
 }
 
 /** Marks the token as used by this machine. If two machines use the same token, the second gets a conflict here. */
-async function consumeToken({ client }: JoinParts, secret: TokenSecret, request: MasterRequest): Promise<void> {
+async function consumeToken({ client }: JoinDependencies, secret: TokenSecret, request: MasterJoinRequest): Promise<void> {
   const { name, resourceVersion } = secret.metadata;
-  const stringData = { [TOKEN_KEYS.usedBy]: request.name, [TOKEN_KEYS.claim]: claimHashOf(request) };
+  const stringData = { [TOKEN_KEYS.usedBy]: request.name, [TOKEN_KEYS.claim]: hashClaim(request) };
   const body = { metadata: { resourceVersion }, stringData };
-  await repeatIfUnknown(async (mayBeStored) => {
+  await retryOnUnknownOutcome(async (mayBeStored) => {
     try {
       await client.json({ method: "PATCH", path: secretPath(name), contentType: "application/merge-patch+json", body });
     } catch (error) {
       if (!mayBeStored || !isConflict(error)) throw error;
       const current = await client.json<TokenSecret>({ method: "GET", path: secretPath(name) });
-      if (tokenField(current, TOKEN_KEYS.claim) !== claimHashOf(request)) throw error;
+      if (tokenField(current, TOKEN_KEYS.claim) !== hashClaim(request)) throw error;
     }
   });
 }
 
 interface MasterAdmission {
-  readonly request: MasterRequest;
+  readonly request: MasterJoinRequest;
   readonly secret: TokenSecret;
   readonly peerUrl: string;
 }
-type AdmissionResult = Pick<MasterAnswer, "isMember" | "hasReplaced" | "memberId" | "clusterId" | "masters">;
+type AdmissionResult = Pick<MasterJoinResponse, "isMember" | "hasReplaced" | "memberId" | "clusterId" | "masters">;
 
-async function admitMaster(parts: JoinParts, { request, secret, peerUrl }: MasterAdmission): Promise<AdmissionResult> {
-  const { etcd, links, log } = parts;
+async function admitMaster(deps: JoinDependencies, { request, secret, peerUrl }: MasterAdmission): Promise<AdmissionResult> {
+  const { etcd, links, log } = deps;
   let isTokenConsumed = false;
   const approve = async (hasNewName: boolean): Promise<void> => {
-    if (hasNewName) await refuseWorkersName(parts, request);
-    if (!isTokenConsumed) await consumeToken(parts, secret, request);
+    if (hasNewName) await throwIfNameIsWorker(deps, request);
+    if (!isTokenConsumed) await consumeToken(deps, secret, request);
     isTokenConsumed = true;
   };
-  const admitting = admitMember({ ...request, peerUrls: [peerUrl] }, { etcd, approve, isSilent: (name) => links.isDown(name) });
+  const admitting = admitMember({ ...request, peerUrls: [peerUrl] }, { etcd, approve, isDisconnected: (name) => links.isDown(name) });
   const { id, clusterId, members, replaced } = await admitting.catch((error: unknown) => {
     if (error instanceof AdmissionRefused) throw failure("Conflict", error.message);
     if (!(error instanceof EtcdError)) throw error;

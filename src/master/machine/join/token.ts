@@ -9,16 +9,16 @@ import { sharedKeys } from "../../../cluster/pki/index.js";
 export interface JoinToken {
   readonly id: string;
   /** The bootstrap token with the pin of the CA, as `trimast node --token` takes it. */
-  readonly forNode: string;
+  readonly nodeToken: string;
   readonly proof: string | undefined;
 }
 
-const TOKEN = /^(([a-z0-9]{6})\.[a-z0-9]{16}:[0-9a-f]{64})(?::([0-9a-f]{32}))?$/;
+const TOKEN_PATTERN = /^(([a-z0-9]{6})\.[a-z0-9]{16}:[0-9a-f]{64})(?::([0-9a-f]{32}))?$/;
 const PROOF_CHARS = 32;
 
 export function parseJoinToken(text: string): JoinToken | undefined {
-  const [, forNode, id, proof] = TOKEN.exec(text) ?? [];
-  return forNode === undefined || id === undefined ? undefined : { id, forNode, proof };
+  const [, nodeToken, id, proof] = TOKEN_PATTERN.exec(text) ?? [];
+  return nodeToken === undefined || id === undefined ? undefined : { id, nodeToken, proof };
 }
 
 /** Keys that Trimast adds to the Secret of a bootstrap token. */
@@ -38,12 +38,12 @@ export interface MasterProofInput {
 }
 
 /** Computes the PROOF part of a token. Returns undefined if this machine lacks the key, which only masters have. */
-export function masterProof(dataDir: string, { bearer, expiration }: MasterProofInput): string | undefined {
+export function computeMasterProof(dataDir: string, { bearer, expiration }: MasterProofInput): string | undefined {
   const key = sharedKeys(dataDir)["etcd-ca.key"];
   return key && createHmac("sha256", key).update(`join a master\n${bearer}\n${expiration}`).digest("hex").slice(0, PROOF_CHARS);
 }
 
-export function isMasterProof(dataDir: string, input: MasterProofInput, proof: string): boolean {
-  const [expected, given] = [Buffer.from(masterProof(dataDir, input) ?? ""), Buffer.from(proof)];
-  return expected.length > 0 && expected.length === given.length && timingSafeEqual(expected, given);
+export function verifyMasterProof(dataDir: string, input: MasterProofInput, proof: string): boolean {
+  const [expected, actual] = [Buffer.from(computeMasterProof(dataDir, input) ?? ""), Buffer.from(proof)];
+  return expected.length > 0 && expected.length === actual.length && timingSafeEqual(expected, actual);
 }

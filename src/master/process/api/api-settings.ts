@@ -28,7 +28,7 @@ export function readSettingFiles(settings: ApiSettings) {
     tracing: tracingConfig === undefined ? undefined : parseTracing(readText(tracingConfig), tracingConfig),
     tokenReviewer: tokenWebhook === undefined ? undefined : readKubeconfig(tokenWebhook),
     admission: admissionOf(settings),
-    audit: policy && { policy, webhook: auditWebhook && auditWebhookOf(auditWebhook) },
+    audit: policy && { policy, webhook: auditWebhook && toAuditWebhook(auditWebhook) },
   };
 }
 
@@ -44,14 +44,14 @@ export function readApiSettings(settings: ApiSettings, host: ApiHost, auditLog: 
   } satisfies Partial<ApiConfig>;
 }
 
-const auditWebhookOf = (of: AuditWebhookSettings): AuditWebhook => ({
-  at: readKubeconfig(of.config),
-  mode: of.mode,
-  backoffMs: of.initialBackoffMs,
+const toAuditWebhook = (webhook: AuditWebhookSettings): AuditWebhook => ({
+  at: readKubeconfig(webhook.config),
+  mode: webhook.mode,
+  backoffMs: webhook.initialBackoffMs,
   batches: {
-    bufferSize: of.batchBufferSize,
-    sizeMax: of.batchMaxSize,
-    waitMs: of.batchMaxWaitMs,
-    rate: of.batchThrottleEnable ? { perSecond: of.batchThrottleQps, burst: of.batchThrottleBurst } : undefined,
+    bufferSize: webhook.batchBufferSize,
+    sizeMax: webhook.batchMaxSize,
+    waitMs: webhook.batchMaxWaitMs,
+    rate: webhook.batchThrottleEnable ? { perSecond: webhook.batchThrottleQps, burst: webhook.batchThrottleBurst } : undefined,
   },
 });

@@ -4,7 +4,7 @@ import { bundled, mastersDown } from "../../../cluster/processes/index.js";
 import type { InjectorAnswer } from "../../../faults/injector/index.js";
 import type { FaultView } from "../../../faults/table/index.js";
 import type { Log } from "../../../lib/host/index.js";
-import { sharedMemory, ThreadTotals } from "../../../lib/wire/socket/index.js";
+import { getMemoryBudget, ThreadTotals } from "../../../lib/wire/socket/index.js";
 import type { StoreMember } from "../../../store/etcd/member/index.js";
 import { type RpcMethod, statusOf } from "../../../store/etcd/rpc/index.js";
 import { serveThread } from "../../../store/etcd/thread/index.js";
@@ -19,12 +19,12 @@ export interface ApiThreadOptions {
   readonly args: ApiArguments;
   readonly log: Log;
   /** Called when the thread has loaded its code. */
-  readonly loaded: () => void;
+  readonly onLoaded: () => void;
   /** Called when the thread has failed for good. */
-  readonly fatal: (error: unknown) => void;
+  readonly onFatal: (error: unknown) => void;
 }
 /** The store member and the RPC methods that are served to the API thread. */
-export interface StoreAnswers {
+export interface StoreServices {
   readonly member: StoreMember;
   readonly methods: readonly RpcMethod[];
   readonly nowMs: () => number;
@@ -40,7 +40,7 @@ const STOP_MS_MAX = 500;
 export interface ApiThread {
   readonly injector: ApiInjector;
   /** Resolves when the API listens, and rejects if it cannot. With `mayServe` it resolves immediately, and a later failure is fatal. */
-  begin(store: StoreAnswers, mayServe?: Promise<void>): Promise<RunningApi>;
+  begin(store: StoreServices, mayServe?: Promise<void>): Promise<RunningApi>;
   /** Resolves when the API uses the keys and certificates that are currently in the data directory. */
   reloadKeys(): Promise<void>;
   /** Returns the file descriptor of the front (the API address that all masters share), if this master has bound it. */
@@ -52,22 +52,22 @@ function startWorker(args: ApiArguments, store: MessagePort): Worker {
   // The watch cache lives on this heap, which V8 would otherwise limit to 2 or 4 GB regardless of the machine's memory.
   const resourceLimits = { maxOldGenerationSizeMb: Math.floor(totalmem() / 1024 ** 2) };
   const totals = new ThreadTotals("store");
-  sharedMemory().shareWith(totals);
+  getMemoryBudget().shareWith(totals);
   const workerData = { args, store, totals: totals.buffer };
   return new Worker(bundled("api-thread.js"), { workerData, transferList: [store], resourceLimits });
 }
 
-export function startApiThread({ args, log, loaded, fatal }: ApiThreadOptions): ApiThread {
-  const { port1: own, port2: store } = new MessageChannel();
+export function startApiThread({ args, log, onLoaded, onFatal }: ApiThreadOptions): ApiThread {
+  const { port1: mainPort, port2: store } = new MessageChannel();
   const worker = startWorker(args, store);
-  const order = (message: ApiThreadCommand): void => worker.postMessage(message);
+  const sendCommand = (message: ApiThreadCommand): void => worker.postMessage(message);
   const [listening, ready, stopped] = [deferred(), deferred(), deferred()];
   let { frontFd } = args;
   let isStopping = false;
-  const injector = new InjectorCalls(order);
-  const reloads = new KeyReloads(order);
-  const news: { readonly [K in ApiThreadEvent["kind"]]: (event: Extract<ApiThreadEvent, { readonly kind: K }>) => void } = {
-    loaded,
+  const injector = new InjectorProxy(sendCommand);
+  const reloads = new KeyReloads(sendCommand);
+  const eventHandlers: { readonly [K in ApiThreadEvent["kind"]]: (event: Extract<ApiThreadEvent, { readonly kind: K }>) => void } = {
+    loaded: onLoaded,
     listening: () => listening.resolve(),
     ready: () => ready.resolve(),
     stopped: () => stopped.resolve(),
@@ -75,13 +75,13 @@ export function startApiThread({ args, log, loaded, fatal }: ApiThreadOptions): 
     front: ({ fd }) => {
       frontFd = fd;
     },
-    clients: (answer) => injector.answered(answer),
-    keys: (answer) => reloads.answered(answer),
-    faults: ({ faults }) => injector.reported(faults),
+    clients: (answer) => injector.handleResponse(answer),
+    keys: (answer) => reloads.handleResponse(answer),
+    faults: ({ faults }) => injector.updateFaults(faults),
     log: ({ level, message, fields }) => log[level](message, fields),
   };
-  worker.on("message", (message: ApiThreadEvent) => news[message.kind](message as never));
-  worker.on("error", fatal);
+  worker.on("message", (message: ApiThreadEvent) => eventHandlers[message.kind](message as never));
+  worker.on("error", onFatal);
   worker.on("exit", () => {
     stopped.resolve();
     if (!isStopping) listening.reject(new Error("the API thread exited before it started listening"));
@@ -89,81 +89,81 @@ export function startApiThread({ args, log, loaded, fatal }: ApiThreadOptions): 
   // The thread may end before `begin` awaits this.
   listening.promise.catch(() => {});
   const watches: { stop(): void }[] = [];
-  const listen = async ({ member, methods, nowMs }: StoreAnswers): Promise<void> => {
+  const listen = async ({ member, methods, nowMs }: StoreServices): Promise<void> => {
     // The API has its own authorization, and must keep working after `etcdctl auth enable` has closed the store's ports.
-    serveThread({ port: own, methods, nowMs, statusOf, user: "root" });
-    order({ kind: "begin", paths: methods.map((m) => m.path), ...linkStateOf(member) });
-    watches.push(...mirrorMember(member, order));
+    serveThread({ port: mainPort, methods, nowMs, statusOf, user: "root" });
+    sendCommand({ kind: "begin", paths: methods.map((m) => m.path), ...readLinkState(member) });
+    watches.push(...forwardMemberState(member, sendCommand));
     await listening.promise;
   };
   return {
     injector,
-    begin: async (answers, mayServe) => {
-      if (mayServe === undefined) await listen(answers);
-      else mayServe.then(() => (isStopping ? undefined : listen(answers))).catch(fatal);
+    begin: async (services, mayServe) => {
+      if (mayServe === undefined) await listen(services);
+      else mayServe.then(() => (isStopping ? undefined : listen(services))).catch(onFatal);
       return { ready: ready.promise };
     },
-    reloadKeys: () => reloads.ask(),
+    reloadKeys: () => reloads.request(),
     frontFd: () => frontFd,
     stop: async () => {
       isStopping = true;
       for (const watch of watches.splice(0)) watch.stop();
-      order({ kind: "stop" });
+      sendCommand({ kind: "stop" });
       // Requests that are still pending after the timeout are cut off, so that the store can be closed in time.
-      const late = setTimeout(stopped.resolve, STOP_MS_MAX);
+      const stopTimer = setTimeout(stopped.resolve, STOP_MS_MAX);
       await stopped.promise;
-      clearTimeout(late);
-      own.close();
+      clearTimeout(stopTimer);
+      mainPort.close();
       await worker.terminate();
     },
   };
 }
 
-const linkStateOf = (member: StoreMember): LinkState => ({ down: mastersDown(member), isLearner: member.isLearner });
+const readLinkState = (member: StoreMember): LinkState => ({ down: mastersDown(member), isLearner: member.isLearner });
 
 /** Reports the member's health now, and each change of its health, links and role from now on. */
-function mirrorMember(member: StoreMember, order: (message: ApiThreadCommand) => void): readonly { stop(): void }[] {
+function forwardMemberState(member: StoreMember, sendCommand: (message: ApiThreadCommand) => void): readonly { stop(): void }[] {
   let { isLearner } = member;
-  const tellRole = (): void => {
+  const reportRole = (): void => {
     if (isLearner === member.isLearner) return;
     isLearner = member.isLearner;
-    order({ kind: "links", ...linkStateOf(member), lost: true });
+    sendCommand({ kind: "links", ...readLinkState(member), lost: true });
   };
-  const tellHealth = (): void => order({ kind: "health", sickness: member.health.sickness });
-  tellHealth();
+  const reportHealth = (): void => sendCommand({ kind: "health", sickness: member.health.sickness });
+  reportHealth();
   return [
-    member.onLink((isUp) => order({ kind: "links", ...linkStateOf(member), lost: !isUp })),
-    member.observe(tellRole),
-    member.health.onChange(tellHealth),
+    member.onLink((isUp) => sendCommand({ kind: "links", ...readLinkState(member), lost: !isUp })),
+    member.observe(reportRole),
+    member.health.onChange(reportHealth),
   ];
 }
 
 /** Forwards requests to the API thread's fault injector, and caches the faults that the thread reports. */
-class InjectorCalls implements ApiInjector {
-  readonly #order: (message: ApiThreadCommand) => void;
+class InjectorProxy implements ApiInjector {
+  readonly #sendCommand: (message: ApiThreadCommand) => void;
   readonly #waiting = new Map<number, (answer: InjectorAnswer | { readonly refused: string }) => void>();
   #serial = 0;
   #faults: readonly FaultView[] = [];
   #reportedMs = 0;
 
-  constructor(order: (message: ApiThreadCommand) => void) {
-    this.#order = order;
+  constructor(sendCommand: (message: ApiThreadCommand) => void) {
+    this.#sendCommand = sendCommand;
   }
   ask: ApiInjector["ask"] = (request) =>
     new Promise((resolve, reject) => {
       this.#serial++;
       this.#waiting.set(this.#serial, (answer) => ("refused" in answer ? reject(new Error(answer.refused)) : resolve(answer)));
-      this.#order({ kind: "clients", serial: this.#serial, request });
+      this.#sendCommand({ kind: "clients", serial: this.#serial, request });
     });
   faults(): readonly FaultView[] {
     const ageMs = Math.round(performance.now() - this.#reportedMs);
     return this.#faults.map((fault) => (fault.leftMs === undefined ? fault : { ...fault, leftMs: Math.max(0, fault.leftMs - ageMs) }));
   }
-  answered({ serial, answer }: Extract<ApiThreadEvent, { readonly kind: "clients" }>): void {
+  handleResponse({ serial, answer }: Extract<ApiThreadEvent, { readonly kind: "clients" }>): void {
     this.#waiting.get(serial)?.(answer);
     this.#waiting.delete(serial);
   }
-  reported(faults: readonly FaultView[]): void {
+  updateFaults(faults: readonly FaultView[]): void {
     this.#faults = faults;
     this.#reportedMs = performance.now();
   }
@@ -171,21 +171,21 @@ class InjectorCalls implements ApiInjector {
 
 /** Makes the API thread reload its keys, and matches its responses to the pending requests. */
 class KeyReloads {
-  readonly #order: (message: ApiThreadCommand) => void;
+  readonly #sendCommand: (message: ApiThreadCommand) => void;
   readonly #waiting = new Map<number, Deferred>();
   #serial = 0;
 
-  constructor(order: (message: ApiThreadCommand) => void) {
-    this.#order = order;
+  constructor(sendCommand: (message: ApiThreadCommand) => void) {
+    this.#sendCommand = sendCommand;
   }
-  ask(): Promise<void> {
+  request(): Promise<void> {
     const answer = deferred();
     this.#serial++;
     this.#waiting.set(this.#serial, answer);
-    this.#order({ kind: "keys", serial: this.#serial });
+    this.#sendCommand({ kind: "keys", serial: this.#serial });
     return answer.promise;
   }
-  answered({ serial, problem }: Extract<ApiThreadEvent, { readonly kind: "keys" }>): void {
+  handleResponse({ serial, problem }: Extract<ApiThreadEvent, { readonly kind: "keys" }>): void {
     if (problem === undefined) this.#waiting.get(serial)?.resolve();
     else this.#waiting.get(serial)?.reject(new Error(problem));
     this.#waiting.delete(serial);
@@ -199,8 +199,8 @@ interface Deferred {
 }
 function deferred(): Deferred {
   let [resolve, reject]: [() => void, (error: Error) => void] = [() => {}, () => {}];
-  const promise = new Promise<void>((yes, no) => {
-    [resolve, reject] = [yes, no];
+  const promise = new Promise<void>((onResolved, onRejected) => {
+    [resolve, reject] = [onResolved, onRejected];
   });
   return { promise, resolve, reject };
 }

@@ -1,16 +1,16 @@
 import { type MessagePort, parentPort, workerData } from "node:worker_threads";
 import type { Links } from "../../../cluster/processes/index.js";
-import { answerRequest, Injector, type InjectorAnswer, type InjectorRequest } from "../../../faults/injector/index.js";
-import { keepJournalFile } from "../../../faults/journal/index.js";
+import { handleInjectorRequest, Injector, type InjectorAnswer, type InjectorRequest } from "../../../faults/injector/index.js";
+import { startJournalFile } from "../../../faults/journal/index.js";
 import { targetsPath } from "../../../faults/table/index.js";
 import { type Log, type LogFields, type LogLevel, startOrUnwind } from "../../../lib/host/index.js";
 import { createNodeClock, createNodeRandom } from "../../../lib/host/node/index.js";
-import { sharedMemory, ThreadTotals } from "../../../lib/wire/socket/index.js";
+import { getMemoryBudget, ThreadTotals } from "../../../lib/wire/socket/index.js";
 import type { MemberHealth, Sickness } from "../../../store/etcd/member/index.js";
 import { EtcdStub } from "../../../store/etcd/rpc/stub/index.js";
 import { ThreadCalls } from "../../../store/etcd/thread/index.js";
 import { offsetClock, openTally } from "../../faults/index.js";
-import { type ServeApi, type ServedApi, serveApi } from "./api.js";
+import { type ServeApiOptions, type ServedApi, serveApi } from "./api.js";
 import type { ApiArguments, ApiThreadCommand, ApiThreadEvent, LinkState } from "./api-messages.js";
 
 /**
@@ -26,7 +26,7 @@ interface Given {
 }
 
 const { args, store, totals } = workerData as Given;
-sharedMemory().shareWith(new ThreadTotals("api", totals));
+getMemoryBudget().shareWith(new ThreadTotals("api", totals));
 const orders = parentPort as MessagePort;
 const tell = (news: ApiThreadEvent): void => orders.postMessage(news);
 
@@ -93,7 +93,7 @@ let faultsReport: NodeJS.Timeout | undefined;
 const injector = new Injector(createNodeClock(), () => {
   faultsReport ??= setTimeout(reportFaults, FAULTS_REPORT_MS);
 });
-keepJournalFile(injector, "api");
+startJournalFile(injector, "api");
 function reportFaults(): void {
   clearTimeout(faultsReport);
   faultsReport = undefined;
@@ -102,12 +102,12 @@ function reportFaults(): void {
 
 async function askInjector(request: InjectorRequest): Promise<InjectorAnswer> {
   if (request.kind !== "set" || request.fault.target === undefined || targetsPath(request.fault.kind))
-    return answerRequest(injector, request, openTally);
+    return handleInjectorRequest(injector, request, openTally);
   // Only the API can resolve the target, and it may not have received `begin` yet.
   const api = await (running ?? new Promise<ServedApi>((resolve) => waitingForBegin.push(resolve)));
   await api.ready;
   const target = await api.resourceNamed(request.fault.target, request.fault.name);
-  return answerRequest(injector, { ...request, fault: { ...request.fault, target } }, openTally);
+  return handleInjectorRequest(injector, { ...request, fault: { ...request.fault, target } }, openTally);
 }
 async function answerClients({ serial, request }: Extract<ApiThreadCommand, { readonly kind: "clients" }>): Promise<void> {
   const answer = await askInjector(request).catch((error: Error) => ({ refused: error.message }));
@@ -122,14 +122,14 @@ const waitingForBegin: ((api: Promise<ServedApi>) => void)[] = [];
 function begin({ paths, ...state }: Extract<ApiThreadCommand, { readonly kind: "begin" }>): Promise<ServedApi> {
   const clock = offsetClock(createNodeClock(), args.clockOffsetMs ?? new Float64Array(1));
   links = new MirroredLinks(state);
-  const options: ServeApi = {
+  const options: ServeApiOptions = {
     ...args,
     health,
     injector,
     links,
     etcd: new EtcdStub(new ThreadCalls({ port: store, paths, nowMs: () => clock.monotonicMs() })),
     host: { clock, log: forwardedLog(), random: createNodeRandom() },
-    holdsFront: (fd) => tell({ kind: "front", fd }),
+    onFrontSocketChanged: (fd) => tell({ kind: "front", fd }),
   };
   return startOrUnwind((disposers) => serveApi(options, disposers));
 }

@@ -8,7 +8,7 @@ import type { Links } from "../../../cluster/processes/index.js";
 import { isLoopback, VERSION } from "../../../cluster/settings/index.js";
 import type { Advertised, ApiServerIdentity, RunningApiServer } from "../../../control-plane/apiserver/index.js";
 import type { Injector } from "../../../faults/injector/index.js";
-import { filled } from "../../../lib/base/index.js";
+import { omitUndefined } from "../../../lib/base/index.js";
 import { type Disposers, endpointOf } from "../../../lib/host/index.js";
 import { hostPort } from "../../../lib/http/index.js";
 import { detachedSignature } from "../../../lib/pki/index.js";
@@ -19,9 +19,9 @@ import { type RunningLoops, releaseLeases, startLoops } from "../../loops/index.
 import { type ApiConfig, assembleApi } from "../api-assembly/index.js";
 import type { ApiAddresses, ApiArguments } from "./api-messages.js";
 import { type ApiHost, type ApiSettings, readApiSettings } from "./api-settings.js";
-import { Front } from "./front.js";
+import { FrontListener } from "./front.js";
 import { serveJoin } from "./join-page.js";
-import { masterNames } from "./master-names.js";
+import { listReservedMasterNames } from "./master-names.js";
 import { OtherMasters } from "./other-masters.js";
 import { dialPods } from "./pods-door.js";
 import { ActiveKeys, reloadCertificatesPeriodically } from "./renewed.js";
@@ -31,14 +31,14 @@ import { StepAside } from "./step-aside.js";
 // "loops"). The front is the API address that all masters share. A master whose store member is unhealthy ("sick")
 // steps aside: it stops serving the front and hands its loops to another master.
 
-export interface ServeApi extends ApiArguments {
+export interface ServeApiOptions extends ApiArguments {
   readonly etcd: EtcdApi;
   readonly health: MemberHealth;
   readonly injector: Injector;
   readonly links: Links;
   readonly host: ApiHost;
   /** Called when this master binds the front's socket itself, and when it closes it. */
-  readonly holdsFront: (fd: number | undefined) => void;
+  readonly onFrontSocketChanged: (fd: number | undefined) => void;
 }
 
 /** A cluster that replays a recording must not contact the webhooks, nodes and servers of the recorded cluster. */
@@ -49,7 +49,7 @@ export interface ServedApi extends RunningApiServer {
   reloadKeys(): void;
 }
 
-interface ClusterApi {
+interface ClusterApiOptions {
   readonly settings: ApiSettings;
   readonly spec: ApiAddresses;
   readonly host: ApiHost;
@@ -58,8 +58,8 @@ interface ClusterApi {
 }
 
 /** Builds the configuration of an API from a cluster's settings and keys, whether its store is in this process or remote. */
-export function configureClusterApi({ settings, spec, host, clusterDir, auditLog }: ClusterApi, pki: ActiveKeys) {
-  const advertise = { ...advertisedBy(addressOf(spec.url), spec.front), own: ownEndpoint(spec) };
+export function configureClusterApi({ settings, spec, host, clusterDir, auditLog }: ClusterApiOptions, pki: ActiveKeys) {
+  const advertise = { ...chooseAdvertisedAddress(addressOf(spec.url), spec.front), own: ownEndpoint(spec) };
   const { allowedHosts = [], allowedOrigins = [] } = settings.serving ?? {};
   const isReplay = clusterDir !== undefined && readClusterFile(clusterDir)?.recording !== undefined;
   return {
@@ -75,21 +75,21 @@ export function configureClusterApi({ settings, spec, host, clusterDir, auditLog
     caPem: pki.ca,
     tls: pki.tls,
     advertise,
-    identity: identityOf(advertise, spec.url),
+    identity: apiServerIdentity(advertise, spec.url),
     pages: {
       origins: allowedOrigins,
-      hosts: [...allowedHosts, ...(settings.tlsSan ?? []), ...[spec.url, spec.front ?? spec.url].map(hostIn)],
+      hosts: [...allowedHosts, ...(settings.tlsSan ?? []), ...[spec.url, spec.front ?? spec.url].map(urlHost)],
     },
   } satisfies Partial<ApiConfig>;
 }
 
 /** Starts a master's apiserver at its own address, and at the front address that all masters share. */
-export async function serveApi(options: ServeApi, disposers: Disposers): Promise<ServedApi> {
+export async function serveApi(options: ServeApiOptions, disposers: Disposers): Promise<ServedApi> {
   const { name, settings, etcd, health, injector, links, host, spec, clusterDir, frontFd, joinsFront = false, apiFd, dashboard } = options;
   const pki = new ActiveKeys(readPki(clusterDir));
   const config = configureClusterApi(options, pki);
-  const own = apiFd === undefined ? addressOf(spec.url) : { fd: apiFd };
-  const listen = [own, ...(frontFd === undefined || joinsFront ? [] : [{ fd: frontFd }])];
+  const ownAddress = apiFd === undefined ? addressOf(spec.url) : { fd: apiFd };
+  const listen = [ownAddress, ...(frontFd === undefined || joinsFront ? [] : [{ fd: frontFd }])];
   const isSick = (): boolean => health.sickness !== undefined;
   const api = await assembleApi({ ...config, electionMs: settings.store?.electionMs, etcd, listen, injector, isSick }, disposers);
   disposers.use(reloadCertificatesPeriodically({ readPki: () => readPki(clusterDir), keys: pki, api, host }));
@@ -97,24 +97,37 @@ export async function serveApi(options: ServeApi, disposers: Disposers): Promise
   const key = (): string => pki.serviceAccountKey;
   disposers.use(dashboard && serveDashboard({ ...dashboard, name, api, etcd, host, version: VERSION, dataDir: clusterDir, key }));
   const loops = disposers.use(startMasterLoops(options, api, pki));
-  const at = spec.front === undefined ? undefined : addressOf(spec.front);
-  const front = disposers.use(new Front({ api, host, at, fd: frontFd, joins: joinsFront, held: options.holdsFront }));
+  const frontAddress = spec.front === undefined ? undefined : addressOf(spec.front);
+  const front = disposers.use(
+    new FrontListener({
+      api,
+      host,
+      address: frontAddress,
+      fd: frontFd,
+      listensWhenReady: joinsFront,
+      onSocketChanged: options.onFrontSocketChanged,
+    }),
+  );
   const retryMs = CLUSTER_LIMITS.FRONT_NAME_RETRY_MS;
-  const extraListeners = extraListenAddresses(options).map((to) => disposers.use(new Front({ api, host, at: to, retryMs })));
-  const listedAs = listedUrl(config.advertise);
-  const others = new OtherMasters({ api, clock: host.clock, configured: spec.others ?? [], listedAs, tls: pki.nodeClient });
+  const extraListeners = extraListenAddresses(options).map((address) => disposers.use(new FrontListener({ api, host, address, retryMs })));
+  const ownEndpointUrl = listedUrl(config.advertise);
+  const others = new OtherMasters({ api, clock: host.clock, configuredUrls: spec.others ?? [], ownEndpointUrl, tls: pki.nodeClient });
   disposers.use(stepAsideWhenSick(options, { api, fronts: [front, ...extraListeners], others, loops }));
-  return { ...api, reloadKeys: () => pki.use(readPki(clusterDir), api) };
+  return { ...api, reloadKeys: () => pki.apply(readPki(clusterDir), api) };
 }
 
 /** These addresses are bound like the front, because one may appear later (as a VPN's does) or belong to another master. Loopback is for tunnels. */
-function extraListenAddresses({ settings: { tlsSan = [] }, spec: { url, front = url }, clusterDir }: ServeApi): readonly Address[] {
-  const { port } = addressOf(isLoopback(hostIn(url)) ? front : url);
+function extraListenAddresses({ settings: { tlsSan = [] }, spec: { url, front = url }, clusterDir }: ServeApiOptions): readonly Address[] {
+  const { port } = addressOf(isLoopback(urlHost(url)) ? front : url);
   const hosts = new Set([...tlsSan, ...(isMachineDirectory(clusterDir) ? ["127.0.0.1"] : [])]);
-  return [...hosts].filter((host) => isIP(host) !== 0 && ![url, front].map(hostIn).includes(host)).map((host) => ({ host, port }));
+  return [...hosts].filter((host) => isIP(host) !== 0 && ![url, front].map(urlHost).includes(host)).map((host) => ({ host, port }));
 }
 
-function startMasterLoops({ name, settings, spec, clusterDir, etcd, links, host }: ServeApi, api: RunningApiServer, pki: ActiveKeys) {
+function startMasterLoops(
+  { name, settings, spec, clusterDir, etcd, links, host }: ServeApiOptions,
+  api: RunningApiServer,
+  pki: ActiveKeys,
+) {
   const { loops = [], mirrorOf = [], schedulerConfig, bootstrapSigner } = settings;
   return startLoops({
     loops,
@@ -124,38 +137,38 @@ function startMasterLoops({ name, settings, spec, clusterDir, etcd, links, host 
     api,
     addons: api,
     registry: { mirrorOf, etcd, url: spec.url, directory: join(clusterDir, name, "images"), tls: pki.nodeClient },
-    masters: () => masterNames(clusterDir, pki.tls.cert, (spec.others ?? []).map(hostIn)),
+    masters: () => listReservedMasterNames(clusterDir, pki.tls.cert, (spec.others ?? []).map(urlHost)),
     get caPem() {
       return pki.ca;
     },
     onCaPem: (run) => pki.onCaChanged(run),
     signer: signerOf(pki),
-    ...filled({ schedulerConfig }),
+    ...omitUndefined({ schedulerConfig }),
     ...(bootstrapSigner && { signContent: detachedSignature }),
   });
 }
 
-interface AsideParts {
+interface StepAsideTargets {
   readonly api: RunningApiServer;
-  readonly fronts: readonly Front[];
+  readonly fronts: readonly FrontListener[];
   readonly others: OtherMasters;
   readonly loops: RunningLoops;
 }
-function stepAsideWhenSick({ name, health, host }: ServeApi, { api, fronts, others, loops }: AsideParts): StepAside {
+function stepAsideWhenSick({ name, health, host }: ServeApiOptions, { api, fronts, others, loops }: StepAsideTargets): StepAside {
   const logReleaseFailure = ({ message }: Error): void => host.log.warn("cannot hand over the scheduler and controllers", { why: message });
   return new StepAside({
     health,
     host,
-    askOthers: () => others.ask(),
-    sendAway: api.sendAway,
+    probeOtherMasters: () => others.probe(),
+    promptReconnect: api.sendAway,
     stepAside: (why) => {
       // Stop accepting first, so that clients that are sent away do not reconnect here.
       for (const front of fronts) front.setAside(true);
       api.stepAside(why);
       loops.setAside(true);
-      others.through((client) => releaseLeases(client, name)).catch(logReleaseFailure);
+      others.withReadyClient((client) => releaseLeases(client, name)).catch(logReleaseFailure);
     },
-    comeBack: () => {
+    resumeServing: () => {
       api.comeBack();
       for (const front of fronts) front.setAside(false);
       loops.setAside(false);
@@ -172,13 +185,13 @@ export const addressOf = (url: string): Address => {
   if (!("port" in endpoint)) throw new Error(`${url}: the apiserver listens on host and port`);
   return { host: endpoint.host, port: endpoint.port };
 };
-const hostIn = (url: string): string => addressOf(url).host;
+const urlHost = (url: string): string => addressOf(url).host;
 
 /** Returns the API address for pods: the shared address if pods can reach it, and otherwise this master's own. */
-export function advertisedBy(own: Address, front: string | undefined): Advertised {
+export function chooseAdvertisedAddress(ownAddress: Address, front: string | undefined): Advertised {
   const shared = front === undefined ? undefined : addressOf(front);
   if (shared !== undefined && isReachable(shared.host)) return { ip: shared.host, port: shared.port, scope: "shared" };
-  return { ip: advertisedIp(own.host), port: own.port, scope: isReachable(own.host) ? "own" : "none" };
+  return { ip: advertisedIp(ownAddress.host), port: ownAddress.port, scope: isReachable(ownAddress.host) ? "own" : "none" };
 }
 /**
  * Returns this master's entry in the endpoints of `kubernetes`, even if there is a shared address. Endpoints have one port, so all masters
@@ -192,14 +205,14 @@ export function ownEndpoint({ url, reachedAt = url, others = [], mayGrow = false
     : undefined;
 }
 function listedUrl(advertise: Advertised): string | undefined {
-  const own = advertise.own ?? (advertise.scope === "own" ? advertise : undefined);
-  return own && `https://${hostPort({ host: own.ip, port: own.port })}`;
+  const ownAddress = advertise.own ?? (advertise.scope === "own" ? advertise : undefined);
+  return ownAddress && `https://${hostPort({ host: ownAddress.ip, port: ownAddress.port })}`;
 }
 /**
  * Returns the API server's identity. Masters without an advertised address of their own may share a host name, so their
  * URL distinguishes them.
  */
-export const identityOf = ({ scope, ip, port }: Advertised, url: string): ApiServerIdentity => ({
+export const apiServerIdentity = ({ scope, ip, port }: Advertised, url: string): ApiServerIdentity => ({
   hostname: hostname(),
   ...(scope === "own" ? { address: hostPort({ host: ip, port }) } : { among: url, address: hostPort(addressOf(url)) }),
 });

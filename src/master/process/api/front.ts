@@ -11,13 +11,13 @@ export interface FrontOptions {
   readonly api: Pick<RunningApiServer, "listen" | "ready" | "listeners">;
   readonly host: Pick<Host, "clock" | "log">;
   /** Undefined if the masters share no address. */
-  readonly at: { readonly host: string; readonly port: number } | undefined;
+  readonly address: { readonly host: string; readonly port: number } | undefined;
   /** The front's socket, if it was inherited. */
   readonly fd?: number | undefined;
   /** True if the inherited socket must be added to the API's listeners once the API is ready. */
-  readonly joins?: boolean;
+  readonly listensWhenReady?: boolean;
   /** Called with the descriptor when this master binds the socket itself, and with undefined when it releases it. */
-  readonly held?: (fd: number | undefined) => void;
+  readonly onSocketChanged?: (fd: number | undefined) => void;
   /** Interval between attempts to bind, for an address that is not urgent. */
   readonly retryMs?: number;
 }
@@ -27,7 +27,7 @@ export interface FrontOptions {
  * inherit one listening socket, and all accept on it. Otherwise one master at a time binds the address. An unhealthy
  * master is "set aside", and stops accepting so that clients reach a healthy one.
  */
-export class Front {
+export class FrontListener {
   readonly #options: FrontOptions;
   #listener: Listener | undefined;
   #isAside = false;
@@ -36,9 +36,9 @@ export class Front {
 
   constructor(options: FrontOptions) {
     this.#options = options;
-    const { api, fd, joins } = options;
+    const { api, fd, listensWhenReady } = options;
     if (fd === undefined) this.#bind();
-    else if (joins) void this.#listenOnInherited(fd);
+    else if (listensWhenReady) void this.#listenOnInherited(fd);
     else this.#listener = api.listeners.find((listener) => listener.fd === fd);
   }
   stop(): void {
@@ -49,7 +49,7 @@ export class Front {
     const { fd, host } = this.#options;
     this.#isAside = isAside;
     if (fd === undefined) {
-      if (isAside) host.clock.after(RELEASE_GRACE_MS, () => this.#release());
+      if (isAside) host.clock.after(RELEASE_GRACE_MS, () => this.#releaseIfAside());
       else this.#bind();
       return;
     }
@@ -74,18 +74,18 @@ export class Front {
    * stepped aside, or when a virtual address moves to this machine.
    */
   #bind(): void {
-    const { api, at, host, held } = this.#options;
-    if (at === undefined || this.#isStopped || this.#isAside || this.#isBinding || this.#listener !== undefined) return;
+    const { api, address, host, onSocketChanged } = this.#options;
+    if (address === undefined || this.#isStopped || this.#isAside || this.#isBinding || this.#listener !== undefined) return;
     this.#isBinding = true;
-    const needsDnsLookup = isIP(at.host) === 0 && at.host !== "localhost";
+    const needsDnsLookup = isIP(address.host) === 0 && address.host !== "localhost";
     const retryMs = needsDnsLookup ? CLUSTER_LIMITS.FRONT_NAME_RETRY_MS : CLUSTER_LIMITS.FRONT_RETRY_MS;
-    api.listen(at).then(
+    api.listen(address).then(
       (listener) => {
         this.#isBinding = false;
         this.#listener = listener;
-        host.log.debug("holds the front address", { ...at });
-        held?.(listener.fd);
-        this.#release();
+        host.log.debug("holds the front address", { ...address });
+        onSocketChanged?.(listener.fd);
+        this.#releaseIfAside();
       },
       () =>
         host.clock.after(this.#options.retryMs ?? retryMs, () => {
@@ -95,9 +95,9 @@ export class Front {
     );
   }
   /** Closes a socket that this master bound itself. No other master accepts on it, and none can bind the address while it is open. */
-  #release(): void {
+  #releaseIfAside(): void {
     if (!this.#isAside || this.#listener === undefined) return;
-    this.#options.held?.(undefined);
+    this.#options.onSocketChanged?.(undefined);
     void this.#listener.close();
     this.#listener = undefined;
   }

@@ -3,10 +3,10 @@ import type { RunningApiServer } from "../../../control-plane/apiserver/index.js
 import { loopbackTransport, loopbackUser, RestClient } from "../../../kube/client/index.js";
 import { utf8 } from "../../../lib/base/index.js";
 import type { Host } from "../../../lib/host/index.js";
-import { handleJoin, type JoinParts } from "../../machine/index.js";
+import { handleJoin, type JoinDependencies } from "../../machine/index.js";
 import { serveRoutes } from "../../routes/index.js";
 
-const HEADERS = new Map([
+const RESPONSE_HEADERS = new Map([
   ["content-type", "application/json"],
   ["cache-control", "no-store"],
 ]);
@@ -17,13 +17,13 @@ const HEADERS = new Map([
  */
 export function serveJoin(
   api: Pick<RunningApiServer, "serve" | "server">,
-  { host, ...parts }: Omit<JoinParts, "client" | "log"> & { readonly host: Pick<Host, "clock" | "log"> },
+  { host, ...deps }: Omit<JoinDependencies, "client" | "log"> & { readonly host: Pick<Host, "clock" | "log"> },
 ): void {
   const identity = loopbackUser("system:apiserver", ["system:masters"]);
   const transport = loopbackTransport({ handle: (request) => api.server.handle(request), identity });
   const client = new RestClient({ transport, clock: host.clock, userAgent: "kube-apiserver" });
   serveRoutes(api, JOIN_PATH, async (request, _info, user) => {
-    const answer = await handleJoin({ ...parts, client, log: host.log }, user.name, await request.body());
-    return { kind: "bytes", code: 200, headers: HEADERS, body: [utf8(JSON.stringify(answer))] };
+    const response = await handleJoin({ ...deps, client, log: host.log }, user.name, await request.body());
+    return { kind: "bytes", code: 200, headers: RESPONSE_HEADERS, body: [utf8(JSON.stringify(response))] };
   });
 }

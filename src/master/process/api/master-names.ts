@@ -16,7 +16,7 @@ function hostsInCertificate(pem: string): readonly string[] {
  * approve a node's certificate for them automatically, because the node could then impersonate a master. `hosts` are
  * the other masters' hosts at the time of this master's start.
  */
-export function masterNames(dataDir: string, serverCert: string, hosts: readonly string[]) {
+export function listReservedMasterNames(dataDir: string, serverCert: string, hosts: readonly string[]) {
   const spec = readClusterFile(dataDir)?.spec;
   const masters = spec?.masters ?? [];
   return {

@@ -10,20 +10,20 @@ import {
   serversOf,
 } from "../../../kube/client/index.js";
 import type { Host } from "../../../lib/host/index.js";
-import type { Others } from "./step-aside.js";
+import type { OtherMastersState } from "./step-aside.js";
 
 export interface OtherMastersOptions {
   readonly api: Pick<RunningApiServer, "server" | "isAnswering">;
   readonly clock: Host["clock"];
   /** The URLs of the other masters' APIs, from the cluster file as it was at this master's start. */
-  readonly configured: readonly string[];
+  readonly configuredUrls: readonly string[];
   /** This master's URL, if it is among the endpoints of `kubernetes`. The endpoints then also list masters that were added later. */
-  readonly listedAs: string | undefined;
+  readonly ownEndpointUrl: string | undefined;
   /** These are read on every use, because certificates are renewed in place. */
   readonly tls: Pick<HttpsOptions, "ca" | "cert" | "key">;
 }
 
-const AGENT = "kube-apiserver";
+const USER_AGENT = "kube-apiserver";
 
 /**
  * Lets an unhealthy master find out whether another master's API server is ready to take over its clients. It probes
@@ -41,9 +41,9 @@ export class OtherMasters {
    * Resolves with "ready" if another master is ready, "none" if none is, "unknown" if some do not respond, and "alone"
    * if there are no others.
    */
-  async ask(): Promise<Others> {
-    const { configured, tls } = this.#options;
-    const servers = [...new Set([...configured, ...(await this.#readEndpointUrls())])];
+  async probe(): Promise<OtherMastersState> {
+    const { configuredUrls, tls } = this.#options;
+    const servers = [...new Set([...configuredUrls, ...(await this.#readEndpointUrls())])];
     if (servers.length === 0) return "alone";
     // Each request costs a handshake, so one is enough while that master stays ready.
     if (this.#lastReadyUrl !== undefined && (await findReady([this.#lastReadyUrl], tls)).ready !== undefined) return "ready";
@@ -54,22 +54,22 @@ export class OtherMasters {
   }
 
   /** Runs `work` with a client of the master that was most recently ready. Does nothing if there is none. */
-  async through(work: (client: RestClient) => Promise<void>): Promise<void> {
+  async withReadyClient(work: (client: RestClient) => Promise<void>): Promise<void> {
     if (this.#lastReadyUrl === undefined) return;
     const { tls, clock } = this.#options;
-    const client = new RestClient({ transport: componentTransport({ ...tls, server: this.#lastReadyUrl }), clock, userAgent: AGENT });
+    const client = new RestClient({ transport: componentTransport({ ...tls, server: this.#lastReadyUrl }), clock, userAgent: USER_AGENT });
     await work(client).finally(() => client.close());
   }
 
   async #readEndpointUrls(): Promise<readonly string[]> {
-    const { api, clock, listedAs } = this.#options;
+    const { api, clock, ownEndpointUrl } = this.#options;
     // An API that has not loaded would refuse, and the client's retries would delay stepping aside.
-    if (listedAs === undefined || !api.isAnswering()) return [];
+    if (ownEndpointUrl === undefined || !api.isAnswering()) return [];
     const identity = loopbackUser("system:apiserver", ["system:masters"]);
     const transport = loopbackTransport({ handle: (request) => api.server.handle(request), identity });
-    const slices = new RestClient({ transport, clock, userAgent: AGENT }).resource<EndpointSlice>(RESOURCES.endpointSlices, "default");
+    const slices = new RestClient({ transport, clock, userAgent: USER_AGENT }).resource<EndpointSlice>(RESOURCES.endpointSlices, "default");
     // A list at resourceVersion 0 never reads from the store.
     const list = await slices.list({ resourceVersion: "0", fieldSelector: "metadata.name=kubernetes" }).catch(() => undefined);
-    return (list?.items ?? []).flatMap(serversOf).filter((server) => server !== listedAs);
+    return (list?.items ?? []).flatMap(serversOf).filter((server) => server !== ownEndpointUrl);
   }
 }

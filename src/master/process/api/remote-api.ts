@@ -1,7 +1,7 @@
 import type { Pki } from "../../../cluster/pki/index.js";
 import { SettingsRefused } from "../../../cluster/settings/index.js";
 import type { RunningApiServer } from "../../../control-plane/apiserver/index.js";
-import { filled } from "../../../lib/base/index.js";
+import { omitUndefined } from "../../../lib/base/index.js";
 import { startOrUnwind } from "../../../lib/host/index.js";
 import { createNodeClock, createNodeLog, createNodeRandom } from "../../../lib/host/node/index.js";
 import type { RemoteTls } from "../../../store/etcd/rpc/client/index.js";
@@ -33,7 +33,7 @@ export function serveRemote({ endpoints, tls, url, pki, cluster, ...callbacks }:
     const host = { clock: createNodeClock(), log: createNodeLog({ level: "warn" }), random: createNodeRandom() };
     const keys = new ActiveKeys(pki);
     const config = configureOrRefuse({ settings: {}, ...cluster, spec: { url }, host }, keys);
-    const etcd = await connectStore({ endpoints, ...filled({ tls }) }, { clock: host.clock, waits: onWaitingForStore }, disposers);
+    const etcd = await connectStore({ endpoints, ...omitUndefined({ tls }) }, { clock: host.clock, waits: onWaitingForStore }, disposers);
     const api = await assembleApi({ ...config, etcd, listen: [addressOf(url)] }, disposers);
     disposers.use(readPki && reloadCertificatesPeriodically({ readPki, keys, api, host }));
     return api;

@@ -36,7 +36,7 @@ export class ActiveKeys {
   }
 
   /** Applies `pki` to new connections. Throws, and changes nothing, if the files were read while another process was replacing them. */
-  use(pki: Pki, api: Api): void {
+  apply(pki: Pki, api: Api): void {
     const previous = this.#pki;
     if (JSON.stringify(pki) === JSON.stringify(previous)) return;
     checkKeyPairs(pki);
@@ -77,7 +77,7 @@ export function reloadCertificatesPeriodically(options: CertificateReloadOptions
     failed: ({ message }) => host.log.warn("cannot reload the API's certificates", { why: message }),
     againMs: intervalMs,
     run: async () => {
-      keys.use(readPki(), api);
+      keys.apply(readPki(), api);
       return false;
     },
   });

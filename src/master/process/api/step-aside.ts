@@ -2,7 +2,7 @@ import { DelayedTask, type Host, type Timer } from "../../../lib/host/index.js";
 import type { MemberHealth, Sickness } from "../../../store/etcd/member/index.js";
 
 /** Interval between rounds of requests to the other masters. Only an unhealthy master sends them. */
-export const ASK_AGAIN_MS = 250;
+export const PROBE_INTERVAL_MS = 250;
 /** Extra delay for a stalled disk. A stall is reported sooner than lag is, and one slow write is no reason to move all clients. */
 export const DISK_GRACE_MS = 1_000;
 /** If no ready master is found in this time, clients get GOAWAY, because they may reach masters that this one cannot. */
@@ -16,17 +16,17 @@ export const UNKNOWN_WATCH_MS = 5_000;
 export const NO_QUORUM_WATCH_MS = 30_000;
 
 /** The state of the other masters. `none` means that each is down or not ready, and `alone` that there are no others. */
-export type Others = "ready" | "none" | "unknown" | "alone";
+export type OtherMastersState = "ready" | "none" | "unknown" | "alone";
 
 export interface StepAsideOptions {
   readonly health: MemberHealth;
   readonly host: Pick<Host, "clock" | "log">;
   /** Probes the other masters. It never rejects, and ends in a bounded time. */
-  readonly askOthers: () => Promise<Others>;
+  readonly probeOtherMasters: () => Promise<OtherMastersState>;
   readonly stepAside: (why: Sickness) => void;
-  readonly comeBack: () => void;
+  readonly resumeServing: () => void;
   /** Prompts clients to reconnect, but keeps serving. */
-  readonly sendAway: (what: { readonly endsWatches: boolean }) => void;
+  readonly promptReconnect: (what: { readonly endsWatches: boolean }) => void;
 }
 
 /**
@@ -39,59 +39,59 @@ export class StepAside {
   readonly #probeTask: DelayedTask;
   readonly #observer: { stop(): void };
   /** The state of the current period of bad health, or undefined while the member is healthy. */
-  #episode: { watchesEndedMs: number; goaway: Timer | undefined } | undefined;
+  #outage: { watchesEndedMs: number; goaway: Timer | undefined } | undefined;
   #isAside = false;
 
   constructor(options: StepAsideOptions) {
     this.#options = options;
     const { clock, log } = options.host;
     const failed = ({ message }: Error): void => log.error("cannot step aside", { why: message });
-    this.#probeTask = new DelayedTask({ clock, failed, againMs: ASK_AGAIN_MS, run: () => this.#probeOthers() });
+    this.#probeTask = new DelayedTask({ clock, failed, againMs: PROBE_INTERVAL_MS, run: () => this.#probeOthers() });
     this.#observer = options.health.onChange(() => this.#onHealthChanged());
     this.#onHealthChanged();
   }
   stop(): void {
     this.#observer.stop();
     this.#probeTask.stop();
-    this.#endEpisode();
+    this.#endOutage();
   }
 
   #onHealthChanged(): void {
     const { health, host } = this.#options;
     if (health.sickness === undefined) {
-      this.#endEpisode();
-      this.#comeBack("this master is healthy");
+      this.#endOutage();
+      this.#resumeServing("this master is healthy");
       return;
     }
-    this.#episode ??= { watchesEndedMs: host.clock.monotonicMs(), goaway: undefined };
+    this.#outage ??= { watchesEndedMs: host.clock.monotonicMs(), goaway: undefined };
     this.#probeTask.after(health.sickness === "diskStalled" ? DISK_GRACE_MS : 0);
   }
-  #endEpisode(): void {
-    this.#episode?.goaway?.cancel();
-    this.#episode = undefined;
+  #endOutage(): void {
+    this.#outage?.goaway?.cancel();
+    this.#outage = undefined;
   }
 
   /** Resolves with false if the probe must be repeated. */
   async #probeOthers(): Promise<boolean> {
-    const { health, host, askOthers, sendAway } = this.#options;
-    const episode = this.#episode;
-    if (episode === undefined) return true;
-    episode.goaway ??= host.clock.after(GOAWAY_MS, () => sendAway({ endsWatches: false }));
-    const others = await askOthers();
-    if (episode !== this.#episode || health.sickness === undefined) return true;
-    if (others !== "unknown") episode.goaway.cancel();
+    const { health, host, probeOtherMasters, promptReconnect } = this.#options;
+    const outage = this.#outage;
+    if (outage === undefined) return true;
+    outage.goaway ??= host.clock.after(GOAWAY_MS, () => promptReconnect({ endsWatches: false }));
+    const others = await probeOtherMasters();
+    if (outage !== this.#outage || health.sickness === undefined) return true;
+    if (others !== "unknown") outage.goaway.cancel();
     if (others === "alone") return true;
     const nowMs = host.clock.monotonicMs();
     if (others === "ready") {
-      episode.watchesEndedMs = nowMs;
+      outage.watchesEndedMs = nowMs;
       this.#stepAside(health.sickness);
       return false;
     }
-    this.#comeBack("no other master is ready");
+    this.#resumeServing("no other master is ready");
     const watchLifetimeMs = others === "unknown" ? UNKNOWN_WATCH_MS : NO_QUORUM_WATCH_MS;
-    if (nowMs - episode.watchesEndedMs < watchLifetimeMs) return false;
-    episode.watchesEndedMs = nowMs;
-    sendAway({ endsWatches: true });
+    if (nowMs - outage.watchesEndedMs < watchLifetimeMs) return false;
+    outage.watchesEndedMs = nowMs;
+    promptReconnect({ endsWatches: true });
     return false;
   }
 
@@ -101,10 +101,10 @@ export class StepAside {
     this.#options.host.log.warn("the API steps aside: another master is ready", { why });
     this.#options.stepAside(why);
   }
-  #comeBack(why: string): void {
+  #resumeServing(why: string): void {
     if (!this.#isAside) return;
     this.#isAside = false;
     this.#options.host.log.info("the API serves again", { why });
-    this.#options.comeBack();
+    this.#options.resumeServing();
   }
 }

@@ -1,5 +1,5 @@
 import { DEFAULT_STORE } from "../../../cluster/settings/index.js";
-import { present } from "../../../lib/base/index.js";
+import { assertDefined } from "../../../lib/base/index.js";
 import { admitOwner } from "../../../lib/host/node/index.js";
 import type { EtcdApi } from "../../../store/etcd/api/index.js";
 import type { StoreMember } from "../../../store/etcd/member/index.js";
@@ -25,5 +25,5 @@ export async function openLoopbackPort({ api, member, nowMs }: LoopbackStore): P
   const serving = { methods: etcdMethods(api), receiveBytesMax: DEFAULT_STORE.requestBytesMax + GRPC_OVERHEAD_BYTES, nowMs };
   const spec = { clientUrls: ["http://127.0.0.1:0"], advertiseClientUrls: [] };
   const [port] = await openClientPorts(spec, {}, { admit: admitOwner([]), serving, handle });
-  return present(port, "one address has one port");
+  return assertDefined(port, "one address has one port");
 }

@@ -5,7 +5,7 @@ import type { EtcdCaller } from "../../../lib/host/node/index.js";
  * Trimast's peer protocol differs from etcd's, so a real etcd member cannot join a Trimast cluster. Returns a handler
  * that logs such an attempt, but only the first, because etcd retries several times a second.
  */
-export function warnOfEtcd(log: Log, name: string): (caller: EtcdCaller) => void {
+export function createEtcdPeerWarning(log: Log, name: string): (caller: EtcdCaller) => void {
   let hasWarned = false;
   return ({ path, version }) => {
     if (hasWarned) return;

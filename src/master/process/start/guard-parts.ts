@@ -1,16 +1,16 @@
 import { basename, dirname, join, resolve } from "node:path";
-import { lostDataRefusal, readClusterFile } from "../../../cluster/directory/index.js";
-import { quoted } from "../../../cluster/settings/index.js";
+import { lostDataError, readClusterFile } from "../../../cluster/directory/index.js";
+import { shellQuote } from "../../../cluster/settings/index.js";
 import type { Host } from "../../../lib/host/index.js";
 import { askEtcdVersion, callPeerPort, type PeerSecurity } from "../../../lib/host/node/index.js";
 import { openLevelBackend } from "../../../store/backend/index.js";
 import { type Flags, type StartRefused, WAL_DIRECTORY } from "../../../store/etcd/decision/index.js";
-import type { GuardParts, Wording } from "../../../store/etcd/guard/index.js";
-import { timesOf } from "../../../store/etcd/member/index.js";
+import type { GuardParts, MessageContext } from "../../../store/etcd/guard/index.js";
+import { deriveTimeouts } from "../../../store/etcd/member/index.js";
 import { beginLoad, MVCC_FROM, MVCC_TO } from "../../../store/mvcc/index.js";
 import { openWal } from "../../../store/wal/index.js";
 import { clusterIdOf, foundersOf, memberIdOf } from "./ids.js";
-import { machineOf } from "./machine.js";
+import { createMachineRecords } from "./machine.js";
 import type { StartKind } from "./start-kind.js";
 import { adviseMaster, enclosingClusterDir, type MasterStartContext } from "./start-place.js";
 
@@ -29,19 +29,19 @@ export interface GuardHost extends Pick<Host, "clock" | "disk" | "log"> {
 }
 
 /** Builds the start guard's dependencies for a real machine. */
-export function guardParts(context: MasterStartContext, options: GuardOptions, host: GuardHost): GuardParts {
+export function buildGuardDependencies(context: MasterStartContext, options: GuardOptions, host: GuardHost): GuardParts {
   const { cluster, dataDir } = context;
   const { disk, log, security } = host;
   return {
     host,
-    flags: flagsOf(context, options),
-    times: timesOf(cluster.store),
+    flags: buildGuardFlags(context, options),
+    times: deriveTimeouts(cluster.store),
     calls: {
-      ask: (url, call) => callPeerPort(url, { ...call, security }),
-      askEtcdVersion: (url, timeoutMs) => askEtcdVersion(url, { security, timeoutMs }),
+      request: (url, call) => callPeerPort(url, { ...call, security }),
+      fetchEtcdVersion: (url, timeoutMs) => askEtcdVersion(url, { security, timeoutMs }),
     },
-    machine: machineOf(context),
-    wording: wordingOf(context),
+    machine: createMachineRecords(context),
+    wording: buildGuardMessages(context),
     // A survey reads the member's WAL and backend without starting it.
     surveyParts: ({ id, clusterId, members: seeds, founder }) => ({
       host,
@@ -58,7 +58,7 @@ export function guardParts(context: MasterStartContext, options: GuardOptions, h
   };
 }
 
-function flagsOf(context: MasterStartContext, { initialState, start, forceNewCluster = false }: GuardOptions): Flags {
+function buildGuardFlags(context: MasterStartContext, { initialState, start, forceNewCluster = false }: GuardOptions): Flags {
   const members = foundersOf(context.cluster);
   const peerUrls = context.spec.advertisePeerUrls;
   return {
@@ -74,15 +74,15 @@ function flagsOf(context: MasterStartContext, { initialState, start, forceNewClu
 }
 
 /** Returns the names and the advice that the guard puts into its error messages. */
-function wordingOf(context: MasterStartContext): Wording {
+function buildGuardMessages(context: MasterStartContext): MessageContext {
   const { spec, dataDir } = context;
   return {
     name: spec.name,
     dataDir,
-    pathOf: (file) => quoted(join(dataDir, file)),
+    pathOf: (file) => shellQuote(join(dataDir, file)),
     rejoinFix: adviseMaster("memberLost", context),
     forceFix: adviseMaster("majorityLost", context),
-    ranBefore: () => ranBeforeRefusal(context),
+    ranBefore: () => ranBeforeError(context),
   };
 }
 
@@ -90,8 +90,8 @@ function wordingOf(context: MasterStartContext): Wording {
  * Builds the error for a member that has run before but has no data now. `trimast etcd` and the library's `open` may be
  * given a master's directory without its cluster's, so the spec is then read from the parent directory.
  */
-function ranBeforeRefusal({ dataDir, clusterDir, cluster, advice }: MasterStartContext): StartRefused {
+function ranBeforeError({ dataDir, clusterDir, cluster, advice }: MasterStartContext): StartRefused {
   const parent = dirname(resolve(dataDir));
   const enclosingSpec = clusterDir === undefined ? readClusterFile(parent)?.spec : undefined;
-  return lostDataRefusal(parent, enclosingSpec ?? cluster, basename(resolve(dataDir)), advice?.config);
+  return lostDataError(parent, enclosingSpec ?? cluster, basename(resolve(dataDir)), advice?.config);
 }

@@ -1,9 +1,9 @@
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import {
-  hasLogDisk,
-  holdsMemberData,
-  holdsOurLog,
+  hasMemberData,
+  hasSeparateWalDir,
+  hasTrimastWal,
   masterDirectory,
   readMachineFile,
   readStartRecord,
@@ -26,13 +26,13 @@ import { enclosingClusterDir, type MasterStartContext } from "./start-place.js";
  * record that the master has run before, and its siblings (other masters whose data is in the same cluster directory).
  * The master's directory must be locked.
  */
-export function machineOf(context: MasterStartContext): Machine {
+export function createMachineRecords(context: MasterStartContext): Machine {
   const { dataDir, clusterDir } = context;
-  const record = startRecordOf(context);
+  const record = findStartRecord(context);
   return {
     record,
-    hasData: holdsMemberData(dataDir),
-    hasLogDisk: hasLogDisk(dataDir),
+    hasData: hasMemberData(dataDir),
+    hasLogDisk: hasSeparateWalDir(dataDir),
     readSiblings: async () => (await Promise.all(siblingDirectories(context).map(readSibling))).flat(),
     recordStart: ({ id, clusterId }) => {
       if (enclosingClusterDir(context) !== undefined || record !== undefined)
@@ -56,7 +56,7 @@ export function machineOf(context: MasterStartContext): Machine {
 }
 
 /** Outside a cluster's directory, a file of that name may belong to another program, so it counts only if it has an ID. */
-function startRecordOf(context: MasterStartContext): StartRecord | undefined {
+function findStartRecord(context: MasterStartContext): StartRecord | undefined {
   const record = readStartRecord(context.dataDir);
   return enclosingClusterDir(context) !== undefined || record?.clusterId !== undefined ? record : undefined;
 }
@@ -74,7 +74,7 @@ function siblingDirectories(context: MasterStartContext): readonly string[] {
 
 async function readSibling(directory: string): Promise<readonly Sibling[]> {
   try {
-    const identity = holdsOurLog(directory) ? await readMemberIdentity(await createNodeDisk(directory), WAL_DIRECTORY) : undefined;
+    const identity = hasTrimastWal(directory) ? await readMemberIdentity(await createNodeDisk(directory), WAL_DIRECTORY) : undefined;
     const hasIdentityFile = existsSync(join(directory, IDENTITY_FILE));
     return identity === undefined ? [] : [{ directory, clusterId: identity.clusterId, hasIdentityFile }];
   } catch {

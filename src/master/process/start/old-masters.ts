@@ -1,10 +1,10 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import type { RivalStatus } from "../../../cluster/control/index.js";
 import type { OldMaster } from "../../../cluster/directory/index.js";
-import { succeeds } from "../../../store/etcd/decision/index.js";
+import { isSuccessorOf } from "../../../store/etcd/decision/index.js";
 import type { StartGuard } from "../../../store/etcd/guard/index.js";
 import { MemberApi, type StoreMember } from "../../../store/etcd/member/index.js";
-import { asOldMasters, changeRecovery, hostOf, type RecoveryRecord, withoutMembers } from "../../machine/index.js";
+import { hostOf, type RecoveryRecord, toOldMasters, updateRecoveryRecord, withoutMembers } from "../../machine/index.js";
 import { readOwnRecovery, usesClusterKeys } from "./machine.js";
 import type { MasterStartContext } from "./start-place.js";
 
@@ -17,7 +17,7 @@ const NOTIFY_EVERY_MS = 1_000;
  * operator may overrule that, for example if the recovery was only a test; `goesOn` records it. The front is the
  * virtual API address, which both clusters would claim.
  */
-export class OldMasters {
+export class OldMasterNotifier {
   readonly #context: MasterStartContext;
   readonly #member: StoreMember;
   readonly #guard: StartGuard;
@@ -52,7 +52,7 @@ export class OldMasters {
    */
   get isContested(): boolean {
     const areAllTried = this.#masters?.length === 0 || this.#untried?.size === 0;
-    return this.#guard.succession.isInDoubt || !areAllTried || this.rivals.some(({ kind }) => kind === "predecessor");
+    return this.#guard.succession.hasPendingDecision || !areAllTried || this.rivals.some(({ kind }) => kind === "predecessor");
   }
 
   /** Resolves when the member has stopped, or no address is left. */
@@ -82,27 +82,27 @@ export class OldMasters {
   async #notify({ name, peerUrl }: OldMaster, record: RecoveryRecord): Promise<void> {
     const { asker, identity, succession } = this.#guard;
     if (this.#memberUrls().includes(peerUrl)) return this.#update(record, (masters) => masters);
-    const answer = await asker.list(peerUrl, "members");
-    if (answer === undefined || answer.clusterId === identity.clusterId) return;
+    const memberList = await asker.fetchMemberList(peerUrl, "members");
+    if (memberList === undefined || memberList.clusterId === identity.clusterId) return;
     // A cluster's standing describes its ancestry, from which both sides determine which cluster replaces the other.
-    const theirStanding = await succession.meet({ ...answer, name, url: peerUrl });
-    if (theirStanding === undefined) {
+    const peerStanding = await succession.exchangeStandings({ ...memberList, name, url: peerUrl });
+    if (peerStanding === undefined) {
       // An earlier release cannot be stopped from here.
-      const hasQuorum = (await asker.list(peerUrl, "quorum")) !== undefined;
+      const hasQuorum = (await asker.fetchMemberList(peerUrl, "quorum")) !== undefined;
       if (hasQuorum) succession.report({ kind: "predecessor", at: name });
-    } else if (theirStanding.overruled.includes(record.clusterId))
+    } else if (peerStanding.overruled.includes(record.clusterId))
       await this.#update(record, (masters) => masters.map((m) => (m.peerUrl === peerUrl ? { ...m, goesOn: true } : m)));
     // The old master may know of masters that joined or moved after the backup.
-    else if (succeeds(await succession.standing(), theirStanding))
-      await this.#update(record, (masters) => [...masters, ...asOldMasters(answer.members)]);
+    else if (isSuccessorOf(await succession.buildStanding(), peerStanding))
+      await this.#update(record, (masters) => [...masters, ...toOldMasters(memberList.members)]);
   }
 
   /** Updates the record, and drops the addresses that have rejoined this cluster. */
-  async #update(read: RecoveryRecord, change: (masters: readonly OldMaster[]) => readonly OldMaster[]): Promise<void> {
+  async #update(cachedRecord: RecoveryRecord, change: (masters: readonly OldMaster[]) => readonly OldMaster[]): Promise<void> {
     const apply = (record: RecoveryRecord | undefined): RecoveryRecord | undefined =>
       record && { ...record, oldMasters: withoutMembers(change(record.oldMasters), this.#memberUrls()) };
-    if (this.#member.isLearner || JSON.stringify(apply(read)) === JSON.stringify(read)) return;
-    await changeRecovery(new MemberApi(this.#member), { user: "root" }, apply);
+    if (this.#member.isLearner || JSON.stringify(apply(cachedRecord)) === JSON.stringify(cachedRecord)) return;
+    await updateRecoveryRecord(new MemberApi(this.#member), { user: "root" }, apply);
   }
 
   /** A member has its name once it has started; until then the old master may still be at that address. */

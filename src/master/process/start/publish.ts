@@ -5,7 +5,7 @@ import type { ClusterSpec, MasterSpec, StoreSettings } from "../../../cluster/se
 import type { Log } from "../../../lib/host/index.js";
 import { EtcdError, isUnavailable } from "../../../store/etcd/api/index.js";
 import { readIdentityFile } from "../../../store/etcd/guard/index.js";
-import { MemberApi, PUBLISHED_SPEAKS, type StoreMember } from "../../../store/etcd/member/index.js";
+import { MemberApi, PUBLISHED_CLUSTER_VERSION, type StoreMember } from "../../../store/etcd/member/index.js";
 
 // Like an etcd member, a master publishes its name and client URLs through Raft at each start. This module does that,
 // and checks beforehand that the entry fits the size limits.
@@ -36,7 +36,7 @@ export function checkPublishLimits({ name, advertiseClientUrls }: MasterSpec, { 
  * Lowers the maximum request size to what fits into a Raft entry. Files and flags cannot exceed that, but settings
  * stored by earlier releases can, and so can programs written for them.
  */
-export function withinLogLimit(cluster: ClusterSpec, log: Log): ClusterSpec {
+export function capRequestSize(cluster: ClusterSpec, log: Log): ClusterSpec {
   const why = requestLimitWarning(cluster.store);
   if (why === undefined) return cluster;
   log.warn("maxRequest is lowered", { why });
@@ -48,7 +48,7 @@ export function withinLogLimit(cluster: ClusterSpec, log: Log): ClusterSpec {
  * when it has applied that entry, and then promotes itself.
  */
 export async function publishWhenPossible(member: StoreMember, spec: MasterSpec): Promise<void> {
-  const publish = { id: member.id, name: spec.name, clientUrls: [...spec.advertiseClientUrls], speaks: PUBLISHED_SPEAKS };
+  const publish = { id: member.id, name: spec.name, clientUrls: [...spec.advertiseClientUrls], speaks: PUBLISHED_CLUSTER_VERSION };
   await retryWhileRunning(member, "cannot publish name and client URLs, retrying", () => member.propose({ kind: "publish", publish }, {}));
   if (!member.isLearner) return;
   // A learner serves requests only through its master's internal API.

@@ -17,9 +17,9 @@ export type StartKind = StartedBy & { readonly identityFromData: boolean };
 /** The representation that library callers and the argument files of every release use. */
 export type StartFields = Pick<MasterArguments, "dataDecides" | "service" | "clusterDir">;
 
-export function startKindOf({ dataDecides: identityFromData = false, service, clusterDir }: StartFields): StartKind {
+export function toStartKind({ dataDecides: identityFromData = false, service, clusterDir }: StartFields): StartKind {
   if (service !== undefined) return { kind: "service", command: service, clusterDir, identityFromData };
   return clusterDir === undefined ? { kind: "standalone", identityFromData } : { kind: "command", clusterDir, identityFromData };
 }
 
-export const serviceOf = (start: StartKind): ServiceCommand | undefined => (start.kind === "service" ? start.command : undefined);
+export const serviceCommandOf = (start: StartKind): ServiceCommand | undefined => (start.kind === "service" ? start.command : undefined);

@@ -1,5 +1,5 @@
 import { dirname, resolve } from "node:path";
-import { clusterKindOf } from "../../../cluster/directory/index.js";
+import { detectClusterKind } from "../../../cluster/directory/index.js";
 import { advise, type ClusterSpec, type MasterArguments, type MasterSpec, type Problem } from "../../../cluster/settings/index.js";
 import type { Log } from "../../../lib/host/index.js";
 
@@ -22,6 +22,6 @@ export const enclosingClusterDir = ({ dataDir, clusterDir }: MasterStartContext)
 export function adviseMaster(problem: Problem, context: MasterStartContext): string {
   const { spec, dataDir, advice } = context;
   const clusterDir = enclosingClusterDir(context);
-  const kind = advice?.kind ?? (clusterDir === undefined ? "etcd" : clusterKindOf(clusterDir, "master"));
+  const kind = advice?.kind ?? (clusterDir === undefined ? "etcd" : detectClusterKind(clusterDir, "master"));
   return advise(problem, kind, { ...advice, name: spec.name, dataDir: clusterDir ?? dataDir, peerUrls: spec.advertisePeerUrls });
 }

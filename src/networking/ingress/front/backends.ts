@@ -2,7 +2,7 @@ import http, { type ClientRequest } from "node:http";
 import type { Socket } from "node:net";
 import tls from "node:tls";
 import type { Clock } from "../../../lib/host/index.js";
-import type { NodeNetwork, Place } from "../../network/index.js";
+import type { AddressAndPort, NodeNetwork } from "../../network/index.js";
 import { BackendConnections } from "./backend-connections.js";
 import { CONNECT_TIMES, HEADER_BYTES_MAX, KEEP_ALIVE_MS } from "./limits.js";
 import type { Backend, Outgoing, Sent, SentHandlers } from "./messages.js";
@@ -89,7 +89,7 @@ export class Backends {
 
 /** Tries other endpoints of the Service if `connect` fails. That is safe for every request, since nothing has been sent yet. */
 async function tryEndpoints<T>(first: Backend, connect: (to: Backend) => Promise<T>): Promise<T> {
-  const failed: Place[] = [];
+  const failed: AddressAndPort[] = [];
   for (let to = first; ; to = reselect(to, failed)) {
     try {
       return await connect(to);
@@ -99,7 +99,7 @@ async function tryEndpoints<T>(first: Backend, connect: (to: Backend) => Promise
   }
 }
 /** Chooses another endpoint but keeps the protocol, because the request has already been prepared for it. */
-function reselect(to: Backend, failed: readonly Place[]): Backend {
+function reselect(to: Backend, failed: readonly AddressAndPort[]): Backend {
   if (to.reselect === undefined) return to;
   const next = to.reselect(failed);
   if (next === undefined) throw new Error("it has no ready endpoint left");

@@ -1,6 +1,6 @@
 import type { IncomingHttpHeaders } from "node:http";
 import type { Readable } from "node:stream";
-import type { Place } from "../../network/index.js";
+import type { AddressAndPort } from "../../network/index.js";
 import type { HeaderChanges, Target } from "../routes/index.js";
 import type { Sink, Source } from "./flow.js";
 import type { HeaderLines } from "./headers.js";
@@ -9,11 +9,11 @@ import type { HeaderLines } from "./headers.js";
 export type Headers = Readonly<IncomingHttpHeaders>;
 
 /** How a backend wants to be spoken to. */
-export interface Backend extends Place {
+export interface Backend extends AddressAndPort {
   readonly isSecure: boolean;
   readonly isHttp2: boolean;
   /** Chooses among the Service's current endpoints again, avoiding those in `failed`. Returns undefined if none is left. */
-  reselect?(failed: readonly Place[]): Backend | undefined;
+  reselect?(failed: readonly AddressAndPort[]): Backend | undefined;
 }
 /** A request as it came, over either protocol. */
 export interface Received {

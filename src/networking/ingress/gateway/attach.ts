@@ -1,5 +1,5 @@
 import { fromLabelSelector, matchesLabels } from "../../../kube/meta/index.js";
-import { no, type Said, yes } from "./conditions.js";
+import { type ConditionResult, falseCondition, trueCondition } from "./conditions.js";
 import { commonHosts } from "./hosts.js";
 import type { ReadListener } from "./listeners.js";
 import type { Gateway, HttpRoute, Listener, ParentRef } from "./types.js";
@@ -12,7 +12,7 @@ export interface Attached {
   readonly hosts: readonly string[];
 }
 export interface Attachment {
-  readonly accepted: Said;
+  readonly accepted: ConditionResult;
   readonly to: readonly Attached[];
 }
 
@@ -23,7 +23,7 @@ export function attach(
   to: { readonly gateway: Gateway; readonly listeners: readonly ReadListener[]; readonly labels: NamespaceLabels },
 ): Attachment {
   const { namespace = "" } = route.metadata;
-  const refused = (reason: string, message: string): Attachment => ({ accepted: no("Accepted", reason, message), to: [] });
+  const refused = (reason: string, message: string): Attachment => ({ accepted: falseCondition("Accepted", reason, message), to: [] });
   const named = to.listeners.filter(
     ({ listener }) => (ref.sectionName ?? listener.name) === listener.name && (ref.port ?? listener.port) === listener.port,
   );
@@ -37,7 +37,7 @@ export function attach(
     return hosts.length === 0 ? [] : [{ listener: listener.name, hosts }];
   });
   if (attached.length === 0) return refused("NoMatchingListenerHostname", "no listener has a host of this route");
-  return { accepted: yes("Accepted"), to: attached };
+  return { accepted: trueCondition("Accepted"), to: attached };
 }
 
 function allowsNamespace({ allowedRoutes }: Listener, namespace: string, own: string, labels: NamespaceLabels): boolean {

@@ -1,15 +1,20 @@
 import type { Condition } from "./types.js";
 
 /** What a condition says, before it is compared with the one that is there. */
-export type Said = Pick<Condition, "type" | "status" | "reason" | "message">;
+export type ConditionResult = Pick<Condition, "type" | "status" | "reason" | "message">;
 
-export const yes = (type: string, reason = type, message = ""): Said => ({ type, status: "True", reason, message });
-export const no = (type: string, reason: string, message: string): Said => ({ type, status: "False", reason, message });
+export const trueCondition = (type: string, reason = type, message = ""): ConditionResult => ({ type, status: "True", reason, message });
+export const falseCondition = (type: string, reason: string, message: string): ConditionResult => ({
+  type,
+  status: "False",
+  reason,
+  message,
+});
 
 /** A condition whose status stays keeps its time. Those of other types stay as they are. */
 export function conditionsAfter(
   before: readonly Condition[] = [],
-  said: readonly Said[],
+  said: readonly ConditionResult[],
   at: { readonly generation: number | undefined; readonly now: string },
 ): readonly Condition[] {
   const types = new Set(said.map(({ type }) => type));

@@ -1,4 +1,4 @@
-import { no, type Said, yes } from "./conditions.js";
+import { type ConditionResult, falseCondition, trueCondition } from "./conditions.js";
 import type { Gateway } from "./types.js";
 
 // A Gateway is exposed either on the addresses of the node's machine ("machine"), or only at a cluster IP ("internal").
@@ -10,7 +10,7 @@ const CONDITION = "trimast.dev/Internal";
 /** The exposure that a Gateway's annotation declares. */
 export type Exposure = "internal" | "machine" | "undeclared" | "invalid";
 
-export function exposureOf({ metadata }: Gateway): Exposure {
+export function readRequestedExposure({ metadata }: Gateway): Exposure {
   const value = metadata.annotations?.[ANNOTATION];
   if (value === undefined) return "undeclared";
   return value === "internal" || value === "machine" ? value : "invalid";
@@ -18,24 +18,28 @@ export function exposureOf({ metadata }: Gateway): Exposure {
 export const INVALID_EXPOSURE = `the annotation ${ANNOTATION} must be "internal" or "machine"`;
 
 /** Returns the exposure that the Gateway's status reports. Unlike an annotation, the status survives `kubectl replace`. */
-export function reportedPlace({ status }: Gateway): "internal" | "machine" | undefined {
+export function readReportedExposure({ status }: Gateway): "internal" | "machine" | undefined {
   const condition = status?.conditions?.find(({ type }) => type === CONDITION);
   if (condition === undefined) return undefined;
   return condition.status === "True" ? "internal" : "machine";
 }
 
 /** Builds the condition that reports whether a Gateway has only a cluster IP, and why. */
-export function internalCondition(gateway: Gateway, isInternal: boolean): Said {
-  if (!isInternal) return no(CONDITION, "OnMachine", "it listens on all addresses of the machine");
-  switch (exposureOf(gateway)) {
+export function buildInternalCondition(gateway: Gateway, isInternal: boolean): ConditionResult {
+  if (!isInternal) return falseCondition(CONDITION, "OnMachine", "it listens on all addresses of the machine");
+  switch (readRequestedExposure(gateway)) {
     case "internal":
-      return yes(CONDITION, "Declared", `it has only a cluster IP, as the annotation ${ANNOTATION} asks`);
+      return trueCondition(CONDITION, "Declared", `it has only a cluster IP, as the annotation ${ANNOTATION} asks`);
     case "invalid":
-      return yes(CONDITION, "InvalidAnnotation", INVALID_EXPOSURE);
+      return trueCondition(CONDITION, "InvalidAnnotation", INVALID_EXPOSURE);
     case "machine":
-      return yes(CONDITION, "PortTaken", "it has a cluster IP while an Ingress or an older Gateway has its port and host on the machine");
+      return trueCondition(
+        CONDITION,
+        "PortTaken",
+        "it has a cluster IP while an Ingress or an older Gateway has its port and host on the machine",
+      );
     case "undeclared":
-      return yes(
+      return trueCondition(
         CONDITION,
         "Kept",
         `it keeps the cluster IP that it got: to move it to the machine, annotate it with ${ANNOTATION}=machine`,

@@ -1,4 +1,4 @@
-export { reportedPlace } from "./exposure.js";
+export { readReportedExposure } from "./exposure.js";
 export { placeGateways } from "./places.js";
 export { type GatewayObjects, type GatewayPlan, type PlannedGateway, type PlannedRoute, planGateways } from "./plan.js";
 export { GATEWAY_GROUP } from "./references.js";

@@ -1,4 +1,4 @@
-import { no, type Said, yes } from "./conditions.js";
+import { type ConditionResult, falseCondition, trueCondition } from "./conditions.js";
 import { GATEWAY_GROUP, isAllowed } from "./references.js";
 import type { Gateway, Listener, ObjectRef, ReferenceGrant } from "./types.js";
 
@@ -17,7 +17,7 @@ export interface ReadListener {
   readonly isUsable: boolean;
   /** NAMESPACE/NAME of the secret whose certificate it shows. */
   readonly secret: string | undefined;
-  readonly said: readonly Said[];
+  readonly said: readonly ConditionResult[];
 }
 
 const PROTOCOLS: ReadonlyMap<string, { readonly isSecure: boolean }> = new Map([
@@ -34,42 +34,42 @@ export function readListener(gateway: Gateway, listener: Listener, objects: List
   const takesRoutes = protocol !== undefined && (listener.allowedRoutes?.kinds ?? [ROUTE_KIND]).some(isRouteKind);
   const accepted =
     protocol === undefined
-      ? no("Accepted", "UnsupportedProtocol", `the protocol ${listener.protocol} is not supported: HTTP and HTTPS are`)
+      ? falseCondition("Accepted", "UnsupportedProtocol", `the protocol ${listener.protocol} is not supported: HTTP and HTTPS are`)
       : conflict === undefined
-        ? yes("Accepted")
-        : no("Accepted", conflict.reason, conflict.message);
-  const resolved = problem ?? kinds ?? yes("ResolvedRefs");
+        ? trueCondition("Accepted")
+        : falseCondition("Accepted", conflict.reason, conflict.message);
+  const resolved = problem ?? kinds ?? trueCondition("ResolvedRefs");
   const isUsable = accepted.status === "True" && takesRoutes && (secret !== undefined || !protocol?.isSecure);
   return {
     ...{ listener, isSecure: protocol?.isSecure ?? false, takesRoutes, isUsable, secret },
-    said: [accepted, resolved, conflict ?? no("Conflicted", "NoConflicts", "")],
+    said: [accepted, resolved, conflict ?? falseCondition("Conflicted", "NoConflicts", "")],
   };
 }
 const isRouteKind = ({ group = GATEWAY_GROUP, kind }: { readonly group?: string; readonly kind: string }): boolean =>
   group === GATEWAY_GROUP && kind === ROUTE_KIND.kind;
 
 /** Listeners of one port speak one protocol, and have a host each. */
-function conflictOf({ spec }: Gateway, { name, port, protocol, hostname }: Listener): Said | undefined {
+function conflictOf({ spec }: Gateway, { name, port, protocol, hostname }: Listener): ConditionResult | undefined {
   const others = (spec.listeners ?? []).filter((one) => one.port === port && one.name !== name);
   if (others.some((one) => one.protocol !== protocol))
-    return yes("Conflicted", "ProtocolConflict", `another listener has port ${port} for another protocol`);
+    return trueCondition("Conflicted", "ProtocolConflict", `another listener has port ${port} for another protocol`);
   if (others.some((one) => (one.hostname ?? "") === (hostname ?? "")))
-    return yes("Conflicted", "HostnameConflict", `another listener has the same host at port ${port}`);
+    return trueCondition("Conflicted", "HostnameConflict", `another listener has the same host at port ${port}`);
   return undefined;
 }
-function problemOfKinds({ protocol, allowedRoutes }: Listener): Said | undefined {
+function problemOfKinds({ protocol, allowedRoutes }: Listener): ConditionResult | undefined {
   const unknown = PROTOCOLS.has(protocol) ? allowedRoutes?.kinds?.find((kind) => !isRouteKind(kind)) : undefined;
-  return unknown && no("ResolvedRefs", "InvalidRouteKinds", `routes of the kind ${unknown.kind} are not supported here`);
+  return unknown && falseCondition("ResolvedRefs", "InvalidRouteKinds", `routes of the kind ${unknown.kind} are not supported here`);
 }
 
 interface FoundCertificate {
   readonly secret: string | undefined;
-  readonly problem: Said | undefined;
+  readonly problem: ConditionResult | undefined;
 }
 /** The first that can be used; the first problem is told all the same. */
 function certificateOf({ metadata: { namespace = "" } }: Gateway, { tls }: Listener, objects: ListenerObjects): FoundCertificate {
   const { mode = "Terminate", certificateRefs: refs = [] } = tls ?? {};
-  const invalid = (message: string): Said => no("ResolvedRefs", "InvalidCertificateRef", message);
+  const invalid = (message: string): ConditionResult => falseCondition("ResolvedRefs", "InvalidCertificateRef", message);
   if (mode !== "Terminate") return { secret: undefined, problem: invalid(`TLS of the mode ${mode} has no HTTP`) };
   if (refs.length === 0) return { secret: undefined, problem: invalid("tls.certificateRefs names no secret") };
   const looked = refs.map((ref: ObjectRef) => {
@@ -78,7 +78,10 @@ function certificateOf({ metadata: { namespace = "" } }: Gateway, { tls }: Liste
     const secret = `${at}/${name}`;
     if (group !== "" || kind !== "Secret") return { secret, problem: invalid(`${kind} ${name} is not a Secret`) };
     if (!isAllowed(objects.grants, { kind: "Gateway", namespace }, { kind, namespace: at, name }))
-      return { secret, problem: no("ResolvedRefs", "RefNotPermitted", `no ReferenceGrant in ${at} allows this Gateway to use ${name}`) };
+      return {
+        secret,
+        problem: falseCondition("ResolvedRefs", "RefNotPermitted", `no ReferenceGrant in ${at} allows this Gateway to use ${name}`),
+      };
     const problem = objects.certificateProblem(secret);
     return { secret, problem: problem === undefined ? undefined : invalid(problem) };
   });

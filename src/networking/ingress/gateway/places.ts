@@ -1,5 +1,5 @@
 import type { PortSource } from "../routes/index.js";
-import { exposureOf, reportedPlace } from "./exposure.js";
+import { readReportedExposure, readRequestedExposure } from "./exposure.js";
 import type { PlannedGateway } from "./plan.js";
 import type { Gateway } from "./types.js";
 
@@ -26,10 +26,10 @@ export function placeGateways(
 ): Places {
   const claims = new Map<number, Claim>(others.map(({ port, isSecure }) => [port, { isSecure, hosts: new Set() }]));
   const atMachine = gateways.filter(({ gateway, listeners }) => {
-    const exposure = exposureOf(gateway);
+    const exposure = readRequestedExposure(gateway);
     // A Gateway's routes may rely on being private, so only an explicit annotation exposes an internal one.
     const mayBeExposed =
-      exposure === "undeclared" ? reportedPlace(gateway) !== "internal" && !wasInternal(gateway) : exposure === "machine";
+      exposure === "undeclared" ? readReportedExposure(gateway) !== "internal" && !wasInternal(gateway) : exposure === "machine";
     if (!mayBeExposed) return false;
     const wanted = listeners.filter(({ isUsable }) => isUsable);
     const isFree = wanted.every(({ isSecure, listener: { port, hostname = "" } }) => {

@@ -1,7 +1,7 @@
 import type { Ingress } from "../../../kube/api/index.js";
 import { ageOf, type PortSource, type Source } from "../routes/index.js";
 import { type Attached, attach, type NamespaceLabels } from "./attach.js";
-import type { Said } from "./conditions.js";
+import type { ConditionResult } from "./conditions.js";
 import { toPattern } from "./hosts.js";
 import { type ListenerObjects, type ReadListener, readListener } from "./listeners.js";
 import { GATEWAY_GROUP } from "./references.js";
@@ -25,7 +25,7 @@ export interface PlannedGateway {
 }
 export interface PlannedRoute {
   readonly route: HttpRoute;
-  readonly parents: readonly { readonly ref: ParentRef; readonly said: readonly Said[] }[];
+  readonly parents: readonly { readonly ref: ParentRef; readonly said: readonly ConditionResult[] }[];
 }
 export interface GatewayPlan {
   /** The oldest first. */

@@ -1,7 +1,7 @@
 import type { Service } from "../../../kube/api/index.js";
 import { parseDuration } from "../../../kube/meta/index.js";
 import type { Changes, Field, HeaderChanges, Mirror, Rewrite, Route, RouteBackend, Share } from "../routes/index.js";
-import { no, type Said, yes } from "./conditions.js";
+import { type ConditionResult, falseCondition, trueCondition } from "./conditions.js";
 import { isAllowed } from "./references.js";
 import type {
   BackendRef,
@@ -23,8 +23,8 @@ export interface BackendObjects {
 export interface ReadRules {
   readonly routes: readonly Omit<Route, "host">[];
   /** Set if the object asks for something that is not carried out. */
-  readonly refused: Said | undefined;
-  readonly resolved: Said;
+  readonly refused: ConditionResult | undefined;
+  readonly resolved: ConditionResult;
 }
 
 const REDIRECT_STATUS = 302;
@@ -35,7 +35,7 @@ export function readRules(route: HttpRoute, objects: BackendObjects): ReadRules 
   const { namespace = "" } = route.metadata;
   const rules = route.spec.rules ?? [{}];
   const unknown = rules.flatMap(unsupported)[0];
-  const problems: Said[] = [];
+  const problems: ConditionResult[] = [];
   const find: FindBackend = (ref) => {
     const problem = problemOf(ref, namespace, objects);
     if (problem !== undefined) problems.push(problem);
@@ -48,8 +48,8 @@ export function readRules(route: HttpRoute, objects: BackendObjects): ReadRules 
   });
   return {
     routes,
-    refused: unknown === undefined ? undefined : no("Accepted", "UnsupportedValue", `${unknown} is not supported`),
-    resolved: problems[0] ?? yes("ResolvedRefs"),
+    refused: unknown === undefined ? undefined : falseCondition("Accepted", "UnsupportedValue", `${unknown} is not supported`),
+    resolved: problems[0] ?? trueCondition("ResolvedRefs"),
   };
 }
 
@@ -70,9 +70,9 @@ const fieldsOf = (values: readonly NamedValue[] = []): readonly Field[] => {
   return fields.filter(({ name }, i) => fields.findIndex((one) => one.name === name) === i);
 };
 
-function problemOf(ref: BackendRef, from: string, { grants, service }: BackendObjects): Said | undefined {
+function problemOf(ref: BackendRef, from: string, { grants, service }: BackendObjects): ConditionResult | undefined {
   const { group = "", kind = "Service", namespace = from, name, port } = ref;
-  const problem = (reason: string, message: string): Said => no("ResolvedRefs", reason, message);
+  const problem = (reason: string, message: string): ConditionResult => falseCondition("ResolvedRefs", reason, message);
   if (group !== "" || kind !== "Service") return problem("InvalidKind", `${kind} ${name} is not a Service`);
   if (!isAllowed(grants, { kind: "HTTPRoute", namespace: from }, { kind, namespace, name }))
     return problem("RefNotPermitted", `no ReferenceGrant in ${namespace} allows this route to use the service ${name}`);

@@ -1,5 +1,5 @@
-import { conditionsAfter, no, type Said, yes } from "./conditions.js";
-import { exposureOf, INVALID_EXPOSURE, internalCondition } from "./exposure.js";
+import { type ConditionResult, conditionsAfter, falseCondition, trueCondition } from "./conditions.js";
+import { buildInternalCondition, INVALID_EXPOSURE, readRequestedExposure } from "./exposure.js";
 import { ROUTE_KIND } from "./listeners.js";
 import type { PlannedGateway, PlannedRoute } from "./plan.js";
 import type { Gateway, GatewayClass, HttpRoute } from "./types.js";
@@ -10,7 +10,10 @@ const ADDRESSES_MAX = 16;
 
 /** `now`: as conditions write times. */
 export function classStatus({ metadata, status }: GatewayClass, now: string): GatewayClass["status"] {
-  return { ...status, conditions: conditionsAfter(status?.conditions, [yes("Accepted")], { generation: metadata.generation, now }) };
+  return {
+    ...status,
+    conditions: conditionsAfter(status?.conditions, [trueCondition("Accepted")], { generation: metadata.generation, now }),
+  };
 }
 
 export interface GatewayPlace {
@@ -32,10 +35,10 @@ export function gatewayStatus({ gateway, listeners }: PlannedGateway, place: Gat
   const told = listeners.map(({ listener, takesRoutes, isUsable, attachedRoutes, said }) => {
     const problem = problems.get(listener.port);
     const programmed = !isUsable
-      ? no("Programmed", "Invalid", "see the other conditions")
+      ? falseCondition("Programmed", "Invalid", "see the other conditions")
       : problem !== undefined
-        ? no("Programmed", "Pending", problem)
-        : yes("Programmed", "Programmed", describeShiftedPorts([listener.port], place));
+        ? falseCondition("Programmed", "Pending", problem)
+        : trueCondition("Programmed", "Programmed", describeShiftedPorts([listener.port], place));
     const before = status?.listeners?.find(({ name }) => name === listener.name)?.conditions;
     return {
       isProgrammed: programmed.status === "True",
@@ -53,13 +56,13 @@ export function gatewayStatus({ gateway, listeners }: PlannedGateway, place: Gat
   const accepted = acceptedOf(gateway, told.filter(({ isAccepted }) => isAccepted).length, addresses);
   const programmed =
     accepted.status === "True" && isProgrammed
-      ? yes("Programmed", "Programmed", describeShiftedPorts(ports, place))
+      ? trueCondition("Programmed", "Programmed", describeShiftedPorts(ports, place))
       : address === undefined
-        ? no("Programmed", "AddressNotAssigned", "there is no address yet")
-        : no("Programmed", "Invalid", "no listener can be served");
+        ? falseCondition("Programmed", "AddressNotAssigned", "there is no address yet")
+        : falseCondition("Programmed", "Invalid", "no listener can be served");
   return {
     addresses: addresses.slice(0, ADDRESSES_MAX).map((value) => ({ type: "IPAddress", value })),
-    conditions: conditionsAfter(status?.conditions, [accepted, programmed, internalCondition(gateway, isInternal)], at),
+    conditions: conditionsAfter(status?.conditions, [accepted, programmed, buildInternalCondition(gateway, isInternal)], at),
     listeners: told.map((one) => one.status),
   };
 }
@@ -68,16 +71,17 @@ function describeShiftedPorts(ports: readonly number[], { machinePorts }: Gatewa
   const shifted = [...new Set(ports)].filter((port) => (machinePorts?.get(port) ?? port) !== port);
   return shifted.map((port) => `port ${port} needs root, so clients outside the cluster use port ${machinePorts?.get(port)}`).join("; ");
 }
-function acceptedOf(gateway: Gateway, accepted: number, addresses: readonly string[]): Said {
+function acceptedOf(gateway: Gateway, accepted: number, addresses: readonly string[]): ConditionResult {
   const { spec } = gateway;
-  if (exposureOf(gateway) === "invalid") return no("Accepted", "InvalidParameters", INVALID_EXPOSURE);
+  if (readRequestedExposure(gateway) === "invalid") return falseCondition("Accepted", "InvalidParameters", INVALID_EXPOSURE);
   if (spec.infrastructure?.parametersRef !== undefined)
-    return no("Accepted", "InvalidParameters", "infrastructure.parametersRef: this class has no parameters");
+    return falseCondition("Accepted", "InvalidParameters", "infrastructure.parametersRef: this class has no parameters");
   const other = (spec.addresses ?? []).find(({ value }) => value !== undefined && value !== "" && !addresses.includes(value));
-  if (other !== undefined) return no("Accepted", "UnsupportedAddress", `the address ${other.value} is not this Gateway's: leave it out`);
-  if (accepted === spec.listeners?.length) return yes("Accepted");
+  if (other !== undefined)
+    return falseCondition("Accepted", "UnsupportedAddress", `the address ${other.value} is not this Gateway's: leave it out`);
+  if (accepted === spec.listeners?.length) return trueCondition("Accepted");
   const some = "see the conditions of the listeners";
-  return accepted > 0 ? yes("Accepted", "ListenersNotValid", some) : no("Accepted", "ListenersNotValid", some);
+  return accepted > 0 ? trueCondition("Accepted", "ListenersNotValid", some) : falseCondition("Accepted", "ListenersNotValid", some);
 }
 
 /** undefined: the route has never had to do with us. */

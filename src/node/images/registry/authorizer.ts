@@ -82,7 +82,7 @@ export class Authorizer {
     const challenge = parseChallenge(response.headers["www-authenticate"]);
     if (challenge === undefined) return false;
     if (challenge.kind === "basic") {
-      const login = loginOf(this.#credentialsFor(url));
+      const login = selectLogin(this.#credentialsFor(url));
       if (login.kind !== "password") return false;
       const authorization = basicAuthorization(login.username, login.password);
       this.#sessions.set(url.origin, { kind: "basic", authorization });
@@ -90,7 +90,7 @@ export class Authorizer {
     }
     const request = this.#tokenRequest(reply, challenge);
     const existing = this.#sessions.get(url.origin);
-    if (existing?.kind !== "bearer" || keyOf(existing.request) !== keyOf(request))
+    if (existing?.kind !== "bearer" || tokenCacheKey(existing.request) !== tokenCacheKey(request))
       this.#sessions.set(url.origin, { kind: "bearer", request });
     // A parallel request may have replaced the rejected token already.
     else if (existing.token?.authorization === rejected) existing.token = undefined;
@@ -105,9 +105,9 @@ export class Authorizer {
       throw new RegistryError("unauthorized", `${url.host} ${problem}`);
     }
     // A challenge may name no scope, or only that of the current request.
-    const scopes = new Set([...challenge.scope.split(" "), scopeOf(this.#access)]);
+    const scopes = new Set([...challenge.scope.split(" "), repositoryScope(this.#access)]);
     scopes.delete("");
-    return { realm, service: challenge.service, scopes: [...scopes].sort(), login: loginOf(this.#credentialsFor(url)) };
+    return { realm, service: challenge.service, scopes: [...scopes].sort(), login: selectLogin(this.#credentialsFor(url)) };
   }
 
   #credentialsFor(url: URL): RegistryCredentials | undefined {
@@ -115,11 +115,11 @@ export class Authorizer {
   }
 }
 
-const scopeOf = ({ name, action }: RepositoryAccess): string => `repository:${name}:${action === "push" ? "pull,push" : "pull"}`;
-const keyOf = ({ realm, service, scopes }: TokenRequest): string => JSON.stringify([realm.href, service, scopes]);
+const repositoryScope = ({ name, action }: RepositoryAccess): string => `repository:${name}:${action === "push" ? "pull,push" : "pull"}`;
+const tokenCacheKey = ({ realm, service, scopes }: TokenRequest): string => JSON.stringify([realm.href, service, scopes]);
 
 /** `docker login` stores a user name without a password beside an identity token, so a name alone does not take precedence. */
-function loginOf(credentials: RegistryCredentials | undefined): Login {
+function selectLogin(credentials: RegistryCredentials | undefined): Login {
   const { username = "", password = "", token = "" } = credentials ?? {};
   if (username !== "" && (password !== "" || token === "")) return { kind: "password", username, password };
   return token === "" ? { kind: "anonymous" } : { kind: "identityToken", token };

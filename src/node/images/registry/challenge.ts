@@ -16,7 +16,7 @@ export interface BearerChallenge {
 export type Challenge = { readonly kind: "basic" } | BearerChallenge;
 
 /** Matches a scheme, or a parameter with its quoted or plain value. Commas separate both, so only the equals sign tells them apart. */
-const ITEM = /[\s,]*([^\s,="]+)(?:=(?:"((?:[^"\\]|\\.)*)"|([^\s,"]*)))?/gy;
+const SCHEME_OR_PARAMETER = /[\s,]*([^\s,="]+)(?:=(?:"((?:[^"\\]|\\.)*)"|([^\s,"]*)))?/gy;
 
 /** Node.js joins several headers with commas. As in containerd, Bearer is preferred: a token may be available without a login. */
 export function parseChallenge(header: string | undefined): Challenge | undefined {
@@ -32,7 +32,7 @@ export function parseChallenge(header: string | undefined): Challenge | undefine
 function parseSchemes(header: string): ReadonlyMap<string, ReadonlyMap<string, string>> {
   const schemes = new Map<string, Map<string, string>>();
   let parameters = new Map<string, string>();
-  for (const [, word = "", quoted, plain] of header.matchAll(ITEM)) {
+  for (const [, word = "", quoted, plain] of header.matchAll(SCHEME_OR_PARAMETER)) {
     const name = word.toLowerCase();
     const value = quoted?.replace(/\\(.)/g, "$1") ?? plain;
     if (value !== undefined) parameters.set(name, value);

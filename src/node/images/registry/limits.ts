@@ -1,11 +1,11 @@
 // These are the timeouts, retry settings and size limits of the client that pulls and pushes container images.
 
 /** The timeout for a connection and its TLS handshake. */
-export const CONNECT_MS = 30_000;
+export const CONNECT_TIMEOUT_MS = 30_000;
 /** A connection that transfers no data for this long is closed. */
-export const SILENCE_MS = 60_000;
+export const IDLE_TIMEOUT_MS = 60_000;
 /** Uploads may be idle for longer, because a registry computes the digest before it responds. */
-export const UPLOAD_SILENCE_MS = 10 * 60_000;
+export const UPLOAD_IDLE_TIMEOUT_MS = 10 * 60_000;
 /** A request is attempted at most this often in total, as in containerd. */
 export const ATTEMPTS_MAX = 5;
 /** A failing mirror gets fewer attempts, because the registry itself is tried after it. */

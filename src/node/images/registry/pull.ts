@@ -18,7 +18,7 @@ import {
 import type { NamedManifest } from "../image-store.js";
 import { resolveManifest } from "../platform-manifest.js";
 import { RegistryError } from "./errors.js";
-import { credentialsOf, type Mirror, openRepository, originRegistry, type PullOptions, type Repository } from "./repository.js";
+import { type Mirror, mirrorCredentials, openRepository, originRegistry, type PullOptions, type Repository } from "./repository.js";
 
 type PullContext = PullOptions & { readonly platform: Platform };
 
@@ -46,7 +46,7 @@ async function pullFrom(place: Mirror, from: { blobs: BlobStore; reference: Refe
   const { blobs, reference, context } = from;
   const { isRegistry = false } = place;
   // A mirror never gets the registry's credentials. As with containerd, it only gets the registry's name.
-  const credentials = credentialsOf(place) ?? (isRegistry ? context.credentials : undefined);
+  const credentials = mirrorCredentials(place) ?? (isRegistry ? context.credentials : undefined);
   const repository: PullSource = {
     ...openRepository(place, { name: reference.repository, action: "pull", credentials }, context),
     query: isRegistry ? "" : `?ns=${encodeURIComponent(reference.registry)}`,

@@ -3,8 +3,8 @@ import type { ClientTls } from "../../../lib/http/index.js";
 import type { BlobStore } from "../blob-store.js";
 import { type Descriptor, type Digest, decodeManifest, ImageFormatError, isDigest, manifestType, type Reference } from "../format/index.js";
 import { RegistryError } from "./errors.js";
-import { credentialsOf, openRepository, originRegistry, type PullOptions, type Repository } from "./repository.js";
-import { isDowngrade, locationOf, type RegistryRequest } from "./requests.js";
+import { mirrorCredentials, openRepository, originRegistry, type PullOptions, type Repository } from "./repository.js";
+import { isDowngrade, type RegistryRequest, redirectLocation } from "./requests.js";
 
 /** Sends an image for one platform: first the blobs that the registry lacks, then the manifest, which makes it visible. */
 export async function pushImage(blobs: BlobStore, digest: Digest, to: Reference, options: PullOptions): Promise<void> {
@@ -12,7 +12,7 @@ export async function pushImage(blobs: BlobStore, digest: Digest, to: Reference,
   // A certificate would win over the credentials, and a node's must not push.
   const ownTls = place.tls ?? options.tls;
   const tls = options.credentials !== undefined && ownTls !== undefined ? { tls: withoutCertificate(ownTls) } : {};
-  const credentials = options.credentials ?? credentialsOf(place);
+  const credentials = options.credentials ?? mirrorCredentials(place);
   const repository = openRepository({ ...place, ...tls }, { name: to.repository, action: "push", credentials }, options);
   const bytes = await blobs.readSmall(digest);
   const manifest = decodeManifest(bytes);
@@ -33,7 +33,7 @@ async function pushBlob(repository: Repository, blobs: BlobStore, blob: Descript
   if (await hasBlob(repository, blob.digest)) return;
   const begun = await client.request({ method: "POST", url: new URL("blobs/uploads/", url), headers: ["content-length", "0"] });
   begun.response.resume();
-  const target = locationOf(begun);
+  const target = redirectLocation(begun);
   if (target === undefined) throw new RegistryError("notFound", `${url.host} names no address for an upload`);
   if (isDowngrade(begun.url, target))
     throw new RegistryError(

@@ -34,7 +34,7 @@ export class RegistryClient {
     try {
       return await this.#retry(request.url, () => this.#attempt(request));
     } catch (error) {
-      if (request.method === "HEAD" && error instanceof RegistryError) throw await this.#explain(request, error);
+      if (request.method === "HEAD" && error instanceof RegistryError) throw await this.#fetchErrorDetails(request, error);
       throw error;
     }
   }
@@ -68,13 +68,13 @@ export class RegistryClient {
   }
 
   /** A response to HEAD has no body, so this sends one GET and uses its error if it fails with the same status. */
-  async #explain(request: RegistryRequest, error: RegistryError): Promise<RegistryError> {
+  async #fetchErrorDetails(request: RegistryRequest, error: RegistryError): Promise<RegistryError> {
     if (!EXPLAINED_STATUSES.has(error.status)) return error;
     try {
       (await this.#attempt({ ...request, method: "GET" })).response.destroy();
       return error;
-    } catch (explained) {
-      return explained instanceof RegistryError && explained.status === error.status ? explained : error;
+    } catch (detailedError) {
+      return detailedError instanceof RegistryError && detailedError.status === error.status ? detailedError : error;
     }
   }
 }

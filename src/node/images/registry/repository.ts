@@ -1,4 +1,4 @@
-import { type ClientTls, dialByVariables, machineTrust } from "../../../lib/http/index.js";
+import { type ClientTls, dialWithProxyFromEnv, machineTrust } from "../../../lib/http/index.js";
 import type { Reference } from "../format/index.js";
 import type { RegistryCredentials, RepositoryAccess } from "./authorizer.js";
 import { MIRROR_ATTEMPTS_MAX } from "./limits.js";
@@ -30,7 +30,7 @@ export interface Repository {
 
 export const originRegistry = ({ registry }: Reference): Mirror => ({ url: registryUrl(registry), isRegistry: true });
 
-export function credentialsOf({ token }: Mirror): RegistryCredentials | undefined {
+export function mirrorCredentials({ token }: Mirror): RegistryCredentials | undefined {
   const registryToken = token?.();
   return registryToken === undefined ? undefined : { username: "", password: "", token: "", registryToken };
 }
@@ -39,7 +39,7 @@ export function credentialsOf({ token }: Mirror): RegistryCredentials | undefine
 export function openRepository(endpoint: Mirror, access: Omit<RepositoryAccess, "url">, options: RegistryClientOptions): Repository {
   const { tls = options.tls ?? { secureContext: machineTrust() }, isRegistry = false } = endpoint;
   // Mirrors run inside the cluster, so they are dialed without a proxy.
-  const dial = options.dial ?? (isRegistry ? dialByVariables() : undefined);
+  const dial = options.dial ?? (isRegistry ? dialWithProxyFromEnv() : undefined);
   const attempts = isRegistry ? {} : { attemptsMax: MIRROR_ATTEMPTS_MAX };
   const url = new URL(`/v2/${access.name}/`, endpoint.url);
   return { url, client: new RegistryClient({ ...options, ...(dial && { dial }), tls, ...attempts }, { ...access, url }) };

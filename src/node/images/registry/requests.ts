@@ -2,7 +2,7 @@ import { Readable } from "node:stream";
 import { type Bytes, placeOfUrl } from "../../../lib/base/index.js";
 import { type ClientTls, type Dial, HttpClient } from "../../../lib/http/index.js";
 import { RegistryError, toNetworkError } from "./errors.js";
-import { CONNECT_MS, REDIRECTS_MAX, SILENCE_MS, UPLOAD_SILENCE_MS } from "./limits.js";
+import { CONNECT_TIMEOUT_MS, IDLE_TIMEOUT_MS, REDIRECTS_MAX, UPLOAD_IDLE_TIMEOUT_MS } from "./limits.js";
 import type { Reply } from "./responses.js";
 
 // This is the HTTP layer of the image registry client: it sends single requests and follows redirects. Authentication
@@ -44,8 +44,8 @@ export function createExchange({ dial, tls = {}, signal, silenceMs }: Connection
         headers: ["host", url.host, "user-agent", "trimast", ...headers, ...credentials],
         body: content,
         signal,
-        connectMs: CONNECT_MS,
-        silenceMs: silenceMs ?? (method === "PUT" ? UPLOAD_SILENCE_MS : SILENCE_MS),
+        connectMs: CONNECT_TIMEOUT_MS,
+        silenceMs: silenceMs ?? (method === "PUT" ? UPLOAD_IDLE_TIMEOUT_MS : IDLE_TIMEOUT_MS),
       });
       response.once("close", closeContent);
       return { url, status: response.statusCode ?? 0, response };
@@ -71,7 +71,7 @@ export async function followRedirects(
   for (let redirects = 0; redirects <= REDIRECTS_MAX; redirects++) {
     const reply = await send(hop);
     if (!REDIRECT_STATUSES.has(reply.status)) return reply;
-    const url = locationOf(reply);
+    const url = redirectLocation(reply);
     if (url === undefined || !mayFollow(url)) return reply;
     reply.response.destroy();
     if (isDowngrade(hop.url, url)) throw new RegistryError("notFound", `${hop.url.host} redirects from HTTPS to HTTP`);
@@ -82,7 +82,7 @@ export async function followRedirects(
   throw new RegistryError("notFound", `${request.url.host} redirects more than ${REDIRECTS_MAX} times`);
 }
 
-export const locationOf = ({ url, response }: Reply): URL | undefined => parseHttpUrl(response.headers.location ?? "", url);
+export const redirectLocation = ({ url, response }: Reply): URL | undefined => parseHttpUrl(response.headers.location ?? "", url);
 
 /** Returns undefined unless the string is an HTTP or HTTPS URL. */
 export function parseHttpUrl(text: string, base?: URL): URL | undefined {

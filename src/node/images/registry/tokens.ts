@@ -35,20 +35,20 @@ export async function fetchToken(exchange: Exchange, request: TokenRequest): Pro
   if (login.kind === "anonymous") return readToken(await getToken(exchange, request, undefined), startMs);
   const [username, secret] = login.kind === "password" ? [login.username, login.password] : ["", login.token];
   if (secret !== "") {
-    const reply = await postToken(exchange, request, grantOf(login));
-    if (!lacksOAuth(reply, login)) return readToken(reply, startMs);
+    const reply = await postToken(exchange, request, oauthGrant(login));
+    if (!isOAuthUnsupported(reply, login)) return readToken(reply, startMs);
     reply.response.destroy();
   }
   return readToken(await getToken(exchange, request, basicAuthorization(username, secret)), startMs);
 }
 
-const grantOf = (login: Exclude<Login, { kind: "anonymous" }>): Readonly<Record<string, string>> =>
+const oauthGrant = (login: Exclude<Login, { kind: "anonymous" }>): Readonly<Record<string, string>> =>
   login.kind === "password"
     ? { grant_type: "password", username: login.username, password: login.password }
     : { grant_type: "refresh_token", refresh_token: login.token };
 
 /** Services without OAuth reject the POST in different ways (source: containerd). A redirect that was not followed counts too. */
-const lacksOAuth = ({ status }: Reply, login: Login): boolean =>
+const isOAuthUnsupported = ({ status }: Reply, login: Login): boolean =>
   (status >= 300 && status < 400) || [400, 401, 404].includes(status) || (status === 405 && login.kind === "password");
 
 function postToken(exchange: Exchange, { realm, service, scopes }: TokenRequest, grant: Readonly<Record<string, string>>): Promise<Reply> {

@@ -5,7 +5,7 @@ import {
   isNotFound,
   microTimeText,
   type RestClient,
-  repeatIfUnknown,
+  retryOnUnknownOutcome,
   timeText,
 } from "../../../kube/client/index.js";
 import { PROVIDED_ADDRESS, UNINITIALIZED } from "../../../kube/meta/index.js";
@@ -68,14 +68,14 @@ export class NodeAgent {
     const facts = await this.#facts();
     const nodes = client.resource<Node>(RESOURCES.nodes);
     const labels = nodeLabels(facts);
-    const created = await repeatIfUnknown(() =>
+    const created = await retryOnUnknownOutcome(() =>
       nodes.create(this.#first(labels, facts)).catch((error: unknown) => {
         if (!isAlreadyExists(error)) throw error;
         return nodes.patch(name, "strategic", { metadata: { labels } });
       }),
     );
     this.#uid = created.metadata.uid;
-    await repeatIfUnknown(() => this.#keep());
+    await retryOnUnknownOutcome(() => this.#keep());
     this.#again();
   }
   #first(labels: Readonly<Record<string, string>>, facts: NodeFacts) {

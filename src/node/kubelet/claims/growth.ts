@@ -13,11 +13,11 @@ export interface ResizeContext {
   readonly places: VolumeBackend;
   readonly events: CoreEventRecorder;
 }
-const IN_PROGRESS = "ControllerResizeInProgress";
-const FAILED = "ControllerResizeError";
+const RESIZE_IN_PROGRESS = "ControllerResizeInProgress";
+const RESIZE_ERROR = "ControllerResizeError";
 
 /** Returns whether a bound PVC requests more than its capacity. */
-export const isGrowing = ({ spec, status }: PersistentVolumeClaim): boolean =>
+export const needsExpansion = ({ spec, status }: PersistentVolumeClaim): boolean =>
   status?.phase === "Bound" && Boolean(spec.volumeName) && bytesOf(spec.resources?.requests) > bytesOf(status.capacity);
 
 /**
@@ -25,30 +25,30 @@ export const isGrowing = ({ spec, status }: PersistentVolumeClaim): boolean =>
  * as growing until the last, so a restart after a crash completes the work. This follows expandAndRecover in
  * kubernetes-csi/external-resizer.
  */
-export async function grow(context: ResizeContext, claim: PersistentVolumeClaim): Promise<void> {
+export async function expandVolume(context: ResizeContext, claim: PersistentVolumeClaim): Promise<void> {
   const volumes = context.client.resource<PersistentVolume>(RESOURCES.persistentVolumes);
   // Bypass the cache, because an outdated capacity could end up in the PVC.
   const volume = await volumes.get(claim.spec.volumeName ?? "");
-  if (!context.places.made(volume) || volume.spec.claimRef?.uid !== claim.metadata.uid) return;
+  if (!context.places.ownsVolume(volume) || volume.spec.claimRef?.uid !== claim.metadata.uid) return;
   // The request may have been lowered after the volume grew, and volumes never shrink.
-  const isSmaller = bytesOf(volume.spec.capacity) < bytesOf(claim.spec.resources?.requests);
-  const storage = (isSmaller ? claim.spec.resources?.requests : volume.spec.capacity)?.["storage"] ?? "0";
-  const marked = await markResizing(context, claim, storage);
-  if (marked === undefined) return;
+  const isVolumeTooSmall = bytesOf(volume.spec.capacity) < bytesOf(claim.spec.resources?.requests);
+  const storage = (isVolumeTooSmall ? claim.spec.resources?.requests : volume.spec.capacity)?.["storage"] ?? "0";
+  const resizingClaim = await markResizing(context, claim, storage);
+  if (resizingClaim === undefined) return;
   try {
     await context.places.grow(volume, bytesOf({ storage }));
   } catch (error) {
     const why = error instanceof Error ? error.message : String(error);
     await markFailed(
       context,
-      marked,
-      `Cannot grow volume ${volume.metadata.name} to ${storage} on ${context.places.hostOf(volume)}: ${why}`,
+      resizingClaim,
+      `Cannot grow volume ${volume.metadata.name} to ${storage} on ${context.places.hostName(volume)}: ${why}`,
     );
     throw error;
   }
   const { name, resourceVersion } = volume.metadata;
-  if (isSmaller) await volumes.patch(name, "merge", { metadata: { resourceVersion }, spec: { capacity: { storage } } });
-  if ((await patchStatus(context, marked, grownStatus(storage))) === undefined) return;
+  if (isVolumeTooSmall) await volumes.patch(name, "merge", { metadata: { resourceVersion }, spec: { capacity: { storage } } });
+  if ((await patchStatus(context, resizingClaim, grownStatus(storage))) === undefined) return;
   context.events.event(claimReference(claim), "Normal", "VolumeResizeSuccessful", "Resize volume succeeded");
 }
 
@@ -59,21 +59,21 @@ async function markResizing(
   storage: string,
 ): Promise<PersistentVolumeClaim | undefined> {
   const { allocatedResources, allocatedResourceStatuses } = claim.status ?? {};
-  if (allocatedResourceStatuses?.["storage"] === IN_PROGRESS && bytesOf(allocatedResources) === bytesOf({ storage })) return claim;
-  const marked = await patchStatus(context, claim, {
+  if (allocatedResourceStatuses?.["storage"] === RESIZE_IN_PROGRESS && bytesOf(allocatedResources) === bytesOf({ storage })) return claim;
+  const resizingClaim = await patchStatus(context, claim, {
     allocatedResources: { storage },
-    allocatedResourceStatuses: { storage: IN_PROGRESS },
-    conditions: [condition(context, "Resizing")],
+    allocatedResourceStatuses: { storage: RESIZE_IN_PROGRESS },
+    conditions: [newCondition(context, "Resizing")],
   });
-  if (marked !== undefined)
+  if (resizingClaim !== undefined)
     context.events.event(claimReference(claim), "Normal", "Resizing", `Resizing volume ${claim.spec.volumeName} to ${storage}`);
-  return marked;
+  return resizingClaim;
 }
 
 async function markFailed(context: ResizeContext, claim: PersistentVolumeClaim, message: string): Promise<void> {
   context.events.event(claimReference(claim), "Warning", "VolumeResizeFailed", message);
-  if (claim.status?.conditions?.some((known) => known.type === FAILED && known.message === message)) return;
-  await patchStatus(context, claim, { conditions: [{ ...condition(context, FAILED), message }] });
+  if (claim.status?.conditions?.some((existing) => existing.type === RESIZE_ERROR && existing.message === message)) return;
+  await patchStatus(context, claim, { conditions: [{ ...newCondition(context, RESIZE_ERROR), message }] });
 }
 
 /** Returns undefined if the PVC has changed since it was read. That change requeues it. */
@@ -92,5 +92,9 @@ async function patchStatus(
   }
 }
 
-const condition = ({ clock }: ResizeContext, type: string) => ({ type, status: "True", lastTransitionTime: secondsText(clock.wallMs()) });
+const newCondition = ({ clock }: ResizeContext, type: string) => ({
+  type,
+  status: "True",
+  lastTransitionTime: secondsText(clock.wallMs()),
+});
 const claimReference = (claim: PersistentVolumeClaim) => referenceTo({ ...claim, apiVersion: "v1", kind: "PersistentVolumeClaim" });

@@ -7,13 +7,13 @@ import {
   isNotFound,
   type RestClient,
   referenceTo,
-  repeatIfUnknown,
+  retryOnUnknownOutcome,
   runWorkers,
   WorkQueue,
 } from "../../../kube/client/index.js";
 import type { Random } from "../../../lib/base/index.js";
 import type { Clock, Log } from "../../../lib/host/index.js";
-import { grow, isGrowing } from "./growth.js";
+import { expandVolume, needsExpansion } from "./growth.js";
 import { HOLLOW_CLASS, isHollowClass, isOwnClass, isReleased, STANDARD_CLASS, volumeFor, volumeNameOf, wantedNode } from "./objects.js";
 import type { VolumeBackend } from "./places.js";
 
@@ -43,7 +43,7 @@ const QUIET_TRIES = 10;
  */
 export async function startProvisioner(options: ProvisionerOptions): Promise<Provisioner> {
   const { client, clock, log, places } = options;
-  await repeatIfUnknown(() => ensureClass(client, options.hollow));
+  await retryOnUnknownOutcome(() => ensureClass(client, options.hollow));
   const informers = new InformerFactory(options);
   const claims = informers.of<PersistentVolumeClaim>(RESOURCES.persistentVolumeClaims);
   const volumes = informers.of<PersistentVolume>(RESOURCES.persistentVolumes);
@@ -51,19 +51,19 @@ export async function startProvisioner(options: ProvisionerOptions): Promise<Pro
   const queue = new WorkQueue({ clock, maxMs: RETRY_MS_MAX });
   const isWaiting = (claim: PersistentVolumeClaim): boolean => {
     const node = wantedNode(claim);
-    return node !== undefined && places.has(node);
+    return node !== undefined && places.servesNode(node);
   };
   const noteClaim = (claim: PersistentVolumeClaim): void => {
-    if (isWaiting(claim) || isGrowing(claim)) queue.add(`claim ${claim.metadata.namespace}/${claim.metadata.name}`);
+    if (isWaiting(claim) || needsExpansion(claim)) queue.add(`claim ${claim.metadata.namespace}/${claim.metadata.name}`);
   };
   const noteVolume = (volume: PersistentVolume): void => {
-    if (isReleased(volume) && places.made(volume)) queue.add(`volume ${volume.metadata.name}`);
+    if (isReleased(volume) && places.ownsVolume(volume)) queue.add(`volume ${volume.metadata.name}`);
   };
   claims.addHandlers({ add: noteClaim, update: (_old, claim) => noteClaim(claim), delete: () => {} });
   const noted = new Set<string>();
   const learnVolume = (volume: PersistentVolume): void => {
     noteVolume(volume);
-    if (places.made(volume) && !noted.has(volume.metadata.name)) queue.add(`note ${volume.metadata.name}`);
+    if (places.ownsVolume(volume) && !noted.has(volume.metadata.name)) queue.add(`note ${volume.metadata.name}`);
   };
   volumes.addHandlers({
     add: learnVolume,
@@ -76,10 +76,11 @@ export async function startProvisioner(options: ProvisionerOptions): Promise<Pro
     const claim = kind === "claim" ? claims.lister.get(name) : undefined;
     const volume = kind === "claim" ? undefined : volumes.lister.get(name);
     if (claim !== undefined && isWaiting(claim)) await provision(options, claim, events);
-    if (claim !== undefined && isGrowing(claim)) await grow({ client, clock, places, events }, claim).catch(unless(isNotFound));
-    if (volume === undefined || !places.made(volume)) return;
+    if (claim !== undefined && needsExpansion(claim))
+      await expandVolume({ client, clock, places, events }, claim).catch(unless(isNotFound));
+    if (volume === undefined || !places.ownsVolume(volume)) return;
     if (kind === "volume" && isReleased(volume)) await remove(options, volume);
-    if (kind === "note") await places.note(volume).then(() => noted.add(name));
+    if (kind === "note") await places.recordClaim(volume).then(() => noted.add(name));
   };
   const failed = (key: string, error: unknown, tries: number): void =>
     log[tries < QUIET_TRIES ? "debug" : "warn"]("cannot create, grow or delete a volume", { key, why: String(error) });
@@ -130,7 +131,7 @@ const unless =
 async function provision({ client, places }: ProvisionerOptions, claim: PersistentVolumeClaim, events: CoreEventRecorder): Promise<void> {
   const about = referenceTo({ ...claim, apiVersion: "v1", kind: "PersistentVolumeClaim" });
   const storageClass = await client.resource<StorageClass>(RESOURCES.storageClasses).get(claim.spec.storageClassName ?? "");
-  const place = await places.make(claim).catch((error: Error) => {
+  const place = await places.create(claim).catch((error: Error) => {
     events.event(about, "Warning", "ProvisioningFailed", error.message);
     throw error;
   });

@@ -15,7 +15,7 @@ const BYTES_DIGITS_MAX = 30;
  * Manages a node's volumes through its endpoint. The masters call the node so that it needs no permission for PVs, with which it could
  * give a pod any path on another machine.
  */
-export function remoteFolder(client: RestClient, nodeName: string): VolumeFolder {
+export function remoteVolumeFolder(client: RestClient, nodeName: string): VolumeFolder {
   const call = async (name: string, action: string, query: Readonly<Record<string, string>> = {}): Promise<string> => {
     const path = `/api/v1/nodes/${nodeName}/proxy/volumes/${name}/${action}`;
     return client.text({ method: "POST", path, query, signal: AbortSignal.timeout(CALL_MS_MAX) }).catch((error: Error) => {
@@ -24,9 +24,9 @@ export function remoteFolder(client: RestClient, nodeName: string): VolumeFolder
     });
   };
   return {
-    make: async (name, { claim, bytes, isDisk }) => {
-      const answer = await call(name, "make", { claim, bytes: String(bytes), disk: String(isDisk) });
-      const { path, impossible } = JSON.parse(answer) as { readonly path?: unknown; readonly impossible?: unknown };
+    create: async (name, { claim, bytes, isDisk }) => {
+      const responseText = await call(name, "make", { claim, bytes: String(bytes), disk: String(isDisk) });
+      const { path, impossible } = JSON.parse(responseText) as { readonly path?: unknown; readonly impossible?: unknown };
       if (typeof impossible === "string") return { impossible };
       if (typeof path !== "string" || !isVolumePath(path, name)) throw new Error(`node ${nodeName} returned an invalid volume path`);
       return { path };
@@ -34,7 +34,7 @@ export function remoteFolder(client: RestClient, nodeName: string): VolumeFolder
     grow: async (name, bytes) => {
       await call(name, "grow", { bytes: String(bytes) });
     },
-    note: async (name, claim) => {
+    recordClaim: async (name, claim) => {
       await call(name, "note", { claim });
     },
     remove: async (name) => {
@@ -60,11 +60,11 @@ export async function handleVolumeRequest(
     );
   switch (action) {
     case "make":
-      return respond(folder.make(name, { claim, bytes: BigInt(size), isDisk: query.get("disk") === "true" }));
+      return respond(folder.create(name, { claim, bytes: BigInt(size), isDisk: query.get("disk") === "true" }));
     case "grow":
       return respond(folder.grow(name, BigInt(size)));
     case "note":
-      return respond(folder.note(name, claim));
+      return respond(folder.recordClaim(name, claim));
     case "remove":
       return respond(folder.remove(name));
     default:

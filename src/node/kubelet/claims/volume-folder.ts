@@ -11,11 +11,11 @@ export type CreateVolumeResult = { readonly path: string } | { readonly impossib
  */
 export interface VolumeFolder {
   /** Creates the volume. `isDisk` is true for a PVC with `volumeMode: Block`. */
-  make(name: string, request: { readonly claim: string; readonly bytes: bigint; readonly isDisk: boolean }): Promise<CreateVolumeResult>;
+  create(name: string, request: { readonly claim: string; readonly bytes: bigint; readonly isDisk: boolean }): Promise<CreateVolumeResult>;
   /** This affects only block devices, because a folder has no size of its own. */
   grow(name: string, bytes: bigint): Promise<void>;
   /** Records the PVC of a volume that an earlier release created without that record. */
-  note(name: string, claim: string): Promise<void>;
+  recordClaim(name: string, claim: string): Promise<void>;
   remove(name: string): Promise<void>;
 }
 
@@ -24,12 +24,12 @@ export interface VolumeFolder {
  * note file next to it names its PVC.
  */
 export const volumeFolder = (root: string): VolumeFolder => ({
-  make: async (name, { claim, bytes, isDisk }) => {
+  create: async (name, { claim, bytes, isDisk }) => {
     const path = join(root, name);
     if (isDisk && !(await hasLoopDevices())) return { impossible: NO_LOOP_DEVICES };
     await mkdir(root, { recursive: true });
     await writeFile(noteOf(path), noteText(claim), { mode: 0o600 });
-    if (isDisk) await makeDisk(path, bytes);
+    if (isDisk) await createSparseFile(path, bytes);
     else {
       await mkdir(path, { recursive: true });
       // The pod may run as any user. Only the node can enter the parent folder.
@@ -37,8 +37,8 @@ export const volumeFolder = (root: string): VolumeFolder => ({
     }
     return { path };
   },
-  grow: (name, bytes) => growDisk(join(root, name), bytes),
-  note: async (name, claim) => {
+  grow: (name, bytes) => growSparseFile(join(root, name), bytes),
+  recordClaim: async (name, claim) => {
     const path = join(root, name);
     if ((await exists(path)) && !(await exists(noteOf(path)))) await writeFile(noteOf(path), noteText(claim), { mode: 0o600 });
   },
@@ -61,12 +61,12 @@ const hasLoopDevices = (): Promise<boolean> =>
     () => false,
   );
 /** Creates a sparse file. */
-async function makeDisk(path: string, bytes: bigint): Promise<void> {
+async function createSparseFile(path: string, bytes: bigint): Promise<void> {
   const file = await open(path, "a", 0o600);
   await file.truncate(Number(bytes)).finally(() => file.close());
 }
 /** Never shortens the file: an earlier attempt may have made it larger, and a pod may have written there. */
-async function growDisk(path: string, bytes: bigint): Promise<void> {
+async function growSparseFile(path: string, bytes: bigint): Promise<void> {
   if (bytes > Number.MAX_SAFE_INTEGER) throw new Error("a file cannot be that large; request less");
   const file = await open(path, "r+");
   try {

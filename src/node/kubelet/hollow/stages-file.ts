@@ -18,17 +18,17 @@ export const EXIT_CODE_MAX = 255;
 const NEXT_KEYS = { running: ["notReady"], waiting: ["reason", "message"], exited: ["code", "reason"], stays: [] } as const;
 export const NEXT_KINDS = ["running", "waiting", "exited", "stays"] as const;
 /** Matches the value of `stays: true`, including YAML 1.1's spellings. */
-const TRUE = /^(?:true|yes|y|on)$/i;
+const YAML_TRUE = /^(?:true|yes|y|on)$/i;
 
 /** Parses one stage from each YAML document. They take precedence over the default stages, and the first match wins. Throws StageError. */
 export function parseStages(text: string, file: string): readonly Stage[] {
   const error: YamlFile["error"] = ({ line, col }, message) => new StageError(`${file}:${line}:${col}: ${message}`);
-  const read = readYamlDocuments(text);
-  if (read.kind === "fault") throw error(read, read.message);
-  const documents = read.documents.filter(({ contents }) => !isEmpty(contents));
+  const parsed = readYamlDocuments(text);
+  if (parsed.kind === "fault") throw error(parsed, parsed.message);
+  const documents = parsed.documents.filter(({ contents }) => !isEmpty(contents));
   if (documents.length > STAGES_MAX) throw new StageError(`${file}: ${documents.length} stages; at most ${STAGES_MAX}`);
   return documents.map((document) => {
-    const source = { lines: read.lines, error };
+    const source = { lines: parsed.lines, error };
     resolveAliases(source, document);
     return readStage(source, document.contents);
   });
@@ -56,7 +56,10 @@ function readStage(file: YamlFile, node: unknown): Stage {
 function readSelector(file: YamlFile, selector: YAMLMap): Stage["selector"] {
   const readPairs = (name: string): Record<string, string> =>
     Object.fromEntries(
-      readSection(file, selector, name).items.map(({ key, value }) => [stringOf(file, key, name), stringOf(file, value ?? selector, name)]),
+      readSection(file, selector, name).items.map(({ key, value }) => [
+        scalarToString(file, key, name),
+        scalarToString(file, value ?? selector, name),
+      ]),
     );
   return {
     labels: readPairs("matchLabels"),
@@ -80,7 +83,7 @@ function readNext(file: YamlFile, spec: YAMLMap): Next {
   if (kind === undefined || others.length > 0)
     throw errorAt(file, spec.get("next", true) ?? spec, `spec.next: write one of ${NEXT_KINDS.join(", ")}`);
   const node = next.get(kind, true);
-  const fields = isScalar(node) && TRUE.test(String(node.value)) ? new YAMLMap() : readSection(file, next, kind, NEXT_KEYS[kind]);
+  const fields = isScalar(node) && YAML_TRUE.test(String(node.value)) ? new YAMLMap() : readSection(file, next, kind, NEXT_KEYS[kind]);
   const reason = readString(file, fields, "reason");
   switch (kind) {
     case "running":
@@ -123,18 +126,18 @@ function readMapping(file: YamlFile, node: unknown, name: string, keys?: readonl
 
 function readString(file: YamlFile, map: YAMLMap, name: string): string | undefined {
   const node = map.get(name, true);
-  return isEmpty(node) ? undefined : stringOf(file, node, name);
+  return isEmpty(node) ? undefined : scalarToString(file, node, name);
 }
 
 /** Accepts a list or a single value, as a cluster's file does. */
 function readStrings(file: YamlFile, map: YAMLMap, name: string): readonly string[] {
   const node: unknown = map.get(name, true);
   if (isEmpty(node)) return [];
-  return (isSeq(node) ? node.items : [node]).map((item) => stringOf(file, item, name));
+  return (isSeq(node) ? node.items : [node]).map((item) => scalarToString(file, item, name));
 }
 
 /** Numbers and booleans count as strings only if YAML keeps their spelling: 1.10 would become "1.1". */
-function stringOf(file: YamlFile, node: unknown, name: string): string {
+function scalarToString(file: YamlFile, node: unknown, name: string): string {
   if (!isScalar(node) || node.value === null) throw errorAt(file, node, `${name}: write a string`);
   const value = String(node.value);
   if (typeof node.value === "string" || value === node.source) return value;

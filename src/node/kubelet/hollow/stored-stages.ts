@@ -45,18 +45,18 @@ function parseLegacyStages(text: string): readonly Stage[] | undefined {
     return undefined;
   }
 }
-function refuse(): never {
+function throwInvalidStage(): never {
   throw new SyntaxError("not a stage of release 0.3.0");
 }
 
 function readStage(value: Json): Stage {
   const top = readMapping(value, ["apiVersion", "kind", "metadata", "spec"]);
-  if (top["apiVersion"] !== API_VERSION || top["kind"] !== "Stage") refuse();
+  if (top["apiVersion"] !== API_VERSION || top["kind"] !== "Stage") throwInvalidStage();
   const spec = readMapping(top["spec"], ["selector", "from", "delay", "next"]);
   return {
     name: String(readMapping(top["metadata"], ["name"])["name"] ?? ""),
     selector: readSelector(readMapping(spec["selector"] ?? {}, ["matchLabels", "matchAnnotations", "owner", "images"])),
-    from: POD_STATES.find((state) => state === (spec["from"] ?? "Pending")) ?? refuse(),
+    from: POD_STATES.find((state) => state === (spec["from"] ?? "Pending")) ?? throwInvalidStage(),
     delayMs: readDelayMs(String(spec["delay"] ?? "0s")),
     next: readNext(readMapping(spec["next"], NEXT_KINDS)),
   };
@@ -70,23 +70,23 @@ function readSelector(selector: JsonObject): Stage["selector"] {
     labels: readPairs("matchLabels"),
     annotations: readPairs("matchAnnotations"),
     owner: String(selector["owner"] ?? ""),
-    imagePrefixes: Array.isArray(images) ? images.map(String) : refuse(),
+    imagePrefixes: Array.isArray(images) ? images.map(String) : throwInvalidStage(),
   };
 }
 
 function readNext(next: JsonObject): Next {
   const [kind, ...others] = NEXT_KINDS.filter((name) => next[name] !== undefined);
-  if (kind === undefined || others.length > 0) refuse();
+  if (kind === undefined || others.length > 0) throwInvalidStage();
   const fields = next[kind] === null || next[kind] === true ? {} : readMapping(next[kind], ["notReady", "reason", "message", "code"]);
-  const { notReady, reason, message, code: written } = fields;
+  const { notReady, reason, message, code: rawCode } = fields;
   switch (kind) {
     case "running":
       return { kind, notReady: Array.isArray(notReady) ? notReady.map(String) : [] };
     case "waiting":
       return { kind, reason: String(reason ?? "ImagePullBackOff"), message: String(message ?? "") };
     case "exited": {
-      const code = Number(written ?? 0);
-      if (!Number.isInteger(code) || code < 0 || code > EXIT_CODE_MAX) refuse();
+      const code = Number(rawCode ?? 0);
+      if (!Number.isInteger(code) || code < 0 || code > EXIT_CODE_MAX) throwInvalidStage();
       return { kind, code, reason: String(reason ?? (code === 0 ? "Completed" : "Error")) };
     }
     default:
@@ -97,9 +97,9 @@ function readNext(next: JsonObject): Next {
 const UNITS_MS: Readonly<Record<string, number>> = { ms: 1, s: 1_000, m: 60_000, h: 3_600_000 };
 function readDelayMs(delay: string): number {
   const [, count, unit = ""] = /^(\d+(?:\.\d+)?)(ms|s|m|h)$/.exec(delay) ?? [];
-  return Number(count) * (UNITS_MS[unit] ?? refuse());
+  return Number(count) * (UNITS_MS[unit] ?? throwInvalidStage());
 }
 
 function readMapping(value: Json | undefined, keys?: readonly string[]): JsonObject {
-  return isObject(value) && Object.keys(value).every((key) => keys?.includes(key) !== false) ? value : refuse();
+  return isObject(value) && Object.keys(value).every((key) => keys?.includes(key) !== false) ? value : throwInvalidStage();
 }

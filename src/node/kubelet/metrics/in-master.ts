@@ -13,29 +13,29 @@ const CACHED = { resourceVersion: "0" };
  * scraped through their kubelets, and the usage of simulated (hollow) nodes is computed from their pods. Requests are
  * already authorized. The only state is the kubelets' last responses, so every master can run it.
  */
-export function usageReader(parts: {
+export function createMetricsHandler(deps: {
   readonly client: RestClient;
   readonly clock: Clock;
   readonly log: Log;
 }): (url: string) => Promise<Document> {
-  const { client, clock } = parts;
-  const kubelets = new Kubelets(parts);
+  const { client, clock } = deps;
+  const kubelets = new Kubelets(deps);
   const now = (): string => timeText(clock.wallMs());
   return async (url) => {
-    const question = metricsQuestion("GET", url);
-    if (!asksForUsage(url) || "path" in question) return metricsDocument(url, { nodes: () => [], pods: () => [], measured: [], now });
+    const request = metricsQuestion("GET", url);
+    if (!asksForUsage(url) || "path" in request) return metricsDocument(url, { nodes: () => [], pods: () => [], measured: [], now });
     const { items: nodes } = await client.resource<Node>(RESOURCES.nodes).list(CACHED);
-    const hollow = nodes.filter(isHollowNode);
+    const hollowNodes = nodes.filter(isHollowNode);
     // A hollow node's usage is that of its pods.
-    const needsPods = question.resource === "pods" || hollow.length > 0;
-    const pods = needsPods ? (await client.resource<Pod>(RESOURCES.pods, question.namespace).list(CACHED)).items : [];
-    const measured = await kubelets.read(nodes.filter(isMeasured));
-    return metricsDocument(url, { nodes: () => hollow, pods: () => pods, measured, now });
+    const needsPods = request.resource === "pods" || hollowNodes.length > 0;
+    const pods = needsPods ? (await client.resource<Pod>(RESOURCES.pods, request.namespace).list(CACHED)).items : [];
+    const measured = await kubelets.read(nodes.filter(shouldScrape));
+    return metricsDocument(url, { nodes: () => hollowNodes, pods: () => pods, measured, now });
   };
 }
 /**
  * Returns whether the node's kubelet is scraped, which includes upstream kubelets. Nodes that are not ready are
  * skipped, because every response would wait for their timeout.
  */
-const isMeasured = (node: Node): boolean =>
+const shouldScrape = (node: Node): boolean =>
   !isHollowNode(node) && isNodeReady(node) && (reportsAddons(node) ? hasAddon(node, "metrics") : !isSwitchedOff(node, "metrics"));

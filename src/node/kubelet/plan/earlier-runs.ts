@@ -16,16 +16,16 @@ const REPORTED_RUNS = 2;
  * restores them from the pod's status. Otherwise a container that must run only once would run again. Runs outside the
  * current sandbox cause no crash back-off, because Kubernetes keeps that in memory, where a reboot clears it.
  */
-export function withEarlierRuns(pod: Pod, observed: Observed): Observed {
+export function restoreRunsFromStatus(pod: Pod, observed: Observed): Observed {
   const { initContainerStatuses = [], containerStatuses = [], ephemeralContainerStatuses = [] } = pod.status ?? {};
   const statuses = [...initContainerStatuses, ...containerStatuses, ...ephemeralContainerStatuses];
   const sandboxId = observed.sandbox?.isReady ? observed.sandbox.id : undefined;
   const runs = new Map(observed.runs);
   for (const { name, image = "" } of allContainersOf(pod)) {
     const runtimeRuns = (runs.get(name) ?? []).map((run) => (run.sandboxId === sandboxId ? run : { ...run, crashes: 0 }));
-    const status = statuses.find((one) => one.name === name);
-    const all = mergeRuns(runtimeRuns, status === undefined ? [] : reportedRuns(status, image));
-    if (all.length > 0) runs.set(name, all);
+    const status = statuses.find((candidate) => candidate.name === name);
+    const mergedRuns = mergeRuns(runtimeRuns, status === undefined ? [] : reportedRuns(status, image));
+    if (mergedRuns.length > 0) runs.set(name, mergedRuns);
   }
   return { ...observed, runs };
 }
@@ -34,13 +34,13 @@ export function withEarlierRuns(pod: Pod, observed: Observed): Observed {
 function mergeRuns(runtimeRuns: readonly ContainerRun[], reported: readonly ContainerRun[]): readonly ContainerRun[] {
   const isLost = ({ id, attempt }: ContainerRun): boolean =>
     runtimeRuns.every((run) => run.id !== id && run.attempt !== attempt && (run.state === "exited" || run.attempt > attempt));
-  const all = [...runtimeRuns, ...reported.filter(isLost)].sort((a, b) => b.attempt - a.attempt);
+  const mergedRuns = [...runtimeRuns, ...reported.filter(isLost)].sort((a, b) => b.attempt - a.attempt);
   // An outdated status may name runs that the kubelet has removed since, because they were too old.
-  return all.filter((run, i) => i < REPORTED_RUNS || runtimeRuns.includes(run));
+  return mergedRuns.filter((run, i) => i < REPORTED_RUNS || runtimeRuns.includes(run));
 }
 
 function reportedRuns(status: ContainerStatus, requestedImage: string): readonly ContainerRun[] {
-  const ends = [status.state, status.lastState].flatMap((state) => endOf(state, status) ?? []);
+  const ends = [status.state, status.lastState].flatMap((state) => readRunEnd(state, status) ?? []);
   const user = status.user?.linux;
   return ends.map((end, i) => ({
     ...end,
@@ -60,7 +60,7 @@ function reportedRuns(status: ContainerStatus, requestedImage: string): readonly
 
 type RunEnd = Pick<ContainerRun, "id" | "startedMs" | "finishedMs" | "exitCode" | "reason" | "message">;
 /** Returns how a reported run ended. A run that is reported as running counts as lost. */
-function endOf({ running, terminated }: ContainerState = {}, status: ContainerStatus): RunEnd | undefined {
+function readRunEnd({ running, terminated }: ContainerState = {}, status: ContainerStatus): RunEnd | undefined {
   const id = (running === undefined ? terminated?.containerID : status.containerID)?.split("://")[1];
   if (id === undefined) return undefined;
   const startedMs = Date.parse((running ?? terminated)?.startedAt ?? "") || 0;

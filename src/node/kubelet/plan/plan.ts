@@ -3,7 +3,7 @@ import { formatQuantity, type JsonObject, podAmounts, secondsText } from "../../
 import { containersOf, podText } from "../config/index.js";
 import { conditionsOf, type Resize, type Standing } from "./conditions.js";
 import { containerStatus, isResized, probesOf, resizedOf, runsOf } from "./containers.js";
-import { withEarlierRuns } from "./earlier-runs.js";
+import { restoreRunsFromStatus } from "./earlier-runs.js";
 import { GRACE_SECONDS_MIN, REPLACE_MS_MAX } from "./limits.js";
 import { isOutdated, leftOut, mayRestartAll, restartAllMs } from "./restart-all.js";
 import { crashesAfter, crashRefusal, isAhead, isOfOtherImage, isRestarted, isSidecar, restartMs } from "./restarts.js";
@@ -11,7 +11,7 @@ import type { ContainerRun, Observed, PodAction, PodPlan } from "./types.js";
 
 /** What follows for a pod from what its node sees of it. Depends on nothing else: a restarted kubelet goes on where the last one was. */
 export function planPod(pod: Pod, seen: Observed, nowMs: number): PodPlan {
-  const observed = withEarlierRuns(pod, seen);
+  const observed = restoreRunsFromStatus(pod, seen);
   if (observed.rejection !== undefined || isRejected(pod)) return planRejected(pod, observed, nowMs);
   const next = runActions(pod, observed, nowMs);
   const end = endOf(pod, observed) ?? deadlineOf(pod, observed, next, nowMs);

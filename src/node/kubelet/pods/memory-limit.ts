@@ -1,9 +1,9 @@
 // An in-place pod resize must not lower a memory limit below the current usage. These functions check that.
 
 /** A limit of undefined or 0 means unlimited. */
-export function isLowered(before: number | undefined, limit: number | undefined): limit is number {
+export function isLimitLowered(previousLimit: number | undefined, limit: number | undefined): limit is number {
   if (!limit) return false;
-  return !before || limit < before;
+  return !previousLimit || limit < previousLimit;
 }
 
 /**
@@ -11,7 +11,7 @@ export function isLowered(before: number | undefined, limit: number | undefined)
  * accept any limit, and kill processes to enforce it. Upstream's kubelet counts the whole page cache as usage. Here
  * only its active part counts, since the kernel reclaims the rest.
  */
-export function checkUsage(subject: string, limitBytes: number, usedBytes: number | undefined): void {
+export function assertUsageBelowLimit(subject: string, limitBytes: number, usedBytes: number | undefined): void {
   if (usedBytes !== undefined && usedBytes < limitBytes) return;
   const why =
     usedBytes === undefined

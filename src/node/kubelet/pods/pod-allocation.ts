@@ -15,7 +15,7 @@ import { containersOf, ownResources, resourcesOf, wholeOf } from "../config/inde
 import { refuseUnder } from "../eviction/index.js";
 import type { ResizeView } from "../plan/index.js";
 import { type NodeContext, tell } from "./context.js";
-import { checkUsage, isLowered } from "./memory-limit.js";
+import { assertUsageBelowLimit, isLimitLowered } from "./memory-limit.js";
 import type { RuntimeView } from "./observer.js";
 
 /**
@@ -135,9 +135,9 @@ export class PodAllocation {
   }
   async #checkMemory(name: string, id: string, limitBytes: number): Promise<void> {
     const before = this.#applied.get(id)?.limits?.["memory"] ?? this.#appliedWhole.get(id)?.limits?.["memory"];
-    if (!isLowered(wholeOf(before), limitBytes)) return;
+    if (!isLimitLowered(wholeOf(before), limitBytes)) return;
     const usage = (await this.#context.cri.listContainerUsage()).find((one) => one.id === id);
-    checkUsage(`container "${name}"`, limitBytes, usage?.memoryWorkingSetBytes);
+    assertUsageBelowLimit(`container "${name}"`, limitBytes, usage?.memoryWorkingSetBytes);
   }
   /** Resizes the pod's cgroup, which is the last step of a resize. */
   async applyToGroup(pod: Pod): Promise<void> {

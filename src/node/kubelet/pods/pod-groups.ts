@@ -6,7 +6,7 @@ import { tryProgram } from "../../../lib/host/programs/index.js";
 import type { RuntimeInfo } from "../../cri/api/index.js";
 import { type WholeLimits, wholeLimitsOf } from "../config/index.js";
 import type { NodeMetrics } from "../telemetry/index.js";
-import { checkUsage, isLowered } from "./memory-limit.js";
+import { assertUsageBelowLimit, isLimitLowered } from "./memory-limit.js";
 
 export interface PodGroupsOptions {
   readonly nodeName: string;
@@ -82,8 +82,8 @@ export class PodGroups {
   checkMemory(pod: Pod): void {
     const has = this.#isUsed ? this.#maker.limits(this.pathOf(pod)) : undefined;
     const limit = wholeLimitsOf(pod).memoryBytes;
-    if (has === undefined || !isLowered(has.memoryBytes, limit)) return;
-    checkUsage("pod", limit, cgroups.usage(this.pathOf(pod))?.memoryWorkingSetBytes);
+    if (has === undefined || !isLimitLowered(has.memoryBytes, limit)) return;
+    assertUsageBelowLimit("pod", limit, cgroups.usage(this.pathOf(pod))?.memoryWorkingSetBytes);
   }
   /** Call this before the limits of the pod's containers are raised. Rejects if the kernel refuses. */
   widen(pod: Pod): Promise<void> {

@@ -21,17 +21,17 @@ export interface DiskOptions {
 }
 interface FileSystem {
   /** The options for this file system's `mkfs`. */
-  readonly make: readonly string[];
+  readonly mkfsOptions: readonly string[];
   /** Returns the command that grows the mounted file system to fill its device. */
-  grow(disk: Disk): readonly [string, ...string[]];
+  resizeCommand(disk: Disk): readonly [string, ...string[]];
 }
-const EXT: FileSystem = { make: ["-F", "-m0"], grow: ({ device }) => ["resize2fs", device] };
+const EXT: FileSystem = { mkfsOptions: ["-F", "-m0"], resizeCommand: ({ device }) => ["resize2fs", device] };
 /** Other file systems are created without options and cannot grow, as in k8s.io/mount-utils. */
 const FILE_SYSTEMS: ReadonlyMap<string, FileSystem> = new Map([
   ["ext3", EXT],
   ["ext4", EXT],
-  ["xfs", { make: ["-f"], grow: ({ folder }) => ["xfs_growfs", "-d", folder] }],
-  ["btrfs", { make: [], grow: ({ folder }) => ["btrfs", "filesystem", "resize", "max", folder] }],
+  ["xfs", { mkfsOptions: ["-f"], resizeCommand: ({ folder }) => ["xfs_growfs", "-d", folder] }],
+  ["btrfs", { mkfsOptions: [], resizeCommand: ({ folder }) => ["btrfs", "filesystem", "resize", "max", folder] }],
 ]);
 const DEFAULT_TYPE = "ext4";
 /** The type is validated because it becomes part of a program's name. */
@@ -51,7 +51,7 @@ async function mount({ device, folder }: Disk, { fsType, isReadOnly, flags }: Di
   if (contentType === undefined && isReadOnly)
     throw new ConfigError(`${device} has no file system, and a read-only volume is not formatted`);
   const mode = isReadOnly || flags.includes("ro") ? "ro" : "rw";
-  const sharedMode = await modeOfMounted(device);
+  const sharedMode = await readSuperblockMode(device);
   if (contentType === undefined) await format(device, type);
   else if (mode === "rw" && sharedMode === undefined) await repair(device);
   await mkdir(folder, { recursive: true, mode: 0o750 });
@@ -72,7 +72,7 @@ async function mount({ device, folder }: Disk, { fsType, isReadOnly, flags }: Di
 }
 
 /** Returns the mode of the device's superblock, or undefined if it is not mounted. */
-async function modeOfMounted(device: string): Promise<"ro" | "rw" | undefined> {
+async function readSuperblockMode(device: string): Promise<"ro" | "rw" | undefined> {
   const { stdout } = await tryProgram("findmnt", ["--noheadings", "--first-only", "--output", "FS-OPTIONS", "--source", device]);
   return (["ro", "rw"] as const).find((mode) => stdout.startsWith(mode));
 }
@@ -83,7 +83,7 @@ async function format(device: string, type: string): Promise<void> {
     throw new ConfigError(
       `${device} has a backup superblock of ${damaged.type}, and is not formatted: repair it with ${damaged.repair}, or run mkfs.${type} on it if its data may be erased`,
     );
-  await runProgram(`mkfs.${type}`, [...(FILE_SYSTEMS.get(type)?.make ?? []), device], LONG_TIMEOUT);
+  await runProgram(`mkfs.${type}`, [...(FILE_SYSTEMS.get(type)?.mkfsOptions ?? []), device], LONG_TIMEOUT);
 }
 
 /** Returns the kind of data on a device, or undefined if none is recognized. Rejects if that cannot be determined. */
@@ -107,10 +107,10 @@ async function repair(device: string): Promise<void> {
 }
 
 /** Grows the file system after its device has been enlarged. */
-export const growDisk = (disk: Disk): Promise<void> => inTurn(() => grow(disk));
+export const growFileSystem = (disk: Disk): Promise<void> => inTurn(() => grow(disk));
 async function grow(disk: Disk): Promise<void> {
   const type = (await detectContentType(disk.device)) ?? "nothing";
-  const command = FILE_SYSTEMS.get(type)?.grow(disk);
+  const command = FILE_SYSTEMS.get(type)?.resizeCommand(disk);
   if (command === undefined) throw new ConfigError(`${disk.device} holds ${type}, which cannot grow`);
   await runProgram(command[0], command.slice(1), LONG_TIMEOUT);
 }

@@ -11,7 +11,7 @@ import type { MountedClaim, NodeMetrics, VolumeCounts } from "../telemetry/index
 import { fingerprintOf, writeAtomically } from "./atomic-writer.js";
 import { blockDevice } from "./block.js";
 import { openToAll } from "./empty-dir.js";
-import { growDisk } from "./file-system.js";
+import { growFileSystem } from "./file-system.js";
 import { keepsLabels, pluginOf, prepareKind } from "./kinds.js";
 import { KEY_FILE_BYTES_MAX, REFRESH_MS } from "./limits.js";
 import { checkThere, isDevice, localPath, MissingPath } from "./local.js";
@@ -236,7 +236,7 @@ export class PodVolumes {
     this.#renewed.add(volume.name);
     const device = bound.spec.local.path;
     await this.#grow(claim, bound, async () => {
-      if (mode === "Filesystem" && (await isDevice(device))) await growDisk({ device, folder: path });
+      if (mode === "Filesystem" && (await isDevice(device))) await growFileSystem({ device, folder: path });
       return true;
     });
     return path;

@@ -7,7 +7,7 @@ import { withClient } from "../with-client.js";
 import { CertificateRefused, keptPair, nodeSubject, type Pair, requestCertificate } from "./certificates.js";
 
 /** The files of the node's current key and certificate. */
-export const CLIENT = keptPair("node");
+export const CLIENT_PAIR = keptPair("node");
 /** Holds a new key until its certificate has been issued or denied. */
 const PENDING_PAIR = keptPair("node-next");
 /** Controllers approve a CSR quickly. Manual approval may take longer; the node then repeats the request at its next start. */
@@ -19,21 +19,25 @@ export interface NodeIdentity {
 }
 
 /** Requests a certificate for the node's current key, or for a new one, and saves it. */
-export async function requestPair(as: HttpsOptions, { name, directory }: NodeIdentity, which: "current" | "new"): Promise<Pair> {
-  const current = which === "current" ? CLIENT.readKey(directory) : undefined;
+export async function requestClientCertificate(
+  credentials: HttpsOptions,
+  { name, directory }: NodeIdentity,
+  keyChoice: "current" | "new",
+): Promise<Pair> {
+  const currentKey = keyChoice === "current" ? CLIENT_PAIR.readKey(directory) : undefined;
   const request = {
     signerName: "kubernetes.io/kube-apiserver-client-kubelet",
     names: nodeSubject(name),
     purpose: "client auth",
-    key: current ?? PENDING_PAIR.readKey(directory) ?? PENDING_PAIR.createKey(directory),
-    annotations: as.key === undefined ? {} : { [CURRENT_KEY_ANNOTATION]: publicKeyHash(as.key) },
+    key: currentKey ?? PENDING_PAIR.readKey(directory) ?? PENDING_PAIR.createKey(directory),
+    annotations: credentials.key === undefined ? {} : { [CURRENT_KEY_ANNOTATION]: publicKeyHash(credentials.key) },
     waitMs: ISSUE_TIMEOUT_MS,
   } as const;
-  const pair = await withClient(as, "kubelet", (client) => requestCertificate(client, request)).catch((error: unknown) => {
-    if (error instanceof CertificateRefused && current === undefined) PENDING_PAIR.removeKey(directory);
+  const pair = await withClient(credentials, "kubelet", (client) => requestCertificate(client, request)).catch((error: unknown) => {
+    if (error instanceof CertificateRefused && currentKey === undefined) PENDING_PAIR.removeKey(directory);
     throw error;
   });
-  CLIENT.write(directory, pair);
+  CLIENT_PAIR.write(directory, pair);
   PENDING_PAIR.removeKey(directory);
   return pair;
 }
@@ -43,12 +47,12 @@ export async function requestPair(as: HttpsOptions, { name, directory }: NodeIde
  * for a new key may have been approved. If that is denied because the name is bound to the current key, it falls back
  * to that key.
  */
-export async function requestWithToken(as: HttpsOptions, place: NodeIdentity & { readonly isJoining?: boolean }): Promise<Pair> {
-  const { directory, isJoining } = place;
-  if (!isJoining && PENDING_PAIR.readKey(directory) === undefined) return requestPair(as, place, "current");
-  return requestPair(as, place, "new").catch((error: unknown) => {
-    if (!(error instanceof CertificateRefused) || CLIENT.readKey(directory) === undefined) throw error;
-    return requestPair(as, place, "current").catch((retryError: unknown) =>
+export async function requestWithToken(credentials: HttpsOptions, node: NodeIdentity & { readonly isJoining?: boolean }): Promise<Pair> {
+  const { directory, isJoining } = node;
+  if (!isJoining && PENDING_PAIR.readKey(directory) === undefined) return requestClientCertificate(credentials, node, "current");
+  return requestClientCertificate(credentials, node, "new").catch((error: unknown) => {
+    if (!(error instanceof CertificateRefused) || CLIENT_PAIR.readKey(directory) === undefined) throw error;
+    return requestClientCertificate(credentials, node, "current").catch((retryError: unknown) =>
       Promise.reject(retryError instanceof CertificateRefused ? error : retryError),
     );
   });

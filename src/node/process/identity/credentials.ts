@@ -8,19 +8,19 @@ import { type Clock, DelayedTask, type Log } from "../../../lib/host/index.js";
 import { findIssuer, readBundle } from "../../../lib/pki/index.js";
 import { withClient } from "../with-client.js";
 import { shareLeft } from "./certificates.js";
-import { CLIENT, type NodeIdentity, requestPair, requestWithToken } from "./client-certificate.js";
+import { CLIENT_PAIR, type NodeIdentity, requestClientCertificate, requestWithToken } from "./client-certificate.js";
 import { kubeconfigText } from "./token.js";
 
 // This module manages the credentials with which a node's kubelet calls the API: it bootstraps a client certificate
 // with a token (TLS bootstrapping), renews it, and reloads the CA bundle. Credentials are updated in place, so that new
 // connections use them.
 
-const TOKEN = /^[a-z0-9]{6}\.[a-z0-9]{16}$/;
+const BOOTSTRAP_TOKEN_PATTERN = /^[a-z0-9]{6}\.[a-z0-9]{16}$/;
 /**
  * A certificate is renewed when less than this fraction of its lifetime is left. Upstream kubelets renew after 70 to 90
  * %.
  */
-const RENEW_SHARE = 0.3;
+const RENEW_FRACTION = 0.3;
 
 export interface NodeCredentialsOptions {
   /** A kubeconfig of an administrator or of a node, or one with the token of `trimast node token`. */
@@ -39,32 +39,34 @@ export interface NodeCredentialsOptions {
 export async function nodeCredentials(options: NodeCredentialsOptions): Promise<HttpsOptions> {
   const { kubeconfig, name, directory, servers } = options;
   const configured = Object.assign(readKubeconfig(kubeconfig), servers && { servers }, readSavedCaBundle({ kubeconfig, directory }));
-  if (!TOKEN.test(configured.token?.() ?? "")) return configured;
+  if (!BOOTSTRAP_TOKEN_PATTERN.test(configured.token?.() ?? "")) return configured;
   const { token: _token, ...server } = configured;
-  const savedPair = CLIENT.read(directory, name);
+  const savedPair = CLIENT_PAIR.read(directory, name);
   const lifetimeLeft = savedPair === undefined ? 0 : shareLeft(savedPair.cert);
-  const isOfOtherCa =
+  const isSignedByOtherCa =
     savedPair !== undefined && findIssuer(new X509Certificate(savedPair.cert), readBundle(configured.ca ?? "")) === undefined;
   // Either the node missed a rotation and got a new token, or the cluster has a separate client CA and the token may have expired.
-  const replaced = isOfOtherCa ? await requestWithToken(configured, options).catch(() => undefined) : undefined;
-  if (replaced !== undefined) return { ...server, ...replaced };
-  const asNode = savedPair !== undefined && lifetimeLeft > 0 ? { ...server, ...savedPair } : undefined;
+  const newPair = isSignedByOtherCa ? await requestWithToken(configured, options).catch(() => undefined) : undefined;
+  if (newPair !== undefined) return { ...server, ...newPair };
+  const certCredentials = savedPair !== undefined && lifetimeLeft > 0 ? { ...server, ...savedPair } : undefined;
   // The token is needed if there is no valid certificate, or if a joining node's certificate was revoked.
-  if (asNode === undefined || (options.isJoining && (await isRefused(asNode))))
+  if (certCredentials === undefined || (options.isJoining && (await isRefused(certCredentials))))
     return { ...server, ...(await requestWithToken(configured, options)) };
   // A renewal authenticates with the current certificate, because the token may have expired.
-  return lifetimeLeft > RENEW_SHARE ? asNode : { ...server, ...(await requestPair(asNode, options, "current")) };
+  return lifetimeLeft > RENEW_FRACTION
+    ? certCredentials
+    : { ...server, ...(await requestClientCertificate(certCredentials, options, "current")) };
 }
 
 /** Returns whether the API rejects the node's saved certificate, as after `trimast remove`. Returns false if the API does not respond. */
 export async function isSavedCertificateRefused({ kubeconfig, name, directory }: NodeCredentialsOptions): Promise<boolean> {
-  const savedPair = CLIENT.read(directory, name);
+  const savedPair = CLIENT_PAIR.read(directory, name);
   if (savedPair === undefined) return false;
   const { token: _token, ...server } = { ...readKubeconfig(kubeconfig), ...readSavedCaBundle({ kubeconfig, directory }) };
   return isRefused({ ...server, ...savedPair });
 }
-const isRefused = (as: HttpsOptions): Promise<boolean> =>
-  withClient(as, "kubelet", (client) => client.json({ method: "GET", path: "/version" })).then(() => false, isUnauthorized);
+const isRefused = (credentials: HttpsOptions): Promise<boolean> =>
+  withClient(credentials, "kubelet", (client) => client.json({ method: "GET", path: "/version" })).then(() => false, isUnauthorized);
 const isUnauthorized = (error: unknown): boolean => error instanceof StatusError && error.status.code === 401;
 
 /** Writes another server into a token kubeconfig, once that server has presented the cluster's CA and accepted the node's saved certificate. */
@@ -73,7 +75,7 @@ export async function moveToServer(
   server: string,
   signal: AbortSignal,
 ): Promise<void> {
-  const savedPair = CLIENT.read(directory, name);
+  const savedPair = CLIENT_PAIR.read(directory, name);
   if (savedPair === undefined) throw new Error("the node has no certificate");
   const { token, ...stored } = readKubeconfig(kubeconfig);
   const access = { ...stored, ...readSavedCaBundle({ kubeconfig, directory }), ...savedPair, server };
@@ -114,7 +116,7 @@ export interface RenewalOptions extends NodeCredentialsOptions {
   readonly failed?: () => void;
 }
 /** Renews the certificate in `credentials`, which new connections then use. A kubeconfig's certificate is only reloaded. */
-export function keepRenewed(credentials: HttpsOptions, options: RenewalOptions): { stop(): void } {
+export function startCredentialRenewal(credentials: HttpsOptions, options: RenewalOptions): { stop(): void } {
   if (!hasOwnCertificate(credentials, options)) return followKubeconfig(credentials, options);
   const failed = ({ message }: Error): void => {
     options.failed?.();
@@ -124,7 +126,7 @@ export function keepRenewed(credentials: HttpsOptions, options: RenewalOptions):
     clock: options.clock,
     failed,
     againMs: RENEWAL_CHECK_MS,
-    run: () => renewIfDue(credentials, options, RENEW_SHARE).then(() => false),
+    run: () => renewIfDue(credentials, options, RENEW_FRACTION).then(() => false),
   });
   renewalTask.after(RENEWAL_CHECK_MS);
   return renewalTask;
@@ -161,28 +163,28 @@ export function followKubeconfig(
   if (access.cert !== undefined) pollTask.after(pollMs);
   return pollTask;
 }
-/** Renews the certificate unless more than the fraction `share` of its lifetime is left. */
+/** Renews the certificate unless more than the fraction `fraction` of its lifetime is left. */
 export async function renewIfDue(
   credentials: HttpsOptions,
   { name, directory }: Pick<NodeCredentialsOptions, "name" | "directory">,
-  share: number,
+  fraction: number,
 ): Promise<void> {
-  if (credentials.cert === undefined || shareLeft(credentials.cert) > share) return;
-  Object.assign(credentials, await requestPair(credentials, { name, directory }, "current"));
+  if (credentials.cert === undefined || shareLeft(credentials.cert) > fraction) return;
+  Object.assign(credentials, await requestClientCertificate(credentials, { name, directory }, "current"));
 }
 /** Requests a certificate for a new key during a CA rotation. A leaked key must not match the new certificate, which is public. */
-export async function replaceKey(credentials: HttpsOptions, place: NodeIdentity): Promise<void> {
-  Object.assign(credentials, await requestPair(credentials, place, "new"));
+export async function replaceKey(credentials: HttpsOptions, node: NodeIdentity): Promise<void> {
+  Object.assign(credentials, await requestClientCertificate(credentials, node, "new"));
 }
 /** Returns whether the certificate is the node's own rather than a kubeconfig's. */
 export const hasOwnCertificate = (
   { cert }: HttpsOptions,
   { directory, name }: Pick<NodeCredentialsOptions, "name" | "directory">,
-): boolean => cert !== undefined && CLIENT.read(directory, name)?.cert === cert;
+): boolean => cert !== undefined && CLIENT_PAIR.read(directory, name)?.cert === cert;
 
 /** Adds the cause and the fix to the 401 that a removed node gets at its start. */
-export function explainRefusal(error: unknown, { name, directory }: Pick<NodeCredentialsOptions, "name" | "directory">): unknown {
-  if (!isUnauthorized(error) || CLIENT.read(directory, name) === undefined) return error;
+export function explainUnauthorized(error: unknown, { name, directory }: Pick<NodeCredentialsOptions, "name" | "directory">): unknown {
+  if (!isUnauthorized(error) || CLIENT_PAIR.read(directory, name) === undefined) return error;
   const fix = `repeat trimast join with a new token; for trimast node, delete ${join(directory, "pki", "node.key")} and start it with one`;
   return new Error(`Unauthorized: the node ${name} was removed, or its certificate is no longer valid. To come back, ${fix}`, {
     cause: error,

@@ -13,7 +13,7 @@ const RETRY_MS = 500;
 const RETRY_MS_MAX = 15_000;
 /** The first attempts are expected to fail while certificates are being issued. */
 const QUIET_ATTEMPTS = 3;
-const PATCHES_AT_ONCE = 20;
+const CONCURRENT_PATCHES = 20;
 
 export interface NodeTrustOptions extends InformerFactoryOptions {
   /** The options that `client` uses. Their CA bundle and certificate are replaced in place. */
@@ -22,9 +22,9 @@ export interface NodeTrustOptions extends InformerFactoryOptions {
   /** This process confirms a rotation on behalf of these Nodes. */
   readonly names: readonly string[];
   /** Called when `access.ca` has changed. */
-  readonly trusted: (ca: string) => void;
+  readonly onCaChanged: (ca: string) => void;
   /** The state of a real node. It is absent for simulated (hollow) nodes, which persist nothing. */
-  readonly real?: {
+  readonly realNode?: {
     readonly name: string;
     readonly directory: string;
     readonly serving: Pick<ServingCertificate, "issued" | "replace">;
@@ -88,7 +88,7 @@ export class NodeTrust {
   }
 
   async #followBundle(): Promise<void> {
-    const { access, kubeconfig, real, trusted } = this.#options;
+    const { access, kubeconfig, realNode, onCaChanged } = this.#options;
     const ca = this.#published?.data?.["ca.crt"];
     if (access.ca === undefined) return;
     if (ca && ca !== this.#adoptedBundle && ca !== access.ca) {
@@ -98,34 +98,36 @@ export class NodeTrust {
       await withClient({ ...rest, ca, server: servers?.current ?? rest.server }, "kubelet", (client) =>
         client.json({ method: "GET", path: "/version" }),
       );
-      if (real !== undefined) saveCaBundle({ kubeconfig, directory: real.directory }, ca);
+      if (realNode !== undefined) saveCaBundle({ kubeconfig, directory: realNode.directory }, ca);
       Object.assign(access, { ca });
     }
     this.#adoptedBundle = ca;
-    if (access.ca !== this.#announcedBundle) trusted(access.ca);
+    if (access.ca !== this.#announcedBundle) onCaChanged(access.ca);
     this.#announcedBundle = access.ca;
   }
 
   async #confirm({ step, phase, authority }: RotationRequest): Promise<void> {
-    const { access, names, real } = this.#options;
+    const { access, names, realNode } = this.#options;
     if (authority !== undefined) {
       const bundle = readBundle(access.ca ?? "");
-      const next = bundle.filter((one) => publicKeyHash(one) === authority);
-      if (next.length === 0) throw new Error("it does not trust the new CA yet");
+      const newCas = bundle.filter((cert) => publicKeyHash(cert) === authority);
+      if (newCas.length === 0) throw new Error("it does not trust the new CA yet");
       if (access.cert === undefined) throw new Error("its kubeconfig has no client certificate: join it again with a token");
-      if (phase !== "trust") await this.#replaceCertificates(next);
-      if (phase === "drop" && bundle.length > next.length) throw new Error("it still trusts the old CA");
+      if (phase !== "trust") await this.#replaceCertificates(newCas);
+      if (phase === "drop" && bundle.length > newCas.length) throw new Error("it still trusts the old CA");
     }
-    await real?.renewVolumes();
+    await realNode?.renewVolumes();
     await this.#annotate(names, { [ROTATION_ANNOTATION]: step, [ROTATION_PROBLEM_ANNOTATION]: null });
   }
-  async #replaceCertificates(next: readonly X509Certificate[]): Promise<void> {
-    const { access, kubeconfig, real } = this.#options;
-    const isOld = (cert: string | undefined): boolean => cert !== undefined && findIssuer(new X509Certificate(cert), next) === undefined;
-    if (isOld(real?.serving.issued)) real?.serving.replace();
-    if (isOld(access.cert) && real !== undefined && hasOwnCertificate(access, real)) await replaceKey(access, real);
-    if (isOld(access.cert)) throw new Error(`its certificate is signed by the old CA: replace ${kubeconfig} with a master's kubeconfig`);
-    if (isOld(real?.serving.issued)) throw new Error("it waits for a serving certificate: kubectl get csr");
+  async #replaceCertificates(newCas: readonly X509Certificate[]): Promise<void> {
+    const { access, kubeconfig, realNode } = this.#options;
+    const isSignedByOldCa = (cert: string | undefined): boolean =>
+      cert !== undefined && findIssuer(new X509Certificate(cert), newCas) === undefined;
+    if (isSignedByOldCa(realNode?.serving.issued)) realNode?.serving.replace();
+    if (isSignedByOldCa(access.cert) && realNode !== undefined && hasOwnCertificate(access, realNode)) await replaceKey(access, realNode);
+    if (isSignedByOldCa(access.cert))
+      throw new Error(`its certificate is signed by the old CA: replace ${kubeconfig} with a master's kubeconfig`);
+    if (isSignedByOldCa(realNode?.serving.issued)) throw new Error("it waits for a serving certificate: kubectl get csr");
   }
 
   async #annotate(names: readonly string[], annotations: Readonly<Record<string, string | null>>): Promise<void> {
@@ -134,6 +136,7 @@ export class NodeTrust {
       nodes.patch(name, "merge", { metadata: { annotations } }).catch((error: unknown) => {
         if (!isNotFound(error)) throw error;
       });
-    for (let at = 0; at < names.length; at += PATCHES_AT_ONCE) await Promise.all(names.slice(at, at + PATCHES_AT_ONCE).map(patch));
+    for (let offset = 0; offset < names.length; offset += CONCURRENT_PATCHES)
+      await Promise.all(names.slice(offset, offset + CONCURRENT_PATCHES).map(patch));
   }
 }

@@ -1,13 +1,13 @@
 import { NodeBalancers } from "../../../control-plane/cloud/local/index.js";
 import { CoreEventRecorder, type RestClient } from "../../../kube/client/index.js";
 import { IngressController, type IngressOptions } from "../../../networking/ingress/index.js";
-import { untilReachable } from "../api-wait.js";
+import { retryUntilReachable } from "../api-wait.js";
 import type { TrafficOptions } from "./options.js";
 
 // Trimast's node has a built-in Ingress controller and serves Services of type LoadBalancer. This module starts both,
 // if they are enabled as add-ons.
 
-export interface IngressAndBalancerContext extends Pick<IngressOptions, "ownServices" | "nodePlace"> {
+export interface IngressAndBalancerContext extends Pick<IngressOptions, "ownServices" | "nodeTopology"> {
   /** The machine's address as pods can reach it. */
   readonly address: string;
   /**
@@ -36,20 +36,25 @@ export async function openIngressAndBalancers(options: TrafficOptions, context: 
   if (addons.has("load-balancer")) {
     const events = new CoreEventRecorder({ ...options, component: "trimast-proxy", host: nodeName });
     serve({ close: () => void events.stop() });
-    const parts = { ...options, events, network: runtime.network, address };
-    await serve(new NodeBalancers({ ...parts, report: (balancers) => addons.report({ balancers, addresses: addresses() }) })).start();
+    const balancerOptions = { ...options, events, network: runtime.network, address };
+    await serve(
+      new NodeBalancers({ ...balancerOptions, report: (balancers) => addons.report({ balancers, addresses: addresses() }) }),
+    ).start();
   }
-  addons.complete();
+  addons.markReportComplete();
 }
 
-async function openIngress(options: TrafficOptions, { gateway, serve, ownServices, nodePlace }: IngressAndBalancerContext): Promise<void> {
+async function openIngress(
+  options: TrafficOptions,
+  { gateway, serve, ownServices, nodeTopology }: IngressAndBalancerContext,
+): Promise<void> {
   const { client, log, addons, runtime } = options;
-  const wait = { clock: options.clock, server: options.servers.current, msMax: ACCESS_REVIEW_MS_MAX };
-  const [readsIngresses, readsSecrets, readsGateways] = await untilReachable(wait, () =>
+  const wait = { clock: options.clock, server: options.servers.current, timeoutMs: ACCESS_REVIEW_MS_MAX };
+  const [readsIngresses, readsSecrets, readsGateways] = await retryUntilReachable(wait, () =>
     Promise.all([
-      mayWatch(client, "networking.k8s.io", "ingresses"),
-      mayWatch(client, "", "secrets"),
-      mayWatch(client, "gateway.networking.k8s.io", "gateways"),
+      canWatch(client, "networking.k8s.io", "ingresses"),
+      canWatch(client, "", "secrets"),
+      canWatch(client, "gateway.networking.k8s.io", "gateways"),
     ]),
   );
   if (!readsIngresses)
@@ -62,7 +67,7 @@ async function openIngress(options: TrafficOptions, { gateway, serve, ownService
       ...options,
       ...permissions,
       ownServices,
-      nodePlace,
+      nodeTopology,
       network: runtime.network,
       ownAddress: gateway,
       report: (ports) => addons.report(ports),
@@ -71,7 +76,7 @@ async function openIngress(options: TrafficOptions, { gateway, serve, ownService
   ingress.start();
   await ingress.ready();
 }
-async function mayWatch(client: RestClient, group: string, resource: string): Promise<boolean> {
+async function canWatch(client: RestClient, group: string, resource: string): Promise<boolean> {
   const { status } = await client.json<{ readonly status: { readonly allowed: boolean } }>({
     method: "POST",
     path: "/apis/authorization.k8s.io/v1/selfsubjectaccessreviews",

@@ -10,7 +10,7 @@ import { DEVICE } from "./tunnel-plan.js";
 // A node changes the machine's network: it adds nftables tables, routes, a tunnel, and its pods' gateway addresses.
 // This module removes them after the node has exited.
 
-const fileIn = (folder: string): string => join(folder, "gateways.json");
+const gatewaysFilePath = (folder: string): string => join(folder, "gateways.json");
 
 /**
  * Records the addresses that a node adds to the loopback device, because unlike its routes and rules they carry no mark. `folder` is the
@@ -18,11 +18,11 @@ const fileIn = (folder: string): string => join(folder, "gateways.json");
  */
 export function recordGateways(folder: string, addresses: readonly string[]): void {
   // Write only changes, because a restart must work on a full disk.
-  if (readGateways(folder).join() !== addresses.join()) replaceFile(fileIn(folder), `${JSON.stringify(addresses)}\n`);
+  if (readGateways(folder).join() !== addresses.join()) replaceFile(gatewaysFilePath(folder), `${JSON.stringify(addresses)}\n`);
 }
 
 /** Undoes a node's changes to the machine's network after its process has exited. Routes and the tunnel belong to all nodes of the machine. */
-export async function removeTraffic(
+export async function removeNodeNetworking(
   network: NodeNetwork,
   { folder, linkGroup }: { readonly folder: string; readonly linkGroup: number },
 ): Promise<void> {
@@ -36,7 +36,7 @@ export async function removeTraffic(
 /** Returns no addresses for a node that never had a pod CIDR. */
 function readGateways(folder: string): readonly string[] {
   try {
-    return (JSON.parse(readFileSync(fileIn(folder), "utf8")) as readonly string[]).filter((address) => isIP(address) !== 0);
+    return (JSON.parse(readFileSync(gatewaysFilePath(folder), "utf8")) as readonly string[]).filter((address) => isIP(address) !== 0);
   } catch {
     return [];
   }

@@ -17,7 +17,7 @@ export interface TrafficOptions {
   readonly nodeName: string;
   /** The node's folder. */
   readonly folder: string;
-  readonly addons: Pick<NodeAddons, "has" | "report" | "complete">;
+  readonly addons: Pick<NodeAddons, "has" | "report" | "markReportComplete">;
   /** The machine's address. */
   readonly address: string;
   /** The addresses at which this process reaches the API. */
@@ -26,9 +26,9 @@ export interface TrafficOptions {
    * The path of the Unix socket through which API servers dial pods. It is undefined if they are in the same network as
    * the pods.
    */
-  readonly door: string | undefined;
+  readonly podDialSocket: string | undefined;
   /** Returns the DNS search path of the local pod that has this address. */
-  searches(address: string): readonly string[];
+  dnsSearchPath(address: string): readonly string[];
   /**
    * Settings of the stand-in for a cloud provider, which exposes ports on the machine if nodes run next to the masters.
    * Of the nodes with the same key, only one runs it.

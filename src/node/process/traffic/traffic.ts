@@ -6,11 +6,11 @@ import type { Family } from "../../../lib/base/index.js";
 import type { Timer } from "../../../lib/host/index.js";
 import { clusterNames, type DnsPlaces, DnsServer, otherServers } from "../../../networking/dns/index.js";
 import {
-  type KeptTable,
-  keepTables,
+  type ManagedNftTable,
   openDoor,
   RECHECK_MS,
   ROUTE_PROTOCOL,
+  startRepairLoop,
   type Turn,
   takeTurn,
 } from "../../../networking/network/index.js";
@@ -60,7 +60,7 @@ export class Traffic {
   /** What this process serves, and what it changed in the network, to be undone in reverse. */
   readonly #served: (() => unknown)[] = [];
   readonly #changed: (() => unknown)[] = [];
-  readonly #tables: KeptTable[] = [];
+  readonly #tables: ManagedNftTable[] = [];
   #isClosed = false;
   #marks: LinkMarks | undefined;
   #proxy: ServiceProxy | undefined;
@@ -72,7 +72,7 @@ export class Traffic {
   constructor(options: TrafficOptions) {
     this.#options = options;
     this.#informers = options.informers;
-    const keeper = keepTables(() => this.#tables, options);
+    const keeper = startRepairLoop(() => this.#tables, options);
     this.#serve({ close: () => keeper.stop() });
     this.started = this.#start().catch((error: Error) => {
       if (!this.#isClosed) options.log.error("services failed", { why: error.message });
@@ -119,7 +119,7 @@ export class Traffic {
       await this.#change(["address", "replace", address, "dev", "lo"], ["address", "delete", address, "dev", "lo"]);
     const isHollow = (name: string): boolean => isHollowNode(informers.of<Node>(RESOURCES.nodes).lister.get(name));
     const zone = clusterNames(informers, { domain: DOMAIN, isOwn: isOwnPod, isHollow });
-    const dns = this.#serve(new DnsServer({ clock, network, address: gateway, zone, others, searches: this.#options.searches }));
+    const dns = this.#serve(new DnsServer({ clock, network, address: gateway, zone, others, searches: this.#options.dnsSearchPath }));
     const names = await dns.listen();
     const api = this.#serve(await openApiRelay({ network, address: gateway, servers }));
     const exit = network.isMachine || !hasFilter ? undefined : this.#serve(await openExit(network, address));
@@ -137,7 +137,7 @@ export class Traffic {
     const proxy = new ServiceProxy({
       ...{ clock, log, informers, network, plane, secondPlane, nodeName, address },
       own: places,
-      lacksRules: () => this.#tables.some(({ isAway }) => isAway),
+      lacksRules: () => this.#tables.some(({ isMissing }) => isMissing),
       ports: PROXY_PORTS,
       expected: this.#expected(),
       portTaken: this.#tellTakenPorts(),
@@ -155,7 +155,7 @@ export class Traffic {
     const turn = cloud && (await takeTurn(cloud.key));
     if (turn !== undefined) this.#serve({ close: () => turn.end() });
     if (turn === undefined || turn.isFirst) return openPorts();
-    this.#options.addons.complete();
+    this.#options.addons.markReportComplete();
     await proxy.ready();
     const failed = ({ message }: Error): void => log.error("cannot open this machine's ports for its nodes", { why: message });
     this.#waiting = turn;
@@ -170,17 +170,18 @@ export class Traffic {
   async #openPorts(
     proxy: ServiceProxy,
     own: NodeRange,
-    place: Omit<IngressAndBalancerContext, "gateway" | "serve" | "nodePlace">,
+    place: Omit<IngressAndBalancerContext, "gateway" | "serve" | "nodeTopology">,
   ): Promise<void> {
-    const { door, cloud } = this.#options;
+    const { podDialSocket, cloud } = this.#options;
     const { network } = this.#options.runtime;
     if (network.isMachine) await this.#routeServices(own);
-    if (door !== undefined) this.#serve(await openDoor(door, network, (ip) => this.#isPodHere(ip) || this.#isService(ip)));
+    if (podDialSocket !== undefined)
+      this.#serve(await openDoor(podDialSocket, network, (ip) => this.#isPodHere(ip) || this.#isService(ip)));
     proxy.openPorts();
     await proxy.ready();
     await openIngressAndBalancers(this.#options, {
       ...place,
-      nodePlace: () => proxy.place(),
+      nodeTopology: () => proxy.place(),
       gateway: own.gateway,
       serve: (server) => this.#serve(server),
     });

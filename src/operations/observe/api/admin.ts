@@ -5,7 +5,7 @@ import { fixFor } from "../../../cluster/settings/index.js";
 import { findReady, type HttpsOptions, readKubeconfig } from "../../../kube/client/index.js";
 import { placeOfUrl } from "../../../lib/base/index.js";
 import { OperationError } from "../../base/index.js";
-import { clusterIn, observeEverywhere, refuseIfOriginalRuns } from "../index.js";
+import { observeEverywhere, requireClusterFile, throwIfOriginalIsRunning } from "../index.js";
 
 // These functions find an API server, and the administrator's credentials for it, for commands that call the Kubernetes
 // API.
@@ -15,22 +15,24 @@ import { clusterIn, observeEverywhere, refuseIfOriginalRuns } from "../index.js"
  * the same port as the others.
  */
 export function apiUrlOf({ masters }: ClusterSpec, { name, clientUrl }: MemberView): string | undefined {
-  const own = masters.find((m) => m.name === name && m.advertiseClientUrls.includes(clientUrl));
-  if (own !== undefined) return apiAddress({}, own);
-  const other = masters[0]?.apiUrl;
-  return other === undefined || clientUrl === "" ? undefined : `https://${new URL(clientUrl).hostname}:${placeOfUrl(other).port}`;
+  const configuredMaster = masters.find((m) => m.name === name && m.advertiseClientUrls.includes(clientUrl));
+  if (configuredMaster !== undefined) return apiAddress({}, configuredMaster);
+  const firstApiUrl = masters[0]?.apiUrl;
+  return firstApiUrl === undefined || clientUrl === ""
+    ? undefined
+    : `https://${new URL(clientUrl).hostname}:${placeOfUrl(firstApiUrl).port}`;
 }
 
 export function readAdminAccess(dataDir: string): HttpsOptions {
-  if (clusterIn(dataDir).spec.masters.every((m) => m.apiUrl === undefined))
+  if (requireClusterFile(dataDir).spec.masters.every((m) => m.apiUrl === undefined))
     throw new OperationError("usage", `no API is served in ${dataDir}`, { fix: fixFor("noApi") });
-  refuseIfOriginalRuns(dataDir);
+  throwIfOriginalIsRunning(dataDir);
   return readKubeconfig(kubeconfigPath(dataDir));
 }
 
 /** Returns the administrator's access through a ready master, preferably one on this machine. `candidates` restricts the choice. */
 export async function findAdminAccess(dataDir: string, candidates?: readonly MemberView[]): Promise<HttpsOptions> {
-  const { spec } = clusterIn(dataDir);
+  const { spec } = requireClusterFile(dataDir);
   const access = readAdminAccess(dataDir);
   const members = (candidates ?? (await observeEverywhere(dataDir)).members).filter((m) => m.state !== "removed");
   const findReadyUrl = async (masters: readonly MemberView[]): Promise<string | undefined> => {

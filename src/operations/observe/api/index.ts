@@ -1,2 +1,2 @@
 export { apiUrlOf, findAdminAccess, readAdminAccess } from "./admin.js";
-export { isReady, listNodeReleases, type NodeReleases, REAL_NODES, releaseOf } from "./node-releases.js";
+export { isReady, listNodeReleases, type NodeReleases, nodeRelease, REAL_NODES_SELECTOR } from "./node-releases.js";

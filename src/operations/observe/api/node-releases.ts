@@ -16,16 +16,16 @@ export interface NodeReleases {
 }
 
 const LIST_MS_MAX = 2_000;
-export const REAL_NODES = "trimast.dev/hollow!=true";
+export const REAL_NODES_SELECTOR = "trimast.dev/hollow!=true";
 /** All releases before 0.5.0 report one of these runtime versions, so they do not identify a release. */
-const PLACEHOLDERS = ["trimast://0.1.0", "hollow://1"];
+const LEGACY_RUNTIME_VERSIONS = ["trimast://0.1.0", "hollow://1"];
 
 function releaseOfRuntime(runtime: string, annotated?: string): string | null {
   const [name, version] = runtime.split("://");
-  if (PLACEHOLDERS.includes(runtime)) return null;
+  if (LEGACY_RUNTIME_VERSIONS.includes(runtime)) return null;
   return (name === "trimast" || name === "hollow" ? version : annotated) ?? null;
 }
-export const releaseOf = ({ metadata, status }: Node): string | null =>
+export const nodeRelease = ({ metadata, status }: Node): string | null =>
   releaseOfRuntime(status?.nodeInfo?.containerRuntimeVersion ?? "", metadata.annotations?.[NODE_ANNOTATIONS.release]);
 export const isReady = ({ status }: Node): boolean => status?.conditions?.some((c) => c.type === "Ready" && c.status === "True") === true;
 
@@ -41,7 +41,7 @@ export async function listNodeReleases(dataDir: string, { file, members }: Clust
   const client = new RestClient({ transport, clock: createNodeClock(), userAgent: "trimast" });
   const list = { method: "GET", path: "/api/v1/nodes", signal: AbortSignal.timeout(LIST_MS_MAX) } as const;
   const [{ items }, { rows }] = await Promise.all([
-    client.json<{ readonly items: readonly Node[] }>({ ...list, query: { resourceVersion: "0", labelSelector: REAL_NODES } }),
+    client.json<{ readonly items: readonly Node[] }>({ ...list, query: { resourceVersion: "0", labelSelector: REAL_NODES_SELECTOR } }),
     // There may be thousands of hollow nodes, and a table row is much smaller than a Node. Its last cell is the runtime
     // version.
     client.json<{ readonly rows: readonly { readonly cells: readonly unknown[] }[] | null }>({
@@ -53,7 +53,7 @@ export async function listNodeReleases(dataDir: string, { file, members }: Clust
   const releases = (rows ?? []).map(({ cells }) => releaseOfRuntime(String(cells.at(-1))));
   const isCurrent = isHealthy(master.status);
   return {
-    real: items.map((node) => ({ name: node.metadata.name, ready: isCurrent ? isReady(node) : null, release: releaseOf(node) })),
-    hollow: [...new Set(releases)].map((release) => ({ release, count: releases.filter((one) => one === release).length })),
+    real: items.map((node) => ({ name: node.metadata.name, ready: isCurrent ? isReady(node) : null, release: nodeRelease(node) })),
+    hollow: [...new Set(releases)].map((release) => ({ release, count: releases.filter((candidate) => candidate === release).length })),
   };
 }

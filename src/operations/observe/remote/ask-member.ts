@@ -1,6 +1,6 @@
 import type { MasterStatus } from "../../../cluster/control/index.js";
 import type { ClusterFile } from "../../../cluster/directory/index.js";
-import { type AskMember, STATUS_TIMEOUT_MS } from "../../../cluster/members/index.js";
+import { type FetchMemberStatus, STATUS_TIMEOUT_MS } from "../../../cluster/members/index.js";
 import { hexId } from "../../../lib/base/index.js";
 import { type CallContext, GRPC, RemoteError } from "../../../store/etcd/api/index.js";
 import { RemoteAdmin, RemoteEtcd, type RemoteOptions } from "../../../store/etcd/rpc/client/index.js";
@@ -14,7 +14,7 @@ const CERT_VALIDITY_ERROR = /certificate (has expired|is not yet valid)/;
  * directory's certificates. `onCertTimeError` is called if the member's certificate is expired or not yet valid by the
  * local clock.
  */
-export function createStatusFetcher(dataDir: string, file: ClusterFile, onCertTimeError?: (url: string) => void): AskMember {
+export function createStatusFetcher(dataDir: string, file: ClusterFile, onCertTimeError?: (url: string) => void): FetchMemberStatus {
   return async (url) => {
     const context = { deadlineMonotonicMs: performance.now() + STATUS_TIMEOUT_MS };
     try {

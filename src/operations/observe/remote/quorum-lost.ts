@@ -5,9 +5,9 @@ import { RemoteEtcd, type RemoteOptions } from "../../../store/etcd/rpc/client/i
 /** After a request has failed, each member gets this long to report whether it has a leader. */
 const DIAGNOSIS_TIMEOUT_MS = 1_000;
 
-type Remotes = (endpoints: readonly string[]) => RemoteOptions;
+type BuildClientOptions = (endpoints: readonly string[]) => RemoteOptions;
 interface ProbeOptions {
-  readonly remotes: Remotes;
+  readonly remotes: BuildClientOptions;
   readonly timeoutMs: number;
 }
 type ProbeResult = "hasLeader" | "noLeader" | "down" | "unknown";
@@ -16,8 +16,12 @@ type ProbeResult = "hasLeader" | "noLeader" | "down" | "unknown";
  * Diagnoses a failed request, before a command advises forcing a new cluster. Returns true only if so many voters
  * report no leader, or refuse connections, that the rest cannot be a majority. A member that times out proves nothing.
  */
-export async function isQuorumLost(endpoints: readonly string[], remotes: Remotes, timeoutMs = DIAGNOSIS_TIMEOUT_MS): Promise<boolean> {
-  const probeOptions = { remotes, timeoutMs: Math.max(timeoutMs, DIAGNOSIS_TIMEOUT_MS) };
+export async function isQuorumLost(
+  endpoints: readonly string[],
+  buildClientOptions: BuildClientOptions,
+  timeoutMs = DIAGNOSIS_TIMEOUT_MS,
+): Promise<boolean> {
+  const probeOptions = { remotes: buildClientOptions, timeoutMs: Math.max(timeoutMs, DIAGNOSIS_TIMEOUT_MS) };
   const lists = endpoints.map((url) => callMember([url], probeOptions, (api, context) => api.memberList(context, { linearizable: false })));
   const list = await Promise.any(lists).catch(() => undefined);
   if (list === undefined) return false;
@@ -39,10 +43,10 @@ async function probeMember({ id, clientUrls }: Member, probeOptions: ProbeOption
 
 async function callMember<T>(
   urls: readonly string[],
-  { remotes, timeoutMs }: ProbeOptions,
+  { remotes: buildClientOptions, timeoutMs }: ProbeOptions,
   call: (api: RemoteEtcd, context: CallContext) => Promise<T>,
 ): Promise<T> {
-  const api = new RemoteEtcd(remotes(urls));
+  const api = new RemoteEtcd(buildClientOptions(urls));
   try {
     return await call(api, { deadlineMonotonicMs: performance.now() + timeoutMs });
   } finally {

@@ -1,14 +1,15 @@
 import { EtcdError, RemoteError } from "../../../store/etcd/api/index.js";
 import { OperationError } from "../../base/index.js";
 
-const UNSERVED_CODES: ReadonlySet<string> = new Set(["noLeader", "timeout", "timeoutLeaderFail", "timeoutConnectionLost"]);
+const NO_QUORUM_CODES: ReadonlySet<string> = new Set(["noLeader", "timeout", "timeoutLeaderFail", "timeoutConnectionLost"]);
 /** These are gRPC status codes. */
 const UNAVAILABLE = 14;
 const DEADLINE_EXCEEDED = 4;
 
 /** Turns the failure of a call to the store into an OperationError. Any other error is returned unchanged. */
 export function explainStoreError(error: unknown, endpoints: readonly string[], timeoutMs: number): unknown {
-  if (error instanceof EtcdError && UNSERVED_CODES.has(error.code)) return new OperationError("notServed", error.message, { cause: error });
+  if (error instanceof EtcdError && NO_QUORUM_CODES.has(error.code))
+    return new OperationError("notServed", error.message, { cause: error });
   if (!(error instanceof RemoteError)) return error;
   if (error.code === UNAVAILABLE) return new OperationError("noEndpoint", `no answer from ${endpoints.join(", ")}`, { cause: error });
   if (error.code === DEADLINE_EXCEEDED)

@@ -1,6 +1,6 @@
 import { readdir, readFile, stat } from "node:fs/promises";
 import { join } from "node:path";
-import { ifPresent, mustExist, onDisk, readTwice } from "../failures.js";
+import { ignoreMissingFile, requireFile, retryOnceIfDamaged, withDiskErrors } from "../failures.js";
 import { OPEN_VERIFY_BYTES } from "../limits.js";
 import { BackendDamaged } from "../types.js";
 import { type LiveTable, type Manifest, replayManifest } from "./manifest.js";
@@ -14,9 +14,9 @@ export interface InspectOptions {
    */
   readonly expects: "nothing" | "database" | "checkpoint";
   /** True if no write was interrupted. A last record with a wrong checksum then counts as damage too. */
-  readonly wasClosed: boolean;
+  readonly wasClosedCleanly: boolean;
   /** If true, every data block is verified. Otherwise only OPEN_VERIFY_BYTES of them are. */
-  readonly everything: boolean;
+  readonly verifyAllBlocks: boolean;
 }
 
 /** Names of the files that make up a database. */
@@ -33,11 +33,11 @@ export interface DatabaseFiles {
  * MANIFEST does not name, and starts to merge tables without verifying them.
  */
 export function inspectDatabase(location: string, options: InspectOptions): Promise<DatabaseFiles> {
-  return readTwice(() => inspectOnce(location, options));
+  return retryOnceIfDamaged(() => inspectOnce(location, options));
 }
 
 async function inspectOnce(location: string, options: InspectOptions): Promise<DatabaseFiles> {
-  const names = (await ifPresent(location, "list", () => readdir(location))) ?? [];
+  const names = (await ignoreMissingFile(location, "list", () => readdir(location))) ?? [];
   if (options.expects === "nothing" && !names.includes("CURRENT") && !(await hasData(location, names))) return { tables: [], others: [] };
   const manifestName = await readManifestName(join(location, "CURRENT"));
   const manifest = await readManifest(join(location, manifestName), options);
@@ -51,66 +51,67 @@ async function inspectOnce(location: string, options: InspectOptions): Promise<D
 }
 
 const fileName = (number: number, ending: "ldb" | "log"): string => `${String(number).padStart(6, "0")}.${ending}`;
-const readWhole = (path: string): Promise<Buffer> => mustExist(path, "read", () => readFile(path));
+const readRequiredFile = (path: string): Promise<Buffer> => requireFile(path, "read", () => readFile(path));
 
 /** LevelDB writes its CURRENT file before any data. If that file is lost, it would create a new database and delete the existing data. */
 async function hasData(location: string, names: readonly string[]): Promise<boolean> {
   for (const name of names.filter((each) => /\.(ldb|log)$/.test(each))) {
     const path = join(location, name);
-    if ((await onDisk(path, "stat", () => stat(path))).size > 0) return true;
+    if ((await withDiskErrors(path, "stat", () => stat(path))).size > 0) return true;
   }
   return false;
 }
 
 async function readManifestName(path: string): Promise<string> {
-  const name = /^(MANIFEST-\d+)\n$/.exec((await readWhole(path)).toString("latin1"))?.[1];
+  const name = /^(MANIFEST-\d+)\n$/.exec((await readRequiredFile(path)).toString("latin1"))?.[1];
   if (name === undefined) throw new BackendDamaged(`${path} names no MANIFEST`);
   return name;
 }
 
-async function readRecordFile(path: string, { wasClosed }: InspectOptions): Promise<RecordFile> {
-  const file = readRecords(await readWhole(path), path);
+async function readRecordFile(path: string, { wasClosedCleanly }: InspectOptions): Promise<RecordFile> {
+  const file = readRecords(await readRequiredFile(path), path);
   // A truncated record is allowed even after a clean close: earlier releases close normally after a write has failed on a full disk.
-  if (wasClosed && (file.tail === "zeroed" || file.tail === "garbled")) throw lastRecordDamaged(path);
+  if (wasClosedCleanly && (file.tail === "zeroed" || file.tail === "garbled")) throw lastRecordError(path);
   return file;
 }
 
-const lastRecordDamaged = (path: string): Error => new BackendDamaged(`${path}: checksum of the last record does not match`);
+const lastRecordError = (path: string): Error => new BackendDamaged(`${path}: checksum of the last record does not match`);
 
 /** Lost edits that had taken effect are detected later: the remaining edits then name a log or a table that LevelDB has deleted. */
 async function readManifest(path: string, options: InspectOptions): Promise<Manifest> {
   const { records, tail } = await readRecordFile(path, options);
   // LevelDB would refuse to open a MANIFEST with a garbled tail.
-  if (tail === "garbled") throw lastRecordDamaged(path);
+  if (tail === "garbled") throw lastRecordError(path);
   return replayManifest(records, path);
 }
 
 /** Returns the live logs, oldest first. The log that the MANIFEST names must exist: LevelDB creates and syncs it before writing that edit. */
 function liveLogs(names: readonly string[], { logNumber }: Manifest): readonly string[] {
-  const later = names.filter((name) => /^\d+\.log$/.test(name)).map((name) => Number.parseInt(name, 10));
-  const numbers = [logNumber, ...later.filter((number) => number > logNumber).sort((a, b) => a - b)];
+  const logNumbers = names.filter((name) => /^\d+\.log$/.test(name)).map((name) => Number.parseInt(name, 10));
+  const numbers = [logNumber, ...logNumbers.filter((number) => number > logNumber).sort((a, b) => a - b)];
   return numbers.filter((number) => number > 0).map((number) => fileName(number, "log"));
 }
 
 async function countLogRecords(location: string, logs: readonly string[], options: InspectOptions): Promise<number> {
   let count = 0;
-  let torn: string | undefined;
+  let tornLogPath: string | undefined;
   for (const name of logs) {
     const path = join(location, name);
     const { records, tail } = await readRecordFile(path, options);
-    if (torn !== undefined && records.length > 0) throw new BackendDamaged(`${torn} ends in a broken record, but ${name} continues it`);
-    if (tail !== "none") torn = path;
+    if (tornLogPath !== undefined && records.length > 0)
+      throw new BackendDamaged(`${tornLogPath} ends in a broken record, but ${name} continues it`);
+    if (tail !== "none") tornLogPath = path;
     count += records.length;
   }
   return count;
 }
 
 /** Verifies the lowest levels first, because LevelDB may compact them as soon as it opens, and then the newest tables, which hold the meta. */
-async function verifyTables(location: string, tables: readonly LiveTable[], { everything }: InspectOptions): Promise<void> {
-  let budget = everything ? Number.POSITIVE_INFINITY : OPEN_VERIFY_BYTES;
+async function verifyTables(location: string, tables: readonly LiveTable[], { verifyAllBlocks }: InspectOptions): Promise<void> {
+  let budgetBytes = verifyAllBlocks ? Number.POSITIVE_INFINITY : OPEN_VERIFY_BYTES;
   for (const { number, bytes } of [...tables].sort((a, b) => a.level - b.level || b.number - a.number)) {
-    const data = bytes <= budget;
-    if (data) budget -= bytes;
+    const data = bytes <= budgetBytes;
+    if (data) budgetBytes -= bytes;
     await verifyTable({ path: join(location, fileName(number, "ldb")), bytes }, { data });
   }
 }

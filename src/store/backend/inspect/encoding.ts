@@ -11,7 +11,7 @@ export function maskCrc(crc: number): number {
 export class FieldReader {
   readonly #bytes: Buffer;
   readonly #path: string;
-  #at = 0;
+  #offset = 0;
 
   constructor(bytes: Buffer, path: string) {
     this.#bytes = bytes;
@@ -19,27 +19,27 @@ export class FieldReader {
   }
 
   get isAtEnd(): boolean {
-    return this.#at >= this.#bytes.length;
+    return this.#offset >= this.#bytes.length;
   }
 
-  varint(): number {
+  readVarint(): number {
     let value = 0;
     for (let factor = 1; !this.isAtEnd; factor *= 128) {
-      const byte = this.#bytes[this.#at++] as number;
+      const byte = this.#bytes[this.#offset++] as number;
       value += (byte & 0x7f) * factor;
       if (byte < 0x80) return value;
     }
     throw new BackendDamaged(`${this.#path}: a number runs past the end of its record`);
   }
 
-  take(length: number): Buffer {
-    if (!(this.#at + length <= this.#bytes.length)) throw new BackendDamaged(`${this.#path}: a field runs past the end of its record`);
-    this.#at += length;
-    return this.#bytes.subarray(this.#at - length, this.#at);
+  readBytes(length: number): Buffer {
+    if (!(this.#offset + length <= this.#bytes.length)) throw new BackendDamaged(`${this.#path}: a field runs past the end of its record`);
+    this.#offset += length;
+    return this.#bytes.subarray(this.#offset - length, this.#offset);
   }
 
   /** Reads a length-prefixed field. */
-  prefixed(): Buffer {
-    return this.take(this.varint());
+  readLengthPrefixed(): Buffer {
+    return this.readBytes(this.readVarint());
   }
 }

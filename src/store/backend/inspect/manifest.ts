@@ -21,7 +21,7 @@ export interface Manifest {
 /** Each record of a MANIFEST is an edit: a sequence of fields, each after one of these tags. */
 const TAG = { comparator: 1, log: 2, nextFile: 3, lastSequence: 4, compactPointer: 5, deletedTable: 6, newTable: 7, previousLog: 9 };
 
-interface Edited {
+interface ManifestState {
   logNumber: number | undefined;
   /** Tables are keyed by level and number, because one edit moves a table by deleting it from one level and adding it to the next. */
   readonly tables: Map<string, LiveTable>;
@@ -29,43 +29,43 @@ interface Edited {
 
 /** Applies all edits. Throws BackendDamaged. */
 export function replayManifest(records: RecordFile["records"], path: string): Manifest {
-  const edited: Edited = { logNumber: undefined, tables: new Map() };
+  const state: ManifestState = { logNumber: undefined, tables: new Map() };
   for (const fragments of records) {
     const fields = new FieldReader(Buffer.concat(fragments), path);
-    while (!fields.isAtEnd) applyField(edited, fields, path);
+    while (!fields.isAtEnd) applyField(state, fields, path);
   }
-  if (edited.logNumber === undefined) throw new BackendDamaged(`${path} is cut short: it names no log`);
-  return { logNumber: edited.logNumber, tables: [...edited.tables.values()] };
+  if (state.logNumber === undefined) throw new BackendDamaged(`${path} is cut short: it names no log`);
+  return { logNumber: state.logNumber, tables: [...state.tables.values()] };
 }
 
-function applyField(edited: Edited, fields: FieldReader, path: string): void {
-  const tag = fields.varint();
+function applyField(state: ManifestState, fields: FieldReader, path: string): void {
+  const tag = fields.readVarint();
   switch (tag) {
     case TAG.log:
-      edited.logNumber = fields.varint();
+      state.logNumber = fields.readVarint();
       return;
     case TAG.deletedTable:
-      edited.tables.delete(`${fields.varint()}/${fields.varint()}`);
+      state.tables.delete(`${fields.readVarint()}/${fields.readVarint()}`);
       return;
     case TAG.newTable: {
-      const table = { level: fields.varint(), number: fields.varint(), bytes: fields.varint() };
-      edited.tables.set(`${table.level}/${table.number}`, table);
+      const table = { level: fields.readVarint(), number: fields.readVarint(), bytes: fields.readVarint() };
+      state.tables.set(`${table.level}/${table.number}`, table);
       // Skip the table's lowest and highest key.
-      fields.prefixed();
-      fields.prefixed();
+      fields.readLengthPrefixed();
+      fields.readLengthPrefixed();
       return;
     }
     case TAG.comparator:
-      fields.prefixed();
+      fields.readLengthPrefixed();
       return;
     case TAG.compactPointer:
-      fields.varint();
-      fields.prefixed();
+      fields.readVarint();
+      fields.readLengthPrefixed();
       return;
     case TAG.nextFile:
     case TAG.lastSequence:
     case TAG.previousLog:
-      fields.varint();
+      fields.readVarint();
       return;
     default:
       throw new BackendDamaged(`${path} has a field with the unknown tag ${tag}`);

@@ -8,7 +8,7 @@ import { maskCrc } from "./encoding.js";
  */
 const BLOCK_BYTES = 32 * 1024;
 const HEADER_BYTES = 7;
-const TYPE_AT = 6;
+const TYPE_OFFSET = 6;
 const [FULL, FIRST, MIDDLE, LAST] = [1, 2, 3, 4];
 
 /**
@@ -30,61 +30,63 @@ export interface RecordFile {
 export function readRecords(file: Buffer, path: string): RecordFile {
   const records: Buffer[][] = [];
   let fragments: Buffer[] = [];
-  for (let at = 0; at < file.length; ) {
-    if (blockEnd(at) - at < HEADER_BYTES) {
-      at = blockEnd(at);
+  for (let offset = 0; offset < file.length; ) {
+    if (blockEnd(offset) - offset < HEADER_BYTES) {
+      offset = blockEnd(offset);
       continue;
     }
-    const payload = payloadAt(file, at);
-    if (payload === undefined) return { records, tail: tailAt(file, at, path) };
-    const type = file[at + TYPE_AT];
-    if (startsRecord(type) !== (fragments.length === 0)) throw new BackendDamaged(`${path} at byte ${at}: part of a record is missing`);
+    const payload = readPayload(file, offset);
+    if (payload === undefined) return { records, tail: classifyTail(file, offset, path) };
+    const type = file[offset + TYPE_OFFSET];
+    if (startsRecord(type) !== (fragments.length === 0)) throw new BackendDamaged(`${path} at byte ${offset}: part of a record is missing`);
     fragments.push(payload);
     if (type === FULL || type === LAST) {
       records.push(fragments);
       fragments = [];
     }
-    at += HEADER_BYTES + payload.length;
+    offset += HEADER_BYTES + payload.length;
   }
   return { records, tail: fragments.length > 0 ? "cut" : "none" };
 }
 
-const blockEnd = (at: number): number => at - (at % BLOCK_BYTES) + BLOCK_BYTES;
+const blockEnd = (offset: number): number => offset - (offset % BLOCK_BYTES) + BLOCK_BYTES;
 const startsRecord = (type: number | undefined): boolean => type === FULL || type === FIRST;
-const fragmentEnd = (file: Buffer, at: number): number => at + HEADER_BYTES + file.readUInt16LE(at + 4);
+const fragmentEnd = (file: Buffer, offset: number): number => offset + HEADER_BYTES + file.readUInt16LE(offset + 4);
 
-/** Returns undefined unless a complete fragment with the right checksum starts at `at`. */
-function payloadAt(file: Buffer, at: number): Buffer | undefined {
-  const type = file[at + TYPE_AT];
+/** Returns undefined unless a complete fragment with the right checksum starts at `offset`. */
+function readPayload(file: Buffer, offset: number): Buffer | undefined {
+  const type = file[offset + TYPE_OFFSET];
   if (!startsRecord(type) && type !== MIDDLE && type !== LAST) return undefined;
-  const end = fragmentEnd(file, at);
-  if (end > file.length || end > blockEnd(at)) return undefined;
-  return maskCrc(crc32c(file, 0, at + TYPE_AT, end)) === file.readUInt32LE(at) ? file.subarray(at + HEADER_BYTES, end) : undefined;
+  const end = fragmentEnd(file, offset);
+  if (end > file.length || end > blockEnd(offset)) return undefined;
+  return maskCrc(crc32c(file, 0, offset + TYPE_OFFSET, end)) === file.readUInt32LE(offset)
+    ? file.subarray(offset + HEADER_BYTES, end)
+    : undefined;
 }
 
 /** Classifies the bytes from the first invalid fragment on. */
-function tailAt(file: Buffer, at: number, path: string): Tail {
-  if (at + HEADER_BYTES > file.length) return "cut";
-  const end = fragmentEnd(file, at);
+function classifyTail(file: Buffer, offset: number, path: string): Tail {
+  if (offset + HEADER_BYTES > file.length) return "cut";
+  const end = fragmentEnd(file, offset);
   // The payload of a cut fragment is not searched for records: a client's value may look like one.
-  if (end > file.length && end <= blockEnd(at)) {
-    if (hasWrongLength(file, at)) throw new BackendDamaged(`${path} at byte ${at}: the length of a record is wrong`);
+  if (end > file.length && end <= blockEnd(offset)) {
+    if (hasWrongLength(file, offset)) throw new BackendDamaged(`${path} at byte ${offset}: the length of a record is wrong`);
     return "cut";
   }
-  for (let next = at + 1; next + HEADER_BYTES <= file.length; next++) {
-    if (!startsRecord(file[next + TYPE_AT]) || payloadAt(file, next) === undefined) continue;
-    throw new BackendDamaged(`${path} at byte ${at}: record checksum does not match`);
+  for (let next = offset + 1; next + HEADER_BYTES <= file.length; next++) {
+    if (!startsRecord(file[next + TYPE_OFFSET]) || readPayload(file, next) === undefined) continue;
+    throw new BackendDamaged(`${path} at byte ${offset}: record checksum does not match`);
   }
-  return file.subarray(at).every((byte) => byte === 0) ? "zeroed" : "garbled";
+  return file.subarray(offset).every((byte) => byte === 0) ? "zeroed" : "garbled";
 }
 
 /** A damaged length can point past the end of the file, like a cut. Then the checksum fits a shorter payload, where a fragment ends. */
-function hasWrongLength(file: Buffer, at: number): boolean {
-  const stored = file.readUInt32LE(at);
+function hasWrongLength(file: Buffer, offset: number): boolean {
+  const stored = file.readUInt32LE(offset);
   let crc = 0;
-  for (let end = at + HEADER_BYTES; end <= file.length; end++) {
+  for (let end = offset + HEADER_BYTES; end <= file.length; end++) {
     crc = crc32c(file, crc, end - 1, end);
-    if (maskCrc(crc) === stored && (end === file.length || payloadAt(file, end) !== undefined)) return true;
+    if (maskCrc(crc) === stored && (end === file.length || readPayload(file, end) !== undefined)) return true;
   }
   return false;
 }

@@ -1,6 +1,6 @@
 import { type FileHandle, open } from "node:fs/promises";
 import { crc32c } from "../../../lib/base/index.js";
-import { mustExist, onDisk } from "../failures.js";
+import { requireFile, withDiskErrors } from "../failures.js";
 import { BackendDamaged } from "../types.js";
 import { FieldReader, maskCrc } from "./encoding.js";
 
@@ -21,7 +21,7 @@ const TRAILER_BYTES = 5;
 const UNCOMPRESSED = 0;
 
 /** The position and size of a block, excluding its trailer. */
-interface Handle {
+interface BlockHandle {
   readonly offset: number;
   readonly size: number;
 }
@@ -35,43 +35,44 @@ export interface Table {
 /** Verifies size, footer, index and filter; with `data` also the data blocks, which takes 1.5 seconds per gigabyte. */
 export async function verifyTable(table: Table, options: { readonly data: boolean }): Promise<void> {
   const { path } = table;
-  const file = await mustExist(path, "open", () => open(path, "r"));
+  const file = await requireFile(path, "open", () => open(path, "r"));
   try {
-    const { size } = await onDisk(path, "stat", () => file.stat());
+    const { size } = await withDiskErrors(path, "stat", () => file.stat());
     if (size !== table.bytes) throw new BackendDamaged(`${path} has ${size} bytes, the MANIFEST says ${table.bytes}`);
-    const whole = options.data ? await readRange(file, table, { offset: 0, size }) : undefined;
-    const read = async (range: Handle): Promise<Buffer> => (whole ? sliceOf(whole, range) : readRange(file, table, range));
-    const readBlock = async (handle: Handle): Promise<Buffer> => verifyBlock(await read(withTrailer(handle)), path, handle);
+    const wholeFile = options.data ? await readRange(file, table, { offset: 0, size }) : undefined;
+    const read = async (range: BlockHandle): Promise<Buffer> => (wholeFile ? sliceBlock(wholeFile, range) : readRange(file, table, range));
+    const readBlock = async (handle: BlockHandle): Promise<Buffer> => verifyBlock(await read(withTrailer(handle)), path, handle);
     const footer = await read({ offset: size - FOOTER_BYTES, size: FOOTER_BYTES });
     if (footer.length < FOOTER_BYTES || footer.readBigUInt64LE(MAGIC_OFFSET) !== MAGIC)
       throw new BackendDamaged(`${path} does not end like a table`);
     const fields = new FieldReader(footer, path);
     const metaindex = await readBlock(readHandle(fields));
     const index = await readBlock(readHandle(fields));
-    for (const filter of handlesIn(metaindex, path)) await readBlock(filter);
-    if (whole !== undefined) for (const handle of handlesIn(index, path)) verifyBlock(sliceOf(whole, withTrailer(handle)), path, handle);
+    for (const filter of readBlockHandles(metaindex, path)) await readBlock(filter);
+    if (wholeFile !== undefined)
+      for (const handle of readBlockHandles(index, path)) verifyBlock(sliceBlock(wholeFile, withTrailer(handle)), path, handle);
   } finally {
-    await onDisk(path, "close", () => file.close());
+    await withDiskErrors(path, "close", () => file.close());
   }
 }
 
-const readHandle = (fields: FieldReader): Handle => ({ offset: fields.varint(), size: fields.varint() });
-const withTrailer = ({ offset, size }: Handle): Handle => ({ offset, size: size + TRAILER_BYTES });
-const sliceOf = (bytes: Buffer, { offset, size }: Handle): Buffer => bytes.subarray(offset, offset + size);
+const readHandle = (fields: FieldReader): BlockHandle => ({ offset: fields.readVarint(), size: fields.readVarint() });
+const withTrailer = ({ offset, size }: BlockHandle): BlockHandle => ({ offset, size: size + TRAILER_BYTES });
+const sliceBlock = (bytes: Buffer, { offset, size }: BlockHandle): Buffer => bytes.subarray(offset, offset + size);
 
 /** Verifies and returns `block`, which includes its trailer. */
-function verifyBlock(block: Buffer, path: string, handle: Handle): Buffer {
+function verifyBlock(block: Buffer, path: string, handle: BlockHandle): Buffer {
   const isWhole = block.length === handle.size + TRAILER_BYTES;
   if (isWhole && block.readUInt32LE(handle.size + 1) === maskCrc(crc32c(block, 0, 0, handle.size + 1))) return block;
   throw new BackendDamaged(`${path} at byte ${handle.offset}: block checksum does not match`);
 }
 
-async function readRange(file: FileHandle, { path, bytes }: Table, { offset, size }: Handle): Promise<Buffer> {
+async function readRange(file: FileHandle, { path, bytes }: Table, { offset, size }: BlockHandle): Promise<Buffer> {
   if (!(offset >= 0 && offset + size <= bytes)) throw new BackendDamaged(`${path}: a block lies outside the file`);
   const buffer = Buffer.allocUnsafe(size);
   // A read that meets a bad sector returns the bytes before it; only the next one reports the errno.
   for (let done = 0; done < size; ) {
-    const { bytesRead } = await onDisk(path, "read", () => file.read(buffer, done, size - done, offset + done));
+    const { bytesRead } = await withDiskErrors(path, "read", () => file.read(buffer, done, size - done, offset + done));
     if (bytesRead === 0) throw new BackendDamaged(`${path} ends at byte ${offset + done}`);
     done += bytesRead;
   }
@@ -82,15 +83,15 @@ async function readRange(file: FileHandle, { path, bytes }: Table, { offset, siz
  * Yields the values of a verified index or metaindex block. An entry is three lengths (shared key, rest of the key, value), the rest of
  * the key and the value. The entries are followed by u32 offsets and their u32 count.
  */
-function* handlesIn(block: Buffer, path: string): Generator<Handle> {
+function* readBlockHandles(block: Buffer, path: string): Generator<BlockHandle> {
   const size = block.length - TRAILER_BYTES;
   // The backend never compresses. If another program did, the backend's own checksums on its values still cover the data.
   if (block[size] !== UNCOMPRESSED) return;
   const entries = new FieldReader(block.subarray(0, size - 4 * (block.readUInt32LE(size - 4) + 1)), path);
   while (!entries.isAtEnd) {
-    entries.varint();
-    const [keyBytes, valueBytes] = [entries.varint(), entries.varint()];
-    entries.take(keyBytes);
-    yield readHandle(new FieldReader(entries.take(valueBytes), path));
+    entries.readVarint();
+    const [keyBytes, valueBytes] = [entries.readVarint(), entries.readVarint()];
+    entries.readBytes(keyBytes);
+    yield readHandle(new FieldReader(entries.readBytes(valueBytes), path));
   }
 }

@@ -11,7 +11,7 @@ export type FailedOutcome = "notStored" | "unknown";
  * Statuses that mean that the request was rejected. `resourceExhausted` is not one: etcd applies a write that exceeds its quota, and then
  * reports it.
  */
-const REFUSALS: ReadonlySet<number> = new Set([
+const REJECTION_CODES: ReadonlySet<number> = new Set([
   GRPC.invalidArgument,
   GRPC.notFound,
   GRPC.permissionDenied,
@@ -22,10 +22,10 @@ const REFUSALS: ReadonlySet<number> = new Set([
 
 /** Returns "notStored" only if the write was never sent, was refused, or can no longer commit. Only then is it safe to retry. */
 export function outcomeOf(error: unknown): FailedOutcome {
-  if (error instanceof RemoteError) return error.isUnsent || REFUSALS.has(error.code) ? "notStored" : "unknown";
+  if (error instanceof RemoteError) return error.isUnsent || REJECTION_CODES.has(error.code) ? "notStored" : "unknown";
   if (!(error instanceof EtcdError)) return "unknown";
   // Trimast and etcd both return these two errors before they propose.
-  const isRefused = REFUSALS.has(error.grpc) || error.code === "noLeader" || error.code === "tooManyRequests";
+  const isRefused = REJECTION_CODES.has(error.grpc) || error.code === "noLeader" || error.code === "tooManyRequests";
   return isRefused || error.isUnsent ? "notStored" : "unknown";
 }
 

@@ -16,26 +16,26 @@ export function grantedBytes(command: AuthCommand): number {
  * Returns a message if the command exceeds a limit. This is checked before proposing and not at apply, where members of earlier releases
  * would decide differently. `pendingBytes` is the size of the grants that are proposed but not yet applied.
  */
-export function exceededLimit(state: AuthState, command: AuthCommand, pendingBytes: number): string | undefined {
-  const isFull = (storedBytes: number): boolean => storedBytes + pendingBytes + grantedBytes(command) > GRANTS_BYTES_MAX;
+export function checkSizeLimits(state: AuthState, command: AuthCommand, pendingBytes: number): string | undefined {
+  const wouldExceedLimit = (storedBytes: number): boolean => storedBytes + pendingBytes + grantedBytes(command) > GRANTS_BYTES_MAX;
   switch (command.kind) {
     case "userAdd":
-      return exceededByName("user", command.name);
+      return checkNameLength("user", command.name);
     case "roleAdd":
-      return exceededByName("role", command.role);
+      return checkNameLength("role", command.role);
     case "userGrantRole":
-      if (!isFull(sum(state.user(command.user)?.roles, roleBytes))) return undefined;
+      if (!wouldExceedLimit(sum(state.user(command.user)?.roles, roleBytes))) return undefined;
       return `the role names of a user must not exceed ${GRANTS_BYTES_MAX} bytes in total: revoke some`;
     case "roleGrantPermission":
-      if (!isFull(sum(state.permissions(command.role), permissionBytes))) return undefined;
+      if (!wouldExceedLimit(sum(state.permissions(command.role), permissionBytes))) return undefined;
       return `a role's permissions must not exceed ${GRANTS_BYTES_MAX} bytes in total: grant ranges, or use several roles`;
     default:
       return undefined;
   }
 }
 
-const exceededByName = (what: "user" | "role", name: string): string | undefined =>
-  utf8(name).length > NAME_BYTES_MAX ? `the name of a ${what} must not exceed ${NAME_BYTES_MAX} bytes` : undefined;
+const checkNameLength = (kind: "user" | "role", name: string): string | undefined =>
+  utf8(name).length > NAME_BYTES_MAX ? `the name of a ${kind} must not exceed ${NAME_BYTES_MAX} bytes` : undefined;
 const roleBytes = (role: string): number => GRANT_OVERHEAD_BYTES + utf8(role).length;
 const permissionBytes = ({ key, rangeEnd }: Permission): number => GRANT_OVERHEAD_BYTES + key.length + rangeEnd.length;
 const sum = <T>(items: readonly T[] | undefined, bytesOf: (item: T) => number): number =>

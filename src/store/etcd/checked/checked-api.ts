@@ -8,14 +8,14 @@ import { checkedWatch } from "./watch.js";
 // Wraps the store's etcd API for programs that embed the store. Their calls bypass protobuf decoding, so the arguments
 // are validated here.
 
-const nothing: Read<undefined> = () => undefined;
+const noArgument: Read<undefined> = () => undefined;
 
 /** Returns a function that wraps a method of `target`. The wrapper validates both arguments, and reports every failure as a rejection. */
-function methodsOf<T extends object>(target: T, lifetime: Lifetime) {
-  return <K extends keyof T & string>(name: K, read: Read<ArgumentOf<T[K]>>, what = "request") => {
+function createMethodWrapper<T extends object>(target: T, lifetime: Lifetime) {
+  return <K extends keyof T & string>(name: K, read: Read<ArgumentOf<T[K]>>, argumentName = "request") => {
     const method = target[name] as (context: CallContext, argument: ArgumentOf<T[K]>) => Promise<ResultOf<T[K]>>;
     return (context: unknown, argument?: unknown) =>
-      lifetime.run(() => method.call(target, requests.context(context, `${name}: context`), read(argument, `${name}: ${what}`)));
+      lifetime.run(() => method.call(target, requests.context(context, `${name}: context`), read(argument, `${name}: ${argumentName}`)));
   };
 }
 type ArgumentOf<M> = M extends (...args: infer A) => unknown ? A[1] : never;
@@ -23,64 +23,64 @@ type ResultOf<M> = M extends (...args: never) => Promise<infer R> ? R : never;
 
 /** Validates the arguments of every call to `api`. Once `lifetime` has ended, pending and later calls reject. */
 export function checkedApi(api: EtcdApi, lifetime: Lifetime): KvApi {
-  const method = methodsOf(api, lifetime);
+  const wrap = createMethodWrapper(api, lifetime);
   return {
-    range: method("range", requests.range),
+    range: wrap("range", requests.range),
     rangeStream: (context, request) =>
-      chunksOf(lifetime, () =>
+      streamWhileAlive(lifetime, () =>
         api.rangeStream(requests.context(context, "rangeStream: context"), requests.range(request, "rangeStream: request")),
       ),
-    put: method("put", requests.put),
-    deleteRange: method("deleteRange", requests.deleteRange),
-    txn: method("txn", requests.txn),
-    compact: method("compact", requests.compact),
+    put: wrap("put", requests.put),
+    deleteRange: wrap("deleteRange", requests.deleteRange),
+    txn: wrap("txn", requests.txn),
+    compact: wrap("compact", requests.compact),
     watch: checkedWatch(api, lifetime),
-    leaseGrant: method("leaseGrant", requests.leaseGrant),
-    leaseRevoke: method("leaseRevoke", lease, "id"),
-    leaseKeepAlive: method("leaseKeepAlive", lease, "id"),
-    leaseTimeToLive: method("leaseTimeToLive", requests.leaseTimeToLive),
-    leaseLeases: method("leaseLeases", nothing),
-    memberList: method("memberList", requests.memberList),
-    memberAdd: method("memberAdd", requests.memberAdd),
-    memberRemove: method("memberRemove", member, "id"),
-    memberUpdate: method("memberUpdate", requests.memberUpdate),
-    memberPromote: method("memberPromote", member, "id"),
-    auth: checkedAuth(api.auth, lifetime),
-    alarm: method("alarm", requests.alarm),
-    status: method("status", nothing),
-    defragment: method("defragment", nothing),
-    hash: method("hash", nothing),
-    hashKv: method("hashKv", integer, "revision"),
-    snapshot: (context) => chunksOf(lifetime, () => api.snapshot(requests.context(context, "snapshot: context"))),
-    moveLeader: method("moveLeader", member, "target"),
-    downgrade: method("downgrade", requests.downgrade),
+    leaseGrant: wrap("leaseGrant", requests.leaseGrant),
+    leaseRevoke: wrap("leaseRevoke", lease, "id"),
+    leaseKeepAlive: wrap("leaseKeepAlive", lease, "id"),
+    leaseTimeToLive: wrap("leaseTimeToLive", requests.leaseTimeToLive),
+    leaseLeases: wrap("leaseLeases", noArgument),
+    memberList: wrap("memberList", requests.memberList),
+    memberAdd: wrap("memberAdd", requests.memberAdd),
+    memberRemove: wrap("memberRemove", member, "id"),
+    memberUpdate: wrap("memberUpdate", requests.memberUpdate),
+    memberPromote: wrap("memberPromote", member, "id"),
+    auth: createCheckedAuthApi(api.auth, lifetime),
+    alarm: wrap("alarm", requests.alarm),
+    status: wrap("status", noArgument),
+    defragment: wrap("defragment", noArgument),
+    hash: wrap("hash", noArgument),
+    hashKv: wrap("hashKv", integer, "revision"),
+    snapshot: (context) => streamWhileAlive(lifetime, () => api.snapshot(requests.context(context, "snapshot: context"))),
+    moveLeader: wrap("moveLeader", member, "target"),
+    downgrade: wrap("downgrade", requests.downgrade),
   };
 }
 
-function checkedAuth(auth: AuthApi, lifetime: Lifetime): KvAuthApi {
-  const method = methodsOf(auth, lifetime);
+function createCheckedAuthApi(auth: AuthApi, lifetime: Lifetime): KvAuthApi {
+  const wrap = createMethodWrapper(auth, lifetime);
   return {
-    enable: method("enable", nothing),
-    disable: method("disable", nothing),
-    status: method("status", nothing),
-    authenticate: method("authenticate", requests.credentials),
-    userAdd: method("userAdd", requests.userAdd),
-    userGet: method("userGet", text, "name"),
-    userList: method("userList", nothing),
-    userDelete: method("userDelete", text, "name"),
-    userChangePassword: method("userChangePassword", requests.passwordChange),
-    userGrantRole: method("userGrantRole", requests.roleOfUser),
-    userRevokeRole: method("userRevokeRole", requests.roleOfUser),
-    roleAdd: method("roleAdd", text, "role"),
-    roleGet: method("roleGet", text, "role"),
-    roleList: method("roleList", nothing),
-    roleDelete: method("roleDelete", text, "role"),
-    roleGrantPermission: method("roleGrantPermission", requests.rolePermission),
-    roleRevokePermission: method("roleRevokePermission", requests.roleRange),
+    enable: wrap("enable", noArgument),
+    disable: wrap("disable", noArgument),
+    status: wrap("status", noArgument),
+    authenticate: wrap("authenticate", requests.credentials),
+    userAdd: wrap("userAdd", requests.userAdd),
+    userGet: wrap("userGet", text, "name"),
+    userList: wrap("userList", noArgument),
+    userDelete: wrap("userDelete", text, "name"),
+    userChangePassword: wrap("userChangePassword", requests.passwordChange),
+    userGrantRole: wrap("userGrantRole", requests.roleOfUser),
+    userRevokeRole: wrap("userRevokeRole", requests.roleOfUser),
+    roleAdd: wrap("roleAdd", text, "role"),
+    roleGet: wrap("roleGet", text, "role"),
+    roleList: wrap("roleList", noArgument),
+    roleDelete: wrap("roleDelete", text, "role"),
+    roleGrantPermission: wrap("roleGrantPermission", requests.rolePermission),
+    roleRevokePermission: wrap("roleRevokePermission", requests.roleRange),
   };
 }
 
-async function* chunksOf<T>(lifetime: Lifetime, open: () => AsyncIterable<T>): AsyncGenerator<T> {
+async function* streamWhileAlive<T>(lifetime: Lifetime, open: () => AsyncIterable<T>): AsyncGenerator<T> {
   const chunks = open()[Symbol.asyncIterator]();
   try {
     for (;;) {

@@ -25,14 +25,14 @@ export class Lifetime {
   /** Settles as `call` does, or rejects when the store ends. A synchronous throw also becomes a rejection. */
   async run<T>(call: () => Promise<T>): Promise<T> {
     if (this.#error !== undefined) throw this.#error;
-    let forget = (): void => {};
+    let removeListener = (): void => {};
     try {
       return await new Promise<T>((resolve, reject) => {
-        forget = this.onEnd(reject);
+        removeListener = this.onEnd(reject);
         call().then(resolve, reject);
       });
     } finally {
-      forget();
+      removeListener();
     }
   }
 }

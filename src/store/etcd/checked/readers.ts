@@ -6,36 +6,36 @@ import { type Bytes, isRecord, type LeaseId, leaseId, type MemberId, memberId, u
 /** Checks an argument and returns it in the store's own type. Throws TypeError, which names `path`. */
 export type Read<T> = (value: unknown, path: string) => T;
 
-function describe(value: unknown): string {
+function describeValue(value: unknown): string {
   if (typeof value === "string") return value.length > 40 ? "a long string" : JSON.stringify(value);
   if (typeof value === "bigint") return `${value}n`;
   if (typeof value === "function") return "a function";
   if (typeof value !== "object" || value === null) return String(value);
   return Array.isArray(value) ? "an array" : "an object";
 }
-export function refuse(path: string, expected: string, value: unknown): never {
-  throw new TypeError(`${path} must be ${expected}, not ${describe(value)}`);
+export function throwTypeError(path: string, expected: string, value: unknown): never {
+  throw new TypeError(`${path} must be ${expected}, not ${describeValue(value)}`);
 }
 
 /** Rejects lone surrogates, which have no UTF-8 encoding and would be stored as a different string. */
 export const text: Read<string> = (value, path) =>
-  typeof value === "string" && value.isWellFormed() ? value : refuse(path, "a well-formed string", value);
+  typeof value === "string" && value.isWellFormed() ? value : throwTypeError(path, "a well-formed string", value);
 
 /** Checks the tag instead of using `instanceof`, because test runners and `node:vm` have their own Uint8Array class. */
 const isBytes = (value: unknown): value is Bytes => ArrayBuffer.isView(value) && Reflect.get(value, Symbol.toStringTag) === "Uint8Array";
 export const bytes: Read<Bytes> = (value, path) => {
   if (typeof value === "string") return utf8(text(value, path));
-  return isBytes(value) ? Buffer.from(value) : refuse(path, "a string or a Uint8Array", value);
+  return isBytes(value) ? Buffer.from(value) : throwTypeError(path, "a string or a Uint8Array", value);
 };
 
-export const flag: Read<boolean> = (value, path) => (typeof value === "boolean" ? value : refuse(path, "true or false", value));
+export const flag: Read<boolean> = (value, path) => (typeof value === "boolean" ? value : throwTypeError(path, "true or false", value));
 
 export const number: Read<number> = (value, path) =>
-  typeof value === "number" && !Number.isNaN(value) ? value : refuse(path, "a number", value);
+  typeof value === "number" && !Number.isNaN(value) ? value : throwTypeError(path, "a number", value);
 
 /** Infinity and other numbers beyond 2^53 mean "unlimited", and are clamped to the largest number that the log can hold exactly. */
 export const integer: Read<number> = (value, path) => {
-  if (typeof value !== "number" || Math.trunc(value) !== value) return refuse(path, "a whole number", value);
+  if (typeof value !== "number" || Math.trunc(value) !== value) return throwTypeError(path, "a whole number", value);
   return Math.min(Math.max(value, -Number.MAX_SAFE_INTEGER), Number.MAX_SAFE_INTEGER);
 };
 
@@ -43,30 +43,30 @@ export const integer: Read<number> = (value, path) => {
 export const id: Read<bigint> = (value, path) =>
   typeof value === "bigint" && value >= -(2n ** 63n) && value < 2n ** 64n
     ? BigInt.asIntN(64, value)
-    : refuse(path, "a bigint of 64 bits, such as 1n", value);
+    : throwTypeError(path, "a bigint of 64 bits, such as 1n", value);
 export const lease: Read<LeaseId> = (value, path) => leaseId(id(value, path));
 export const member: Read<MemberId> = (value, path) => memberId(id(value, path));
 
 export const callback = <F>(value: unknown, path: string): F =>
-  typeof value === "function" ? (value as F) : refuse(path, "a function", value);
+  typeof value === "function" ? (value as F) : throwTypeError(path, "a function", value);
 
 export const oneOf =
   <const T extends string>(...choices: readonly T[]): Read<T> =>
   (value, path) =>
-    choices.find((choice) => choice === value) ?? refuse(path, choices.map((choice) => `"${choice}"`).join(" or "), value);
+    choices.find((choice) => choice === value) ?? throwTypeError(path, choices.map((choice) => `"${choice}"`).join(" or "), value);
 
 export const listOf =
   <T>(read: Read<T>): Read<readonly T[]> =>
   (value, path) =>
-    Array.isArray(value) ? Array.from(value, (item, at) => read(item, `${path}[${at}]`)) : refuse(path, "an array", value);
+    Array.isArray(value) ? Array.from(value, (item, at) => read(item, `${path}[${at}]`)) : throwTypeError(path, "an array", value);
 
-export const orElse =
+export const withDefault =
   <T, const D>(read: Read<T>, fallback: D): Read<T | D> =>
   (value, path) =>
     value === undefined ? fallback : read(value, path);
 
-export function fieldsOf(value: unknown, path: string): Readonly<Record<string, unknown>> {
-  return isRecord(value) && !ArrayBuffer.isView(value) ? value : refuse(path, "an object", value);
+export function requireObject(value: unknown, path: string): Readonly<Record<string, unknown>> {
+  return isRecord(value) && !ArrayBuffer.isView(value) ? value : throwTypeError(path, "an object", value);
 }
 
 export type Shape<T> = { readonly [K in keyof T]-?: Read<T[K]> };
@@ -78,19 +78,19 @@ export type Shape<T> = { readonly [K in keyof T]-?: Read<T[K]> };
 export function record<T>(shape: Shape<T>): Read<T> {
   const fields = Object.entries<Read<unknown>>(shape);
   return (value, path) => {
-    const input = fieldsOf(value, path);
+    const input = requireObject(value, path);
     const output: Record<string, unknown> = {};
-    let isComplete = true;
+    let usedNoDefault = true;
     for (const [name, read] of fields) {
       const field = read(input[name], `${path}.${name}`);
       if (field === undefined) continue;
       output[name] = field;
-      isComplete &&= input[name] !== undefined;
+      usedNoDefault &&= input[name] !== undefined;
     }
     for (const name of Object.keys(input)) {
       if (Object.hasOwn(shape, name) || input[name] === undefined) continue;
       const message = `${path} has no field "${name}": its fields are ${Object.keys(shape).join(", ")}`;
-      if (!isComplete) throw new TypeError(message);
+      if (!usedNoDefault) throw new TypeError(message);
       warnOnce(name, message);
     }
     return output as T;
@@ -101,9 +101,9 @@ export function record<T>(shape: Shape<T>): Read<T> {
  * Reads an options object, which may be omitted. An unknown option is rejected, because a misspelt condition would make
  * a write unconditional.
  */
-export function optionsOf<T>(shape: Shape<T>): Read<T> {
+export function optionsObject<T>(shape: Shape<T>): Read<T> {
   return (value, path) => {
-    const input = fieldsOf(value === undefined ? {} : value, path);
+    const input = requireObject(value === undefined ? {} : value, path);
     const unknown = Object.keys(input).find((name) => !Object.hasOwn(shape, name));
     if (unknown !== undefined) throw new TypeError(`${path} has no field "${unknown}": its fields are ${Object.keys(shape).join(", ")}`);
     const fields = Object.entries<Read<unknown>>(shape).map(([name, read]) => [name, read(input[name], `${path}.${name}`)]);

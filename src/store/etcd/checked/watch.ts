@@ -1,6 +1,6 @@
 import type { EtcdApi, EtcdErrorLike, WatchSink, WatchStream } from "../api/index.js";
 import type { Lifetime } from "./lifetime.js";
-import { callback, fieldsOf, id } from "./readers.js";
+import { callback, id, requireObject } from "./readers.js";
 import * as requests from "./requests.js";
 import type { KvApi, KvWatchStream } from "./types.js";
 
@@ -11,7 +11,7 @@ import type { KvApi, KvWatchStream } from "./types.js";
 export function checkedWatch(api: EtcdApi, lifetime: Lifetime): KvApi["watch"] {
   return (context, sink) => {
     const checkedContext = requests.context(context, "watch: context");
-    const { deliver, deliverAlike, closed } = fieldsOf(sink, "watch: sink");
+    const { deliver, deliverAlike, closed } = requireObject(sink, "watch: sink");
     callback(deliver, "watch: sink.deliver");
     callback(closed, "watch: sink.closed");
     if (deliverAlike !== undefined) callback(deliverAlike, "watch: sink.deliverAlike");
@@ -26,9 +26,9 @@ export function checkedWatch(api: EtcdApi, lifetime: Lifetime): KvApi["watch"] {
 class CheckedStream implements KvWatchStream {
   readonly #sink: WatchSink;
   readonly #stream: WatchStream | undefined;
-  readonly #forget: () => void = () => {};
+  readonly #removeEndListener: () => void = () => {};
   #isOpen = true;
-  #isReported = false;
+  #isCloseReported = false;
 
   constructor(sink: WatchSink, lifetime: Lifetime, open: (sink: WatchSink) => WatchStream) {
     this.#sink = sink;
@@ -37,39 +37,39 @@ class CheckedStream implements KvWatchStream {
       return;
     }
     // The optional `deliverAlike` callback delivers one response to several watch IDs.
-    const alike: WatchSink["deliverAlike"] = (response, ids) => this.#deliver(() => sink.deliverAlike?.(response, ids));
+    const deliverToMany: WatchSink["deliverAlike"] = (response, ids) => this.#deliver(() => sink.deliverAlike?.(response, ids));
     this.#stream = open({
       deliver: (response) => this.#deliver(() => sink.deliver(response)),
-      ...(sink.deliverAlike === undefined ? {} : { deliverAlike: alike }),
-      closed: (error) => this.#report(error),
+      ...(sink.deliverAlike === undefined ? {} : { deliverAlike: deliverToMany }),
+      closed: (error) => this.#reportClosed(error),
     });
-    this.#forget = lifetime.onEnd((error) => this.#fail(error));
+    this.#removeEndListener = lifetime.onEnd((error) => this.#fail(error));
   }
 
   create(request: unknown): void {
     const checked = requests.watchCreate(request, "create: request");
-    this.#open?.create(checked);
+    this.#streamIfOpen?.create(checked);
   }
   cancel(watchId: unknown): void {
     const checked = id(watchId, "cancel: watchId");
-    this.#open?.cancel(checked);
+    this.#streamIfOpen?.cancel(checked);
   }
   requestProgress(): void {
-    this.#open?.requestProgress();
+    this.#streamIfOpen?.requestProgress();
   }
   pause(): void {
-    this.#open?.pause();
+    this.#streamIfOpen?.pause();
   }
   resume(): void {
-    this.#open?.resume();
+    this.#streamIfOpen?.resume();
   }
   close(): void {
     this.#isOpen = false;
-    this.#forget();
+    this.#removeEndListener();
     this.#stream?.close();
   }
 
-  get #open(): WatchStream | undefined {
+  get #streamIfOpen(): WatchStream | undefined {
     return this.#isOpen ? this.#stream : undefined;
   }
 
@@ -86,16 +86,16 @@ class CheckedStream implements KvWatchStream {
   #fail(error: Error): void {
     this.#isOpen = false;
     queueMicrotask(() => {
-      this.#report(error);
+      this.#reportClosed(error);
       this.#stream?.close();
     });
   }
 
-  #report(error: EtcdErrorLike | undefined): void {
-    if (this.#isReported) return;
-    this.#isReported = true;
+  #reportClosed(error: EtcdErrorLike | undefined): void {
+    if (this.#isCloseReported) return;
+    this.#isCloseReported = true;
     this.#isOpen = false;
-    this.#forget();
+    this.#removeEndListener();
     try {
       this.#sink.closed(error);
     } catch (thrown) {

@@ -15,105 +15,105 @@ const WHOLE_BYTES_MAX = 4 * 1024 * 1024;
 const STEP_BYTES = 1024 * 1024;
 
 /** The fixed cost that is counted for each key, in addition to its size. */
-const KEY_BYTES = 1_024;
+const KEY_OVERHEAD_BYTES = 1_024;
 
 /** The protobuf tags (field number and wire type) of the fields that are written by hand. */
 const TAG = { kvs: 0x12, prevKv: 0x12, prevKvs: 0x1a, responses: 0x1a } as const;
 const OP_TAG = { range: 0x0a, put: 0x12, deleteRange: 0x1a, txn: 0x22 } as const;
 
 /** True if a result is too large to encode in one piece. */
-export const isLargeResult = (result: OpResult): boolean => resultBytes(result) > WHOLE_BYTES_MAX;
+export const isLargeResult = (result: OpResult): boolean => estimateResultBytes(result) > WHOLE_BYTES_MAX;
 
 /** Estimates the encoded size of a result. It stops counting above WHOLE_BYTES_MAX. */
-function resultBytes(result: OpResult): number {
+function estimateResultBytes(result: OpResult): number {
   if (result.kind === "put") return result.prevKv?.encoded?.length ?? 0;
   let bytes = 0;
   if (result.kind === "txn") {
-    for (const op of result.responses) bytes += resultBytes(op);
+    for (const op of result.responses) bytes += estimateResultBytes(op);
     return bytes;
   }
   const kvs = result.kind === "range" ? result.kvs : result.prevKvs;
-  for (let i = 0; i < kvs.length && bytes <= WHOLE_BYTES_MAX; i++) bytes += KEY_BYTES + (kvs[i]?.encoded?.length ?? 0);
+  for (let i = 0; i < kvs.length && bytes <= WHOLE_BYTES_MAX; i++) bytes += KEY_OVERHEAD_BYTES + (kvs[i]?.encoded?.length ?? 0);
   return bytes;
 }
 
 /** A message whose size is known, but whose keys are not copied yet. */
 interface Layout {
-  readonly parts: readonly (Bytes | Keys)[];
+  readonly parts: readonly (Bytes | KeyValueField)[];
   readonly size: number;
 }
-interface Keys {
+interface KeyValueField {
   readonly tag: number;
   readonly kvs: readonly KeyValue[];
 }
-interface Run {
+interface EncodingState {
   readonly meter: WorkMeter;
   /** The revision for the next operation's header. Until the first write, it is the revision before the transaction. */
   revision: number;
   readonly finalRevision: number;
 }
-const encoded = (kv: KeyValue): Bytes => kv.encoded ?? PbKeyValue.bytes(kv);
+const encodeKeyValue = (kv: KeyValue): Bytes => kv.encoded ?? PbKeyValue.bytes(kv);
 
 /** Encodes the response for a result for which `isLargeResult` is true. */
-export function* largeResultBytes(result: WithHeader<OpResult>): Steps<Bytes> {
+export function* encodeLargeResult(result: WithHeader<OpResult>): Steps<Bytes> {
   const meter = new WorkMeter(STEP_BYTES);
   const { header } = result;
-  const run = { meter, revision: header.revision - Number(hasWritten(result)), finalRevision: header.revision };
-  const { parts, size } = yield* layoutOf(result, header, run);
+  const state = { meter, revision: header.revision - Number(hasWritten(result)), finalRevision: header.revision };
+  const { parts, size } = yield* layOutResult(result, header, state);
   const out = Buffer.allocUnsafe(size);
-  let at = 0;
+  let offset = 0;
   for (const part of parts) {
     if (part instanceof Uint8Array) {
-      out.set(part, at);
-      at += part.length;
+      out.set(part, offset);
+      offset += part.length;
       continue;
     }
     for (const kv of part.kvs) {
-      const bytes = encoded(kv);
-      at = putBytesField(out, at, part.tag, bytes);
-      if (meter.spend(KEY_BYTES + bytes.length)) yield;
+      const bytes = encodeKeyValue(kv);
+      offset = putBytesField(out, offset, part.tag, bytes);
+      if (meter.spend(KEY_OVERHEAD_BYTES + bytes.length)) yield;
     }
   }
   return out;
 }
 
-function* keysLayout(head: Bytes, keys: Keys, tail: Bytes, meter: WorkMeter): Steps<Layout> {
+function* layOutKeys(head: Bytes, keys: KeyValueField, tail: Bytes, meter: WorkMeter): Steps<Layout> {
   let size = head.length + tail.length;
   for (const kv of keys.kvs) {
-    size += bytesFieldSize(encoded(kv).length);
-    if (meter.spend(KEY_BYTES)) yield;
+    size += bytesFieldSize(encodeKeyValue(kv).length);
+    if (meter.spend(KEY_OVERHEAD_BYTES)) yield;
   }
   return { parts: [head, keys, tail], size };
 }
 
-function layoutOf(result: OpResult, header: pb.ResponseHeaderInit, run: Run): Steps<Layout> {
+function layOutResult(result: OpResult, header: pb.ResponseHeaderInit, state: EncodingState): Steps<Layout> {
   switch (result.kind) {
     case "range": {
       const { kvs, more, count } = result;
-      return keysLayout(pb.RangeResponse.bytes({ header }), { tag: TAG.kvs, kvs }, pb.RangeResponse.bytes({ more, count }), run.meter);
+      return layOutKeys(pb.RangeResponse.bytes({ header }), { tag: TAG.kvs, kvs }, pb.RangeResponse.bytes({ more, count }), state.meter);
     }
     case "deleteRange": {
       const head = pb.DeleteRangeResponse.bytes({ header, deleted: result.deleted });
-      return keysLayout(head, { tag: TAG.prevKvs, kvs: result.prevKvs }, NO_BYTES, run.meter);
+      return layOutKeys(head, { tag: TAG.prevKvs, kvs: result.prevKvs }, NO_BYTES, state.meter);
     }
     case "put": {
       const kvs = result.prevKv === undefined ? [] : [result.prevKv];
-      return keysLayout(pb.PutResponse.bytes({ header }), { tag: TAG.prevKv, kvs }, NO_BYTES, run.meter);
+      return layOutKeys(pb.PutResponse.bytes({ header }), { tag: TAG.prevKv, kvs }, NO_BYTES, state.meter);
     }
     case "txn":
-      return txnLayout(result, header, run);
+      return layOutTxn(result, header, state);
   }
 }
 
 /** As in `fromTxnResult`, an operation's header has only the revision, and a nested transaction's header is empty. */
-function* txnLayout(txn: TxnResult, header: pb.ResponseHeaderInit, run: Run): Steps<Layout> {
+function* layOutTxn(txn: TxnResult, header: pb.ResponseHeaderInit, state: EncodingState): Steps<Layout> {
   const head = pb.TxnResponse.bytes({ header, succeeded: txn.succeeded });
   const parts: Layout["parts"][number][] = [head];
   let size = head.length;
   for (const op of txn.responses) {
-    if (op.kind !== "txn" && hasWritten(op)) run.revision = run.finalRevision;
-    const inner = yield* layoutOf(op, op.kind === "txn" ? {} : { revision: run.revision }, run);
-    const response = field(TAG.responses, field(OP_TAG[op.kind], inner));
+    if (op.kind !== "txn" && hasWritten(op)) state.revision = state.finalRevision;
+    const inner = yield* layOutResult(op, op.kind === "txn" ? {} : { revision: state.revision }, state);
+    const response = wrapInField(TAG.responses, wrapInField(OP_TAG[op.kind], inner));
     for (const part of response.parts) parts.push(part);
     size += response.size;
   }
@@ -121,7 +121,7 @@ function* txnLayout(txn: TxnResult, header: pb.ResponseHeaderInit, run: Run): St
 }
 
 /** Wraps a message as a length-delimited protobuf field. */
-function field(tag: number, { parts, size }: Layout): Layout {
+function wrapInField(tag: number, { parts, size }: Layout): Layout {
   const head = new Uint8Array(1 + varintSize(size));
   head[0] = tag;
   putVarint(head, 1, size);

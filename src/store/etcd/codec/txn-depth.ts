@@ -13,18 +13,18 @@ const LEVEL_BYTES_MIN = 4;
  */
 export function nestsTooDeeply({ buf, pos, len }: Reader): boolean {
   if (len - pos < TXN_DEPTH_MAX * LEVEL_BYTES_MIN) return false;
-  return exceeds(Reader.create(buf.subarray(pos, len)), len - pos, 0);
+  return exceedsDepth(Reader.create(buf.subarray(pos, len)), len - pos, 0);
 }
 
 /** Scans the message that ends at `end`. Transactions are at even depths, and their operations at odd ones. */
-function exceeds(r: Reader, end: number, depth: number): boolean {
+function exceedsDepth(reader: Reader, end: number, depth: number): boolean {
   if (depth >= 2 * TXN_DEPTH_MAX) return true;
-  const inner = depth % 2 === 0 ? BRANCH_TAGS : NESTED_TAGS;
-  while (r.pos < end) {
-    const tag = r.uint32();
+  const childTags = depth % 2 === 0 ? BRANCH_TAGS : NESTED_TAGS;
+  while (reader.pos < end) {
+    const tag = reader.uint32();
     const wireType = tag & 7;
-    if (!inner.includes(tag)) r.skipType(wireType);
-    else if (exceeds(r, r.uint32() + r.pos, depth + 1)) return true;
+    if (!childTags.includes(tag)) reader.skipType(wireType);
+    else if (exceedsDepth(reader, reader.uint32() + reader.pos, depth + 1)) return true;
   }
   return false;
 }

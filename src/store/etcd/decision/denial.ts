@@ -9,7 +9,7 @@ export interface RecordedStart {
   readonly nonce: number;
 }
 /** A start as it is sent in a hello, with the nonces of the earlier starts, newest first. */
-export interface StatedStart extends RecordedStart {
+export interface AnnouncedStart extends RecordedStart {
   readonly earlierNonces: readonly number[];
   /** True if all starts of the directory have had the same tag. */
   readonly hasOneTag?: boolean;
@@ -18,30 +18,33 @@ export interface StatedStart extends RecordedStart {
 const TAG_BITS = 16;
 
 /** The upper half of a nonce is a tag that identifies the directory and its copies. Peers of every release thus record it with the nonce. */
-export const tagOf = (nonce: number): number => nonce >>> TAG_BITS;
+export const directoryTag = (nonce: number): number => nonce >>> TAG_BITS;
 export const nextNonce = (last: number | undefined, random: number): number =>
-  last === undefined ? random : tagOf(last) * 2 ** TAG_BITS + (random % 2 ** TAG_BITS);
+  last === undefined ? random : directoryTag(last) * 2 ** TAG_BITS + (random % 2 ** TAG_BITS);
 
 /**
  * How a peer's start relates to the newest one that this member has seen of it. "continues": it is the same directory. "contradicts": that
  * directory was emptied or put back from a copy, or this one was. "unknown": there is no record, or it is too old to be listed.
  */
-export type Descent = "continues" | "contradicts" | "unknown";
+export type StartContinuity = "continues" | "contradicts" | "unknown";
 
-export function descentOf(recorded: RecordedStart | undefined, { count, nonce, earlierNonces, hasOneTag }: StatedStart): Descent {
+export function compareWithRecordedStart(
+  recorded: RecordedStart | undefined,
+  { count, nonce, earlierNonces, hasOneTag }: AnnouncedStart,
+): StartContinuity {
   if (recorded === undefined) return "unknown";
   // Otherwise an emptied directory that has restarted often enough would look like one whose recorded start is too old to be listed.
-  if (hasOneTag === true && tagOf(nonce) !== tagOf(recorded.nonce)) return "contradicts";
+  if (hasOneTag === true && directoryTag(nonce) !== directoryTag(recorded.nonce)) return "contradicts";
   if (count < recorded.count) return "contradicts";
-  const stated = [nonce, ...earlierNonces][count - recorded.count];
-  if (stated === undefined) return "unknown";
-  return stated === recorded.nonce ? "continues" : "contradicts";
+  const announcedNonce = [nonce, ...earlierNonces][count - recorded.count];
+  if (announcedNonce === undefined) return "unknown";
+  return announcedNonce === recorded.nonce ? "continues" : "contradicts";
 }
 
 /** A peer refuses this member's start, because it has seen another start of the same member. */
 export interface Denial {
   /** How the witness's own start relates to this member's record of it. "continues" proves that both come from the same bootstrap. */
-  readonly witness: Descent;
+  readonly witness: StartContinuity;
   /** True if the start that the witness has seen had this directory's tag, which also proves a common bootstrap. */
   readonly hasSeenThisDirectory: boolean;
   /** The witness is a member of this member's cluster. */
@@ -50,7 +53,7 @@ export interface Denial {
   readonly holdsNothing: boolean;
 }
 
-export type DenialVerdict =
+export type DenialDecision =
   /** If `isFinal` is set, the verdict is stored, and later starts are refused even without a witness. */
   | { readonly kind: "stop"; readonly rule: "ranBefore" | "oldCopy"; readonly isFinal: boolean }
   | { readonly kind: "goOn"; readonly rule: "otherFounding" };
@@ -60,7 +63,7 @@ export type DenialVerdict =
  * bootstrap their cluster a second time, and the two clusters then reject each other. Only a witness from the same
  * bootstrap proves that this directory is out of date.
  */
-export function judgeDenial({ witness, hasSeenThisDirectory, isListed, holdsNothing }: Denial): DenialVerdict {
+export function decideAfterDenial({ witness, hasSeenThisDirectory, isListed, holdsNothing }: Denial): DenialDecision {
   // An empty founder must not restart while its peers are down. If the histories contradict each other, either side may be the original.
   if (holdsNothing) return { kind: "stop", rule: "ranBefore", isFinal: witness !== "contradicts" };
   if (witness === "continues" || hasSeenThisDirectory) return { kind: "stop", rule: "oldCopy", isFinal: true };

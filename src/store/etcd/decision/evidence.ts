@@ -6,13 +6,13 @@ import type { Loss, Standing } from "./standing.js";
 // splitting its cluster: the flags, the data directory and the replies of peers. "Force" means --force-new-cluster. A
 // successor is a cluster that force or `trimast recover` created from this one.
 
-export interface Ids {
+export interface MemberAndClusterId {
   readonly id: MemberId;
   readonly clusterId: ClusterId;
 }
 
 /** The contents of identity.json. Every release takes the ids from it, so earlier ones start a restored directory too. */
-export interface StoredIds extends Ids {
+export interface StoredIds extends MemberAndClusterId {
   /** Set for a restored member. It is the cluster ID that the member's configuration would give a new cluster. */
   readonly founders?: ClusterId;
   /** Set by `rejoin`: the learner promotes itself when it has caught up. */
@@ -20,7 +20,7 @@ export interface StoredIds extends Ids {
 }
 
 /** A member's identity, and the members that it knows at its first start. */
-export interface Identity extends Ids {
+export interface Identity extends MemberAndClusterId {
   readonly members: readonly Member[];
   /** True for the cluster's initial members. */
   readonly founder: boolean;
@@ -28,7 +28,7 @@ export interface Identity extends Ids {
 }
 
 /** The flags or the configuration. They may be years out of date, and the ids are those that they would give a new cluster. */
-export interface Flags extends Ids {
+export interface Flags extends MemberAndClusterId {
   readonly members: readonly Member[];
   readonly peerUrls: readonly string[];
   readonly initialState: "new" | "existing";
@@ -53,9 +53,9 @@ export interface ReplacedMark {
 }
 
 /** These facts come from the directory's small files, without loading the log or the state. */
-export interface Directory {
+export interface DirectoryFacts {
   /** The member that the directory belongs to, according to its file with the Raft term and vote, or to its log. */
-  readonly owner: Ids | undefined;
+  readonly owner: MemberAndClusterId | undefined;
   readonly identityFile: StoredIds | "absent" | "damaged";
   /** True if any part of a log or a state exists, even a damaged one. */
   readonly hasData: boolean;
@@ -72,7 +72,7 @@ export interface Directory {
 }
 
 /** The result of reading the log and the state. "blank" means that an interrupted first start has left no relevant data. */
-export type Surveyed =
+export type SurveyResult =
   | { readonly kind: "blank" }
   | {
       readonly kind: "used";
@@ -111,7 +111,7 @@ export interface MemberList {
 }
 
 /** The response type of each query to a peer. */
-export interface Answers {
+export interface PeerResponses {
   readonly members: MemberList;
   /** The member list after a linearizable read, which is therefore current. Only a peer whose cluster has a quorum responds. */
   readonly quorum: MemberList;
@@ -119,23 +119,23 @@ export interface Answers {
   /** The etcd version, if etcd listens at the address. */
   readonly etcd: string;
 }
-export type Topic = keyof Answers;
+export type QueryTopic = keyof PeerResponses;
 
 /** A query to the peer at `url`. */
-export interface Question {
-  readonly topic: Topic;
+export interface PeerQuery {
+  readonly topic: QueryTopic;
   readonly url: string;
 }
 
 /** The replies so far, by topic and URL. Undefined means that the peer did not respond, which is no evidence of anything. */
-export type Replies = { readonly [T in Topic]: ReadonlyMap<string, Answers[T] | undefined> };
+export type Replies = { readonly [T in QueryTopic]: ReadonlyMap<string, PeerResponses[T] | undefined> };
 
 export interface Evidence {
   readonly flags: Flags;
-  readonly directory: Directory;
+  readonly directory: DirectoryFacts;
   readonly record: MachineRecord | undefined;
   /** These two are costly, so they are absent until a decision needs them. */
-  readonly survey?: Surveyed;
+  readonly survey?: SurveyResult;
   readonly siblings?: readonly Sibling[];
   readonly replies: Replies;
   /** False once the start has reached its time limit for waiting. */

@@ -1,11 +1,36 @@
-export { type Denial, type Descent, descentOf, judgeDenial, nextNonce, type RecordedStart, tagOf } from "./denial.js";
+export {
+  compareWithRecordedStart,
+  type Denial,
+  decideAfterDenial,
+  directoryTag,
+  nextNonce,
+  type RecordedStart,
+  type StartContinuity,
+} from "./denial.js";
 export type * from "./evidence.js";
 export { IDENTITY_FILE, REMOVED_FILE, WAL_DIRECTORY } from "./files.js";
-export { isRemovalProven, judgeNeighbours, type Neighbourhood } from "./neighbours.js";
-export type { Decision, Effect, Go, Inquiry, Refusal } from "./outcome.js";
-export { hasStarted, listsMember, listsOf, NO_REPLIES, namesOf, type PeerList, questionsTo, urlsOf } from "./peers.js";
+export { type DisconnectedVotersInput, decideOnDisconnectedVoters, isRemovalProven } from "./neighbours.js";
+export type { Decision, Effect, EvidenceRequest, Refusal, StartDecision } from "./outcome.js";
+export {
+  collectMemberLists,
+  collectPeerUrls,
+  formatPeerNames,
+  hasStarted,
+  includesMember,
+  NO_REPLIES,
+  type PeerMemberList,
+  queriesForUrls,
+} from "./peers.js";
 export { START_RULES, type StartRule } from "./rules.js";
-export { decodeStanding, encodeNextVoters, encodeStanding, isFellow, lossOf, STANDING_BYTES_MAX, type Standing } from "./standing.js";
+export {
+  classifyLoss,
+  decodeStanding,
+  encodeNextVoters,
+  encodeStanding,
+  isFromOwnCluster,
+  STANDING_BYTES_MAX,
+  type Standing,
+} from "./standing.js";
 export { decideStart } from "./start.js";
 export { type StartRefusal, StartRefused } from "./start-refused.js";
-export { succeeds, vouches } from "./succession.js";
+export { isSuccessorOf, provesOldClusterAlive } from "./succession.js";

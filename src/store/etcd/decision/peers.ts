@@ -1,7 +1,7 @@
 import type { MemberId } from "../../../lib/base/index.js";
 import type { Member } from "../api/index.js";
-import type { Evidence, MemberList, Question, Replies, Topic } from "./evidence.js";
-import type { Ask } from "./outcome.js";
+import type { Evidence, MemberList, PeerQuery, QueryTopic, Replies } from "./evidence.js";
+import type { QueryPeers } from "./outcome.js";
 import { canElect, decodeNextVoters, type Loss } from "./standing.js";
 
 // Helpers for the checks that decide whether a member may start. They build queries for peers and evaluate the replies,
@@ -11,26 +11,27 @@ import { canElect, decodeNextVoters, type Loss } from "./standing.js";
 export type Peer = Pick<Member, "name" | "peerUrls">;
 
 /** A peer's member list, with the address that returned it. */
-export interface PeerList extends MemberList {
+export interface PeerMemberList extends MemberList {
   readonly name: string;
   readonly url: string;
 }
 
 export const NO_REPLIES: Replies = { members: new Map(), quorum: new Map(), standing: new Map(), etcd: new Map() };
 
-export const urlsOf = (peers: readonly Peer[]): readonly string[] => peers.flatMap(({ peerUrls }) => peerUrls);
-export const questionsTo = (urls: readonly string[], topic: Topic): readonly Question[] =>
+export const collectPeerUrls = (peers: readonly Peer[]): readonly string[] => peers.flatMap(({ peerUrls }) => peerUrls);
+export const queriesForUrls = (urls: readonly string[], topic: QueryTopic): readonly PeerQuery[] =>
   [...new Set(urls)].map((url) => ({ topic, url }));
-export const questionsAfter = (lists: readonly PeerList[], topic: Topic): readonly Question[] => lists.map(({ url }) => ({ topic, url }));
+export const followUpQueries = (lists: readonly PeerMemberList[], topic: QueryTopic): readonly PeerQuery[] =>
+  lists.map(({ url }) => ({ topic, url }));
 
 /** Returns an inquiry for the questions that have not been sent yet, or undefined if there are none. */
-export function askUnasked(replies: Replies, ...asked: readonly (readonly Question[])[]): Ask | undefined {
-  const questions = asked.flat().filter(({ topic, url }) => !replies[topic].has(url));
+export function requestMissingReplies(replies: Replies, ...queryLists: readonly (readonly PeerQuery[])[]): QueryPeers | undefined {
+  const questions = queryLists.flat().filter(({ topic, url }) => !replies[topic].has(url));
   return questions.length === 0 ? undefined : { kind: "ask", questions };
 }
 
 /** Returns one list for each peer that has responded. */
-export function listsOf(replies: Replies, topic: "members" | "quorum", peers: readonly Peer[]): readonly PeerList[] {
+export function collectMemberLists(replies: Replies, topic: "members" | "quorum", peers: readonly Peer[]): readonly PeerMemberList[] {
   return peers.flatMap(({ name, peerUrls }) =>
     peerUrls
       .flatMap((url) => {
@@ -43,16 +44,16 @@ export function listsOf(replies: Replies, topic: "members" | "quorum", peers: re
 
 /** Returns every member that the flags or any list names, because each of these sources may be out of date. */
 export function knownPeers({ flags, replies }: Pick<Evidence, "flags" | "replies">, stored: readonly Peer[] = []): readonly Peer[] {
-  const named = [...replies.members.values()].flatMap((list) => list?.members ?? []);
+  const reportedMembers = [...replies.members.values()].flatMap((list) => list?.members ?? []);
   const seen = new Set(flags.peerUrls);
-  return [...stored, ...flags.members, ...named].flatMap(({ name, peerUrls }) => {
+  return [...stored, ...flags.members, ...reportedMembers].flatMap(({ name, peerUrls }) => {
     const unseen = peerUrls.filter((url) => !seen.has(url));
     for (const url of unseen) seen.add(url);
     return unseen.length === 0 ? [] : [{ name, peerUrls: unseen }];
   });
 }
 
-export const listsMember = ({ members }: MemberList, id: MemberId): boolean => members.some((m) => m.id === id);
+export const includesMember = ({ members }: MemberList, id: MemberId): boolean => members.some((m) => m.id === id);
 export const voterIds = (members: readonly Member[]): readonly MemberId[] => members.flatMap((m) => (m.isLearner ? [] : [m.id]));
 
 /** A member publishes its client addresses once it runs and has a leader. */
@@ -61,13 +62,13 @@ export const hasStarted = (member: Pick<Member, "clientUrls"> | undefined): bool
 /** Whether a cluster with these voters has a majority left without `lost` of them. */
 export const hasMajorityWithout = (voters: number, lost: number): boolean => voters - lost > voters / 2;
 
-export const namesOf = (lists: readonly PeerList[]): string => lists.map(({ name, url }) => name || url).join(", ");
+export const formatPeerNames = (lists: readonly PeerMemberList[]): string => lists.map(({ name, url }) => name || url).join(", ");
 
 /**
  * How the local member would take part in an election. `loss` says whether it lacks acknowledged entries, and is
  * undefined if it would not vote at all.
  */
-export interface OwnPart {
+export interface LocalVoter {
   readonly id: MemberId;
   readonly loss: Loss | undefined;
   readonly isChanging: boolean;
@@ -77,11 +78,11 @@ export interface OwnPart {
  * Whether the responding peers and the local member could elect a leader. It uses the peers' member lists, which may be
  * newer than the local one. A peer that does not report whether it lost entries runs an earlier release, and votes.
  */
-export function canElectWith(replies: Replies, lists: readonly PeerList[], own: OwnPart): boolean {
+export function canElectWith(replies: Replies, lists: readonly PeerMemberList[], own: LocalVoter): boolean {
   const losses = new Map(lists.map(({ memberId, url }) => [memberId, replies.standing.get(url)?.loss ?? "none"]));
   if (own.loss !== undefined) losses.set(own.id, own.loss);
   // A member that lost the end of its log may have lost a membership change with it, so a change that any member reports counts.
-  const stated = lists.flatMap(({ url }) => [replies.standing.get(url)?.nextVoters]).find((voters) => voters !== undefined);
-  const next = decodeNextVoters(stated ?? (own.isChanging ? "unknown" : undefined));
+  const reportedNextVoters = lists.flatMap(({ url }) => [replies.standing.get(url)?.nextVoters]).find((voters) => voters !== undefined);
+  const next = decodeNextVoters(reportedNextVoters ?? (own.isChanging ? "unknown" : undefined));
   return lists.some(({ members }) => canElect({ voters: voterIds(members), next }, losses));
 }

@@ -49,7 +49,7 @@ export function decodeStanding(bytes: Uint8Array): Standing | undefined {
  * Classifies a member's data loss. `floor` is set if its log may have been truncated below entries that it
  * acknowledged.
  */
-export function lossOf(hasState: boolean, floor: { readonly isProven: boolean } | undefined): Loss {
+export function classifyLoss(hasState: boolean, floor: { readonly isProven: boolean } | undefined): Loss {
   if (!hasState || floor?.isProven) return "proven";
   return floor === undefined ? "none" : "possible";
 }
@@ -69,5 +69,7 @@ export function canElect(electorate: Electorate, losses: ReadonlyMap<MemberId, L
  * Whether the report comes from this member's cluster. A peer that was started with --force-new-cluster has the same
  * cluster ID, but no longer lists this member.
  */
-export const isFellow = (own: { readonly id: bigint; readonly clusterId: bigint }, standing: Standing | undefined): standing is Standing =>
-  standing?.clusterId === hexId(own.clusterId) && standing.memberIds.includes(hexId(own.id));
+export const isFromOwnCluster = (
+  own: { readonly id: bigint; readonly clusterId: bigint },
+  standing: Standing | undefined,
+): standing is Standing => standing?.clusterId === hexId(own.clusterId) && standing.memberIds.includes(hexId(own.id));

@@ -1,11 +1,19 @@
 import { hexId } from "../../../lib/base/index.js";
-import { objectToBirth, objectToEarlierLife } from "./birth.js";
-import type { Evidence, Identity, Surveyed } from "./evidence.js";
-import { decideForce, objectToSpentForce } from "./force.js";
-import { identify } from "./identity.js";
-import { type Decision, type Effect, type Objection, refuse } from "./outcome.js";
-import { askUnasked, canElectWith, knownPeers, listsOf, questionsAfter, questionsTo, urlsOf } from "./peers.js";
-import { isFellow } from "./standing.js";
+import { checkFirstStart, checkNotStartedBefore } from "./birth.js";
+import type { Evidence, Identity, SurveyResult } from "./evidence.js";
+import { checkForceNotRepeated, decideForce } from "./force.js";
+import { resolveIdentity } from "./identity.js";
+import { type CheckResult, type Decision, type Effect, refuse } from "./outcome.js";
+import {
+  canElectWith,
+  collectMemberLists,
+  collectPeerUrls,
+  followUpQueries,
+  knownPeers,
+  queriesForUrls,
+  requestMissingReplies,
+} from "./peers.js";
+import { isFromOwnCluster } from "./standing.js";
 
 /**
  * Decides, without doing I/O, whether a member bootstraps a cluster ("birth"), joins one, restarts, forces a new
@@ -16,32 +24,32 @@ export function decideStart(evidence: Evidence): Decision {
   const { flags, directory } = evidence;
   const mayForce = flags.forceNewCluster && !directory.hasForceActed;
   if (directory.isRemoved && !mayForce) return refuse({ rule: "removed" });
-  const identified = identify(evidence);
+  const identified = resolveIdentity(evidence);
   if (identified.kind !== "identified") return identified;
-  const decision = decideAs(identified.identity, evidence, mayForce);
+  const decision = decideWithIdentity(identified.identity, evidence, mayForce);
   if (decision.kind === "refuse" || !("effects" in decision)) return decision;
   return { ...decision, effects: [...identified.effects, ...decision.effects] };
 }
 
-function decideAs(identity: Identity, evidence: Evidence, mayForce: boolean): Decision {
+function decideWithIdentity(identity: Identity, evidence: Evidence, mayForce: boolean): Decision {
   const { flags, directory, survey } = evidence;
-  const hasTraces = directory.hasData || directory.owner !== undefined;
-  const lostData = directory.hasData ? undefined : objectToEarlierLife(identity, evidence);
-  if (lostData !== undefined) return lostData;
-  if (hasTraces && !directory.hasLog && survey === undefined) return { kind: "survey", identity };
-  if (!hasTraces || survey?.kind === "blank") {
+  const wasUsedBefore = directory.hasData || directory.owner !== undefined;
+  const lostDataCheck = directory.hasData ? undefined : checkNotStartedBefore(identity, evidence);
+  if (lostDataCheck !== undefined) return lostDataCheck;
+  if (wasUsedBefore && !directory.hasLog && survey === undefined) return { kind: "survey", identity };
+  if (!wasUsedBefore || survey?.kind === "blank") {
     const effects: readonly Effect[] = flags.forceNewCluster ? [{ kind: "warnOfIdleForce" }] : [];
-    return objectToBirth(identity, evidence) ?? { kind: identity.founder ? "birth" : "join", identity, effects };
+    return checkFirstStart(identity, evidence) ?? { kind: identity.founder ? "birth" : "join", identity, effects };
   }
-  const older = objectToOlderDirectory(identity, evidence);
-  if (older !== undefined) return older;
+  const restoreCheck = checkNotFromBeforeRestore(identity, evidence);
+  if (restoreCheck !== undefined) return restoreCheck;
   if (mayForce) return decideForce(identity, evidence);
   if (directory.wasEmptied) return refuse({ rule: "ranBefore", id: identity.id, says: "directory" });
-  return objectToSpentForce(identity, evidence) ?? objectToAbsentLog(identity, evidence) ?? restartUnlessReplaced(identity, evidence);
+  return checkForceNotRepeated(identity, evidence) ?? checkMissingLog(identity, evidence) ?? restartUnlessReplaced(identity, evidence);
 }
 
 /** Refuses a directory from before a restore that was put back next to restored ones. Putting all of them back is allowed. */
-function objectToOlderDirectory(identity: Identity, { directory, record, siblings }: Evidence): Objection {
+function checkNotFromBeforeRestore(identity: Identity, { directory, record, siblings }: Evidence): CheckResult {
   const recorded = record?.clusterId;
   // With a wrong configuration the log is not of this cluster, and the member reports that.
   if (recorded === undefined || recorded === hexId(identity.clusterId) || directory.owner?.clusterId !== identity.clusterId)
@@ -55,7 +63,7 @@ function objectToOlderDirectory(identity: Identity, { directory, record, sibling
  * Lets a member whose log is missing start only if a leader can refill the log. Once a new log has been created,
  * putting the old one back no longer helps, and if a majority did that, no leader could be elected safely.
  */
-function objectToAbsentLog(identity: Identity, evidence: Evidence): Objection {
+function checkMissingLog(identity: Identity, evidence: Evidence): CheckResult {
   const { directory, survey } = evidence;
   // If the directory cannot be opened at all, the member reports that more specific error itself.
   if (directory.hasLog || survey?.kind !== "used" || survey.loss === undefined) return undefined;
@@ -64,7 +72,7 @@ function objectToAbsentLog(identity: Identity, evidence: Evidence): Objection {
   if (directory.hasLogDisk) return refusal;
   const others = (survey.members ?? identity.members).filter(({ id }) => id !== identity.id);
   if (others.every(({ isLearner }) => isLearner)) return survey.lacksEntries ? refusal : undefined;
-  const leader = findLeader(identity, evidence, survey);
+  const leader = checkLeaderAvailable(identity, evidence, survey);
   if (leader !== "none") return leader;
   return evidence.mayWait ? { kind: "wait", rule: "logAbsent" } : refusal;
 }
@@ -73,15 +81,26 @@ function objectToAbsentLog(identity: Identity, evidence: Evidence): Objection {
  * Returns undefined if there is a leader or one can be elected, and "none" if not. If a peer has a torn write, the
  * election needs this member's vote. A peer that is waiting for its own log does not respond.
  */
-function findLeader(identity: Identity, evidence: Evidence, survey: Extract<Surveyed, { kind: "used" }>): Objection | "none" {
+function checkLeaderAvailable(
+  identity: Identity,
+  evidence: Evidence,
+  survey: Extract<SurveyResult, { kind: "used" }>,
+): CheckResult | "none" {
   const { replies } = evidence;
   const peers = knownPeers(evidence, survey.members);
-  const lists = listsOf(replies, "members", peers).filter(({ clusterId }) => clusterId === identity.clusterId);
-  const ask = askUnasked(replies, questionsTo(urlsOf(peers), "members"), questionsAfter(lists, "standing"));
-  if (ask !== undefined) return ask;
+  const lists = collectMemberLists(replies, "members", peers).filter(({ clusterId }) => clusterId === identity.clusterId);
+  const pendingQueries = requestMissingReplies(
+    replies,
+    queriesForUrls(collectPeerUrls(peers), "members"),
+    followUpQueries(lists, "standing"),
+  );
+  if (pendingQueries !== undefined) return pendingQueries;
   if (canElectWith(replies, lists, { id: identity.id, loss: "proven", isChanging: false })) return undefined;
   // A leader that was elected before a peer's loss can fill the log too.
-  return askUnasked(replies, questionsAfter(lists, "quorum")) ?? (listsOf(replies, "quorum", peers).length > 0 ? undefined : "none");
+  return (
+    requestMissingReplies(replies, followUpQueries(lists, "quorum")) ??
+    (collectMemberLists(replies, "quorum", peers).length > 0 ? undefined : "none")
+  );
 }
 
 /**
@@ -91,10 +110,10 @@ function findLeader(identity: Identity, evidence: Evidence, survey: Extract<Surv
 function restartUnlessReplaced(identity: Identity, { directory, replies }: Evidence): Decision {
   const effects: Effect[] = [];
   for (const mark of directory.replacedBy) {
-    const ask = askUnasked(replies, questionsTo(mark.urls, "standing"));
-    if (ask !== undefined) return ask;
+    const pendingQueries = requestMissingReplies(replies, queriesForUrls(mark.urls, "standing"));
+    if (pendingQueries !== undefined) return pendingQueries;
     const standings = mark.urls.map((url) => replies.standing.get(url));
-    const witness = standings.find((standing) => isFellow(identity, standing) && standing.overruled.includes(mark.id));
+    const witness = standings.find((standing) => isFromOwnCluster(identity, standing) && standing.overruled.includes(mark.id));
     if (witness === undefined) return refuse({ rule: "replaced", mark });
     effects.push({ kind: "overrule", id: mark.id, by: witness.name });
   }

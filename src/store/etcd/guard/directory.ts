@@ -1,6 +1,6 @@
 import { clusterId, memberId } from "../../../lib/base/index.js";
 import { hasSegments, readIdentity, WalCorrupt, type WalIdentity } from "../../wal/index.js";
-import { type Directory, type Identity, lossOf, REMOVED_FILE, type Surveyed, WAL_DIRECTORY } from "../decision/index.js";
+import { classifyLoss, type DirectoryFacts, type Identity, REMOVED_FILE, type SurveyResult, WAL_DIRECTORY } from "../decision/index.js";
 import { FORCED_FILE, loggedMembers, planOpen, readPromise, removedBy, surveyMember } from "../member/index.js";
 import { readIdentityFile } from "./identity-file.js";
 import { readReplacedMarks } from "./marks.js";
@@ -10,7 +10,7 @@ import type { GuardParts } from "./ports.js";
 // cheap and always runs; `surveyDirectory` loads the log and the state, and runs only if the decision needs it.
 
 /** Reads a few small files, and changes nothing. */
-export async function readDirectory(parts: GuardParts): Promise<Directory> {
+export async function readDirectory(parts: GuardParts): Promise<DirectoryFacts> {
   const { disk } = parts.host;
   const [names, { record }, identityFile, hasLog] = await Promise.all([
     disk.list("."),
@@ -33,18 +33,18 @@ export async function readDirectory(parts: GuardParts): Promise<Directory> {
   };
 }
 
-async function readLogOwner({ host, flags }: GuardParts, isNeeded: boolean): Promise<WalIdentity | undefined> {
+async function readLogOwner({ host, flags }: GuardParts, isOwnerRequired: boolean): Promise<WalIdentity | undefined> {
   try {
     return await readIdentity(host.disk, WAL_DIRECTORY);
   } catch (error) {
     // If the flags name the member, it opens the log itself and keeps what is readable.
-    if (error instanceof WalCorrupt && !isNeeded && flags.initialState === "new" && !flags.identityFromData) return undefined;
+    if (error instanceof WalCorrupt && !isOwnerRequired && flags.initialState === "new" && !flags.identityFromData) return undefined;
     throw error;
   }
 }
 
 /** Reads the log and the state as an ordinary start would. */
-export async function surveyDirectory(parts: GuardParts, identity: Identity): Promise<Surveyed> {
+export async function surveyDirectory(parts: GuardParts, identity: Identity): Promise<SurveyResult> {
   const { findings, wal, store, state, founders } = await surveyMember(parts.surveyParts(identity), {
     hooks: { onQuotaExceeded: () => {} },
   });
@@ -53,12 +53,18 @@ export async function surveyDirectory(parts: GuardParts, identity: Identity): Pr
   if (plan.kind === "bootstrap") return { kind: "blank" };
   const members = state?.members.list();
   const entries = "runs" in findings.log ? findings.log.runs.flatMap((run) => run.entries) : [];
-  const later = entries.filter(({ index }) => index > (state?.appliedIndex ?? 0));
+  const unappliedEntries = entries.filter(({ index }) => index > (state?.appliedIndex ?? 0));
   // Without a state the member replays its log, which begins with the founders.
-  const first = state === undefined ? (founders?.list() ?? []) : [];
-  const used = { kind: "used", members, logged: [...first, ...loggedMembers(later)] } as const;
-  if (plan.kind === "refuse") return { ...used, loss: undefined, isChanging: false, lacksEntries: true };
+  const initialMembers = state === undefined ? (founders?.list() ?? []) : [];
+  const usedDirectory = { kind: "used", members, logged: [...initialMembers, ...loggedMembers(unappliedEntries)] } as const;
+  if (plan.kind === "refuse") return { ...usedDirectory, loss: undefined, isChanging: false, lacksEntries: true };
   const isChanging = plan.entries.some(({ kind, index }) => kind === "membership" && index > plan.hardState.commit);
   const gone = removedBy(plan.entries.filter(({ index }) => index <= plan.hardState.commit));
-  return { ...used, gone, loss: lossOf(plan.state !== "snapshot", plan.floor), isChanging, lacksEntries: plan.floor !== undefined };
+  return {
+    ...usedDirectory,
+    gone,
+    loss: classifyLoss(plan.state !== "snapshot", plan.floor),
+    isChanging,
+    lacksEntries: plan.floor !== undefined,
+  };
 }

@@ -1,5 +1,5 @@
-export { MEMBER_LIST_PATH, STANDING_PATH } from "./asker.js";
 export { listMembers, StartGuard } from "./guard.js";
 export { readIdentityFile, writeIdentity } from "./identity-file.js";
-export type { GuardParts, Machine, PeerCalls, Wording } from "./ports.js";
-export type { Rival } from "./succession.js";
+export { MEMBER_LIST_PATH, STANDING_PATH } from "./peer-client.js";
+export type { GuardParts, Machine, MessageContext, PeerCalls } from "./ports.js";
+export type { CompetingCluster } from "./succession.js";

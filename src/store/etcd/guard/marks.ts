@@ -7,24 +7,24 @@ import type { GuardParts } from "./ports.js";
 // it must hold while it is unreachable, so it is stored as a marker file in the member's directory: `replaced-<id>`
 // keeps the member from starting, and `overruled-<id>` lets it run anyway.
 
-const MARKS = { replaced: /^replaced-([0-9a-f]{1,16})$/, overruled: /^overruled-([0-9a-f]{1,16})$/ } as const;
-type Verdict = keyof typeof MARKS;
+const MARK_PATTERNS = { replaced: /^replaced-([0-9a-f]{1,16})$/, overruled: /^overruled-([0-9a-f]{1,16})$/ } as const;
+type MarkKind = keyof typeof MARK_PATTERNS;
 
-export const marksIn = (names: readonly string[], verdict: Verdict): readonly string[] =>
-  names.flatMap((name) => MARKS[verdict].exec(name)?.[1] ?? []);
+export const findMarkedIds = (fileNames: readonly string[], kind: MarkKind): readonly string[] =>
+  fileNames.flatMap((name) => MARK_PATTERNS[kind].exec(name)?.[1] ?? []);
 
 /** A mark has the reason on its first line, and then the peers' URLs. Overruled marks are left out. */
-export function readReplacedMarks(disk: Disk, names: readonly string[]): Promise<readonly ReplacedMark[]> {
-  const overruled = marksIn(names, "overruled");
+export function readReplacedMarks(disk: Disk, fileNames: readonly string[]): Promise<readonly ReplacedMark[]> {
+  const overruled = findMarkedIds(fileNames, "overruled");
   const read = async (id: string): Promise<ReplacedMark> => {
     const [what = "", ...lines] = utf8Text((await disk.readFile(`replaced-${id}`)) ?? new Uint8Array()).split("\n");
     return { id, what, urls: lines.filter((line) => URL.canParse(line)) };
   };
-  return Promise.all(marksIn(names, "replaced").flatMap((id) => (overruled.includes(id) ? [] : [read(id)])));
+  return Promise.all(findMarkedIds(fileNames, "replaced").flatMap((id) => (overruled.includes(id) ? [] : [read(id)])));
 }
 
 /** Never rejects, because a full disk must not change the decision. */
-export async function writeMark({ disk, log }: GuardParts["host"], name: `${Verdict}-${string}`, lines: readonly string[]): Promise<void> {
+export async function writeMark({ disk, log }: GuardParts["host"], name: `${MarkKind}-${string}`, lines: readonly string[]): Promise<void> {
   try {
     await disk.replaceFile(name, utf8(`${lines.join("\n")}\n`));
   } catch (error) {

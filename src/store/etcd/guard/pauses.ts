@@ -4,7 +4,7 @@ import type { Clock, Timer } from "../../../lib/host/index.js";
  * Timers for the polling loops of `StartGuard`. After `stop` no wait resolves, so the loops halt and do not keep the
  * process alive.
  */
-export class Pauses {
+export class StoppableTimers {
   readonly #clock: Clock;
   readonly #timers = new Set<Timer>();
   #isStopped = false;

@@ -1,27 +1,27 @@
 import { hexId, type MemberId } from "../../../lib/base/index.js";
 import type { Member } from "../api/index.js";
 import {
+  collectMemberLists,
+  collectPeerUrls,
+  type DisconnectedVotersInput,
+  decideOnDisconnectedVoters,
+  formatPeerNames,
   hasStarted,
+  includesMember,
   isRemovalProven,
-  judgeNeighbours,
-  listsMember,
-  listsOf,
-  type Neighbourhood,
   NO_REPLIES,
-  namesOf,
-  type PeerList,
-  questionsTo,
+  type PeerMemberList,
+  queriesForUrls,
   StartRefused,
-  urlsOf,
 } from "../decision/index.js";
 import type { StoreMember } from "../member/index.js";
-import type { Asker } from "./asker.js";
-import type { Pauses } from "./pauses.js";
-import type { Identified } from "./ports.js";
+import type { StoppableTimers } from "./pauses.js";
+import type { PeerQueryClient } from "./peer-client.js";
+import type { IdentifiedGuardParts } from "./ports.js";
 import type { Succession } from "./succession.js";
 
 /** How long unresponsive peers may delay a start. Later checks wait longer. */
-const FIRST_ANSWER_MS_MAX = 2_000;
+const START_CHECK_TIMEOUT_MS = 2_000;
 const FIRST_DIALS_POLL_MS = 10;
 const CHECK_EVERY_MS = 2_000;
 const REMOVAL_CHECK_EVERY_MS = 1_000;
@@ -31,8 +31,8 @@ const LEADERLESS_CHECKS_MAX = 5;
 export interface WatchParts {
   readonly member: StoreMember;
   readonly succession: Succession;
-  readonly asker: Asker;
-  readonly pauses: Pauses;
+  readonly asker: PeerQueryClient;
+  readonly pauses: StoppableTimers;
 }
 
 /**
@@ -41,22 +41,22 @@ export interface WatchParts {
  * cluster that each --force-new-cluster begins.
  */
 export class PeerWatch {
-  readonly #start: Identified;
-  readonly #with: WatchParts;
+  readonly #guardParts: IdentifiedGuardParts;
+  readonly #deps: WatchParts;
   /** Addresses and cluster IDs that have already been logged. */
   readonly #reported = new Set<string>();
   /** The members that came from another bootstrap at the last check. */
   #suspects: readonly MemberId[] = [];
 
-  constructor(start: Identified, parts: WatchParts) {
-    this.#start = start;
-    this.#with = parts;
+  constructor(start: IdentifiedGuardParts, parts: WatchParts) {
+    this.#guardParts = start;
+    this.#deps = parts;
   }
 
   /** Runs before clients are served. Rejects with StartRefused. */
   async checkAtStart(): Promise<void> {
-    const { member, pauses } = this.#with;
-    const endMs = member.nowMs() + FIRST_ANSWER_MS_MAX;
+    const { member, pauses } = this.#deps;
+    const endMs = member.nowMs() + START_CHECK_TIMEOUT_MS;
     // A peer reports its incarnation, and this member's removal, in its response to the first dial.
     const isDialling = (): boolean => member.peers.views().some(({ state, dials }) => state === "dialling" && dials === 1);
     while (isDialling() && member.nowMs() < endMs) await pauses.wait(FIRST_DIALS_POLL_MS);
@@ -66,25 +66,25 @@ export class PeerWatch {
   /** Resolves when the member has stopped. Rejects with StartRefused. */
   async keepChecking(): Promise<void> {
     for (;;) {
-      await this.#with.pauses.wait(CHECK_EVERY_MS);
-      if (this.#with.member.stopped) return;
-      this.#reportOtherFounding();
+      await this.#deps.pauses.wait(CHECK_EVERY_MS);
+      if (this.#deps.member.stopped) return;
+      this.#reportSecondBootstrap();
       await this.#check({ isStarting: false });
     }
   }
 
   /** Resolves when a member that was notified of its removal should stop, with true if the removal is final. `Succession` handles forced removals. */
   async awaitRemoval(): Promise<boolean> {
-    const { member, succession, pauses } = this.#with;
-    const { host, wording } = this.#start;
+    const { member, succession, pauses } = this.#deps;
+    const { host, wording } = this.#guardParts;
     let isReported = false;
-    for (let leaderless = 0; leaderless < LEADERLESS_CHECKS_MAX; await pauses.wait(REMOVAL_CHECK_EVERY_MS)) {
+    for (let leaderlessChecks = 0; leaderlessChecks < LEADERLESS_CHECKS_MAX; await pauses.wait(REMOVAL_CHECK_EVERY_MS)) {
       if (member.stopped) return false;
       const isForced = succession.pollForce();
-      if (member.state.members.wasRemoved(member.id) || isRemovalProven(this.#removal())) return true;
+      if (member.state.members.wasRemoved(member.id) || isRemovalProven(this.#collectRemovalReports())) return true;
       if (isForced) continue;
-      leaderless = member.status.leader === 0n ? leaderless + 1 : 0;
-      if (leaderless > 0 || isReported) continue;
+      leaderlessChecks = member.status.leader === 0n ? leaderlessChecks + 1 : 0;
+      if (leaderlessChecks > 0 || isReported) continue;
       isReported = true;
       host.log.error("a peer has removed this member, but the other members have not: the cluster may be split, keep this data directory", {
         fix: "stop the master that was started with --force-new-cluster, and add it to this cluster again",
@@ -96,59 +96,67 @@ export class PeerWatch {
   }
 
   #voters(): readonly Member[] {
-    return this.#with.member.state.members.list().filter(({ isLearner }) => !isLearner);
+    return this.#deps.member.state.members.list().filter(({ isLearner }) => !isLearner);
   }
 
-  #removal(): Pick<Neighbourhood, "voters" | "removedBy"> {
+  #collectRemovalReports(): Pick<DisconnectedVotersInput, "voters" | "removedBy"> {
     const voters = this.#voters();
-    const views = this.#with.member.peers.views();
+    const views = this.#deps.member.peers.views();
     return { voters, removedBy: voters.flatMap(({ id }) => (views.some((view) => view.id === id && view.saysRemoved) ? [id] : [])) };
   }
 
-  async #check({ isStarting, listMs }: { readonly isStarting: boolean; readonly listMs?: number }): Promise<void> {
-    const { member, succession, asker } = this.#with;
-    const { identity } = this.#start;
-    const linked = new Set(member.peers.views().flatMap((view) => (view.up ? [view.id] : [])));
-    const unlinked = this.#voters().filter(({ id }) => id !== member.id && !linked.has(id));
-    let replies = await asker.gather(NO_REPLIES, questionsTo(urlsOf(unlinked), "members"), listMs);
+  async #check({ isStarting, listMs: listTimeoutMs }: { readonly isStarting: boolean; readonly listMs?: number }): Promise<void> {
+    const { member, succession, asker } = this.#deps;
+    const { identity } = this.#guardParts;
+    const connected = new Set(member.peers.views().flatMap((view) => (view.up ? [view.id] : [])));
+    const disconnected = this.#voters().filter(({ id }) => id !== member.id && !connected.has(id));
+    let replies = await asker.queryAll(NO_REPLIES, queriesForUrls(collectPeerUrls(disconnected), "members"), listTimeoutMs);
     // Masters that return after a force or a recovery may be a majority, and must not continue as a second cluster.
     succession.pollForce();
-    const lists = listsOf(replies, "members", unlinked);
-    const strangers = lists.filter((list) => list.clusterId !== identity.clusterId || !listsMember(list, identity.id));
-    await Promise.all(strangers.map((list) => succession.meet(list)));
+    const lists = collectMemberLists(replies, "members", disconnected);
+    const listsWithoutSelf = lists.filter((list) => list.clusterId !== identity.clusterId || !includesMember(list, identity.id));
+    await Promise.all(listsWithoutSelf.map((list) => succession.exchangeStandings(list)));
     for (;;) {
       // One handshake carries both the incarnation and the removal, and it can arrive at any await, so the two are read together.
-      const [isForceKnown, removal] = [succession.pollForce(), this.#removal()];
-      await succession.settled();
+      const [isForceKnown, removal] = [succession.pollForce(), this.#collectRemovalReports()];
+      await succession.waitForDecisions();
       const isDispensable = member.denials.holdsNothing || this.#isFreshlyRestored();
-      const verdict = judgeNeighbours({ ...removal, identity, isDispensable, isStarting: isStarting && !isForceKnown, replies });
-      if (verdict.kind === "goOn") return this.#reportForeign(verdict.foreign);
-      if (verdict.kind === "ask") {
-        replies = await asker.gather(replies, verdict.questions);
+      const decision = decideOnDisconnectedVoters({
+        ...removal,
+        identity,
+        isDispensable,
+        isStarting: isStarting && !isForceKnown,
+        replies,
+      });
+      if (decision.kind === "goOn") return this.#reportForeign(decision.foreign);
+      if (decision.kind === "ask") {
+        replies = await asker.queryAll(replies, decision.questions);
         continue;
       }
-      this.#start.onRule?.(verdict.rule);
-      throw verdict.rule === "leftBehind" ? this.#leftBehindError(verdict.by) : this.#otherClusterError(verdict.foreign, verdict.working);
+      this.#guardParts.onRule?.(decision.rule);
+      throw decision.rule === "leftBehind"
+        ? this.#leftBehindError(decision.by)
+        : this.#otherClusterError(decision.foreign, decision.working);
     }
   }
 
   #isFreshlyRestored(): boolean {
-    const { identity } = this.#start;
-    return identity.isRestored && !hasStarted(this.#with.member.state.members.get(identity.id));
+    const { identity } = this.#guardParts;
+    return identity.isRestored && !hasStarted(this.#deps.member.state.members.get(identity.id));
   }
 
-  #leftBehindError(by: readonly PeerList[]): StartRefused {
-    const { name, rejoinFix } = this.#start.wording;
+  #leftBehindError(by: readonly PeerMemberList[]): StartRefused {
+    const { name, rejoinFix } = this.#guardParts.wording;
     return new StartRefused({
       reason: "otherCluster",
-      what: `${namesOf(by)} went on without ${name}: it was removed, or --force-new-cluster was used there`,
-      fix: `${rejoinFix}. If the force was a mistake, stop ${namesOf(by)} and start this master again`,
+      what: `${formatPeerNames(by)} went on without ${name}: it was removed, or --force-new-cluster was used there`,
+      fix: `${rejoinFix}. If the force was a mistake, stop ${formatPeerNames(by)} and start this master again`,
     });
   }
 
-  #otherClusterError(foreign: readonly PeerList[], working: PeerList): StartRefused {
-    const { identity, wording } = this.#start;
-    const clusters = `${namesOf(foreign)}: cluster ${hexId(working.clusterId)}; ${wording.dataDir}: cluster ${hexId(identity.clusterId)}`;
+  #otherClusterError(foreign: readonly PeerMemberList[], working: PeerMemberList): StartRefused {
+    const { identity, wording } = this.#guardParts;
+    const clusters = `${formatPeerNames(foreign)}: cluster ${hexId(working.clusterId)}; ${wording.dataDir}: cluster ${hexId(identity.clusterId)}`;
     if (this.#isFreshlyRestored()) {
       const what = `this master was restored, and the others run another cluster (${clusters})`;
       const fix = `stop them and restore the same backup there, with the same flags; or, to keep their data instead: ${wording.rejoinFix}`;
@@ -158,15 +166,15 @@ export class PeerWatch {
     return new StartRefused({ reason: "otherCluster", what, fix: wording.rejoinFix });
   }
 
-  #reportForeign(foreign: readonly PeerList[]): void {
-    const { identity, flags, wording, host } = this.#start;
+  #reportForeign(foreign: readonly PeerMemberList[]): void {
+    const { identity, flags, wording, host } = this.#guardParts;
     for (const { name, url, clusterId, members } of foreign) {
       const key = `${url} ${clusterId}`;
       if (this.#reported.has(key)) continue;
       this.#reported.add(key);
-      const knowsUs = members.some((m) => m.peerUrls.some((one) => flags.peerUrls.includes(one)) && hasStarted(m));
-      const isOlder = !identity.isRestored && !knowsUs && members.some(hasStarted);
-      const fix = isOlder
+      const listsThisMember = members.some((m) => m.peerUrls.some((one) => flags.peerUrls.includes(one)) && hasStarted(m));
+      const isOtherClusterOlder = !identity.isRestored && !listsThisMember && members.some(hasStarted);
+      const fix = isOtherClusterOlder
         ? `if that cluster is the right one, ${wording.dataDir} holds a second one, or data from before a restore. Stop this master, then: ${wording.rejoinFix}`
         : "if that peer has data from before a restore, or founded a cluster by mistake, stop it and add it to this cluster again";
       const clusters = { "its-cluster": hexId(clusterId), "our-cluster": hexId(identity.clusterId) };
@@ -175,10 +183,10 @@ export class PeerWatch {
   }
 
   /** An empty member or an old copy stops as soon as it is refused, so only a peer that is still there after two checks is a second cluster. */
-  #reportOtherFounding(): void {
-    const { member, succession } = this.#with;
+  #reportSecondBootstrap(): void {
+    const { member, succession } = this.#deps;
     const denied = member.peers.views().flatMap(({ id, isDenied }) => (isDenied ? [id] : []));
-    const suspects = [...new Set([...denied, ...member.denials.otherFounding])];
+    const suspects = [...new Set([...denied, ...member.denials.peersFromOtherBootstrap])];
     for (const id of suspects.filter((one) => this.#suspects.includes(one)))
       succession.report({ kind: "founding", at: member.state.members.get(id)?.name || hexId(id) });
     this.#suspects = suspects;

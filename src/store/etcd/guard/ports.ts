@@ -15,9 +15,9 @@ export interface PeerCall {
 
 /** Single requests to a peer's port, which need no established Raft connection. Neither method rejects. */
 export interface PeerCalls {
-  ask(url: string, call: PeerCall): Promise<Bytes | { readonly why: string }>;
+  request(url: string, call: PeerCall): Promise<Bytes | { readonly why: string }>;
   /** Resolves with undefined unless etcd listens at the URL. */
-  askEtcdVersion(url: string, timeoutMs: number): Promise<string | undefined>;
+  fetchEtcdVersion(url: string, timeoutMs: number): Promise<string | undefined>;
 }
 
 /**
@@ -49,7 +49,7 @@ export interface Machine {
 }
 
 /** Supplies the commands and paths for error messages, which depend on the kind of cluster. */
-export interface Wording {
+export interface MessageContext {
   readonly name: string;
   readonly dataDir: string;
   /** Returns the path of a file in the member's directory, as it would be typed in a shell. */
@@ -68,7 +68,7 @@ export interface GuardParts {
   readonly times: Times;
   readonly calls: PeerCalls;
   readonly machine: Machine;
-  readonly wording: Wording;
+  readonly wording: MessageContext;
   /** Returns the parts that read the directory as that member would, without force. */
   surveyParts(identity: Identity): SurveyParts;
   /** The simulator injects bugs here. Default: `decideStart`. */
@@ -82,6 +82,6 @@ export interface GuardParts {
 }
 
 /** The guard's parts once the member's identity is known. */
-export interface Identified extends GuardParts {
+export interface IdentifiedGuardParts extends GuardParts {
   readonly identity: Identity;
 }

@@ -1,7 +1,7 @@
 import { hexId, type MemberId, unreachable } from "../../../lib/base/index.js";
 import { IDENTITY_FILE, type Refusal, StartRefused } from "../decision/index.js";
-import { type Advised, CannotRecover, emptiedRefusal, FORCED_FILE, WrongDirectory } from "../member/index.js";
-import type { GuardParts, Wording } from "./ports.js";
+import { type Advised, CannotRecover, createEmptiedDirectoryError, FORCED_FILE, WrongDirectory } from "../member/index.js";
+import type { GuardParts, MessageContext } from "./ports.js";
 
 // Builds the errors that an operator sees when a member refuses to start. Each says what was found and how to fix it. A
 // master is one control-plane process, which contains one store member.
@@ -23,11 +23,11 @@ export class CannotJoin extends Error {
 
 export const FORCE_FLAG = "--force-new-cluster";
 
-type Of<R extends Refusal["rule"]> = Extract<Refusal, { readonly rule: R }>;
+type RefusalByRule<R extends Refusal["rule"]> = Extract<Refusal, { readonly rule: R }>;
 type Parts = Pick<GuardParts, "flags" | "wording">;
 
 /** Turns a refusal into an error. `lastPeerError` is the error of the last request to a peer that got no response. */
-export function errorOf(refusal: Refusal, parts: Parts, silence: string | undefined): Error {
+export function createRefusalError(refusal: Refusal, parts: Parts, lastPeerError: string | undefined): Error {
   const { name, dataDir, rejoinFix, pathOf } = parts.wording;
   switch (refusal.rule) {
     case "removed":
@@ -49,9 +49,9 @@ export function errorOf(refusal: Refusal, parts: Parts, silence: string | undefi
     case "otherClusterExists":
       return otherClusterError(refusal, parts);
     case "notAdded":
-      return notAddedError(refusal, parts, silence);
+      return notAddedError(refusal, parts, lastPeerError);
     case "logAbsent":
-      return new CannotRecover("logAbsent", "the log is missing", advised(refusal.id, parts));
+      return new CannotRecover("logAbsent", "the log is missing", adviceContext(refusal.id, parts));
     case "olderDirectory": {
       const { own, sibling } = refusal;
       const what = `${dataDir} holds data of cluster ${hexId(own.clusterId)}, from before a restore or from elsewhere; ${sibling.directory} belongs to cluster ${hexId(sibling.clusterId)}`;
@@ -74,12 +74,12 @@ export function errorOf(refusal: Refusal, parts: Parts, silence: string | undefi
   }
 }
 
-const advised = (id: MemberId, { flags, wording }: Parts): Advised => ({ ...wording, id, advertisePeerUrls: flags.peerUrls });
+const adviceContext = (id: MemberId, { flags, wording }: Parts): Advised => ({ ...wording, id, advertisePeerUrls: flags.peerUrls });
 
-function ranBeforeError({ id, says }: Of<"ranBefore">, parts: Parts): Error {
+function ranBeforeError({ id, says }: RefusalByRule<"ranBefore">, parts: Parts): Error {
   const { name, dataDir, rejoinFix } = parts.wording;
   if (says === "machine") return parts.wording.ranBefore();
-  if (says === "directory") return emptiedRefusal(advised(id, parts));
+  if (says === "directory") return createEmptiedDirectoryError(adviceContext(id, parts));
   if (says === "peer") {
     // The message starts like etcd's.
     const what = `member ${hexId(id)} has already been bootstrapped, but ${dataDir} holds no data`;
@@ -89,7 +89,7 @@ function ranBeforeError({ id, says }: Of<"ranBefore">, parts: Parts): Error {
   return new StartRefused({ reason: "lostData", what: `${name} was restored into ${dataDir}, but its log is gone`, fix });
 }
 
-function otherClusterError({ at, clusterId }: Of<"otherClusterExists">, { flags, wording: { name, rejoinFix } }: Parts): Error {
+function otherClusterError({ at, clusterId }: RefusalByRule<"otherClusterExists">, { flags, wording: { name, rejoinFix } }: Parts): Error {
   if ("url" in at) {
     const what = `${at.name} at ${at.url} is a member of cluster ${hexId(clusterId)} already: ${name} would found a second one`;
     return new StartRefused({ reason: "otherCluster", what, fix: rejoinFix });
@@ -101,16 +101,22 @@ function otherClusterError({ at, clusterId }: Of<"otherClusterExists">, { flags,
   return new StartRefused({ reason: "otherCluster", what, fix });
 }
 
-function notAddedError({ lists }: Of<"notAdded">, { flags, wording: { name } }: Parts, silence: string | undefined): Error {
+function notAddedError(
+  { lists }: RefusalByRule<"notAdded">,
+  { flags, wording: { name } }: Parts,
+  lastPeerError: string | undefined,
+): Error {
   const urls = flags.peerUrls.join();
   const add = `add it first (etcdctl member add ${name} --peer-urls=${urls})`;
   if (lists === "current") return new CannotJoin(`the cluster has no member at ${urls}: ${add}`);
   if (lists === "stale")
     return new CannotJoin(`the reachable members have no quorum, and do not agree on a new member at ${urls}: start the others, or ${add}`);
-  return new CannotJoin(`no member of the cluster answers, so ${name} cannot join (${silence}): start them, or correct their addresses`);
+  return new CannotJoin(
+    `no member of the cluster answers, so ${name} cannot join (${lastPeerError}): start them, or correct their addresses`,
+  );
 }
 
-function quorumNotLostError({ finding, names }: Of<"quorumNotLost">, { name, rejoinFix, pathOf }: Wording): Error {
+function quorumNotLostError({ finding, names }: RefusalByRule<"quorumNotLost">, { name, rejoinFix, pathOf }: MessageContext): Error {
   if (finding === "goesOnWithout")
     return new StartRefused({
       reason: "force",
@@ -122,7 +128,7 @@ function quorumNotLostError({ finding, names }: Of<"quorumNotLost">, { name, rej
   return new StartRefused({ reason: "force", what: `${FORCE_FLAG}: ${why} (${names})`, fix });
 }
 
-export function replacedError({ rejoinFix, pathOf }: Wording, id: string, what: string): StartRefused {
+export function replacedError({ rejoinFix, pathOf }: MessageContext, id: string, what: string): StartRefused {
   return new StartRefused({
     reason: "otherCluster",
     what: `${what}. This member's data is older, and has been kept`,

@@ -1,46 +1,46 @@
 import { hexId } from "../../../lib/base/index.js";
 import type { Member } from "../api/index.js";
 import {
+  classifyLoss,
   decodeStanding,
   encodeNextVoters,
   encodeStanding,
-  isFellow,
-  listsMember,
-  lossOf,
-  namesOf,
-  type PeerList,
+  formatPeerNames,
+  includesMember,
+  isFromOwnCluster,
+  isSuccessorOf,
+  type PeerMemberList,
+  provesOldClusterAlive,
   type Standing,
-  succeeds,
-  vouches,
 } from "../decision/index.js";
 import type { StoreMember } from "../member/index.js";
-import { type Asker, STANDING_MS_MAX } from "./asker.js";
 import { writeMark } from "./marks.js";
-import type { Identified } from "./ports.js";
+import { type PeerQueryClient, STANDING_TIMEOUT_MS } from "./peer-client.js";
+import type { IdentifiedGuardParts } from "./ports.js";
 import { replacedError } from "./refusals.js";
 
 /** Another cluster is still reported for this long after the last contact with it. */
-const RIVAL_SILENT_MS_MAX = 10_000;
-const RIVALS_MAX = 16;
+const COMPETITOR_EXPIRY_MS = 10_000;
+const COMPETITORS_MAX = 16;
 
 /** A member of a second cluster: a successor of this one, its predecessor, or another bootstrap with the same ID. */
-export interface Rival {
+export interface CompetingCluster {
   readonly kind: "successor" | "predecessor" | "founding";
   readonly at: string;
 }
 
-const CHOOSE = "unless this is a drill, stop the masters of one cluster, and add them to the other";
-const SPLITS = {
-  successor: { what: "a cluster that was created from this one is also running", fix: CHOOSE },
-  predecessor: { what: "the cluster that this one replaces is still running", fix: CHOOSE },
+const CHOOSE_ONE_CLUSTER_FIX = "unless this is a drill, stop the masters of one cluster, and add them to the other";
+const SPLIT_MESSAGES = {
+  successor: { what: "a cluster that was created from this one is also running", fix: CHOOSE_ONE_CLUSTER_FIX },
+  predecessor: { what: "the cluster that this one replaces is still running", fix: CHOOSE_ONE_CLUSTER_FIX },
   founding: {
     what: "it was founded twice, and both have taken writes",
     fix: "find the members that started with an empty directory, and stop them. Then mount their disks, or add them as new members",
   },
-} as const satisfies Record<Rival["kind"], { readonly what: string; readonly fix: string }>;
+} as const satisfies Record<CompetingCluster["kind"], { readonly what: string; readonly fix: string }>;
 
 /** A cluster that was created from this one by force or by `recover`. */
-interface Descendant {
+interface SuccessorCluster {
   readonly id: string;
   /** One of that cluster's masters. */
   readonly at: string;
@@ -57,18 +57,21 @@ interface Descendant {
 export class Succession {
   /** Rejects with StartRefused when this master must stop. */
   readonly replaced: Promise<never>;
-  readonly #start: Identified;
+  readonly #guardParts: IdentifiedGuardParts;
   readonly #member: StoreMember;
-  readonly #asker: Asker;
+  readonly #asker: PeerQueryClient;
   readonly #overruled: Set<string>;
   /** The decisions that are pending or have stopped the master, by the successor's ID. */
-  readonly #judging = new Map<string, Promise<void>>();
-  readonly #rivals = new Map<string, Rival & { readonly heardMs: number }>();
+  readonly #decisions = new Map<string, Promise<void>>();
+  readonly #rivals = new Map<string, CompetingCluster & { readonly heardMs: number }>();
   #stop: (error: unknown) => void = () => {};
-  #hasHeardOfForce = false;
+  #hasSeenForcedSuccessor = false;
 
-  constructor(start: Identified, parts: { readonly member: StoreMember; readonly asker: Asker; readonly overruled: readonly string[] }) {
-    this.#start = start;
+  constructor(
+    start: IdentifiedGuardParts,
+    parts: { readonly member: StoreMember; readonly asker: PeerQueryClient; readonly overruled: readonly string[] },
+  ) {
+    this.#guardParts = start;
     this.#member = parts.member;
     this.#asker = parts.asker;
     this.#overruled = new Set(parts.overruled);
@@ -78,48 +81,48 @@ export class Succession {
     this.replaced.catch(() => {});
   }
 
-  get rivals(): readonly Rival[] {
+  get rivals(): readonly CompetingCluster[] {
     return [...this.#rivals.values()].filter((rival) => this.#isRecent(rival)).map(({ kind, at }) => ({ kind, at }));
   }
-  get isInDoubt(): boolean {
-    return this.#judging.size > 0;
+  get hasPendingDecision(): boolean {
+    return this.#decisions.size > 0;
   }
   /** Resolves when all decisions so far allow this master to keep running. */
-  async settled(): Promise<void> {
-    await Promise.all(this.#judging.values());
+  async waitForDecisions(): Promise<void> {
+    await Promise.all(this.#decisions.values());
   }
 
   /** Processes the incarnations received in handshakes. Returns true if a forced successor has ever responded to this process. */
   pollForce(): boolean {
     const { successor } = this.#member.incarnation;
-    if (successor === undefined) return this.#hasHeardOfForce;
+    if (successor === undefined) return this.#hasSeenForcedSuccessor;
     const at = this.#member.state.members.get(successor.member)?.name || hexId(successor.member);
-    this.#hasHeardOfForce = true;
-    this.#judge({ id: hexId(successor.id), at, madeBy: "force", ageMs: successor.ageMs });
+    this.#hasSeenForcedSuccessor = true;
+    this.#decideOnSuccessor({ id: hexId(successor.id), at, madeBy: "force", ageMs: successor.ageMs });
     return true;
   }
 
   /** Serves STANDING_PATH. */
-  async answer(request: Uint8Array): Promise<Uint8Array> {
-    const [own, theirs] = [await this.standing(), decodeStanding(request)];
-    if (theirs !== undefined) this.#hear(theirs, own);
+  async serveStanding(request: Uint8Array): Promise<Uint8Array> {
+    const [own, theirs] = [await this.buildStanding(), decodeStanding(request)];
+    if (theirs !== undefined) this.#processStanding(theirs, own);
     return encodeStanding({ ...own, overruled: [...this.#overruled] });
   }
 
   /** Exchanges standings with a master that does not belong to this cluster, or no longer does. */
-  async meet(peer: PeerList): Promise<Standing | undefined> {
-    const { machine, identity } = this.#start;
-    const own = await this.standing().catch(() => undefined);
-    const theirs = own && (await this.#asker.standing(peer.url, own));
-    if (own !== undefined && theirs !== undefined) this.#hear(theirs, own);
+  async exchangeStandings(peer: PeerMemberList): Promise<Standing | undefined> {
+    const { machine, identity } = this.#guardParts;
+    const own = await this.buildStanding().catch(() => undefined);
+    const theirs = own && (await this.#asker.fetchStanding(peer.url, own));
+    if (own !== undefined && theirs !== undefined) this.#processStanding(theirs, own);
     if (theirs?.recovery === undefined && machine.isRecoveredId(peer.clusterId, identity.clusterId))
-      this.#judge({ id: hexId(peer.clusterId), at: namesOf([peer]), madeBy: "recover", ageMs: undefined });
+      this.#decideOnSuccessor({ id: hexId(peer.clusterId), at: formatPeerNames([peer]), madeBy: "recover", ageMs: undefined });
     return theirs;
   }
 
-  async standing(): Promise<Standing> {
+  async buildStanding(): Promise<Standing> {
     const member = this.#member;
-    const { machine, identity, wording, host } = this.#start;
+    const { machine, identity, wording, host } = this.#guardParts;
     const record = await machine.readRecovery(member);
     const quorumAgeMs = member.quorum.ageMs;
     return {
@@ -127,7 +130,7 @@ export class Succession {
       clusterId: hexId(identity.clusterId),
       memberIds: member.state.members.list().map(({ id }) => hexId(id)),
       quorumAgeMs,
-      loss: lossOf(member.hasState, member.raft.floor()),
+      loss: classifyLoss(member.hasState, member.raft.floor()),
       overruled: [...this.#overruled],
       // A clock that was set back cannot make the cluster younger than its quorum.
       recovery: record && { ancestors: record.ancestors, ageMs: Math.max(quorumAgeMs, host.clock.wallMs() - record.beganWallMs) },
@@ -136,61 +139,66 @@ export class Succession {
     };
   }
 
-  report(rival: Rival): void {
+  report(rival: CompetingCluster): void {
     for (const [key, existing] of this.#rivals) if (!this.#isRecent(existing)) this.#rivals.delete(key);
     const key = `${rival.kind} ${rival.at}`;
     if (!this.#rivals.has(key)) {
-      if (this.#rivals.size >= RIVALS_MAX) return;
-      const { what, fix } = SPLITS[rival.kind];
-      this.#start.host.log.error(`the cluster may be split: ${what}`, { at: rival.at, fix });
+      if (this.#rivals.size >= COMPETITORS_MAX) return;
+      const { what, fix } = SPLIT_MESSAGES[rival.kind];
+      this.#guardParts.host.log.error(`the cluster may be split: ${what}`, { at: rival.at, fix });
     }
     this.#rivals.set(key, { ...rival, heardMs: this.#member.nowMs() });
   }
 
   #isRecent({ heardMs }: { readonly heardMs: number }): boolean {
-    return this.#member.nowMs() - heardMs <= RIVAL_SILENT_MS_MAX;
+    return this.#member.nowMs() - heardMs <= COMPETITOR_EXPIRY_MS;
   }
 
-  #hear(theirs: Standing, own: Standing): void {
+  #processStanding(theirs: Standing, own: Standing): void {
     const { incarnations = [] } = this.#member.incarnation.describeTo(this.#member.id);
     // A cluster from an earlier recovery test also keeps running next to a real recovery, and must not take over its load balancer's address.
     const isAncestor = theirs.recovery === undefined || own.recovery?.ancestors.includes(theirs.clusterId) === true;
     const ownIds = [...(isAncestor ? [own.clusterId] : []), ...incarnations.map(({ id = 0n }) => hexId(id))];
     if (ownIds.some((id) => theirs.overruled.includes(id))) this.report({ kind: "predecessor", at: theirs.name });
     // A member without a state lacks the record of its own recovery.
-    if (succeeds(theirs, own) && this.#member.hasState && this.#start.machine.trustsRecoveries())
-      this.#judge({ id: theirs.clusterId, at: theirs.name, madeBy: "recover", ageMs: theirs.recovery?.ageMs });
+    if (isSuccessorOf(theirs, own) && this.#member.hasState && this.#guardParts.machine.trustsRecoveries())
+      this.#decideOnSuccessor({ id: theirs.clusterId, at: theirs.name, madeBy: "recover", ageMs: theirs.recovery?.ageMs });
   }
 
-  #judge(descendant: Descendant): void {
-    const { id, ageMs: successorAgeMs } = descendant;
-    if (this.#judging.has(id) || this.#member.stopped) return;
+  #decideOnSuccessor(successorCluster: SuccessorCluster): void {
+    const { id, ageMs: successorAgeMs } = successorCluster;
+    if (this.#decisions.has(id) || this.#member.stopped) return;
     const own = { quorumAgeMs: this.#member.quorum.ageMs, successorAgeMs, hasOverruled: this.#overruled.has(id) };
-    if (vouches(own)) {
-      void this.#overrule(descendant);
+    if (provesOldClusterAlive(own)) {
+      void this.#keepRunningDespite(successorCluster);
       return;
     }
-    const verdict = this.#askFellows(descendant).then(() => {
-      this.#judging.delete(id);
+    const decision = this.#consultOwnCluster(successorCluster).then(() => {
+      this.#decisions.delete(id);
     });
-    this.#judging.set(id, verdict);
-    verdict.catch(this.#stop);
+    this.#decisions.set(id, decision);
+    decision.catch(this.#stop);
   }
 
   /** Uses requests to the peer port, because a member that has just started has no links yet. */
-  async #askFellows(descendant: Descendant): Promise<void> {
-    const [start, member, heardMs] = [this.#start, this.#member, this.#member.nowMs()];
-    const { id, ageMs } = descendant;
+  async #consultOwnCluster(successorCluster: SuccessorCluster): Promise<void> {
+    const [start, member, heardMs] = [this.#guardParts, this.#member, this.#member.nowMs()];
+    const { id, ageMs } = successorCluster;
     const urls = member.state.members.list().flatMap((m) => (m.id === member.id ? [] : m.peerUrls));
-    const ask = async (url: string): Promise<boolean> => {
-      const peer = await this.#asker.standing(url);
+    const confirmsOldCluster = async (url: string): Promise<boolean> => {
+      const peer = await this.#asker.fetchStanding(url);
       const successorAgeMs = ageMs === undefined ? undefined : ageMs + member.nowMs() - heardMs;
-      return isFellow(start.identity, peer) && vouches({ ...peer, successorAgeMs, hasOverruled: peer.overruled.includes(id) });
+      return (
+        isFromOwnCluster(start.identity, peer) &&
+        provesOldClusterAlive({ ...peer, successorAgeMs, hasOverruled: peer.overruled.includes(id) })
+      );
     };
-    const isVouchedFor = (await Promise.all([...urls.map(ask), ageMs !== undefined && this.#isLedByEarlierRelease()])).includes(true);
+    const mayKeepRunning = (
+      await Promise.all([...urls.map(confirmsOldCluster), ageMs !== undefined && this.#isLedByEarlierRelease()])
+    ).includes(true);
     if (member.stopped) return;
-    if (isVouchedFor) return this.#overrule(descendant);
-    const what = describe(descendant, start.wording.name);
+    if (mayKeepRunning) return this.#keepRunningDespite(successorCluster);
+    const what = describeReplacement(successorCluster, start.wording.name);
     start.onRule?.("replaced");
     if (ageMs !== undefined) await writeMark(start.host, `replaced-${id}`, [what, ...urls]);
     throw replacedError(start.wording, id, what);
@@ -201,31 +209,36 @@ export class Succession {
    * their upgrade.
    */
   async #isLedByEarlierRelease(): Promise<boolean> {
-    const { identity } = this.#start;
+    const { identity } = this.#guardParts;
     const asker = this.#asker;
     const voters = this.#member.state.members.list().filter(({ isLearner }) => !isLearner);
-    const isEarlierAndLed = async (url: string): Promise<boolean> => {
+    const isEarlierReleaseWithLeader = async (url: string): Promise<boolean> => {
       // A master serves its standing before its member list, so one that serves only the list runs an earlier release.
-      if ((await asker.list(url, "members", STANDING_MS_MAX)) === undefined || (await asker.standing(url)) !== undefined) return false;
-      const quorumList = await asker.list(url, "quorum");
-      return quorumList?.clusterId === identity.clusterId && listsMember(quorumList, identity.id);
+      if (
+        (await asker.fetchMemberList(url, "members", STANDING_TIMEOUT_MS)) === undefined ||
+        (await asker.fetchStanding(url)) !== undefined
+      )
+        return false;
+      const quorumList = await asker.fetchMemberList(url, "quorum");
+      return quorumList?.clusterId === identity.clusterId && includesMember(quorumList, identity.id);
     };
-    const atAnyUrl = async ({ peerUrls }: Member): Promise<boolean> => (await Promise.all(peerUrls.map(isEarlierAndLed))).includes(true);
+    const atAnyUrl = async ({ peerUrls }: Member): Promise<boolean> =>
+      (await Promise.all(peerUrls.map(isEarlierReleaseWithLeader))).includes(true);
     const answers = await Promise.all(voters.filter(({ id }) => id !== identity.id).map(atAnyUrl));
     return answers.filter(Boolean).length > voters.length / 2;
   }
 
   /** Without the successor's age the decision is a guess, and is not stored. */
-  async #overrule({ id, at, ageMs }: Descendant): Promise<void> {
+  async #keepRunningDespite({ id, at, ageMs }: SuccessorCluster): Promise<void> {
     this.report({ kind: "successor", at });
     if (ageMs === undefined || this.#overruled.has(id)) return;
     this.#overruled.add(id);
-    this.#start.onRule?.("keptQuorum");
-    await writeMark(this.#start.host, `overruled-${id}`, [`this cluster goes on beside that of ${at}`]);
+    this.#guardParts.onRule?.("keptQuorum");
+    await writeMark(this.#guardParts.host, `overruled-${id}`, [`this cluster goes on beside that of ${at}`]);
   }
 }
 
-const describe = ({ madeBy, at }: Descendant, name: string): string =>
+const describeReplacement = ({ madeBy, at }: SuccessorCluster, name: string): string =>
   madeBy === "force"
     ? `${at} went on without ${name}: --force-new-cluster was used`
     : `the cluster was recovered without ${name}, and goes on at ${at}`;

@@ -1,18 +1,18 @@
 import type { Clock } from "../../../lib/host/index.js";
 
 export interface BackoffLimits {
-  readonly firstMs: number;
-  readonly msMax: number;
+  readonly initialDelayMs: number;
+  readonly maxDelayMs: number;
   /** After this long without a failure, the next one counts as the first. */
-  readonly forgetMs: number;
+  readonly resetAfterMs: number;
 }
 
 /** A delay that doubles with each consecutive failure. The first failure causes no delay. */
 export class Backoff {
   readonly #clock: Clock;
   readonly #limits: BackoffLimits;
-  #failedMs = Number.NEGATIVE_INFINITY;
-  #pauseMs = 0;
+  #lastFailureMs = Number.NEGATIVE_INFINITY;
+  #delayMs = 0;
 
   constructor(clock: Clock, limits: BackoffLimits) {
     this.#clock = clock;
@@ -20,13 +20,13 @@ export class Backoff {
   }
 
   get remainingMs(): number {
-    return Math.max(0, this.#failedMs + this.#pauseMs - this.#clock.monotonicMs());
+    return Math.max(0, this.#lastFailureMs + this.#delayMs - this.#clock.monotonicMs());
   }
 
-  failed(): void {
-    const { firstMs, msMax, forgetMs } = this.#limits;
+  recordFailure(): void {
+    const { initialDelayMs, maxDelayMs, resetAfterMs } = this.#limits;
     const nowMs = this.#clock.monotonicMs();
-    this.#pauseMs = nowMs - this.#failedMs > forgetMs ? 0 : Math.min(msMax, Math.max(firstMs, 2 * this.#pauseMs));
-    this.#failedMs = nowMs;
+    this.#delayMs = nowMs - this.#lastFailureMs > resetAfterMs ? 0 : Math.min(maxDelayMs, Math.max(initialDelayMs, 2 * this.#delayMs));
+    this.#lastFailureMs = nowMs;
   }
 }

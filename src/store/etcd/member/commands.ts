@@ -17,7 +17,7 @@ import {
   toPut,
 } from "../codec/index.js";
 import { AUTH_COMMAND_KINDS, AUTH_DECODERS, authBodyOf } from "./auth-commands.js";
-import { SPEAKS } from "./versions.js";
+import { SUPPORTED_CLUSTER_VERSION } from "./versions.js";
 
 /** What the log can hold. The row's number is stored: never reuse one. */
 export const COMMAND_KINDS = {
@@ -192,9 +192,9 @@ export function decodeEnvelope(data: Bytes): Envelope {
 
 export function decodeBody(envelope: Envelope): LogCommand {
   const decode = DECODERS[envelope.kind];
-  if (envelope.version > SPEAKS || decode === undefined) {
+  if (envelope.version > SUPPORTED_CLUSTER_VERSION || decode === undefined) {
     throw new CommandTooNew(
-      `log entry of command format ${envelope.version}, kind ${envelope.kind}: this program speaks format ${SPEAKS}; run the newer version`,
+      `log entry of command format ${envelope.version}, kind ${envelope.kind}: this program speaks format ${SUPPORTED_CLUSTER_VERSION}; run the newer version`,
     );
   }
   const put = envelope.kind === COMMAND_KINDS.put ? simplePut(envelope.data, envelope.bodyFrom, envelope.bodyTo) : undefined;

@@ -105,9 +105,9 @@ export const SNAPSHOT_RESENDS_MAX = 2;
 /** A live receiver may need this long for one chunk, because it acknowledges the last one only after installing the snapshot. */
 export const SNAPSHOT_CHUNK_MS_MAX = 600_000;
 /** The leader's backoff after a snapshot was refused. It is short, because a receiver that is not ready refuses the first chunk. */
-export const SNAPSHOT_BACKOFF = { firstMs: 500, msMax: 5_000, forgetMs: 60_000 };
+export const SNAPSHOT_BACKOFF = { initialDelayMs: 500, maxDelayMs: 5_000, resetAfterMs: 60_000 };
 /** A member's backoff after it failed to write a snapshot or found its state damaged. Each attempt may transfer the whole store. */
-export const REPAIR_BACKOFF = { firstMs: 1_000, msMax: 120_000, forgetMs: 1_800_000 };
+export const REPAIR_BACKOFF = { initialDelayMs: 1_000, maxDelayMs: 120_000, resetAfterMs: 1_800_000 };
 
 /** How often expired leases are revoked, and how many at a time. etcd uses 500 ms and 16. */
 export const LEASE_SCAN_MS = 500;

@@ -18,7 +18,7 @@ import { REPAIR_BACKOFF, ROUND_TRIP_EVERY_MS, SLOW_SYNC_MS, SWEEP_MS, TUNING } f
 import { LogWriter } from "./log-writer.js";
 import { Loop } from "./loop.js";
 import { promote } from "./membership/cluster.js";
-import { finishUpgrade, LimitsKeeper, ownLimits, upgradeBlockers } from "./membership/cluster-version.js";
+import { finishUpgrade, LimitsReplicator, ownLimits, upgradeBlockers } from "./membership/cluster-version.js";
 import { Incarnation } from "./membership/incarnation.js";
 import { QuorumWatch } from "./membership/quorum.js";
 import { Removal } from "./membership/removal.js";
@@ -38,9 +38,9 @@ import { Denials } from "./start/denials.js";
 import type { PromiseFile } from "./start/promise.js";
 import { Repair } from "./start/repair.js";
 import { PeerStarts } from "./start/starts.js";
-import { type Opened, openParts } from "./start/startup.js";
+import { type OpenedStorage, openStorage } from "./start/startup.js";
 import type { StateStore } from "./state-store.js";
-import { type Times, timesOf } from "./times.js";
+import { deriveTimeouts, type Times } from "./times.js";
 import { Turn, type TurnParts } from "./turn.js";
 import { Chores } from "./upkeep/chores.js";
 import { Compaction } from "./upkeep/compaction.js";
@@ -48,10 +48,10 @@ import { otherHistory, refuseOtherData } from "./upkeep/corruption.js";
 import { Handover } from "./upkeep/handover.js";
 import { Health } from "./upkeep/health.js";
 import { QuotaAlarm } from "./upkeep/quota-alarm.js";
-import { Distance } from "./upkeep/round-trips.js";
-import { answerSpotCheck, SpotCheck } from "./upkeep/spot-check.js";
+import { RoundTripMonitor } from "./upkeep/round-trips.js";
+import { SpotCheck, serveSpotCheck } from "./upkeep/spot-check.js";
 import { addUpkeep } from "./upkeep/upkeep.js";
-import { SPEAKS } from "./versions.js";
+import { SUPPORTED_CLUSTER_VERSION } from "./versions.js";
 
 /** Decisions of the member itself are not subject to users' permissions. */
 const AS_ROOT: CallContext = { user: ROOT };
@@ -92,8 +92,8 @@ export class StoreMember {
   readonly #turn: Turn;
   readonly #repair: Repair;
   readonly #handover: Handover;
-  readonly #distance: Distance;
-  readonly #limits: LimitsKeeper;
+  readonly #distance: RoundTripMonitor;
+  readonly #limits: LimitsReplicator;
   readonly #spotCheck: SpotCheck;
   readonly #sender: SnapshotSender;
   readonly #receiver: SnapshotReceiver;
@@ -105,15 +105,15 @@ export class StoreMember {
   #lastHeader: ResponseHeader | undefined;
   #listener: { close(): Promise<void> } | undefined;
 
-  private constructor(parts: MemberParts, opened: Opened) {
+  private constructor(parts: MemberParts, opened: OpenedStorage) {
     const { host, config, tuning = TUNING } = parts;
     const { clock, log } = host;
     const { state, raft, store, wal, promise, hooks } = opened;
     const { counters } = this;
     const fatal = (error: unknown): void => this.#fatal(error);
-    const failed = (error: unknown): void => this.#repair.failed(error);
+    const failed = (error: unknown): void => this.#repair.handleStateError(error);
     const origin = originOf(host.random);
-    hooks.onQuotaExceeded = () => this.#quota.exceeded();
+    hooks.onQuotaExceeded = () => this.#quota.onQuotaExceeded();
     store.onFailure = failed;
     this.parts = parts;
     this.state = state;
@@ -123,7 +123,7 @@ export class StoreMember {
     this.#wal = wal;
     this.#promise = promise;
     this.#starts = new PeerStarts(promise, fatal);
-    this.times = timesOf(config);
+    this.times = deriveTimeouts(config);
     this.reads = new Reads(this.times.readRetryMs, host.random.uint32());
     this.lessor = new Lessor(clock, this.times, tuning.leaseCheckpointMs);
     this.gate = new Gate(this);
@@ -137,7 +137,7 @@ export class StoreMember {
     this.#writer = this.#createWriter(fatal);
     this.health = new Health(this, this.#writer, log);
     this.#handover = new Handover(this, this.health, loop);
-    this.#distance = new Distance(this, loop);
+    this.#distance = new RoundTripMonitor(this, loop);
     this.quorum = new QuorumWatch(this);
     this.incarnation = new Incarnation(this, opened.lineage, fatal);
     this.denials = new Denials(this, { promise, isBirth: opened.isBirth, halt: () => this.#halt() });
@@ -157,7 +157,7 @@ export class StoreMember {
     const backoff = new Backoff(clock, REPAIR_BACKOFF);
     this.#receiver = new SnapshotReceiver({ backend: store, disk: host.disk, log, backoff, onRule: parts.onRule, offer, fatal });
     this.#repair = new Repair({ ...base, backoff, stateLost: (error) => this.#stateLost(error) });
-    this.#limits = new LimitsKeeper(this);
+    this.#limits = new LimitsReplicator(this);
     this.#spotCheck = new SpotCheck(this, () => this.#stepAside());
   }
 
@@ -217,7 +217,7 @@ export class StoreMember {
       log: host.log,
       self: config.id,
       clusterId: config.clusterId,
-      speaks: SPEAKS,
+      speaks: SUPPORTED_CLUSTER_VERSION,
       answerMs: this.times.answerMs,
       clusterVersion: () => this.state.members.clusterVersion,
       limits: ownLimits(config),
@@ -243,7 +243,7 @@ export class StoreMember {
         },
         unreachable: (peer) => this.#loop.enqueue({ kind: "unreachable", peer }),
         removed: () => this.#removal.learn(),
-        denied: (by, witness) => this.denials.hear(by, witness),
+        denied: (by, witness) => this.denials.handleDenial(by, witness),
         secondProcess: () => this.parts.onRule?.("secondProcessRefused"),
         call: (_from, call) => answerCall(this, call),
         snapshotChunk: (_from, chunk) => this.#receiver.chunk(chunk),
@@ -264,7 +264,7 @@ export class StoreMember {
         this.#loop.wake();
       },
       compacted: () => this.#compaction.start(),
-      noSpaceDisarmed: () => this.#quota.disarmed(),
+      noSpaceDisarmed: () => this.#quota.cancelPending(),
       tokens: {
         assign: (token, user) => this.gate.tokens.assign(token, user, this.nowMs()),
         forgetUser: (user) => this.gate.tokens.forgetUser(user),
@@ -275,7 +275,7 @@ export class StoreMember {
 
   /** Opens log and backend, rebuilds the state, listens, and starts the loop. Rejects if what is stored does not fit together. */
   static async open(parts: MemberParts): Promise<StoreMember> {
-    const opened = await openParts(parts);
+    const opened = await openStorage(parts);
     const member = new StoreMember(parts, opened);
     try {
       await member.#start();
@@ -337,7 +337,7 @@ export class StoreMember {
   }
   /** The cluster's version, the newest version that this release supports, and the members that block the upgrade. */
   get versions(): { readonly cluster: number; readonly newest: number; readonly blockers: readonly string[] } {
-    return { cluster: this.state.members.version, newest: SPEAKS, blockers: upgradeBlockers(this) };
+    return { cluster: this.state.members.version, newest: SUPPORTED_CLUSTER_VERSION, blockers: upgradeBlockers(this) };
   }
   /** See `HealthPort.isBusy`. */
   get isBusy(): boolean {
@@ -462,7 +462,7 @@ export class StoreMember {
   }
   spotCheckHere(call: Call): AnswerInit {
     if (!this.hasState) throw new EtcdError("unhealthy");
-    return answerSpotCheck(this.state, call);
+    return serveSpotCheck(this.state, call);
   }
   /** Raises the cluster's version to this release's. Resolves with false if it already has that version. Rejects with UpgradeRefused. */
   finishUpgrade(): Promise<boolean> {
@@ -537,7 +537,7 @@ export class StoreMember {
 
   async #handOver(): Promise<void> {
     if (!this.isLeader) return;
-    const heir = this.#handover.heir();
+    const heir = this.#handover.pickTransferee();
     if (heir === undefined) return;
     this.parts.host.log.info("handing over the leadership", { to: hexId(heir), why: "the member stops" });
     const done = new Promise<void>((resolve) => {
@@ -599,7 +599,7 @@ export class StoreMember {
   /** Called when this member's data differs from that of its peers. */
   #stepAside(): void {
     this.#watches.endAll(new EtcdError("corrupt"));
-    const heir = this.#handover.heir();
+    const heir = this.#handover.pickTransferee();
     if (heir !== undefined) this.transferLeadership(heir);
   }
 

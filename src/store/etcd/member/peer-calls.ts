@@ -6,7 +6,7 @@ import { HASH_RECORDS } from "./limits.js";
 import type { MemberParts } from "./options.js";
 import type { ClockPort, LeadershipPort, StatePort } from "./ports.js";
 import { type RenewalPort, renewHere } from "./requests/renewals.js";
-import { forClient } from "./state-store.js";
+import { toClientError } from "./state-store.js";
 import type { MemberHealth } from "./upkeep/health.js";
 import { majorityRoundTripMs, type RoundTripPort } from "./upkeep/round-trips.js";
 
@@ -82,7 +82,7 @@ export async function hashHere(member: HashPort, revision: number): Promise<Hash
       await new Promise<void>((resolve) => member.parts.host.clock.soon(resolve));
     }
   } catch (error) {
-    throw forClient(error);
+    throw toClientError(error);
   }
 }
 

@@ -13,13 +13,13 @@ import type { MemberParts } from "./options.js";
 export const isDamage = (error: unknown): error is Error => error instanceof BackendDamaged || error instanceof StoreContradiction;
 
 /** Damage affects only this member, so clients get an error that makes them try another one. */
-export const forClient = (error: unknown): unknown => (isDamage(error) ? new EtcdError("unhealthy", { cause: error }) : error);
+export const toClientError = (error: unknown): unknown => (isDamage(error) ? new EtcdError("unhealthy", { cause: error }) : error);
 
 /** These read errors are transient, and do not indicate a problem with the disk. */
-const SHORTAGES: ReadonlySet<string> = new Set(["EMFILE", "ENFILE", "ENOMEM"]);
+const TRANSIENT_ERROR_CODES: ReadonlySet<string> = new Set(["EMFILE", "ENFILE", "ENOMEM"]);
 
 /** "replacing": a snapshot is being installed. "lost": there is no state, and the member waits for a snapshot. */
-export type Condition = "sound" | "replacing" | "lost";
+export type StateCondition = "sound" | "replacing" | "lost";
 
 type Pairs = readonly (readonly [SpaceKey, Bytes])[];
 
@@ -30,7 +30,7 @@ type Pairs = readonly (readonly [SpaceKey, Bytes])[];
 export class StateStore implements Backend {
   readonly #parts: Pick<MemberParts, "openBackend" | "discardBackend">;
   #backend: Backend;
-  #condition: Condition = "sound";
+  #condition: StateCondition = "sound";
   #isDamaged = false;
   /** True if the damaged files were renamed, but opening an empty backend has not succeeded yet. */
   #isSetAside = false;
@@ -52,7 +52,7 @@ export class StateStore implements Backend {
     return store;
   }
 
-  get condition(): Condition {
+  get condition(): StateCondition {
     return this.#condition;
   }
   /** True if the files are damaged and have not been set aside yet. */
@@ -61,9 +61,9 @@ export class StateStore implements Backend {
   }
   markDamaged(): void {
     this.#isDamaged = true;
-    this.mark("lost");
+    this.setCondition("lost");
   }
-  mark(condition: Condition): void {
+  setCondition(condition: StateCondition): void {
     if (condition !== "sound") this.#generation++;
     this.#condition = condition;
   }
@@ -129,16 +129,20 @@ export class StateStore implements Backend {
     return this.#backend.pendingBytes();
   }
   checkpoint(meta: CheckpointMeta): Promise<void> {
-    return this.#watch(() => this.#backend.checkpoint(meta));
+    return this.#withFailureReporting(() => this.#backend.checkpoint(meta));
   }
   scan(range: { readonly from: SpaceKey; readonly to: SpaceKey }): AsyncIterable<Pairs> {
-    return this.#watchPairs(() => this.#backend.scan(range), this.#generation);
+    return this.#iterateWithFailureReporting(() => this.#backend.scan(range), this.#generation);
   }
   async snapshot(): Promise<BackendSnapshot> {
     if (this.#condition !== "sound") throw new EtcdError("unhealthy");
     const generation = this.#generation;
-    const snapshot = await this.#watch(() => this.#backend.snapshot());
-    return { meta: snapshot.meta, pairs: () => this.#watchPairs(() => snapshot.pairs(), generation), release: () => snapshot.release() };
+    const snapshot = await this.#withFailureReporting(() => this.#backend.snapshot());
+    return {
+      meta: snapshot.meta,
+      pairs: () => this.#iterateWithFailureReporting(() => snapshot.pairs(), generation),
+      release: () => snapshot.release(),
+    };
   }
   async beginReplace(): Promise<Replacement> {
     await this.setAsideIfDamaged();
@@ -148,14 +152,14 @@ export class StateStore implements Backend {
     return this.#backend.sizeBytes();
   }
   defragment(): Promise<void> {
-    return this.#watch(() => this.#backend.defragment());
+    return this.#withFailureReporting(() => this.#backend.defragment());
   }
   close(): Promise<void> {
     this.#isClosed = true;
     return this.#backend.close();
   }
 
-  async #watch<T>(run: () => Promise<T>): Promise<T> {
+  async #withFailureReporting<T>(run: () => Promise<T>): Promise<T> {
     const generation = this.#generation;
     try {
       return await run();
@@ -164,7 +168,7 @@ export class StateStore implements Backend {
     }
   }
 
-  async *#watchPairs(open: () => AsyncIterable<Pairs>, generation: number): AsyncIterable<Pairs> {
+  async *#iterateWithFailureReporting(open: () => AsyncIterable<Pairs>, generation: number): AsyncIterable<Pairs> {
     try {
       yield* open();
     } catch (error) {
@@ -175,7 +179,7 @@ export class StateStore implements Backend {
   /** An error from contents that have been replaced since is not reported as damage, and must not look like a bug to the caller. */
   #reportFailure(error: unknown, generation = this.#generation): unknown {
     if (generation !== this.#generation) return new EtcdError("unhealthy", { cause: error });
-    if (isDamage(error) || (error instanceof DiskError && !SHORTAGES.has(error.code))) this.onFailure(error);
+    if (isDamage(error) || (error instanceof DiskError && !TRANSIENT_ERROR_CODES.has(error.code))) this.onFailure(error);
     return error;
   }
 }

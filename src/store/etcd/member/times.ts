@@ -35,7 +35,7 @@ export interface Times {
   readonly diskStallMs: number;
 }
 
-export function timesOf({ electionMs }: { readonly electionMs: number }): Times {
+export function deriveTimeouts({ electionMs }: { readonly electionMs: number }): Times {
   return {
     requestMs: 5_000 + 2 * electionMs,
     readRetryMs: electionMs / 2,

@@ -58,7 +58,11 @@ export interface HelloOptions {
   readonly wasRemoved: (id: MemberId) => boolean;
 }
 
-export function helloFrame({ self, clusterId, speaks, limits, starts, incarnation }: HelloOptions, toId: MemberId, more: HelloInit): Bytes {
+export function encodeHelloFrame(
+  { self, clusterId, speaks, limits, starts, incarnation }: HelloOptions,
+  toId: MemberId,
+  more: HelloInit,
+): Bytes {
   const own = { protocol: PEER_PROTOCOL, clusterId, memberId: self, speaks, limits, start: starts.own };
   return Frame.bytes({ hello: { ...own, toId, lineage: incarnation.describeTo(toId), ...more } });
 }
@@ -67,20 +71,24 @@ export function helloFrame({ self, clusterId, speaks, limits, starts, incarnatio
 export const areTwoProcesses = (a: Start | undefined, b: Start | undefined): boolean =>
   a !== undefined && b !== undefined && (a.count !== b.count || a.nonce !== b.nonce);
 
-export interface Caller {
+export interface IncomingPeer {
   readonly isMember: boolean;
   /** The start of the process that currently responds at the member's address. */
   readonly connected: Start | undefined;
 }
 
 /** Checks the hello of an incoming link, and returns the reason for refusing it. */
-export function whyRefuseCaller(options: HelloOptions, hello: Hello, { isMember, connected }: Caller): string {
+export function checkIncomingHello(options: HelloOptions, hello: Hello, { isMember, connected }: IncomingPeer): string {
   if (hello.protocol !== PEER_PROTOCOL) return `peer protocol ${hello.protocol} is not ${PEER_PROTOCOL}`;
   if (hello.clusterId !== options.clusterId) return "cluster ID mismatch";
   if (hello.toId !== options.self) return "not the member you look for";
   if (options.wasRemoved(memberId(hello.memberId))) return REMOVED;
   if (!isMember && !(options.hearsStrangers() && hello.peerUrls.length > 0)) return "unknown member";
-  return whyOtherIncarnation(options, hello) || whyUnfit(options, hello) || (areTwoProcesses(connected, hello.start) ? SECOND_PROCESS : "");
+  return (
+    checkIncarnation(options, hello) ||
+    checkVersionAndStart(options, hello) ||
+    (areTwoProcesses(connected, hello.start) ? SECOND_PROCESS : "")
+  );
 }
 
 /** True if the hello denies this member's current start. */
@@ -92,7 +100,7 @@ export const deniesOwnStart = ({ starts, clusterId, self, wasRemoved }: HelloOpt
   !wasRemoved(memberId(hello.memberId));
 
 /** A peer that refuses this member's start reports its own start, and the tag that it has on record for this member. */
-export interface Witness {
+export interface DenialReport {
   readonly start: Start | undefined;
   /** Releases before 0.6.0 do not send it. */
   readonly seenTag: number | undefined;
@@ -102,31 +110,31 @@ export interface Witness {
 export function seenTagField({ starts }: HelloOptions, id: MemberId): Pick<HelloInit, "seenTag"> {
   return { seenTag: (starts.seenTag(id) ?? -1) + 1 };
 }
-export const witnessOf = ({ start, seenTag }: Hello): Witness => ({ start, seenTag: seenTag === 0 ? undefined : seenTag - 1 });
+export const readDenialReport = ({ start, seenTag }: Hello): DenialReport => ({ start, seenTag: seenTag === 0 ? undefined : seenTag - 1 });
 
-export interface JudgedAnswer {
+export interface HelloResponseCheck {
   readonly why: string;
   /** The peer's start, if it contradicts the one on record. Then its directory is not the one that this member knows. */
   readonly denied?: Start | undefined;
 }
 
 /** Checks the response to this member's own hello. */
-export function judgeAnswer(options: HelloOptions, hello: Hello, expected: MemberId): JudgedAnswer {
+export function checkHelloResponse(options: HelloOptions, hello: Hello, expected: MemberId): HelloResponseCheck {
   if (hello.clusterId !== options.clusterId) return { why: hello.refused || "cluster ID mismatch" };
   // Check this even after a refusal, because that is how a member learns that the cluster has continued without it.
-  const otherIncarnation = whyOtherIncarnation(options, hello);
+  const otherIncarnation = checkIncarnation(options, hello);
   if (otherIncarnation !== "" || hello.memberId !== expected)
     return { why: hello.refused || otherIncarnation || "another member answers there" };
-  const unfit = whyUnfit(options, hello);
-  return { why: hello.refused || unfit, denied: unfit === OLD_COPY ? hello.start : undefined };
+  const rejection = checkVersionAndStart(options, hello);
+  return { why: hello.refused || rejection, denied: rejection === OLD_COPY ? hello.start : undefined };
 }
 
-function whyOtherIncarnation({ incarnation }: HelloOptions, { memberId: id, lineage }: Hello): string {
+function checkIncarnation({ incarnation }: HelloOptions, { memberId: id, lineage }: Hello): string {
   if (incarnation.admit(memberId(id), lineage)) return "";
   return lineage === undefined ? NO_INCARNATION : OTHER_INCARNATION;
 }
 
-function whyUnfit({ clusterVersion, starts }: HelloOptions, { speaks, start, memberId: id }: Hello): string {
+function checkVersionAndStart({ clusterVersion, starts }: HelloOptions, { speaks, start, memberId: id }: Hello): string {
   if (speaks < clusterVersion()) return TOO_OLD;
   return start === undefined || starts.isCurrent(memberId(id), start) ? "" : OLD_COPY;
 }

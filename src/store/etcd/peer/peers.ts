@@ -21,19 +21,19 @@ import { batchesOf, batchFrame, EntryBlocks } from "./batch.js";
 import { fromWire } from "./codec.js";
 import {
   areTwoProcesses,
+  checkHelloResponse,
+  checkIncomingHello,
+  type DenialReport,
   deniesOwnStart,
+  encodeHelloFrame,
   type HelloOptions,
-  helloFrame,
-  type JudgedAnswer,
-  judgeAnswer,
+  type HelloResponseCheck,
   OLD_COPY,
   OTHER_DIRECTORY,
   REMOVED,
+  readDenialReport,
   SECOND_PROCESS,
   seenTagField,
-  type Witness,
-  whyRefuseCaller,
-  witnessOf,
 } from "./hello.js";
 import { CALLS_PENDING_MAX, DELAYED_FRAMES_MAX, FAREWELL_MS, REDIAL_MS_MAX, REDIAL_MS_MIN } from "./limits.js";
 
@@ -50,7 +50,7 @@ export interface PeerHandlers {
   /** A member of this cluster says that this one was removed. */
   removed(): void;
   /** Called if a member with this cluster's ID has seen another start of this member. The handler may close all links. */
-  denied(by: MemberId, witness: Witness): void;
+  denied(by: MemberId, witness: DenialReport): void;
   /** Called when a second process with a peer's ID was refused. */
   secondProcess(peer: MemberId): void;
   snapshotChunk(from: MemberId, chunk: SnapshotChunk): Promise<SnapshotAnswerInit>;
@@ -327,9 +327,9 @@ export class Peers {
     const existing = this.#peers.get(id);
     const caller = { isMember: existing !== undefined, connected: existing?.state.kind === "up" ? existing.hello?.start : undefined };
     const isDenied = hello !== undefined && deniesOwnStart(this.#options, hello);
-    const why = hello === undefined ? "no hello" : whyRefuseCaller(this.#options, hello, caller) || (isDenied ? OTHER_DIRECTORY : "");
-    link.send(helloFrame(this.#options, id, { refused: why, ...(why === OLD_COPY && seenTagField(this.#options, id)) }));
-    if (isDenied) this.#options.handlers.denied(id, witnessOf(hello));
+    const why = hello === undefined ? "no hello" : checkIncomingHello(this.#options, hello, caller) || (isDenied ? OTHER_DIRECTORY : "");
+    link.send(encodeHelloFrame(this.#options, id, { refused: why, ...(why === OLD_COPY && seenTagField(this.#options, id)) }));
+    if (isDenied) this.#options.handlers.denied(id, readDenialReport(hello));
     if (why === SECOND_PROCESS) {
       this.#options.handlers.secondProcess(id);
       // If the earlier process has lost power, sending on its link reveals that the link is dead.
@@ -413,7 +413,7 @@ export class Peers {
       onQueued: (limitMs) => waitAgain(limitMs + answerMs),
       onOpen: () => {
         const denial = peer.denied && { denied: peer.denied, ...seenTagField(this.#options, peer.id) };
-        link.send(helloFrame(this.#options, peer.id, { peerUrls, ...denial }));
+        link.send(encodeHelloFrame(this.#options, peer.id, { peerUrls, ...denial }));
         waitAgain(answerMs);
       },
       onFrame: (bytes) => this.#onOutgoing(peer, link, bytes),
@@ -437,7 +437,7 @@ export class Peers {
   #greeted(peer: Peer, link: Link, hello: Hello | undefined): void {
     if (peer.state.kind !== "dialling") return;
     peer.state.timer?.cancel();
-    const answer = hello === undefined ? { why: "no hello" } : judgeAnswer(this.#options, hello, peer.id);
+    const answer = hello === undefined ? { why: "no hello" } : checkHelloResponse(this.#options, hello, peer.id);
     if (answer.why !== "") return this.#turnedAway(peer, link, hello, answer);
     peer.denied = undefined;
     peer.saysRemoved = false;
@@ -451,7 +451,7 @@ export class Peers {
     this.#options.handlers.connected(peer.id);
   }
 
-  #turnedAway(peer: Peer, link: Link, hello: Hello | undefined, { why, denied }: JudgedAnswer): void {
+  #turnedAway(peer: Peer, link: Link, hello: Hello | undefined, { why, denied }: HelloResponseCheck): void {
     const { clusterId, handlers, log } = this.#options;
     const reason = denied === undefined ? why : OTHER_DIRECTORY;
     if (reason !== peer.toldReason)
@@ -467,7 +467,7 @@ export class Peers {
     peer.saysRemoved = isOurs && hello.refused === REMOVED && denied === undefined;
     link.close();
     if (peer.saysRemoved) handlers.removed();
-    if (isOurs && hello.refused === OLD_COPY) handlers.denied(peer.id, witnessOf(hello));
+    if (isOurs && hello.refused === OLD_COPY) handlers.denied(peer.id, readDenialReport(hello));
   }
 
   /** Records only the start of the process at the member's address. No other process receives Raft messages, so none can vote or acknowledge. */

@@ -6,8 +6,8 @@ import { LONG_READS_WAITING_MAX } from "./limits.js";
 // while earlier responses are unread.
 
 /** True if the operation reads a range of keys. Single keys skip `withBackPressure`, which costs as much as reading one. */
-export function readsSpan(op: RequestOp): boolean {
-  if (op.kind === "txn") return op.success.some(readsSpan) || op.failure.some(readsSpan);
+export function readsKeyRange(op: RequestOp): boolean {
+  if (op.kind === "txn") return op.success.some(readsKeyRange) || op.failure.some(readsKeyRange);
   return op.kind === "range" && op.rangeEnd.length > 0;
 }
 

@@ -2,14 +2,14 @@ import { createServer as createHttp, type Server as HttpServer, type RequestList
 import { connect, createServer, type Server, type Socket } from "node:net";
 import { addressOf, descriptorOf, type Endpoint } from "../../../lib/host/index.js";
 import {
-  countHttp1,
-  countRequests,
   declineUpgradesWithBody,
+  getMemoryBudget,
   hasUnanswered,
   OpenSockets,
   serveAsOrdinary,
   serveHttp1,
-  sharedMemory,
+  trackHttp1Memory,
+  trackRequestMemory,
 } from "../../../lib/wire/socket/index.js";
 import type { TakeUpgrade } from "./gateway-socket.js";
 import type { GrpcServer } from "./grpc-server.js";
@@ -60,7 +60,7 @@ export async function openClientPort(options: ClientPortOptions): Promise<Client
       else if (!upgrade({ request, socket, head })) serveAsOrdinary(http, { request, socket, head });
     });
   }
-  countRequests(http);
+  trackRequestMemory(http);
   const sockets = new OpenSockets(CONNECTIONS_MAX);
   /** Those that have not said yet what they speak, their handshake included. */
   const undecided = new Map<string, Socket>();
@@ -132,7 +132,7 @@ function addTraffic(past: ReturnType<ClientPort["traffic"]>, sockets: Iterable<S
 }
 
 function serveCounted(http: HttpServer, socket: Socket): void {
-  countHttp1(socket, sharedMemory());
+  trackHttp1Memory(socket, getMemoryBudget());
   serveHttp1(http, socket);
 }
 

@@ -1,7 +1,7 @@
 import type { IncomingMessage, RequestListener, ServerResponse } from "node:http";
 import { ByteCollector, type Bytes } from "../../../lib/base/index.js";
 import { type HttpExchange, type HttpHandler, WholeBody } from "../../../lib/wire/http/index.js";
-import { holdUntilSent, keepFor, untilDrained, whenRoomForBody } from "../../../lib/wire/socket/index.js";
+import { chargeConnectionMemory, chargeUntilSent, untilDrained, whenMemoryForBody } from "../../../lib/wire/socket/index.js";
 import { type GatewayRequest, type GatewayResponse, isForGateway } from "./gateway.js";
 
 type Serve = (request: GatewayRequest) => Promise<GatewayResponse | undefined>;
@@ -30,7 +30,7 @@ async function serve(
   const { socket } = request;
   const abort = new AbortController();
   response.on("close", () => abort.abort());
-  await new Promise<void>((read) => whenRoomForBody(response, at.bodyBytesMax, read));
+  await new Promise<void>((read) => whenMemoryForBody(response, at.bodyBytesMax, read));
   const body = await bodyOf(request, at.bodyBytesMax);
   if (body === "tooLarge") {
     response.writeHead(413, { connection: "close" }).end();
@@ -38,10 +38,10 @@ async function serve(
   }
   const headers: Record<string, string | undefined> = {};
   for (const [name, value] of Object.entries(request.headers)) headers[name] = Array.isArray(value) ? value[0] : value;
-  const keep = (bytes: number): void => keepFor(socket, bytes);
+  const keep = (bytes: number): void => chargeConnectionMemory(socket, bytes);
   const answer = await gateway({ method: request.method ?? "GET", path: at.path, headers, body, signal: abort.signal, keep });
   if (answer === undefined) return void at.other(request, response);
-  holdUntilSent(response, typeof answer.body === "string" ? answer.body.length : (answer.heldBytes ?? 0));
+  chargeUntilSent(response, typeof answer.body === "string" ? answer.body.length : (answer.heldBytes ?? 0));
   response.writeHead(answer.status, answer.headers);
   if (typeof answer.body === "string") {
     response.end(answer.body);

@@ -2,21 +2,21 @@ import type { Bytes } from "../../../lib/base/index.js";
 import { KeyValue } from "../../../lib/wire/gen/etcd-kv.js";
 import { DeleteRangeResponse, RangeResponse, ResponseOp, TxnResponse } from "../../../lib/wire/gen/etcd-rpc.js";
 import { messageToJson, Reader } from "../../../lib/wire/index.js";
+import { ENCODING_SCHEDULER } from "./encoding-scheduler.js";
 import { JSON_PIECE_BYTES } from "./limits.js";
-import { ENCODING_TURNS } from "./turns.js";
 
 // Converts large protobuf responses to JSON for etcd's HTTP gateway, piece by piece, so that one response neither
 // blocks the event loop nor exists as one huge string.
 
 const CODECS = { KeyValue, RangeResponse, DeleteRangeResponse, TxnResponse, ResponseOp } as const;
-type Type = keyof typeof CODECS;
+type MessageType = keyof typeof CODECS;
 interface LargeField {
   readonly name: string;
-  readonly type: Type;
+  readonly type: MessageType;
   readonly isList?: true;
 }
 /** The fields whose size has no limit, by their numbers in rpc.proto. */
-const LARGE_FIELDS: Readonly<Record<Type, Readonly<Record<number, LargeField>>>> = {
+const LARGE_FIELDS: Readonly<Record<MessageType, Readonly<Record<number, LargeField>>>> = {
   KeyValue: {},
   RangeResponse: { 2: { name: "kvs", type: "KeyValue", isList: true } },
   DeleteRangeResponse: { 3: { name: "prev_kvs", type: "KeyValue", isList: true } },
@@ -28,11 +28,11 @@ const LARGE_FIELDS: Readonly<Record<Type, Readonly<Record<number, LargeField>>>>
   },
 };
 
-export const convertsInPieces = (type: string): type is Type => type in CODECS;
+export const supportsStreamingJson = (type: string): type is MessageType => type in CODECS;
 
 /** Converts an encoded response to JSON incrementally, as fast as the client reads it. */
-export async function* jsonPieces(type: Type, bytes: Bytes): AsyncGenerator<string> {
-  const fragments = messageFragments(type, bytes);
+export async function* streamAsJson(type: MessageType, bytes: Bytes): AsyncGenerator<string> {
+  const fragments = generateJsonFragments(type, bytes);
   const nextPiece = (): string => {
     let piece = "";
     while (piece.length < JSON_PIECE_BYTES) {
@@ -43,16 +43,16 @@ export async function* jsonPieces(type: Type, bytes: Bytes): AsyncGenerator<stri
     return piece;
   };
   for (;;) {
-    const piece = await ENCODING_TURNS.once(nextPiece);
+    const piece = await ENCODING_SCHEDULER.once(nextPiece);
     if (piece === "") return;
     yield piece;
   }
 }
 
-const toJson = (type: Type, bytes: Bytes): string => messageToJson(type, CODECS[type].decode(Reader.create(bytes)));
+const toJson = (type: MessageType, bytes: Bytes): string => messageToJson(type, CODECS[type].decode(Reader.create(bytes)));
 
 /** Relies on Trimast's own encoding: the items of a list are adjacent, and fields with default values are left out. */
-function* messageFragments(type: Type, bytes: Bytes): Generator<string, void> {
+function* generateJsonFragments(type: MessageType, bytes: Bytes): Generator<string, void> {
   const reader = Reader.create(bytes);
   let previous: LargeField | undefined;
   while (reader.pos < reader.len) {
@@ -73,7 +73,7 @@ function* messageFragments(type: Type, bytes: Bytes): Generator<string, void> {
       if (value.length <= JSON_PIECE_BYTES) yield opening + toJson(field.type, value);
       else {
         yield opening;
-        yield* messageFragments(field.type, value);
+        yield* generateJsonFragments(field.type, value);
       }
     }
     previous = field;

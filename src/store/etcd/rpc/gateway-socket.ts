@@ -1,6 +1,13 @@
 import type { IncomingMessage } from "node:http";
 import { judgePage, type PagePolicy } from "../../../lib/wire/http/index.js";
-import { acceptance, headBytes, isWebSocket, keepFor, type Upgrade, WebSocketStream } from "../../../lib/wire/socket/index.js";
+import {
+  acceptance,
+  chargeConnectionMemory,
+  headBytes,
+  isWebSocket,
+  type Upgrade,
+  WebSocketStream,
+} from "../../../lib/wire/socket/index.js";
 import type { GatewayRequest, GatewayResponse, LiveBody } from "./gateway.js";
 import { serverNameOf } from "./wire-server.js";
 
@@ -39,7 +46,7 @@ export function gatewayUpgrades(gateway: Serve, pages: PagePolicy, messageBytesM
     if (accepted === undefined) return refuse("400 Bad Request", "a WebSocket begins with Sec-WebSocket-Key and Sec-WebSocket-Version: 13");
     socket.write(headBytes("HTTP/1.1 101 Switching Protocols", [["Connection", "Upgrade"], ...Object.entries(accepted)]));
     const stream = new WebSocketStream(socket, head, { text: true, bytesMax: messageBytesMax });
-    const keep = (bytes: number): void => keepFor(socket, bytes);
+    const keep = (bytes: number): void => chargeConnectionMemory(socket, bytes);
     void converse(gateway, { path, token: tokenOf(request, protocol), stream, bytesMax: messageBytesMax, keep }).catch(() =>
       stream.destroy(),
     );

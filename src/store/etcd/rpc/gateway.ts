@@ -14,7 +14,7 @@ import {
   Reader as Readers,
 } from "../../../lib/wire/index.js";
 import { type CallContext, EtcdError, GRPC, type GrpcCode, type Soon } from "../api/index.js";
-import { convertsInPieces, jsonPieces } from "./gateway-json.js";
+import { streamAsJson, supportsStreamingJson } from "./gateway-json.js";
 import { BACKLOG_MESSAGE_OVERHEAD_BYTES, JSON_PIECE_BYTES } from "./limits.js";
 import type { RpcMethod, RpcStreamHandlers } from "./method.js";
 import { statusOf } from "./status.js";
@@ -241,8 +241,8 @@ async function call(options: GatewayOptions, method: RpcMethod, at: Row, request
 
 async function unaryResponse(at: Row, answer: Bytes, request: GatewayRequest): Promise<GatewayResponse> {
   const ok = { status: 200, headers: JSON_HEADERS };
-  if (answer.length <= JSON_PIECE_BYTES || !convertsInPieces(at.response)) return { ...ok, body: toJson(at, answer) };
-  const pieces = jsonPieces(at.response, answer);
+  if (answer.length <= JSON_PIECE_BYTES || !supportsStreamingJson(at.response)) return { ...ok, body: toJson(at, answer) };
+  const pieces = streamAsJson(at.response, answer);
   if (!("follow" in request.body)) return { ...ok, body: pieces, heldBytes: answer.length };
   // Over a WebSocket a response is one message.
   let body = "";

@@ -18,6 +18,7 @@ import {
   type WithHeader,
 } from "../api/index.js";
 import {
+  encodeLargeResult,
   fromAlarmKind,
   fromDeleteResult,
   fromHeader,
@@ -25,7 +26,6 @@ import {
   fromRangeResult,
   fromTxnResult,
   isLargeResult,
-  largeResultBytes,
   nestsTooDeeply,
   putResponseBytes,
   rangeResponseBytes,
@@ -39,10 +39,10 @@ import {
   toRange,
   toTxn,
 } from "../codec/index.js";
-import { readsSpan, withBackPressure } from "./back-pressure.js";
+import { readsKeyRange, withBackPressure } from "./back-pressure.js";
+import { ENCODING_SCHEDULER } from "./encoding-scheduler.js";
 import type { RpcMethod } from "./method.js";
 import { decodeWith } from "./status.js";
-import { ENCODING_TURNS } from "./turns.js";
 
 interface Codec<Q, A> {
   readonly path: string;
@@ -123,7 +123,7 @@ const txnResponseBytes = (a: WithHeader<TxnResult>): Bytes =>
   pb.TxnResponse.bytes({ ...fromTxnResult(a, a.header.revision), header: fromHeader(a.header) });
 
 const inStepsIfLarge = <A extends WithHeader<OpResult>>(encode: (result: A) => Bytes): { bytes(result: A): Bytes | Promise<Bytes> } => ({
-  bytes: (result) => (isLargeResult(result) ? ENCODING_TURNS.finish(largeResultBytes(result)) : encode(result)),
+  bytes: (result) => (isLargeResult(result) ? ENCODING_SCHEDULER.finish(encodeLargeResult(result)) : encode(result)),
 });
 
 const deleteResponseBytes = (a: WithHeader<DeleteRangeResult>): Bytes =>
@@ -131,7 +131,7 @@ const deleteResponseBytes = (a: WithHeader<DeleteRangeResult>): Bytes =>
 
 export function kvMethods(api: EtcdApi, queue?: ResponseQueue): RpcMethod[] {
   const S = pb.KVService;
-  const queueFor = (request: RequestOp): ResponseQueue | undefined => (readsSpan(request) ? queue : undefined);
+  const queueFor = (request: RequestOp): ResponseQueue | undefined => (readsKeyRange(request) ? queue : undefined);
   return [
     unaryBytes(
       S.range.path,

@@ -2,7 +2,7 @@ import { type Bytes, NO_BYTES, utf8, utf8Text } from "../../../lib/base/index.js
 import { type AuthenticateResponse, AuthService } from "../../../lib/wire/gen/etcd-rpc.js";
 import { Reader } from "../../../lib/wire/index.js";
 import { asUnsent, type CallContext, type Credentials, EtcdError, hasEnded, Later } from "../api/index.js";
-import { type Calls, type ClientMethod, type Duplex, errorOf, RequestEnds, type StreamEnds } from "../rpc/stub/index.js";
+import { type Calls, CancellationMonitor, type ClientMethod, type Duplex, errorOf, type StreamEnds } from "../rpc/stub/index.js";
 import { type Frame, openNumber } from "./frames.js";
 import { TAKEN_BYTES_MIN } from "./limits.js";
 import { eachFrame, Outbox, type Port } from "./outbox.js";
@@ -32,7 +32,7 @@ export class ThreadCalls implements Calls {
   readonly #nowMs: () => number;
   readonly #indexes: ReadonlyMap<string, number>;
   readonly #calls = new Map<number, Receiver>();
-  readonly #ends = new RequestEnds();
+  readonly #ends = new CancellationMonitor();
   #last = 0;
 
   constructor({ port, paths, nowMs }: CallerOptions) {
@@ -57,7 +57,7 @@ export class ThreadCalls implements Calls {
         answer.reject(error ?? new Error(`${method.path} ended without an answer`));
       },
     });
-    const unfollow = this.#ends.follow(context, () => this.#outbox.add("cancel", call, 0, NO_BYTES));
+    const unfollow = this.#ends.cancelWhenEnded(context, () => this.#outbox.add("cancel", call, 0, NO_BYTES));
     return answer.as((bytes) => method.response.decode(Reader.create(bytes)));
   }
 

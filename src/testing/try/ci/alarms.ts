@@ -4,14 +4,14 @@ import { type Finding, isPlanKind, type Plan } from "../../../faults/search/inde
 // showed in a plan, which is one fault scenario. Its symptoms are one-line descriptions without anything that varies
 // between runs. They are used to group alarms by cause, and to match the user's file of accepted alarms.
 
-const wordsOf = (text: string): readonly string[] => text.trim().split(/\s+/);
+const splitWords = (text: string): readonly string[] => text.trim().split(/\s+/);
 
 /** A word may vary between runs if it has a digit, or a suffix like those of generated names. */
 const mayVary = (text: string): boolean => /\d|-[bcdfghj-np-tv-xz]{5}\b/.test(text);
 
 /** Masks revisions, times and random names. Resource names are kept although many have a digit, as in `k8s.io`. */
 export function maskVarying(line: string): string {
-  const masked = wordsOf(line).map((word, at, words) => {
+  const masked = splitWords(line).map((word, at, words) => {
     const hasResource = /^[a-z]/.test(word) && (word.includes("/") || words[at - 1] === "of");
     return word.split("/").map((part, i) => (mayVary(part) && !(hasResource && i === 0) ? "*" : part));
   });
@@ -22,7 +22,7 @@ export function maskVarying(line: string): string {
  * Returns a finding's first line without the parts that differ between plans with the same cause. Steps keep their number, since many
  * begin alike.
  */
-function stableSummaryOf({ kind, text }: Finding): string {
+function summarizeStably({ kind, text }: Finding): string {
   const [line = ""] = text.split("\n");
   if (kind === "invariant") return text.split(" at revision ")[0] ?? "";
   if (kind === "step") return line.replace(/^step /, "");
@@ -30,7 +30,7 @@ function stableSummaryOf({ kind, text }: Finding): string {
 }
 
 /** Describes a finding in strings that are the same in every run. */
-export function symptomsOf(finding: Finding): readonly string[] {
+export function listSymptoms(finding: Finding): readonly string[] {
   const { kind, differences } = finding;
   // Treat "deaf" as "state": whether the program has reacted at all can depend on timing.
   const alarm = kind === "deaf" ? "state" : kind;
@@ -38,29 +38,31 @@ export function symptomsOf(finding: Finding): readonly string[] {
     if (kind === "deleted") return `${alarm} ${object} ${path}`;
     return `${alarm} ${object} ${path || (isMissing ? "(missing)" : "(surplus)")}`;
   });
-  return [...new Set(symptoms.length > 0 ? symptoms : [`${kind} ${stableSummaryOf(finding)}`])].map((one) => wordsOf(one).join(" ")).sort();
+  return [...new Set(symptoms.length > 0 ? symptoms : [`${kind} ${summarizeStably(finding)}`])]
+    .map((one) => splitWords(one).join(" "))
+    .sort();
 }
 
 /** Returns a key that is equal for findings that can share one confirmation. Crashes and failed commands differ only in their output. */
-export function causeOf(finding: Finding): string {
+export function toCauseKey(finding: Finding): string {
   const output = finding.text.split("\n").filter((line) => line.startsWith("| "));
-  return [...symptomsOf(finding), ...output.map(maskVarying)].join("\n");
+  return [...listSymptoms(finding), ...output.map(maskVarying)].join("\n");
 }
 
 type PlayedPlan = Pick<Plan, "kind" | "actions">;
 
 /** Returns the target of the plan's last fault, or else the step of its first action. */
-function faultTargetOf({ actions }: PlayedPlan): string {
+function describeFaultTarget({ actions }: PlayedPlan): string {
   const { verb, target, name, subresource } = actions.findLast((action) => "fault" in action)?.fault ?? {};
-  const aim = wordsOf(`${verb ?? ""} ${[target, name, subresource].filter(Boolean).join("/")}`).join(" ");
+  const targetText = splitWords(`${verb ?? ""} ${[target, name, subresource].filter(Boolean).join("/")}`).join(" ");
   const [first = { before: 0 }] = actions;
-  return aim || `step ${"before" in first ? first.before : first.after}`;
+  return targetText || `step ${"before" in first ? first.before : first.after}`;
 }
 
 /** An exit and a failed check name no object, so the fault's target is added. Otherwise accepting one of them would accept all. */
 const symptomsWithTarget = (plan: PlayedPlan, finding: Finding): readonly string[] =>
-  symptomsOf(finding).map((symptom) =>
-    finding.kind === "died" || finding.kind === "check" ? `${symptom} (at ${faultTargetOf(plan)})` : symptom,
+  listSymptoms(finding).map((symptom) =>
+    finding.kind === "died" || finding.kind === "check" ? `${symptom} (at ${describeFaultTarget(plan)})` : symptom,
   );
 
 /** Returns the lines that would accept this alarm in a file of accepted alarms. */
@@ -74,7 +76,7 @@ export class AcceptedAlarms {
 
   /** Throws a SyntaxError for a malformed line. */
   constructor(text = "") {
-    for (const [i, words] of text.split("\n").map(wordsOf).entries()) {
+    for (const [i, words] of text.split("\n").map(splitWords).entries()) {
       const [fault = ""] = words;
       if (fault === "" || fault.startsWith("#")) continue;
       if (words.length < 3 || !(fault === "*" || isPlanKind(fault)))

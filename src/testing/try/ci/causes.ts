@@ -1,6 +1,6 @@
 import { type Finding, PLAN_KINDS, type Plan } from "../../../faults/search/index.js";
 import type { Outcome } from "../types.js";
-import { causeOf, maskVarying } from "./alarms.js";
+import { maskVarying, toCauseKey } from "./alarms.js";
 
 // Groups the failures that `trimast try` finds by their likely cause, so that one bug is reported once. A plan is one
 // fault scenario, and a finding or alarm is the failure that the controller under test ("the program") showed in it. A
@@ -24,23 +24,23 @@ const TIMER_STEP_MS = 15_000;
  * Describes the failed request together with the family of its fault. Returns an empty string if the plan affected no
  * request.
  */
-export function callOf({ kind, actions }: Plan, failedCall: string | undefined): string {
+export function describeFailedCall({ kind, actions }: Plan, failedCall: string | undefined): string {
   const fault = actions.findLast((action) => "fault" in action)?.fault.kind ?? kind;
   return failedCall === undefined ? "" : `${PLAN_KINDS[fault].family} ${failedCall}`;
 }
 
-function loggedErrorOf(log: string): string {
+function findLoggedError(log: string): string {
   const line = log.split("\n").find((one) => one.includes(INJECTED) && /^ *[\d.]+ program/.test(one));
   return line === undefined ? "" : maskVarying(line);
 }
 
 /** Results with the same verdict are reported together if they share any of these clues. */
-export function cluesOf(plan: Plan, outcome: Outcome & { readonly finding: Finding }, { failedCall, log }: Evidence): readonly string[] {
+export function listClues(plan: Plan, outcome: Outcome & { readonly finding: Finding }, { failedCall, log }: Evidence): readonly string[] {
   const { finding } = outcome;
   if (outcome.kind === "late") return [`healed after ${Math.round(outcome.healedMs / TIMER_STEP_MS)}`];
   if (outcome.kind !== "failed") return finding.differences.map(({ object, path }) => `${object} ${path}`);
   // Whether a program has reacted at all can depend on timing. Other kinds of alarm after one call are different bugs.
   const alarm = finding.kind === "deaf" ? "state" : finding.kind;
-  const clues = [callOf(plan, failedCall), loggedErrorOf(log)].filter(Boolean);
-  return [causeOf(finding), ...clues.map((clue) => `${alarm} ${clue}`)];
+  const clues = [describeFailedCall(plan, failedCall), findLoggedError(log)].filter(Boolean);
+  return [toCauseKey(finding), ...clues.map((clue) => `${alarm} ${clue}`)];
 }

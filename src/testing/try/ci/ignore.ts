@@ -4,12 +4,12 @@ import type { Difference } from "../../../faults/search/index.js";
 // a fault is compared with the state without faults.
 
 /** Returns one way to split the rule for each colon, because an object name or a path can contain colons too, as in `system:viewer`. */
-const possibleSplitsOf = (rule: string): readonly { readonly objects: string; readonly path: string }[] =>
+const listRuleSplits = (rule: string): readonly { readonly objects: string; readonly path: string }[] =>
   [...rule.matchAll(/:/g)].map(({ index }) => ({ objects: rule.slice(0, index), path: rule.slice(index + 1).replace(/^\./, "") }));
 
 /** A path may be `*` but must not contain one, because it would match nothing. */
 export const isIgnoreRule = (rule: string): boolean =>
-  possibleSplitsOf(rule).some(({ objects, path }) => objects !== "" && path !== "" && (path === "*" || !path.includes("*")));
+  listRuleSplits(rule).some(({ objects, path }) => objects !== "" && path !== "" && (path === "*" || !path.includes("*")));
 
 const hasPathPrefix = (text: string, start: string, separators: string): boolean =>
   text === start || [...separators].some((separator) => text.startsWith(start + separator));
@@ -22,10 +22,10 @@ function matchesObjects(object: string, objects: string): boolean {
 
 /** Returns whether the rule applies to this object, whatever its path is. */
 export const namesObject = (rule: string, object: string): boolean =>
-  possibleSplitsOf(rule).some(({ objects }) => matchesObjects(object, objects));
+  listRuleSplits(rule).some(({ objects }) => matchesObjects(object, objects));
 
 /** Rules have the form RESOURCE:PATH. A path covers all fields below it, and `*` also covers whether the object exists. */
 export const isIgnoredBy = (rules: readonly string[], { object, path }: Pick<Difference, "object" | "path">): boolean =>
   rules
-    .flatMap(possibleSplitsOf)
+    .flatMap(listRuleSplits)
     .some((rule) => matchesObjects(object, rule.objects) && (rule.path === "*" || hasPathPrefix(path, rule.path, ".[")));

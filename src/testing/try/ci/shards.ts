@@ -8,7 +8,7 @@ import type { Plan } from "../../../faults/search/index.js";
  * writes may come in another order. So the shard depends only on the plan's actions, not on its position in the list or
  * on its text, which numbers the writes.
  */
-export function shardOf({ kind, actions }: Plan, shards: number): number {
+export function assignShard({ kind, actions }: Plan, shardCount: number): number {
   const text = JSON.stringify([kind, actions], (key, value: unknown) => (key === "owners" || key === "pods" ? undefined : value));
-  return (createHash("sha256").update(text).digest().readUInt32BE() % shards) + 1;
+  return (createHash("sha256").update(text).digest().readUInt32BE() % shardCount) + 1;
 }

@@ -26,7 +26,7 @@ const ACCOUNT_PATH = "/var/run/secrets/kubernetes.io/serviceaccount";
 
 export interface ContainerOptions {
   /** This snapshot is kept up to date with the store. */
-  readonly present: Snapshot;
+  readonly clusterState: Snapshot;
   /** The volumes are written below this folder, which belongs to the run. */
   readonly root: string;
   /** Maps each audience to its token. */
@@ -54,8 +54,8 @@ export class LocalContainer {
     this.#options = options;
     const texts = (data: Data | undefined) => data && Object.fromEntries([...data].map(([key, bytes]) => [key, utf8Text(bytes)]));
     const sources = {
-      configMap: (name: string) => texts(this.#dataOf("configmaps", name)),
-      secret: (name: string) => texts(this.#dataOf("secrets", name)),
+      configMap: (name: string) => texts(this.#readData("configmaps", name)),
+      secret: (name: string) => texts(this.#readData("secrets", name)),
       file: (_volume: string, path: string) => ({ path, text: undefined }),
     };
     try {
@@ -90,7 +90,7 @@ export class LocalContainer {
    * The user's command replaces the container's `command`. Only paths in volumes filled from the API are redirected: others must not hide
    * a local script.
    */
-  commandOf([program = "", ...userArgs]: readonly string[], { takesArgs }: { readonly takesArgs: boolean }): readonly string[] {
+  buildCommand([program = "", ...userArgs]: readonly string[], { takesArgs }: { readonly takesArgs: boolean }): readonly string[] {
     const podArgs = (takesArgs ? (this.#workload.container.args ?? []) : []).map((arg) => expand(arg, (name) => this.#variables.get(name)));
     return [...this.#commandPrefix, program, ...[...userArgs, ...podArgs].map((arg) => this.#redirect(arg, [...this.#apiBackedPaths]))];
   }
@@ -135,8 +135,8 @@ export class LocalContainer {
     const needsRedirect = mountPaths.some(isBelow) && !this.#mounted.some(isBelow);
     return needsRedirect ? `${text.slice(0, pathStart)}${this.#options.root}${text.slice(pathStart)}` : text;
   }
-  #dataOf(resource: "secrets" | "configmaps", name: string): Data | undefined {
-    const item = this.#options.present.get(`${resource}/${this.#workload.pod.metadata.namespace}/${name}`);
+  #readData(resource: "secrets" | "configmaps", name: string): Data | undefined {
+    const item = this.#options.clusterState.get(`${resource}/${this.#workload.pod.metadata.namespace}/${name}`);
     if (item === undefined) return undefined;
     const { data = {}, binaryData = {} } = JSON.parse(item.text) as ConfigMap;
     const isEncoded = (key: string): boolean => resource === "secrets" || Object.hasOwn(binaryData, key);
@@ -144,12 +144,12 @@ export class LocalContainer {
       Object.entries({ ...data, ...binaryData }).map(([key, value]) => [key, isEncoded(key) ? Buffer.from(value, "base64") : utf8(value)]),
     );
   }
-  #filesAt({ name, mountPath, subPath = "" }: VolumeMount): readonly (readonly [string, Bytes])[] {
+  #listVolumeFiles({ name, mountPath, subPath = "" }: VolumeMount): readonly (readonly [string, Bytes])[] {
     const { pod } = this.#workload;
     const volume = pod.spec.volumes?.find((one) => one.name === name);
     const sources = {
-      configMap: (source: string) => this.#dataOf("configmaps", source),
-      secret: (source: string) => this.#dataOf("secrets", source),
+      configMap: (source: string) => this.#readData("configmaps", source),
+      secret: (source: string) => this.#readData("secrets", source),
       token: (audience: string | undefined) => utf8(this.#options.tokens.get(audience ?? API_AUDIENCE) ?? ""),
       node: NODE,
     };
@@ -160,7 +160,7 @@ export class LocalContainer {
       .map(({ path, bytes }) => [this.#localPath(posix.join(mountPath, path.slice(subPath.length))), bytes]);
   }
   #writeFiles(): void {
-    const files = new Map([...this.#mounts.flatMap((mount) => this.#filesAt(mount)), ...this.#accountFiles()]);
+    const files = new Map([...this.#mounts.flatMap((mount) => this.#listVolumeFiles(mount)), ...this.#accountFiles()]);
     for (const path of this.#files.keys()) if (!files.has(path)) rmSync(path, { force: true });
     for (const [path, bytes] of files) {
       const existing = this.#files.get(path);

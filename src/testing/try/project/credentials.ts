@@ -1,8 +1,8 @@
 import type { Snapshot } from "../../../faults/search/index.js";
-import { present } from "../../../lib/base/index.js";
+import { assertDefined } from "../../../lib/base/index.js";
 import { issue } from "../../../lib/pki/index.js";
 import type { Keys } from "../../cluster/inside/index.js";
-import { type Account, servicesOf, type Workload } from "./installed.js";
+import { type Account, findServices, type Workload } from "./installed.js";
 
 // Provides credentials for the controller that `trimast try` tests ("the program"), when it runs locally as its service
 // account or in place of its Deployment. A copy is one replica of the program.
@@ -29,15 +29,15 @@ export function withAccount(keys: Keys, { namespace, name }: Account): Keys {
 }
 
 /** Returns the Secrets with serving certificates that the pod needs. cert-manager or a Job would create them, but the test cluster's simulated nodes run no containers. */
-export function missingCertificates(workload: Workload, snapshot: Snapshot, keys: Keys): readonly object[] {
+export function createMissingCertificates(workload: Workload, snapshot: Snapshot, keys: Keys): readonly object[] {
   const { namespace } = workload.pod.metadata;
-  const dnsNames = servicesOf(workload, snapshot).map(({ metadata }) => `${metadata.name}.${namespace}.svc`);
+  const dnsNames = findServices(workload, snapshot).map(({ metadata }) => `${metadata.name}.${namespace}.svc`);
   return (workload.pod.spec.volumes ?? []).flatMap(({ name: volume, secret }) => {
     const name = secret?.secretName;
     if (name === undefined || secret?.optional || snapshot.has(`secrets/${namespace}/${name}`)) return [];
     if (dnsNames.length === 0 || !/cert|tls/.test(`${volume} ${name}`)) return [];
     const { certPem, keyPem } = issue(
-      { certPem: keys.ca, keyPem: present(keys.caKey, "a temporary CA has its key") },
+      { certPem: keys.ca, keyPem: assertDefined(keys.caKey, "a temporary CA has its key") },
       { commonName: volume, dnsNames, usages: ["server"] },
     );
     // Provide both the keys that cert-manager writes and those of kube-webhook-certgen.

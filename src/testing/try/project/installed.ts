@@ -3,7 +3,7 @@
 // user's setup. `NoVerdict` is the error that aborts the test.
 import type { Snapshot } from "../../../faults/search/index.js";
 import type { Container, Deployment, Pod, Service, ServiceAccount } from "../../../kube/api/index.js";
-import { present } from "../../../lib/base/index.js";
+import { assertDefined } from "../../../lib/base/index.js";
 import { NoVerdict, type Scenario } from "../types.js";
 
 export interface Account {
@@ -22,24 +22,20 @@ export interface Installed {
   readonly workload?: Workload | undefined;
 }
 
-export const objectsOf = <T>(snapshot: Snapshot, resource: string, namespace?: string): readonly T[] =>
+export const listObjects = <T>(snapshot: Snapshot, resource: string, namespace?: string): readonly T[] =>
   [...snapshot.values()]
     .filter((item) => item.resource === resource && (namespace === undefined || item.name.startsWith(`${namespace}/`)))
     .map(({ text }) => JSON.parse(text) as T);
 
 /** `name` is NAME or NAMESPACE/NAME. */
 function findOne<T extends Deployment | ServiceAccount>(snapshot: Snapshot, resource: string, name: string, flag: string): T {
-  const all = objectsOf<T>(snapshot, resource);
-  const qualifiedNameOf = ({ metadata }: T): string => `${metadata.namespace}/${metadata.name}`;
-  const matches = all.filter((one) => one.metadata.name === name || qualifiedNameOf(one) === name);
+  const all = listObjects<T>(snapshot, resource);
+  const qualifyName = ({ metadata }: T): string => `${metadata.namespace}/${metadata.name}`;
+  const matches = all.filter((one) => one.metadata.name === name || qualifyName(one) === name);
   if (matches.length > 1)
-    throw new NoVerdict(
-      "input",
-      `${flag}: several ${resource} are named ${name}`,
-      `name one of ${matches.map(qualifiedNameOf).join(", ")}`,
-    );
+    throw new NoVerdict("input", `${flag}: several ${resource} are named ${name}`, `name one of ${matches.map(qualifyName).join(", ")}`);
   if (matches[0] !== undefined) return matches[0];
-  const others = all.map(qualifiedNameOf).filter((qualifiedName) => !qualifiedName.startsWith("kube-"));
+  const others = all.map(qualifyName).filter((qualifiedName) => !qualifiedName.startsWith("kube-"));
   const fix = `install it with --setup${others.length > 0 ? `, or name one of ${others.join(", ")}` : ""}`;
   throw new NoVerdict("input", `${flag}: after the setup, ${name} is not among the ${resource}`, fix);
 }
@@ -47,10 +43,10 @@ function findOne<T extends Deployment | ServiceAccount>(snapshot: Snapshot, reso
 const selects = (selector: Readonly<Record<string, string>> | undefined, { metadata }: Pod): boolean =>
   Object.keys(selector ?? {}).length > 0 && Object.entries(selector ?? {}).every(([key, value]) => metadata.labels?.[key] === value);
 
-function workloadOf({ metadata, spec: { template } }: Deployment, snapshot: Snapshot): Workload {
+function toWorkload({ metadata, spec: { template } }: Deployment, snapshot: Snapshot): Workload {
   const { name, namespace, uid } = metadata;
   // Programs look up their own pod, so use the name of the Deployment's pod on a simulated node, if there is one.
-  const hollowPod = objectsOf<Pod>(snapshot, "pods", namespace).find((one) => selects(template.metadata?.labels, one));
+  const hollowPod = listObjects<Pod>(snapshot, "pods", namespace).find((one) => selects(template.metadata?.labels, one));
   const pod = {
     ...template,
     metadata: hollowPod?.metadata ?? { ...template.metadata, name, namespace, uid },
@@ -58,32 +54,32 @@ function workloadOf({ metadata, spec: { template } }: Deployment, snapshot: Snap
   } as Pod;
   const { containers } = pod.spec;
   const main = pod.metadata.annotations?.["kubectl.kubernetes.io/default-container"] ?? "manager";
-  return { pod, container: present(containers.find((one) => one.name === main) ?? containers[0], "a pod has a container") };
+  return { pod, container: assertDefined(containers.find((one) => one.name === main) ?? containers[0], "a pod has a container") };
 }
 
 /** Throws NoVerdict if the Deployment or the service account cannot be resolved. */
 export function findInstalled({ deployment, account }: Pick<Scenario, "deployment" | "account">, snapshot: Snapshot): Installed {
-  const workload = deployment === undefined ? undefined : workloadOf(findOne(snapshot, "deployments.apps", deployment, "--for"), snapshot);
+  const workload = deployment === undefined ? undefined : toWorkload(findOne(snapshot, "deployments.apps", deployment, "--for"), snapshot);
   const qualifiedName = account ?? (workload && `${workload.pod.metadata.namespace}/${workload.pod.spec.serviceAccountName || "default"}`);
   if (qualifiedName === undefined) return {};
   // Without controllers, the default service account is never created.
   if (qualifiedName.endsWith("/default"))
     return { workload, account: { namespace: qualifiedName.slice(0, qualifiedName.indexOf("/")), name: "default" } };
-  const found = findOne<ServiceAccount>(snapshot, "serviceaccounts", qualifiedName, account === undefined ? "--for" : "--as");
-  const { namespace = "", name } = found.metadata;
-  return { workload: workload && { ...workload, mountsToken: found.automountServiceAccountToken }, account: { namespace, name } };
+  const serviceAccount = findOne<ServiceAccount>(snapshot, "serviceaccounts", qualifiedName, account === undefined ? "--for" : "--as");
+  const { namespace = "", name } = serviceAccount.metadata;
+  return { workload: workload && { ...workload, mountsToken: serviceAccount.automountServiceAccountToken }, account: { namespace, name } };
 }
 
-export const servicesOf = ({ pod }: Workload, snapshot: Snapshot): readonly Service[] =>
-  objectsOf<Service>(snapshot, "services", pod.metadata.namespace).filter(({ spec }) => selects(spec.selector, pod));
+export const findServices = ({ pod }: Workload, snapshot: Snapshot): readonly Service[] =>
+  listObjects<Service>(snapshot, "services", pod.metadata.namespace).filter(({ spec }) => selects(spec.selector, pod));
 
 /** Returns the program's port that a Service port targets, or undefined if the Service routes elsewhere. */
-export function targetPortOf(
+export function findTargetPort(
   workload: Workload,
   snapshot: Snapshot,
   servicePort: { readonly namespace: string; readonly name: string; readonly port: number },
 ): number | undefined {
-  const service = servicesOf(workload, snapshot).find(
+  const service = findServices(workload, snapshot).find(
     ({ metadata }) => metadata.namespace === servicePort.namespace && metadata.name === servicePort.name,
   );
   const target = service?.spec.ports?.find(({ port }) => port === servicePort.port)?.targetPort;

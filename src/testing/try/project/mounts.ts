@@ -19,7 +19,7 @@ const isBelow = (path: string, folder: string): boolean => path.startsWith(join(
 const resolveLinks = (path: string): string => (existsSync(path) ? realpathSync(path) : join(resolveLinks(dirname(path)), basename(path)));
 const escapeField = (path: string): string => path.replace(/[\s\\#]/g, (c) => `\\${c.charCodeAt(0).toString(8).padStart(3, "0")}`);
 
-function entriesOf(folder: string): readonly Dirent[] {
+function listEntries(folder: string): readonly Dirent[] {
   try {
     return readdirSync(folder, { withFileTypes: true });
   } catch {
@@ -49,7 +49,7 @@ export function prepareMounts(directory: string, requested: readonly Mount[]): r
     mkdirSync(join(root, folder), { recursive: true });
     const childTowards = (target: string): string => join(folder, target.slice(join(folder, "/").length).split("/")[0] ?? "");
     const replaced = new Set(mounts.filter(({ target }) => isBelow(target, folder)).map(({ target }) => childTowards(target)));
-    for (const entry of entriesOf(folder)) {
+    for (const entry of listEntries(folder)) {
       const path = join(folder, entry.name);
       if (replaced.has(path)) continue;
       // An entry of a folder such as /tmp may be gone by the time of the mount.

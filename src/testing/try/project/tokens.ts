@@ -23,7 +23,7 @@ export class PodTokens {
   }
 
   /** Returns the name of the copy whose token authenticated this user. */
-  copyOf({ extra }: User): string | undefined {
+  findCopy({ extra }: User): string | undefined {
     return this.#copyById.get(extra?.get(CREDENTIAL_ID)?.[0] ?? "");
   }
 

@@ -8,7 +8,7 @@ import { Work } from "../../../../src/control-plane/apiserver/chain/index.js";
 import { admissionSettings, parseAdmission } from "../../../../src/control-plane/apiserver/index.js";
 import type { RestClient } from "../../../../src/kube/client/index.js";
 import type { JsonObject, KubeObject, StatusError } from "../../../../src/kube/meta/index.js";
-import { present } from "../../../../src/lib/base/index.js";
+import { assertDefined } from "../../../../src/lib/base/index.js";
 import { createNodeClock } from "../../../../src/lib/host/node/index.js";
 import { openSecureApi, type SecureApi } from "../../../kit/secure-api.js";
 import { serveWebhook } from "../../../kit/webhook.js";
@@ -190,7 +190,7 @@ test("a failing server of image policies is not asked again after the request's 
   };
   const clock = createNodeClock();
   const { askImages } = admissionParts({ clock, admission, authorizers: [], send: (request) => api.api.server.handle(request) });
-  const plugin = imagePolicyPlugin(present(askImages, "the image server"), imagePolicy, () => clock.monotonicMs());
+  const plugin = imagePolicyPlugin(assertDefined(askImages, "the image server"), imagePolicy, () => clock.monotonicMs());
   const request = {
     object: { metadata: {}, spec: { containers: [{ image: "i" }] } },
     subresource: "",

@@ -2,7 +2,7 @@ import type { IncomingMessage } from "node:http";
 import { get } from "node:https";
 import { expect, onTestFinished, test } from "vitest";
 import { RESOURCES } from "../../../../src/kube/api/index.js";
-import { bindingObject, NODE_BINDINGS } from "../../../../src/kube/meta/index.js";
+import { NODE_BINDINGS, toBindingConfigMap } from "../../../../src/kube/meta/index.js";
 import { type Issued, publicKeyHash } from "../../../../src/lib/pki/index.js";
 import { openSecureApi } from "../../../kit/secure-api.js";
 import { until } from "../../../kit/until.js";
@@ -23,7 +23,7 @@ test("the watches of a removed node end with its removal; those of its successor
   const [removed, ...others] = [await watch(former), await watch(successor), await watch(machine("other"))];
   expect(removed.response.statusCode).toBe(200);
 
-  const binding = bindingObject("w", { keys: [publicKeyHash(successor.keyPem)], wasRemoved: true, revokedKeys: [] });
+  const binding = toBindingConfigMap("w", { keys: [publicKeyHash(successor.keyPem)], wasRemoved: true, revokedKeys: [] });
   await root.resource(RESOURCES.configMaps, NODE_BINDINGS.namespace).create(binding);
   const spec = { type: "ExternalName", externalName: "localhost" };
   await root.resource(RESOURCES.services, "default").create({ metadata: { name: "afterwards" }, spec } as never);

@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, expect, test, vi } from "vitest";
-import { Turns } from "../../../../src/control-plane/apiserver/registry/turns.js";
+import { WriteQueues } from "../../../../src/control-plane/apiserver/registry/write-queues.js";
 import { RESOURCES } from "../../../../src/kube/api/index.js";
 import { createNodeClock } from "../../../../src/lib/host/node/index.js";
 import { openSecureApi, type SecureApi } from "../../../kit/secure-api.js";
@@ -22,10 +22,10 @@ test("many patches of one object at once all count, and cost a few attempts each
 });
 
 test("a turn that is not ended does not hold up the next for ever", async () => {
-  const turns = new Turns(createNodeClock());
-  await turns.take("a");
-  const end = await turns.take("a");
-  expect(turns.isTaken("a")).toBe(true);
+  const turns = new WriteQueues(createNodeClock());
+  await turns.waitForTurn("a");
+  const end = await turns.waitForTurn("a");
+  expect(turns.hasQueue("a")).toBe(true);
   end();
-  expect(turns.isTaken("a")).toBe(false);
+  expect(turns.hasQueue("a")).toBe(false);
 });

@@ -1,12 +1,12 @@
 import { describe, expect, test } from "vitest";
-import { cronProblem } from "../../../../src/control-plane/apiserver/validation/workloads/cron.js";
+import { validateCronSchedule } from "../../../../src/control-plane/apiserver/validation/workloads/cron.js";
 import { countIndexes, firstOverlap } from "../../../../src/control-plane/apiserver/validation/workloads/indexes.js";
 import { isTimeZone } from "../../../../src/control-plane/apiserver/validation/workloads/time-zone.js";
 import { kindOf } from "./kit.js";
 
 describe("schedules", () => {
   test.each(["* * * * *", "*/5 0-23/2 1,15 jan-Mar MON", "? ? ? ? ?", "@hourly", "@every 1h30m", "TZ=Europe/Berlin 0 0 * * *"])("%s", (s) =>
-    expect(cronProblem(s)).toBeUndefined(),
+    expect(validateCronSchedule(s)).toBeUndefined(),
   );
   const bad = [
     ["", "empty spec string"],
@@ -23,7 +23,7 @@ describe("schedules", () => {
     ["TZ=Nowhere 0 0 * * *", "provided bad location Nowhere: unknown time zone Nowhere"],
     ["TZ=0", "invalid schedule format: runtime error: slice bounds out of range [:-1]"],
   ] as const;
-  test.each(bad)("%s: %s", (schedule, why) => expect(cronProblem(schedule)).toBe(why));
+  test.each(bad)("%s: %s", (schedule, why) => expect(validateCronSchedule(schedule)).toBe(why));
 });
 
 describe("time zones", () => {

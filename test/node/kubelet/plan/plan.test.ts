@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
 import type { Pod } from "../../../../src/kube/api/index.js";
-import { withEarlierRuns } from "../../../../src/node/kubelet/plan/earlier-runs.js";
+import { restoreRunsFromStatus } from "../../../../src/node/kubelet/plan/earlier-runs.js";
 import { type ContainerRun, type Observed, type PodPlan, planPod } from "../../../../src/node/kubelet/plan/index.js";
 
 const NOW_MS = Date.parse("2026-01-01T00:10:00Z");
@@ -361,7 +361,7 @@ describe("a container whose run the status reports, and the runtime has lost", (
   test("is not brought back by an outdated status after the kubelet has removed it", () => {
     const pod = reported({}, statusOf("a", running, { restartCount: 1 }));
     const known = [3, 2].flatMap((attempt) => runOf("a", 1, { id: `a-${attempt}`, attempt })[1]);
-    expect(withEarlierRuns(pod, observedOf([["a", known]])).runs.get("a")).toEqual(known);
+    expect(restoreRunsFromStatus(pod, observedOf([["a", known]])).runs.get("a")).toEqual(known);
   });
   test("is not started beside a run that the runtime has", () => {
     const pod = reported({}, statusOf("a", running, { restartCount: 2 }));

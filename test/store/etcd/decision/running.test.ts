@@ -1,14 +1,14 @@
 // What a member that is open does about its peers' words.
 import { describe, expect, test } from "vitest";
 import {
-  descentOf,
+  compareWithRecordedStart,
+  type DisconnectedVotersInput,
+  decideAfterDenial,
+  decideOnDisconnectedVoters,
   isRemovalProven,
-  judgeDenial,
-  judgeNeighbours,
-  type Neighbourhood,
   NO_REPLIES,
   nextNonce,
-  questionsTo,
+  queriesForUrls,
 } from "../../../../src/store/etcd/decision/index.js";
 import { id, OTHER, OURS, type Peers, started, withAnswers } from "./situations.js";
 
@@ -20,7 +20,10 @@ test.each([
   ["a later one with another past", { count: 7, nonce: 50, earlierNonces: [50, 51] }, "contradicts"],
   ["one whose past does not go back so far", { count: 7, nonce: 70, earlierNonces: [60] }, "unknown"],
 ])("a peer states %s", (_, stated, expected) => {
-  expect([descentOf({ count: 5, nonce: 50 }, stated), descentOf(undefined, stated)]).toEqual([expected, "unknown"]);
+  expect([compareWithRecordedStart({ count: 5, nonce: 50 }, stated), compareWithRecordedStart(undefined, stated)]).toEqual([
+    expected,
+    "unknown",
+  ]);
 });
 
 test.each([
@@ -32,19 +35,19 @@ test.each([
   { witness: "unknown", isListed: false, holdsNothing: true, verdict: "stop ranBefore true" },
   { witness: "contradicts", isListed: true, holdsNothing: true, verdict: "stop ranBefore false" },
 ] as const)("a denial by a witness that $witness, listed $isListed, of a member that holds nothing $holdsNothing: $verdict", (row) => {
-  expect(Object.values(judgeDenial({ ...row, hasSeenThisDirectory: false })).join(" ")).toBe(row.verdict);
+  expect(Object.values(decideAfterDenial({ ...row, hasSeenThisDirectory: false })).join(" ")).toBe(row.verdict);
 });
 
 test("a witness that has seen this very directory proves an old copy, whoever it is", () => {
   const denial = { witness: "unknown", hasSeenThisDirectory: true, isListed: false, holdsNothing: false } as const;
-  expect(judgeDenial(denial)).toEqual({ kind: "stop", rule: "oldCopy", isFinal: true });
+  expect(decideAfterDenial(denial)).toEqual({ kind: "stop", rule: "oldCopy", isFinal: true });
 });
 
 test("a directory keeps its tag, and one that always had another is not believed at any count", () => {
   const first = nextNonce(undefined, 0xfedc_ba98);
   expect([first, nextNonce(first, 0x1234_5678)]).toEqual([0xfedc_ba98, 0xfedc_5678]);
   const descent = (nonce: number, hasOneTag: boolean) =>
-    descentOf({ count: 1, nonce: first }, { count: 99, nonce, earlierNonces: [], hasOneTag });
+    compareWithRecordedStart({ count: 1, nonce: first }, { count: 99, nonce, earlierNonces: [], hasOneTag });
   expect([descent(0xfedc_0001, true), descent(0xfedd_ba98, true), descent(0xfedd_ba98, false)]).toEqual([
     "unknown",
     "contradicts",
@@ -58,11 +61,19 @@ describe("a member without links", () => {
   const [RESTORED, FOUNDED] = [{ standing: { isRestored: true } }, { standing: { isRestored: false } }];
   const WITHOUT = { members: voters.slice(1), quorum: true } as const;
 
-  function judge(peers: Peers, more: Partial<Neighbourhood>): string {
+  function judge(peers: Peers, more: Partial<DisconnectedVotersInput>): string {
     const identity = { id: id(1), clusterId: OURS, members: [], founder: true, isRestored: false };
-    let replies = withAnswers(NO_REPLIES, peers, questionsTo(["u2", "u3"], "members"));
+    let replies = withAnswers(NO_REPLIES, peers, queriesForUrls(["u2", "u3"], "members"));
     for (let round = 0; round < 3; round++) {
-      const verdict = judgeNeighbours({ identity, voters, removedBy: [], isDispensable: false, isStarting: true, replies, ...more });
+      const verdict = decideOnDisconnectedVoters({
+        identity,
+        voters,
+        removedBy: [],
+        isDispensable: false,
+        isStarting: true,
+        replies,
+        ...more,
+      });
       if (verdict.kind === "goOn") return `goOn beside ${verdict.foreign.length}`;
       if (verdict.kind === "stop") return verdict.rule;
       replies = withAnswers(replies, peers, verdict.questions);
@@ -70,7 +81,7 @@ describe("a member without links", () => {
     return "no verdict";
   }
 
-  test.each<[string, Peers, Partial<Neighbourhood>, string]>([
+  test.each<[string, Peers, Partial<DisconnectedVotersInput>, string]>([
     ["its peers are down", {}, {}, "goOn beside 0"],
     ["a restored cluster works at both", { 2: foreign({ quorum: true, ...FOUNDED }), 3: foreign(RESTORED) }, {}, "missedRestore"],
     ["that cluster's release does not say", { 2: foreign({ quorum: true }), 3: foreign() }, {}, "missedRestore"],

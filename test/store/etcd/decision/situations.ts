@@ -1,13 +1,13 @@
 import { clusterId, memberId } from "../../../../src/lib/base/index.js";
 import type { Member } from "../../../../src/store/etcd/api/index.js";
 import {
-  type Answers,
   type Decision,
   decideStart,
   type Evidence,
   type MemberList,
   NO_REPLIES,
-  type Question,
+  type PeerQuery,
+  type PeerResponses,
   type Replies,
   type Standing,
 } from "../../../../src/store/etcd/decision/index.js";
@@ -35,7 +35,7 @@ export interface Peer {
 }
 export type Peers = Readonly<Record<number, Peer>>;
 
-function answerOf(peers: Peers, { topic, url }: Question): Answers[keyof Answers] | undefined {
+function answerOf(peers: Peers, { topic, url }: PeerQuery): PeerResponses[keyof PeerResponses] | undefined {
   const n = Number(url.slice(1));
   const peer = peers[n];
   const list = (members: readonly Member[] | undefined) =>
@@ -46,8 +46,8 @@ function answerOf(peers: Peers, { topic, url }: Question): Answers[keyof Answers
   return list(topic === "members" || peer?.quorum === true ? peer?.members : peer?.quorum);
 }
 
-export function withAnswers(replies: Replies, peers: Peers, questions: readonly Question[]): Replies {
-  const add = (all: Replies, one: Question) => ({
+export function withAnswers(replies: Replies, peers: Peers, questions: readonly PeerQuery[]): Replies {
+  const add = (all: Replies, one: PeerQuery) => ({
     ...all,
     [one.topic]: new Map<string, unknown>(all[one.topic]).set(one.url, answerOf(peers, one)),
   });

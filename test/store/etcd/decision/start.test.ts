@@ -1,6 +1,6 @@
 // The table of starts: what the directory, the flags and the peers show, and what follows.
 import { describe, expect, test } from "vitest";
-import type { Decision, Surveyed } from "../../../../src/store/etcd/decision/index.js";
+import type { Decision, SurveyResult } from "../../../../src/store/etcd/decision/index.js";
 import { id, OTHER, OURS, type Peer, play, type Situation, started, unstarted } from "./situations.js";
 
 const ALL = [1, 2, 3].map((n) => started(n));
@@ -11,7 +11,7 @@ const USED = { owner: OWN, hasData: true, hasLog: true };
 const WITHOUT_LOG = { ...USED, hasLog: false };
 const RESTORED = { id: id(1), clusterId: OTHER, founders: OURS };
 const sibling = (clusterId: bigint) => ({ directory: "d/m2", clusterId, hasIdentityFile: false });
-const found = (more: Partial<Surveyed> = {}): Surveyed => ({
+const found = (more: Partial<SurveyResult> = {}): SurveyResult => ({
   ...{ kind: "used", members: ALL, loss: "none", isChanging: false, lacksEntries: false },
   ...more,
 });

@@ -1,13 +1,13 @@
 import { expect, test } from "vitest";
 import {
+  classifyLoss,
   decodeStanding,
   encodeNextVoters,
   encodeStanding,
-  lossOf,
+  isSuccessorOf,
+  provesOldClusterAlive,
   STANDING_BYTES_MAX,
   type Standing,
-  succeeds,
-  vouches,
 } from "../../../../src/store/etcd/decision/index.js";
 import { id } from "./situations.js";
 
@@ -18,7 +18,7 @@ test.each([
   ["its ancestors, whatever the clocks say", recovered("c", 9, "b", "a"), recovered("a", 1)],
   ["an earlier recovery that it does not know", recovered("c", 1), recovered("b", 9)],
 ])("a recovery succeeds %s, and never the reverse", (_, later, earlier) => {
-  expect([succeeds(later, earlier), succeeds(earlier, later), succeeds(later, later)]).toEqual([true, false, false]);
+  expect([isSuccessorOf(later, earlier), isSuccessorOf(earlier, later), isSuccessorOf(later, later)]).toEqual([true, false, false]);
 });
 
 test.each([
@@ -29,7 +29,7 @@ test.each([
   ["a long quorum, and an unknown age", 60_000, undefined, false, true],
   ["a new quorum, and an unknown age", 500, undefined, false, false],
 ])("the old cluster with %s", (_, quorumAgeMs, successorAgeMs, hasOverruled, goesOn) => {
-  expect(vouches({ quorumAgeMs, successorAgeMs, hasOverruled })).toBe(goesOn);
+  expect(provesOldClusterAlive({ quorumAgeMs, successorAgeMs, hasOverruled })).toBe(goesOn);
 });
 
 test("a standing is dropped if it is empty, or its id could not be a file's name", () => {
@@ -41,7 +41,10 @@ test("a standing is dropped if it is empty, or its id could not be a file's name
 });
 
 test("a recovery succeeds neither another master of its own, nor one of the same age", () => {
-  expect([succeeds(recovered("b", 1), recovered("b", 2)), succeeds(recovered("b", 1), recovered("c", 1))]).toEqual([false, false]);
+  expect([isSuccessorOf(recovered("b", 1), recovered("b", 2)), isSuccessorOf(recovered("b", 1), recovered("c", 1))]).toEqual([
+    false,
+    false,
+  ]);
 });
 
 test("a standing is dropped if a field has the wrong type, or if it is too large", () => {
@@ -54,7 +57,12 @@ test("a standing is dropped if a field has the wrong type, or if it is too large
 });
 
 test("a standing states the member's loss, and the voters after a pending change", () => {
-  const losses = [lossOf(true, undefined), lossOf(true, { isProven: false }), lossOf(true, { isProven: true }), lossOf(false, undefined)];
+  const losses = [
+    classifyLoss(true, undefined),
+    classifyLoss(true, { isProven: false }),
+    classifyLoss(true, { isProven: true }),
+    classifyLoss(false, undefined),
+  ];
   expect(losses).toEqual(["none", "possible", "proven", "proven"]);
   const stated = [undefined, "unknown" as const, [id(26)]].map((next) => encodeNextVoters({ voters: [], next }));
   expect(stated).toEqual([undefined, "unknown", ["1a"]]);

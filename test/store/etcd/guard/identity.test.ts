@@ -3,10 +3,10 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { shippedCluster } from "../../../../src/cluster/settings/index.js";
-import { hexId, index, NO_MEMBER, present, term } from "../../../../src/lib/base/index.js";
+import { assertDefined, hexId, index, NO_MEMBER, term } from "../../../../src/lib/base/index.js";
 import { type Disk, SILENT as log } from "../../../../src/lib/host/index.js";
 import { createNodeClock, createNodeDisk } from "../../../../src/lib/host/node/index.js";
-import { guardParts } from "../../../../src/master/process/start/guard-parts.js";
+import { buildGuardDependencies } from "../../../../src/master/process/start/guard-parts.js";
 import { StartGuard } from "../../../../src/store/etcd/guard/index.js";
 import { createWal } from "../../../../src/store/wal/index.js";
 
@@ -17,13 +17,13 @@ beforeEach(() => {
 afterEach(() => rmSync(directory, { recursive: true, force: true }));
 
 const cluster = shippedCluster(3);
-const spec = present(cluster.masters[0], "a first master");
+const spec = assertDefined(cluster.masters[0], "a first master");
 const JOINED = { clusterId: 0x1234n, memberId: 0xabcdef0123456789n };
 
 async function identityIn(disk: Disk) {
   const options = { initialState: "new", start: { kind: "standalone", identityFromData: false }, fatal: () => {} } as const;
   const host = { clock: createNodeClock(), disk, log, security: undefined };
-  return (await StartGuard.check(guardParts({ cluster, spec, dataDir: directory, log }, options, host))).identity;
+  return (await StartGuard.check(buildGuardDependencies({ cluster, spec, dataDir: directory, log }, options, host))).identity;
 }
 
 test.each(["", "{", '{"id":"zz"}', "null"])("a member that joined knows itself from its log when identity.json is %j", async (text) => {

@@ -2,14 +2,14 @@ import { afterAll, beforeAll, expect, test } from "vitest";
 import { runAll, utf8 } from "../../../../src/lib/base/index.js";
 import * as pb from "../../../../src/lib/wire/gen/etcd-rpc.js";
 import { messageToJson, Reader } from "../../../../src/lib/wire/index.js";
-import { ResponseQueue, SharedMemory } from "../../../../src/lib/wire/socket/index.js";
+import { ConnectionMemoryBudget, ResponseQueue } from "../../../../src/lib/wire/socket/index.js";
 import { type MemoryMember, openInMemory } from "../../../../src/master/memory/index.js";
 import { putRequest, rangeRequest, type TxnRequest } from "../../../../src/store/etcd/api/index.js";
 import {
+  encodeLargeResult,
   fromDeleteResult,
   fromTxnResult,
   isLargeResult,
-  largeResultBytes,
   rangeResponseBytes,
 } from "../../../../src/store/etcd/codec/index.js";
 import { createGateway, etcdMethods } from "../../../../src/store/etcd/rpc/index.js";
@@ -99,10 +99,10 @@ test("the gateway writes a large nested transaction in pieces", async () => {
 });
 
 test("long reads wait for memory, and short ranges pass", async () => {
-  const memory = new SharedMemory(100);
+  const memory = new ConnectionMemoryBudget(100);
   const unread = { heldBytes: 50, lastReportedBytes: 0, disconnect: () => {} };
   memory.add(unread);
-  memory.note(unread);
+  memory.updateUsage(unread);
   const queue = new ResponseQueue(memory);
   const ask = async (path: string, request: Uint8Array): Promise<number> => {
     const method = etcdMethods(store.api, queue).find((m) => m.path === path);
@@ -129,7 +129,7 @@ test("a large delete returns its keys in order, encoded in steps", async () => {
   expect(result.prevKvs.map((kv) => Buffer.from(kv.key).toString())).toEqual(keys);
   expect(isLargeResult(result)).toBe(true);
   const whole = pb.DeleteRangeResponse.bytes({ ...fromDeleteResult(result), header: result.header });
-  expect(Buffer.compare(runAll(largeResultBytes(result)), whole)).toBe(0);
+  expect(Buffer.compare(runAll(encodeLargeResult(result)), whole)).toBe(0);
 
   await written("d");
   const pieces = await gatewayPieces("/v3/kv/deleterange", { key: "ZDE=", range_end: "ZDI=", prev_kv: true });
@@ -144,5 +144,5 @@ test("a large transaction that writes is encoded in steps, with each operation's
   const txn = await store.api.txn({}, { ...nested, success: [ALL, nested, overwrite, create] });
   expect(isLargeResult(txn)).toBe(true);
   const whole = pb.TxnResponse.bytes({ ...fromTxnResult(txn, txn.header.revision), header: txn.header });
-  expect(Buffer.compare(runAll(largeResultBytes(txn)), whole)).toBe(0);
+  expect(Buffer.compare(runAll(encodeLargeResult(txn)), whole)).toBe(0);
 });

@@ -2,7 +2,7 @@ import { Worker } from "node:worker_threads";
 import { afterEach, expect, test, vi } from "vitest";
 import { decodeMessage } from "../../../../src/lib/wire/grpc/index.js";
 import { ERROR } from "../../../../src/lib/wire/http2/index.js";
-import { SharedMemory, sharedMemory } from "../../../../src/lib/wire/socket/memory.js";
+import { ConnectionMemoryBudget, getMemoryBudget } from "../../../../src/lib/wire/socket/memory.js";
 import { until } from "../../../kit/until.js";
 import { call, Field, soon } from "../../../lib/wire/field.js";
 import {
@@ -204,23 +204,23 @@ test("a large response arrives whole through windows that never close, after the
 
 test("a large upload waits for its window while memory is short, and is not cut", async () => {
   const connectionsBytesMax = 16 * 1024 * 1024;
-  const [field, memory] = [await open({ connectionsBytesMax }), sharedMemory(connectionsBytesMax)];
+  const [field, memory] = [await open({ connectionsBytesMax }), getMemoryBudget(connectionsBytesMax)];
   const other = { heldBytes: connectionsBytesMax - 1_500_000, lastReportedBytes: 0, disconnect: vi.fn() };
   memory.add(other);
-  memory.note(other);
+  memory.updateUsage(other);
   const client = field.client();
   const echo = call(client, "/t.T/Echo", Buffer.alloc(2_000_000), soon());
   await until("its first window has arrived", async () => memory.total - other.heldBytes > 1_000_000);
   await call(client, "/t.T/Echo", "small", soon());
   expect([field.counts.contexts.length, other.disconnect.mock.calls.length]).toEqual([1, 0]);
-  memory.forget(other);
+  memory.unregister(other);
   expect((await echo).length).toBe(2_000_000);
   client.close();
 });
 
 test("what was kept and is not any more counts no more", () => {
   const cut: string[] = [];
-  const memory = new SharedMemory(100);
+  const memory = new ConnectionMemoryBudget(100);
   const holder = (name: string, bytes: number) => {
     const one = { heldBytes: bytes, lastReportedBytes: 0, disconnect: () => void cut.push(name) };
     memory.add(one);
@@ -228,16 +228,16 @@ test("what was kept and is not any more counts no more", () => {
   };
   const a = holder("a", 60);
   const b = holder("b", 30);
-  memory.note(a);
-  memory.note(b);
+  memory.updateUsage(a);
+  memory.updateUsage(b);
   a.heldBytes = 0;
   // `a` drained without a word: nobody is cut for what it kept.
   const c = holder("c", 60);
-  memory.note(c);
+  memory.updateUsage(c);
   expect([cut, memory.total]).toEqual([[], 90]);
   b.heldBytes = 50;
-  memory.note(b);
+  memory.updateUsage(b);
   expect([cut, memory.total]).toEqual([["c"], 50]);
-  memory.forget(b);
+  memory.unregister(b);
   expect(memory.total).toBe(0);
 });

@@ -3,23 +3,23 @@ import { among } from "../chain.js";
 import { listOf } from "../pods.js";
 import type { AdmissionPlugin } from "../types.js";
 
-const TEMPLATE = "spec.template.spec";
+const TEMPLATE_SPEC_PATH = "spec.template.spec";
 /** Maps each resource to the path of its pod spec. */
-const POD_SPECS: Readonly<Record<string, string>> = {
+const POD_SPEC_PATHS: Readonly<Record<string, string>> = {
   "/pods": "spec",
   "/podtemplates": "template.spec",
-  "/replicationcontrollers": TEMPLATE,
-  "apps/daemonsets": TEMPLATE,
-  "apps/deployments": TEMPLATE,
-  "apps/replicasets": TEMPLATE,
-  "apps/statefulsets": TEMPLATE,
-  "batch/jobs": TEMPLATE,
-  "batch/cronjobs": `spec.jobTemplate.${TEMPLATE}`,
+  "/replicationcontrollers": TEMPLATE_SPEC_PATH,
+  "apps/daemonsets": TEMPLATE_SPEC_PATH,
+  "apps/deployments": TEMPLATE_SPEC_PATH,
+  "apps/replicasets": TEMPLATE_SPEC_PATH,
+  "apps/statefulsets": TEMPLATE_SPEC_PATH,
+  "batch/jobs": TEMPLATE_SPEC_PATH,
+  "batch/cronjobs": `spec.jobTemplate.${TEMPLATE_SPEC_PATH}`,
 };
-const CONTAINERS = ["containers", "initContainers", "ephemeralContainers"];
+const CONTAINER_FIELDS = ["containers", "initContainers", "ephemeralContainers"];
 
-const childAt = (object: JsonObject, path: string): JsonObject =>
-  path.split(".").reduce((at, key) => (at[key] ?? {}) as JsonObject, object);
+const getNestedObject = (object: JsonObject, path: string): JsonObject =>
+  path.split(".").reduce((parent, key) => (parent[key] ?? {}) as JsonObject, object);
 
 /**
  * Rejects privileged and hostProcess containers, as kube-apiserver does without --allow-privileged. kube-apiserver
@@ -27,17 +27,19 @@ const childAt = (object: JsonObject, path: string): JsonObject =>
  */
 export const noPrivileged: AdmissionPlugin = {
   name: "NoPrivileged",
-  concerns: among(Object.keys(POD_SPECS), { operations: ["CREATE", "UPDATE"], subresources: ["", "ephemeralcontainers"] }),
+  concerns: among(Object.keys(POD_SPEC_PATHS), { operations: ["CREATE", "UPDATE"], subresources: ["", "ephemeralcontainers"] }),
   validate: ({ object, row }) => {
-    const path = POD_SPECS[`${row.group}/${row.resource}`];
+    const path = POD_SPEC_PATHS[`${row.group}/${row.resource}`];
     if (object === undefined || path === undefined) return;
-    const spec = childAt(object as JsonObject, path);
-    const containers = CONTAINERS.flatMap((list) => listOf(spec, list).map((one, i) => ({ one, at: `${path}.${list}[${i}]` })));
+    const spec = getNestedObject(object as JsonObject, path);
+    const containers = CONTAINER_FIELDS.flatMap((list) =>
+      listOf(spec, list).map((item, i) => ({ one: item, at: `${path}.${list}[${i}]` })),
+    );
     const errors = containers
-      .filter(({ one }) => childAt(one, "securityContext")["privileged"] === true)
+      .filter(({ one: item }) => getNestedObject(item, "securityContext")["privileged"] === true)
       .map(({ at }) => forbiddenField(`${at}.securityContext.privileged`, "disallowed by cluster policy"));
-    const all = [spec, ...containers.map(({ one }) => one)];
-    if (all.some((one) => childAt(one, "securityContext.windowsOptions")["hostProcess"] === true))
+    const specAndContainers = [spec, ...containers.map(({ one: item }) => item)];
+    if (specAndContainers.some((item) => getNestedObject(item, "securityContext.windowsOptions")["hostProcess"] === true))
       errors.push(forbiddenField(path, "hostProcess containers are disallowed by cluster policy"));
     if (errors.length > 0) throw invalidObject({ group: row.group, kind: row.kind }, object.metadata.name ?? "", errors);
   },

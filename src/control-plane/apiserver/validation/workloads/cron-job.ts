@@ -7,7 +7,7 @@ import { invalidPointer, invalidSelector } from "../shared/internal-form.js";
 import { child, childAt, isTrue, optionalText, optionalWhole, text } from "../shared/read.js";
 import { type Errors, NONE, nonNegative, oneOf } from "../shared/rules.js";
 import type { KindRules } from "../types.js";
-import { cronProblem } from "./cron.js";
+import { validateCronSchedule } from "./cron.js";
 import { jobSpecErrors, jobSpecWarnings } from "./job.js";
 import { nameWarnings, specOf } from "./parts.js";
 import { isTimeZone } from "./time-zone.js";
@@ -18,7 +18,7 @@ function scheduleErrors(spec: JsonObject, old: JsonObject | undefined): Errors {
   const schedule = text(spec, "schedule");
   const path = "spec.schedule";
   if (schedule === "") return [required(path)];
-  const problem = cronProblem(schedule);
+  const problem = validateCronSchedule(schedule);
   const errors: FieldError[] = problem === undefined ? [] : [invalid(path, schedule, problem)];
   const had = text(old, "schedule").includes("TZ");
   if (!schedule.includes("TZ")) return errors;

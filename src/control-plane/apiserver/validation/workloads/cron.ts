@@ -2,7 +2,7 @@ import { parseCron } from "../../../../kube/meta/index.js";
 import { isTimeZone } from "./time-zone.js";
 
 /** Validates a CronJob's `spec.schedule`. Returns the parse error, or undefined if it is valid. */
-export function cronProblem(schedule: string): string | undefined {
+export function validateCronSchedule(schedule: string): string | undefined {
   const parsed = parseCron(schedule, isTimeZone);
   return parsed.kind === "invalid" ? parsed.message : undefined;
 }

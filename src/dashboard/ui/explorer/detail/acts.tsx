@@ -1,7 +1,7 @@
 import { useState } from "preact/hooks";
-import { ask } from "../../api.js";
+import { fetchApi } from "../../api.js";
 import { pathOf } from "../../parts/kinds.js";
-import { doSoon, say } from "../../parts/notices.jsx";
+import { doSoon, showNotice } from "../../parts/notices.jsx";
 import { type Right, useRights } from "../../parts/rights.js";
 import { type Deed, deedsOf, patch } from "./deeds.js";
 import type { TabProps } from "./pane.jsx";
@@ -19,7 +19,7 @@ export function Acts({ kind, object }: TabProps) {
     ...Object.fromEntries(deeds.map(({ text, right }) => [text, right])),
   });
   const path = pathOf(kind, namespace, name);
-  const run = (act: Deed["run"]): void => void act().then(say, (error: Error) => say(error.message, "bad"));
+  const run = (act: Deed["run"]): void => void act().then(showNotice, (error: Error) => showNotice(error.message, "bad"));
   const scales = kind.subresources.has("scale") && rights.has("scale");
   const toggle = (part: "scale" | "delete") => (): void => setOpen(open === part ? undefined : part);
   const scale = (replicas: number): void => {
@@ -33,7 +33,7 @@ export function Acts({ kind, object }: TabProps) {
     setOpen(undefined);
     const body = JSON.stringify({ kind: "DeleteOptions", apiVersion: "v1", propagationPolicy, preconditions: { uid } });
     doSoon(`${kind.kind} ${name} is deleted`, async () => {
-      await ask(path, { method: "DELETE", body });
+      await fetchApi(path, { method: "DELETE", body });
       return `${kind.kind} ${name}: deletion has begun`;
     });
   };

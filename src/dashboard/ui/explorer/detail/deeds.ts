@@ -1,6 +1,6 @@
-import { ask } from "../../api.js";
+import { fetchApi } from "../../api.js";
 import { type Kind, pathOf } from "../../parts/kinds.js";
-import { say } from "../../parts/notices.jsx";
+import { showNotice } from "../../parts/notices.jsx";
 import type { Right } from "../../parts/rights.js";
 import type { KubeObject } from "../object.js";
 import { drain } from "./drain.js";
@@ -19,7 +19,7 @@ const TEMPLATE_HASH = "pod-template-hash";
 const ROLLED = new Set(["deployments.apps", "statefulsets.apps", "daemonsets.apps"]);
 
 export const patch = (path: string, change: object): Promise<Response> =>
-  ask(path, { method: "PATCH", type: "application/merge-patch+json", body: JSON.stringify(change) });
+  fetchApi(path, { method: "PATCH", type: "application/merge-patch+json", body: JSON.stringify(change) });
 
 export function deedsOf(kind: Kind, object: KubeObject): readonly Deed[] {
   if (ROLLED.has(kind.id)) return [restart(kind, object)];
@@ -64,7 +64,7 @@ function drained(kind: Kind, object: KubeObject): Deed {
     right: { verb: "create", group: "", resource: "pods", subresource: "eviction" },
     run: async () => {
       await patch(pathOf(kind, "", name), { spec: { unschedulable: true } });
-      say(`${name} takes no new pods, and its own leave`);
+      showNotice(`${name} takes no new pods, and its own leave`);
       return drain(name);
     },
   };
@@ -88,7 +88,7 @@ function runNow({ group, version, kind }: Kind, { metadata, spec }: KubeObject):
       const owner = { apiVersion: `${group}/${version}`, kind, name, uid, controller: true };
       const annotations = { "cronjob.kubernetes.io/instantiate": "manual" };
       const body = { ...template, metadata: { ...template?.metadata, name: job, annotations, ownerReferences: [owner] } };
-      await ask(`/apis/batch/v1/namespaces/${namespace}/jobs`, { method: "POST", body: JSON.stringify(body) });
+      await fetchApi(`/apis/batch/v1/namespaces/${namespace}/jobs`, { method: "POST", body: JSON.stringify(body) });
       return `Job ${job} has begun`;
     },
   };
@@ -109,7 +109,7 @@ function rollBack({ metadata, spec }: KubeObject): readonly Deed[] {
       right: { verb: "patch", group: "apps", resource: "deployments", namespace, name: owner.name },
       run: async () => {
         const body = JSON.stringify([{ op: "replace", path: "/spec/template", value }]);
-        await ask(`/apis/apps/v1/namespaces/${namespace}/deployments/${owner.name}`, {
+        await fetchApi(`/apis/apps/v1/namespaces/${namespace}/deployments/${owner.name}`, {
           method: "PATCH",
           type: "application/json-patch+json",
           body,

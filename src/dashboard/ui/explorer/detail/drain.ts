@@ -1,4 +1,4 @@
-import { ask, askJson, Refused } from "../../api.js";
+import { fetchApi, fetchJson, Refused } from "../../api.js";
 import { counted } from "../../parts/text.js";
 import type { KubeObject } from "../object.js";
 
@@ -18,7 +18,7 @@ const pathOf = ({ metadata: { name, namespace = "" } }: KubeObject): string => `
 /** Pods of the node that have to go: those of a DaemonSet and of the node itself belong there. */
 async function podsOn(node: string): Promise<Left> {
   const selector = encodeURIComponent(`spec.nodeName=${node}`);
-  const { items } = await askJson<{ readonly items: readonly KubeObject[] }>(`/api/v1/pods?fieldSelector=${selector}`);
+  const { items } = await fetchJson<{ readonly items: readonly KubeObject[] }>(`/api/v1/pods?fieldSelector=${selector}`);
   const controllerOf = ({ metadata }: KubeObject) => (metadata.ownerReferences ?? []).find(({ controller }) => controller === true);
   const guests = items.filter((pod) => pod.metadata.annotations?.[MIRROR] === undefined && controllerOf(pod)?.kind !== "DaemonSet");
   return {
@@ -33,7 +33,7 @@ async function evict(pod: KubeObject): Promise<string | undefined> {
   const { name, namespace } = pod.metadata;
   const body = JSON.stringify({ apiVersion: "policy/v1", kind: "Eviction", metadata: { name, namespace } });
   try {
-    await ask(`${pathOf(pod)}/eviction`, { method: "POST", body });
+    await fetchApi(`${pathOf(pod)}/eviction`, { method: "POST", body });
     return undefined;
   } catch (error) {
     if (error instanceof Refused && error.code === TOO_MANY_REQUESTS) return `${name}: ${error.message}`;

@@ -1,5 +1,5 @@
 import { useEffect, useState } from "preact/hooks";
-import { askJson } from "../../api.js";
+import { fetchJson } from "../../api.js";
 import { type Kind, kinds, pathOf } from "../../parts/kinds.js";
 import { type Listed, withQuery } from "../../parts/live.js";
 import { linkToObject } from "../address.js";
@@ -65,7 +65,7 @@ function Searched({ object: { metadata } }: TabProps) {
     const look = async (): Promise<void> => {
       for (let kind = rest.pop(); kind !== undefined && !looking.signal.aborted; kind = rest.pop()) {
         const url = withQuery(pathOf(kind, namespace), { limit: String(LOOKED_AT_MAX), pretty: "false" });
-        const { items = [], metadata: list } = await askJson<MetadataList>(url, { accept: METADATA, signal: looking.signal }).catch(
+        const { items = [], metadata: list } = await fetchJson<MetadataList>(url, { accept: METADATA, signal: looking.signal }).catch(
           (): MetadataList => ({}),
         );
         const of = kind;

@@ -1,5 +1,5 @@
 import { useEffect, useState } from "preact/hooks";
-import { askJson } from "../../api.js";
+import { fetchJson } from "../../api.js";
 import { kinds, pathOf } from "../../parts/kinds.js";
 import { megabytes } from "../../parts/text.js";
 import type { TabProps } from "./pane.jsx";
@@ -21,7 +21,7 @@ export function Usage({ kind, object: { metadata } }: TabProps) {
   useEffect(() => {
     if (path === undefined) return;
     const look = (): void => {
-      askJson<Metrics>(path).then(
+      fetchJson<Metrics>(path).then(
         ({ usage: own, containers = [] }) => use(textOf(own ? [own] : containers.map((c) => c.usage ?? {}))),
         // A young pod has none yet, and not everybody may ask.
         () => use(""),

@@ -1,4 +1,4 @@
-import { ask, Refused } from "../../api.js";
+import { fetchApi, Refused } from "../../api.js";
 import { type DiffLine, diff } from "./diff.js";
 import { merge } from "./merge.js";
 import { type Fields, isFields, lineOf, readYaml, toJson, writeYaml } from "./yaml.js";
@@ -18,7 +18,7 @@ export interface Proposal {
 }
 
 export async function readObject(path: string): Promise<{ readonly full: Fields; readonly shown: Fields }> {
-  const full = await objectIn(await ask(`${path}?pretty=false`));
+  const full = await objectIn(await fetchApi(`${path}?pretty=false`));
   return { full, shown: withoutNoise(full) };
 }
 
@@ -27,10 +27,10 @@ export async function propose(path: string, base: Fields, mine: Fields): Promise
   const { full, shown } = await readObject(path);
   const { value, conflicts } = merge({ base, mine, theirs: shown });
   const body = toJson(withVersion(isFields(value) ? value : {}, full));
-  const answer = await ask(`${path}?dryRun=All&fieldValidation=Strict&pretty=false`, { method: "PUT", body });
+  const answer = await fetchApi(`${path}?dryRun=All&fieldValidation=Strict&pretty=false`, { method: "PUT", body });
   return { lines: diff(writeYaml(shown), writeYaml(withoutNoise(await objectIn(answer)))), body, conflicts };
 }
-export const save = (path: string, body: string): Promise<Response> => ask(`${path}?fieldValidation=Strict`, { method: "PUT", body });
+export const save = (path: string, body: string): Promise<Response> => fetchApi(`${path}?fieldValidation=Strict`, { method: "PUT", body });
 
 /** JSON is YAML too, and this reader keeps long numbers. */
 async function objectIn(response: Response): Promise<Fields> {

@@ -1,4 +1,4 @@
-import { ask } from "../../api.js";
+import { fetchApi } from "../../api.js";
 import { groupOf, type Kind, kindNamed, pathOf } from "../../parts/kinds.js";
 import { type Problem, problemsIn } from "./change.js";
 import { type Fields, isFields, readYaml, toJson, type Value } from "./yaml.js";
@@ -45,7 +45,7 @@ export async function apply(text: string, namespace: string): Promise<Applied> {
     const { path, name, kind } = target;
     try {
       const url = `${path}?fieldManager=${MANAGER}&fieldValidation=Strict`;
-      await ask(url, { method: "PATCH", type: "application/apply-patch+yaml", body: toJson(read.value) });
+      await fetchApi(url, { method: "PATCH", type: "application/apply-patch+yaml", body: toJson(read.value) });
       done.push(`${kind.kind} ${name}`);
     } catch (error) {
       return below(problemsIn(error as Error, part));

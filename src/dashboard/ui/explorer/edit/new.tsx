@@ -1,6 +1,6 @@
 import { useState } from "preact/hooks";
 import type { Kind } from "../../parts/kinds.js";
-import { say } from "../../parts/notices.jsx";
+import { showNotice } from "../../parts/notices.jsx";
 import { go } from "../../route.js";
 import { filters, linkToList } from "../address.js";
 import type { Problem } from "./change.js";
@@ -19,7 +19,7 @@ export function New({ kind }: { readonly kind: Kind }) {
     const { done, problems: found } = await apply(text, namespace);
     setBusy(false);
     setProblems(found);
-    if (done.length > 0) say(`Applied: ${done.join(", ")}`);
+    if (done.length > 0) showNotice(`Applied: ${done.join(", ")}`);
     if (found.length === 0) go(linkToList());
   };
   return (

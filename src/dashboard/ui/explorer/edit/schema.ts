@@ -1,4 +1,4 @@
-import { askJson } from "../../api.js";
+import { fetchJson } from "../../api.js";
 import type { Kind } from "../../parts/kinds.js";
 
 /** What the server's OpenAPI says of fields. */
@@ -31,10 +31,10 @@ export interface Help extends Omit<Field, "isRequired"> {
 export type Explain = (path: readonly string[]) => Help | undefined;
 
 export async function explainer({ group, version, kind }: Kind): Promise<Explain> {
-  const { paths } = await askJson<{ readonly paths: Readonly<Record<string, { readonly serverRelativeURL: string }>> }>("/openapi/v3");
+  const { paths } = await fetchJson<{ readonly paths: Readonly<Record<string, { readonly serverRelativeURL: string }>> }>("/openapi/v3");
   const url = paths[group === "" ? `api/${version}` : `apis/${group}/${version}`]?.serverRelativeURL;
   if (url === undefined) return () => undefined;
-  const { components } = await askJson<{ readonly components?: { readonly schemas?: Schemas } }>(url);
+  const { components } = await fetchJson<{ readonly components?: { readonly schemas?: Schemas } }>(url);
   const schemas = components?.schemas ?? {};
   const isOfKind = (schema: Schema): boolean =>
     schema["x-kubernetes-group-version-kind"]?.some((of) => of.kind === kind && of.group === group && of.version === version) === true;

@@ -1,7 +1,7 @@
 import { useEffect, useState } from "preact/hooks";
 import { Refused } from "../../api.js";
 import { pathOf } from "../../parts/kinds.js";
-import { say } from "../../parts/notices.jsx";
+import { showNotice } from "../../parts/notices.jsx";
 import { useRights } from "../../parts/rights.js";
 import type { TabProps } from "../detail/pane.jsx";
 import { type Problem, type Proposal, problemsIn, propose, readObject, save } from "./change.js";
@@ -83,7 +83,7 @@ function useEdit(path: string, name: string, version: string) {
     go({ kind: "busy" });
     try {
       await save(path, body);
-      say(`${name} is saved`);
+      showNotice(`${name} is saved`);
       await load();
     } catch (error) {
       // Somebody was faster: one looks again at what would change now.

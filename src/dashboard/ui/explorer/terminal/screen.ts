@@ -26,7 +26,7 @@ export class Screen {
 
   constructor() {
     this.terminal.loadAddon(this.#fit);
-    this.terminal.attachCustomKeyEventHandler((event) => !isForBrowser(event, this.terminal.hasSelection()));
+    this.terminal.attachCustomKeyEventHandler((event) => !isBrowserKey(event, this.terminal.hasSelection()));
     // The page's shortcuts, such as Escape, are ordinary keys here.
     this.#element.addEventListener("keydown", (event) => event.stopPropagation());
     this.#element.addEventListener("paste", (event) => this.#paste(event), { capture: true });
@@ -69,16 +69,16 @@ export class Screen {
 }
 
 /** The browser handles the keys that leave the terminal and copy a selection. */
-function isForBrowser({ key, ctrlKey, shiftKey }: KeyboardEvent, hasSelection: boolean): boolean {
+function isBrowserKey({ key, ctrlKey, shiftKey }: KeyboardEvent, hasSelection: boolean): boolean {
   return (key === "Tab" && shiftKey) || (ctrlKey && key === "c" && hasSelection);
 }
 
 /** xterm.js understands neither CSS variables nor `light-dark()`, so the browser resolves them on a temporary element. */
 function readTheme(parent: HTMLElement): ITheme {
-  const probe = parent.appendChild(document.createElement("span"));
+  const probeElement = parent.appendChild(document.createElement("span"));
   const resolve = (variable: string): string => {
-    probe.style.color = `var(${variable})`;
-    return getComputedStyle(probe).color;
+    probeElement.style.color = `var(${variable})`;
+    return getComputedStyle(probeElement).color;
   };
   const theme = {
     ...Object.fromEntries(ANSI_COLOURS.map((name, i) => [name, resolve(`--t-${i}`)])),
@@ -88,6 +88,6 @@ function readTheme(parent: HTMLElement): ITheme {
     cursorAccent: resolve("--paper"),
     selectionBackground: resolve("--accent"),
   };
-  probe.remove();
+  probeElement.remove();
   return theme;
 }

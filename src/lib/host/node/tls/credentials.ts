@@ -1,7 +1,7 @@
 import { createPrivateKey, X509Certificate } from "node:crypto";
 import { readFileSync, statSync } from "node:fs";
 import { createSecureContext, type SecureContextOptions } from "node:tls";
-import { type Bytes, trustIn } from "../../../base/index.js";
+import { type Bytes, tlsTrustOptions } from "../../../base/index.js";
 import { readBundle } from "../../../pki/index.js";
 import { type Log, opensslCiphers, type TlsFiles, type TlsSettings } from "../../index.js";
 
@@ -77,7 +77,7 @@ export class Credentials {
       ...(versions.cipherSuites === undefined || versions.cipherSuites.length === 0
         ? {}
         : { ciphers: opensslCiphers(versions.cipherSuites) }),
-      ...trustIn(ca),
+      ...tlsTrustOptions(ca),
     };
     const server = { ...common, cert: read(files.certFile), key: read(files.keyFile) };
     const client =

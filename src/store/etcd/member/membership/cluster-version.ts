@@ -4,7 +4,7 @@ import type { Peers, PeerView } from "../../peer/index.js";
 import type { MemberConfig, MemberParts } from "../options.js";
 import type { DecidePort, LeadershipPort, ProposePort, ReadPort, StatePort } from "../ports.js";
 import { type ComparePort, compareAll } from "../upkeep/corruption.js";
-import { REPLICATED_LIMITS_VERSION, SPEAKS } from "../versions.js";
+import { REPLICATED_LIMITS_VERSION, SUPPORTED_CLUSTER_VERSION } from "../versions.js";
 
 // Manages the settings that all members must share during a rolling upgrade: the cluster version, and the limits
 // (storage quota and minimum lease TTL). Both are replicated through the Raft log. A peer's `speaks` is the newest
@@ -17,7 +17,7 @@ export const ownLimits = ({ quotaBytes, electionMs }: Pick<MemberConfig, "quotaB
 });
 
 /** Picks the smallest quota (0 means unlimited) and the largest minimum lease TTL. */
-function strictest(all: readonly ClusterLimits[]): ClusterLimits {
+function strictestLimits(all: readonly ClusterLimits[]): ClusterLimits {
   const quotas = all.map((limits) => limits.quotaBytes).filter((bytes) => bytes > 0);
   return {
     quotaBytes: quotas.length === 0 ? 0 : Math.min(...quotas),
@@ -30,25 +30,25 @@ export interface VersionPort extends StatePort, LeadershipPort {
   readonly peers: Pick<Peers, "views">;
 }
 
-interface Other {
+interface OtherMember {
   readonly member: Member;
   readonly view: PeerView | undefined;
 }
-function othersOf({ state, peers, id }: VersionPort): readonly Other[] {
+function listOtherMembers({ state, peers, id }: VersionPort): readonly OtherMember[] {
   const views = peers.views();
   return state.members.list().flatMap((member) => (member.id === id ? [] : [{ member, view: views.find((v) => v.id === member.id) }]));
 }
-const runsThisRelease = ({ view }: Other): boolean => view?.up === true && view.speaks >= SPEAKS;
-const wantedLimits = (member: VersionPort, others: readonly Other[]): ClusterLimits =>
-  strictest([ownLimits(member.parts.config), ...others.flatMap(({ view }) => view?.limits ?? [])]);
+const runsThisRelease = ({ view }: OtherMember): boolean => view?.up === true && view.speaks >= SUPPORTED_CLUSTER_VERSION;
+const computeClusterLimits = (member: VersionPort, others: readonly OtherMember[]): ClusterLimits =>
+  strictestLimits([ownLimits(member.parts.config), ...others.flatMap(({ view }) => view?.limits ?? [])]);
 
 /** Replicates the limits. Apply never reads local settings: members exchange them when they connect, and the leader proposes the strictest. */
-export class LimitsKeeper {
+export class LimitsReplicator {
   readonly #member: VersionPort & DecidePort;
   #isProposing = false;
   /** The term and the links with which limits were last proposed. */
   #proposedWith = "";
-  #warnedOf: number | undefined;
+  #lastCheckedQuotaBytes: number | undefined;
 
   constructor(member: VersionPort & DecidePort) {
     this.#member = member;
@@ -58,38 +58,38 @@ export class LimitsKeeper {
   check(): void {
     const member = this.#member;
     if (!member.isLeader || this.#isProposing) return;
-    const { version, limits: inForce } = member.state.members;
-    const others = othersOf(member);
-    const isMixable = version < REPLICATED_LIMITS_VERSION;
+    const { version, limits: effective } = member.state.members;
+    const others = listOtherMembers(member);
+    const allowsEarlierReleases = version < REPLICATED_LIMITS_VERSION;
     // An earlier release skips the limits in an entry and applies with its flags, so nothing may change while one could be running.
-    if (isMixable && !others.every(runsThisRelease)) return;
-    const limits = wantedLimits(member, others);
+    if (allowsEarlierReleases && !others.every(runsThisRelease)) return;
+    const limits = computeClusterLimits(member, others);
     const links = `${member.status.term} ${others.map(({ view }) => view?.upSinceMs).join()}`;
     // A member that has just been upgraded may have skipped the last such entry.
-    const mayHaveMissed = isMixable && others.length > 0 && links !== this.#proposedWith;
-    if (!mayHaveMissed && limits.quotaBytes === inForce?.quotaBytes && limits.leaseTtlMinSeconds === inForce.leaseTtlMinSeconds) return;
+    const mayHaveMissed = allowsEarlierReleases && others.length > 0 && links !== this.#proposedWith;
+    if (!mayHaveMissed && limits.quotaBytes === effective?.quotaBytes && limits.leaseTtlMinSeconds === effective.leaseTtlMinSeconds) return;
     this.#isProposing = true;
-    const settle = (proposedWith: string): void => {
+    const finishProposal = (proposedWith: string): void => {
       this.#isProposing = false;
       this.#proposedWith = proposedWith;
     };
     member.proposeAsLeader({ kind: "clusterVersion", version, limits }).then(
-      () => settle(links),
-      () => settle(""),
+      () => finishProposal(links),
+      () => finishProposal(""),
     );
   }
 
   /** Logs a warning if a local setting is overridden by the cluster's limits. */
-  warnIfOverruled(): void {
+  warnIfOverridden(): void {
     const { parts, state } = this.#member;
-    const inForce = state.members.limits?.quotaBytes;
+    const effective = state.members.limits?.quotaBytes;
     const own = ownLimits(parts.config).quotaBytes;
-    if (inForce === undefined || inForce === this.#warnedOf) return;
-    this.#warnedOf = inForce;
-    if (inForce === own) return;
-    const isMixable = state.members.version < REPLICATED_LIMITS_VERSION;
-    const until = isMixable ? "all members run this release with that quota" : "no member has a smaller one";
-    parts.host.log.warn(`the cluster's quota is in force instead of this member's, until ${until}`, { cluster: inForce, member: own });
+    if (effective === undefined || effective === this.#lastCheckedQuotaBytes) return;
+    this.#lastCheckedQuotaBytes = effective;
+    if (effective === own) return;
+    const allowsEarlierReleases = state.members.version < REPLICATED_LIMITS_VERSION;
+    const until = allowsEarlierReleases ? "all members run this release with that quota" : "no member has a smaller one";
+    parts.host.log.warn(`the cluster's quota is in force instead of this member's, until ${until}`, { cluster: effective, member: own });
   }
 }
 
@@ -98,29 +98,33 @@ export class UpgradeRefused extends Error {
   override readonly name = "UpgradeRefused";
 }
 
-const nameOf = ({ name, peerUrls }: Member): string => name || peerUrls.join();
+const displayName = ({ name, peerUrls }: Member): string => name || peerUrls.join();
 
 /** Members that do not run this release, or are not connected to this member. */
 export const upgradeBlockers = (member: VersionPort): readonly string[] =>
-  othersOf(member).flatMap((other) => (runsThisRelease(other) ? [] : [nameOf(other.member)]));
+  listOtherMembers(member).flatMap((other) => (runsThisRelease(other) ? [] : [displayName(other.member)]));
 
 /** Raises the cluster's version to this release's, which locks out earlier releases. Resolves with false if it already has that version. */
 export async function finishUpgrade(member: VersionPort & ComparePort & ProposePort & ReadPort): Promise<boolean> {
   await member.readable({});
-  if (member.state.members.version >= SPEAKS) return false;
-  const refuseBlockers = (): void => {
+  if (member.state.members.version >= SUPPORTED_CLUSTER_VERSION) return false;
+  const assertNoBlockers = (): void => {
     const blockers = upgradeBlockers(member);
     if (blockers.length > 0) throw new UpgradeRefused(`not running this release, or not reachable: ${blockers.join(", ")}`);
   };
-  refuseBlockers();
-  const verdicts = await compareAll(member);
-  for (const { member: other } of othersOf(member)) {
-    const verdict = verdicts.get(other.id);
-    if (verdict === "different") throw new UpgradeRefused(`the data of ${nameOf(other)} differs from that of ${member.parts.config.name}`);
-    if (verdict !== "same") throw new UpgradeRefused(`the data of ${nameOf(other)} could not be compared: try again`);
+  assertNoBlockers();
+  const comparisons = await compareAll(member);
+  for (const { member: other } of listOtherMembers(member)) {
+    const comparison = comparisons.get(other.id);
+    if (comparison === "different")
+      throw new UpgradeRefused(`the data of ${displayName(other)} differs from that of ${member.parts.config.name}`);
+    if (comparison !== "same") throw new UpgradeRefused(`the data of ${displayName(other)} could not be compared: try again`);
   }
-  refuseBlockers();
-  const applied = await member.propose({ kind: "clusterVersion", version: SPEAKS, limits: wantedLimits(member, othersOf(member)) }, {});
+  assertNoBlockers();
+  const applied = await member.propose(
+    { kind: "clusterVersion", version: SUPPORTED_CLUSTER_VERSION, limits: computeClusterLimits(member, listOtherMembers(member)) },
+    {},
+  );
   if (applied.kind === "refused") throw new EtcdError(applied.code);
   return true;
 }

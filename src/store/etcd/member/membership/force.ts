@@ -5,10 +5,10 @@ import type { HardState, LogPosition } from "../../../raft/types.js";
 import type { Wal } from "../../../wal/types.js";
 import type { State } from "../applier.js";
 import type { MemberParts } from "../options.js";
-import type { Resume } from "../start/open.js";
+import type { ResumePlan } from "../start/open.js";
 import type { PromiseFile } from "../start/promise.js";
 import type { StateStore } from "../state-store.js";
-import { descendantOf, type Lineage, writeLineage } from "./lineage.js";
+import { appendIncarnation, type Lineage, writeLineage } from "./lineage.js";
 import { beginIncarnation } from "./new-incarnation.js";
 
 // Implements --force-new-cluster, which makes one surviving member a single-member cluster. Each use begins a new
@@ -22,7 +22,7 @@ export const FORCED_FILE = "forced";
  * Whether the flag has already been used. A flag that was left in a systemd unit must not remove the members that were
  * added since.
  */
-export const hasForceActed = async (disk: Disk): Promise<boolean> => (await disk.readFile(FORCED_FILE)) !== undefined;
+export const hasForceTakenEffect = async (disk: Disk): Promise<boolean> => (await disk.readFile(FORCED_FILE)) !== undefined;
 
 /** Records that force has taken effect. A start without the flag clears the record, because the next use is then deliberate. */
 export async function recordForce(
@@ -44,14 +44,14 @@ export interface Survivor {
   readonly lineage: Lineage;
 }
 
-export interface Alone {
+export interface ForcedStart {
   readonly base: LogPosition;
   readonly hardState: HardState;
   readonly lineage: Lineage;
 }
 
 /** Makes the survivor the cluster's only member. It is safe to repeat an interrupted call. */
-export async function goOnAlone(parts: MemberParts, survivor: Survivor, plan: Resume): Promise<Alone> {
+export async function forceNewCluster(parts: MemberParts, survivor: Survivor, plan: ResumePlan): Promise<ForcedStart> {
   const { host, config, walDirectory } = parts;
   const { wal, store, promise, state } = survivor;
   // No repair will replace files that were set aside as damaged, so rename them to protect them from clean-up.
@@ -61,7 +61,7 @@ export async function goOnAlone(parts: MemberParts, survivor: Survivor, plan: Re
   }
   // Write the lineage before the membership. After a crash in between, the survivor still lists the others, and they adopt the new
   // incarnation.
-  const lineage = descendantOf(survivor.lineage, config.id, host);
+  const lineage = appendIncarnation(survivor.lineage, config.id, host);
   await writeLineage(host.disk, lineage);
   const source = { kind: "survivor", id: config.id, state, tail: plan.entries, promised: plan.hardState } as const;
   const { base, hardState } = await beginIncarnation(source, { backend: store, beginLog: (start, hard) => wal.reset(start, hard) });

@@ -20,7 +20,7 @@ export interface Successor {
   readonly ageMs: number;
 }
 
-const survivedIn = (incarnations: Lineage, id: MemberId): boolean => incarnations.some(({ survivor }) => survivor === id);
+const wasSurvivor = (incarnations: Lineage, id: MemberId): boolean => incarnations.some(({ survivor }) => survivor === id);
 
 /**
  * `--force-new-cluster` keeps the cluster ID, but removes all members except one, the survivor. Each use begins a new incarnation, and the
@@ -60,17 +60,17 @@ export class Incarnation implements IncarnationPort {
     // known it.
     const earliestMs = Math.max(0, ...this.#lineage.map(({ beganWallMs }) => beganWallMs)) + member.nowMs() - this.#knownSinceMs;
     const wallMs = Math.floor(Math.max(member.parts.host.clock.wallMs(), earliestMs));
-    return { incarnations: this.#lineage, wallMs, listsReceiver: this.#lists(id) };
+    return { incarnations: this.#lineage, wallMs, listsReceiver: this.#isListedMember(id) };
   }
 
   /**
    * Accepts a peer only if it is in the same incarnation. A new member refuses the link until it has stored the lineage, and the next dial
    * succeeds.
    */
-  admit(id: MemberId, stated: StatedLineage | undefined): boolean {
-    const later = incarnationsSince(stated?.incarnations ?? [], this.#lineage);
-    if (later?.length === 0) return true;
-    if (stated !== undefined && later !== undefined) this.#heardOfDescendant(id, stated, later);
+  admit(id: MemberId, peerLineage: StatedLineage | undefined): boolean {
+    const newerIncarnations = incarnationsSince(peerLineage?.incarnations ?? [], this.#lineage);
+    if (newerIncarnations?.length === 0) return true;
+    if (peerLineage !== undefined && newerIncarnations !== undefined) this.#onNewerIncarnation(id, peerLineage, newerIncarnations);
     else this.#member.parts.onRule?.("otherIncarnationRefused");
     return false;
   }
@@ -80,12 +80,12 @@ export class Incarnation implements IncarnationPort {
     await this.#adoption;
   }
 
-  #heardOfDescendant(from: MemberId, { incarnations, listsReceiver, wallMs }: StatedLineage, later: Lineage): void {
+  #onNewerIncarnation(from: MemberId, { incarnations, listsReceiver, wallMs }: StatedLineage, newerIncarnations: Lineage): void {
     const member = this.#member;
-    const [first] = later;
-    if (listsReceiver && !survivedIn(later, member.id)) this.#adoption ??= this.#adopt(incarnations).catch(this.#fatal);
+    const [first] = newerIncarnations;
+    if (listsReceiver && !wasSurvivor(newerIncarnations, member.id)) this.#adoption ??= this.#adopt(incarnations).catch(this.#fatal);
     // Only a member that is in its own member list can have been replaced. One without data may just be new to this peer.
-    else if (first !== undefined && this.#lists(member.id))
+    else if (first !== undefined && this.#isListedMember(member.id))
       this.#successor = { id: first.id, member: from, ageMs: Math.max(0, wallMs - first.beganWallMs), heardMs: member.nowMs() };
   }
 
@@ -101,7 +101,7 @@ export class Incarnation implements IncarnationPort {
     this.#adoption = undefined;
   }
 
-  #lists(id: MemberId): boolean {
+  #isListedMember(id: MemberId): boolean {
     return this.#member.state.members.get(id) !== undefined;
   }
 }

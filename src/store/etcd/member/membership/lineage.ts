@@ -1,7 +1,7 @@
 import type { MemberId } from "../../../../lib/base/index.js";
 import type { Disk, Host } from "../../../../lib/host/index.js";
 import { type Incarnation, StoredLineage } from "../../../../lib/wire/gen/trimast-promise.js";
-import { readChecked, writeChecked } from "../start/checked-file.js";
+import { readChecksummedFile, writeChecksummedFile } from "../start/checksummed-file.js";
 
 // Each use of --force-new-cluster keeps the cluster ID but begins a new incarnation of the cluster, with a random ID.
 // The lineage lists these incarnations. Members compare lineages in their handshake, so that members from before the
@@ -25,7 +25,7 @@ export interface LineageCopies {
 }
 
 export async function readLineage(disk: Disk): Promise<LineageCopies> {
-  const copies = await Promise.all(LINEAGE_FILES.map((path) => readChecked(disk, path)));
+  const copies = await Promise.all(LINEAGE_FILES.map((path) => readChecksummedFile(disk, path)));
   const [first, second] = copies.flatMap((copy) => (typeof copy === "string" ? [] : [StoredLineage.from(copy).incarnations]));
   if (first === undefined) return { lineage: copies.includes("damaged") ? "damaged" : [], needsRewrite: false };
   return { lineage: first, needsRewrite: second === undefined || incarnationsSince(first, second)?.length !== 0 };
@@ -33,10 +33,10 @@ export async function readLineage(disk: Disk): Promise<LineageCopies> {
 
 /** Writes the copies sequentially, so that the first is never the older one. */
 export async function writeLineage(disk: Disk, incarnations: Lineage): Promise<void> {
-  for (const path of LINEAGE_FILES) await writeChecked(disk, path, StoredLineage.bytes({ incarnations }));
+  for (const path of LINEAGE_FILES) await writeChecksummedFile(disk, path, StoredLineage.bytes({ incarnations }));
 }
 
-export function descendantOf(lineage: Lineage, survivor: MemberId, { random, clock }: Pick<Host, "random" | "clock">): Lineage {
+export function appendIncarnation(lineage: Lineage, survivor: MemberId, { random, clock }: Pick<Host, "random" | "clock">): Lineage {
   const id = (BigInt(random.uint32()) << 32n) | BigInt(random.uint32());
   return [...lineage, { id, survivor, beganWallMs: Math.floor(clock.wallMs()) }].slice(-INCARNATIONS_MAX);
 }
@@ -44,6 +44,6 @@ export function descendantOf(lineage: Lineage, survivor: MemberId, { random, clo
 /** Returns the incarnations in `lineage` that follow `ancestor`: none if the two are equal, and undefined if `ancestor` is unrelated. */
 export function incarnationsSince(lineage: Lineage, ancestor: Lineage): Lineage | undefined {
   const newest = ancestor.at(-1);
-  const at = lineage.findIndex(({ id }) => id === newest?.id);
-  return newest !== undefined && at < 0 ? undefined : lineage.slice(at + 1);
+  const position = lineage.findIndex(({ id }) => id === newest?.id);
+  return newest !== undefined && position < 0 ? undefined : lineage.slice(position + 1);
 }

@@ -4,21 +4,21 @@ import type { Entry, HardState, LogPosition } from "../../../raft/types.js";
 import { applySilently, type State } from "../applier.js";
 import { checkpointMeta } from "../snapshots/checkpoints.js";
 
-type Origin =
+type IncarnationOrigin =
   /** A forced start from a member's own directory. The cluster keeps its ID. */
   | { readonly kind: "survivor"; readonly id: MemberId }
   /** A restore, import or recovery. The state lists new members under a new cluster ID, and existing alarms do not apply to them. */
   | { readonly kind: "restored" };
 
 /** The data from which a cluster continues without its former members. */
-export type Source = {
+export type IncarnationSource = {
   readonly state: State;
   /** Entries that are logged but not applied. The lost members may have acknowledged any of them, so all are kept. */
   readonly tail: Iterable<Entry> | AsyncIterable<Entry>;
   readonly promised: Pick<HardState, "term" | "vote">;
-} & Origin;
+} & IncarnationOrigin;
 
-export interface Target {
+export interface IncarnationTarget {
   readonly backend: Pick<Backend, "checkpoint">;
   /** Durably starts a new log, replacing any existing one. */
   readonly beginLog: (start: LogPosition, hardState: HardState) => Promise<void>;
@@ -30,8 +30,8 @@ export interface Target {
  * membership outside the Raft log, and the new log starts after the change so that no replay can undo it.
  */
 export async function beginIncarnation(
-  source: Source,
-  target: Target,
+  source: IncarnationSource,
+  target: IncarnationTarget,
 ): Promise<{ readonly base: LogPosition; readonly hardState: HardState }> {
   const { state, tail, promised } = source;
   for await (const entry of tail) applySilently(state, [entry]);

@@ -34,27 +34,29 @@ export interface QuorumPort extends ClockPort, LeadershipPort, Pick<StatePort, "
 export class QuorumWatch {
   readonly #member: QuorumPort;
   /** When a leader was last known. Initially this is the member's start time. */
-  #ledMs: number;
-  #sinceMs: number | undefined;
-  #nextAskMs = 0;
+  #leaderSeenAtMs: number;
+  #quorumSinceMs: number | undefined;
+  #nextDiagnosisMs = 0;
   #deadlock: Deadlock | undefined;
   /** The last term in which the peers were queried for the quorum's age. */
-  #askedInTerm = 0;
+  #ageQueriedInTerm = 0;
 
   constructor(member: QuorumPort) {
     this.#member = member;
-    this.#ledMs = member.nowMs();
+    this.#leaderSeenAtMs = member.nowMs();
   }
 
   get deadlock(): Deadlock | undefined {
-    return this.#isLed ? undefined : this.#deadlock;
+    return this.#hasLeader ? undefined : this.#deadlock;
   }
   /** How long the cluster is known to have had a quorum, or 0 if it has none. An election does not interrupt this period. */
   get ageMs(): number {
     const nowMs = this.#member.nowMs();
-    return this.#sinceMs === undefined || nowMs - this.#ledMs > this.#member.times.quorumBreakMs ? 0 : nowMs - this.#sinceMs;
+    return this.#quorumSinceMs === undefined || nowMs - this.#leaderSeenAtMs > this.#member.times.quorumBreakMs
+      ? 0
+      : nowMs - this.#quorumSinceMs;
   }
-  get #isLed(): boolean {
+  get #hasLeader(): boolean {
     return this.#member.status.leader !== NO_MEMBER;
   }
 
@@ -62,36 +64,38 @@ export class QuorumWatch {
   check(): void {
     const { times, status } = this.#member;
     const nowMs = this.#member.nowMs();
-    if (nowMs - this.#ledMs > times.quorumBreakMs) this.#sinceMs = undefined;
-    if (!this.#isLed) {
-      if (nowMs - this.#ledMs >= times.sickMs && nowMs >= this.#nextAskMs) void this.#diagnose();
+    if (nowMs - this.#leaderSeenAtMs > times.quorumBreakMs) this.#quorumSinceMs = undefined;
+    if (!this.#hasLeader) {
+      if (nowMs - this.#leaderSeenAtMs >= times.sickMs && nowMs >= this.#nextDiagnosisMs) void this.#diagnose();
       return;
     }
-    const isNew = this.#sinceMs === undefined || this.#askedInTerm !== status.term;
-    this.#ledMs = nowMs;
-    this.#sinceMs ??= nowMs;
+    const isNewQuorumOrTerm = this.#quorumSinceMs === undefined || this.#ageQueriedInTerm !== status.term;
+    this.#leaderSeenAtMs = nowMs;
+    this.#quorumSinceMs ??= nowMs;
     this.#deadlock = undefined;
-    this.#askedInTerm = status.term;
-    if (isNew) for (const id of this.#otherVoters()) void this.#inheritAge(id);
+    this.#ageQueriedInTerm = status.term;
+    if (isNewQuorumOrTerm) for (const id of this.#otherVoters()) void this.#inheritAge(id);
   }
 
   /** Adopts a peer's quorum age, so that the age survives a rolling restart. */
   async #inheritAge(from: MemberId): Promise<void> {
-    const ageMs = (await this.#ask(from))?.quorumAgeMs ?? 0;
-    if (this.#sinceMs !== undefined) this.#sinceMs = Math.min(this.#sinceMs, this.#member.nowMs() - ageMs);
+    const ageMs = (await this.#queryPeer(from))?.quorumAgeMs ?? 0;
+    if (this.#quorumSinceMs !== undefined) this.#quorumSinceMs = Math.min(this.#quorumSinceMs, this.#member.nowMs() - ageMs);
   }
 
   async #diagnose(): Promise<void> {
     const member = this.#member;
-    const ledMs = this.#ledMs;
-    this.#nextAskMs = Number.POSITIVE_INFINITY;
-    const others = await Promise.all(this.#otherVoters().map(async (id) => ({ name: this.#nameOf(id), answer: await this.#ask(id) })));
-    this.#nextAskMs = member.nowMs() + member.parts.config.electionMs;
-    if (member.stopped || this.#isLed || ledMs !== this.#ledMs) return;
+    const leaderSeenAtMs = this.#leaderSeenAtMs;
+    this.#nextDiagnosisMs = Number.POSITIVE_INFINITY;
+    const others = await Promise.all(
+      this.#otherVoters().map(async (id) => ({ name: this.#memberName(id), answer: await this.#queryPeer(id) })),
+    );
+    this.#nextDiagnosisMs = member.nowMs() + member.parts.config.electionMs;
+    if (member.stopped || this.#hasLeader || leaderSeenAtMs !== this.#leaderSeenAtMs) return;
     // A removed member is refused by its peers, so it does not report that it is waiting for them.
     if (member.state.members.wasRemoved(member.id)) return;
-    const silent = others.flatMap(({ name, answer }) => (answer === undefined ? [name] : []));
-    const incomplete = others.flatMap(({ name, answer }) => (answer?.isRepairing ? [name] : []));
+    const silent = others.flatMap(({ name, answer: response }) => (response === undefined ? [name] : []));
+    const incomplete = others.flatMap(({ name, answer: response }) => (response?.isRepairing ? [name] : []));
     if (member.repairing !== undefined) incomplete.push(member.parts.config.name);
     // If all voters respond and most have complete data, the election is merely slow.
     const isBlocked = silent.length > 0 || (others.length > 0 && 2 * incomplete.length >= others.length + 1);
@@ -99,9 +103,9 @@ export class QuorumWatch {
   }
 
   #report(deadlock: Deadlock | undefined): void {
-    const before = this.#deadlock && describeDeadlock(this.#deadlock);
+    const previousDescription = this.#deadlock && describeDeadlock(this.#deadlock);
     this.#deadlock = deadlock;
-    if (deadlock === undefined || describeDeadlock(deadlock) === before) return;
+    if (deadlock === undefined || describeDeadlock(deadlock) === previousDescription) return;
     const lastResort = "restore a backup or go on with one member (trimast explain TE0401), which loses the writes that it lacks";
     const fix = deadlock.silent.length > 0 ? `start them, or repair the network. If they are lost for good, ${lastResort}` : lastResort;
     const fields = { waitsFor: deadlock.silent.join(), fix };
@@ -109,9 +113,9 @@ export class QuorumWatch {
   }
 
   /** A release before 0.5.0 responds with an error, so the fields have their default values. */
-  async #ask(id: MemberId): Promise<Answer | undefined> {
-    const answer = await this.#member.peers.call(id, { kind: CallKind.QUORUM });
-    return answer === "unreachable" ? undefined : answer;
+  async #queryPeer(id: MemberId): Promise<Answer | undefined> {
+    const response = await this.#member.peers.call(id, { kind: CallKind.QUORUM });
+    return response === "unreachable" ? undefined : response;
   }
 
   /** A member without a state has no member list, and knows only the peers that it dials. */
@@ -121,7 +125,7 @@ export class QuorumWatch {
     return voters.length === 0 ? peers.views().map(({ id }) => id) : voters.filter((id) => id !== self);
   }
 
-  #nameOf(id: MemberId): string {
+  #memberName(id: MemberId): string {
     const { state, parts } = this.#member;
     return (state.members.get(id) ?? parts.config.seeds.find((seed) => seed.id === id))?.name || hexId(id);
   }

@@ -3,8 +3,8 @@ import type { Soon } from "../../../../lib/host/index.js";
 import { CallKind } from "../../../../lib/wire/gen/trimast-peer.js";
 import type { Backend } from "../../../backend/types.js";
 import {
-  hasDeferred,
-  readDeferred,
+  hasDeferredRange,
+  readDeferredRanges,
   validateDelete,
   validatePut,
   validateRange,
@@ -60,7 +60,7 @@ import type { MemberParts } from "../options.js";
 import { type AskLeaderPort, askLeader, hashHere, remainingHere } from "../peer-calls.js";
 import type { HeaderPort, StatePort } from "../ports.js";
 import { backupChunks } from "../snapshots/backup.js";
-import { forClient } from "../state-store.js";
+import { toClientError } from "../state-store.js";
 import { CLUSTER_VERSION, ETCD_VERSION, STORAGE_VERSION } from "../versions.js";
 import { type AuthApiPort, MemberAuth } from "./auth-api.js";
 import { accessOf } from "./auth-faults.js";
@@ -68,7 +68,7 @@ import { type Gate, refuse } from "./gate.js";
 import { LongReads } from "./long-reads.js";
 import { rangeChunks } from "./range-stream.js";
 import { type RenewalPort, renewHere, renewSoon } from "./renewals.js";
-import { type CallRow, LeaderRule, type RequireLeaderPort } from "./require-leader.js";
+import { type MethodPolicy, RequireLeaderInterceptor, type RequireLeaderPort } from "./require-leader.js";
 
 /** What the API needs of a member, beside what its parts need. */
 export interface ApiPort extends MembershipPort, AskLeaderPort, RenewalPort, AuthApiPort, RequireLeaderPort, HeaderPort, StatePort {
@@ -101,13 +101,13 @@ const CALLS = {
   watch: { shape: "stream" },
   openKeepAlive: { shape: "stream" },
   leaseKeepAlive: { endsWith: "noLeader" },
-} as const satisfies Partial<Record<keyof EtcdApi, CallRow>>;
+} as const satisfies Partial<Record<keyof EtcdApi, MethodPolicy>>;
 
 /** A member as the store's one interface: checks at the gate, a place in the log or a read round, then the state machine. */
 export class MemberApi implements EtcdApi {
   readonly #member: ApiPort;
   readonly #longReads: LongReads;
-  readonly #rule: LeaderRule;
+  readonly #rule: RequireLeaderInterceptor;
   readonly #learnersMax: number;
   readonly auth: MemberAuth;
 
@@ -117,7 +117,7 @@ export class MemberApi implements EtcdApi {
     this.#learnersMax = (inside ?? member.parts.config).learnersMax;
     this.#longReads = new LongReads(member);
     this.auth = new MemberAuth(member);
-    this.#rule = new LeaderRule(member, { servesAsLearner: inside !== undefined });
+    this.#rule = new RequireLeaderInterceptor(member, { servesAsLearner: inside !== undefined });
     this.#rule.guard(this, MemberApi.prototype, CALLS);
     this.#rule.guard(this.auth, MemberAuth.prototype);
   }
@@ -442,7 +442,7 @@ export class MemberApi implements EtcdApi {
     try {
       return read(this.#member.mvcc);
     } catch (error) {
-      throw forClient(error);
+      throw toClientError(error);
     }
   }
 
@@ -471,14 +471,14 @@ export class MemberApi implements EtcdApi {
     if (applied.kind !== "ok") throw new EtcdError("memberNotFound");
     const { result } = applied;
     const header = this.#member.header(applied.revision);
-    return result.kind === "txn" && hasDeferred(result) ? this.#withRanges(result, header) : withHeader(result, header);
+    return result.kind === "txn" && hasDeferredRange(result) ? this.#withRanges(result, header) : withHeader(result, header);
   };
   async #withRanges(applied: TxnResult, header: ResponseHeader): Promise<WithHeader<TxnResult>> {
     const appliedBy = this.#member.mvcc;
     try {
       const result = await this.#longReads.run({}, (mvcc) => {
         if (mvcc !== appliedBy) throw new EtcdError("unhealthy");
-        return readDeferred(applied);
+        return readDeferredRanges(applied);
       });
       return { ...result, header };
     } catch (error) {

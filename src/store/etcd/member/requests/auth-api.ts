@@ -15,7 +15,7 @@ import {
   type UserAddRequest,
   type WithHeader,
 } from "../../api/index.js";
-import { type AuthCommand, type AuthState, exceededLimit, grantedBytes, NOBODY } from "../../auth/index.js";
+import { type AuthCommand, type AuthState, checkSizeLimits, grantedBytes, NOBODY } from "../../auth/index.js";
 import type { Applied } from "../applier.js";
 import type { MemberParts } from "../options.js";
 import type { HeaderPort, ProposePort, ReadPort, StatePort } from "../ports.js";
@@ -155,7 +155,7 @@ export class MemberAuth implements AuthApi {
   }
 
   async #proposeWithinLimits(command: AuthCommand, context: CallContext): Promise<Applied> {
-    const limit = exceededLimit(this.#state, command, this.#pendingBytes);
+    const limit = checkSizeLimits(this.#state, command, this.#pendingBytes);
     if (limit !== undefined) throw new EtcdError("requestTooLarge", { more: limit });
     const bytes = grantedBytes(command);
     this.#pendingBytes += bytes;

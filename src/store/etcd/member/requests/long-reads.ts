@@ -4,7 +4,7 @@ import type { Mvcc } from "../../../mvcc/types.js";
 import { type CallContext, EtcdError, hasEnded, type WithHeader } from "../../api/index.js";
 import type { MemberParts } from "../options.js";
 import type { ClockPort, HeaderPort, StatePort } from "../ports.js";
-import { forClient } from "../state-store.js";
+import { toClientError } from "../state-store.js";
 
 /** Limits on running and queued long reads. Each running read holds its whole result in memory. */
 const LIMITS = { runningMax: 4, waitingMax: 10_000 } as const;
@@ -33,38 +33,38 @@ export class LongReads {
   }
 
   /** Reads at the revision that is current when the read is dequeued. That is within the call, so a linearizable read stays linearizable. */
-  async run<T>(context: CallContext, begin: (mvcc: Mvcc) => Steps<T>): Promise<WithHeader<T>> {
+  async run<T>(context: CallContext, startRead: (mvcc: Mvcc) => Steps<T>): Promise<WithHeader<T>> {
     if (context.admitLongRead !== undefined) await context.admitLongRead();
     this.#queue ??= new JobQueue(this.#member.parts.host.clock, LIMITS);
     if (this.#queue.isFull) throw new EtcdError("tooManyRequests");
-    return this.#queue.finish(this.#attempts(context, begin));
+    return this.#queue.finish(this.#runWithRetries(context, startRead));
   }
 
-  *#attempts<T>(context: CallContext, begin: (mvcc: Mvcc) => Steps<T>): Steps<WithHeader<T>> {
+  *#runWithRetries<T>(context: CallContext, startRead: (mvcc: Mvcc) => Steps<T>): Steps<WithHeader<T>> {
     for (let attempt = 1; ; attempt++) {
       try {
-        return yield* this.#attempt(context, begin);
+        return yield* this.#runOnce(context, startRead);
       } catch (error) {
-        if (attempt === ATTEMPTS_MAX || !(error instanceof EtcdError && error.code === "compacted")) throw forClient(error);
+        if (attempt === ATTEMPTS_MAX || !(error instanceof EtcdError && error.code === "compacted")) throw toClientError(error);
       }
     }
   }
 
-  *#attempt<T>(context: CallContext, begin: (mvcc: Mvcc) => Steps<T>): Steps<WithHeader<T>> {
+  *#runOnce<T>(context: CallContext, startRead: (mvcc: Mvcc) => Steps<T>): Steps<WithHeader<T>> {
     const member = this.#member;
     const { mvcc } = member;
-    this.#checkWanted(context, mvcc);
+    this.#assertMayContinue(context, mvcc);
     const header = member.header();
-    const steps = begin(mvcc);
+    const steps = startRead(mvcc);
     for (;;) {
       const next = steps.next();
       if (next.done) return { ...next.value, header };
       yield;
-      this.#checkWanted(context, mvcc);
+      this.#assertMayContinue(context, mvcc);
     }
   }
 
-  #checkWanted(context: CallContext, mvcc: Mvcc): void {
+  #assertMayContinue(context: CallContext, mvcc: Mvcc): void {
     const { deadlineMonotonicMs = Number.POSITIVE_INFINITY } = context;
     // After a snapshot was installed, the old index would point into another database.
     if (!this.#member.hasState || this.#member.mvcc !== mvcc) throw new EtcdError("unhealthy");

@@ -1,5 +1,5 @@
 import { type Bytes, type MemberId, NO_MEMBER, type Term } from "../../../../lib/base/index.js";
-import { AfterSilence, type Clock } from "../../../../lib/host/index.js";
+import { type Clock, IdleWriteDelay } from "../../../../lib/host/index.js";
 import type { Effects, Proposal, Raft, RaftEvent, RaftStatus } from "../../../raft/types.js";
 import { asUnsent, type CallContext, type EtcdCode, EtcdError, hasEnded, Later } from "../../api/index.js";
 import type { Applied } from "../applier.js";
@@ -24,7 +24,7 @@ export interface ProposalsOptions {
 export class Proposals {
   readonly waiters = new Waiters<Applied>(PROPOSALS_WAITING_MAX);
   readonly #options: ProposalsOptions;
-  readonly #silence: AfterSilence;
+  readonly #silence: IdleWriteDelay;
   /** What the commands of this run begin with. */
   #head: { readonly version: number; readonly bytes: Bytes };
   #queue: Waiter<Applied>[] = [];
@@ -33,7 +33,7 @@ export class Proposals {
 
   constructor(options: ProposalsOptions) {
     this.#options = options;
-    this.#silence = new AfterSilence(options.clock);
+    this.#silence = new IdleWriteDelay(options.clock);
     this.#head = { version: 1, bytes: headOf(options.origin, 1) };
   }
 

@@ -11,7 +11,7 @@ export interface RequireLeaderPort {
 }
 
 /** How the interceptor treats one API method. A method without a policy is unary, and a learner refuses it. */
-export interface CallRow {
+export interface MethodPolicy {
   /** `stream` returns no promise. `chunks` returns an async generator, which is ended while it waits for its next chunk. */
   readonly shape?: "stream" | "chunks";
   readonly learner?: "serves" | "servesSerializable";
@@ -22,18 +22,18 @@ export interface CallRow {
 type Method = (context: CallContext, first?: unknown, second?: unknown) => unknown;
 
 /** Marks a request as ended once the interceptor has failed it, even if its client stays connected. */
-class RuledCaller implements Caller {
+class FailableCaller implements Caller {
   readonly #context: CallContext;
-  #isAnswered = false;
+  #isFailed = false;
 
   constructor(context: CallContext) {
     this.#context = context;
   }
   get hasEnded(): boolean {
-    return this.#isAnswered || hasEnded(this.#context);
+    return this.#isFailed || hasEnded(this.#context);
   }
-  answered(): void {
-    this.#isAnswered = true;
+  markFailed(): void {
+    this.#isFailed = true;
   }
 }
 
@@ -41,75 +41,75 @@ class RuledCaller implements Caller {
  * The checks that etcd makes before every call (v3rpc/interceptor.go), in its order: a learner serves almost nothing, and with
  * `require-leader` a member that cannot serve refuses the call instead of letting it wait. `WatchStreams` ends open watch streams.
  */
-export class LeaderRule {
+export class RequireLeaderInterceptor {
   readonly #member: RequireLeaderPort;
   /** Each function fails one pending call. */
-  readonly #waiting = new Set<() => void>();
+  readonly #pendingCalls = new Set<() => void>();
   readonly #servesAsLearner: boolean;
 
   constructor(member: RequireLeaderPort, { servesAsLearner } = { servesAsLearner: false }) {
     this.#member = member;
     this.#servesAsLearner = servesAsLearner;
     member.whileLeftBehind(() => {
-      const ends = [...this.#waiting];
-      this.#waiting.clear();
+      const ends = [...this.#pendingCalls];
+      this.#pendingCalls.clear();
       for (const end of ends) end();
     });
   }
 
   /** Wraps every method of `prototype` with the checks, and installs the wrappers on `api`. */
-  guard(api: object, prototype: object, rows: Readonly<Record<string, CallRow>> = {}): void {
+  guard(api: object, prototype: object, policies: Readonly<Record<string, MethodPolicy>> = {}): void {
     const member = this.#member;
     for (const name of Object.getOwnPropertyNames(prototype)) {
       if (name === "constructor") continue;
       const method = (Reflect.get(api, name) as Method).bind(api);
-      const ruled = this.#wrapMethod(method, rows[name] ?? {});
+      const intercepted = this.#wrapMethod(method, policies[name] ?? {});
       const value: Method = (context, first, second) =>
-        (context.requireLeader || member.isLearner ? ruled : method)(context, first, second);
+        (context.requireLeader || member.isLearner ? intercepted : method)(context, first, second);
       Object.defineProperty(api, name, { value, writable: true, configurable: true });
     }
   }
 
   /** Calls `end` once when the member becomes unhealthy, unless `stop` was called first. */
   monitor(end: () => void): { stop(): void } {
-    this.#waiting.add(end);
-    return { stop: () => this.#waiting.delete(end) };
+    this.#pendingCalls.add(end);
+    return { stop: () => this.#pendingCalls.delete(end) };
   }
 
-  #wrapMethod(method: Method, row: CallRow): Method {
+  #wrapMethod(method: Method, policy: MethodPolicy): Method {
     // A write may still be committed, so it must not get the error of a call that was refused.
-    const { shape, endsWith = "timeoutConnectionLost" } = row;
+    const { shape, endsWith = "timeoutConnectionLost" } = policy;
     const checked: Method = (context, first, second) => {
-      this.#refuse(row, context, first);
+      this.#assertCanServe(policy, context, first);
       if (!context.requireLeader || shape === "stream") return method(context, first, second);
-      if (shape === "chunks") return this.#chunks(method(context, first, second) as AsyncGenerator<unknown>, endsWith);
-      const caller = new RuledCaller(context);
-      return this.#untilSick(method({ ...context, caller }, first, second), endsWith, caller);
+      if (shape === "chunks") return this.#interceptChunks(method(context, first, second) as AsyncGenerator<unknown>, endsWith);
+      const caller = new FailableCaller(context);
+      return this.#rejectIfUnhealthy(method({ ...context, caller }, first, second), endsWith, caller);
     };
     return shape === undefined ? async (context, first, second) => checked(context, first, second) : checked;
   }
 
-  #refuse({ learner }: CallRow, context: CallContext, request: unknown): void {
+  #assertCanServe({ learner }: MethodPolicy, context: CallContext, request: unknown): void {
     const { isLearner, leaderless, health } = this.#member;
     const isServed = learner === "servesSerializable" ? (request as { readonly serializable: boolean }).serializable : learner === "serves";
     if (isLearner && !isServed && !this.#servesAsLearner) throw new EtcdError("notForLearner");
     if (context.requireLeader && (leaderless || health.isLeftBehind)) throw new EtcdError("noLeader");
   }
 
-  #untilSick<T>(answer: T | PromiseLike<T>, code: EtcdCode, caller?: RuledCaller): Promise<T> {
+  #rejectIfUnhealthy<T>(result: T | PromiseLike<T>, code: EtcdCode, caller?: FailableCaller): Promise<T> {
     return new Promise((resolve, reject) => {
       const { stop } = this.monitor(() => {
-        caller?.answered();
+        caller?.markFailed();
         reject(new EtcdError(code));
       });
-      Promise.resolve(answer).then(resolve, reject).finally(stop);
+      Promise.resolve(result).then(resolve, reject).finally(stop);
     });
   }
 
-  async *#chunks<T>(source: AsyncGenerator<T>, code: EtcdCode): AsyncGenerator<T> {
+  async *#interceptChunks<T>(source: AsyncGenerator<T>, code: EtcdCode): AsyncGenerator<T> {
     try {
       for (;;) {
-        const next = await this.#untilSick(source.next(), code);
+        const next = await this.#rejectIfUnhealthy(source.next(), code);
         if (next.done) return;
         yield next.value;
       }

@@ -76,7 +76,7 @@ export class Installation {
     // A snapshot that the log already holds moves the commit instead: entries to apply come with it and must not be dropped.
     turn.perform(effects, [], parts.host.clock.monotonicMs());
     if (effects.installSnapshot === null) return false;
-    store.mark("replacing");
+    store.setCondition("replacing");
     await writer.idle();
     // With a floor, a damaged state may have applied entries that the log has lost.
     const removed = raft.floor() === undefined ? await removeFailedRepairs(parts.host.disk, ".", proof) : [];
@@ -118,7 +118,7 @@ export class Installation {
   async #load(members: ClusterMembers, at: LogPosition): Promise<void> {
     const { parts, store, hooks, state, checkpoints, counters, stateReplaced } = this.#with;
     Object.assign(state, await loadState(parts, { store, hooks, members, at }));
-    store.mark("sound");
+    store.setCondition("sound");
     checkpoints.stateReplaced();
     stateReplaced();
     counters.snapshotsInstalled++;

@@ -9,7 +9,7 @@ import type { BackendSnapshot } from "../../../backend/types.js";
  * Yields chunks of about `chunkBytes`. The first carries the snapshot's metadata, and the last carries the chained
  * checksum of all chunks.
  */
-export async function* chunksOf(
+export async function* splitIntoChunks(
   snapshot: BackendSnapshot,
   { stream, sizeBytes }: { readonly stream: number; readonly sizeBytes: number },
   chunkBytes: () => number,
@@ -21,9 +21,9 @@ export async function* chunksOf(
   let key: Bytes[] = [];
   let value: Bytes[] = [];
   let bytes = 0;
-  const cut = (last: boolean): SnapshotChunkInit => {
-    const checksum = checksumOf(key, value);
-    total = chain(total, checksum);
+  const finishChunk = (last: boolean): SnapshotChunkInit => {
+    const checksum = computeChunkChecksum(key, value);
+    total = chainChecksum(total, checksum);
     const chunk = { stream, sequence, head: sequence === 0 ? head : undefined, key, value, checksum, last, total: last ? total : 0 };
     sequence++;
     key = [];
@@ -36,19 +36,19 @@ export async function* chunksOf(
       key.push(fromLatin1(k));
       value.push(v);
       bytes += k.length + v.length;
-      if (bytes >= chunkBytes()) yield cut(false);
+      if (bytes >= chunkBytes()) yield finishChunk(false);
     }
   }
-  yield cut(true);
+  yield finishChunk(true);
 }
 
-export function checksumOf(keys: readonly Bytes[], values: readonly Bytes[]): number {
+export function computeChunkChecksum(keys: readonly Bytes[], values: readonly Bytes[]): number {
   let crc = 0;
   for (let i = 0; i < keys.length; i++) crc = crc32c(values[i] ?? (keys[i] as Bytes), crc32c(keys[i] as Bytes, crc));
   return crc;
 }
 
 /** Adds a chunk's checksum, as four little-endian bytes, to the running checksum of the whole snapshot. */
-export function chain(total: number, checksum: number): number {
+export function chainChecksum(total: number, checksum: number): number {
   return crc32c(Uint8Array.of(checksum & 255, (checksum >>> 8) & 255, (checksum >>> 16) & 255, checksum >>> 24), total);
 }

@@ -8,7 +8,7 @@ import type { Backoff } from "../backoff.js";
 import { FREE_DISK_BYTES_MIN } from "../limits.js";
 import { ClusterMembers } from "../membership/membership.js";
 import type { OnRule } from "../rules.js";
-import { chain, checksumOf } from "./snapshot-chunks.js";
+import { chainChecksum, computeChunkChecksum } from "./snapshot-chunks.js";
 
 /** A snapshot that arrived whole: `commit` makes it the store. */
 export interface ReceivedSnapshot {
@@ -77,7 +77,7 @@ export class SnapshotReceiver {
   async #refuse({ stream, sequence }: SnapshotChunk, error: unknown): Promise<SnapshotAnswerInit> {
     if (error instanceof Bug) this.#options.fatal(error);
     this.#options.log.warn("cannot receive a snapshot", { why: String(error) });
-    if (sequence > 0) this.#options.backoff.failed();
+    if (sequence > 0) this.#options.backoff.recordFailure();
     await this.#discard();
     return { stream, refused: String(error) };
   }
@@ -92,7 +92,7 @@ export class SnapshotReceiver {
 
   async #take(chunk: SnapshotChunk): Promise<SnapshotAnswerInit> {
     const { stream } = chunk;
-    if (checksumOf(chunk.key, chunk.value) !== chunk.checksum)
+    if (computeChunkChecksum(chunk.key, chunk.value) !== chunk.checksum)
       return { stream, taken: this.#current?.expected ?? 0, refused: "checksum mismatch" };
     if (this.#current?.stream !== stream) {
       if (chunk.sequence !== 0 || !chunk.head?.state) return { stream, taken: 0 };
@@ -107,7 +107,7 @@ export class SnapshotReceiver {
     current.bytes += chunk.value.reduce((sum, value) => sum + value.length, 0);
     await current.replacement.put(chunk.key.map((k, i) => [latin1(k), chunk.value[i] ?? new Uint8Array(0)] as const));
     current.expected++;
-    current.total = chain(current.total, chunk.checksum);
+    current.total = chainChecksum(current.total, chunk.checksum);
     return chunk.last ? this.#finish(current, chunk) : { stream, taken: current.expected };
   }
 

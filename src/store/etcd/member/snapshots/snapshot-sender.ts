@@ -13,8 +13,8 @@ import {
   SNAPSHOT_WINDOW_BYTES_MIN,
 } from "../limits.js";
 import type { MemberConfig } from "../options.js";
-import { timesOf } from "../times.js";
-import { chunksOf } from "./snapshot-chunks.js";
+import { deriveTimeouts } from "../times.js";
+import { splitIntoChunks } from "./snapshot-chunks.js";
 
 export interface SenderOptions {
   readonly backend: Pick<Backend, "snapshot" | "sizeBytes">;
@@ -34,8 +34,8 @@ export interface SenderOptions {
  */
 export class SnapshotSender {
   readonly #options: SenderOptions;
-  readonly #sending = new Map<MemberId, Transfer>();
-  readonly #refusals = new Map<MemberId, Backoff>();
+  readonly #transfers = new Map<MemberId, Transfer>();
+  readonly #backoffs = new Map<MemberId, Backoff>();
   #nextStream: number;
 
   constructor(options: SenderOptions) {
@@ -45,48 +45,48 @@ export class SnapshotSender {
   }
 
   get inFlight(): number {
-    return this.#sending.size;
+    return this.#transfers.size;
   }
 
   /** True while a snapshot is on its way to the member, and for a while after it has refused one. */
   isPaused(to: MemberId): boolean {
-    return this.#sending.has(to) || (this.#refusals.get(to)?.remainingMs ?? 0) > 0;
+    return this.#transfers.has(to) || (this.#backoffs.get(to)?.remainingMs ?? 0) > 0;
   }
 
   /** Resolves when the member has received the whole snapshot, or the transfer has failed. Never rejects. */
   async send(to: MemberId): Promise<"received" | "failed"> {
-    if (this.#sending.has(to)) return "failed";
+    if (this.#transfers.has(to)) return "failed";
     const { backend, recordBytes, clock, log, fatal } = this.#options;
     const transfer = new Transfer(this.#options, to, () => this.#nextStream++);
-    this.#sending.set(to, transfer);
+    this.#transfers.set(to, transfer);
     let snapshot: BackendSnapshot | undefined;
     try {
       snapshot = await backend.snapshot();
       await transfer.run(snapshot, Math.min(recordBytes(), await backend.sizeBytes()));
-      this.#refusals.delete(to);
+      this.#backoffs.delete(to);
       return "received";
     } catch (error) {
       if (transfer.isRefused) {
-        const backoff = this.#refusals.get(to) ?? new Backoff(clock, SNAPSHOT_BACKOFF);
-        this.#refusals.set(to, backoff);
-        backoff.failed();
+        const backoff = this.#backoffs.get(to) ?? new Backoff(clock, SNAPSHOT_BACKOFF);
+        this.#backoffs.set(to, backoff);
+        backoff.recordFailure();
       }
       // The store has already reported any damage or disk error.
       if (error instanceof Bug) fatal(error);
       log.warn("cannot send a snapshot", { to: hexId(to), why: error instanceof Error ? error.message : String(error) });
       return "failed";
     } finally {
-      this.#sending.delete(to);
+      this.#transfers.delete(to);
       await snapshot?.release();
     }
   }
 
   onAnswer(from: MemberId, answer: SnapshotAnswer): void {
-    this.#sending.get(from)?.onAnswer(answer);
+    this.#transfers.get(from)?.onAnswer(answer);
   }
 }
 
-interface Sent {
+interface SentChunk {
   readonly chunk: SnapshotChunkInit;
   readonly bytes: number;
   readonly sentAt: number;
@@ -102,13 +102,13 @@ class Transfer {
   readonly #newStream: () => number;
   readonly #stream: number;
   readonly #pace: Pace;
-  readonly #unanswered: Sent[] = [];
+  readonly #unacknowledged: SentChunk[] = [];
   #bytesInFlight = 0;
   /** The echoes that were sent since the last progress. */
   readonly #echoes = new Set<number>();
   #resends = 0;
-  #progressMs: number;
-  #aliveMs: number;
+  #lastProgressMs: number;
+  #lastPingResponseMs: number;
   #failure: string | undefined;
   #isDone = false;
   #wake = (): void => {};
@@ -121,16 +121,16 @@ class Transfer {
     this.#stream = newStream();
     const bytesMax = SNAPSHOT_CHUNK_BYTES * SNAPSHOT_WINDOW_CHUNKS;
     this.#pace = new Pace({ bytesMin: SNAPSHOT_WINDOW_BYTES_MIN, bytesMax, queueingMax: options.config.electionMs * QUEUEING_SHARE });
-    this.#progressMs = options.clock.monotonicMs();
-    this.#aliveMs = this.#progressMs;
+    this.#lastProgressMs = options.clock.monotonicMs();
+    this.#lastPingResponseMs = this.#lastProgressMs;
   }
 
   async run(snapshot: BackendSnapshot, sizeBytes: number): Promise<void> {
     const { peers, clock, chunkBytes } = this.#options;
     const nextBytes = (): number => Math.min(chunkBytes, this.#pace.bytes / SNAPSHOT_WINDOW_CHUNKS);
-    for await (const chunk of chunksOf(snapshot, { stream: this.#stream, sizeBytes }, nextBytes)) {
+    for await (const chunk of splitIntoChunks(snapshot, { stream: this.#stream, sizeBytes }, nextBytes)) {
       const bytes = [...(chunk.key ?? []), ...(chunk.value ?? [])].reduce((sum, part) => sum + part.length, 0);
-      this.#unanswered.push({ chunk, bytes, sentAt: clock.monotonicMs() });
+      this.#unacknowledged.push({ chunk, bytes, sentAt: clock.monotonicMs() });
       this.#bytesInFlight += bytes;
       peers.sendSnapshotChunk(this.#to, chunk);
       while (this.#bytesInFlight >= this.#pace.bytes) await this.#wait();
@@ -141,26 +141,26 @@ class Transfer {
   onAnswer(answer: SnapshotAnswer): void {
     if (this.#echoes.has(answer.stream)) this.#resend();
     else if (answer.stream !== this.#stream) return;
-    else if (answer.refused !== "") this.#refused(answer);
-    else this.#taken(answer);
+    else if (answer.refused !== "") this.#onRefused(answer);
+    else this.#onAcknowledged(answer);
     this.#wake();
   }
 
-  #refused({ refused }: SnapshotAnswer): void {
+  #onRefused({ refused }: SnapshotAnswer): void {
     this.#failure = refused;
     this.isRefused = true;
   }
 
-  #taken({ taken, done }: SnapshotAnswer): void {
+  #onAcknowledged({ taken, done }: SnapshotAnswer): void {
     const now = this.#options.clock.monotonicMs();
     this.#isDone ||= done;
-    for (let first = this.#unanswered[0]; first !== undefined && (first.chunk.sequence ?? 0) < taken; first = this.#unanswered[0]) {
-      this.#unanswered.shift();
+    for (let first = this.#unacknowledged[0]; first !== undefined && (first.chunk.sequence ?? 0) < taken; first = this.#unacknowledged[0]) {
+      this.#unacknowledged.shift();
       this.#pace.acknowledged({ ...first, bytesInFlight: this.#bytesInFlight }, now);
       this.#bytesInFlight -= first.bytes;
       this.#echoes.clear();
       this.#resends = 0;
-      this.#progressMs = now;
+      this.#lastProgressMs = now;
     }
   }
 
@@ -169,7 +169,7 @@ class Transfer {
     this.#echoes.clear();
     this.#resends++;
     if (this.#resends > SNAPSHOT_RESENDS_MAX) this.#failure = "the receiver has lost the stream";
-    else for (const { chunk } of this.#unanswered) this.#options.peers.sendSnapshotChunk(this.#to, chunk);
+    else for (const { chunk } of this.#unacknowledged) this.#options.peers.sendSnapshotChunk(this.#to, chunk);
   }
 
   /** Waits for the next response, or for an election timeout. Rejects if the transfer has failed. */
@@ -191,20 +191,22 @@ class Transfer {
   #onSilence(): void {
     const { peers, clock, config } = this.#options;
     const now = clock.monotonicMs();
-    const stallMs = timesOf(config).snapshotStallMs + this.#bytesInFlight / SNAPSHOT_BYTES_PER_MS_MIN;
-    const isGone = now - Math.max(this.#aliveMs, this.#progressMs) > stallMs;
-    if (isGone || now - this.#progressMs > stallMs + SNAPSHOT_CHUNK_MS_MAX) this.#failure = "no answer";
+    const stallMs = deriveTimeouts(config).snapshotStallMs + this.#bytesInFlight / SNAPSHOT_BYTES_PER_MS_MIN;
+    const isGone = now - Math.max(this.#lastPingResponseMs, this.#lastProgressMs) > stallMs;
+    if (isGone || now - this.#lastProgressMs > stallMs + SNAPSHOT_CHUNK_MS_MAX) this.#failure = "no answer";
     const stream = this.#newStream();
     this.#echoes.add(stream);
-    if (!peers.sendSnapshotChunk(this.#to, { stream, sequence: 1 })) this.#failure ??= this.#whyDown(now);
+    if (!peers.sendSnapshotChunk(this.#to, { stream, sequence: 1 })) this.#failure ??= this.#linkFailureReason(now);
     // Also ping the receiver: the echo queues behind a snapshot installation, but a call does not.
     void peers.call(this.#to, { kind: CallKind.NONE }).then((answer) => {
-      if (answer !== "unreachable") this.#aliveMs = clock.monotonicMs();
+      if (answer !== "unreachable") this.#lastPingResponseMs = clock.monotonicMs();
     });
   }
 
   /** If the link stays down, the receiver's process has ended, and the chunks that it had received are lost. */
-  #whyDown(now: number): string | undefined {
-    return now - Math.max(this.#aliveMs, this.#progressMs) > timesOf(this.#options.config).answerMs ? "the link is down" : undefined;
+  #linkFailureReason(now: number): string | undefined {
+    return now - Math.max(this.#lastPingResponseMs, this.#lastProgressMs) > deriveTimeouts(this.#options.config).answerMs
+      ? "the link is down"
+      : undefined;
   }
 }

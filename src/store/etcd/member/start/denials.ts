@@ -1,13 +1,13 @@
 import { hexId, type MemberId } from "../../../../lib/base/index.js";
 import type { Start } from "../../../../lib/wire/gen/trimast-peer.js";
 import type { Raft } from "../../../raft/types.js";
-import { type Descent, descentOf, judgeDenial, tagOf } from "../../decision/index.js";
-import type { Peers, Witness } from "../../peer/index.js";
+import { compareWithRecordedStart, decideAfterDenial, directoryTag, type StartContinuity } from "../../decision/index.js";
+import type { DenialReport, Peers } from "../../peer/index.js";
 import type { MemberParts } from "../options.js";
 import type { ClockPort, StatePort } from "../ports.js";
 import type { Times } from "../times.js";
 import type { PromiseFile } from "./promise.js";
-import { CannotRecover, emptiedRefusal } from "./refusals.js";
+import { CannotRecover, createEmptiedDirectoryError } from "./refusals.js";
 
 export interface DenialsPort extends ClockPort, Pick<StatePort, "state"> {
   readonly parts: Pick<MemberParts, "config" | "onRule" | "fatal">;
@@ -28,7 +28,7 @@ export interface DenialsParts {
 
 /** The revision of a store, and that of its users and roles, before the first write. */
 const FIRST_REVISION = 1;
-const WITNESSES_MAX = 16;
+const TRACKED_PEERS_MAX = 16;
 
 /**
  * Handles a denial: a peer rejects this member's handshake, because it has recorded another start of the same member.
@@ -38,19 +38,19 @@ const WITNESSES_MAX = 16;
  */
 export class Denials {
   readonly #member: DenialsPort;
-  readonly #with: DenialsParts;
+  readonly #deps: DenialsParts;
   /** When each member from another bootstrap last refused this one. */
-  readonly #heardMs = new Map<MemberId, number>();
+  readonly #deniedAtMs = new Map<MemberId, number>();
 
   constructor(member: DenialsPort, parts: DenialsParts) {
     this.#member = member;
-    this.#with = parts;
+    this.#deps = parts;
   }
 
   /** The members that currently refuse this one and come from another bootstrap with the same cluster ID. */
-  get otherFounding(): readonly MemberId[] {
+  get peersFromOtherBootstrap(): readonly MemberId[] {
     const sinceMs = this.#member.nowMs() - this.#member.times.answerMs;
-    return [...this.#heardMs].flatMap(([id, heardMs]) => (heardMs >= sinceMs ? [id] : []));
+    return [...this.#deniedAtMs].flatMap(([id, heardMs]) => (heardMs >= sinceMs ? [id] : []));
   }
 
   /** True if this member has acknowledged no client's write. After a restart, an entry that is not applied yet may be one. */
@@ -59,46 +59,51 @@ export class Denials {
     const { lastIndex } = raft.status();
     if (raft.floor() !== undefined) return false;
     if (!hasState) return lastIndex === 0;
-    if (!this.#with.isBirth && lastIndex > state.appliedIndex) return false;
+    if (!this.#deps.isBirth && lastIndex > state.appliedIndex) return false;
     const { mvcc, auth, members } = state;
     const areFounders = members.list().every(({ id }) => parts.config.initialMembers.some((founder) => founder.id === id));
     const isUnwritten = mvcc.revision() === FIRST_REVISION && auth.revision === FIRST_REVISION && [...mvcc.leases()].length === 0;
     return isUnwritten && areFounders && members.removed().length === 0;
   }
 
-  descentOf(id: MemberId, start: Start | undefined): Descent {
-    return start === undefined ? "unknown" : descentOf(this.#with.promise.record.peers.get(id), start);
+  compareStart(id: MemberId, start: Start | undefined): StartContinuity {
+    return start === undefined ? "unknown" : compareWithRecordedStart(this.#deps.promise.record.peers.get(id), start);
   }
 
-  hear(from: MemberId, { start, seenTag }: Witness): void {
+  handleDenial(from: MemberId, { start, seenTag }: DenialReport): void {
     const { parts, state, hasState, stopped } = this.#member;
-    const { promise, halt } = this.#with;
+    const { promise, halt } = this.#deps;
     if (stopped) return;
     const isListed = !hasState || state.members.get(from) !== undefined;
-    const hasSeenThisDirectory = seenTag === tagOf(promise.record.nonces[0] ?? 0);
-    const verdict = judgeDenial({ witness: this.descentOf(from, start), hasSeenThisDirectory, isListed, holdsNothing: this.holdsNothing });
-    parts.onRule?.(verdict.rule);
-    if (verdict.kind === "goOn") return this.#noteOtherFounding(from);
-    const isEmptied = verdict.rule === "ranBefore";
+    const hasSeenThisDirectory = seenTag === directoryTag(promise.record.nonces[0] ?? 0);
+    const decision = decideAfterDenial({
+      witness: this.compareStart(from, start),
+      hasSeenThisDirectory,
+      isListed,
+      holdsNothing: this.holdsNothing,
+    });
+    parts.onRule?.(decision.rule);
+    if (decision.kind === "goOn") return this.#recordOtherBootstrap(from);
+    const isEmptied = decision.rule === "ranBefore";
     const why = `member ${hexId(from)} has seen a later start of this directory`;
-    const error = isEmptied ? emptiedRefusal(parts.config) : new CannotRecover("oldCopy", why, parts.config);
+    const error = isEmptied ? createEmptiedDirectoryError(parts.config) : new CannotRecover("oldCopy", why, parts.config);
     halt();
-    const stored = verdict.isFinal ? { isRetired: true, wasEmptied: isEmptied } : { isStartDenied: true };
+    const stored = decision.isFinal ? { isRetired: true, wasEmptied: isEmptied } : { isStartDenied: true };
     promise.update(stored).then(() => parts.fatal(error), parts.fatal);
   }
 
   /** Once every peer accepts this start, the next start must increment the count again. Otherwise a copy of the directory could pass for it. */
   linkCameUp(): void {
-    if (this.#with.promise.record.isStartDenied && this.#member.peers.views().every(({ up }) => up)) this.#recordDenial(false);
+    if (this.#deps.promise.record.isStartDenied && this.#member.peers.views().every(({ up }) => up)) this.#recordDenial(false);
   }
 
-  #noteOtherFounding(from: MemberId): void {
-    if (this.#heardMs.has(from) || this.#heardMs.size < WITNESSES_MAX) this.#heardMs.set(from, this.#member.nowMs());
-    if (!this.#with.promise.record.isStartDenied) this.#recordDenial(true);
+  #recordOtherBootstrap(from: MemberId): void {
+    if (this.#deniedAtMs.has(from) || this.#deniedAtMs.size < TRACKED_PEERS_MAX) this.#deniedAtMs.set(from, this.#member.nowMs());
+    if (!this.#deps.promise.record.isStartDenied) this.#recordDenial(true);
   }
 
   #recordDenial(isStartDenied: boolean): void {
-    const { promise, halt } = this.#with;
+    const { promise, halt } = this.#deps;
     promise.update({ isStartDenied }).catch((error: unknown) => {
       halt();
       this.#member.parts.fatal(error);

@@ -14,7 +14,7 @@ import type { PromiseRecord } from "./promise.js";
  * leader sends it one, which carries the members.
  */
 export const BOOTSTRAP_SNAPSHOT: LogPosition = { index: index(1), term: term(1) };
-export const NOTHING: LogPosition = { index: index(0), term: term(0) };
+export const EMPTY_LOG_POSITION: LogPosition = { index: index(0), term: term(0) };
 
 export type FoundLog =
   | { readonly kind: "absent" }
@@ -57,7 +57,7 @@ export type Refusal =
   /** The state is damaged, and neither the log nor another member can replace it. */
   | "onlyStateLost";
 
-export interface Resume {
+export interface ResumePlan {
   readonly kind: "resume";
   /** Whether to "load" the checkpoint, "replay" the log from the beginning, or wait for a "snapshot". */
   readonly state: "load" | "replay" | "snapshot";
@@ -79,30 +79,30 @@ export interface Resume {
 export type OpenPlan =
   | { readonly kind: "bootstrap" }
   | { readonly kind: "refuse"; readonly refusal: Refusal; readonly why: string }
-  | Resume;
+  | ResumePlan;
 
-export function planOpen(found: Findings): OpenPlan {
-  const { record, log, isForced } = found;
-  if (record === "absent" && log.kind === "absent" && found.state.kind === "empty") return { kind: "bootstrap" };
-  const state = withoutGap(found.state, log);
-  const base = state.kind === "sound" ? state.checkpoint : ((log.kind === "absent" ? undefined : log.start) ?? NOTHING);
-  const hasPeers = peersExist(found, state);
-  const end = judgeEnd(found, base);
-  const usable = usableRun(found, base, end);
-  const hardState = hardStateOf(found, base, usable);
+export function planOpen(findings: Findings): OpenPlan {
+  const { record, log, isForced } = findings;
+  if (record === "absent" && log.kind === "absent" && findings.state.kind === "empty") return { kind: "bootstrap" };
+  const state = markDamagedIfGap(findings.state, log);
+  const base = state.kind === "sound" ? state.checkpoint : ((log.kind === "absent" ? undefined : log.start) ?? EMPTY_LOG_POSITION);
+  const hasPeers = peersExist(findings, state);
+  const end = determineLogEnd(findings, base);
+  const usable = findUsableRun(findings, base, end);
+  const hardState = recoverHardState(findings, base, usable);
   const last = usable?.entries.at(-1) ?? base;
-  const floor = floorOf(found, { end, last, hardState, hasPeers });
+  const floor = computeFloor(findings, { end, last, hardState, hasPeers });
   const stateDamage = state.kind === "damaged" ? state.why : undefined;
   const logDamage = log.kind === "damaged" ? log.why : end.why;
-  const source = stateSource(found, state, { base, hasPeers });
+  const source = chooseStateSource(findings, state, { base, hasPeers });
   const refuse = (refusal: Refusal, why: string): OpenPlan => ({ kind: "refuse", refusal, why });
 
   if (source === undefined) return refuse("onlyStateLost", stateDamage ?? "the stored state is missing");
   if (!isForced) {
     if (typeof record !== "string" && record.isRetired) return refuse("oldCopy", "another member has seen a later start of this directory");
-    if (found.isLineageDamaged) return refuse("lineageUnknown", "both copies of the cluster's lineage are damaged");
+    if (findings.isLineageDamaged) return refuse("lineageUnknown", "both copies of the cluster's lineage are damaged");
     if (hasPeers && record === "damaged") return refuse("votesUnknown", "both copies of the promise record are damaged");
-    if (hasPeers && !areVotesKnown(found, base, end)) return refuse("votesUnknown", logDamage ?? "the log is missing");
+    if (hasPeers && !areVotesKnown(findings, base, end)) return refuse("votesUnknown", logDamage ?? "the log is missing");
     if (!hasPeers && floor?.isProven) return refuse("onlyLogLost", logDamage ?? "an earlier start found entries missing");
   }
   const soundLogAction = usable === undefined ? "reset" : "keep";
@@ -111,31 +111,31 @@ export function planOpen(found: Findings): OpenPlan {
   return { kind: "resume", state: source, log: logAction, base, entries, hardState, floor, hasPeers, stateDamage, logDamage };
 }
 
-const isSame = (a: LogPosition | undefined, b: LogPosition): boolean => a?.index === b.index && a.term === b.term;
-const recordOf = ({ record }: Findings): PromiseRecord | undefined => (typeof record === "string" ? undefined : record);
+const isSamePosition = (a: LogPosition | undefined, b: LogPosition): boolean => a?.index === b.index && a.term === b.term;
+const readableRecord = ({ record }: Findings): PromiseRecord | undefined => (typeof record === "string" ? undefined : record);
 
 /** After damage to its own journal, LevelDB silently falls back to an older checkpoint. The entries in between may be gone. */
-function withoutGap(state: FoundState, log: FoundLog): FoundState {
+function markDamagedIfGap(state: FoundState, log: FoundLog): FoundState {
   const start = log.kind === "absent" ? undefined : log.start;
   if (state.kind !== "sound" || start === undefined || state.checkpoint.index >= start.index) return state;
   return { kind: "damaged", why: `the stored state ends at index ${state.checkpoint.index}, and the log begins after ${start.index}` };
 }
 
 /** Whether the cluster has other voters. The flags may be out of date, so they are the last resort. */
-function peersExist(found: Findings, state: FoundState): boolean {
-  return state.kind === "sound" ? state.hasPeers : (recordOf(found)?.hasPeers ?? found.hasConfiguredPeers);
+function peersExist(findings: Findings, state: FoundState): boolean {
+  return state.kind === "sound" ? state.hasPeers : (readableRecord(findings)?.hasPeers ?? findings.hasConfiguredPeers);
 }
 
-function stateSource(
+function chooseStateSource(
   { founders, log, isForced }: Findings,
   state: FoundState,
   { base, hasPeers }: { readonly base: LogPosition; readonly hasPeers: boolean },
-): Resume["state"] | undefined {
+): ResumePlan["state"] | undefined {
   if (state.kind === "sound") return "load";
   const canFetch = hasPeers && !isForced;
   // Older clusters applied their first entries under the settings of that time. A snapshot reflects those, but a replay may not.
   const prefersSnapshot = canFetch && founders !== "stored" && state.kind === "damaged";
-  if (isSame(base, BOOTSTRAP_SNAPSHOT) && founders !== "unknown" && !prefersSnapshot) return "replay";
+  if (isSamePosition(base, BOOTSTRAP_SNAPSHOT) && founders !== "unknown" && !prefersSnapshot) return "replay";
   // A joining member starts with an empty log, regardless of which peers its flags list.
   const isJoining = log.kind === "sound" && base.index === 0 && state.kind === "empty" && !isForced;
   return canFetch || isJoining ? "snapshot" : undefined;
@@ -143,71 +143,74 @@ function stateSource(
 
 interface LogEnd {
   /** The last entry that the log ever had, if that is known. */
-  readonly at: LogPosition | undefined;
+  readonly lastEntry: LogPosition | undefined;
   /** True if the files end where they should. */
-  readonly isRead: boolean;
+  readonly isIntact: boolean;
   /** True if one more batch may have been acknowledged. */
   readonly isInDoubt: boolean;
   /** The evidence that the files are shorter than they were. */
   readonly why: string | undefined;
 }
 
-function judgeEnd(found: Findings, base: LogPosition): LogEnd {
-  const { log } = found;
-  const record = recordOf(found);
+function determineLogEnd(findings: Findings, base: LogPosition): LogEnd {
+  const { log } = findings;
+  const record = readableRecord(findings);
   // An earlier release does not maintain the record: if the log or the state has moved on, the clean end is not the last one.
   const hasMovedOn =
     (log.kind !== "absent" && log.position.batch > (record?.position.batch ?? 0)) || base.index > (record?.cleanEnd?.index ?? 0);
   const cleanEnd = hasMovedOn ? undefined : record?.cleanEnd;
-  if (log.kind === "absent") return { at: cleanEnd, isRead: false, isInDoubt: false, why: "the log is missing" };
+  if (log.kind === "absent") return { lastEntry: cleanEnd, isIntact: false, isInDoubt: false, why: "the log is missing" };
   const lastRun = log.runs.at(-1);
   const last = log.isEndKnown ? (lastRun?.entries.at(-1) ?? lastRun?.before) : undefined;
   // An installed snapshot supersedes the log's contents.
-  const isInstalling = found.state.kind === "sound" && isSame(record?.installing, base) && !log.runs.some((run) => after(run, base));
-  const why = shortfall(log.position, record?.position) ?? (isInstalling ? undefined : behindState(last, base));
-  if (last === undefined || why !== undefined) return { at: cleanEnd, isRead: false, isInDoubt: false, why };
+  const isInstalling =
+    findings.state.kind === "sound" && isSamePosition(record?.installing, base) && !log.runs.some((run) => entriesAfter(run, base));
+  const why = describeTruncation(log.position, record?.position) ?? (isInstalling ? undefined : describeLogBehindState(last, base));
+  if (last === undefined || why !== undefined) return { lastEntry: cleanEnd, isIntact: false, isInDoubt: false, why };
   const isInDoubt = log.kind === "sound" && log.isTailInDoubt && cleanEnd === undefined;
   const isReplaced = isInstalling && log.kind === "sound";
-  const at = isReplaced ? base : { term: last.term, index: last.index };
-  return { at, isRead: true, isInDoubt, why: isInDoubt ? "the last batch of the log is incomplete" : undefined };
+  const lastEntry = isReplaced ? base : { term: last.term, index: last.index };
+  return { lastEntry, isIntact: true, isInDoubt, why: isInDoubt ? "the last batch of the log is incomplete" : undefined };
 }
 
-function shortfall(has: WalPosition, had: WalPosition | undefined): string | undefined {
-  if (had === undefined) return undefined;
-  if (has.segment < had.segment) return `the log ends with segment ${has.segment}, and had reached segment ${had.segment}`;
-  return has.batch < had.batch ? `the log ends before batch ${has.batch}, and had reached batch ${had.batch - 1}` : undefined;
+function describeTruncation(actual: WalPosition, recorded: WalPosition | undefined): string | undefined {
+  if (recorded === undefined) return undefined;
+  if (actual.segment < recorded.segment) return `the log ends with segment ${actual.segment}, and had reached segment ${recorded.segment}`;
+  return actual.batch < recorded.batch
+    ? `the log ends before batch ${actual.batch}, and had reached batch ${recorded.batch - 1}`
+    : undefined;
 }
 
 /** Only durable entries are applied, so a state that is ahead of the log proves a loss. */
-function behindState(last: LogPosition | undefined, base: LogPosition): string | undefined {
+function describeLogBehindState(last: LogPosition | undefined, base: LogPosition): string | undefined {
   if (last === undefined || last.index >= base.index) return undefined;
   return `the log ends at index ${last.index}, and the stored state is at ${base.index}`;
 }
 
 /** Returns the run's entries after `base`, if the run contains that entry. The term must match too: the index alone may be another leader's. */
-function after(run: WalRun, base: LogPosition): readonly Entry[] | undefined {
-  if (isSame(run.before, base)) return run.entries;
-  const at = base.index - (run.entries[0]?.index ?? 0);
-  return isSame(run.entries[at], base) ? run.entries.slice(at + 1) : undefined;
+function entriesAfter(run: WalRun, base: LogPosition): readonly Entry[] | undefined {
+  if (isSamePosition(run.before, base)) return run.entries;
+  const lastEntry = base.index - (run.entries[0]?.index ?? 0);
+  return isSamePosition(run.entries[lastEntry], base) ? run.entries.slice(lastEntry + 1) : undefined;
 }
 
 /** The newest run that continues `base`. Every run is a log that this member once had. */
-function usableRun({ log }: Findings, base: LogPosition, end: LogEnd): Pick<WalRun, "entries" | "hardState"> | undefined {
+function findUsableRun({ log }: Findings, base: LogPosition, end: LogEnd): Pick<WalRun, "entries" | "hardState"> | undefined {
   if (log.kind === "absent") return undefined;
   for (const run of log.runs.toReversed()) {
     const [first] = run.entries;
     // Entries of the last run were never replaced, so they follow the committed entry before them.
-    const isFinal = end.isRead && run === log.runs.at(-1) && run.before === undefined && !isSame(end.at, base);
-    const entries = isFinal && first?.index === base.index + 1 && first.term >= base.term ? run.entries : after(run, base);
+    const isFinal = end.isIntact && run === log.runs.at(-1) && run.before === undefined && !isSamePosition(end.lastEntry, base);
+    const entries = isFinal && first?.index === base.index + 1 && first.term >= base.term ? run.entries : entriesAfter(run, base);
     if (entries !== undefined) return { entries, hardState: run.hardState };
   }
   return undefined;
 }
 
 /** Term and vote are written to the record and to the log at the same time, so either may be the newer one. */
-function hardStateOf(found: Findings, base: LogPosition, usable: Pick<WalRun, "entries" | "hardState"> | undefined): HardState {
-  const record = recordOf(found);
-  const logged = found.log.kind === "absent" ? [] : found.log.runs.map((run) => run.hardState);
+function recoverHardState(findings: Findings, base: LogPosition, usable: Pick<WalRun, "entries" | "hardState"> | undefined): HardState {
+  const record = readableRecord(findings);
+  const logged = findings.log.kind === "absent" ? [] : findings.log.runs.map((run) => run.hardState);
   const all = [...logged, ...(record === undefined ? [] : [record])];
   const newest = Math.max(base.term, ...all.map((each) => each.term));
   const vote = all.find((each) => each.term === newest && each.vote !== NO_MEMBER)?.vote ?? NO_MEMBER;
@@ -215,10 +218,10 @@ function hardStateOf(found: Findings, base: LogPosition, usable: Pick<WalRun, "e
   return { term: term(newest), vote: memberId(vote), commit: index(Math.max(commit, base.index)) };
 }
 
-function areVotesKnown(found: Findings, base: LogPosition, end: LogEnd): boolean {
-  const record = recordOf(found);
-  const { log } = found;
-  if (end.isRead || (record !== undefined && record.term >= base.term)) return true;
+function areVotesKnown(findings: Findings, base: LogPosition, end: LogEnd): boolean {
+  const record = readableRecord(findings);
+  const { log } = findings;
+  if (end.isIntact || (record !== undefined && record.term >= base.term)) return true;
   // An earlier release wrote last, so the log is the only evidence. A crash during a snapshot installation leaves it older than the state.
   return log.kind === "sound" && log.runs.every((run) => run.hardState.term >= base.term);
 }
@@ -231,12 +234,12 @@ interface FloorFacts {
   readonly hasPeers: boolean;
 }
 
-function floorOf(found: Findings, { end, last, hardState, hasPeers }: FloorFacts): Floor | undefined {
+function computeFloor(findings: Findings, { end, last, hardState, hasPeers }: FloorFacts): Floor | undefined {
   const unknown = { term: hardState.term, index: UNKNOWN_INDEX };
-  const isRebuilding = hasPeers && (found.oldRebuild ?? 0) > hardState.commit;
+  const isRebuilding = hasPeers && (findings.oldRebuild ?? 0) > hardState.commit;
   const losses = [
-    recordOf(found)?.floor,
-    { ...(end.at ?? unknown), isProven: true },
+    readableRecord(findings)?.floor,
+    { ...(end.lastEntry ?? unknown), isProven: true },
     end.isInDoubt ? { ...unknown, isProven: false } : undefined,
     isRebuilding ? { ...unknown, isProven: true } : undefined,
   ];

@@ -62,39 +62,39 @@ function encode(record: PromiseRecord, writeCount: number): Bytes {
   return bytes;
 }
 
-interface Copy {
+interface RecordCopy {
   readonly record: PromiseRecord;
   readonly writeCount: number;
 }
 
-const positionOf = (at: Position | undefined): LogPosition | undefined => at && { term: term(at.term), index: index(at.index) };
+const toLogPosition = (at: Position | undefined): LogPosition | undefined => at && { term: term(at.term), index: index(at.index) };
 
-function decode(stored: Bytes): Copy | "damaged" {
+function decode(stored: Bytes): RecordCopy | "damaged" {
   const bytes = asBuffer(stored);
   if (bytes.length !== FILE_BYTES || bytes.readUInt32LE(0) !== crc32c(bytes.subarray(CRC_BYTES))) return "damaged";
   const messageBytes = bytes.readUInt16LE(CRC_BYTES);
   if (messageBytes === 0) return "damaged";
-  const m = StoredPromise.from(bytes.subarray(HEAD_BYTES, HEAD_BYTES + messageBytes));
-  const floor = positionOf(m.floor);
+  const message = StoredPromise.from(bytes.subarray(HEAD_BYTES, HEAD_BYTES + messageBytes));
+  const floor = toLogPosition(message.floor);
   const record: PromiseRecord = {
-    identity: { clusterId: m.clusterId, memberId: m.memberId },
-    term: term(m.term),
-    vote: memberId(m.vote),
-    starts: m.starts,
-    nonces: m.nonces,
-    hasOneTag: m.hasOneTag,
-    position: { segment: m.segment, batch: m.batch },
-    cleanEnd: positionOf(m.cleanEnd),
-    floor: floor && { ...floor, isProven: m.floorIsProven },
-    installing: positionOf(m.installing),
-    hasPeers: m.hasPeers,
-    isRetired: m.isRetired,
-    wasEmptied: m.wasEmptied,
-    isStartDenied: m.isStartDenied,
-    raisedNoSpace: m.raisedNoSpace,
-    peers: new Map(m.peers.map(({ memberId: id, count, nonce }) => [memberId(id), { count, nonce }])),
+    identity: { clusterId: message.clusterId, memberId: message.memberId },
+    term: term(message.term),
+    vote: memberId(message.vote),
+    starts: message.starts,
+    nonces: message.nonces,
+    hasOneTag: message.hasOneTag,
+    position: { segment: message.segment, batch: message.batch },
+    cleanEnd: toLogPosition(message.cleanEnd),
+    floor: floor && { ...floor, isProven: message.floorIsProven },
+    installing: toLogPosition(message.installing),
+    hasPeers: message.hasPeers,
+    isRetired: message.isRetired,
+    wasEmptied: message.wasEmptied,
+    isStartDenied: message.isStartDenied,
+    raisedNoSpace: message.raisedNoSpace,
+    peers: new Map(message.peers.map(({ memberId: id, count, nonce }) => [memberId(id), { count, nonce }])),
   };
-  return { record, writeCount: m.writeCount };
+  return { record, writeCount: message.writeCount };
 }
 
 /** The result of reading both copies at a start. */
@@ -115,8 +115,8 @@ export async function readPromise(disk: Disk): Promise<StoredCopies> {
     : { ...newest, unsound };
 }
 
-async function readCopy(disk: Disk, path: string): Promise<Copy | "absent" | "damaged"> {
-  const read = async (): Promise<Copy | "absent" | "damaged"> => {
+async function readCopy(disk: Disk, path: string): Promise<RecordCopy | "absent" | "damaged"> {
+  const read = async (): Promise<RecordCopy | "absent" | "damaged"> => {
     const bytes = await disk.readFile(path);
     return bytes === undefined ? "absent" : decode(bytes);
   };
@@ -127,18 +127,18 @@ async function readCopy(disk: Disk, path: string): Promise<Copy | "absent" | "da
 /** Keeps the record durable. Both copies are overwritten in place and concurrently, which takes the time of one sync and needs no free space. */
 export class PromiseFile {
   readonly #disk: Disk;
-  readonly #unsound: readonly string[];
+  readonly #invalidFiles: readonly string[];
   #record: PromiseRecord;
   #writeCount: number;
   #files: readonly DiskFile[] | undefined;
-  #last: Promise<void> = Promise.resolve();
+  #lastWrite: Promise<void> = Promise.resolve();
   #isQueued = false;
   #isClosed = false;
 
   /** Writes nothing yet. */
   constructor(disk: Disk, stored: StoredCopies, record: PromiseRecord) {
     this.#disk = disk;
-    this.#unsound = stored.unsound;
+    this.#invalidFiles = stored.unsound;
     this.#writeCount = stored.writeCount;
     this.#record = record;
   }
@@ -151,16 +151,16 @@ export class PromiseFile {
   /** Resolves when the changes are durable. After a rejection every later call rejects too, and the process must stop. */
   update(changes: Partial<PromiseRecord>): Promise<void> {
     this.#record = { ...this.#record, ...changes };
-    if (this.#isQueued || this.#isClosed) return this.#last;
+    if (this.#isQueued || this.#isClosed) return this.#lastWrite;
     this.#isQueued = true;
-    this.#last = this.#last.then(() => this.#write());
-    return this.#last;
+    this.#lastWrite = this.#lastWrite.then(() => this.#write());
+    return this.#lastWrite;
   }
 
   async close(): Promise<void> {
     this.#isClosed = true;
     // A failed write has already rejected its `update`.
-    await Promise.allSettled([this.#last]);
+    await Promise.allSettled([this.#lastWrite]);
     await Promise.all(this.#files?.map((file) => file.close()) ?? []);
   }
 
@@ -171,13 +171,13 @@ export class PromiseFile {
       await Promise.all(this.#files.map((file) => file.writeDurably(0, bytes)));
       return;
     }
-    this.#files = await Promise.all(PROMISE_FILES.map((path) => this.#writeFirst(path, bytes)));
+    this.#files = await Promise.all(PROMISE_FILES.map((path) => this.#openAndWrite(path, bytes)));
     // The process that made the files may have been killed before their names were durable.
-    if (this.#unsound.length === 0) await this.#disk.syncDirectory(".");
+    if (this.#invalidFiles.length === 0) await this.#disk.syncDirectory(".");
   }
 
-  async #writeFirst(path: string, bytes: Bytes): Promise<DiskFile> {
-    const isReplaced = this.#unsound.includes(path);
+  async #openAndWrite(path: string, bytes: Bytes): Promise<DiskFile> {
+    const isReplaced = this.#invalidFiles.includes(path);
     if (isReplaced) await this.#disk.replaceFile(path, bytes);
     const file = await this.#disk.open(path, "write");
     if (!isReplaced) await file.writeDurably(0, bytes);

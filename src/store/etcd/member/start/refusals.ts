@@ -30,27 +30,27 @@ export class CannotRecover extends Error {
   readonly refusal: (typeof PUBLISHED)[Refusal];
 
   constructor(refusal: Refusal, why: string, config: Advised) {
-    super(`${why}. ${adviceFor(refusal, config)}`);
+    super(`${why}. ${buildAdvice(refusal, config)}`);
     this.refusal = PUBLISHED[refusal];
   }
 }
 
-function replacementOf({ id, name, advertisePeerUrls, rejoinFix }: Advised): string {
+function describeMemberReplacement({ id, name, advertisePeerUrls, rejoinFix }: Advised): string {
   const commands = `etcdctl member remove ${hexId(id)}; etcdctl member add ${name} --peer-urls=${advertisePeerUrls.join()}`;
   return rejoinFix ?? `replace the member (${commands}), move its directory away, and start it with the state "existing"`;
 }
 
 /** Returns the error for a member that started with an empty directory, and then met a peer that knows its previous one. */
-export function emptiedRefusal(config: Advised): StartRefused {
+export function createEmptiedDirectoryError(config: Advised): StartRefused {
   return new StartRefused({
     reason: "lostData",
     what: `${config.name} began with an empty directory, but another member has seen it run before`,
-    fix: `mount its disk or put its directory back, or: ${replacementOf(config)}`,
+    fix: `mount its disk or put its directory back, or: ${describeMemberReplacement(config)}`,
   });
 }
 
-export function adviceFor(refusal: Refusal, config: Advised): string {
-  const replace = replacementOf(config);
+export function buildAdvice(refusal: Refusal, config: Advised): string {
+  const replace = describeMemberReplacement(config);
   const force = config.forceFix ?? "start it once with --force-new-cluster";
   switch (refusal) {
     case "votesUnknown":

@@ -23,24 +23,24 @@ export interface RepairParts {
 }
 
 /** This range covers every key of the backend. */
-const EVERYTHING = { from: "", to: "\u0100" };
+const ALL_KEYS = { from: "", to: "\u0100" };
 
 /** Repairs a running member by discarding its damaged state and fetching a new one. Damaged files are removed once the new ones are verified. */
 export class Repair {
-  readonly #with: RepairParts;
+  readonly #deps: RepairParts;
   /** The commit index at the start. A replay must reach it before it counts as a replacement for the damaged state. */
   readonly #commitAtStart: number;
-  #mayHaveSetAside = true;
+  #mayHaveDamagedFiles = true;
   #isCleaning = false;
 
   constructor(parts: RepairParts) {
-    this.#with = parts;
+    this.#deps = parts;
     this.#commitAtStart = parts.raft.status().commit;
   }
 
   /** Handles every error of the stored state. Damage is repaired if another member exists; anything else ends the process. */
-  failed(error: unknown): void {
-    const { parts, store, promise, loop, counters, backoff, stateLost, fatal } = this.#with;
+  handleStateError(error: unknown): void {
+    const { parts, store, promise, loop, counters, backoff, stateLost, fatal } = this.#deps;
     if (!isDamage(error)) return fatal(error);
     if (store.isDamaged || loop.isStopped) return;
     if (!promise.record.hasPeers)
@@ -48,8 +48,8 @@ export class Repair {
     parts.host.log.error("rebuilding the stored state from the other members", { why: `the stored state is damaged: ${error.message}` });
     counters.statesLost++;
     parts.onRule?.("stateGivenUp");
-    backoff.failed();
-    this.#mayHaveSetAside = true;
+    backoff.recordFailure();
+    this.#mayHaveDamagedFiles = true;
     store.markDamaged();
     loop.enqueue({ kind: "stateLost" });
     // Defer the call, because the read that failed may be a watcher's.
@@ -60,29 +60,29 @@ export class Repair {
    * Removes the damaged files that were renamed ("set aside"), once the repair is complete. It is called periodically.
    */
   async cleanUp(): Promise<void> {
-    if (!this.#mayHaveSetAside || this.#isCleaning || !this.#isWhole()) return;
-    const { host, walDirectory } = this.#with.parts;
+    if (!this.#mayHaveDamagedFiles || this.#isCleaning || !this.#isFullyRepaired()) return;
+    const { host, walDirectory } = this.#deps.parts;
     const directories = [".", walDirectory];
     this.#isCleaning = true;
-    this.#mayHaveSetAside = false;
+    this.#mayHaveDamagedFiles = false;
     try {
       const paths = (await Promise.all(directories.map((directory) => listSetAside(host.disk, directory)))).flat();
       if (paths.length > 0) await this.#verifyAndRemove(directories);
     } catch (error) {
-      this.#mayHaveSetAside = true;
-      if (this.#isWhole()) host.log.warn("cannot remove damaged files yet", { why: String(error) });
+      this.#mayHaveDamagedFiles = true;
+      if (this.#isFullyRepaired()) host.log.warn("cannot remove damaged files yet", { why: String(error) });
     } finally {
       this.#isCleaning = false;
     }
   }
 
   async #verifyAndRemove(directories: readonly string[]): Promise<void> {
-    const { parts, store, raft } = this.#with;
-    for await (const _ of store.scan(EVERYTHING)) {
+    const { parts, store, raft } = this.#deps;
+    for await (const _ of store.scan(ALL_KEYS)) {
       // Reading a record verifies its checksum, so there is nothing else to do.
     }
     for (const directory of directories) {
-      if (!this.#isWhole()) throw new EtcdError("unhealthy");
+      if (!this.#isFullyRepaired()) throw new EtcdError("unhealthy");
       const proof = { isStateVerified: store.condition === "sound", isLogComplete: raft.floor() === undefined };
       const paths = await removeSetAside(parts.host.disk, directory, proof);
       if (paths.length === 0) continue;
@@ -92,8 +92,8 @@ export class Repair {
   }
 
   /** True if the new state is on disk and the log lacks no acknowledged entries, which Raft would report as a `floor`. */
-  #isWhole(): boolean {
-    const { store, raft, loop } = this.#with;
+  #isFullyRepaired(): boolean {
+    const { store, raft, loop } = this.#deps;
     const isDurable = (store.checkpointed?.appliedIndex ?? -1) >= this.#commitAtStart;
     return !loop.isStopped && store.condition === "sound" && isDurable && raft.floor() === undefined;
   }

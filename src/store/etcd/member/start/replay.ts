@@ -9,9 +9,9 @@ import type { State } from "../applier.js";
 import { COMMAND_KINDS } from "../commands.js";
 import { LEASE_TTL_MIN_SECONDS, REQUEST_BYTES_MAX, TXN_OPS_MAX } from "../limits.js";
 import type { ClusterMembers } from "../membership/membership.js";
-import type { Source } from "../membership/new-incarnation.js";
+import type { IncarnationSource } from "../membership/new-incarnation.js";
 import type { AuthParts } from "../options.js";
-import { SPEAKS } from "../versions.js";
+import { SUPPORTED_CLUSTER_VERSION } from "../versions.js";
 import { loadAuth } from "./load.js";
 
 export interface Replay {
@@ -25,7 +25,7 @@ export interface Replay {
 }
 
 /** Loads a restored checkpoint. The tail holds the entries that etcd had logged but not yet written to its database. */
-export async function restoredSource(replay: Replay, { entries, alarms }: EtcdTail): Promise<Source> {
+export async function restoredSource(replay: Replay, { entries, alarms }: EtcdTail): Promise<IncarnationSource> {
   const { backend, members } = replay;
   const before = backend.checkpointed;
   if (before === undefined) throw new Error("the entries follow a checkpoint");
@@ -68,7 +68,7 @@ async function toCommand({ field, body, user, authRevision }: EtcdRequest, hash:
   const kind = KIND_OF.get(field);
   if (kind === undefined || (field === REQUEST_FIELD.alarm && rpc.AlarmRequest.from(body).action === rpc.AlarmRequestAlarmAction.GET))
     return undefined;
-  return Command.bytes({ version: SPEAKS, user, authRevision, kind, body: await toBody(field, body, hash) });
+  return Command.bytes({ version: SUPPORTED_CLUSTER_VERSION, user, authRevision, kind, body: await toBody(field, body, hash) });
 }
 
 async function toBody(field: number, body: Bytes, hash: Replay["hashPassword"]): Promise<Bytes> {

@@ -1,6 +1,6 @@
 import type { MemberId } from "../../../../lib/base/index.js";
 import type { Start } from "../../../../lib/wire/gen/trimast-peer.js";
-import { descentOf, tagOf } from "../../decision/index.js";
+import { compareWithRecordedStart, directoryTag } from "../../decision/index.js";
 import type { StartsPort } from "../../peer/index.js";
 import type { ClusterMembers } from "../membership/membership.js";
 import { PEER_STARTS_MAX, type PromiseFile } from "./promise.js";
@@ -28,19 +28,19 @@ export class PeerStarts implements StartsPort {
   /** Returns the tag of the peer's recorded start: the part of the nonce that identifies its directory. */
   seenTag(id: MemberId): number | undefined {
     const seen = this.#promise.record.peers.get(id);
-    return seen && tagOf(seen.nonce);
+    return seen && directoryTag(seen.nonce);
   }
 
   /** False if `start` contradicts the recorded start of this peer. If the recorded one is too old to be listed, the peer is trusted. */
   isCurrent(id: MemberId, start: Start): boolean {
-    return descentOf(this.#promise.record.peers.get(id), start) !== "contradicts";
+    return compareWithRecordedStart(this.#promise.record.peers.get(id), start) !== "contradicts";
   }
 
   record(id: MemberId, { count, nonce }: Start): void {
     const { peers } = this.#promise.record;
-    const newest = peers.get(id);
-    if (newest === undefined && peers.size >= PEER_STARTS_MAX) return;
-    if (newest !== undefined && count <= newest.count) return;
+    const recorded = peers.get(id);
+    if (recorded === undefined && peers.size >= PEER_STARTS_MAX) return;
+    if (recorded !== undefined && count <= recorded.count) return;
     this.#promise.update({ peers: new Map(peers).set(id, { count, nonce }) }).catch(this.#fatal);
   }
 

@@ -8,25 +8,25 @@ import { nextNonce } from "../../decision/index.js";
 import type { State } from "../applier.js";
 import { JITTER_MS, KEEP_BYTES, LEADERLESS_RETRY_MS, PROPOSAL_BYTES_MAX, STAGGER_MS, TICK_MS } from "../limits.js";
 import { ownLimits } from "../membership/cluster-version.js";
-import { FORCED_FILE, goOnAlone, recordForce } from "../membership/force.js";
+import { FORCED_FILE, forceNewCluster, recordForce } from "../membership/force.js";
 import { type Lineage, writeLineage } from "../membership/lineage.js";
 import { ClusterMembers, decodeChange } from "../membership/membership.js";
 import type { MemberParts } from "../options.js";
 import { checkpointMeta } from "../snapshots/checkpoints.js";
 import type { StateStore } from "../state-store.js";
-import { REPLICATED_LIMITS_VERSION, SPEAKS } from "../versions.js";
+import { REPLICATED_LIMITS_VERSION, SUPPORTED_CLUSTER_VERSION } from "../versions.js";
 import { writeFounders } from "./founders.js";
 import { loadState, type StateHooks } from "./load.js";
-import { BOOTSTRAP_SNAPSHOT, type Findings, NOTHING, planOpen, type Resume } from "./open.js";
+import { BOOTSTRAP_SNAPSHOT, EMPTY_LOG_POSITION, type Findings, planOpen, type ResumePlan } from "./open.js";
 import { NONCES_MAX, PromiseFile, type PromiseRecord } from "./promise.js";
 import { CannotRecover } from "./refusals.js";
-import { hasOtherVoters, oldRebuildFile, type Survey, surveyMember } from "./survey.js";
+import { hasOtherVoters, legacyRebuildMarkerPath, type Survey, surveyMember } from "./survey.js";
 
 // Opens a member's storage and creates its Raft instance. The "promise" is the file with the term, the vote and the
 // start history. A "floor" is the log position up to which the member may have lost acknowledged entries. The lineage
 // lists the uses of --force-new-cluster.
 
-export interface Opened {
+export interface OpenedStorage {
   readonly store: StateStore;
   readonly wal: Wal;
   readonly promise: PromiseFile;
@@ -39,29 +39,29 @@ export interface Opened {
   readonly isBirth: boolean;
 }
 
-type Started = Omit<Opened, "isBirth">;
+type Started = Omit<OpenedStorage, "isBirth">;
 
 /** Reads the data directory, plans the start (open.ts), and executes the plan. A refused or interrupted start can be repeated. */
-export async function openParts(parts: MemberParts): Promise<Opened> {
+export async function openStorage(parts: MemberParts): Promise<OpenedStorage> {
   const hooks: StateHooks = { onQuotaExceeded: () => {} };
-  const late: { startup?: Startup } = {};
-  const survey = await surveyMember(parts, { hooks, onSegment: async (position) => late.startup?.onSegment(position) });
+  const deferred: { startup?: Startup } = {};
+  const survey = await surveyMember(parts, { hooks, onSegment: async (position) => deferred.startup?.onSegment(position) });
   const startup = new Startup(parts, survey, hooks);
-  late.startup = startup;
+  deferred.startup = startup;
   try {
     const plan = planOpen(survey.findings);
     if (plan.kind === "refuse") throw new CannotRecover(plan.refusal, plan.why, parts.config);
     const opened = await (plan.kind === "bootstrap" ? startup.bootstrap() : startup.resume(plan));
-    await settleForce(parts, survey);
+    await recordForceFlag(parts, survey);
     return { ...opened, isBirth: plan.kind === "bootstrap" };
   } catch (error) {
-    await startup.abandon();
+    await startup.closeAfterFailure();
     throw error;
   }
 }
 
 /** This also runs at a first start, because the flag may have been copied into the systemd unit of a joining member. */
-async function settleForce({ host, config, onRule }: MemberParts, { hasForceActed }: Survey): Promise<void> {
+async function recordForceFlag({ host, config, onRule }: MemberParts, { hasForceActed }: Survey): Promise<void> {
   await recordForce(host.disk, { isAsked: config.forceNewCluster, hasActed: hasForceActed });
   if (!config.forceNewCluster || !hasForceActed) return;
   onRule?.("forceSpent");
@@ -86,7 +86,7 @@ class Startup {
     this.#wal = survey.wal;
     this.#lineage = survey.lineage.lineage === "damaged" ? [] : survey.lineage.lineage;
     const { record } = survey.copies;
-    this.#promise = new PromiseFile(parts.host.disk, survey.copies, typeof record === "string" ? firstRecord(parts, survey) : record);
+    this.#promise = new PromiseFile(parts.host.disk, survey.copies, typeof record === "string" ? createFirstRecord(parts, survey) : record);
   }
 
   onSegment(position: WalPosition): Promise<void> {
@@ -94,7 +94,7 @@ class Startup {
   }
 
   /** Ignores errors while closing, so that the error that ended the start is the one reported. */
-  async abandon(): Promise<void> {
+  async closeAfterFailure(): Promise<void> {
     await Promise.allSettled([this.#wal?.close(), this.#store.close(), this.#promise.close()]);
   }
 
@@ -102,22 +102,22 @@ class Startup {
     const { host, config, walDirectory, createWal } = this.#parts;
     this.#survey = undefined;
     const isFounder = config.initialMembers.length > 0;
-    const start = isFounder ? BOOTSTRAP_SNAPSHOT : NOTHING;
+    const start = isFounder ? BOOTSTRAP_SNAPSHOT : EMPTY_LOG_POSITION;
     const hardState = { term: start.term, vote: NO_MEMBER, commit: start.index };
     const members = new ClusterMembers(config.clusterId, config.initialMembers);
-    if (isFounder) members.clusterVersion = SPEAKS;
+    if (isFounder) members.clusterVersion = SUPPORTED_CLUSTER_VERSION;
     await host.disk.makeDirectory(walDirectory);
     if (isFounder) await writeFounders(host.disk, walDirectory, members);
     // Create the log before the record, because a record without a log counts as data loss.
     const wal = await createWal({ ...this.#walOptions(), identity: this.#promise.record.identity, start, hardState });
     this.#wal = wal;
-    if (!isFounder) this.#store.mark("lost");
+    if (!isFounder) this.#store.setCondition("lost");
     const state = await this.#emptyState(members, start);
     await this.#recordStart(wal, hardState, { hasPeers: !isFounder || hasOtherVoters(members, config.id) });
     return this.#startRaft(wal, state, { hardState, base: start, entries: [], firstStart: isFounder, isStateLost: !isFounder });
   }
 
-  async resume(plan: Resume): Promise<Started> {
+  async resume(plan: ResumePlan): Promise<Started> {
     const { host, config, walDirectory } = this.#parts;
     const survey = this.#survey;
     check(survey !== undefined, "a start must run only once");
@@ -128,14 +128,14 @@ class Startup {
     if (survey.lineage.needsRewrite) await writeLineage(host.disk, this.#lineage);
     // Store the floor first, because the repair erases the evidence of the loss.
     if (floor !== undefined) await this.#promise.update({ term: hardState.term, vote: hardState.vote, floor, hasPeers });
-    if (survey.findings.oldRebuild !== undefined) await removeScratch(host.disk, oldRebuildFile(walDirectory));
+    if (survey.findings.oldRebuild !== undefined) await removeScratch(host.disk, legacyRebuildMarkerPath(walDirectory));
     const wal = await this.#repairLog(plan, survey);
-    const state = await this.#stateFor(plan, survey);
+    const state = await this.#prepareState(plan, survey);
     await this.#recordStart(wal, hardState, { floor, hasPeers });
     if (survey.findings.isForced) return this.#forceNewCluster(wal, state, plan);
     const { log } = survey.findings;
     const logged = plan.log === "keep" && plan.state === "load" && log.kind === "sound" ? (log.runs[0]?.entries ?? []) : [];
-    const applied = keptBefore(base, logged, config.keepEntries);
+    const applied = entriesToRetain(base, logged, config.keepEntries);
     return this.#startRaft(wal, state, {
       hardState,
       base,
@@ -147,12 +147,15 @@ class Startup {
     });
   }
 
-  async #repairLog({ log: action, base, entries, hardState }: Resume, { findings }: Survey): Promise<Wal> {
+  async #repairLog({ log: action, base, entries, hardState }: ResumePlan, { findings }: Survey): Promise<Wal> {
     if (action === "rewrite") {
       this.#parts.onRule?.("logRewritten");
-      const had = this.#promise.record.position;
-      const has = findings.log.kind === "absent" ? had : findings.log.position;
-      const after = { segment: Math.max(had.segment, has.segment), batch: Math.max(had.batch, has.batch) };
+      const recordedPosition = this.#promise.record.position;
+      const actualPosition = findings.log.kind === "absent" ? recordedPosition : findings.log.position;
+      const after = {
+        segment: Math.max(recordedPosition.segment, actualPosition.segment),
+        batch: Math.max(recordedPosition.batch, actualPosition.batch),
+      };
       await rewriteWal(this.#walOptions(), { identity: this.#promise.record.identity, start: base, entries, hardState }, after);
       const opened = await this.#parts.openWal(this.#walOptions());
       this.#wal = opened === "absent" ? undefined : opened.wal;
@@ -165,22 +168,22 @@ class Startup {
     return wal;
   }
 
-  async #stateFor(plan: Resume, survey: Survey): Promise<State> {
+  async #prepareState(plan: ResumePlan, survey: Survey): Promise<State> {
     const store = this.#store;
     const { config, host, onRule } = this.#parts;
-    if (plan.state === "load" && survey.state !== undefined) return this.#withLimits(survey.state);
+    if (plan.state === "load" && survey.state !== undefined) return this.#adoptLimitsFromFlags(survey.state);
     if (plan.stateDamage !== undefined) store.markDamaged();
     if (plan.state === "replay" && survey.founders !== undefined) {
       if (plan.stateDamage !== undefined) onRule?.("stateReplayed");
       if (plan.stateDamage !== undefined && plan.floor === undefined)
         await removeFailedRepairs(host.disk, ".", { readableUpTo: BOOTSTRAP_SNAPSHOT.index, logStartsAfter: plan.base.index });
       await store.setAsideIfDamaged();
-      store.mark("sound");
-      return this.#withLimits(await this.#emptyState(survey.founders, BOOTSTRAP_SNAPSHOT));
+      store.setCondition("sound");
+      return this.#adoptLimitsFromFlags(await this.#emptyState(survey.founders, BOOTSTRAP_SNAPSHOT));
     }
-    store.mark("lost");
+    store.setCondition("lost");
     await store.closeIfDamaged();
-    return this.#emptyState(new ClusterMembers(config.clusterId, []), NOTHING);
+    return this.#emptyState(new ClusterMembers(config.clusterId, []), EMPTY_LOG_POSITION);
   }
 
   #emptyState(members: ClusterMembers, at: LogPosition): Promise<State> {
@@ -188,7 +191,7 @@ class Startup {
   }
 
   /** Earlier releases took the limits from flags and did not store them. They are adopted once, and stored before any entry is applied with them. */
-  async #withLimits(state: State): Promise<State> {
+  async #adoptLimitsFromFlags(state: State): Promise<State> {
     const { members, mvcc } = state;
     if (members.limits !== undefined || members.clusterVersion >= REPLICATED_LIMITS_VERSION) return state;
     members.limits = ownLimits(this.#parts.config);
@@ -205,9 +208,9 @@ class Startup {
     return this.#promise.update({ term, vote, ...start, position: wal.position(), cleanEnd: undefined, ...more });
   }
 
-  async #forceNewCluster(wal: Wal, state: State, plan: Resume): Promise<Started> {
+  async #forceNewCluster(wal: Wal, state: State, plan: ResumePlan): Promise<Started> {
     const survivor = { wal, state, store: this.#store, promise: this.#promise, lineage: this.#lineage };
-    const { base, hardState, lineage } = await goOnAlone(this.#parts, survivor, plan);
+    const { base, hardState, lineage } = await forceNewCluster(this.#parts, survivor, plan);
     this.#lineage = lineage;
     return this.#startRaft(wal, state, { hardState, base, entries: [], firstStart: false });
   }
@@ -232,10 +235,10 @@ class Startup {
 }
 
 /** Creates the record for a directory that has none: a new or restored one, or one from an earlier release. */
-function firstRecord({ config }: MemberParts, { findings: { log } }: Survey): PromiseRecord {
+function createFirstRecord({ config }: MemberParts, { findings: { log } }: Survey): PromiseRecord {
   return {
     identity: { clusterId: config.clusterId, memberId: config.id },
-    term: NOTHING.term,
+    term: EMPTY_LOG_POSITION.term,
     vote: NO_MEMBER,
     starts: 0,
     nonces: [],
@@ -251,7 +254,7 @@ function firstRecord({ config }: MemberParts, { findings: { log } }: Survey): Pr
   };
 }
 
-function reportDamage({ host: { log }, onRule }: MemberParts, plan: Resume, { isForced }: Findings): void {
+function reportDamage({ host: { log }, onRule }: MemberParts, plan: ResumePlan, { isForced }: Findings): void {
   const { stateDamage, logDamage, floor, state, base } = plan;
   if (floor !== undefined) onRule?.("floorAtStart");
   if (stateDamage !== undefined)
@@ -271,7 +274,7 @@ function reportDamage({ host: { log }, onRule }: MemberParts, plan: Resume, { is
  * Returns the newest entries up to the checkpoint, for lagging followers. Members that are stopped together end a few entries apart, and
  * without these entries the one that stopped first would need a full snapshot.
  */
-function keptBefore(checkpoint: LogPosition, entries: readonly Entry[], countMax: number): readonly Entry[] {
+function entriesToRetain(checkpoint: LogPosition, entries: readonly Entry[], countMax: number): readonly Entry[] {
   const end = entries.findIndex((entry) => entry.index === checkpoint.index);
   if (end < 0) return [];
   let from = end;

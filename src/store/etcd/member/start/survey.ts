@@ -4,7 +4,7 @@ import { UNKNOWN_INDEX } from "../../../raft/index.js";
 import { readIdentity, salvageWal } from "../../../wal/index.js";
 import { type Wal, WalCorrupt, type WalIdentity, type WalOptions } from "../../../wal/types.js";
 import type { State } from "../applier.js";
-import { hasForceActed } from "../membership/force.js";
+import { hasForceTakenEffect } from "../membership/force.js";
 import { type LineageCopies, readLineage } from "../membership/lineage.js";
 import { ClusterMembers } from "../membership/membership.js";
 import type { MemberConfig, MemberParts } from "../options.js";
@@ -54,24 +54,24 @@ export async function surveyMember(parts: SurveyParts, options: SurveyOptions): 
   const { host, config, walDirectory } = parts;
   const copies = await readPromise(host.disk);
   if (typeof copies.record !== "string") checkIdentity(config, copies.record.identity);
-  const stored = await readFounders(host.disk, walDirectory);
-  const oldRebuild = await readOldRebuild(host.disk, walDirectory);
-  const [lineage, hasActed] = await Promise.all([readLineage(host.disk), hasForceActed(host.disk)]);
-  const { log, wal } = await twiceIfDamaged(
+  const storedFounders = await readFounders(host.disk, walDirectory);
+  const oldRebuild = await readLegacyRebuildMarker(host.disk, walDirectory);
+  const [lineage, hasActed] = await Promise.all([readLineage(host.disk), hasForceTakenEffect(host.disk)]);
+  const { log, wal } = await retryOnceIfDamaged(
     () => readLog(parts, options),
     ({ log }) => log.kind === "damaged",
   );
-  const { found, store, state } = await twiceIfDamaged(
+  const { finding, store, state } = await retryOnceIfDamaged(
     () => readState(parts, options.hooks),
-    ({ found }) => found.kind === "damaged",
+    ({ finding }) => finding.kind === "damaged",
   );
   const configured = config.initialMembers.length > 0 ? new ClusterMembers(config.clusterId, config.initialMembers) : undefined;
-  const founders = stored?.clusterId === config.clusterId ? stored : configured;
-  const foundersSource = founders === stored ? "stored" : "configured";
+  const founders = storedFounders?.clusterId === config.clusterId ? storedFounders : configured;
+  const foundersSource = founders === storedFounders ? "stored" : "configured";
   const findings: Findings = {
     record: copies.record,
     log,
-    state: found,
+    state: finding,
     founders: founders === undefined ? "unknown" : foundersSource,
     oldRebuild,
     hasConfiguredPeers: config.seeds.some((m) => m.id !== config.id),
@@ -82,7 +82,7 @@ export async function surveyMember(parts: SurveyParts, options: SurveyOptions): 
 }
 
 /** Reads a second time after damage, because a checksum may also fail from a transient error between disk and memory. */
-async function twiceIfDamaged<T>(read: () => Promise<T>, isDamaged: (result: T) => boolean): Promise<T> {
+async function retryOnceIfDamaged<T>(read: () => Promise<T>, isDamaged: (result: T) => boolean): Promise<T> {
   const first = await read();
   return isDamaged(first) ? read() : first;
 }
@@ -125,28 +125,28 @@ async function checkOwnerOfDamagedLog({ host, config, walDirectory }: SurveyPart
   }
 }
 
-interface ReadState {
-  readonly found: FoundState;
+interface StateReadResult {
+  readonly finding: FoundState;
   readonly store: StateStore;
   readonly state?: State;
 }
 
-async function readState(parts: SurveyParts, hooks: StateHooks): Promise<ReadState> {
+async function readState(parts: SurveyParts, hooks: StateHooks): Promise<StateReadResult> {
   let store: StateStore | undefined;
   try {
     store = new StateStore(parts, await parts.openBackend());
     const meta = store.checkpointed;
-    if (meta === undefined) return { found: { kind: "empty" }, store };
+    if (meta === undefined) return { finding: { kind: "empty" }, store };
     const members = ClusterMembers.decode(meta.state);
     checkIdentity(parts.config, members);
     const checkpoint = { index: meta.appliedIndex, term: meta.appliedTerm };
     const state = await loadState(parts, { store, hooks, members, at: checkpoint });
-    return { found: { kind: "sound", checkpoint, hasPeers: hasOtherVoters(members, parts.config.id) }, store, state };
+    return { finding: { kind: "sound", checkpoint, hasPeers: hasOtherVoters(members, parts.config.id) }, store, state };
   } catch (error) {
     // Left open, the same directory could not be opened again by this process.
     await store?.close();
     if (!isDamage(error)) throw error;
-    return { found: { kind: "damaged", why: `the stored state is damaged: ${error.message}` }, store: StateStore.damaged(parts) };
+    return { finding: { kind: "damaged", why: `the stored state is damaged: ${error.message}` }, store: StateStore.damaged(parts) };
   }
 }
 
@@ -156,10 +156,10 @@ export const hasOtherVoters = (members: ClusterMembers, self: MemberId): boolean
 /**
  * Releases before 0.4.0 wrote this file while they rebuilt a member. It holds the index that the rebuild had to reach.
  */
-export const oldRebuildFile = (walDirectory: string): string => `${walDirectory}/rebuilding`;
+export const legacyRebuildMarkerPath = (walDirectory: string): string => `${walDirectory}/rebuilding`;
 
-async function readOldRebuild(disk: Disk, walDirectory: string): Promise<Index | undefined> {
-  const bytes = await disk.readFile(oldRebuildFile(walDirectory));
+async function readLegacyRebuildMarker(disk: Disk, walDirectory: string): Promise<Index | undefined> {
+  const bytes = await disk.readFile(legacyRebuildMarkerPath(walDirectory));
   if (bytes === undefined) return undefined;
   // The marker still counts if it is unreadable, or if a second rebuild lowered it to 0.
   const value = Number(utf8Text(bytes));

@@ -24,7 +24,7 @@ export class Handover {
   readonly #loop: Pick<Loop, "enqueue">;
   #isDiskStalled = false;
   #slowChecks = 0;
-  #searchAtMs = 0;
+  #nextSearchMs = 0;
 
   constructor(member: HandoverPort, health: Pick<Health, "isDiskStalled" | "slowProbeMs">, loop: Pick<Loop, "enqueue">) {
     this.#member = member;
@@ -33,11 +33,11 @@ export class Handover {
   }
 
   /** Returns the voter with the most complete log among those that keep up. */
-  heir(): MemberId | undefined {
+  pickTransferee(): MemberId | undefined {
     const { raft } = this.#member;
     const { voters } = raft.membership();
-    const fit = [...raft.progress()].filter(([id, p]) => voters.includes(id) && p.recentlyActive && p.kind === "replicate");
-    return fit.sort(([, a], [, b]) => b.match - a.match)[0]?.[0];
+    const candidates = [...raft.progress()].filter(([id, p]) => voters.includes(id) && p.recentlyActive && p.kind === "replicate");
+    return candidates.sort(([, a], [, b]) => b.match - a.match)[0]?.[0];
   }
 
   /** Called periodically. */
@@ -48,33 +48,33 @@ export class Handover {
     this.#isDiskStalled = isStalled;
     const isSlow = member.isLeader && !isStalled && this.#health.slowProbeMs > member.parts.config.electionMs / 2;
     this.#slowChecks = isSlow ? this.#slowChecks + 1 : 0;
-    if (this.#slowChecks >= SLOW_CHECKS_MIN && member.nowMs() >= this.#searchAtMs) void this.#searchNearer();
+    if (this.#slowChecks >= SLOW_CHECKS_MIN && member.nowMs() >= this.#nextSearchMs) void this.#searchBetterConnectedVoter();
     // Entries were committed without this member, so other disks work.
     if (member.isLeader && isStalled && member.raft.status().commit > member.state.appliedIndex)
-      this.#leave(this.heir(), "the disk stalls");
+      this.#transferTo(this.pickTransferee(), "the disk stalls");
   }
 
   /** If all links are slow, no member is nearer to a majority, and the leader stays. */
-  async #searchNearer(): Promise<void> {
+  async #searchBetterConnectedVoter(): Promise<void> {
     const member = this.#member;
     const { term } = member.status;
-    this.#searchAtMs = member.nowMs() + NEARER_SEARCH_ELECTIONS * member.parts.config.electionMs;
+    this.#nextSearchMs = member.nowMs() + NEARER_SEARCH_ELECTIONS * member.parts.config.electionMs;
     let isChosen = false;
-    const ownMs = majorityRoundTripMs(member);
-    const ask = async (id: MemberId): Promise<void> => {
-      const [answer, own] = await Promise.all([member.peers.call(id, { kind: CallKind.MAJORITY_ROUND_TRIP }), ownMs]);
-      if (answer === "unreachable" || answer.error !== "" || own <= member.parts.config.electionMs / 2) return;
+    const ownRoundTrip = majorityRoundTripMs(member);
+    const considerVoter = async (id: MemberId): Promise<void> => {
+      const [response, ownRoundTripMs] = await Promise.all([member.peers.call(id, { kind: CallKind.MAJORITY_ROUND_TRIP }), ownRoundTrip]);
+      if (response === "unreachable" || response.error !== "" || ownRoundTripMs <= member.parts.config.electionMs / 2) return;
       const isCurrent = member.isLeader && member.status.term === term && !isChosen;
-      if (!isCurrent || answer.roundTripMs * NEARER_FACTOR > own) return;
+      if (!isCurrent || response.roundTripMs * NEARER_FACTOR > ownRoundTripMs) return;
       isChosen = true;
-      this.#leave(id, "the links are slow");
+      this.#transferTo(id, "the links are slow");
     };
-    await Promise.all(member.raft.membership().voters.flatMap((id) => (id === member.id ? [] : [ask(id)])));
+    await Promise.all(member.raft.membership().voters.flatMap((id) => (id === member.id ? [] : [considerVoter(id)])));
   }
 
-  #leave(heir: MemberId | undefined, why: string): void {
-    if (heir === undefined) return;
-    this.#member.parts.host.log.warn("handing over the leadership", { to: hexId(heir), why });
-    this.#member.transferLeadership(heir, { isEager: true });
+  #transferTo(transferee: MemberId | undefined, why: string): void {
+    if (transferee === undefined) return;
+    this.#member.parts.host.log.warn("handing over the leadership", { to: hexId(transferee), why });
+    this.#member.transferLeadership(transferee, { isEager: true });
   }
 }

@@ -51,15 +51,15 @@ export class Health implements MemberHealth {
   readonly #heardMs = new Map<MemberId, number>();
   #sickness: Sickness | undefined;
   /** Time for which this process was stalled, which must not count as silence of its peers. */
-  #stoodMs = 0;
+  #totalStallMs = 0;
   #checkedMs: number;
-  #contactMs: number;
+  #lastContactMs: number;
   #leader = NO_MEMBER;
   #appliedIndex = 0;
   /** Pending probes, oldest first. The request timeout bounds their number. */
   readonly #probes = new Set<Probe>();
   /** Set when the member becomes unhealthy, and cleared when a probe completes in time. */
-  #needsProof = false;
+  #needsSuccessfulProbe = false;
   #lastProbeMs = 0;
   #hasCaughtUp = false;
 
@@ -68,7 +68,7 @@ export class Health implements MemberHealth {
     this.#writer = writer;
     this.#log = log;
     this.#checkedMs = member.nowMs();
-    this.#contactMs = this.#checkedMs;
+    this.#lastContactMs = this.#checkedMs;
   }
 
   get sickness(): Sickness | undefined {
@@ -76,7 +76,7 @@ export class Health implements MemberHealth {
   }
   /** True if the member has caught up since its start and is not known to lag again. It misses pauses, and is kept only for programs of 0.5.0. */
   get isCurrent(): boolean {
-    return this.#hasCaughtUp && !this.#needsProof;
+    return this.#hasCaughtUp && !this.#needsSuccessfulProbe;
   }
   get isDiskStalled(): boolean {
     return this.#writer.writingMs() > this.#member.times.diskStallMs;
@@ -91,7 +91,7 @@ export class Health implements MemberHealth {
   }
   /** True if another member may serve better. A stalled disk alone does not show that, because all disks may be equally slow. */
   get isLeftBehind(): boolean {
-    return this.#sickness === "diskStalled" ? this.#needsProof : this.#sickness !== undefined;
+    return this.#sickness === "diskStalled" ? this.#needsSuccessfulProbe : this.#sickness !== undefined;
   }
 
   onChange(run: () => void): { stop(): void } {
@@ -106,24 +106,24 @@ export class Health implements MemberHealth {
 
   /** Called every SWEEP_MS. */
   check(): void {
-    const stoodMs = this.#member.nowMs() - this.#checkedMs - SWEEP_MS;
+    const stallMs = this.#member.nowMs() - this.#checkedMs - SWEEP_MS;
     this.#checkedMs = this.#member.nowMs();
-    if (stoodMs > SWEEP_MS) this.#stoodMs += stoodMs;
-    this.#followLeader();
+    if (stallMs > SWEEP_MS) this.#totalStallMs += stallMs;
+    this.#updateLeaderContact();
     this.#startProbe();
     // Skip the diagnosis after a stall: messages and write completions from that time have not been processed yet.
-    if (stoodMs <= SWEEP_MS) this.#set(this.#diagnose());
+    if (stallMs <= SWEEP_MS) this.#setUnhealthyReason(this.#diagnose());
   }
 
   #nowMs(): number {
-    return this.#member.nowMs() - this.#stoodMs;
+    return this.#member.nowMs() - this.#totalStallMs;
   }
 
-  #followLeader(): void {
+  #updateLeaderContact(): void {
     const { status, isLeader } = this.#member;
     const now = this.#nowMs();
     const heardMs = isLeader ? this.#majorityHeardMs() : (this.#heardMs.get(status.leader) ?? 0);
-    this.#contactMs = Math.min(now, Math.max(this.#contactMs, heardMs));
+    this.#lastContactMs = Math.min(now, Math.max(this.#lastContactMs, heardMs));
     // An election is not this member's fault, so the next leader gets some time to respond.
     const isElection = status.leader !== this.#leader || status.leader === NO_MEMBER;
     const { sickMs, readRetryMs } = this.#member.times;
@@ -141,13 +141,13 @@ export class Health implements MemberHealth {
   #startProbe(): void {
     const member = this.#member;
     const { appliedIndex } = member.state;
-    const isMoving = appliedIndex !== this.#appliedIndex || member.raft.status().commit > appliedIndex;
+    const isApplying = appliedIndex !== this.#appliedIndex || member.raft.status().commit > appliedIndex;
     this.#appliedIndex = appliedIndex;
     // Probes overlap while entries arrive: a member that falls further behind would otherwise be found a whole probe later.
     // They also overlap while the leader is silent: the pending probe may have left before the link became slow, and then ends in time.
-    const isInDoubt = this.#sickness === undefined && this.#leader !== NO_MEMBER && this.#nowMs() - this.#contactMs > SWEEP_MS;
-    const isWanted = this.#probes.size > 0 ? isInDoubt : this.#needsProof || member.isBusy;
-    if (!isMoving && !isWanted) return;
+    const isLeaderSilent = this.#sickness === undefined && this.#leader !== NO_MEMBER && this.#nowMs() - this.#lastContactMs > SWEEP_MS;
+    const isProbeNeeded = this.#probes.size > 0 ? isLeaderSilent : this.#needsSuccessfulProbe || member.isBusy;
+    if (!isApplying && !isProbeNeeded) return;
     const probe = { sinceMs: this.#nowMs() };
     this.#probes.add(probe);
     member.readable({}).tell({
@@ -155,10 +155,10 @@ export class Health implements MemberHealth {
         this.#probes.delete(probe);
         this.#hasCaughtUp = true;
         this.#lastProbeMs = this.#nowMs() - probe.sinceMs;
-        if (!this.#needsProof || this.#lastProbeMs > member.times.sickMs) return;
-        this.#needsProof = false;
-        this.#contactMs = this.#nowMs();
-        this.#set(this.#diagnose());
+        if (!this.#needsSuccessfulProbe || this.#lastProbeMs > member.times.sickMs) return;
+        this.#needsSuccessfulProbe = false;
+        this.#lastContactMs = this.#nowMs();
+        this.#setUnhealthyReason(this.#diagnose());
       },
       failed: () => {
         this.#probes.delete(probe);
@@ -169,20 +169,20 @@ export class Health implements MemberHealth {
   #diagnose(): Sickness | undefined {
     const { outOfService, raft, state, times } = this.#member;
     const now = this.#nowMs();
-    const isSilent = now - this.#contactMs >= times.sickMs;
+    const isSilent = now - this.#lastContactMs >= times.sickMs;
     const isLate = this.#oldestProbeMs >= times.sickMs;
     const { isDiskStalled } = this;
-    this.#needsProof ||= isSilent || isLate || (isDiskStalled && raft.status().commit > state.appliedIndex);
+    this.#needsSuccessfulProbe ||= isSilent || isLate || (isDiskStalled && raft.status().commit > state.appliedIndex);
     if (outOfService === "corrupt") return "dataDiffers";
     if (outOfService !== undefined || raft.floor()?.isProven === true) return "repairing";
     if (isDiskStalled) return "diskStalled";
     if (isSilent) return "noLeader";
-    if (!this.#needsProof) return undefined;
+    if (!this.#needsSuccessfulProbe) return undefined;
     // A probe is in flight. Keep the previous reason until it completes or is late.
     return isLate ? "behind" : (this.#sickness ?? "behind");
   }
 
-  #set(sickness: Sickness | undefined): void {
+  #setUnhealthyReason(sickness: Sickness | undefined): void {
     if (sickness === this.#sickness) return;
     if (sickness === undefined) this.#log.info("member is healthy again", { was: this.#sickness ?? "" });
     else this.#log.warn("member is sick", { why: sickness });

@@ -19,24 +19,24 @@ function raiseNoSpace(member: Pick<QuotaPort, "id" | "mvcc" | "propose">): void 
 export class QuotaAlarm {
   readonly #member: QuotaPort;
   /** The state in which the quota was exceeded: a snapshot that replaces it may have skipped the disarming. */
-  #pendingIn: QuotaPort["mvcc"] | undefined;
+  #exceededInState: QuotaPort["mvcc"] | undefined;
 
   constructor(member: QuotaPort) {
     this.#member = member;
   }
 
-  exceeded(): void {
+  onQuotaExceeded(): void {
     const member = this.#member;
-    this.#pendingIn = member.mvcc;
+    this.#exceededInState = member.mvcc;
     const done = (): void => {
-      if (this.#pendingIn === member.mvcc) raiseNoSpace(member);
-      this.#pendingIn = undefined;
+      if (this.#exceededInState === member.mvcc) raiseNoSpace(member);
+      this.#exceededInState = undefined;
     };
     // A failed read is treated like a lost proposal.
-    member.readable({}).tell({ done, failed: () => this.disarmed() });
+    member.readable({}).tell({ done, failed: () => this.cancelPending() });
   }
 
-  disarmed(): void {
-    this.#pendingIn = undefined;
+  cancelPending(): void {
+    this.#exceededInState = undefined;
   }
 }

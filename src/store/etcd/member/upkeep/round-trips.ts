@@ -23,26 +23,26 @@ export interface Ping {
 /** Sends a call that members of every release serve. Resolves with undefined if there is no response. */
 export async function pingPeer(member: Pick<RoundTripPort, "peers" | "nowMs">, to: MemberId): Promise<Ping | undefined> {
   const beganMs = member.nowMs();
-  const answer = await member.peers.call(to, { kind: CallKind.NONE });
-  return answer === "unreachable" ? undefined : { roundTripMs: member.nowMs() - beganMs, wallMs: answer.wallMs || undefined };
+  const response = await member.peers.call(to, { kind: CallKind.NONE });
+  return response === "unreachable" ? undefined : { roundTripMs: member.nowMs() - beganMs, wallMs: response.wallMs || undefined };
 }
 
 /** Resolves with Infinity if there is no response. */
-export async function roundTripMs(member: Pick<RoundTripPort, "peers" | "nowMs">, to: MemberId): Promise<number> {
-  return (await pingPeer(member, to))?.roundTripMs ?? Number.POSITIVE_INFINITY;
+export async function roundTripMs(member: Pick<RoundTripPort, "peers" | "nowMs">, peer: MemberId): Promise<number> {
+  return (await pingPeer(member, peer))?.roundTripMs ?? Number.POSITIVE_INFINITY;
 }
 
 /** How long this member would wait for a majority if it led. */
 export function majorityRoundTripMs(member: RoundTripPort): Promise<number> {
   const { voters } = member.raft.membership();
-  let missing = Math.floor(voters.length / 2);
-  if (missing === 0) return Promise.resolve(0);
+  let responsesNeeded = Math.floor(voters.length / 2);
+  if (responsesNeeded === 0) return Promise.resolve(0);
   return new Promise((resolve) => {
     const measure = async (id: MemberId): Promise<void> => {
       const ms = await roundTripMs(member, id);
       if (!Number.isFinite(ms)) return;
-      missing--;
-      if (missing === 0) resolve(ms);
+      responsesNeeded--;
+      if (responsesNeeded === 0) resolve(ms);
     };
     void Promise.all(voters.filter((id) => id !== member.id).map(measure)).then(() => resolve(Number.POSITIVE_INFINITY));
   });
@@ -52,10 +52,10 @@ export function majorityRoundTripMs(member: RoundTripPort): Promise<number> {
  * Reports the round-trip time to a majority to Raft. It uses the minimum of recent samples, so that a load spike does not delay the next
  * failover.
  */
-export class Distance {
+export class RoundTripMonitor {
   readonly #member: RoundTripPort;
   readonly #loop: Pick<Loop, "add">;
-  #lastMs: readonly number[] = [];
+  #recentSamplesMs: readonly number[] = [];
 
   constructor(member: RoundTripPort, loop: Pick<Loop, "add">) {
     this.#member = member;
@@ -66,7 +66,7 @@ export class Distance {
   async measure(): Promise<void> {
     const ms = await majorityRoundTripMs(this.#member);
     if (!Number.isFinite(ms)) return;
-    this.#lastMs = [ms, ...this.#lastMs].slice(0, ROUND_TRIPS_KEPT);
-    this.#loop.add({ kind: "roundTrip", ticks: Math.floor(Math.min(...this.#lastMs) / TICK_MS) });
+    this.#recentSamplesMs = [ms, ...this.#recentSamplesMs].slice(0, ROUND_TRIPS_KEPT);
+    this.#loop.add({ kind: "roundTrip", ticks: Math.floor(Math.min(...this.#recentSamplesMs) / TICK_MS) });
   }
 }

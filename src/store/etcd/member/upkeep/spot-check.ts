@@ -6,18 +6,18 @@ import { SPOT_CHECK_BYTES, SPOT_CHECK_REVISIONS, SPOT_CHECK_UNDECIDED_MAX } from
 import { askUntilCaughtUp, type CorruptionPort, compareAll, EVERYBODY, type Verdict } from "./corruption.js";
 
 /** Summarizes counters that are equal on all members at the same index. Nearly any divergence in apply changes one of them permanently. */
-function summaryOf({ mvcc, auth, members }: State): number {
+function hashCounters({ mvcc, auth, members }: State): number {
   const counters = [mvcc.revision(), mvcc.compactRevision(), mvcc.sizeBytes(), mvcc.keyCount(), mvcc.alarms().length, auth.revision];
   return crc32c(utf8([...counters, auth.enabled, ...members.list().map((m) => m.id)].join()));
 }
 
 /** Serves a peer's `SpotCheck` with this member's hashes for the requested revisions. */
-export function answerSpotCheck(state: State, { index, afterRevision, revision }: Call): AnswerInit {
+export function serveSpotCheck(state: State, { index, afterRevision, revision }: Call): AnswerInit {
   const { mvcc, appliedIndex } = state;
   if (appliedIndex < index) throw new EtcdError("futureRevision");
   if (mvcc.compactRevision() > afterRevision) throw new EtcdError("compacted");
   const hash = mvcc.hashRevisions({ after: afterRevision, upTo: revision, bytesMax: SPOT_CHECK_BYTES });
-  return { index: appliedIndex, summary: summaryOf(state), revision: mvcc.revision(), hash };
+  return { index: appliedIndex, summary: hashCounters(state), revision: mvcc.revision(), hash };
 }
 
 /**
@@ -30,7 +30,7 @@ export class SpotCheck {
   #differs: boolean;
   #isRunning = false;
   /** The applied index of the last round in which all members responded. */
-  #settledAt = -1;
+  #lastCompleteIndex = -1;
   #agreedRevision = 0;
   #undecidedRounds = 0;
 
@@ -39,7 +39,7 @@ export class SpotCheck {
     this.#member = member;
     this.#onDiffers = onDiffers;
     // A restart must not put a member back into service that was found to differ.
-    this.#differs = this.#isAccused() && member.state.members.list().length > 1;
+    this.#differs = this.#hasOwnCorruptAlarm() && member.state.members.list().length > 1;
   }
 
   get differs(): boolean {
@@ -48,29 +48,29 @@ export class SpotCheck {
 
   /** The peer may have been restarted with other data. */
   linkCameUp(): void {
-    this.#settledAt = -1;
+    this.#lastCompleteIndex = -1;
   }
 
   async run(): Promise<void> {
     const member = this.#member;
     const { appliedIndex, mvcc } = member.state;
     if (this.#differs) this.#onDiffers();
-    if (this.#isRunning || !member.hasState || appliedIndex === this.#settledAt) return;
+    if (this.#isRunning || !member.hasState || appliedIndex === this.#lastCompleteIndex) return;
     this.#isRunning = true;
     try {
       const revision = mvcc.revision();
       // The comparison of all data may have raised the alarm for a record that is not among the newest.
-      const verdicts = [...(this.#isAccused() ? await compareAll(member) : await this.#compareNewest()).values()];
+      const results = [...(this.#hasOwnCorruptAlarm() ? await compareAll(member) : await this.#compareNewest()).values()];
       if (member.stopped || !member.hasState || member.mvcc !== mvcc) return;
-      if (verdicts.every((verdict) => verdict === "same")) this.#agreedRevision = revision;
-      const isSettled = await this.#judge(verdicts);
-      if (isSettled && !verdicts.includes("unknown")) this.#settledAt = appliedIndex;
+      if (results.every((result) => result === "same")) this.#agreedRevision = revision;
+      const hasMajority = await this.#actOnResults(results);
+      if (hasMajority && !results.includes("unknown")) this.#lastCompleteIndex = appliedIndex;
     } finally {
       this.#isRunning = false;
     }
   }
 
-  #isAccused(): boolean {
+  #hasOwnCorruptAlarm(): boolean {
     const { mvcc, id } = this.#member;
     return mvcc.alarms().some(({ memberId, alarm }) => memberId === id && alarm === "corrupt");
   }
@@ -83,35 +83,37 @@ export class SpotCheck {
     const revision = mvcc.revision();
     const afterRevision = Math.min(revision, Math.max(this.#agreedRevision, revision - SPOT_CHECK_REVISIONS, mvcc.compactRevision()));
     const call = { kind: CallKind.SPOT_CHECK, index: state.appliedIndex, afterRevision, revision };
-    const [hash, summary] = [mvcc.hashRevisions({ after: afterRevision, upTo: revision, bytesMax: SPOT_CHECK_BYTES }), summaryOf(state)];
-    const verdictOf = async (id: MemberId): Promise<Verdict> => {
-      const answer = await askUntilCaughtUp(member, id, call, { awayMs: 0, behindMs: member.parts.config.electionMs });
-      if (answer === undefined) return "unknown";
-      const isSame = answer.hash === hash && answer.revision >= revision && (answer.index !== call.index || answer.summary === summary);
+    const [hash, summary] = [mvcc.hashRevisions({ after: afterRevision, upTo: revision, bytesMax: SPOT_CHECK_BYTES }), hashCounters(state)];
+    const compareWith = async (id: MemberId): Promise<Verdict> => {
+      const response = await askUntilCaughtUp(member, id, call, { awayMs: 0, behindMs: member.parts.config.electionMs });
+      if (response === undefined) return "unknown";
+      const isSame =
+        response.hash === hash && response.revision >= revision && (response.index !== call.index || response.summary === summary);
       return isSame ? "same" : "different";
     };
-    return new Map(await Promise.all(others.map(async ({ id }) => [id, await verdictOf(id)] as const)));
+    return new Map(await Promise.all(others.map(async ({ id }) => [id, await compareWith(id)] as const)));
   }
 
   /** Returns false if no majority is on either side. */
-  async #judge(verdicts: readonly Verdict[]): Promise<boolean> {
+  async #actOnResults(results: readonly Verdict[]): Promise<boolean> {
     const member = this.#member;
-    const count = (verdict: Verdict): number => verdicts.filter((each) => each === verdict).length;
-    const isMajority = (members: number): boolean => members * 2 > verdicts.length + 1;
+    const count = (result: Verdict): number => results.filter((each) => each === result).length;
+    const isMajority = (members: number): boolean => members * 2 > results.length + 1;
     const isUndecided = !isMajority(count("same") + 1) && !isMajority(count("different"));
     this.#undecidedRounds = isUndecided && count("different") > 0 ? this.#undecidedRounds + 1 : 0;
     if (isUndecided) {
-      if (this.#undecidedRounds >= SPOT_CHECK_UNDECIDED_MAX) await this.#raise(EVERYBODY, "members' data differ, and no majority agrees");
+      if (this.#undecidedRounds >= SPOT_CHECK_UNDECIDED_MAX)
+        await this.#raiseCorruptAlarm(EVERYBODY, "members' data differ, and no majority agrees");
       return false;
     }
     this.#differs = isMajority(count("different"));
     if (!this.#differs) return true;
     this.#onDiffers();
-    await this.#raise(member.id, "this member's data differs from the majority's: it stops serving");
+    await this.#raiseCorruptAlarm(member.id, "this member's data differs from the majority's: it stops serving");
     return true;
   }
 
-  async #raise(memberId: MemberId, message: string): Promise<void> {
+  async #raiseCorruptAlarm(memberId: MemberId, message: string): Promise<void> {
     const member = this.#member;
     if (member.mvcc.alarms().some((active) => active.alarm === "corrupt" && (memberId === EVERYBODY || active.memberId === memberId)))
       return;

@@ -1,7 +1,7 @@
 import type { MemberCounters } from "../counters.js";
 import type { Lessor } from "../lessor.js";
 import { CLUSTER_VERSION_CHECK_MS, FREE_DISK_CHECK_MS, LEASE_SCAN_MS, REPAIR_CHECK_MS, ROUND_TRIP_EVERY_MS, TUNING } from "../limits.js";
-import type { LimitsKeeper } from "../membership/cluster-version.js";
+import type { LimitsReplicator } from "../membership/cluster-version.js";
 import type { MemberParts } from "../options.js";
 import type { DecidePort, LeadershipPort, ProposePort, ReadPort, StatePort } from "../ports.js";
 import type { PromiseFile } from "../start/promise.js";
@@ -9,7 +9,7 @@ import type { Repair } from "../start/repair.js";
 import { AutoCompaction, type AutoCompactionPort } from "./auto-compaction.js";
 import type { Chores } from "./chores.js";
 import { type CorruptionPort, findOtherData } from "./corruption.js";
-import { DiskRoom } from "./disk-room.js";
+import { DiskSpaceMonitor } from "./disk-space.js";
 import { roundTripMs } from "./round-trips.js";
 import type { SpotCheck } from "./spot-check.js";
 
@@ -21,7 +21,7 @@ export interface UpkeepPort extends AutoCompactionPort, CorruptionPort, StatePor
 }
 
 export interface Keepers {
-  readonly limits: LimitsKeeper;
+  readonly limits: LimitsReplicator;
   readonly spotCheck: SpotCheck;
   readonly repair: Repair;
   readonly promise: PromiseFile;
@@ -36,7 +36,7 @@ export function addUpkeep(chores: Chores, member: UpkeepPort, { limits, spotChec
   const { progressNotifyMs, autoCompaction, corruptCheckMs = 0 } = member.parts.config;
   chores.every(CLUSTER_VERSION_CHECK_MS, () => {
     limits.check();
-    limits.warnIfOverruled();
+    limits.warnIfOverridden();
   });
   chores.every((member.parts.tuning ?? TUNING).spotCheckMs, () => compare(() => spotCheck.run()));
   chores.every(REPAIR_CHECK_MS, () => void repair.cleanUp());
@@ -46,7 +46,7 @@ export function addUpkeep(chores: Chores, member: UpkeepPort, { limits, spotChec
   chores.every(compaction.periodMs, () => compaction.run());
   if (member.parts.roundTrip !== undefined) chores.every(ROUND_TRIP_EVERY_MS, () => void measureWays(member));
   if (corruptCheckMs > 0) chores.every(corruptCheckMs, () => compare(() => findOtherData(member)));
-  const room = new DiskRoom(member, promise);
+  const room = new DiskSpaceMonitor(member, promise);
   chores.every(FREE_DISK_CHECK_MS, () => void room.check());
 }
 

@@ -2,7 +2,7 @@ import { isIP } from "node:net";
 import { unescape as unescapeUrl } from "node:querystring";
 import { checkServerIdentity, createSecureContext, type PeerCertificate } from "node:tls";
 import * as grpc from "@grpc/grpc-js";
-import { asBuffer, trustIn } from "../../../../lib/base/index.js";
+import { asBuffer, tlsTrustOptions } from "../../../../lib/base/index.js";
 import { endpointOf } from "../../../../lib/host/index.js";
 import { proxyFor } from "../../../../lib/host/proxy/index.js";
 
@@ -24,28 +24,28 @@ export interface ChannelOptions {
   readonly ignoreProxy?: boolean;
 }
 
-function targetOf(url: string): string {
+function toGrpcTarget(url: string): string {
   const endpoint = endpointOf(url);
   if (endpoint.kind === "unix") return `unix:${endpoint.path}`;
   return endpoint.host.includes(":") ? `[${endpoint.host}]:${endpoint.port}` : `${endpoint.host}:${endpoint.port}`;
 }
 
-function credentialsOf(url: string, tls: RemoteTls | undefined): grpc.ChannelCredentials {
+function createCredentials(url: string, tls: RemoteTls | undefined): grpc.ChannelCredentials {
   const secure = endpointOf(url).secure || (tls !== undefined && !/^[a-z]+:\/\//.test(url));
   if (!secure) return grpc.credentials.createInsecure();
   const pem = (bytes: Uint8Array | undefined): Buffer | null => (bytes === undefined ? null : asBuffer(bytes));
   const { ca, cert, key, insecureSkipVerify } = tls ?? {};
   const unverified = { rejectUnauthorized: false, checkServerIdentity: () => undefined };
-  const host = hostOf(url);
-  const verified = { checkServerIdentity: (_name: string, shown: PeerCertificate) => checkServerIdentity(host, shown) };
+  const host = endpointHost(url);
+  const verified = { checkServerIdentity: (_name: string, certificate: PeerCertificate) => checkServerIdentity(host, certificate) };
   const checks = insecureSkipVerify ? unverified : verified;
   if (ca === undefined) return grpc.credentials.createSsl(null, pem(key), pem(cert), checks);
   if ((cert === undefined) !== (key === undefined)) throw new Error("a client certificate and its key must be given together");
-  const own = cert === undefined || key === undefined ? {} : { cert: asBuffer(cert), key: asBuffer(key) };
-  return grpc.credentials.createFromSecureContext(createSecureContext({ ...trustIn(asBuffer(ca)), ...own }), checks);
+  const clientCertificate = cert === undefined || key === undefined ? {} : { cert: asBuffer(cert), key: asBuffer(key) };
+  return grpc.credentials.createFromSecureContext(createSecureContext({ ...tlsTrustOptions(asBuffer(ca)), ...clientCertificate }), checks);
 }
 
-function hostOf(url: string): string {
+function endpointHost(url: string): string {
   const endpoint = endpointOf(url);
   return endpoint.kind === "unix" ? LOCALHOST : endpoint.host;
 }
@@ -55,27 +55,27 @@ const LOCALHOST = "localhost";
  * RFC 6066 forbids IP addresses as TLS server names, and Node warns about them, so "localhost" is sent instead. The
  * certificate is still verified against the address.
  */
-const targetName = (url: string): grpc.ChannelOptions =>
-  isIP(hostOf(url)) === 0 ? {} : { "grpc.ssl_target_name_override": LOCALHOST, "grpc.default_authority": targetOf(url) };
+const serverNameOptions = (url: string): grpc.ChannelOptions =>
+  isIP(endpointHost(url)) === 0 ? {} : { "grpc.ssl_target_name_override": LOCALHOST, "grpc.default_authority": toGrpcTarget(url) };
 
 /** grpc-js interprets the proxy variables by its own rules. That is disabled, and a tunnel is configured through channel options instead. */
-function routeOf(url: string, ignoreProxy: boolean): { readonly target: string; readonly options: grpc.ChannelOptions } {
+function resolveProxyRoute(url: string, ignoreProxy: boolean): { readonly target: string; readonly options: grpc.ChannelOptions } {
   const endpoint = endpointOf(url);
   const proxy = endpoint.kind === "unix" || ignoreProxy ? undefined : proxyFor({ ...endpoint, protocol: "grpc" }, process.env);
   // grpc-js speaks plain HTTP to a proxy. With any other kind it has always connected directly.
-  if (proxy === undefined || !URL.canParse(proxy) || new URL(proxy).protocol !== "http:") return { target: targetOf(url), options: {} };
+  if (proxy === undefined || !URL.canParse(proxy) || new URL(proxy).protocol !== "http:") return { target: toGrpcTarget(url), options: {} };
   const { hostname, port, username, password } = new URL(proxy);
   const login = username === "" ? {} : { "grpc.http_connect_creds": unescapeUrl(`${username}:${password}`) };
-  const options = { "grpc.http_connect_target": `dns:${targetOf(url)}`, "grpc.default_authority": targetOf(url), ...login };
+  const options = { "grpc.http_connect_target": `dns:${toGrpcTarget(url)}`, "grpc.default_authority": toGrpcTarget(url), ...login };
   return { target: `dns:${hostname}:${port || HTTP_PORT}`, options };
 }
 const HTTP_PORT = 80;
 
-export function clientOf(endpoint: string, { tls, receiveBytesMax, ignoreProxy = false }: ChannelOptions): grpc.Client {
-  const { target, options } = routeOf(endpoint, ignoreProxy);
-  return new grpc.Client(target, credentialsOf(endpoint, tls), {
+export function createGrpcClient(endpoint: string, { tls, receiveBytesMax, ignoreProxy = false }: ChannelOptions): grpc.Client {
+  const { target, options } = resolveProxyRoute(endpoint, ignoreProxy);
+  return new grpc.Client(target, createCredentials(endpoint, tls), {
     ...options,
-    ...targetName(endpoint),
+    ...serverNameOptions(endpoint),
     "grpc.enable_http_proxy": 0,
     "grpc.max_receive_message_length": receiveBytesMax ?? -1,
     "grpc.max_send_message_length": -1,

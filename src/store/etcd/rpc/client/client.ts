@@ -42,11 +42,11 @@ export class RemoteEtcd extends EtcdStub {
     if (this.#connection.resumesMax === 0 && !this.#keepsWatches) return super.watch(context, sink);
     return new ResumingWatch(sink, {
       clock: CLOCK,
-      open: (own) => super.watch(context, own),
-      triesMax: (error) => this.#watchTriesMax(error),
+      open: (streamSink) => super.watch(context, streamSink),
+      triesMax: (error) => this.#maxWatchAttempts(error),
     });
   }
-  #watchTriesMax(error: Error): number {
+  #maxWatchAttempts(error: Error): number {
     // A watch with `require-leader` must end with an error when there is no leader.
     const isLeaderless = error instanceof EtcdError && error.code === "noLeader";
     return this.#keepsWatches && !isLeaderless && !this.#connection.isClosed ? Number.POSITIVE_INFINITY : this.#connection.resumesMax;
@@ -54,11 +54,11 @@ export class RemoteEtcd extends EtcdStub {
 
   /** Renewals are idempotent, so they can be retried. */
   override async leaseKeepAlive(context: CallContext, id: LeaseId): Promise<WithHeader<LeaseKeepAliveResult>> {
-    for (let resumes = 0; ; resumes++) {
+    for (let retries = 0; ; retries++) {
       try {
         return await super.leaseKeepAlive(context, id);
       } catch (error) {
-        if (resumes >= this.#connection.resumesMax || !isUnavailable(error)) throw error;
+        if (retries >= this.#connection.resumesMax || !isUnavailable(error)) throw error;
       }
     }
   }

@@ -4,12 +4,12 @@ import type { Clock } from "../../../../lib/host/index.js";
 import { type AuthenticateResponse, AuthService, KVService } from "../../../../lib/wire/gen/etcd-rpc.js";
 import { Reader as ReaderClass } from "../../../../lib/wire/index.js";
 import { asUnsent, type CallContext, type Credentials, EtcdError, GRPC, isUnavailable, RemoteError } from "../../api/index.js";
-import { type Calls, type ClientMethod, type Duplex, errorOf, RequestEnds, type StreamEnds } from "../stub/index.js";
-import { type ChannelOptions, clientOf } from "./channel.js";
+import { type Calls, CancellationMonitor, type ClientMethod, type Duplex, errorOf, type StreamEnds } from "../stub/index.js";
+import { type ChannelOptions, createGrpcClient } from "./channel.js";
 import { Endpoints } from "./endpoints.js";
 import { PROBE_MS_MAX, STREAM_SILENCE_MS, TRIES_PER_ENDPOINT } from "./limits.js";
 import { deferred, isStaleLogin, Login } from "./login.js";
-import { neverSent, type Outcome, UnaryCall } from "./unary.js";
+import { type Outcome, UnaryCall, wasNeverSent } from "./unary.js";
 
 /** Calls that were refused for their token or its age, the first included. */
 const LOGIN_ATTEMPTS = 4;
@@ -44,7 +44,7 @@ interface Request<Q, A> {
 export class Connection implements Calls {
   readonly #endpoints: Endpoints<grpc.Client>;
   readonly #probes = new Set<{ cancel(): void }>();
-  readonly #ends = new RequestEnds();
+  readonly #ends = new CancellationMonitor();
   readonly #nowMs: () => number;
   readonly #login: Login | undefined;
 
@@ -53,7 +53,7 @@ export class Connection implements Calls {
     if (options.user !== undefined) {
       this.#login = new Login(options.user, async (context, user) => (await this.authenticate(context, user)).token);
     }
-    const open = (url: string): grpc.Client => clientOf(url, options);
+    const open = (url: string): grpc.Client => createGrpcClient(url, options);
     this.#endpoints = new Endpoints(options.endpoints, { clock: CLOCK, open, probe: (client) => this.#probe(client) });
   }
 
@@ -102,7 +102,7 @@ export class Connection implements Calls {
     return new Promise((resolve, reject) => {
       const send = (client: grpc.Client, done: (outcome: Outcome<A>) => void) => this.#once(client, { method, context, request }, done);
       const options = { endpoints: this.#endpoints, clock: CLOCK, isRepeatable, context, leftMs: this.#leftMs(context), send };
-      const unfollow = this.#ends.follow(context, () => call.cancel());
+      const unfollow = this.#ends.cancelWhenEnded(context, () => call.cancel());
       const call = new UnaryCall(options, (outcome) => {
         unfollow();
         if ("answer" in outcome) resolve(outcome.answer);
@@ -151,7 +151,7 @@ export class Connection implements Calls {
         return;
       } catch (error) {
         if (hasAnswered || attempt >= this.#endpoints.count * TRIES_PER_ENDPOINT || !isUnavailable(error)) throw error;
-        this.#endpoints.failed(endpoint);
+        this.#endpoints.reportUnavailable(endpoint);
       }
     }
   }
@@ -160,7 +160,7 @@ export class Connection implements Calls {
     const call = client.makeServerStreamRequest(method.path, identity, identity, bytes, this.#metadata(context), this.#options(context));
     let waitsSinceMs = CLOCK.monotonicMs();
     let isLeft = false;
-    const release = this.#endpoints.use(() => {
+    const release = this.#endpoints.registerCall(() => {
       if (CLOCK.monotonicMs() - waitsSinceMs < STREAM_SILENCE_MS) return;
       isLeft = true;
       call.cancel();
@@ -214,7 +214,7 @@ export class Connection implements Calls {
         this.#options(context),
       );
       release();
-      release = this.#endpoints.use(() => {
+      release = this.#endpoints.registerCall(() => {
         close(new EtcdError("timeoutConnectionLost"));
         begun.cancel();
       });
@@ -225,8 +225,8 @@ export class Connection implements Calls {
       });
       begun.on("error", (status: grpc.ServiceError) => {
         const error = fromStatus(status);
-        if (isUnavailable(error)) this.#endpoints.failed(endpoint);
-        if (open && sent !== undefined && neverSent(error) && tries < this.#endpoints.count && !this.#endpoints.isClosed) call = begin();
+        if (isUnavailable(error)) this.#endpoints.reportUnavailable(endpoint);
+        if (open && sent !== undefined && wasNeverSent(error) && tries < this.#endpoints.count && !this.#endpoints.isClosed) call = begin();
         else close(error);
       });
       // One that failed and was replaced ends, too.

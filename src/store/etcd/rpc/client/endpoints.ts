@@ -1,5 +1,13 @@
 import type { Clock, Timer } from "../../../../lib/host/index.js";
-import { GRACE_MS, PATIENCE_MS, PROBE_AGAIN_MS, PROBE_EVERY_MS, PROBE_TICK_MS, VERDICT_MS_MAX, WRITE_HOLD_MS_MAX } from "./limits.js";
+import {
+  GRACE_MS,
+  PROBE_EVERY_MS,
+  PROBE_RESULT_TTL_MS,
+  PROBE_RETRY_MS,
+  PROBE_TICK_MS,
+  SUSPECT_AFTER_MS,
+  WRITE_HOLD_MS_MAX,
+} from "./limits.js";
 
 export interface EndpointsOptions<Channel> {
   readonly clock: Pick<Clock, "after" | "monotonicMs">;
@@ -13,11 +21,11 @@ export interface Endpoint<Channel> {
   readonly channel: Channel;
 }
 
-interface Watched<Channel> extends Endpoint<Channel> {
+interface TrackedEndpoint<Channel> extends Endpoint<Channel> {
   /** One callback for each call or stream on this endpoint, to be run when the client fails over. */
-  readonly users: Set<() => void>;
+  readonly failoverCallbacks: Set<() => void>;
   probingSinceMs: number | undefined;
-  verdict: { readonly isHealthy: boolean; readonly atMs: number } | undefined;
+  lastProbe: { readonly isHealthy: boolean; readonly atMs: number } | undefined;
 }
 
 /**
@@ -26,17 +34,17 @@ interface Watched<Channel> extends Endpoint<Channel> {
  */
 export class Endpoints<Channel extends { close(): void }> {
   readonly #options: EndpointsOptions<Channel>;
-  readonly #held = new Set<() => void>();
-  #all: readonly Watched<Channel>[];
-  #current: Watched<Channel>;
+  readonly #heldWrites = new Set<() => void>();
+  #all: readonly TrackedEndpoint<Channel>[];
+  #current: TrackedEndpoint<Channel>;
   #timer: Timer | undefined;
-  #usedMs = Number.NEGATIVE_INFINITY;
+  #lastUsedMs = Number.NEGATIVE_INFINITY;
   #isClosed = false;
 
   constructor(urls: readonly string[], options: EndpointsOptions<Channel>) {
     this.#options = options;
     this.#all = urls.map((url) => this.#open(url));
-    this.#current = this.#all[0] as Watched<Channel>;
+    this.#current = this.#all[0] as TrackedEndpoint<Channel>;
   }
 
   get count(): number {
@@ -51,11 +59,11 @@ export class Endpoints<Channel extends { close(): void }> {
 
   /** Replaces the endpoints. Returns false if they are unchanged. */
   moveTo(urls: readonly string[]): boolean {
-    const before = new Map(this.#all.map((one) => [one.url, one]));
-    if (urls.length === before.size && urls.every((url) => before.has(url))) return false;
-    this.#all = urls.map((url) => before.get(url) ?? this.#open(url));
-    for (const one of before.values()) if (!this.#all.includes(one)) one.channel.close();
-    if (!this.#all.includes(this.#current)) this.#current = this.#all[0] as Watched<Channel>;
+    const existing = new Map(this.#all.map((tracked) => [tracked.url, tracked]));
+    if (urls.length === existing.size && urls.every((url) => existing.has(url))) return false;
+    this.#all = urls.map((url) => existing.get(url) ?? this.#open(url));
+    for (const tracked of existing.values()) if (!this.#all.includes(tracked)) tracked.channel.close();
+    if (!this.#all.includes(this.#current)) this.#current = this.#all[0] as TrackedEndpoint<Channel>;
     return true;
   }
 
@@ -63,113 +71,113 @@ export class Endpoints<Channel extends { close(): void }> {
    * Registers a call on the current endpoint, and returns a function that unregisters it. `onFailover` is called, maybe
    * repeatedly, while another endpoint is healthier.
    */
-  use(leave: () => void): () => void {
-    const { users } = this.#current;
-    users.add(leave);
-    this.#wake();
+  registerCall(onFailover: () => void): () => void {
+    const { failoverCallbacks } = this.#current;
+    failoverCallbacks.add(onFailover);
+    this.#startProbing();
     return () => {
-      users.delete(leave);
+      failoverCallbacks.delete(onFailover);
     };
   }
 
   /** Reports that a call found the endpoint unavailable, so that the next call goes to another one. */
-  failed(endpoint: Endpoint<Channel>): void {
+  reportUnavailable(endpoint: Endpoint<Channel>): void {
     if (endpoint !== this.#current) return;
     const at = this.#all.indexOf(this.#current);
     const others = [...this.#all.slice(at + 1), ...this.#all.slice(0, at)];
-    this.#current = others.find((one) => this.#verdictOf(one) === true) ?? others[0] ?? this.#current;
+    this.#current = others.find((tracked) => this.#recentProbeResult(tracked) === true) ?? others[0] ?? this.#current;
   }
 
   /** True if the endpoint failed its last probe, or its pending probe is overdue. */
   isSuspect(endpoint: Endpoint<Channel>): boolean {
-    return (endpoint as Watched<Channel>).verdict?.isHealthy === false || this.silentMs(endpoint) >= PATIENCE_MS;
+    return (endpoint as TrackedEndpoint<Channel>).lastProbe?.isHealthy === false || this.silentMs(endpoint) >= SUSPECT_AFTER_MS;
   }
   /** Returns how long the endpoint's probe has been pending. */
   silentMs(endpoint: Endpoint<Channel>): number {
-    const { probingSinceMs } = endpoint as Watched<Channel>;
+    const { probingSinceMs } = endpoint as TrackedEndpoint<Channel>;
     return probingSinceMs === undefined ? 0 : this.#nowMs() - probingSinceMs;
   }
 
   /** Holds a write while the endpoint may be unresponsive, because a write cannot be retried. Calls `send` once, possibly immediately. */
-  whenVetted(send: () => void): void {
-    if (this.#isVetted()) return send();
+  whenSafeToWrite(send: () => void): void {
+    if (this.#isSafeToWrite()) return send();
     const release = (): void => {
       timer.cancel();
-      this.#held.delete(release);
+      this.#heldWrites.delete(release);
       send();
     };
     const timer = this.#options.clock.after(WRITE_HOLD_MS_MAX, release);
-    this.#held.add(release);
-    this.#wake();
-    this.#probeDue();
+    this.#heldWrites.add(release);
+    this.#startProbing();
+    this.#sendDueProbes();
   }
 
   close(): void {
     this.#isClosed = true;
     this.#timer?.cancel();
     for (const { channel } of this.#all) channel.close();
-    this.#release();
+    this.#releaseHeldWrites();
   }
 
-  #open(url: string): Watched<Channel> {
-    return { url, channel: this.#options.open(url), users: new Set(), probingSinceMs: undefined, verdict: undefined };
+  #open(url: string): TrackedEndpoint<Channel> {
+    return { url, channel: this.#options.open(url), failoverCallbacks: new Set(), probingSinceMs: undefined, lastProbe: undefined };
   }
   #nowMs(): number {
     return this.#options.clock.monotonicMs();
   }
-  #verdictOf({ verdict }: Watched<Channel>): boolean | undefined {
-    return verdict !== undefined && this.#nowMs() - verdict.atMs <= VERDICT_MS_MAX ? verdict.isHealthy : undefined;
+  #recentProbeResult({ lastProbe }: TrackedEndpoint<Channel>): boolean | undefined {
+    return lastProbe !== undefined && this.#nowMs() - lastProbe.atMs <= PROBE_RESULT_TTL_MS ? lastProbe.isHealthy : undefined;
   }
-  #isVetted(): boolean {
+  #isSafeToWrite(): boolean {
     if (this.count === 1 || this.#isClosed) return true;
-    return this.#verdictOf(this.#current) === true || this.#all.every((one) => this.#verdictOf(one) === false);
+    return this.#recentProbeResult(this.#current) === true || this.#all.every((tracked) => this.#recentProbeResult(tracked) === false);
   }
-  #release(): void {
-    if (this.#isVetted()) for (const release of [...this.#held]) release();
+  #releaseHeldWrites(): void {
+    if (this.#isSafeToWrite()) for (const release of [...this.#heldWrites]) release();
   }
 
-  #wake(): void {
+  #startProbing(): void {
     if (this.count === 1 || this.#isClosed) return;
-    this.#usedMs = this.#nowMs();
+    this.#lastUsedMs = this.#nowMs();
     this.#timer ??= this.#options.clock.after(PROBE_TICK_MS, () => this.#tick());
   }
   #tick(): void {
-    const isBusy = this.#held.size > 0 || this.#all.some((one) => one.users.size > 0);
-    const isActive = this.count > 1 && (isBusy || this.#nowMs() - this.#usedMs < PROBE_EVERY_MS);
+    const isBusy = this.#heldWrites.size > 0 || this.#all.some((tracked) => tracked.failoverCallbacks.size > 0);
+    const isActive = this.count > 1 && (isBusy || this.#nowMs() - this.#lastUsedMs < PROBE_EVERY_MS);
     this.#timer = isActive ? this.#options.clock.after(PROBE_TICK_MS, () => this.#tick()) : undefined;
-    if (isActive) this.#probeDue();
+    if (isActive) this.#sendDueProbes();
   }
 
-  #inUse(): readonly Watched<Channel>[] {
-    return this.#all.filter((one) => one === this.#current || one.users.size > 0);
+  #inUse(): readonly TrackedEndpoint<Channel>[] {
+    return this.#all.filter((tracked) => tracked === this.#current || tracked.failoverCallbacks.size > 0);
   }
-  #probeDue(): void {
+  #sendDueProbes(): void {
     const inUse = this.#inUse();
-    const isSearching = inUse.some((one) => this.isSuspect(one));
-    for (const one of isSearching ? this.#all : inUse) {
-      const ageMs = this.#nowMs() - (one.verdict?.atMs ?? Number.NEGATIVE_INFINITY);
-      if (one.probingSinceMs === undefined && ageMs >= (isSearching ? PROBE_AGAIN_MS : PROBE_EVERY_MS)) void this.#probe(one);
+    const isSearching = inUse.some((tracked) => this.isSuspect(tracked));
+    for (const tracked of isSearching ? this.#all : inUse) {
+      const ageMs = this.#nowMs() - (tracked.lastProbe?.atMs ?? Number.NEGATIVE_INFINITY);
+      if (tracked.probingSinceMs === undefined && ageMs >= (isSearching ? PROBE_RETRY_MS : PROBE_EVERY_MS)) void this.#probe(tracked);
     }
   }
 
-  async #probe(one: Watched<Channel>): Promise<void> {
-    one.probingSinceMs = this.#nowMs();
-    const isHealthy = await this.#options.probe(one.channel);
-    one.probingSinceMs = undefined;
-    one.verdict = { isHealthy, atMs: this.#nowMs() };
+  async #probe(tracked: TrackedEndpoint<Channel>): Promise<void> {
+    tracked.probingSinceMs = this.#nowMs();
+    const isHealthy = await this.#options.probe(tracked.channel);
+    tracked.probingSinceMs = undefined;
+    tracked.lastProbe = { isHealthy, atMs: this.#nowMs() };
     if (this.#isClosed) return;
-    if (!isHealthy) this.#probeDue();
+    if (!isHealthy) this.#sendDueProbes();
     for (const suspect of isHealthy ? this.#inUse().filter((other) => this.isSuspect(other)) : []) {
-      if (suspect.verdict?.isHealthy === false) this.#leave(suspect, one);
-      else this.#options.clock.after(GRACE_MS, () => this.#leave(suspect, one));
+      if (suspect.lastProbe?.isHealthy === false) this.#failOver(suspect, tracked);
+      else this.#options.clock.after(GRACE_MS, () => this.#failOver(suspect, tracked));
     }
-    this.#release();
+    this.#releaseHeldWrites();
   }
 
-  #leave(suspect: Watched<Channel>, better: Watched<Channel>): void {
+  #failOver(suspect: TrackedEndpoint<Channel>, better: TrackedEndpoint<Channel>): void {
     if (this.#isClosed || !this.isSuspect(suspect) || this.isSuspect(better) || !this.#all.includes(better)) return;
-    if (this.#verdictOf(this.#current) !== true || this.#current === suspect) this.#current = better;
-    for (const leave of [...suspect.users]) leave();
-    this.#release();
+    if (this.#recentProbeResult(this.#current) !== true || this.#current === suspect) this.#current = better;
+    for (const onFailover of [...suspect.failoverCallbacks]) onFailover();
+    this.#releaseHeldWrites();
   }
 }

@@ -4,12 +4,12 @@
 /** Probe interval for an endpoint that has open calls or streams. */
 export const PROBE_EVERY_MS = 500;
 /** Probe interval after a failed probe, and for the other endpoints while the one in use is suspect. */
-export const PROBE_AGAIN_MS = 200;
+export const PROBE_RETRY_MS = 200;
 
 /** How often the client checks whether a probe is due. */
 export const PROBE_TICK_MS = 100;
 /** An endpoint becomes suspect if a probe gets no response for this long. */
-export const PATIENCE_MS = 750;
+export const SUSPECT_AFTER_MS = 750;
 /** Deadline of a probe. It must outlast a round trip over the slowest link that still works. */
 export const PROBE_MS_MAX = 10_000;
 /** After an election all members recover at about the same time, so the one in use gets this much longer than the first to respond. */
@@ -17,9 +17,9 @@ export const GRACE_MS = 200;
 /** After a failover, a write that was sent to the previous endpoint waits this long for its response. */
 export const LINGER_MS = 500;
 /** A write stops lingering once its endpoint has been silent for this long: after an election, it has already waited long enough. */
-export const WRITE_SILENCE_MS_MAX = PATIENCE_MS + GRACE_MS + LINGER_MS;
+export const WRITE_SILENCE_MS_MAX = SUSPECT_AFTER_MS + GRACE_MS + LINGER_MS;
 /** Probe results expire after this time. */
-export const VERDICT_MS_MAX = 1_000;
+export const PROBE_RESULT_TTL_MS = 1_000;
 /** A write waits at most this long for an endpoint that is known to be healthy, and is then sent anyway. */
 export const WRITE_HOLD_MS_MAX = 3_000;
 /** A stream that has delivered a response within this time is not abandoned, although it may delay probes. */
@@ -33,4 +33,4 @@ export const REWATCH_PAUSE_MS = 50;
 export const REWATCH_QUICK_TRIES = 10;
 export const REWATCH_SLOW_PAUSE_MS = 500;
 /** A watch stream that stays open for this long resets the count of attempts. */
-export const WATCH_LASTED_MS = 1_000;
+export const WATCH_STABLE_MS = 1_000;

@@ -1,6 +1,6 @@
 import type { Clock, Timer } from "../../../../lib/host/index.js";
 import { isUnavailable, type WatchCreateRequest, type WatchResponse, type WatchSink, type WatchStream } from "../../api/index.js";
-import { REWATCH_PAUSE_MS, REWATCH_QUICK_TRIES, REWATCH_SLOW_PAUSE_MS, WATCH_LASTED_MS } from "./limits.js";
+import { REWATCH_PAUSE_MS, REWATCH_QUICK_TRIES, REWATCH_SLOW_PAUSE_MS, WATCH_STABLE_MS } from "./limits.js";
 
 /** The watch ID of responses that belong to no particular watcher. */
 const NO_WATCHER = -1n;
@@ -20,7 +20,7 @@ interface Watcher {
   readonly request: WatchCreateRequest;
   readonly isDuplicate: boolean;
   /** The first revision that the caller has not seen; without a start revision it is 0 until the server confirms the watcher. */
-  next: number;
+  nextRevision: number;
   /** True once the caller has received the "created" response, which is not repeated after a failover. */
   isAnnounced: boolean;
   isCancelled: boolean;
@@ -39,9 +39,9 @@ export class ResumingWatch implements WatchStream {
   #creating: Watcher[] = [];
   #stream: WatchStream | undefined;
   #timer: Timer | undefined;
-  #last: WatchResponse | undefined;
+  #lastResponse: WatchResponse | undefined;
   #nextId = 0n;
-  #tries = 0;
+  #failedAttempts = 0;
   #isPaused = false;
   #isClosed = false;
   #wantsProgress = false;
@@ -55,17 +55,25 @@ export class ResumingWatch implements WatchStream {
   create(request: WatchCreateRequest): void {
     const id = request.watchId || this.#pickId();
     const isDuplicate = this.#watchers.has(id);
-    const watcher = { id, request, isDuplicate, next: request.startRevision, isAnnounced: false, isCancelled: false, fragments: [] };
+    const watcher = {
+      id,
+      request,
+      isDuplicate,
+      nextRevision: request.startRevision,
+      isAnnounced: false,
+      isCancelled: false,
+      fragments: [],
+    };
     if (!isDuplicate) this.#watchers.set(id, watcher);
     this.#creating.push(watcher);
-    this.#ask(watcher);
+    this.#sendCreateRequest(watcher);
   }
   cancel(watchId: bigint): void {
     const watcher = this.#watchers.get(watchId);
     if (watcher === undefined) return;
     this.#watchers.delete(watchId);
     watcher.isCancelled = true;
-    for (const [serverId, one] of this.#created) if (one === watcher) this.#drop(serverId);
+    for (const [serverId, candidate] of this.#created) if (candidate === watcher) this.#cancelOnServer(serverId);
     if (watcher.isAnnounced) queueMicrotask(() => this.#confirmCancel(watcher));
   }
   requestProgress(): void {
@@ -97,31 +105,31 @@ export class ResumingWatch implements WatchStream {
     const stream = this.#options.open({
       deliver: (response) => this.#receive(response),
       closed: (error) => {
-        if (this.#created.size > 0 && this.#options.clock.monotonicMs() - openedMs >= WATCH_LASTED_MS) this.#tries = 0;
-        this.#lost(error);
+        if (this.#created.size > 0 && this.#options.clock.monotonicMs() - openedMs >= WATCH_STABLE_MS) this.#failedAttempts = 0;
+        this.#onStreamClosed(error);
       },
     });
     this.#stream = stream;
-    for (const watcher of this.#creating) this.#ask(watcher);
+    for (const watcher of this.#creating) this.#sendCreateRequest(watcher);
     if (this.#wantsProgress) stream.requestProgress();
     if (this.#isPaused) stream.pause();
   }
 
   /** Requests progress notifications, which keep the revision of a quiet watcher ahead of compactions. */
-  #ask({ request, next }: Watcher): void {
-    this.#stream?.create({ ...request, watchId: 0n, startRevision: next, progressNotify: true });
+  #sendCreateRequest({ request, nextRevision }: Watcher): void {
+    this.#stream?.create({ ...request, watchId: 0n, startRevision: nextRevision, progressNotify: true });
   }
 
-  #lost(error: Parameters<WatchSink["closed"]>[0]): void {
+  #onStreamClosed(error: Parameters<WatchSink["closed"]>[0]): void {
     if (this.#isClosed) return;
     this.#stream = undefined;
     if (!isUnavailable(error)) return this.#fail(error);
-    this.#tries++;
-    if (this.#tries > this.#options.triesMax(error)) return this.#fail(error);
+    this.#failedAttempts++;
+    if (this.#failedAttempts > this.#options.triesMax(error)) return this.#fail(error);
     this.#creating = [...this.#created.values(), ...this.#creating];
     this.#created.clear();
     for (const watcher of this.#creating) watcher.fragments = [];
-    this.#timer = this.#options.clock.after(this.#tries > REWATCH_QUICK_TRIES ? REWATCH_SLOW_PAUSE_MS : REWATCH_PAUSE_MS, () => {
+    this.#timer = this.#options.clock.after(this.#failedAttempts > REWATCH_QUICK_TRIES ? REWATCH_SLOW_PAUSE_MS : REWATCH_PAUSE_MS, () => {
       try {
         this.#open();
       } catch (thrown) {
@@ -135,11 +143,11 @@ export class ResumingWatch implements WatchStream {
   }
 
   #receive(response: WatchResponse): void {
-    this.#last = response;
+    this.#lastResponse = response;
     if (response.created) return this.#onCreated(response);
     if (response.watchId === NO_WATCHER) {
       this.#wantsProgress = false;
-      if (!response.canceled) for (const watcher of this.#created.values()) advance(watcher, response);
+      if (!response.canceled) for (const watcher of this.#created.values()) advanceNextRevision(watcher, response);
       return this.#deliver(response);
     }
     const watcher = this.#created.get(response.watchId);
@@ -151,9 +159,9 @@ export class ResumingWatch implements WatchStream {
     if (response.canceled) {
       this.#created.delete(response.watchId);
       this.#watchers.delete(watcher.id);
-    } else advance(watcher, response);
-    const isWanted = response.canceled || response.events.length > 0 || watcher.request.progressNotify;
-    if (isWanted) for (const part of [...watcher.fragments.splice(0), response]) this.#deliver({ ...part, watchId: watcher.id });
+    } else advanceNextRevision(watcher, response);
+    const shouldDeliver = response.canceled || response.events.length > 0 || watcher.request.progressNotify;
+    if (shouldDeliver) for (const part of [...watcher.fragments.splice(0), response]) this.#deliver({ ...part, watchId: watcher.id });
   }
 
   #onCreated(response: WatchResponse): void {
@@ -167,23 +175,23 @@ export class ResumingWatch implements WatchStream {
       else if (!isCancelled) this.#deliver({ ...response, watchId: id, created: false });
       return;
     }
-    if (isCancelled || isDuplicate) this.#drop(response.watchId);
+    if (isCancelled || isDuplicate) this.#cancelOnServer(response.watchId);
     else this.#created.set(response.watchId, watcher);
     if (isDuplicate) return this.#deliver({ ...response, watchId: NO_WATCHER, canceled: true, cancelReason: DUPLICATE_ID });
     if (isAnnounced) return;
-    watcher.next ||= response.header.revision + 1;
+    watcher.nextRevision ||= response.header.revision + 1;
     this.#deliver({ ...response, watchId: id });
     if (isCancelled) this.#confirmCancel(watcher);
   }
 
-  #drop(serverId: bigint): void {
+  #cancelOnServer(serverId: bigint): void {
     this.#created.delete(serverId);
     this.#stream?.cancel(serverId);
   }
   /** Confirms the cancellation locally, because the server may be gone before it responds. */
   #confirmCancel({ id }: Watcher): void {
-    const nothing = { created: false, compactRevision: 0, cancelReason: "", fragment: false, events: [] };
-    if (this.#last !== undefined) this.#deliver({ ...nothing, header: this.#last.header, watchId: id, canceled: true });
+    const emptyFields = { created: false, compactRevision: 0, cancelReason: "", fragment: false, events: [] };
+    if (this.#lastResponse !== undefined) this.#deliver({ ...emptyFields, header: this.#lastResponse.header, watchId: id, canceled: true });
   }
   #deliver(response: WatchResponse): void {
     if (!this.#isClosed) this.#sink.deliver(response);
@@ -191,6 +199,6 @@ export class ResumingWatch implements WatchStream {
 }
 
 /** Prefers the last event's revision, because the header may be ahead of the events while the watcher catches up. */
-function advance(watcher: Watcher, { events, header }: WatchResponse): void {
-  watcher.next = Math.max(watcher.next, (events.at(-1)?.kv.modRevision ?? header.revision) + 1);
+function advanceNextRevision(watcher: Watcher, { events, header }: WatchResponse): void {
+  watcher.nextRevision = Math.max(watcher.nextRevision, (events.at(-1)?.kv.modRevision ?? header.revision) + 1);
 }

@@ -19,7 +19,7 @@ export interface UnaryOptions<Channel extends { close(): void }, A> {
 }
 
 /** Recognizes the errors with which grpc-js reports that it could not connect, so that the request was never sent. */
-export const neverSent = (error: unknown): boolean =>
+export const wasNeverSent = (error: unknown): boolean =>
   error instanceof RemoteError && /No connection established|ECONNREFUSED/.test(error.message);
 
 /**
@@ -32,91 +32,91 @@ export class UnaryCall<Channel extends { close(): void }, A> {
   /** One function for each running attempt, which ends it. */
   readonly #running = new Set<() => void>();
   #deadline: Timer | undefined;
-  #tries = 0;
+  #attempts = 0;
   /** The number of attempts that were never sent. */
-  #unsent = 0;
-  #isOver = false;
+  #unsentAttempts = 0;
+  #isSettled = false;
 
   constructor(options: UnaryOptions<Channel, A>, settle: (outcome: Outcome<A>) => void) {
     this.#options = options;
     this.#settle = settle;
-    this.#next();
+    this.#scheduleAttempt();
   }
 
   cancel(): void {
-    this.#end({ error: new RemoteError(GRPC.cancelled, "Cancelled on client") });
+    this.#finish({ error: new RemoteError(GRPC.cancelled, "Cancelled on client") });
   }
 
-  get #mayTryAgain(): boolean {
-    return this.#tries < this.#options.endpoints.count * TRIES_PER_ENDPOINT;
+  get #hasAttemptsLeft(): boolean {
+    return this.#attempts < this.#options.endpoints.count * TRIES_PER_ENDPOINT;
   }
 
-  #next(): void {
+  #scheduleAttempt(): void {
     const { endpoints, isRepeatable, leftMs, clock } = this.#options;
     if (isRepeatable || hasEnded(this.#options.context)) return this.#send();
-    endpoints.whenVetted(() => this.#send());
+    endpoints.whenSafeToWrite(() => this.#send());
     // gRPC enforces the deadline only for a request that was sent, not for one that is held back.
-    if (this.#running.size > 0 || this.#isOver || leftMs === undefined || leftMs > WRITE_HOLD_MS_MAX) return;
-    this.#deadline ??= clock.after(leftMs, () => this.#end({ error: new RemoteError(GRPC.deadlineExceeded, "Deadline exceeded") }));
+    if (this.#running.size > 0 || this.#isSettled || leftMs === undefined || leftMs > WRITE_HOLD_MS_MAX) return;
+    this.#deadline ??= clock.after(leftMs, () => this.#finish({ error: new RemoteError(GRPC.deadlineExceeded, "Deadline exceeded") }));
   }
 
   #send(): void {
-    if (this.#isOver) return;
+    if (this.#isSettled) return;
     if (hasEnded(this.#options.context)) return this.cancel();
     this.#deadline?.cancel();
     this.#deadline = undefined;
     try {
-      this.#try();
+      this.#startAttempt();
     } catch (error) {
-      this.#end({ error });
+      this.#finish({ error });
     }
   }
 
-  #try(): void {
+  #startAttempt(): void {
     const { endpoints, isRepeatable, clock, send } = this.#options;
     const endpoint = endpoints.current;
-    const number = ++this.#tries;
-    let linger: Timer | undefined;
+    const attemptNumber = ++this.#attempts;
+    let lingerTimer: Timer | undefined;
     const call = send(endpoint.channel, (outcome) => {
-      forget();
-      if (this.#isOver || "answer" in outcome) return this.#end(outcome);
-      if (neverSent(outcome.error)) this.#unsent++;
+      cleanUp();
+      if (this.#isSettled || "answer" in outcome) return this.#finish(outcome);
+      if (wasNeverSent(outcome.error)) this.#unsentAttempts++;
       // A later attempt determines the outcome.
-      if (number < this.#tries) return;
-      const isSafeToRetry = isRepeatable || neverSent(outcome.error);
-      if (!this.#mayTryAgain || !isUnavailable(outcome.error) || !isSafeToRetry) return this.#end(outcome);
-      endpoints.failed(endpoint);
-      this.#next();
+      if (attemptNumber < this.#attempts) return;
+      const isSafeToRetry = isRepeatable || wasNeverSent(outcome.error);
+      if (!this.#hasAttemptsLeft || !isUnavailable(outcome.error) || !isSafeToRetry) return this.#finish(outcome);
+      endpoints.reportUnavailable(endpoint);
+      this.#scheduleAttempt();
     });
     const giveUp = (): void => {
-      linger = undefined;
-      if (endpoints.isSuspect(endpoint)) this.#end({ error: new EtcdError("timeoutConnectionLost") });
+      lingerTimer = undefined;
+      if (endpoints.isSuspect(endpoint)) this.#finish({ error: new EtcdError("timeoutConnectionLost") });
     };
     // On a failover a read is retried at once. A write cannot be, so it waits a little longer for its response and then
     // fails.
-    const release = endpoints.use(() => {
-      if (number < this.#tries) return;
-      if (isRepeatable && this.#mayTryAgain) this.#next();
-      else linger ??= clock.after(Math.max(0, Math.min(LINGER_MS, WRITE_SILENCE_MS_MAX - endpoints.silentMs(endpoint))), giveUp);
+    const unregister = endpoints.registerCall(() => {
+      if (attemptNumber < this.#attempts) return;
+      if (isRepeatable && this.#hasAttemptsLeft) this.#scheduleAttempt();
+      else lingerTimer ??= clock.after(Math.max(0, Math.min(LINGER_MS, WRITE_SILENCE_MS_MAX - endpoints.silentMs(endpoint))), giveUp);
     });
-    const forget = (): void => {
-      release();
-      linger?.cancel();
+    const cleanUp = (): void => {
+      unregister();
+      lingerTimer?.cancel();
       this.#running.delete(stop);
     };
     const stop = (): void => {
-      forget();
+      cleanUp();
       call.cancel();
     };
     this.#running.add(stop);
   }
 
-  #end(outcome: Outcome<A>): void {
-    if (this.#isOver) return;
-    this.#isOver = true;
+  #finish(outcome: Outcome<A>): void {
+    if (this.#isSettled) return;
+    this.#isSettled = true;
     this.#deadline?.cancel();
     for (const stop of [...this.#running]) stop();
-    const isUnsent = "error" in outcome && !this.#options.isRepeatable && this.#unsent === this.#tries;
+    const isUnsent = "error" in outcome && !this.#options.isRepeatable && this.#unsentAttempts === this.#attempts;
     this.#settle(isUnsent ? { error: asUnsent(outcome.error) } : outcome);
   }
 }

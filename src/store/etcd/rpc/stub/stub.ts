@@ -1,5 +1,5 @@
 import { type LeaseId, leaseId, type MemberId, memberId, index as toIndex, term as toTerm } from "../../../../lib/base/index.js";
-import { AfterSilence } from "../../../../lib/host/index.js";
+import { IdleWriteDelay } from "../../../../lib/host/index.js";
 import * as pb from "../../../../lib/wire/gen/etcd-rpc.js";
 import {
   type AlarmMember,
@@ -58,7 +58,7 @@ const DOWNGRADE: readonly DowngradeAction[] = ["validate", "enable", "cancel"];
 /** The store's interface over calls to its gRPC methods, whatever carries them. */
 export class EtcdStub implements EtcdApi {
   readonly #calls: Calls;
-  readonly #silence = new AfterSilence({ monotonicMs: () => performance.now(), soon: (run) => void setImmediate(run) });
+  readonly #silence = new IdleWriteDelay({ monotonicMs: () => performance.now(), soon: (run) => void setImmediate(run) });
   readonly auth: AuthApi;
 
   constructor(calls: Calls) {

@@ -9,7 +9,7 @@ import type { LeadershipPort, ProposePort, ReadPort, StatePort } from "../ports.
 import type { PromiseFile } from "../start/promise.js";
 import { hasNoSpaceAlarm } from "./quota-alarm.js";
 
-export interface DiskRoomPort extends StatePort, Pick<LeadershipPort, "id" | "isLeader">, ProposePort, ReadPort {
+export interface DiskSpacePort extends StatePort, Pick<LeadershipPort, "id" | "isLeader">, ProposePort, ReadPort {
   readonly parts: Pick<MemberParts, "host" | "walDirectory" | "onRule">;
   readonly peers: Pick<Peers, "call">;
   readonly stopped: boolean;
@@ -20,12 +20,12 @@ export interface DiskRoomPort extends StatePort, Pick<LeadershipPort, "id" | "is
  * only a minority is full, the cluster continues without it, because a member that cannot write exits. An unreachable member counts
  * neither as full nor as having space.
  */
-export class DiskRoom {
-  readonly #member: DiskRoomPort;
+export class DiskSpaceMonitor {
+  readonly #member: DiskSpacePort;
   #isChecking = false;
-  #told = "";
+  #lastWarning = "";
   readonly #promise: Pick<PromiseFile, "record" | "update">;
-  constructor(member: DiskRoomPort, promise: Pick<PromiseFile, "record" | "update">) {
+  constructor(member: DiskSpacePort, promise: Pick<PromiseFile, "record" | "update">) {
     this.#promise = promise;
     this.#member = member;
   }
@@ -34,14 +34,15 @@ export class DiskRoom {
     if (this.#isChecking) return;
     this.#isChecking = true;
     try {
-      await this.#endAlarms();
+      await this.#clearAlarms();
       await this.#checkOwnDisk();
     } catch (error) {
       // Without a leader nothing is decided, and the next check tries again.
       if (error instanceof EtcdError) return;
       // Some file systems do not report their free space. The member still exits if a necessary write fails.
-      if (this.#told !== String(error)) this.#member.parts.host.log.warn("cannot check the free space of the disk", { why: String(error) });
-      this.#told = String(error);
+      if (this.#lastWarning !== String(error))
+        this.#member.parts.host.log.warn("cannot check the free space of the disk", { why: String(error) });
+      this.#lastWarning = String(error);
     } finally {
       this.#isChecking = false;
     }
@@ -51,14 +52,14 @@ export class DiskRoom {
     const member = this.#member;
     const { host, onRule } = member.parts;
     const free = await host.disk.freeBytes();
-    if (free >= FREE_DISK_BYTES_ENOUGH) this.#told = "";
+    if (free >= FREE_DISK_BYTES_ENOUGH) this.#lastWarning = "";
     if (free >= FREE_DISK_BYTES_MIN || hasNoSpaceAlarm(member) || member.state.members.get(member.id) === undefined) return;
-    const canGoOn = await this.#isMajority((bytes) => bytes === undefined || bytes >= FREE_DISK_BYTES_MIN);
+    const majorityMayHaveSpace = await this.#holdsForMajority((bytes) => bytes === undefined || bytes >= FREE_DISK_BYTES_MIN);
     if (member.stopped) return;
-    const outlook = canGoOn ? "this member exits if it runs out of space" : "writes are refused until there is room";
-    if (this.#told !== outlook) host.log.warn(`the disk is almost full: ${outlook}`);
-    this.#told = outlook;
-    if (canGoOn) return;
+    const consequence = majorityMayHaveSpace ? "this member exits if it runs out of space" : "writes are refused until there is room";
+    if (this.#lastWarning !== consequence) host.log.warn(`the disk is almost full: ${consequence}`);
+    this.#lastWarning = consequence;
+    if (majorityMayHaveSpace) return;
     // The promise file, which also holds the Raft vote, is overwritten in place and needs no free space.
     await this.#promise.update({ raisedNoSpace: true });
     await member.propose({ kind: "alarm", action: "activate", memberId: member.id, alarm: "nospace", isForDiskRoom: true }, {});
@@ -66,12 +67,12 @@ export class DiskRoom {
   }
 
   /** The leader clears these alarms, because the member that raised one may be dead. */
-  async #endAlarms(): Promise<void> {
+  async #clearAlarms(): Promise<void> {
     const member = this.#member;
     const { host, onRule } = member.parts;
     const own = (await this.#hasOwnAlarm()) ? [member.id] : [];
     const alarms = (): ReadonlySet<bigint> => new Set([...own, ...(member.isLeader ? member.state.members.shortOfRoom : [])]);
-    if (alarms().size === 0 || !(await this.#isMajority((bytes = 0) => bytes >= FREE_DISK_BYTES_ENOUGH))) return;
+    if (alarms().size === 0 || !(await this.#holdsForMajority((bytes = 0) => bytes >= FREE_DISK_BYTES_ENOUGH))) return;
     for (const id of alarms()) await member.propose({ kind: "alarm", action: "deactivate", memberId: memberId(id), alarm: "nospace" }, {});
     onRule?.("roomAlarmEnded");
     host.log.info("a majority of the disks has free space again: accepting writes");
@@ -82,7 +83,7 @@ export class DiskRoom {
   async #hasOwnAlarm(): Promise<boolean> {
     const member = this.#member;
     const { raisedNoSpace } = this.#promise.record;
-    if (hasNoSpaceAlarm(member)) return raisedNoSpace || (await member.parts.host.disk.readFile(this.#oldMark)) !== undefined;
+    if (hasNoSpaceAlarm(member)) return raisedNoSpace || (await member.parts.host.disk.readFile(this.#legacyMarkerPath)) !== undefined;
     if (!raisedNoSpace) return false;
     await member.readable({});
     if (!hasNoSpaceAlarm(member)) await this.#forgetOwnAlarm();
@@ -91,25 +92,25 @@ export class DiskRoom {
 
   async #forgetOwnAlarm(): Promise<void> {
     await this.#promise.update({ raisedNoSpace: false });
-    await removeScratch(this.#member.parts.host.disk, this.#oldMark);
+    await removeScratch(this.#member.parts.host.disk, this.#legacyMarkerPath);
   }
 
   /** Releases before 0.4.0 recorded the alarm in this file. */
-  get #oldMark(): string {
+  get #legacyMarkerPath(): string {
     return `${this.#member.parts.walDirectory}/disk-full`;
   }
 
-  async #isMajority(holds: (freeBytes: number | undefined) => boolean): Promise<boolean> {
+  async #holdsForMajority(predicate: (freeBytes: number | undefined) => boolean): Promise<boolean> {
     const { voters } = this.#member.state.members.raftMembership();
-    const free = await Promise.all(voters.map((id) => this.#freeBytesOf(id)));
-    return free.filter(holds).length > voters.length / 2;
+    const free = await Promise.all(voters.map((id) => this.#fetchFreeBytes(id)));
+    return free.filter(predicate).length > voters.length / 2;
   }
 
   /** Resolves with undefined if the member does not respond or cannot determine its free space. */
-  async #freeBytesOf(id: MemberId): Promise<number | undefined> {
+  async #fetchFreeBytes(id: MemberId): Promise<number | undefined> {
     const { parts, peers, id: self } = this.#member;
     if (id === self) return parts.host.disk.freeBytes().catch(() => undefined);
-    const answer = await peers.call(id, { kind: CallKind.FREE_DISK });
-    return answer === "unreachable" || answer.error !== "" ? undefined : answer.freeDiskBytes;
+    const response = await peers.call(id, { kind: CallKind.FREE_DISK });
+    return response === "unreachable" || response.error !== "" ? undefined : response.freeDiskBytes;
   }
 }

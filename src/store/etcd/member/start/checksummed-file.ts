@@ -5,14 +5,14 @@ import type { Disk } from "../../../../lib/host/index.js";
 
 const CRC_BYTES = 4;
 
-export function writeChecked(disk: Disk, path: string, contents: Bytes): Promise<void> {
+export function writeChecksummedFile(disk: Disk, path: string, contents: Bytes): Promise<void> {
   const bytes = Buffer.alloc(CRC_BYTES + contents.length);
   bytes.writeUInt32LE(crc32c(contents), 0);
   bytes.set(contents, CRC_BYTES);
   return disk.replaceFile(path, bytes);
 }
 
-export async function readChecked(disk: Disk, path: string): Promise<Bytes | "absent" | "damaged"> {
+export async function readChecksummedFile(disk: Disk, path: string): Promise<Bytes | "absent" | "damaged"> {
   const bytes = await disk.readFile(path);
   if (bytes === undefined) return "absent";
   const contents = bytes.subarray(CRC_BYTES);

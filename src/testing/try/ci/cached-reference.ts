@@ -16,7 +16,7 @@ import {
 } from "../../../faults/search/index.js";
 import { PACKED_REFERENCE_BYTES_MAX, REFERENCE_JSON_BYTES_MAX } from "../limits.js";
 import type { Scenario } from "../types.js";
-import { symptomsOf } from "./alarms.js";
+import { listSymptoms } from "./alarms.js";
 import { isIgnoredBy } from "./ignore.js";
 
 /** The state after the setup. The setup runs again for each search, with new UIDs and a new CA, so only differences from this state are stored. */
@@ -25,7 +25,7 @@ export interface SetupState {
   readonly start: Snapshot;
   readonly ca: string;
 }
-export interface Carried {
+export interface CachedReference {
   readonly reference: Reference;
   /** The invariants are compiled against these resources. */
   readonly resources: readonly string[];
@@ -35,23 +35,24 @@ export interface Carried {
 
 type PackedPhase = Omit<Phase, "snapshot"> & { readonly items: readonly Item[]; readonly gone: readonly string[] };
 /** The relations are stored too, because they cannot be learned from digests. */
-type Packed = Omit<Carried, "reference"> & Pick<Reference, "relations"> & { readonly runs: readonly (readonly PackedPhase[])[] };
+type Packed = Omit<CachedReference, "reference"> & Pick<Reference, "relations"> & { readonly runs: readonly (readonly PackedPhase[])[] };
 interface Body {
   readonly metadata?: { readonly uid?: string; readonly annotations?: Record<string, string>; managedFields?: undefined };
   readonly data?: Record<string, string>;
 }
 
 /** The digest is valid base64, because it replaces the data of Secrets. */
-const digestOf = (text: string): string => `sha256${createHash("sha256").update(text).digest("hex").slice(0, 26)}`;
+const computeDigest = (text: string): string => `sha256${createHash("sha256").update(text).digest("hex").slice(0, 26)}`;
 /** The values of objects with random names are compared as one sorted list. */
-const isDigestOf = ({ expected, actual }: Difference): boolean =>
-  expected === digestOf(actual) || expected === actual.split(", ").map(digestOf).sort().join(", ");
+const matchesDigest = ({ expected, actual }: Difference): boolean =>
+  expected === computeDigest(actual) || expected === actual.split(", ").map(computeDigest).sort().join(", ");
 
-export const fingerprintOf = (finding: Finding, step: number): string =>
-  digestOf(JSON.stringify([step, symptomsOf(finding), finding.differences.map(({ actual }) => actual)]));
+export const fingerprintFinding = (finding: Finding, step: number): string =>
+  computeDigest(JSON.stringify([step, listSymptoms(finding), finding.differences.map(({ actual }) => actual)]));
 
 /** Ties the data to the release and the scenario that it was learned with, and detects corruption. */
-const checksumOf = (scenario: Scenario, data: string): string => digestOf(JSON.stringify([VERSION, { ...scenario, patienceMs: 0 }, data]));
+const computeChecksum = (scenario: Scenario, data: string): string =>
+  computeDigest(JSON.stringify([VERSION, { ...scenario, patienceMs: 0 }, data]));
 
 function redactItem(item: Item): Item {
   if (item.resource === "") return item;
@@ -60,9 +61,9 @@ function redactItem(item: Item): Item {
   metadata.managedFields = undefined;
   if (item.resource === "secrets") {
     const { annotations = {} } = metadata;
-    for (const [key, value] of Object.entries(data)) data[key] = digestOf(value);
+    for (const [key, value] of Object.entries(data)) data[key] = computeDigest(value);
     // kubectl and kopf keep a copy of the object in an annotation.
-    for (const [key, value] of Object.entries(annotations)) if (value.startsWith("{")) annotations[key] = digestOf(value);
+    for (const [key, value] of Object.entries(annotations)) if (value.startsWith("{")) annotations[key] = computeDigest(value);
   }
   return { ...item, text: JSON.stringify(body) };
 }
@@ -70,10 +71,10 @@ function redactItem(item: Item): Item {
 const escapeJson = (text: string): string => JSON.stringify(text).slice(1, -1);
 
 /** Pairs each value that changes with every setup with a stable placeholder. Both are spelled as in the packed JSON. */
-function placeholdersOf({ start, ca }: SetupState): readonly (readonly [string, string])[] {
+function listPlaceholders({ start, ca }: SetupState): readonly (readonly [string, string])[] {
   const uids = [...start].flatMap(([id, { resource, text }]) => {
     const uid = resource === "" ? undefined : (JSON.parse(text) as Body).metadata?.uid;
-    return uid ? [[uid, `<uid ${digestOf(id)}>`] as const] : [];
+    return uid ? [[uid, `<uid ${computeDigest(id)}>`] as const] : [];
   });
   return [[escapeJson(escapeJson(ca)), "<the cluster's CA>"], ...uids];
 }
@@ -98,8 +99,12 @@ function hasCredential(json: string, { runs }: Reference, envs: readonly NodeJS.
  * Returns undefined if the result is unfit to be committed, because it is too large or contains a credential. `envs` holds the variables
  * that the program received in addition to this process's environment.
  */
-export function packReference({ reference, ...rest }: Carried, ground: SetupState, envs: readonly NodeJS.ProcessEnv[]): string | undefined {
-  const { start, scenario } = ground;
+export function packReference(
+  { reference, ...rest }: CachedReference,
+  setup: SetupState,
+  envs: readonly NodeJS.ProcessEnv[],
+): string | undefined {
+  const { start, scenario } = setup;
   const packPhase = ({ snapshot, changes, ...phase }: Phase): PackedPhase => ({
     ...phase,
     changes: changes.filter(({ item }) => item.resource !== "events").map((change) => ({ ...change, item: redactItem(change.item) })),
@@ -109,20 +114,20 @@ export function packReference({ reference, ...rest }: Carried, ground: SetupStat
   const packed: Packed = { ...rest, relations: reference.relations, runs: reference.runs.map((run) => run.map(packPhase)) };
   const json = JSON.stringify(packed);
   if (Buffer.byteLength(json) > REFERENCE_JSON_BYTES_MAX || hasCredential(json, reference, [process.env, ...envs])) return undefined;
-  const text = placeholdersOf(ground).reduce((result, [value, name]) => result.replaceAll(value, name), json);
+  const text = listPlaceholders(setup).reduce((result, [value, name]) => result.replaceAll(value, name), json);
   // The default quality would stall the clusters of the other jobs for seconds.
   const data = brotliCompressSync(text, { params: { [constants.BROTLI_PARAM_QUALITY]: 5 } }).toString("base64");
-  return data.length > PACKED_REFERENCE_BYTES_MAX ? undefined : `${checksumOf(scenario, data)}:${data}`;
+  return data.length > PACKED_REFERENCE_BYTES_MAX ? undefined : `${computeChecksum(scenario, data)}:${data}`;
 }
 
 /** Returns undefined if the data is corrupt, or belongs to another release or scenario. */
-export function unpackReference(encoded: string, ground: SetupState): Carried | undefined {
-  const { start, scenario } = ground;
+export function unpackReference(encoded: string, setup: SetupState): CachedReference | undefined {
+  const { start, scenario } = setup;
   const [checksum, data = ""] = encoded.split(":");
-  if (checksum !== checksumOf(scenario, data)) return undefined;
+  if (checksum !== computeChecksum(scenario, data)) return undefined;
   const text = brotliDecompressSync(Buffer.from(data, "base64"), { maxOutputLength: 2 * REFERENCE_JSON_BYTES_MAX }).toString();
   const { runs, relations, ...rest } = JSON.parse(
-    placeholdersOf(ground).reduce((result, [value, name]) => result.replaceAll(name, value), text),
+    listPlaceholders(setup).reduce((result, [value, name]) => result.replaceAll(name, value), text),
   ) as Packed;
   const unpackPhase = ({ items, gone, ...phase }: PackedPhase): Phase => ({
     ...phase,
@@ -130,7 +135,7 @@ export function unpackReference(encoded: string, ground: SetupState): Carried | 
   });
   const learned = learnReference(
     runs.map((run) => run.map(unpackPhase)),
-    (one) => isDigestOf(one) || isIgnoredBy(scenario.ignore ?? [], one),
+    (one) => matchesDigest(one) || isIgnoredBy(scenario.ignore ?? [], one),
   );
   return learned.kind === "agreed" ? { ...rest, reference: { ...learned.reference, relations } } : undefined;
 }

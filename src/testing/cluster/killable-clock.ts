@@ -37,7 +37,7 @@ export class KillableClock implements Clock {
   deliver(run: () => void): void {
     if (this.#isAlive) run();
   }
-  die(): void {
+  kill(): void {
     this.#isAlive = false;
     for (const timer of this.#timers) timer.cancel();
     this.#timers.clear();

@@ -1,32 +1,32 @@
-import { type Bytes, present, utf8 } from "../../lib/base/index.js";
+import { assertDefined, type Bytes, utf8 } from "../../lib/base/index.js";
 import { putRequest, type RangeRequest, rangeRequest } from "../../store/etcd/api/index.js";
 import { hasCode, LeaseLost, LockLost, messageOf } from "./errors.js";
-import { compareRevision, firstKeyOf, oneKey, toEntry, withPrefix } from "./keys.js";
-import { grantLease, type KeptLease } from "./lease.js";
+import { compareRevision, getFirstKey, oneKey, toEntry, withPrefix } from "./keys.js";
+import { grantLease, type RenewingLease } from "./lease.js";
 import { CALL_MS_MAX } from "./limits.js";
-import { Scope } from "./scope.js";
+import { AbortScope } from "./scope.js";
 import type { Session } from "./session.js";
 import type { Entry, Hold, Lock } from "./types.js";
-import { follow } from "./watch.js";
+import { followChanges } from "./watch.js";
 
 // Implements the locks and elections of `trimast/kv` with the same recipe as etcd's concurrency package. Each contender
 // creates the key NAME/LEASE_ID under its own lease, and the oldest key holds the lock. A key's create revision is its
 // fencing token (`fence`).
 
 /** A contender's key in the queue of a lock or an election, with the lease that keeps it alive. */
-export interface Claim extends Hold {
-  readonly lease: KeptLease;
+export interface LockEntry extends Hold {
+  readonly lease: RenewingLease;
 }
-export interface Claiming {
+export interface LockRequest {
   readonly name: string;
   readonly value: Bytes;
   readonly ttl: number;
   readonly signal: AbortSignal | undefined;
 }
 
-export const queueOf = (name: string) => withPrefix(utf8(`${name}/`));
-export const oldestOf = (name: string): RangeRequest =>
-  rangeRequest({ ...queueOf(name), sortTarget: "create", sortOrder: "ascend", limit: 1 });
+export const queueRange = (name: string) => withPrefix(utf8(`${name}/`));
+export const oldestKeyRequest = (name: string): RangeRequest =>
+  rangeRequest({ ...queueRange(name), sortTarget: "create", sortOrder: "ascend", limit: 1 });
 
 /** A key without a lease is ordinary data. If it were treated as a holder, it would block the queue forever. */
 export function checkHolder(name: string, entry: Entry): Entry {
@@ -38,7 +38,7 @@ export function checkHolder(name: string, entry: Entry): Entry {
 
 /** Resolves when the key that was created at `createRevision` is gone. */
 async function awaitDeletion(session: Session, key: Bytes, position: { createRevision: number; after: number }, signal: AbortSignal) {
-  for await (const batch of follow(session, oneKey(key), position.after, signal))
+  for await (const batch of followChanges(session, oneKey(key), position.after, signal))
     for (const change of batch)
       if (change.type === "delete" || (change.type === "reset" && change.entries[0]?.createRevision !== position.createRevision)) return;
 }
@@ -47,19 +47,26 @@ async function awaitDeletion(session: Session, key: Bytes, position: { createRev
  * Creates the contender's key, and watches for its loss. The transaction is safe to retry, because a second attempt
  * finds the key that the first one created.
  */
-async function enqueue(session: Session, lease: KeptLease, { name, value }: Claiming, call: { signal: AbortSignal; limitMs: number }) {
+async function enqueue(
+  session: Session,
+  lease: RenewingLease,
+  { name, value }: LockRequest,
+  call: { signal: AbortSignal; limitMs: number },
+) {
   const key = `${name}/${lease.id.toString(16)}`;
   const keyBytes = utf8(key);
   const request = {
     kind: "txn",
     compare: [compareRevision(keyBytes, "create", 0)],
-    success: [putRequest({ key: keyBytes, value, lease: lease.id }), oldestOf(name)],
-    failure: [rangeRequest({ key: keyBytes }), oldestOf(name)],
+    success: [putRequest({ key: keyBytes, value, lease: lease.id }), oldestKeyRequest(name)],
+    failure: [rangeRequest({ key: keyBytes }), oldestKeyRequest(name)],
   } as const;
-  const result = await session.repeatWrite({ what: `lock "${name}"`, ...call }, (context) => session.api.txn(context, request));
-  const fence = result.succeeded ? result.header.revision : present(firstKeyOf(result.responses[0]), "a key that exists").createRevision;
-  const oldest = checkHolder(name, toEntry(present(firstKeyOf(result.responses[1]), "a key in the queue")));
-  const held = new Scope();
+  const result = await session.retryIdempotentWrite({ what: `lock "${name}"`, ...call }, (context) => session.api.txn(context, request));
+  const fence = result.succeeded
+    ? result.header.revision
+    : assertDefined(getFirstKey(result.responses[0]), "a key that exists").createRevision;
+  const oldest = checkHolder(name, toEntry(assertDefined(getFirstKey(result.responses[1]), "a key in the queue")));
+  const held = new AbortScope();
   const toLockLost = (cause: unknown): unknown =>
     cause === session.closing.reason ? cause : new LockLost(`"${name}" is not held any more: ${messageOf(cause)}`, { cause });
   held.follow(lease.signal, toLockLost);
@@ -67,19 +74,19 @@ async function enqueue(session: Session, lease: KeptLease, { name, value }: Clai
     () => held.abort(new LockLost(`"${name}" is not held any more: its key was deleted`)),
     (error: unknown) => held.abort(toLockLost(error)),
   );
-  const claim: Claim = { key, fence, signal: held.signal, lease };
-  return { claim, isFirst: oldest.createRevision === fence };
+  const lockEntry: LockEntry = { key, fence, signal: held.signal, lease };
+  return { claim: lockEntry, isFirst: oldest.createRevision === fence };
 }
 
 /** Watches only the next older key, so that a release wakes one waiter. The last read also proves that this key still exists. */
-async function awaitTurn(session: Session, name: string, { key, fence }: Claim, signal: AbortSignal): Promise<void> {
-  const older = rangeRequest({ ...oldestOf(name), sortOrder: "descend", maxCreateRevision: fence - 1 });
+async function awaitTurn(session: Session, name: string, { key, fence }: LockEntry, signal: AbortSignal): Promise<void> {
+  const older = rangeRequest({ ...oldestKeyRequest(name), sortOrder: "descend", maxCreateRevision: fence - 1 });
   const request = { kind: "txn", compare: [compareRevision(utf8(key), "create", fence)], success: [older], failure: [] } as const;
   const call = { what: `lock "${name}"`, signal, limitMs: Number.POSITIVE_INFINITY };
   for (;;) {
-    const { succeeded, responses, header } = await session.repeat(call, (context) => session.api.txn(context, request));
+    const { succeeded, responses, header } = await session.retry(call, (context) => session.api.txn(context, request));
     if (!succeeded) throw new LockLost(`"${key}" was deleted while it waited`);
-    const predecessor = firstKeyOf(responses[0]);
+    const predecessor = getFirstKey(responses[0]);
     if (predecessor === undefined) return;
     checkHolder(name, toEntry(predecessor));
     await awaitDeletion(session, predecessor.key, { createRevision: predecessor.createRevision, after: header.revision }, signal);
@@ -87,45 +94,46 @@ async function awaitTurn(session: Session, name: string, { key, fence }: Claim, 
 }
 
 /** Resolves with undefined if the place in the queue was lost, or if there is a holder and `shouldWait` is false. */
-async function claimOnce(session: Session, claiming: Claiming, shouldWait: boolean): Promise<Claim | undefined> {
+async function acquireOnce(session: Session, lockRequest: LockRequest, shouldWait: boolean): Promise<LockEntry | undefined> {
   const limitMs = shouldWait ? Number.POSITIVE_INFINITY : CALL_MS_MAX;
-  const lease = await grantLease(session, { ttl: claiming.ttl, signal: claiming.signal, limitMs });
-  const waiting = new Scope(claiming.signal, lease.signal);
+  const lease = await grantLease(session, { ttl: lockRequest.ttl, signal: lockRequest.signal, limitMs });
+  const waiting = new AbortScope(lockRequest.signal, lease.signal);
   try {
-    const { claim, isFirst } = await enqueue(session, lease, claiming, { signal: waiting.signal, limitMs });
-    waiting.follow(claim.signal);
-    if (!isFirst && shouldWait) await awaitTurn(session, claiming.name, claim, waiting.signal);
+    const { claim: lockEntry, isFirst } = await enqueue(session, lease, lockRequest, { signal: waiting.signal, limitMs });
+    waiting.follow(lockEntry.signal);
+    if (!isFirst && shouldWait) await awaitTurn(session, lockRequest.name, lockEntry, waiting.signal);
     waiting.signal.throwIfAborted();
-    if (isFirst || shouldWait) return claim;
+    if (isFirst || shouldWait) return lockEntry;
     await lease.release();
     return undefined;
   } catch (error) {
     // This is not awaited, because the caller may have given up on an unresponsive store.
     void lease.release();
-    const isPlaceLost = error instanceof LeaseLost || error instanceof LockLost || hasCode(error, "leaseNotFound");
+    const isEntryLost = error instanceof LeaseLost || error instanceof LockLost || hasCode(error, "leaseNotFound");
     // If the store refused a request, such as a watch that is not permitted, queueing again would not help.
     const isRefused = error instanceof LockLost && error.cause !== undefined && !(error.cause instanceof LeaseLost);
-    if (!shouldWait || !isPlaceLost || isRefused || claiming.signal?.aborted) throw error;
+    if (!shouldWait || !isEntryLost || isRefused || lockRequest.signal?.aborted) throw error;
     return undefined;
   } finally {
     waiting.detach();
   }
 }
 
-export const tryClaim = (session: Session, claiming: Claiming): Promise<Claim | undefined> => claimOnce(session, claiming, false);
+export const tryAcquire = (session: Session, lockRequest: LockRequest): Promise<LockEntry | undefined> =>
+  acquireOnce(session, lockRequest, false);
 
 /**
  * Resolves when the lock is held, waiting through outages. A waiter that lost its key has held nothing, so it queues
  * again.
  */
-export async function awaitClaim(session: Session, claiming: Claiming): Promise<Claim> {
+export async function acquire(session: Session, lockRequest: LockRequest): Promise<LockEntry> {
   for (;;) {
-    const claim = await claimOnce(session, claiming, true);
-    if (claim !== undefined) return claim;
+    const lockEntry = await acquireOnce(session, lockRequest, true);
+    if (lockEntry !== undefined) return lockEntry;
   }
 }
 
-export function toLock({ key, fence, signal, lease }: Claim): Lock {
+export function toLock({ key, fence, signal, lease }: LockEntry): Lock {
   const release = (): Promise<void> => lease.release();
   return { key, fence, signal, release, [Symbol.asyncDispose]: release };
 }
@@ -136,36 +144,36 @@ export type Outcome<T> = { readonly kind: "done"; readonly value: T } | { readon
  * Runs `work` and then releases the lock. It is not released earlier, even if the caller aborts or the handle closes,
  * because `work` may still act as the holder.
  */
-export function runHolding<T>(
+export function runWhileHeld<T>(
   session: Session,
-  claim: Claim,
+  lockEntry: LockEntry,
   signal: AbortSignal | undefined,
   work: (signal: AbortSignal) => T | Promise<T>,
 ): Promise<Outcome<T>> {
-  const scope = new Scope(claim.signal, signal);
+  const scope = new AbortScope(lockEntry.signal, signal);
   const run = async (): Promise<Outcome<T>> => {
     try {
       const value = await work(scope.signal);
-      if (claim.signal.reason instanceof LockLost) return { kind: "lost", error: claim.signal.reason };
-      claim.signal.throwIfAborted();
+      if (lockEntry.signal.reason instanceof LockLost) return { kind: "lost", error: lockEntry.signal.reason };
+      lockEntry.signal.throwIfAborted();
       return { kind: "done", value };
     } catch (error) {
-      if (claim.signal.reason instanceof LockLost) return { kind: "lost", error: claim.signal.reason };
+      if (lockEntry.signal.reason instanceof LockLost) return { kind: "lost", error: lockEntry.signal.reason };
       // The store may refuse a write with `ifHeld` before the watch reports the loss.
-      if (error instanceof LockLost && !(await isHeld(session, claim))) return { kind: "lost", error };
+      if (error instanceof LockLost && !(await isHeld(session, lockEntry))) return { kind: "lost", error };
       throw error instanceof Error && error.name === "AbortError" && scope.signal.aborted ? scope.signal.reason : error;
     } finally {
-      await claim.lease.release();
+      await lockEntry.lease.release();
     }
   };
   const running = run();
-  session.closeAfter(running);
+  session.delayCloseUntil(running);
   return running;
 }
 
-async function isHeld(session: Session, { key, fence, signal }: Claim): Promise<boolean> {
+async function isHeld(session: Session, { key, fence, signal }: LockEntry): Promise<boolean> {
   const request = rangeRequest({ key: utf8(key) });
-  const reading = session.repeat({ what: `get "${key}"`, signal }, (context) => session.api.range(context, request));
+  const reading = session.retry({ what: `get "${key}"`, signal }, (context) => session.api.range(context, request));
   return reading.then(
     ({ kvs }) => kvs[0]?.createRevision === fence,
     () => false,

@@ -1,20 +1,20 @@
 import type { Armed } from "../../faults/injector/index.js";
 import {
   type Action,
-  type Cue,
-  earlyReadiness,
+  type ActionTiming,
+  checkEarlyReadiness,
   type Finding,
+  findGrantedLeases,
   isSameWatch,
-  leasesIn,
   type Plan,
   type PlannedFault,
 } from "../../faults/search/index.js";
-import { killsClient, LEASES, rowOf } from "../../faults/table/index.js";
+import { getFaultDefinition, killsClient, LEASES } from "../../faults/table/index.js";
 import { onFirstHit } from "../cluster/inside/index.js";
-import { Copy } from "./copies.js";
+import { ProgramCopy } from "./copies.js";
 import { cordonNodes, type Damage, damageChild } from "./damage.js";
 import { SECOND_FAULT_MS, STALE_MS, TAKEOVER_MS_MAX } from "./limits.js";
-import { RivalWatch } from "./rival.js";
+import { LostUpdateCheck } from "./rival.js";
 import { PROGRAM, SECOND_COPY, type Stage } from "./stage.js";
 
 // Injects the faults of one plan (fault scenario) during a run of `trimast try`, which tests a controller ("the
@@ -22,12 +22,12 @@ import { PROGRAM, SECOND_COPY, type Stage } from "./stage.js";
 // restarts the wait for the program to become idle. An `Armed` is a fault that is currently set, and it "hits" when it
 // affects a request.
 
-const isOutage = (action: Action): boolean => action.do === "set" && rowOf(action.fault.kind).at === "connection";
+const isOutage = (action: Action): boolean => action.do === "set" && getFaultDefinition(action.fault.kind).at === "connection";
 
 /** Carries out each action of a plan before or after the test step that the action names. */
-export class Director {
+export class PlanExecutor {
   /** The plan may start a second copy while the first is still running. */
-  second: Copy | undefined;
+  secondCopy: ProgramCopy | undefined;
   /** This is set if the plan removed something that the program depends on, so that exiting is correct. */
   excusesExit: boolean;
   /** The run ends when the program has repaired this damage. */
@@ -38,16 +38,16 @@ export class Director {
    * This is set once a simulated competing writer has added an annotation. The program may copy or hash it, so states
    * are no longer compared, and the run ends when the program is next idle.
    */
-  rival: RivalWatch | undefined;
+  rival: LostUpdateCheck | undefined;
   isPaused = false;
   /** The plan may keep the program down or the nodes cordoned past the end of a step. */
   withheld: "program" | "nodes" | undefined;
   /** If set, this explains why the run is inconclusive. */
   inconclusiveReason: string | undefined;
   readonly #stage: Stage;
-  readonly #copy: Copy;
+  readonly #copy: ProgramCopy;
   readonly #plan: Plan | undefined;
-  readonly #armed: Armed[] = [];
+  readonly #armedFaults: Armed[] = [];
   /** Lists the faults that end after a duration. */
   readonly #timedFaults: Armed[] = [];
   readonly #pendingTasks = new Set<Promise<unknown>>();
@@ -59,7 +59,7 @@ export class Director {
   #hasActed = false;
   #takeoverDeadlineMs: number | undefined;
 
-  constructor(stage: Stage, copy: Copy, plan: Plan | undefined) {
+  constructor(stage: Stage, copy: ProgramCopy, plan: Plan | undefined) {
     this.#stage = stage;
     this.#copy = copy;
     this.#plan = plan;
@@ -68,7 +68,7 @@ export class Director {
   }
 
   get hasHit(): boolean {
-    return this.#hasActed || this.damage !== undefined || this.#armed.some(({ hits }) => hits > 0);
+    return this.#hasActed || this.damage !== undefined || this.#armedFaults.some(({ hits }) => hits > 0);
   }
   /** Returns whether events, the program or its pods are held back past the end of a step. */
   get isHolding(): boolean {
@@ -78,7 +78,7 @@ export class Director {
   get isBusy(): boolean {
     return (
       this.#pendingTasks.size > 0 ||
-      this.rival?.isOpen === true ||
+      this.rival?.isPending === true ||
       this.#takeoverDeadlineMs !== undefined ||
       this.#secondFault !== undefined ||
       this.#hasRunningTimer
@@ -102,25 +102,25 @@ export class Director {
   }
   /** Counts the program's failed reads, because its webhook is right to reject a step if it cannot read. */
   get failedReads(): number {
-    const readFaults = this.#armed.filter(({ fault }) => ["read", "page", "discovery"].includes(rowOf(fault.kind).at));
+    const readFaults = this.#armedFaults.filter(({ fault }) => ["read", "page", "discovery"].includes(getFaultDefinition(fault.kind).at));
     return readFaults.reduce((sum, { hits }) => sum + hits, 0);
   }
   /** Ends the timed faults. A pod would restart repeatedly until the server is back, which shows nothing new, and restarts are limited. */
-  programHasExited(): void {
+  onProgramExit(): void {
     if (this.#plan?.graceMs === undefined) return;
     for (const { id, hits } of this.#timedFaults) if (hits > 0) this.#stage.injector.end(id);
   }
 
   /** Carries out the plan's actions that are due at this point, and returns whether there were any. */
-  async cue(cue: Cue): Promise<boolean> {
-    const isDue = (action: Cue): boolean =>
-      "before" in cue ? "before" in action && action.before === cue.before : "after" in action && action.after === cue.after;
+  async runActionsAt(timing: ActionTiming): Promise<boolean> {
+    const isDue = (action: ActionTiming): boolean =>
+      "before" in timing ? "before" in action && action.before === timing.before : "after" in action && action.after === timing.after;
     const actions = this.#plan?.actions.filter(isDue) ?? [];
     for (const action of actions) await this.#execute(action);
     return actions.length > 0;
   }
   /** Call this once the step has reached the cluster, or is no longer expected to. */
-  stepHasBegun(): void {
+  onStepBegun(): void {
     if (this.#deferredTimer === undefined) return;
     const { armed, forMs } = this.#deferredTimer;
     this.#deferredTimer = undefined;
@@ -136,7 +136,7 @@ export class Director {
     await Promise.allSettled(this.#pendingTasks);
   }
 
-  async #execute(action: Cue & Action): Promise<void> {
+  async #execute(action: ActionTiming & Action): Promise<void> {
     switch (action.do) {
       case "set":
         if (isOutage(action)) await this.#stage.openPorts();
@@ -203,12 +203,12 @@ export class Director {
       this.#secondFault = undefined;
     }
   }
-  async #endWithholding(readiness: Parameters<typeof earlyReadiness>[0]): Promise<void> {
+  async #endWithholding(readiness: Parameters<typeof checkEarlyReadiness>[0]): Promise<void> {
     const { withheld } = this;
     this.withheld = undefined;
     if (withheld === "program") await this.#copy.restart("was down");
     if (withheld !== "nodes") return;
-    this.finding = earlyReadiness(readiness, this.#stage.events, this.#stage.history.present);
+    this.finding = checkEarlyReadiness(readiness, this.#stage.events, this.#stage.history.currentState);
     await this.#track(cordonNodes(this.#stage, false));
   }
   /** A process cannot know that it was paused between checking its Lease and writing. So only that write's effect on the state is judged. */
@@ -225,15 +225,19 @@ export class Director {
   }
 
   #setFault(fault: PlannedFault, revision = this.#stage.history.revision): Armed {
-    const armed = this.#stage.injector.set({ ...fault, user: PROGRAM, ...(rowOf(fault.kind).needs === "revision" && { revision }) });
-    this.#armed.push(armed);
-    if (fault.forMs !== undefined) this.#noteTimed(armed);
+    const armed = this.#stage.injector.set({
+      ...fault,
+      user: PROGRAM,
+      ...(getFaultDefinition(fault.kind).needs === "revision" && { revision }),
+    });
+    this.#armedFaults.push(armed);
+    if (fault.forMs !== undefined) this.#trackTimedFault(armed);
     if (fault.kind === "endpoint-down" && this.#stage.base.scenario.endpoints !== 3)
       this.inconclusiveReason = "endpoint-down needs --endpoints 3";
     return armed;
   }
   /** The grace period covers a client's backoff, so it counts from the end of the fault. */
-  #noteTimed(armed: Armed): void {
+  #trackTimedFault(armed: Armed): void {
     this.#timedFaults.push(armed);
     if (this.#plan?.graceMs !== undefined) armed.whenEnded(() => this.#stage.disturb(`${armed.fault.kind} is over`));
   }
@@ -242,7 +246,7 @@ export class Director {
     await armed.ended();
     clearTimeout(timer);
   }
-  #delaysStep(action: Cue & Extract<Action, { readonly do: "set" }>): boolean {
+  #delaysStep(action: ActionTiming & Extract<Action, { readonly do: "set" }>): boolean {
     const isBeforeStep = "before" in action && this.#stage.base.scenario.steps[action.before - 1] !== undefined;
     const { kind, forMs } = action.fault;
     return (
@@ -256,7 +260,7 @@ export class Director {
   /** Defers the fault's timer. Otherwise the fault could end before a slow step has changed anything, and the plan would pass untested. */
   #setFaultWithDeferredTimer({ forMs = 0, ...fault }: PlannedFault): void {
     this.#deferredTimer = { armed: this.#setFault(fault), forMs };
-    this.#noteTimed(this.#deferredTimer.armed);
+    this.#trackTimedFault(this.#deferredTimer.armed);
   }
   #setFaultWithHandlers(fault: PlannedFault, lastsMs: number | undefined): void {
     const { injector, cluster } = this.#stage;
@@ -266,8 +270,8 @@ export class Director {
     if (killsClient(fault.kind)) whenHit(() => this.#copy.restart("is killed", { between: () => injector.end(armed.id) }));
     if (fault.kind === "kill-leader") whenHit(() => cluster.kill("leader"));
     if (lastsMs === undefined) return;
-    this.#noteTimed(armed);
-    if (armed.hits > 0 && rowOf(fault.kind).at === "connection") void this.#track(this.#endAfter(armed, lastsMs));
+    this.#trackTimedFault(armed);
+    if (armed.hits > 0 && getFaultDefinition(fault.kind).at === "connection") void this.#track(this.#endAfter(armed, lastsMs));
     else whenHit(() => this.#endAfter(armed, lastsMs));
   }
   #track(work: Promise<unknown>): Promise<unknown> {
@@ -277,7 +281,7 @@ export class Director {
       })
       .finally(() => {
         this.#pendingTasks.delete(tracked);
-        this.#stage.touch();
+        this.#stage.recordActivity();
       });
     this.#pendingTasks.add(tracked);
     return tracked;
@@ -306,20 +310,21 @@ export class Director {
     this.#setFault({ kind: "renewals-withheld", side: "api" });
     this.excusesExit = true;
     this.#takeoverDeadlineMs = performance.now() + TAKEOVER_MS_MAX;
-    this.second = new Copy(this.#stage, SECOND_COPY);
-    await this.second.start();
+    this.secondCopy = new ProgramCopy(this.#stage, SECOND_COPY);
+    await this.secondCopy.start();
   }
   /** Advances the pending faults, and detects that the second copy has taken over or never will. */
   poll(): void {
-    if (this.#armed.some(({ fault, hits }) => fault.kind === "write-rival" && hits > 0)) this.rival ??= new RivalWatch(this.#stage);
+    if (this.#armedFaults.some(({ fault, hits }) => fault.kind === "write-rival" && hits > 0))
+      this.rival ??= new LostUpdateCheck(this.#stage);
     this.finding ??= this.rival?.poll();
     this.#pollSecondFault();
-    this.second?.poll();
+    this.secondCopy?.poll();
     if (this.#takeoverDeadlineMs === undefined) return;
     const hasTakenOver = this.#stage.events.some(
       (event) => event.user === SECOND_COPY && event.kind === "write" && event.resource === LEASES && event.holder,
     );
-    const ended = this.second?.process?.hasEnded ? this.second.process.endText : undefined;
+    const ended = this.secondCopy?.process?.hasEnded ? this.secondCopy.process.exitDescription : undefined;
     if (!hasTakenOver && ended === undefined && performance.now() < this.#takeoverDeadlineMs) return;
     if (hasTakenOver) this.#stage.disturb("the second copy leads");
     else
@@ -329,8 +334,8 @@ export class Director {
   }
 
   async #endLease(nth: number): Promise<void> {
-    const lease = leasesIn(this.#copy.events)[nth];
-    if (lease === undefined || !(await this.#copy.expire(lease))) return;
+    const lease = findGrantedLeases(this.#copy.events)[nth];
+    if (lease === undefined || !(await this.#copy.expireLease(lease))) return;
     this.#hasActed = true;
     this.excusesExit = true;
     this.#stage.disturb(`lease ${nth + 1} is revoked`);

@@ -6,7 +6,7 @@ import { TURN_MS_MAX } from "./limits.js";
  * can win, so together they would need n * n / 2 attempts. A turn is not a lock: it expires, and the store's comparison
  * still decides. API Priority and Fairness bounds the number of waiters.
  */
-export class Turns {
+export class WriteQueues {
   readonly #clock: Pick<Clock, "after">;
   /** Maps each key to a promise that resolves when its last waiter is done. */
   readonly #queueTails = new Map<string, Promise<void>>();
@@ -14,20 +14,20 @@ export class Turns {
   constructor(clock: Pick<Clock, "after">) {
     this.#clock = clock;
   }
-  isTaken(key: string): boolean {
+  hasQueue(key: string): boolean {
     return this.#queueTails.has(key);
   }
   /** Resolves to a function that ends the turn. If the signal aborts, the caller leaves the queue and the promise rejects. */
-  async take(key: string, signal?: AbortSignal): Promise<() => void> {
+  async waitForTurn(key: string, signal?: AbortSignal): Promise<() => void> {
     const previous = this.#queueTails.get(key);
-    let next = (): void => {};
-    const own = new Promise<void>((resolve) => {
-      next = resolve;
+    let resolveTurnEnded = (): void => {};
+    const turnEnded = new Promise<void>((resolve) => {
+      resolveTurnEnded = resolve;
     });
-    this.#queueTails.set(key, own);
+    this.#queueTails.set(key, turnEnded);
     const releaseNext = (): void => {
-      if (this.#queueTails.get(key) === own) this.#queueTails.delete(key);
-      next();
+      if (this.#queueTails.get(key) === turnEnded) this.#queueTails.delete(key);
+      resolveTurnEnded();
     };
     try {
       await (previous === undefined || signal === undefined ? previous : unlessAborted(previous, signal));

@@ -1,10 +1,10 @@
 import { type Clock, DelayedTask, type Log } from "../../lib/host/index.js";
 import type { NodeNetwork } from "./node-network.js";
-import { NFT_MS, Ruleset, Serial } from "./ruleset.js";
+import { NFT_TIMEOUT_MS, Ruleset, SerialQueue } from "./ruleset.js";
 
 /** The interval between checks for state that other programs may remove. It is restored within kube-proxy's 30 s. */
 export const RECHECK_MS = 10_000;
-const LISTING = { timeoutMs: NFT_MS, outputBytesMax: 256 * 1024 * 1024 };
+const LIST_OPTIONS = { timeoutMs: NFT_TIMEOUT_MS, outputBytesMax: 256 * 1024 * 1024 };
 
 interface DesiredTable {
   /** Commands that create the whole table, or replace it. */
@@ -14,16 +14,16 @@ interface DesiredTable {
 }
 
 /** Maintains an nftables table that other programs may remove or change, as Debian's nftables.service does at each reload. */
-export class KeptTable {
+export class ManagedNftTable {
   /** The table's family and name, such as `ip trimast`. */
   readonly id: string;
   readonly #network: NodeNetwork;
   readonly #ruleset: Ruleset;
-  readonly #serial = new Serial();
+  readonly #serial = new SerialQueue();
   #desired: DesiredTable | undefined;
   #isMissing = false;
   /** The ruleset's `foreignTransactions` when the table was last replaced or verified. */
-  #verifiedAt: number | undefined;
+  #verifiedForeignCount: number | undefined;
 
   constructor(network: NodeNetwork, id: string) {
     this.#network = network;
@@ -32,7 +32,7 @@ export class KeptTable {
   }
 
   /** Returns whether the desired rules are known to be missing from the kernel. */
-  get isAway(): boolean {
+  get isMissing(): boolean {
     return this.#isMissing;
   }
   /** `changes` is the difference from the previous call's table. Without it, or if the kernel rejects it, the table is replaced. */
@@ -58,16 +58,16 @@ export class KeptTable {
   async repair(): Promise<boolean> {
     if (this.#desired === undefined) return false;
     // Compare only after another program has changed the ruleset: with thousands of Services it takes seconds, and blocks their updates.
-    const foreign = await this.#ruleset.foreignTransactions();
-    if (foreign !== undefined && foreign === this.#verifiedAt && !this.#isMissing) return false;
-    const seen = await this.#serial.run(async () => this.#desired && { desired: this.#desired, listing: await this.#list() });
-    if (seen === undefined) return false;
-    const { desired, listing } = seen;
+    const foreignCount = await this.#ruleset.foreignTransactions();
+    if (foreignCount !== undefined && foreignCount === this.#verifiedForeignCount && !this.#isMissing) return false;
+    const snapshot = await this.#serial.run(async () => this.#desired && { desired: this.#desired, listing: await this.#list() });
+    if (snapshot === undefined) return false;
+    const { desired, listing } = snapshot;
     if (listing !== undefined && !this.#isMissing) {
       // This runs outside the queue, so that changes of Services need not wait for it.
       desired.listing ??= await this.#listInEmptyNetwork(desired);
       if (listing === desired.listing) {
-        this.#verifiedAt = foreign;
+        this.#verifiedForeignCount = foreignCount;
         return false;
       }
     }
@@ -79,19 +79,19 @@ export class KeptTable {
   }
 
   async #list(): Promise<string | undefined> {
-    const { exitCode, stdout } = await this.#network.try(["nft", `list table ${this.id}`], LISTING);
+    const { exitCode, stdout } = await this.#network.try(["nft", `list table ${this.id}`], LIST_OPTIONS);
     return exitCode === 0 ? normalizeListing(stdout) : undefined;
   }
   /** Computes the expected listing. nft prints rules differently than it reads them, and listing the real table could include a foreign change. */
   async #listInEmptyNetwork({ commands }: DesiredTable): Promise<string> {
     const command = ["unshare", "--net", "sh", "-c", 'nft -f - && nft "list table $0"', this.id];
-    return normalizeListing((await this.#network.run(command, { ...LISTING, input: commands() })).stdout);
+    return normalizeListing((await this.#network.run(command, { ...LIST_OPTIONS, input: commands() })).stdout);
   }
   async #replace({ commands }: DesiredTable): Promise<void> {
-    const foreign = await this.#ruleset.foreignTransactions();
+    const foreignCount = await this.#ruleset.foreignTransactions();
     try {
       await this.#ruleset.load(commands());
-      this.#verifiedAt = foreign;
+      this.#verifiedForeignCount = foreignCount;
       this.#isMissing = false;
     } catch (error) {
       this.#isMissing = true;
@@ -111,8 +111,8 @@ function normalizeListing(listing: string): string {
 }
 
 /** Repairs these tables until it is stopped. */
-export function keepTables(
-  tables: () => Iterable<KeptTable>,
+export function startRepairLoop(
+  tables: () => Iterable<ManagedNftTable>,
   { clock, log }: { readonly clock: Clock; readonly log?: Log },
 ): { stop(): void } {
   const failed = ({ message }: Error): void => log?.warn("cannot check or restore nftables rules", { why: message });

@@ -1,6 +1,6 @@
 import type { Socket } from "node:net";
 import type { HttpClientSession } from "../../lib/wire/http/index.js";
-import { LOOK_MS, PING_AFTER_LOOKS, SILENT_AFTER_LOOKS, UPLOAD_BYTES_PER_LOOK } from "./limits.js";
+import { CONNECTION_CHECK_MS, PING_AFTER_CHECKS, SILENT_AFTER_CHECKS, UPLOAD_BYTES_PER_CHECK } from "./limits.js";
 import type { ApiServers, Doubt } from "./servers.js";
 import { TransportError } from "./transport.js";
 
@@ -70,7 +70,7 @@ export class ConnectionMonitor {
   /** Called when a request was sent. */
   wake(): void {
     this.#running ??= {
-      timer: setInterval(() => this.#checkAll(), LOOK_MS).unref(),
+      timer: setInterval(() => this.#checkAll(), CONNECTION_CHECK_MS).unref(),
       observer: this.#options.servers.onChosen((chosen) => this.#closeAfterFailover(chosen)),
     };
   }
@@ -101,10 +101,10 @@ export class ConnectionMonitor {
       return;
     }
     state.silentChecks++;
-    if (state.silentChecks === PING_AFTER_LOOKS) connection?.ping(PING_PAYLOAD);
+    if (state.silentChecks === PING_AFTER_CHECKS) connection?.ping(PING_PAYLOAD);
     // The PING queues behind the data that was sent before it.
-    const uploadChecks = Math.floor((socket.bytesWritten - state.bytesWritten) / UPLOAD_BYTES_PER_LOOK);
-    state.isSilent = state.silentChecks >= (connection === undefined ? PING_AFTER_LOOKS : SILENT_AFTER_LOOKS + uploadChecks);
+    const uploadChecks = Math.floor((socket.bytesWritten - state.bytesWritten) / UPLOAD_BYTES_PER_CHECK);
+    state.isSilent = state.silentChecks >= (connection === undefined ? PING_AFTER_CHECKS : SILENT_AFTER_CHECKS + uploadChecks);
     if (state.isSilent) this.#options.doubt("silent");
   }
 

@@ -10,15 +10,15 @@ const BUNDLE_POSITION = /([\w-]{1,100}-[0-9A-Z]{8}\.js):(\d{1,7}):(\d{1,5})/y;
 /** A decoded map takes megabytes, so it may be collected between two errors. */
 const maps = new Map<string, WeakRef<SourceMap>>();
 
-function mapOf(file: string): SourceMap {
+function loadSourceMap(file: string): SourceMap {
   const map = maps.get(file)?.deref() ?? new SourceMap(JSON.parse(readFileSync(`${file}.map`, "utf8")));
   maps.set(file, new WeakRef(map));
   return map;
 }
 
-function sourcePositionOf(folder: string, [, part = "", line, column]: RegExpExecArray): string | undefined {
+function findSourcePosition(folder: string, [, bundleFile = "", line, column]: RegExpExecArray): string | undefined {
   try {
-    const entry = mapOf(join(folder, part)).findEntry(Number(line) - 1, Number(column) - 1);
+    const entry = loadSourceMap(join(folder, bundleFile)).findEntry(Number(line) - 1, Number(column) - 1);
     if (!("originalSource" in entry)) return undefined;
     return `${entry.originalSource.replace(/^(\.\.\/)+/, "")}:${entry.originalLine + 1}:${entry.originalColumn + 1}`;
   } catch {
@@ -28,14 +28,14 @@ function sourcePositionOf(folder: string, [, part = "", line, column]: RegExpExe
 }
 
 /** Replaces positions in the bundles of `folder` with source positions. Source maps are read only if the text has such a position. */
-export function withSourcePlaces(text: string, folder: string = import.meta.dirname): string {
+export function applySourceMaps(text: string, folder: string = import.meta.dirname): string {
   const prefix = join(folder, "/");
   if (!text.includes(prefix)) return text;
   const [first, ...frames] = text.split(prefix);
   const mapped = frames.map((frame) => {
     BUNDLE_POSITION.lastIndex = 0;
     const match = BUNDLE_POSITION.exec(frame);
-    const position = match === null ? undefined : sourcePositionOf(folder, match);
+    const position = match === null ? undefined : findSourcePosition(folder, match);
     return position === undefined ? prefix + frame : position + frame.slice(match?.[0].length);
   });
   return first + mapped.join("");

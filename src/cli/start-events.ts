@@ -1,4 +1,4 @@
-import { clusterKindOf } from "../cluster/directory/index.js";
+import { detectClusterKind } from "../cluster/directory/index.js";
 import { hasQuorum } from "../cluster/members/index.js";
 import { advise } from "../cluster/settings/index.js";
 import type { Report } from "../operations/base/index.js";
@@ -33,7 +33,7 @@ export const printStartEvents =
       case "startsDone": {
         const { view } = event;
         for (const line of quorumLines(out.style, view)) out.print(line);
-        const next = view.members.some((m) => m.state === "down") ? advise("mastersDown", clusterKindOf(dataDir)) : "trimast status";
+        const next = view.members.some((m) => m.state === "down") ? advise("mastersDown", detectClusterKind(dataDir)) : "trimast status";
         if (!hasQuorum(view.quorum)) out.print(inDirectory(`    next: ${next}`, dataDir));
       }
     }

@@ -1,7 +1,7 @@
 import type { Clock } from "./clock.js";
 
 /** After this long without a write, the process may have been suspended. Clients take longer than this to give up on a server. */
-const SILENCE_MS = 250;
+const IDLE_MS = 250;
 /** Node.js accepts one connection per turn of the event loop, so requests sent during a pause keep arriving for a while after it. */
 const BACKLOG_MS = 250;
 /** Node.js needs three turns of the event loop to read the EOF that follows a request and close the socket. This allows twice as many. */
@@ -12,7 +12,7 @@ const DISCONNECT_TURNS = 6;
  * sockets whose clients have long given up, and it reads each request before the disconnect that follows it. Such a create would bring
  * back an object that its client has meanwhile created and deleted on another server. A steady stream of writes is never delayed.
  */
-export class AfterSilence {
+export class IdleWriteDelay {
   readonly #clock: Pick<Clock, "monotonicMs" | "soon">;
   #lastWriteMs = Number.NEGATIVE_INFINITY;
   #backlogEndMs = Number.NEGATIVE_INFINITY;
@@ -27,7 +27,7 @@ export class AfterSilence {
   /** Call this before each write. If it returns true, pass the write to `defer` instead. */
   mustWait(): boolean {
     const nowMs = this.#clock.monotonicMs();
-    if (nowMs - this.#lastWriteMs >= SILENCE_MS) this.#backlogEndMs = nowMs + BACKLOG_MS;
+    if (nowMs - this.#lastWriteMs >= IDLE_MS) this.#backlogEndMs = nowMs + BACKLOG_MS;
     this.#lastWriteMs = nowMs;
     return nowMs < this.#backlogEndMs || this.#waiting.length > 0;
   }

@@ -2,14 +2,14 @@ import { type Bytes, latin1 } from "../../lib/base/index.js";
 import { unlessAborted } from "../../lib/host/index.js";
 import { OutcomeUnknown, StoreUnavailable } from "./errors.js";
 import { UPDATE_TURN_MS_MAX } from "./limits.js";
-import { Scope } from "./scope.js";
+import { AbortScope } from "./scope.js";
 import type { Session } from "./session.js";
 
 /**
  * Serializes the `update()` calls that one `trimast/kv` handle makes for the same key, because N concurrent ones would
  * take N² attempts. This is only an optimization: safety comes from compare-and-set.
  */
-export class UpdateTurns {
+export class UpdateQueues {
   readonly #session: Session;
   /** For each key, the functions that start its updates. The first one is running. */
   readonly #queues = new Map<string, Set<() => void>>();
@@ -33,7 +33,7 @@ export class UpdateTurns {
       if (first === undefined) this.#queues.delete(name);
       else first();
     };
-    const waiting = new Scope(signal, this.#session.closing);
+    const waiting = new AbortScope(signal, this.#session.closing);
     try {
       await unlessAborted(turn, waiting.signal);
       const timer = this.#session.clock.after(UPDATE_TURN_MS_MAX, leave);

@@ -2,7 +2,7 @@ import { join } from "node:path";
 import type { StartedCluster } from "../../cluster/inside/index.js";
 import type { History } from "../history.js";
 import { type ContainerOptions, LocalContainer } from "./container.js";
-import { type Account, targetPortOf, type Workload } from "./installed.js";
+import { type Account, findTargetPort, type Workload } from "./installed.js";
 import { PodTokens } from "./tokens.js";
 
 /**
@@ -10,7 +10,7 @@ import { PodTokens } from "./tokens.js";
  * place of the Deployment's pods. Each copy (replica) of it gets the pod's variables, volumes and tokens, and webhook
  * calls to the pod's Services are routed to it.
  */
-export class StandIn {
+export class PodEmulator {
   readonly tokens: PodTokens;
   readonly #workload: Workload;
   readonly #account: Account;
@@ -29,13 +29,13 @@ export class StandIn {
    * Returns the copy's container, and creates it on first use. A second copy gets a different pod name, because that
    * name is often its identity in leader election. Rejects if the pod could not start.
    */
-  async containerOf(copy: string, directory: string, asInPod: ContainerOptions["pod"]): Promise<LocalContainer> {
+  async ensureContainer(copy: string, directory: string, podAccess: ContainerOptions["pod"]): Promise<LocalContainer> {
     const existing = this.#containers.get(copy);
     if (existing !== undefined) return existing;
     const { pod } = this.#workload;
     const metadata = { ...pod.metadata, name: this.#containers.size === 0 ? pod.metadata.name : `${pod.metadata.name}-2` };
     const tokens = await this.tokens.issue(copy, this.#workload, this.#account);
-    const options = { present: this.#history.present, root: join(directory, copy), tokens, pod: asInPod };
+    const options = { clusterState: this.#history.currentState, root: join(directory, copy), tokens, pod: podAccess };
     const local = new LocalContainer({ ...this.#workload, pod: { ...pod, metadata } }, options);
     this.#containers.set(copy, local);
     return local;
@@ -46,7 +46,7 @@ export class StandIn {
     this.#revision = this.#history.revision;
     for (const container of this.#containers.values()) container.refresh();
   }
-  targetPortFor(service: Parameters<typeof targetPortOf>[2]): number | undefined {
-    return targetPortOf(this.#workload, this.#history.present, service);
+  targetPortFor(service: Parameters<typeof findTargetPort>[2]): number | undefined {
+    return findTargetPort(this.#workload, this.#history.currentState, service);
   }
 }
