@@ -163,15 +163,13 @@ export class FaultInterceptor implements Interceptor {
       this.#injector.record(subject, { kind: "write", outcome, changed: [], ...describeAttempt() });
       throw error;
     }
-    const changed = writes
-      .slice(-OBJECTS_PER_EVENT_MAX)
-      .map(
-        ({ key, revision, value }): Shown => ({
-          name: objectNameFromKey(exchange, key),
-          revision,
-          ...(value === undefined && { isGone: true }),
-        }),
-      );
+    const changed = writes.slice(-OBJECTS_PER_EVENT_MAX).map(
+      ({ key, revision, value }): Shown => ({
+        name: objectNameFromKey(exchange, key),
+        revision,
+        ...(value === undefined && { isGone: true }),
+      }),
+    );
     const lastValue = writes.at(-1)?.value;
     const holder = subject.resource === LEASES && lastValue !== undefined ? readLeaseHolder(exchange, lastValue) : undefined;
     const details = omitUndefined({
