@@ -100,7 +100,10 @@ export class ObjectStore {
     return this.#put(key, 0, value, more, parents);
   }
   update(key: string, from: number, value: Bytes, more: WriteOptions = {}): Promise<Written> {
-    return this.#put(key, from, value, more, []);
+    const update = this.#put(key, from, value, more, []);
+    // A Lease's update that the same Lease fences would wait for itself.
+    if (more.fence === undefined) this.#fences.observeUpdate(key, value, update);
+    return update;
   }
   async #put(key: string, from: number, value: Bytes, more: WriteOptions, parents: readonly Parent[]): Promise<Written> {
     const { encoded } = more;
@@ -159,7 +162,7 @@ export class ObjectStore {
       }
       const [now, ...others] = r.responses.map((response) => (response as RangeResult).kvs[0]).map((kv) => kv && stored(kv));
       const fenceNow = others[parents.length];
-      if (fence !== undefined) this.#fences.seen(fence, fenceNow);
+      if (fence !== undefined) this.#fences.check(fence, fenceNow);
       const changed = parents.find((parent, i) => parent.revision !== others[i]?.revision);
       if (changed !== undefined) parents = await Promise.all(parents.map((parent, i) => checkedAgain(parent, others[i])));
       if ((now?.revision ?? 0) !== from) return { kind: "lost", current: now };
