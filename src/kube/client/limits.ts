@@ -91,19 +91,10 @@ export const EVENTS_ALIKE_MAX = 10;
 export const EVENTS_ALIKE_MS = 600_000;
 /** Objects and messages remembered for counting: client-go's LRU. */
 export const EVENT_CACHE_ENTRIES = 4_096;
-/**
- * Events waiting to be written; more are dropped, because an event is never worth blocking for. client-go: 1000 on the way to its writers,
- * which start writes at once, without a limit.
- */
-export const EVENT_QUEUE_MAX = 40_000;
-/**
- * A busy component writes its events later. After this time, one event per check, as kube-scheduler, which sends at most 50 per second.
- * When EVENTS_HELD_MAX are waiting (about 40 MB), all are written at once. Ours.
- */
+/** A recorder drops new events while this many wait, because an event is never worth blocking for. Source: client-go's maxQueuedEvents. */
+export const EVENT_QUEUE_MAX = 1_000;
+/** A busy component writes its events later. After this time it writes one per check, which is kube-scheduler's rate of 50 per second. */
 export const EVENT_HELD_MS_MAX = 10_000;
-export const EVENTS_HELD_MAX = 30_000;
-/** Written events that stay at the head of the list before it is cut. */
-export const EVENTS_TAKEN_MAX = 1_024;
 /** How often a busy component is asked whether it still is. */
 export const EVENT_HELD_LOOK_MS = 20;
 /** After a burst of work, its objects still change for a while: the events are written when the component was idle for this long. */

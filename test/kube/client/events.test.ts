@@ -6,9 +6,9 @@ import {
   EVENT_CALM_MS,
   EVENT_HELD_LOOK_MS,
   EVENT_HELD_MS_MAX,
+  EVENT_QUEUE_MAX,
   EVENT_STOP_MS,
   EVENTS_FEW,
-  EVENTS_HELD_MAX,
 } from "../../../src/kube/client/limits.js";
 import { ManualClock, settle } from "./manual-clock.js";
 
@@ -80,15 +80,25 @@ describe("writing them", () => {
     expect(written).toHaveLength(EVENTS_FEW + 1);
   });
 
-  test("work without an end holds them up only for a while, and only so many", async () => {
+  test("work without an end holds them up only for a while", async () => {
     const { clock, writer, written } = begin();
     writer.offer("old", async () => void written.push("old"));
     await clock.advance(EVENT_HELD_MS_MAX + EVENT_HELD_LOOK_MS);
     expect(written).toEqual(["old"]);
-    for (let i = 0; i <= EVENTS_HELD_MAX; i++) writer.offer(`${i}`, async () => void written.push(`${i}`));
-    await settle();
-    expect(written.slice(0, 3)).toEqual(["old", "0", "1"]);
-    expect(written.length).toBeLessThan(10);
+  });
+
+  test("new events are dropped while the queue is full, and accepted again afterwards", async () => {
+    const { clock, writer, written, busy } = begin();
+    const offer = (name: string): boolean => writer.offer(name, async () => void written.push(name));
+    const names = Array.from({ length: EVENT_QUEUE_MAX }, (_, i) => `${i}`);
+    expect(names.every(offer)).toBe(true);
+    expect(offer("dropped")).toBe(false);
+    busy.now = false;
+    await clock.advance(EVENT_CALM_MS + EVENT_HELD_LOOK_MS);
+    await writer.flush();
+    expect(offer("later")).toBe(true);
+    await writer.flush();
+    expect(written).toEqual([...names, "later"]);
   });
 
   test("while the work goes on, those that waited for long go one at each look; after it one right after another", async () => {

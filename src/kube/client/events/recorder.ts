@@ -131,11 +131,13 @@ export class SeriesEventRecorder implements GroupEventRecorder {
     }
     const series: Series = { name: eventName(regarding, nowMs, random), firstMs: nowMs, lastMs: nowMs, writtenMs: nowMs, event: undefined };
     const event = this.#eventOf(e, regarding, series);
-    this.#series.set(key, series);
-    this.#expireLater();
-    this.#writer.offer(event.metadata.name, async () => {
+    const isQueued = this.#writer.offer(event.metadata.name, async () => {
       await this.#o.client.resource(RESOURCES.groupEvents, event.metadata.namespace).unread.create(event);
     });
+    // A dropped event starts no series, so its next occurrence is written as a new one.
+    if (!isQueued) return;
+    this.#series.set(key, series);
+    this.#expireLater();
   }
   #eventOf(e: Parameters<GroupEventRecorder["event"]>[0], regarding: ObjectReference, { name, firstMs }: Series): GroupEvent {
     const { component, host = "" } = this.#o;

@@ -9,8 +9,6 @@ import {
   EVENT_STOP_MS,
   EVENT_WRITES_MAX,
   EVENTS_FEW,
-  EVENTS_HELD_MAX,
-  EVENTS_TAKEN_MAX,
 } from "../limits.js";
 import { pause } from "../rest.js";
 
@@ -34,8 +32,6 @@ interface WriterOptions {
  */
 export class EventWriter {
   #queue: Queued[] = [];
-  /** Index of the first waiting event: removing it from a long list would move all others. */
-  #first = 0;
   /** Events that wait for a write with the same key, by key. */
   readonly #busy = new Map<string, Queued[]>();
   readonly #o: WriterOptions;
@@ -43,6 +39,8 @@ export class EventWriter {
   readonly #end = new AbortController();
   #isStopping = false;
   #waiting = 0;
+  /** Counts the events that were dropped since the queue was last empty. */
+  #dropped = 0;
   /** When the component was last busy. */
   #busyMs = Number.NEGATIVE_INFINITY;
   #look: Timer | undefined;
@@ -52,27 +50,32 @@ export class EventWriter {
   constructor(options: WriterOptions) {
     this.#o = options;
   }
-  offer(key: string, write: () => Promise<void>): void {
-    if (this.#isStopping || this.#waiting >= EVENT_QUEUE_MAX) return;
+  /** Returns false if the event was dropped. */
+  offer(key: string, write: () => Promise<void>): boolean {
+    if (this.#isStopping) return false;
+    if (this.#waiting >= EVENT_QUEUE_MAX) {
+      this.#dropped++;
+      return false;
+    }
     this.#queue.push({ key, write, sinceMs: this.#o.clock.monotonicMs() });
     this.#waiting++;
     this.#next();
+    return true;
   }
   #next(): void {
-    for (let next = this.#queue[this.#first]; next !== undefined; next = this.#queue[this.#first]) {
+    for (let next = this.#queue[0]; next !== undefined; next = this.#queue[0]) {
       if (this.#busy.size >= this.#atOnce(next)) break;
-      this.#forgetFirst();
+      this.#queue.shift();
       this.#isTurn = false;
       const before = this.#busy.get(next.key);
       if (before !== undefined) before.push(next);
       else void this.#all(next);
     }
+    if (this.#waiting === 0 && this.#dropped > 0) {
+      this.#o.log.warn("events were dropped: too many were queued", { count: this.#dropped });
+      this.#dropped = 0;
+    }
     if (this.#busy.size === 0) this.#idle();
-  }
-  #forgetFirst(): void {
-    if (++this.#first < EVENTS_TAKEN_MAX) return;
-    this.#queue = this.#queue.slice(this.#first);
-    this.#first = 0;
   }
   /**
    * A burst of work creates many events, whose writes would slow down the work itself. Events that waited long are written one after
@@ -84,7 +87,7 @@ export class EventWriter {
     const isAtWork = isBusy?.() === true;
     if (isAtWork) this.#busyMs = nowMs;
     const isCalm = this.#waiting <= EVENTS_FEW || nowMs - this.#busyMs >= EVENT_CALM_MS;
-    if (this.#isStopping || (!isAtWork && isCalm) || this.#waiting >= EVENTS_HELD_MAX) return EVENT_WRITES_MAX;
+    if (this.#isStopping || (!isAtWork && isCalm)) return EVENT_WRITES_MAX;
     if (nowMs - sinceMs >= EVENT_HELD_MS_MAX && (!isAtWork || this.#isTurn)) return 1;
     this.#isTurn = false;
     this.#look ??= clock.after(EVENT_HELD_LOOK_MS, () => {
@@ -137,7 +140,6 @@ export class EventWriter {
     this.#o.log.warn("events were not written", { count: this.#waiting + this.#busy.size });
     this.#end.abort();
     this.#queue = [];
-    this.#first = 0;
     this.#idle();
   }
   #idle(): void {
