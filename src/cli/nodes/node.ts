@@ -13,6 +13,7 @@ import { ok } from "../style.js";
 export interface NodeFlags {
   readonly hollow: string;
   readonly stages?: readonly string[];
+  readonly heartbeatFactor?: string;
   readonly dataDir?: string;
   readonly kubeconfig?: string;
   readonly first?: string;
@@ -25,8 +26,8 @@ export async function addNodes(flags: NodeFlags, out: Out): Promise<ExitCode> {
     throw new CliError("TE0002", `--hollow ${flags.hollow}: a number from 1 to ${CLUSTER_LIMITS.HOLLOW_NODES_MAX}`, {
       fix: "trimast node add --hollow 3",
     });
-  const stages = (flags.stages ?? []).map(stagesIn);
-  if (flags.kubeconfig !== undefined) return carryNodes({ kubeconfig: flags.kubeconfig, first: firstOf(flags), count, stages }, out);
+  const settings = { count, stages: (flags.stages ?? []).map(stagesIn), ...parseHeartbeatFactor(flags) };
+  if (flags.kubeconfig !== undefined) return carryNodes({ kubeconfig: flags.kubeconfig, first: firstOf(flags), ...settings }, out);
   if (flags.first !== undefined)
     throw new CliError("TE0002", "--first is for nodes of a cluster elsewhere: here they are numbered by themselves", {
       fix: "leave it out, or add --kubeconfig FILE",
@@ -36,7 +37,7 @@ export async function addNodes(flags: NodeFlags, out: Out): Promise<ExitCode> {
   if (file.spec.front === undefined || livingMasters(file).length === 0)
     throw new CliError("TE0001", `no API is served in ${dataDir}: nodes have nobody to register with`, { fix: fixFor("noApi") });
   const began = performance.now();
-  const group = addNodeGroup(dataDir, { count, stages });
+  const group = addNodeGroup(dataDir, settings);
   const nodes = startProcess({ dataDir, plan: nodesPlan(group), attached: false });
   try {
     await nodes.ready;
@@ -51,7 +52,7 @@ export async function addNodes(flags: NodeFlags, out: Out): Promise<ExitCode> {
   return EXIT.done;
 }
 
-interface JoinContext extends Pick<NodeGroup, "count" | "stages"> {
+interface JoinContext extends Omit<NodeGroup, "first"> {
   readonly kubeconfig: string;
   readonly first: number | undefined;
 }
@@ -76,6 +77,15 @@ function firstOf({ first }: NodeFlags): number | undefined {
   if (first === undefined) return undefined;
   if (/^[1-9]\d{0,8}$/.test(first)) return Number(first);
   throw new CliError("TE0002", `--first ${first}: the number of a node, from 1`, { fix: "leave it out: the first that is free" });
+}
+
+function parseHeartbeatFactor({ hollow, heartbeatFactor: text }: NodeFlags): Pick<NodeGroup, "heartbeatFactor"> {
+  if (text === undefined) return {};
+  const factor = Number(text);
+  if (/^\d+$/.test(text) && factor >= 1 && factor <= CLUSTER_LIMITS.HEARTBEAT_FACTOR_MAX) return { heartbeatFactor: factor };
+  throw new CliError("TE0002", `--heartbeat-factor ${text}: expected a whole number from 1 to ${CLUSTER_LIMITS.HEARTBEAT_FACTOR_MAX}`, {
+    fix: `trimast node add --hollow ${hollow} --heartbeat-factor 5`,
+  });
 }
 
 function stagesIn(file: string): StagesFile {

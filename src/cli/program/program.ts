@@ -192,6 +192,10 @@ function addNodes(program: Command, out: Out, done: Done): void {
   choosesCluster(node.command("add"))
     .requiredOption("--hollow <n>", "number of nodes; they share one process")
     .option("--stages <files...>", "what becomes of pods (kind: Stage), before the default: they run and are ready")
+    .option(
+      "--heartbeat-factor <n>",
+      "renew the nodes' Leases n times less often than a kubelet, and find them dead as much later (default: 1)",
+    )
     .option("--kubeconfig <file>", "kubeconfig of a cluster on other machines: the nodes stay in the foreground")
     .option("--first <n>", "with --kubeconfig: number of the first node (default: after the cluster's last)")
     .action(async (flags) => done(await (await import("../nodes/node.js")).addNodes(flags, out)));

@@ -16,6 +16,8 @@ export interface StagesFile {
 /** Nodes that were added to a running cluster. */
 export interface NodeGroup extends NodeRange {
   readonly stages: readonly StagesFile[];
+  /** The nodes' heartbeats are this many times slower than a kubelet's. It is absent if they keep a kubelet's pace. */
+  readonly heartbeatFactor?: number;
 }
 
 export const readStages = (file: string): StagesFile => ({ name: basename(file), text: readText(file), isStrict: true });

@@ -38,6 +38,8 @@ export const LAST_APIS_MS_MAX = 20_000;
 export const API_READY_MS_MAX = 2 * READY_TIMEOUT_MS;
 /** Hollow nodes of one process. */
 export const HOLLOW_NODES_MAX = 20_000;
+/** With this factor, hollow nodes renew their Leases every 10 minutes, and are found dead after 50. */
+export const HEARTBEAT_FACTOR_MAX = 60;
 /** Nodes that run containers on this machine. Each has a process of some 100 MB. */
 export const CONTAINER_NODES_MAX = 20;
 /** Hollow nodes that are not registered by then will not be soon: three take a second, a thousand two, on a machine of their own. */

@@ -35,8 +35,8 @@ export function nodeGroupsOf({ spec, addedNodes = [] }: Pick<ClusterFile, "spec"
 }
 
 /** Adds a group behind all others and remembers it: it starts with the cluster from now on. */
-export function addNodeGroup(dataDir: string, { count, stages }: Pick<NodeGroup, "count" | "stages">): NodeGroup {
-  let group: NodeGroup = { first: 1, count, stages };
+export function addNodeGroup(dataDir: string, settings: Omit<NodeGroup, "first">): NodeGroup {
+  let group: NodeGroup = { first: 1, ...settings };
   updateClusterFile(dataDir, (file) => {
     if (file === undefined) return undefined;
     group = { ...group, first: nextFirst([...nodeGroupsOf(file), ...livingNodes(file)]) };

@@ -66,6 +66,7 @@ export async function runNodes(args: NodesArguments, ready: () => void = () => {
     log,
     nodes: Array.from({ length: args.count }, (_, i) => hollowNode(`node-${args.first + i}`, args.first + i - 1)),
     stages,
+    heartbeatFactor: args.heartbeatFactor,
     version: KUBERNETES_VERSION,
     release: VERSION,
     port: endpoint?.port ?? 0,

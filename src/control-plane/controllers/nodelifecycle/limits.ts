@@ -12,6 +12,8 @@ export const GREET_MS_MAX = 30_000;
 /** A node is silent after this; a new one gets a little more. Source: --node-monitor-grace-period, --node-startup-grace-period. */
 export const GRACE_MS = 50_000;
 export const STARTUP_GRACE_MS = 60_000;
+/** A kubelet's Lease lasts this long. Source: its nodeLeaseDurationSeconds. */
+export const KUBELET_LEASE_SECONDS = 40;
 /** Source: --node-eviction-rate and its secondary, --unhealthy-zone-threshold, --large-cluster-size-threshold. */
 export const EVICTION: EvictionLimits = { perSecond: 0.1, secondaryPerSecond: 0.01, unhealthyShare: 0.55, largeZone: 50 };
 /** A deferred taint change is retried after this time. */

@@ -1,5 +1,6 @@
-import type { Condition, Node, Taint } from "../../../kube/api/index.js";
+import type { Condition, Lease, Node, Taint } from "../../../kube/api/index.js";
 import { lookupTable } from "../../../lib/base/index.js";
+import { KUBELET_LEASE_SECONDS } from "./limits.js";
 
 const HEALTH_CONDITIONS = ["Ready", "MemoryPressure", "DiskPressure", "PIDPressure"] as const;
 const NOT_READY = "node.kubernetes.io/not-ready";
@@ -146,4 +147,10 @@ export function evictionRate(zone: Zone, limits: EvictionLimits): number {
   if (zone.notReady > 2 && zone.notReady / zone.nodes >= limits.unhealthyShare)
     return zone.nodes > limits.largeZone ? limits.secondaryPerSecond : 0;
   return limits.perSecond;
+}
+
+/** A hollow node with slower heartbeats has a longer Lease, and its grace period grows with it. Kubernetes ignores a Lease's duration. */
+export function heartbeatFactor(node: Node, lease: Lease | undefined): number {
+  if (node.metadata.labels?.["trimast.dev/hollow"] !== "true") return 1;
+  return Math.max(1, (lease?.spec?.leaseDurationSeconds ?? 0) / KUBELET_LEASE_SECONDS);
 }

@@ -10,6 +10,7 @@ import { EVICTION, GRACE_MS, GREET_MS, GREET_MS_MAX, HELD_MS, MONITOR_MS, NODE_W
 import {
   countsForZone,
   evictionRate,
+  heartbeatFactor,
   labelPlan,
   type NodeChanges,
   nodePatch,
@@ -154,9 +155,9 @@ class NodeLifecycle implements RunningController {
   async #watchHeart(node: Node): Promise<boolean> {
     const { name } = node.metadata;
     const { clock } = this.#x;
-    const lease = this.#leases.lister.get(`${NODE_LEASES}/${name}`)?.spec?.renewTime ?? "";
+    const lease = this.#leases.lister.get(`${NODE_LEASES}/${name}`);
     const ready = conditionOf(node.status?.conditions, "Ready");
-    const sign = `${lease} ${ready === undefined ? "no status" : (ready.lastHeartbeatTime ?? "")}`;
+    const sign = `${lease?.spec?.renewTime ?? ""} ${ready === undefined ? "no status" : (ready.lastHeartbeatTime ?? "")}`;
     const before = this.#hearts.get(name);
     const now = clock.monotonicMs();
     if (before === undefined || before.sign !== sign) {
@@ -164,7 +165,7 @@ class NodeLifecycle implements RunningController {
       return false;
     }
     const grace = ready === undefined ? STARTUP_GRACE_MS : (this.#x.options.nodeMonitorGraceMs ?? GRACE_MS);
-    if (now - before.seenMs <= grace) return false;
+    if (now - before.seenMs <= grace * heartbeatFactor(node, lease)) return false;
     const conditions = silentConditions(node, timeText(clock.wallMs()));
     if (conditions === undefined) return false;
     await this.#client().unread.patch(name, "strategic", { status: { conditions } }, { subresource: "status" });

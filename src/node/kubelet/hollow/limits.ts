@@ -1,8 +1,8 @@
 /** A node's Lease is renewed this often and runs out after this long. Source: the kubelet's defaults. */
 export const LEASE_RENEW_MS = 10_000;
 export const LEASE_SECONDS = 40;
-/** Renewals that are due within this time are sent together: each by itself wakes all threads of all masters, and waits for its own sync. Ours. */
-export const RENEW_TOGETHER_MS = 100;
+/** Renewals that are due within this time are sent together: a single one wakes all threads of all masters, and needs a sync of its own. */
+export const RENEW_TOGETHER_MS = 1_000;
 /**
  * While many nodes join, the first Lease of each is delayed by this, plus up to one period. A node without a Lease counts as unreachable
  * after 50 s. Ours.

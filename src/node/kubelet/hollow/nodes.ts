@@ -37,6 +37,8 @@ export interface HollowOptions {
   readonly nodes: readonly HollowNodeSpec[];
   /** Before the default ones. */
   readonly stages?: readonly Stage[];
+  /** Heartbeats are this many times slower than a kubelet's. The default is 1. */
+  readonly heartbeatFactor?: number | undefined;
   readonly port?: number;
   /** Default: localhost, for masters of the same machine. */
   readonly host?: string;
@@ -65,6 +67,7 @@ interface Registered {
 export class HollowNodes {
   readonly #o: HollowOptions;
   readonly #stages: readonly Stage[];
+  readonly #heartbeatFactor: number;
   readonly #informers: InformerFactory;
   readonly #pods: WorkQueue;
   /** Those that are not registered yet, and those that are. */
@@ -82,6 +85,7 @@ export class HollowNodes {
   constructor(options: HollowOptions) {
     this.#o = options;
     this.#stages = [...(options.stages ?? []), ...DEFAULT_STAGES];
+    this.#heartbeatFactor = options.heartbeatFactor ?? 1;
     this.#specs = new Map(options.nodes.map((n) => [n.name, n]));
     const { client, clock, random, log } = options;
     this.#informers = new InformerFactory({ client, clock, random, log });
@@ -165,8 +169,10 @@ export class HollowNodes {
     const spec = this.#specs.get(name) as HollowNodeSpec;
     const known = this.#registered.get(name) as Registered;
     const now = this.#o.clock.monotonicMs();
-    const wasSilent = now - known.renewedMs > LEASE_SECONDS * 1_000 || this.#isMarked(name);
-    if (wasSilent || now - known.statusMs >= NODE_STATUS_MS) {
+    const factor = this.#heartbeatFactor;
+    const isFirst = known.lease === undefined;
+    const wasSilent = now - known.renewedMs > LEASE_SECONDS * 1_000 * factor || this.#isMarked(name);
+    if (wasSilent || now - known.statusMs >= NODE_STATUS_MS * factor) {
       // Another component may have marked it as not ready meanwhile.
       if (wasSilent) known.since = this.#facts().now;
       known.statusMs = now;
@@ -179,8 +185,10 @@ export class HollowNodes {
     }
     if (!(await this.#renew(name, known))) return;
     known.renewedMs = now;
-    // Spreads the renewals permanently over the period.
-    const delayMs = LEASE_RENEW_MS - this.#o.random.below(LEASE_RENEW_MS / 5);
+    // Jitter spreads the renewals over the period. First Leases are written at a kubelet's pace, so slower heartbeats need more at first.
+    const periodMs = LEASE_RENEW_MS * factor;
+    const jitterMs = isFirst ? Math.max(periodMs / 5, periodMs - LEASE_RENEW_MS) : periodMs / 5;
+    const delayMs = periodMs - this.#o.random.below(jitterMs);
     this.#nodes.addAfter(name, delayMs - ((this.#o.clock.monotonicMs() + delayMs) % RENEW_TOGETHER_MS));
   }
   /** The controller found it silent. Nodes are watched from the first renewal on: those that join have enough to do. */
@@ -204,7 +212,7 @@ export class HollowNodes {
     const { uid } = node.metadata;
     const nowMs = this.#o.clock.monotonicMs();
     // Nodes that joined together would all write their status in the same seconds, for good.
-    const statusMs = nowMs - this.#o.random.below(NODE_STATUS_MS / 2);
+    const statusMs = nowMs - this.#o.random.below((NODE_STATUS_MS * this.#heartbeatFactor) / 2);
     const entry: Registered = { uid, since: facts.now, statusMs, renewedMs: nowMs, lease: undefined };
     this.#registered.set(spec.name, entry);
     this.#taint.check(node);
@@ -213,7 +221,7 @@ export class HollowNodes {
   /** Renews the node's lease. Returns false if the node was deleted, and so must be stopped. */
   async #renew(name: string, known: Registered): Promise<boolean> {
     const leases = this.#o.client.resource<ApiObject>(RESOURCES.leases, "kube-node-lease").unread;
-    const lease = nodeLease(name, known.uid, microTimeText(this.#o.clock.wallMs()), LEASE_SECONDS);
+    const lease = nodeLease(name, known.uid, microTimeText(this.#o.clock.wallMs()), LEASE_SECONDS * this.#heartbeatFactor);
     if (known.lease !== undefined) {
       const renewed = await unlessGone(leases.patch(name, "merge", { spec: lease.spec }));
       if (renewed !== undefined) return true;

@@ -1,0 +1,44 @@
+import { expect, test } from "vitest";
+import { type Node, RESOURCES } from "../../../src/kube/api/index.js";
+import { present, seededRandom } from "../../../src/lib/base/index.js";
+import { SimClock } from "../../../src/lib/host/sim/index.js";
+import { HollowNodes, hollowNode } from "../../../src/node/kubelet/index.js";
+import { Masters } from "../masters.js";
+import { SILENT } from "../world.js";
+import { inWorld } from "./run.js";
+
+const FACTORS = { usual: 1, slow: 3 };
+
+test("slower heartbeats are rarer, and their node is found dead as much later", { timeout: 900_000 }, async () => {
+  const renewals = { usual: 0, slow: 0 };
+  const readiness: string[] = [];
+  const world = await inWorld({ seed: 1, members: 1 }, async (stage) => {
+    const master = present(stage.nodes[0], "a master");
+    await stage.world.start(master);
+    const masters = new Masters(stage, { hasLoops: true });
+    await masters.start(master);
+    const clock = new SimClock(stage.world.schedule);
+    for (const [i, name] of (["usual", "slow"] as const).entries()) {
+      const client = masters.client(clock, [master.name], ({ path }) => {
+        if (path.includes("/leases")) renewals[name]++;
+      });
+      const host = { clock, random: seededRandom(i), log: SILENT };
+      new HollowNodes({ ...host, client, nodes: [hollowNode(name, i)], version: "v1.36.0", heartbeatFactor: FACTORS[name] }).start();
+    }
+    const nodes = masters.client(master.clock, [master.name]).resource<Node>(RESOURCES.nodes);
+    const recordAfter = async (seconds: number): Promise<void> => {
+      await stage.sleep(seconds * 1_000);
+      const { items } = await nodes.list();
+      const isReady = ({ status }: Node) => status?.conditions?.some((c) => c.type === "Ready" && c.status === "True");
+      readiness.push(items.flatMap((node) => (isReady(node) ? [node.metadata.name] : [])).join(" "));
+    };
+    await recordAfter(90);
+    clock.die();
+    await recordAfter(65);
+    await recordAfter(100);
+  });
+  expect(world.violation).toBeUndefined();
+  expect(readiness).toEqual(["slow usual", "slow", ""]);
+  expect(renewals.usual).toBeGreaterThanOrEqual(9);
+  expect(renewals.slow).toBeLessThanOrEqual(5);
+});
