@@ -71,8 +71,14 @@ export async function startOurs(what: "whole" | "api"): Promise<ApiSystem> {
   return { server, token, metrics: `${api.stores[0]}/metrics`, startedMs, readyMs, stop: () => api.stop() };
 }
 
+export interface PeerSystem extends ApiSystem {
+  /** This token belongs to a member of system:masters, whose requests are never queued. */
+  readonly administratorToken: string;
+  readonly pids: readonly number[];
+}
+
 /** A kube-apiserver on three etcds: what it acknowledges is on two disks of three, as with us. */
-export async function startPeer(binary: string, etcdBinary: string): Promise<ApiSystem> {
+export async function startPeer(binary: string, etcdBinary: string): Promise<PeerSystem> {
   const directory = mkdtempSync(join(tmpdir(), "trimast-bench-api-"));
   const administrator = "administrator";
   const { privateKey } = generateKeyPairSync("rsa", { modulusLength: 2048 });
@@ -117,5 +123,6 @@ export async function startPeer(binary: string, etcdBinary: string): Promise<Api
   const readyMs = performance.now();
   // What every namespace has is made by a controller that does not run here.
   const token = await account((method, path, body) => call(side, method, path, body));
-  return { server: side.server, token, startedMs, readyMs, stop };
+  const pids = [child, ...etcd.members.map((member) => member.process)].flatMap((each) => each?.pid ?? []);
+  return { server: side.server, token, administratorToken: administrator, pids, startedMs, readyMs, stop };
 }

@@ -134,6 +134,7 @@ async function loaded(sides: Sides, options: BenchOptions, what: Load): Promise<
 
 const WATCHED = "/api/v1/namespaces/default/configmaps?watch=true&labelSelector=watched%3Dtrue";
 const CHANGES_A_SECOND = 50;
+const WARM_CHANGES = 1_000;
 const FANS = [
   { watchers: 200, connections: 20, objects: CHANGES_A_SECOND },
   { watchers: 1_000, connections: 50, objects: CHANGES_A_SECOND },
@@ -156,8 +157,8 @@ async function watchersOf(sides: Sides, options: BenchOptions): Promise<Row[]> {
     for (let n = 0; n < CHANGES_A_SECOND; n++) made(await call(side, "POST", MAPS, watchedMap(n)));
   for (const fan of options.keys < LISTED ? FANS_SHORT : FANS) {
     // Unmeasured: new clusters have rows of their own.
-    await alternate(sides, 1, (side) => fannedOut(side, fan, options.seconds));
-    const runs = await alternate(sides, options.pairs, (side) => fannedOut(side, fan, options.seconds));
+    await alternate(sides, 1, (side) => fannedOut(side, fan, Math.min(options.changes, WARM_CHANGES)));
+    const runs = await alternate(sides, options.pairs, (side) => fannedOut(side, fan, options.changes));
     const name = `${fan.watchers} watchers on ${fan.connections} connections${fan.objects === 1 ? ", one object" : ""}`;
     rows.push(
       ...timeRows(name, runs),
@@ -169,11 +170,10 @@ async function watchersOf(sides: Sides, options: BenchOptions): Promise<Row[]> {
   return rows;
 }
 
-async function fannedOut(side: ApiSystem, fan: (typeof FANS)[number], seconds: number): Promise<Heard & { readonly clientShare: number }> {
+async function fannedOut(side: ApiSystem, fan: (typeof FANS)[number], changes: number): Promise<Heard & { readonly clientShare: number }> {
   const { resourceVersion } = (
     JSON.parse(made(await call(side, "GET", `${MAPS}?limit=1`)).text) as { metadata: { resourceVersion: string } }
   ).metadata;
-  const changes = seconds * CHANGES_A_SECOND;
   const watchers = await openWatchers(side, `${WATCHED}&resourceVersion=${resourceVersion}`, { ...fan, changes });
   try {
     const usedBefore = process.cpuUsage();

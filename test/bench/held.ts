@@ -1,13 +1,14 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { RESOURCES } from "../../src/kube/api/index.js";
-import type { ApiObject, RestClient } from "../../src/kube/client/index.js";
+import type { ApiObject, Lease, RestClient } from "../../src/kube/client/index.js";
 import { TestApi } from "../kit/api.js";
 import { until } from "../kit/until.js";
 import { clientOf, isShort, mastersOf } from "./loops.js";
 import type { BenchOptions } from "./options.js";
 import { pollUntil } from "./systems.js";
 import { percentiles, type Row } from "./table.js";
+import { clusterPids, cpuSeconds, memoryMib } from "./usage.js";
 
 interface Size {
   readonly nodes: number;
@@ -25,7 +26,8 @@ const BACK_MS_MAX = 300_000;
 const LOOK_MS = 1_000;
 /** With more of them each would wait until this process has read what the others got. */
 const CLIENTS = 2;
-const MIB = 1024;
+/** All nodes have their first Lease, and their events are written, this long after they joined. */
+const JOIN_SETTLE_MS = 40_000;
 const NAMESPACE = "default";
 
 /** A large cluster that stands still: what its processes take together, and how long they make others wait. */
@@ -34,19 +36,23 @@ export async function heldBench(options: BenchOptions): Promise<Row[]> {
   const api = await TestApi.start(mastersOf(options), { loops: true });
   try {
     const client = clientOf(api);
-    await api.trimast("node", "add", "--hollow", String(size.nodes));
-    const from = performance.now();
+    await addNodes(api, size.nodes, options);
+    const pids = clusterPids(api.directory);
+    const [from, cpuBefore] = [performance.now(), cpuSeconds(pids)];
     await filled(client, size);
-    const took = performance.now() - from;
+    const [took, cpu] = [performance.now() - from, cpuSeconds(pids) - cpuBefore];
+    const takeovers = await countTakeovers(client);
     options.progress(`all are ready; settling for ${options.settleSeconds} s`);
     await pause(options.settleSeconds * 1_000);
-    const memory = megabytesOf(api);
+    const memory = memoryMib(pids);
     const waits = await asked(client, options.seconds * 1_000);
     const { back, survivor } = await killedLeader(api);
     const what = `${size.nodes} hollow nodes and ${size.deployments * size.replicas} pods`;
     const lower = { better: "lower", peer: [] } as const;
     return [
       { ...lower, name: `${what}: all are ready`, unit: "ms", ours: [took] },
+      { ...lower, name: "- CPU time until then", unit: "s", ours: [cpu] },
+      { ...lower, name: "- takeovers of the scheduler's and the controllers' Leases", unit: "", ours: [takeovers] },
       {
         ...lower,
         name: `- memory of ${isShort(options) ? "one master" : "three masters"} and the nodes' process`,
@@ -74,6 +80,35 @@ export async function heldBench(options: BenchOptions): Promise<Row[]> {
     await api.stop();
   }
 }
+
+export async function idleNodesBench(options: BenchOptions): Promise<Row[]> {
+  const api = await TestApi.start(mastersOf(options), { loops: true });
+  try {
+    await addNodes(api, options.nodes, options);
+    await pause(isShort(options) ? 0 : JOIN_SETTLE_MS);
+    const pids = clusterPids(api.directory);
+    const cpuBefore = cpuSeconds(pids);
+    await pause(options.idleSeconds * 1_000);
+    const cores = (cpuSeconds(pids) - cpuBefore) / options.idleSeconds;
+    const lower = { better: "lower", peer: [] } as const;
+    return [
+      { ...lower, name: `${options.nodes} idle hollow nodes, with their masters`, unit: "cores", ours: [cores] },
+      { ...lower, name: "- memory", unit: "MiB", ours: [memoryMib(pids)] },
+    ];
+  } finally {
+    await api.stop();
+  }
+}
+
+const addNodes = (api: TestApi, count: number, { heartbeatFactor }: BenchOptions): Promise<unknown> =>
+  api.trimast("node", "add", "--hollow", String(count), "--heartbeat-factor", String(heartbeatFactor));
+
+async function countTakeovers(client: RestClient): Promise<number> {
+  const leases = client.resource<Lease>(RESOURCES.leases, "kube-system");
+  const both = await Promise.all(["kube-scheduler", "kube-controller-manager"].map((name) => leases.get(name)));
+  return both.reduce((sum, { spec }) => sum + (spec?.leaseTransitions ?? 0), 0);
+}
+
 const pause = (ms: number): Promise<void> => new Promise((done) => setTimeout(done, ms));
 
 type Deployment = ApiObject & { readonly status?: { readonly readyReplicas?: number } };
@@ -122,14 +157,6 @@ async function killedLeader(api: TestApi) {
   const isReady = async (server: string): Promise<boolean> => (await api.requestAt(server, "GET", "/readyz", undefined, {})).code === 200;
   for (const server of api.servers) await until(`${server} is ready`, () => isReady(server), BACK_MS_MAX);
   return { back: performance.now() - from, survivor };
-}
-
-/** Proportional set sizes: pages of the program that several have in common are counted once. */
-function megabytesOf(api: TestApi): number {
-  const file = JSON.parse(readFileSync(join(api.directory, "cluster.json"), "utf8"));
-  const processes: readonly { readonly pid: number }[] = [...file.masters, ...file.nodes];
-  const kilobytes = processes.map(({ pid }) => Number(/^Pss:\s+(\d+) kB/m.exec(readFileSync(`/proc/${pid}/smaps_rollup`, "utf8"))?.[1]));
-  return kilobytes.reduce((sum, k) => sum + k, 0) / MIB;
 }
 
 /** What each kind of call took, while clients made them all in turn. */

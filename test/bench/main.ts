@@ -1,13 +1,15 @@
 import "../kit/home.js";
 
 import { cpus } from "node:os";
+import { join } from "node:path";
 import { parseArgs } from "node:util";
 import { BENCHES, runBench } from "./run.js";
 import { versionOf, whereIs } from "./systems.js";
 import { summarise, tableText } from "./table.js";
 
 const HELP = `npm run bench -- NAME [NAME...] [--pairs 5] [--seconds 4 | --requests N] [--kills 20] [--settle 60] [--idle 20] [--keys 1000000] [--watchers 10000]
-                     [--nodes 1000] [--peer PATH-OF-ETCD] [--api-peer PATH-OF-KUBE-APISERVER] [--node-peer KUBECONFIG] [--proxy-peer PATH-OF-KUBE-PROXY]
+                     [--changes 2000] [--nodes 1000] [--heartbeat-factor 1] [--peers FOLDER]
+                     [--peer PATH-OF-ETCD] [--api-peer PATH-OF-KUBE-APISERVER] [--node-peer KUBECONFIG] [--proxy-peer PATH-OF-KUBE-PROXY]
                      [--dns-peer PATH-OF-COREDNS] [--tls] [--grpc-server wire|grpc-js] [--json] [--short]
 
 ${Object.entries(BENCHES)
@@ -15,7 +17,8 @@ ${Object.entries(BENCHES)
   .join("\n")}
 
 Both systems are up at once, three members each, and are loaded in turn; the ratio is trimast over etcd, pair by pair, its median and its
-spread. h2load is in Debian's nghttp2-client, etcd in etcd-server.`;
+spread. h2load is in Debian's nghttp2-client, etcd in etcd-server. The folder of --peers has etcd, kube-apiserver,
+kube-controller-manager, kube-scheduler and kwok.`;
 
 const text = { type: "string" } as const;
 const flag = { type: "boolean" } as const;
@@ -31,6 +34,9 @@ const { values, positionals } = parseArgs({
     keys: text,
     watchers: text,
     nodes: text,
+    changes: text,
+    "heartbeat-factor": text,
+    peers: text,
     peer: text,
     "api-peer": text,
     "node-peer": text,
@@ -44,13 +50,14 @@ const { values, positionals } = parseArgs({
   },
 });
 const number = (value: string | undefined, usual: number, short: number): number => Number(value ?? (values.short ? short : usual));
+const findPeer = (name: string): string | undefined => (values.peers === undefined ? whereIs(name) : join(values.peers, name));
 
 async function main(): Promise<number> {
   if (values.help || positionals.length === 0) {
     process.stdout.write(`${HELP}\n`);
     return values.help ? 0 : 2;
   }
-  const peerBinary = values.peer ?? whereIs("etcd");
+  const peerBinary = values.peer ?? findPeer("etcd");
   if (peerBinary === undefined) process.stderr.write("etcd is not installed (Debian: etcd-server): measuring trimast alone\n");
   const h2load = whereIs("h2load") !== undefined;
   if (!h2load) process.stderr.write("h2load is not installed (Debian: nghttp2-client): puts and ranges cannot be measured\n");
@@ -65,8 +72,11 @@ async function main(): Promise<number> {
     keys: number(values.keys, 1_000_000, 2_000),
     watchers: number(values.watchers, 10_000, 50),
     nodes: number(values.nodes, 1_000, 3),
+    heartbeatFactor: number(values["heartbeat-factor"], 1, 2),
+    changes: number(values.changes, 2_000, 50),
+    peers: values.peers,
     peerBinary,
-    apiPeerBinary: values["api-peer"] ?? whereIs("kube-apiserver"),
+    apiPeerBinary: values["api-peer"] ?? findPeer("kube-apiserver"),
     nodePeer: values["node-peer"],
     proxyPeer: values["proxy-peer"],
     dnsPeer: values["dns-peer"],
@@ -81,6 +91,7 @@ async function main(): Promise<number> {
   for (const name of positionals) results.push({ bench: name, rows: (await runBench(name, options)).map(summarise) });
   const peers: Readonly<Record<string, readonly [string, string]>> = {
     api: ["kube", "kube-apiserver"],
+    rollout: ["kube", "Kubernetes with kwok"],
     containers: ["kubelet", "kubelet"],
     dashboard: ["no page", "itself without a page"],
     services: ["kube-proxy", "kube-proxy"],

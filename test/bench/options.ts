@@ -16,6 +16,12 @@ export interface BenchOptions {
   readonly watchers: number;
   /** Of the large cluster that stands still. */
   readonly nodes: number;
+  /** Slows the heartbeats of that cluster's nodes. */
+  readonly heartbeatFactor: number;
+  /** A folder with etcd, kube-apiserver, kube-controller-manager, kube-scheduler and kwok. */
+  readonly peers: string | undefined;
+  /** Watchers are measured over this many changes in each run. */
+  readonly changes: number;
   readonly peerBinary: string | undefined;
   /** A kube-apiserver, which runs on three members of the peer. */
   readonly apiPeerBinary: string | undefined;

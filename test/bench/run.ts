@@ -2,13 +2,14 @@ import { apiBench } from "./api.js";
 import { containersBench } from "./containers.js";
 import { failover } from "./failover.js";
 import { ingressBench } from "./front.js";
-import { heldBench } from "./held.js";
+import { heldBench, idleNodesBench } from "./held.js";
 import { largeRangeBench } from "./large-range.js";
 import { hollowBench, schedulerBench } from "./loops.js";
 import { namesBench } from "./names.js";
 import type { BenchOptions, Field } from "./options.js";
 import { idle, memory, million, startup } from "./processes.js";
 import { reloadBench } from "./reload.js";
+import { rolloutBench } from "./rollout.js";
 import { servicesBench } from "./services.js";
 import { lease, watch } from "./streams.js";
 import { startEtcd, startTrimast } from "./systems.js";
@@ -56,6 +57,8 @@ export const BENCHES: Readonly<Record<string, Bench>> = {
   ingress: { what: "requests through an Ingress", needsH2load: true, own: ingressBench },
   names: { what: "names of services (dnsperf)", needsH2load: false, own: namesBench },
   services: { what: "many services on one machine", needsH2load: false, own: servicesBench },
+  rollout: { what: "10,000 pods become ready on 333 nodes", needsH2load: false, own: rolloutBench },
+  "idle-nodes": { what: "CPU time of hollow nodes that only send heartbeats", needsH2load: false, own: idleNodesBench },
   held: { what: "30,000 pods on 1,000 nodes: memory, and how long others wait", needsH2load: false, own: heldBench },
   reload: { what: "a master with many pods: its restart, and lists with selectors", needsH2load: false, own: reloadBench },
 };

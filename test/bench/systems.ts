@@ -10,6 +10,7 @@ import { TestCa } from "../kit/certificates.js";
 import { type ClusterTls, TestCluster } from "../kit/masters.js";
 import { freePorts } from "../kit/ports.js";
 import { until } from "../kit/until.js";
+import { cpuSeconds } from "./usage.js";
 
 /** History is kept by both while they are measured: neither may run into its quota. */
 const QUOTA_BYTES = 8 * 1024 ** 3;
@@ -222,11 +223,4 @@ export function residentBytes(m: Member): number {
   return Number(line?.[1] ?? Number.NaN) * 1024;
 }
 /** Processor time used so far, in seconds. */
-export function processorSeconds(m: Member): number {
-  const fields = readFileSync(`/proc/${m.process?.pid}/stat`, "utf8")
-    .replace(/^.*\) /s, "")
-    .split(" ");
-  return (Number(fields[11]) + Number(fields[12])) / CLOCK_TICKS;
-}
-/** USER_HZ: 100 on every Linux that Node runs on. */
-const CLOCK_TICKS = 100;
+export const processorSeconds = (m: Member): number => cpuSeconds([m.process?.pid ?? 0]);
