@@ -2,7 +2,7 @@ export { clientEnvironment } from "./client-environment.js";
 export type { ContainerNode, NodeView } from "./container-nodes.js";
 export { containerNodeNames, containerNodes, NODES_FOLDER, viewOfNode } from "./container-nodes.js";
 export { DASHBOARD_URL, dashboardLink } from "./dashboard.js";
-export { type Links, linksOf, mastersDown } from "./links.js";
+export { connectedMajority, type Links, linksOf, mastersDown } from "./links.js";
 export { NODE_ANNOTATIONS, WORKER_VARIABLE } from "./node-reports.js";
 export { addNodeGroup, forgetNodeGroups, type NodesArguments, nodeGroupsOf, nodesPlan } from "./nodes.js";
 export { keepOwnLogShort } from "./own-log.js";

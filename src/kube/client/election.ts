@@ -3,7 +3,15 @@ import type { Clock, Log } from "../../lib/host/index.js";
 import type { ApiObject } from "../api/index.js";
 import { RESOURCES } from "../api/index.js";
 import { isAlreadyExists, isConflict, isNotFound } from "./errors.js";
-import { LEASE_MS, LEASE_RENEWALS, LEASE_STRETCH_MAX, RENEW_DEADLINE_MS, RETRY_JITTER, RETRY_PERIOD_MS } from "./limits.js";
+import {
+  LEASE_MS,
+  LEASE_RENEWALS,
+  LEASE_STRETCH_MAX,
+  LIVE_HOLDER_DEADLINES,
+  RENEW_DEADLINE_MS,
+  RETRY_JITTER,
+  RETRY_PERIOD_MS,
+} from "./limits.js";
 import type { ResourceClient } from "./resource-client.js";
 import { type Fence, pause, type RestClient } from "./rest.js";
 import { microTimeText } from "./times.js";
@@ -34,6 +42,12 @@ export interface ElectionOptions {
    * writes.
    */
   readonly isGone?: (identity: string) => boolean;
+  /**
+   * Returns whether the process with that identity, which may be this one, is known to run. Its late renewals then mean overload, which a
+   * takeover would only add to: standbys wait four times as long for it, and it keeps leading three times as long. Use this only if all
+   * of the holder's writes are fenced.
+   */
+  readonly isAlive?: (identity: string) => boolean;
   /** While this returns true, the candidate neither leads nor campaigns. Call `nudge` when the result changes. */
   readonly isUnfit?: () => boolean;
   /**
@@ -146,7 +160,8 @@ export class LeaseElection {
     if (hasFailed && !this.#stop.signal.aborted) await pause(clock, yieldMs, this.#stop.signal);
   }
   #deadlineMs(): number {
-    return (this.#o.renewDeadlineMs ?? RENEW_DEADLINE_MS) * this.#stretch;
+    const { renewDeadlineMs = RENEW_DEADLINE_MS, isAlive, identity } = this.#o;
+    return renewDeadlineMs * Math.max(this.#stretch, isAlive?.(identity) ? LIVE_HOLDER_DEADLINES : 1);
   }
   /**
    * Masters with more to do than they can would take the loops from each other, and to begin them is the most work of all. So a holder whose renewals
@@ -229,8 +244,11 @@ export class LeaseElection {
     return holder !== "" && holder !== this.#o.identity && !this.#isOver(lease);
   }
   #isOver(lease: Lease): boolean {
-    if (this.#o.isGone?.(lease.spec?.holderIdentity ?? "") === true) return true;
-    return this.#o.clock.monotonicMs() - (this.#seen?.atMs ?? 0) > (lease.spec?.leaseDurationSeconds ?? 0) * 1_000;
+    const { isGone, isAlive, clock, leaseMs = LEASE_MS } = this.#o;
+    const { holderIdentity = "", leaseDurationSeconds = 0 } = lease.spec ?? {};
+    if (isGone?.(holderIdentity) === true) return true;
+    const patienceMs = Math.max(leaseDurationSeconds * 1_000, isAlive?.(holderIdentity) ? leaseMs * LEASE_STRETCH_MAX : 0);
+    return clock.monotonicMs() - (this.#seen?.atMs ?? 0) > patienceMs;
   }
   #see(lease: Lease): Lease {
     this.#seen = { version: lease.metadata.resourceVersion, atMs: this.#o.clock.monotonicMs(), lease };

@@ -80,6 +80,11 @@ export const RETRY_PERIOD_MS = 2_000;
 /** A Lease lasts at least so many times as long as its renewal took lately, up to so many times its usual length. Ours. */
 export const LEASE_RENEWALS = 5;
 export const LEASE_STRETCH_MAX = 4;
+/**
+ * A holder that is known to run stops leading after this many renew deadlines. That must be well within a node's grace period, or the node
+ * controller would take a store that accepts no writes for silent nodes.
+ */
+export const LIVE_HOLDER_DEADLINES = 3;
 /** Tries are spread by up to this share of the period. */
 export const RETRY_JITTER = 1.2;
 

@@ -58,7 +58,7 @@ interface LoopContext {
   readonly random: Host["random"];
   readonly identity: string;
   readonly metrics: LoopMetrics;
-  readonly election: LoopsOptions["election"] & { readonly isGone: (identity: string) => boolean; readonly isUnfit: () => boolean };
+  readonly election: LoopsOptions["election"] & Required<Pick<ElectionOptions, "isGone" | "isAlive" | "isUnfit">>;
   /** A client that enters this master's apiserver as the given user. */
   client(identity: LoopbackUser, userAgent: string): RestClient;
 }
@@ -124,7 +124,8 @@ export function startLoops(options: LoopsOptions): RunningLoops {
     new RestClient({ transport: loopbackTransport({ handle: through, identity }), clock: host.clock, userAgent, metrics: metrics.client });
   let isAside = false;
   const isUnfit = (): boolean => isAside || links.isLearner?.() === true;
-  const election = { ...options.election, isGone: (identity: string) => links.isDown(identity), isUnfit };
+  const isAlive = (identity: string): boolean => links.connectedMajority?.().includes(identity) === true;
+  const election = { ...options.election, isGone: (identity: string) => links.isDown(identity), isAlive, isUnfit };
   const common = { clock: host.clock, log: host.log, identity: name, election, metrics };
   const running = loops.map((loop) => STARTS[loop]({ ...common, options, client, random: host.random.fork(loop) }));
   if (options.addons !== undefined) {

@@ -2,7 +2,7 @@
 import { expect, test } from "vitest";
 import { RESOURCES } from "../../../src/kube/api/index.js";
 import { type ApiObject, type Lease, LeaseElection } from "../../../src/kube/client/index.js";
-import { present, type Random, seededRandom, utf8, utf8Text } from "../../../src/lib/base/index.js";
+import { assertDefined, type Random, seededRandom, utf8, utf8Text } from "../../../src/lib/base/index.js";
 import { prefixEnd } from "../../../src/store/etcd/api/index.js";
 import { seedsFrom } from "../../kit/seeds.js";
 import { violation } from "../../kit/violation.js";
@@ -59,7 +59,7 @@ function campaign(stage: Stage, masters: Masters, node: Node, random: Random, { 
 
 /** Counts the fenced transactions that the store refuses, and plants the bug. */
 function interceptFencedWrites(node: Node, { ignoresFence }: Story, onRefused: () => void): void {
-  const api = present(node.api, "an API");
+  const api = assertDefined(node.api, "an API");
   const txn = api.txn.bind(api);
   api.txn = async (context, request) => {
     const [own] = request.compare;
@@ -86,7 +86,7 @@ async function readHistory(stage: Stage) {
       if (JSON.parse(value).metadata.annotations.acquisition !== holder) history.stale.push(key);
     }
   };
-  const stream = present(stage.leader?.api, "a leader").watch(
+  const stream = assertDefined(stage.leader?.api, "a leader").watch(
     {},
     { deliver: ({ events }) => void events.map(({ kv }) => record(utf8Text(kv.key), utf8Text(kv.value))), closed: () => {} },
   );
@@ -103,7 +103,7 @@ async function play(story: Story) {
   let history: Awaited<ReturnType<typeof readHistory>> | undefined;
   const world = await inWorld({ seed: story.seed, members: 3 }, async (stage) => {
     const { nodes } = stage;
-    if (story.isMixed) pick(random, nodes).release = present(earlierRelease(LAST_VERSION), "the last release");
+    if (story.isMixed) pick(random, nodes).release = assertDefined(earlierRelease(LAST_VERSION), "the last release");
     for (const node of nodes) void stage.world.start(node);
     await stage.waitFor(60_000, () => stage.leader !== undefined && nodes.every(({ api }) => api !== undefined));
     const masters = new Masters(stage, { hasLoops: false });
@@ -121,7 +121,7 @@ async function play(story: Story) {
     history = await readHistory(stage);
   });
   expect(world.violation).toBeUndefined();
-  return { ...present(history, "a history"), refused };
+  return { ...assertDefined(history, "a history"), refused };
 }
 
 test("renewals fail no fenced write", REAL, async () => {

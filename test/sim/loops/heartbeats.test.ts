@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { type Node, RESOURCES } from "../../../src/kube/api/index.js";
-import { present, seededRandom } from "../../../src/lib/base/index.js";
+import { assertDefined, seededRandom } from "../../../src/lib/base/index.js";
 import { SimClock } from "../../../src/lib/host/sim/index.js";
 import { HollowNodes, hollowNode } from "../../../src/node/kubelet/index.js";
 import { Masters } from "../masters.js";
@@ -13,7 +13,7 @@ test("slower heartbeats are rarer, and their node is found dead as much later", 
   const renewals = { usual: 0, slow: 0 };
   const readiness: string[] = [];
   const world = await inWorld({ seed: 1, members: 1 }, async (stage) => {
-    const master = present(stage.nodes[0], "a master");
+    const master = assertDefined(stage.nodes[0], "a master");
     await stage.world.start(master);
     const masters = new Masters(stage, { hasLoops: true });
     await masters.start(master);

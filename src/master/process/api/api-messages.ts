@@ -36,6 +36,8 @@ export interface ApiArguments extends Pick<MasterArguments, "name" | "frontFd" |
 export interface LinkState {
   /** The names of the masters to which there is no peer connection. */
   readonly down: readonly string[];
+  /** Masters to which a link is up, and this one, if they are a majority. */
+  readonly connected: readonly string[];
   readonly isLearner: boolean;
 }
 

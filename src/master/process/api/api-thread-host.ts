@@ -1,6 +1,6 @@
 import { totalmem } from "node:os";
 import { MessageChannel, type MessagePort, Worker } from "node:worker_threads";
-import { bundled, mastersDown } from "../../../cluster/processes/index.js";
+import { bundled, connectedMajority, mastersDown } from "../../../cluster/processes/index.js";
 import type { InjectorAnswer } from "../../../faults/injector/index.js";
 import type { FaultView } from "../../../faults/table/index.js";
 import type { Log } from "../../../lib/host/index.js";
@@ -119,7 +119,11 @@ export function startApiThread({ args, log, onLoaded, onFatal }: ApiThreadOption
   };
 }
 
-const readLinkState = (member: StoreMember): LinkState => ({ down: mastersDown(member), isLearner: member.isLearner });
+const readLinkState = (member: StoreMember): LinkState => ({
+  down: mastersDown(member),
+  connected: connectedMajority(member),
+  isLearner: member.isLearner,
+});
 
 /** Reports the member's health now, and each change of its health, links and role from now on. */
 function forwardMemberState(member: StoreMember, sendCommand: (message: ApiThreadCommand) => void): readonly { stop(): void }[] {

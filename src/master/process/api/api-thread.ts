@@ -45,27 +45,27 @@ function forwardedLog(context: LogFields = {}): Log {
 
 /** The links of the store's member, as its thread last reported them. */
 class MirroredLinks implements Links {
-  #down: readonly string[];
-  #isLearner: boolean;
+  #state: LinkState;
   readonly #lost = new Set<() => void>();
 
-  constructor({ down, isLearner }: LinkState) {
-    this.#down = down;
-    this.#isLearner = isLearner;
+  constructor(state: LinkState) {
+    this.#state = state;
   }
   isLearner(): boolean {
-    return this.#isLearner;
+    return this.#state.isLearner;
   }
   isDown(master: string): boolean {
-    return this.#down.includes(master);
+    return this.#state.down.includes(master);
+  }
+  connectedMajority(): readonly string[] {
+    return this.#state.connected;
   }
   onLost(run: () => void): { stop(): void } {
     this.#lost.add(run);
     return { stop: () => this.#lost.delete(run) };
   }
-  changed({ down, isLearner, lost }: Extract<ApiThreadCommand, { readonly kind: "links" }>): void {
-    this.#down = down;
-    this.#isLearner = isLearner;
+  changed({ lost, ...state }: Extract<ApiThreadCommand, { readonly kind: "links" }>): void {
+    this.#state = state;
     if (lost) for (const run of this.#lost) run();
   }
 }

@@ -1,0 +1,73 @@
+// Masters that are all slow keep their roles, because moving clients or controllers between them would only add work.
+import { expect, test } from "vitest";
+import { RESOURCES } from "../../../src/kube/api/index.js";
+import type { Lease } from "../../../src/kube/client/index.js";
+import { assertDefined } from "../../../src/lib/base/index.js";
+import { type Handle, Masters } from "../masters.js";
+import type { Stage } from "../stage.js";
+import type { Node } from "../world.js";
+import { inWorld } from "./run.js";
+
+const REAL = { timeout: 900_000 };
+const SETTLE_MS = 8_000;
+
+/** A master's scheduler and controllers get no response for this long, as when its API thread has a backlog. */
+type Stall = (node: Node, ms: number) => void;
+
+async function play(seed: number, overload: (stage: Stage, stall: Stall) => Promise<void>) {
+  const outcome = { takeovers: -1, steppedAside: 0 };
+  const world = await inWorld({ seed, members: 3 }, async (stage) => {
+    const { world, nodes } = stage;
+    const stalledUntilMs = new Map<Node, number>();
+    const loopsDoor =
+      (handle: Handle, node: Node): Handle =>
+      async (request) => {
+        const waitMs = (stalledUntilMs.get(node) ?? 0) - world.nowMs;
+        if (waitMs > 0) await stage.sleep(waitMs);
+        return handle(request);
+      };
+    const masters = new Masters(stage, { hasLoops: true, loopsDoor, steppedAside: () => outcome.steppedAside++ });
+    await Promise.all(nodes.map((node) => world.start(node).then(() => masters.start(node))));
+    await stage.sleep(SETTLE_MS);
+    const first = assertDefined(nodes[0], "a master");
+    const leases = masters.client(first.clock, [first.name]).resource<Lease>(RESOURCES.leases, "kube-system");
+    const read = () => Promise.all(["kube-controller-manager", "kube-scheduler"].map((name) => leases.get(name)));
+    const holders = (await read()).map(({ spec }) => spec?.holderIdentity);
+    await overload(stage, (node, ms) => holders.includes(node.name) && stalledUntilMs.set(node, world.nowMs + ms));
+    await stage.sleep(SETTLE_MS);
+    outcome.takeovers = (await read()).reduce((sum, { spec }) => sum + (spec?.leaseTransitions ?? 0), 0);
+  });
+  expect(world.violation).toBeUndefined();
+  if (process.env.V) console.log(world.trace.filter((l) => /aside/.test(l)).join("\n"));
+  return outcome;
+}
+
+const stallHolders = (ms: number) => async (stage: Stage, stall: Stall) => {
+  for (const node of stage.nodes) stall(node, ms);
+  await stage.sleep(ms);
+};
+
+test("a holder that cannot renew for longer than its Lease lasts keeps it", REAL, async () => {
+  expect(await play(2, stallHolders(25_000))).toEqual({ takeovers: 0, steppedAside: 0 });
+});
+
+test("a holder that stays stuck is replaced, although its process runs", REAL, async () => {
+  expect((await play(2, stallHolders(70_000))).takeovers).toBeGreaterThan(0);
+});
+
+test.each([600, 900, 1_200, 1_800, 2_500])("no master steps aside while all disks need about %i ms for a sync", REAL, async (syncMs) => {
+  const outcome = await play(1, async (stage) => {
+    const random = stage.world.random.fork("overload");
+    const put = (node: Node) =>
+      stage.ask(node, (api) => api.put({}, { kind: "put", key: Buffer.from("k"), value: Buffer.from("v"), lease: 0n } as never));
+    for (let i = 0; i < 100; i++) {
+      for (const node of stage.nodes) {
+        node.latency.slow(syncMs * 0.75 + random.below(syncMs / 2));
+        void put(node);
+      }
+      await stage.sleep(250);
+    }
+    for (const node of stage.nodes) node.latency.heal();
+  });
+  expect(outcome).toEqual({ takeovers: 0, steppedAside: 0 });
+});
