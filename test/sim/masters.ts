@@ -78,6 +78,7 @@ export class Masters {
       caPem: keys.ca,
       advertise: ADVERTISED,
       isSick: () => member.health.sickness !== undefined,
+      isSlow: () => member.health.isSlow,
       tls: { key: "", cert: "", ca: keys.ca },
       listen: [],
     });
@@ -99,8 +100,8 @@ export class Masters {
     new StepAside({
       health: member.health,
       host,
-      probeOtherMasters: async () => {
-        const found = await this.#findReady(others);
+      probeOtherMasters: async (path) => {
+        const found = await this.#findReady(others, path);
         ready = found.ready;
         return ready !== undefined ? "ready" : found.silent.length > 0 ? "unknown" : "none";
       },
@@ -201,7 +202,7 @@ export class Masters {
     };
   }
 
-  async #findReady(names: readonly string[]) {
+  async #findReady(names: readonly string[], path = READYZ.path) {
     const found = { ready: undefined as string | undefined, unready: [] as string[], silent: [...names] };
     for (const name of names) {
       const answered = (status?: number): void => {
@@ -212,7 +213,7 @@ export class Masters {
       const connection = this.#connect(name, undefined, () => {});
       if (connection === undefined) answered();
       else
-        connection.request(READYZ).then(
+        connection.request({ ...READYZ, path }).then(
           ({ status }) => answered(status),
           () => {},
         );

@@ -9,6 +9,8 @@ export interface HealthFacts {
   isStopping(): boolean;
   /** Returns whether the store member in this process knows that it cannot serve. */
   readonly isSick?: (() => boolean) | undefined;
+  /** Returns whether that member was slow recently. */
+  readonly isSlow?: (() => boolean) | undefined;
   /** The store answers, and in time. */
   storeAnswers(): Promise<boolean>;
   /** The KMS plugins are well. Absent: there are none. */
@@ -102,6 +104,8 @@ export function healthPaths(facts: HealthFacts): PathHandler {
     const [root, ...rest] = info.path.slice(1).split("/");
     if (!isRoot(root)) return undefined;
     const name = rest.join("/");
+    // A sick master adds this parameter, so that it does not leave its clients to one that is nearly as slow.
+    if (info.query.has("unlessSlow") && facts.isSlow?.()) return failed("the store was slow recently");
     if (name === "") return health(root, facts, info);
     const one = healthChecks(root, facts).find((c) => c.name === name);
     if (!one) return textResponse(404, "404 page not found\n");

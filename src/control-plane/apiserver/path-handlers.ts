@@ -27,6 +27,7 @@ interface PathFacts {
   isReady(): boolean;
   isStopping(): boolean;
   readonly isSick?: (() => boolean) | undefined;
+  readonly isSlow?: (() => boolean) | undefined;
   readonly keysAreThere: (() => Promise<boolean>) | undefined;
 }
 
@@ -49,8 +50,8 @@ export function pathHandlers(facts: PathFacts): readonly PathHandler[] {
     ...processFamilies(clock.wallMs()),
     ...facts.measured(),
   ];
-  const { isReady, isStopping, isSick, keysAreThere } = facts;
-  const health = { isReady, isStopping, isSick, storeAnswers: () => answers(store, clock), keysAreThere };
+  const { isReady, isStopping, isSick, isSlow, keysAreThere } = facts;
+  const health = { isReady, isStopping, isSick, isSlow, storeAnswers: () => answers(store, clock), keysAreThere };
   return [
     healthPaths(health),
     healthMetrics(health),

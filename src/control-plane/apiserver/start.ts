@@ -117,6 +117,8 @@ export interface ApiServerOptions extends Omit<BootstrapFacts, "trust">, Authent
   readonly identity?: ApiServerIdentity;
   /** The server is not ready while this returns true. It is absent if the store is remote. */
   readonly isSick?: (() => boolean) | undefined;
+  /** Returns whether the store member in this process was slow recently. */
+  readonly isSlow?: (() => boolean) | undefined;
   /** Injects faults that are aimed at clients. Without it, no such fault can be set. */
   readonly injector?: Injector | undefined;
 }
@@ -271,8 +273,9 @@ function observing(options: ApiServerOptions, table: ResourceTable, cacher: Cach
   return { requests, recent: () => recent.read(), observers, fairness, tracer };
 }
 
-const healthOf = ({ isSick }: ApiServerOptions, life: Life, encryption: Encryption | undefined) => ({
+const healthOf = ({ isSick, isSlow }: ApiServerOptions, life: Life, encryption: Encryption | undefined) => ({
   isSick,
+  isSlow,
   isReady: () => life.isReady,
   isStopping: () => life.isStopping,
   keysAreThere: encryption && (() => encryption.isWell()),

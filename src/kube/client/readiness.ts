@@ -20,7 +20,7 @@ export interface Readiness {
  * While any server is silent, the unready ones are polled again: the silent one may be a leader that lost power, and the others are
  * electing.
  */
-export async function findReady(servers: readonly string[], access: Omit<HttpsOptions, "server">): Promise<Readiness> {
+export async function findReady(servers: readonly string[], access: Omit<HttpsOptions, "server">, path = "/readyz"): Promise<Readiness> {
   const done = new AbortController();
   const timer = setTimeout(() => done.abort(), READY_MS_MAX);
   const silent = new Set(servers);
@@ -37,7 +37,7 @@ export async function findReady(servers: readonly string[], access: Omit<HttpsOp
     // Each server gets its own signal, because Node warns about more than ten listeners on one.
     const signal = AbortSignal.any([done.signal]);
     try {
-      while (!(await isReady(transport, signal))) {
+      while (!(await isReady(transport, path, signal))) {
         unready.add(server);
         markSettled(server, true);
         await sleep(READY_AGAIN_MS, undefined, { signal });
@@ -57,8 +57,8 @@ export async function findReady(servers: readonly string[], access: Omit<HttpsOp
   return { ready, unready: [...unready], silent: [...silent] };
 }
 
-async function isReady(transport: Transport, signal: AbortSignal): Promise<boolean> {
-  const response = await transport.request({ method: "GET", path: "/readyz", headers: {}, body: undefined, signal, stream: false });
+async function isReady(transport: Transport, path: string, signal: AbortSignal): Promise<boolean> {
+  const response = await transport.request({ method: "GET", path, headers: {}, body: undefined, signal, stream: false });
   await response.bytes();
   return response.status === OK;
 }

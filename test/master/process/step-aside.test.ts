@@ -2,6 +2,7 @@ import { expect, test } from "vitest";
 import { ownEndpoint } from "../../../src/master/process/api/api.js";
 import {
   DISK_GRACE_MS,
+  EQUALLY_SLOW_MS,
   NO_QUORUM_WATCH_MS,
   type OtherMastersState,
   PROBE_INTERVAL_MS,
@@ -23,13 +24,13 @@ function master(others: OtherMastersState) {
       return { stop: () => {} };
     },
   };
-  const world = { others, asked: 0 };
+  const world = { others, asked: 0, areSlow: false };
   new StepAside({
     health,
     host: { clock, log: silent },
-    probeOtherMasters: async () => {
+    probeOtherMasters: async (path) => {
       world.asked++;
-      return world.others;
+      return world.areSlow && path.includes("unlessSlow") ? "none" : world.others;
     },
     stepAside: (why) => acts.push(`aside ${why}`),
     resumeServing: () => acts.push("back"),
@@ -50,6 +51,19 @@ test("a sick master steps aside once while another is ready, and asks no more wh
   const { asked } = world;
   await clock.advance(60_000);
   expect([acts, world.asked]).toEqual([["aside noLeader", "back"], asked]);
+});
+
+test.each([
+  ["behind", []],
+  ["diskStalled", []],
+  ["noLeader", ["aside noLeader"]],
+] as const)("while the others are slow too, a master that is %s at first does %j", async (sickness, expected) => {
+  const { acts, world, become, clock } = master("ready");
+  world.areSlow = true;
+  await become(sickness, EQUALLY_SLOW_MS - 1_000);
+  expect(acts).toEqual(expected);
+  await clock.advance(2_000);
+  expect(acts.at(-1)).toBe(`aside ${sickness}`);
 });
 
 test("it serves again when the last ready master fails", async () => {

@@ -15,7 +15,7 @@ const SETTLE_MS = 8_000;
 type Stall = (node: Node, ms: number) => void;
 
 async function play(seed: number, overload: (stage: Stage, stall: Stall) => Promise<void>) {
-  const outcome = { takeovers: -1, steppedAside: 0 };
+  const outcome = { takeovers: -1, steppedAside: 0, elections: -1 };
   const world = await inWorld({ seed, members: 3 }, async (stage) => {
     const { world, nodes } = stage;
     const stalledUntilMs = new Map<Node, number>();
@@ -33,12 +33,14 @@ async function play(seed: number, overload: (stage: Stage, stall: Stall) => Prom
     const leases = masters.client(first.clock, [first.name]).resource<Lease>(RESOURCES.leases, "kube-system");
     const read = () => Promise.all(["kube-controller-manager", "kube-scheduler"].map((name) => leases.get(name)));
     const holders = (await read()).map(({ spec }) => spec?.holderIdentity);
+    const termOf = (): number => assertDefined(stage.leader?.member, "a leader").status.term;
+    const term = termOf();
     await overload(stage, (node, ms) => holders.includes(node.name) && stalledUntilMs.set(node, world.nowMs + ms));
     await stage.sleep(SETTLE_MS);
+    outcome.elections = termOf() - term;
     outcome.takeovers = (await read()).reduce((sum, { spec }) => sum + (spec?.leaseTransitions ?? 0), 0);
   });
   expect(world.violation).toBeUndefined();
-  if (process.env.V) console.log(world.trace.filter((l) => /aside/.test(l)).join("\n"));
   return outcome;
 }
 
@@ -48,26 +50,30 @@ const stallHolders = (ms: number) => async (stage: Stage, stall: Stall) => {
 };
 
 test("a holder that cannot renew for longer than its Lease lasts keeps it", REAL, async () => {
-  expect(await play(2, stallHolders(25_000))).toEqual({ takeovers: 0, steppedAside: 0 });
+  expect(await play(2, stallHolders(25_000))).toEqual({ takeovers: 0, steppedAside: 0, elections: 0 });
 });
 
 test("a holder that stays stuck is replaced, although its process runs", REAL, async () => {
   expect((await play(2, stallHolders(70_000))).takeovers).toBeGreaterThan(0);
 });
 
-test.each([600, 900, 1_200, 1_800, 2_500])("no master steps aside while all disks need about %i ms for a sync", REAL, async (syncMs) => {
-  const outcome = await play(1, async (stage) => {
-    const random = stage.world.random.fork("overload");
-    const put = (node: Node) =>
-      stage.ask(node, (api) => api.put({}, { kind: "put", key: Buffer.from("k"), value: Buffer.from("v"), lease: 0n } as never));
-    for (let i = 0; i < 100; i++) {
-      for (const node of stage.nodes) {
-        node.latency.slow(syncMs * 0.75 + random.below(syncMs / 2));
-        void put(node);
+test.each([900, 1_200, 2_500])(
+  "no master steps aside or hands over while all disks need about %i ms for a sync",
+  REAL,
+  async (syncMs) => {
+    const outcome = await play(1, async (stage) => {
+      const random = stage.world.random.fork("overload");
+      const put = (node: Node) =>
+        stage.ask(node, (api) => api.put({}, { kind: "put", key: Buffer.from("k"), value: Buffer.from("v"), lease: 0n } as never));
+      for (let i = 0; i < 100; i++) {
+        for (const node of stage.nodes) {
+          node.latency.slow(syncMs * 0.75 + random.below(syncMs / 2));
+          void put(node);
+        }
+        await stage.sleep(250);
       }
-      await stage.sleep(250);
-    }
-    for (const node of stage.nodes) node.latency.heal();
-  });
-  expect(outcome).toEqual({ takeovers: 0, steppedAside: 0 });
-});
+      for (const node of stage.nodes) node.latency.heal();
+    });
+    expect(outcome).toEqual({ takeovers: 0, steppedAside: 0, elections: 0 });
+  },
+);

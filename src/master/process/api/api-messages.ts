@@ -46,7 +46,7 @@ export type ApiThreadCommand =
   /** The store is ready for calls. `paths` lists its methods in order. */
   | ({ readonly kind: "begin"; readonly paths: readonly string[] } & LinkState)
   /** The store's health has changed. The store counts as healthy until it reports otherwise. */
-  | { readonly kind: "health"; readonly sickness: Sickness | undefined }
+  | { readonly kind: "health"; readonly sickness: Sickness | undefined; readonly isSlow: boolean }
   /** `lost` is true if a link was just closed, or the member's role has changed. */
   | ({ readonly kind: "links"; readonly lost: boolean } & LinkState)
   /** A request for the thread's fault injector. The response has the same `serial`. */

@@ -133,12 +133,13 @@ function forwardMemberState(member: StoreMember, sendCommand: (message: ApiThrea
     isLearner = member.isLearner;
     sendCommand({ kind: "links", ...readLinkState(member), lost: true });
   };
-  const reportHealth = (): void => sendCommand({ kind: "health", sickness: member.health.sickness });
+  const reportHealth = (): void => sendCommand({ kind: "health", sickness: member.health.sickness, isSlow: member.health.isSlow });
   reportHealth();
   return [
     member.onLink((isUp) => sendCommand({ kind: "links", ...readLinkState(member), lost: !isUp })),
     member.observe(reportRole),
     member.health.onChange(reportHealth),
+    member.health.onSlownessChange(reportHealth),
   ];
 }
 

@@ -74,12 +74,14 @@ class MirroredLinks implements Links {
 class MirroredHealth implements MemberHealth {
   readonly #observers = new Set<() => void>();
   sickness: Sickness | undefined;
+  isSlow = false;
 
   onChange(run: () => void): { stop(): void } {
     this.#observers.add(run);
     return { stop: () => this.#observers.delete(run) };
   }
-  changed(sickness: Sickness | undefined): void {
+  changed({ sickness, isSlow }: Extract<ApiThreadCommand, { readonly kind: "health" }>): void {
+    this.isSlow = isSlow;
     if (sickness === this.sickness) return;
     this.sickness = sickness;
     for (const run of this.#observers) run();
@@ -165,7 +167,7 @@ orders.on("message", (order: ApiThreadCommand) => {
     case "links":
       return links?.changed(order);
     case "health":
-      return health.changed(order.sickness);
+      return health.changed(order);
     case "clients":
       return void answerClients(order);
     case "keys":

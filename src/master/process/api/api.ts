@@ -90,8 +90,8 @@ export async function serveApi(options: ServeApiOptions, disposers: Disposers): 
   const config = configureClusterApi(options, pki);
   const ownAddress = apiFd === undefined ? addressOf(spec.url) : { fd: apiFd };
   const listen = [ownAddress, ...(frontFd === undefined || joinsFront ? [] : [{ fd: frontFd }])];
-  const isSick = (): boolean => health.sickness !== undefined;
-  const api = await assembleApi({ ...config, electionMs: settings.store?.electionMs, etcd, listen, injector, isSick }, disposers);
+  const storeHealth = { isSick: () => health.sickness !== undefined, isSlow: () => health.isSlow === true };
+  const api = await assembleApi({ ...config, electionMs: settings.store?.electionMs, etcd, listen, injector, ...storeHealth }, disposers);
   disposers.use(reloadCertificatesPeriodically({ readPki: () => readPki(clusterDir), keys: pki, api, host }));
   serveJoin(api, { etcd, links, dataDir: clusterDir, host });
   const key = (): string => pki.serviceAccountKey;
@@ -159,7 +159,7 @@ function stepAsideWhenSick({ name, health, host }: ServeApiOptions, { api, front
   return new StepAside({
     health,
     host,
-    probeOtherMasters: () => others.probe(),
+    probeOtherMasters: (path) => others.probe(path),
     promptReconnect: api.sendAway,
     stepAside: (why) => {
       // Stop accepting first, so that clients that are sent away do not reconnect here.

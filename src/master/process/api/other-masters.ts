@@ -41,13 +41,13 @@ export class OtherMasters {
    * Resolves with "ready" if another master is ready, "none" if none is, "unknown" if some do not respond, and "alone"
    * if there are no others.
    */
-  async probe(): Promise<OtherMastersState> {
+  async probe(path: string): Promise<OtherMastersState> {
     const { configuredUrls, tls } = this.#options;
     const servers = [...new Set([...configuredUrls, ...(await this.#readEndpointUrls())])];
     if (servers.length === 0) return "alone";
     // Each request costs a handshake, so one is enough while that master stays ready.
-    if (this.#lastReadyUrl !== undefined && (await findReady([this.#lastReadyUrl], tls)).ready !== undefined) return "ready";
-    const { ready, silent } = await findReady(servers, tls);
+    if (this.#lastReadyUrl !== undefined && (await findReady([this.#lastReadyUrl], tls, path)).ready !== undefined) return "ready";
+    const { ready, silent } = await findReady(servers, tls, path);
     this.#lastReadyUrl = ready;
     if (ready !== undefined) return "ready";
     return silent.length > 0 ? "unknown" : "none";

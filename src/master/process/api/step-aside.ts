@@ -15,14 +15,17 @@ export const UNKNOWN_WATCH_MS = 5_000;
  */
 export const NO_QUORUM_WATCH_MS = 30_000;
 
+/** A master that is only slow hands its clients to an equally slow one after it has been sick for this long without a break. */
+export const EQUALLY_SLOW_MS = 30_000;
+
 /** The state of the other masters. `none` means that each is down or not ready, and `alone` that there are no others. */
 export type OtherMastersState = "ready" | "none" | "unknown" | "alone";
 
 export interface StepAsideOptions {
   readonly health: MemberHealth;
   readonly host: Pick<Host, "clock" | "log">;
-  /** Probes the other masters. It never rejects, and ends in a bounded time. */
-  readonly probeOtherMasters: () => Promise<OtherMastersState>;
+  /** Requests `path` from the other masters. It never rejects, and ends in a bounded time. */
+  readonly probeOtherMasters: (path: string) => Promise<OtherMastersState>;
   readonly stepAside: (why: Sickness) => void;
   readonly resumeServing: () => void;
   /** Prompts clients to reconnect, but keeps serving. */
@@ -39,7 +42,7 @@ export class StepAside {
   readonly #probeTask: DelayedTask;
   readonly #observer: { stop(): void };
   /** The state of the current period of bad health, or undefined while the member is healthy. */
-  #outage: { watchesEndedMs: number; goaway: Timer | undefined } | undefined;
+  #outage: { readonly sinceMs: number; watchesEndedMs: number; goaway: Timer | undefined } | undefined;
   #isAside = false;
 
   constructor(options: StepAsideOptions) {
@@ -63,7 +66,8 @@ export class StepAside {
       this.#resumeServing("this master is healthy");
       return;
     }
-    this.#outage ??= { watchesEndedMs: host.clock.monotonicMs(), goaway: undefined };
+    const nowMs = host.clock.monotonicMs();
+    this.#outage ??= { sinceMs: nowMs, watchesEndedMs: nowMs, goaway: undefined };
     this.#probeTask.after(health.sickness === "diskStalled" ? DISK_GRACE_MS : 0);
   }
   #endOutage(): void {
@@ -77,7 +81,7 @@ export class StepAside {
     const outage = this.#outage;
     if (outage === undefined) return true;
     outage.goaway ??= host.clock.after(GOAWAY_MS, () => promptReconnect({ endsWatches: false }));
-    const others = await probeOtherMasters();
+    const others = await probeOtherMasters(this.#needsFastMaster(outage.sinceMs) ? "/readyz?unlessSlow" : "/readyz");
     if (outage !== this.#outage || health.sickness === undefined) return true;
     if (others !== "unknown") outage.goaway.cancel();
     if (others === "alone") return true;
@@ -93,6 +97,13 @@ export class StepAside {
     outage.watchesEndedMs = nowMs;
     promptReconnect({ endsWatches: true });
     return false;
+  }
+
+  /** Under overload all masters are near the limit, and one of them is always ready by chance. Moving clients there would only add work. */
+  #needsFastMaster(sickSinceMs: number): boolean {
+    const { health, host } = this.#options;
+    const isOnlySlow = health.sickness === "behind" || health.sickness === "diskStalled";
+    return isOnlySlow && !this.#isAside && host.clock.monotonicMs() - sickSinceMs < EQUALLY_SLOW_MS;
   }
 
   #stepAside(why: Sickness): void {

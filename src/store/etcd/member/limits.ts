@@ -143,3 +143,5 @@ check(HEARTBEAT_MS * 5 <= ELECTION_MS, "one lost heartbeat must not start an ele
 check(PROPOSAL_BYTES_MAX + 3 * PROPOSAL_BATCH_BYTES <= FRAME_BYTES_MAX, "an entry that no frame can carry would block the log for good");
 check(STAGGER_MS > JITTER_MS, "a later rank must not overtake an earlier one by jitter");
 check(CHECKPOINT_BYTES < KEEP_BYTES, "a follower slightly behind must catch up from the log, not from a snapshot");
+/** A leader whose disk has stalled for this many election timeouts hands over even to a member whose disk is slow. */
+export const HANGING_DISK_ELECTIONS = 4;

@@ -7,7 +7,7 @@ import type { MemberParts } from "./options.js";
 import type { ClockPort, LeadershipPort, StatePort } from "./ports.js";
 import { type RenewalPort, renewHere } from "./requests/renewals.js";
 import { toClientError } from "./state-store.js";
-import type { MemberHealth } from "./upkeep/health.js";
+import type { Health } from "./upkeep/health.js";
 import { majorityRoundTripMs, type RoundTripPort } from "./upkeep/round-trips.js";
 
 /* Questions that only the leader, or only one member, can answer; asked over the peer link. */
@@ -18,7 +18,7 @@ export interface HashPort extends Pick<StatePort, "mvcc"> {
   readonly parts: Pick<MemberParts, "host">;
 }
 export interface AnswerPort extends RenewalPort, HashPort, RoundTripPort {
-  readonly health: MemberHealth;
+  readonly health: Pick<Health, "sickness" | "hasSlowDisk">;
   readonly quorum: { readonly ageMs: number };
   readonly repairing: string | undefined;
   promoteHere(id: MemberId): Promise<void>;
@@ -57,7 +57,7 @@ async function answer(member: AnswerPort, call: Call): Promise<AnswerInit> {
     case CallKind.MAJORITY_ROUND_TRIP: {
       const ms = await majorityRoundTripMs(member);
       // "behind" does not disqualify this member, because the caller's links may be the cause.
-      const isFit = Number.isFinite(ms) && (member.health.sickness ?? "behind") === "behind";
+      const isFit = Number.isFinite(ms) && (member.health.sickness ?? "behind") === "behind" && !member.health.hasSlowDisk;
       return isFit ? { roundTripMs: Math.ceil(ms) } : { error: new EtcdError("unhealthy").message };
     }
     default:

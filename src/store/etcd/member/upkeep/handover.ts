@@ -1,7 +1,8 @@
 import { hexId, type MemberId } from "../../../../lib/base/index.js";
 import { CallKind } from "../../../../lib/wire/gen/trimast-peer.js";
 import type { Raft } from "../../../raft/types.js";
-import { NEARER_FACTOR, NEARER_SEARCH_ELECTIONS, SLOW_CHECKS_MIN } from "../limits.js";
+import { ETCD_ERRORS } from "../../api/index.js";
+import { HANGING_DISK_ELECTIONS, NEARER_FACTOR, NEARER_SEARCH_ELECTIONS, SLOW_CHECKS_MIN } from "../limits.js";
 import type { Loop } from "../loop.js";
 import type { MemberParts } from "../options.js";
 import type { LeadershipPort, StatePort } from "../ports.js";
@@ -23,6 +24,8 @@ export class Handover {
   readonly #health: Pick<Health, "isDiskStalled" | "slowProbeMs">;
   readonly #loop: Pick<Loop, "enqueue">;
   #isDiskStalled = false;
+  #stalledSinceMs = 0;
+  #isAskingTransferee = false;
   #slowChecks = 0;
   #nextSearchMs = 0;
 
@@ -45,13 +48,29 @@ export class Handover {
     const member = this.#member;
     const isStalled = this.#health.isDiskStalled;
     if (isStalled !== this.#isDiskStalled) this.#loop.enqueue({ kind: "diskStalled", isStalled });
+    if (!this.#isDiskStalled) this.#stalledSinceMs = member.nowMs();
     this.#isDiskStalled = isStalled;
     const isSlow = member.isLeader && !isStalled && this.#health.slowProbeMs > member.parts.config.electionMs / 2;
     this.#slowChecks = isSlow ? this.#slowChecks + 1 : 0;
     if (this.#slowChecks >= SLOW_CHECKS_MIN && member.nowMs() >= this.#nextSearchMs) void this.#searchBetterConnectedVoter();
     // Entries were committed without this member, so other disks work.
-    if (member.isLeader && isStalled && member.raft.status().commit > member.state.appliedIndex)
-      this.#transferTo(this.pickTransferee(), "the disk stalls");
+    if (member.isLeader && isStalled && member.raft.status().commit > member.state.appliedIndex) void this.#transferToFasterDisk();
+  }
+
+  /** If all disks are slow, the leader stays, because an election needs several syncs within its timeout and might never end. */
+  async #transferToFasterDisk(): Promise<void> {
+    const member = this.#member;
+    const transferee = this.pickTransferee();
+    if (transferee === undefined || this.#isAskingTransferee) return;
+    const isHanging = member.nowMs() - this.#stalledSinceMs > HANGING_DISK_ELECTIONS * member.parts.config.electionMs;
+    if (!isHanging) {
+      this.#isAskingTransferee = true;
+      const response = await member.peers.call(transferee, { kind: CallKind.MAJORITY_ROUND_TRIP });
+      this.#isAskingTransferee = false;
+      // Members of early releases do not know the call, and answer with another error.
+      if (response === "unreachable" || response.error === ETCD_ERRORS.unhealthy.text) return;
+    }
+    if (member.isLeader && this.#health.isDiskStalled) this.#transferTo(transferee, "the disk stalls");
   }
 
   /** If all links are slow, no member is nearer to a majority, and the leader stays. */

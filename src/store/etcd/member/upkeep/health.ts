@@ -22,6 +22,8 @@ export type Sickness =
 /** The single definition of health, used by readiness, the cluster's load balancer, `require-leader` and `status`. */
 export interface MemberHealth {
   readonly sickness: Sickness | undefined;
+  /** True if a log write, a probe or a stall of the process recently took at least half as long as would make the member sick. */
+  readonly isSlow?: boolean;
   /** Called after each change of `sickness`, until `stop` is called. */
   onChange(run: () => void): { stop(): void };
 }
@@ -33,6 +35,9 @@ export interface HealthPort extends ClockPort, LeadershipPort, ReadPort, Pick<St
   /** True while requests are pending or a snapshot is arriving. */
   readonly isBusy: boolean;
 }
+
+/** A member counts as slow for this many times `sickMs` after its last slow operation. */
+const SLOW_MEMORY_FACTOR = 2;
 
 /** An internal linearizable read. It tests the link to the leader in both directions, the leader's majority, the disk and apply. */
 interface Probe {
@@ -62,6 +67,10 @@ export class Health implements MemberHealth {
   #needsSuccessfulProbe = false;
   #lastProbeMs = 0;
   #hasCaughtUp = false;
+  #isSlow = false;
+  #lastSlowWriteMs = Number.NEGATIVE_INFINITY;
+  #lastSlowReadMs = Number.NEGATIVE_INFINITY;
+  readonly #slownessObservers = new Set<() => void>();
 
   constructor(member: HealthPort, writer: Pick<LogWriter, "writingMs">, log: Log) {
     this.#member = member;
@@ -73,6 +82,12 @@ export class Health implements MemberHealth {
 
   get sickness(): Sickness | undefined {
     return this.#sickness;
+  }
+  get isSlow(): boolean {
+    return this.#isSlow;
+  }
+  get hasSlowDisk(): boolean {
+    return this.#isRecent(this.#lastSlowWriteMs);
   }
   /** True if the member has caught up since its start and is not known to lag again. It misses pauses, and is kept only for programs of 0.5.0. */
   get isCurrent(): boolean {
@@ -99,6 +114,12 @@ export class Health implements MemberHealth {
     return { stop: () => this.#observers.delete(run) };
   }
 
+  /** Calls `run` after each change of `isSlow`, until `stop` is called. */
+  onSlownessChange(run: () => void): { stop(): void } {
+    this.#slownessObservers.add(run);
+    return { stop: () => this.#slownessObservers.delete(run) };
+  }
+
   /** Called for each Raft message that arrives. */
   heard(from: MemberId): void {
     this.#heardMs.set(from, this.#nowMs());
@@ -111,12 +132,28 @@ export class Health implements MemberHealth {
     if (stallMs > SWEEP_MS) this.#totalStallMs += stallMs;
     this.#updateLeaderContact();
     this.#startProbe();
+    this.#updateSlowness(stallMs);
     // Skip the diagnosis after a stall: messages and write completions from that time have not been processed yet.
     if (stallMs <= SWEEP_MS) this.#setUnhealthyReason(this.#diagnose());
   }
 
   #nowMs(): number {
     return this.#member.nowMs() - this.#totalStallMs;
+  }
+
+  #updateSlowness(stallMs: number): void {
+    const { sickMs, diskStallMs } = this.#member.times;
+    if (this.#writer.writingMs() > diskStallMs / 2) this.#lastSlowWriteMs = this.#nowMs();
+    if (Math.max(stallMs, this.#oldestProbeMs) > sickMs / 2) this.#lastSlowReadMs = this.#nowMs();
+    const isSlow = this.hasSlowDisk || this.#isRecent(this.#lastSlowReadMs);
+    if (isSlow === this.#isSlow) return;
+    this.#isSlow = isSlow;
+    for (const run of [...this.#slownessObservers]) run();
+  }
+
+  /** Slowness is remembered for a while, because an overloaded member looks fast between two slow operations. */
+  #isRecent(atMs: number): boolean {
+    return this.#nowMs() - atMs < SLOW_MEMORY_FACTOR * this.#member.times.sickMs;
   }
 
   #updateLeaderContact(): void {
