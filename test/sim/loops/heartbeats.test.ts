@@ -39,6 +39,6 @@ test("slower heartbeats are rarer, and their node is found dead as much later", 
   });
   expect(world.violation).toBeUndefined();
   expect(readiness).toEqual(["slow usual", "slow", ""]);
-  expect(renewals.usual).toBeGreaterThanOrEqual(9);
+  expect(renewals.usual).toBeGreaterThanOrEqual(8);
   expect(renewals.slow).toBeLessThanOrEqual(5);
 });

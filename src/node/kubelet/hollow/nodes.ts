@@ -185,11 +185,17 @@ export class HollowNodes {
     }
     if (!(await this.#renew(name, known))) return;
     known.renewedMs = now;
-    // Jitter spreads the renewals over the period. First Leases are written at a kubelet's pace, so slower heartbeats need more at first.
-    const periodMs = LEASE_RENEW_MS * factor;
-    const jitterMs = isFirst ? Math.max(periodMs / 5, periodMs - LEASE_RENEW_MS) : periodMs / 5;
-    const delayMs = periodMs - this.#o.random.below(jitterMs);
-    this.#nodes.addAfter(name, delayMs - ((this.#o.clock.monotonicMs() + delayMs) % RENEW_TOGETHER_MS));
+    this.#nodes.addAfter(name, this.#renewalDelayMs(isFirst));
+  }
+  /** The mean delay is one period, as a kubelet's is. Jitter spreads the renewals, which are then rounded to the start of a burst. */
+  #renewalDelayMs(isFirst: boolean): number {
+    const { clock, random } = this.#o;
+    const periodMs = LEASE_RENEW_MS * this.#heartbeatFactor;
+    // First Leases are written within a kubelet's period, so slower heartbeats must be spread over theirs once.
+    const earlierMs = isFirst ? random.below(periodMs - LEASE_RENEW_MS + 1) : 0;
+    const jitterMs = random.below(LEASE_RENEW_MS / 5) - LEASE_RENEW_MS / 10;
+    const delayMs = periodMs - earlierMs + jitterMs + RENEW_TOGETHER_MS / 2;
+    return delayMs - ((clock.monotonicMs() + delayMs) % RENEW_TOGETHER_MS);
   }
   /** The controller found it silent. Nodes are watched from the first renewal on: those that join have enough to do. */
   #isMarked(name: string): boolean {
