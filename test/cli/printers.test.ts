@@ -1,4 +1,7 @@
-import { describe, expect, test } from "vitest";
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { describe, expect, onTestFinished, test } from "vitest";
 import { CliError, ERRORS, EXIT, toCliError } from "../../src/cli/errors.js";
 import { errorText } from "../../src/cli/out.js";
 import { killText, readyBlock, statusJson, statusText, statusWide } from "../../src/cli/printers.js";
@@ -10,6 +13,7 @@ import { explain } from "../../src/cli/verbs/explain.js";
 import type { LinkState, MasterStatus } from "../../src/cluster/control/index.js";
 import { addRemoteStatuses, type ClusterView, type MemberView, quorumOf } from "../../src/cluster/members/index.js";
 import { ConfigError, shippedCluster } from "../../src/cluster/settings/index.js";
+import { EtcdError } from "../../src/store/etcd/api/index.js";
 
 const STATUS: MasterStatus = {
   name: "m1",
@@ -223,6 +227,18 @@ describe("status does not lie", () => {
   test("silence on other machines is unknown", async () => {
     expect(linesOf(await addRemoteStatuses(OWN_DOWN, async () => undefined))[0]).toContain("unknown from here");
   });
+  test("a machine of init whose majority is gone is told of recover", async () => {
+    const dataDir = mkdtempSync(join(tmpdir(), "trimast-printers-"));
+    onTestFinished(() => rmSync(dataDir, { recursive: true }));
+    const machine = { formatVersion: 1, role: "master", name: "m1", address: "192.0.2.1", phase: { kind: "ready" } };
+    writeFileSync(join(dataDir, "machine.json"), JSON.stringify(machine));
+    const alone = view(member(0, "running", { role: "preCandidate", leader: "" }), elsewhere(1), elsewhere(2));
+    expect(statusText(PLAIN, { ...alone, dataDir })).toContain("if a majority is gone for good: trimast recover");
+  });
+  test("a reached quota names the setting and the command that clears its alarm", () => {
+    const text = statusText(PLAIN, view(member(0, "running", { ...LEADER, leader: "m1", alarms: ["m1:nospace"] })));
+    expect(text).toMatch(/spec\.store\.quota.*etcdctl alarm disarm/);
+  });
   test("ls and wait go by what the other machines report", async () => {
     const answering = (m3: Partial<MasterStatus>) => {
       const here = view(member(0, "running"), elsewhere(1), elsewhere(2));
@@ -402,4 +418,8 @@ describe("style", () => {
   test("a member keeps its colour", () => {
     expect(["m1", "m2", "m3", "m4", "m5"].map(memberColour)).toEqual(["cyan", "magenta", "yellow", "green", "blue"]);
   });
+});
+
+test("a store that wants a user is answered with the flag that names one", () => {
+  expect(errorText(PLAIN, toCliError(new EtcdError("userEmpty")))).toContain("--user root");
 });

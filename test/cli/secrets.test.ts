@@ -17,6 +17,8 @@ const SHOWN = [
   ["kv get a --user ann:word --prefix", "kv get a --user ann:... --prefix"],
   ["kv get a --user=ann:word", "kv get a --user=ann:..."],
   ["kv get a --user ann --password word", "kv get a --user ann --password ..."],
+  ["kv get a --password a=b --user ann:c=d", "kv get a --password ... --user ann:..."],
+  ["node --token=abc== --creds ann:abc==", "node --token=... --creds ..."],
   ["kv put token a=b", "kv put token a=b"],
   ["kv get a --password-file f", "kv get a --password-file f"],
 ] as const;

@@ -10,14 +10,17 @@ const HIDDEN = "...";
 export function withoutSecrets(args: readonly string[]): readonly string[] {
   return args.map((arg, i) => {
     if (JOIN_TOKEN.test(arg)) return HIDDEN;
-    const [flag = "", value] = arg.includes("=")
-      ? [arg.slice(0, arg.indexOf("=")), arg.slice(arg.indexOf("=") + 1)]
-      : [args[i - 1] ?? "", arg];
-    if (!SECRET_FLAGS.has(flag) || value === undefined) return arg;
-    let redacted = HIDDEN;
-    if (flag === "--user") redacted = value.includes(":") ? `${value.split(":")[0]}:${HIDDEN}` : value;
-    return arg === value ? redacted : `${flag}=${redacted}`;
+    // The value of a secret flag may contain "=" itself, so the preceding argument decides first.
+    const previous = args[i - 1] ?? "";
+    if (SECRET_FLAGS.has(previous)) return redactValue(previous, arg);
+    const [flag = "", ...value] = arg.split("=");
+    return SECRET_FLAGS.has(flag) && value.length > 0 ? `${flag}=${redactValue(flag, value.join("="))}` : arg;
   });
+}
+
+function redactValue(flag: string, value: string): string {
+  if (flag !== "--user") return HIDDEN;
+  return value.includes(":") ? `${value.split(":")[0]}:${HIDDEN}` : value;
 }
 
 /** Redacts the process title. Call it at the start of a command. It cannot remove secrets from the shell's history. */

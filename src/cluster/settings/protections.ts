@@ -61,8 +61,10 @@ export const PROTECTIONS: Readonly<Record<string, Protection>> = {
   authorizationConfig: { isWeakened: weakenedIfRemoved((s) => s.authorizationConfig), consequence: "would stop calling its authorizers" },
   seccompDefault: {
     // `up` sets this key on every cluster, so its absence is no loss for a cluster that runs no containers.
-    isWeakened: (last, next) =>
-      last.seccompDefault === true && (last.runtime === undefined ? next.seccompDefault === false : !next.seccompDefault),
+    isWeakened: (last, next) => {
+      const runsContainers = (last.runtime ?? next.runtime) !== undefined;
+      return last.seccompDefault === true && (runsContainers ? !next.seccompDefault : next.seccompDefault === false);
+    },
     consequence: "would run containers without a seccomp profile",
   },
   allowedUsers: { isWeakened: weakenedIfAllowListGrows("allowedUsers"), consequence: "would open its store to more local users" },

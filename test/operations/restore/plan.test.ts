@@ -83,3 +83,10 @@ test("a directory with weaker settings than the backup gets a warning, and is re
   expect(() => planRestore({ ...input, mayBeOtherCluster: true, cluster: file({}) })).toThrow("the cluster has tls");
   expect(planRestore({ ...input, mayBeOtherCluster: true, cluster: file({ ...FILES, ...TLS }) }).spec.auditPolicy).toBe(FILES.auditPolicy);
 });
+
+test("a directory that runs containers without the backup's seccomp profile gets a warning", () => {
+  const { spec, ...rest } = recorded({ runtime: "containers" });
+  const { seccompDefault: _, ...withoutProfile } = spec;
+  const { warnings } = planRestore({ directory: { origin: rest.origin, spec: withoutProfile }, backup: recorded({}) });
+  expect(warnings).toEqual([expect.stringContaining("seccompDefault")]);
+});
