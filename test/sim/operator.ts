@@ -63,7 +63,7 @@ export class Operator {
     const hasLog = node.disk.paths().some((path) => path.endsWith(".wal"));
     if (error.message.includes("the log is missing")) return !hasLog;
     // A member may be removed before its first start.
-    const saysRemoved = error.name === "MemberRemoved" || /would found a second one|the cluster has no member at/.test(error.message);
+    const saysRemoved = error.name === "MemberRemoved" || /would bootstrap a second one|the cluster has no member at/.test(error.message);
     if (saysRemoved) return this.#leaving.has(node);
     // Its peers may all be down or cut off, or they have not applied its addition.
     if (error.name === "CannotJoin") return !hasLog;

@@ -14,7 +14,7 @@ import {
 import { refusedResponse } from "./refused.js";
 import { withUnknownOutcome } from "./store-error.js";
 
-/** This header makes Trimast's clients retry on another master immediately. It is only set for requests that stored nothing. */
+/** This header makes Trimast's clients retry on another API server immediately. It is only set for requests that stored nothing. */
 const ASIDE_HEADERS = new Map([["trimast-aside", "true"]]);
 const RETRY_SECONDS = 1;
 const DISCARDING_SINK: ByteSink = { write: () => true, end: () => {}, queuedBytes: 0 };
@@ -28,9 +28,9 @@ interface PendingRequest {
 }
 
 /**
- * An API server "steps aside" when its store member is unhealthy while another master (control-plane process) is
- * healthy. This gate then fails pending and new resource requests and ends watches, so that clients move to the other
- * master. Probes, metrics and discovery are still served. In-process clients bypass the gate.
+ * Drains an API server whose local store member is unhealthy while another API server is healthy. The gate then fails
+ * pending and new resource requests and closes watches, so that clients move to the other server. Probes, metrics and
+ * discovery are still served. In-process clients bypass the gate.
  */
 export class AsideGate {
   readonly #pending = new Slots<PendingRequest>();
@@ -73,6 +73,7 @@ export class AsideGate {
         return Promise.resolve(refusedResponse(request, info, createRetryableError(info, this.#asideReason), ASIDE_HEADERS));
     }
     return new Promise((resolve, reject) => {
+      // The request's cancellation context also tracks whether anything may have been written to the store.
       const work = new Work(request);
       request.work = work;
       const pending: PendingRequest = { request, work, resolve, isRefused: false };

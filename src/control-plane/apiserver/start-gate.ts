@@ -7,8 +7,9 @@ import { refusedResponse } from "./refused.js";
 /** A waiting request checks this often whether the local store member has become unhealthy. */
 const HEALTH_POLL_MS = 100;
 /**
- * A start can take arbitrarily long, for example while a KMS plugin is down. This is less than the 32 s that kubectl allows for discovery,
- * so kubectl receives the error and retries. The built-in controllers and scheduler wait for `ready` first, and never hit this limit.
+ * Startup can take arbitrarily long, for example while a KMS plugin is down. This limit is below the 32 s that kubectl
+ * allows for discovery, so kubectl receives the error and retries. The built-in controllers and scheduler wait for
+ * readiness first, and never hit it.
  */
 export const GATE_WAIT_MS_MAX = 30_000;
 const NOT_LOADED =
@@ -44,7 +45,7 @@ export class StartGate {
     if (this.#state === "loading") this.#state = "open";
     this.#releaseWaiting();
   }
-  /** Call this when the server stops or cannot load. A gate that has not opened then refuses all requests. */
+  /** Call this when the server stops or fails to load. If the gate has not opened yet, it then rejects all requests. */
   abandon(): void {
     if (this.#state === "loading") this.#state = "abandoned";
     this.#releaseWaiting();
@@ -92,8 +93,8 @@ export class StartGate {
 }
 
 /**
- * Probes report on the start itself, and administrators must be able to inspect a cluster without a quorum. Neither
- * needs RBAC data.
+ * Health probes must work during startup, and members of system:masters must be able to inspect a cluster without a
+ * quorum. Neither needs RBAC data.
  */
 function needsNoData(request: ApiRequest, { path }: RequestInfo): boolean {
   if (isOpenProbe(path)) return true;

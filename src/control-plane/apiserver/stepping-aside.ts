@@ -3,15 +3,16 @@ import type { ApiAddresses } from "./bootstrap/index.js";
 import type { Listener } from "./listener/index.js";
 
 /**
- * Lets an API server shed its clients ("step aside") while its store member is unhealthy, so that they move to another
- * master (control-plane process). The process that hosts the server decides when.
+ * Drains an API server while its store member is unhealthy, so that its clients move to another API server. The process
+ * that hosts the server decides when.
  */
 export interface SteppingAside {
   /**
-   * Hands clients over to other masters until `comeBack`. It ends their connections and watches, rejects requests, and withdraws from the
-   * endpoints.
+   * Starts draining: closes connections and watches, rejects requests, and removes this server from the `kubernetes`
+   * Service's endpoints.
    */
   stepAside(why: string): void;
+  /** Stops draining, and serves clients again. */
   comeBack(): void;
   /** Asks clients to reconnect, but keeps serving. */
   sendAway(options: { readonly endsWatches: boolean }): void;
@@ -19,7 +20,7 @@ export interface SteppingAside {
 
 /** Adds a listener that was opened later to `listeners`, until it is closed. */
 export function registerListener(listener: Listener, listeners: Listener[], gate: AsideGate): Listener {
-  // While the server has stepped aside, every connection is closed after its next request.
+  // While the server is draining, every connection is closed after its next request.
   listener.leaving.isLasting = gate.isAside;
   listeners.push(listener);
   const close = (): Promise<void> => {

@@ -18,7 +18,7 @@ export function translateStoreError(error: unknown): StatusError | undefined {
   }
   if (error.code === "requestTooLarge") return errorWithoutReason(error.message);
   if (!TRANSIENT_CODES.includes(error.code)) return internalError(error.message, error);
-  // The store's client has already switched from a silent endpoint to a healthy one, so a delay would only lengthen the outage.
+  // The store's client has already failed over from an unresponsive endpoint to a healthy one, so the request can be retried immediately.
   const retryAfterSeconds = error.code === "timeoutConnectionLost" ? 0 : 1;
   return failure("ServiceUnavailable", `the store has no quorum or no leader at the moment: ${error.message}`, {
     details: { retryAfterSeconds },
@@ -27,8 +27,8 @@ export function translateStoreError(error: unknown): StatusError | undefined {
 }
 
 /**
- * Converts an error for a client whose request may have stored something. client-go retries any request after a 429, or a 5xx with
- * Retry-After, so those responses promise that nothing was stored.
+ * Converts the error of a request that may have stored something. client-go automatically retries after a 429, or a 5xx
+ * with Retry-After. That could apply the write twice, so such errors are replaced with a plain 500.
  */
 export function withUnknownOutcome(error: StatusError): StatusError {
   const { code = SERVER_ERROR, details, message } = error.status;

@@ -3,8 +3,9 @@ import type { QuantityOwners, TimeOwners } from "./gen/owners.js";
 import type { ObjectMeta } from "./gen/types.js";
 
 /**
- * Widens a type to everything that the API accepts for it. Any field may be absent or null, a quantity may be a number, a time a Date, and
- * an integer a bigint. An enumeration is any string. `Wider` is an additional type that is accepted in place of a string.
+ * Widens a type to everything that the API accepts for it. Any field may be absent or null, a quantity may be a number,
+ * a time may be a Date, an integer may be a bigint, and an enumeration may be any string. `Extra` is an additional type
+ * that is accepted in place of a string.
  */
 export type Sendable<T, Wider = never> = Json extends T
   ? unknown

@@ -19,7 +19,7 @@ export interface ApplyOptions extends WriteOptions {
 }
 const OPTION_NAMES = ["namespace", "force", "fieldManager", "fieldValidation", "dryRun", "signal"];
 
-/** Each document is parsed as the apiserver would, which reads YAML 1.1. */
+/** Splits multi-document YAML, and parses each document as YAML 1.1, as the API server does. */
 function parseDocuments(text: string): readonly unknown[] {
   const parsed = readYamlDocuments(text);
   if (parsed.kind === "fault") throw new SyntaxError(`apply: invalid YAML in line ${parsed.line}: ${parsed.message}`);
@@ -36,7 +36,7 @@ function readManifests(input: unknown): readonly Manifest[] {
   const values: readonly unknown[] = typeof input === "string" ? parseDocuments(input) : [input].flat();
   const objects = values.flatMap((value) => (isRecord(value) && value["kind"] === "List" ? (value["items"] ?? []) : [value]));
   return objects.map((object: unknown, index) => {
-    if (!isRecord(object)) throw new TypeError(`apply takes objects or the text of YAML, not ${JSON.stringify(object)}; read a file first`);
+    if (!isRecord(object)) throw new TypeError(`apply expects objects or a YAML string, not ${JSON.stringify(object)}; read a file first`);
     const { apiVersion, kind, metadata } = object;
     const requiredFields = { apiVersion, kind, "metadata.name": isRecord(metadata) ? metadata["name"] : undefined };
     for (const [field, value] of Object.entries(requiredFields))

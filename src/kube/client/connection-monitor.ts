@@ -18,7 +18,7 @@ interface ConnectionState {
   bytesRead: number;
   /** The socket's `bytesWritten` when data last arrived. */
   bytesWritten: number;
-  /** Checks are counted instead of time, so that a pause of this process does not count as silence of the server. */
+  /** Checks are counted instead of elapsed time, so that a pause of this process is not blamed on the server. */
   silentChecks: number;
   isSilent: boolean;
   /** True if the connection accepts no new streams, as after GOAWAY. */
@@ -67,7 +67,7 @@ export class ConnectionMonitor {
   closing(): void {
     for (const state of this.#connections.values()) state.isLeaving = true;
   }
-  /** Called when a request was sent. */
+  /** Starts the periodic checks if they are not running. It is called whenever a request is sent. */
   wake(): void {
     this.#running ??= {
       timer: setInterval(() => this.#checkAll(), CONNECTION_CHECK_MS).unref(),
@@ -102,7 +102,7 @@ export class ConnectionMonitor {
     }
     state.silentChecks++;
     if (state.silentChecks === PING_AFTER_CHECKS) connection?.ping(PING_PAYLOAD);
-    // The PING queues behind the data that was sent before it.
+    // The PING queues behind the data that was sent before it, so allow extra time for a large upload.
     const uploadChecks = Math.floor((socket.bytesWritten - state.bytesWritten) / UPLOAD_BYTES_PER_CHECK);
     state.isSilent = state.silentChecks >= (connection === undefined ? PING_AFTER_CHECKS : SILENT_AFTER_CHECKS + uploadChecks);
     if (state.isSilent) this.#options.doubt("silent");

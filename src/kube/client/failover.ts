@@ -19,8 +19,8 @@ interface ServerConnections {
 }
 
 /**
- * A transport that fails over between API servers. A request is retried on another only if it was not sent, is a GET,
- * or the server requested that.
+ * A transport that fails over between API servers. A request is retried on another server only if it was never sent, if
+ * it is a GET, or if the server asked for that.
  */
 export class FailoverTransport implements Transport {
   readonly #options: HttpsOptions;
@@ -30,7 +30,7 @@ export class FailoverTransport implements Transport {
   constructor(options: HttpsOptions) {
     this.#options = options;
     this.#servers = options.servers ?? new ApiServers(options.server);
-    // A URL that cannot be used is reported here, not at the first request.
+    // Create the connections now, so that an invalid URL fails here and not at the first request.
     this.#connectionsFor(this.#servers.current);
   }
   close(): void {
@@ -73,7 +73,7 @@ export class FailoverTransport implements Transport {
   #connectionsFor(server: string): ServerConnections {
     const existing = this.#routes.get(server);
     if (existing !== undefined) return existing;
-    // Drop the routes to servers that are no longer listed, or they would accumulate.
+    // Drop the entries of servers that are no longer listed, or they would accumulate.
     for (const former of this.#routes.keys()) if (!this.#servers.all.includes(former)) this.#routes.delete(former);
     const options = { ...this.#options, server };
     const monitor = new ConnectionMonitor({ server, servers: this.#servers, doubt: (reason) => void this.#suspectServer(server, reason) });

@@ -14,7 +14,7 @@ export interface ClusterSearch {
   /** Default: the current context. */
   readonly context?: string | undefined;
   readonly env: Readonly<Record<string, string | undefined>>;
-  /** The folder of a pod's token. */
+  /** The directory in which a pod's service account token is mounted. */
   readonly serviceAccount?: string;
 }
 export interface FoundCluster {

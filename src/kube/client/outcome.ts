@@ -25,9 +25,10 @@ export function outcomeOf(error: unknown): FailedOutcome {
 const isRequestError = (error: unknown): boolean => error instanceof StatusError || error instanceof TransportError;
 
 /**
- * Retries `write` after an unknown outcome, so it must be idempotent. If `mayBeStored` is true, a conflict, "exists" or "not found" may be
- * caused by its own earlier attempt. If it throws such an error, the caller gets the error of the unknown outcome instead.
- * There is no backoff: a store without a quorum takes seconds to respond, and an unhealthy API server sends Retry-After.
+ * Retries `write` while its outcome is unknown, so it must be idempotent. `mayBeStored` is true on retries, when a
+ * Conflict, AlreadyExists or NotFound may be caused by an earlier attempt. If a retry is rejected, the earlier error is
+ * thrown, because the outcome is still unknown. There is no backoff: a store without a quorum takes seconds to respond,
+ * and an unhealthy API server sends Retry-After.
  */
 export async function retryOnUnknownOutcome<T>(write: (mayBeStored: boolean) => Promise<T>): Promise<T> {
   let unknownOutcomeError: unknown;
@@ -47,13 +48,13 @@ export async function retryOnUnknownOutcome<T>(write: (mayBeStored: boolean) => 
 export interface ConditionalChange<T> {
   read(): Promise<T>;
   isDone(current: T): boolean;
-  /** The server must refuse this write unless the object is still `current`, so it must carry the resourceVersion or be a create. */
+  /** This write must fail unless the object is still `current`, so it must carry the resourceVersion or be a create. */
   write(current: T): Promise<unknown>;
 }
 
 /**
- * Makes a change that must not be made twice, because the second one could undo what another client did in between. After an unknown outcome
- * it repeats only the same conditional write. Resolves with false if there was nothing to change.
+ * Applies a change at most once, because applying it again could undo what another client did in between. After an
+ * unknown outcome it repeats only the same conditional write. Resolves with false if there was nothing to change.
  */
 export async function changeOnce<T>({ read, isDone, write }: ConditionalChange<T>): Promise<boolean> {
   const isOutdated = (error: unknown): boolean => isConflict(error) || isAlreadyExists(error);

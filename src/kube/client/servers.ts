@@ -46,7 +46,10 @@ export class ApiServers {
   get others(): readonly string[] {
     return this.#others;
   }
-  /** Older addresses are kept after the new ones: after an outage, the masters that left first may be the first to return. */
+  /**
+   * Adds addresses. Older ones are kept at the end of the list, because after an outage a server that was dropped may
+   * be the first to return.
+   */
   learn(servers: readonly string[]): void {
     this.#others = [...new Set([...servers, ...this.#others])].slice(0, SERVERS_MAX);
   }
@@ -57,14 +60,18 @@ export class ApiServers {
     return { stop: () => this.#observers.delete(run) };
   }
 
-  /** Searches for a ready server if `server` is the one in use. Concurrent calls share one search. Never rejects. */
+  /**
+   * Reports `server` as suspect, and searches for a ready one if it is the server in use. Concurrent calls share one
+   * search. Never rejects.
+   */
   doubt(server: string, why: Doubt, findReady: FindReady, searches = 1): Promise<void> {
-    // With a single address, only silence needs a search, because it may be a load balancer with one silent backend.
+    // With a single address, reconnecting only helps if the server is unresponsive: the address may be a load balancer
+    // with one bad backend.
     if (server !== this.#current || (why !== "silent" && this.all.length === 1)) return Promise.resolve();
     clearTimeout(this.#retryTimer);
     this.#search ??= this.#chooseServer(why, findReady).then((hasChosen) => {
       this.#search = undefined;
-      // Other problems are reported again if they persist, but a server announces only once that it is leaving.
+      // Only "leaving" needs a retry timer. Other problems are reported again if they persist, but a server sends GOAWAY only once.
       if (hasChosen || why !== "leaving" || searches >= SEARCHES_MAX) return;
       this.#retryTimer = setTimeout(() => this.doubt(server, why, findReady, searches + 1), SEARCH_AGAIN_MS).unref();
     });

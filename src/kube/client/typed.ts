@@ -7,9 +7,9 @@ import type { ResourceClient, WriteOptions } from "./resource-client.js";
 // is everything that the API accepts for `T`, such as a number for a quantity.
 
 /**
- * The type of an object as programs write it. Any field may be absent, because the server has defaults. An enumeration is any string,
- * because TypeScript widens the literals of an object that is built in a variable. `Sendable` accepts more; this type must not change,
- * because programs also read values of it.
+ * An object as programs write it. Any field may be absent, because the server applies defaults. An enumeration may be
+ * any string, because TypeScript widens the literals of an object that is stored in a variable. This type is narrower
+ * than `Sendable`, and must stay so, because programs also read values of it.
  */
 export type Input<T> = Json extends T
   ? unknown
@@ -25,7 +25,10 @@ type Named = { readonly metadata: Pick<Meta, "name"> };
 type NewObject<T> = (Input<T> | Sendable<T>) & ObjectToSend;
 type NamedObject<T> = Input<T> & Named;
 
-/** The type that `Given` must have to fit `Wanted`, leaving its `unknownField` parts for the server to check. A field that `Wanted` lacks is `never`. */
+/**
+ * Checks `Actual` against `Expected`, recursively. Parts of type `unknown` are accepted and left for the server to
+ * validate. A field that does not exist in `Expected` becomes `never`, which causes a compile error.
+ */
 type Fitting<Given, Wanted> = unknown extends Given | Wanted
   ? unknown
   : Given extends readonly (infer Item)[]
@@ -48,8 +51,9 @@ type FittingFields<Given, Wanted> = [Wanted] extends [never]
 /** An object with parts that the program has not typed, such as a `spec` that it has read from a file. */
 type PartlyTyped<O, T> = O & NoInfer<Fitting<O, Sendable<T>>>;
 /**
- * In a call, this accepts everything that the server does. While `O` is only its constraint, it is no wider than `Input`, so a program
- * that reads the parameter's type or implements the method does not have to handle `null` or numeric quantities.
+ * The argument of `update`. At a call site, where `O` is inferred, it accepts everything that the server does. Where
+ * `O` is not inferred, it is no wider than `Input`, so code that implements the method or reads its parameter type need
+ * not handle `null` or numeric quantities.
  */
 type AtCall<O extends Named, T> = O &
   NoInfer<O extends unknown ? (IsOnlyNamed<O> extends true ? NamedObject<T> : Fitting<O, Sendable<T>>) : never>;
@@ -62,13 +66,13 @@ export interface TypedResourceClient<T extends ApiObject> extends ResourceClient
   create<O extends ObjectToSend>(object: PartlyTyped<O, T>, options?: WriteOptions): Promise<T>;
   /** This overload has the same signature as `update`, so that a program can choose between the two methods at run time. */
   create<O extends Named>(object: T | NamedObject<T> | AtCall<O, T>, options?: WriteOptions): Promise<T>;
-  /** A type argument admits another shape, such as fields of a later Kubernetes. */
+  /** An explicit type argument allows another shape, such as one with fields from a newer Kubernetes version. */
   create<O extends ObjectToSend = never>(object: NewObject<T> | NoInfer<O>, options?: WriteOptions): Promise<T>;
   update<O extends Named>(object: T | NamedObject<T> | AtCall<O, T>, options?: WriteOptions): Promise<T>;
   updateStatus<O extends Named>(object: T | NamedObject<T> | AtCall<O, T>, options?: WriteOptions): Promise<T>;
 }
 
-/** The type that a program declared for a result, unless the resource's own is more exact. */
+/** The result type: the resource's own type (`~type`) if that is at least as specific as the caller's `T`, and otherwise `T`. */
 export type Declared<R extends TypedResource<ApiObject>, T extends ApiObject> = R["~type"] extends T ? R["~type"] : T;
 
 export interface CustomObject<Spec, Status> extends ApiObject {

@@ -47,8 +47,8 @@ export const isNodeReady = ({ status }: NodeView): boolean =>
   status?.conditions?.some((condition) => condition.type === "Ready" && condition.status === "True") === true;
 
 /**
- * Returns undefined unless the node is ready and has the add-on. The node writes the report itself, so malformed parts and foreign
- * addresses are dropped.
+ * Parses the node's port report. Returns undefined unless the node is ready and has the add-on. The node is not
+ * trusted, so malformed values and addresses that are not in its status are dropped.
  */
 export function readPortReport(node: NodeView, addon: Addon): PortReport | undefined {
   if (!isNodeReady(node) || !hasAddon(node, addon)) return undefined;

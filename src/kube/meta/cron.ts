@@ -1,6 +1,6 @@
 import { parseDuration } from "../../lib/base/index.js";
 
-/** When a CronJob is due. The grammar and the error messages are those of robfig/cron, which Kubernetes uses. */
+/** A parsed CronJob schedule. The grammar and the error messages are those of robfig/cron, which Kubernetes uses. */
 export type CronSchedule =
   | { readonly kind: "every"; readonly ms: number }
   | {
@@ -97,7 +97,7 @@ function parseFields(spec: string): CronSchedule {
   };
 }
 
-/** A star with a step above one is a restriction. */
+/** Whether a day field restricts the schedule. `*` and `?` do not, unless they have a step greater than one. */
 const isRestricted = (field: string): boolean => !field.split(",").some((range) => /^[*?](?:-[^/]*)?(?:\/\+?0*1)?$/.test(range));
 
 function parseField(field: string, bounds: Bounds): ReadonlySet<number> {

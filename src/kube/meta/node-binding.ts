@@ -9,11 +9,14 @@ export interface NodeBinding {
   readonly keys: readonly string[];
   /** True if a machine with this name was removed. Certificates for the name are then valid only with one of `keys`. */
   readonly wasRemoved: boolean;
-  /** Keys of removed machines, the newest first. Binding one again would bring back its old certificates. */
+  /** The keys of removed machines, newest first. They must not be bound again, which would make their old certificates valid. */
   readonly revokedKeys: readonly string[];
 }
 export const NODE_BINDINGS = { namespace: "kube-system", prefix: "trimast-node.", label: "trimast.dev/node-binding" } as const;
-/** On a renewal request, this holds the hash of the node's current key. It distinguishes two machines that an earlier release gave the same name. */
+/**
+ * On a certificate renewal request, this holds the hash of the node's current key. It distinguishes two machines that
+ * registered under the same name before names were bound to keys.
+ */
 export const CURRENT_KEY_ANNOTATION = "trimast.dev/current-key";
 
 export const bindingName = (node: string): string => `${NODE_BINDINGS.prefix}${node}`;

@@ -1,4 +1,4 @@
-/** Taints of nodes and of devices have the same fields, and so have their tolerations. */
+/** The fields that the tolerations for node taints and for device taints have in common. */
 interface TolerationFields {
   readonly key?: string | undefined;
   readonly operator?: string | undefined;

@@ -1,9 +1,10 @@
 import type { Json } from "../meta/index.js";
 import { NESTING_MAX } from "../schema/index.js";
 
-// Limits how deeply a patch may nest an object, so that recursive code cannot overflow the stack.
-// Merge patches, strategic patches and apply put each value at the depth that it has in the patch, which was limited when it was decoded.
-// JSON patches and expressions can put one value inside another, so their results are checked.
+// Limits how deeply a patch may nest an object, so that recursive code cannot overflow the stack. Merge patches,
+// strategic merge patches and apply need no check here, because they never nest a value deeper than the patch itself,
+// whose depth was limited when it was decoded. JSON patches and CEL expressions can move one value into another, so
+// their results are checked.
 
 export const TOO_DEEP = `lists and maps would be nested deeper than ${NESTING_MAX} levels`;
 
@@ -20,11 +21,11 @@ function measureDepth(value: Json): number {
   }
   return depth;
 }
-/** Class instances do not count, because they represent numbers with exact digits. */
+/** Class instances do not count, because they are wrappers for high-precision numbers. */
 const isCollection = (value: Json | undefined): value is Json =>
   typeof value === "object" && value !== null && (Array.isArray(value) || [Object.prototype, null].includes(Object.getPrototypeOf(value)));
 
-/** An object that already exceeds the limit, through its managed fields or from an earlier release, can still be patched but not made deeper. */
+/** Whether a patch made the object too deep. An object that already exceeded the limit can still be patched, but not made deeper. */
 export function isTooDeep(value: Json, original: Json): boolean {
   const depth = measureDepth(value);
   return depth > NESTING_MAX && depth > measureDepth(original);

@@ -1,8 +1,8 @@
 import { type Bytes, NO_BYTES } from "./bytes.js";
 
 /**
- * Collects bytes that arrive in pieces, in one buffer. A list of the pieces would take a hundred times their size if a client sends them
- * byte by byte, and a view keeps the socket's whole chunk alive.
+ * Accumulates incoming chunks in one growing buffer. Keeping a list of chunks would use a hundred times their size if a
+ * client sent single bytes, and each slice would keep the socket's whole read buffer alive.
  */
 export class ByteCollector {
   #buffer: Bytes = NO_BYTES;

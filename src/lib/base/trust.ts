@@ -10,8 +10,9 @@ interface ServerInternals {
   readonly _sharedCreds?: { readonly context?: { setAllowPartialTrustChain?(): void } };
 }
 /**
- * Makes a tls.Server, which drops the option that `tlsTrustOptions` sets, trust its whole bundle for clients. Call it again after
- * `setSecureContext`. On a Node.js whose internals differ, only chains that end at a root are trusted.
+ * Makes a tls.Server trust every certificate in its client CA bundle. This needs Node's internals, because tls.Server
+ * ignores `allowPartialTrustChain`. Call it again after `setSecureContext`. If the internals differ, only chains that
+ * end at a root are trusted.
  */
 export function trustWholeBundle(server: object): void {
   (server as ServerInternals)._sharedCreds?.context?.setAllowPartialTrustChain?.();

@@ -1,4 +1,4 @@
-/** A stack of clean-up functions that run in reverse order. It stands in for AsyncDisposableStack, which Node.js 20 and 22 lack. */
+/** A stack of clean-up functions that run in reverse order. It replaces AsyncDisposableStack, which Node.js 20 and 22 do not have. */
 export class Disposers {
   readonly #stack: (() => unknown)[] = [];
   #disposing: Promise<void> | undefined;
@@ -38,7 +38,7 @@ export async function startOrUnwind<T>(start: (disposers: Disposers) => Promise<
   try {
     return await start(disposers);
   } catch (error) {
-    // An error of the cleanup would hide why the start failed.
+    // Ignore clean-up errors, which would hide the original one.
     await disposers.dispose().catch(() => {});
     throw error;
   }

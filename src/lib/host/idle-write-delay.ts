@@ -8,9 +8,10 @@ const BACKLOG_MS = 250;
 const DISCONNECT_TURNS = 6;
 
 /**
- * Delays the first writes after an idle period by a few turns of the event loop. A process that was suspended finds requests in its
- * sockets whose clients have long given up, and it reads each request before the disconnect that follows it. Such a create would bring
- * back an object that its client has meanwhile created and deleted on another server. A steady stream of writes is never delayed.
+ * Delays the first writes after an idle period by a few event loop iterations, so that writes from disconnected clients
+ * can be dropped. A process that was suspended finds old requests in its sockets, and reads each one before it sees
+ * that the client has disconnected. Executing such a create could resurrect an object that the client has since created
+ * and deleted through another server. A steady stream of writes is never delayed.
  */
 export class IdleWriteDelay {
   readonly #clock: Pick<Clock, "monotonicMs" | "soon">;
@@ -32,7 +33,7 @@ export class IdleWriteDelay {
     return nowMs < this.#backlogEndMs || this.#waiting.length > 0;
   }
 
-  /** Calls `write` when its client's disconnect would have been read. Writes keep their order. */
+  /** Calls `write` after enough iterations to have noticed a disconnect of its client. Writes keep their order. */
   defer(write: () => void): void {
     const last = this.#waiting.at(-1);
     if (last === undefined) this.#clock.soon(this.#nextTurn);

@@ -44,7 +44,7 @@ export class RoundRobin {
     });
   }
 
-  /** Like `finish`, for work that has a single step. */
+  /** Like `runToCompletion`, for work that has a single step. */
   once<T>(work: () => T): Promise<T> {
     return this.finish({ next: () => ({ done: true, value: work() }) });
   }

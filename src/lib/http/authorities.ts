@@ -18,7 +18,7 @@ const REVERIFIERS = new WeakMap<Socket, () => void>();
 export function getClientCertificate(socket: Socket): ShownCertificate | undefined {
   const certificate = CERTIFICATES.get(socket);
   if (certificate === undefined || Date.now() <= certificate.untilMs) return certificate;
-  // One of its CAs may have expired while another chain holds, and clients keep their connection after a 401.
+  // One of its CAs may have expired while another chain is still valid. Verify again, because clients keep their connection after a 401.
   REVERIFIERS.get(socket)?.();
   return CERTIFICATES.get(socket);
 }
@@ -41,7 +41,7 @@ export class ClientAuthorities {
     for (const socket of this.#sockets) if (!getClientCertificate(socket)?.authorities?.every((id) => ids.has(id))) socket.destroy();
   }
 
-  /** Call it after the handshake, which may have begun with other CAs than the current ones. */
+  /** Call this after the TLS handshake. It verifies against the current CAs, which may have changed since the handshake began. */
   verifyConnection(socket: TLSSocket): void {
     const peer: PeerCertificate | null = socket.getPeerCertificate();
     // `authorized` does not show that there is a certificate: Node sets it for each resumed TLS 1.3 session.

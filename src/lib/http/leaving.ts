@@ -26,7 +26,10 @@ export class Leaving {
     server.prependListener("upgrade", ({ socket }: IncomingMessage) => this.#http1.delete(socket));
   }
 
-  /** Tracks an HTTP/2 connection. It is called for each request, so that GOAWAY never refuses the first one of a connection. */
+  /**
+   * Tracks an HTTP/2 connection. It is called per request and not on connect, so that GOAWAY never rejects a
+   * connection's first request.
+   */
   noteHttp2(session: HttpServerSession): void {
     if (this.isLasting) session.connection.drain();
     else this.#http2.add(session);
@@ -56,9 +59,10 @@ interface ListeningHandle {
   listen(backlog: number): number;
 }
 /**
- * Stops or resumes accepting at an inherited socket, whose connections then go to the other processes that have it. Closing would lose
- * the descriptor for good, and Node can neither duplicate one nor pause a server. But libuv polls a socket for connections as it does for
- * data: `readStop` ends that if reading was started, and `listen` begins it again. Returns false if libuv refuses.
+ * Pauses or resumes accepting on a listening socket that is shared with other processes, which then get its
+ * connections. Closing it would lose the descriptor, and Node can neither duplicate one nor pause a server. So this
+ * uses libuv directly: `readStart` followed by `readStop` stops polling the socket, and `listen` resumes it. Returns
+ * false if libuv reports an error.
  */
 export function setAccepting(server: Server, isAccepting: boolean): boolean {
   const handle = Reflect.get(server, "_handle") as ListeningHandle | null;

@@ -3,22 +3,21 @@ import type { Bytes } from "../base/index.js";
 import { RoundRobin } from "../host/index.js";
 import type { StreamHandlers } from "./types.js";
 
-// Streams a large HTTP response that is generated in chunks ("pieces"), with back pressure and optional gzip, without
-// blocking the event loop.
+// Streams a large HTTP response that is generated in chunks, with backpressure and optional gzip, without blocking the event loop.
 
-/** The response is aborted if the client reads no piece for this long. The value is kube-apiserver's --request-timeout. */
+/** The response is aborted if the client reads nothing for this long. The value is kube-apiserver's --request-timeout. */
 const STALL_MS_MAX = 60_000;
 const ROUND_ROBIN = new RoundRobin({ monotonicMs: () => performance.now(), soon: (run) => void setImmediate(run) });
 
 export interface PieceSink {
-  /** Returns false if the next piece must wait for `drained`. */
+  /** Returns false if the next chunk must wait for `drained`. */
   write(bytes: Bytes): boolean;
   end(): void;
   /** Ends the response so that the client knows that it is incomplete. */
   abort(): void;
 }
 
-/** Produces and writes a response piece by piece, round-robin with all other such responses of this thread. */
+/** Produces and writes a response chunk by chunk, round-robin with all other such responses of this thread. */
 export class PieceWriter implements StreamHandlers {
   readonly #sink: PieceSink;
   /** Undefined once the response has ended. */
@@ -61,7 +60,7 @@ export class PieceWriter implements StreamHandlers {
 /** The gzip header (RFC 1952): deflate, no name, no time, and an unknown operating system. */
 const GZIP_HEAD = Uint8Array.of(0x1f, 0x8b, 8, 0, 0, 0, 0, 0, 0, 0xff);
 
-/** Compresses each piece independently, because keeping a compressor would cost 256 KB for each client that does not read. */
+/** Compresses each chunk independently, because keeping a compressor would cost 256 KB for each client that does not read. */
 export function* gzippedPieces(pieces: Iterable<Bytes>): Generator<Bytes> {
   let checksum = 0;
   let length = 0;

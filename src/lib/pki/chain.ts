@@ -4,7 +4,7 @@ import { findIssuer, publicKeyHash, readBundle } from "./bundle.js";
 import { readConstraints } from "./constraints.js";
 import { CHAIN_LENGTH_MAX, SIGNATURE_CHECKS_MAX } from "./limits.js";
 
-/** Identifies a CA by its name and key, which a renewal of its certificate keeps. */
+/** Identifies a CA by its subject and key, which stay the same when its certificate is renewed. */
 export const authorityId = (authority: X509Certificate): string =>
   createHash("sha256")
     .update(`${publicKeyHash(authority)} ${authority.subject}`)
@@ -25,9 +25,9 @@ const PURPOSES = { client: "1.3.6.1.5.5.7.3.2", server: "1.3.6.1.5.5.7.3.1" } as
 const ANY_PURPOSE = "2.5.29.37.0";
 
 /**
- * Returns all chains from the first of `presented` to one of `trusted`; the other presented certificates may be in any order. Unlike Go,
- * this continues above a trusted certificate, because one bundle here holds the CAs of both users and front proxies. Name constraints,
- * policies and key strength are left to the handshake.
+ * Returns all chains from the first certificate in `presented` to one in `trusted`. The other presented certificates
+ * may be in any order. Unlike in Go, a chain may continue past a trusted certificate, because one bundle holds the CAs
+ * of both users and front proxies. Name constraints, policies and key strength are checked by the TLS handshake.
  */
 export function verifyChains(
   presented: readonly X509Certificate[],
@@ -63,7 +63,7 @@ function meetsRequirements(certificate: X509Certificate, { nowMs, usage, isRevok
   if (isRevoked?.(certificate)) return false;
   // Do not invert the condition: an invalid date is NaN, and must be refused.
   const isCurrent = nowMs === undefined || (Date.parse(certificate.validFrom) <= nowMs && nowMs <= Date.parse(certificate.validTo));
-  // Despite its name, this is the extended key usage.
+  // Despite its name, Node's `keyUsage` is the extended key usage.
   const purposes: readonly string[] = certificate.keyUsage ?? [];
   const hasPurpose = usage === undefined || purposes.length === 0 || purposes.some((id) => id === PURPOSES[usage] || id === ANY_PURPOSE);
   return isCurrent && hasPurpose && !readConstraints(certificate).hasUnknownCritical;

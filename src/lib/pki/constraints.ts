@@ -11,7 +11,7 @@ export interface Constraints {
   readonly hasUnknownCritical: boolean;
 }
 
-/** Extensions that may be marked critical: those that Go's parser handles, and one more that OpenSSL (and thus earlier releases) accepts. */
+/** Extensions that may be marked critical: those that Go's parser handles, and the Netscape certificate type, which OpenSSL accepts. */
 const KNOWN_EXTENSIONS: ReadonlySet<string> = new Set([
   OBJECT_IDS.keyUsage,
   OBJECT_IDS.alternativeNames,
@@ -32,7 +32,7 @@ export function readConstraints(certificate: X509Certificate): Constraints {
   const hasUnknownCritical = extensions.some(({ id, isCritical }) => isCritical && !KNOWN_EXTENSIONS.has(id));
   const basic = findExtension(OBJECT_IDS.basicConstraints);
   if (basic === undefined) {
-    // Go accepts only version 1 here. OpenSSL, and thus earlier releases, also accept a root whose key usage allows signing certificates.
+    // Go accepts only X.509 v1 roots here. For compatibility, also accept a root with a key usage extension, as OpenSSL does.
     const isOldRoot = isVersion1(certificate) || findExtension(OBJECT_IDS.keyUsage) !== undefined;
     return { role: isOldRoot ? "old root" : "leaf", pathLengthMax: Number.POSITIVE_INFINITY, hasUnknownCritical };
   }

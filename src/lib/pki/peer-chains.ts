@@ -24,10 +24,13 @@ export class PeerChains {
   /** Intermediates from verified chains. They are cached because a resumed session has only the peer's own certificate. */
   readonly #intermediates = new Map<string, X509Certificate>();
   #outOfOrderReads = 0;
-  /** Counts the reads of each peer, by its certificate's fingerprint. Each entry stands for at least one read, so the total limit bounds this too. */
+  /**
+   * The number of certificates read with `#readAllSentCertificates`, by the peer's fingerprint. The total limit also
+   * bounds the size of this map.
+   */
   readonly #readsByPeer = new Map<string, number>();
 
-  /** On a client's socket, read the server's certificate before this call: it may be gone afterwards. */
+  /** Returns the peer's valid chains. This may remove the peer's certificate from a client socket, so read that first if it is needed. */
   verify(socket: TLSSocket, trusted: readonly X509Certificate[], requirements: ChainRequirements): readonly Chain[] {
     const presented = presentedChain(socket);
     const [leaf] = presented;
@@ -40,8 +43,8 @@ export class PeerChains {
   }
 
   /**
-   * Returns all certificates that the peer sent. Node.js 20 and 24 remove them from the socket and never free them, so this is a last
-   * resort, and is limited.
+   * Returns all certificates that the peer sent, even if they are out of order. In Node.js 20 and 24 this removes them
+   * from the socket and leaks their memory, so it is a last resort and the number of reads is limited.
    */
   #readAllSent(socket: TLSSocket, { fingerprint256 }: X509Certificate): readonly X509Certificate[] {
     const peerReads = this.#readsByPeer.get(fingerprint256) ?? 0;

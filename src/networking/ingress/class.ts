@@ -15,7 +15,7 @@ export async function ensureIngressClass(client: RestClient): Promise<void> {
     const { items } = await classes.listAll();
     const annotations = items.length === 0 ? { [DEFAULT_CLASS]: "true" } : {};
     await classes.create({ metadata: { name: INGRESS_CLASS, annotations }, spec: { controller: CONTROLLER } }).catch((failure: unknown) => {
-      // The previous leader of the controllers may have created it first.
+      // The previous controller leader may have just created it.
       if (!isAlreadyExists(failure)) throw failure;
     });
   }

@@ -4,7 +4,7 @@ import { type Informer, InformerFactory, type InformerFactoryOptions, pause } fr
 export const TLS_SECRETS = "type=kubernetes.io/tls";
 /** The number is limited because each Secret needs its own watch. */
 export const NAMED_SECRETS_MAX = 500;
-/** Routes wait at most this long for a Secret. If it arrives later, that counts as a change. */
+/** A route update waits at most this long for a Secret. If the Secret arrives later, `onChange` triggers another update. */
 const SYNC_TIMEOUT_MS = 2_000;
 
 /**
@@ -21,7 +21,7 @@ export class NamedSecrets {
     this.#onChange = onChange;
   }
 
-  /** `keys` lists all Secrets that are needed from now on, as NAMESPACE/NAME. */
+  /** Watches exactly the given Secrets, as NAMESPACE/NAME. Resolves when the new watches have synced or timed out. */
   async setWatchedKeys(keys: readonly string[]): Promise<void> {
     const desiredKeys = new Set(this.#isClosed ? [] : [...new Set(keys)].slice(0, NAMED_SECRETS_MAX));
     for (const [key, { informers }] of this.#watched) {

@@ -19,8 +19,8 @@ export interface BackendSelectorOptions {
 }
 
 /**
- * The chosen endpoint. "missing" means that the Service or its port does not exist, and "empty" that it has no usable
- * endpoint.
+ * The result of choosing an endpoint. "place" holds the chosen one. "missing" means that the Service or its port does
+ * not exist, and "empty" that it has no usable endpoint.
  */
 export type BackendLookup = { readonly kind: "place"; readonly backend: Backend } | { readonly kind: "missing" | "empty" };
 type Request = Pick<Received, "method" | "headers" | "address">;
@@ -56,7 +56,7 @@ export class BackendSelector {
     this.#affinity = new SessionAffinity(clock);
   }
 
-  /** Calls `onLeft` with the addresses that stop being ready, or stop serving, in an EndpointSlice. Returns a function that ends the subscription. */
+  /** Calls `onRemoved` with the addresses in an EndpointSlice that stop being ready or serving. Returns a function that unsubscribes. */
   onEndpointsLeft(onLeft: (addresses: ReadonlySet<string>) => void): () => void {
     const compare = (old: EndpointSlice, current?: EndpointSlice): void => {
       const addresses = new Set([...lostAddresses(old, current, isReady), ...lostAddresses(old, current, isServing)]);
@@ -85,6 +85,7 @@ export class BackendSelector {
   }
 
   #chooseEndpoint(rule: ServiceRule, client: string, failed: readonly AddressAndPort[]): AddressAndPort | undefined {
+    // `inside` is the rule for traffic from within the cluster. Only the kind "to" forwards to endpoints.
     if (rule.inside.kind !== "to") return undefined;
     const candidates = withoutFailed(rule.inside.backends, failed);
     const randomEndpoint = candidates[this.#options.random.below(candidates.length)];

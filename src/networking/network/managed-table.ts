@@ -2,7 +2,7 @@ import { type Clock, DelayedTask, type Log } from "../../lib/host/index.js";
 import type { NodeNetwork } from "./node-network.js";
 import { NFT_TIMEOUT_MS, Ruleset, SerialQueue } from "./ruleset.js";
 
-/** The interval between checks for state that other programs may remove. It is restored within kube-proxy's 30 s. */
+/** How often to check for rules that other programs have removed. This is shorter than kube-proxy's 30 s sync period. */
 export const RECHECK_MS = 10_000;
 const LIST_OPTIONS = { timeoutMs: NFT_TIMEOUT_MS, outputBytesMax: 256 * 1024 * 1024 };
 
@@ -82,7 +82,10 @@ export class ManagedNftTable {
     const { exitCode, stdout } = await this.#network.try(["nft", `list table ${this.id}`], LIST_OPTIONS);
     return exitCode === 0 ? normalizeListing(stdout) : undefined;
   }
-  /** Computes the expected listing. nft prints rules differently than it reads them, and listing the real table could include a foreign change. */
+  /**
+   * Computes the expected listing by loading the rules into an empty network namespace, because nft prints rules
+   * differently than it reads them.
+   */
   async #listInEmptyNetwork({ commands }: DesiredTable): Promise<string> {
     const command = ["unshare", "--net", "sh", "-c", 'nft -f - && nft "list table $0"', this.id];
     return normalizeListing((await this.#network.run(command, { ...LIST_OPTIONS, input: commands() })).stdout);
@@ -100,7 +103,10 @@ export class ManagedNftTable {
   }
 }
 
-/** Normalizes a listing: chains and sets are listed in creation order, and the kernel fills the sets for session affinity. */
+/**
+ * Makes listings comparable. It sorts chains and sets, which nft lists in creation order, and drops the contents of the
+ * session affinity sets, which the kernel fills.
+ */
 function normalizeListing(listing: string): string {
   const blocks = listing.slice(listing.indexOf("\n") + 1, listing.lastIndexOf("\n}")).split("\n\n");
   const isDynamic = (block: string): boolean => block.includes("\n\t\tflags dynamic");

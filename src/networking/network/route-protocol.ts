@@ -1,2 +1,5 @@
-/** Marks the routes that nodes add (`ip route show proto 116`). No routing daemon has this number in /etc/iproute2/rt_protos. */
+/**
+ * The protocol number that marks the routes which Trimast nodes add (`ip route show proto 116`). No routing daemon uses
+ * it in /etc/iproute2/rt_protos.
+ */
 export const ROUTE_PROTOCOL = "116";

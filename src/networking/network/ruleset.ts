@@ -28,7 +28,7 @@ export class SerialQueue {
   }
 }
 
-/** Wraps the nftables rules of one network. It counts this process's transactions, to detect those of other programs. */
+/** Wraps the nftables ruleset of one network namespace. It counts this process's transactions, to detect those of other programs. */
 export class Ruleset {
   static readonly #all = new WeakMap<NodeNetwork, Ruleset>();
   readonly #network: NodeNetwork;

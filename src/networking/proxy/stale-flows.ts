@@ -8,7 +8,7 @@ const FLOWS_MAX = 256;
 
 type Rules = readonly ServiceRule[];
 interface Flow {
-  /** Undefined stands for any of the node's addresses, at a node port. */
+  /** The destination address. It is undefined for a node port, which matches any of the node's addresses. */
   readonly address: string | undefined;
   readonly port: number;
   readonly backend: Backend;
@@ -21,8 +21,8 @@ function listFlows({ clusterIp, externalIps, balancerIps, port, nodePort, servin
   return serving.flatMap((backend) => frontends.map((frontend) => ({ ...frontend, backend })));
 }
 /**
- * Returns the flows that began before the Service had the address, and so were never translated. A cluster IP has none: its whole range is
- * dropped.
+ * Returns the flows that may have begun before the Service had the address, and so were never NATed. There are none for
+ * a cluster IP, because packets to unassigned cluster IPs are dropped.
  */
 function listUntranslatedFlows({ externalIps, balancerIps, port, nodePort }: ServiceRule, nodeAddress: string): readonly Flow[] {
   const frontends = [
@@ -31,7 +31,7 @@ function listUntranslatedFlows({ externalIps, balancerIps, port, nodePort }: Ser
   ];
   return frontends.map((frontend) => ({ ...frontend, backend: frontend }));
 }
-/** Returns the UDP flows of `rules` that `others` lack. */
+/** Returns the UDP flows that are in `rules` but not in `others`. */
 function flowsMissingFrom(rules: Rules, others: Rules, getFlows: (rule: ServiceRule) => readonly Flow[]): readonly Flow[] {
   const indexFlows = (ruleList: Rules): ReadonlyMap<string, Flow> => {
     const flows = ruleList.filter(({ protocol }) => protocol === "udp").flatMap(getFlows);

@@ -11,6 +11,7 @@ export interface StatusServerOptions {
   readonly network: NodeNetwork;
   readonly log: Log;
   readonly mode: "nftables" | "userspace";
+  /** Returns the Prometheus metric families. */
   families(): readonly Family[];
 }
 
@@ -31,7 +32,7 @@ export class StatusServer {
     this.#options = options;
   }
 
-  /** There is no fallback port: scrapers expect this one, and the kubelet serves the same metrics. */
+  /** Starts listening. If the port is in use, that is only logged, because the kubelet serves the same metrics. */
   open(port: number): Promise<void> {
     this.#opening ??= this.#open(port);
     return this.#opening;
@@ -39,7 +40,7 @@ export class StatusServer {
   async #open(port: number): Promise<void> {
     const { network, log } = this.#options;
     const logListenFailure = ({ message }: Error): undefined => {
-      log.info("the service proxy's metrics are served by the kubelet alone", { port, why: message });
+      log.info("cannot listen on the service proxy's metrics port; the kubelet still serves its metrics", { port, why: message });
     };
     this.#listener = await listenOnMachine(network, { address: "127.0.0.1", port }, this.#sockets.accept).catch(logListenFailure);
     if (this.#isClosed) this.#listener?.close();

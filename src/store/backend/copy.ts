@@ -15,8 +15,9 @@ import { assertNoOrphanedDatabase, chooseInspection, openLevelBackend } from "./
 // work on a copy.
 
 /**
- * Opens a stopped member's backend without changing it: verifies every block, then runs `run` on a copy in the temporary directory, which
- * may be written to and is removed afterwards. Throws what a start would throw. If there is no backend, `run` gets an empty one.
+ * Opens a stopped member's backend without changing it. It verifies every block, and then calls `run` with a writable
+ * temporary copy, which is removed afterwards. Throws the same errors as opening the backend at startup. If there is no
+ * backend, `run` gets an empty one.
  */
 export async function withBackendCopy<T>(nativeDirectory: string, run: (backend: LevelBackend) => Promise<T>): Promise<T> {
   const disk = await createNodeDisk(tmpdir());
@@ -55,7 +56,8 @@ async function copyBackend(backend: CopyPaths): Promise<void> {
   const database = joinBoth(backend, generationName(current.generation));
   const files = await inspectDatabase(database.from, { ...chooseInspection(current, lastShutdown), verifyAllBlocks: true });
   await copy(joinBoth(backend, CURRENT));
-  // The copy may have a torn record too, but its blocks need no second verification.
+  // After an unclean shutdown the copy may end in a torn record. Mark it as "killed", which tolerates that without
+  // verifying all blocks again.
   if (lastShutdown !== "clean") await withDiskErrors(marker.to, "write", () => writeFile(marker.to, MARKER_TEXT.killed));
   await withDiskErrors(database.to, "mkdir", () => mkdir(database.to));
   for (const name of files.others) await copy(joinBoth(database, name));

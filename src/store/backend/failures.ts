@@ -32,7 +32,7 @@ export async function requireFile<T extends object>(path: string, operation: str
   return result;
 }
 
-/** Repeats a read that found damage, once: a fault in memory or on the bus must not condemn a sound file. */
+/** Retries once if a read reports corruption, so that a transient memory or bus error does not get an intact file declared corrupt. */
 export async function retryOnceIfDamaged<T>(read: () => Promise<T>): Promise<T> {
   try {
     return await read();
@@ -98,7 +98,7 @@ export function translateLevelError(error: unknown, location: string, operation:
   if (code === "LEVEL_CORRUPTION" || message.startsWith("Corruption")) return new BackendDamaged(`${location}: ${message}`, options);
   if (operation !== "open" && code !== "LEVEL_IO_ERROR" && !message.startsWith("IO error")) return error;
   const { path = location, text } = parseIoError(message);
-  // LevelDB also calls a file locked if the file system has no locks.
+  // LevelDB also reports LEVEL_LOCKED if the file system does not support locks, so the error text takes precedence.
   const errno = ERRNO_TEXTS.find(([errnoText]) => text.includes(errnoText))?.[1] ?? (code === "LEVEL_LOCKED" ? "EBUSY" : undefined);
   if (errno === "ENOENT" && path.endsWith(".ldb")) return new BackendDamaged(`${path} is missing`, options);
   return new DiskError(errno ?? "EIO", path, errno === undefined ? `${operation} (${text})` : operation, options);

@@ -8,12 +8,16 @@ import { removeScratch } from "../disposal/index.js";
 export const MARKER_FILE = "RUNNING";
 
 /**
- * How a run ended. `clean`: there is no marker. `killed`: it ended without closing. `suspect`: it ended before the database proved
- * readable, or it met damage; a damaged block can abort the process in native code, so the next start verifies every block first.
+ * How the previous process shut down. `clean`: it closed the backend and removed the marker. `killed`: it exited
+ * without closing the backend. `suspect`: it found corruption, or exited before it had read the database successfully.
+ * A corrupt block can abort the process in native code, so after `suspect` every block is verified first.
  */
 export type ShutdownKind = "clean" | "killed" | "suspect";
 
-/** Earlier releases count unfinished starts in this file and discard the database at 3, so the value never exceeds 1. */
+/**
+ * The contents of the marker file. Older versions interpret the number as a count of failed startups and discard the
+ * database at 3, so it must stay low.
+ */
 export const MARKER_TEXT = { killed: "0\n", suspect: "1\n" } as const;
 
 export function parseMarker(bytes: Bytes | undefined): ShutdownKind {
@@ -21,7 +25,10 @@ export function parseMarker(bytes: Bytes | undefined): ShutdownKind {
   return latin1(bytes) === MARKER_TEXT.killed ? "killed" : "suspect";
 }
 
-/** The file that tells the next start how this run ended. It only decides how much is verified, and is never evidence of damage. */
+/**
+ * Reads and writes the marker file. The marker only determines how much is verified at startup, and never counts as
+ * evidence of corruption.
+ */
 export class RunningMarker {
   readonly #disk: Disk;
   readonly #path: string;

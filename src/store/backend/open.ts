@@ -12,8 +12,8 @@ import { RunningMarker, type ShutdownKind } from "./marker.js";
 import { BackendDamaged, type BackendOptions } from "./types.js";
 
 // Opens a member's LevelDB backend. Its directory holds numbered LevelDB databases ("generations"), and a CURRENT file
-// that names the active one. Installing a snapshot creates a new generation. The current format stores several records
-// in each LevelDB value ("packs").
+// that points to the active one. Installing a snapshot creates a new generation. A backend in an older format is
+// migrated to the packed format, which stores several records in each LevelDB value.
 
 /**
  * Opens the backend in `directory`, creating it when there is none. Throws BackendDamaged, BackendTooNew or DiskError; then nothing stays
@@ -30,7 +30,7 @@ export async function openLevelBackend(backendOptions: BackendOptions): Promise<
   const location = join(nativeDirectory, generationName(current.generation));
   const inspection = chooseInspection(current, lastShutdown);
   await inspectDatabase(location, inspection);
-  // This also syncs the directory, so CURRENT is durable before it serves as the proof for a removal.
+  // Writing the marker also syncs the directory. That makes CURRENT durable before the generations that it does not point to are deleted.
   await marker.write("suspect");
   // A backend that was never used is empty, so it needs no migration.
   const needsMigration = current.format < FORMAT.packs && current.used;
@@ -51,7 +51,7 @@ export async function openLevelBackend(backendOptions: BackendOptions): Promise<
   } catch (error) {
     try {
       await opened?.close();
-      // An error other than damage is no evidence against the blocks, so the previous marker is restored.
+      // Only corruption calls for a full verification at the next startup. After any other error, restore the previous marker.
       await marker.write(error instanceof BackendDamaged ? "suspect" : lastShutdown);
     } catch (closeError) {
       log.warn("cannot close the backend after a failed open", { why: String(closeError) });
@@ -61,7 +61,8 @@ export async function openLevelBackend(backendOptions: BackendOptions): Promise<
 }
 
 export function chooseInspection(current: Current, lastShutdown: ShutdownKind): InspectOptions {
-  // FORMAT.barring, which locks out earlier releases, is only written while a database is open, so the database must exist.
+  // FORMAT.barring is a format number that keeps older versions from opening the backend. It is only written while a
+  // database is open, so from that format on the database must exist.
   const expectedIfUnused = current.format >= FORMAT.barring ? "database" : "nothing";
   return {
     expects: current.used ? "checkpoint" : expectedIfUnused,
@@ -94,7 +95,7 @@ async function makeDurableDirectory(disk: Disk, directory: string): Promise<void
   }
 }
 
-/** Removes replacements that were never committed, and generations that a committed one replaced. */
+/** Removes every generation except the active one: incomplete snapshot installations, and generations that have been replaced. */
 async function removeStaleGenerations(disk: Disk, directory: string, current: Current): Promise<void> {
   for (const name of await disk.list(directory)) {
     const number = generationOf(name);

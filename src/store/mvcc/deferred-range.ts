@@ -39,7 +39,7 @@ export class DeferredRange implements RangeResult {
 export const hasDeferredRange = (op: OpResult): boolean =>
   op.kind === "txn" ? op.responses.some(hasDeferredRange) : op instanceof DeferredRange;
 
-/** Returns the result with all deferred ranges read. Throws EtcdError compacted. */
+/** Returns the result with all deferred ranges read. Throws an EtcdError if their revision has been compacted. */
 export function* readDeferredRanges(txn: TxnResult): Steps<TxnResult> {
   const responses: OpResult[] = [];
   for (const op of txn.responses) {

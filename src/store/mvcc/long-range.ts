@@ -14,8 +14,8 @@ import { hasRevisionFilters, isDefaultOrder, isSorted, keySpan } from "./validat
 const ALL_SUBS = Number.POSITIVE_INFINITY;
 
 /**
- * Reads a range at `revision`, seeing only the first `subs` writes of that revision. Commands may be applied between
- * its steps, and it throws EtcdError "compacted" if one of them compacts that revision.
+ * Reads a range at `revision`, seeing only the first `visibleSubRevisions` writes of that revision. Commands may be
+ * applied between its steps, and it throws EtcdError "compacted" if one of them compacts that revision.
  */
 export function* longRange(store: Store, request: RangeRequest, revision: number, meter: WorkMeter, subs = ALL_SUBS): Steps<RangeResult> {
   const span = keySpan(request);
@@ -157,8 +157,8 @@ class RangeReader {
   }
 
   /**
-   * Calls `read` for each slot. Records are read in the order in which they were written, which is how the backend packs them: in
-   * key order, each one could cost a read and a checksum of its whole pack.
+   * Calls `read` for each slot. Records are read in write order, because the backend stores them in checksummed groups
+   * in that order. In key order, each record could cost a read of its whole group.
    */
   *#readEach<T>(slots: readonly number[], readsRecords: boolean, read: (pos: number) => T): Steps<T[]> {
     const store = this.#store;

@@ -55,6 +55,7 @@ export class ReadOnlyTxn {
   *#evaluateCompare(compare: Compare): Steps<boolean> {
     const { key, rangeEnd, target, result } = compare;
     const { kvs } = yield* this.#range(rangeRequest({ key, rangeEnd, keysOnly: target.kind !== "value" && target.kind !== "lease" }));
+    // As in etcd, a missing key fails any value comparison, and has zero for all other targets.
     if (kvs.length === 0) return target.kind !== "value" && decide(result, missingOrder(compare));
     const work = target.kind === "value" ? RECORD_WORK + target.value.length / BYTES_PER_WORK : RECORD_WORK;
     for (const kv of kvs) {

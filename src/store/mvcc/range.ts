@@ -35,10 +35,10 @@ export function revisionToRead(store: Store, request: RangeRequest, currentRevis
   return revision;
 }
 
-/** Collects the positions of the current range, because no record is read until the range is known to be short. */
+/** A reusable buffer for the positions in the current range. Records are read only once the range is known to be short. */
 const positions = new Uint32Array(Math.ceil(READ_STEP_WORK / RECORD_WORK));
 
-/** Returns keys up to the limit and only counts the rest. */
+/** Serves a range that needs no sorting or filtering. It returns the keys up to the limit, and only counts the remaining ones. */
 function keyOrderRange(store: Store, request: RangeRequest, revision: number): RangeResult | undefined {
   const span = keySpan(request);
   if (span.kind === "point") return pointRange(store, request, revision);

@@ -23,9 +23,9 @@ class Merge {
   from: Uint32Array;
   #to: Uint32Array;
   readonly #ordering: Ordering;
-  /** Length of the sorted runs in `from`. */
+  /** The length of the sorted runs in `source`. */
   #width = 1;
-  /** The two runs that are being merged are [left, middle) and [right, end); `out` is the next index in `to`. */
+  /** The two runs that are being merged are [left, middle) and [right, end). `out` is the next index in `target`. */
   #left = 0;
   #middle = 0;
   #right = 0;
@@ -42,7 +42,7 @@ class Merge {
     return this.#width >= this.from.length;
   }
 
-  /** Places up to `count` elements of this pass; returns how many. */
+  /** Merges up to `count` elements of the current pass, and returns how many it merged. */
   advance(count: number): number {
     const { from } = this;
     const placed = Math.min(count, from.length - this.#out);

@@ -4,10 +4,10 @@ import type { State } from "./state.js";
 import type { Floor, LogPosition, Message, Objection } from "./types.js";
 
 /**
- * A member that lost the end of its log may have acknowledged entries that it no longer has, so its vote no longer proves that a candidate
- * has all committed entries. Its "floor" is a log position that bounds what it may have acknowledged. Until its log reaches the floor
- * again, it attaches an objection to its vote for any candidate below the floor. (`s` is the Raft state, and
- * `onRule` only counts these cases for tests.)
+ * A member that lost the tail of its log may have acknowledged entries that it no longer has. Its vote then no longer
+ * proves that a candidate has all committed entries. To stay safe, it records a floor: an upper bound on the log
+ * position that it may have acknowledged. Until its own log reaches the floor again, it attaches an objection to its
+ * vote for any candidate whose log ends below the floor. The `onRule` hook only counts these cases for tests.
  */
 
 /** The index of a floor for which only the term is known. */
@@ -26,6 +26,7 @@ export function raiseFloor(existing: Floor | undefined, loss: Floor): Floor {
 /** Returns this member's objection to a candidate whose log ends at `candidate`, or undefined if it has none. */
 export function floorObjection(s: State, candidate: LogPosition & { readonly hasWholeTerm?: boolean | undefined }): Objection | undefined {
   if (s.floor === undefined || reaches(candidate, s.floor)) return undefined;
+  // A candidate that was the leader of the floor's term created all entries of that term, so it cannot be missing any.
   if (candidate.hasWholeTerm === true && candidate.term === s.floor.term) {
     s.config.onRule?.("formerLeaderTrusted");
     return undefined;
@@ -47,10 +48,14 @@ export function clearReachedFloor(s: State): void {
   if (!reaches({ index: persisted, term: s.log.termAt(persisted) as Term }, s.floor)) return;
   s.config.onRule?.("floorReached");
   s.floor = undefined;
+  // Request that the change be persisted.
   s.floorWriteDue = true;
 }
 
-/** The leader has this member's acknowledgement for `acknowledged`. If the log ends before that, entries were lost unnoticed. */
+/**
+ * Detects silent data loss. `acknowledged` is the index that the leader has on record for this member, so the log must
+ * not end before it.
+ */
 export function checkAcknowledged(s: State, acknowledged: Index): void {
   if (acknowledged <= s.log.last || s.installing !== null || s.faults.revealedLossIgnored === true) return;
   if (s.floor?.isProven === true && reaches(s.floor, { term: s.term, index: acknowledged })) return;
@@ -60,8 +65,9 @@ export function checkAcknowledged(s: State, acknowledged: Index): void {
 }
 
 /**
- * No entry of the current term reaches a floor without an index, so request the end of the leader's log: this member acknowledged nothing
- * beyond it. The request is a read with a random context, so that a response to an earlier process cannot be mistaken for its response.
+ * Asks the leader for its last index if the floor's index is unknown. Otherwise no entry of the current term could
+ * reach the floor. This member cannot have acknowledged anything beyond that index. The request is a ReadIndex with a
+ * random context, so that a response from before a restart is not mistaken for the answer.
  */
 export function requestFloorIndex(s: State): void {
   if (s.floor?.index !== UNKNOWN_INDEX || s.floor.term !== s.term || s.now < s.floorRequest.notBefore) return;
@@ -70,7 +76,10 @@ export function requestFloorIndex(s: State): void {
   s.out.send({ kind: "readIndex", from: s.id, to: s.leader, term: s.term, context });
 }
 
-/** The lowered floor is not stored: after a restart the leader is asked again. A leader of an earlier release only reports its commit index. */
+/**
+ * Lowers the floor to the leader's last index. That is not persisted: after a restart the leader is asked again.
+ * Leaders on older versions report only their commit index.
+ */
 export function onFloorIndexResponse(s: State, m: Extract<Message, { kind: "readIndexAnswer" }>): void {
   if (s.floor?.index !== UNKNOWN_INDEX || s.floor.term !== s.term) return;
   s.config.onRule?.("floorLowered");

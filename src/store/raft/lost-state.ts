@@ -4,8 +4,9 @@ import { becomeFollower } from "./roles.js";
 import type { State } from "./state.js";
 
 /**
- * A member whose state machine is lost still has its log, so it can vote as before. It applies nothing and does not lead
- * until a snapshot has brought a state back. The log stays, unless the snapshot is ahead of it.
+ * Handles a member whose state machine is corrupt or lost. It still has its log, so it can vote as before. It applies
+ * nothing and cannot be the leader until it has installed a snapshot. The log is kept, unless the snapshot is ahead of
+ * it.
  */
 
 /** A leader transfers its leadership if it can. Otherwise the member becomes a follower. */
@@ -18,12 +19,13 @@ export function onStateLost(s: State): void {
 }
 
 /**
- * The snapshot must reach the entries that this member had applied. A new leader may need this member's acknowledgements to commit that
- * far, so the member follows it as usual until then.
+ * Whether to request a snapshot now. The snapshot must include all entries that had been handed to the state machine
+ * (`delivered`). A new leader may need this member's acknowledgements to commit that far, so the member replicates as
+ * usual until then.
  */
 export const wantsSnapshot = (s: State, leaderCommit: Index): boolean => s.isStateLost && leaderCommit >= s.log.delivered;
 
-/** Rejects an append as a member with an empty log would. Leaders of every release answer that with a snapshot. */
+/** Rejects an append as a member with an empty log would. Leaders of all versions respond to that with a snapshot. */
 export function requestSnapshot(s: State, rejected: Index): void {
   s.out.send({ kind: "appendRejected", from: s.id, to: s.leader, term: s.term, rejected, hintIndex: index(0), hintTerm: term(0) });
 }

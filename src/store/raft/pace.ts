@@ -11,7 +11,7 @@ const UNQUEUED_FACTOR = 1.5;
 export interface PaceLimits {
   readonly bytesMin: number;
   readonly bytesMax: number;
-  /** How much longer than the fastest acknowledgement any other may take. */
+  /** The maximum queueing delay: how much longer than the fastest acknowledgement any other may take. */
   readonly queueingMax: number;
 }
 
@@ -23,8 +23,9 @@ export interface Acknowledged {
 }
 
 /**
- * A congestion window: it limits the bytes in flight to one peer. Heartbeats share the link, so a queue that is longer than an election timeout looks like a dead
- * leader. The window grows while acknowledgements are about as fast as the fastest so far, and halves when they are not.
+ * Limits the bytes in flight to one peer. Heartbeats share the connection, so a queueing delay above the election
+ * timeout would look like a dead leader. The window grows while acknowledgements are about as fast as the fastest so
+ * far, and is halved when they are not.
  */
 export class Pace {
   readonly #limits: PaceLimits;
@@ -52,7 +53,8 @@ export class Pace {
   acknowledged({ bytes, bytesInFlight, sentAt }: Acknowledged, now: number): void {
     const { bytesMin, bytesMax, queueingMax } = this.#limits;
     const delay = now - sentAt;
-    // With so little in flight, the delay is the link's latency. A link that has become slower must not count as congested forever.
+    // With so little in flight, the delay is pure latency. Let the baseline rise then, or a link that has become slower
+    // would count as congested forever.
     const isUnqueued = bytesInFlight <= bytesMin * UNQUEUED_FACTOR;
     this.#baselineDelay =
       isUnqueued && delay > this.#baselineDelay + queueingMax ? delay - queueingMax / 2 : Math.min(this.#baselineDelay, delay);

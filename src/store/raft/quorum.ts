@@ -1,9 +1,9 @@
 import type { MemberId } from "../../lib/base/index.js";
 import type { Electorate, Objection } from "./types.js";
 
-// Counts votes and acknowledgements for Raft. Beyond standard Raft, a voter that may have lost log entries grants its
-// vote with an objection if the candidate could lack them: "loss" if it certainly lost entries, and "doubt" if its last
-// write merely looks torn.
+// Counts votes and acknowledgements for Raft. In addition to standard Raft, a voter that may have lost log entries
+// attaches an objection to its vote if the candidate could be missing them. The objection is "loss" if the voter
+// certainly lost entries, and "doubt" if its last write merely looks torn.
 
 export const majority = (voters: number): number => Math.floor(voters / 2) + 1;
 
@@ -18,9 +18,10 @@ export type Ballot = boolean | Objection;
 export type Outcome = "won" | "lost" | "pending";
 
 /**
- * Decides an election. `next` holds the voters after a membership change that is not applied here but may be in force
- * elsewhere. Only a majority of the current voters is sure to overlap with a majority of those, so if half of an even
- * number have lost entries, the candidate must win among the next voters too.
+ * Decides an election. `next` holds the voters after a membership change that is not applied here, but may have been
+ * applied elsewhere. During such a change, the usual rule is only safe if a majority of the current voters has lost no
+ * entries, because that majority overlaps every majority of `next`. Otherwise the candidate must also win among the
+ * `next` voters.
  */
 export function decideElection({ voters, next }: Electorate, votes: ReadonlyMap<MemberId, Ballot>): Outcome {
   if (next === undefined) return tallyVotes(voters, votes);
@@ -32,9 +33,10 @@ export function decideElection({ voters, next }: Electorate, votes: ReadonlyMap<
 }
 
 /**
- * A majority of votes without objection wins. So do the votes of all voters, if fewer than `lossesMax` of them object with a proven loss:
- * a committed entry was on a majority, so one of its holders still has it and found the candidate's log complete. This assumes that a tail
- * that looks torn really is. Without voters the election is lost: an empty membership has no leader.
+ * A candidate wins with a majority of votes without objection. It also wins if all voters grant their votes and fewer
+ * than `lossesMax` object with a proven loss. That is safe because a committed entry was stored on a majority, so at
+ * least one voter still has it and has checked the candidate's log. This assumes that a write that looks torn was never
+ * acknowledged. With no voters, the election is lost.
  */
 export function tallyVotes(
   voters: readonly MemberId[],

@@ -22,6 +22,6 @@ export async function readIdentity(disk: Disk, directory: string): Promise<WalId
   return undefined;
 }
 
-/** False if `openWal` would find the log absent. */
+/** Whether the directory contains any WAL segment file. */
 export const hasSegments = async (disk: Disk, directory: string): Promise<boolean> =>
   (await disk.list(directory)).some((name) => segmentSequence(name) !== undefined);

@@ -19,7 +19,8 @@ import type { Awaited, ReadBatch } from "./segment-reader.js";
 import type { SalvagedWal, WalIdentity, WalOptions, WalRun, WalStart } from "./types.js";
 
 // Recovers the readable entries of a corrupt write-ahead log (see FORMAT.md). The log consists of segment files, which
-// hold checksummed batches; each batch names the checksum of its predecessor. A "run" is an unbroken chain of batches.
+// hold checksummed batches. Each batch includes the checksum of its predecessor, and a run is an unbroken chain of
+// batches.
 
 interface Segment {
   readonly sequence: number;
@@ -28,7 +29,7 @@ interface Segment {
   readonly header: SegmentHeader | undefined;
 }
 
-/** Reads everything that is still readable of a log that `openWal` refused as corrupt. Writes nothing. */
+/** Reads whatever is still intact in a log that `openWal` has rejected as corrupt. Writes nothing. */
 export async function salvageWal(options: Pick<WalOptions, "disk" | "directory">, identity: WalIdentity): Promise<SalvagedWal> {
   const { disk, directory } = options;
   const sequences = (await disk.list(directory)).flatMap((name) => segmentSequence(name) ?? []).sort((a, b) => b - a);
@@ -80,7 +81,7 @@ function readCompleteBatch(bytes: Bytes, offset: number, seed: number, segment: 
   return { header, payload, offset, bytes: wholeSectors(BATCH_HEADER_BYTES + header.payloadBytes) };
 }
 
-/** True if the header of a batch that was not read whole, and is not older than `sequence`, lies in these bytes. */
+/** True if these bytes contain the header of an incomplete batch whose number is at least `sequence`. */
 function hasBatchHeader(bytes: Bytes, seed: number, sequence: number): boolean {
   for (let offset = 0; offset < bytes.length; offset += SECTOR_BYTES) {
     if ((decodeBatchHeader(bytes.subarray(offset, offset + SECTOR_BYTES), seed)?.sequence ?? -1) >= sequence) return true;
@@ -88,6 +89,10 @@ function hasBatchHeader(bytes: Bytes, seed: number, sequence: number): boolean {
   return false;
 }
 
+/**
+ * Whether the rest of a segment holds no further batch. A fresh segment must be all zeros there, whereas a recycled one
+ * contains old data.
+ */
 function isUnwritten(rest: Bytes, { fresh }: SegmentHeader, awaited: Awaited | undefined): boolean {
   if (awaited === undefined || rest.length < SECTOR_BYTES) return false;
   return fresh ? isZero(rest) : !resemblesBatch(rest, awaited);
@@ -145,7 +150,7 @@ class RunCollector {
     if (this.#current === undefined) return;
     const { replay, before } = this.#current;
     const entries = replay.all();
-    // A later batch may have replaced the entry that the segment's header names.
+    // A later batch may have overwritten the entry that the segment header records as the preceding one.
     const precedesEntries = before !== undefined && (entries[0]?.index ?? before.index + 1) === before.index + 1;
     this.#finished.push({ before: precedesEntries ? before : undefined, entries, hardState: replay.hardState });
     this.#current = undefined;

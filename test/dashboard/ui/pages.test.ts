@@ -39,7 +39,7 @@ describe.skipIf(lacks(missingUnless(hasBrowser, "chromium")))("pages of the dash
     await page.keyboard.press("w");
     await page.getByRole("button", { name: "default/picky" }).click();
     await page.getByRole("heading", { name: "default/picky has no node" }).waitFor();
-    await page.getByText("label a node as the pod wants it").waitFor();
+    await page.getByText("add the required labels to a node").waitFor();
     await page.getByRole("cell", { name: /didn't match Pod's node affinity\/selector/ }).waitFor();
   });
   test("a pod that is too large leads from its panel to the numbers, and hollow nodes are named", async () => {

@@ -221,7 +221,7 @@ describe.skipIf(lacks(missingUnless(hasBrowser, "chromium")))("the quorum in a b
     await recorded.getByText(/2 of 3 masters, m\d leads/).waitFor();
     expect(await barriersIn(recorded)).toEqual([]);
     await recorded.evaluate('location.hash = "#/clients?user=app"');
-    await recorded.getByText("A replay takes no faults.").waitFor();
+    await recorded.getByText("Faults cannot be injected during a replay.").waitFor();
     const dashboard = new TestDashboard(replay);
     const headers = await dashboard.signIn({ link: (dashboardLink(replay) as string).split("#")[1] as string });
     const body = JSON.stringify({ act: "set", fault: { kind: "write-error", side: "api", user: "app" } });

@@ -19,7 +19,7 @@ const fenced = (holder: string): RestClient =>
     key: "kube-system/loop",
     acquisition: `${lease.metadata.uid}/${lease.spec?.leaseTransitions ?? 0}/${holder}`,
   });
-const REFUSED = "the Lease kube-system/loop is not held any more by who writes: its writes are refused";
+const REFUSED = "the Lease kube-system/loop is no longer held by this writer, so its writes are rejected";
 
 describe("writes under a fence", () => {
   test("count while the Lease is held, however often it is renewed", async () => {

@@ -8,14 +8,14 @@ interface Subscriber {
 }
 
 /**
- * Tracks which server serves each API group and version, for API aggregation. Watches subscribe so that they can end
- * when it changes, because a watch on the former server would never receive another event.
+ * Tracks which server serves each API group and version, for API aggregation. Open watches subscribe so that they can
+ * be closed when the route changes, because a watch on the former server would never receive another event.
  */
 export class Routes {
   #byName: ReadonlyMap<string, string> = new Map();
   readonly #subscribers = new Set<Subscriber>();
 
-  /** `name` has the form "VERSION.GROUP". Equal results mean the same server. */
+  /** Returns an opaque ID of the server for an APIService name, which has the form "VERSION.GROUP". */
   routeFor(name: string): string {
     return this.#byName.get(name) ?? LOCAL_ROUTE;
   }

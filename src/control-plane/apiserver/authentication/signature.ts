@@ -1,7 +1,7 @@
 import { flattenedVerify, importJWK, type JWK } from "jose";
 import type { ReadJwt } from "../../../lib/pki/codec/index.js";
 
-/** A key's other parameters, such as `key_ops`, would make WebCrypto refuse keys that kube-apiserver accepts. */
+/** Only these JWK parameters are imported. Others, such as `key_ops`, would make WebCrypto reject keys that kube-apiserver accepts. */
 const PUBLIC_PARAMETERS: ReadonlySet<string> = new Set(["kty", "crv", "x", "y", "n", "e"]);
 
 /** Whether one of these keys signed the token with this algorithm. */

@@ -11,11 +11,12 @@ export const requestTimeoutError = (): StatusError => new Terminated(timeout("re
 const clientGoneError = (): StatusError => timeout("the client went away before its request was complete");
 
 /**
- * The cancellation state of one API request, like Go's context: it ends at the deadline, or when the client
- * disconnects. It also counts the request's writes to the store, so that an error can say whether anything may have
- * been stored. Every request has one, so the AbortSignal is only created when something has to wait.
+ * The cancellation state of one API request, like Go's context: it is cancelled at the deadline, or when the client
+ * disconnects. It also counts the request's writes to the store, so that an error can report whether anything may have
+ * been stored. To save allocations, the AbortSignal is only created on first use.
  */
 export class Work implements RequestWork {
+  /** The deadline, on the monotonic clock. */
   dueMs = Number.POSITIVE_INFINITY;
   readonly #client: Client;
   #clock: MonotonicClock | undefined;
@@ -40,10 +41,12 @@ export class Work implements RequestWork {
     this.#writes--;
   }
 
+  /** Sets the deadline. */
   endAt(dueMs: number, clock: MonotonicClock): void {
     this.dueMs = dueMs;
     this.#clock = clock;
   }
+  /** Cancels the request. The first reason wins. */
   end(reason: StatusError): void {
     this.#endReason ??= reason;
     this.#controller?.abort(this.#endReason);
@@ -51,7 +54,7 @@ export class Work implements RequestWork {
   get hasEnded(): boolean {
     return this.#findEndReason() !== undefined;
   }
-  /** Throws if the request has ended. */
+  /** Throws if the request was cancelled or its deadline has passed. */
   check(): void {
     const reason = this.#findEndReason();
     if (reason !== undefined) throw reason;

@@ -2,9 +2,10 @@ import { forbidden, notFound } from "../../../kube/meta/index.js";
 import type { AdmissionPlugin } from "../admission/index.js";
 import { DEFINITIONS, type Definitions } from "./follower.js";
 
-/** Rejects new objects of a kind whose CRD is terminating or deleted, because nothing would delete them. */
+/** An admission plugin that rejects new custom resources while their CRD is terminating or deleted, because nothing would clean them up. */
 export const terminatingKinds = (definitions: Definitions): AdmissionPlugin => ({
   name: "CustomResourceTerminating",
+  // `row` describes the requested resource. The plugin applies to custom resources only.
   concerns: ({ row }) => row.custom !== undefined,
   admit: (request) => {
     if (request.operation !== "CREATE") return;

@@ -15,7 +15,7 @@ import { FaultInjectingSink, tooOldMessage } from "./watch.js";
 type Serve = (exchange: Exchange) => Promise<ApiResponse>;
 
 const RETRY_AFTER_SECONDS = 1;
-/** The messages name the injected fault, so that it is not mistaken for a real one. */
+/** The messages include the fault's name, so that an injected error is not mistaken for a real one. */
 const INJECTED_ERRORS: Partial<Record<FaultKind, () => StatusError>> = {
   "kill-before": () => internalError("injected by the fault kill-before"),
   "write-error": () => internalError("injected by the fault write-error"),
@@ -27,10 +27,9 @@ const isServerError = (code: number): boolean => code === HTTP_TOO_MANY_REQUESTS
 const httpStatusOf = (error: unknown): number => (error instanceof StatusError ? error.status.code : undefined) ?? HTTP_SERVER_ERROR;
 
 /**
- * The API server's side of fault injection, which tests how controllers cope with failures. For each request it takes a
- * matching fault from the injector and applies it, and it records what the client read or wrote. A `Subject` describes
- * a request (user, verb, resource, name), `shown` lists the object versions that a client received, and a "rival" write
- * is an injected concurrent write to the same object.
+ * The API server's side of fault injection, which tests how controllers cope with failures. For each request it fetches
+ * a matching fault from the injector and applies it. It also records which object versions the client read or wrote, so
+ * that incorrect client behavior can be detected.
  */
 export class FaultInterceptor implements Interceptor {
   readonly #injector: Injector;
@@ -56,7 +55,9 @@ export class FaultInterceptor implements Interceptor {
   }
 
   async request(exchange: Exchange, serve: Serve): Promise<ApiResponse> {
+    // Skip resources that are not persisted, and clients that are not under test. `exchange.found.row` describes the resource.
     if (exchange.found.row.stored === undefined || !this.#injector.observes(this.clientNameOf(exchange.user))) return serve(exchange);
+    // The subject is what faults are matched against: the user, verb, resource and name.
     const subject = toSubject(exchange);
     if (subject.verb === "watch") return this.#beginWatch(exchange, serve);
     if (isLongRunning(exchange.info)) return serve(exchange);
@@ -138,6 +139,7 @@ export class FaultInterceptor implements Interceptor {
     let isUnconditional = subject.verb === "delete";
     let knowsRival: boolean | undefined;
     const noteObject = (object: KubeObject): void => {
+      // Record whether the update is based on a concurrent write that an earlier fault injected.
       if (subject.verb === "update") knowsRival = includesRivalWrite(object);
       isUnconditional = subject.verb === "update" && subject.subresource === "" && !object.metadata?.resourceVersion;
       exchange.request.noteObject?.(object);
@@ -190,6 +192,7 @@ export class FaultInterceptor implements Interceptor {
     const isUpdateOrPatch = verb === "update" || verb === "patch";
     const withholdingFault = resource === LEASES && isUpdateOrPatch ? this.#injector.take("renewal", subject) : undefined;
     if (withholdingFault !== undefined) {
+      // Block the Lease renewal until the fault is healed or the client gives up.
       await withholdingFault.ended(exchange.request.signal);
       throw timeout("injected by the fault renewals-withheld");
     }
@@ -197,11 +200,14 @@ export class FaultInterceptor implements Interceptor {
     const isApplicable = (kind: FaultKind): boolean => targetsExistingObject || (kind !== "write-conflict" && kind !== "write-rival");
     const activeFault = this.#injector.take("write", subject, isApplicable);
     const { kind, delayMs } = activeFault?.fault ?? {};
+    // Hold the request until the client process has been killed.
     if (kind === "kill-before") await activeFault?.ended(exchange.request.signal);
     const createError = kind && INJECTED_ERRORS[kind];
     if (createError !== undefined) throw createError();
+    // Simulate another client that changes the object just before this write.
     if (kind === "write-rival") await addRivalAnnotation(exchange);
-    // `echo-late` adds a rival write only to patches. An update would be rejected, leaving no event to delay.
+    // `echo-late` delays the watch event for the client's own write. Only a patch also gets a concurrent write: an
+    // update would be rejected with a conflict, leaving no event to delay.
     if (kind === "write-conflict" || (kind === "echo-late" && verb === "patch")) await touchObject(exchange);
     if (kind === "echo-late" && delayMs !== undefined) {
       this.#injector.set(
@@ -212,6 +218,7 @@ export class FaultInterceptor implements Interceptor {
     return activeFault;
   }
 
+  /** Injects faults that strike after the write is stored, so that the client gets a timeout, a reset or no response at all. */
   async #afterStored({ request }: Exchange, subject: Subject): Promise<void> {
     const activeFault = this.#injector.takeStored(subject);
     if (activeFault?.fault.kind === "write-timeout") throw timeout("injected by the fault write-timeout");

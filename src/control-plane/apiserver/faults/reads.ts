@@ -4,7 +4,7 @@ import { expired, failure, internalError } from "../../../kube/meta/index.js";
 import type { RequestInfo } from "../chain/index.js";
 
 // Injects faults into gets, lists and discovery requests, to test how clients cope. The injector holds the faults that
-// a test has set, and returns one if it matches the request (`Subject`).
+// a test has set, and returns one if it matches the request's user, verb, resource and name (the `subject`).
 
 /** Throws if a fault rejects the read. */
 export function injectReadFaults(injector: Injector, subject: Subject, { query }: RequestInfo): void {
@@ -20,8 +20,8 @@ export const acceptsPages = ({ query }: RequestInfo): boolean => Number(query.ge
 export const SHORT_PAGE_ITEMS = 1;
 
 /**
- * Lowers a list's limit, which a server is allowed to do. Otherwise a small cluster would have no second page for a
- * fault to fail.
+ * Lowers a list's limit, which a server is allowed to do. Otherwise lists in a small cluster would have only one page,
+ * and a fault on a later page could never trigger.
  */
 export function withShortPage(info: RequestInfo): RequestInfo {
   const query = new URLSearchParams(info.query);

@@ -10,9 +10,9 @@ const VERSIONS_MAX = 16;
 
 /**
  * Looks up the object version that an unconditional update or delete has overwritten, so that fault tests can detect a
- * client that overwrote a change it never saw. Returns the revision at which the object was created and, for an update,
- * the revision since which it had that content. Status and metadata do not count as content, because other controllers
- * change them all the time. Returns undefined if the store's history does not reach back far enough.
+ * client that overwrote a change it never saw. Returns the object's creation revision and the revision of the
+ * overwritten version. For an update, that is the last revision that changed anything other than status and metadata,
+ * which other controllers modify all the time. Returns undefined if the store's history does not reach back far enough.
  */
 export async function findReplacedVersion(
   exchange: Exchange,

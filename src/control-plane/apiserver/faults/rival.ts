@@ -5,15 +5,16 @@ import { EtcdError, putRequest } from "../../../store/etcd/api/index.js";
 import { keyOf, prefixOf, readSoon, storedObjects } from "../registry/index.js";
 import { type Api, type Exchange, targetOf } from "../verbs/index.js";
 
-// Fault injection that simulates a "rival": another client that writes an object just before the client under test
-// does. This provokes conflicts, and reveals clients that overwrite the changes of others.
+// Fault injection that simulates a concurrent writer, which changes an object just before the client under test does.
+// This provokes conflicts, and reveals clients that overwrite the changes of others. `RIVAL` holds the annotation key
+// and the field manager of the simulated writer.
 
-/** Rewrites the request's object, as a rival writer would. */
+/** Gives the request's object a new resourceVersion without changing its content. */
 export const touchObject = (exchange: Exchange): Promise<void> => bumpResourceVersion(exchange.api, keyOf(targetOf(exchange)));
 
 /**
- * Like `touchObject`, but adds an annotation. It bypasses admission, because the waiting client may be its own webhook. If another writer is
- * faster, that one acts as the rival.
+ * Like `touchObject`, but also adds an annotation. It bypasses admission, because the blocked client may itself be the
+ * admission webhook. If a real writer gets there first, there is no retry, because that write has the same effect.
  */
 export async function addRivalAnnotation(exchange: Exchange): Promise<void> {
   const [{ row }, { registry, cacher }] = [exchange.found, exchange.api];
@@ -35,15 +36,15 @@ export async function addRivalAnnotation(exchange: Exchange): Promise<void> {
 }
 
 /**
- * Whether an update is based on a version with the rival's write, judging by its managedFields. Returns undefined if it
- * has none. The body has not been validated yet.
+ * Whether an update is based on a version that includes the injected write, judging by its managedFields. Returns
+ * undefined if the object has no managedFields. The request body has not been validated yet.
  */
 export function includesRivalWrite({ metadata }: KubeObject): boolean | undefined {
   const entries = metadata?.managedFields;
   return Array.isArray(entries) && entries.length > 0 ? entries.some((entry) => entry?.manager === RIVAL.manager) : undefined;
 }
 
-/** Rewrites the owner of the object in `value`, which makes a controller reconcile both again. */
+/** Gives the owner of the stored object `value` a new resourceVersion, which makes its controller reconcile again. */
 export async function touchOwner(exchange: Exchange, value: Bytes): Promise<void> {
   const { ownerReferences = [], namespace = "" } = storedObjects(exchange.found.row).decode(value).metadata;
   const owner = ownerReferences.find(({ controller }) => controller) ?? ownerReferences[0];
@@ -52,10 +53,7 @@ export async function touchOwner(exchange: Exchange, value: Bytes): Promise<void
     await bumpResourceVersion(exchange.api, `${prefixOf({ row, namespace })}${owner.name}`);
 }
 
-/**
- * Stores the same content under a new resourceVersion, as a storage migration does, so the final state is unaffected.
- * Watches have the event when this resolves.
- */
+/** Stores the same content under a new resourceVersion, as a storage migration does. Resolves once the watch cache has the event. */
 async function bumpResourceVersion({ registry, cacher }: Api, key: string): Promise<void> {
   try {
     const { header } = await registry.store.etcd.put(

@@ -6,17 +6,16 @@ import { prefixOf } from "../registry/index.js";
 import type { ResourceRow, ResourceTable } from "../resources/index.js";
 import type { Exchange } from "../verbs/index.js";
 
-// Translates API requests into the terms of the fault injector. A `Subject` (user, verb, resource, name) is what faults
-// are matched against, and a `Scope` is the key range and the selectors that a read covers. A `row` describes one
-// resource.
+// Describes API requests for the fault injector, which matches faults against a request's user, verb, resource and name
+// (its `Subject`) and tracks the key range and selectors that a read covers (its `Scope`).
 
 /** Extracts "namespace/name" or "name" from a key of the request's resource. */
 export const objectNameFromKey = ({ found }: Exchange, key: string): string =>
   key.slice(prefixOf({ row: found.row, namespace: "" }).length);
 
 /**
- * True for requests of the cluster's own components. In-process calls carry an identity. Over sockets, components send
- * a header, because they share users with other clients.
+ * True for requests from the cluster's own components. In-process calls carry an identity. Over the network, components
+ * send a header, because their user names may also be used by other clients.
  */
 export const isFromCluster = (request: ApiRequest): boolean =>
   request.identity !== undefined || request.header(COMPONENT_HEADER) !== undefined;
@@ -74,6 +73,7 @@ export function describeWatchStart(exchange: Exchange): WatchStart {
     present: exchange.api.cacher.revision,
     ...(exchange.found.row.stored !== undefined && { scope: toScope(exchange) }),
   };
+  // `initial` is set if the watch begins with the current state. It is "marked" if a bookmark marks the end of those events.
   if (query.has("sendInitialEvents")) return query.get("sendInitialEvents") === "true" ? { ...start, initial: "marked" } : start;
   return Number(query.get("resourceVersion")) > 0 ? start : { ...start, initial: "unmarked" };
 }
@@ -82,14 +82,14 @@ const listAliases = (row: ResourceRow): readonly string[] =>
   [row.resource, row.singular, row.kind.toLowerCase(), ...row.shortNames].flatMap((name) => [name, `${name}.${row.group}`]);
 
 /**
- * Resolves any name that kubectl accepts to the resource name that faults use. Throws if there is no such resource, or if `object` does
- * not fit its scope.
+ * Resolves any name that kubectl accepts to the resource name that faults use. Throws if there is no such resource, or
+ * if `object` has a namespace although the resource is cluster-scoped, or the reverse.
  */
 export function resolveResourceName({ rows }: ResourceTable, name: string, object?: string): string {
   const stored = rows.filter((row) => row.stored !== undefined);
   const row = stored.find((candidate) => listAliases(candidate).includes(name.toLowerCase()));
   if (row !== undefined && object !== undefined && object.includes("/") !== row.namespaced)
-    throw new Error(`an object of ${row.resource} is named as ${row.namespaced ? "NAMESPACE/NAME" : "NAME"}, not as ${object}`);
+    throw new Error(`an object of ${row.resource} must be given as ${row.namespaced ? "NAMESPACE/NAME" : "NAME"}, not as ${object}`);
   if (row !== undefined) return groupResourceText(row);
   const suggestion = nearest(
     name,

@@ -19,7 +19,7 @@ export class FaultInjectingSink implements WatchOutlet {
   readonly #exchange: Exchange;
   readonly #sink: ByteSink;
   readonly #gate: WatchGate;
-  /** Lists the events that the next write contains. */
+  /** The events that the next write will contain. */
   #pendingEvents: Shown[] = [];
   #isInitial = false;
   #isTimeout = false;
@@ -45,6 +45,7 @@ export class FaultInjectingSink implements WatchOutlet {
         }),
       unreadBytes: () => sink.queuedBytes,
     });
+    // `share` is an optional fast path for writing an event whose bytes are shared between watches.
     const { share } = sink;
     if (share !== undefined)
       this.share = (event) => (injector.isActive ? this.#sendThroughGate(event.length, () => share(event)) : share(event));
@@ -81,7 +82,7 @@ export class FaultInjectingSink implements WatchOutlet {
     this.#gate.close(this.#exchange.request.isEndedByServer ? "cleanly" : "by the client");
   }
 
-  /** Events that the gate holds count as accepted, because the gate has its own limit. */
+  /** Returns false to signal backpressure. Events that the gate delays count as accepted, because the gate has its own buffer limit. */
   #sendThroughGate(bytes: number, write: () => boolean): boolean {
     let isAccepted = true;
     const send = (): void => {

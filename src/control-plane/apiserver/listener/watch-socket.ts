@@ -37,7 +37,10 @@ interface HandshakeCheck {
   readonly why: string;
   readonly headers?: readonly (readonly [string, string])[];
 }
-/** These checks are in the order of golang.org/x/net/websocket, which gives no reason for the last two. */
+/**
+ * The checks are in the same order as in golang.org/x/net/websocket. That package sends no message for the last two, so
+ * those are Trimast's own.
+ */
 const HANDSHAKE_CHECKS: readonly HandshakeCheck[] = [
   { applies: (request) => !request.header("sec-websocket-key"), code: 400, why: "mismatch challenge/response" },
   {
@@ -83,7 +86,7 @@ function forwardEvents(watch: Stream, { socket, head }: Upgrade, framing: Framin
     if (!hasEnded) messages.close(code);
     hasEnded = true;
   };
-  /** Ends a watch that has not ended by itself. It may still be starting. */
+  /** Aborts the watch. The notification is deferred, because `watch.start` may not have returned yet. */
   const abandon = (code?: number): void => {
     if (!hasEnded) queueMicrotask(() => handlers.closed());
     end(code);

@@ -16,6 +16,7 @@ export const createBoundPodsLookup =
     const indexTerm = nodeTerm(node);
     await cacher.loading(PODS_PREFIX);
     await cacher.indexing(PODS_PREFIX, indexTerm);
+    // `now` returns the cache's current contents. Objects that cannot be decrypted are skipped.
     return [...cacher.now(PODS_PREFIX, PODS_PREFIX, indexTerm).objects]
       .filter(({ isReadable }) => isReadable)
       .map((item) => item.object(decode) as unknown as Pod)

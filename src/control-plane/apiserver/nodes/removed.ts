@@ -5,14 +5,17 @@ import type { ObjectReader } from "../resources/index.js";
 import type { Cacher } from "../storage/index.js";
 import { nodeOf } from "./identity.js";
 
-// Revokes the client certificates of removed nodes. Each node has a "binding": a ConfigMap that lists the hashes of the
-// keys that may use its name, and records whether a node of that name was removed. `Soon<T>` is a value or a promise of
-// one.
+// Revokes the client certificates of removed nodes. Each node name has a binding ConfigMap, which lists the hashes of
+// the keys that may use the name, and records whether a node of that name was removed. To keep cached lookups
+// synchronous, functions return `Soon<T>`, which is a value or a promise of one.
 
 const CONFIG_MAPS = `/registry/configmaps/${NODE_BINDINGS.namespace}/`;
 const bindingStorageKey = (node: string): string => `${CONFIG_MAPS}${bindingName(node)}`;
 
-/** Returns a function that follows one node's binding. One subscription serves all, so a change does not visit the streams of other nodes. */
+/**
+ * Returns a function that subscribes to one node's binding. All nodes share one cache subscription, so a change only
+ * notifies that node's listeners.
+ */
 function subscribeToBindings(cacher: Cacher): (node: string, onChange: () => void) => () => void {
   const byKey = new Map<string, Set<() => void>>();
   const notify = (key: string): void => {
@@ -30,11 +33,11 @@ function subscribeToBindings(cacher: Cacher): (node: string, onChange: () => voi
   };
 }
 
-/** Rejects a node's certificates after `trimast remove`, even if another machine has taken its name, and ends their open streams. */
+/** Rejects a node's certificates after `trimast remove`, even if another machine has taken its name, and closes its open streams. */
 export function rejectRemovedNodes(certificates: Authenticator, reader: ObjectReader, cacher: Cacher): Authenticator {
   const isRevoked = (node: string, keyHash: string): Soon<boolean> => {
     const [{ namespace }, name] = [NODE_BINDINGS, bindingName(node)];
-    // On a miss the reader would go to the store, for each request of a node without a binding.
+    // Check the cache first. Otherwise every request from a node without a binding would cause a read from the store.
     if (cacher.get(bindingStorageKey(node)) === undefined) return false;
     return onceThere(reader.get("", "configmaps", namespace, name), (object) => {
       const { wasRemoved, keys } = readBinding(object);
@@ -63,7 +66,7 @@ export function rejectRemovedNodes(certificates: Authenticator, reader: ObjectRe
     const node = authenticated.kind === "user" ? nodeOf(authenticated.user) : undefined;
     if (authenticated.kind !== "user" || node === undefined) return authenticated;
     const outcome = { ...authenticated, onRevoked: onRevoked(node, keyHash) };
-    // Another master may have bound this key a moment ago.
+    // Another API server may have just bound this key, so wait for the cache to catch up before rejecting it.
     const checkAgain = async (): Promise<Authenticated> => {
       await cacher.current();
       return (await isRevoked(node, keyHash)) ? { kind: "refused", why: `the node ${node} was removed` } : outcome;

@@ -14,10 +14,12 @@ export class Tally implements WriteTally {
   get mayBeStored(): boolean {
     return this.#possiblyStored > 0;
   }
+  /** Called when a transaction is sent to the store. */
   sent(): void {
     this.#possiblyStored++;
     this.#requestTally?.sent();
   }
+  /** Called when a transaction is known not to have been stored. */
   refused(): void {
     this.#possiblyStored--;
     this.#requestTally?.refused();

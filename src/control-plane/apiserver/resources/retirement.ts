@@ -1,12 +1,11 @@
 /**
- * Signals that a CRD's current definition of its objects (its "shape") is no longer served, because the CRD was changed or deleted.
- * Open watches subscribe so that they can end. All entries of the resource table that were built from that shape share
- * one instance.
+ * Notifies open watches when the schema that they were started with is no longer served, because its CRD was changed or
+ * deleted. The watches then close. All served versions of one CRD schema share an instance.
  */
 export class Retirement {
   readonly #listeners = new Set<() => void>();
   #isRetired = false;
-  /** The CRD's revision at which this shape first appeared. */
+  /** The CRD's revision at which this schema first appeared. */
   readonly sinceRevision: number;
 
   constructor(sinceRevision: number) {
@@ -14,8 +13,8 @@ export class Retirement {
   }
 
   /**
-   * Calls `listener` once. That happens immediately if the shape is already retired, as it may be for a request that was queued. Returns
-   * a function that unsubscribes.
+   * Calls `listener` once, when the schema is retired. If it already is, as can happen to a queued request, the call is
+   * immediate. Returns a function that unsubscribes.
    */
   subscribe(listener: () => void): () => void {
     if (this.#isRetired) listener();

@@ -7,9 +7,9 @@ import type { Stored, WriteFence, Written } from "./types.js";
 type ReadLease = () => Promise<{ readonly found: Stored | undefined }>;
 
 /**
- * Tracks the Leases that fence writes. A fenced write compares the revision at which its writer was last known to hold the Lease, so any
- * later write to the Lease fails it, whichever master or release sent that. Renewals pass through this server, which keeps fenced writes
- * out of their way.
+ * Tracks the leader-election Leases that fence a controller's writes. A fenced write is conditional on the revision at
+ * which the writer was last known to hold its Lease. It therefore fails if the Lease has changed since, through any API
+ * server. Lease renewals that pass through this server update the cached revision, so they do not cause such failures.
  */
 export class Fences {
   readonly #leases = new Map<string, CachedObject>();
@@ -18,7 +18,7 @@ export class Fences {
 
   /** Returns the Lease's revision to compare with. Rejects with Conflict if another process holds the Lease. */
   revision(fence: WriteFence, read: ReadLease): Soon<number> {
-    // A write that followed a renewal into the log would fail its comparison, and pass through Raft again with its whole value.
+    // Wait for a renewal that is in flight. Otherwise the write would fail its comparison, and have to go through Raft a second time.
     const update = this.#updates.get(fence.key);
     return update === undefined ? this.#heldRevision(fence, read) : update.then(() => this.#heldRevision(fence, read));
   }
@@ -40,7 +40,7 @@ export class Fences {
     throw conflict(
       { group: "coordination.k8s.io", resource: "leases" },
       name,
-      `the Lease ${fence.lease} is not held any more by who writes: its writes are refused`,
+      `the Lease ${fence.lease} is no longer held by this writer, so its writes are rejected`,
     );
   }
 

@@ -1,12 +1,12 @@
 import { asBuffer, type Bytes } from "../../../lib/base/index.js";
 
-// Finds the UID and the labels in the first bytes (the "head") of a stored JSON object, so that the watch cache need not parse it.
-// The patterns read member by member from the first character, so that a name elsewhere is never mistaken for a metadata field.
-// JSON in an unexpected form does not match, and the caller decodes the object instead.
+// Finds the UID and the labels in the first bytes of a stored JSON object, so that the watch cache need not parse it.
+// The patterns match field by field from the first character, so that a field of the same name elsewhere is never
+// mistaken for metadata. JSON in an unexpected form does not match, and the caller then decodes the object instead.
 
 const PLAIN_STRING = String.raw`"[^"\\]*"`;
 const ESCAPED_STRING = String.raw`"[^"\\]*(?:\\.[^"\\]*)*"`;
-/** Matches a member whose value is a string, a number, a boolean or null. */
+/** Matches a field whose value is a string, a number, a boolean or null. */
 const SCALAR_MEMBER = String.raw`${PLAIN_STRING}:(?:${ESCAPED_STRING}|[\w.-]+)`;
 const UP_TO_METADATA = String.raw`\{(?:"(?:kind|apiVersion)":${PLAIN_STRING},)*"metadata":\{`;
 const METADATA_NAME = '"metadata":{';
@@ -23,12 +23,12 @@ function findMatchEnd(pattern: RegExp, json: string): number | undefined {
   pattern.lastIndex = 0;
   return pattern.test(json) ? pattern.lastIndex : undefined;
 }
-/** Returns the offset of the member `metadata`, if only kind and apiVersion precede it. */
+/** Returns the offset of the `metadata` field, if only kind and apiVersion precede it. */
 export function metadataStart(json: string): number | undefined {
   const end = findMatchEnd(METADATA, json);
   return end && end - METADATA_NAME.length;
 }
-/** Returns the offset just after the member `metadata.uid`. */
+/** Returns the offset just after the `metadata.uid` field. */
 export const uidEnd = (json: string): number | undefined => findMatchEnd(UID, json);
 /** Returns the JSON of `metadata.labels`, which has no escaped quotes. Returns undefined if there are no labels in the expected position. */
 export function extractLabelsJson(json: string): string | undefined {

@@ -6,11 +6,11 @@ import { EMPTY, type Snapshot, union } from "./snapshot.js";
 import { SortedObjects } from "./sorted-objects.js";
 import { type Facet, type Term, UNKNOWN } from "./terms.js";
 
-// Secondary indexes of the watch cache, which speed up lists with selectors. A facet is a property, such as one label
-// or `spec.nodeName`, that can usually be read without decoding the object; a term is a facet with a value. Objects
-// whose value is UNKNOWN are candidates for every term.
+// Secondary indexes of the watch cache, which speed up lists with selectors. An indexed field, such as one label or
+// `spec.nodeName`, can usually be read without decoding the object. If it cannot, its value is UNKNOWN, and the object
+// is returned for every lookup.
 
-/** Indexes the objects of one resource, or of one of its namespaces, by the value of one facet. */
+/** Indexes the objects of one resource, or of one of its namespaces, by the value of one field. */
 class Index {
   readonly prefix: string;
   readonly #facet: Facet;
@@ -64,7 +64,10 @@ export class Indexes {
     this.#source = source;
   }
 
-  /** Returns a promise while the index is being built in steps. `prefix` names a resource, or a namespace in it. */
+  /**
+   * Builds the index if necessary, and returns a promise while it is incomplete. `prefix` is the key prefix of a
+   * resource or of a namespace in it.
+   */
   prepare(prefix: string, facet: Facet): Promise<void> | undefined {
     const id = prefix + facet.id;
     const index = this.#byId.get(id) ?? this.#startBuild(prefix, facet);
@@ -101,7 +104,7 @@ export class Indexes {
     }
   }
 
-  /** Returns the objects that may have the term's value, or undefined if no complete index was prepared for `scope`. */
+  /** Returns the objects that may have the given value, or undefined if no complete index was prepared for the prefix `scope`. */
   snapshot(scope: string, { facet, value }: Term, { prefix, from }: { prefix: string; from: string }): Snapshot | undefined {
     const index = this.#byId.get(scope + facet.id);
     return index === undefined || index.building !== undefined ? undefined : index.snapshot(value, prefix, from);

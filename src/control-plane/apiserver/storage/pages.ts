@@ -14,7 +14,7 @@ export interface PagingOptions {
   readonly keysMax?: number;
   /** The first page is sized from these totals of similar objects. */
   readonly like?: { readonly objects: number; readonly bytes: number };
-  /** This is set if no client is waiting, so that a single object may take longer than the usual call timeout. */
+  /** True if no client is waiting, so that reading a single object may take longer than the usual call timeout. */
   readonly isPatient?: boolean;
 }
 
@@ -51,8 +51,9 @@ class PageSize {
 }
 
 /**
- * Reads a span at one revision (0 for the newest), and yields each page with the range that it covers. A page's `more` and `count` refer
- * only to its resource.
+ * Reads a key range at one revision (0 for the newest), and yields each page with the range that it covers. After the
+ * first page of a resource, reads stop at the end of that resource, so `more` and `count` do not refer to the whole
+ * range.
  */
 export async function* readPages(
   store: ObjectStore,

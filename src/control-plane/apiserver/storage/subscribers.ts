@@ -12,16 +12,16 @@ interface FacetGroup {
   readonly facet: Facet;
   readonly byValue: Map<string, Set<Subscriber>>;
 }
-/** Subscribers that want every change are registered under this term. */
+/** Subscribers that want every change are registered under this constant field. */
 const MATCH_ALL: Term = { facet: { id: "any", read: () => "" }, value: "" };
 
 /**
  * Routes each change in the watch cache to the watches that it concerns: among the watches of 5,000 nodes, a pod's
- * change reaches only one. A subscriber registers with a term, which is a value of a facet (a property such as one
- * label or `spec.nodeName`). If an object's value is UNKNOWN, all subscribers of that facet get the change.
+ * change reaches only one. A subscriber registers for one value of a field, such as a label or `spec.nodeName`. If an
+ * object's value is UNKNOWN, all subscribers of that field get the change.
  */
 export class Subscribers {
-  /** Groups subscribers by the prefix of a resource or namespace, and then by facet. */
+  /** Groups subscribers by the prefix of a resource or namespace, and then by field. */
   readonly #groups = new Map<string, Map<string, FacetGroup>>();
 
   /** Returns a function that unsubscribes. */

@@ -1,12 +1,12 @@
 import type { CachedObject } from "./cached-object.js";
 import { decodeHead, extractLabelsJson } from "./head.js";
 
-// Lets the watch cache index objects by key, node or label without parsing their JSON. A `Facet` reads one such
-// property by string search, and a `Term` pairs it with the value that a selector requires.
+// Lets the watch cache index objects by key, node name or label without parsing their JSON. The values are found by
+// string search in `searchable`, which is the object's raw JSON if that is available.
 
 /** The value cannot be determined without decoding the object, so it may be anything. */
 export const UNKNOWN = Symbol("unknown");
-/** The value of a facet for one object. Undefined means that the object has none. */
+/** The value of an indexed field in one object. Undefined means that the object does not have the field. */
 export type Found = string | undefined | typeof UNKNOWN;
 
 /** A property that can be read without decoding the object. If an object has a value, `read` returns that value or UNKNOWN. */
@@ -14,7 +14,7 @@ export interface Facet {
   readonly id: string;
   read(object: CachedObject): Found;
 }
-/** Every object that a selector matches has this value. Others may seem to have it too, so the selector still decides. */
+/** A field value that a selector requires. An index lookup may return false positives, so the selector must still be evaluated. */
 export interface Term {
   readonly facet: Facet;
   readonly value: string;
@@ -43,8 +43,8 @@ function findLabelValue(json: RawJson, field: string): Found {
   return offset < 0 ? undefined : sliceUpTo('"', labels, offset + field.length);
 }
 /**
- * If the JSON has exactly one `nodeName` member, the object has that node or none, wherever `spec` is. Parsing up to `spec` would mean
- * reading all of managedFields.
+ * Searches for `nodeName` anywhere in the JSON, because parsing up to `spec` would mean reading all of managedFields. A
+ * single match outside `spec` is only a false positive. With several matches, the value is unknown.
  */
 function findNodeName(json: RawJson): Found {
   const offset = json.indexOf(NODE_NAME);

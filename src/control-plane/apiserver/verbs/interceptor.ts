@@ -11,9 +11,11 @@ import type { Exchange } from "./exchange.js";
 export interface Interceptor {
   /** While this is false, requests go straight to their handlers. */
   readonly isActive: boolean;
+  /** Returns the name under which faults target this user. */
   clientNameOf(user: Exchange["user"]): string;
   /** Called when authorization denies a request. */
   denied(user: Exchange["user"], info: Exchange["info"]): void;
+  /** Handles a resource request. It calls `serve` to run the normal handler. */
   request(exchange: Exchange, serve: (exchange: Exchange) => Promise<ApiResponse>): Promise<ApiResponse>;
   /** Called before a request for a non-resource path. Throws to reject it. */
   path(path: string, user: Exchange["user"]): void;
@@ -42,6 +44,6 @@ export interface WatchOutlet extends ByteSink {
   announceBookmark(revision: number): void;
   /** Announces that the watch is about to end at the timeout that the client requested. */
   announceTimeout(): void;
-  /** Called when the client has disconnected, or the server has ended the watch to shed its clients. */
+  /** Called when the client has disconnected, or the server has closed the watch to drain its clients. */
   closed(): void;
 }

@@ -7,8 +7,8 @@ import { LIST_PIECE_BYTES } from "./limits.js";
 import type { Output } from "./negotiation.js";
 import { jsonOf, kindOf } from "./respond.js";
 
-// Encodes a list response as JSON, YAML or protobuf in chunks ("pieces"), so that a large list neither blocks the event
-// loop nor is held in memory at once. The "frame" is the list object without its items.
+// Encodes a list response as JSON, YAML or protobuf in chunks, so that a large list neither blocks the event loop nor
+// is held in memory at once.
 
 /** A list or table whose elements are built only when they are encoded. */
 export interface LazyList {
@@ -31,7 +31,7 @@ export function encodeListInPieces(exchange: Exchange, list: LazyList, { format 
   return { [Symbol.iterator]: () => (format === "json" ? jsonPieces(exchange, list) : yamlPieces(list)) };
 }
 
-/** Collects small parts into a piece. Strings are joined first: converting each one to bytes takes four times as long. */
+/** Collects small parts into a chunk. Strings are joined first: converting each one to bytes takes four times as long. */
 class PieceBuffer {
   #parts: Bytes[] = [];
   #text = "";
@@ -74,7 +74,7 @@ function* jsonPieces(exchange: Exchange, list: LazyList): Generator<Bytes> {
   yield piece.take();
 }
 
-/** The YAML library is slow, so each element is its own piece. Sequences are not indented, so an element encodes the same on its own. */
+/** The YAML library is slow, so each element is its own chunk. Sequences are not indented, so an element encodes the same on its own. */
 function* yamlPieces(list: LazyList): Generator<Bytes> {
   const frame = encodeYaml(list.frame);
   const empty = " []\n";
@@ -89,7 +89,7 @@ const ITEM_SIZES = new WeakMap<KindSchema, WeakMap<object, number>>();
 /** Looking up a cached size counts as this many bytes of work. */
 const LOOKUP_BYTES = 16;
 
-/** The frame begins with the total size of the items, so they are measured first, as kube-apiserver does. */
+/** The protobuf envelope begins with the total size of the items, so they are measured first, as kube-apiserver does. */
 function* protobufPieces(list: LazyList, kind: KindSchema): Generator<Bytes> {
   const sizes = ITEM_SIZES.get(kind) ?? new WeakMap<object, number>();
   ITEM_SIZES.set(kind, sizes);
@@ -102,7 +102,7 @@ function* protobufPieces(list: LazyList, kind: KindSchema): Generator<Bytes> {
     work += cachedSize === undefined ? size : LOOKUP_BYTES;
     if (work < LIST_PIECE_BYTES) continue;
     work = 0;
-    // An empty piece lets the caller yield to the event loop.
+    // An empty chunk lets the caller yield to the event loop.
     yield NO_BYTES;
   }
   const [head, tail] = encodeListFrame(list.frame, kind, declaredBytes);
@@ -115,7 +115,7 @@ function* protobufPieces(list: LazyList, kind: KindSchema): Generator<Bytes> {
     piece.add(item);
     if (piece.size >= LIST_PIECE_BYTES) yield piece.take();
   }
-  // An object that is decoded again may differ, if its schema has changed. The client's next attempt finds the new sizes.
+  // An object's encoding may have changed since its size was cached, if its schema changed. The cache is now updated, so a retry succeeds.
   if (declaredBytes !== 0) throw new Error("the items of a list changed their size");
   piece.add(tail);
   yield piece.take();

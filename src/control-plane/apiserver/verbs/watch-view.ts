@@ -88,7 +88,7 @@ export class WatchView {
   eventOf(change: CacheChange): ViewEvent | undefined {
     if (change === this.#lastChange) return this.#lastEvent;
     const event = this.#select(change);
-    // A view with one watch would keep the objects alive for nothing.
+    // Cache the result only if other watches can reuse it, because it keeps the objects alive.
     if (this.#watchCount > 1) [this.#lastChange, this.#lastEvent] = [change, event];
     return event;
   }
@@ -144,13 +144,13 @@ export class WatchView {
     return apiVersionOf({ group: "meta.k8s.io", version: this.#output.metaVersion });
   }
   #table(object: KubeObject, hasColumns: boolean): KubeObject {
-    // Ages are those of the moment at which the event is sent, not of the request.
+    // Compute the table's ages from the current time, not from the start of the request.
     const exchangeNow = { ...this.#exchange, nowMs: this.#exchange.api.clock.wallMs() };
     return table(exchangeNow, [object], this.#metaVersion(), { resourceVersion: object.metadata.resourceVersion ?? "" }, hasColumns);
   }
   #decodeForClient({ object, revision }: ViewEvent): KubeObject {
     const { row, version } = this.#exchange.found;
-    // If a webhook converts the kind, the object is in the client's version already.
+    // Webhook conversions have already been done by the time an event gets here, so the conversion below is synchronous.
     const stored = object.object(storedObjects(row).decode);
     const atRevision =
       revision === object.revision ? stored : { ...stored, metadata: { ...stored.metadata, resourceVersion: String(revision) } };

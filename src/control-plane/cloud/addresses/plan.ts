@@ -16,7 +16,10 @@ export const findBalancerNodes = (nodes: readonly Node[]): readonly BalancerNode
     const report = readPortReport(node, "load-balancer");
     return report === undefined ? [] : [{ addresses: report.addresses.map((ip) => addressForPods(ip, node)), report }];
   });
-/** A machine without a network has only its loopback address, which in a pod means the pod itself. The node's address in its pod CIDR replaces it. */
+/**
+ * An offline machine has only its loopback address, which inside a pod would mean the pod itself. Use the node's
+ * address in its pod CIDR instead.
+ */
 function addressForPods(ip: string, { spec }: Node): string {
   const octets = spec?.podCIDR?.split("/")[0]?.split(".") ?? [];
   return ip.startsWith("127.") && octets.length === 4 ? octets.with(3, String(Number(octets[3]) + 1)).join(".") : ip;
@@ -25,7 +28,7 @@ function addressForPods(ip: string, { spec }: Node): string {
 export interface BalancerFacts {
   readonly balancerNodes: readonly BalancerNode[];
   readonly nodes: readonly Node[];
-  /** Holds the Service's own EndpointSlices. */
+  /** The Service's own EndpointSlices. */
   readonly slices: readonly EndpointSlice[];
   /** The EndpointSlice default/kubernetes. */
   readonly api: EndpointSlice | undefined;
@@ -38,10 +41,12 @@ export function balancerAddresses(service: Service, { balancerNodes, nodes, slic
     const opened = report.balancers[service.metadata.uid] ?? {};
     const ports = servicePorts.map((entry) => ({ port: opened[portKey(entry)] ?? 0, protocol: entry.protocol ?? "TCP" }));
     if (ports.length === 0 || ports.some(({ port }) => port === 0)) return [];
+    // `hasFilter` means that the node's packet filter handles the traffic. Otherwise a userspace proxy relays it.
     const ipMode = report.hasFilter ? ("VIP" as const) : ("Proxy" as const);
     return addresses.filter((ip) => hasIpv6 || !isIpv6(ip)).map((ip) => ({ ip, ipMode, ports }));
   });
-  // Every node routes these addresses to the Service, so a false report could otherwise cut the nodes off from a master.
+  // Never publish an API server's address and port. Every node would route it to this Service, and lose its connection
+  // to the control plane.
   const usesApiPort = servicePorts.some(({ port, protocol }) => protocol !== "UDP" && api?.ports?.some((entry) => entry.port === port));
   const apiServerAddresses = usesApiPort ? (api?.endpoints ?? []).flatMap(({ addresses }) => addresses) : [];
   const published = sortByAddress(candidates.filter(({ ip }) => !apiServerAddresses.includes(ip)));
@@ -58,7 +63,10 @@ function addressesWithPods(nodes: readonly Node[], slices: readonly EndpointSlic
 
 const HTTP_PORT = 80;
 type IngressAddress = NonNullable<NonNullable<NonNullable<Ingress["status"]>["loadBalancer"]>["ingress"]>[number];
-/** Returns the addresses of the live nodes that serve Ingresses. Nodes before 0.4.0 write their own, which are kept while they are ready. */
+/**
+ * Returns the addresses of the live nodes that serve Ingresses. Nodes before version 0.4.0 write their addresses to the
+ * status themselves, and those are kept while the node is ready.
+ */
 export function ingressAddresses(ingress: Ingress, nodes: readonly Node[]): readonly IngressAddress[] {
   const reported = nodes.flatMap((node): readonly IngressAddress[] => {
     const { addresses: [ip] = [], ingress: openPorts = [] } = readPortReport(node, "ingress") ?? {};

@@ -12,8 +12,7 @@ import { isBackend, isConcerned, markReason, statusPatch, wantsBalancer } from "
 import { type BalancerNode, balancerAddresses, findBalancerNodes, ingressAddresses } from "./plan.js";
 
 // Two controllers that publish the addresses of nodes in the status of LoadBalancer Services and Ingresses. The nodes
-// run the load balancer and the ingress proxy as built-in add-ons, and report their open ports in annotations. A
-// `ControllerRow` is an entry in the controller manager's table.
+// run the load balancer and the ingress proxy as built-in add-ons, and report their open ports in annotations.
 
 const SERVICE_LABEL = "kubernetes.io/service-name";
 const BY_SERVICE = "addresses/service";
@@ -70,7 +69,7 @@ function createBalancerController({ client, informers, clock, events }: Controll
       const service = services.lister.get(key);
       if (service === undefined) return undefined;
       const allNodes = nodes.lister.list();
-      // If no node reports add-ons, simulated (hollow) nodes assign their own addresses.
+      // If no node reports add-ons, as in a cluster of simulated nodes, leave alone any status that this controller did not write.
       if (markReason(service) !== CONDITION_REASON && !allNodes.some(reportsAddons)) return undefined;
       balancerNodes ??= findBalancerNodes(allNodes);
       const facts = {
@@ -83,6 +82,7 @@ function createBalancerController({ client, informers, clock, events }: Controll
       const status = statusPatch(service, addresses, timeText(clock.wallMs()), CONDITION_REASON);
       if (status === undefined) return undefined;
       const { name, namespace, resourceVersion } = service.metadata;
+      // The `unread` client does not decode the response body.
       const api = client.resource<Service>(RESOURCES.services, namespace).unread;
       await api.patch(name, "merge", { metadata: { resourceVersion }, status }, { subresource: "status" }).catch(ignoreNotFound);
       if (addresses.length > 0) events.event(service, "Normal", "EnsuredLoadBalancer", "Ensured load balancer");

@@ -29,7 +29,8 @@ export async function openBalancer(network: NodeNetwork, service: Service): Prom
       continue;
     }
     close();
-    // If a substitute for a privileged port (below 1024) is in use, the original message is kept because it names that port.
+    // If a privileged port (below 1024) was remapped to another one that is in use, keep the original message, because
+    // it includes that port.
     const inUseReason = listener.syscall === "listen" ? "something else uses it" : listener.message;
     const reason = listener.code === "EADDRINUSE" ? `${inUseReason}; free it, or give the service another port` : listener.message;
     throw new Error(`port ${servicePort.port} of this machine cannot be opened: ${reason}`);

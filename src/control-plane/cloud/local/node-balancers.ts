@@ -16,6 +16,7 @@ export interface NodeBalancersOptions {
   readonly nodeName: string;
   /** The machine's address. */
   readonly address: string;
+  /** Publishes the open ports in the Node's annotations. */
   report(balancers: PortReport["balancers"]): void;
 }
 const DEBOUNCE_MS = 30;

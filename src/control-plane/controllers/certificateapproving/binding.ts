@@ -12,8 +12,8 @@ import {
 import { certificatePems } from "../../../lib/pki/codec/index.js";
 import type { ControllerOptions } from "../framework/types.js";
 
-// Decides whether a CSR for a node's client certificate may be approved. A node's name is "bound" to the public keys of
-// one machine, in a ConfigMap, so that another machine with a bootstrap token cannot take over that name.
+// Decides whether a CSR for a node's client certificate may be approved. A ConfigMap binds each node name to the public
+// keys of one machine, so that another machine with a bootstrap token cannot take over that name.
 
 /** Several keys are kept, because Kubernetes' kubelet generates one for each renewal and keeps its former key if the certificate does not arrive. */
 const KEYS_MAX = 8;
@@ -25,11 +25,14 @@ export interface NodeCertRequest {
   readonly keyHash: string;
   /** `node` means that the requester authenticated with a certificate for this name. */
   readonly requester: "token" | "node" | "administrator";
-  /** Kubernetes' kubelet and nodes of earlier releases do not report their current key. */
+  /** The hash of the key that the node uses now. Kubernetes' kubelet and older Trimast nodes do not report it. */
   readonly currentKey?: string | undefined;
 }
 export interface NodeNameFacts {
-  /** A name is `in use` if a master has it, or if a machine has reported status on its Node. */
+  /**
+   * A name is "in use" if it belongs to a control-plane host, or if a kubelet has reported status on its Node. It is
+   * "prepared" if the Node exists but has no status yet.
+   */
   readonly state: "no node" | "prepared" | "in use";
   readonly isCaRotating: boolean;
 }
@@ -63,7 +66,7 @@ export function decideBinding(
     return mayUseName ? approve : denyAsTaken;
   }
   if (isUnbound && binding.wasRemoved) return denyAsRemoved;
-  // Otherwise the node would get a certificate from the new CA without appearing in any list of nodes.
+  // A CA rotation tracks its progress by Node objects, so it would overlook a certificate that is issued without one.
   if (facts.isCaRotating && facts.state === "no node") return deny(`there is no Node ${node}, and the CA is being replaced`);
   return isUnbound || currentKey === undefined || binding.keys.includes(currentKey) ? approve : denyAsTaken;
 }

@@ -20,14 +20,17 @@ const groupKindKey = (group: string, kind: string): string => `${group}/${kind}`
  */
 export class OwnerKinds {
   #served = new Map<string, Discovered>();
-  /** A kind that is no longer served keeps its last versions here, because deleted owners may have been removed together with their CRD. */
+  /**
+   * The served versions of each kind. Entries are kept after a kind disappears, so that owners that were deleted
+   * together with their CRD are still recognized as absent.
+   */
   readonly #versions = new Map<string, readonly string[]>();
 
   set(resources: readonly Discovered[]): void {
     const allSpellings = resources.flatMap((resource) =>
       spellingsOf(resource.kind).map((kind) => [groupKindKey(resource.group, kind), resource] as const),
     );
-    // Exact spellings come last, so that they win over the lower case of another kind.
+    // Exact spellings come last, so that they take precedence over the lower-case spelling of another kind.
     this.#served = new Map([
       ...allSpellings,
       ...resources.map((resource) => [groupKindKey(resource.group, resource.kind), resource] as const),

@@ -6,8 +6,8 @@ import type { ControllerContext } from "../framework/types.js";
 type Owner = ApiObject & { readonly spec: { readonly template: PodTemplateSpec } };
 
 /**
- * Guards a workload controller for a short time after it wins leader election. Its informer caches may lack the former
- * leader's last writes, and no expectations cover those, so acting on them would create the same pods again.
+ * Protects a workload controller for a short time after it wins leader election. Its informer caches may be missing the
+ * former leader's last writes, which no expectations cover, so it could create the same pods again.
  */
 export class TakeoverGuard {
   readonly #context: ControllerContext;
@@ -22,8 +22,8 @@ export class TakeoverGuard {
   }
 
   /**
-   * Call this before creating pods. Throws if the former leader may have worked on the owner and the server has changes that the cache
-   * lacks.
+   * Call this before creating pods. Throws if the owner predates the election and the API server has changes that are
+   * not in the cache yet.
    */
   async assertCacheIsCurrent(owner: Owner, cachedPods: readonly Pod[]): Promise<void> {
     const { client, clock } = this.#context;

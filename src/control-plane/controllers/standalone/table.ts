@@ -5,9 +5,9 @@ import { claimProtectionRow } from "../volumeprotection/claims.js";
 import { podRemoverRow } from "./pod-remover.js";
 
 /**
- * An API server can run these controllers without a controller manager or kubelet, as in envtest. Each name includes the controllers that
- * it depends on: admission puts a finalizer on every PVC, which would block the deletion of a namespace, or a foreground deletion,
- * forever.
+ * The controllers that an API server can run without a controller manager or kubelet, as in envtest. Each entry
+ * includes its dependencies. Both need PVC protection: admission puts a finalizer on every PVC, which would otherwise
+ * block namespace deletion and foreground deletion forever.
  */
 export const STANDALONE_CONTROLLERS: ReadonlyMap<string, readonly ControllerRow[]> = new Map([
   ["garbage-collector", [garbageCollectorRow, claimProtectionRow]],

@@ -3,20 +3,21 @@ import type { Amounts } from "./amounts.js";
 import type { NodeInfo } from "./node-info.js";
 import type { PodInfo } from "./pod-info.js";
 
-// Explains by how much a node is too small for a pod, for `trimast why` and the dashboard.
+// Computes how far a node falls short of a pod's resource requests, for `trimast why` and the dashboard.
 
 /** Holds the quantities behind a reason such as "Insufficient cpu". Kubernetes' own reasons include no numbers. */
 export interface Shortage {
   /** The scheduling reason that these numbers explain. */
   readonly reason: string;
   readonly resource: string;
+  /** The pod's request. This and the next three fields are formatted quantities. */
   readonly asked: string;
   readonly free: string;
   readonly missing: string;
   readonly allocatable: string;
   /** How much of the request is free, from 0 to 1. */
   readonly share: number;
-  /** The node would be too small without any other pod. */
+  /** True if the request would not fit even on the empty node. */
   readonly exceedsNode: boolean;
   /** A summary such as "asks for 500m, has 200m free of 4". */
   readonly text: string;
@@ -24,7 +25,7 @@ export interface Shortage {
 
 const INSUFFICIENT = "Insufficient ";
 
-/** Returns a shortage for each reason that concerns an amount. */
+/** Returns a shortage for each reason that is about insufficient resources. */
 export function computeShortages(pod: PodInfo, node: NodeInfo, reasons: readonly string[]): readonly Shortage[] {
   return reasons.flatMap((reason) => {
     if (reason === "Too many pods") return [describeShortage(reason, "pods", [1, node.pods.size, node.maxPods])];

@@ -1,17 +1,17 @@
 import type { ClientsView } from "../../../faults/conduct/index.js";
 import type { ClientFault } from "../../../faults/table/index.js";
 
-// Types that the dashboard's server and its Clients page share. That page shows the programs that use the API or the
-// store, and injects faults into their requests. A frame is one update that the server streams to the page.
+// Types that the dashboard's server and its Clients page share. That page shows the programs that use the Kubernetes
+// API or the etcd API, and injects faults into their requests.
 
-/** The clients of all masters (control-plane processes) on this machine. */
+/** One update that the server streams to the page. It lists the clients of all control-plane processes ("masters") on this machine. */
 export interface ClientsFrame extends ClientsView {
   readonly atMs: number;
-  /** This is true if the cluster replays a recording, and so accepts no faults. */
+  /** True if the cluster is replaying a recording, in which case no faults can be injected. */
   readonly isReplay: boolean;
 }
 
-/** The path is below `/trimast/masters/`, so that only an RBAC rule that allows killing any master also allows this. */
+/** The path is below `/trimast/masters/`, so that injecting faults needs the same RBAC permission as killing a master. */
 export const CLIENT_FAULTS_PATH = "/trimast/masters/all/client-faults";
 /** The body of a POST to `CLIENT_FAULTS_PATH`. */
 export type FaultCommand = { readonly act: "set"; readonly fault: ClientFault } | { readonly act: "end"; readonly id: string };

@@ -18,15 +18,15 @@ import { clusterInfo } from "../shell/about.js";
 import { SIDE_NAMES } from "./client.jsx";
 import { availableFaults, type FormValues } from "./offers.js";
 
-// The dashboard's form for injecting a fault into one client's requests. A fault applies to one "side": the Kubernetes
-// API or the etcd API. Hollow nodes are simulated nodes, which run no containers.
+// The dashboard's form for injecting a fault into one client's requests. A fault's `side` selects the API that it
+// applies to: Kubernetes ("api") or etcd ("store").
 
 const DELAYS_MS = [100, 500, 1_000, 3_000, 10_000, 30_000, 120_000];
 const DURATIONS_MS = [0, 5_000, 10_000, 30_000, 60_000, 600_000];
 const ADMIN = "kubernetes-admin";
 const BOTH_SIDES: readonly Side[] = ["api", "store"];
 
-/** Shows a button for each fault that can be aimed at this client. */
+/** Shows the fault parameters, and a button for each fault that can be injected into this client. */
 export function FaultForm({ client }: { readonly client: ClientView }) {
   const sides = client.sides.length > 0 ? client.sides : BOTH_SIDES;
   const [storedValues, setValues] = useState<FormValues>({ user: client.user, side: "api", target: "", delayMs: 3_000, forMs: 0 });
@@ -37,7 +37,9 @@ export function FaultForm({ client }: { readonly client: ClientView }) {
     <section class="aim" aria-label="Aim a fault">
       <h2>Aim a fault at {client.user}</h2>
       {client.user === ADMIN && (
-        <p class="warn">The dashboard and hollow nodes are this user too, and meet its faults. Give your program a user of its own.</p>
+        <p class="warn">
+          The dashboard and simulated nodes also run as this user, so its faults affect them. Give your program its own user.
+        </p>
       )}
       <div class="choice">
         {sides.length > 1 && (

@@ -6,9 +6,7 @@ import { showNotice } from "../parts/notices.jsx";
 import { sendFaultCommand } from "../parts/orders.js";
 import { age, count, counted } from "../parts/text.js";
 
-// The dashboard's detail view of one client, which is identified by its user name. Its "sides" are the APIs that it
-// uses, and its "conduct" lists the rules for well-behaved clients that it has broken, such as overwriting a change
-// that it never saw.
+// The dashboard's detail view of one client, which is identified by its user name. `frame` is the server's latest update.
 
 export const SIDE_NAMES: Readonly<Record<Side, string>> = { api: "Kubernetes API", store: "store" };
 const VISIBLE_WATCHES_MAX = 100;
@@ -52,7 +50,7 @@ export function Client({ client, frame, mayHealFaults }: ClientProps) {
       {faults.length > 0 && (
         <ul class="rows set" aria-label="Faults that are set">
           {faults.map((fault) => (
-            <Fault key={fault.id} fault={fault} mayEnd={mayHealFaults} />
+            <Fault key={fault.id} fault={fault} mayHeal={mayHealFaults} />
           ))}
         </ul>
       )}
@@ -62,7 +60,7 @@ export function Client({ client, frame, mayHealFaults }: ClientProps) {
   );
 }
 
-function Fault({ fault, mayEnd: mayHealFaults }: { readonly fault: FaultView; readonly mayEnd: boolean }) {
+function Fault({ fault, mayHeal }: { readonly fault: FaultView; readonly mayHeal: boolean }) {
   const { id, kind, side, hits, leftMs } = fault;
   const heal = (): void => void sendFaultCommand({ act: "end", id }).catch((error: Error) => showNotice(error.message, "bad"));
   return (
@@ -76,7 +74,7 @@ function Fault({ fault, mayEnd: mayHealFaults }: { readonly fault: FaultView; re
       <span class="faint">
         {counted(hits, "hit")}, {leftMs === undefined ? "until healed" : `${age(leftMs)} left`}
       </span>
-      {mayHealFaults && (
+      {mayHeal && (
         <button type="button" aria-label={`Heal ${formatFault(fault)}`} onClick={heal}>
           Heal
         </button>
@@ -85,6 +83,10 @@ function Fault({ fault, mayEnd: mayHealFaults }: { readonly fault: FaultView; re
   );
 }
 
+/**
+ * Lists the client's incorrect uses of the API, such as overwriting a change that it never saw. `frame.unknown` lists
+ * the servers that did not report.
+ */
 function Conduct({ client: { conduct }, frame }: Omit<ClientProps, "mayHealFaults">) {
   return (
     <>

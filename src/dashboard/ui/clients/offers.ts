@@ -1,12 +1,12 @@
 import { type ClientFault, FAULT_KINDS, getFaultDefinition, type Moment, type Side, validateFault } from "../../../faults/table/index.js";
 
-// Determines which faults the dashboard's fault form offers for a client. The fault table says for each kind on which
-// side (Kubernetes API or etcd API) it is available, which parameter it needs, and at which `Moment` of a request it
-// strikes.
+// Determines which faults the dashboard's form offers for a client. Each fault's definition specifies the APIs that
+// support it, the parameter that it needs, and the point in a request at which it triggers.
 
 /** Holds the values of the form above the buttons. */
 export interface FormValues {
   readonly user: string;
+  /** Selects the Kubernetes API or the etcd API. */
   readonly side: Side;
   /** An empty target means all resources or keys. */
   readonly target: string;
@@ -15,7 +15,7 @@ export interface FormValues {
   readonly forMs: number;
 }
 
-/** Connection faults have no group: they need a dedicated port for the client, which masters do not provide. */
+/** The heading under which faults are listed. Connection faults are not offered, because they need a dedicated port for the client. */
 const GROUPS: Readonly<Record<Moment, string | undefined>> = {
   watch: "Watches and lists",
   list: "Watches and lists",
@@ -30,7 +30,7 @@ const GROUPS: Readonly<Record<Moment, string | undefined>> = {
   connection: undefined,
 };
 
-/** Returns the side's faults by group. Each includes those values of the form that it accepts. */
+/** Returns the faults for the selected API, grouped by heading. Each includes the form values that apply to it. */
 export function availableFaults({
   user,
   side,
@@ -41,7 +41,7 @@ export function availableFaults({
   const faults = FAULT_KINDS.filter((kind) => getFaultDefinition(kind)[side] !== undefined).map((kind): ClientFault => {
     const { needs } = getFaultDefinition(kind);
     const fault = { kind, side, user, ...(needs === "delay" && { delayMs }), ...(forMs > 0 && { forMs }) };
-    // The revision is only a placeholder for validation. The master fills in the store's revision.
+    // The revision is only a placeholder for validation. The server fills in the real one.
     const acceptsTarget = validateFault({ ...fault, target, ...(needs === "revision" && { revision: 1 }) }) === undefined;
     return target !== "" && acceptsTarget ? { ...fault, target } : fault;
   });

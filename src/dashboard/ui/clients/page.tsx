@@ -24,12 +24,12 @@ const emptyClientView = (user: string): ClientView => ({
 
 /**
  * The dashboard's Clients page. It lists the programs that use the cluster, and lets the user inject faults into their
- * requests. `frame` is the server's latest update, and a client's `conduct` lists the rules for well-behaved clients
- * that it has broken. The masters (control-plane processes) observe clients while this page is open.
+ * requests. A client's `conduct` lists its incorrect uses of the API. The servers track clients only while this page is
+ * open.
  */
 export function Page() {
   const { frame, why } = useFrame("clients");
-  const rights = useRights({ aim: { verb: "post", path: CLIENT_FAULTS_PATH } });
+  const rights = useRights({ injectFaults: { verb: "post", path: CLIENT_FAULTS_PATH } });
   const user = query.value.get("user") ?? "";
   const firstUser = frame?.clients[0]?.user;
   // Pin the selection in the URL, so that a client that appears later does not become the target of the buttons.
@@ -38,7 +38,7 @@ export function Page() {
   }, [user, firstUser]);
   if (frame === undefined || why !== "") return <p role="status">{why || "Asking the masters …"}</p>;
   const client = user === "" ? undefined : (frame.clients.find((candidate) => candidate.user === user) ?? emptyClientView(user));
-  const maySetFaults = rights.has("aim") && !frame.isReplay;
+  const maySetFaults = rights.has("injectFaults") && !frame.isReplay;
   return (
     <div class="clients">
       <header>
@@ -50,7 +50,7 @@ export function Page() {
       </header>
       {frame.unknown.length > 0 && (
         <p class="notice warn">
-          No report from {frame.unknown.join(", ")}: watches and counts there are unknown, and conduct is not judged.
+          No report from {frame.unknown.join(", ")}: their watches and counts are unknown, and client behavior is not checked.
         </p>
       )}
       <Users frame={frame} selectedUser={user} />
@@ -58,7 +58,9 @@ export function Page() {
         {client === undefined ? <NoClients /> : <Client client={client} frame={frame} mayHealFaults={maySetFaults} />}
         {client && maySetFaults && <FaultForm key={user} client={client} />}
         {client && !maySetFaults && (
-          <p class="faint">{frame.isReplay ? "A replay takes no faults." : "Only a user who may kill masters can set faults."}</p>
+          <p class="faint">
+            {frame.isReplay ? "Faults cannot be injected during a replay." : "Only a user who may kill masters can set faults."}
+          </p>
         )}
       </div>
     </div>

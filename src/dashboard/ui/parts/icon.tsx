@@ -15,7 +15,7 @@ const PATHS = {
 } as const;
 export type IconName = keyof typeof PATHS;
 
-/** Icons are hidden from screen readers, because each stands beside an equivalent label. */
+/** Icons are hidden from screen readers, because each is shown next to an equivalent text label. */
 export const Icon = ({ name }: { readonly name: IconName }) => (
   <svg class="icon" viewBox="0 0 16 16" aria-hidden="true">
     <path d={PATHS[name]} />

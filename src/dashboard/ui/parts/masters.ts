@@ -1,8 +1,7 @@
 import type { MemberFrame, QuorumFrame } from "../../server/feed/index.js";
 
-// Formats the state of the masters (control-plane processes, each with one store member) for the dashboard. A frame is
-// the server's latest update. `isElsewhere` marks a master on another machine, and `now` holds the live status of one
-// that responds.
+// Formats the state of the masters (control-plane processes, each with one store member) for the dashboard. The input
+// is the server's latest status update.
 
 /** Returns a master's state in one word, as `trimast status` shows it. */
 export function getDisplayState({ state, isElsewhere, now }: MemberFrame): string {
@@ -14,8 +13,8 @@ export const remoteMasterNames = ({ members }: QuorumFrame): readonly string[] =
   members.filter((member) => member.isElsewhere).map((member) => member.name);
 
 /**
- * Summarizes whether writes work and how many masters may still fail. Masters on other machines may be unhealthy, or
- * have a quorum among themselves.
+ * Summarizes whether writes work and how many more masters may fail. The health of masters on other machines is not
+ * known here, so the summary is weaker if there are any.
  */
 export function summarizeQuorum(frame: QuorumFrame): {
   readonly text: string;

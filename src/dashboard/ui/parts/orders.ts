@@ -7,7 +7,7 @@ import { fetchApi, fetchJson } from "../api.js";
 const RESUME_TIMEOUT_MS = 2_000;
 const RESUME_RETRIES_MAX = 5;
 
-/** Replaces the browser's "Failed to fetch", which explains neither that no response arrived nor that the outcome is unknown. */
+/** Replaces the browser's vague "Failed to fetch" with a message that makes clear that the outcome is unknown. */
 function rethrowWithExplanation(error: Error): never {
   throw error instanceof TypeError ? new Error("The master did not respond. The command may still have been executed.") : error;
 }

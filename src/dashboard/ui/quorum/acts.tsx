@@ -19,7 +19,10 @@ interface Action {
 }
 type ActionGroups = Readonly<Record<string, readonly Action[]>>;
 
-/** Lists the actions for a stopped master. The other groups keep their space, so that the card does not jump. */
+/**
+ * The process actions for a master that is paused or down. The other groups stay visible but disabled, so that the
+ * layout does not shift.
+ */
 const ACTIONS_WHILE_STOPPED: Readonly<Record<string, ActionGroups>> = {
   paused: { Process: [{ act: "resume", text: "Resume", tooltip: "SIGCONT", successText: "resumed" }] },
   down: { Process: [{ act: "start", text: "Start", tooltip: "it catches up with what it missed", successText: "started" }] },
@@ -87,6 +90,7 @@ export function MasterActions({ frame, member, pinSelection }: MasterActionsProp
   useEffect(() => setResult((last) => (isOutdated(last, state) ? NO_RESULT : last)), [state]);
   const runAction = async (action: Action): Promise<void> => {
     pinSelection();
+    // `canLose` is the number of further master failures that the quorum can tolerate.
     const wouldLoseQuorum = frame.canLose === 0 && frame.leader !== null && QUORUM_BREAKING_ACTS.includes(action.act);
     if (wouldLoseQuorum && awaitingConfirmation !== action.text) {
       setAwaitingConfirmation(action.text);

@@ -15,7 +15,7 @@ export function ActiveFaults({ broken }: Pick<QuorumFrame, "broken">) {
       <h2>Broken now</h2>
       <ul class="rows">
         {broken.map(({ what, fix, remedy }) => (
-          // The text of a client's fault changes with each hit; its button must keep the focus.
+          // Use the ID as the key for a client fault, because its text changes whenever it triggers, and the button would lose focus.
           <li key={remedy?.kind === "client" ? remedy.id : what}>
             {remedy?.kind === "client" ? <a href={linkToClient(remedy.user)}>{what}</a> : <span>{what}</span>}
             {remedy ? <ActionButton remedy={remedy} /> : <ManualFix fix={fix} />}

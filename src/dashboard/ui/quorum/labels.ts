@@ -1,4 +1,4 @@
-// Lays out the labels of event marks, such as "a killed", above the dashboard's latency chart.
+// Lays out the labels of event marks, such as "master-1 killed", above the dashboard's latency chart.
 
 const LABEL_ROWS = 3;
 /** Label dimensions in pixels. `character` is an upper estimate of a character's width. */
@@ -6,7 +6,7 @@ export const LABEL_PX = { height: 15, character: 7.5, gap: 5 } as const;
 
 export interface LabelPosition {
   readonly row: number;
-  /** The label's extent. It ends at its mark, or begins there if the chart's left edge is too near. */
+  /** The label's horizontal extent. It is placed to the left of its mark, or to the right if there is no room on the left. */
   readonly from: number;
   readonly to: number;
 }

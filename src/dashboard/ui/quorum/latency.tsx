@@ -8,7 +8,7 @@ import { type Mark, marks } from "./story.js";
 const HEIGHT = 250;
 const MARGIN = { left: 54, right: 14, top: 50, bottom: 24 } as const;
 const BASELINE_Y = HEIGHT - MARGIN.bottom;
-/** The axis is logarithmic: a usual write and a failover are a hundred times apart. */
+/** The axis is logarithmic, because a failover takes about a hundred times as long as a normal write. */
 const DECADES = ["1 ms", "10 ms", "100 ms", "1 s", "10 s"] as const;
 /** A newly opened page shows a shorter span, so that its first writes are not crowded into a corner. */
 const SPANS_MS = [15_000, 30_000, CHART_SPAN_MS] as const;
@@ -32,7 +32,7 @@ export function Latency() {
   const visibleMarks = marks.value.filter(({ atMs }) => atMs > nowMs - spanMs);
   const positions = placeLabels(visibleMarks.map((mark) => ({ ...mark, x: timeToX(mark.atMs) })));
   return (
-    <section aria-label="Writes as this page feels them">
+    <section aria-label="Write latency measured by this page">
       <header>
         <h2>Write latency, from this page</h2>
         <Summary visibleSamples={visibleSamples} />
@@ -80,8 +80,8 @@ export function Latency() {
 }
 
 /**
- * Draws one event as a vertical line. The line begins below all labels, so that it crosses none; a tick beside the
- * label shows which one it is.
+ * Draws one event as a vertical line. The line starts below the label rows, so that it does not cross any text. A short
+ * tick next to the label is aligned with it.
  */
 function EventMarker({
   mark: { text, tone },

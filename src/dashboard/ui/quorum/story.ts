@@ -2,9 +2,8 @@ import { signal } from "@preact/signals";
 import type { QuorumFrame } from "../../server/feed/index.js";
 import { getDisplayState, remoteMasterNames } from "../parts/masters.js";
 
-// Derives events, such as "b is down" or a new leader, by comparing consecutive status updates ("frames") from the
-// server. The dashboard shows them in its timeline, and as marks in the latency chart. A master is one control-plane
-// process.
+// Derives events, such as a master (control-plane process) going down or a new leader, by comparing consecutive status
+// updates from the server. The dashboard shows them in its timeline, and as marks in the latency chart.
 
 export interface TimelineEvent {
   readonly atMs: number;
@@ -16,7 +15,7 @@ export interface TimelineEvent {
 const EVENTS_MAX = 100;
 export const timeline = signal<readonly TimelineEvent[]>([]);
 
-/** Describes the changes of master states, leader and term between two frames, newest first. */
+/** Describes the changes of master states, leader and term between two updates, newest first. */
 export function eventsBetween(before: QuorumFrame, current: QuorumFrame): readonly TimelineEvent[] {
   const events: TimelineEvent[] = [];
   const addEvent = (text: string, label: string, tone: TimelineEvent["tone"]): void => {
@@ -37,7 +36,7 @@ export function eventsBetween(before: QuorumFrame, current: QuorumFrame): readon
   } else if (current.term > before.term) addEvent(`term ${current.term}`, `term ${current.term}`, "warn");
   return events.reverse();
 }
-/** Adds the changes between two frames to the timeline and to the latency chart. */
+/** Adds the changes between two updates to the timeline and to the latency chart. */
 export function recordEvents(before: QuorumFrame, current: QuorumFrame): void {
   const events = eventsBetween(before, current);
   if (events.length > 0) timeline.value = [...events, ...timeline.value].slice(0, EVENTS_MAX);
@@ -47,7 +46,7 @@ export function recordEvents(before: QuorumFrame, current: QuorumFrame): void {
 /** An event in the chart. It uses the browser's clock, like the writes, because a master's clock may have been shifted. */
 export type Mark = Omit<TimelineEvent, "label"> & { readonly isKill: boolean };
 export const marks = signal<readonly Mark[]>([]);
-/** A kill and the frame that shows its master down are merged into one mark if they are within this time. */
+/** A kill and the update that shows the same master as down are merged into one mark if they are within this time. */
 const MERGE_WINDOW_MS = 5_000;
 
 function addMark(text: string, tone: Mark["tone"], atMs: number): void {
@@ -56,7 +55,7 @@ function addMark(text: string, tone: Mark["tone"], atMs: number): void {
   const isRecent = last !== undefined && Math.abs(atMs - last.atMs) < MERGE_WINDOW_MS;
   if (isRecent && text === `${name} down` && last.text === `${name} killed`) return;
   const replaced = isRecent && text === `${name} killed` && last.text === `${name} down` ? last : undefined;
-  // A master that was killed from a terminal is only seen to be down.
+  // "down" counts as a kill too, because that is all the page sees of a kill from the command line.
   const isKill = text === `${name} killed` || text === `${name} down`;
   marks.value = [...marks.value.filter((mark) => mark !== replaced), { atMs, text, tone, isKill }]
     .sort((a, b) => a.atMs - b.atMs)

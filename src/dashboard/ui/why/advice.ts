@@ -30,7 +30,7 @@ export interface NodeResult {
 /** Maps each scheduler plugin to the change that would make it accept the pod. */
 const REMEDIES: Readonly<Record<string, (node: string) => string>> = {
   TaintToleration: (node) => `tolerate the taint, or remove it: kubectl taint nodes ${node} KEY-`,
-  NodeAffinity: () => "label a node as the pod wants it, or change its nodeSelector or affinity",
+  NodeAffinity: () => "add the required labels to a node, or change the pod's nodeSelector or affinity",
   NodeUnschedulable: (node) => `let the node take pods again: kubectl uncordon ${node}`,
   InterPodAffinity: () => "change the pod's affinity to other pods, or start those that it wants to be near",
   PodTopologySpread: () => "add nodes to the zones that have fewer pods, or allow a larger maxSkew",
@@ -38,7 +38,7 @@ const REMEDIES: Readonly<Record<string, (node: string) => string>> = {
   VolumeBinding: () => "provide a volume that fits the claim, or another StorageClass",
   VolumeZone: () => "a volume of this pod is in another zone: add a node there",
   DynamicResources: () => "provide a device that fits the claim",
-  NodeName: () => "the pod names its node: remove spec.nodeName",
+  NodeName: () => "the pod is pinned to a node: remove spec.nodeName",
 };
 
 function adviseOnShortage({ resource, asked, free, missing, allocatable, share, exceedsNode }: Shortage): string {

@@ -2,9 +2,9 @@ import { isMap, isNode, isScalar, isSeq, type LineCounter, type YAMLMap } from "
 import { nearest } from "../index.js";
 import { describeLookalike } from "./lookalikes.js";
 
-// Helpers that validate the structure of a parsed YAML configuration file, with errors that name the line and column.
+// Helpers that validate the structure of a parsed YAML configuration file. Their errors include the line and column.
 
-/** A configuration file that is being read. Every error names its line and column. */
+/** A configuration file that is being read. */
 export interface YamlFile {
   readonly lines: LineCounter;
   /** Creates an error of the caller's own class. */
@@ -27,7 +27,7 @@ export function expectMapping(file: YamlFile, node: unknown, name: string): YAML
   return node;
 }
 
-/** Throws at the first key that is not one of `names`, and suggests the nearest. */
+/** Throws at the first key that is not in `allowedKeys`, and suggests the most similar one. */
 export function expectKeys(file: YamlFile, map: YAMLMap, names: readonly string[]): void {
   for (const { key } of map.items) {
     const name = isScalar(key) ? String(key.value) : "";

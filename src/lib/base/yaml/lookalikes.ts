@@ -1,4 +1,7 @@
-/** Characters that come with text pasted from a web page or a word processor. They look like YAML's syntax, and are ordinary text to it. */
+/**
+ * Characters that often appear in text pasted from a web page or a word processor. They look like YAML syntax, but are
+ * parsed as ordinary text.
+ */
 const LOOKALIKES = [
   { characters: "\u00a0\u2007\u202f", name: "a no-break space", fix: "write a plain space" },
   {
@@ -14,8 +17,8 @@ const LOOKALIKES = [
 ] as const;
 
 /**
- * Returns a suffix for an error message if `text` has such a character, or "". These characters are valid YAML, so they only explain
- * another error.
+ * Returns a hint to append to an error message if `text` contains such a character, and otherwise "". These characters
+ * are valid YAML, so they are only reported as the likely cause of another error.
  */
 export function describeLookalike(text: string, where: string): string {
   for (const { characters, name, fix } of LOOKALIKES) {

@@ -41,11 +41,11 @@ interface YamlOptions
     Pick<SchemaOptions, "schema"> {
   /** How to treat documents after the first. Default: "refused". */
   readonly further?: "ignored" | "refused";
-  /** If set, a CR without LF does not end a line, as in releases up to 0.3.0. */
+  /** If set, a CR without LF does not end a line, for compatibility with versions up to 0.3.0. */
   readonly keepsLoneCr?: boolean;
 }
 
-/** Parses one document in time that is linear in its errors, and with a bounded stack. */
+/** Parses one document, with bounded stack use. */
 export const readYaml = (text: string, options: YamlOptions = {}): YamlRead => runAll(readYamlSteps(text, options));
 
 /** Like `readYaml`, but in steps. */
@@ -104,6 +104,7 @@ function* parseTokens(text: string, documentsMax: number): Steps<Tokens | YamlFa
   return { kind: "tokens", tokens, lines, text };
 }
 
+/** The library creates an Error for every syntax error. Capturing their stack traces would make invalid input slow to parse. */
 function withoutStackTraces<T>(compose: () => T): T {
   const { stackTraceLimit } = Error;
   Error.stackTraceLimit = 0;
@@ -133,7 +134,10 @@ function createSyntaxError({ lines, text }: Tokens, { pos: [offset], code, messa
   return createError(lines, offset, code, message + (notes.find((note) => note !== "") ?? ""));
 }
 
-/** A reserved character, as in a Markdown fence, is the cause of other errors at its position, but the library reports it after them. */
+/**
+ * Returns the most useful error. If several share a position, a reserved character (such as a Markdown backtick) is the
+ * root cause, although the library reports it last.
+ */
 function firstError({ errors }: Document): YAMLError | undefined {
   const [first] = errors;
   return errors.find(({ code, pos }) => code === "BAD_SCALAR_START" && pos[0] === first?.pos[0]) ?? first;

@@ -8,7 +8,7 @@ import { dirname, resolve } from "node:path";
 export function isSpecialFile(path: string): boolean {
   // Windows has its null device in every folder, and cannot stat it.
   if (process.platform === "win32" && /(^|[\\/])nul$/i.test(path)) return true;
-  // /dev/stdout leads to a regular file if the output is redirected, and the link itself would be replaced.
+  // /dev/stdout resolves to a regular file if the output is redirected, but a rename would still replace the link itself.
   if (leadsToDescriptor(path)) return true;
   try {
     const stats = statSync(path);

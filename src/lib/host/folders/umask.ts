@@ -2,8 +2,9 @@
 const NODE_UMASK = 0o022;
 
 /**
- * Call this before a process creates files for containers. With the umask of a hardened shell, a non-root container could not enter its
- * own `/`. Files that must stay private set their modes explicitly.
+ * Sets the umask of a Kubernetes node. Call this before creating files for containers: with a stricter inherited umask,
+ * a non-root container could not access its own root directory. Files that must stay private set their modes
+ * explicitly.
  */
 export function useNodeUmask(): void {
   process.umask(NODE_UMASK);

@@ -40,7 +40,7 @@ async function listen(endpoint: Endpoint, options: PeerPortOptions): Promise<Pee
     if (admit === undefined) options.serve(socket);
     else void admit(socket).then((refusal) => (refusal === undefined && !socket.destroyed ? options.serve(socket) : socket.destroy()));
   });
-  // Connections of unknown clients must not crowd out the members': above the limit new ones are closed, and idle ones time out.
+  // Limit the connections that unknown clients can open. Above the limit new ones are closed, and idle ones time out.
   server.maxConnections = PEER_CONNECTIONS_MAX;
   await new Promise<void>((resolve, reject) => {
     server.once("error", reject);

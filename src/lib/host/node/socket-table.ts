@@ -8,10 +8,10 @@ import { TABLE_PIECE_BYTES, TABLE_READ_BYTES } from "./limits.js";
 
 const TABLES = ["/proc/net/tcp", "/proc/net/tcp6"] as const;
 
-/** Yields a table in pieces of whole rows. */
+/** Yields a socket table in chunks of whole rows. */
 export type ReadTable = (path: string) => AsyncIterable<string>;
 
-/** One `readv` fetches thousands of rows on a thread of the pool. With `readFile`, every page of 4 KiB would wait for a turn of the event loop. */
+/** Uses `readv`, which fetches thousands of rows in one call. With `readFile`, every 4 KiB page would take one event loop iteration. */
 export async function* readSocketTable(path: string): AsyncIterable<string> {
   const buffer = Buffer.allocUnsafeSlow(TABLE_READ_BYTES);
   const pieceAt = (_: unknown, i: number): Buffer => buffer.subarray(i * TABLE_PIECE_BYTES, (i + 1) * TABLE_PIECE_BYTES);
@@ -31,7 +31,7 @@ export async function* readSocketTable(path: string): AsyncIterable<string> {
   }
 }
 
-/** The address pairs (client, then server) with which the row of a connection's client may begin. Empty if the connection is gone. */
+/** The forms in which a connection's client and server addresses may appear in the tables. Empty if the connection is closed. */
 export type AddressPairs = readonly { readonly client: string; readonly server: string }[];
 
 export interface ClientRow {
@@ -66,10 +66,10 @@ export async function* findClients(connections: readonly AddressPairs[], read: R
 
 /** Columns: number, the socket's own address, its peer's, state, queues, timer, retransmits, user, timeout, inode. */
 const [CLIENT_COLUMN, SERVER_COLUMN, USER_COLUMN, INODE_COLUMN] = [1, 2, 7, 9];
-/** Inode of a socket that its program has closed. Its row then names user 0, although data of another user may still wait to be read. */
+/** The inode of a socket that its program has closed. Such a row shows UID 0 regardless of its former owner, so it must be ignored. */
 const CLOSED_INODE = "0";
 
-/** The columns of each row that names this address. Other rows are not parsed. */
+/** Returns the columns of each row that contains this address. Other rows are not parsed. */
 function findRowsWithAddress(rows: string, server: string): readonly (readonly string[])[] {
   const matchingRows: string[][] = [];
   for (let offset = rows.indexOf(server); offset >= 0; ) {
@@ -94,7 +94,7 @@ export function toAddressPairs({ remoteAddress = "", remotePort = 0, localAddres
   };
   return plainBytes(remote).length === WORD_BYTES ? [pairs([]), pairs(MAPPED_PREFIX)] : [pairs([])];
 }
-/** The tables have no zones, as in fe80::1%eth0. */
+/** The tables omit IPv6 zones, such as %eth0 in fe80::1%eth0. */
 const parseIpWithoutZone = (address: string): Ip | undefined => parseIp(address.split("%", 1)[0] ?? "");
 const WORD_BYTES = 4;
 const MAPPED_PREFIX = [0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0xff, 0xff] as const;

@@ -15,7 +15,7 @@ import { readOrCreateUserKey } from "./user-key.js";
 const TIME_BYTES = 8;
 const HMAC_BYTES = 32;
 const PROOF_BYTES = TIME_BYTES + HMAC_BYTES;
-/** An HTTP/2 frame of an unassigned type on stream 0, which earlier releases ignore. It ends the dialler's first write. */
+/** The proof is sent at the end of the client's first write, as an HTTP/2 frame of an unassigned type, which older versions ignore. */
 const FRAME_HEAD = Buffer.from([0, 0, PROOF_BYTES, 0xf7, 0, 0, 0, 0, 0]);
 
 const formatEndpoint = (address = "", port = 0): string => `${address.replace("::ffff:", "")} ${port}`;
@@ -57,7 +57,10 @@ function hasProof(socket: Socket, firstChunk: Buffer, boundNs: bigint): boolean 
   return expected !== undefined && timingSafeEqual(expected, firstChunk.subarray(frameOffset, end));
 }
 
-/** Admits a connection by its proof, or else as `admit` decides. Call it after the port is bound. No data is consumed. */
+/**
+ * Accepts a connection that has a valid proof, and otherwise falls back to `admit`. Call it after the port is bound. No
+ * data is consumed.
+ */
 export function admitByProof(admit: AdmitSocket): AdmitSocket {
   const boundNs = process.hrtime.bigint();
   return (socket) =>

@@ -14,11 +14,11 @@ const DEFAULT_PATHEXT = ".COM;.EXE;.BAT;.CMD";
 const EXECUTABLE_EXTENSION = /\.(com|exe|bat|cmd)$/i;
 const BATCH_EXTENSION = /\.(bat|cmd)$/i;
 
-/** The names of variables ignore case on Windows, but those of a copy of `process.env` do not. */
+/** Environment variable names are case-insensitive on Windows, but the keys of a copy of `process.env` are not. */
 const getEnvVariable = (env: Variables, name: string): string | undefined =>
   Object.entries(env).find(([key]) => key.toUpperCase() === name)?.[1];
 
-/** Returns the batch file that a name stands for, unless a real program comes first. Windows looks in the working directory before the PATH. */
+/** Resolves a program name, and returns its path if it is a batch file. Windows searches the working directory before the PATH. */
 export function findBatchFile(program: string, { env, cwd, isFile }: LookupContext): string | undefined {
   const extensions = EXECUTABLE_EXTENSION.test(program)
     ? [""]

@@ -19,13 +19,13 @@ export interface Server {
   readonly port: number;
 }
 
-/** Returns the URL of the proxy that the variables name for a protocol, whatever the server. */
+/** Returns the URL of the proxy that is configured for a protocol, ignoring NO_PROXY. */
 export function configuredProxy(protocol: Protocol, variables: Variables): string | undefined {
   const proxy = PROXY_VARIABLES[protocol].map((name) => variables[name]).find(Boolean);
   return proxy === undefined || proxy.includes("://") ? proxy : `http://${proxy}`;
 }
 
-/** Returns the URL of the proxy that leads to a server, or undefined for a direct connection. */
+/** Returns the URL of the proxy to use for a server, or undefined for a direct connection. */
 export function proxyFor({ protocol, host, port }: Server, variables: Variables): string | undefined {
   const proxy = configuredProxy(protocol, variables);
   if (proxy === undefined) return undefined;
@@ -49,7 +49,10 @@ export function buildNoProxyVariables(hosts: readonly string[], variables: Varia
 }
 
 const LOOPBACK = [parseCidr("127.0.0.0/8"), parseCidr("::1/128")];
-/** Go exempts loopback alone. The machine's other addresses are exempt too, because a proxy may well have no route back to them. */
+/**
+ * Go bypasses the proxy only for loopback. This also covers the machine's other addresses, because a proxy may have no
+ * route back to them.
+ */
 function isThisMachine(host: string): boolean {
   const ip = parseIp(host);
   if (ip === undefined) return /(^|\.)localhost\.?$/.test(host);

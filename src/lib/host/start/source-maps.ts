@@ -7,7 +7,7 @@ import { join } from "node:path";
 /** Matches a bundle's file name, line and column at the end of a stack frame. The folder before it is removed separately. */
 const BUNDLE_POSITION = /([\w-]{1,100}-[0-9A-Z]{8}\.js):(\d{1,7}):(\d{1,5})/y;
 
-/** A decoded map takes megabytes, so it may be collected between two errors. */
+/** A decoded source map takes megabytes, so it is held weakly and may be garbage-collected between errors. */
 const maps = new Map<string, WeakRef<SourceMap>>();
 
 function loadSourceMap(file: string): SourceMap {

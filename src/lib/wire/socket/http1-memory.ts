@@ -5,9 +5,8 @@ import { ParserSlots, scrubLastParser } from "./http1-parser.js";
 import { COUNTED_BYTES_MIN, ITEM_OVERHEAD_BYTES, PARSER_BYTES_MAX, REQUEST_OVERHEAD_BYTES, TRAILER_BYTES_MAX } from "./limits.js";
 import { type ConnectionMemoryBudget, type MemoryAccount, UNCOUNTED } from "./memory.js";
 
-// Accounts for the memory that each HTTP/1.1 connection uses, against the budget that all connections share
-// (memory.ts), so that slow or hostile clients cannot exhaust the server's memory. A "head" is a request line with its
-// headers. "Scrubbing" frees what Node's pooled parser retains of it (http1-parser.ts).
+// Charges the memory of each HTTP/1.1 connection to the budget that all connections share, so that slow or hostile
+// clients cannot exhaust the server's memory. As in Node, a request's head is its request line and headers.
 
 /** The parser is cleared only if the client sent at least this much. Less input cannot leave much memory in it. */
 const SCRUBBED_BYTES_MIN = 1024;
@@ -121,11 +120,11 @@ export function trackHttp1Memory(socket: Socket, memory: ConnectionMemoryBudget)
   socket.on("close", () => memory.unregister(account));
 }
 
-/** Counts the heads of a server's requests, from their first byte until nothing refers to them. Call it after adding the server's listeners. */
+/** Tracks the memory of request heads, from their first byte until nothing refers to them. Call it after adding the server's listeners. */
 export function trackRequestMemory(server: Server): void {
   server.on("connection", (socket: Duplex) => {
     const account = ACCOUNTS.get(socket);
-    // Chunks are counted before Node parses them, and the parser is scrubbed after Node has released it.
+    // Chunks are counted before Node parses them. Node's pooled parser retains request heads, so it is cleared after Node has released it.
     if (account !== undefined) socket.prependListener("data", account.countChunk).on("close", account.scrubParser);
   });
   server.prependListener("request", (request, response) => ACCOUNTS.get(request.socket)?.beginRequest(request, response));
@@ -159,7 +158,10 @@ export function chargeUntilSent(response: ServerResponse, bytes: number): void {
   if (bytes >= COUNTED_BYTES_MIN) ACCOUNTS.get(response.req.socket)?.chargeBodyUntilClosed(response, bytes);
 }
 
-/** Calls `read` when there is room for the request's body, which is counted from then on. Meanwhile TCP holds the client back. */
+/**
+ * Calls `read` when there is memory for the request's body, and charges it from then on. Until then, TCP flow control
+ * blocks the client.
+ */
 export function whenMemoryForBody(response: ServerResponse, bytesMax: number, read: () => void): void {
   const request = response.req;
   const isLengthUnknown = isChunked(request) && !request.complete;

@@ -24,7 +24,10 @@ export class ParserSlots {
 const INCOMPLETE_HEAD = Buffer.from(`GET / HTTP/1.1\r\n${"a: b\r\n".repeat(SLOTS)}`);
 let scrubber: Server | undefined;
 
-/** Overwrites the slots of the parser that Node has just returned to its pool: the next connection gets that one. */
+/**
+ * Frees the memory of the parser that Node has just returned to its pool. A dummy connection gets that parser next, and
+ * overwrites its slots.
+ */
 export function scrubLastParser(): void {
   scrubber ??= createServer();
   const connection = new Duplex({ read: () => {}, write: (_chunk, _encoding, done) => done() });

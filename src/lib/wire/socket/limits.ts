@@ -10,13 +10,13 @@ export const WEBSOCKET_LINGER_MS = 5_000;
 export const CONNECTIONS_BYTES_MAX = 512 * 1024 * 1024;
 /** Checks for idle connections per keep-alive interval or timeout, whichever is shorter. */
 export const KEEPALIVE_CHECKS_PER_PERIOD = 4;
-/** If a check is later than this many periods, the process was not running in between. */
+/** If a keep-alive check is late by more than this many periods, the process is assumed to have been suspended. */
 export const LATE_PERIODS_MAX = 2;
 /** Buffered output of this size is flushed at once, instead of at the end of the event loop iteration. */
 export const FLUSH_THRESHOLD_BYTES = 4 * 1024;
-/** Descriptors below RLIMIT_NOFILE that clients never get: for the log, the database and other members. etcd reserves as many. */
+/** The number of file descriptors that are reserved for the WAL, the database and peer connections. etcd reserves the same number. */
 export const DESCRIPTORS_RESERVED = 150;
-/** An upload begins when this many times its size is free, or half of the limit. */
+/** A request body is read only when this many times its size is free in the memory budget, or half of the budget is. */
 export const UPLOAD_HEADROOM_FACTOR = 64;
 /** How often waiting uploads are checked, and how long until one starts anyway. The connection that uses the most memory may then be closed. */
 export const MEMORY_POLL_MS = 50;
@@ -27,7 +27,7 @@ export const RESPONSES_RUNNING_MAX = 2;
 /** While large responses wait for memory, a connection that uses this much and makes no progress for this long is closed. */
 export const STALLED_BYTES_MIN = 1024 * 1024;
 export const STALLED_MS_MAX = 5_000;
-/** Smaller HTTP/1.1 bodies are not counted: a connection's own buffers are as large. */
+/** Smaller HTTP/1.1 bodies are not counted, because they are no larger than a connection's own buffers. */
 export const COUNTED_BYTES_MIN = 16 * 1024;
 /** Responses that are produced on demand pause at this many unsent bytes. It must be at least a socket's high-water mark, or no `drain` follows. */
 export const PAUSE_THRESHOLD_BYTES = 64 * 1024;

@@ -5,9 +5,9 @@ import type { ThreadTotals } from "./thread-totals.js";
 export interface MemoryAccount {
   /** The memory that the connection uses now, for incomplete requests and unsent responses. */
   readonly heldBytes: number;
-  /** The part of `heldBytes` that stays while requests are open, however fast the client reads: headers and watchers. */
+  /** The part of `heldBytes` that is not freed when the client reads, such as the headers and watchers of open requests. */
   readonly requestStateBytes?: number;
-  /** Shows progress, for a connection whose `heldBytes` stay the same while its client reads. */
+  /** The total bytes sent. It shows that a client is reading even if `heldBytes` stays the same. */
   readonly sentBytes?: number;
   /** The size at the last `updateUsage`, or UNCOUNTED. It is stored here because a map would be written with every request. */
   lastReportedBytes: number;
@@ -25,8 +25,9 @@ interface PendingReservation {
 }
 
 /**
- * One memory limit for all connections together: even if each stays within its own limit, ten thousand of them could fill the memory. Above
- * it, the connection that uses most is closed, so that no other client suffers.
+ * A memory limit for all connections together. Even if each stays within its own limit, ten thousand of them could
+ * exhaust the memory. When the limit is exceeded, the connection that uses the most is closed, so that other clients
+ * are not affected.
  */
 export class ConnectionMemoryBudget {
   readonly #limitBytes: number;
@@ -71,7 +72,10 @@ export class ConnectionMemoryBudget {
   get #processTotal(): number {
     return this.#total + (this.#threads?.otherBytes ?? 0);
   }
-  /** Only the thread that uses more than half closes connections: a flood at one port must not cost the other port's clients. */
+  /**
+   * A thread closes connections only if it uses more than half of the limit, so that a flood on one port does not
+   * disconnect clients of the other.
+   */
   get #isOverLimit(): boolean {
     return this.#total > this.#limitBytes / 2 && this.#processTotal > this.#limitBytes;
   }

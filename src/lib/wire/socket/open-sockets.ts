@@ -23,7 +23,8 @@ export class OpenSockets implements Iterable<Socket> {
   admit(socket: Socket, descriptor: number | undefined): boolean {
     const isReserved = descriptor !== undefined && descriptor >= firstReservedDescriptor();
     const hasRoom = (!isReserved && this.#all.size < this.#max) || this.#closeOldestIdle();
-    // A reserved descriptor is never kept, but the client's next attempt finds the one that was just freed.
+    // A socket with a reserved descriptor is always closed. The client's next attempt gets the descriptor of the idle
+    // socket that was just closed.
     if (isReserved || !hasRoom) {
       socket.destroy();
       return false;

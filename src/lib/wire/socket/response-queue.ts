@@ -7,12 +7,15 @@ interface Progress {
   readonly stalledMs: number;
 }
 
-/** Back pressure for large responses, whose size is known only after they are produced: they wait in order while earlier ones are unread. */
+/**
+ * Applies backpressure to large responses, whose size is known only after they are produced. They wait in order while
+ * unread responses use too much memory.
+ */
 export class ResponseQueue {
   readonly #memory: ConnectionMemoryBudget;
   readonly #waiting: (() => void)[] = [];
   #running = 0;
-  /** Time for which responses have waited and none was being produced. */
+  /** How long responses have been waiting while none was being produced. */
   #blockedMs = 0;
   #progress = new Map<MemoryAccount, Progress>();
   #timer: NodeJS.Timeout | undefined;

@@ -36,13 +36,13 @@ export function buildInternalCondition(gateway: Gateway, isInternal: boolean): C
       return trueCondition(
         CONDITION,
         "PortTaken",
-        "it has a cluster IP while an Ingress or an older Gateway has its port and host on the machine",
+        "it has only a cluster IP, because an Ingress or an older Gateway already uses its port and host on the machine",
       );
     case "undeclared":
       return trueCondition(
         CONDITION,
         "Kept",
-        `it keeps the cluster IP that it got: to move it to the machine, annotate it with ${ANNOTATION}=machine`,
+        `it keeps its existing cluster IP: to move it to the machine, annotate it with ${ANNOTATION}=machine`,
       );
   }
 }

@@ -64,20 +64,20 @@ async function hasData(location: string, names: readonly string[]): Promise<bool
 
 async function readManifestName(path: string): Promise<string> {
   const name = /^(MANIFEST-\d+)\n$/.exec((await readRequiredFile(path)).toString("latin1"))?.[1];
-  if (name === undefined) throw new BackendDamaged(`${path} names no MANIFEST`);
+  if (name === undefined) throw new BackendDamaged(`${path} does not refer to a MANIFEST`);
   return name;
 }
 
 async function readRecordFile(path: string, { wasClosedCleanly }: InspectOptions): Promise<RecordFile> {
   const file = readRecords(await readRequiredFile(path), path);
-  // A truncated record is allowed even after a clean close: earlier releases close normally after a write has failed on a full disk.
+  // A truncated record is allowed even after a clean close: older versions close normally after a write has failed on a full disk.
   if (wasClosedCleanly && (file.tail === "zeroed" || file.tail === "garbled")) throw lastRecordError(path);
   return file;
 }
 
 const lastRecordError = (path: string): Error => new BackendDamaged(`${path}: checksum of the last record does not match`);
 
-/** Lost edits that had taken effect are detected later: the remaining edits then name a log or a table that LevelDB has deleted. */
+/** Reads the MANIFEST. If it has lost applied edits, that is detected later, because it then refers to a file that LevelDB has deleted. */
 async function readManifest(path: string, options: InspectOptions): Promise<Manifest> {
   const { records, tail } = await readRecordFile(path, options);
   // LevelDB would refuse to open a MANIFEST with a garbled tail.
@@ -106,12 +106,15 @@ async function countLogRecords(location: string, logs: readonly string[], option
   return count;
 }
 
-/** Verifies the lowest levels first, because LevelDB may compact them as soon as it opens, and then the newest tables, which hold the meta. */
+/**
+ * Spends the verification budget on the lowest levels first, because LevelDB may compact them as soon as it opens.
+ * Within a level, the newest tables come first, because they hold the checkpoint metadata.
+ */
 async function verifyTables(location: string, tables: readonly LiveTable[], { verifyAllBlocks }: InspectOptions): Promise<void> {
   let budgetBytes = verifyAllBlocks ? Number.POSITIVE_INFINITY : OPEN_VERIFY_BYTES;
   for (const { number, bytes } of [...tables].sort((a, b) => a.level - b.level || b.number - a.number)) {
-    const data = bytes <= budgetBytes;
-    if (data) budgetBytes -= bytes;
-    await verifyTable({ path: join(location, fileName(number, "ldb")), bytes }, { data });
+    const fitsBudget = bytes <= budgetBytes;
+    if (fitsBudget) budgetBytes -= bytes;
+    await verifyTable({ path: join(location, fileName(number, "ldb")), bytes }, { data: fitsBudget });
   }
 }

@@ -34,7 +34,7 @@ export function replayManifest(records: RecordFile["records"], path: string): Ma
     const fields = new FieldReader(Buffer.concat(fragments), path);
     while (!fields.isAtEnd) applyField(state, fields, path);
   }
-  if (state.logNumber === undefined) throw new BackendDamaged(`${path} is cut short: it names no log`);
+  if (state.logNumber === undefined) throw new BackendDamaged(`${path} is truncated: it has no log number`);
   return { logNumber: state.logNumber, tables: [...state.tables.values()] };
 }
 

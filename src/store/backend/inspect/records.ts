@@ -68,11 +68,12 @@ function readPayload(file: Buffer, offset: number): Buffer | undefined {
 function classifyTail(file: Buffer, offset: number, path: string): Tail {
   if (offset + HEADER_BYTES > file.length) return "cut";
   const end = fragmentEnd(file, offset);
-  // The payload of a cut fragment is not searched for records: a client's value may look like one.
+  // Do not search the payload of a truncated fragment for records, because a client's value may look like one.
   if (end > file.length && end <= blockEnd(offset)) {
     if (hasWrongLength(file, offset)) throw new BackendDamaged(`${path} at byte ${offset}: the length of a record is wrong`);
     return "cut";
   }
+  // If a valid record follows, the invalid fragment is corruption in the middle of the file and not a torn last write.
   for (let next = offset + 1; next + HEADER_BYTES <= file.length; next++) {
     if (!startsRecord(file[next + TYPE_OFFSET]) || readPayload(file, next) === undefined) continue;
     throw new BackendDamaged(`${path} at byte ${offset}: record checksum does not match`);
@@ -80,7 +81,10 @@ function classifyTail(file: Buffer, offset: number, path: string): Tail {
   return file.subarray(offset).every((byte) => byte === 0) ? "zeroed" : "garbled";
 }
 
-/** A damaged length can point past the end of the file, like a cut. Then the checksum fits a shorter payload, where a fragment ends. */
+/**
+ * Distinguishes a corrupt length field from truncation, since both point past the end of the file. The length is
+ * corrupt if the checksum matches a shorter payload that is followed by a valid fragment or by the end of the file.
+ */
 function hasWrongLength(file: Buffer, offset: number): boolean {
   const stored = file.readUInt32LE(offset);
   let crc = 0;

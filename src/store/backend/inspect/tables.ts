@@ -5,9 +5,10 @@ import { BackendDamaged } from "../types.js";
 import { FieldReader, maskCrc } from "./encoding.js";
 
 /**
- * LevelDB's table files end in a footer that points to the index and, through one more block, to the bloom filter. LevelDB reads all blocks
- * without verifying their checksums: one flipped bit in a filter makes a stored key read as absent, which no checksum on values can detect,
- * and one in a data block can make it abort the process on an assertion (both were reproduced).
+ * This file verifies the checksums of a LevelDB table file. LevelDB itself reads blocks without verifying them: a
+ * flipped bit in the bloom filter makes a stored key appear absent, and one in a data block can abort the process on an
+ * assertion. A table ends in a footer that points to the index block and to the metaindex block, which points to the
+ * filter.
  */
 const FOOTER_BYTES = 48;
 const MAGIC_OFFSET = 40;
@@ -44,7 +45,7 @@ export async function verifyTable(table: Table, options: { readonly data: boolea
     const readBlock = async (handle: BlockHandle): Promise<Buffer> => verifyBlock(await read(withTrailer(handle)), path, handle);
     const footer = await read({ offset: size - FOOTER_BYTES, size: FOOTER_BYTES });
     if (footer.length < FOOTER_BYTES || footer.readBigUInt64LE(MAGIC_OFFSET) !== MAGIC)
-      throw new BackendDamaged(`${path} does not end like a table`);
+      throw new BackendDamaged(`${path} has no valid table footer`);
     const fields = new FieldReader(footer, path);
     const metaindex = await readBlock(readHandle(fields));
     const index = await readBlock(readHandle(fields));

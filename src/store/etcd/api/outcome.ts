@@ -29,11 +29,11 @@ export function outcomeOf(error: unknown): FailedOutcome {
   return isRefused || error.isUnsent ? "notStored" : "unknown";
 }
 
-/** True if no further work may be started for the request. The deadline is not checked, because that needs a clock. */
+/** True if the caller has cancelled the request or disconnected. The deadline is not checked, because that needs a clock. */
 export const hasEnded = ({ signal, caller }: Pick<CallContext, "signal" | "caller">): boolean =>
   caller?.hasEnded === true || signal?.aborted === true;
 
-/** Marks the error of a write that is known to have reached no log. */
+/** Marks the error of a write that is known not to have reached any member's Raft log, and can therefore be retried. */
 export function asUnsent<E>(error: E): E {
   return error instanceof EtcdError || error instanceof RemoteError ? Object.assign(error, { isUnsent: true }) : error;
 }

@@ -2,11 +2,12 @@ import { check } from "../../../lib/base/index.js";
 
 // Size limits for the users, roles and permissions of the etcd auth API.
 
-/** Maximum name length of a new user or role. It is the largest key of etcd's database, because a store can be exported to that. */
+/** Maximum name length of a new user or role. It equals bbolt's maximum key size, so that the store can be exported to etcd. */
 export const NAME_BYTES_MAX = 32_768;
 /**
- * Maximum name length that apply accepts: the backend's largest key, less the record's prefix. Earlier releases stored names up to this
- * length and logged longer ones, so the limit is part of the log's format and must never change.
+ * Maximum name length that is accepted when a Raft entry is applied: the backend's maximum key size minus a 2-byte
+ * prefix. Existing logs may contain longer names, which older versions rejected. Replaying them must give the same
+ * result, so this limit must never change.
  */
 export const STORED_NAME_BYTES_MAX = 0xffff - 2;
 /** Maximum size of a role's permissions, or of a user's role names. Each set is one record, which must fit in one snapshot message. */

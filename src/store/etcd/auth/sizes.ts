@@ -13,8 +13,9 @@ export function grantedBytes(command: AuthCommand): number {
 }
 
 /**
- * Returns a message if the command exceeds a limit. This is checked before proposing and not at apply, where members of earlier releases
- * would decide differently. `pendingBytes` is the size of the grants that are proposed but not yet applied.
+ * Returns an error message if the command exceeds a limit. The check runs before proposing and not at apply time,
+ * because members on older versions do not have it and would diverge. `pendingBytes` is the size of the grants that are
+ * proposed but not yet applied.
  */
 export function checkSizeLimits(state: AuthState, command: AuthCommand, pendingBytes: number): string | undefined {
   const wouldExceedLimit = (storedBytes: number): boolean => storedBytes + pendingBytes + grantedBytes(command) > GRANTS_BYTES_MAX;

@@ -21,7 +21,7 @@ function createMethodWrapper<T extends object>(target: T, lifetime: Lifetime) {
 type ArgumentOf<M> = M extends (...args: infer A) => unknown ? A[1] : never;
 type ResultOf<M> = M extends (...args: never) => Promise<infer R> ? R : never;
 
-/** Validates the arguments of every call to `api`. Once `lifetime` has ended, pending and later calls reject. */
+/** Validates the arguments of every call to `api`. Once the store has stopped, as tracked by `lifetime`, pending and later calls reject. */
 export function checkedApi(api: EtcdApi, lifetime: Lifetime): KvApi {
   const wrap = createMethodWrapper(api, lifetime);
   return {

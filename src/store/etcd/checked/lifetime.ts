@@ -1,4 +1,7 @@
-/** Tracks whether a store is usable. When it ends, pending calls are rejected, because a failed member never responds to them. */
+/**
+ * Tracks whether an embedded store is still usable. When the store stops or fails, pending calls are rejected, because
+ * they would otherwise hang forever.
+ */
 export class Lifetime {
   readonly #listeners = new Set<(error: Error) => void>();
   #error: Error | undefined;
@@ -22,7 +25,7 @@ export class Lifetime {
     return () => this.#listeners.delete(listener);
   }
 
-  /** Settles as `call` does, or rejects when the store ends. A synchronous throw also becomes a rejection. */
+  /** Returns the result of `call`, or rejects as soon as the store stops. A synchronous throw also becomes a rejection. */
   async run<T>(call: () => Promise<T>): Promise<T> {
     if (this.#error !== undefined) throw this.#error;
     let removeListener = (): void => {};

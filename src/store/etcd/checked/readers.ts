@@ -1,9 +1,9 @@
 import { type Bytes, isRecord, type LeaseId, leaseId, type MemberId, memberId, utf8 } from "../../../lib/base/index.js";
 
-// Validators ("readers") for the arguments that an embedding program passes to the store's API. Each is named after the
-// type that it accepts, and they combine into validators for whole requests.
+// Validators for the arguments that an embedding program passes to the store's API. Each is named after the type that
+// it accepts, and they combine into validators for whole requests.
 
-/** Checks an argument and returns it in the store's own type. Throws TypeError, which names `path`. */
+/** Validates an argument and converts it to the store's internal type. Throws a TypeError whose message includes `path`. */
 export type Read<T> = (value: unknown, path: string) => T;
 
 function describeValue(value: unknown): string {
@@ -72,8 +72,8 @@ export function requireObject(value: unknown, path: string): Readonly<Record<str
 export type Shape<T> = { readonly [K in keyof T]-?: Read<T[K]> };
 
 /**
- * Reads an object with the given fields. An unknown field throws if a default was used for another field, because it
- * may be a misspelling of that one. Otherwise it only causes a warning.
+ * Returns a validator for an object with the given fields. An unknown field is an error if another field fell back to
+ * its default, because it may be a misspelling of that field. Otherwise it only causes a warning.
  */
 export function record<T>(shape: Shape<T>): Read<T> {
   const fields = Object.entries<Read<unknown>>(shape);
@@ -98,8 +98,8 @@ export function record<T>(shape: Shape<T>): Read<T> {
 }
 
 /**
- * Reads an options object, which may be omitted. An unknown option is rejected, because a misspelt condition would make
- * a write unconditional.
+ * Returns a validator for an options object, which may be omitted. An unknown option is rejected, because a misspelt
+ * condition would make a write unconditional.
  */
 export function optionsObject<T>(shape: Shape<T>): Read<T> {
   return (value, path) => {

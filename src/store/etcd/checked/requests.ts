@@ -73,7 +73,7 @@ export const context = record({
   signal: optional(signal),
   caller: optional(caller),
   requireLeader: optional(flag),
-  // Drop the caller's encoding, which would enter the log unvalidated. It is only an optimization: the validated request is encoded instead.
+  // Ignore a pre-encoded request from the caller, which would enter the Raft log unvalidated. The validated request is encoded instead.
   encoded: (): CallContext["encoded"] => undefined,
 }) as Read<CallContext>;
 
@@ -102,7 +102,7 @@ const putFields = record<PutRequest>({
   ignoreValue: falseByDefault,
   ignoreLease: falseByDefault,
 });
-/** A missing value is a mistake, not an empty value, unless the put keeps the old one. */
+/** The value is required unless `ignoreValue` is set. An omitted value is probably a mistake, so it does not default to empty. */
 export const put: Read<PutRequest> = (value, path) => {
   const input = requireObject(value, path);
   return putFields(input["ignoreValue"] === true && input["value"] === undefined ? { ...input, value: NO_BYTES } : input, path);

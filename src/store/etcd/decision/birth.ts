@@ -11,14 +11,13 @@ import {
   requestMissingReplies,
 } from "./peers.js";
 
-// The checks for the first start of a member, whose data directory is empty. A founder is one of the cluster's initial
-// members, and siblings are members whose directories lie next to this one. Each check returns a refusal, a request for
-// more evidence, or undefined if it passes.
+// The checks for the first startup of a member, whose data directory is empty. Each check returns a rejection, a
+// request for more information, or undefined if it passes.
 
 /**
- * Decides whether a member may create its log. A member that lost its log would vote twice in a term, and could elect a leader that lacks
- * acknowledged writes. A founder next to a running cluster would bootstrap a second one. The start is allowed if there is no evidence of
- * either.
+ * Decides whether a member may create a new WAL. Two cases are unsafe. A member that has lost its WAL could vote twice
+ * in a term, and elect a leader that is missing acknowledged writes. An initial member whose peers already run another
+ * cluster would bootstrap a second one. Startup is allowed unless there is evidence of either.
  */
 export function checkFirstStart(identity: Identity, evidence: Evidence): CheckResult {
   return (
@@ -29,12 +28,16 @@ export function checkFirstStart(identity: Identity, evidence: Evidence): CheckRe
   );
 }
 
-/** Refuses an empty directory if the machine's record or the identity file shows that the member had data. No peer is needed. */
+/**
+ * Rejects an empty data directory if local files show that the member once had data. `record` is the host's record of
+ * this member, which is stored outside the data directory. In the result, `says` is the source of the evidence.
+ */
 export function checkNotStartedBefore({ id, founder, isRestored }: Identity, { record }: Evidence): CheckResult {
   if (record !== undefined && (founder || record.id === hexId(id))) return refuse({ rule: "ranBefore", id, says: "machine" });
   return isRestored ? refuse({ rule: "ranBefore", id, says: "restore" }) : undefined;
 }
 
+/** Rejects a bootstrap if the data directory of another member on this host (a sibling) belongs to a different cluster. */
 function checkSiblingDirectories({ founder, clusterId }: Identity, { siblings }: Evidence): CheckResult {
   if (!founder) return undefined;
   if (siblings === undefined) return { kind: "readSiblings" };
@@ -59,11 +62,12 @@ export function checkNoEtcdPeers(evidence: Evidence): CheckResult {
 
 function checkPeerMemberLists({ id, clusterId, founder }: Identity, evidence: Evidence): CheckResult {
   const peers = knownPeers(evidence);
+  // "members" selects the peers' local member lists, and "quorum" the lists from linearizable reads.
   const lists = [...collectMemberLists(evidence.replies, "members", peers), ...collectMemberLists(evidence.replies, "quorum", peers)];
-  // A peer that lags may list the member as unstarted, so one that has seen it start is enough.
+  // A lagging peer may still list the member as unstarted, so one peer that lists it as started is enough.
   if (lists.some((list) => list.clusterId === clusterId && hasStarted(list.members.find((m) => m.id === id))))
     return refuse({ rule: "ranBefore", id, says: "peer" });
-  // A peer without a state lists no members, which says nothing about this one.
+  // A peer that has no applied state returns an empty list, which is no evidence about this member.
   const isOtherCluster = (list: MemberList): boolean =>
     list.clusterId !== clusterId || (list.members.length > 0 && !includesMember(list, id));
   const other = founder ? lists.find(isOtherCluster) : undefined;

@@ -1,30 +1,33 @@
-// Detects a data directory that was emptied or replaced by an old copy, which would break Raft's guarantees. Each start
-// of a directory gets a count and a random nonce, which the member sends in its peer handshake ("hello") and which
-// peers record. A peer whose record contradicts them (the "witness") rejects the connection, and that is called a
-// denial.
+// Detects a data directory that was wiped or replaced by an old copy, which would break Raft's guarantees. Each time a
+// member boots, it increments a counter and picks a random nonce. It sends both in the peer handshake, and peers record
+// them. A peer rejects the handshake if they contradict its record.
 
-/** One start of a member's data directory. The nonce tells two starts with the same count apart. */
+/** Identifies one boot of a member. The nonce distinguishes two boots with the same count, such as those of a directory and its copy. */
 export interface RecordedStart {
   readonly count: number;
   readonly nonce: number;
 }
-/** A start as it is sent in a hello, with the nonces of the earlier starts, newest first. */
+/** A boot as it is sent in the handshake, with the nonces of the preceding boots, newest first. */
 export interface AnnouncedStart extends RecordedStart {
   readonly earlierNonces: readonly number[];
-  /** True if all starts of the directory have had the same tag. */
+  /** True if the nonces of all boots so far have the same directory tag (see `directoryTag`). */
   readonly hasOneTag?: boolean;
 }
 
 const TAG_BITS = 16;
 
-/** The upper half of a nonce is a tag that identifies the directory and its copies. Peers of every release thus record it with the nonce. */
+/**
+ * The upper 16 bits of a nonce stay constant, and identify the data directory and its copies. The tag is part of the
+ * nonce so that peers on older versions record it too.
+ */
 export const directoryTag = (nonce: number): number => nonce >>> TAG_BITS;
 export const nextNonce = (last: number | undefined, random: number): number =>
   last === undefined ? random : directoryTag(last) * 2 ** TAG_BITS + (random % 2 ** TAG_BITS);
 
 /**
- * How a peer's start relates to the newest one that this member has seen of it. "continues": it is the same directory. "contradicts": that
- * directory was emptied or put back from a copy, or this one was. "unknown": there is no record, or it is too old to be listed.
+ * How a peer's boot relates to the last one that was recorded for it. "continues": it has the same data directory.
+ * "contradicts": one of the two sides was wiped or replaced by a copy. "unknown": there is no record, or the recorded
+ * boot is older than the nonces that were sent.
  */
 export type StartContinuity = "continues" | "contradicts" | "unknown";
 
@@ -33,7 +36,7 @@ export function compareWithRecordedStart(
   { count, nonce, earlierNonces, hasOneTag }: AnnouncedStart,
 ): StartContinuity {
   if (recorded === undefined) return "unknown";
-  // Otherwise an emptied directory that has restarted often enough would look like one whose recorded start is too old to be listed.
+  // Check the tag first. Otherwise a wiped directory would be classified as "unknown" once it had been booted often enough.
   if (hasOneTag === true && directoryTag(nonce) !== directoryTag(recorded.nonce)) return "contradicts";
   if (count < recorded.count) return "contradicts";
   const announcedNonce = [nonce, ...earlierNonces][count - recorded.count];
@@ -41,30 +44,35 @@ export function compareWithRecordedStart(
   return announcedNonce === recorded.nonce ? "continues" : "contradicts";
 }
 
-/** A peer refuses this member's start, because it has seen another start of the same member. */
+/** A peer has rejected this member's handshake, because it has recorded a conflicting boot of the same member. */
 export interface Denial {
-  /** How the witness's own start relates to this member's record of it. "continues" proves that both come from the same bootstrap. */
+  /** How the peer's own boot relates to this member's record of it. "continues" proves that both come from the same bootstrap. */
   readonly witness: StartContinuity;
-  /** True if the start that the witness has seen had this directory's tag, which also proves a common bootstrap. */
+  /** True if the boot that the peer has recorded had this directory's tag, which also proves a common bootstrap. */
   readonly hasSeenThisDirectory: boolean;
-  /** The witness is a member of this member's cluster. */
+  /** True if the peer is in this member's member list. */
   readonly isListed: boolean;
   /** True if this member has never acknowledged a client's write. */
   readonly holdsNothing: boolean;
 }
 
 export type DenialDecision =
-  /** If `isFinal` is set, the verdict is stored, and later starts are refused even without a witness. */
+  /**
+   * If `isFinal` is set, the decision is persisted, and the member does not start again even if the peer is down.
+   * "ranBefore" means that the directory was wiped, and "oldCopy" that it is a stale copy.
+   */
   | { readonly kind: "stop"; readonly rule: "ranBefore" | "oldCopy"; readonly isFinal: boolean }
+  /** The member keeps running, because the peer comes from a second bootstrap of the cluster. */
   | { readonly kind: "goOn"; readonly rule: "otherFounding" };
 
 /**
- * Decides whether a member stops after a denial. IDs are derived from flags, so members that lost their disks can
- * bootstrap their cluster a second time, and the two clusters then reject each other. Only a witness from the same
- * bootstrap proves that this directory is out of date.
+ * Decides whether a member must stop after a peer has rejected its handshake. IDs are derived from flags, so members
+ * that have lost their disks can bootstrap a second cluster with the same IDs, and the two clusters then reject each
+ * other. Only a peer from the same bootstrap proves that this directory is out of date.
  */
 export function decideAfterDenial({ witness, hasSeenThisDirectory, isListed, holdsNothing }: Denial): DenialDecision {
-  // An empty founder must not restart while its peers are down. If the histories contradict each other, either side may be the original.
+  // Persist the decision, so that a wiped member cannot restart while its peers are down. The exception is when both
+  // sides contradict each other, because either may then be the original.
   if (holdsNothing) return { kind: "stop", rule: "ranBefore", isFinal: witness !== "contradicts" };
   if (witness === "continues" || hasSeenThisDirectory) return { kind: "stop", rule: "oldCopy", isFinal: true };
   if (witness === "unknown" && isListed) return { kind: "stop", rule: "oldCopy", isFinal: false };

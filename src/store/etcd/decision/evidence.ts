@@ -2,24 +2,26 @@ import type { ClusterId, MemberId } from "../../../lib/base/index.js";
 import type { Member } from "../api/index.js";
 import type { Loss, Standing } from "./standing.js";
 
-// The inputs ("evidence") from which `decideStart` determines whether a member may start without losing data or
-// splitting its cluster: the flags, the data directory and the replies of peers. "Force" means --force-new-cluster. A
-// successor is a cluster that force or `trimast recover` created from this one.
+// The inputs from which `decideStart` determines whether a member can start without losing data or splitting its
+// cluster: the flags, the contents of the data directory and the replies of peers.
 
 export interface MemberAndClusterId {
   readonly id: MemberId;
   readonly clusterId: ClusterId;
 }
 
-/** The contents of identity.json. Every release takes the ids from it, so earlier ones start a restored directory too. */
+/** The contents of identity.json. All versions read the IDs from this file, so older versions can start from a restored directory too. */
 export interface StoredIds extends MemberAndClusterId {
-  /** Set for a restored member. It is the cluster ID that the member's configuration would give a new cluster. */
+  /**
+   * Set only for a restored member: the cluster ID that its --initial-cluster would produce. It is used to detect a
+   * changed configuration.
+   */
   readonly founders?: ClusterId;
-  /** Set by `rejoin`: the learner promotes itself when it has caught up. */
+  /** Set by `trimast rejoin`. If true, the learner promotes itself to a voter once it has caught up. */
   readonly wantsVote?: boolean;
 }
 
-/** A member's identity, and the members that it knows at its first start. */
+/** A member's IDs, and the member list that it uses at its first startup. */
 export interface Identity extends MemberAndClusterId {
   readonly members: readonly Member[];
   /** True for the cluster's initial members. */
@@ -27,7 +29,7 @@ export interface Identity extends MemberAndClusterId {
   readonly isRestored: boolean;
 }
 
-/** The flags or the configuration. They may be years out of date, and the ids are those that they would give a new cluster. */
+/** The member's flags or configuration, which may be long out of date. The IDs are derived from them, as for a new cluster. */
 export interface Flags extends MemberAndClusterId {
   readonly members: readonly Member[];
   readonly peerUrls: readonly string[];
@@ -35,16 +37,13 @@ export interface Flags extends MemberAndClusterId {
   /** If true, existing data identifies the member, regardless of the flags. */
   readonly identityFromData: boolean;
   readonly forceNewCluster: boolean;
-  /**
-   * Trimast's own commands refuse a force flag that has already taken effect (is "spent"). With etcd's flags, that only
-   * causes a warning.
-   */
+  /** If true, it is an error to pass --force-new-cluster again after it has taken effect. The etcd-compatible command line only warns. */
   readonly refusesSpentForce: boolean;
 }
 
-/** A stored verdict that a successor has replaced this member's cluster. */
+/** A persisted record that this member's cluster was replaced by a new one, through --force-new-cluster or `trimast recover`. */
 export interface ReplacedMark {
-  /** The successor's id, in hexadecimal. */
+  /** The ID of the new cluster, in hexadecimal. */
   readonly id: string;
   /** The reason, as it appears in the error message. */
   readonly what: string;
@@ -54,7 +53,7 @@ export interface ReplacedMark {
 
 /** These facts come from the directory's small files, without loading the log or the state. */
 export interface DirectoryFacts {
-  /** The member that the directory belongs to, according to its file with the Raft term and vote, or to its log. */
+  /** The member that the directory belongs to, according to the term-and-vote file or else the WAL. */
   readonly owner: MemberAndClusterId | undefined;
   readonly identityFile: StoredIds | "absent" | "damaged";
   /** True if any part of a log or a state exists, even a damaged one. */
@@ -63,26 +62,29 @@ export interface DirectoryFacts {
   /** True if the log is configured to be on a separate disk, which may not be mounted. */
   readonly hasLogDisk: boolean;
   readonly isRemoved: boolean;
-  /** True if a peer saw this member with another directory before this one was created. */
+  /** True if a peer has reported that this member had another data directory before this one. */
   readonly wasEmptied: boolean;
   /** True if --force-new-cluster has already taken effect in this directory. */
   readonly hasForceActed: boolean;
-  /** Marks that the operator or another member has overruled are left out. */
+  /** Excludes replacements that the operator or another member has overridden. */
   readonly replacedBy: readonly ReplacedMark[];
 }
 
-/** The result of reading the log and the state. "blank" means that an interrupted first start has left no relevant data. */
+/** The result of loading the WAL and the applied state. "blank" means that there are only leftovers of an interrupted first startup. */
 export type SurveyResult =
   | { readonly kind: "blank" }
   | {
       readonly kind: "used";
       /** Undefined if there is no intact state. */
       readonly members: readonly Member[] | undefined;
-      /** The members that the log names after the checkpoint, and the founders if there is no state. Force queries them too, because they may complete a quorum. */
+      /**
+       * The members in WAL entries that are not applied yet, plus the initial members if there is no state. They are
+       * queried before --force-new-cluster is allowed, because they may complete a quorum.
+       */
       readonly logged?: readonly Member[];
-      /** The members whose removal is committed in the log. Force does not warn of losing their writes. */
+      /** The members whose removal is committed in the WAL. They are left out of the data loss warning of --force-new-cluster. */
       readonly gone?: readonly MemberId[];
-      /** Undefined if the member would refuse to open. */
+      /** Whether the member has lost entries that it acknowledged. Undefined if the directory cannot be opened at all. */
       readonly loss: Loss | undefined;
       /** True if the log has a membership change that is not known to be committed. */
       readonly isChanging: boolean;
@@ -103,7 +105,7 @@ export interface Sibling {
   readonly hasIdentityFile: boolean;
 }
 
-/** The members that a peer knows. All releases serve this list on their peer ports. */
+/** A peer's view of the cluster membership. All versions serve this list on their peer ports. */
 export interface MemberList {
   readonly clusterId: ClusterId;
   readonly memberId: MemberId;
@@ -115,6 +117,7 @@ export interface PeerResponses {
   readonly members: MemberList;
   /** The member list after a linearizable read, which is therefore current. Only a peer whose cluster has a quorum responds. */
   readonly quorum: MemberList;
+  /** The peer's status report. */
   readonly standing: Standing;
   /** The etcd version, if etcd listens at the address. */
   readonly etcd: string;
@@ -138,6 +141,6 @@ export interface Evidence {
   readonly survey?: SurveyResult;
   readonly siblings?: readonly Sibling[];
   readonly replies: Replies;
-  /** False once the start has reached its time limit for waiting. */
+  /** False once the timeout for waiting for peers has expired. */
   readonly mayWait: boolean;
 }

@@ -13,8 +13,8 @@ import {
   requestMissingReplies,
 } from "./peers.js";
 
-// Decides whether a start with --force-new-cluster may proceed. The functions do no I/O: if they need a reply from a
-// peer or a scan of the data directory ("survey"), they return that request and are called again with the result.
+// Decides whether a member may start with --force-new-cluster. The functions do no I/O: if they need a reply from a
+// peer or a scan of the data directory, they return a request for it and are called again with the result.
 
 const listOtherMembers = (survey: SurveyResult, { id }: Identity): readonly Member[] =>
   survey.kind === "used" ? (survey.members ?? []).filter((m) => m.id !== id) : [];
@@ -22,16 +22,18 @@ const listOtherMembers = (survey: SurveyResult, { id }: Identity): readonly Memb
 const uniqueById = (members: readonly Member[]): readonly Member[] =>
   members.filter((member) => members.find(({ id }) => id === member.id) === member);
 
-/** A forced start removes the other members. It is refused if that would split a cluster that has a quorum or can regain one. */
+/** --force-new-cluster removes all other members. It is rejected if that would split a cluster that has a quorum or can regain one. */
 export function decideForce(identity: Identity, evidence: Evidence): Decision {
   const { survey, replies } = evidence;
   if (survey?.kind !== "used") return { kind: "survey", identity };
+  // `survey` is the directory scan. Its `logged` field lists the members that appear only in unapplied WAL entries.
   const storedMembers = [...listOtherMembers(survey, identity), ...(survey.logged ?? [])];
   const peers = knownPeers(evidence, storedMembers);
   const listsFromOwnCluster = (topic: "members" | "quorum") =>
     collectMemberLists(replies, topic, peers).filter(
       ({ clusterId, memberId }) => clusterId === identity.clusterId && memberId !== identity.id,
     );
+  // "members" queries a peer's local member list, "quorum" the list after a linearizable read, and "standing" its status report.
   const [lists, quorumLists] = [listsFromOwnCluster("members"), listsFromOwnCluster("quorum")];
   const listsWithoutSelf = lists.filter((list) => !includesMember(list, identity.id));
   const pendingQueries = requestMissingReplies(
@@ -42,24 +44,30 @@ export function decideForce(identity: Identity, evidence: Evidence): Decision {
   );
   if (pendingQueries !== undefined) return pendingQueries;
   const quorumListsWithoutSelf = quorumLists.filter((list) => !includesMember(list, identity.id));
-  // The flag may be in every member's systemd unit. Mark it as used, or a restart would create a second cluster whenever the forced one is down.
+  // Another member has already formed a cluster without this one. The flag may be in every member's systemd unit, so
+  // record it as used ("spendForce"). Otherwise a restart while that cluster is down would create a second one.
   if (quorumListsWithoutSelf.length > 0)
     return refuse(
       { rule: "quorumNotLost", finding: "goesOnWithout", names: formatPeerNames(quorumListsWithoutSelf) },
       { kind: "spendForce" },
     );
-  // A member without its log might not vote. Starting it to find out is unsafe: if this directory is a copy, peers would then reject the original.
+  // Without a WAL this member might not vote, so it is not counted. Starting it to find out is unsafe: if this
+  // directory is a copy, peers would then reject the original.
   const self = { id: identity.id, loss: evidence.directory.hasLog ? survey.loss : undefined, isChanging: survey.isChanging };
   if (canElectWith(replies, lists, self)) return refuse({ rule: "quorumNotLost", finding: "canElect", names: formatPeerNames(lists) });
   const pendingLeaderQueries = requestMissingReplies(replies, followUpQueries(lists, "quorum"));
   if (pendingLeaderQueries !== undefined) return pendingLeaderQueries;
   if (quorumLists.length > 0) return refuse({ rule: "quorumNotLost", finding: "hasLeader", names: formatPeerNames(quorumLists) });
+  // Warn that writes may be lost with the members being removed. Members whose removal was already committed (`gone`) are left out.
   const removed = uniqueById(storedMembers).filter(({ id }) => id !== identity.id && !survey.gone?.includes(id));
   const silent = removed.filter(({ id }) => !lists.some(({ memberId }) => memberId === id));
   return { kind: "force", identity, effects: removed.length > 0 ? [{ kind: "warnOfLoss", removed, silent }] : [] };
 }
 
-/** Handles a force flag that has already taken effect. The member itself would ignore it with a warning. */
+/**
+ * Rejects --force-new-cluster if it has already taken effect and members have been added since. Otherwise the flag
+ * would be ignored with a warning.
+ */
 export function checkForceNotRepeated(identity: Identity, { flags, survey }: Evidence): CheckResult {
   if (!flags.forceNewCluster || !flags.refusesSpentForce) return undefined;
   if (survey === undefined) return { kind: "survey", identity };

@@ -14,12 +14,14 @@ const resolved = (identity: Identity, ...effects: readonly Effect[]): ResolvedId
 const asFounder = ({ id, clusterId, members }: Flags): Identity => ({ id, clusterId, members, founder: true, isRestored: false });
 
 /**
- * Determines the member ID and cluster ID with which a member starts. The IDs of a founder (an initial member) are
- * derived from the flags. A member that was added later requests its ID from the cluster once, and stores it. The
- * result may also be a refusal, or a request for more information from peers.
+ * Determines the member ID and cluster ID with which a member starts. The IDs of an initial member are derived from the
+ * flags. A member that was added later requests its ID from the cluster once, and stores it in the identity file. The
+ * result may also be a rejection, or a request for more information from peers.
  */
 export function resolveIdentity(evidence: Evidence): ResolvedIdentity | EvidenceRequest | RefuseDecision {
   const { flags, directory } = evidence;
+  // `owner` holds the IDs in the existing Raft data. `file.founders` is set only after a restore, and is the cluster ID
+  // that the flags produced at that time.
   const { owner, identityFile: file } = directory;
   const withIds = ({ id, clusterId }: MemberAndClusterId): Identity => ({
     id,
@@ -47,12 +49,13 @@ export function resolveIdentity(evidence: Evidence): ResolvedIdentity | Evidence
 function findAddedMember(evidence: Evidence): ResolvedIdentity | EvidenceRequest | RefuseDecision {
   const { flags, replies, mayWait } = evidence;
   const peers = knownPeers(evidence);
-  // If the flags name no peer, the member starts with the ids from its flags, and waits until the others dial it.
+  // If the flags list no peers, the member starts with the IDs derived from its flags, and waits until the others dial it.
   if (peers.length === 0) return resolved({ ...asFounder(flags), founder: false });
   const etcdCheck = checkNoEtcdPeers(evidence);
   if (etcdCheck !== undefined) return etcdCheck;
   const findOwnEntry = ({ members }: PeerMemberList): Member | undefined =>
     members.find((m) => m.peerUrls.some((url) => flags.peerUrls.includes(url)));
+  // "members" selects the peers' local member lists, and "quorum" the lists from linearizable reads.
   const lists = collectMemberLists(replies, "members", peers);
   const doPeersAgree =
     new Set(lists.map((list) => findOwnEntry(list)?.id)).size === 1 && lists.every((list) => isUnstarted(findOwnEntry(list)));

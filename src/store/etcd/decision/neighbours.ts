@@ -4,9 +4,8 @@ import type { Identity, Replies } from "./evidence.js";
 import type { QueryPeers } from "./outcome.js";
 import { collectMemberLists, followUpQueries, hasMajorityWithout, type PeerMemberList, requestMissingReplies } from "./peers.js";
 
-// Decides whether a running member must stop, given what the voters that are not connected to it report. They may have
-// been restored from a backup into another cluster, or have removed this member. An incarnation is the generation of a
-// cluster that each --force-new-cluster begins.
+// Decides whether a running member must stop, based on the replies of voters that have no Raft connection to it. Those
+// voters may have been restored from a backup into another cluster, or may have removed this member.
 
 /** The information that a running member has about the voters that are not connected to it. */
 export interface DisconnectedVotersInput {
@@ -17,7 +16,7 @@ export interface DisconnectedVotersInput {
   readonly removedBy: readonly MemberId[];
   /** True if this member has no data beyond what it got at bootstrap or from a backup. */
   readonly isDispensable: boolean;
-  /** True while no client has been served and no peer has reported a later incarnation. */
+  /** True if no client has been served yet and no peer has reported a --force-new-cluster. */
   readonly isStarting: boolean;
   /** The replies include the member lists of the disconnected voters. */
   readonly replies: Replies;
@@ -25,9 +24,11 @@ export interface DisconnectedVotersInput {
 
 export type DisconnectedVotersDecision =
   | QueryPeers
+  /** The `foreign` voters now belong to a restored cluster. `working` is one of them that has a leader. */
   | { readonly kind: "stop"; readonly rule: "missedRestore"; readonly foreign: readonly PeerMemberList[]; readonly working: PeerMemberList }
+  /** The peers in `by` have removed this member, and have a leader. */
   | { readonly kind: "stop"; readonly rule: "leftBehind"; readonly by: readonly PeerMemberList[] }
-  /** `foreign` are members of other clusters, to be reported. */
+  /** The member keeps running. The caller logs the `foreign` voters, which belong to other clusters. */
   | { readonly kind: "goOn"; readonly foreign: readonly PeerMemberList[] };
 
 /**
@@ -40,9 +41,10 @@ export function decideOnDisconnectedVoters(input: DisconnectedVotersInput): Disc
   const foreign = lists.filter(({ clusterId }) => clusterId !== identity.clusterId);
   // Voters that now belong to another cluster only matter if this cluster has no majority without them.
   const foreignMajority = hasMajorityWithout(voters.length, foreign.length) ? [] : foreign;
-  // A peer that was forced under a release before 0.5.0 sends no incarnation. A proven removal is handled like any other removal.
+  // Before version 0.5.0, --force-new-cluster on a peer is visible only as a reported removal. Proven removals are handled by the caller.
   const removingPeers =
     input.isStarting && !isRemovalProven(input) ? lists.filter(({ memberId }) => input.removedBy.includes(memberId)) : [];
+  // A peer answers the "quorum" query only if it has a leader. The "standing" query fetches its status report.
   const pendingQueries = requestMissingReplies(
     replies,
     followUpQueries([...foreignMajority, ...removingPeers], "quorum"),
@@ -58,6 +60,9 @@ export function decideOnDisconnectedVoters(input: DisconnectedVotersInput): Disc
   return by.length > 0 ? { kind: "stop", rule: "leftBehind", by } : { kind: "goOn", foreign };
 }
 
-/** A peer may report the removal after a force, while the others kept their majority. It is proven only if the remaining voters are no majority. */
+/**
+ * A single report of this member's removal is no proof: that peer may have used --force-new-cluster while the others
+ * kept their quorum. The removal is proven only if the voters that do not report it are not a majority.
+ */
 export const isRemovalProven = ({ voters, removedBy }: Pick<DisconnectedVotersInput, "voters" | "removedBy">): boolean =>
   removedBy.length > 0 && !hasMajorityWithout(voters.length, removedBy.length);

@@ -2,10 +2,10 @@ import type { Member } from "../api/index.js";
 import type { Identity, MemberAndClusterId, PeerQuery, ReplacedMark, Sibling } from "./evidence.js";
 import type { StartRule } from "./rules.js";
 
-// The results of `decideStart`, which determines whether a member may start. It can allow the start, refuse it, or
-// request more information first. START_RULES in rules.ts explains each `rule`.
+// The results of `decideStart`, which determines whether a member may start. It can allow startup, reject it, or
+// request more information first.
 
-/** The peer whose reply caused a refusal. */
+/** The peer whose reply caused the rejection. */
 interface ReportingPeer {
   readonly name: string;
   readonly url: string;
@@ -13,30 +13,39 @@ interface ReportingPeer {
 
 type RefusalDetails =
   | { readonly rule: "removed" }
+  /** The identity file is corrupt, and there is no Raft data to take the IDs from. */
   | { readonly rule: "identityUnknown" }
+  /** The flags differ from those with which the member was restored. */
   | { readonly rule: "otherConfiguration"; readonly stored: MemberAndClusterId }
   | { readonly rule: "etcdAmongMembers"; readonly at: ReportingPeer; readonly version: string }
+  /** The member has run before, but its data is gone. `says` is the source of that information. */
   | { readonly rule: "ranBefore"; readonly id: MemberAndClusterId["id"]; readonly says: "machine" | "restore" | "peer" | "directory" }
   | { readonly rule: "otherClusterExists"; readonly at: ReportingPeer | Sibling; readonly clusterId: bigint }
-  /** Without a `current` list, the entry may exist on an unreachable member. */
+  /** No peer lists an unstarted member at this address. Unless `lists` is "current", an unreachable peer may have the entry. */
   | { readonly rule: "notAdded"; readonly lists: "none" | "stale" | "current" }
   | { readonly rule: "logAbsent"; readonly id: MemberAndClusterId["id"] }
+  /** The data directory predates a restore, while that of another member on this host was restored. */
   | { readonly rule: "olderDirectory"; readonly own: MemberAndClusterId; readonly sibling: Sibling }
+  /** --force-new-cluster has already taken effect once. */
   | { readonly rule: "forceSpent" }
+  /** --force-new-cluster was requested, but the peers in `names` have a quorum or can regain one. */
   | { readonly rule: "quorumNotLost"; readonly finding: "goesOnWithout" | "canElect" | "hasLeader"; readonly names: string }
+  /** A forced or recovered cluster has replaced this member's cluster. */
   | { readonly rule: "replaced"; readonly mark: ReplacedMark };
 
 /** The reason why a member does not start. `StartGuard` turns it into an error message. */
 export type Refusal = RefusalDetails & { readonly rule: StartRule };
 
-/** A change to the directory, or a report, that is carried out before the member opens or the start fails. */
+/** A side effect of the decision. The caller applies it before it opens the member or reports the rejection. */
 export type Effect =
   | { readonly kind: "storeIdentity"; readonly ids: MemberAndClusterId }
   /** Records that --force-new-cluster has been used, so that later starts ignore the flag. */
   | { readonly kind: "spendForce" }
   /** Records that this member keeps running although the cluster `id` was created to replace its own. */
   | { readonly kind: "overrule"; readonly id: string; readonly by: string }
+  /** Warns that --force-new-cluster has no effect on an empty data directory. */
   | { readonly kind: "warnOfIdleForce" }
+  /** Warns that writes held only by the `removed` members are lost. `silent` lists those that did not respond. */
   | { readonly kind: "warnOfLoss"; readonly removed: readonly Member[]; readonly silent: readonly Member[] };
 
 export interface QueryPeers {
@@ -70,7 +79,7 @@ export interface StartDecision {
 }
 
 export type Decision = EvidenceRequest | RefuseDecision | StartDecision;
-/** A rule returns an inquiry or a refusal, or undefined to let the start go on to the next rule. */
+/** The result of one check: a request for more evidence, a rejection, or undefined if the check has passed. */
 export type CheckResult = EvidenceRequest | RefuseDecision | undefined;
 
 export const refuse = (refusal: Refusal, ...effects: readonly Effect[]): RefuseDecision => ({ kind: "refuse", refusal, effects });

@@ -24,7 +24,7 @@ export const queriesForUrls = (urls: readonly string[], topic: QueryTopic): read
 export const followUpQueries = (lists: readonly PeerMemberList[], topic: QueryTopic): readonly PeerQuery[] =>
   lists.map(({ url }) => ({ topic, url }));
 
-/** Returns an inquiry for the questions that have not been sent yet, or undefined if there are none. */
+/** Returns a request for the queries that have not been sent yet, or undefined if there are none. */
 export function requestMissingReplies(replies: Replies, ...queryLists: readonly (readonly PeerQuery[])[]): QueryPeers | undefined {
   const questions = queryLists.flat().filter(({ topic, url }) => !replies[topic].has(url));
   return questions.length === 0 ? undefined : { kind: "ask", questions };
@@ -42,7 +42,7 @@ export function collectMemberLists(replies: Replies, topic: "members" | "quorum"
   );
 }
 
-/** Returns every member that the flags or any list names, because each of these sources may be out of date. */
+/** Returns all peers that appear in the stored membership, the flags or any reply, because each of these sources may be out of date. */
 export function knownPeers({ flags, replies }: Pick<Evidence, "flags" | "replies">, stored: readonly Peer[] = []): readonly Peer[] {
   const reportedMembers = [...replies.members.values()].flatMap((list) => list?.members ?? []);
   const seen = new Set(flags.peerUrls);
@@ -65,8 +65,8 @@ export const hasMajorityWithout = (voters: number, lost: number): boolean => vot
 export const formatPeerNames = (lists: readonly PeerMemberList[]): string => lists.map(({ name, url }) => name || url).join(", ");
 
 /**
- * How the local member would take part in an election. `loss` says whether it lacks acknowledged entries, and is
- * undefined if it would not vote at all.
+ * How the local member would take part in an election. `loss` indicates whether it has lost acknowledged entries, and
+ * is undefined if it would not vote at all.
  */
 export interface LocalVoter {
   readonly id: MemberId;
@@ -76,12 +76,13 @@ export interface LocalVoter {
 
 /**
  * Whether the responding peers and the local member could elect a leader. It uses the peers' member lists, which may be
- * newer than the local one. A peer that does not report whether it lost entries runs an earlier release, and votes.
+ * newer than the local one. Peers on older versions do not report data loss, and are assumed to vote normally.
  */
 export function canElectWith(replies: Replies, lists: readonly PeerMemberList[], own: LocalVoter): boolean {
   const losses = new Map(lists.map(({ memberId, url }) => [memberId, replies.standing.get(url)?.loss ?? "none"]));
   if (own.loss !== undefined) losses.set(own.id, own.loss);
-  // A member that lost the end of its log may have lost a membership change with it, so a change that any member reports counts.
+  // A member that lost the tail of its log may have lost a membership change with it, so take a pending change from any
+  // member that reports one.
   const reportedNextVoters = lists.flatMap(({ url }) => [replies.standing.get(url)?.nextVoters]).find((voters) => voters !== undefined);
   const next = decodeNextVoters(reportedNextVoters ?? (own.isChanging ? "unknown" : undefined));
   return lists.some(({ members }) => canElect({ voters: voterIds(members), next }, losses));

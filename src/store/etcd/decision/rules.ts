@@ -1,6 +1,6 @@
 /**
- * The rules that decide whether a member starts or keeps running. "Force" is --force-new-cluster, and a successor is a
- * cluster that force or `trimast recover` created from this one. RULES.md describes the scenario that needs each rule.
+ * The safety rules that decide whether a member may start or keep running, by ID. In the descriptions, "force" is
+ * --force-new-cluster. RULES.md describes the failure scenario behind each rule.
  */
 export const START_RULES = {
   removed: "a member that was removed does not start",

@@ -1,15 +1,17 @@
 import { hexId, type MemberId, memberId, utf8, utf8Text } from "../../../lib/base/index.js";
 import { type Ballot, decideElection, type Electorate } from "../../raft/index.js";
 
-// A member's "standing" is a status report in JSON, which peers request when they decide whether to start or to keep
-// running. A successor is a cluster that --force-new-cluster or `trimast recover` created from the member's own.
+// The JSON status report that members request from each other when they decide whether to start or to keep running.
 
 export const STANDING_BYTES_MAX = 64 * 1024;
 
-/** Whether a member lacks entries that it acknowledged. */
+/** Whether a member has lost log entries that it had acknowledged. */
 export type Loss = "none" | "possible" | "proven";
 
-/** The status that a member reports to a peer that it has no link with. IDs are hexadecimal. Releases before 0.5.0 do not report it. */
+/**
+ * The status that a member reports to a peer that has no Raft connection to it. IDs are hexadecimal. Versions before
+ * 0.5.0 do not report it.
+ */
 export interface Standing {
   readonly name: string;
   readonly clusterId: string;
@@ -17,13 +19,13 @@ export interface Standing {
   /** How long the member's cluster has had a quorum, or 0 if it has none. */
   readonly quorumAgeMs: number;
   readonly loss: Loss;
-  /** The IDs of the successors in spite of which the member keeps running. */
+  /** The IDs of forced or recovered clusters that were meant to replace the member's cluster, and that the member ignores. */
   readonly overruled: readonly string[];
-  /** Present if the member's cluster was created by `recover`. */
+  /** Present if the member's cluster was created by `trimast recover`. `ancestors` are the IDs of the clusters that it replaces. */
   readonly recovery?: { readonly ageMs: number; readonly ancestors: readonly string[] } | undefined;
-  /** During a membership change, this is `next` of Raft's `Electorate`. */
+  /** During a membership change, the voters after the change, or "unknown" if the member cannot determine them. */
   readonly nextVoters?: readonly string[] | "unknown" | undefined;
-  /** False if the cluster was bootstrapped empty, as far as the member knows. Release 0.5.0 omits the field. */
+  /** False if the cluster was bootstrapped empty and not restored from a backup. Version 0.5.0 omits the field. */
   readonly isRestored?: boolean;
 }
 
@@ -45,10 +47,7 @@ export function decodeStanding(bytes: Uint8Array): Standing | undefined {
   }
 }
 
-/**
- * Classifies a member's data loss. `floor` is set if its log may have been truncated below entries that it
- * acknowledged.
- */
+/** Classifies a member's data loss. `logTruncation` is set if its log may have lost entries that it acknowledged. */
 export function classifyLoss(hasState: boolean, floor: { readonly isProven: boolean } | undefined): Loss {
   if (!hasState || floor?.isProven) return "proven";
   return floor === undefined ? "none" : "possible";
@@ -58,9 +57,10 @@ export const encodeNextVoters = ({ next }: Electorate): Standing["nextVoters"] =
 export const decodeNextVoters = (next: Standing["nextVoters"]): Electorate["next"] =>
   next === "unknown" ? next : next?.map((id) => memberId(BigInt(`0x${id}`)));
 
+/** How a member votes for the candidate with the best log: it grants its vote, or objects because of a possible or a proven data loss. */
 const BALLOTS = { none: true, possible: "doubt", proven: "loss" } as const satisfies Record<Loss, Ballot>;
 
-/** Whether the member with the best log wins an election in which only these members vote. A member's loss may make it object. */
+/** Whether the member with the most up-to-date log would win an election in which only the members in `losses` vote. */
 export function canElect(electorate: Electorate, losses: ReadonlyMap<MemberId, Loss>): boolean {
   return decideElection(electorate, new Map([...losses].map(([id, loss]) => [id, BALLOTS[loss]]))) === "won";
 }

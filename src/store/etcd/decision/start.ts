@@ -17,8 +17,9 @@ import { isFromOwnCluster } from "./standing.js";
 
 /**
  * Decides, without doing I/O, whether a member bootstraps a cluster ("birth"), joins one, restarts, forces a new
- * cluster or must not start. If the result is a request for more evidence, such as replies from peers or a scan of the
- * directory ("survey"), the caller gathers it and calls again. Each `check` function returns undefined if it passes.
+ * cluster or must not start. The result may also be a request for more evidence, such as replies from peers or a scan
+ * of the data directory ("survey"). The caller then gathers it and calls again. Each `check` function returns undefined
+ * if it passes.
  */
 export function decideStart(evidence: Evidence): Decision {
   const { flags, directory } = evidence;
@@ -48,10 +49,13 @@ function decideWithIdentity(identity: Identity, evidence: Evidence, mayForce: bo
   return checkForceNotRepeated(identity, evidence) ?? checkMissingLog(identity, evidence) ?? restartUnlessReplaced(identity, evidence);
 }
 
-/** Refuses a directory from before a restore that was put back next to restored ones. Putting all of them back is allowed. */
+/**
+ * Rejects a data directory that predates a restore if another member's directory on this host (a sibling) is a restored
+ * one. Rolling back all of the directories together is allowed.
+ */
 function checkNotFromBeforeRestore(identity: Identity, { directory, record, siblings }: Evidence): CheckResult {
   const recorded = record?.clusterId;
-  // With a wrong configuration the log is not of this cluster, and the member reports that.
+  // If the WAL belongs to another cluster than the flags specify, opening the member fails with a more specific error.
   if (recorded === undefined || recorded === hexId(identity.clusterId) || directory.owner?.clusterId !== identity.clusterId)
     return undefined;
   if (siblings === undefined) return { kind: "readSiblings" };
@@ -78,8 +82,8 @@ function checkMissingLog(identity: Identity, evidence: Evidence): CheckResult {
 }
 
 /**
- * Returns undefined if there is a leader or one can be elected, and "none" if not. If a peer has a torn write, the
- * election needs this member's vote. A peer that is waiting for its own log does not respond.
+ * Returns undefined if there is a leader or one can be elected, and "none" otherwise. This member's vote is counted,
+ * because it is needed if a peer has a torn write. Peers whose own WAL is missing do not respond.
  */
 function checkLeaderAvailable(
   identity: Identity,
@@ -88,6 +92,7 @@ function checkLeaderAvailable(
 ): CheckResult | "none" {
   const { replies } = evidence;
   const peers = knownPeers(evidence, survey.members);
+  // "members" queries a peer's local member list, "quorum" the list after a linearizable read, and "standing" its status report.
   const lists = collectMemberLists(replies, "members", peers).filter(({ clusterId }) => clusterId === identity.clusterId);
   const pendingQueries = requestMissingReplies(
     replies,
@@ -96,7 +101,7 @@ function checkLeaderAvailable(
   );
   if (pendingQueries !== undefined) return pendingQueries;
   if (canElectWith(replies, lists, { id: identity.id, loss: "proven", isChanging: false })) return undefined;
-  // A leader that was elected before a peer's loss can fill the log too.
+  // Even if no new leader could be elected, an existing leader can refill the log.
   return (
     requestMissingReplies(replies, followUpQueries(lists, "quorum")) ??
     (collectMemberLists(replies, "quorum", peers).length > 0 ? undefined : "none")

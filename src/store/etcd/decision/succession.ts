@@ -7,8 +7,9 @@ import type { Standing } from "./standing.js";
 type ClusterOrigin = Pick<Standing, "clusterId" | "recovery">;
 
 /**
- * Whether `recover` created `candidate` to replace `other`, given that both have the same keys. A backup holds no cluster ID, so a cluster that
- * was never recovered counts as the ancestor of all. Of two unrelated recoveries, the operator is assumed to want the later one.
+ * Whether `trimast recover` created `candidate` to replace `other`. The caller must know that both use the same
+ * credentials. A backup contains no cluster ID, so any recovered cluster is assumed to replace one that was never
+ * recovered. Of two unrelated recoveries, the later one wins.
  */
 export function isSuccessorOf(candidate: ClusterOrigin, other: ClusterOrigin): boolean {
   if (candidate.recovery === undefined || candidate.clusterId === other.clusterId) return false;
@@ -26,8 +27,9 @@ const DEFAULT_SUCCESSOR_AGE_MS = 10_000;
 export interface OldMemberReport {
   /** How long the member's cluster has had a quorum, or 0 if it has none. */
   readonly quorumAgeMs: number;
-  /** The successor's age at the same moment. Undefined if the successor's release does not report it. */
+  /** The successor's age at the same moment. Undefined if the successor runs a version that does not report it. */
   readonly successorAgeMs: number | undefined;
+  /** True if the member has already recorded that it ignores this successor. */
   readonly hasOverruled: boolean;
 }
 

@@ -20,9 +20,10 @@ interface OpenedMember {
 }
 
 /**
- * Keeps a member's start from accidentally bootstrapping or splitting a cluster. It checks the data directory and the
- * peers before the member opens. Afterwards `PeerWatch` keeps checking disconnected voters, and `Succession` detects a
- * forced or recovered cluster that has replaced this one. The methods appear in the order in which a start calls them.
+ * Prevents a member from accidentally bootstrapping a second cluster or splitting an existing one. It checks the data
+ * directory and the peers before the member opens. Afterwards `PeerMonitor` keeps checking disconnected voters, and
+ * `ReplacementDetector` detects a forced or recovered cluster that has replaced this one. The methods appear in the
+ * order in which they are called at startup.
  */
 export class StartGuard {
   readonly asker: PeerQueryClient;
@@ -40,7 +41,7 @@ export class StartGuard {
     this.#pauses = new StoppableTimers(parts.host.clock);
   }
 
-  /** Runs before the member opens, so that a refusal leaves its data as it was. */
+  /** Runs before the member opens, so that its data is untouched if startup is rejected. */
   static async check(parts: GuardParts): Promise<StartGuard> {
     return new StartGuard(parts, await prepareStart(parts));
   }
@@ -53,7 +54,10 @@ export class StartGuard {
     return assertDefined(this.#open, "an open member").succession;
   }
 
-  /** The machine's record is written after the log, so that an interrupted first start can be repeated. */
+  /**
+   * Called once the WAL exists. Only now does the host record that the member has run, so that an interrupted first
+   * startup can be retried.
+   */
   async onMemberOpened(member: StoreMember): Promise<void> {
     const start = this.#parts;
     start.machine.recordStart(start.identity);
@@ -75,15 +79,15 @@ export class StartGuard {
   }
 
   /**
-   * Runs before clients are served. It stops waiting for unresponsive peers once there is a leader. The checks then continue, and may
-   * still end the process.
+   * Runs before clients are served. It stops waiting for unresponsive peers once there is a leader. The checks then
+   * continue in the background, and may still terminate the process.
    */
   async waitUntilSafeToServe(): Promise<void> {
     const { member, succession, watch } = assertDefined(this.#open, "an open member");
     this.#isServingMemberList = true;
-    // A new member has already queried its peers.
+    // A member that bootstraps a cluster ("birth") or joins one has just queried its peers.
     const startCheck = this.#kind === "birth" || this.#kind === "join" ? Promise.resolve() : watch.checkAtStart();
-    // If a successor stops this member first, nothing awaits this promise.
+    // Avoid an unhandled rejection if this method throws before the promise is awaited.
     startCheck.catch(() => {});
     await waitForWorkOrLeader(member, startCheck);
     await succession.waitForDecisions();
@@ -114,6 +118,7 @@ export class StartGuard {
     this.#pauses.stop();
   }
 
+  /** --force-new-cluster overrides any earlier record that this member was removed or that its cluster was replaced. */
   async #recordForce(): Promise<void> {
     const { host, machine } = this.#parts;
     await removeScratch(host.disk, REMOVED_FILE);

@@ -3,7 +3,8 @@ import type { Disk } from "../../../lib/host/index.js";
 import { IDENTITY_FILE, type StoredIds } from "../decision/index.js";
 
 // Reads and writes identity.json, which holds the member ID and cluster ID of a member that joined later or was
-// restored. Those IDs cannot be derived from the flags. `StoredIds` explains the fields.
+// restored. Those IDs cannot be derived from the flags. After a restore, `founders` is the cluster ID that the flags
+// would have produced. `wantsVote` makes a learner promote itself once it has caught up.
 
 export async function readIdentityFile(disk: Disk): Promise<StoredIds | "absent" | "damaged"> {
   const bytes = await disk.readFile(IDENTITY_FILE);

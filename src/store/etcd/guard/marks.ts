@@ -3,9 +3,9 @@ import type { Disk } from "../../../lib/host/index.js";
 import type { ReplacedMark } from "../decision/index.js";
 import type { GuardParts } from "./ports.js";
 
-// A successor is a cluster that --force-new-cluster or `trimast recover` created from this member's. The decision about
-// it must hold while it is unreachable, so it is stored as a marker file in the member's directory: `replaced-<id>`
-// keeps the member from starting, and `overruled-<id>` lets it run anyway.
+// --force-new-cluster and `trimast recover` create a new cluster that replaces the old one. A member of the old cluster
+// must remember this even while the new one is unreachable, so it writes a marker file named after the new cluster's
+// ID. `replaced-<id>` prevents the member from starting, and `overruled-<id>` lets it run anyway.
 
 const MARK_PATTERNS = { replaced: /^replaced-([0-9a-f]{1,16})$/, overruled: /^overruled-([0-9a-f]{1,16})$/ } as const;
 type MarkKind = keyof typeof MARK_PATTERNS;
@@ -13,7 +13,7 @@ type MarkKind = keyof typeof MARK_PATTERNS;
 export const findMarkedIds = (fileNames: readonly string[], kind: MarkKind): readonly string[] =>
   fileNames.flatMap((name) => MARK_PATTERNS[kind].exec(name)?.[1] ?? []);
 
-/** A mark has the reason on its first line, and then the peers' URLs. Overruled marks are left out. */
+/** Reads the `replaced-` markers that are not overruled. Each file has the reason on its first line, followed by the peers' URLs. */
 export function readReplacedMarks(disk: Disk, fileNames: readonly string[]): Promise<readonly ReplacedMark[]> {
   const overruled = findMarkedIds(fileNames, "overruled");
   const read = async (id: string): Promise<ReplacedMark> => {

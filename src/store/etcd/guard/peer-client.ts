@@ -16,7 +16,7 @@ import type { PeerCall, PeerCalls } from "./ports.js";
 export const MEMBER_LIST_PATH = ClusterService.memberList.path;
 
 /**
- * The path at which members exchange status reports. Request and response are each a `Standing` as JSON, and the
+ * The path at which members exchange status reports. Request and response are each a `PeerStatus` as JSON, and the
  * request may be empty.
  */
 export const STANDING_PATH = "/trimast.Master/Standing";
@@ -54,7 +54,7 @@ export class PeerQueryClient {
     return bytes && decodeStanding(bytes);
   }
 
-  /** Sends all questions concurrently, and returns `replies` with the new ones added. */
+  /** Sends all queries concurrently, and returns `replies` with the new ones added. The topic "standing" is the peer's status report. */
   async queryAll(replies: Replies, questions: readonly PeerQuery[], listTimeoutMs?: number): Promise<Replies> {
     const queryTopic = async <T extends QueryTopic>(topic: T, query: (url: string) => Promise<PeerResponses[T] | undefined>) => {
       const urls = new Set(questions.flatMap((question) => (question.topic === topic ? [question.url] : [])));

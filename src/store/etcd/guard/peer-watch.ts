@@ -36,16 +36,16 @@ export interface WatchParts {
 }
 
 /**
- * Finds out why voters are not connected to this member, at its start and then periodically. They may belong to another
- * cluster now, or have removed this member; in both cases it may have to stop. An incarnation is the generation of a
- * cluster that each --force-new-cluster begins.
+ * Finds out why voters are not connected to this member, at startup and then periodically. They may belong to another
+ * cluster now, or may have removed this member. In both cases this member may have to stop. "Master" in messages means
+ * a control-plane host.
  */
 export class PeerWatch {
   readonly #guardParts: IdentifiedGuardParts;
   readonly #deps: WatchParts;
   /** Addresses and cluster IDs that have already been logged. */
   readonly #reported = new Set<string>();
-  /** The members that came from another bootstrap at the last check. */
+  /** The peers that appeared to come from a second bootstrap of this cluster at the previous check. */
   #suspects: readonly MemberId[] = [];
 
   constructor(start: IdentifiedGuardParts, parts: WatchParts) {
@@ -57,7 +57,7 @@ export class PeerWatch {
   async checkAtStart(): Promise<void> {
     const { member, pauses } = this.#deps;
     const endMs = member.nowMs() + START_CHECK_TIMEOUT_MS;
-    // A peer reports its incarnation, and this member's removal, in its response to the first dial.
+    // Wait for the first handshakes, in which peers report a --force-new-cluster or this member's removal.
     const isDialling = (): boolean => member.peers.views().some(({ state, dials }) => state === "dialling" && dials === 1);
     while (isDialling() && member.nowMs() < endMs) await pauses.wait(FIRST_DIALS_POLL_MS);
     await this.#check({ isStarting: true, listMs: Math.max(endMs - member.nowMs(), FIRST_DIALS_POLL_MS) });
@@ -73,7 +73,10 @@ export class PeerWatch {
     }
   }
 
-  /** Resolves when a member that was notified of its removal should stop, with true if the removal is final. `Succession` handles forced removals. */
+  /**
+   * Called after a peer has reported this member's removal. Resolves when the member should stop, with true if the
+   * removal is proven. A removal by --force-new-cluster is left to `ReplacementDetector`.
+   */
   async awaitRemoval(): Promise<boolean> {
     const { member, succession, pauses } = this.#deps;
     const { host, wording } = this.#guardParts;
@@ -111,13 +114,13 @@ export class PeerWatch {
     const connected = new Set(member.peers.views().flatMap((view) => (view.up ? [view.id] : [])));
     const disconnected = this.#voters().filter(({ id }) => id !== member.id && !connected.has(id));
     let replies = await asker.queryAll(NO_REPLIES, queriesForUrls(collectPeerUrls(disconnected), "members"), listTimeoutMs);
-    // Masters that return after a force or a recovery may be a majority, and must not continue as a second cluster.
+    // Old members that come back after --force-new-cluster or a recovery may form a majority, and must not continue as a second cluster.
     succession.pollForce();
     const lists = collectMemberLists(replies, "members", disconnected);
     const listsWithoutSelf = lists.filter((list) => list.clusterId !== identity.clusterId || !includesMember(list, identity.id));
     await Promise.all(listsWithoutSelf.map((list) => succession.exchangeStandings(list)));
     for (;;) {
-      // One handshake carries both the incarnation and the removal, and it can arrive at any await, so the two are read together.
+      // One handshake reports both the --force-new-cluster and the removal, and it can arrive during any await, so read the two together.
       const [isForceKnown, removal] = [succession.pollForce(), this.#collectRemovalReports()];
       await succession.waitForDecisions();
       const isDispensable = member.denials.holdsNothing || this.#isFreshlyRestored();
@@ -162,7 +165,7 @@ export class PeerWatch {
       const fix = `stop them and restore the same backup there, with the same flags; or, to keep their data instead: ${wording.rejoinFix}`;
       return new StartRefused({ reason: "otherCluster", what, fix });
     }
-    const what = `this master's data is from before a restore, or it founded a cluster of its own by mistake (${clusters})`;
+    const what = `this master's data is from before a restore, or it bootstrapped a separate cluster by mistake (${clusters})`;
     return new StartRefused({ reason: "otherCluster", what, fix: wording.rejoinFix });
   }
 
@@ -176,13 +179,16 @@ export class PeerWatch {
       const isOtherClusterOlder = !identity.isRestored && !listsThisMember && members.some(hasStarted);
       const fix = isOtherClusterOlder
         ? `if that cluster is the right one, ${wording.dataDir} holds a second one, or data from before a restore. Stop this master, then: ${wording.rejoinFix}`
-        : "if that peer has data from before a restore, or founded a cluster by mistake, stop it and add it to this cluster again";
+        : "if that peer has data from before a restore, or bootstrapped a cluster by mistake, stop it and add it to this cluster again";
       const clusters = { "its-cluster": hexId(clusterId), "our-cluster": hexId(identity.clusterId) };
       host.log.error("a peer belongs to another cluster", { peer: name, url, ...clusters, fix });
     }
   }
 
-  /** An empty member or an old copy stops as soon as it is refused, so only a peer that is still there after two checks is a second cluster. */
+  /**
+   * Reports peers that come from a second bootstrap with the same cluster ID. A peer with a wiped or stale directory
+   * stops as soon as its handshake is rejected, so only a peer that is rejected at two consecutive checks is reported.
+   */
   #reportSecondBootstrap(): void {
     const { member, succession } = this.#deps;
     const denied = member.peers.views().flatMap(({ id, isDenied }) => (isDenied ? [id] : []));

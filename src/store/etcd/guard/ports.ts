@@ -3,8 +3,8 @@ import type { Host } from "../../../lib/host/index.js";
 import type { Decision, Evidence, Flags, Identity, MachineRecord, Sibling, StartRefused } from "../decision/index.js";
 import type { MemberParts, StoreMember, SurveyParts, Times } from "../member/index.js";
 
-// The dependencies of `StartGuard`, which keeps a member's start from bootstrapping or splitting a cluster by accident.
-// The real process and the simulator each implement these interfaces.
+// The dependencies of `StartGuard`, which prevents a starting member from accidentally bootstrapping a second cluster
+// or splitting an existing one. The real process and the simulator each implement these interfaces.
 
 export interface PeerCall {
   readonly path: string;
@@ -31,20 +31,29 @@ export interface Recovery {
 
 /** Gives access to the records that the machine keeps outside the member's directory. */
 export interface Machine {
+  /** The record that this member has run on this host before, if there is one. */
   readonly record: MachineRecord | undefined;
   readonly hasData: boolean;
+  /** True if the WAL is configured to be on a separate disk. */
   readonly hasLogDisk: boolean;
+  /** Lists the data directories of the other members on this host. */
   readSiblings(): Promise<readonly Sibling[]>;
   /** Called when the log exists. It is synchronous, so that the member votes and acknowledges nothing meanwhile. */
   recordStart(identity: Identity): void;
-  /** Called after force has removed the other members. */
+  /** Called after --force-new-cluster has removed the other members. */
   recordForce(): void;
   recordRemoval(): void;
   /** Resolves with undefined unless `recover` created this cluster. Rejects while the member cannot serve reads. */
   readRecovery(member: StoreMember): Promise<Recovery | undefined>;
-  /** False if a peer's notice of a recovery proves nothing, or if this member may lack the record of its own recovery. */
+  /**
+   * Whether to act on a peer's report that `trimast recover` has replaced this cluster. False if such a report cannot
+   * be trusted, or if this member may not have applied its own cluster's recovery record yet.
+   */
   trustsRecoveries(): boolean;
-  /** Release 0.4.0 shows a recovery only in the new cluster's id. */
+  /**
+   * Whether `id` was derived from `old` by a recovery. Version 0.4.0 stores no recovery record, so its recoveries are
+   * recognized this way.
+   */
   isRecoveredId(id: ClusterId, old: ClusterId): boolean;
 }
 
@@ -58,7 +67,7 @@ export interface MessageContext {
   readonly rejoinFix: string;
   /** Advice on how to force a new cluster from this member. */
   readonly forceFix: string;
-  /** The refusal for an empty directory whose machine has a record of it. */
+  /** Creates the error for a data directory that is empty although the member has run on this host before. */
   ranBefore(): StartRefused;
 }
 
@@ -69,7 +78,7 @@ export interface GuardParts {
   readonly calls: PeerCalls;
   readonly machine: Machine;
   readonly wording: MessageContext;
-  /** Returns the parts that read the directory as that member would, without force. */
+  /** Returns the dependencies for scanning the data directory as the given member, ignoring --force-new-cluster. */
   surveyParts(identity: Identity): SurveyParts;
   /** The simulator injects bugs here. Default: `decideStart`. */
   readonly decide?: (evidence: Evidence) => Decision;
@@ -81,7 +90,7 @@ export interface GuardParts {
   readonly removed?: (() => void) | undefined;
 }
 
-/** The guard's parts once the member's identity is known. */
+/** The guard's dependencies once the member's identity has been determined. */
 export interface IdentifiedGuardParts extends GuardParts {
   readonly identity: Identity;
 }

@@ -37,6 +37,7 @@ export async function prepareStart(parts: GuardParts): Promise<StartDecision> {
   };
   for (;;) {
     const decision = decide(evidence);
+    // Only final decisions have effects. Anything else is a request for more evidence.
     if (!("effects" in decision)) {
       evidence = { ...evidence, ...(await gatherEvidence(decision)) };
       continue;
@@ -52,12 +53,15 @@ async function applyEffect(effect: Effect, { host, wording }: GuardParts): Promi
   switch (effect.kind) {
     case "storeIdentity":
       return writeIdentity(host.disk, effect.ids);
+    // Record that --force-new-cluster was passed but not applied, so that later startups ignore the flag.
     case "spendForce":
       return recordForce(host.disk, { isAsked: true, hasActed: false });
+    // A peer keeps running although another cluster was created to replace this one, so this member does the same.
     case "overrule":
-      return writeMark(host, `overruled-${effect.id}`, [`${effect.by} goes on`]);
+      return writeMark(host, `overruled-${effect.id}`, [`${effect.by} keeps running`]);
     case "warnOfIdleForce":
       return host.log.warn(`${FORCE_FLAG} has no effect: there is no data yet`, {});
+    // `effect.silent` lists the removed members that did not respond.
     case "warnOfLoss": {
       const silent = formatMemberNames(effect.silent);
       const fix = `if ${silent} can still be started, keep their data: it may have the only copy of those writes`;

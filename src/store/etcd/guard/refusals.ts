@@ -3,8 +3,8 @@ import { IDENTITY_FILE, type Refusal, StartRefused } from "../decision/index.js"
 import { type Advised, CannotRecover, createEmptiedDirectoryError, FORCED_FILE, WrongDirectory } from "../member/index.js";
 import type { GuardParts, MessageContext } from "./ports.js";
 
-// Builds the errors that an operator sees when a member refuses to start. Each says what was found and how to fix it. A
-// master is one control-plane process, which contains one store member.
+// Builds the errors that an operator sees when a member cannot start safely. Each describes the problem (`what`) and
+// how to fix it. In messages, a "master" is a control-plane process, which contains one store member.
 
 /** Thrown if the data directory belongs to a member that was removed from its cluster. */
 export class MemberRemoved extends Error {
@@ -26,7 +26,7 @@ export const FORCE_FLAG = "--force-new-cluster";
 type RefusalByRule<R extends Refusal["rule"]> = Extract<Refusal, { readonly rule: R }>;
 type Parts = Pick<GuardParts, "flags" | "wording">;
 
-/** Turns a refusal into an error. `lastPeerError` is the error of the last request to a peer that got no response. */
+/** Converts a rejected startup to an error. `lastPeerError` is the error of the last request to a peer that got no response. */
 export function createRefusalError(refusal: Refusal, parts: Parts, lastPeerError: string | undefined): Error {
   const { name, dataDir, rejoinFix, pathOf } = parts.wording;
   switch (refusal.rule) {
@@ -34,7 +34,7 @@ export function createRefusalError(refusal: Refusal, parts: Parts, lastPeerError
       return new MemberRemoved(`${name} has been permanently removed from the cluster. To bring it back: ${rejoinFix}`);
     case "identityUnknown":
       return new Error(
-        `${IDENTITY_FILE} is damaged, and no log holds this member's ID: move its directory away, remove and add the member`,
+        `${IDENTITY_FILE} is damaged, and there is no log with this member's ID: move its data directory away, then remove the member and add it again`,
       );
     case "otherConfiguration":
       return new WrongDirectory(
@@ -76,6 +76,10 @@ export function createRefusalError(refusal: Refusal, parts: Parts, lastPeerError
 
 const adviceContext = (id: MemberId, { flags, wording }: Parts): Advised => ({ ...wording, id, advertisePeerUrls: flags.peerUrls });
 
+/**
+ * The member has run before, but its data is gone. The message depends on whether the host, the directory, a peer or a
+ * restore shows that.
+ */
 function ranBeforeError({ id, says }: RefusalByRule<"ranBefore">, parts: Parts): Error {
   const { name, dataDir, rejoinFix } = parts.wording;
   if (says === "machine") return parts.wording.ranBefore();
@@ -89,13 +93,14 @@ function ranBeforeError({ id, says }: RefusalByRule<"ranBefore">, parts: Parts):
   return new StartRefused({ reason: "lostData", what: `${name} was restored into ${dataDir}, but its log is gone`, fix });
 }
 
+/** The member would bootstrap a cluster, but a peer or another data directory on this host already belongs to a different one. */
 function otherClusterError({ at, clusterId }: RefusalByRule<"otherClusterExists">, { flags, wording: { name, rejoinFix } }: Parts): Error {
   if ("url" in at) {
-    const what = `${at.name} at ${at.url} is a member of cluster ${hexId(clusterId)} already: ${name} would found a second one`;
+    const what = `${at.name} at ${at.url} is a member of cluster ${hexId(clusterId)} already: ${name} would bootstrap a second one`;
     return new StartRefused({ reason: "otherCluster", what, fix: rejoinFix });
   }
-  const what = `${at.directory} belongs to cluster ${hexId(clusterId)}, not ${hexId(flags.clusterId)}, which ${name} would found`;
-  // Without an identity file, the member's ID was derived from a configuration, so this start must be using a different configuration.
+  const what = `${at.directory} belongs to cluster ${hexId(clusterId)}, not ${hexId(flags.clusterId)}, which ${name} would bootstrap`;
+  // Without an identity file, the other member's IDs were derived from its configuration, so this member must be using a different one.
   if (!at.hasIdentityFile) return new WrongDirectory(`${what}: use the configuration it was made with; to add a master: ${rejoinFix}`);
   const fix = `restore the same backup with --name ${name} too; or, while the others run: ${rejoinFix}`;
   return new StartRefused({ reason: "otherCluster", what, fix });

@@ -19,13 +19,14 @@ import { type PeerQueryClient, STANDING_TIMEOUT_MS } from "./peer-client.js";
 import type { IdentifiedGuardParts } from "./ports.js";
 import { replacedError } from "./refusals.js";
 
-/** Another cluster is still reported for this long after the last contact with it. */
+/** A competing cluster is still reported for this long after the last contact with it. */
 const COMPETITOR_EXPIRY_MS = 10_000;
 const COMPETITORS_MAX = 16;
 
-/** A member of a second cluster: a successor of this one, its predecessor, or another bootstrap with the same ID. */
+/** A second cluster that runs alongside this one: its successor, its predecessor, or a second bootstrap with the same ID ("founding"). */
 export interface CompetingCluster {
   readonly kind: "successor" | "predecessor" | "founding";
+  /** The name of one of that cluster's members. */
   readonly at: string;
 }
 
@@ -34,34 +35,34 @@ const SPLIT_MESSAGES = {
   successor: { what: "a cluster that was created from this one is also running", fix: CHOOSE_ONE_CLUSTER_FIX },
   predecessor: { what: "the cluster that this one replaces is still running", fix: CHOOSE_ONE_CLUSTER_FIX },
   founding: {
-    what: "it was founded twice, and both have taken writes",
+    what: "it was bootstrapped twice, and both clusters have accepted writes",
     fix: "find the members that started with an empty directory, and stop them. Then mount their disks, or add them as new members",
   },
 } as const satisfies Record<CompetingCluster["kind"], { readonly what: string; readonly fix: string }>;
 
-/** A cluster that was created from this one by force or by `recover`. */
+/** A cluster that was created from this one by --force-new-cluster or by `trimast recover`. */
 interface SuccessorCluster {
   readonly id: string;
-  /** One of that cluster's masters. */
+  /** The name of one of that cluster's members. */
   readonly at: string;
   readonly madeBy: "force" | "recover";
   readonly ageMs: number | undefined;
 }
 
 /**
- * Handles a successor: a cluster that --force-new-cluster or `trimast recover` created from this one. It stops this
- * master (control-plane process) unless its cluster has had a quorum since before the successor existed, because a
- * recovery test must not stop production. Forced successors are detected by their incarnation, the cluster generation
- * in peer handshakes, and recovered ones by their status report (`Standing`).
+ * Detects that --force-new-cluster or `trimast recover` has created a successor to this cluster, and then stops this
+ * member. The exception is a cluster that has had a quorum since before the successor existed: a recovery drill must
+ * not stop production. Forced successors are detected in peer handshakes, and recovered ones from peers' status
+ * reports.
  */
 export class Succession {
-  /** Rejects with StartRefused when this master must stop. */
+  /** Rejects with StartRefused when this member must stop. */
   readonly replaced: Promise<never>;
   readonly #guardParts: IdentifiedGuardParts;
   readonly #member: StoreMember;
   readonly #asker: PeerQueryClient;
   readonly #overruled: Set<string>;
-  /** The decisions that are pending or have stopped the master, by the successor's ID. */
+  /** The decisions that are pending or have stopped this member, by the successor's ID. */
   readonly #decisions = new Map<string, Promise<void>>();
   readonly #rivals = new Map<string, CompetingCluster & { readonly heardMs: number }>();
   #stop: (error: unknown) => void = () => {};
@@ -87,12 +88,12 @@ export class Succession {
   get hasPendingDecision(): boolean {
     return this.#decisions.size > 0;
   }
-  /** Resolves when all decisions so far allow this master to keep running. */
+  /** Resolves when all decisions so far allow this member to keep running. */
   async waitForDecisions(): Promise<void> {
     await Promise.all(this.#decisions.values());
   }
 
-  /** Processes the incarnations received in handshakes. Returns true if a forced successor has ever responded to this process. */
+  /** Acts on a forced successor that was seen in a peer handshake. Returns true if this process has ever seen one. */
   pollForce(): boolean {
     const { successor } = this.#member.incarnation;
     if (successor === undefined) return this.#hasSeenForcedSuccessor;
@@ -102,14 +103,14 @@ export class Succession {
     return true;
   }
 
-  /** Serves STANDING_PATH. */
+  /** Serves a peer's request for this member's status report. */
   async serveStanding(request: Uint8Array): Promise<Uint8Array> {
     const [own, theirs] = [await this.buildStanding(), decodeStanding(request)];
     if (theirs !== undefined) this.#processStanding(theirs, own);
     return encodeStanding({ ...own, overruled: [...this.#overruled] });
   }
 
-  /** Exchanges standings with a master that does not belong to this cluster, or no longer does. */
+  /** Exchanges status reports with a peer that does not belong to this cluster, or no longer does. */
   async exchangeStandings(peer: PeerMemberList): Promise<Standing | undefined> {
     const { machine, identity } = this.#guardParts;
     const own = await this.buildStanding().catch(() => undefined);
@@ -156,11 +157,12 @@ export class Succession {
 
   #processStanding(theirs: Standing, own: Standing): void {
     const { incarnations = [] } = this.#member.incarnation.describeTo(this.#member.id);
-    // A cluster from an earlier recovery test also keeps running next to a real recovery, and must not take over its load balancer's address.
+    // Report the peer as a predecessor only if this cluster descends from it. A leftover cluster from a recovery drill
+    // ignores this one too, but must not be given the load balancer's address.
     const isAncestor = theirs.recovery === undefined || own.recovery?.ancestors.includes(theirs.clusterId) === true;
     const ownIds = [...(isAncestor ? [own.clusterId] : []), ...incarnations.map(({ id = 0n }) => hexId(id))];
     if (ownIds.some((id) => theirs.overruled.includes(id))) this.report({ kind: "predecessor", at: theirs.name });
-    // A member without a state lacks the record of its own recovery.
+    // Without an applied state this member cannot tell whether its own cluster was recovered, so it must not decide.
     if (isSuccessorOf(theirs, own) && this.#member.hasState && this.#guardParts.machine.trustsRecoveries())
       this.#decideOnSuccessor({ id: theirs.clusterId, at: theirs.name, madeBy: "recover", ageMs: theirs.recovery?.ageMs });
   }
@@ -180,7 +182,10 @@ export class Succession {
     decision.catch(this.#stop);
   }
 
-  /** Uses requests to the peer port, because a member that has just started has no links yet. */
+  /**
+   * Queries the other members of this cluster, and stops this member unless one of them proves that the cluster has
+   * kept its quorum. It uses one-off requests, because a member that has just started has no Raft connections yet.
+   */
   async #consultOwnCluster(successorCluster: SuccessorCluster): Promise<void> {
     const [start, member, heardMs] = [this.#guardParts, this.#member, this.#member.nowMs()];
     const { id, ageMs } = successorCluster;
@@ -205,15 +210,15 @@ export class Succession {
   }
 
   /**
-   * Releases before 0.5.0 report no age and do not stop on a notice. If they are a working majority, stopping this master would only halt
-   * their upgrade.
+   * Whether a majority runs a version before 0.5.0 and has a leader. Those versions do not stop for a successor, so
+   * stopping this member would only block their rolling upgrade.
    */
   async #isLedByEarlierRelease(): Promise<boolean> {
     const { identity } = this.#guardParts;
     const asker = this.#asker;
     const voters = this.#member.state.members.list().filter(({ isLearner }) => !isLearner);
     const isEarlierReleaseWithLeader = async (url: string): Promise<boolean> => {
-      // A master serves its standing before its member list, so one that serves only the list runs an earlier release.
+      // Current versions serve the status report before the member list, so a peer that serves only the list runs an older version.
       if (
         (await asker.fetchMemberList(url, "members", STANDING_TIMEOUT_MS)) === undefined ||
         (await asker.fetchStanding(url)) !== undefined
@@ -228,13 +233,16 @@ export class Succession {
     return answers.filter(Boolean).length > voters.length / 2;
   }
 
-  /** Without the successor's age the decision is a guess, and is not stored. */
+  /**
+   * Keeps this member running in spite of the successor. If the successor's age is unknown, the decision is a guess and
+   * is not persisted.
+   */
   async #keepRunningDespite({ id, at, ageMs }: SuccessorCluster): Promise<void> {
     this.report({ kind: "successor", at });
     if (ageMs === undefined || this.#overruled.has(id)) return;
     this.#overruled.add(id);
     this.#guardParts.onRule?.("keptQuorum");
-    await writeMark(this.#guardParts.host, `overruled-${id}`, [`this cluster goes on beside that of ${at}`]);
+    await writeMark(this.#guardParts.host, `overruled-${id}`, [`this cluster keeps running alongside that of ${at}`]);
   }
 }
 

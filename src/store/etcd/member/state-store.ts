@@ -18,14 +18,18 @@ export const toClientError = (error: unknown): unknown => (isDamage(error) ? new
 /** These read errors are transient, and do not indicate a problem with the disk. */
 const TRANSIENT_ERROR_CODES: ReadonlySet<string> = new Set(["EMFILE", "ENFILE", "ENOMEM"]);
 
-/** "replacing": a snapshot is being installed. "lost": there is no state, and the member waits for a snapshot. */
+/**
+ * "sound": the state is usable. "replacing": a snapshot is being installed. "lost": there is no state, and the member
+ * waits for a snapshot.
+ */
 export type StateCondition = "sound" | "replacing" | "lost";
 
 type Pairs = readonly (readonly [SpaceKey, Bytes])[];
 
 /**
- * Wraps the member's current backend. Every read goes through it, so no caller can swallow a report of damage. Damaged files are left in
- * place until a snapshot begins to arrive, so that an operator can still repair them. They are then renamed ("set aside").
+ * Wraps the member's current backend. Every read goes through it, so corruption is always reported, even if a caller
+ * swallows the error. Damaged files are left in place until a snapshot begins to arrive, so that an operator can still
+ * repair them. They are then quarantined by renaming them.
  */
 export class StateStore implements Backend {
   readonly #parts: Pick<MemberParts, "openBackend" | "discardBackend">;
@@ -35,7 +39,7 @@ export class StateStore implements Backend {
   /** True if the damaged files were renamed, but opening an empty backend has not succeeded yet. */
   #isSetAside = false;
   #isClosed = false;
-  /** Counts replacements: an index that was built on earlier contents must not read the present ones. */
+  /** Incremented whenever the contents are replaced or lost, so that an MVCC index that was built earlier cannot read the new contents. */
   #generation = 0;
   /** Called for damage and failed reads, before the caller sees the error. */
   onFailure: (error: Error) => void = () => {};
@@ -55,7 +59,7 @@ export class StateStore implements Backend {
   get condition(): StateCondition {
     return this.#condition;
   }
-  /** True if the files are damaged and have not been set aside yet. */
+  /** True if the files are damaged and have not been quarantined yet. */
   get isDamaged(): boolean {
     return this.#isDamaged;
   }
@@ -76,7 +80,7 @@ export class StateStore implements Backend {
     await damaged.close();
   }
 
-  /** Renames damaged files, and goes on with an empty backend. */
+  /** Renames damaged files, and continues with an empty backend. */
   async setAsideIfDamaged(): Promise<void> {
     if (!this.#isDamaged) return;
     await this.closeIfDamaged();
@@ -94,7 +98,10 @@ export class StateStore implements Backend {
     this.#isDamaged = false;
   }
 
-  /** Returns the space for mvcc. It reads only records that its index refers to, so a missing record is damage. */
+  /**
+   * Returns the key-value view that the MVCC store uses. It reads only records that its index refers to, so a missing
+   * record is corruption.
+   */
   recordSpace(): Space {
     const generation = this.#generation;
     return {

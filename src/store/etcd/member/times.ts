@@ -9,20 +9,20 @@ export interface Times {
   readonly readRetryMs: number;
   /** Timeout for a dial, a handshake, or a call to another member. */
   readonly answerMs: number;
-  /** A link that is idle for this long is closed. That starts an election, so this must exceed the longest election timeout. */
+  /** A peer connection that is idle for this long is closed. That starts an election, so this must exceed the longest election timeout. */
   readonly linkSilenceMs: number;
   /** A snapshot transfer is aborted if the receiver does not respond for this long. */
   readonly snapshotStallMs: number;
   /** A member that was not connected for this long does not count as healthy when a membership change is checked. etcd uses 5 s. */
   readonly memberHealthyMs: number;
   /**
-   * A lease renewal is granted at most this long after the start of the round that confirmed the leader. The next leader extends every lease by
-   * as much.
+   * Before it renews a lease, the leader confirms its leadership with a heartbeat round. The renewal is granted only if
+   * that round started at most this long ago. A new leader extends every lease by the same amount.
    */
   readonly leaseWordMs: number;
   /**
-   * A leader that a majority confirmed within this time renews leases without a new round. If another member leads by then, a lease still
-   * expires no earlier than promised, but one that was revoked there may be renewed here for this long. etcd allows three heartbeats.
+   * If leadership was confirmed within this time, leases are renewed without a new heartbeat round. A deposed leader
+   * may thus renew an already revoked lease for this long, but no lease expires early. etcd allows three heartbeats.
    */
   readonly leaseFreshMs: number;
   /** Delay before an unconfirmed revoke is proposed again. etcd uses 3 s. */

@@ -4,19 +4,19 @@ export const CLUSTER_VERSION = "3.7.0";
 export const STORAGE_VERSION = "3.7.0";
 
 /**
- * The newest of Trimast's own cluster versions that this release supports; they are unrelated to the etcd versions
- * above. New clusters begin with it, and existing ones keep theirs until `finishUpgrade`.
+ * The newest of Trimast's own cluster versions that this binary supports. They are unrelated to the etcd versions
+ * above. New clusters start at this version, and existing ones keep theirs until `finishUpgrade` is called.
  */
 export const SUPPORTED_CLUSTER_VERSION = 2;
 /**
- * From this cluster version on, the quota and the minimum lease TTL come from the Raft log instead of local flags, and
- * no earlier release can take part.
+ * From this cluster version on, the quota and the minimum lease TTL come from the Raft log instead of local flags.
+ * Binaries that do not support this can no longer join.
  */
 export const REPLICATED_LIMITS_VERSION = 2;
 /** From this cluster version on, a voter can become a learner. */
 export const DEMOTION_VERSION = 2;
 /**
- * The version that members publish in the log. It stays at 1, because a 0.3.0 leader would raise the cluster's version once all had
- * published more.
+ * The version that members advertise in the Raft log. It stays at 1, because a leader that runs Trimast 0.3.0 would
+ * automatically raise the cluster version once all members advertised a higher one.
  */
 export const PUBLISHED_CLUSTER_VERSION = 1;

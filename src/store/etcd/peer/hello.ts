@@ -2,30 +2,31 @@ import { type Bytes, type ClusterId, type MemberId, memberId } from "../../../li
 import type { Limits } from "../../../lib/wire/gen/trimast-command.js";
 import { Frame, type Hello, type HelloInit, type Lineage, type LineageInit, type Start } from "../../../lib/wire/gen/trimast-peer.js";
 
-// Builds and checks the handshake ("hello") that members exchange when a peer connection opens. The checks return the reason for rejecting
-// the peer, or an empty string to accept it. A hello carries the member's "start", the count and nonce of its directory's current start,
-// by which peers detect an emptied or copied directory. It also carries the lineage: the cluster's incarnations, one for each use of
+// Builds and checks the handshake (`Hello`) that members exchange when a peer connection opens. The checks return the
+// reason for rejecting the peer, or an empty string to accept it. Besides the IDs, a handshake carries two safety
+// fields. `start` identifies the member's current boot by a counter and a nonce, so that peers can detect a wiped or
+// copied data directory. `lineage` lists the cluster's generations ("incarnations"), one for each use of
 // --force-new-cluster.
 
 /** Version of the frames in peer.proto. */
 export const PEER_PROTOCOL = 1;
 
-/** Other releases match these two strings exactly. The first is etcd's error for a removed member's requests. */
+/** Other versions compare REMOVED and OLD_COPY literally, so they must not change. REMOVED is etcd's own error message. */
 export const REMOVED = "the member has been permanently removed from the cluster";
 export const OLD_COPY = "a later start of this member was seen: its data directory is empty or an old copy";
 export const SECOND_PROCESS = "another process is connected as this member: if this one runs on a copy of its data directory, stop it";
 export const OTHER_DIRECTORY = "the member at this address runs on another data directory than before";
 const TOO_OLD = "the cluster has been upgraded: run a newer release";
-const OTHER_INCARNATION = "one of the two members belongs to a cluster that was forced to go on without the other";
-const NO_INCARNATION = "the cluster was forced to go on under a newer release: run that release";
+const OTHER_INCARNATION = "one of the two members was removed from the other's cluster by --force-new-cluster";
+const NO_INCARNATION = "--force-new-cluster was used with a newer version: upgrade this member";
 
 export interface StartsPort {
-  /** Identifies the current start of this member's directory. */
+  /** Identifies this member's current boot. */
   readonly own: Readonly<Start>;
-  /** False if a later start of that member is on record. */
+  /** False if the boot conflicts with the one that is recorded for that member. */
   isCurrent(id: MemberId, start: Start): boolean;
   record(id: MemberId, start: Start): void;
-  /** Returns the tag of that member's recorded start: the part of the nonce that identifies its directory. */
+  /** Returns the part of that member's recorded nonce that identifies its data directory. */
   seenTag(id: MemberId): number | undefined;
 }
 
@@ -40,7 +41,7 @@ export interface HelloOptions {
   readonly clusterId: ClusterId;
   /** The newest cluster version that this member supports. */
   readonly speaks: number;
-  /** The cluster's version. A peer that supports only older versions is refused. */
+  /** The cluster's version. A peer that supports only older versions is rejected. */
   readonly clusterVersion: () => number;
   /** This member's own settings. */
   readonly limits: Readonly<Limits>;
@@ -67,21 +68,21 @@ export function encodeHelloFrame(
   return Frame.bytes({ hello: { ...own, toId, lineage: incarnation.describeTo(toId), ...more } });
 }
 
-/** Releases before 0.4.0 send no start, so their processes cannot be told apart. */
+/** Versions before 0.4.0 do not identify their boots, so a missing one never counts as different. */
 export const areTwoProcesses = (a: Start | undefined, b: Start | undefined): boolean =>
   a !== undefined && b !== undefined && (a.count !== b.count || a.nonce !== b.nonce);
 
 export interface IncomingPeer {
   readonly isMember: boolean;
-  /** The start of the process that currently responds at the member's address. */
+  /** The boot of the process that currently responds at the member's address. */
   readonly connected: Start | undefined;
 }
 
-/** Checks the hello of an incoming link, and returns the reason for refusing it. */
+/** Checks the handshake of an incoming connection, and returns the reason for rejecting it. */
 export function checkIncomingHello(options: HelloOptions, hello: Hello, { isMember, connected }: IncomingPeer): string {
   if (hello.protocol !== PEER_PROTOCOL) return `peer protocol ${hello.protocol} is not ${PEER_PROTOCOL}`;
   if (hello.clusterId !== options.clusterId) return "cluster ID mismatch";
-  if (hello.toId !== options.self) return "not the member you look for";
+  if (hello.toId !== options.self) return "member ID mismatch";
   if (options.wasRemoved(memberId(hello.memberId))) return REMOVED;
   if (!isMember && !(options.hearsStrangers() && hello.peerUrls.length > 0)) return "unknown member";
   return (
@@ -91,7 +92,7 @@ export function checkIncomingHello(options: HelloOptions, hello: Hello, { isMemb
   );
 }
 
-/** True if the hello denies this member's current start. */
+/** True if the handshake rejects this member's current boot. */
 export const deniesOwnStart = ({ starts, clusterId, self, wasRemoved }: HelloOptions, hello: Hello): boolean =>
   hello.denied !== undefined &&
   !areTwoProcesses(hello.denied, starts.own) &&
@@ -99,10 +100,10 @@ export const deniesOwnStart = ({ starts, clusterId, self, wasRemoved }: HelloOpt
   hello.toId === self &&
   !wasRemoved(memberId(hello.memberId));
 
-/** A peer that refuses this member's start reports its own start, and the tag that it has on record for this member. */
+/** A peer that rejects this member's boot reports its own boot, and the directory tag that it has recorded for this member. */
 export interface DenialReport {
   readonly start: Start | undefined;
-  /** Releases before 0.6.0 do not send it. */
+  /** Versions before 0.6.0 do not send it. */
   readonly seenTag: number | undefined;
 }
 
@@ -114,17 +115,17 @@ export const readDenialReport = ({ start, seenTag }: Hello): DenialReport => ({ 
 
 export interface HelloResponseCheck {
   readonly why: string;
-  /** The peer's start, if it contradicts the one on record. Then its directory is not the one that this member knows. */
+  /** The peer's boot, if it conflicts with the recorded one. The peer is then running on a different data directory than before. */
   readonly denied?: Start | undefined;
 }
 
 /** Checks the response to this member's own hello. */
 export function checkHelloResponse(options: HelloOptions, hello: Hello, expected: MemberId): HelloResponseCheck {
   if (hello.clusterId !== options.clusterId) return { why: hello.refused || "cluster ID mismatch" };
-  // Check this even after a refusal, because that is how a member learns that the cluster has continued without it.
+  // Check this even if the peer has rejected the handshake, because that is how a member learns of a --force-new-cluster.
   const otherIncarnation = checkIncarnation(options, hello);
   if (otherIncarnation !== "" || hello.memberId !== expected)
-    return { why: hello.refused || otherIncarnation || "another member answers there" };
+    return { why: hello.refused || otherIncarnation || "a different member responded at this address" };
   const rejection = checkVersionAndStart(options, hello);
   return { why: hello.refused || rejection, denied: rejection === OLD_COPY ? hello.start : undefined };
 }

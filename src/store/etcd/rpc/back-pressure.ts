@@ -11,7 +11,10 @@ export function readsKeyRange(op: RequestOp): boolean {
   return op.kind === "range" && op.rangeEnd.length > 0;
 }
 
-/** Runs a call. If its read turns out to be long, it waits in `queue`, and keeps its place until the response is encoded. */
+/**
+ * Runs a call. If the store finds that the read is large, it calls `admitLongRead`, which waits for a slot in `queue`.
+ * The slot is held until the response is encoded.
+ */
 export async function withBackPressure<T>(queue: ResponseQueue, context: CallContext, call: (context: CallContext) => Soon<T>): Promise<T> {
   let hasEntered = false;
   const admitLongRead = async (): Promise<void> => {
@@ -22,7 +25,7 @@ export async function withBackPressure<T>(queue: ResponseQueue, context: CallCon
   try {
     return await call({ ...context, admitLongRead });
   } finally {
-    // The connection counts the response at the end of this event loop iteration.
+    // Release the slot only after this event loop iteration, when the connection has accounted for the response's memory.
     if (hasEntered) setImmediate(() => queue.leave());
   }
 }

@@ -33,12 +33,12 @@ export const noPrivileged: AdmissionPlugin = {
     if (object === undefined || path === undefined) return;
     const spec = getNestedObject(object as JsonObject, path);
     const containers = CONTAINER_FIELDS.flatMap((list) =>
-      listOf(spec, list).map((item, i) => ({ one: item, at: `${path}.${list}[${i}]` })),
+      listOf(spec, list).map((container, i) => ({ container, fieldPath: `${path}.${list}[${i}]` })),
     );
     const errors = containers
-      .filter(({ one: item }) => getNestedObject(item, "securityContext")["privileged"] === true)
-      .map(({ at }) => forbiddenField(`${at}.securityContext.privileged`, "disallowed by cluster policy"));
-    const specAndContainers = [spec, ...containers.map(({ one: item }) => item)];
+      .filter(({ container }) => getNestedObject(container, "securityContext")["privileged"] === true)
+      .map(({ fieldPath }) => forbiddenField(`${fieldPath}.securityContext.privileged`, "disallowed by cluster policy"));
+    const specAndContainers = [spec, ...containers.map(({ container }) => container)];
     if (specAndContainers.some((item) => getNestedObject(item, "securityContext.windowsOptions")["hostProcess"] === true))
       errors.push(forbiddenField(path, "hostProcess containers are disallowed by cluster policy"));
     if (errors.length > 0) throw invalidObject({ group: row.group, kind: row.kind }, object.metadata.name ?? "", errors);

@@ -7,8 +7,7 @@ import { type ComparePort, compareAll } from "../upkeep/corruption.js";
 import { REPLICATED_LIMITS_VERSION, SUPPORTED_CLUSTER_VERSION } from "../versions.js";
 
 // Manages the settings that all members must share during a rolling upgrade: the cluster version, and the limits
-// (storage quota and minimum lease TTL). Both are replicated through the Raft log. A peer's `speaks` is the newest
-// protocol version that it supports.
+// (storage quota and minimum lease TTL). Both are replicated through the Raft log.
 
 /** Returns the limits that a member's own settings imply. A lease must outlive an election. */
 export const ownLimits = ({ quotaBytes, electionMs }: Pick<MemberConfig, "quotaBytes" | "electionMs">): ClusterLimits => ({
@@ -38,15 +37,19 @@ function listOtherMembers({ state, peers, id }: VersionPort): readonly OtherMemb
   const views = peers.views();
   return state.members.list().flatMap((member) => (member.id === id ? [] : [{ member, view: views.find((v) => v.id === member.id) }]));
 }
+/** Whether the peer is connected and supports the newest cluster version. `view.speaks` is the newest one that it supports. */
 const runsThisRelease = ({ view }: OtherMember): boolean => view?.up === true && view.speaks >= SUPPORTED_CLUSTER_VERSION;
 const computeClusterLimits = (member: VersionPort, others: readonly OtherMember[]): ClusterLimits =>
   strictestLimits([ownLimits(member.parts.config), ...others.flatMap(({ view }) => view?.limits ?? [])]);
 
-/** Replicates the limits. Apply never reads local settings: members exchange them when they connect, and the leader proposes the strictest. */
+/**
+ * Replicates the limits, because applying an entry must not depend on local settings. Members exchange their settings
+ * when they connect, and the leader proposes the strictest.
+ */
 export class LimitsReplicator {
   readonly #member: VersionPort & DecidePort;
   #isProposing = false;
-  /** The term and the links with which limits were last proposed. */
+  /** Identifies the term and the set of peer connections at the time of the last proposal. */
   #proposedWith = "";
   #lastCheckedQuotaBytes: number | undefined;
 
@@ -54,18 +57,18 @@ export class LimitsReplicator {
     this.#member = member;
   }
 
-  /** Called after an election (before any request can reach the new leader's log), when a link comes up, and periodically. */
+  /** Called after an election (before any request can reach the new leader's log), when a peer connects, and periodically. */
   check(): void {
     const member = this.#member;
     if (!member.isLeader || this.#isProposing) return;
     const { version, limits: effective } = member.state.members;
     const others = listOtherMembers(member);
     const allowsEarlierReleases = version < REPLICATED_LIMITS_VERSION;
-    // An earlier release skips the limits in an entry and applies with its flags, so nothing may change while one could be running.
+    // Older versions ignore replicated limits and use their own flags, so the limits must not change while one could be running.
     if (allowsEarlierReleases && !others.every(runsThisRelease)) return;
     const limits = computeClusterLimits(member, others);
     const links = `${member.status.term} ${others.map(({ view }) => view?.upSinceMs).join()}`;
-    // A member that has just been upgraded may have skipped the last such entry.
+    // A member that has just been upgraded may have ignored the last limits entry, so propose it again after every reconnection.
     const mayHaveMissed = allowsEarlierReleases && others.length > 0 && links !== this.#proposedWith;
     if (!mayHaveMissed && limits.quotaBytes === effective?.quotaBytes && limits.leaseTtlMinSeconds === effective.leaseTtlMinSeconds) return;
     this.#isProposing = true;
@@ -100,12 +103,16 @@ export class UpgradeRefused extends Error {
 
 const displayName = ({ name, peerUrls }: Member): string => name || peerUrls.join();
 
-/** Members that do not run this release, or are not connected to this member. */
+/** Returns the names of the members that run an older version or are not connected to this member. */
 export const upgradeBlockers = (member: VersionPort): readonly string[] =>
   listOtherMembers(member).flatMap((other) => (runsThisRelease(other) ? [] : [displayName(other.member)]));
 
-/** Raises the cluster's version to this release's, which locks out earlier releases. Resolves with false if it already has that version. */
+/**
+ * Raises the cluster version to the newest supported one, which locks out older binaries. Resolves with false if it is
+ * already that version.
+ */
 export async function finishUpgrade(member: VersionPort & ComparePort & ProposePort & ReadPort): Promise<boolean> {
+  // Wait for a linearizable read, so that the version is current.
   await member.readable({});
   if (member.state.members.version >= SUPPORTED_CLUSTER_VERSION) return false;
   const assertNoBlockers = (): void => {

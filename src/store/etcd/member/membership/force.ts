@@ -11,11 +11,11 @@ import type { StateStore } from "../state-store.js";
 import { appendIncarnation, type Lineage, writeLineage } from "./lineage.js";
 import { beginIncarnation } from "./new-incarnation.js";
 
-// Implements --force-new-cluster, which makes one surviving member a single-member cluster. Each use begins a new
-// incarnation (generation) of the cluster. The lineage is the list of incarnations, by which former members are
-// recognized and rejected.
+// Implements --force-new-cluster, which turns one surviving member into a single-member cluster. The cluster keeps its
+// ID, so each use is recorded as a new generation ("incarnation") in a history ("lineage"). Peer handshakes compare
+// that history to reject former members.
 
-/** This file exists in a member's directory from a start with --force-new-cluster until the first start without the flag. */
+/** This marker file is created when --force-new-cluster is applied, and removed at the first startup without the flag. */
 export const FORCED_FILE = "forced";
 
 /**
@@ -24,7 +24,10 @@ export const FORCED_FILE = "forced";
  */
 export const hasForceTakenEffect = async (disk: Disk): Promise<boolean> => (await disk.readFile(FORCED_FILE)) !== undefined;
 
-/** Records that force has taken effect. A start without the flag clears the record, because the next use is then deliberate. */
+/**
+ * Creates the marker file if the flag is set (`isAsked`), and removes it if it is not, so that a later use takes effect
+ * again. `hasActed` is true if the marker currently exists.
+ */
 export async function recordForce(
   disk: Disk,
   { isAsked, hasActed }: { readonly isAsked: boolean; readonly hasActed: boolean },
@@ -35,7 +38,7 @@ export async function recordForce(
   await disk.syncDirectory(".");
 }
 
-/** The open storage of the member that remains. `promise` is the file with its Raft term and vote. */
+/** The open storage of the surviving member. */
 export interface Survivor {
   readonly wal: Wal;
   readonly store: StateStore;
@@ -54,7 +57,7 @@ export interface ForcedStart {
 export async function forceNewCluster(parts: MemberParts, survivor: Survivor, plan: ResumePlan): Promise<ForcedStart> {
   const { host, config, walDirectory } = parts;
   const { wal, store, promise, state } = survivor;
-  // No repair will replace files that were set aside as damaged, so rename them to protect them from clean-up.
+  // Files that were quarantined as corrupt can no longer be restored from peers. Rename them, so that the clean-up does not delete them.
   for (const directory of [".", walDirectory]) {
     for (const path of await listSetAside(host.disk, directory)) await host.disk.rename(path, `${path}.kept-${host.clock.wallMs()}`);
     await host.disk.syncDirectory(directory);
@@ -65,6 +68,7 @@ export async function forceNewCluster(parts: MemberParts, survivor: Survivor, pl
   await writeLineage(host.disk, lineage);
   const source = { kind: "survivor", id: config.id, state, tail: plan.entries, promised: plan.hardState } as const;
   const { base, hardState } = await beginIncarnation(source, { backend: store, beginLog: (start, hard) => wal.reset(start, hard) });
+  // The member is now alone, so clear its records of lost entries, of peers and of their rejections.
   await promise.update({ floor: undefined, hasPeers: false, isRetired: false, wasEmptied: false, peers: new Map() });
   parts.onRule?.("forced");
   return { base, hardState, lineage };

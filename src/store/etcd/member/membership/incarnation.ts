@@ -23,9 +23,9 @@ export interface Successor {
 const wasSurvivor = (incarnations: Lineage, id: MemberId): boolean => incarnations.some(({ survivor }) => survivor === id);
 
 /**
- * `--force-new-cluster` keeps the cluster ID, but removes all members except one, the survivor. Each use begins a new incarnation, and the
- * lineage lists them. This class refuses peers of another incarnation. Any member but the survivor that a later incarnation lists must
- * have joined since, and copies the lineage from its first handshake.
+ * Rejects peers from the other side of a --force-new-cluster. That flag keeps the cluster ID but removes all members
+ * except one, the survivor. Each use begins a new generation of the cluster, called an incarnation, and the lineage is
+ * the list of incarnations. A member that joins afterwards copies the lineage from its first handshake.
  */
 export class Incarnation implements IncarnationPort {
   readonly #member: LineagePort;
@@ -56,16 +56,16 @@ export class Incarnation implements IncarnationPort {
   /** Returns the lineage for the handshake with member `id`. */
   describeTo(id: MemberId): LineageInit {
     const member = this.#member;
-    // Peers compute the incarnation's age from `wallMs`. Even after the clock was set back, that age must cover the time that this process has
-    // known it.
+    // Peers compute the incarnation's age from `wallMs`. If the clock was set back, report a later time, so that the
+    // age is at least as long as this process has known the incarnation.
     const earliestMs = Math.max(0, ...this.#lineage.map(({ beganWallMs }) => beganWallMs)) + member.nowMs() - this.#knownSinceMs;
     const wallMs = Math.floor(Math.max(member.parts.host.clock.wallMs(), earliestMs));
     return { incarnations: this.#lineage, wallMs, listsReceiver: this.#isListedMember(id) };
   }
 
   /**
-   * Accepts a peer only if it is in the same incarnation. A new member refuses the link until it has stored the lineage, and the next dial
-   * succeeds.
+   * Accepts a peer only if it is in the same incarnation. A new member rejects the connection until it has stored the
+   * lineage, and the next attempt succeeds.
    */
   admit(id: MemberId, peerLineage: StatedLineage | undefined): boolean {
     const newerIncarnations = incarnationsSince(peerLineage?.incarnations ?? [], this.#lineage);
@@ -75,7 +75,7 @@ export class Incarnation implements IncarnationPort {
     return false;
   }
 
-  /** Resolves when nothing is being written. */
+  /** Resolves when no write of the lineage is pending. */
   async idle(): Promise<void> {
     await this.#adoption;
   }
@@ -83,8 +83,9 @@ export class Incarnation implements IncarnationPort {
   #onNewerIncarnation(from: MemberId, { incarnations, listsReceiver, wallMs }: StatedLineage, newerIncarnations: Lineage): void {
     const member = this.#member;
     const [first] = newerIncarnations;
+    // If the newer incarnation lists this member although it was not the survivor, it must have joined since, and adopts the lineage.
     if (listsReceiver && !wasSurvivor(newerIncarnations, member.id)) this.#adoption ??= this.#adopt(incarnations).catch(this.#fatal);
-    // Only a member that is in its own member list can have been replaced. One without data may just be new to this peer.
+    // Otherwise this member's cluster has been replaced, unless the member has no data yet and is simply unknown to that peer.
     else if (first !== undefined && this.#isListedMember(member.id))
       this.#successor = { id: first.id, member: from, ageMs: Math.max(0, wallMs - first.beganWallMs), heardMs: member.nowMs() };
   }

@@ -3,18 +3,18 @@ import type { Disk, Host } from "../../../../lib/host/index.js";
 import { type Incarnation, StoredLineage } from "../../../../lib/wire/gen/trimast-promise.js";
 import { readChecksummedFile, writeChecksummedFile } from "../start/checksummed-file.js";
 
-// Each use of --force-new-cluster keeps the cluster ID but begins a new incarnation of the cluster, with a random ID.
-// The lineage lists these incarnations. Members compare lineages in their handshake, so that members from before the
-// force cannot rejoin by accident.
+// Stores the history of --force-new-cluster. Each use keeps the cluster ID but begins a new generation ("incarnation")
+// of the cluster, with a random ID. The lineage is the list of incarnations. Members compare lineages in their
+// handshake, so that removed members cannot rejoin by accident.
 
-/** The cluster's incarnations, oldest first. The list is empty if force was never used. */
+/** The cluster's incarnations, oldest first. The list is empty if --force-new-cluster was never used. */
 export type Lineage = readonly Incarnation[];
 
 /** The lineage is stored twice, outside the state and the log: a member that loses either must still know which cluster to repair from. */
 export const LINEAGE_FILES = ["lineage.1", "lineage.2"] as const;
 /**
- * The lineage is limited because every handshake carries it. An ancestor that has dropped out counts as unrelated, and
- * is still refused.
+ * The lineage is capped because every handshake carries it. A peer whose incarnation has been dropped from it is still
+ * rejected, as unrelated.
  */
 const INCARNATIONS_MAX = 16;
 

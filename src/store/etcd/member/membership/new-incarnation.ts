@@ -5,7 +5,7 @@ import { applySilently, type State } from "../applier.js";
 import { checkpointMeta } from "../snapshots/checkpoints.js";
 
 type IncarnationOrigin =
-  /** A forced start from a member's own directory. The cluster keeps its ID. */
+  /** --force-new-cluster on the member with this ID, which becomes the only member. The cluster keeps its ID. */
   | { readonly kind: "survivor"; readonly id: MemberId }
   /** A restore, import or recovery. The state lists new members under a new cluster ID, and existing alarms do not apply to them. */
   | { readonly kind: "restored" };

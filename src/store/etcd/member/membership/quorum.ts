@@ -9,7 +9,10 @@ import type { Times } from "../times.js";
 export interface Deadlock {
   /** Voters that do not respond. Starting them ends the deadlock. */
   readonly silent: readonly string[];
-  /** Voters that respond, but may lack entries or their state. If no voter is silent, only --force-new-cluster or a backup helps. */
+  /**
+   * Voters that respond, but may have lost log entries or their state. If all voters respond, only --force-new-cluster
+   * or a backup helps.
+   */
   readonly incomplete: readonly string[];
 }
 
@@ -28,8 +31,9 @@ export interface QuorumPort extends ClockPort, LeadershipPort, Pick<StatePort, "
 }
 
 /**
- * Tracks how long the cluster has had a quorum, which decides whether it yields to a forced or recovered copy of
- * itself. If there is no leader, it queries the voters and logs why. Nothing is persisted.
+ * Tracks how long the cluster has had a quorum. That decides whether it must stop if --force-new-cluster or a recovery
+ * creates a second cluster from it. While there is no leader, this class also queries the voters and logs the reason.
+ * Nothing is persisted.
  */
 export class QuorumWatch {
   readonly #member: QuorumPort;
@@ -92,7 +96,7 @@ export class QuorumWatch {
     );
     this.#nextDiagnosisMs = member.nowMs() + member.parts.config.electionMs;
     if (member.stopped || this.#hasLeader || leaderSeenAtMs !== this.#leaderSeenAtMs) return;
-    // A removed member is refused by its peers, so it does not report that it is waiting for them.
+    // Peers reject a removed member, so it would wrongly report them as unreachable.
     if (member.state.members.wasRemoved(member.id)) return;
     const silent = others.flatMap(({ name, answer: response }) => (response === undefined ? [name] : []));
     const incomplete = others.flatMap(({ name, answer: response }) => (response?.isRepairing ? [name] : []));
@@ -112,13 +116,13 @@ export class QuorumWatch {
     this.#member.parts.host.log.warn(`no leader can be elected: ${describeDeadlock(deadlock)}`, fields);
   }
 
-  /** A release before 0.5.0 responds with an error, so the fields have their default values. */
+  /** Versions before 0.5.0 respond with an error, which leaves the fields at their default values. */
   async #queryPeer(id: MemberId): Promise<Answer | undefined> {
     const response = await this.#member.peers.call(id, { kind: CallKind.QUORUM });
     return response === "unreachable" ? undefined : response;
   }
 
-  /** A member without a state has no member list, and knows only the peers that it dials. */
+  /** A member without an applied state has no member list, so its configured peers are used instead. */
   #otherVoters(): readonly MemberId[] {
     const { state, peers, id: self } = this.#member;
     const { voters } = state.members.raftMembership();

@@ -10,8 +10,8 @@ import { toClientError } from "../state-store.js";
 const LIMITS = { runningMax: 4, waitingMax: 10_000 } as const;
 
 /**
- * A read is restarted if its revision is compacted meanwhile, because etcd never refuses a read of the newest revision.
- * This limits the attempts.
+ * A read is restarted if its revision is compacted meanwhile, because in etcd a read of the newest revision never fails
+ * as compacted. This limits the attempts.
  */
 const ATTEMPTS_MAX = 3;
 
@@ -32,7 +32,10 @@ export class LongReads {
     this.#member = member;
   }
 
-  /** Reads at the revision that is current when the read is dequeued. That is within the call, so a linearizable read stays linearizable. */
+  /**
+   * Reads at the revision that is current when the read is dequeued. That moment lies between request and response, so
+   * linearizability is preserved.
+   */
   async run<T>(context: CallContext, startRead: (mvcc: Mvcc) => Steps<T>): Promise<WithHeader<T>> {
     if (context.admitLongRead !== undefined) await context.admitLongRead();
     this.#queue ??= new JobQueue(this.#member.parts.host.clock, LIMITS);

@@ -6,13 +6,13 @@ export interface RequireLeaderPort {
   readonly isLearner: boolean;
   /** True if no leader has been known for an election timeout. */
   readonly leaderless: boolean;
-  /** Calls `run` repeatedly while this member is unhealthy, so that clients should use another one. */
+  /** Calls `run` repeatedly while this member is cut off from its leader or lags behind it (`isLeftBehind`). */
   whileLeftBehind(run: () => void): void;
 }
 
-/** How the interceptor treats one API method. A method without a policy is unary, and a learner refuses it. */
+/** How the interceptor treats one API method. A method without a policy is unary, and is rejected on a learner. */
 export interface MethodPolicy {
-  /** `stream` returns no promise. `chunks` returns an async generator, which is ended while it waits for its next chunk. */
+  /** A `stream` method returns a stream object synchronously. A `chunks` method returns an async generator. */
   readonly shape?: "stream" | "chunks";
   readonly learner?: "serves" | "servesSerializable";
   /** The error for a call that is pending when the member becomes unhealthy. */
@@ -21,7 +21,7 @@ export interface MethodPolicy {
 
 type Method = (context: CallContext, first?: unknown, second?: unknown) => unknown;
 
-/** Marks a request as ended once the interceptor has failed it, even if its client stays connected. */
+/** Makes a request look cancelled once the interceptor has failed it, so that work on it stops even if the client stays connected. */
 class FailableCaller implements Caller {
   readonly #context: CallContext;
   #isFailed = false;
@@ -38,8 +38,9 @@ class FailableCaller implements Caller {
 }
 
 /**
- * The checks that etcd makes before every call (v3rpc/interceptor.go), in its order: a learner serves almost nothing, and with
- * `require-leader` a member that cannot serve refuses the call instead of letting it wait. `WatchStreams` ends open watch streams.
+ * Applies the checks that etcd makes before every call (v3rpc/interceptor.go), in the same order. A learner rejects
+ * almost all calls. With `require-leader`, a member that cannot serve fails the call instead of letting it wait. Open
+ * watch streams are closed separately, by `WatchStreams`.
  */
 export class RequireLeaderInterceptor {
   readonly #member: RequireLeaderPort;
@@ -70,14 +71,14 @@ export class RequireLeaderInterceptor {
     }
   }
 
-  /** Calls `end` once when the member becomes unhealthy, unless `stop` was called first. */
+  /** Calls `failCall` once when the member becomes unhealthy, unless `stop` was called first. */
   monitor(end: () => void): { stop(): void } {
     this.#pendingCalls.add(end);
     return { stop: () => this.#pendingCalls.delete(end) };
   }
 
   #wrapMethod(method: Method, policy: MethodPolicy): Method {
-    // A write may still be committed, so it must not get the error of a call that was refused.
+    // A pending write may still be committed, so the default error is a timeout, which does not imply that it was rejected.
     const { shape, endsWith = "timeoutConnectionLost" } = policy;
     const checked: Method = (context, first, second) => {
       this.#assertCanServe(policy, context, first);

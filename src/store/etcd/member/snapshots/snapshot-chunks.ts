@@ -3,7 +3,7 @@ import { MemberState } from "../../../../lib/wire/gen/trimast-command.js";
 import type { SnapshotChunkInit } from "../../../../lib/wire/gen/trimast-peer.js";
 import type { BackendSnapshot } from "../../../backend/types.js";
 
-// Splits a snapshot of the backend into the checksummed messages in which the leader sends it to a lagging follower.
+// Splits a backend snapshot into checksummed chunks, which the leader sends to a lagging follower.
 
 /**
  * Yields chunks of about `chunkBytes`. The first carries the snapshot's metadata, and the last carries the chained

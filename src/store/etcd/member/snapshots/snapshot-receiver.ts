@@ -10,7 +10,7 @@ import { ClusterMembers } from "../membership/membership.js";
 import type { OnRule } from "../rules.js";
 import { chainChecksum, computeChunkChecksum } from "./snapshot-chunks.js";
 
-/** A snapshot that arrived whole: `commit` makes it the store. */
+/** A snapshot that was received completely. `replacement.commit` makes it the member's state. */
 export interface ReceivedSnapshot {
   readonly meta: SnapshotMeta;
   readonly state: Bytes;
@@ -34,19 +34,20 @@ export interface ReceiverOptions {
   /** The backoff is shared with `Repair`, because a snapshot that is installed and then found damaged also counts as a failure. */
   readonly backoff: Backoff;
   readonly onRule: OnRule;
-  /** Resolves with false if the snapshot is not needed. */
+  /** Hands a complete snapshot to Raft. Resolves with false if it is no longer needed. */
   readonly offer: (snapshot: ReceivedSnapshot) => Promise<boolean>;
   readonly fatal: (error: unknown) => void;
 }
 
-/**
- * A snapshot is stored next to the old state until it is complete. It must leave the disk space that the log needs; a small one may use
- * half of it.
- */
+/** The disk space that must stay free for the WAL while a snapshot is stored next to the old state. Small snapshots require less. */
 const reserveFor = (snapshotBytes: number): number => Math.min(snapshotBytes, FREE_DISK_BYTES_MIN);
 const megabytes = (bytes: number): number => Math.ceil(bytes / 1e6);
 
-/** Takes chunks in, one at a time and in order; a stream that breaks off is continued while the sender keeps the same checkpoint. */
+/**
+ * Receives a snapshot from the leader, one chunk at a time and in order. An interrupted transfer can be resumed as long
+ * as the stream ID is the same. In a response, `taken` is the number of chunks accepted so far, and `refused` is the
+ * reason for aborting the transfer.
+ */
 export class SnapshotReceiver {
   readonly #options: ReceiverOptions;
   #current: Receiving | undefined;
@@ -73,7 +74,7 @@ export class SnapshotReceiver {
     await this.#queue;
   }
 
-  /** A replacement whose write failed cannot be continued: the next stream begins a new one. */
+  /** Aborts the transfer after an error. The partly written backend is discarded, so the next transfer starts from the beginning. */
   async #refuse({ stream, sequence }: SnapshotChunk, error: unknown): Promise<SnapshotAnswerInit> {
     if (error instanceof Bug) this.#options.fatal(error);
     this.#options.log.warn("cannot receive a snapshot", { why: String(error) });
@@ -111,6 +112,7 @@ export class SnapshotReceiver {
     return chunk.last ? this.#finish(current, chunk) : { stream, taken: current.expected };
   }
 
+  /** Returns the reason for rejecting a snapshot if earlier failures require a delay. */
   #whyPaused(): string | undefined {
     const { backoff, onRule } = this.#options;
     if (backoff.remainingMs === 0) return undefined;
@@ -118,6 +120,7 @@ export class SnapshotReceiver {
     return `the last snapshots could not be stored: check this member's disk. It tries again in ${Math.ceil(backoff.remainingMs / 1_000)} s`;
   }
 
+  /** Returns the reason for rejecting a snapshot that would not fit on the disk. */
   async #whyNoRoom(sizeBytes: number): Promise<string | undefined> {
     const { log, onRule } = this.#options;
     const missing = sizeBytes + reserveFor(sizeBytes) - (await this.#freeBytes());
@@ -138,7 +141,7 @@ export class SnapshotReceiver {
   async #checkRoom({ bytes }: Receiving): Promise<void> {
     const free = await this.#freeBytes();
     if (free >= reserveFor(bytes)) return;
-    throw new Error(`the disk has ${free} bytes left after ${bytes} of the snapshot: free as much space as the store takes`);
+    throw new Error(`the disk has ${free} bytes left after ${bytes} of the snapshot: free at least the size of the store`);
   }
 
   async #begin(chunk: SnapshotChunk): Promise<void> {
@@ -159,7 +162,7 @@ export class SnapshotReceiver {
     }
     const taken = await this.#options.offer({ meta, state, replacement });
     if (!taken) await replacement.abandon();
-    // Not wanted any more is as good as received: the log caught up by itself.
+    // Report success even if the snapshot was not installed: in that case the log has caught up in the meantime.
     return { stream, taken: current.expected, done: true };
   }
 }

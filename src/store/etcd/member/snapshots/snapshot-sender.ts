@@ -48,7 +48,7 @@ export class SnapshotSender {
     return this.#transfers.size;
   }
 
-  /** True while a snapshot is on its way to the member, and for a while after it has refused one. */
+  /** True while a snapshot is being sent to the member, and during the backoff after it has rejected one. */
   isPaused(to: MemberId): boolean {
     return this.#transfers.has(to) || (this.#backoffs.get(to)?.remainingMs ?? 0) > 0;
   }
@@ -197,13 +197,13 @@ class Transfer {
     const stream = this.#newStream();
     this.#echoes.add(stream);
     if (!peers.sendSnapshotChunk(this.#to, { stream, sequence: 1 })) this.#failure ??= this.#linkFailureReason(now);
-    // Also ping the receiver: the echo queues behind a snapshot installation, but a call does not.
+    // Also ping the receiver. The echo has to wait while a snapshot is being installed, but a ping is answered immediately.
     void peers.call(this.#to, { kind: CallKind.NONE }).then((answer) => {
       if (answer !== "unreachable") this.#lastPingResponseMs = clock.monotonicMs();
     });
   }
 
-  /** If the link stays down, the receiver's process has ended, and the chunks that it had received are lost. */
+  /** If the connection stays down, the receiver has probably exited and lost the chunks that it had received. */
   #linkFailureReason(now: number): string | undefined {
     return now - Math.max(this.#lastPingResponseMs, this.#lastProgressMs) > deriveTimeouts(this.#options.config).answerMs
       ? "the link is down"

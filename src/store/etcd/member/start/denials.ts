@@ -22,7 +22,7 @@ export interface DenialsParts {
   readonly promise: PromiseFile;
   /** True if this process created the member's log. */
   readonly isBirth: boolean;
-  /** Closes all links, and stops the loop. */
+  /** Closes all peer connections, and stops the Raft loop. */
   readonly halt: () => void;
 }
 
@@ -31,15 +31,15 @@ const FIRST_REVISION = 1;
 const TRACKED_PEERS_MAX = 16;
 
 /**
- * Handles a denial: a peer rejects this member's handshake, because it has recorded another start of the same member.
- * That usually means that the data directory was emptied or replaced by an old copy, so the member may have forgotten
- * Raft votes and must stop. The outcome is stored in the promise record, the file with the member's term, vote and
- * start history.
+ * Handles a peer's rejection of this member's handshake. Every boot of a member has a counter and a random nonce, which
+ * peers record. If a peer's record conflicts with this boot, the data directory was probably wiped or replaced by an
+ * old copy. The member may then have forgotten Raft votes, and must stop. The outcome is persisted next to the term and
+ * vote.
  */
 export class Denials {
   readonly #member: DenialsPort;
   readonly #deps: DenialsParts;
-  /** When each member from another bootstrap last refused this one. */
+  /** When each peer from another bootstrap last rejected this member. */
   readonly #deniedAtMs = new Map<MemberId, number>();
 
   constructor(member: DenialsPort, parts: DenialsParts) {
@@ -47,16 +47,17 @@ export class Denials {
     this.#deps = parts;
   }
 
-  /** The members that currently refuse this one and come from another bootstrap with the same cluster ID. */
+  /** The peers that currently reject this member and come from another bootstrap with the same cluster ID. */
   get peersFromOtherBootstrap(): readonly MemberId[] {
     const sinceMs = this.#member.nowMs() - this.#member.times.answerMs;
     return [...this.#deniedAtMs].flatMap(([id, heardMs]) => (heardMs >= sinceMs ? [id] : []));
   }
 
-  /** True if this member has acknowledged no client's write. After a restart, an entry that is not applied yet may be one. */
+  /** True if this member has certainly never acknowledged a client write. After a restart, any unapplied entry could be one. */
   get holdsNothing(): boolean {
     const { state, raft, hasState, parts } = this.#member;
     const { lastIndex } = raft.status();
+    // A floor means that the log may have lost entries, which could have been client writes.
     if (raft.floor() !== undefined) return false;
     if (!hasState) return lastIndex === 0;
     if (!this.#deps.isBirth && lastIndex > state.appliedIndex) return false;
@@ -88,11 +89,16 @@ export class Denials {
     const why = `member ${hexId(from)} has seen a later start of this directory`;
     const error = isEmptied ? createEmptiedDirectoryError(parts.config) : new CannotRecover("oldCopy", why, parts.config);
     halt();
+    // `isRetired` prevents all later startups. `isStartDenied` makes the next boot reuse this counter and nonce, so
+    // that it is rejected again.
     const stored = decision.isFinal ? { isRetired: true, wasEmptied: isEmptied } : { isStartDenied: true };
     promise.update(stored).then(() => parts.fatal(error), parts.fatal);
   }
 
-  /** Once every peer accepts this start, the next start must increment the count again. Otherwise a copy of the directory could pass for it. */
+  /**
+   * Once every peer has accepted this boot, the next one must increment the counter again. Otherwise a copy of the
+   * directory would go undetected.
+   */
   linkCameUp(): void {
     if (this.#deps.promise.record.isStartDenied && this.#member.peers.views().every(({ up }) => up)) this.#recordDenial(false);
   }

@@ -2,7 +2,7 @@ import type { Disk } from "../../../../lib/host/index.js";
 import { ClusterMembers } from "../membership/membership.js";
 import { readChecksummedFile, writeChecksummedFile } from "./checksummed-file.js";
 
-// Stores the cluster's initial members ("founders") in a file next to the log. A replay of the log from its first entry starts from that
+// Stores the cluster's initial members in a file next to the WAL. Replaying the log from its first entry needs that
 // membership, and the flags cannot supply it because they may have changed.
 
 const foundersPath = (walDirectory: string): string => `${walDirectory}/founders`;

@@ -7,8 +7,7 @@ import type { ClusterMembers } from "../membership/membership.js";
 import type { MemberParts } from "../options.js";
 import type { StateStore } from "../state-store.js";
 
-// Builds a member's in-memory state (the MVCC index, users and roles) from its backend, at a start and after a snapshot
-// is installed.
+// Builds a member's in-memory state (the MVCC index, users and roles) from its backend, at startup and after a snapshot is installed.
 
 /** etcd allows a watch response to exceed the request size limit by this much before it is fragmented. */
 const GRPC_OVERHEAD_BYTES = 512 * 1024;
@@ -32,7 +31,7 @@ export interface LoadSource {
   readonly at: LogPosition;
 }
 
-/** Reads the whole stored state, which verifies it. Throws BackendDamaged or StoreContradiction. */
+/** Reads the whole stored state, which also verifies its checksums. Throws BackendDamaged or StoreContradiction if it is corrupt. */
 export async function loadState(parts: LoadParts, { store, hooks, members, at }: LoadSource): Promise<State> {
   const mvcc = await loadMvcc(parts, store, store.recordSpace(), hooks);
   if (members.limits !== undefined) mvcc.setLimits(members.limits);
@@ -43,7 +42,7 @@ async function loadMvcc(parts: LoadParts, backend: Backend, space: Space, hooks:
   const { requestBytesMax, txnOpsMax } = parts.config;
   const loader = parts.beginLoad({
     space,
-    // Limits that decide the outcome of an entry come from the replicated state alone.
+    // These limits affect how entries are applied, so they must not come from local flags. `loadState` sets the replicated values.
     quotaBytes: 0,
     minLeaseTtlSeconds: 0,
     fragmentBytesMax: requestBytesMax + GRPC_OVERHEAD_BYTES,

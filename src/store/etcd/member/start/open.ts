@@ -4,21 +4,20 @@ import type { Entry, Floor, HardState, LogPosition } from "../../../raft/types.j
 import type { SalvagedWal, WalPosition, WalRun } from "../../../wal/types.js";
 import type { PromiseRecord } from "./promise.js";
 
-// Pure functions that plan a member's start from what is on its disk: survey.ts collects these findings, and startup.ts executes the plan.
-// The findings cover the write-ahead log, the stored state, and the promise record, a file with the term, the vote and the log's last
-// known end. A "run" is an unbroken sequence of entries in the log. A "floor" is the position up to which the member may have lost entries
-// that it acknowledged. The lineage lists the uses of --force-new-cluster, each of which begins a new incarnation of the cluster.
+// Pure functions that plan a member's startup from the contents of its disk: the WAL, the applied state, and the hard
+// state record. That record is a separate file with the term, the vote and the WAL's last known end, so that a
+// truncated WAL can be detected.
 
 /**
- * A cluster is bootstrapped as if from a snapshot at index 1 that holds its members. A member that joins later lacks that snapshot, so the
- * leader sends it one, which carries the members.
+ * A cluster is bootstrapped as if from a snapshot at index 1 that contains its members. A member that joins later does
+ * not have that snapshot, so it gets the membership in a snapshot from the leader.
  */
 export const BOOTSTRAP_SNAPSHOT: LogPosition = { index: index(1), term: term(1) };
 export const EMPTY_LOG_POSITION: LogPosition = { index: index(0), term: term(0) };
 
 export type FoundLog =
   | { readonly kind: "absent" }
-  /** A sound log is a single run from its start to its end. */
+  /** An intact WAL is one contiguous run of entries. A damaged one may consist of several runs. */
   | ({ readonly kind: "sound"; readonly isTailInDoubt: boolean } & SalvagedWal)
   | ({ readonly kind: "damaged"; readonly why: string } & SalvagedWal);
 
@@ -34,21 +33,21 @@ export interface Findings {
   readonly state: FoundState;
   /** The source of the cluster's initial members. "configured" means that the configured members' IDs yield the cluster's ID. */
   readonly founders: "stored" | "configured" | "unknown";
-  /** If a release before 0.4.0 began a rebuild, this is the index that its marker waits for. */
+  /** If a version before 0.4.0 left a rebuild unfinished, this is the index that the rebuild had to reach. */
   readonly oldRebuild: Index | undefined;
   readonly hasConfiguredPeers: boolean;
-  /** Both copies of the cluster's lineage are damaged. */
+  /** Both copies of the lineage, the history of --force-new-cluster, are damaged. */
   readonly isLineageDamaged?: boolean;
-  /** The operator has declared the other members lost. */
+  /** True if --force-new-cluster applies to this startup. */
   readonly isForced: boolean;
 }
 
 export type Refusal =
   /** Term and vote are unknown, so this member could vote twice in one term. */
   | "votesUnknown"
-  /** A peer has seen a later start of this directory. */
+  /** The directory is a stale copy: a peer has seen this member run with newer data. */
   | "oldCopy"
-  /** The cluster was forced at some point, and this member cannot determine which incarnation it belongs to. */
+  /** --force-new-cluster was used at some point, and this member cannot determine which generation of the cluster it belongs to. */
   | "lineageUnknown"
   /** The log is missing but may come back, for example if its disk is not mounted yet. */
   | "logAbsent"
@@ -68,9 +67,10 @@ export interface ResumePlan {
   /** The entries after `base`. */
   readonly entries: readonly Entry[];
   readonly hardState: HardState;
+  /** Set if the member may have lost acknowledged entries: the log position that it must regain before it votes normally. */
   readonly floor: Floor | undefined;
   readonly hasPeers: boolean;
-  /** Why the stored state is set aside; undefined if it is not. */
+  /** Describes the damage to the stored state, if there is any. */
   readonly stateDamage: string | undefined;
   /** Describes the damage to the log, if there is any. */
   readonly logDamage: string | undefined;
@@ -155,7 +155,8 @@ interface LogEnd {
 function determineLogEnd(findings: Findings, base: LogPosition): LogEnd {
   const { log } = findings;
   const record = readableRecord(findings);
-  // An earlier release does not maintain the record: if the log or the state has moved on, the clean end is not the last one.
+  // `cleanEnd` is the last entry at a clean shutdown. Older versions do not update it, so ignore it if the log or the
+  // state has advanced since.
   const hasMovedOn =
     (log.kind !== "absent" && log.position.batch > (record?.position.batch ?? 0)) || base.index > (record?.cleanEnd?.index ?? 0);
   const cleanEnd = hasMovedOn ? undefined : record?.cleanEnd;
@@ -194,7 +195,7 @@ function entriesAfter(run: WalRun, base: LogPosition): readonly Entry[] | undefi
   return isSamePosition(run.entries[lastEntry], base) ? run.entries.slice(lastEntry + 1) : undefined;
 }
 
-/** The newest run that continues `base`. Every run is a log that this member once had. */
+/** Returns the newest run of entries that continues from `base`. Every run is a valid log that this member once had. */
 function findUsableRun({ log }: Findings, base: LogPosition, end: LogEnd): Pick<WalRun, "entries" | "hardState"> | undefined {
   if (log.kind === "absent") return undefined;
   for (const run of log.runs.toReversed()) {
@@ -222,18 +223,20 @@ function areVotesKnown(findings: Findings, base: LogPosition, end: LogEnd): bool
   const record = readableRecord(findings);
   const { log } = findings;
   if (end.isIntact || (record !== undefined && record.term >= base.term)) return true;
-  // An earlier release wrote last, so the log is the only evidence. A crash during a snapshot installation leaves it older than the state.
+  // The record is missing or stale because an older version ran last, so only the WAL has the votes. It must not be
+  // older than the state, as it can be after a crash during a snapshot installation.
   return log.kind === "sound" && log.runs.every((run) => run.hardState.term >= base.term);
 }
 
 interface FloorFacts {
   readonly end: LogEnd;
-  /** The last entry that this start keeps. */
+  /** The last entry that is kept. */
   readonly last: LogPosition;
   readonly hardState: HardState;
   readonly hasPeers: boolean;
 }
 
+/** Returns the highest log position that the member may have acknowledged but no longer has, or undefined if nothing is lost. */
 function computeFloor(findings: Findings, { end, last, hardState, hasPeers }: FloorFacts): Floor | undefined {
   const unknown = { term: hardState.term, index: UNKNOWN_INDEX };
   const isRebuilding = hasPeers && (findings.oldRebuild ?? 0) > hardState.commit;

@@ -5,23 +5,24 @@ import type { Floor, LogPosition } from "../../../raft/types.js";
 import type { WalIdentity, WalPosition } from "../../../wal/types.js";
 import type { RecordedStart } from "../../decision/index.js";
 
-// Stores the "promise record": a member's Raft term and vote, how far its log has reached, and the history of its
-// starts. Each start has a count and a random nonce, which peers remember so that they can detect an emptied or copied
-// directory. The record is kept in two identical files outside the log.
+// Persists a member's Raft term and vote, how far its WAL has reached, and its boot history. Each boot has a counter
+// and a random nonce, which peers remember so that they can detect a wiped or copied data directory. The record is kept
+// in two identical files outside the WAL.
 
 /** The facts that a member must not forget. They are stored outside the log, so that a truncated log can be detected. */
 export interface PromiseRecord {
   readonly identity: WalIdentity;
   readonly term: Term;
   readonly vote: MemberId;
+  /** The number of times that the member has booted from this directory. */
   readonly starts: number;
-  /** The nonces of the most recent starts, newest first. */
+  /** The nonces of the most recent boots, newest first. */
   readonly nonces: readonly number[];
-  /** True if every start of this directory has kept the upper half (the tag) of its first nonce. */
+  /** True if all nonces so far have the same upper 16 bits, which then identify the directory. */
   readonly hasOneTag?: boolean;
   /** The log's files have reached at least this far. */
   readonly position: WalPosition;
-  /** The log's last entry. It is set only between a clean stop and the next start. */
+  /** The log's last entry. It is set only between a clean shutdown and the next boot. */
   readonly cleanEnd: LogPosition | undefined;
   /** Set if entries were lost. The log must reach this position before the member votes normally again. */
   readonly floor: Floor | undefined;
@@ -29,15 +30,15 @@ export interface PromiseRecord {
   readonly installing: LogPosition | undefined;
   /** True if the cluster has other voters, from which a lost state can be fetched. */
   readonly hasPeers: boolean;
-  /** True if a peer has seen a later start. This directory is then an old copy, and may have forgotten votes. */
+  /** True if a peer has seen a later boot. This directory is then a stale copy that may have forgotten votes, and must not be used. */
   readonly isRetired: boolean;
-  /** True if the directory was retired before it held any data, because it was created in place of another one. */
+  /** Set with `isRetired` if the directory had no data yet, which means that the original one was wiped. */
   readonly wasEmptied?: boolean;
-  /** True if a peer has refused the last start. The next start then repeats its number and nonce. */
+  /** True if a peer has rejected the last boot. The next boot then reuses its counter and nonce. */
   readonly isStartDenied?: boolean;
   /** True if this member raised the NOSPACE alarm for its own disk, and is therefore responsible for clearing it. */
   readonly raisedNoSpace: boolean;
-  /** The latest known start of each peer. */
+  /** The latest known boot of each peer. */
   readonly peers: ReadonlyMap<MemberId, RecordedStart>;
 }
 
@@ -46,7 +47,7 @@ export const PROMISE_FILES = ["promise.1", "promise.2"] as const;
 const FILE_BYTES = 512;
 const CRC_BYTES = 4;
 const HEAD_BYTES = 6;
-/** This many peer starts and nonces fit in the sector with the other fields. */
+/** This many peer boots and nonces fit in the sector with the other fields. */
 export const PEER_STARTS_MAX = 10;
 export const NONCES_MAX = 16;
 
@@ -97,9 +98,9 @@ function decode(stored: Bytes): RecordCopy | "damaged" {
   return { record, writeCount: message.writeCount };
 }
 
-/** The result of reading both copies at a start. */
+/** The result of reading both copies at startup. */
 export interface StoredCopies {
-  /** The record is "absent" in a new or restored directory, and in one from a release before 0.4.0. */
+  /** The record is "absent" in a new or restored directory, and in one that was written by a version before 0.4.0. */
   readonly record: PromiseRecord | "absent" | "damaged";
   readonly writeCount: number;
   /** Files that are missing or damaged. */
@@ -121,6 +122,7 @@ async function readCopy(disk: Disk, path: string): Promise<RecordCopy | "absent"
     return bytes === undefined ? "absent" : decode(bytes);
   };
   const first = await read();
+  // Read again after a checksum failure, which may be a transient memory or bus error.
   return first === "damaged" ? read() : first;
 }
 
@@ -172,7 +174,7 @@ export class PromiseFile {
       return;
     }
     this.#files = await Promise.all(PROMISE_FILES.map((path) => this.#openAndWrite(path, bytes)));
-    // The process that made the files may have been killed before their names were durable.
+    // The process that created the files may have been killed before it synced the directory.
     if (this.#invalidFiles.length === 0) await this.#disk.syncDirectory(".");
   }
 

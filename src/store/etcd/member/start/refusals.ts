@@ -3,10 +3,10 @@ import { StartRefused } from "../../decision/index.js";
 import type { MemberConfig } from "../options.js";
 import type { Refusal } from "./open.js";
 
-// The errors with which a member refuses to start on a damaged or foreign data directory, and the advice that they give
-// the operator. `Refusal` in open.ts explains each reason.
+// The errors for a member that cannot start because its data directory is damaged or belongs to another member. Each
+// includes advice for the operator.
 
-/** The settings from which the advice in an error message is built. */
+/** The settings that the advice is built from. `rejoinFix` and `forceFix` replace the default etcdctl instructions. */
 export type Advised = Pick<MemberConfig, "id" | "name" | "advertisePeerUrls" | "rejoinFix" | "forceFix">;
 
 /** Thrown if the data directory belongs to another member or cluster. The message names its owner and says what to do. */
@@ -14,7 +14,7 @@ export class WrongDirectory extends Error {
   override readonly name = "WrongDirectory";
 }
 
-/** Programs written for release 0.4.0 know only four refusals, so each newer one is reported as the closest of those. */
+/** Programs written for version 0.4.0 handle only four reason codes, so each newer one is mapped to the closest of those. */
 const PUBLISHED = {
   votesUnknown: "votesUnknown",
   lineageUnknown: "votesUnknown",

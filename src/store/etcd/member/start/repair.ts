@@ -28,7 +28,7 @@ const ALL_KEYS = { from: "", to: "\u0100" };
 /** Repairs a running member by discarding its damaged state and fetching a new one. Damaged files are removed once the new ones are verified. */
 export class Repair {
   readonly #deps: RepairParts;
-  /** The commit index at the start. A replay must reach it before it counts as a replacement for the damaged state. */
+  /** The commit index at startup. A replayed state must reach it before it can replace the damaged one. */
   readonly #commitAtStart: number;
   #mayHaveDamagedFiles = true;
   #isCleaning = false;
@@ -38,7 +38,7 @@ export class Repair {
     this.#commitAtStart = parts.raft.status().commit;
   }
 
-  /** Handles every error of the stored state. Damage is repaired if another member exists; anything else ends the process. */
+  /** Handles every error from the stored state. Corruption is repaired if there are other members. Any other error is fatal. */
   handleStateError(error: unknown): void {
     const { parts, store, promise, loop, counters, backoff, stateLost, fatal } = this.#deps;
     if (!isDamage(error)) return fatal(error);
@@ -52,13 +52,11 @@ export class Repair {
     this.#mayHaveDamagedFiles = true;
     store.markDamaged();
     loop.enqueue({ kind: "stateLost" });
-    // Defer the call, because the read that failed may be a watcher's.
+    // Defer the call, which closes all watches, because the failed read may have come from one of them.
     parts.host.clock.soon(() => stateLost(new EtcdError("unhealthy")));
   }
 
-  /**
-   * Removes the damaged files that were renamed ("set aside"), once the repair is complete. It is called periodically.
-   */
+  /** Removes the quarantined copies of the damaged files once the repair is complete. It is called periodically. */
   async cleanUp(): Promise<void> {
     if (!this.#mayHaveDamagedFiles || this.#isCleaning || !this.#isFullyRepaired()) return;
     const { host, walDirectory } = this.#deps.parts;
@@ -91,7 +89,7 @@ export class Repair {
     }
   }
 
-  /** True if the new state is on disk and the log lacks no acknowledged entries, which Raft would report as a `floor`. */
+  /** True if the new state is on disk and the log has regained all acknowledged entries. Until it has, `raft.floor()` is defined. */
   #isFullyRepaired(): boolean {
     const { store, raft, loop } = this.#deps;
     const isDurable = (store.checkpointed?.appliedIndex ?? -1) >= this.#commitAtStart;

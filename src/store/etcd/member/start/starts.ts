@@ -7,9 +7,9 @@ import { PEER_STARTS_MAX, type PromiseFile } from "./promise.js";
 import { hasOtherVoters } from "./survey.js";
 
 /**
- * Records the latest start of each peer. A start of a data directory has a count and a random nonce, which the peer
- * sends in its handshake; one that contradicts the record reveals an emptied directory or an old copy. The records are
- * kept in the promise file, next to the Raft term and vote, together with whether the cluster has other voters.
+ * Records the latest boot of each peer, to detect a peer whose data directory was wiped or replaced by an old copy. A
+ * boot (`Start` in the protocol) is a counter and a random nonce, which the peer sends in its handshake. The records
+ * are persisted next to the Raft term and vote.
  */
 export class PeerStarts implements StartsPort {
   readonly #promise: PromiseFile;
@@ -20,18 +20,19 @@ export class PeerStarts implements StartsPort {
     this.#fatal = fatal;
   }
 
+  /** This member's current boot, as it is sent to peers. */
   get own(): Start {
     const { starts, nonces, hasOneTag = false } = this.#promise.record;
     return { count: starts, nonce: nonces[0] ?? 0, earlierNonces: nonces.slice(1), hasOneTag };
   }
 
-  /** Returns the tag of the peer's recorded start: the part of the nonce that identifies its directory. */
+  /** Returns the part of the peer's recorded nonce that identifies its data directory. */
   seenTag(id: MemberId): number | undefined {
     const seen = this.#promise.record.peers.get(id);
     return seen && directoryTag(seen.nonce);
   }
 
-  /** False if `start` contradicts the recorded start of this peer. If the recorded one is too old to be listed, the peer is trusted. */
+  /** False if `boot` contradicts the peer's recorded boot. If the recorded one is too old to compare, the peer is trusted. */
   isCurrent(id: MemberId, start: Start): boolean {
     return compareWithRecordedStart(this.#promise.record.peers.get(id), start) !== "contradicts";
   }
@@ -44,6 +45,7 @@ export class PeerStarts implements StartsPort {
     this.#promise.update({ peers: new Map(peers).set(id, { count, nonce }) }).catch(this.#fatal);
   }
 
+  /** Forgets removed peers, and records whether the cluster has other voters. */
   membersChanged(members: ClusterMembers, self: MemberId): void {
     const { record } = this.#promise;
     const hasPeers = hasOtherVoters(members, self);

@@ -22,9 +22,7 @@ import { NONCES_MAX, PromiseFile, type PromiseRecord } from "./promise.js";
 import { CannotRecover } from "./refusals.js";
 import { hasOtherVoters, legacyRebuildMarkerPath, type Survey, surveyMember } from "./survey.js";
 
-// Opens a member's storage and creates its Raft instance. The "promise" is the file with the term, the vote and the
-// start history. A "floor" is the log position up to which the member may have lost acknowledged entries. The lineage
-// lists the uses of --force-new-cluster.
+// Opens a member's storage, repairs it if necessary, and creates its Raft instance.
 
 export interface OpenedStorage {
   readonly store: StateStore;
@@ -34,14 +32,15 @@ export interface OpenedStorage {
   readonly state: State;
   readonly hardState: HardState;
   readonly hooks: StateHooks;
+  /** The history of --force-new-cluster. */
   readonly lineage: Lineage;
-  /** True if this start created the log. */
+  /** True if the WAL was created just now. */
   readonly isBirth: boolean;
 }
 
 type Started = Omit<OpenedStorage, "isBirth">;
 
-/** Reads the data directory, plans the start (open.ts), and executes the plan. A refused or interrupted start can be repeated. */
+/** Scans the data directory, plans the startup, and executes the plan. It is safe to call again after a failure or a crash. */
 export async function openStorage(parts: MemberParts): Promise<OpenedStorage> {
   const hooks: StateHooks = { onQuotaExceeded: () => {} };
   const deferred: { startup?: Startup } = {};
@@ -60,7 +59,7 @@ export async function openStorage(parts: MemberParts): Promise<OpenedStorage> {
   }
 }
 
-/** This also runs at a first start, because the flag may have been copied into the systemd unit of a joining member. */
+/** This also runs at the first startup, because the flag may have been copied into the systemd unit of a joining member. */
 async function recordForceFlag({ host, config, onRule }: MemberParts, { hasForceActed }: Survey): Promise<void> {
   await recordForce(host.disk, { isAsked: config.forceNewCluster, hasActed: hasForceActed });
   if (!config.forceNewCluster || !hasForceActed) return;
@@ -93,7 +92,7 @@ class Startup {
     return this.#promise.update({ position });
   }
 
-  /** Ignores errors while closing, so that the error that ended the start is the one reported. */
+  /** Ignores errors while closing, so that they do not hide the original error. */
   async closeAfterFailure(): Promise<void> {
     await Promise.allSettled([this.#wal?.close(), this.#store.close(), this.#promise.close()]);
   }
@@ -108,7 +107,7 @@ class Startup {
     if (isFounder) members.clusterVersion = SUPPORTED_CLUSTER_VERSION;
     await host.disk.makeDirectory(walDirectory);
     if (isFounder) await writeFounders(host.disk, walDirectory, members);
-    // Create the log before the record, because a record without a log counts as data loss.
+    // Create the WAL before the hard state record, because a record without a WAL counts as data loss.
     const wal = await createWal({ ...this.#walOptions(), identity: this.#promise.record.identity, start, hardState });
     this.#wal = wal;
     if (!isFounder) this.#store.setCondition("lost");
@@ -121,12 +120,13 @@ class Startup {
     const { host, config, walDirectory } = this.#parts;
     const survey = this.#survey;
     check(survey !== undefined, "a start must run only once");
-    // The log's callback keeps this object alive, and must not keep the entries that were read.
+    // Release the scan and its entries, because the WAL's callback keeps this object alive.
     this.#survey = undefined;
     const { hardState, floor, hasPeers, base, entries } = plan;
     reportDamage(this.#parts, plan, survey.findings);
     if (survey.lineage.needsRewrite) await writeLineage(host.disk, this.#lineage);
-    // Store the floor first, because the repair erases the evidence of the loss.
+    // `floor` is the position up to which acknowledged entries may have been lost. Persist it first, because the repair
+    // erases the evidence.
     if (floor !== undefined) await this.#promise.update({ term: hardState.term, vote: hardState.vote, floor, hasPeers });
     if (survey.findings.oldRebuild !== undefined) await removeScratch(host.disk, legacyRebuildMarkerPath(walDirectory));
     const wal = await this.#repairLog(plan, survey);
@@ -190,7 +190,10 @@ class Startup {
     return loadState(this.#parts, { store: this.#store, hooks: this.#hooks, members, at });
   }
 
-  /** Earlier releases took the limits from flags and did not store them. They are adopted once, and stored before any entry is applied with them. */
+  /**
+   * Older versions took the limits from flags and did not store them. They are adopted once, and stored before any
+   * entry is applied with them.
+   */
   async #adoptLimitsFromFlags(state: State): Promise<State> {
     const { members, mvcc } = state;
     if (members.limits !== undefined || members.clusterVersion >= REPLICATED_LIMITS_VERSION) return state;
@@ -203,7 +206,9 @@ class Startup {
   #recordStart(wal: Wal, { term, vote }: HardState, more: Partial<PromiseRecord>): Promise<void> {
     const { record } = this.#promise;
     const nonces = [nextNonce(record.nonces[0], this.#parts.host.random.uint32()), ...record.nonces].slice(0, NONCES_MAX);
-    // A denied start is not counted. Otherwise a restart loop would go past the starts that peers can compare, and they would accept it.
+    // Peers compare the boot counter and recent nonces to detect a stale directory. After a rejection, do not advance
+    // them: a restart loop would otherwise push the conflicting nonce out of the history, and peers would accept the
+    // member.
     const start = record.isStartDenied ? { isStartDenied: false } : { starts: record.starts + 1, nonces };
     return this.#promise.update({ term, vote, ...start, position: wal.position(), cleanEnd: undefined, ...more });
   }
@@ -234,7 +239,7 @@ class Startup {
   }
 }
 
-/** Creates the record for a directory that has none: a new or restored one, or one from an earlier release. */
+/** Creates the record for a directory that has none: a new or restored one, or one from an older version. */
 function createFirstRecord({ config }: MemberParts, { findings: { log } }: Survey): PromiseRecord {
   return {
     identity: { clusterId: config.clusterId, memberId: config.id },
@@ -266,7 +271,7 @@ function reportDamage({ host: { log }, onRule }: MemberParts, plan: ResumePlan, 
   if (floor === undefined) log.warn("repairing the log; no entry is lost", fields);
   else if (isForced) log.error("continuing without entries that may have been acknowledged", fields);
   else if (floor.isProven)
-    log.error("entries are missing from the log: this member does not vouch for a leader until it has caught up", fields);
+    log.error("entries are missing from the log: this member votes with restrictions until it has caught up", fields);
   else log.warn("entries may be missing from the log, as after a power cut", fields);
 }
 

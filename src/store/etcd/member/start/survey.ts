@@ -15,9 +15,9 @@ import type { Findings, FoundLog, FoundState } from "./open.js";
 import { readPromise, type StoredCopies } from "./promise.js";
 import { WrongDirectory } from "./refusals.js";
 
-// Reads ("surveys") a member's data directory without repairing anything, and returns the findings from which open.ts
-// plans the start. It covers the write-ahead log, the stored state, the promise record (term and vote), the initial
-// members ("founders") and the lineage (past uses of --force-new-cluster).
+// Reads a member's data directory without repairing anything, so that its startup can be planned. It reads the WAL, the
+// applied state, the hard state record (term and vote), the initial members and the history of --force-new-cluster (the
+// lineage).
 
 export interface SurveyParts extends LoadParts, Pick<MemberParts, "walDirectory" | "openWal" | "openBackend" | "discardBackend"> {
   readonly host: Pick<MemberParts["host"], "disk" | "log">;
@@ -28,10 +28,10 @@ export interface SurveyParts extends LoadParts, Pick<MemberParts, "walDirectory"
 export interface Survey {
   readonly findings: Findings;
   readonly copies: StoredCopies;
-  /** The open log, if it is sound. Nothing has been written to it. */
+  /** The open WAL, if it is intact. Nothing has been written to it. */
   readonly wal: Wal | undefined;
   readonly store: StateStore;
-  /** The loaded state, if it is sound. */
+  /** The loaded state, if it is intact. */
   readonly state: State | undefined;
   readonly founders: ClusterMembers | undefined;
   readonly lineage: LineageCopies;
@@ -43,13 +43,13 @@ export interface SurveyOptions {
   readonly onSegment?: WalOptions["onSegment"];
 }
 
-/** Returns the member that a directory belongs to, or undefined if no file in it names one. */
+/** Returns the IDs of the member that a directory belongs to, or undefined if no file in it has them. */
 export async function readMemberIdentity(disk: Disk, walDirectory: string): Promise<WalIdentity | undefined> {
   const { record } = await readPromise(disk);
   return typeof record === "string" ? readIdentity(disk, walDirectory) : record.identity;
 }
 
-/** Reads the record, the log and the state. I/O errors are thrown, whereas damage is returned as a finding. */
+/** Reads the hard state record, the WAL and the state. I/O errors are thrown, whereas corruption is reported in the result. */
 export async function surveyMember(parts: SurveyParts, options: SurveyOptions): Promise<Survey> {
   const { host, config, walDirectory } = parts;
   const copies = await readPromise(host.disk);
@@ -143,7 +143,7 @@ async function readState(parts: SurveyParts, hooks: StateHooks): Promise<StateRe
     const state = await loadState(parts, { store, hooks, members, at: checkpoint });
     return { finding: { kind: "sound", checkpoint, hasPeers: hasOtherVoters(members, parts.config.id) }, store, state };
   } catch (error) {
-    // Left open, the same directory could not be opened again by this process.
+    // Close the store, or this process could not open the directory again.
     await store?.close();
     if (!isDamage(error)) throw error;
     return { finding: { kind: "damaged", why: `the stored state is damaged: ${error.message}` }, store: StateStore.damaged(parts) };
@@ -153,9 +153,7 @@ async function readState(parts: SurveyParts, hooks: StateHooks): Promise<StateRe
 export const hasOtherVoters = (members: ClusterMembers, self: MemberId): boolean =>
   members.list().some((m) => m.id !== self && !m.isLearner);
 
-/**
- * Releases before 0.4.0 wrote this file while they rebuilt a member. It holds the index that the rebuild had to reach.
- */
+/** Versions before 0.4.0 wrote this file while they rebuilt a member. It holds the index that the rebuild had to reach. */
 export const legacyRebuildMarkerPath = (walDirectory: string): string => `${walDirectory}/rebuilding`;
 
 async function readLegacyRebuildMarker(disk: Disk, walDirectory: string): Promise<Index | undefined> {

@@ -16,9 +16,9 @@ export interface DiskSpacePort extends StatePort, Pick<LeadershipPort, "id" | "i
 }
 
 /**
- * Monitors free disk space. While no majority can have enough, the cluster refuses requests that need more space, but allows deletes. If
- * only a minority is full, the cluster continues without it, because a member that cannot write exits. An unreachable member counts
- * neither as full nor as having space.
+ * Monitors free disk space, and raises the NOSPACE alarm if too few members have enough to form a quorum. The cluster
+ * then rejects writes that need more space, but allows deletes. A minority of full disks raises no alarm: those members
+ * exit when a write fails, and the others continue. Unreachable members can neither cause an alarm nor clear it.
  */
 export class DiskSpaceMonitor {
   readonly #member: DiskSpacePort;
@@ -37,7 +37,7 @@ export class DiskSpaceMonitor {
       await this.#clearAlarms();
       await this.#checkOwnDisk();
     } catch (error) {
-      // Without a leader nothing is decided, and the next check tries again.
+      // The proposal or read failed, probably because there is no leader. The next check tries again.
       if (error instanceof EtcdError) return;
       // Some file systems do not report their free space. The member still exits if a necessary write fails.
       if (this.#lastWarning !== String(error))
@@ -60,7 +60,7 @@ export class DiskSpaceMonitor {
     if (this.#lastWarning !== consequence) host.log.warn(`the disk is almost full: ${consequence}`);
     this.#lastWarning = consequence;
     if (majorityMayHaveSpace) return;
-    // The promise file, which also holds the Raft vote, is overwritten in place and needs no free space.
+    // This file is overwritten in place, so the update works on a full disk.
     await this.#promise.update({ raisedNoSpace: true });
     await member.propose({ kind: "alarm", action: "activate", memberId: member.id, alarm: "nospace", isForDiskRoom: true }, {});
     onRule?.("roomAlarmRaised");
@@ -79,12 +79,16 @@ export class DiskSpaceMonitor {
     if (own.length > 0) await this.#forgetOwnAlarm();
   }
 
-  /** Releases before 0.5.0 keep no cause in the state, so the member that raised an alarm remembers it too. */
+  /**
+   * Whether this member raised the active alarm because of its disk. Versions before 0.5.0 do not replicate the cause,
+   * so it is also stored locally.
+   */
   async #hasOwnAlarm(): Promise<boolean> {
     const member = this.#member;
     const { raisedNoSpace } = this.#promise.record;
     if (hasNoSpaceAlarm(member)) return raisedNoSpace || (await member.parts.host.disk.readFile(this.#legacyMarkerPath)) !== undefined;
     if (!raisedNoSpace) return false;
+    // Confirm with a linearizable read that the alarm is gone, because this member may be lagging.
     await member.readable({});
     if (!hasNoSpaceAlarm(member)) await this.#forgetOwnAlarm();
     return false;
@@ -95,7 +99,7 @@ export class DiskSpaceMonitor {
     await removeScratch(this.#member.parts.host.disk, this.#legacyMarkerPath);
   }
 
-  /** Releases before 0.4.0 recorded the alarm in this file. */
+  /** Versions before 0.4.0 recorded the alarm in this file. */
   get #legacyMarkerPath(): string {
     return `${this.#member.parts.walDirectory}/disk-full`;
   }

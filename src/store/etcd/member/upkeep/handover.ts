@@ -53,7 +53,7 @@ export class Handover {
     const isSlow = member.isLeader && !isStalled && this.#health.slowProbeMs > member.parts.config.electionMs / 2;
     this.#slowChecks = isSlow ? this.#slowChecks + 1 : 0;
     if (this.#slowChecks >= SLOW_CHECKS_MIN && member.nowMs() >= this.#nextSearchMs) void this.#searchBetterConnectedVoter();
-    // Entries were committed without this member, so other disks work.
+    // Entries were committed without this member's disk, so the other members' disks must be working.
     if (member.isLeader && isStalled && member.raft.status().commit > member.state.appliedIndex) void this.#transferToFasterDisk();
   }
 
@@ -73,7 +73,7 @@ export class Handover {
     if (member.isLeader && this.#health.isDiskStalled) this.#transferTo(transferee, "the disk stalls");
   }
 
-  /** If all links are slow, no member is nearer to a majority, and the leader stays. */
+  /** Transfers leadership to the first voter that reports a much shorter round trip to a majority. If there is none, the leader stays. */
   async #searchBetterConnectedVoter(): Promise<void> {
     const member = this.#member;
     const { term } = member.status;

@@ -5,9 +5,9 @@ export interface QuotaPort extends Pick<StatePort, "mvcc">, Pick<LeadershipPort,
 export const hasNoSpaceAlarm = ({ mvcc, id }: Pick<QuotaPort, "mvcc" | "id">): boolean =>
   mvcc.alarms().some(({ memberId, alarm }) => memberId === id && alarm === "nospace");
 
-/** Proposes the alarm through Raft, so that every member refuses the same writes from the same entry on. */
+/** Proposes the alarm through Raft, so that all members start to reject writes at the same log index. */
 function raiseNoSpace(member: Pick<QuotaPort, "id" | "mvcc" | "propose">): void {
-  // If the proposal is lost, apply still refuses what exceeds the quota.
+  // A lost proposal is harmless: writes that exceed the quota are still rejected when they are applied.
   if (!hasNoSpaceAlarm(member))
     member.propose({ kind: "alarm", action: "activate", memberId: member.id, alarm: "nospace" }, {}).catch(() => {});
 }
@@ -18,7 +18,10 @@ function raiseNoSpace(member: Pick<QuotaPort, "id" | "mvcc" | "propose">): void 
  */
 export class QuotaAlarm {
   readonly #member: QuotaPort;
-  /** The state in which the quota was exceeded: a snapshot that replaces it may have skipped the disarming. */
+  /**
+   * The MVCC store in which the quota was exceeded. If a snapshot replaces it, no alarm is raised, because the snapshot
+   * may include a disarm.
+   */
   #exceededInState: QuotaPort["mvcc"] | undefined;
 
   constructor(member: QuotaPort) {
@@ -32,7 +35,7 @@ export class QuotaAlarm {
       if (this.#exceededInState === member.mvcc) raiseNoSpace(member);
       this.#exceededInState = undefined;
     };
-    // A failed read is treated like a lost proposal.
+    // `readable` starts the linearizable read, and `tell` registers its callbacks. If it fails, no alarm is raised this time.
     member.readable({}).tell({ done, failed: () => this.cancelPending() });
   }
 

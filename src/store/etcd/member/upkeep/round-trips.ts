@@ -16,11 +16,11 @@ export interface RoundTripPort extends ClockPort, Pick<LeadershipPort, "id"> {
 
 export interface Ping {
   readonly roundTripMs: number;
-  /** The peer's wall clock at some moment of the round trip. Releases before 0.5.0 answer without it. */
+  /** The peer's wall clock at some moment during the round trip. Versions before 0.5.0 do not send it. */
   readonly wallMs: number | undefined;
 }
 
-/** Sends a call that members of every release serve. Resolves with undefined if there is no response. */
+/** Pings a peer with an empty call, which all versions support. Resolves with undefined if there is no response. */
 export async function pingPeer(member: Pick<RoundTripPort, "peers" | "nowMs">, to: MemberId): Promise<Ping | undefined> {
   const beganMs = member.nowMs();
   const response = await member.peers.call(to, { kind: CallKind.NONE });
@@ -32,7 +32,7 @@ export async function roundTripMs(member: Pick<RoundTripPort, "peers" | "nowMs">
   return (await pingPeer(member, peer))?.roundTripMs ?? Number.POSITIVE_INFINITY;
 }
 
-/** How long this member would wait for a majority if it led. */
+/** Measures how long this member would wait for a majority if it were the leader. */
 export function majorityRoundTripMs(member: RoundTripPort): Promise<number> {
   const { voters } = member.raft.membership();
   let responsesNeeded = Math.floor(voters.length / 2);
@@ -62,7 +62,7 @@ export class RoundTripMonitor {
     this.#loop = loop;
   }
 
-  /** Called when a link comes up, and periodically. */
+  /** Called when a peer connects, and periodically. */
   async measure(): Promise<void> {
     const ms = await majorityRoundTripMs(this.#member);
     if (!Number.isFinite(ms)) return;

@@ -21,8 +21,9 @@ export function serveSpotCheck(state: State, { index, afterRevision, revision }:
 }
 
 /**
- * Each member compares itself with the others every few seconds: the counters of its state and a hash of its newest records, which costs
- * the same for a store of any size. A member that differs from a majority raises the alarm CORRUPT and stops serving.
+ * Detects divergence between members. Every few seconds, each member compares its state's counters and a hash of its
+ * newest records with those of the others, which costs the same for a store of any size. A member that differs from a
+ * majority raises the CORRUPT alarm and stops serving.
  */
 export class SpotCheck {
   readonly #member: CorruptionPort;
@@ -34,11 +35,11 @@ export class SpotCheck {
   #agreedRevision = 0;
   #undecidedRounds = 0;
 
-  /** `onDiffers` is called in every round while this member differs. */
+  /** `onDiverged` is called in every round while this member's data differs from the majority's. */
   constructor(member: CorruptionPort, onDiffers: () => void) {
     this.#member = member;
     this.#onDiffers = onDiffers;
-    // A restart must not put a member back into service that was found to differ.
+    // A member that has diverged must stay out of service after a restart.
     this.#differs = this.#hasOwnCorruptAlarm() && member.state.members.list().length > 1;
   }
 
@@ -46,7 +47,7 @@ export class SpotCheck {
     return this.#differs;
   }
 
-  /** The peer may have been restarted with other data. */
+  /** Called when a peer connects. It may have been restarted with other data, so the comparison is repeated. */
   linkCameUp(): void {
     this.#lastCompleteIndex = -1;
   }
@@ -59,7 +60,7 @@ export class SpotCheck {
     this.#isRunning = true;
     try {
       const revision = mvcc.revision();
-      // The comparison of all data may have raised the alarm for a record that is not among the newest.
+      // With an active alarm, compare all data, because the difference may be in an older record.
       const results = [...(this.#hasOwnCorruptAlarm() ? await compareAll(member) : await this.#compareNewest()).values()];
       if (member.stopped || !member.hasState || member.mvcc !== mvcc) return;
       if (results.every((result) => result === "same")) this.#agreedRevision = revision;
@@ -85,6 +86,7 @@ export class SpotCheck {
     const call = { kind: CallKind.SPOT_CHECK, index: state.appliedIndex, afterRevision, revision };
     const [hash, summary] = [mvcc.hashRevisions({ after: afterRevision, upTo: revision, bytesMax: SPOT_CHECK_BYTES }), hashCounters(state)];
     const compareWith = async (id: MemberId): Promise<Verdict> => {
+      // Retry for up to an election timeout while the peer is behind, but do not wait for a disconnected one.
       const response = await askUntilCaughtUp(member, id, call, { awayMs: 0, behindMs: member.parts.config.electionMs });
       if (response === undefined) return "unknown";
       const isSame =
@@ -94,7 +96,7 @@ export class SpotCheck {
     return new Map(await Promise.all(others.map(async ({ id }) => [id, await compareWith(id)] as const)));
   }
 
-  /** Returns false if no majority is on either side. */
+  /** Raises the alarm if necessary. Returns false if neither the agreeing nor the disagreeing members are a majority. */
   async #actOnResults(results: readonly Verdict[]): Promise<boolean> {
     const member = this.#member;
     const count = (result: Verdict): number => results.filter((each) => each === result).length;

@@ -8,10 +8,10 @@ import type { CallContext } from "../../api/index.js";
 import type { RemoteOptions } from "./client.js";
 import { Connection } from "./connection.js";
 
-/**
- * A gRPC client for Trimast's admin service on a member's client port. etcd, and releases before 0.4.0, respond with
- * UNIMPLEMENTED. The last argument of each `unary` call says whether it may be retried.
- */
+const RETRYABLE = true;
+const NOT_RETRYABLE = false;
+
+/** A gRPC client for Trimast's admin service on a member's client port. etcd, and Trimast before 0.4.0, respond with UNIMPLEMENTED. */
 export class RemoteAdmin {
   readonly #connection: Connection;
   constructor(options: RemoteOptions) {
@@ -19,19 +19,19 @@ export class RemoteAdmin {
   }
 
   finishUpgrade(context: CallContext, request: { readonly dryRun: boolean }): Promise<FinishUpgradeResponse> {
-    return this.#connection.unary(AdminService.finishUpgrade, context, request, true);
+    return this.#connection.unary(AdminService.finishUpgrade, context, request, RETRYABLE);
   }
 
   backUpForUpgrade(context: CallContext): Promise<BackUpResponse> {
-    return this.#connection.unary(AdminService.backUpForUpgrade, context, {}, true);
+    return this.#connection.unary(AdminService.backUpForUpgrade, context, {}, RETRYABLE);
   }
 
   status(context: CallContext): Promise<StatusResponse> {
-    return this.#connection.unary(AdminService.status, context, {}, true);
+    return this.#connection.unary(AdminService.status, context, {}, RETRYABLE);
   }
 
   async restart(context: CallContext): Promise<void> {
-    await this.#connection.unary(AdminService.restart, context, {}, false);
+    await this.#connection.unary(AdminService.restart, context, {}, NOT_RETRYABLE);
   }
 
   close(): void {

@@ -62,7 +62,7 @@ const serverNameOptions = (url: string): grpc.ChannelOptions =>
 function resolveProxyRoute(url: string, ignoreProxy: boolean): { readonly target: string; readonly options: grpc.ChannelOptions } {
   const endpoint = endpointOf(url);
   const proxy = endpoint.kind === "unix" || ignoreProxy ? undefined : proxyFor({ ...endpoint, protocol: "grpc" }, process.env);
-  // grpc-js speaks plain HTTP to a proxy. With any other kind it has always connected directly.
+  // grpc-js supports only plain HTTP proxies. With any other kind of proxy, connect directly.
   if (proxy === undefined || !URL.canParse(proxy) || new URL(proxy).protocol !== "http:") return { target: toGrpcTarget(url), options: {} };
   const { hostname, port, username, password } = new URL(proxy);
   const login = username === "" ? {} : { "grpc.http_connect_creds": unescapeUrl(`${username}:${password}`) };

@@ -29,7 +29,7 @@ export interface RemoteOptions {
 export class RemoteEtcd extends EtcdStub {
   readonly #connection: Connection;
   readonly #keepsWatches: boolean;
-  /** With `keepsWatches`, a watch waits for the members to return until its caller closes it, instead of ending after a few tries. */
+  /** With `keepsWatches`, a watch reconnects indefinitely until the caller closes it. Otherwise it fails after a few attempts. */
   constructor(options: RemoteOptions, { keepsWatches } = { keepsWatches: false }) {
     const connection = new Connection({ ...options, nowMs: options.nowMs ?? (() => performance.now()) });
     super(connection);

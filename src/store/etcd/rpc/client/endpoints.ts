@@ -29,8 +29,9 @@ interface TrackedEndpoint<Channel> extends Endpoint<Channel> {
 }
 
 /**
- * Selects the endpoint of the etcd client. The client fails over only if the current endpoint fails a probe or does not respond, while another one passes.
- * With a single endpoint, or without a quorum anywhere, calls stay where they are. An idle client sends no probes.
+ * Selects the endpoint of the etcd client. The client fails over only if the current endpoint fails a health probe or
+ * does not respond, while another one passes. With a single endpoint, or if no endpoint has a quorum, there is no
+ * failover. An idle client sends no probes.
  */
 export class Endpoints<Channel extends { close(): void }> {
   readonly #options: EndpointsOptions<Channel>;

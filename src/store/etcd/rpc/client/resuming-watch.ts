@@ -10,7 +10,7 @@ export interface ResumingWatchOptions {
   readonly clock: Pick<Clock, "after" | "monotonicMs">;
   /** Opens a stream to the currently best endpoint. */
   readonly open: (sink: WatchSink) => WatchStream;
-  /** How many streams in a row may end early, given the error of the last one. */
+  /** Returns the maximum number of consecutive failed attempts, given the error of the last one. */
   readonly triesMax: (error: Error) => number;
 }
 

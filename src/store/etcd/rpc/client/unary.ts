@@ -10,7 +10,7 @@ export interface UnaryOptions<Channel extends { close(): void }, A> {
   readonly clock: Pick<Clock, "after">;
   /** True for reads. A write is retried only if it was certainly never sent. */
   readonly isRepeatable: boolean;
-  /** Checked before each attempt. If the request ends during an attempt, that is reported through `cancel`. */
+  /** Checked for cancellation before each attempt. A cancellation during an attempt is reported through `cancel`. */
   readonly context: Pick<CallContext, "signal" | "caller">;
   /** The time left until the call's deadline. */
   readonly leftMs: number | undefined;
@@ -29,7 +29,7 @@ export const wasNeverSent = (error: unknown): boolean =>
 export class UnaryCall<Channel extends { close(): void }, A> {
   readonly #options: UnaryOptions<Channel, A>;
   readonly #settle: (outcome: Outcome<A>) => void;
-  /** One function for each running attempt, which ends it. */
+  /** One cancel function for each running attempt. */
   readonly #running = new Set<() => void>();
   #deadline: Timer | undefined;
   #attempts = 0;

@@ -10,7 +10,7 @@ const noop = (): void => {};
  * all calls.
  */
 export class CancellationMonitor {
-  /** Each open call is kept with its caller and the function that cancels it. */
+  /** Maps the cancel function of each open call to its caller. */
   readonly #openCalls = new Map<() => void, Caller>();
   #isPolling = false;
 
