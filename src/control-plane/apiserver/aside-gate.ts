@@ -40,6 +40,7 @@ export class AsideGate {
   get isAside(): boolean {
     return this.#asideReason !== undefined;
   }
+  /** Starts draining: fails the pending resource requests, and closes all watches. */
   stepAside(reason: string): void {
     this.#asideReason = reason;
     for (const pending of this.#pending) {
@@ -58,6 +59,7 @@ export class AsideGate {
     }
     this.endWatches();
   }
+  /** Stops draining. */
   comeBack(): void {
     this.#asideReason = undefined;
   }

@@ -13,7 +13,7 @@ import type { Floor, LogPosition, Message, Objection } from "./types.js";
 /** The index of a floor for which only the term is known. */
 export const UNKNOWN_INDEX = index(Number.MAX_SAFE_INTEGER);
 
-/** Compares log positions as elections do (Raft paper, section 5.4.1). */
+/** Whether `log` is at or beyond `floor`, comparing term and then index as elections do (Raft paper, section 5.4.1). */
 export const reaches = (log: LogPosition, floor: LogPosition): boolean =>
   log.term === floor.term ? log.index >= floor.index : log.term > floor.term;
 

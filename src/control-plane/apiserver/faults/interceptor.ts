@@ -41,6 +41,7 @@ export class FaultInterceptor implements Interceptor {
     return this.#injector.isActive;
   }
   clientNameOf: Interceptor["clientNameOf"] = (user) => this.#injector.clientNameOf(user);
+  // These hooks are called for an authorization denial, a new watch, and a request for a non-resource path.
   denied: Interceptor["denied"] = (user, info) => this.#injector.onDenied?.(this.clientNameOf(user), describeRequiredRule(info));
   watch: Interceptor["watch"] = (exchange, watch) => new FaultInjectingSink(this.#injector, exchange, watch);
   path: Interceptor["path"] = (path, user) => injectDiscoveryFaults(this.#injector, path, this.clientNameOf(user));

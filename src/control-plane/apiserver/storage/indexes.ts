@@ -6,9 +6,9 @@ import { EMPTY, type Snapshot, union } from "./snapshot.js";
 import { SortedObjects } from "./sorted-objects.js";
 import { type Facet, type Term, UNKNOWN } from "./terms.js";
 
-// Secondary indexes of the watch cache, which speed up lists with selectors. An indexed field, such as one label or
-// `spec.nodeName`, can usually be read without decoding the object. If it cannot, its value is UNKNOWN, and the object
-// is returned for every lookup.
+// Secondary indexes of the watch cache, which speed up lists with selectors. Each index covers one field (its `facet`),
+// such as one label or `spec.nodeName`, which can usually be read without decoding the object. If it cannot, the value
+// is UNKNOWN, and the object is returned for every lookup.
 
 /** Indexes the objects of one resource, or of one of its namespaces, by the value of one field. */
 class Index {

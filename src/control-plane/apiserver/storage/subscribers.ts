@@ -17,8 +17,8 @@ const MATCH_ALL: Term = { facet: { id: "any", read: () => "" }, value: "" };
 
 /**
  * Routes each change in the watch cache to the watches that it concerns: among the watches of 5,000 nodes, a pod's
- * change reaches only one. A subscriber registers for one value of a field, such as a label or `spec.nodeName`. If an
- * object's value is UNKNOWN, all subscribers of that field get the change.
+ * change reaches only one. A subscriber registers for one value of an indexed field (`facet`), such as a label or
+ * `spec.nodeName`. If an object's value is UNKNOWN, all subscribers of that field get the change.
  */
 export class Subscribers {
   /** Groups subscribers by the prefix of a resource or namespace, and then by field. */

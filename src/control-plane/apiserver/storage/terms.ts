@@ -16,6 +16,7 @@ export interface Facet {
 }
 /** A field value that a selector requires. An index lookup may return false positives, so the selector must still be evaluated. */
 export interface Term {
+  /** The field to compare. */
   readonly facet: Facet;
   readonly value: string;
 }

@@ -45,6 +45,7 @@ export interface HelloOptions {
   readonly clusterVersion: () => number;
   /** This member's own settings. */
   readonly limits: Readonly<Limits>;
+  /** This member's current boot, and the recorded boots of its peers. */
   readonly starts: StartsPort;
   readonly incarnation: IncarnationPort;
   /**

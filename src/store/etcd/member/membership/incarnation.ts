@@ -50,7 +50,8 @@ export class Incarnation implements IncarnationPort {
     if (this.#successor === undefined) return undefined;
     const { heardMs, ...successor } = this.#successor;
     const silentMs = this.#member.nowMs() - heardMs;
-    return silentMs > this.#member.times.answerMs ? undefined : { ...successor, ageMs: successor.ageMs + silentMs };
+    const timeoutMs = this.#member.times.answerMs;
+    return silentMs > timeoutMs ? undefined : { ...successor, ageMs: successor.ageMs + silentMs };
   }
 
   /** Returns the lineage for the handshake with member `id`. */

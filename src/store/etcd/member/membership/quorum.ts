@@ -68,9 +68,10 @@ export class QuorumWatch {
   check(): void {
     const { times, status } = this.#member;
     const nowMs = this.#member.nowMs();
-    if (nowMs - this.#leaderSeenAtMs > times.quorumBreakMs) this.#quorumSinceMs = undefined;
+    const { quorumBreakMs: quorumLostAfterMs, sickMs: unhealthyAfterMs } = times;
+    if (nowMs - this.#leaderSeenAtMs > quorumLostAfterMs) this.#quorumSinceMs = undefined;
     if (!this.#hasLeader) {
-      if (nowMs - this.#leaderSeenAtMs >= times.sickMs && nowMs >= this.#nextDiagnosisMs) void this.#diagnose();
+      if (nowMs - this.#leaderSeenAtMs >= unhealthyAfterMs && nowMs >= this.#nextDiagnosisMs) void this.#diagnose();
       return;
     }
     const isNewQuorumOrTerm = this.#quorumSinceMs === undefined || this.#ageQueriedInTerm !== status.term;
