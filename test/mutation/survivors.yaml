@@ -73,16 +73,16 @@ src/store/raft/floor.ts:
       - "hasWholeTerm: if («faults.anyCandidateHasWholeTerm === true → false») return true;"
       - "hasWholeTerm: if (faults.anyCandidateHasWholeTerm === «true → false») return true;"
       - "hasWholeTerm: if (faults.anyCandidateHasWholeTerm === true) return «true → false»;"
-      - "checkAcknowledged: if (acknowledged <= s.log.last || s.installing !== null || «s.faults.revealedLossIgnored === true → false») return;"
-      - "checkAcknowledged: if (acknowledged <= s.log.last || s.installing !== null || s.faults.revealedLossIgnored === «true → false») return;"
+      - "checkAcknowledged: if (acknowledged <= state.log.last || state.installing !== null || «state.faults.revealedLossIgnored === true → false») return;"
+      - "checkAcknowledged: if (acknowledged <= state.log.last || state.installing !== null || state.faults.revealedLossIgnored === «true → false») return;"
   - why: "`requestFloorIndex` and `receive` treat an absent context and an absent time as they treat 0."
     mutants:
-      - "onFloorIndexResponse: s.floorRequest = «{ context: 0, notBefore: 0 } → {}»;"
+      - "onFloorIndexResponse: state.floorRequest = «{ context: 0, notBefore: 0 } → {}»;"
 
 src/store/raft/lost-state.ts:
-  - why: "Any other role has no heir. The condition only narrows the type."
+  - why: "Any other role has no transferee. The condition only narrows the type."
     mutants:
-      - "onStateLost: if («s.role.kind !== \"leader\" → false» || heir === undefined) return becomeFollower(s, { term: s.term, leader: NO_MEMBER });"
+      - "onStateLost: if («state.role.kind !== \"leader\" → false» || transferee === undefined) return becomeFollower(state, { term: state.term, leader: NO_MEMBER });"
 
 src/store/raft/core.ts:
   - why: "The sync of a removed leader changes no voter's match, so `advanceCommit` finds nothing new."
@@ -144,12 +144,12 @@ src/store/etcd/decision/identity.ts:
 src/store/etcd/decision/peers.ts:
   - why: "An undefined loss gives no ballot."
     mutants:
-      - "canElectWith: if («own.loss !== undefined → true») losses.set(own.id, own.loss);"
+      - "canElectWith: if («localVoter.loss !== undefined → true») losses.set(localVoter.id, localVoter.loss);"
 
 src/store/etcd/decision/standing.ts:
   - why: "An empty block returns undefined too."
     mutants:
-      - "decodeStanding: } catch «{ return undefined; } → {}»"
+      - "decodePeerStatus: } catch «{ return undefined; } → {}»"
 
 src/store/etcd/decision/start.ts:
   - why: "Without a log the directory has been surveyed, and a blank survey has led to a birth. The condition only narrows the type."

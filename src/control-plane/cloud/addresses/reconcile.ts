@@ -9,7 +9,7 @@ import {
   watching,
 } from "../../controllers/framework/types.js";
 import { isBackend, isConcerned, markReason, statusPatch, wantsBalancer } from "../balancing/index.js";
-import { type BalancerNode, balancerAddresses, findBalancerNodes, ingressAddresses } from "./plan.js";
+import { type BalancerFacts, type BalancerNode, balancerAddresses, findBalancerNodes, ingressAddresses } from "./plan.js";
 
 // Two controllers that publish the addresses of nodes in the status of LoadBalancer Services and Ingresses. The nodes
 // run the load balancer and the ingress proxy as built-in add-ons, and report their open ports in annotations.
@@ -72,7 +72,7 @@ function createBalancerController({ client, informers, clock, events }: Controll
       // If no node reports add-ons, as in a cluster of simulated nodes, leave alone any status that this controller did not write.
       if (markReason(service) !== CONDITION_REASON && !allNodes.some(reportsAddons)) return undefined;
       balancerNodes ??= findBalancerNodes(allNodes);
-      const facts = {
+      const facts: BalancerFacts = {
         balancerNodes,
         nodes: allNodes,
         slices: slices.lister.by(BY_SERVICE, key),

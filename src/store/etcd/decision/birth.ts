@@ -29,8 +29,8 @@ export function checkFirstStart(identity: Identity, evidence: Evidence): CheckRe
 }
 
 /**
- * Rejects an empty data directory if local files show that the member once had data. `record` is the host's record of
- * this member, which is stored outside the data directory. In the result, `says` is the source of the evidence.
+ * Rejects an empty data directory if local files show that the member once had data. The host keeps a record of its
+ * members outside their data directories. In the result, `says` is the source of the evidence.
  */
 export function checkNotStartedBefore({ id, founder, isRestored }: Identity, { record }: Evidence): CheckResult {
   if (record !== undefined && (founder || record.id === hexId(id))) return refuse({ rule: "ranBefore", id, says: "machine" });

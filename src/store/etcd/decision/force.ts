@@ -9,6 +9,7 @@ import {
   formatPeerNames,
   includesMember,
   knownPeers,
+  type LocalVoter,
   queriesForUrls,
   requestMissingReplies,
 } from "./peers.js";
@@ -53,7 +54,7 @@ export function decideForce(identity: Identity, evidence: Evidence): Decision {
     );
   // Without a WAL this member might not vote, so it is not counted. Starting it to find out is unsafe: if this
   // directory is a copy, peers would then reject the original.
-  const self = { id: identity.id, loss: evidence.directory.hasLog ? survey.loss : undefined, isChanging: survey.isChanging };
+  const self: LocalVoter = { id: identity.id, loss: evidence.directory.hasLog ? survey.loss : undefined, isChanging: survey.isChanging };
   if (canElectWith(replies, lists, self)) return refuse({ rule: "quorumNotLost", finding: "canElect", names: formatPeerNames(lists) });
   const pendingLeaderQueries = requestMissingReplies(replies, followUpQueries(lists, "quorum"));
   if (pendingLeaderQueries !== undefined) return pendingLeaderQueries;

@@ -24,7 +24,10 @@ export class CannotJoin extends Error {
 export const FORCE_FLAG = "--force-new-cluster";
 
 type RefusalByRule<R extends Refusal["rule"]> = Extract<Refusal, { readonly rule: R }>;
-type Parts = Pick<GuardParts, "flags" | "wording">;
+interface Parts {
+  readonly flags: GuardParts["flags"];
+  readonly wording: MessageContext;
+}
 
 /** Converts a rejected startup to an error. `lastPeerError` is the error of the last request to a peer that got no response. */
 export function createRefusalError(refusal: Refusal, parts: Parts, lastPeerError: string | undefined): Error {

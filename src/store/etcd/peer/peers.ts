@@ -28,6 +28,7 @@ import {
   encodeHelloFrame,
   type HelloOptions,
   type HelloResponseCheck,
+  type IncomingPeer,
   OLD_COPY,
   OTHER_DIRECTORY,
   REMOVED,
@@ -325,7 +326,10 @@ export class Peers {
   #greet(link: Link, hello: Hello | undefined): Peer | undefined {
     const id = memberId(hello?.memberId ?? 0n);
     const existing = this.#peers.get(id);
-    const caller = { isMember: existing !== undefined, connected: existing?.state.kind === "up" ? existing.hello?.start : undefined };
+    const caller: IncomingPeer = {
+      isMember: existing !== undefined,
+      connected: existing?.state.kind === "up" ? existing.hello?.start : undefined,
+    };
     const isDenied = hello !== undefined && deniesOwnStart(this.#options, hello);
     const why = hello === undefined ? "no hello" : checkIncomingHello(this.#options, hello, caller) || (isDenied ? OTHER_DIRECTORY : "");
     link.send(encodeHelloFrame(this.#options, id, { refused: why, ...(why === OLD_COPY && seenTagField(this.#options, id)) }));

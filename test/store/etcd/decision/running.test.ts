@@ -5,6 +5,7 @@ import {
   type DisconnectedVotersInput,
   decideAfterDenial,
   decideOnDisconnectedVoters,
+  type Identity,
   isRemovalProven,
   NO_REPLIES,
   nextNonce,
@@ -35,12 +36,13 @@ test.each([
   { witness: "unknown", isListed: false, holdsNothing: true, verdict: "stop ranBefore true" },
   { witness: "contradicts", isListed: true, holdsNothing: true, verdict: "stop ranBefore false" },
 ] as const)("a denial by a witness that $witness, listed $isListed, of a member that holds nothing $holdsNothing: $verdict", (row) => {
-  expect(Object.values(decideAfterDenial({ ...row, hasSeenThisDirectory: false })).join(" ")).toBe(row.verdict);
+  const { witness, isListed, holdsNothing, verdict } = row;
+  expect(Object.values(decideAfterDenial({ witness, isListed, holdsNothing, hasSeenThisDirectory: false })).join(" ")).toBe(verdict);
 });
 
 test("a witness that has seen this very directory proves an old copy, whoever it is", () => {
-  const denial = { witness: "unknown", hasSeenThisDirectory: true, isListed: false, holdsNothing: false } as const;
-  expect(decideAfterDenial(denial)).toEqual({ kind: "stop", rule: "oldCopy", isFinal: true });
+  const decision = decideAfterDenial({ witness: "unknown", hasSeenThisDirectory: true, isListed: false, holdsNothing: false });
+  expect(decision).toEqual({ kind: "stop", rule: "oldCopy", isFinal: true });
 });
 
 test("a directory keeps its tag, and one that always had another is not believed at any count", () => {
@@ -62,7 +64,7 @@ describe("a member without links", () => {
   const WITHOUT = { members: voters.slice(1), quorum: true } as const;
 
   function judge(peers: Peers, more: Partial<DisconnectedVotersInput>): string {
-    const identity = { id: id(1), clusterId: OURS, members: [], founder: true, isRestored: false };
+    const identity: Identity = { id: id(1), clusterId: OURS, members: [], founder: true, isRestored: false };
     let replies = withAnswers(NO_REPLIES, peers, queriesForUrls(["u2", "u3"], "members"));
     for (let round = 0; round < 3; round++) {
       const verdict = decideOnDisconnectedVoters({

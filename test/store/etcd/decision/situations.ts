@@ -4,6 +4,7 @@ import {
   type Decision,
   decideStart,
   type Evidence,
+  type MachineRecord,
   type MemberList,
   NO_REPLIES,
   type PeerQuery,
@@ -54,7 +55,8 @@ export function withAnswers(replies: Replies, peers: Peers, questions: readonly 
   return questions.reduce(add, replies);
 }
 
-export interface Situation extends Partial<Pick<Evidence, "record" | "survey" | "siblings">> {
+export interface Situation extends Partial<Pick<Evidence, "survey" | "siblings">> {
+  readonly record?: MachineRecord | undefined;
   readonly flags?: Partial<Evidence["flags"]>;
   readonly directory?: Partial<Evidence["directory"]>;
   readonly peers?: Peers;

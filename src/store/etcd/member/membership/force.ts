@@ -9,7 +9,7 @@ import type { ResumePlan } from "../start/open.js";
 import type { PromiseFile } from "../start/promise.js";
 import type { StateStore } from "../state-store.js";
 import { appendIncarnation, type Lineage, writeLineage } from "./lineage.js";
-import { beginIncarnation } from "./new-incarnation.js";
+import { beginIncarnation, type IncarnationSource } from "./new-incarnation.js";
 
 // Implements --force-new-cluster, which turns one surviving member into a single-member cluster. The cluster keeps its
 // ID, so each use is recorded as a new generation ("incarnation") in a history ("lineage"). Peer handshakes compare
@@ -66,7 +66,7 @@ export async function forceNewCluster(parts: MemberParts, survivor: Survivor, pl
   // incarnation.
   const lineage = appendIncarnation(survivor.lineage, config.id, host);
   await writeLineage(host.disk, lineage);
-  const source = { kind: "survivor", id: config.id, state, tail: plan.entries, promised: plan.hardState } as const;
+  const source: IncarnationSource = { kind: "survivor", id: config.id, state, tail: plan.entries, promised: plan.hardState };
   const { base, hardState } = await beginIncarnation(source, { backend: store, beginLog: (start, hard) => wal.reset(start, hard) });
   // The member is now alone, so clear its records of lost entries, of peers and of their rejections.
   await promise.update({ floor: undefined, hasPeers: false, isRetired: false, wasEmptied: false, peers: new Map() });

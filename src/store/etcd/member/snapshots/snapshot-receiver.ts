@@ -160,8 +160,8 @@ export class SnapshotReceiver {
       await replacement.abandon();
       return { stream, taken: current.expected, refused: "total checksum mismatch" };
     }
-    const taken = await this.#options.offer({ meta, state, replacement });
-    if (!taken) await replacement.abandon();
+    const isInstalled = await this.#options.offer({ meta, state, replacement });
+    if (!isInstalled) await replacement.abandon();
     // Report success even if the snapshot was not installed: in that case the log has caught up in the meantime.
     return { stream, taken: current.expected, done: true };
   }

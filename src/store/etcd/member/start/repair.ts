@@ -13,6 +13,7 @@ export interface RepairParts {
   readonly parts: Pick<MemberParts, "host" | "config" | "walDirectory" | "onRule">;
   readonly store: StateStore;
   readonly raft: Pick<Raft, "floor" | "status">;
+  /** The file with the Raft term and vote, which also records whether there are other members. */
   readonly promise: Pick<PromiseFile, "record">;
   readonly loop: Pick<Loop, "enqueue" | "isStopped">;
   readonly counters: MemberCounters;

@@ -8,7 +8,7 @@ import { nextNonce } from "../../decision/index.js";
 import type { State } from "../applier.js";
 import { JITTER_MS, KEEP_BYTES, LEADERLESS_RETRY_MS, PROPOSAL_BYTES_MAX, STAGGER_MS, TICK_MS } from "../limits.js";
 import { ownLimits } from "../membership/cluster-version.js";
-import { FORCED_FILE, forceNewCluster, recordForce } from "../membership/force.js";
+import { FORCED_FILE, forceNewCluster, recordForce, type Survivor } from "../membership/force.js";
 import { type Lineage, writeLineage } from "../membership/lineage.js";
 import { ClusterMembers, decodeChange } from "../membership/membership.js";
 import type { MemberParts } from "../options.js";
@@ -24,7 +24,7 @@ import { hasOtherVoters, legacyRebuildMarkerPath, type Survey, surveyMember } fr
 
 // Opens a member's storage, repairs it if necessary, and creates its Raft instance.
 
-export interface OpenedStorage {
+interface Started {
   readonly store: StateStore;
   readonly wal: Wal;
   readonly promise: PromiseFile;
@@ -34,11 +34,12 @@ export interface OpenedStorage {
   readonly hooks: StateHooks;
   /** The history of --force-new-cluster. */
   readonly lineage: Lineage;
+}
+
+export interface OpenedStorage extends Started {
   /** True if the WAL was created just now. */
   readonly isBirth: boolean;
 }
-
-type Started = Omit<OpenedStorage, "isBirth">;
 
 /** Scans the data directory, plans the startup, and executes the plan. It is safe to call again after a failure or a crash. */
 export async function openStorage(parts: MemberParts): Promise<OpenedStorage> {
@@ -214,7 +215,7 @@ class Startup {
   }
 
   async #forceNewCluster(wal: Wal, state: State, plan: ResumePlan): Promise<Started> {
-    const survivor = { wal, state, store: this.#store, promise: this.#promise, lineage: this.#lineage };
+    const survivor: Survivor = { wal, state, store: this.#store, promise: this.#promise, lineage: this.#lineage };
     const { base, hardState, lineage } = await forceNewCluster(this.#parts, survivor, plan);
     this.#lineage = lineage;
     return this.#startRaft(wal, state, { hardState, base, entries: [], firstStart: false });

@@ -9,7 +9,7 @@ import { type ChannelOptions, createGrpcClient } from "./channel.js";
 import { Endpoints } from "./endpoints.js";
 import { PROBE_MS_MAX, STREAM_SILENCE_MS, TRIES_PER_ENDPOINT } from "./limits.js";
 import { deferred, isStaleLogin, Login } from "./login.js";
-import { type Outcome, UnaryCall, wasNeverSent } from "./unary.js";
+import { type Outcome, UnaryCall, type UnaryOptions, wasNeverSent } from "./unary.js";
 
 /** Calls that were refused for their token or its age, the first included. */
 const LOGIN_ATTEMPTS = 4;
@@ -101,7 +101,14 @@ export class Connection implements Calls {
   #anywhere<Q, A>(method: ClientMethod<Q, A>, context: CallContext, request: Q, isRepeatable: boolean): Promise<A> {
     return new Promise((resolve, reject) => {
       const send = (client: grpc.Client, done: (outcome: Outcome<A>) => void) => this.#once(client, { method, context, request }, done);
-      const options = { endpoints: this.#endpoints, clock: CLOCK, isRepeatable, context, leftMs: this.#leftMs(context), send };
+      const options: UnaryOptions<grpc.Client, A> = {
+        endpoints: this.#endpoints,
+        clock: CLOCK,
+        isRepeatable,
+        context,
+        leftMs: this.#leftMs(context),
+        send,
+      };
       const unfollow = this.#ends.cancelWhenEnded(context, () => call.cancel());
       const call = new UnaryCall(options, (outcome) => {
         unfollow();
