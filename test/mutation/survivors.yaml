@@ -154,5 +154,5 @@ src/store/etcd/decision/standing.ts:
 src/store/etcd/decision/start.ts:
   - why: "Without a log the directory has been surveyed, and a blank survey has led to a birth. The condition only narrows the type."
     mutants:
-      - "checkMissingLog: if (directory.hasLog || «survey?.kind !== \"used\" → false» || survey.loss === undefined) return undefined;"
-      - "checkMissingLog: if (directory.hasLog || «survey?.kind → survey.kind» !== \"used\" || survey.loss === undefined) return undefined;"
+      - "checkMissingLog: if (directory.hasWal || «survey?.kind !== \"used\" → false» || survey.loss === undefined) return undefined;"
+      - "checkMissingLog: if (directory.hasWal || «survey?.kind → survey.kind» !== \"used\" || survey.loss === undefined) return undefined;"
