@@ -359,7 +359,7 @@ describe("errors", () => {
     expect(text).toMatchInlineSnapshot(`
       "  ✗ TE0107 port 2379 is used by "etcd" (pid 812)
           why:  Another process listens on an address that a master needs.
-          fix:  trimast up --ports auto, or end the other process
+          fix:  trimast up --ports auto, or stop the other process
           more: trimast explain TE0107"
     `);
   });

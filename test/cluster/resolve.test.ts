@@ -55,7 +55,7 @@ describe.each(["up", "master"] as const)("%s", (way) => {
     expect(set.spec).not.toEqual(plain.spec);
     const gone = start(rest, { command: way, stored: set });
     expect(gone.spec).toEqual(plain.spec);
-    expect(gone.warnings).toContain(`no longer has it: ${key}`);
+    expect(gone.warnings).toContain(`no longer sets it: ${key}`);
     expect(start(rest, { command: way, stored: gone }).warnings).not.toContain("no longer");
   });
 

@@ -41,7 +41,7 @@ test("nodes that end: restart, start --all and up exit with 3, and start the oth
   await at.done(...UP, "--masters", "1", "--nodes", "0");
   const broken = { first: 1, count: 1, stages: [{ name: "s.yaml", text: "kind: Cat" }] };
   at.write("d/cluster.json", JSON.stringify({ ...at.clusterFile("d"), addedNodes: [broken, { first: 2, count: 1, stages: [] }] }));
-  const ended = { code: 3, stderr: expect.stringMatching(/s\.yaml:1:1.*TE0404 nodes-1 ended after the start.*logs\/nodes-1\.log/s) };
+  const ended = { code: 3, stderr: expect.stringMatching(/s\.yaml:1:1.*TE0404 nodes-1 exited after starting.*logs\/nodes-1\.log/s) };
   expect(await at.run(["restart", "--rolling", ...D])).toMatchObject({ ...ended, stdout: expect.stringContaining("node-2 joined") });
   expect(await at.run(["start", "--all", ...D])).toMatchObject(ended);
   await at.done("down", ...D);
@@ -52,7 +52,7 @@ test("a master that ends: up, start --all and restart exit with 3; one that wait
   // Makes the workshop end what runs there.
   await at.run(["status", ...D]);
   const expectEnded = ({ code, stderr, killed }: Awaited<ReturnType<typeof runAndKill>>): void =>
-    expect([code, stderr]).toEqual([3, expect.stringContaining(`TE0404 ${killed} ended after the start`)]);
+    expect([code, stderr]).toEqual([3, expect.stringContaining(`TE0404 ${killed} exited after starting`)]);
   // Each command has more to do after the line: the nodes start, or the next master.
   const follower = (leader: string): string => (leader === "m3" ? "m2" : "m3");
   expectEnded(await runAndKill([...UP, "--nodes", "20", "--json"], /"event":"ready".*"leader":"(m\d)"/, follower));
@@ -78,5 +78,5 @@ test("beside a foreground up, start exits with 3 and names the log of a master t
   holder.close();
   await at.done("down", ...D);
   await up;
-  expect(started).toMatchObject({ code: 3, stderr: expect.stringMatching(/TE0404 m2 ended after the start.*logs\/m2\.log/s) });
+  expect(started).toMatchObject({ code: 3, stderr: expect.stringMatching(/TE0404 m2 exited after starting.*logs\/m2\.log/s) });
 });

@@ -158,7 +158,7 @@ describe.skipIf(lacks(missingForMachines() ?? missingUnless(has("perl", ["-v"]),
     await fleet.stop("a");
     expect(await fleet.refusal("c", "remove", "b")).toContain("without b there would be no quorum");
     expect(await fleet.refusal("c", "uninstall", "--yes")).toContain("would have no quorum without c");
-    expect(await fleet.refusal("c", "recover", "--yes")).toContain("a majority of the masters answers");
+    expect(await fleet.refusal("c", "recover", "--yes")).toContain("a majority of the masters is responding");
   });
 
   test("the last survivor recovers with all writes, and an old majority that returns is refused", async () => {
@@ -208,7 +208,7 @@ describe.skipIf(lacks(missingForMachines() ?? missingUnless(has("perl", ["-v"]),
   test("a new machine goes on from a backup, once the old cluster is silent", async () => {
     rmSync(fleet.dataDir("d"), { recursive: true, force: true });
     const recover = ["recover", "--from", "last.db", "--yes", ...fleet.setupFlags("d")];
-    expect(await fleet.refusal("d", ...recover)).toContain("a majority of the masters answers");
+    expect(await fleet.refusal("d", ...recover)).toContain("a majority of the masters is responding");
     for (const name of ["b", "c"]) await fleet.stop(name, "SIGKILL");
     expect(await fleet.trimast("d", ...recover)).toMatch(/all writes after revision \d+ are lost/);
     fleet.powerOn("d");

@@ -109,7 +109,7 @@ describe("stopped", () => {
   test("a start that will refuse is foretold with the same advice", async () => {
     for (const copy of ["promise.1", "promise.2"]) at.write(`d/m2/${copy}`, "x");
     const refusal = (await verifyAsTyped(...D)).checks.find((check) => check.subject === "m2" && check.part === "start");
-    expect(refusal?.detail).toContain("the next start refuses");
+    expect(refusal?.detail).toContain("the next startup will fail");
     const { stderr } = await at.run(["up", "--detach", ...D]);
     expect(stderr).toContain("TE0108");
     expect(stderr).toContain(refusal?.fix);

@@ -7,9 +7,9 @@ import type { ClusterProcess, DirectoryRef } from "./process-state.js";
 // directory it belongs to.
 
 /**
- * Returns the file with the directory's path and inode added. Each process entry gets them too, because an earlier
- * release may start processes in a copy without updating the top-level field. A copy keeps the original's field until
- * masters have started in it.
+ * Adds the data directory's path and inode to the file. They are also added to each process entry, because an older
+ * version may start processes in a copy without updating the top-level field. In a copy, the top-level field keeps
+ * pointing to the original until a master (control-plane process) has been started there.
  */
 export function withDirectory({ copiedFrom, ...file }: ClusterFile, dataDir: string): ClusterFile {
   const directory = { path: realpathSync(dataDir), inode: readInode(dataDir) };
@@ -24,7 +24,7 @@ export function withDirectory({ copiedFrom, ...file }: ClusterFile, dataDir: str
   };
 }
 
-/** Removes the processes that serve another directory from the file. */
+/** If `dataDir` is a copy, drops the process entries that belong to the original directory. */
 export function withoutOriginalProcesses(file: ClusterFile, dataDir: string): ClusterFile {
   const { supervisor, directory, ...rest } = file;
   if (directory === undefined || !isOriginalOf(directory, dataDir)) return file;
@@ -41,13 +41,13 @@ export function withoutOriginalProcesses(file: ClusterFile, dataDir: string): Cl
 }
 
 /**
- * Returns true if `dataDir` is a copy of the recorded directory. If that is no longer at its path, it was moved and not
- * copied.
+ * Returns true if `dataDir` is a copy of the recorded directory. If the recorded directory is no longer at its path, it
+ * was moved, not copied.
  */
 const isOriginalOf = ({ path, inode }: DirectoryRef, dataDir: string): boolean =>
   readInode(path) === inode && isOtherDirectory(path, dataDir);
 
-/** Returns false if a directory cannot be examined, because that proves nothing. */
+/** Returns true if the paths refer to different directories. Returns false if either cannot be examined. */
 export function isOtherDirectory(path: string, dataDir: string): boolean {
   const [otherInode, dataDirInode] = [readInode(path), readInode(dataDir)];
   return otherInode !== UNKNOWN_INODE && dataDirInode !== UNKNOWN_INODE && otherInode !== dataDirInode;

@@ -27,7 +27,8 @@ export function watchForDirectoryRemoval(dataDir: string, onGone: () => void, po
   const timer = setInterval(() => {
     const wasGoneBefore = wasGone;
     wasGone = isGone();
-    if (!(wasGoneBefore && wasGone)) return;
+    const isConfirmed = wasGoneBefore && wasGone;
+    if (!isConfirmed) return;
     clearInterval(timer);
     onGone();
   }, pollMs).unref();

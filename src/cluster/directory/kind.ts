@@ -10,7 +10,10 @@ import { argumentsPath, DEFAULT_DATA_DIR, masterDirectory } from "./paths.js";
 // The kind of a cluster is the command that started it: `trimast up`, `trimast master`, `trimast init` and so on. Error
 // messages use it to suggest a command that fits the user's setup.
 
-/** Returns the kind of cluster in a data directory, or `ifNone` if it holds none. It is called to report errors, so it never throws. */
+/**
+ * Returns the kind of cluster in a data directory, or `fallback` if it contains no cluster. This is called while
+ * reporting other errors, so it never throws.
+ */
 export function detectClusterKind(dataDir: string | undefined, ifNone: ClusterKind = "up"): ClusterKind {
   if (dataDir === undefined) return ifNone;
   try {
@@ -23,7 +26,10 @@ export function detectClusterKind(dataDir: string | undefined, ifNone: ClusterKi
   }
 }
 
-/** Infers the kind if cluster.json lacks `startedBy`: after a restore, or before 0.5.0. Only `up` and `start` write argument files for masters. */
+/**
+ * Infers the kind if cluster.json has no `startedBy`, which is the case after a restore and before version 0.5.0.
+ * Masters (control-plane processes) have argument files only if `trimast up` or `trimast start` launched them.
+ */
 function inferKind(dataDir: string, { spec, masters }: ClusterFile): ClusterKind {
   if (spec.masters.some(({ name }) => existsSync(argumentsPath(dataDir, name)))) return "up";
   const hasAllData = spec.masters.every(({ name }) => existsSync(masterDirectory(dataDir, name)));

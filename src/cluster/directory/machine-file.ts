@@ -10,10 +10,13 @@ import { replaceFile } from "./durable-file.js";
 // join` (like kubeadm's commands): its role, its address, and how far the setup has come. A master is a control-plane
 // machine with a store member.
 
-/** The data directory of `init` and `join`, unless they are given another. */
+/** The default data directory of `trimast init` and `trimast join`. */
 export const MACHINE_DIRECTORY = "/var/lib/trimast";
 
-/** A machine joins by a POST to this path of a master's API, with a bootstrap token. A refusal is a Kubernetes Status. */
+/**
+ * To join, a machine sends a POST with a bootstrap token to this path of a master's API. Errors are returned as a
+ * Kubernetes Status.
+ */
 export const JOIN_PATH = "/trimast/v1/join";
 
 /** The settings that all masters of a cluster share. The list of masters is not among them, because the store has it. */
@@ -28,14 +31,14 @@ export interface MasterSettings {
 export type NodeSettings = Pick<ClusterSpec, "seccompDefault" | "podLogsDir" | "containerLogsDir">;
 
 /**
- * The systemd service starts only in the phase `ready`. Any other phase names a setup command that was interrupted or
- * is still running.
+ * The setup state. The systemd service starts only in the phase `ready`. Any other phase means that a setup command is
+ * still running or was interrupted: `founding` is `trimast init`, `joining` is `trimast join`, and so on.
  */
 export type MachinePhase =
   | { readonly kind: "ready" | "founding" | "joining" | "uninstalling" }
   /**
-   * `backup` is the recovery's source, once it is saved. From then on the member's directory may be half replaced, so `replaces` keeps the
-   * old cluster's ID.
+   * `backup` is the path of the backup being restored, set once it has been saved. After that the member's directory
+   * may be partly overwritten, so the old cluster's ID is saved in `replaces`.
    */
   | { readonly kind: "recovering"; readonly backup?: string; readonly replaces?: string };
 
@@ -43,7 +46,7 @@ export type MachinePhase =
 export interface OldMaster {
   readonly name: string;
   readonly peerUrl: string;
-  /** The master has replied that its cluster keeps serving in spite of the recovery. */
+  /** True if this master reported that the old cluster is still serving despite the recovery. */
   readonly goesOn?: boolean;
 }
 /** The information that `trimast recover` keeps about the clusters that it replaced. */
@@ -65,14 +68,14 @@ export interface MachineFile {
   readonly link: string;
   /** This is absent if the machine runs no pods. */
   readonly node?: NodeSettings & { readonly images: readonly string[] };
-  /** A master has settings from the first time that it reaches the phase `ready`. */
+  /** Set on masters only, once they have reached the phase `ready`. */
   readonly settings?: MasterSettings;
   /**
    * The bootstrap token of the last join. `claim` is a random secret that lets this machine, and no other, reuse the
    * token.
    */
   readonly token?: { readonly id: string; readonly claim: string };
-  /** These facts are kept here from the start of `recover` until the new cluster has stored them. */
+  /** Kept here from the start of `trimast recover` until the new cluster has saved it in its store. */
   readonly recovery?: RecoveryInfo;
   /** The highest revision that `recover` has seen or assigned here. The next recovery goes above it, even if the data is lost by then. */
   readonly knownRevision?: number;
@@ -97,7 +100,10 @@ export class MachineFileBroken extends ClusterFileBroken {}
 
 const COMMAND_BY_PHASE = { founding: "init", joining: "join", recovering: "recover", uninstalling: "uninstall" } as const;
 
-/** Returns the command that was interrupted on this machine, or still runs. The service does not start until it has ended. */
+/**
+ * Describes the setup command that is still running or was interrupted, if any. The service cannot start until that
+ * command completes.
+ */
 export function findUnfinishedSetup(dataDir: string): { readonly what: string; readonly fix: string } | undefined {
   const machine = readMachineFile(dataDir);
   if (machine === undefined || machine.phase.kind === "ready") return undefined;

@@ -7,24 +7,24 @@ import { isIgnoredFile } from "./owned.js";
 import { RESTORE_MARK, STAGING_FOLDER } from "./paths.js";
 import { createMark, EMPTY_MARK, isInProgress, markPath, type RestoreMark, readMark, replaceMark } from "./restore-mark.js";
 
-/** A restore writes into an empty directory only. */
+/** Thrown if the target directory of a restore is not empty. */
 export class DirectoryNotEmpty extends Error {
   override readonly name = "DirectoryNotEmpty";
 }
 
 const WAL_DIRECTORY = "wal";
-/** A refused start or the restore itself leaves these files. None of them holds data. */
+/** Files that a failed startup or the restore itself may leave behind. They contain no data. */
 const NON_DATA_FILES = new RegExp(`^(LOCK|control\\.sock|${RESTORE_MARK}(\\.\\d+\\.tmp)?)$`);
 
 /**
- * Makes a restore, import or replay into a data directory crash-safe, with a marker file (the "mark") that stays until all data is in
+ * Makes a restore, import or replay into a data directory crash-safe, with a marker file that stays until all data is in
  * place. Each step is durable before the next begins:
  *
- *   begin     write the mark; discard what an interrupted attempt left
+ *   begin     write the marker; discard what an interrupted attempt left
  *   (caller)  write each member's data, and the volumes, into staging folders
- *   publish   record the staged files in the mark, then move them out of the staging folders
+ *   publish   record the staged files in the marker, then move them out of the staging folders
  *   (caller)  put volumes, keys and cluster.json into place
- *   finish    remove the mark
+ *   finish    remove the marker
  *
  * No member starts from a marked directory. The staging folder is inside the member's directory because that may be a mount point, which
  * cannot be renamed over.
@@ -32,7 +32,7 @@ const NON_DATA_FILES = new RegExp(`^(LOCK|control\\.sock|${RESTORE_MARK}(\\.\\d+
 export class Restoration {
   readonly #root: string;
   #mark: RestoreMark;
-  /** An earlier attempt was interrupted: the directory stays marked even if this one fails. */
+  /** True if an earlier attempt was interrupted. In that case the marker must stay even if this attempt fails. */
   readonly #isRetry: boolean;
   /** Directories that this attempt created, outermost first. */
   readonly #created: string[] = [];
@@ -52,7 +52,7 @@ export class Restoration {
     try {
       restoration.#markDirectory({ ...(command === undefined ? {} : { command }), members });
     } catch (error) {
-      // With EEXIST another restore was faster, and its mark must stay.
+      // EEXIST means that a concurrent restore created the marker first, so do not clean up.
       if ((error as NodeJS.ErrnoException).code !== "EEXIST") restoration.abandon();
       throw error;
     }
@@ -73,7 +73,10 @@ export class Restoration {
     for (const member of attempt.members) this.#createDirectory(join(this.#root, member, STAGING_FOLDER));
   }
 
-  /** Volumes that this or an interrupted attempt has moved into place. The caller discards them. */
+  /**
+   * The persistent volumes that this attempt or an interrupted one has moved into place. The caller is responsible for
+   * removing them.
+   */
   get volumes(): RestoreMark["volumes"] {
     return this.#mark.volumes;
   }
@@ -81,13 +84,14 @@ export class Restoration {
     if (Object.keys({ ...volumes, ...this.#mark.volumes }).length > 0) this.#saveMark({ ...this.#mark, volumes });
   }
 
+  /** Moves each member's staged files to their final location. */
   publish(): void {
     const stagingPath = (member: string): string => join(this.#root, member, STAGING_FOLDER);
     const { members } = this.#mark;
     for (const member of members) syncTree(stagingPath(member));
     this.#saveMark({ ...this.#mark, logs: Object.fromEntries(members.map((member) => [member, fingerprintWal(stagingPath(member))])) });
     for (const staging of members.map(stagingPath)) {
-      // The log moves last: a directory with a log counts as a member's.
+      // Move the WAL last, because a directory with a WAL is treated as a complete member directory.
       const names = [...readdirSync(staging).filter((name) => name !== WAL_DIRECTORY), WAL_DIRECTORY];
       for (const name of names) renameSync(join(staging, name), join(dirname(staging), name));
       syncDirectory(dirname(staging));
@@ -102,7 +106,7 @@ export class Restoration {
     syncDirectory(this.#root);
   }
 
-  /** Removes what this attempt wrote, after an error. If that fails too, the mark stays and protects the directory. */
+  /** Removes what this attempt wrote, after an error. If the cleanup fails too, the marker stays and prevents startup. */
   abandon(): void {
     try {
       this.#discardMembers();
@@ -161,7 +165,10 @@ function throwIfHoldsData(directory: string, walFingerprint: string | undefined)
   if (readdirSync(directory).some(isData)) throw new DirectoryNotEmpty(`${directory} is not empty`);
 }
 
-/** Files may be deleted only if no member has written to the log. Releases before 0.4.0 ignore the mark, so they may have done so. */
+/**
+ * Restored files may be deleted only if no member has written to the WAL since. That is possible because versions
+ * before 0.4.0 ignore the marker.
+ */
 const isWalUnchanged = (directory: string, walFingerprint: string): boolean =>
   !existsSync(join(directory, WAL_DIRECTORY)) || fingerprintWal(directory) === walFingerprint;
 
@@ -174,7 +181,10 @@ function fingerprintWal(memberDirectory: string): string {
   return readdirSync(walPath).sort().map(describe).join("\n");
 }
 
-/** Moves the files back into the staging folder, because a log that was half deleted in place would no longer match its fingerprint. */
+/**
+ * Undoes `publish` by moving the files back to the staging folder. Deleting them in place is unsafe: a partly deleted
+ * WAL would no longer match its fingerprint.
+ */
 function unpublish(directory: string, walFingerprint: string): void {
   if (!isWalUnchanged(directory, walFingerprint)) throw new DirectoryNotEmpty(`${directory} is not empty`);
   const staging = join(directory, STAGING_FOLDER);

@@ -13,15 +13,15 @@ import { StartRefused } from "./start-failures.js";
  * incomplete.
  */
 export interface RestoreMark {
-  /** The command that repeats the restore. It is absent if a program called the library. */
+  /** The command line with which to retry the restore. It is absent if the restore was started through the library API. */
   readonly command?: string;
   /** The process that performs the restore. */
   readonly owner?: ProcessRef;
-  /** The members' directories, relative to the mark. "." is the mark's own directory. */
+  /** The members' directories, relative to the directory of the marker file. */
   readonly members: readonly string[];
-  /** For each member, a fingerprint of the log that was moved into place. */
+  /** For each member, a fingerprint of the WAL that was moved into place. */
   readonly logs: Readonly<Record<string, string>>;
-  /** A fingerprint of each volume that was moved into place, by its path relative to the mark. */
+  /** A fingerprint of each volume that was moved into place, keyed by its relative path. */
   readonly volumes: Readonly<Record<string, string>>;
 }
 export const EMPTY_MARK: RestoreMark = { members: [], logs: {}, volumes: {} };
@@ -33,11 +33,11 @@ export function readMark(directory: string): RestoreMark | "absent" | "unreadabl
   try {
     text = readFileSync(markPath(directory), "utf8");
   } catch (error) {
-    // The mark is a file, so a directory of that name is not a mark.
+    // The marker is always a file, so ignore a directory with the same name.
     if (["ENOENT", "ENOTDIR", "EISDIR"].includes((error as NodeJS.ErrnoException).code ?? "")) return "absent";
     throw error;
   }
-  // The restore was interrupted before the mark had its contents, so it wrote nothing else.
+  // An empty or zero-filled marker means that the restore crashed while creating it, before writing anything else.
   return text.replaceAll("\0", "") === "" ? EMPTY_MARK : parseMark(text);
 }
 
@@ -53,7 +53,10 @@ function parseMark(text: string): RestoreMark | "unreadable" {
 }
 const isSinglePathSegment = (name: string): boolean => name !== ".." && name === basename(name);
 
-/** Creates the mark under its final name, so that the directory is marked from the first system call, and only one of two restores succeeds. */
+/**
+ * Creates the marker in place with O_EXCL, so that it takes effect immediately and only one of two concurrent restores
+ * succeeds.
+ */
 export function createMark(directory: string, mark: RestoreMark): void {
   const fd = openSync(markPath(directory), "wx", FILE_MODE);
   try {
@@ -69,17 +72,18 @@ export const replaceMark = (directory: string, mark: RestoreMark): void => repla
 
 export const isInProgress = ({ owner }: RestoreMark): boolean => owner !== undefined && isAlive(owner);
 
-/** Throws StartRefused if a restore has not finished in this directory, which is a cluster's or a member's. */
+/** Throws StartRefused if a restore into this cluster directory or member directory has not finished. */
 export function throwIfRestoreUnfinished(directory: string): void {
   const ownMark = readMark(directory);
   if (ownMark !== "absent") throw unfinishedRestoreError(directory, ownMark === "unreadable" ? EMPTY_MARK : ownMark);
   const parentMark = readParentMark(directory);
   if (parentMark !== undefined) throw unfinishedRestoreError(dirname(resolve(directory)), parentMark);
-  // A member's directory may be reached without its cluster's, through a link or a mount.
+  // The cluster directory may not be the parent, if the member directory is a symlink or a mount. So check for staged
+  // files too.
   if (existsSync(join(directory, STAGING_FOLDER))) throw unfinishedRestoreError(directory, EMPTY_MARK);
 }
 
-/** The parent may be any directory, so only a mark that names this member counts. */
+/** The parent directory may be unrelated, so its marker counts only if it lists this member. */
 function readParentMark(memberDirectory: string): RestoreMark | undefined {
   const path = resolve(memberDirectory);
   try {

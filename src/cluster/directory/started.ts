@@ -19,7 +19,7 @@ import { StartRefused } from "./start-failures.js";
 export interface StartRecord {
   readonly id?: string;
   readonly clusterId?: string;
-  /** This repeats the file `removed`, so that the directory of a removed master can be deleted. */
+  /** True if the master was removed from the cluster. The master's directory records this too, but may be deleted. */
   readonly removed?: boolean;
 }
 
@@ -39,7 +39,7 @@ export function readStartRecord(memberDirectory: string): StartRecord | undefine
   }
 }
 
-/** Writes only if the record changes, so that later starts cost no sync. */
+/** Skips the write if the record is unchanged, to avoid an fsync on every startup. */
 export function writeStartRecord(memberDirectory: string, record: StartRecord): void {
   const existing = readStartRecord(memberDirectory);
   if (JSON.stringify(existing) === JSON.stringify(record)) return;
@@ -55,13 +55,13 @@ export const hasMemberData = (memberDirectory: string): boolean =>
     .map((name) => join(memberDirectory, name))
     .some((path) => statSync(path, { throwIfNoEntry: false }) !== undefined && readdirSync(path).length > 0);
 
-/** With --wal-dir a member's directory has a link to the log. */
+/** With --wal-dir, `wal` in the member's directory is a symlink. */
 export const hasSeparateWalDir = (memberDirectory: string): boolean =>
   lstatSync(join(memberDirectory, "wal"), { throwIfNoEntry: false })?.isSymbolicLink() === true;
 
 /**
- * Returns true if the directory has neither data nor an identity file. A master that is about to join has only the
- * latter.
+ * Returns true if the directory has neither data nor an identity file. A master that is about to join already has an
+ * identity file.
  */
 function isBlank(memberDirectory: string): boolean {
   try {
@@ -83,12 +83,16 @@ export function hasLostData(dataDir: string, name: string): boolean {
   return record !== undefined && record.removed !== true && isBlank(directory);
 }
 
-/** This is an early check for commands that start masters as other processes. Each master repeats it, and checks more. */
+/** Fails early, before a command spawns the given masters. Each master runs a more thorough check when it starts. */
 export function throwIfDataLost(dataDir: string, spec: ClusterSpec, names: readonly string[]): void {
   const lost = names.find((name) => hasLostData(dataDir, name));
   if (lost !== undefined) throw lostDataError(dataDir, spec, lost);
 }
 
+/**
+ * Builds the error for a master whose data is missing. It suggests rejoining if other members have the data, and a
+ * restore otherwise.
+ */
 export function lostDataError(dataDir: string, spec: ClusterSpec, name: string, config?: string): StartRefused {
   const directory = masterDirectory(dataDir, name);
   const master = spec.masters.find((m) => m.name === name);

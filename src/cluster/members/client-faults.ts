@@ -25,9 +25,9 @@ export class ClientFaultRefused extends Error {
   override readonly name = "ClientFaultRefused";
 }
 
-const USER_UNKNOWN = "a master would have to refuse a connection before it knows the user";
-const USER_UNTRACKED = "masters know the users of requests, not of connections";
-/** Masters cannot aim connection faults at one user. Each text says why, and names the closest alternative. */
+const USER_UNKNOWN = "the user is not yet known when a connection is accepted";
+const USER_UNTRACKED = "users are tracked per request, not per connection";
+/** Connection-level faults cannot target a single user. Each entry gives the reason and the closest alternative. */
 const CONNECTION_ADVICE: Partial<Record<FaultKind, string>> = {
   "server-away": `${USER_UNKNOWN}. For all clients: trimast kill NAME for each master, then trimast start --all`,
   "endpoint-down": `${USER_UNKNOWN}. For all clients: trimast kill NAME`,
@@ -63,7 +63,7 @@ export async function setClientFault(view: ClusterView, requested: ClientFault):
   if (masters.length === 0) throw new ClientFaultRefused("no master with an API runs here; clients of the store need a fault of the store");
   // The same fault, set again, replaces the earlier one.
   const id = [fault.kind, fault.side, fault.user, fault.target, fault.verb, fault.name].filter(Boolean).join(" ");
-  // Several masters count the fault's hits together in a shared file, where `seat` is the index of each master's counter.
+  // Masters share the count of affected requests (hits) through a file. `seat` is each master's index in it.
   const counterFile = masters.length > 1 && view.dataDir !== undefined ? resolve(view.dataDir, `fault-${randomUUID()}.tally`) : undefined;
   const responses = await Promise.allSettled(
     masters.map((master, seat) =>
@@ -80,8 +80,8 @@ export async function setClientFault(view: ClusterView, requested: ClientFault):
       describeRefusal(masters[failedIndex]?.name ?? "", (responses[failedIndex] as PromiseRejectedResult).reason),
     );
   }
-  // Masters of earlier releases count hits separately, so one without the client's watch would inject the fault again when the client
-  // reconnects.
+  // End a fault that has already reached its hit limit. Older versions count hits per master, so another master would
+  // inject it again when the client reconnects. Faults with `holds` keep blocking a request, so they must stay active.
   if (activeFault.hits >= maxHits(activeFault) && !getFaultDefinition(activeFault.kind).holds) await endClientFault(view, id);
   return activeFault;
 }
@@ -89,14 +89,17 @@ export async function setClientFault(view: ClusterView, requested: ClientFault):
 function describeRefusal(master: string, error: unknown): string {
   const { message } = error as Error;
   if (!(error instanceof ControlRefused)) return `${master} does not answer: ${message}`;
-  return message.startsWith("no POST") ? `${master} runs an earlier release without this fault` : message;
+  return message.startsWith("no POST") ? `${master} runs an older version that does not support this fault` : message;
 }
 
 export async function endClientFault(view: ClusterView, id: string): Promise<void> {
   await Promise.allSettled(runningMembers(view).map((master) => sendToInjector(master, { kind: "end", id })));
 }
 
-/** Returns the clients' identities and requests. The masters record them from the first call until some minutes after the last. */
+/**
+ * Returns the clients' identities and requests. Calling this turns recording on; it turns off a few minutes after the
+ * last call.
+ */
 export async function observeClients(view: ClusterView): Promise<ClientsView> {
   const masters = view.members.filter(({ state }) => state !== "removed");
   const reports = masters.map(async (master) => {

@@ -23,6 +23,6 @@ export function findDeadlockProblems(view: ClusterView, kind: ClusterKind): read
     const areDown = waitsFor.every((name) => view.members.some((m) => m.name === name && m.state === "down"));
     return [{ what, fix: areDown ? advise("mastersDown", kind) : `start ${waitsFor.join(", ")}, or restore the connection` }];
   }
-  const fix = `continue with the master that has the newest data, losing the writes that it lacks: ${advise("majorityLost", kind)}`;
+  const fix = `continue with the master that has the newest data, losing the writes that it is missing: ${advise("majorityLost", kind)}`;
   return [{ what, fix }];
 }

@@ -2,8 +2,8 @@ import type { ClusterMember, MasterStatus } from "../control/index.js";
 import { clusterMembers, isSame, isUnknown, quorumOf } from "./quorum.js";
 import type { ClusterView, MemberView } from "./view.js";
 
-// A `ClusterView` starts with what this machine knows from cluster.json and its local processes. This module adds the
-// status of members on other machines, like `etcdctl endpoint status --cluster`.
+// A `ClusterView` is first built from cluster.json and the local processes. This module adds the status of members on
+// other machines, like `etcdctl endpoint status --cluster`.
 
 /** Requests a member's status at its client port. It resolves with undefined if there is no response, and never rejects. */
 export type FetchMemberStatus = (clientUrl: string) => Promise<MasterStatus | undefined>;
@@ -11,6 +11,7 @@ export type FetchMemberStatus = (clientUrl: string) => Promise<MasterStatus | un
 /** Each round may discover further members in the member lists of those that responded. */
 const ROUNDS_MAX = 3;
 
+/** The states "connected" and "unreachable" (without a local process) are used for members on other machines. */
 const isRemote = (m: MemberView): boolean => m.state === "connected" || isUnknown(m);
 
 /** Completes this machine's view by querying every other member in the cluster's member list. */
@@ -20,7 +21,7 @@ export async function addRemoteStatuses(view: ClusterView, fetchStatus: FetchMem
     if (!isRemote(m) || m.clientUrl === "" || queriedUrls.has(m.clientUrl)) return m;
     queriedUrls.add(m.clientUrl);
     const status = await fetchStatus(m.clientUrl);
-    // An address such as localhost may lead to another member from here.
+    // Check the name, because a URL such as localhost may reach a different member from this machine.
     return status?.name === m.name ? { ...m, state: "connected", status, rssBytes: status.rssBytes } : m;
   };
   let members = alignWithMemberList(await withClientUrls(view.members, fetchStatus));
@@ -28,7 +29,10 @@ export async function addRemoteStatuses(view: ClusterView, fetchStatus: FetchMem
   return { ...view, members, quorum: quorumOf(members) };
 }
 
-/** Masters before 0.4.0 leave client addresses out of their list on the control socket. Their client port has them. */
+/**
+ * Before version 0.4.0, the member list from the control socket has no client URLs. In that case, fetch the list from
+ * the client port.
+ */
 async function withClientUrls(members: readonly MemberView[], fetchStatus: FetchMemberStatus): Promise<readonly MemberView[]> {
   const lacksClientUrls = clusterMembers(members)?.some(
     (entry) => entry.clientUrls === undefined && !members.some((m) => isSame(m, entry)),
@@ -40,7 +44,7 @@ async function withClientUrls(members: readonly MemberView[], fetchStatus: Fetch
   );
 }
 
-/** Adjusts the rows to the cluster's member list, which may be newer than this machine's file. */
+/** Adds and removes members to match the cluster's member list, which may be newer than the local cluster.json. */
 function alignWithMemberList(members: readonly MemberView[]): readonly MemberView[] {
   const memberList = clusterMembers(members);
   if (memberList === undefined) return members;

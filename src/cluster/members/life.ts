@@ -41,7 +41,7 @@ export class MasterStuck extends Error {
 export class MasterEnded extends MasterStuck {
   readonly master: string;
   constructor(master: string) {
-    super("start", `${master} ended after the start`);
+    super("start", `${master} exited after starting`);
     this.master = master;
   }
 }

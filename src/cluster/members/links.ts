@@ -15,8 +15,8 @@ export interface LinkProblem {
 const findPeerStatus = (observer: MemberView, other: MemberView) => observer.status?.peers.find((peer) => peer.name === other.name);
 
 /**
- * Returns why messages of `from` do not reach `to`, by their own measurements. A member that does not respond is reported as such, not as
- * a broken link.
+ * Returns why messages sent by `from` do not reach `to`, based on the status of both. Returns undefined if either
+ * member is down or starting, because that is reported separately.
  */
 export function diagnoseLink(from: MemberView, to: MemberView): LinkProblem["kind"] | undefined {
   if ([from, to].some((m) => m.status?.isStarting === true || (m.state !== "running" && m.state !== "connected"))) return undefined;

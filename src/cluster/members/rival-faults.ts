@@ -1,9 +1,9 @@
 import type { RivalStatus } from "../control/index.js";
 import type { MemberView } from "./view.js";
 
-// A rival is a second cluster that shares this one's origin, which means a split brain. It is a successor if it was
-// recovered from this cluster, a predecessor if this cluster was recovered from it, or a second founding if masters
-// bootstrapped again from empty directories.
+// This module reports split brain. A rival is another running cluster with the same origin as this one: it was
+// recovered from this cluster ("successor"), this cluster was recovered from it ("predecessor"), or masters with empty
+// data directories bootstrapped the same cluster a second time ("founding").
 
 const KEEP_ONE_CLUSTER_FIX = "unless this is a drill, stop the masters of one cluster, and add them to the other";
 const STOP_EMPTY_MASTERS_FIX = "stop the masters that started with an empty directory; then mount their disks, or add them as new members";
@@ -23,7 +23,7 @@ export function findSplitBrainProblems(
   const [successors, predecessors, founders] = [listRivals("successor"), listRivals("predecessor"), listRivals("founding")];
   const address = rivals.find((rival) => rival.address !== undefined)?.address;
   // The front is the cluster's load-balanced API address, which only one of the two clusters can hold.
-  const frontNote = member.status?.front === undefined ? "" : ", and keeps the front";
+  const frontNote = member.status?.front === undefined ? "" : ", and keeps the shared API address";
   const fix =
     address === undefined
       ? KEEP_ONE_CLUSTER_FIX
@@ -34,6 +34,6 @@ export function findSplitBrainProblems(
   if (predecessors !== "")
     problems.push({ what: `the cluster that this one replaces is still running at ${predecessors}${frontNote}`, fix });
   if (founders !== "")
-    problems.push({ what: `this cluster was founded twice, and the other one runs at ${founders}`, fix: STOP_EMPTY_MASTERS_FIX });
+    problems.push({ what: `this cluster was bootstrapped twice, and the other one runs at ${founders}`, fix: STOP_EMPTY_MASTERS_FIX });
   return problems;
 }

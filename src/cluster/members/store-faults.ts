@@ -23,10 +23,11 @@ export function findStoreProblems(
   if (status.outOfService === "corrupt")
     return [{ what: `${name} is out of service: its data differs from the others'`, fix: "trimast verify" }, ...alarms];
   if (status.repairing === undefined) return [...findDiskProblems(member), ...findHealthProblems(member, view), ...alarms];
+  // `repairing` is "state" if the member lost its applied state, and otherwise means that it lost WAL entries.
   const what =
     status.repairing === "state"
       ? `${name} has no state, and serves no client until it has one from the others`
-      : `${name} may lack entries that it acknowledged, and gets them from the others`;
+      : `${name} may have lost entries that it acknowledged, and is fetching them from the others`;
   return [{ what, fix: repairAdvice(view) }, ...alarms];
 }
 
@@ -43,13 +44,16 @@ function findDiskProblems({ name, status }: MemberView): readonly ClusterProblem
   return syncMs > SLOW_SYNC_MS ? [{ what: `the disk of ${name} is slow: a sync takes ${syncMs} ms`, fix }] : [];
 }
 
-/** A member reports itself as sick if it has had no leader, or a read has been pending, for two election timeouts. */
+/**
+ * A member reports itself as unhealthy (`sickness`) if it has had no leader, or a read has been pending, for two
+ * election timeouts.
+ */
 function findHealthProblems(member: MemberView, view: ClusterView): readonly ClusterProblem[] {
   const { name, status } = member;
   const lag = replicationLag(member, view) ?? 0;
   const lagNote = lag > 0 ? `, and lags by ${lag} ${lag === 1 ? "entry" : "entries"}` : "";
   const fix = "it recovers by itself when its links and its disk work";
-  // Without any leader, the line about the quorum already covers every member.
+  // If there is no leader at all, that is reported once for the whole cluster.
   if (view.quorum.leader === null) return [];
   if (status?.sickness === "noLeader") return [{ what: `${name} is sick: it has no contact with a leader${lagNote}`, fix }];
   if (status?.sickness === "behind") return [{ what: `${name} is sick: its reads time out${lagNote}`, fix }];

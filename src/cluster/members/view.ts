@@ -6,13 +6,13 @@ import type { NodeView } from "../processes/index.js";
 // from cluster.json, the local processes and the members' status reports.
 
 export interface Quorum {
-  /** Voting members as the cluster reports them, not the number of configured masters. */
+  /** The number of voting members in the cluster's member list, which may differ from the number of configured masters. */
   readonly members: number;
   /** The size of the largest group of running voters that can reach one possible leader. */
   readonly up: number;
   /**
-   * How many of the running voters may still fail, whichever they are. It is 0 without a quorum too. Members that are sick, under repair
-   * or out of service do not count.
+   * The failure tolerance: how many more voters may fail without losing quorum. It is 0 if quorum is already lost.
+   * Members that are unhealthy, under repair or out of service count as failed.
    */
   readonly canLose: number;
   readonly leader: string | null;
@@ -45,9 +45,9 @@ export interface ClusterView {
   readonly nodes?: readonly NodeView[];
   /** Free space on the data directory's disk. Absent if the operating system does not report it. */
   readonly freeBytes?: number;
-  /** When the first of this machine's certificates expires, as an ISO time. Only `status` reads it. */
+  /** The earliest expiry of this machine's certificates, as an ISO time. It is set only for `trimast status`. */
   readonly certificatesExpire?: string;
-  /** When the last certificate becomes valid, if that is in the future. */
+  /** The latest notBefore time of this machine's certificates, if it is in the future. */
   readonly certificatesBegin?: string;
   /** Client URLs whose certificate has expired or is not valid yet, by this machine's clock. */
   readonly untimelyUrls?: readonly string[];

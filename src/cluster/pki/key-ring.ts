@@ -6,7 +6,10 @@ import { pkiDirectory, replaceFile, STORE_AUTHORITY } from "../directory/index.j
 import { withPkiLock } from "./pki.js";
 import { AUTHORITY, readText } from "./pki-files.js";
 
-/** The keys that all masters share, by file name, each with its CA's common name. The key for tokens has no certificate. */
+/**
+ * The keys that all masters share: file name to the CA's common name. `sa` is the service account signing key, which
+ * has no certificate.
+ */
 const COMMON_NAMES = {
   sa: undefined,
   ca: AUTHORITY.commonName,
@@ -50,7 +53,7 @@ export class KeyRing {
   certificates(): readonly X509Certificate[] {
     return readBundle((this.#certFile && readText(this.#certFile)) ?? "");
   }
-  /** Returns undefined unless the ring has the key with its certificate. */
+  /** Returns the key with this ID. For a CA, returns undefined unless its certificate is present too. */
   find(id: string): RingKey | undefined {
     const keyPem = this.#keys().find((pem) => publicKeyHash(pem) === id);
     if (keyPem === undefined) return undefined;
@@ -116,6 +119,6 @@ const moveToFront = <T extends string | X509Certificate>(entries: readonly T[], 
 ];
 function writeIfChanged(file: string, before: string, after: string): void {
   if (after === before) return;
-  if (after === "") throw new Error(`${file} lacks the new key, and would be empty`);
+  if (after === "") throw new Error(`${file} does not contain the new key, and would become empty`);
   replaceFile(file, after);
 }

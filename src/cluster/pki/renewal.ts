@@ -12,14 +12,15 @@ import { isTimely, readCertificate } from "./pki-files.js";
 // also detects clock jumps, and waits for a clock that is behind.
 
 /**
- * Renews certificates that expire soon, because a cluster may run for a year without a restart. Running processes reload the files. Any
- * master of the directory may call this. `cluster` is the spec with which this process was started.
+ * Renews certificates that expire soon, and returns true if any was renewed. Running processes reload the files without
+ * a restart. Any master that uses this data directory may call this. `cluster` is the spec that this process was
+ * started with.
  */
 export function renewIfDue(dataDir: string, cluster: ClusterSpec): boolean {
   const dueCount = countDueForRenewal(pkiDirectory(dataDir));
   if (dueCount === 0) return false;
   prepareOwnCertificates(dataDir, cluster);
-  // The directory may have files of former settings, which nothing renews.
+  // Compare counts, because leftover certificates from earlier settings are never renewed and stay due forever.
   return countDueForRenewal(pkiDirectory(dataDir)) < dueCount;
 }
 /** Prepares the certificates of the masters that have their data in this directory. */
@@ -47,7 +48,7 @@ export function firstExpiry(dataDir: string): Date | undefined {
   }
 }
 
-/** Returns when the last of this machine's certificates becomes valid, if that is in the future and they can be read. */
+/** Returns the latest notBefore time of this machine's certificates if it is in the future, and otherwise undefined. */
 export function futureNotBefore(dataDir: string): Date | undefined {
   try {
     const notBeforeTimes = readCertificates(pkiDirectory(dataDir)).flatMap((cert) =>
@@ -87,6 +88,7 @@ export interface CertificateRenewalOptions {
   readonly clock: Clock;
   readonly log: Log;
 }
+/** Polls the clock, and checks the certificates periodically or as soon as the wall clock jumps. */
 export function startCertificateRenewal({ dataDir, cluster, clock, log }: CertificateRenewalOptions): { stop(): void } {
   const stopped = new AbortController();
   const readOffsetMs = (): number => clock.wallMs() - clock.monotonicMs();
@@ -96,6 +98,7 @@ export function startCertificateRenewal({ dataDir, cluster, clock, log }: Certif
     // If the CA's key is on another machine, an operator must renew the certificates. The error explains how.
     failed: (error) => log.warn("certificates expire soon and cannot be renewed", { why: error.message, fix: adviceFromError(error) }),
     againMs: CLOCK_LOOK_MS,
+    // Returning false makes the task run again after `againMs`.
     run: async () => {
       const jumpMs = Math.round(readOffsetMs() - lastCheck.offsetMs);
       if (Math.abs(jumpMs) > CLOCK_JUMP_MS) log.warn("the clock has jumped", { byMs: jumpMs });

@@ -15,9 +15,9 @@ export interface ClientEnvironmentOptions {
   readonly temporary: string;
 }
 
-/** Returns this process's environment for a client of a temporary cluster, without the variables that would lead it to another one. */
+/** Returns the environment for a client of a temporary cluster. Inherited variables that point to another cluster are removed. */
 export function clientEnvironment({ kubeconfig, endpoints, temporary }: ClientEnvironmentOptions): NodeJS.ProcessEnv {
-  // ETCDCTL_ENDPOINTS is not set again either, because etcdctl then refuses --endpoints.
+  // ETCDCTL_ENDPOINTS is removed and not replaced, because etcdctl rejects --endpoints if the variable is also set.
   const { ETCDCTL_ENDPOINTS, KUBERNETES_SERVICE_HOST, KUBERNETES_SERVICE_PORT, TRIMAST_NAME, ...inherited } = process.env;
   const noProxyVariables = buildNoProxyVariables(LOOPBACK_NAMES, inherited);
   return {

@@ -1,14 +1,14 @@
 /**
- * A node process and the CLI communicate through these annotations on the Node object. `trimast status` reads the
- * node's release from them, and `trimast restart` uses them to restart the node process of a remote worker.
+ * Annotations on the Node object through which a node process and the CLI communicate. `trimast status` reads the
+ * node's version from them, and `trimast restart` uses them to restart the node process on a remote worker.
  */
 export const NODE_ANNOTATIONS = {
   /**
-   * The node's Trimast release. It is set only with an external container runtime, because the built-in runtime reports
-   * the release as its own version.
+   * The node's Trimast version. It is set only with an external container runtime; the built-in runtime already reports
+   * it as the runtime version.
    */
   release: "trimast.dev/release",
-  /** A random ID of the node's process. It is set only if a worker's service would restart that process. */
+  /** A random ID of the running node process. It is set only on workers, where the service restarts the process when it exits. */
   run: "trimast.dev/run",
   /**
    * `trimast restart` copies the `run` ID here to make that process exit. The next process has a new ID, so it ignores
@@ -18,7 +18,7 @@ export const NODE_ANNOTATIONS = {
 } as const;
 
 /**
- * A worker's service sets this environment variable for its node process. The node may then send it an IPC message to
- * make it exit.
+ * The worker's service sets this environment variable for the node process that it spawns. It indicates that the node
+ * may send an IPC message to make the service exit and be restarted.
  */
 export const WORKER_VARIABLE = "TRIMAST_NODE_OF_WORKER";

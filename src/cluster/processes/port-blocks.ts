@@ -14,7 +14,10 @@ const reservations: Socket[] = [];
 /** Starting from the pid makes it unlikely that a new cluster gets the ports of one that was just stopped. */
 let nextBlock = process.pid;
 
-/** Reserves a block in which all ports are free, and returns them. A cluster thus keeps the ports of a dead master while another one runs. */
+/**
+ * Reserves a block in which all ports are free, and returns them. The ports of a crashed master are thus not reassigned
+ * while any other master in its block is running.
+ */
 export async function reservePortBlock(isFree: (port: number) => Promise<boolean>): Promise<readonly number[]> {
   for (let tried = 0; tried < BLOCK_COUNT; tried++) {
     const firstPort = FREE_PORTS_FROM + (nextBlock % BLOCK_COUNT) * PORT_BLOCK_SIZE;
@@ -41,7 +44,10 @@ function keepReservation(reservation: Socket): void {
   if (reservations.length > PORT_BLOCKS_HELD_MAX) reservations.shift()?.close();
 }
 
-/** A sandbox may forbid UDP. A cluster needs none, so it then starts without a reservation. */
+/**
+ * Returns "unavailable" if a sandbox forbids UDP. The cluster itself does not need UDP, so it then starts without a
+ * reservation.
+ */
 function bindUdp(port: number): Promise<Socket | "taken" | "unavailable"> {
   return new Promise((resolve) => {
     const socket = createSocket("udp4").unref();

@@ -10,7 +10,7 @@ export interface ProcessArguments {
   readonly kubeconfig: string;
   /** True if the process exits when its parent does. */
   readonly attached: boolean;
-  /** A socket that distinguishes the process from a later one with the same pid. Absent if the operating system can do that. */
+  /** The path of a socket used to detect pid reuse. It is absent if the operating system offers another way to do so. */
   readonly socket?: string;
 }
 

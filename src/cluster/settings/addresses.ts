@@ -33,11 +33,13 @@ const peerTlsChangeError = (hadTls: boolean): SettingsRefused =>
   );
 
 /**
- * Returns the masters for a later start of `up`. Their names and peer addresses are the cluster's identity, and automatic ports replace
- * those of a file.
+ * Returns the masters' addresses for restarting an existing cluster. Throws if names or peer addresses changed, because
+ * they identify the Raft members. Automatically chosen ports take precedence over those in the configuration file.
  */
 export function resolveRestartAddresses({ stored, requested, isFile, wantsAuto, ports: recorded }: RestartRequest): Addresses {
   const matchesFile = isFile && formatPeers(stored) === formatPeers(requested);
+  // `defaultClusterSpec(5)` is the built-in default spec for five masters. Smaller default clusters use a prefix of its
+  // addresses.
   const usesDefaultPorts = formatPeers(shippedCluster(5)).startsWith(formatPeers(stored));
   const inferPortMode = (): Provenance["ports"] => {
     if (matchesFile || usesDefaultPorts) return "fixed";
@@ -51,7 +53,8 @@ export function resolveRestartAddresses({ stored, requested, isFile, wantsAuto, 
   if (stored.masters.length !== requested.masters.length) throw mismatchError;
   if (!isFile) return { masters: stored.masters, ports };
   if (stored.store.token !== requested.store.token) throw new SettingsRefused("identity", "the cluster was made with another store.token");
-  // Release 0.4.0 stored the peers' certificates beside their plain addresses if the ports were automatic. Such a cluster keeps starting.
+  // With automatic ports, version 0.4.0 stored peer certificates even though the peer URLs stayed http. Such clusters
+  // must still start.
   const hasSamePeerCertificates = ports !== "fixed" && Boolean(stored.masters[0]?.tls?.peer) === Boolean(requested.masters[0]?.tls?.peer);
   if (hasSecurePeers(stored) !== hasSecurePeers(requested) && !hasSamePeerCertificates) throw peerTlsChangeError(hasSecurePeers(stored));
   if (ports === "fixed" && !wantsAuto) {

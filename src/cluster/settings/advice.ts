@@ -4,8 +4,9 @@ import { shellQuote } from "./quoted.js";
 // the advice for each problem and each kind of cluster.
 
 /**
- * How the processes of a cluster are started, which decides the commands that fit it. `init` is a master of `init` or `join`, `apiserver`
- * an API server without a store, and `run` the temporary cluster of `run` and `try`.
+ * How a cluster was started, which determines the commands that apply to it. Most kinds are named after a subcommand.
+ * `init` is a master set up by `init` or `join`, `worker` a joined worker, `apiserver` an API server without a store,
+ * `kv` a store embedded as a library, and `run` a temporary test cluster.
  */
 export const CLUSTER_KINDS = ["up", "run", "master", "init", "worker", "etcd", "apiserver", "kv", "unknown"] as const;
 export type ClusterKind = (typeof CLUSTER_KINDS)[number];
@@ -19,7 +20,7 @@ export interface AdviceContext {
   readonly config?: string | undefined;
   readonly peerUrls?: readonly string[];
 }
-/** `other` is the fallback for kinds without an entry, so it must not name a specific start command. */
+/** `other` is the fallback for kinds without an entry, so it must not mention a specific start command. */
 type AdviceByKind = Partial<Record<ClusterKind, string>> & { readonly other: string };
 
 const optionalFlag = (name: string, value: string | undefined): string => (value === undefined ? "" : ` --${name} ${shellQuote(value)}`);
@@ -50,7 +51,7 @@ const ADVICE = {
     init: "systemctl start trimast",
     worker: ON_A_MASTER,
     master: "give the masters `apiserver` addresses in their configuration, and restart them",
-    other: "name the directory of a cluster that serves the API: --data-dir DIR",
+    other: "specify the directory of a cluster that serves the API: --data-dir DIR",
   }),
   noDashboard: () => ({
     up: "trimast up, without spec.dashboard: off and with the role apiserver",
@@ -67,12 +68,12 @@ const ADVICE = {
     other: "free some space there, then start it again",
   }),
   portInUse: () => ({
-    up: "trimast up --ports auto, or end the other process",
-    ...forSystemdMachines("end the other process"),
-    other: "end the other process, or configure another port",
+    up: "trimast up --ports auto, or stop the other process",
+    ...forSystemdMachines("stop the other process"),
+    other: "stop the other process, or configure another port",
   }),
   unfitDisk: () => ({
-    up: "name a folder on a disk of this machine: trimast up --data-dir /var/tmp/$(id -un)/trimast",
+    up: "use a directory on a local disk: trimast up --data-dir /var/tmp/$(id -un)/trimast",
     run: "set TMPDIR to a folder on a disk of this machine",
     other: "move the data directory to a disk of this machine",
   }),
@@ -87,16 +88,19 @@ const ADVICE = {
   }),
   noNode: () => ({
     up: "trimast up --runtime containers",
-    other: "repeat the command on a machine that runs pods, or name its node's --root-dir",
+    other: "repeat the command on a machine that runs pods, or specify its node's --root-dir",
   }),
-  /** The member must be replaced by a new one, which gets its data from the others. For `etcd`, `dataDir` is the member's own. */
+  /**
+   * The member must be replaced by a new one, which replicates from the others. For the kind `etcd`, `dataDir` is the
+   * member's directory.
+   */
   memberLost: ({ name = "NAME", dataDir, config, peerUrls = ["URL"] }) => {
     const rejoin = `trimast rejoin ${shellQuote(name)}${optionalFlag("config", config)}${optionalFlag("data-dir", dataDir)}`;
     const add = `etcdctl member add ${name} --peer-urls=${peerUrls.join()}`;
     return {
       up: rejoin,
       master: rejoin,
-      ...forSystemdMachines("run the line here that trimast token create prints on a master"),
+      ...forSystemdMachines("run trimast token create on a master, and then the command that it prints on this machine"),
       etcd: `move ${dataDir === undefined ? "its directory" : shellQuote(dataDir)} away; etcdctl member remove ID, if the cluster lists this member; ${add}; then start it with --initial-cluster-state existing`,
       kv: "at a running member call api.memberRemove for it if it is listed, and api.memberAdd, then open an empty directory with join: true",
       other: "remove the member from its cluster, and add it again",

@@ -1,6 +1,9 @@
 import { parseDuration as parseNanoseconds } from "../../lib/base/index.js";
 
-/** Parses "100ms", "5s" or "1h30m" into milliseconds. This is Go's syntax, but a unit is required, and none is below a millisecond. */
+/**
+ * Parses "100ms", "5s" or "1h30m" into milliseconds. This is Go's syntax, except that a unit is required and the
+ * smallest unit is ms.
+ */
 export function parseDuration(text: string): number | undefined {
   const ms = /^(\d+(\.\d+)?(ms|s|m|h))+$/.test(text) ? parseGoDuration(text) : Number.NaN;
   return Number.isNaN(ms) ? undefined : ms;

@@ -9,10 +9,10 @@ import { duration } from "./values.js";
 // This module lists a cluster's effective configuration, including defaults, under the key names of the configuration
 // file. Commands use it to print the settings, and to report which of them a restart changes.
 
-/** A key of the cluster's file below `spec`, with its effective value. */
+/** A key under `spec` in the cluster's configuration file, with its effective value. */
 export interface EffectiveKey {
   readonly key: string;
-  /** The value as a file would spell it, or null if the key is unset and has no fixed default. */
+  /** The value in the syntax of the configuration file, or null if the key is unset and has no fixed default. */
   readonly value: unknown;
   readonly isDefault: boolean;
   /** Describes the default, if that depends on circumstances. */
@@ -32,6 +32,7 @@ function listKeys(keys: Keys, values: Values, prefix: string): readonly Effectiv
   return Object.entries(keys).flatMap(([setting, { type, ...definition }]): readonly EffectiveKey[] => {
     const [key, value] = [`${prefix}${definition.key ?? setting}`, values[setting]];
     if ("items" in type) return [];
+    // `assumed` is a default that is documented but not written into the spec.
     if (value === undefined)
       return [{ key, value: definition.default ?? definition.assumed ?? null, isDefault: true, note: definition.defaultNote }];
     if ("keys" in type) return listKeys(type.keys, value as Values, `${key}.`);
@@ -71,7 +72,7 @@ function masterKeys(master: MasterSpec): readonly EffectiveKey[] {
   return listKeys(keys, { ...Object.fromEntries(addresses), apiUrl: master.apiUrl }, `masters.${master.name}.`);
 }
 
-/** Lists every key under its name in the file. The paths of certificates are the first master's. */
+/** Lists all keys by their names in the configuration file. Certificate paths are taken from the first master. */
 export function effectiveKeys(spec: ClusterSpec): readonly EffectiveKey[] {
   const [first] = spec.masters;
   const store = { ...DEFAULT_STORE, ...spec.store, autoCompaction: compactionValues(spec) };

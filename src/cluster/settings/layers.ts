@@ -9,7 +9,10 @@ import { rolesIn } from "./spec.js";
 // start, and defaults. Each source is a layer. This module converts between layers and the `ClusterSpec`, and tracks
 // which source set each value.
 
-/** The settings of one source, flat, so that a source overrides another key by key. Names, store addresses and TLS stay with the masters. */
+/**
+ * The settings from one source. They are flat, so that one source can override another key by key. Master names, store
+ * addresses and TLS settings are not layered.
+ */
 export interface Layer extends Partial<Omit<ClusterSpec, "name" | "masters" | "loops" | "unset">> {
   /** These are in the order of the masters, with null for a master without an API. */
   readonly apiUrls?: readonly (string | null)[];
@@ -33,8 +36,9 @@ export function specToLayer({ name: _name, loops: _loops, unset: _unset, masters
 }
 
 /**
- * Converts a stored spec to a layer. The spec has no list of roles, so they are derived from its API addresses and its
- * `loops` (controllers and scheduler). A restore by release 0.1.0 lost `loops`, in which case the roles stay unset.
+ * Converts a stored spec to a layer. A stored spec has no list of roles, so they are derived from its API addresses and
+ * from `loops`, which lists whether the controllers and the scheduler run. Restoring with version 0.1.0 dropped
+ * `loops`; the roles are then left unset.
  */
 export function storedLayer(spec: ClusterSpec): Layer {
   const roles = rolesIn(spec);
@@ -57,13 +61,16 @@ export function layerToSpec({ name, masters }: Pick<ClusterSpec, "name" | "maste
   };
 }
 
-/** `chosen` means that a flag of an earlier start set the value, or that it was the default of a new cluster. */
+/**
+ * Where a setting came from. `chosen` means that it was fixed by an earlier startup, through a flag or as the default
+ * for a new cluster.
+ */
 export type Origin = "flag" | "file" | "chosen" | "default" | "unknown";
 export type Origins = Readonly<Partial<Record<LayerKey, Origin>>>;
 
 /**
- * Records where each stored setting came from. It repeats the values, because an earlier release may change the specification without
- * updating this record.
+ * Records where each stored setting came from. It includes the values, to detect when an older version has changed the
+ * spec without updating this record.
  */
 export interface Provenance {
   readonly file: Layer;
@@ -82,7 +89,7 @@ export function buildProvenance(
 }
 
 export function findStoredOrigin(key: LayerKey, stored: Layer, provenance: Provenance | undefined): Origin {
-  // No flag sets these keys. They may grant access, which must end when the line is removed from the file.
+  // These keys can only come from the file. They may grant access, which must be revoked when they are removed from it.
   if (key === "store" || key === "serving") return "file";
   if (key === "grpcServer") return "chosen";
   return (["chosen", "file"] as const).find((origin) => isDeepStrictEqual(provenance?.[origin][key], stored[key])) ?? "unknown";

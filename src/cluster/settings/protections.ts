@@ -7,11 +7,14 @@ import type { ClusterSpec, MasterSpec, ServingSettings } from "./spec.js";
 // reports each weakening.
 
 interface Protection {
-  /** Returns true if `next` protects less than `last`. */
+  /** Returns true if `next` is less secure than `previous`. */
   readonly isWeakened: (last: ClusterSpec, next: ClusterSpec) => boolean;
   /** The consequence of losing the protection. It completes the sentence "The cluster ...". */
   readonly consequence: string;
-  /** Data that was exposed once stays exposed, so deleting a line is not enough: the file must list the key in `spec.unset`. */
+  /**
+   * True if exposure would be irreversible. Deleting the setting is then not enough: the file must also list it in
+   * `spec.unset`.
+   */
   readonly needsUnset?: true;
 }
 type WeakeningTest = Protection["isWeakened"];
@@ -21,7 +24,7 @@ const weakenedIfRemoved =
   (read: (spec: ClusterSpec) => unknown): WeakeningTest =>
   (last, next) =>
     Boolean(read(last)) && !read(next);
-/** Returns true if `list` has an item that `baseline` lacks. A "*" in `baseline` covers every item. */
+/** Returns true if `list` has an item that is not in `baseline`. A "*" in `baseline` matches every item. */
 const hasExtraItems = (list: List, baseline: List): boolean =>
   !baseline?.includes("*") && (list ?? []).some((item) => !baseline?.includes(item));
 const weakenedIfAllowListGrows =
@@ -31,7 +34,7 @@ const weakenedIfAllowListGrows =
 const isClientTlsRemoved = weakenedIfRemoved(({ masters }) => masters.some((m) => m.clientUrls.some(isSecure)));
 const isPeerTlsRemoved = weakenedIfRemoved(({ masters }) => masters.some((m) => m.peerUrls.some(isSecure)));
 
-/** The settings that protect a cluster, by their keys in its file. */
+/** The security settings, keyed by their names in the configuration file. */
 export const PROTECTIONS: Readonly<Record<string, Protection>> = {
   encryptionConfig: {
     isWeakened: weakenedIfRemoved((s) => s.encryptionConfig),
@@ -89,8 +92,9 @@ const weakenedProtections = ({ last, next, file }: SettingsChange): readonly (re
 export const findWeakened = (change: SettingsChange): readonly string[] => weakenedProtections(change).map(([key]) => key);
 
 /**
- * Every start and operation passes its settings through this before it changes anything. Only the user's own file can weaken a protection.
- * Returns the keys that the file weakens without listing them in `spec.unset`, and throws SettingsRefused for any other loss.
+ * Called before every startup or operation that applies new settings. Only the user's own configuration file may weaken
+ * a security setting. Returns the keys that this file weakens without listing them in `spec.unset`, so that the caller
+ * can warn. Throws SettingsRefused if the weakening is not allowed.
  */
 export function guardProtections({ last, next, file }: SettingsChange): readonly string[] {
   const weakened = weakenedProtections({ last, next, file });
@@ -120,7 +124,10 @@ export const protectingSettings = (spec: ClusterSpec): Partial<ClusterSpec> =>
 
 const ALLOW_LISTS = ["allowedUsers", "allowedHosts", "allowedOrigins"] as const;
 
-/** Adds the protections with which one master ran to the stored settings of its cluster. It never weakens those, and keeps their ports. */
+/**
+ * Merges the security settings that a master was running with into the cluster's stored settings. The result is at
+ * least as strict as the stored settings, and keeps their ports.
+ */
 export function withProtectionsOf(used: ClusterSpec, stored: ClusterSpec): ClusterSpec {
   const widenedLists = ALLOW_LISTS.filter((key) => weakenedIfAllowListGrows(key)(used, stored));
   const masters = stored.masters.map((master) => {
@@ -133,7 +140,7 @@ export function withProtectionsOf(used: ClusterSpec, stored: ClusterSpec): Clust
   return { ...stored, ...protectingSettings(used), masters, ...(stillDisabled && { disableAdmissionPlugins: stillDisabled }) };
 }
 
-/** Returns what both grants allow, where "*" stands for everything. */
+/** Returns the intersection of two allow lists, where "*" matches everything. */
 const commonItems = (one: List = [], other: List = []): List => (one.includes("*") ? other : one.filter((item) => other.includes(item)));
 
 function withClientTls(master: MasterSpec, client: TlsSide): MasterSpec {

@@ -32,13 +32,13 @@ export interface SpecSources {
    * `trimast master` uses only its configuration file, if it has one.
    */
   readonly command: "up" | "master";
-  /**
-   * The requested spec. If `isFile` is false, it does not come from a configuration file, and only its masters are
-   * used.
-   */
+  /** The requested spec. If `isFromFile` is false, only its list of masters is used. */
   readonly wanted: ClusterSpec;
   readonly isFile: boolean;
-  /** True if the file is the built-in default, because the user named none. It may not weaken a security setting. */
+  /**
+   * True if the user specified no file and the built-in default is used. That file is not allowed to weaken a security
+   * setting.
+   */
   readonly isShipped?: boolean;
   /** The settings from flags and environment variables. */
   readonly flags?: Layer;
@@ -60,7 +60,10 @@ const API_PORT = 6443;
 const NODES_BY_DEFAULT = 3;
 const isAddress = (key: LayerKey): boolean => key === "front" || key === "apiUrls";
 
-/** Flags override the file, which overrides the data directory, which overrides the defaults. Pure; throws SettingsRefused. */
+/**
+ * Merges the layers: flags override the file, which overrides the stored values, which override the defaults. Has no
+ * side effects. Throws SettingsRefused.
+ */
 export function resolveSpec(input: SpecSources): Resolution {
   const sources: SpecSources = { ...input, wanted: withOriginalToken(input) };
   const { command, wanted: requested, isFile, flags = {}, wantsAuto = false, inherited = {}, stored } = sources;
@@ -114,7 +117,10 @@ export function resolveSpec(input: SpecSources): Resolution {
   return { spec, ports, warnings, origins: Object.fromEntries(layerKeys(layer).map((key) => [key, originOf(key)])) };
 }
 
-/** Releases before 0.6.0 read `token: 0010` as "10". A cluster that was founded so keeps that token, because its IDs follow from it. */
+/**
+ * Versions before 0.6.0 parsed `token: 0010` as "10". A cluster that was created that way must keep the token, because
+ * its member IDs are derived from it.
+ */
 function withOriginalToken({ wanted: requested, stored }: SpecSources): ClusterSpec {
   const token = stored?.spec.store.token;
   const isSameNumber = token !== undefined && Number.isFinite(Number(token)) && token === String(Number(requested.store.token));
@@ -154,14 +160,17 @@ function defaultsFor(sources: SpecSources, explicit: Layer, previousLayer: Layer
 }
 
 const unexplainedValueWarning = (name: string): string =>
-  `${name} stays as in the data directory, which has no record of what set it   fix: set it in the file, or list it in spec.unset`;
+  `${name} keeps its stored value, whose source is unknown   fix: set it in the file, or list it in spec.unset`;
 
-const DUAL_STACK_WARNING = "dualStack stays true, as Services may have IPv6 addresses   fix: set it to true in the file";
+const DUAL_STACK_WARNING = "dualStack stays true, because Services may have IPv6 addresses   fix: set it to true in the file";
 
 const immutableWarning = (name: string): string =>
-  `spec.unset: ${name} stays, as the cluster's addresses depend on it   fix: take it out of spec.unset`;
+  `spec.unset: ${name} cannot be unset, because the cluster's addresses depend on it   fix: take it out of spec.unset`;
 
-/** Throws if a protection would be lost. Otherwise it names each key that a file weakens or returns to its default. */
+/**
+ * Returns warnings for the keys that the file weakens or resets to their defaults. Throws if a security setting would
+ * be weakened without permission.
+ */
 function changeWarnings(
   { wanted: requested, isFile, isShipped = false, stored }: SpecSources,
   spec: ClusterSpec,
@@ -174,20 +183,20 @@ function changeWarnings(
     .filter(({ key, isDefault }) => isDefault || removed.map(nameInFile).includes(key))
     .map(({ key }) => key);
   return [
-    ...(reset.length === 0 ? [] : [`back to the default, as the file no longer has it: ${reset.join(", ")}`]),
+    ...(reset.length === 0 ? [] : [`reset to the default, because the file no longer sets it: ${reset.join(", ")}`]),
     ...weakened.filter((key) => !reset.includes(key)).map((key) => `the file changes ${key}: the cluster is less restricted than before`),
   ];
 }
 
-/** Warns of settings that have no effect. Earlier releases accepted them, so they are not refused. */
+/** Warns about settings that have no effect. They are not errors, because older versions accepted them. */
 function unusedWarnings(command: "up" | "master", explicit: Layer, { roles = [] }: Layer): readonly string[] {
   return COMPONENTS.flatMap((component) => {
     const role = component.runsOn === "master" ? component.name : "apiserver";
     const unused = component.config.filter(
       (key) => key !== "front" && explicit[key] && (!roles.includes(role) || (command !== "up" && UP_ONLY_KEYS.includes(key))),
     );
-    const why = roles.includes(role) ? "a master that is started alone starts no nodes" : `the masters lack the role ${role}`;
-    return unused.length === 0 ? [] : [`without effect, as ${why}: ${unused.map(nameInFile).join(", ")}`];
+    const why = roles.includes(role) ? "trimast master does not start nodes" : `the masters do not have the role ${role}`;
+    return unused.length === 0 ? [] : [`these settings have no effect, because ${why}: ${unused.map(nameInFile).join(", ")}`];
   });
 }
 const UP_ONLY_KEYS: readonly LayerKey[] = ["nodes", "runtime", "containerNodes"];
@@ -207,6 +216,6 @@ function addressWarnings({ command, wanted: requested }: SpecSources, spec: Clus
       !hasSecurePeers(spec) &&
       "the masters still talk to each other in plain text   fix: trimast snapshot save, then snapshot restore with --config",
     masterCount % 2 === 0 &&
-      `${masterCount} masters survive no more failures than ${masterCount - 1}: ${command === "up" ? "a cluster of up keeps its number of masters, so begin with 1, 3 or 5" : "add another one"}`,
+      `${masterCount} masters survive no more failures than ${masterCount - 1}: ${command === "up" ? "trimast up cannot change the number of masters later, so begin with 1, 3 or 5" : "add another one"}`,
   ].filter((warning) => warning !== false);
 }

@@ -18,9 +18,9 @@ export interface Route {
   readonly purpose: string;
   /** The RBAC permissions that the caller needs in addition, because they give equivalent access in Kubernetes. */
   readonly needs: readonly Permission[];
-  /** An authorization rule for the URL with this prefix is accepted instead of `needs`. */
+  /** Alternatively, an RBAC rule that explicitly lists a URL with this prefix (not just "*") grants access. */
   readonly orRuleFor?: string;
-  /** Membership in this group is also accepted instead of `needs`. */
+  /** Alternatively, membership in this group grants access. */
   readonly orGroup?: string;
   /** The kinds of caller that get access as a result. This is for documentation and tests. */
   readonly admits: readonly Caller[];
@@ -30,6 +30,7 @@ const onAllResources = (verb: string): Permission => ({ verb, group: "*", resour
 const onCoreResource = (verb: string, resource: string): Permission => ({ verb, group: "", resource });
 const TRIMAST_PREFIX = "/trimast/";
 const REGISTRY_PREFIX = "/v2";
+// These are the kinds of caller described in callers.ts. A removed master still holds the cluster's keys.
 const WITH_ANY_URL_RULE: readonly Caller[] = ["wildcard URLs", "named URLs", "former master"];
 const WITH_NAMED_URL_RULE: readonly Caller[] = ["named URLs", "former master"];
 

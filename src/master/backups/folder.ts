@@ -90,7 +90,10 @@ export async function readDiskSpace(folder: string): Promise<Disk> {
   return { totalBytes: blocks * bsize, freeBytes: bavail * bsize };
 }
 
-/** Renames the snapshot first, so that `removeUnfinished` cleans up after an interruption. */
+/**
+ * Deletes a backup. The snapshot is first renamed to a partial file, so that `removeUnfinished` completes an
+ * interrupted deletion.
+ */
 export async function removeBackup(path: string): Promise<void> {
   await rename(path, `${path}${PART_SUFFIX}`);
   await removeParts(path);
@@ -100,7 +103,10 @@ async function removeParts(path: string): Promise<void> {
   for (const file of [cluster, `${cluster}${PART_SUFFIX}`, `${path}${PART_SUFFIX}`]) await rm(file, { force: true });
 }
 
-/** Removes the partial files that a killed process left. A `.cluster` file without one is kept: its snapshot may have been compressed or moved. */
+/**
+ * Removes partial files left by a killed process. A `.cluster` file without a partial snapshot is kept, because the
+ * user may have compressed or moved its snapshot.
+ */
 export async function removeUnfinished(folder: string, name: string): Promise<void> {
   const files = await listFiles(folder);
   const unfinished = files

@@ -47,7 +47,7 @@ export class BackupScheduler {
   #failureCount = 0;
   /** Serializes access to the folder. */
   #queue: Promise<unknown> = Promise.resolve();
-  /** Callers with the same reason share a backup, which bounds the queue. */
+  /** Concurrent requests with the same reason share one backup, which bounds the queue. */
   readonly #pendingByReason = new Map<BackupReason, Promise<{ readonly path: string }>>();
   #isStopped = false;
 
@@ -115,6 +115,7 @@ export class BackupScheduler {
     return planNextBackup({ backups: this.#backups, release: VERSION, intervalMs: settings.intervalMs, startedMs, nowMs });
   }
 
+  /** The body of the periodic task. It schedules its own next run, and returns true to indicate that no retry is needed. */
   async #backUpIfDue(): Promise<boolean> {
     const { host, source, settings } = this.#options;
     await this.#enqueue(() => this.#readFolder()).catch((failure: BackupFailed) => {

@@ -9,7 +9,10 @@ export const SCAN_INTERVAL_MS = 60_000;
 export const RETRY_MS = 5 * 60_000;
 /** A backup that has been due for this long is overdue. Saving a large store takes minutes. */
 export const OVERDUE_MS = 15 * 60_000;
-/** A backup leaves this much space free, plus its own size for a snapshot from the leader. The store refuses writes below 64 MB. */
+/**
+ * A backup must leave this much disk space free, plus room to receive a snapshot from the leader. The store rejects
+ * writes below 64 MB free.
+ */
 export const RESERVE_BYTES = 256 * MEGABYTE;
 /** Bytes written between syncs and free-space checks. Syncing a whole backup in one call would stall the log's syncs. */
 export const SYNC_INTERVAL_BYTES = 8 * MEGABYTE;

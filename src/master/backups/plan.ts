@@ -14,7 +14,7 @@ export interface Backup {
   /** When the backup was started. */
   readonly time: Date;
   readonly reason: BackupReason;
-  /** The release of the program that saved the backup. */
+  /** The Trimast version that saved the backup. */
   readonly release: string;
 }
 export interface SizedBackup extends Backup {
@@ -30,7 +30,7 @@ export interface Schedule {
   readonly backups: readonly Backup[];
   readonly release: string;
   readonly intervalMs: number;
-  /** Both times are wall-clock times. */
+  /** When the master started, in wall-clock time like `nowMs`. */
   readonly startedMs: number;
   readonly nowMs: number;
 }
@@ -89,7 +89,10 @@ export interface Retention extends Pick<BackupSettings, "keep" | "diskPercent"> 
   readonly disk: Disk;
 }
 
-/** Selects the backups to delete. A recovery's backup may hold the only copy of some writes, so it is kept and does not count toward the limit. */
+/**
+ * Selects the backups to delete. A backup taken by `trimast recover` may hold the only copy of some writes, so it is
+ * always kept and does not count toward the limits.
+ */
 export function selectExpired(retention: Retention): readonly SizedBackup[] {
   const { backups, saved, keep, disk } = retention;
   if (saved.reason === "recovery") return [];

@@ -19,8 +19,7 @@ export interface SaveBackupOptions {
   readonly time?: Date;
 }
 
-/** Saves and verifies one backup, then deletes those that it replaces. It does so even if `spec.backups.enabled` is false. Rejects with
- *  BackupFailed. */
+/** Saves and verifies one backup, then deletes expired ones. It ignores `spec.backups.enabled`. Rejects with BackupFailed. */
 export async function saveBackup(request: SaveBackupOptions): Promise<{ readonly path: string }> {
   return saveAndPrune(request).catch((error: unknown) => Promise.reject(toBackupFailed(error)));
 }

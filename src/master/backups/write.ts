@@ -27,7 +27,10 @@ export interface WriteBackupOptions {
   readonly checkRoom?: (size: { readonly bytes: number; readonly writtenBytes: number }) => Promise<void>;
 }
 
-/** Resolves with the snapshot's size. The files get their final names after both were read back, the snapshot last. A failure leaves no files. */
+/**
+ * Writes the backup, and resolves with the snapshot's size. Both files are verified before they are renamed to their
+ * final names, the snapshot last. On failure, the partial files are removed.
+ */
 export async function writeBackup(backup: WriteBackupOptions): Promise<number> {
   const { path, cluster } = backup;
   const [part, clusterPart] = [`${path}${PART_SUFFIX}`, `${clusterBackupPath(path)}${PART_SUFFIX}`];

@@ -49,7 +49,7 @@ export function parseFaultCommand(text: string): FaultCommand | undefined {
   }
 }
 
-/** Sets a fault as `trimast fault` does, or ends one. `hits` is the number of open watches that the fault hit when it was set. */
+/** Starts or stops a fault, like `trimast fault`. `hits` is the number of open watches that it affected immediately. */
 export async function applyFaultCommand(dataDir: string, command: FaultCommand): Promise<{ readonly hits?: number }> {
   const view = await observeCluster(dataDir);
   if (view.file.recording !== undefined) throw new ActRefused("this cluster replays a recording, and does not support faults");

@@ -7,17 +7,20 @@ import type { StoreMember } from "../../store/etcd/member/index.js";
 // compare that journal with the store's MVCC history, which these functions read.
 
 const READ_MS_MAX = 20_000;
-/** This exceeds the length of any name in a journal. */
+/** Keys are truncated to this length, which is longer than any key recorded in a journal. */
 const KEY_BYTES_MAX = 4_096;
 /** If the history is longer than this, only its end is read. */
 const COUNTED_REVISIONS_MAX = 200_000;
 
-/** Reads this member's history without values, after it has caught up with the leader. The read is not recorded in journals. */
+/**
+ * Returns the keys changed in a range of revisions. It first waits for a linearizable read barrier. The read itself is
+ * not journaled.
+ */
 export async function readChangedKeys(member: StoreMember, { from, to }: RevisionRange): Promise<ChangesPage> {
   await member.readable({ deadlineMonotonicMs: member.nowMs() + READ_MS_MAX });
   const keyText = (key: Bytes): string => utf8Text(key.subarray(0, KEY_BYTES_MAX));
   const range = { from, to: Math.min(to, member.mvcc.revision()) };
-  // A compaction may remove a deletion at its own revision.
+  // Compaction may have removed a tombstone at the compact revision itself, so that revision cannot be read either.
   const compactRevision = member.mvcc.compactRevision();
   if (from <= compactRevision) return { kind: "compacted", revision: compactRevision };
   return readChanges((sink) => member.openWatch(sink, {}), {

@@ -33,7 +33,7 @@ export class ClientFaults {
     return [...this.store.faults(), ...(this.api?.faults() ?? [])];
   }
 
-  /** Passes a new fault to the injector of its side, and any other request to both injectors. */
+  /** Routes a new fault to the store's or the API's injector, depending on `fault.side`. Other requests go to both. */
   async answer(request: InjectorRequest): Promise<InjectorAnswer> {
     if (request.kind === "set" && request.fault.side === "store") return handleInjectorRequest(this.store, request, openTally);
     if (request.kind === "set") {

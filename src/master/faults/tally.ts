@@ -4,7 +4,7 @@ import type { Tally, TallyLocation } from "../../faults/injector/index.js";
 // An injected client fault may be limited to a number of hits (affected requests) across all masters on a machine. The masters count
 // them in a shared file, in which each byte is one of the following markers.
 
-/** A matching write was stored. Faults that skip their first matches count these. */
+/** A matching write was committed. This count is used by faults that trigger only after a number of writes. */
 const STORED_MARKER = 0;
 /** The fault hit watches that were already open. All such markers together count as one hit. */
 const OPEN_WATCHES_MARKER = 1;

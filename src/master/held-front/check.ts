@@ -6,9 +6,9 @@ import { placeOfUrl } from "../../lib/base/index.js";
 import { type Cidr, contains, formatCidr, formatIp, type Ip, masked, parseCidr, parseIp, plainBytes } from "../../lib/base/ip/index.js";
 import { findProgram } from "../../lib/host/programs/index.js";
 
-// The front is the one address at which clients reach the API. With `spec.holdFront` it is a virtual IP that moves
-// between the masters, as with kube-vip or keepalived. This module checks that the address is usable, and that this
-// machine can assign it.
+// `spec.front` is the shared address of the Kubernetes API. With `spec.holdFront`, it is a virtual IP (VIP) that moves
+// between the masters, as with kube-vip or keepalived. This module checks that the VIP is usable, and that this machine
+// can assign it. A check that fails throws FrontRefused, with the problem and a suggested fix.
 
 /** A network interface with one of its addresses. */
 export interface Link {
@@ -53,7 +53,7 @@ function readCapabilities(): bigint {
 const bytesEqual = (a: readonly number[], b: readonly number[]): boolean => a.join() === b.join();
 const hostBitCount = ({ ip, bits }: Cidr): number => 8 * ip.bytes.length - bits;
 
-/** Returns the link with the narrowest subnet that contains the address. */
+/** Returns the interface with the narrowest subnet that contains the address. */
 export const findLink = (links: readonly Link[], ip: Ip): Link | undefined =>
   links.filter(({ cidr }) => hostBitCount(cidr) > 0 && contains(cidr, ip)).sort((a, b) => b.cidr.bits - a.cidr.bits)[0];
 
@@ -68,17 +68,21 @@ export type FrontSpec = Pick<ClusterSpec, "front" | "masters">;
 function checkAddress({ front, masters }: FrontSpec): Ip {
   const host = front === undefined ? undefined : placeOfUrl(front).host;
   const parsed = parseIp(host ?? "");
+  // `sloppy` marks an ambiguous notation, such as leading zeros.
   if (parsed === undefined || parsed.sloppy)
     throw new FrontRefused(
       host === undefined ? "spec.holdFront needs spec.front and masters with an API" : `the front ${host} is not an IP address`,
-      `name an unused IP address of the masters' subnet, ${LOAD_BALANCER_ADVICE}`,
+      `specify an unused IP address of the masters' subnet, ${LOAD_BALANCER_ADVICE}`,
     );
   const ip = { ...parsed, bytes: plainBytes(parsed) };
   const owner = masters.find((master) => hostsOf(master).some((masterHost) => bytesEqual(parseIp(masterHost)?.bytes ?? [], ip.bytes)));
   if (owner !== undefined)
-    throw new FrontRefused(`the front ${host} is the address of ${owner.name}`, "name an unused address of its subnet");
+    throw new FrontRefused(`the front ${host} is the address of ${owner.name}`, "specify an unused address in its subnet");
   if (masters.filter((master) => master.advertisePeerUrls.some(isLoopbackUrl)).length > 1)
-    throw new FrontRefused("spec.holdFront moves an address between machines, and these masters share one", "remove spec.holdFront");
+    throw new FrontRefused(
+      "spec.holdFront moves an address between machines, but these masters run on the same machine",
+      "remove spec.holdFront",
+    );
   return ip;
 }
 const isLoopbackUrl = (url: string): boolean => isLoopback(placeOfUrl(url).host);
@@ -93,7 +97,7 @@ export function checkFrontOn(machine: Machine, spec: FrontSpec): FrontAddress {
   if (conflictingLink !== undefined)
     throw new FrontRefused(
       `the front ${address} is an address of this machine, on ${conflictingLink.name}`,
-      "name an unused address, or stop what assigns it",
+      "specify an unused address, or stop the program that assigns it",
     );
   const link = findLink(machine.links, ip);
   if (link === undefined) {
@@ -101,11 +105,11 @@ export function checkFrontOn(machine: Machine, spec: FrontSpec): FrontAddress {
     const list = subnets.map(({ name, cidr }) => `${formatCidr(cidr)} on ${name}`).join(", ") || "none";
     throw new FrontRefused(
       `the front ${address} is not in any subnet of this machine (${list})`,
-      `name an address of a subnet that all masters share, ${LOAD_BALANCER_ADVICE}`,
+      `specify an address in a subnet that all masters share, ${LOAD_BALANCER_ADVICE}`,
     );
   }
   if (isReserved(link.cidr, ip))
-    throw new FrontRefused(`the front ${address} is reserved in ${formatCidr(link.cidr)}`, "name another address");
+    throw new FrontRefused(`the front ${address} is reserved in ${formatCidr(link.cidr)}`, "specify another address");
   const missing = Object.entries(CAPABILITIES).flatMap(([name, bit]) => ((machine.capabilities >> bit) & 1n ? [] : [name]));
   if (missing.length > 0)
     throw new FrontRefused(
@@ -116,7 +120,7 @@ export function checkFrontOn(machine: Machine, spec: FrontSpec): FrontAddress {
   return { ip, link };
 }
 
-/** Throws FrontRefused unless a master on this machine can hold `spec.front`. It changes nothing. */
+/** Throws FrontRefused unless a master on this machine can assign `spec.front` as a VIP. Has no side effects. */
 export const checkFront = (spec: FrontSpec): FrontAddress =>
   checkFrontOn(
     { platform: process.platform, links: readLinks(), capabilities: readCapabilities(), hasPerl: findProgram("perl") !== undefined },

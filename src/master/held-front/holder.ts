@@ -23,29 +23,29 @@ import {
 
 /** Interval at which the member's local copy of the lease is polled. */
 const POLL_MS = 50;
-/** A master that fails to add the address leaves it to the others for this long. */
+/** After failing to add the address, a master does not compete for the lease for this long. */
 const FAILED_PAUSE_MS = 5_000;
-/** The wait for a successor is limited, because all masters may be stopping. */
+/** How long a stopping master waits for another one to take over. The wait is bounded because all masters may be stopping. */
 const SUCCESSOR_MS_MAX = 500;
 const AS_ROOT = { user: "root" } as const;
 
 export interface HolderOptions {
-  /** The result of `checkFront`. */
+  /** The VIP, and the network interface on which to assign it. */
   readonly place: FrontAddress;
   readonly member: Pick<StoreMember, "id" | "isLeader" | "isLearner" | "health" | "status" | "mvcc" | "hasState" | "observe" | "peers">;
   readonly store: LeaseStore;
   readonly host: Pick<Host, "clock" | "log">;
   readonly electionMs: number;
-  /** True if the API has a socket at the address. */
+  /** Returns true if the API server has bound a socket to the VIP. */
   readonly isListening: () => boolean;
-  /** True if another cluster with the same front may hold the address. */
+  /** Returns true if a second cluster (after a disaster recovery) may be using the same VIP. */
   readonly isContested: () => boolean;
 }
 
 /**
- * Holds the cluster's virtual API address (the "front") on one master at a time, like kube-vip. Every master runs a
- * FrontHolder, which polls a lease in the store and performs the step that plan.ts chooses: claim or renew the lease,
- * add or remove the IP address, and announce it by ARP.
+ * Assigns the cluster's virtual API address (the VIP, `spec.front`) to one master at a time, like kube-vip. Every
+ * master runs a VipManager, which polls a lease in the store and performs the step that plan.ts chooses: acquire or
+ * renew the lease, add or remove the IP address, and announce it by ARP.
  */
 export class FrontHolder {
   readonly #options: HolderOptions;
@@ -68,7 +68,7 @@ export class FrontHolder {
     this.#link = options.place.link;
   }
 
-  /** Removes any address that an earlier process left. The master becomes a candidate once `ready` resolves. */
+  /** Removes the VIP if a previous process left it assigned. The master competes for the lease once `ready` resolves. */
   start(ready: Promise<void>): void {
     void ready.then(() => {
       if (this.#phase === "starting") this.#phase = "serving";
@@ -76,18 +76,22 @@ export class FrontHolder {
     this.#runAndReschedule(() => this.#address.remove(this.#link));
   }
 
-  /** Hands the address over. The member must still be running. */
+  /** Releases the VIP and its lease. Call this before stopping the store member. */
   async stop(): Promise<void> {
     this.#phase = "stopped";
     this.#timer?.cancel();
     await this.#currentStep;
     const wasHeld = this.#held !== undefined;
+    // Reset the rate limit, so that the final step releases the lease immediately.
     this.#leaseState = { ...this.#leaseState, lastRequestMs: INITIAL_LEASE_STATE.lastRequestMs };
     await this.#step().catch((error: Error) => this.#recordFailure(error));
     this.#address.close();
     if (wasHeld && this.#options.member.peers.views().some(({ up }) => up)) await this.#waitForSuccessor();
   }
-  /** If this member is the leader, stopping it would delay the successor's claim until the next leader is elected. */
+  /**
+   * Keeps the member running until the lease is taken. If it is the Raft leader, stopping it first would delay the
+   * takeover by an election.
+   */
   async #waitForSuccessor(): Promise<void> {
     const untilMs = this.#nowMs() + SUCCESSOR_MS_MAX;
     while (this.#nowMs() < untilMs && (await this.#readView()).lease === undefined)
@@ -116,8 +120,8 @@ export class FrontHolder {
   }
 
   /**
-   * Returns the Raft term if the NOSPACE alarm is raised. The lease cannot be written then, so the leader holds the
-   * address.
+   * Returns the Raft term if the NOSPACE alarm is active. The lease cannot be written in that state, so the Raft leader
+   * takes the VIP instead.
    */
   #noSpaceTerm(): number | undefined {
     const { member } = this.#options;
@@ -165,7 +169,10 @@ export class FrontHolder {
     return this.#options.member.isLeader && this.#noSpaceTerm() === noSpaceTerm;
   }
 
-  /** Resolves with false on any failure. It aborts when a new leader is elected, so that the next step retries immediately. */
+  /**
+   * Runs a store request with a deadline, and resolves with false on any failure. A leader change aborts it, so that
+   * the next step retries immediately.
+   */
   async #requestStore(request: (context: CallContext) => Promise<boolean>): Promise<boolean> {
     const { member } = this.#options;
     const lastRequestMs = this.#nowMs();
@@ -185,9 +192,9 @@ export class FrontHolder {
   async #addAddress(requestedAtMs: number): Promise<void> {
     const { place, host } = this.#options;
     if (this.#held === undefined) {
-      // Look the link up again, because links can be renamed, replaced or readdressed while a master runs.
+      // Look the interface up again, because it may have been renamed, replaced or readdressed since startup.
       const link = findLink(readLinks(), place.ip);
-      if (link === undefined) throw new Error("no link of this machine is up in its subnet");
+      if (link === undefined) throw new Error("no network interface of this machine is up in its subnet");
       this.#link = link;
     }
     const nowMs = this.#nowMs();

@@ -7,9 +7,9 @@ import type { Link } from "./check.js";
 // has no netlink or raw sockets, so a small Perl helper process makes the system calls.
 
 /**
- * A request is one line: the verb, the link, its MAC address and a lifetime in seconds. The response is an empty line or an error message.
- * The program removes the address when its master exits, and at the end of the lifetime, because the kernel's own timer may be a second
- * late.
+ * Each request is a line with the verb, the interface, its MAC address and a lifetime in seconds. The response is an empty line or an error message.
+ * The helper removes the address when its parent exits. It also removes it when the lifetime expires, because the kernel's timer may be
+ * a second late.
  * Sources: rtnetlink(7), packet(7), RFC 5227 section 2.3 (ARP announcement), RFC 4861 section 7.2.6 (unsolicited advertisement).
  */
 const PERL_HELPER = String.raw`use strict;
@@ -80,7 +80,7 @@ select(undef, undef, undef, 0.1) if defined $held;
 remove_held();
 `;
 
-/** The program normally responds within a millisecond. It is replaced after this timeout. */
+/** The helper normally responds within a millisecond. After this timeout it is killed, and the next call starts a new one. */
 const RESPONSE_MS_MAX = 5_000;
 
 interface Helper {
@@ -88,7 +88,7 @@ interface Helper {
   readonly responses: AsyncIterator<string>;
 }
 
-/** Manages one address on a link of this machine. Calls must not overlap. */
+/** Manages one IP address on a network interface of this machine. Calls must not overlap. */
 export class LinkAddress {
   readonly #ip: Ip;
   #helper: Helper | undefined;
@@ -120,12 +120,12 @@ export class LinkAddress {
     child.stdin.write(`${verb} ${name} ${mac.replaceAll(":", "")} ${seconds}\n`);
     const response = await responses.next().finally(() => clearTimeout(killTimer));
     if (response.done === true) this.close();
-    if (response.value !== "") throw new Error(`cannot ${verb} the address on ${name}: ${response.value ?? "perl has ended"}`);
+    if (response.value !== "") throw new Error(`cannot ${verb} the address on ${name}: ${response.value ?? "perl has exited"}`);
   }
 
   async #start(): Promise<Helper> {
     const child = await startProgram("perl", ["-e", PERL_HELPER, Buffer.from(this.#ip.bytes).toString("hex")], { stdio: "pipe" });
-    // The program's exit is detected by the end of its output.
+    // Ignore write errors: the helper's exit is detected when its output closes.
     child.stdin.on("error", () => {});
     child.stderr.resume();
     return { child, responses: createInterface({ input: child.stdout })[Symbol.asyncIterator]() };

@@ -1,8 +1,8 @@
-// The front is the cluster's virtual API address, which exactly one master may have at a time. These pure functions
-// decide what a master does next (holder.ts performs it). Normally the holder of a lease in the store has the address.
-// While the store is full (NOSPACE) and the lease cannot be written, the Raft leader has it.
+// At most one master at a time may have the cluster's virtual API address (VIP). These pure functions decide what a
+// master does next, and holder.ts carries it out. Normally the VIP belongs to the holder of a lease in the store. While
+// the NOSPACE alarm prevents writing the lease, it belongs to the Raft leader.
 
-/** The front's lease, as it is stored in its key. */
+/** The VIP's lease, as read from the store. */
 export interface Lease {
   /** The member's ID, in hexadecimal. */
   readonly holder: string;
@@ -18,7 +18,7 @@ export interface LeaseTimings {
   /** Other masters claim a lease that they have not seen change for this long. The margin allows for timers that run late. */
   readonly leaseMs: number;
 }
-/** The kernel counts an address's lifetime in seconds, so shorter election timeouts change nothing. */
+/** The kernel counts an address's lifetime in whole seconds, so this is the smallest unit for the timings. */
 export const SECOND_MS = 1_000;
 
 /**
@@ -30,25 +30,25 @@ export function leaseTimings(electionMs: number): LeaseTimings {
   return { renewMs: unit / 2, holdMs: 2.2 * unit, leaseMs: 2.5 * unit };
 }
 
-/** The current state as this master's own member sees it. */
+/** The current state according to the local store member. */
 export interface MemberLeaseView {
   readonly id: string;
   /** True for a healthy voter whose API responds. */
   readonly isEligible: boolean;
   readonly isLeader: boolean;
   readonly lease: Lease | undefined;
-  /** The current term while the store refuses writes for lack of space; undefined otherwise. */
+  /** The current Raft term while the NOSPACE alarm is active, and otherwise undefined. */
   readonly noSpaceTerm: number | undefined;
 }
 
-/** All times are from the monotonic clock. */
+/** The state that a master keeps between steps. All times are from the monotonic clock. */
 export interface LeaseState {
   readonly modRevision: number;
   readonly changedAtMs: number;
   readonly noSpaceTerm: number | undefined;
   /**
-   * Until this time, a master that held the address under the other rule (by lease, or as leader of a full store), or as an earlier
-   * leader, may still have it.
+   * This master must not take the VIP before this time. It is set when the NOSPACE alarm or its term changes, because
+   * the previous owner may still have the VIP.
    */
   readonly blockedUntilMs: number;
   /** When this master last began a request to the store. */
@@ -88,7 +88,7 @@ export type Step =
   | "release"
   /** Write the lease unless it has changed, and then hold the address. */
   | "claim"
-  /** Prove by a read that this member still leads a full store, and then hold the address. */
+  /** Confirm with a linearizable read that this member is still the leader (during NOSPACE), and then hold the address. */
   | "confirm";
 
 export function planStep(state: LeaseState, view: MemberLeaseView, { nowMs, renewMs }: LeaseTimings & { readonly nowMs: number }): Step {
@@ -114,7 +114,10 @@ export const addressLifetimeSeconds = ({ holdMs }: LeaseTimings, elapsedMs: numb
 const FREQUENT_ANNOUNCE_PERIOD_MS = 3_000;
 const FREQUENT_ANNOUNCE_MS = 500;
 const ANNOUNCE_MS = 10_000;
-/** The API listens at a new address within a tenth of a second. One that listens at all addresses never reports it. */
+/**
+ * How long to wait for the API server to bind the VIP before announcing it anyway. A server on a wildcard address never
+ * reports a bind.
+ */
 const LISTEN_MS_MAX = 300;
 
 /** The period for which this master has the address, and when it last announced it by ARP. */
@@ -124,7 +127,7 @@ export interface HeldAddress {
   readonly announcedMs: number | undefined;
 }
 
-/** The address is announced only once it accepts connections. */
+/** Returns true if it is time to send an ARP announcement. The first one waits until the API server accepts connections. */
 export function isAnnouncementDue(
   { sinceMs, announcedMs }: HeldAddress,
   { nowMs, isListening }: { readonly nowMs: number; readonly isListening: boolean },

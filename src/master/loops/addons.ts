@@ -9,7 +9,7 @@ import { ADDONS_LEASE } from "./handover.js";
 export interface AddonsOptions extends Omit<ControllersOptions, "client"> {
   readonly api: Pick<RunningApiServer, "serveGroup" | "beforeDiscovery">;
   readonly client: RestClient;
-  /** Reads nodes before the API is ready, because discovery waits for them. */
+  /** A client that works before the API is ready. It is needed because API discovery waits for the list of nodes. */
   readonly nodesClient: RestClient;
 }
 const RETRY_MS = 10_000;
@@ -50,6 +50,7 @@ export function startAddons({ api, client, nodesClient, ...options }: AddonsOpti
     await nodes.synced();
     if (nodes.lister.list().length > 0) await syncAddons().catch(failed);
   });
+  // `nudge` makes standby controllers retry their leader election immediately.
   return {
     nudge: () => controllers?.nudge(),
     stop: async () => {

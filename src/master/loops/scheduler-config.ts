@@ -5,9 +5,9 @@ import { encodeJson, parseEarlierYaml } from "../../kube/schema/index.js";
 import { readText } from "../../lib/host/text/index.js";
 
 /**
- * Reads a KubeSchedulerConfiguration file. A user's file is parsed strictly. The copy in a data directory may date from
- * release 0.2.0, which was more lenient. If that copy is invalid now, it is parsed by that release's rules, with a
- * note. Throws SchedulerConfigError or a file system error.
+ * Reads a KubeSchedulerConfiguration file. A user's file is parsed strictly. The copy stored in a data directory may
+ * have been written by version 0.2.0, which was more lenient, so if it fails to parse, it is parsed again by the 0.2.0
+ * rules and a note is added. Throws SchedulerConfigError or a file system error.
  */
 export function readSchedulerConfig(file: string): Profiles {
   const text = readText(file);
@@ -20,7 +20,7 @@ export function readSchedulerConfig(file: string): Profiles {
   }
 }
 
-/** Returns undefined if release 0.2.0 would have refused the file too. */
+/** Parses by the rules of version 0.2.0. Returns undefined if the file is invalid by those rules too. */
 function parseLegacyConfig(text: string, file: string): Profiles | undefined {
   try {
     const profiles = mapListField(parseEarlierYaml(text), "profiles", (list) => list.map(convertLegacyProfile));
@@ -30,10 +30,10 @@ function parseLegacyConfig(text: string, file: string): Profiles | undefined {
   }
 }
 
-/** Release 0.2.0 ignored the arguments of these plugins. */
+/** Version 0.2.0 ignored the arguments of these plugins. */
 const PLUGINS_WITH_IGNORED_ARGS: readonly Json[] = ["DefaultPreemption", "VolumeBinding", "DynamicResources"];
 
-/** In release 0.2.0 the last entry for a plugin won, and arguments that were not a mapping were ignored. */
+/** In version 0.2.0 the last entry for a plugin won, and arguments that were not a mapping were ignored. */
 function convertLegacyProfile(profile: Json): Json {
   return mapListField(profile, "pluginConfig", (configs) => {
     const byName = new Map(configs.filter(isObject).map((config) => [config["name"] ?? "", config["args"]]));

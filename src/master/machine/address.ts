@@ -2,8 +2,8 @@ import { readFileSync } from "node:fs";
 import { isIP } from "node:net";
 import { networkInterfaces } from "node:os";
 
-// A machine of `trimast init` or `trimast join` advertises one IP address. These functions choose it, and detect when
-// DHCP has changed it. A link is a network interface.
+// A machine set up by `trimast init` or `trimast join` advertises one IP address. These functions choose it, and detect
+// when DHCP has changed it. "Link" means a network interface, as in `ip link`.
 
 export interface LinkAddress {
   readonly link: string;

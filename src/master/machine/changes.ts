@@ -36,13 +36,14 @@ export async function retryMembershipChange<T>(
   }
 }
 
+/** Thrown if a machine may not join as a master. The message gives the reason. */
 export class AdmissionRefused extends Error {}
 
 interface AdmitOptions {
   readonly etcd: Pick<EtcdApi, "memberList" | "memberAdd" | "memberRemove">;
   /** Returns true if there is no connection to the master of that name. */
   readonly isDisconnected: (name: string) => boolean;
-  /** Runs before each attempt changes anything, and may refuse by throwing. */
+  /** Called in each attempt before anything is changed. It may throw to reject the join. */
   readonly approve?: (hasNewName: boolean) => Promise<void>;
   readonly attemptMs?: number;
 }
@@ -56,8 +57,8 @@ interface AdmittedMember {
 }
 
 /**
- * Adds a member for `trimast join` and `trimast rejoin`. It is added as a learner, which does not affect the quorum if
- * it never starts. Rejects with AdmissionRefused.
+ * Adds a member for `trimast join` and `trimast rejoin`, after removing any member that it replaces. It is added as a
+ * learner, so that the quorum is unaffected if it never starts. Rejects with JoinRejectedError.
  */
 export async function admitMember(
   candidate: Candidate,
@@ -72,10 +73,12 @@ export async function admitMember(
     if (admission.kind === "add") replaced ??= admission.replaced.find((m) => m.name === name);
     await approve?.(admission.kind === "add" && replaced === undefined);
     const cluster = { clusterId: header.clusterId, members, replaced };
+    // The kind "member" means that the candidate is already in the cluster.
     if (admission.kind === "member") return { ...cluster, id: admission.member.id };
     for (const { id } of admission.replaced) await etcd.memberRemove(context, id);
     const { member } = await etcd.memberAdd(context, { peerUrls, isLearner: true }).catch((error: unknown) => {
-      // maxLearners limits clients of the store, such as `rejoin`. It must not keep a cluster from getting a voter back.
+      // If the learner limit is reached, add a voter instead. The limit must not prevent the replacement of a lost
+      // voter.
       if (!(error instanceof EtcdError && error.code === "tooManyLearners")) throw error;
       return etcd.memberAdd(context, { peerUrls, isLearner: false });
     });

@@ -19,9 +19,9 @@ export interface MembershipReconcilerOptions {
 const AS_ROOT = { user: "root" } as const;
 
 /**
- * A background loop on each master of `trimast init` or `trimast join` that reconciles the master's own entry in the
- * Raft member list. It updates the peer URL after an IP address change, and promotes or demotes the member so that the
- * number of voters stays odd. It also finds the new addresses of peers that have moved.
+ * A background loop that runs on each master set up by `trimast init` or `trimast join`, and reconciles that master's
+ * own entry in the Raft member list. It updates the peer URL after an IP address change, and promotes or demotes the
+ * member so that the number of voters stays odd. It also discovers the new addresses of peers whose IP has changed.
  */
 export class MembershipReconciler {
   readonly #options: MembershipReconcilerOptions;
@@ -39,7 +39,8 @@ export class MembershipReconciler {
     this.#options = options;
     this.#api = new MemberApi(options.member, { learnersMax: MASTERS_MAX });
     this.#log = host.log;
-    // A task repeats until its function resolves with true.
+    // A DelayedTask repeats every `againMs` until its function resolves with true, which here means until the member
+    // stops.
     const run = (): Promise<boolean> => this.#reconcile().then(() => options.member.stopped);
     this.#reconcileTask = new DelayedTask({
       clock: host.clock,
@@ -67,6 +68,7 @@ export class MembershipReconciler {
     const membersJson = JSON.stringify(members.map(({ name, peerUrls, clientUrls }) => [name, peerUrls, clientUrls]));
     if (membersJson !== this.#lastMembersJson) onMembersChanged(members);
     this.#lastMembersJson = membersJson;
+    // A leader ID of 0 means that there is no leader, so membership changes would fail.
     if (member.status.leader === 0n) return;
     await this.#updatePeerUrls(self);
     await this.#reconcileVoterStatus(members);
@@ -74,8 +76,9 @@ export class MembershipReconciler {
   }
 
   /**
-   * Queries reachable peers for the current addresses of the others. Two masters that have both moved cannot notify each other, and the
-   * Raft log does not reach a master whose address the leader lacks. A third master may be connected to both.
+   * Queries reachable peers for the current addresses of unreachable ones. If two masters both changed their IP,
+   * neither can reach the other, and Raft cannot deliver the update if the leader has a stale address. A third master
+   * may be connected to both.
    */
   async #findMovedPeers(): Promise<void> {
     const { member, fetchStatus } = this.#options;
@@ -98,7 +101,7 @@ export class MembershipReconciler {
     const peerUrls = nextPeerUrls({ id, currentUrls: parts.config.advertisePeerUrls }, state.members.list(), connectedUrls);
     if (peerUrls === undefined) return;
     await this.#api.memberUpdate(AS_ROOT, { id, peerUrls });
-    this.#log.info("the cluster has this master's new address", { from: oldUrls.join(), to: peerUrls.join() });
+    this.#log.info("updated this master's peer URL in the member list", { from: oldUrls.join(), to: peerUrls.join() });
   }
 
   async #reconcileVoterStatus(members: readonly Member[]): Promise<void> {
@@ -126,10 +129,11 @@ export class MembershipReconciler {
     const identity = { id, isLearner, isLeader: id === leader };
     if (status?.name !== name) return { ...identity, state: "silent", followsRule: false };
     const isReady = isHealthy(status) && status.appliedIndex >= commit - BEHIND_ENTRIES_MAX;
+    // Only masters that run as `trimast serve` have this reconciler, and so promote or demote themselves.
     return { ...identity, state: isReady ? "ready" : "behind", followsRule: status.service === "serve" };
   }
 
-  /** Logs only a changed error, because the same refusal may recur twice a second. */
+  /** Logs an error only if it differs from the previous one, because the loop retries twice a second. */
   #logFailure({ message }: Error): void {
     if (message !== this.#lastErrorMessage) this.#log.warn("cannot update this master's member entry, retrying", { why: message });
     this.#lastErrorMessage = message;

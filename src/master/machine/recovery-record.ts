@@ -12,7 +12,10 @@ import { hostOf } from "./settings.js";
 export const RECOVERY_KEY = "/trimast.dev/recovery";
 
 export interface RecoveryRecord extends RecoveryInfo {
-  /** The ID of the cluster that `recover` created. A cluster that is restored from its backup has the key too, but ignores it. */
+  /**
+   * The ID of the cluster that `recover` created. A cluster restored from a backup of it has a different ID, and
+   * ignores the record.
+   */
   readonly clusterId: string;
 }
 type Store = Pick<EtcdApi, "range" | "txn">;
@@ -23,7 +26,7 @@ export function parseRecovery(value: Uint8Array): RecoveryRecord | undefined {
     const hasMasters = record.oldMasters.every(({ name, peerUrl }) => typeof name === "string" && URL.canParse(peerUrl));
     return hasMasters && Array.isArray(record.ancestors) && Number.isFinite(record.beganWallMs) ? record : undefined;
   } catch {
-    // Any client of the store can write the key.
+    // Ignore a malformed value, because any store client can write this key.
     return undefined;
   }
 }
@@ -68,7 +71,7 @@ export const forgetOldMaster = (store: Store, context: CallContext, nameOrHost: 
 export const toOldMasters = (members: readonly { readonly name: string; readonly peerUrls: readonly string[] }[]): readonly OldMaster[] =>
   members.flatMap(({ name, peerUrls }) => peerUrls.map((peerUrl) => ({ name, peerUrl })));
 
-/** Returns the first entry for each address, except for addresses of current members. */
+/** Deduplicates the old masters by address, and drops those whose address belongs to a current member. */
 export const withoutMembers = (masters: readonly OldMaster[], memberUrls: readonly string[]): readonly OldMaster[] =>
   masters
     .filter(({ peerUrl }, index) => !memberUrls.includes(peerUrl) && masters.findIndex((m) => m.peerUrl === peerUrl) === index)

@@ -9,7 +9,7 @@ type SurvivorStatus = Pick<
   "name" | "role" | "leader" | "raftIndex" | "lastTerm" | "members" | "sickness" | "repairing" | "outOfService"
 >;
 
-/** Queries these client addresses, and then any further ones that the responses list. */
+/** Fetches the status from these client URLs, and then from any other members that appear in the responses. */
 export async function fetchMemberStatuses(
   urls: readonly string[],
   fetchStatus: (clientUrl: string) => Promise<MasterStatus | undefined>,
@@ -31,22 +31,22 @@ export interface Survivors {
   readonly statuses: readonly SurvivorStatus[];
 }
 
-/** A member whose data is in doubt does not count toward a majority. */
+/** A member that is under repair or out of service does not count toward a majority. */
 const hasIntactData = ({ repairing, outOfService }: SurvivorStatus): boolean => repairing === undefined && outOfService === undefined;
 
-/** A truncated log is still correct up to its end, and may be longer than an intact one. */
+/** A member with a truncated WAL still qualifies: its log is valid up to its end, and may be the longest. */
 const hasUsableLog = ({ repairing, outOfService }: SurvivorStatus): boolean => repairing !== "state" && outOfService === undefined;
 
 /**
- * Sorts by term and then index, as Raft does, because a deposed leader may have a long uncommitted tail. Releases before 0.5.0 report only
- * the index.
+ * Sorts by term and then index, as Raft does, because a deposed leader may have a long uncommitted tail. Versions
+ * before 0.5.0 report only the index.
  */
 function newestFirst(statuses: readonly SurvivorStatus[]): readonly SurvivorStatus[] {
   const hasTerms = statuses.every(({ lastTerm }) => lastTerm !== undefined);
   return statuses.toSorted((a, b) => (hasTerms ? (b.lastTerm ?? 0) - (a.lastTerm ?? 0) : 0) || b.raftIndex - a.raftIndex);
 }
 
-/** Returns why a recovery would be harmful, or undefined if the responses give no reason against it. */
+/** Returns the reason why the recovery should not proceed, with a suggested fix, or undefined if it may proceed. */
 export function findRecoveryObjection({
   name,
   usesOwnData,
@@ -62,7 +62,7 @@ export function findRecoveryObjection({
   const withLeader = statuses.find(({ leader, sickness }) => leader !== "" && sickness === undefined);
   if (isMajority(names) || withLeader !== undefined) {
     const why = isMajority(names)
-      ? `a majority of the masters answers: ${names.join(", ")}`
+      ? `a majority of the masters is responding: ${names.join(", ")}`
       : `${withLeader?.name} has a leader: ${withLeader?.leader}`;
     return { why, fix: usesOwnData ? "trimast status" : "to go back to the backup, stop the service on all masters first" };
   }
@@ -76,9 +76,9 @@ export function findRecoveryObjection({
   // If logs are equal, this master's own is preferred.
   const [best] = newestFirst([...(localStatus === undefined ? [] : [localStatus]), ...statuses].filter(hasUsableLog));
   if (best === undefined || best.name === name) return undefined;
-  if (localStatus !== undefined) return { why: `${best.name} has more of the log than ${name}`, fix: `trimast recover, on ${best.name}` };
+  if (localStatus !== undefined) return { why: `${best.name} has a more recent log than ${name}`, fix: `trimast recover, on ${best.name}` };
   return {
-    why: `${best.name} runs, and may have more of the log than ${name}`,
+    why: `${best.name} is running, and may have a more recent log than ${name}`,
     fix: `start this master's service to compare them, or recover on ${best.name}`,
   };
 }

@@ -12,11 +12,14 @@ import {
 import { omitUndefined, placeOfUrl } from "../../lib/base/index.js";
 import { httpsUrl } from "./address.js";
 
-// A master of `trimast init` or `trimast join` has no cluster configuration file that lists all masters. This module
+// A master set up by `trimast init` or `trimast join` has no configuration file that lists all masters. This module
 // builds its `ClusterSpec` from the settings that all masters share, the operator's settings.yaml, and the store's
 // member list.
 
-/** The settings file that operators edit. It is read at each start, and omitted settings keep the values that the cluster was created with. */
+/**
+ * The settings file that operators edit. It is read on every startup. Omitted settings keep the values that the cluster
+ * was created with.
+ */
 export const settingsPath = (dataDir: string): string => join(dataDir, "settings.yaml");
 export const readSettingsText = (dataDir: string): string | undefined =>
   existsSync(settingsPath(dataDir)) ? readFileSync(settingsPath(dataDir), "utf8") : undefined;
@@ -24,14 +27,15 @@ export const readSettingsText = (dataDir: string): string | undefined =>
 interface MachineSources {
   readonly masters?: readonly MasterSpec[];
   /**
-   * The settings of the last start. If they are given, a result that weakens their security settings is rejected or
-   * warned about.
+   * The settings from the previous startup. If present, any weakening of their security settings causes an error or a
+   * warning.
    */
   readonly last?: ClusterSpec | undefined;
 }
 
 /** Applies a settings file on top of the settings that the cluster was created with. */
 export async function resolveMachineSpec(initialSettings: MasterSettings, file: string, sources: MachineSources = {}): Promise<Resolution> {
+  // By default, use a placeholder master, so that the settings can be validated without a member list.
   const { masters = [buildMasterSpec(initialSettings, "", "127.0.0.1")], last } = sources;
   const { cluster, serving = initialSettings.serving ?? {} } = existsSync(file) ? await readSettingsFile(file) : { cluster: {} };
   const { name, store } = initialSettings.cluster;
@@ -44,7 +48,7 @@ export async function resolveMachineSpec(initialSettings: MasterSettings, file: 
   });
 }
 
-/** Reads the list `unset`: the keys that a settings file removes on purpose. A missing file has none. */
+/** Reads `unset`, the list of security settings that the file removes intentionally. */
 export async function readUnset(file: string): Promise<Pick<ClusterSpec, "unset">> {
   return existsSync(file) ? omitUndefined({ unset: (await readSettingsFile(file)).cluster.unset }) : {};
 }
@@ -64,6 +68,7 @@ export function buildMasterSpec({ ports, tls, serving }: MasterSettings, name: s
   return { name, ...urls, apiUrl: httpsUrl(host, ports.api), tls, ...omitUndefined({ serving }) };
 }
 
+/** A master's entry in the store's member list. */
 export interface ListedMaster {
   /** The name is "" until the master has started. */
   readonly name: string;
@@ -89,12 +94,15 @@ export const toListedMasters = ({ masters }: Pick<ClusterSpec, "masters">): read
     clientUrls: advertiseClientUrls,
   }));
 
-/** Derives the settings for new masters from a cluster's configuration, or returns why that cluster cannot get new masters. */
+/**
+ * Derives the settings for joining masters from a cluster's spec. If the cluster does not support joining, returns the
+ * reason as a string.
+ */
 export function deriveMasterSettings({ masters, ...cluster }: ClusterSpec): MasterSettings | string {
   const { tls, serving, apiUrl, advertiseClientUrls: [client] = [], advertisePeerUrls: [peer] = [] } = masters[0] ?? {};
   if (apiUrl === undefined || client === undefined || peer === undefined) return "its masters serve no Kubernetes API";
   if (tls?.client?.kind !== "cluster" || tls.peer?.kind !== "cluster")
-    return "its store does not use the cluster's certificates (spec.tls.cluster), as that of trimast init or trimast certs does";
+    return "its store does not use the cluster's certificates (spec.tls.cluster), which trimast init and trimast certs set up";
   const ports = { client: portOf(client), peer: portOf(peer), api: portOf(apiUrl) };
   return { cluster, ports, tls, ...omitUndefined({ serving }) };
 }

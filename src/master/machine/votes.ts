@@ -3,18 +3,18 @@ import { EVEN_VOTERS_MS_MAX, EVEN_VOTERS_WITH_LEARNER_MS_MAX, VOTERS_MAX } from 
 // Masters keep the number of Raft voters odd, and as large as possible up to VOTERS_MAX, by promoting and demoting
 // themselves. Every master evaluates the same pure rule, and acts only if the rule selects it.
 
-/** A member, as one master sees it. */
+/** A member's state, as observed by the local master. */
 export interface VoterState {
   readonly id: bigint;
   readonly isLearner: boolean;
   readonly isLeader: boolean;
-  /** `ready` means that the member responds, is healthy and has caught up. */
+  /** `ready` means healthy and caught up, `behind` means unhealthy or lagging, and `silent` means that it did not respond. */
   readonly state: "ready" | "behind" | "silent";
-  /** True if the member runs as a service of `trimast init` or `join`, and therefore applies this rule too. */
+  /** True if the member runs as a service set up by `trimast init` or `join`, and therefore promotes or demotes itself. */
   readonly followsRule: boolean;
 }
 
-/** `afterMs` is how long the rule must have called for the change before it is made. */
+/** `afterMs` is how long the same change must remain indicated before it is applied. */
 export type VoteChange = { readonly kind: "promote" | "demote"; readonly id: bigint; readonly afterMs: number };
 
 /** Returns how many learners must be ready before one is promoted. None is promoted unless the number of voters can end up odd. */
@@ -39,7 +39,7 @@ export function nextVoteChange(members: readonly VoterState[]): VoteChange | und
   const ready = learners.filter((member) => member.followsRule && member.state === "ready");
   const [toPromote] = ready;
   if (toPromote !== undefined && ready.length >= neededLearners(voters.length)) return { kind: "promote", id: toPromote.id, afterMs: 0 };
-  // While a voter is missing, a demotion might remove the vote that the majority needs next.
+  // Never demote while a voter is not ready, because the demoted member's vote might be needed for quorum.
   if (voters.length % 2 === 1 || voters.some((member) => member.state !== "ready")) return undefined;
   const isLearnerCatchingUp = voters.length < VOTERS_MAX && learners.some((member) => member.followsRule && member.state === "behind");
   const toDemote = voters.findLast((member) => member.followsRule && !member.isLeader);

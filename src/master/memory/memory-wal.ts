@@ -14,7 +14,7 @@ export class MemoryLog {
   /** Incremented by each kill, so that a killed member can no longer write. */
   #generation = 0;
 
-  /** `head` makes the log start after a checkpoint. Without it, the log does not exist yet. */
+  /** If `header` is given, the log starts after a checkpoint. Otherwise the log does not exist until `create` is called. */
   constructor(head?: WalHeader) {
     this.#head = head;
   }
@@ -55,7 +55,7 @@ export class MemoryLog {
       close: () => RESOLVED,
     };
   }
-  /** Entries replace those from their first index on. */
+  /** Appends entries, overwriting any existing entries from the first new index on. */
   #append(head: WalHeader, entries: readonly WalEntry[], hardState: WalHardState | null): WalHeader {
     if (entries[0] !== undefined) this.#entries.length = entries[0].index - head.start.index - 1;
     for (const entry of entries) this.#entries.push(entry);

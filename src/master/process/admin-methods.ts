@@ -10,7 +10,7 @@ export interface AdminDependencies {
   readonly status: () => MasterStatus;
   /** Exits the process so that its service restarts it. It is undefined if no service manages the master. */
   readonly restart: (() => void) | undefined;
-  /** Rejects if the master could not start again with its present settings. */
+  /** Validates the current settings, and rejects if the master would fail to start with them. */
   readonly checkNextStart?: (() => Promise<void>) | undefined;
   readonly backups: BackupScheduler | undefined;
 }
@@ -18,17 +18,21 @@ export interface AdminDependencies {
 const RESTART_AFTER_MS = 50;
 
 /**
- * An upgrade deletes the modules that this process has not loaded yet, such as those that parse the API's files. That must not block the
- * upgrade's restart, so the check covers only what the process can still read.
+ * Returns true if the error is a failure to load one of Trimast's own modules. That happens when an upgrade has
+ * replaced the installed files under this running process. The pre-restart validation loads modules lazily, so it can
+ * fail this way, and such a failure must not block the restart that completes the upgrade.
  */
 function isReleaseReplaced(error: unknown): boolean {
   if (!(error instanceof Error)) return false;
   const { code, path = "" } = error as NodeJS.ErrnoException;
-  // All parts of the built program lie in one folder.
+  // All bundled modules are in the same directory as this one.
   return (code === "ENOENT" && dirname(path) === import.meta.dirname) || isReleaseReplaced(error.cause);
 }
 
-/** The advice is part of the message, because callers of every release show only that. */
+/**
+ * Builds the error for a rejected restart. The suggested fix is appended to the message, because that is the only field
+ * that all CLI versions print.
+ */
 function restartRefusedError(name: string, { message, fix }: Error & { readonly fix?: unknown }): RpcError {
   const advice = typeof fix === "string" ? `   fix: on ${name}, ${fix}` : "";
   return new RpcError(GRPC.failedPrecondition, `${name} keeps running, because its next start would fail: ${message}${advice}`);
@@ -36,7 +40,8 @@ function restartRefusedError(name: string, { message, fix }: Error & { readonly 
 
 /**
  * Returns the admin RPCs that Trimast adds to a member's etcd client port: status, restart, and the steps of a rolling
- * upgrade. gRPC reflection does not list them, so that it shows only etcd's services.
+ * upgrade. Each calls `member.gate.admin`, which rejects callers without the etcd root role. gRPC reflection does not
+ * list these RPCs, so that it shows only etcd's services.
  */
 export function adminMethods(member: StoreMember, api: MemberApi, deps: AdminDependencies): readonly RpcMethod[] {
   const { status, restart, checkNextStart, backups } = deps;
@@ -51,7 +56,8 @@ export function adminMethods(member: StoreMember, api: MemberApi, deps: AdminDep
     }),
     unary(AdminService.restart, async (context) => {
       await member.gate.admin(context);
-      if (restart === undefined) throw new RpcError(GRPC.failedPrecondition, "no service would start this master again");
+      if (restart === undefined)
+        throw new RpcError(GRPC.failedPrecondition, "this master is not managed by a service that would restart it");
       await checkNextStart?.().catch((error: Error) => {
         if (!isReleaseReplaced(error)) throw restartRefusedError(status().name, error);
       });
@@ -60,7 +66,7 @@ export function adminMethods(member: StoreMember, api: MemberApi, deps: AdminDep
     }),
     unary(AdminService.backUpForUpgrade, async (context) => {
       await member.gate.admin(context);
-      // An empty `path` without `why` means that backups are disabled.
+      // The response has `path` on success, `why` and `fix` on failure, and neither if backups are disabled.
       const saved = await backups?.save("upgrade").catch(({ message, fix }: BackupFailed) => ({ why: message, fix }));
       return { name: status().name, path: "", why: "", fix: "", ...saved };
     }),
@@ -68,6 +74,7 @@ export function adminMethods(member: StoreMember, api: MemberApi, deps: AdminDep
       if (member.isLearner) throw new EtcdError("notForLearner");
       if (member.outOfService !== undefined) throw new EtcdError(member.outOfService);
       await member.gate.admin(context);
+      // Wait for a linearizable read barrier, so that the members' versions are up to date.
       await member.readable(context);
       const raised = !dryRun && (await raiseClusterVersion(context));
       const { cluster, newest, blockers } = member.versions;

@@ -4,7 +4,10 @@ import { hexId, type MemberId, omitUndefined } from "../../lib/base/index.js";
 import type { Timer } from "../../lib/host/index.js";
 import { type Ping, pingPeer, type StoreMember } from "../../store/etcd/member/index.js";
 
-/** A link is reported after this many rounds without a frame from the peer, or without a connection. A round is half an election timeout. */
+/**
+ * A link counts as broken after this many probe rounds without a frame or without a connection. A round lasts half an
+ * election timeout.
+ */
 const BROKEN_ROUNDS = 4;
 /** A link counts as slow after this many consecutive slow round trips, because a single one may have waited for a busy process. */
 const SLOW_TRIPS = 3;
@@ -54,7 +57,7 @@ export class LinkWatch {
     this.#timer = member.parts.host.clock.after(this.#roundMs, () => this.#runRound());
   }
 
-  /** False during the first rounds of a process, when the peers may not have noticed yet that it is back. */
+  /** False during the first few rounds after startup, when peers may not have reconnected yet. */
   get isSettled(): boolean {
     return this.#rounds >= BROKEN_ROUNDS;
   }

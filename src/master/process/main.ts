@@ -39,7 +39,7 @@ async function startProcess(args: ProcessArguments, log: Log, controlled: () => 
   disposers.defer(() => running.control?.close());
   const removed = (): void => stop({ transfer: true });
   const restart = (): void => {
-    log.info("ending for a restart: the service starts what is installed", { member: args.name });
+    log.info("exiting to restart; the service manager will start the installed version", { member: args.name });
     stop({ transfer: true });
   };
   const control = async (): Promise<void> => {

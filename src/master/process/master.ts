@@ -55,9 +55,14 @@ import { capRequestSize, checkPublishLimits, publishWhenPossible } from "./start
 import { type StartFields, type StartKind, serviceCommandOf, toStartKind } from "./start/start-kind.js";
 
 // A master is one control-plane process: a Raft store member with its etcd client ports and, optionally, a Kubernetes
-// API server on a worker thread. This module starts one and wires its parts together. The start guard first checks that
-// the data directory belongs to this cluster. The front is the API address that all masters share.
+// API server on a worker thread. This module starts a master and wires its components together. A `StartGuard` first
+// verifies that the data directory belongs to this cluster and is safe to start from. `front` is the API address that
+// all masters share.
 
+/**
+ * Builds the error for a locked data directory. `heldBy` is the owner's pid (0 if unknown), and `doubtful` is set if
+ * the pid may have been reused.
+ */
 export function lockedError(directory: string, { heldBy, doubtful }: DiskLockHeld): DirectoryLocked {
   if (heldBy === 0) return new DirectoryLocked(`${directory} is in use by another process`);
   if (doubtful === undefined) return new DirectoryLocked(`${directory} is in use by process ${heldBy}`);
@@ -66,23 +71,23 @@ export function lockedError(directory: string, { heldBy, doubtful }: DiskLockHel
 
 export interface MasterOptions extends Omit<MasterArguments, "controlSocket" | "attached" | "logFormat" | "logLevel"> {
   readonly log: Log;
-  /** Lets the caller slow this master's disk, shift its clock and cut its links. */
+  /** Lets the caller inject disk, clock and network faults into this master. */
   readonly faults?: MasterFaults;
-  /** The API starts when this resolves, and the master's start does not wait for it. By default the API starts with the master. */
+  /** If set, the API server starts only when this promise resolves, and `startMaster` does not wait for it. */
   readonly mayServe?: Promise<void>;
   /** Called when all threads have loaded their code. The argument is true if there is no API thread. */
   readonly loaded?: (isAlone: boolean) => void;
-  /** Called when the member is open but has not published its name yet. A rejection aborts the start. */
+  /** Called when the member is open but has not published its attributes yet. A rejection aborts startup. */
   readonly inspect?: (member: StoreMember) => Promise<void>;
-  /** Called when the member is open. The start continues afterwards, and may still fail. */
+  /** Called when the member is open. Startup continues afterwards, and may still fail. */
   readonly opened?: (watched: WatchedMember) => void;
-  /** Called if the member opens without a state, and so serves no client until its peers have sent one. The start continues afterwards. */
+  /** Called if the member has no applied state yet, and must receive it from its peers before serving clients. */
   readonly waiting?: (member: StoreMember) => Promise<void>;
   /** Called when an operator has requested a restart. The process should stop the master and exit. */
   readonly restart?: () => void;
   /** Runs before `restart`. If it rejects, the master keeps running, and the operator gets the reason. */
   readonly checkNextStart?: () => Promise<void>;
-  /** Called when the member has failed for good. The process must exit. */
+  /** Called when the member has failed irrecoverably. The process must exit. */
   readonly fatal: (error: unknown) => void;
   /** Called when the member was removed from its cluster. The process should stop the master and exit. */
   readonly removed?: () => void;
@@ -104,7 +109,7 @@ export interface RunningMaster {
 
 type StartOptions = Omit<MasterOptions, keyof StartFields> & { readonly start: StartKind; readonly faults: MasterFaults };
 
-/** Starts a master. A failed start leaves nothing open, so the caller may try again. */
+/** Starts a master. On failure all resources are released, so the caller may retry. */
 export async function startMaster(masterOptions: MasterOptions): Promise<RunningMaster> {
   const { faults = new MasterFaults() } = masterOptions;
   const options: StartOptions = {
@@ -127,8 +132,8 @@ export async function startMaster(masterOptions: MasterOptions): Promise<Running
     const thread = disposers.use(startApiThreadIfNeeded(options, spec));
     faults.clients.api = thread?.injector;
     const master = await runMaster(options, spec, { disk, disposers, thread, frontAddress });
-    // This descriptor would keep the port accepting after the API has closed its own. A failed start leaves it, because a second
-    // attempt would close whatever has its number by then.
+    // Close the duplicate of the API socket, which would otherwise keep the port open after the API server closes it.
+    // Do so only on success: on a retry, the descriptor number might already have been reused.
     if (masterOptions.spareFd !== undefined && masterOptions.spareFd !== masterOptions.apiFd) closeSync(masterOptions.spareFd);
     return master;
   });
@@ -138,19 +143,24 @@ export async function startMaster(masterOptions: MasterOptions): Promise<Running
 function startApiThreadIfNeeded(options: StartOptions, spec: MasterSpec): ApiThread | undefined {
   const { log, fatal, loaded = () => {} } = options;
   const args = apiArguments(options, spec);
-  if (args === undefined) loaded(true);
+  if (args === undefined) {
+    loaded(true);
+    return undefined;
+  }
   const { clockOffsetMs } = options.faults;
-  const thread = args && {
+  return startApiThread({
     args: { ...args, clockOffsetMs },
     log: log.with({ member: spec.name }),
     onLoaded: () => loaded(false),
     onFatal: fatal,
-  };
-  return thread && startApiThread(thread);
+  });
 }
 
 const PEER_LIMITS = { linkQueueBytesMax: LINK_QUEUE_BYTES_MAX, frameBytesMax: FRAME_BYTES_MAX };
-check(CLUSTER_LIMITS.REQUEST_BYTES_SETTING_MAX <= MEMBER_LIMITS.PROPOSAL_BYTES_MAX, "a leader must take what any member may propose");
+check(
+  CLUSTER_LIMITS.REQUEST_BYTES_SETTING_MAX <= MEMBER_LIMITS.PROPOSAL_BYTES_MAX,
+  "the request size limit must not exceed the proposal size limit",
+);
 
 interface StartResources {
   readonly disk: Host["disk"];
@@ -159,9 +169,7 @@ interface StartResources {
   readonly frontAddress: FrontAddress | undefined;
 }
 
-/**
- * Returns undefined unless this master has an API, and the front is a virtual IP that the masters assign themselves.
- */
+/** Returns the manager of the virtual IP, or undefined if this master has no API server or the cluster uses no virtual IP. */
 function createFrontHolder(
   { thread, frontAddress: place }: StartResources,
   parts: Omit<HolderOptions, "place" | "isListening">,
@@ -169,7 +177,7 @@ function createFrontHolder(
   return place && thread && new FrontHolder({ ...parts, place, isListening: () => thread.frontFd() !== undefined });
 }
 
-/** Does all the work that precedes opening the member. */
+/** Sets up TLS and the peer network, and runs the startup safety checks, before the member is opened. */
 async function prepareMember(options: StartOptions, spec: MasterSpec, disk: Host["disk"]) {
   const { dataDir, start } = options;
   const clock = offsetClock(createNodeClock(), options.faults.clockOffsetMs);
@@ -200,13 +208,15 @@ async function runMaster(options: StartOptions, spec: MasterSpec, resources: Sta
   const { host, security, admit, place, guard, config } = await prepareMember(options, spec, resources.disk);
   const metrics = new Metrics();
   let clientPorts: readonly ClientPort[] = [];
-  // The ports close after the member, so that clients are served while it hands over the leadership.
+  // Disposers run in reverse order. The ports close after the member stops, so that clients are served during the
+  // leadership transfer.
   disposers.defer(() => Promise.all(clientPorts.map((port) => port.close())));
   const member = await openMember(options, { host, config, removed: () => guard.onMemberRemoved(), metrics });
   let stopOptions = { transfer: false };
   disposers.defer(() => member.stop(stopOptions));
   disposers.use(guard);
   await guard.onMemberOpened(member);
+  // After a disaster recovery, this notifies the replaced cluster's masters, to prevent a split brain.
   const oldMasters = new OldMasterNotifier(place, member, guard);
   await options.inspect?.(member);
   if (options.cluster.store.initialCorruptCheck && member.state.appliedIndex > 0) await member.compareData();
@@ -215,7 +225,7 @@ async function runMaster(options: StartOptions, spec: MasterSpec, resources: Sta
   const backups = createBackupScheduler(options, { member, api, metrics, host });
   const isContested = (): boolean => oldMasters.isContested;
   const front = createFrontHolder(resources, { member, store: api, host, electionMs: config.electionMs, isContested });
-  // The thread started before the member, but needs it to release its Leases.
+  // Stop the API thread before the member, because it needs the store to release its Leases.
   disposers.defer(() => Promise.all([thread?.stop().then(() => front?.stop()), backups?.stop()]));
   disposers.use(faults.clients.store);
   disposers.defer(() => faults.setDisk(undefined));
@@ -233,7 +243,8 @@ async function runMaster(options: StartOptions, spec: MasterSpec, resources: Sta
   void oldMasters.keepNotifying();
   await guard.waitUntilSafeToServe();
   const published = publishWhenPossible(member, spec);
-  // A joining member's store is empty until a snapshot arrives, so it serves nothing yet. Its own entry in the log follows everything older.
+  // A joining member has an empty store, and must not serve yet. Once its own published attributes are applied, it has
+  // caught up.
   if (member.state.appliedIndex === 0) await Promise.all([options.waiting?.(member), published]);
   clientPorts = await openClientPorts(spec, security, { admit, serving, handle: handleHttp({ member, api, metrics }) });
   metrics.traffic = () => sumOf(clientPorts.map((p) => p.traffic()));
@@ -325,7 +336,7 @@ export async function openMember(options: MemberOptions, { host, config, removed
   return member;
 }
 
-/** Returns the dashboard's address for a master that `up` did not start. */
+/** Returns the configured dashboard URL. It is used unless `trimast up` passed one in. */
 const defaultDashboardUrl = ({ dashboard = DASHBOARD_URL }: ClusterSpec): string | undefined =>
   dashboard === "off" ? undefined : dashboard;
 

@@ -28,11 +28,11 @@ export function createBackupScheduler(
   return scheduler;
 }
 
-/** Returns why the member's data should not be backed up now, or undefined if it is sound. */
+/** Returns why the member's data should not be backed up now, or undefined if it is safe to back up. */
 function findDataProblem(member: StoreMember): string | undefined {
   if (member.repairing !== undefined || !member.hasState || member.state.appliedIndex === 0)
     return "it is getting its data from the others";
-  // An alarm for member 0 means that no majority agrees on the data.
+  // As in etcd, a CORRUPT alarm for member ID 0 applies to all members: no majority agrees on the data's hash.
   const hasCorruptAlarm = member.mvcc
     .alarms()
     .some(({ alarm, memberId }) => alarm === "corrupt" && (memberId === member.id || memberId === 0n));

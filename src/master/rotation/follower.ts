@@ -12,20 +12,20 @@ import { Recipient } from "./sealed.js";
 
 export interface FollowerOptions {
   readonly dataDir: string;
-  /** This master's member id, in hexadecimal digits. */
+  /** This master's member ID in hexadecimal. */
   readonly memberId: string;
   readonly etcd: EtcdApi;
-  /** Returns a value that changes with the keys below `KEYS_PREFIX` in this member's copy of the store, or "" if there are none. */
+  /** Returns a value that changes whenever a rotation key changes in the local store, or "" if there are no such keys. */
   readonly recordStamp: () => string;
   readonly clock: Clock;
   readonly log: Log;
   /** Reissues this master's certificates if their CA is no longer the signing one. */
   readonly reissue: () => void;
-  /** Resolves when the running master uses the current contents of its files. */
+  /** Makes the running master reload its key and certificate files. */
   readonly reload: () => Promise<void>;
-  /** Called when the former CAs were dropped. */
+  /** Called after the old CAs have been removed. */
   readonly onOldCasDropped: () => void;
-  /** Called when a rotation in which this process took part has ended. */
+  /** Called when a rotation in which this process took part has completed. */
   readonly onFinished: () => void;
 }
 
@@ -38,9 +38,9 @@ export class KeyFollower {
   readonly #options: FollowerOptions;
   readonly #record: RotationStore;
   readonly #task: DelayedTask;
-  /** The temporary key pair for which the new private keys are encrypted on their way through the store. */
+  /** A temporary key pair. The new private keys are encrypted to it before they are sent through the store. */
   #recipient: Recipient | undefined;
-  /** The change markers of the key files and of the store's record, as they were at the last successful poll. */
+  /** The versions of the key files and of the rotation record at the last successful poll. */
   #handledStamps = { files: "", record: "" };
   #lastFailure = "";
   /** The phase that this process has applied last. */
@@ -52,7 +52,7 @@ export class KeyFollower {
     this.#record = new RotationStore(etcd, () => ({ user: "root", deadlineMonotonicMs: clock.monotonicMs() + CALL_MS_MAX }));
     const failed = (error: Error): void => {
       const { message } = error;
-      if (!isUnavailable(error) && message !== this.#lastFailure) log.warn("cannot follow the cluster's keys", { why: message });
+      if (!isUnavailable(error) && message !== this.#lastFailure) log.warn("cannot apply the cluster's key changes", { why: message });
       this.#lastFailure = message;
     };
     this.#task = new DelayedTask({ clock, failed, againMs: POLL_MS, run: () => this.#check().then(() => false) });
@@ -64,7 +64,7 @@ export class KeyFollower {
 
   async #check(): Promise<void> {
     const { dataDir, recordStamp, reissue, reload } = this.#options;
-    // Files are replaced by renaming, which changes their directory.
+    // Files are replaced by renaming, so the directory's mtime reveals any change.
     const files = String(statSync(pkiDirectory(dataDir), { throwIfNoEntry: false })?.mtimeMs ?? "");
     const stamps = { files, record: recordStamp() };
     if (stamps.files === this.#handledStamps.files && stamps.record === this.#handledStamps.record) return;
@@ -85,7 +85,8 @@ export class KeyFollower {
     const { kind, phase } = rotation;
     const isReported = (report: Report): boolean => JSON.stringify(report) === JSON.stringify(state.reports.get(memberId));
     const sendIfChanged = async (report: Report): Promise<boolean> => !isReported(report) && this.#record.report(state, memberId, report);
-    // Applying takes the directory's lock, which changes the stamp: it must not be repeated for that reason alone.
+    // Do not apply a confirmed phase again. Applying creates a lock file, which changes the directory's mtime and would
+    // trigger this forever.
     if (isReported({ phase, kind: "confirmed" }) && this.#appliedPhase === `${rotation.id}/${phase}`) return reload();
     const report = await this.#apply(state, rotation).catch(async (error: Error) => {
       await sendIfChanged({ phase, kind: "failed", problem: error.message });
@@ -95,6 +96,7 @@ export class KeyFollower {
   }
 
   async #apply(state: RotationState, { id, kind, phase, next }: Rotation): Promise<Report> {
+    // The errors below are printed by `trimast rotate` after this master's name, so "it" means this master.
     const { dataDir, reissue, reload, onOldCasDropped } = this.#options;
     const rings = KEYS_BY_ROTATION_KIND[kind].map((name) => new KeyRing(dataDir, name)).filter((ring) => ring.isUsed);
     const nextKeys = rings.map((ring) => {
@@ -105,6 +107,7 @@ export class KeyFollower {
     });
     for (const { ring, key } of nextKeys) {
       if (ring.find(key) !== undefined) continue;
+      // The new key is missing. Decrypt it if the command has delivered it, and otherwise request it.
       this.#recipient ??= new Recipient();
       const sealed = state.deliveries.get(this.#options.memberId);
       const decrypted = sealed && this.#recipient.open(sealed);
@@ -115,6 +118,7 @@ export class KeyFollower {
     }
     if (phase !== "trust") for (const { ring, key } of nextKeys) ring.signWith(key);
     if (phase === "drop") for (const { ring, key } of nextKeys) ring.dropOthers(key);
+    // The kind "authority" is a CA rotation.
     if (kind === "authority") reissue();
     await reload();
     if (kind === "authority" && phase === "drop") onOldCasDropped();

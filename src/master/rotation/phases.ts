@@ -10,7 +10,10 @@ export const KEYS_BY_ROTATION_KIND = { tokens: ["sa"], authority: ["ca", "front-
 >;
 export type RotationKind = keyof typeof KEYS_BY_ROTATION_KIND;
 
-/** In "trust" the new key is accepted alongside the old one, in "sign" it is used, and in "drop" the old one is refused. */
+/**
+ * In "trust" the new key is accepted alongside the old one, in "sign" it is used for signing, and in "drop" the old key
+ * is removed.
+ */
 export const PHASES = ["trust", "sign", "drop"] as const;
 export type Phase = (typeof PHASES)[number];
 
@@ -47,12 +50,17 @@ export interface Progress {
   readonly phase: Phase;
   /** The last phase to run. */
   readonly until: Phase;
+  /** The masters that have not confirmed the phase yet. */
   readonly masters: readonly PendingTarget[];
   /** `objects` and `nodes` are undefined until they have been examined. */
   readonly objects?: readonly PendingTarget[];
   readonly nodes?: readonly PendingTarget[];
   readonly isGraceOver?: boolean;
 }
+/**
+ * `ask` requests confirmation from the nodes, `grace` waits out the grace period, and `pause` stops because the phase
+ * `until` is complete.
+ */
 export type Decision =
   | { readonly kind: "wait"; readonly on: "masters" | "objects" | "nodes"; readonly pending: readonly PendingTarget[] }
   | { readonly kind: "rewrite"; readonly objects: Exclude<Step["objects"], "none"> }

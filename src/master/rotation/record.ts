@@ -5,12 +5,12 @@ import type { Phase, RotationKind } from "./phases.js";
 import type { Sealed } from "./sealed.js";
 
 // `trimast rotate` and the masters coordinate a key rotation through keys in the store. The command writes the current
-// phase, and each master writes a report. A master that lacks the new private keys publishes a temporary public key,
-// and the command writes a "delivery": the new keys, encrypted (sealed) for that master.
+// phase, and each master writes a status report. A master that does not have the new private keys publishes a temporary
+// public key, and the command responds with a delivery: the new keys, encrypted for that master.
 
 export interface Rotation {
   readonly id: string;
-  /** A restored cluster has another id, and ignores a rotation that its backup contains. */
+  /** The cluster ID. A cluster restored from a backup has a different ID, and so ignores a rotation that was in progress. */
   readonly cluster: string;
   readonly kind: RotationKind;
   readonly phase: Phase;
@@ -52,7 +52,7 @@ const prefixRange = (prefix: string) => ({ key: utf8(prefix), rangeEnd: prefixEn
 const put = (key: string, value: unknown) => putRequest({ key: utf8(key), value: utf8(JSON.stringify(value)) });
 const deletePrefix = (prefix: string): RequestOp => ({ kind: "deleteRange", ...prefixRange(prefix), prevKv: false });
 
-/** Reads a member's local copy, which needs no quorum but may be stale. */
+/** Reads the rotation from a member's local state, which needs no quorum but may be stale. */
 export function peekRotation(
   valueAt: (key: string) => Uint8Array | undefined,
   cluster: string,
@@ -62,7 +62,7 @@ export function peekRotation(
     const rotation = value && (JSON.parse(utf8Text(value)) as Rotation);
     return rotation?.cluster === cluster ? { kind: rotation.kind, phase: rotation.phase } : undefined;
   } catch {
-    // Any client of the store can write the key.
+    // Ignore a malformed value, because any store client can write this key.
     return undefined;
   }
 }

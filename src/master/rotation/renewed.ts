@@ -22,7 +22,10 @@ const isValidRenewedCa = (certificate: X509Certificate): boolean => isRenewedCa(
 export const hasRenewedCa = (dataDir: string): boolean =>
   listCaCertificates(dataDir).some(({ certificate }) => isValidRenewedCa(certificate));
 
-/** Adopts the CA certificates that other masters have renewed, and publishes those that were renewed here. Returns whether a file has changed. */
+/**
+ * Installs the CA certificates that other masters have renewed, and publishes those that were renewed here. Returns
+ * true if a local file changed.
+ */
 export async function syncRenewedCas(dataDir: string, record: RotationStore, { renewed }: RotationState): Promise<boolean> {
   let hasChanged = false;
   for (const { ring, certificate } of listCaCertificates(dataDir)) {

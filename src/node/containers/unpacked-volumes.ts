@@ -5,7 +5,7 @@ import { asRootOfOwnIds } from "./volume-archive.js";
 // to several subordinate UIDs, so the commands run as root in a user namespace that maps all of them. Paths are
 // absolute.
 
-/** tar does not sync what it unpacks. One call for each file system is cheaper than one for each file. */
+/** Flushes the unpacked files, which tar does not do. One sync for each file system is cheaper than one for each file. */
 export const syncVolumeFolders = (folders: readonly string[]): Promise<void> =>
   runAsNamespaceRoot("sync", process.platform === "linux" ? ["-f", ...folders] : []);
 

@@ -42,7 +42,10 @@ export class NodeAddons {
     this.#ports = { ...this.#ports, ...ports };
     this.#task.after(0);
   }
-  /** Call this once all parts have reported. Until then the previous process's report is kept, so that a restart takes no address from a Service. */
+  /**
+   * Call this once all add-ons have reported their ports. Until then the previous process's annotation is kept, so that
+   * a restart does not take a Service's address away.
+   */
   markReportComplete(): void {
     this.#isComplete = true;
     this.#task.after(0);
@@ -54,7 +57,7 @@ export class NodeAddons {
 
   /**
    * Resolves when the control plane has created the default IngressClass and StorageClass, or after a timeout. An
-   * Ingress that is created before its class gets none.
+   * Ingress created before the default class exists would never be assigned a class.
    */
   async waitForDefaultClasses(): Promise<void> {
     const { client, clock } = this.#options;
@@ -63,11 +66,14 @@ export class NodeAddons {
       if (this.has("ingress")) await client.resource(RESOURCES.ingressClasses).get(INGRESS_CLASS, { signal });
       if (!this.has("volumes")) return true;
       const { items } = await client.resource(RESOURCES.storageClasses).list({ signal });
+      // The StorageClass for simulated nodes must have been replaced by the real one.
       return items.length > 0 && !items.some(isHollowClass);
     };
     const deadlineMs = clock.monotonicMs() + CLASSES_MS_MAX;
-    while (!signal.aborted && clock.monotonicMs() < deadlineMs && !(await classesExist().catch(() => false)))
+    while (!signal.aborted && clock.monotonicMs() < deadlineMs) {
+      if (await classesExist().catch(() => false)) return;
       await pause(clock, CLASSES_POLL_MS, signal);
+    }
   }
 
   async #write(): Promise<boolean> {
@@ -75,6 +81,7 @@ export class NodeAddons {
     const annotations = { [ADDONS_KEY]: addons.join(), ...(this.#isComplete && { [OPEN_PORTS_KEY]: JSON.stringify(this.#ports) }) };
     const text = JSON.stringify(annotations);
     if (text === this.#lastWrittenJson) return true;
+    // `unread` skips decoding the response.
     await client
       .resource<Node>(RESOURCES.nodes)
       .unread.patch(nodeName, "merge", { metadata: { labels: { [ADDONS_KEY]: "true" }, annotations } });

@@ -6,7 +6,10 @@ import type { Clock, Log } from "../../lib/host/index.js";
 // responds, and fail early on errors that waiting cannot fix.
 
 const RETRY_MS = 50;
-/** Masters that start together with the node are ready within this time. After it, the wait is logged and retries slow down. */
+/**
+ * A control plane that starts together with the node is normally ready within this time. After that, a warning is
+ * logged and retries slow down.
+ */
 const FAST_RETRY_PERIOD_MS = 10_000;
 const SLOW_RETRY_MS = 1_000;
 
@@ -25,7 +28,7 @@ export interface ApiWaitOptions extends WaitOptions {
 }
 /** Polls /readyz until the API is ready. After the timeout it rejects with the last error. */
 export async function waitForApiReady({ client, ...wait }: ApiWaitOptions): Promise<void> {
-  // An authorization mode may deny nodes this path. A 403 also shows that the API is serving.
+  // Some authorization modes deny nodes access to /readyz, but a 403 also proves that the API server is up.
   const ignoreForbidden = (error: unknown): void => {
     if (!isForbidden(error)) throw error;
   };

@@ -18,6 +18,7 @@ export async function cleanUpStoppedNodes(root: string): Promise<void> {
     const runtime = runtimeDirectory(folder);
     if (runtime === undefined) continue;
     if (await isServed(imageSocket(runtime))) throw new Error(`the node ${nodeName} still runs in ${root}: stop its process first`);
+    // Stop and remove all of the node's pods.
     await endPods(folder, undefined);
     await removeNodeNetworking(machineNetwork(), { folder, linkGroup: linkGroup(join(folder, "runtime")) });
     await removeMachineLeftovers({ nodeName, root: folder });

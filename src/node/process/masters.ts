@@ -11,7 +11,7 @@ const CACHE_FILE = "masters.json";
 
 /**
  * Tracks the API server addresses that a node can fail over to: the one in its kubeconfig, those of the live masters,
- * and the front (the load-balanced address that all masters share), which stays valid when masters are replaced.
+ * and the cluster's load-balanced address (`FRONT_ANNOTATION`), which stays valid when masters are replaced.
  */
 export class ApiServerTracker {
   readonly servers: ApiServers;
@@ -28,7 +28,8 @@ export class ApiServerTracker {
   /** Watches the EndpointSlice of the `kubernetes` Service for the masters' addresses. */
   watchEndpoints(options: InformerFactoryOptions): { stop(): Promise<void> } {
     const informers = new InformerFactory(options);
-    // Masters on loopback publish only a placeholder address, and a URL with a path belongs to a proxy.
+    // Do not watch if the masters are on loopback, where they publish only a placeholder, or if the URL has a path,
+    // which indicates a proxy.
     if (isLoopback(placeOfUrl(this.#server).host) || new URL(this.#server).pathname !== "/") return informers;
     const onSlice = (slice: EndpointSlice): void => {
       try {
@@ -51,7 +52,7 @@ export class ApiServerTracker {
     if (this.#file !== undefined && others.join() !== before)
       replaceFile(this.#file, `${JSON.stringify({ server: this.#server, others })}\n`);
   }
-  /** Returns nothing if the file is missing, corrupt, or from a kubeconfig with another server. The addresses are then learned again. */
+  /** Returns an empty list if the file is missing or corrupt, or was written for a different kubeconfig server. */
   #readSavedServers(): readonly string[] {
     if (this.#file === undefined) return [];
     try {

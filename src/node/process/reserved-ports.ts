@@ -20,7 +20,7 @@ export function reservedMasterPorts({ root, kubeconfig }: { readonly root: strin
         .flatMap((directory) => readClusterFile(directory) ?? []);
       lastPorts = files.flatMap(({ spec }) => portsOfCluster(spec));
     } catch {
-      // The master reports a damaged file. Its ports stay reserved meanwhile.
+      // Keep the last known ports if the file is corrupt. The master reports that error.
     }
     return lastPorts;
   };

@@ -14,15 +14,17 @@ interface ReportOptions extends InformerFactoryOptions {
 }
 
 /**
- * Annotates the Node with this process's release and a random ID, for `trimast status` and `trimast restart`. To
- * restart a remote worker, that command copies the ID into another annotation, and this process then notifies its
- * parent service. `hasBuiltInRuntime` means that the release is already visible as the container runtime's version.
+ * Keeps two annotations on this process's Node up to date: its Trimast version, which `trimast status` shows, and a
+ * random instance ID. To restart a remote worker, `trimast restart` copies the instance ID into a third annotation.
+ * When this process sees its own ID there, it sends a restart request to its parent, the worker's service.
  */
 export function startProcessAnnotations(
   { client, clock, log, informers, nodeName }: ReportOptions,
   hasBuiltInRuntime: boolean,
 ): { stop(): Promise<void> } {
+  // Only a node that runs under a worker's service can be restarted this way. A null value removes the annotation.
   const processId = process.env[WORKER_VARIABLE] === undefined ? null : randomUUID();
+  // The built-in container runtime already reports the Trimast version as its own, so no annotation is needed then.
   const desired = { [NODE_ANNOTATIONS.run]: processId, [NODE_ANNOTATIONS.release]: hasBuiltInRuntime ? null : VERSION };
   const nodes = informers.of<Node>(RESOURCES.nodes, { fieldSelector: `metadata.name=${nodeName}` });
   const patch = { method: "PATCH", path: `/api/v1/nodes/${nodeName}`, contentType: "application/merge-patch+json" } as const;
@@ -30,7 +32,7 @@ export function startProcessAnnotations(
     const annotations = nodes.lister.get(nodeName)?.metadata.annotations ?? {};
     if (Object.entries(desired).some(([key, value]) => (annotations[key] ?? null) !== value))
       await client.json({ ...patch, body: { metadata: { annotations: desired } } });
-    // Keep checking, because a restored backup brings back the annotations of an earlier run.
+    // Returning false makes the task run again. It must, because restoring a backup brings back stale annotations.
     return false;
   };
   const failed = ({ message }: Error): void => log.debug("cannot annotate the Node", { why: message });
@@ -43,7 +45,7 @@ export function startProcessAnnotations(
   return {
     stop: async () => {
       task.stop();
-      // Remove the annotation, because an earlier release, which may start next, would leave it in place.
+      // Remove the version annotation: after a downgrade, the older version would not update it.
       const body = { metadata: { annotations: { [NODE_ANNOTATIONS.release]: null } } };
       if (!hasBuiltInRuntime) await client.json({ ...patch, body, signal: AbortSignal.timeout(CLEANUP_TIMEOUT_MS) }).catch(failed);
     },

@@ -15,12 +15,12 @@ export interface SaveOptions {
 
 export interface SavedBackup {
   readonly bytes: number;
-  /** The time for the snapshot, without the volumes. */
+  /** The time taken to save the snapshot, excluding the volumes. */
   readonly tookMs: number;
   /** The file with the cluster's settings, nodes and keys. */
   readonly clusterFile: string | undefined;
   readonly volumes: SavedVolumes;
-  /** The cluster's registry has image layers, which no backup contains. */
+  /** True if images were pushed to the cluster's built-in registry. Backups do not include them. */
   readonly hasPushedImages: boolean;
 }
 
@@ -32,7 +32,7 @@ export async function saveBackup({ store, file, dataDir, withVolumes }: SaveOpti
   const specialFile = [file, clusterBackupPath(file)].find(isSpecialFile);
   if (specialFile !== undefined)
     throw new OperationError("wrongValue", `${specialFile} is not a regular file`, {
-      fix: "name a file: a snapshot is read back before it gets its name",
+      fix: "specify a regular file: the snapshot is verified and then renamed into place",
     });
   if (withVolumes && dataDir === undefined)
     throw new OperationError(

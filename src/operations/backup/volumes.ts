@@ -21,7 +21,7 @@ export type SavedVolumes =
       readonly isChanged: boolean;
     };
 
-/** Archives the volumes beside the snapshot if they are wanted, and otherwise lists them. */
+/** Archives the volumes next to the snapshot file if `shouldArchive` is set, and otherwise only lists them. */
 export async function saveVolumes(snapshot: string, dataDir: string, shouldArchive: boolean): Promise<SavedVolumes> {
   const volumes = localVolumes(dataDir);
   if (volumes.length === 0) return { kind: "none" };
@@ -34,7 +34,7 @@ export async function saveVolumes(snapshot: string, dataDir: string, shouldArchi
 
 /** Returns a volume's path relative to the data directory. */
 export const volumePath = ({ node, name }: LocalVolume): string => join(claimsFolder(node), name);
-/** Lists the paths to archive: each volume, and the JSON file next to it that names its PVC. */
+/** Lists the paths to archive: each volume, and the JSON file next to it that records its PVC. */
 const pathsToArchive = (dataDir: string, volumes: readonly LocalVolume[]) => ({
   base: dataDir,
   paths: volumes.map(volumePath).flatMap((path) => [path, ...[`${path}.json`].filter((file) => existsSync(join(dataDir, file)))]),

@@ -1,6 +1,6 @@
 import type { Fix } from "../../cluster/settings/index.js";
 
-/** Why an operation failed or refused. The command line has an error code, an explanation and a default fix for each reason. */
+/** The reason why an operation failed. The CLI maps each reason to an error code, an explanation and a default suggested fix. */
 export type Reason =
   | "usage"
   | "wrongValue"
@@ -19,16 +19,19 @@ export type Reason =
   | "certificatesMissing"
   | "diskFull"
   | "notWritable"
+  /** The file system does not support what the store needs. */
   | "unfitDisk"
   | "unfinishedRestore"
   | "lostData"
   | "otherCluster"
+  /** This machine cannot assign the API's virtual IP. */
   | "cannotHoldFront"
   | "notRunning"
   | "noSuchMaster"
   | "wrongMasterState"
   | "noResponse"
   | "clusterRunning"
+  /** A process runs a different Trimast version than the CLI. */
   | "otherRelease"
   | "upgradeBlocked"
   | "rotationRefused"
@@ -54,18 +57,21 @@ export type Reason =
   | "imageFailed"
   | "buildFailed"
   | "programFailed"
+  /** The helper process that supervises a cluster has exited. */
   | "keeperEnded"
   | "wrongMachineState"
   | "cannotJoin"
+  /** The cluster cannot do without the machine that was to be stopped or removed. */
   | "machineNeeded"
   | "recoveryNotNeeded"
+  /** The machine failed a preflight check. */
   | "machineUnfit";
 
 /** The expected failure of an operation (the logic behind a CLI command such as `up`, `join` or `restore`). */
 export class OperationError extends Error {
   override readonly name = "OperationError";
   readonly reason: Reason;
-  /** The next step for the user, if the reason's usual one does not fit. */
+  /** A suggested fix that overrides the default one for `reason`. */
   readonly fix: Fix | undefined;
   constructor(reason: Reason, message: string, options: { readonly fix?: Fix | undefined; readonly cause?: unknown } = {}) {
     super(message, { cause: options.cause });

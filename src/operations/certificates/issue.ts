@@ -9,14 +9,14 @@ export interface IssueOptions {
   readonly spec: ClusterSpec;
   /** The output folder. It gets a subfolder for each master, and the files for clients. */
   readonly folder: string;
-  /** The CAs come from this directory if `folder` has none yet. */
+  /** The data directory from which to copy the CAs if `folder` has none yet. */
   readonly dataDir: string;
 }
 
 export interface IssuedCertificates {
   /** The directory that the CAs come from. Undefined if they are new. */
   readonly source: string | undefined;
-  /** Masters that got their first certificates from existing CAs. The cluster may be running without them. */
+  /** The masters that got their first certificates from existing CAs. They may not have joined the cluster yet. */
   readonly added: readonly string[];
   readonly kubeconfig: string | undefined;
   readonly storeClient: { readonly ca: string; readonly cert: string; readonly key: string } | undefined;

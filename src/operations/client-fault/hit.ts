@@ -5,8 +5,9 @@ import { type ProcessRef, refOf } from "../../lib/host/process/index.js";
 import { OperationError } from "../base/index.js";
 import { observeLocalCluster } from "../observe/index.js";
 
-// Some faults of `trimast fault` kill the client or the Raft leader right after a write of the client was stored. The
-// masters hold back that write's response (a "hit"), and this module waits for the hit and performs the kill.
+// Some faults of `trimast fault` kill the client or the Raft leader right after one of the client's writes is
+// committed. The masters hold back the response to that write and count it as a hit. This module waits for the hit and
+// performs the kill.
 
 /** How often the masters are polled for a hit. */
 const HIT_POLL_MS = 50;
@@ -32,7 +33,10 @@ interface HitWaitOptions {
   readonly signal: AbortSignal;
 }
 
-/** Runs `action` when the fault has hit a write, and always ends the fault. Returns undefined if the signal aborts first. */
+/**
+ * Runs `action` once the fault has intercepted a write, and always removes the fault afterwards. Returns undefined if
+ * the signal aborts first.
+ */
 export async function runOnFaultHit<T>(
   { view, dataDir, fault, signal: interrupted }: HitWaitOptions,
   action: () => Promise<T>,
@@ -41,7 +45,7 @@ export async function runOnFaultHit<T>(
     for (; !interrupted.aborted; await pause(HIT_POLL_MS)) {
       const current = listClientFaults(await observeLocalCluster(dataDir)).find(({ id }) => id === fault.id);
       if (current === undefined)
-        throw new OperationError("notReady", `the fault ended before ${fault.user} stored such a write`, { fix: "trimast clients" });
+        throw new OperationError("notReady", `the fault ended before ${fault.user} made a matching write`, { fix: "trimast clients" });
       if (current.hits !== 0) return await action();
     }
     return undefined;

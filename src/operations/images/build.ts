@@ -8,13 +8,13 @@ import { OperationError } from "../base/index.js";
 // `trimast image build` runs an installed image builder, and exports the result as archives that are then imported into
 // the cluster's nodes.
 
-/** These programs build images. They are tried in this order. */
+/** The supported image builders, in order of preference. */
 export const ENGINES = ["docker", "podman", "nerdctl", "buildah"] as const;
 export type Engine = (typeof ENGINES)[number];
 
 /**
- * The arguments that write an image to a file. podman and buildah get the full name, because they would call `shop:1`
- * localhost/shop:1, whereas pods look for docker.io/library/shop:1.
+ * The arguments that export an image to a file. podman and buildah need the fully qualified name, because they would
+ * expand `shop:1` to localhost/shop:1, whereas pods look for docker.io/library/shop:1.
  */
 const SAVE_ARGS: Readonly<Record<Engine, (tag: string, file: string) => readonly string[]>> = {
   docker: (tag, file) => ["save", "-o", file, tag],
@@ -31,7 +31,10 @@ export interface BuildOptions {
   readonly tags: readonly string[];
 }
 
-/** Builds with the engine, which inherits the standard streams. `use` gets one archive for each tag, and they are deleted after it. */
+/**
+ * Runs the build, and passes one archive per tag to `useArchives`. The archives are deleted afterwards. The builder
+ * inherits stdio.
+ */
 export async function buildImages<T>({ engine, args, tags }: BuildOptions, use: (archives: readonly string[]) => Promise<T>): Promise<T> {
   const child = await startProgram(engine, ["build", ...moveFolderToEnd(args)], { stdio: "inherit" });
   await waitForEnd(child);
@@ -54,7 +57,7 @@ function throwSaveError(error: Error): never {
   });
 }
 
-/** buildah reads no options after the folder. */
+/** Moves the build context to the end of the arguments, because buildah ignores options that follow it. */
 function moveFolderToEnd(args: readonly string[]): readonly string[] {
   const [first, ...rest] = args;
   return first === undefined || first.startsWith("-") || rest.length === 0 ? args : [...rest, first];

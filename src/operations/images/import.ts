@@ -21,7 +21,7 @@ export interface ImportOptions {
  */
 export async function importArchive(nodes: readonly NodeImages[], options: ImportOptions): Promise<readonly NodeImage[]> {
   if (typeof options.source === "string" || nodes.length <= 1) return importIntoEach(nodes, options);
-  // A stream can be read only once, so several nodes read a copy.
+  // A stream can be read only once, so buffer it in a temporary file if there are several nodes.
   const folder = mkdtempSync(join(tmpdir(), "trimast-image-"));
   try {
     const copy = join(folder, "archive");

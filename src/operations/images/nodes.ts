@@ -7,10 +7,10 @@ import { OperationError } from "../base/index.js";
 // The `trimast image` commands work on the image stores of the nodes on this machine. This module finds those nodes,
 // and opens their stores whether or not they are running.
 
-/** This is the default folder of `trimast node`, and the data directory of a machine's service. */
+/** The default root directory of `trimast node`, and the data directory of `trimast init` and `join`. */
 const ROOT_DIR = "/var/lib/trimast";
 
-/** Nodes are found by their cluster's data directory, or by the folder that they were started with. */
+/** Where to look for nodes: in a cluster's data directory, or in a node's --root-dir. */
 export type NodeLocation = { readonly dataDir: string } | { readonly rootDir: string };
 
 export interface LocalNode {
@@ -18,7 +18,10 @@ export interface LocalNode {
   readonly isRunning: boolean;
 }
 
-/** Returns the nodes on this machine, beginning with one that runs. A changed host name is tolerated. */
+/**
+ * Returns the nodes on this machine, with a running one first. It scans directories, so it still works after the host
+ * name has changed.
+ */
 export async function findNodes(location: NodeLocation): Promise<readonly LocalNode[]> {
   const roots =
     "rootDir" in location ? [location.rootDir] : [...new Set([join(location.dataDir, "node"), join(ROOT_DIR, "node"), ROOT_DIR])];
@@ -40,13 +43,13 @@ function listRuntimeDirectories(root: string): readonly string[] {
 }
 
 /**
- * Returns whether the command must run in a user namespace. A rootless node's image files have owners that exist only
- * there. A running node needs none, because it changes the files itself.
+ * Returns whether the command must run in a user namespace. A rootless node's image files are owned by subordinate
+ * UIDs, which are accessible only there. This is unnecessary for a running node, which modifies the files itself.
  */
 export const needsUserNamespace = (nodes: readonly LocalNode[]): boolean =>
   nodes.some(({ isRunning }) => !isRunning) && process.getuid?.() !== 0;
 
-/** Opens each node's images for `work`: through the node if it runs, or else in its directory. */
+/** Opens each node's image store for `work`: through the node's socket if it is running, and otherwise directly on disk. */
 export async function withImages<T>(nodes: readonly LocalNode[], work: (images: readonly NodeImages[]) => Promise<T>): Promise<T> {
   const images: NodeImages[] = [];
   const closers: (() => void)[] = [];

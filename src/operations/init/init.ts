@@ -38,14 +38,13 @@ export interface InitOptions extends MachineSetupOptions {
   readonly config?: string | undefined;
   /** A virtual IP for the API, which moves between the masters. */
   readonly front?: string | undefined;
-  /**
-   * Extra SANs for the API's certificate. It is an error if the configuration file, or an earlier `init`, has others.
-   */
+  /** Extra SANs for the API server's certificate. They must not conflict with the configuration file or an earlier `init`. */
   readonly tlsSan?: ClusterSpec["tlsSan"] | undefined;
   /** The SANs that apply if neither `tlsSan` nor the configuration file has any. */
   readonly defaultTlsSan?: ClusterSpec["tlsSan"] | undefined;
 }
 
+/** `founded` means that this run created the cluster, and `foundedEarlier` that it already existed. */
 export type InitEvent = Warning | LaunchEvent | { readonly kind: "founded" | "foundedEarlier"; readonly machine: MachineFile };
 
 const NEW_CLUSTER_SETTINGS: MasterSettings = {
@@ -56,12 +55,13 @@ const NEW_CLUSTER_SETTINGS: MasterSettings = {
 
 /**
  * Implements `trimast init`, like `kubeadm init`: it creates a cluster with this machine as its only master
- * (control-plane node), starts the service, and returns join tokens. Running it again finishes an interrupted run. It
- * never creates a second cluster, and returns undefined if the cluster was already complete.
+ * (control-plane node), starts the service, and returns join tokens. It is idempotent: running it again completes an
+ * interrupted run, and returns undefined if the cluster was already set up.
  */
 export async function initMachine(options: InitOptions, report: Report<InitEvent>): Promise<readonly Invitation[] | undefined> {
   const { dataDir, unit } = options;
   const existing = readMachineFile(dataDir);
+  // The phase "founding" means that the bootstrap has not completed. If it has written no data yet, start over.
   const canResume =
     existing !== undefined && (existing.phase.kind !== "founding" || hasMemberData(masterDirectory(dataDir, existing.name)));
   const machine = canResume ? await checkRepeatedInit(existing, options, report) : await createMachineFile(options);
@@ -112,6 +112,7 @@ async function readPortableSettings(file: string, dataDir: string): Promise<stri
   throw new OperationError("wrongSettings", `${file} has relative paths, and is copied to each master`, { fix: "write absolute paths" });
 }
 
+/** Checks that a repeated `trimast init` is consistent with the machine's existing setup, and throws otherwise. */
 async function checkRepeatedInit(machine: MachineFile, options: InitOptions, report: Report<Warning>): Promise<MachineFile> {
   const { dataDir } = options;
   const { phase, role, name, token } = machine;
@@ -133,7 +134,7 @@ async function checkRepeatedInit(machine: MachineFile, options: InitOptions, rep
       fix: `edit ${settingsPath(dataDir)} on each master, then: trimast restart --rolling`,
     });
   await runPreflightChecks(dataDir, machine, options.unit);
-  // The first run may have stored objects already, and settings.yaml may have been edited since.
+  // Validate settings.yaml again, because it may have been edited after the interrupted run stored objects.
   if (phase.kind === "founding") for (const text of await checkSettings(dataDir, machine)) report({ kind: "warning", text });
   return machine;
 }

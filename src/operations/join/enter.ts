@@ -32,7 +32,7 @@ import { checkJoinedProtections } from "./protections.js";
 
 export interface JoinContext {
   readonly dataDir: string;
-  /** The next machine.json, still without the settings that the cluster sends. */
+  /** The new contents of machine.json, without the settings that the cluster will send. */
   readonly machine: MachineFile & Required<Pick<MachineFile, "token">>;
   readonly token: JoinToken;
   readonly endpoint: JoinEndpoint;
@@ -45,8 +45,8 @@ export type JoinStepEvent =
       readonly kind: "masterJoined";
       readonly machine: MachineFile;
       /**
-       * `member` means that the cluster still listed this machine, and `replacement` that it is a learner in place of
-       * an unreachable master of the same name.
+       * `member` means that the machine was still in the member list. `replacement` means that it joined as a learner
+       * in place of an unreachable master with the same name.
        */
       readonly as: "member" | "learner" | "replacement";
       /** The directory to which the member's earlier data was moved. */
@@ -74,10 +74,7 @@ export const enrollWorker = (dataDir: string, { name }: MachineFile): Promise<Ht
     throw new OperationError("cannotJoin", `${name} cannot get a certificate: ${error.message}`, { cause: error });
   });
 
-/**
- * Joins as a master. The writes are ordered so that the command can be repeated after a crash at any point (see the
- * README).
- */
+/** Joins as a master. The writes are ordered so that the command can be rerun after a crash at any point. */
 export async function joinAsMaster(
   { dataDir, machine, token, endpoint }: JoinContext,
   report: Report<JoinStepEvent>,
@@ -87,12 +84,13 @@ export async function joinAsMaster(
   const directory = masterDirectory(dataDir, name);
   const memberId = await findUsableMemberId(directory);
   const previous = readMachineFile(dataDir);
-  // Without a settings.yaml the machine gets the cluster's, which is compared with its last start.
+  // Determine this machine's current settings, to check later that joining does not weaken them. Without a
+  // settings.yaml, use those of the last startup.
   const current = previous?.settings && existsSync(settingsPath(dataDir)) ? await resolveCheckedSettings(dataDir, previous) : undefined;
   const effectiveSpec = current?.spec ?? (previous?.settings && readLastSpec(dataDir));
 
-  // 1. Store the claim (the random secret that lets this machine reuse the token) before sending it. A running master
-  // keeps its phase, and so keeps running until the cluster has responded.
+  // 1. Save `token.claim`, the random secret that lets this machine retry with the same token, before sending it. An
+  // existing master keeps its phase, so it keeps running until the cluster has responded.
   writeMachineFile(
     dataDir,
     previous?.settings === undefined ? machine : { ...previous, token: { ...machine.token, id: previous.token?.id ?? "" } },
@@ -102,20 +100,24 @@ export async function joinAsMaster(
   const warnings = [...(current?.warnings ?? []), ...(await checkJoinedProtections(dataDir, response, effectiveSpec))];
   for (const text of warnings) report({ kind: "warning", text });
 
-  // 2. From here on the service does not start, so settings, keys and data can be replaced.
+  // 2. Enter the phase "joining". The service cannot start in it, so settings, keys and data can be replaced safely.
   const admitted = writeMachineFile(dataDir, { ...machine, settings: response.settings });
   await stopService(dataDir);
   await writeSettingsAndKeys(dataDir, admitted, response);
+  // Unless the cluster still lists this member, move its old data aside and write the new member ID.
   const setAside = response.isMember ? undefined : await becomeMember(directory, response);
 
-  // 3. The machine is complete, and the service may start.
+  // 3. Mark the setup as complete, which allows the service to start.
   const ready = writeMachineFile(dataDir, { ...admitted, phase: { kind: "ready" } });
   const newMemberRole = response.hasReplaced ? "replacement" : "learner";
   report({ kind: "masterJoined", machine: ready, as: response.isMember ? "member" : newMemberRole, setAside });
   return ready;
 }
 
-/** A member that has run and lost its log must not come back under its id, because it could vote twice. */
+/**
+ * Returns the member ID to rejoin with, if any. A member that has lost its WAL must not reuse its ID, because it could
+ * vote twice.
+ */
 async function findUsableMemberId(directory: string): Promise<string | undefined> {
   const ids = await (await import("../member-data/index.js")).storedIds(directory);
   if (ids === undefined) return undefined;
@@ -129,7 +131,7 @@ async function writeSettingsAndKeys(
   machine: MachineFile,
   { settingsFile, keys, masters }: MasterJoinResponse,
 ): Promise<void> {
-  // An existing file may have settings that are meant for this machine alone.
+  // Never overwrite an existing file, which may have machine-specific settings.
   if (settingsFile !== undefined && !existsSync(settingsPath(dataDir))) replaceFile(settingsPath(dataDir), settingsFile);
   const { spec, master } = await readLocalMaster(dataDir, machine, masters);
   throwIfSettingsUnusable(spec);

@@ -39,7 +39,7 @@ export async function connectToJoinEndpoint(server: string, token: JoinToken): P
     const fix = `start that master's service, and open its port ${placeOfUrl(server).port} to this machine`;
     throw new OperationError("cannotJoin", `${server} cannot be reached: ${error.message}`, { fix });
   });
-  // The data directory is not touched before the cluster has admitted the machine.
+  // Use a temporary directory, so that the data directory is untouched until the cluster has accepted the machine.
   return inTemporaryDirectory("trimast-join-", async (root) => {
     try {
       const kubeconfig = readFileSync(await kubeconfigFor({ server, token: token.nodeToken, root }), "utf8");
@@ -75,7 +75,8 @@ function toJoinError(server: string, error: unknown): OperationError {
   const joinError = (what: string, fix?: string): OperationError =>
     new OperationError("cannotJoin", what, { cause: error, ...(fix && { fix }) });
   if (code === 401) return joinError("the token has expired, was used or was removed");
-  if (code === 404) return joinError(`the master at ${server} runs a release without trimast join`, "upgrade the masters first");
+  if (code === 404)
+    return joinError(`the master at ${server} runs a version that does not support trimast join`, "upgrade the masters first");
   if (code === 403) return joinError(message);
   return joinError(message, code === 409 ? "trimast status, on a master" : "repeat the command; trimast status, on a master");
 }

@@ -56,15 +56,15 @@ export async function joinMachine(options: JoinOptions, report: Report<JoinEvent
   if (isUp && machine.role === "master") report({ kind: "votersSettled", view: await waitForVoters(dataDir) });
 }
 
-/** A removed machine joins again, which also stops its service: a running node would keep its revoked certificate. */
+/** Returns true if `trimast remove` has removed this machine. It must then join again, to replace its revoked certificate. */
 const isRemoved = async (dataDir: string, { role, name }: MachineFile): Promise<boolean> =>
   role === "master"
     ? isRemovedMaster(dataDir, name)
     : isSavedCertificateRefused({ kubeconfig: joinKubeconfigPath(dataDir), name, directory: resolve(nodeRoot(dataDir), name) });
 
 /**
- * Reads machine.json, and checks that the options match it. Returns undefined after a failed first join, when all
- * options may change.
+ * Reads machine.json, and checks that the options match it. Returns undefined if the machine has never joined
+ * successfully, in which case any options are accepted.
  */
 function readEstablishedMachine(options: JoinOptions): MachineFile | undefined {
   const machine = readMachineFile(options.dataDir);
@@ -96,7 +96,11 @@ async function prepareJoin(options: JoinOptions, existing: MachineFile | undefin
   return { dataDir, machine, token, endpoint };
 }
 
-/** A command that is pasted on the wrong machine must not take it out of its cluster. A machine that missed a CA rotation may still join. */
+/**
+ * Guards against running the command on a machine that belongs to a different cluster, as indicated by a different CA.
+ * The new CA is accepted if the machine may simply have missed a CA rotation: for a master, if the server is one of its
+ * known peers, and for a worker, if its service has been stopped.
+ */
 function throwIfOtherCluster(dataDir: string, { role, name, phase }: MachineFile, { access }: JoinEndpoint): void {
   const kubeconfig = role === "master" ? kubeconfigPath(dataDir) : joinKubeconfigPath(dataDir);
   if (!existsSync(kubeconfig) || phase.kind === "joining" || isRemovedMaster(dataDir, name)) return;
@@ -106,7 +110,7 @@ function throwIfOtherCluster(dataDir: string, { role, name, phase }: MachineFile
   if (mayAcceptNewCa) return;
   throw new OperationError(
     "wrongMachineState",
-    `this machine is the ${role} ${name}, and has joined with another CA than that of ${access.server}`,
+    `this machine is the ${role} ${name}, and its cluster CA differs from that of ${access.server}`,
     {
       fix:
         role === "master"

@@ -4,8 +4,8 @@ import { type MasterJoinResponse, readUnset, resolveMachineSpec, settingsPath } 
 import { OperationError } from "../base/index.js";
 import { inTemporaryDirectory } from "../machine/index.js";
 
-// A protection is a security setting, such as encryption at rest or the audit log. One master without it would weaken
-// the whole cluster, so `trimast join` checks the joining master's settings.
+// A single master without a security setting (such as encryption at rest or the audit log) would weaken the whole
+// cluster, so `trimast join` checks the joining master's settings.
 
 type ClusterSettingsResponse = Pick<MasterJoinResponse, "settings" | "settingsFile" | "specInForce">;
 
@@ -15,8 +15,9 @@ const ABORT_HINT = "The cluster already lists this machine: to give up, run trim
 const PER_MACHINE_KEYS = ["allowedUsers", "allowedHosts", "allowedOrigins"];
 
 /**
- * Throws if the settings that this master would have after joining protect less than the cluster's, or than its `current` ones. A
- * settings.yaml that the machine kept may be outdated, so only `spec.unset` gives up a protection. Returns warnings, and changes nothing.
+ * Throws if this master's settings after joining would be less secure than the cluster's, or than its own `current`
+ * ones. The machine's existing settings.yaml may be outdated, so omitting a setting is not enough to drop it: it must
+ * be listed in `spec.unset`. Returns warnings, and has no side effects.
  */
 export function checkJoinedProtections(
   dataDir: string,
@@ -32,6 +33,7 @@ export function checkJoinedProtections(
     const { unset = [] } = await readUnset(file);
     const findWeakerThan = (last: ClusterSpec): readonly string[] => findWeakened({ last, next, file: { unset } });
 
+    // `specInForce` is the effective spec of the responding master. Older versions do not send it.
     const weakerThanCluster = findWeakerThan(
       clusterSettings.specInForce ?? (await resolveMachineSpec(clusterSettings.settings, clusterFile)).spec,
     );

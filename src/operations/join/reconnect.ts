@@ -12,7 +12,7 @@ import { createStatusFetcher } from "../observe/remote/index.js";
 import { joinKubeconfigPath, nodeRoot, readServiceProcesses, UNIT } from "../service/index.js";
 import type { JoinOptions } from "./join.js";
 
-/** Each step may take this long, because both services may be restarting with their new addresses. */
+/** The timeout for each step. It is generous because both services may be restarting with their new addresses. */
 const STEP_MS_MAX = 20_000;
 const POLL_MS = 300;
 const JOIN_WITH_TOKEN_HINT = "after trimast recover, remove or a missed rotation, join with a token: trimast token create, on a master";
@@ -24,9 +24,9 @@ export type ReconnectResult =
   | { readonly kind: "worker"; readonly isServiceRunning: boolean };
 
 /**
- * Implements `trimast join ADDRESS` without a token. After IP addresses have changed, it gives a machine that is
- * already in the cluster the current address of one master. The machine authenticates with its own certificates, and no
- * data changes.
+ * Implements `trimast join ADDRESS` without a token. It reconnects an existing member of the cluster after IP addresses
+ * have changed, by giving it the current address of one master. The machine authenticates with its own certificates,
+ * and no data is modified.
  */
 export async function reconnectMachine(options: Omit<JoinOptions, "token">, machine: MachineFile): Promise<ReconnectResult> {
   if (options.role === "worker" && machine.role !== "worker") throw alreadySetUpError(machine, "--worker");
@@ -46,8 +46,8 @@ async function reconnectMaster({ dataDir, name, server }: ReconnectTarget, { por
   const fetchStatus = createStatusFetcher(dataDir, requireClusterFile(dataDir));
   const peerStatus = await pollUntil(STEP_MS_MAX, () => fetchStatus(httpsUrl(host, ports.client)), POLL_MS);
   if (peerStatus === undefined)
-    throw new OperationError("cannotJoin", `no master with this cluster's certificates answers at ${httpsUrl(host, ports.client)}`, {
-      fix: `name a master's present IP address, and start its service; ${JOIN_WITH_TOKEN_HINT}`,
+    throw new OperationError("cannotJoin", `no master with this cluster's certificates responds at ${httpsUrl(host, ports.client)}`, {
+      fix: `specify a master's current IP address, and start its service; ${JOIN_WITH_TOKEN_HINT}`,
     });
   if (peerStatus.name === name) return { kind: "ownAddress", host };
   const request: PeerAddressRequest = { id: peerStatus.id, url: httpsUrl(host, ports.peer) };
@@ -77,11 +77,11 @@ async function reconnectWorker({ dataDir, name, server }: ReconnectTarget): Prom
     const isRefused = error instanceof StatusError && error.status.code === 401;
     const fix = isRefused
       ? JOIN_WITH_TOKEN_HINT
-      : `name a master's present address, and connect the masters first; ${JOIN_WITH_TOKEN_HINT}`;
+      : `specify a master's current address, and connect the masters first; ${JOIN_WITH_TOKEN_HINT}`;
     throw new OperationError("cannotJoin", `${name} cannot use ${server}: ${error.message}`, { fix, cause: error });
   });
   const { service, node } = readServiceProcesses(dataDir);
-  // The service restarts the node, and its containers keep running.
+  // Terminate the node process, so that the service restarts it with the new address. Its containers keep running.
   if (node !== undefined) signal(node, "SIGTERM");
   return { kind: "worker", isServiceRunning: service !== undefined };
 }

@@ -10,7 +10,8 @@ import { requireClusterFile } from "../observe/index.js";
 // handles the nodes.
 
 /**
- * Splits names, which may be comma-separated, into container nodes and masters. An unknown name counts as a master's.
+ * Splits names, which may be comma-separated, into container nodes and masters. Unknown names are returned as masters,
+ * for the caller to reject.
  */
 export function splitNames(
   dataDir: string,
@@ -40,8 +41,8 @@ export async function startNodes(dataDir: string, nodes: readonly ContainerNode[
 }
 
 /**
- * Restarts the nodes one by one, and resolves with the names of the started processes. The list is empty under `up
- * --restart`, whose supervisor starts them a moment later.
+ * Restarts the nodes one by one, and resolves with the names of the started processes. The list is empty if the cluster
+ * runs under `trimast up --restart`, because that supervisor starts them again itself.
  */
 export async function restartNodes(
   dataDir: string,
@@ -55,6 +56,7 @@ export async function restartNodes(
   return livingSupervisor(requireClusterFile(dataDir))?.restart === true ? [] : nodes.map(({ processName }) => processName);
 }
 
+/** Awaits the start of a node, and converts its failure into an OperationError. */
 export const explainNodeFailure = (node: ContainerNode, work: Promise<void>): Promise<void> =>
   work.catch(({ message }: Error) => {
     throw new OperationError("startFailed", `${node.name}: ${message}`, { fix: `see the log ${node.processName}.log in logs` });

@@ -22,9 +22,9 @@ export interface DeleteOptions {
   readonly dataDir: string;
   /** The masters whose folders are in the directory. */
   readonly names: readonly string[];
-  /** This file is deleted last, so that a repeat still recognizes the directory. */
+  /** This file is deleted last, so that the directory is still recognized if the command is interrupted and rerun. */
   readonly lastFile: string;
-  /** Removes the cluster's context from the user's kubeconfig files, which only the caller knows. */
+  /** Removes the cluster's context from the user's kubeconfig files. */
   readonly removeContext: () => Promise<void>;
 }
 
@@ -50,13 +50,17 @@ export async function resetCluster({ dataDir, confirm, removeContext }: ResetOpt
   return { kind: "deleted", stopped, volumes, kept: await deleteClusterFiles({ dataDir, names, lastFile: "cluster.json", removeContext }) };
 }
 
-/** Call this after all processes of the directory have ended. Resolves with the files that stay because Trimast did not write them. */
+/**
+ * Deletes a cluster's files. Call this after all of its processes have exited. Resolves with the files that were kept
+ * because Trimast did not create them.
+ */
 export async function deleteClusterFiles({ dataDir, names, lastFile, removeContext }: DeleteOptions): Promise<readonly string[]> {
   await removeNode(dataDir);
   await discardVolumes(dataDir, {});
   await removeContext();
+  // Free the name that `--name` registered for this cluster.
   releaseName(dataDir);
-  // A socket whose path would be too long is outside the directory.
+  // Remove the control sockets explicitly, because one with a very long path is created outside the directory.
   for (const name of [...names, "run"]) rmSync(controlSocketPath(dataDir, name), { force: true });
   const folder = clusterFolder(names);
   const remaining = removeOwned(dataDir, folder, lastFile);
@@ -64,7 +68,10 @@ export async function deleteClusterFiles({ dataDir, names, lastFile, removeConte
   return remaining.length > 0 && foreign.length > 0 ? foreign : remaining;
 }
 
-/** Removes the node that ran containers beside the masters. It needs a moment after them to end its pods. */
+/**
+ * Removes the local container node. It retries, because the node needs some time to stop its pods after the masters
+ * have exited.
+ */
 async function removeNode(dataDir: string): Promise<void> {
   const root = join(dataDir, "node");
   if (!existsSync(root)) return;
@@ -73,7 +80,7 @@ async function removeNode(dataDir: string): Promise<void> {
   while (!(await removeNodes(root))) {
     if (performance.now() > deadlineMs)
       throw new OperationError("noResponse", `containers still use ${root}: nothing was deleted`, {
-        fix: "trimast reset --yes, when they have ended",
+        fix: "trimast reset --yes, once they have exited",
       });
     await pause(NODE_POLL_MS);
   }

@@ -23,10 +23,7 @@ export type StartEvent =
   | { readonly kind: "masterStarted"; readonly name: string; readonly tookMs: number }
   | { readonly kind: "connecting" }
   | { readonly kind: "componentReady"; readonly text: string }
-  /**
-   * The cluster's state is an event and not the result, so that it is shown even if the command then fails because a
-   * process has exited.
-   */
+  /** The final cluster state is reported as an event rather than returned, so that it is shown even if the command then fails. */
   | { readonly kind: "startsDone"; readonly view: ClusterView };
 
 export interface StartOptions {
@@ -88,8 +85,8 @@ async function hasQuorumOnceConnected(dataDir: string, report: Report<StartEvent
 }
 
 /**
- * Filters out masters that were removed or run on other machines. It throws instead if the user has `named` such a
- * master explicitly.
+ * Filters out masters that were removed or run on other machines. If the user listed the names explicitly (`named`), it
+ * throws instead.
  */
 export function selectLocalMembers(
   dataDir: string,
@@ -124,10 +121,15 @@ export async function startStoppedComponents(dataDir: string, started: StartedPr
         if (!(error instanceof ProcessLate)) started.addFailed(plan.name);
       },
     );
+    // Detach from the process, so that it outlives this command.
     component.release();
   }
 }
 
+/**
+ * Returns the cluster file and the spec to start masters with, after copying the scheduler's configuration into the
+ * data directory.
+ */
 export const readStartSettings = async (dataDir: string, file: ClusterFile) => ({
   file,
   spec: await keepSchedulerConfig(dataDir, file.spec),

@@ -25,8 +25,8 @@ export function stopCluster(dataDir: string, report: Report<Warning>): Promise<n
 }
 
 /**
- * After a crash, other programs may have reused the recorded PIDs. A process that cannot be identified is not
- * signalled, but reported.
+ * After a crash, other programs may have reused the recorded PIDs. Returns a warning for each process that cannot be
+ * identified, and is therefore not signalled.
  */
 function ambiguousPidWarnings(file: ClusterFile | undefined): readonly string[] {
   if (file === undefined) return [];
@@ -52,6 +52,7 @@ export async function stopAll(dataDir: string): Promise<number> {
   const remaining = masters.filter((m) => processState(m) !== "gone");
   await explainMasterFailure(dataDir, endMasters(dataDir, remaining, { transfer: false }));
   await processesEnded;
+  // Clear the process list in cluster.json. This is skipped if the disk is full.
   updateIfRoom(dataDir, (f) => f && { ...withoutSupervisor(f), masters: [] });
   return masters.length;
 }

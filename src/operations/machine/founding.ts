@@ -15,9 +15,9 @@ const API_READY_MS_MAX = 120_000;
 const INITIAL_TOKEN_COUNT = 2;
 
 /**
- * Bootstraps a new cluster for `trimast init` and `trimast recover`, taking the machine from the phase `founding` to
- * `ready`. Its only master runs in this process just long enough to create join tokens ("invitations") for the next
- * machines. Only this start may create a new Raft log; a start by the service never does.
+ * Bootstraps a new cluster for `trimast init` and `trimast recover`, and moves the machine from the setup phase
+ * `founding` to `ready`. It runs the only master in this process, just long enough to create join tokens for the next
+ * machines. Only this startup may create a new Raft log; the service never does.
  */
 export async function finishFounding(dataDir: string, { recovery, ...machine }: MachineFile): Promise<readonly Invitation[]> {
   const { spec, master } = await readLocalMaster(dataDir, machine, []);
@@ -33,6 +33,7 @@ export async function finishFounding(dataDir: string, { recovery, ...machine }: 
     dataDir: masterDirectory(dataDir, name),
     clusterDir: dataDir,
     initialState: "new",
+    // If data exists from an interrupted run, take the member's identity from it.
     dataDecides: true,
     log: SILENT,
     fatal: (error) => fail(error),
@@ -56,7 +57,7 @@ export async function finishFounding(dataDir: string, { recovery, ...machine }: 
   return invitations;
 }
 
-/** On a slow machine the API is busy with its first objects for a while after it is ready. */
+/** Retries, because on a slow machine the API server is busy creating its initial objects for a while after it reports ready. */
 async function inviteWithRetry(dataDir: string, access: HttpsOptions): Promise<Invitation> {
   let lastError = "";
   const attempt = (): Promise<Invitation | undefined> =>
@@ -70,7 +71,7 @@ async function inviteWithRetry(dataDir: string, access: HttpsOptions): Promise<I
   return invitation;
 }
 
-/** A master did not start in this process. `cause` is the error of its start. */
+/** Thrown if a master fails to start in this process. `cause` is the underlying error. */
 export class MasterNotStarted extends Error {
   override readonly name = "MasterNotStarted";
   readonly master: string;

@@ -16,7 +16,7 @@ const READY_MS_MAX = 10 * 60_000;
 
 export type LaunchEvent =
   | { readonly kind: "unitStarted" }
-  /** No unit was installed and no service runs, so the user must start `serve`. */
+  /** No systemd unit was installed and no service is running, so the user must start `trimast serve`. */
   | { readonly kind: "serviceNeeded" }
   | { readonly kind: "ready"; readonly part: "master" | "node"; readonly name: string };
 
@@ -24,7 +24,7 @@ export interface LaunchOptions {
   readonly dataDir: string;
   readonly machine: MachineFile;
   readonly unit: UnitCommand | undefined;
-  /** The credentials with which the Node is read. A master uses the administrator's. */
+  /** The credentials for reading the Node object. A master defaults to the administrator's. */
   readonly access?: HttpsOptions;
 }
 
@@ -51,7 +51,7 @@ export async function launchService({ dataDir, machine, unit, access }: LaunchOp
   return true;
 }
 
-/** A service that has not run steadily for this long has stopped, or crashes at each start. */
+/** If the service has not run stably for this long, it is considered stopped or crash-looping. */
 const UNSTABLE_MS_MAX = 60_000;
 
 async function waitUntilReady(dataDir: string, subject: string, isReady: () => Promise<boolean>): Promise<void> {

@@ -56,7 +56,10 @@ function resolveLocalAddress(address: string | undefined): LinkAddress {
   });
 }
 
-/** Throws if the options differ from the machine's setup. A repeated command only finishes what the first one began. */
+/**
+ * Throws if the options differ from the machine's existing setup. Rerunning a command may only complete that setup, not
+ * change it.
+ */
 export function throwIfSetupDiffers({ name, address, images, hasNode }: MachineSetupOptions, machine: MachineFile): void {
   const differences = {
     "--name": name !== undefined && name !== machine.name,
@@ -70,13 +73,16 @@ export function throwIfSetupDiffers({ name, address, images, hasNode }: MachineS
 export const alreadySetUpError = ({ role, name, address }: MachineFile, flag: string): OperationError =>
   new OperationError(
     "wrongMachineState",
-    `this machine is the ${role} ${name} at ${address} already, and was set up with another ${flag}`,
+    `this machine is the ${role} ${name} at ${address} already, and was set up with a different ${flag}`,
     {
       fix: `leave ${flag} out; to begin again: trimast uninstall`,
     },
   );
 
-/** Returns the machine with its interface's new address, if that has changed. The cluster's virtual IP does not count. */
+/**
+ * Returns the machine with its interface's new address, if that has changed. `front` is the URL of the cluster's
+ * virtual IP, which is ignored.
+ */
 export function withCurrentAddress(machine: MachineFile, front = machine.settings?.cluster.front): MachineFile {
   const address = findReplacementAddress(machine, front && hostOf(front));
   return address === undefined ? machine : { ...machine, address };
@@ -91,8 +97,8 @@ export function throwIfUninstalling({ phase, name }: MachineFile): void {
 export async function runPreflightChecks(dataDir: string, setup: MachineSetup, unit: UnitCommand | undefined): Promise<void> {
   if (!isMachineDirectory(dataDir)) {
     if (readClusterFile(dataDir) !== undefined)
-      throw new OperationError("wrongMachineState", `${dataDir} holds a cluster of trimast up or trimast master`, {
-        fix: "name another --data-dir",
+      throw new OperationError("wrongMachineState", `${dataDir} contains a cluster created by trimast up or trimast master`, {
+        fix: "use another --data-dir",
       });
     refuseForeignFiles(dataDir, { masters: [] });
   }
@@ -129,6 +135,6 @@ export async function throwIfPortsInUse(master: MasterSpec): Promise<void> {
   const [taken] = await portsTaken([master]);
   if (taken !== undefined)
     throw new OperationError("portInUse", `port ${taken.port} (${taken.use}) is used by ${describePortOwner(taken.port)}`, {
-      fix: "end that program",
+      fix: "stop that program",
     });
 }

@@ -20,12 +20,12 @@ import { checkNewSettings, readSchedulerWarnings, rememberedCluster } from "../s
 // These functions read and validate the settings of a master that was set up with `trimast init` or `join`: those that
 // the cluster was created with, overridden by the operator's settings.yaml.
 
-/** Throws if this machine cannot hold the virtual IP, or lacks a file that the settings name. */
+/** Throws if this machine cannot assign the cluster's virtual IP, or if a file that the settings refer to is missing. */
 export function throwIfSettingsUnusable(spec: ClusterSpec): void {
   if (spec.holdFront) checkFront(spec);
   const missing = namedSettingFiles(spec).find((file) => !existsSync(file));
   if (missing !== undefined)
-    throw new OperationError("wrongSettings", `the cluster's settings name ${missing}, which this machine lacks`, {
+    throw new OperationError("wrongSettings", `the cluster's settings refer to ${missing}, which is missing on this machine`, {
       fix: "copy it here, then repeat the command",
     });
 }
@@ -37,7 +37,7 @@ export interface LocalMaster {
   readonly spec: ClusterSpec;
 }
 
-/** Reads the settings of this machine's master. Without `listed`, the other masters are those in cluster.json. */
+/** Reads the settings of this machine's master. `listed` is the member list, and defaults to the masters in cluster.json. */
 export async function readLocalMaster(dataDir: string, machine: MachineFile, listed?: readonly ListedMaster[]): Promise<LocalMaster> {
   const settings = await withSettingsFile(assertDefined(machine.settings, "a master's settings"), settingsPath(dataDir));
   const master = buildMasterSpec(settings, machine.name, machine.address);
@@ -49,8 +49,8 @@ export async function readLocalMaster(dataDir: string, machine: MachineFile, lis
 }
 
 /**
- * Resolves settings.yaml, and throws if it drops a security setting of the last start. The result lists only this
- * machine's master.
+ * Resolves settings.yaml, and throws if it drops a security setting that was in effect at the last startup. The result
+ * lists only this machine's master.
  */
 export async function resolveCheckedSettings(dataDir: string, { settings, name, address }: MachineFile): Promise<Resolution> {
   const foundingSettings = assertDefined(settings, "a master's settings");
@@ -60,14 +60,17 @@ export async function resolveCheckedSettings(dataDir: string, { settings, name, 
   });
 }
 
-/** Throws if the master must not start with settings.yaml or with a new file that it names. Returns warnings. */
+/** Validates settings.yaml and any files that it newly refers to. Throws if they are invalid, and otherwise returns warnings. */
 export async function checkSettings(dataDir: string, machine: MachineFile): Promise<readonly string[]> {
   const { spec, warnings } = await resolveCheckedSettings(dataDir, machine);
   await checkNewSettings(spec, readLastSpec(dataDir));
   return warnings;
 }
 
-/** Checks a running master's next start. All files are read, since one that was in use may have been edited since. */
+/**
+ * Checks that a running master would be able to restart. It reads all referenced files, because any of them may have
+ * been edited since startup.
+ */
 export async function checkNextStart(dataDir: string, machine: MachineFile): Promise<void> {
   const { spec } = await resolveCheckedSettings(dataDir, machine);
   throwIfSettingsUnusable(spec);
@@ -75,18 +78,18 @@ export async function checkNextStart(dataDir: string, machine: MachineFile): Pro
   if (spec.loops?.includes("scheduler")) await readSchedulerWarnings(spec.schedulerConfig);
 }
 
-/** Returns the settings of the last start. A damaged cluster.json is set aside, and the next start writes it again. */
+/** Returns the settings of the last startup. A corrupt cluster.json is moved aside, and is rewritten on the next startup. */
 export const readLastSpec = (dataDir: string): ClusterSpec | undefined => rememberedCluster(dataDir, true)?.spec;
 
 /**
- * Records the settings that the next start is compared with. The caller must have checked that they drop no security
- * setting.
+ * Saves the settings as the baseline for the next startup's checks. The caller must have verified that they drop no
+ * security setting.
  */
 export function recordSpec(dataDir: string, spec: ClusterSpec): void {
   updateClusterFile(dataDir, (file) => ({ formatVersion: 1, masters: [], ...file, spec, origin: machineFilePath(dataDir) }));
 }
 
-/** Returns the settings for a virtual IP that the masters hold. */
+/** Returns the settings that make `ip` the API's virtual IP, managed by the masters. */
 export function frontSettings(ip: string, ports: MasterSettings["ports"]): Pick<MasterSettings["cluster"], "front" | "holdFront"> {
   if (isIP(ip) === 0)
     throw new OperationError("wrongValue", `--front ${ip}: must be an IP address`, {

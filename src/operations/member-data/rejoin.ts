@@ -29,14 +29,15 @@ export interface Rejoined {
 
 /**
  * The core of `trimast rejoin`: it replaces a stopped master's Raft membership with a new member ID, so that a master
- * that lost data cannot vote twice. Its old data is moved to a backup folder only after the cluster has shown a quorum
- * without it, which then has every acknowledged write. An interrupted call can be repeated.
+ * that lost data cannot vote twice. The old data is moved aside only after the other members have committed the change,
+ * which proves that they have a quorum and thus every acknowledged write. An interrupted call can be retried.
  */
 export async function rejoinMember(options: RejoinOptions): Promise<Rejoined> {
   const { dataDir } = options;
   return whileLocked(dataDir, async () => {
     const { id, clusterId, replaced } = (await findUnusedEntry(options)) ?? (await replaceEntry(options));
     const setAsideDir = moveDataAside(dataDir);
+    // `wantsVote` makes the new learner promote itself once it has caught up.
     await writeIdentity(await createNodeDisk(dataDir), { id, clusterId, wantsVote: true });
     return { id: hexId(id), clusterId: hexId(clusterId), removedId: replaced && hexId(replaced.id), setAside: setAsideDir };
   });
@@ -45,8 +46,8 @@ export async function rejoinMember(options: RejoinOptions): Promise<Rejoined> {
 type MemberEntry = MemberAndClusterId & { readonly replaced?: Member | undefined };
 
 /**
- * Finds a member that was added but never started. If it is the second voter there is no quorum until it starts, so this read is not
- * linearizable.
+ * Finds a member that an interrupted call added but that never started. The read is not linearizable, because if that
+ * member is the second voter, there is no quorum until it starts.
  */
 async function findUnusedEntry({ api, master, dataDir, timeoutMs }: RejoinOptions): Promise<MemberEntry | undefined> {
   const { header, members } = await api.memberList({ deadlineMonotonicMs: performance.now() + timeoutMs }, { linearizable: false });
@@ -57,12 +58,15 @@ async function findUnusedEntry({ api, master, dataDir, timeoutMs }: RejoinOption
 
 async function mayHaveWalOf(dataDir: string, { id }: Member): Promise<boolean> {
   if (!hasMemberData(dataDir)) return false;
-  // A log that cannot be read may belong to this member.
+  // If the WAL is unreadable, assume that it belongs to this member.
   const owner = await readMemberIdentity(await createNodeDisk(dataDir), WAL_DIRECTORY).catch(() => undefined);
   return owner === undefined || owner.memberId === id;
 }
 
-/** The entry is found by address instead of by name, because only the member at this master's address is known to be stopped. */
+/**
+ * Removes the old member and adds a new one. It is matched by address rather than name, because only the member at this
+ * master's address is known to be stopped.
+ */
 async function replaceEntry({ api, master, timeoutMs }: RejoinOptions): Promise<MemberEntry> {
   const peerUrls = master.advertisePeerUrls;
   const { members } = await api.memberList({ deadlineMonotonicMs: performance.now() + timeoutMs }, { linearizable: true });

@@ -36,10 +36,13 @@ export interface StoppedMaster {
   readonly log: Log;
 }
 
-/** These files stay when data is set aside, because they do not belong to one member ID. */
+/** These files are not moved with the old data, because they are not tied to a member ID. */
 const FILES_NOT_SET_ASIDE = /^(LOCK|control\.sock|images|fixtures|audit\.log.*|before-rejoin-\d+)$/;
 
-/** Moves a member's data into a folder inside the directory, which may be a mount point. */
+/**
+ * Moves a member's data into a new subfolder, and returns its path. The directory itself may be a mount point, so it
+ * cannot be renamed.
+ */
 export function moveDataAside(dataDir: string): string | undefined {
   const names = readdirSync(dataDir).filter((name) => !FILES_NOT_SET_ASIDE.test(name) && !isIgnoredFile(name));
   if (names.length === 0) return undefined;
@@ -53,7 +56,7 @@ export function moveDataAside(dataDir: string): string | undefined {
   return folder;
 }
 
-/** Reads the IDs from the log, or from identity.json, which a joining master has before its first start. */
+/** Reads the member and cluster IDs from the WAL or, before a joining master's first startup, from identity.json. */
 export async function storedIds(memberDirectory: string): Promise<MemberAndClusterId | undefined> {
   if (!existsSync(memberDirectory)) return undefined;
   const disk = await createNodeDisk(memberDirectory);
@@ -63,7 +66,10 @@ export async function storedIds(memberDirectory: string): Promise<MemberAndClust
   return typeof file === "string" ? undefined : file;
 }
 
-/** Prepares the directory for a member that the cluster has just added. Resolves with the folder of its earlier data. */
+/**
+ * Prepares the directory for a member that the cluster has just added. Resolves with the folder to which any old data
+ * was moved.
+ */
 export function becomeMember(
   directory: string,
   ids: { readonly memberId: string; readonly clusterId: string },
@@ -89,11 +95,13 @@ async function inScratchDirectory<T>(dataDir: string, name: "old" | "new", work:
   return work(join(parent, name)).finally(clear);
 }
 
+/** The files `promise.1` and `promise.2` hold the Raft term and vote. */
 const MEMBER_FILES = [WAL_DIRECTORY, "backend", "promise.1", "promise.2"];
 
 /**
- * Passes `save` a snapshot of every entry in the member's log, committed or not, because the lost masters may have acknowledged any of
- * them. This forces a new cluster, but in a copy, so the member can still return to its own.
+ * Passes `save` a snapshot that includes every entry in the member's WAL, committed or not, because any of them may
+ * have been acknowledged to a client. It applies them by forcing a single-member cluster on a copy of the data, so the
+ * original stays usable.
  */
 export function snapshotAlone<T>(stopped: StoppedMaster, save: (chunks: AsyncIterable<SnapshotChunk>) => Promise<T>): Promise<T> {
   const directory = masterDirectory(stopped.dataDir, stopped.master.name);
@@ -125,8 +133,8 @@ export interface RecoveredMember extends Restored {
 }
 
 /**
- * Makes the master the only member of a new cluster with the backup's data. An interrupted call can be repeated. `replaces` is the old
- * cluster's ID, if this machine knows it.
+ * Restores the backup, and makes this master the only member of a new cluster. An interrupted call can be retried.
+ * `oldClusterId` is "0" if it is unknown.
  */
 export function recoverMember(
   { dataDir, cluster, master, log }: StoppedMaster,
@@ -140,7 +148,7 @@ export function recoverMember(
     const newId = successorClusterId(clusterId(BigInt(`0x${replaces}`)));
     const restored = await restoreBackup({ ...restoreOptions, file: backup, bumpRevision, clusterId: newId });
     const setAsideDir = moveDataAside(directory);
-    // The log moves last: a directory with a log counts as a member's.
+    // Move the WAL last, because a directory with a WAL is treated as a complete member directory.
     for (const name of ["backend", IDENTITY_FILE, WAL_DIRECTORY]) renameSync(join(staged, name), join(directory, name));
     syncDirectory(directory);
     writeStartRecord(directory, { id: restored.memberId, clusterId: hexId(newId) });

@@ -26,7 +26,7 @@ export async function serveRuntime({ socket, rootDir, podCidr, archives, mirrors
     pull: { mirrors: () => mirrors.map((url) => ({ url })) },
   }).catch((error: Error) => {
     if (error instanceof ForeignFolder)
-      throw new OperationError("foreignFiles", error.message, { fix: "name a folder that does not exist yet: --root-dir DIR" });
+      throw new OperationError("foreignFiles", error.message, { fix: "specify a directory that does not exist yet: --root-dir DIR" });
     throw new OperationError("startFailed", `runtime: ${error.message}`);
   });
   await runtime.setPodCidr(podCidr);

@@ -2,8 +2,8 @@ import type { ClusterSpec } from "../../cluster/settings/index.js";
 import { nearest } from "../../lib/base/index.js";
 import { OperationError } from "../base/index.js";
 /**
- * Validates a master's name from the command line, and returns it. For an unknown name it throws, and suggests the
- * closest of the masters, `nodes` and "leader".
+ * Validates a master's name from the command line, and returns it. For an unknown name it throws, and suggests the most
+ * similar valid name. `nodes` are further names to list in the error.
  */
 export function requireMasterName(
   spec: { readonly masters: readonly { readonly name: string }[] },

@@ -24,11 +24,11 @@ export class StartedProcesses {
     this.#failed.add(name);
   }
 
-  /** Throws if one of the processes has ended. */
+  /** Throws if any of the processes has exited or failed. */
   throwIfAnyExited(): void {
     const file = requireClusterFile(this.#dataDir);
     const runningNames = new Set([...livingMasters(file), ...livingProcesses(file)].map(({ name }) => name));
-    // A master that finds at its start that it was removed from the cluster exits on purpose.
+    // Ignore removed masters, which exit deliberately when they discover the removal at startup.
     const members = [...this.#names].filter((name) => !isRemovedMaster(this.#dataDir, name));
     const ended = members.filter((name) => this.#failed.has(name) || !runningNames.has(name));
     if (ended.length === 0) return;
@@ -38,5 +38,5 @@ export class StartedProcesses {
 
 export function exitedAfterStartError(dataDir: string, names: readonly string[]): OperationError {
   const logs = names.map((name) => shellQuote(logPath(dataDir, name)));
-  return new OperationError("processEnded", `${names.join(", ")} ended after the start`, { fix: `see ${logs.join(" and ")}` });
+  return new OperationError("processEnded", `${names.join(", ")} exited after starting`, { fix: `see ${logs.join(" and ")}` });
 }

@@ -25,10 +25,11 @@ export function requireClusterFile(dataDir: string): ClusterFile {
   const file = readClusterFile(dataDir);
   if (file !== undefined) return file;
   if (isMachineDirectory(dataDir)) throw noMasterError(dataDir);
+  // This is the cluster name that the user passed with --name, if any.
   const name = givenName(dataDir);
   if (name === undefined) throw new OperationError("notRunning", `no cluster in ${dataDir}`);
   const otherNames = namedDirectories().flatMap((entry) => (entry.name === name ? [] : [entry.name]));
-  // A short name is similar to every other one, so it gets no suggestion.
+  // A very short name is close to every other name, so make no suggestion.
   const suggestion = name.length < NAME_LETTERS_MIN ? undefined : nearest(name, otherNames);
   throw new OperationError("notRunning", `no cluster is named ${name}${suggestion === undefined ? "" : `. Did you mean ${suggestion}?`}`, {
     fix: suggestion === undefined ? `trimast up --name ${name}` : "trimast ls",
@@ -37,17 +38,18 @@ export function requireClusterFile(dataDir: string): ClusterFile {
 const NAME_LETTERS_MIN = 4;
 
 /**
- * Returns the kubeconfig's path, unless the cluster is stopped. In a copied directory it would otherwise lead to the original's masters,
- * which accept it.
+ * Returns the kubeconfig's path, and throws if the cluster is stopped. In a copied data directory, the kubeconfig would
+ * otherwise silently reach the original cluster.
  */
 export function runningKubeconfig(dataDir: string): string {
   const file = readClusterFile(dataDir);
-  // `trimast apiserver` may serve this directory's API from a store elsewhere, so the cluster's own masters count only if they have one.
+  // A store-only cluster (without `front`, the API address) is not checked, because a separate `trimast apiserver` may
+  // serve its API.
   if (file?.spec.front !== undefined && isStopped(dataDir, file)) throw new OperationError("notRunning", `no master runs in ${dataDir}`);
   return kubeconfigPath(dataDir);
 }
 
-/** Builds the error for a directory that is a copy of another. `what` names the obstacle that was found. */
+/** Builds the error for a data directory that is a copy of another. `problem` describes what went wrong. */
 export const copyError = (reason: Reason, what: string, original: string): OperationError =>
   new OperationError(reason, `${what}. This directory is a copy of ${original}, with the same ports`, {
     fix: `trimast reset --yes, for a new cluster here; or stop the original: trimast down --data-dir ${shellQuote(original)}`,
@@ -79,6 +81,7 @@ export const observeLocalCluster = async (dataDir: string): Promise<ClusterView>
 
 /** Adds the reports of members on other machines. gRPC is loaded only if there is such a member. */
 export async function withRemoteMembers(dataDir: string, localView: ClusterView): Promise<ClusterView> {
+  // These are the URLs whose certificate is expired or not yet valid by the local clock.
   const untimelyUrls: string[] = [];
   const onCertTimeError = (url: string): void => {
     untimelyUrls.push(url);
@@ -92,7 +95,7 @@ export async function withRemoteMembers(dataDir: string, localView: ClusterView)
 export const observeEverywhere = async (dataDir: string): Promise<ClusterView> =>
   withRemoteMembers(dataDir, await observeLocalCluster(dataDir));
 
-/** Returns the process of a member that runs on this machine, or throws an error that says why there is none. */
+/** Returns the process of a member that runs on this machine, or throws an error that explains why there is none. */
 export const requireLocalProcess = (m: MemberView): ProcessRef & { readonly socket: string } => {
   if (m.state === "removed") throw new OperationError("wrongMasterState", `${m.name} was removed from the cluster`);
   if (m.state === "connected" || (m.state === "unreachable" && m.process === undefined))

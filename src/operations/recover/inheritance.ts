@@ -13,9 +13,9 @@ interface InheritanceSources {
 }
 
 /**
- * A step of `trimast recover`. The new cluster must start above every revision that the old one has issued, and must
- * know all old masters, which may come back. This function collects both from the source backup and from this machine's
- * other backups.
+ * A step of `trimast recover`, which replaces a cluster that has lost its quorum. The new cluster must start above
+ * every revision that the old one issued, and needs the addresses of all old masters, in case they come back. This
+ * function collects both from the backup being restored and from this machine's other backups.
  */
 export async function inheritFromBackups(
   { dataDir, localMaster, facts, source }: InheritanceSources,
@@ -28,7 +28,7 @@ export async function inheritFromBackups(
       ({ message }: Error) => report({ kind: "warning", text: `the revision of a backup is unknown: ${message}` }),
     );
   const [latest = source] = [...origins, source].sort((a, b) => b.revision - a.revision);
-  // Backups in between may list masters that were removed since.
+  // Use only the latest backup and the source. Other backups may list masters that have since been removed.
   const oldMasters = [...facts.oldMasters, ...toOldMasters([...latest.members, ...source.members])];
   const earlierRecoveries = [latest, source].flatMap(({ recovery }) => recovery ?? []);
   return {

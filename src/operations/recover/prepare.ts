@@ -21,15 +21,15 @@ import {
 import { readOrigin } from "../member-data/index.js";
 import { unitOwnership } from "../service/index.js";
 
-// `trimast recover` makes this machine the only master of a new cluster after quorum was lost for good, from its own
-// data or from a backup. This module is the read-only first step, which gathers and validates the inputs.
+// `trimast recover` makes this machine the only master of a new cluster after quorum was permanently lost, using its
+// own data or a backup. This module is the read-only first step, which gathers and validates the inputs.
 
 export interface RecoverOptions extends MachineSetupOptions {
   /** The absolute path of a backup. Without it, the cluster continues with this master's own data. */
   readonly from?: string | undefined;
   /** A new virtual IP for the API, or false for none. */
   readonly front?: string | false | undefined;
-  /** How far the revision is raised above the highest known one. The default is KUBERNETES_BUMP. */
+  /** How far the revision is raised above the highest known one, like etcdutl's --bump-revision. */
   readonly bump?: number | undefined;
 }
 
@@ -46,7 +46,7 @@ export interface RecoveryContext {
   readonly existing: MachineFile | undefined;
   readonly machine: MachineFile;
   readonly localMaster: LocalMaster;
-  /** The backup to continue from, or undefined for the master's own data. */
+  /** The backup to restore, or undefined if the master's own data is used. */
   readonly source: SourceBackup | undefined;
   readonly bump: number;
   readonly unit: UnitCommand | undefined;
@@ -62,6 +62,7 @@ export async function prepareRecovery(options: RecoverOptions, report: Report<Wa
   const from = options.from ?? (existing?.phase.kind === "recovering" ? existing.phase.backup : undefined);
   const source = from === undefined ? undefined : await readSource(from);
   const machine = withVirtualIp(existing === undefined ? newMachine(options, source) : survivingMachine(existing, options), options);
+  // Install the systemd unit only on a new machine, or if Trimast wrote the existing one.
   const unit = existing === undefined || unitOwnership(dataDir) === "own" ? options.unit : undefined;
   await runPreflightChecks(dataDir, machine, unit);
   const localMaster = await readLocalMaster(
@@ -78,7 +79,11 @@ export async function prepareRecovery(options: RecoverOptions, report: Report<Wa
   return { dataDir, existing, machine, localMaster, source, bump, unit };
 }
 
-/** A machine keeps its own settings, even if the backup's were stricter. Without the backup's encryption, its Secrets would be unreadable. */
+/**
+ * Compares the machine's security settings with the backup's. The machine's settings are kept, so weaker ones produce
+ * warnings. Dropping encryption or TLS is an error; without encryption, for example, the backup's Secrets would be
+ * unreadable.
+ */
 export async function checkBackupProtections(
   dataDir: string,
   next: ClusterSpec,

@@ -10,7 +10,7 @@ import { checkRecoveryIsNeeded } from "./survivors.js";
 /** The summary that the user must confirm before anything is changed. */
 export interface RecoveryPlan {
   readonly name: string;
-  /** The masters that the new cluster leaves out. */
+  /** The old masters that will not be part of the new cluster. */
   readonly others: readonly string[];
   /** How far the revision is raised, so that clients' cached revisions become invalid. */
   readonly bump: number;
@@ -29,8 +29,8 @@ export type RecoverEvent = ReplaceEvent | LaunchEvent;
 type Confirm = (plan: RecoveryPlan) => Promise<boolean>;
 
 /**
- * Implements `trimast recover`, for a cluster that has lost its quorum for good. It makes this machine the only master
- * of a new cluster, with its own data or a backup's. Returns undefined if `confirm` declines.
+ * Implements `trimast recover`, for a cluster that has permanently lost its quorum. It makes this machine the only
+ * master of a new cluster, using its own data or a backup. Returns undefined if the user does not confirm the plan.
  */
 export async function recoverMachine(
   options: RecoverOptions,
@@ -39,8 +39,8 @@ export async function recoverMachine(
 ): Promise<RecoveryResult | undefined> {
   const recovery = await prepareRecovery(options, report);
   const { dataDir, machine, unit } = recovery;
-  // In the phase `recoveredMachine`, an interrupted run has already replaced the data. That is kept, unless this run requests
-  // another source or revision.
+  // In the phase "founding", an interrupted run has already replaced the data, and only the bootstrap remains. Reuse
+  // that data unless this run requests a different backup or revision bump.
   const isReplaced = machine.phase.kind === "founding" && options.from === undefined && options.bump === undefined;
   const recoveredMachine = isReplaced ? writeMachineFile(dataDir, machine) : await confirmAndReplace(recovery, confirm, report);
   if (recoveredMachine === undefined) return undefined;
@@ -57,6 +57,7 @@ async function confirmAndReplace(
   const { dataDir, existing, machine, localMaster, source } = recovery;
   const directory = masterDirectory(dataDir, machine.name);
   if (source === undefined && !hasMemberData(directory)) throw noDataError(recovery, `${directory} holds no data`);
+  // A new machine has no keys yet, so it uses the backup's to query the old masters.
   const keys = existing === undefined ? source?.cluster : undefined;
   const statuses = await checkRecoveryIsNeeded({ dataDir, localMaster, keys, usesOwnData: source === undefined });
   return (await confirm(describePlan(recovery))) ? replaceCluster(recovery, statuses, report) : undefined;

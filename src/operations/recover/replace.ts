@@ -37,8 +37,7 @@ export type ReplaceEvent =
 
 /**
  * The step of `trimast recover` that replaces the master's data with that of a new single-member cluster. It records
- * its progress in machine.json three times, so that the command can be repeated after a crash at any point (see the
- * README).
+ * its progress in machine.json at three points, so that the command can be rerun after a crash.
  */
 export async function replaceCluster(
   recovery: RecoveryContext,
@@ -49,7 +48,7 @@ export async function replaceCluster(
   const replaces = await findReplacedCluster(recovery);
   const knownState = collectKnownState(recovery, statuses, replaces);
 
-  // 1. From here on the service does not start, so the data stays as it is while it is saved.
+  // 1. Enter the phase "recovering". The service cannot start in it, so the data does not change while it is backed up.
   writeMachineFile(dataDir, {
     ...machine,
     ...knownState,
@@ -63,12 +62,13 @@ export async function replaceCluster(
   const highestRevision = Math.max(knownState.knownRevision, inherited.revision);
   const planned = { ...machine, recovery: inherited.facts, knownRevision: highestRevision + bump };
 
-  // 2. From here on the member's directory may be half replaced, so a repeat reads the backup instead.
+  // 2. Record the backup's path. The member's directory is about to be overwritten, so a rerun must read the backup
+  // instead.
   writeMachineFile(dataDir, { ...planned, phase: { kind: "recovering", backup, ...omitUndefined({ replaces }) } });
   const member = await recoverMember(stoppedMaster(recovery), backup, replaces, planned.knownRevision - origin.revision);
   recordSpec(dataDir, { ...localMaster.spec, masters: [localMaster.master] });
 
-  // 3. The data is complete, so a repeat only starts the new cluster.
+  // 3. The data is complete. In the phase "founding", a rerun only bootstraps the new cluster.
   const recoveredMachine = writeMachineFile(dataDir, { ...planned, phase: { kind: "founding" } });
   const revisions = { keptRevision: origin.revision, highestKnownRevision: highestRevision, newRevision: member.revision };
   report({ kind: "replaced", name: machine.name, clusterId: member.clusterId, setAside: member.setAside, ...revisions });
@@ -82,7 +82,10 @@ const stoppedMaster = ({ dataDir, localMaster }: RecoveryContext): StoppedMaster
   log: SILENT,
 });
 
-/** Returns the old cluster's id. After an interrupted run the member's directory may have the new id already, so the phase comes first. */
+/**
+ * Returns the old cluster's ID. The ID in machine.json takes precedence, because after an interrupted run the member's
+ * directory may already have the new one.
+ */
 async function findReplacedCluster({ dataDir, machine: { name, phase } }: RecoveryContext): Promise<string | undefined> {
   const directory = masterDirectory(dataDir, name);
   const ids = await storedIds(directory);
@@ -112,13 +115,17 @@ function collectKnownState(
   };
 }
 
-/** Saves the master's own data as a backup, and returns the path of the backup to continue from. */
+/**
+ * Backs up the master's own data, and returns the path of the backup to restore: the user's, if given, and otherwise
+ * this one.
+ */
 async function saveOwnData(recovery: RecoveryContext, report: Report<ReplaceEvent>): Promise<string> {
   const { dataDir, existing, machine, localMaster, source } = recovery;
   const { name, phase } = machine;
   const isHalfReplaced = phase.kind === "recovering" && phase.backup !== undefined;
   if (source !== undefined && (isHalfReplaced || !hasMemberData(masterDirectory(dataDir, name)))) return source.path;
   try {
+    // The snapshot is taken from a copy of the data, and includes uncommitted entries.
     const { path } = await snapshotAlone(stoppedMaster(recovery), (chunks) =>
       saveBackup({ dataDir, name, reason: "recovery", chunks, file: { spec: localMaster.spec } }),
     );
@@ -130,7 +137,7 @@ async function saveOwnData(recovery: RecoveryContext, report: Report<ReplaceEven
       writeMachineFile(dataDir, existing ?? machine);
       throw noDataError(recovery, `${text}. Nothing was changed, but the service is stopped`);
     }
-    // The recovery does not need the unreadable files, and sets them aside as they are.
+    // The user's backup is restored instead, so this is not fatal. The unreadable files are moved aside unchanged.
     report({ kind: "warning", text });
     return source.path;
   }

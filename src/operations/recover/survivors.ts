@@ -10,7 +10,7 @@ import { createStatusFetcher } from "../observe/remote/index.js";
 interface SurvivorCheck {
   readonly dataDir: string;
   readonly localMaster: LocalMaster;
-  /** The backup whose keys are used if the machine has none yet. */
+  /** The backup from which to take the TLS keys if the machine has none yet. */
   readonly keys: ClusterBackup | undefined;
   readonly usesOwnData: boolean;
 }
@@ -28,7 +28,7 @@ export async function checkRecoveryIsNeeded({
   const file: ClusterFile = { formatVersion: 1, spec, origin: "", masters: [] };
   const urls = spec.masters.flatMap((m) => m.advertiseClientUrls.slice(0, 1));
   const fetchStatuses = (directory: string): Promise<readonly MasterStatus[]> => {
-    // With an expired or missing certificate, every master would seem to be down.
+    // Renew the certificates first. With an expired or missing one, every master would appear to be down.
     prepareCertificates(directory, spec, [master]);
     return fetchMemberStatuses(urls, createStatusFetcher(directory, file));
   };

@@ -34,9 +34,9 @@ export type RejoinEvent =
 export interface RejoinOptions {
   readonly dataDir: string;
   readonly name: string;
-  /** The settings from the user's file, resolved against those of the directory. Default: the directory's. */
+  /** The spec from the user's --config file, or undefined to use the one stored in the data directory. */
   readonly configured: ClusterSpec | undefined;
-  /** Default: the other masters in the settings. */
+  /** The endpoints of other members. They default to the other masters in the spec. */
   readonly endpoints: readonly string[] | undefined;
   readonly tls: TlsFlags;
   readonly user: Credentials | undefined;
@@ -86,8 +86,8 @@ export async function rejoinMaster(options: RejoinOptions): Promise<{ readonly i
 }
 
 /**
- * Promotes the new learner. A master normally promotes itself, but a foreground `up` may have started it from an
- * earlier release, which does not.
+ * Promotes the new learner. A master normally promotes itself, but a foreground `trimast up` may have launched an older
+ * version that does not.
  */
 async function promote(api: RemoteEtcd, id: string, report: Report<RejoinEvent>): Promise<void> {
   await retryMembershipChange(async (context) => {
@@ -106,7 +106,7 @@ async function checkTarget({ dataDir, name, configured, timeoutMs }: RejoinOptio
   requireMasterName(spec, name);
   const master = assertDefined(
     spec.masters.find((m) => m.name === name),
-    "a master that was found by name",
+    "the master's name was validated above",
   );
   if (spec.masters.length === 1)
     throw new OperationError("wrongMasterState", `${name} is the only master: there is no other one to copy the data from`, {
@@ -119,12 +119,12 @@ async function checkTarget({ dataDir, name, configured, timeoutMs }: RejoinOptio
       fix: isLocal ? `trimast kill ${name}, then repeat the command` : "stop its service, then repeat the command",
     });
   await throwIfRunningElsewhere(master);
-  // The old member must not be removed for a master that then cannot start.
+  // Check that the master can start before its old membership is removed.
   if (isLocal) await checkNewSettings({ ...spec, masters: [master] }, undefined);
   return { dataDir, spec, master, isLocal, timeoutMs };
 }
 
-/** On the wrong machine, a rejoin would remove a member that works. */
+/** Guards against running the command on the wrong machine, where it would remove a healthy member. */
 async function throwIfRunningElsewhere(master: MasterSpec): Promise<void> {
   const { name, peerUrls, advertisePeerUrls } = master;
   const areLocalAddresses = await Promise.all(peerUrls.map(isOwnAddress));
@@ -138,7 +138,10 @@ async function throwIfRunningElsewhere(master: MasterSpec): Promise<void> {
     });
 }
 
-/** `up` does not start a cluster while one master is refused, so the others are started here: one at a time, because another may fail too. */
+/**
+ * Starts the other local masters, because `trimast up` does not start any while one has lost its data. They are started
+ * one at a time, so that one failure does not stop the rest.
+ */
 async function startOthers({ dataDir, spec, master }: Target, started: StartedProcesses, report: Report<RejoinEvent>): Promise<void> {
   for (const { name } of spec.masters) {
     const file = requireClusterFile(dataDir);
@@ -172,8 +175,8 @@ function createClients({ dataDir, spec, master }: Target, { endpoints: explicitE
 }
 
 /**
- * Chooses the member to send the changes to, preferably one with a quorum. Each endpoint is queried separately, because
- * after a mistake they may belong to different clusters.
+ * Chooses the member to send the membership changes to, preferably one with a quorum. Each endpoint is queried
+ * separately, to detect whether they belong to different clusters.
  */
 async function chooseMember(target: Target, clients: readonly Client[]): Promise<Client> {
   let failure: unknown;
@@ -209,7 +212,8 @@ async function toRejoinError({ dataDir, master, timeoutMs }: Target, clients: re
     });
   if (!(error instanceof OperationError && (error.reason === "notServed" || error.reason === "noEndpoint"))) return error;
   const endpoints = clients.map(({ endpoint }) => endpoint);
-  // A timeout is no reason to force a new cluster: the others may have a quorum behind a broken link.
+  // Suggest forcing a new cluster only if the loss of quorum is confirmed. After a mere timeout, the others may still
+  // have one.
   if (!(await isQuorumLost(endpoints, (urls) => ({ ...clients[0]?.options, endpoints: urls }), timeoutMs)))
     return new OperationError(error.reason, `${error.message}: whether the other masters have a quorum is unknown from here`, {
       fix: "start them, or run trimast status on their machines; then repeat the command",

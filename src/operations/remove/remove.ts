@@ -32,8 +32,8 @@ export type RemoveEvent =
   | { readonly kind: "votersSettled"; readonly view: ClusterView };
 
 /**
- * The kind of machine that was removed. An `oldMaster` belonged to a cluster that `trimast recover` replaced, and was
- * only on the list of addresses to notify.
+ * The kind of machine that was removed. An `oldMaster` belonged to a cluster that `trimast recover` replaced, so
+ * removing it only stops the recovery notices to its address.
  */
 export type RemovedMachineKind = "thisMachine" | "otherMachine" | "oldMaster";
 
@@ -48,7 +48,7 @@ interface Removal extends RemoveOptions {
 
 /**
  * Implements `trimast remove`: it drains a machine's node, removes its store member if it is a master, and revokes its
- * certificate. It deletes nothing on that machine, and can be repeated.
+ * certificate. It deletes nothing on that machine, and is idempotent.
  */
 export async function removeMachine(options: RemoveOptions, report: Report<RemoveEvent>): Promise<RemovedMachineKind> {
   const { dataDir, name } = options;
@@ -81,7 +81,7 @@ export async function removeMachine(options: RemoveOptions, report: Report<Remov
 }
 
 /**
- * Performs the removal. Each step is idempotent, and the Node is deleted last, so that a repeat after a crash still
+ * Performs the removal. Each step is idempotent, and the Node is deleted last, so that a rerun after a crash still
  * finds the machine.
  */
 async function runRemoval(removal: Removal, report: Report<RemoveEvent>): Promise<void> {
@@ -94,12 +94,12 @@ async function runRemoval(removal: Removal, report: Report<RemoveEvent>): Promis
       await removeMember(view, master, connectTo);
       report({ kind: "memberRemoved", name: master.name });
     }
-    // The image registry's catalog has its own list of masters.
+    // Also remove the master from the built-in image registry, which tracks the masters that hold its blobs.
     await retryMembershipChange(() => new Catalog(others, createNodeClock()).forget(name));
   });
-  // A removed master can no longer release the leases of its scheduler and controllers itself.
+  // Release its leader election Leases, which a removed master can no longer do itself.
   if (master !== undefined) await withClient(admin, "trimast", (client) => releaseLeases(client, name));
-  // The certificate is revoked before the Node is deleted, or a running node would register again.
+  // Revoke the certificate before deleting the Node, or a running kubelet would register it again.
   await withClient(admin, "trimast", (client) => releaseNodeName(client, name));
   if (!hasNode && !isBound) return;
   await withClient(admin, "trimast", (client) => deleteByName(client.resource<Node>(RESOURCES.nodes), name));
@@ -143,6 +143,7 @@ function throwIfQuorumWouldBeLost({ members, quorum }: ClusterView, leaving: Mem
   });
 }
 
+/** Throws, or warns with --force, if PVCs have their only copy on the machine. */
 function checkStrandedClaims({ name, force }: RemoveOptions, claims: readonly string[], report: Report<Warning>): void {
   if (claims.length === 0) return;
   const message = `only ${name} has the volumes of these PVCs, so their pods cannot run elsewhere: ${claims.join(", ")}`;
@@ -180,7 +181,8 @@ async function withStoreClients<T>(dataDir: string, { file }: ClusterView, work:
   const clients: RemoteEtcd[] = [];
   const connectTo: ConnectToMembers = (members) => {
     const responding = members.filter(({ status }) => status !== undefined);
-    // A learner refuses changes. If only one is left, it is about to be promoted.
+    // Prefer voters, because a learner rejects membership changes. If only a learner is left, it is about to be
+    // promoted.
     const endpoints = (responding.some(isVoter) ? responding.filter(isVoter) : members).map((m) => m.clientUrl || m.peerUrl);
     const client = new RemoteEtcd({ endpoints, ignoreProxy: true, ...omitUndefined({ tls: tlsFor({}, endpoints, { dataDir, file }) }) });
     clients.push(client);
@@ -191,7 +193,10 @@ async function withStoreClients<T>(dataDir: string, { file }: ClusterView, work:
   });
 }
 
-/** Before the only voter is removed, a learner is promoted. A leader that is removed transfers its leadership by itself. */
+/**
+ * Removes the store member. If it is the only voter, a learner is promoted first. A removed leader transfers its
+ * leadership itself.
+ */
 async function removeMember({ members, quorum }: ClusterView, master: MemberView, connectTo: ConnectToMembers): Promise<void> {
   const others = connectTo(members.filter((m) => m !== master));
   const successor = quorum.members === 1 && isVoter(master) ? members.find((m) => m !== master && isHealthy(m.status)) : undefined;

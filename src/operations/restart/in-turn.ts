@@ -6,18 +6,18 @@ import { observeEverywhere } from "../observe/index.js";
 // This is the loop of a rolling restart: it restarts one process at a time, and stops a store member only if the others
 // keep a quorum.
 
-/** How long a restarted process may fail to respond. A large store takes long to load. */
+/** How long a restarted process may stay unresponsive. A large store takes a long time to load. */
 const NO_RESPONSE_MS_MAX = 120_000;
-/** The time limit for a master that responds again, but is still catching up or filling its API's cache. */
+/** The time limit for a master that responds again, but is still catching up or filling its watch cache. */
 const READY_MS_MAX = 600_000;
-/** After a restart the others need a moment to report their links as healthy. */
+/** How long to wait until the next member can be stopped safely. After a restart, peer connections need a moment to recover. */
 const SAFE_TO_STOP_MS_MAX = 30_000;
 const POLL_MS = 250;
 
 export interface RestartedEvent {
   readonly kind: "restarted";
   readonly name: string;
-  /** The release that the process runs now, or null if it is unknown. */
+  /** The Trimast version that the process runs now, or null if it is unknown. */
   readonly release: string | null;
   readonly tookMs: number;
 }
@@ -29,13 +29,14 @@ export interface Restartable {
   readonly name: string;
   readonly restart: () => Promise<unknown>;
   /**
-   * This is polled after `restart` until it returns an outcome. "silent" means that the new process has not responded
-   * yet. If it is absent, `restart` itself waits.
+   * Polled after `restart` until it returns an outcome. "silent" means that the new process has not responded yet, and
+   * "starting" that it responds but is not ready. If this is absent, `restart` itself waits for readiness.
    */
   readonly progress?: (beganMs: number) => Promise<"silent" | "starting" | RestartOutcome>;
 }
 
 interface RestartContext {
+  /** If true, a member is stopped only while the others have a quorum. */
   readonly dataDir: string;
   readonly keepsQuorum: boolean;
   readonly started: StartedProcesses;
@@ -81,7 +82,7 @@ async function waitUntilReady({ name, progress }: Restartable, beganMs: number, 
   };
   const state = await pollUntil(READY_MS_MAX, poll, POLL_MS);
   if (typeof state === "object" || state === "deleted") return state;
-  throw new OperationError("notReady", `${name} has not come back: those after it were not restarted`, {
+  throw new OperationError("notReady", `${name} has not come back: the remaining processes were not restarted`, {
     fix: "see its log: journalctl -u trimast on its machine, or the folder logs of the data directory",
   });
 }

@@ -55,8 +55,8 @@ export interface RestartOptions {
 }
 
 /**
- * Implements `trimast restart` for masters (control-plane processes) and nodes. They run the installed release
- * afterwards, so a rolling restart of all upgrades the cluster.
+ * Implements `trimast restart` for masters (control-plane processes) and nodes. They come back with the installed
+ * version, so a rolling restart of all of them upgrades the cluster.
  */
 export async function restartCluster({ dataDir, names, rolling, report }: RestartOptions): Promise<void> {
   throwIfRestoreUnfinished(dataDir);
@@ -80,7 +80,7 @@ export async function restartCluster({ dataDir, names, rolling, report }: Restar
       .filter((name) => hasExplicitNames || file.spec.masters.some((m) => m.name === name));
     const targets = selectLocalMembers(dataDir, file, parseMasterNames(file.spec, configuredNames), { named: hasExplicitNames });
     const { spec } = await readStartSettings(dataDir, file);
-    // A running master has read its files already. If one is missing or broken now, the master would stay down.
+    // Validate the configuration files first. If one has broken since startup, the master would not come back.
     if (targets.length > 0) await checkNewSettings({ ...spec, masters: spec.masters.filter((m) => targets.includes(m.name)) }, undefined);
     for (const text of await storedSettingsWarnings({ ...file, spec })) report({ kind: "warning", text });
     const oneByOne = targets.map((name) =>
@@ -105,7 +105,10 @@ function findMaster({ members }: ClusterView, name: string): MemberView {
   return member;
 }
 
-/** Unreachable and unhealthy masters go first, as that may strengthen the quorum. The leader goes last, so that there is only one election. */
+/**
+ * Orders the restarts. Unreachable and unhealthy masters go first, because restarting them may strengthen the quorum.
+ * The leader goes last, so that there is only one election.
+ */
 function restartPriority({ status }: MemberView): number {
   if (status === undefined) return -2;
   return isHealthy(status) ? ["learner", "follower", "leader"].indexOf(status.role) : -1;
@@ -116,19 +119,24 @@ function restartPriority({ status }: MemberView): number {
  * processes for one master.
  */
 function isRunByServices(dataDir: string, { file, members }: ClusterView): boolean {
-  // Releases before 0.4.0 do not report what runs them, but only masters that a command has started have a file of arguments.
+  // Versions before 0.4.0 do not report how they were launched. Only masters launched by the CLI have an arguments
+  // file.
   const isRunByService = ({ name, state, status }: MemberView): boolean =>
     state === "running" && (status?.service !== undefined || !existsSync(argumentsPath(dataDir, name)));
   return isMachineDirectory(dataDir) || (isOnNetwork(file.spec) && members.some(isRunByService));
 }
 
-/** A master is back when it is healthy and serves the API. Without a quorum it cannot become healthy, so responding is enough. */
+/**
+ * A master counts as restarted when it is healthy and serves the API. Without a quorum it cannot become healthy, so a
+ * response is enough.
+ */
 function asRestartable(dataDir: string, before: MemberView, restart: () => Promise<void>): Restartable {
   const { name } = before;
   const progress: Restartable["progress"] = async (beganMs) => {
     const { file, members } = await observeEverywhere(dataDir);
     const lacksQuorum = !isHealthy(before.status) && !members.some((m) => isHealthy(m.status));
     const status = members.find((m) => m.name === name)?.status;
+    // An uptime longer than the time since the restart began means that this is still the old process.
     if (status === undefined || status.upMs >= performance.now() - beganMs) return "silent";
     const api = apiUrlOf(file.spec, before);
     const isApiReady = async (): Promise<boolean> =>
@@ -142,8 +150,8 @@ function asRestartable(dataDir: string, before: MemberView, restart: () => Promi
 const LEGACY_UNIT_HINT = "; with the unit from the manual of 0.3.0: systemctl restart trimast";
 
 /**
- * Returns a function that makes the master exit, so that its service starts the installed release. Throws immediately
- * if that is impossible, before any other master is stopped.
+ * Returns a function that makes the master exit, so that its service starts the installed version. If the master cannot
+ * be restarted that way, this throws immediately, before any other master has been stopped.
  */
 function prepareServiceRestart(dataDir: string, { name, status, clientUrl }: MemberView): () => Promise<void> {
   if (status === undefined)
@@ -164,7 +172,7 @@ function prepareServiceRestart(dataDir: string, { name, status, clientUrl }: Mem
   };
 }
 
-/** A master refuses with FAILED_PRECONDITION if its next start would fail, and keeps running. */
+/** A master responds with FAILED_PRECONDITION, and keeps running, if its settings would prevent it from starting again. */
 function toRestartError(name: string, error: Error): OperationError {
   if (!(error instanceof RemoteError && error.code === GRPC.failedPrecondition))
     return new OperationError("noResponse", `${name} did not accept the restart request: ${error.message}`);
@@ -182,7 +190,10 @@ async function restartLocalMasters(dataDir: string, names: readonly string[], st
   if (supervisor !== undefined) await throwIfOtherRelease(dataDir, names, supervisor.pid);
 }
 
-/** `supervisorPid` starts masters from the package that it was started from, which is not always the one of this command. */
+/**
+ * Throws if a master came back with a different version. A foreground `trimast up` starts masters from its own
+ * installation, which may differ from this command's.
+ */
 async function throwIfOtherRelease(dataDir: string, names: readonly string[], supervisorPid: number): Promise<void> {
   const { members } = await observeLocalCluster(dataDir);
   const other = members.find(({ name, status }) => names.includes(name) && status !== undefined && status.version !== VERSION);
@@ -201,6 +212,7 @@ async function throwIfOtherRelease(dataDir: string, names: readonly string[], su
 async function restartProcesses(dataDir: string, started: StartedProcesses, report: Report<RestartEvent>): Promise<void> {
   const file = requireClusterFile(dataDir);
   if (livingSupervisor(file) !== undefined) return;
+  // Stop them in a way that leaves their containers running for the new processes to adopt.
   await endForSuccessors(file);
   await startStoppedComponents(dataDir, started, report);
 }

@@ -8,8 +8,8 @@ import { findAdminAccess, isReady, nodeRelease, REAL_NODES_SELECTOR } from "../o
 import type { Restartable } from "./in-turn.js";
 
 // `trimast restart --rolling` also restarts the node processes of workers on other machines, through the API. Each
-// process publishes a random run ID in an annotation on its Node, and exits when that ID is copied into the restart
-// annotation. Its service then starts the installed release.
+// process publishes a random instance ID in an annotation on its Node, and exits when that ID is copied into the
+// restart annotation. Its service then starts the installed version.
 
 /** Masters that were down before the restart may still be starting their API. */
 const API_MS_MAX = 30_000;
@@ -19,14 +19,14 @@ const readRunId = ({ metadata }: Node): string | undefined => metadata.annotatio
 
 /** Returns why a node cannot be restarted from here, with advice, or undefined if it can. */
 export function whyNotRestartable(node: Node): string | undefined {
-  if (!isReady(node)) return "it is off, or not ready   fix: start its machine, or there: systemctl restart trimast";
+  if (!isReady(node)) return "it is off, or not ready   fix: start its machine, or run on it: systemctl restart trimast";
   if (nodeRelease(node) === null) return "it runs an earlier release, or another kubelet   fix: on its machine, systemctl restart trimast";
   return readRunId(node) === undefined
-    ? "no worker's service runs it   fix: on its machine, end its process and start it again"
+    ? "no worker's service runs it   fix: on its machine, stop its process and start it again"
     : undefined;
 }
 
-/** Returns the nodes that do not restart with a master, and warns of each that cannot be restarted from here. */
+/** Returns the nodes that are not restarted together with a master, and warns about each that cannot be restarted remotely. */
 export async function findWorkers(
   dataDir: string,
   { file, members, nodes = [] }: ClusterView,
@@ -48,7 +48,7 @@ export async function findWorkers(
   return workers;
 }
 
-/** A restart needs only permission to patch the Node, which already allows evicting its pods. */
+/** This grants no new power: it needs permission to patch the Node, which already allows evicting its pods. */
 function restartableByAnnotation(admin: HttpsOptions, originalNode: Node): Restartable {
   const { name } = originalNode.metadata;
   const patch = { metadata: { annotations: { [NODE_ANNOTATIONS.restart]: readRunId(originalNode) } } };
@@ -66,7 +66,8 @@ function restartableByAnnotation(admin: HttpsOptions, originalNode: Node): Resta
       );
       if (node === undefined) return "deleted";
       const release = nodeRelease(node);
-      // An earlier release, whose version is unknown, leaves the old run ID in place after a rollback.
+      // An unchanged ID means that the old process is still running, except after a downgrade: older versions report no
+      // version and leave the ID in place.
       if (readRunId(node) === readRunId(originalNode) && release !== null) return "silent";
       return isReady(node) ? { release } : "starting";
     },

@@ -16,22 +16,19 @@ import {
 } from "../../cluster/settings/index.js";
 import { omitUndefined } from "../../lib/base/index.js";
 
-// `trimast snapshot restore` has up to three sources of settings: the backup, the cluster that the target directory
-// already has, and the user's options. This module chooses among them, and refuses to drop a protection (a security
-// setting such as encryption or TLS) by accident.
+// `trimast snapshot restore` has up to three sources of settings: the backup, an existing cluster in the target
+// directory, and the user's options. This module merges them, and rejects a result that would accidentally drop a
+// security setting such as encryption or TLS.
 
-/** The settings that a data directory or a backup records. */
+/** The settings stored in a data directory or a backup. */
 export interface RecordedSettings {
   readonly spec: ClusterSpec;
   readonly provenance?: Provenance | undefined;
-  /** The file that they come from, for messages. */
+  /** The path of the file that they come from, for use in messages. */
   readonly origin: string;
 }
 
-/**
- * The cluster that the user requested: their own configuration file, or a built-in ("shipped") one with a given number
- * of masters.
- */
+/** The cluster that the user requested: their own configuration file, or a built-in default with a given number of masters. */
 export interface RequestedCluster {
   readonly wanted: ClusterSpec;
   readonly isFile: boolean;
@@ -39,17 +36,18 @@ export interface RequestedCluster {
 }
 
 export interface PlanInput {
-  /** The cluster that the target directory has. With it, the restore is in place. */
+  /** The existing cluster in the target directory. If it is set, the restore is in place. */
   readonly directory?: RecordedSettings | undefined;
-  /** True if the directory lacks the backup's keys, so that its cluster may be an unrelated one. */
+  /** True if the directory does not have the backup's CA, so that it may hold an unrelated cluster. */
   readonly mayBeOtherCluster?: boolean;
   readonly backup?: RecordedSettings | undefined;
   readonly cluster?: RequestedCluster | undefined;
   /**
-   * True if only one member is restored. `trimast master` will start it, which uses only its configuration file and
-   * inherits nothing.
+   * True if only one member is restored. It will be started by `trimast master`, which takes its settings only from its
+   * configuration file.
    */
   readonly isOneMember?: boolean;
+  /** True if free ports are to be chosen automatically (`--ports auto`). */
   readonly wantsAuto?: boolean;
 }
 
@@ -59,7 +57,10 @@ export interface RestorePlan extends Resolution {
 
 const MASTERS_BY_DEFAULT = 3;
 
-/** Decides the settings of the restored cluster. Pure; throws SettingsRefused if a protection would be lost. */
+/**
+ * Determines the settings of the restored cluster. Has no side effects. Throws SettingsRefused if a security setting
+ * would be lost.
+ */
 export function planRestore(input: PlanInput): RestorePlan {
   const { directory, backup, cluster } = input;
   const last = directory === undefined ? backup : withSettingsRequiredByData(directory, input);
@@ -71,7 +72,7 @@ export function planRestore(input: PlanInput): RestorePlan {
   const gainsEncryption =
     directory !== undefined && directory.spec.encryptionConfig !== last.spec.encryptionConfig && plan.spec.encryptionConfig !== undefined;
   const warnings = [
-    ...(lostKeys.length === 0 ? [] : [`settings of the ${settingsSource}'s cluster that the new one lacks: ${lostKeys.join(", ")}`]),
+    ...(lostKeys.length === 0 ? [] : [`settings of the ${settingsSource}'s cluster that are not carried over: ${lostKeys.join(", ")}`]),
     ...weakened
       .filter((key) => !lostKeys.includes(key))
       .map((key) => `the file changes ${key}: the cluster is less restricted than before`),
@@ -80,7 +81,11 @@ export function planRestore(input: PlanInput): RestorePlan {
   return { ...plan, warnings: [...warnings, ...compareWithBackup(input, plan.spec)] };
 }
 
-/** In place, the cluster may have given up a protection since the backup. If it may be another cluster, that cannot be assumed. */
+/**
+ * For an in-place restore, compares the new settings with the backup's. Weaker settings are only a warning, because the
+ * operator may have relaxed them since the backup. If the directory may hold an unrelated cluster, they must be chosen
+ * explicitly.
+ */
 function compareWithBackup({ directory, backup, cluster, mayBeOtherCluster }: PlanInput, next: ClusterSpec): readonly string[] {
   if (directory === undefined || backup === undefined) return [];
   const file = cluster?.isFile ? cluster.wanted : undefined;
@@ -89,7 +94,7 @@ function compareWithBackup({ directory, backup, cluster, mayBeOtherCluster }: Pl
   if (mayBeOtherCluster && file === undefined)
     throw new SettingsRefused(
       "file",
-      `the directory's cluster may be another one than the backup's, and its settings would weaken the backup's ${weakened}`,
+      `the directory's cluster may be unrelated to the backup's, and its settings would weaken the backup's ${weakened}`,
       "restore into a new --data-dir, which gets the backup's settings; or choose the settings with --config FILE",
     );
   if (mayBeOtherCluster) guardProtections({ last: backup.spec, next, file });
@@ -121,7 +126,7 @@ function resolveSettings(
   { directory, cluster, isOneMember, wantsAuto = false }: PlanInput,
   last: RecordedSettings | undefined,
 ): RestorePlan {
-  const shipped = { wanted: shippedCluster(MASTERS_BY_DEFAULT), isFile: false, origin: shippedPath(MASTERS_BY_DEFAULT) };
+  const shipped: RequestedCluster = { wanted: shippedCluster(MASTERS_BY_DEFAULT), isFile: false, origin: shippedPath(MASTERS_BY_DEFAULT) };
   const { wanted, isFile, origin } = cluster ?? shipped;
   if (isOneMember) {
     const stored = cluster === undefined ? directory : undefined;
@@ -132,12 +137,15 @@ function resolveSettings(
   if (last === undefined) return { ...resolveSpec({ command: "up", wanted, isFile, wantsAuto, inherited: {} }), origin };
   if (cluster === undefined)
     return { ...resolveSpec({ command: "up", wanted: last.spec, isFile: false, wantsAuto, stored: last }), origin: last.origin };
-  // `stored` is not passed, because a restore may change what a start must not: the masters, their addresses and their TLS.
+  // Do not pass `stored`, because unlike a restart, a restore may change the masters, their addresses and their TLS.
   const masters = isFile ? wanted : withInheritedTls(last.spec, wanted);
   return { ...resolveSpec({ command: "up", wanted: masters, isFile, wantsAuto, inherited: inheritedSettings(last.spec) }), origin };
 }
 
-/** Returns the settings that a cluster keeps on other masters, unless the user's file sets them or lists them in `unset`. */
+/**
+ * Returns the settings that carry over to a new set of masters, unless the user's file overrides them or lists them in
+ * `unset`.
+ */
 const inheritedSettings = (spec: ClusterSpec): Layer => ({
   roles: rolesIn(spec),
   nodes: 0,
@@ -147,8 +155,8 @@ const inheritedSettings = (spec: ClusterSpec): Layer => ({
 });
 
 /**
- * Carries TLS with generated certificates over to the built-in configuration's masters. A user's own certificates may
- * not fit other masters, so they are not copied, and the restore is then refused.
+ * Copies TLS settings with generated certificates to the default spec's masters. User-supplied certificates may not be
+ * valid for other masters, so they are not copied, and the restore is then rejected for dropping TLS.
  */
 function withInheritedTls(last: ClusterSpec, shipped: ClusterSpec): ClusterSpec {
   const tls = last.masters[0]?.tls;

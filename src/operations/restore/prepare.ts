@@ -31,18 +31,21 @@ import { planRestore, type RequestedCluster } from "./plan.js";
 /** The target directory and the requested shape of the restored cluster. */
 export interface Destination {
   readonly dataDir: string;
-  /** A `.cluster` file or a data directory that replaces the file beside the snapshot. */
+  /**
+   * A `.cluster` file or data directory from which to take the keys and settings, instead of the `.cluster` file next
+   * to the snapshot.
+   */
   readonly from?: string | undefined;
   readonly cluster?: RequestedCluster | undefined;
   /** Restores only this member. The others are on other machines. */
   readonly member?: string | undefined;
   /** True if free ports are to be chosen automatically. */
   readonly wantsAuto: boolean;
-  /** The command that repeats this restore. A start suggests it if the restore was interrupted. */
+  /** The command line of this restore. If the restore is interrupted, the next startup suggests rerunning it. */
   readonly command: string;
 }
 
-/** The file or directory that has the cluster's keys and settings, which a snapshot lacks. */
+/** The file or directory with the cluster's keys and settings, which a snapshot does not contain. */
 export interface KeysSource {
   readonly path: string;
   readonly backup: ClusterBackup;
@@ -53,14 +56,14 @@ export interface PreparedRestore {
   readonly origin: string;
   readonly provenance: Provenance;
   readonly warnings: readonly string[];
-  /** The members that are written here. */
+  /** The names of the members to restore into this directory. */
   readonly names: readonly string[];
   readonly source: KeysSource | undefined;
-  /** The cluster that the directory has, if the restore is in place. */
+  /** The existing cluster in the directory, if the restore is in place. */
   readonly before: ClusterFile | undefined;
 }
 
-/** Reads the backup's and the directory's settings, and makes every check that needs no write. */
+/** Reads the backup's and the directory's settings, and runs all checks without writing anything. */
 export async function prepareRestore(file: string, destination: Destination): Promise<PreparedRestore> {
   const { dataDir, cluster, member, wantsAuto } = destination;
   if (isMachineDirectory(dataDir))
@@ -87,7 +90,10 @@ export async function prepareRestore(file: string, destination: Destination): Pr
   return { ...prepared, warnings: [...plan.warnings, ...(await checkInheritedFiles(localSpec, before?.spec))] };
 }
 
-/** The files that a backup's settings name may be copied to this machine after the restore, so a missing one is only a warning. */
+/**
+ * Checks the files that the backup's settings refer to. A missing one is only a warning, because it can be copied here
+ * after the restore.
+ */
 function checkInheritedFiles(spec: ClusterSpec, last: ClusterSpec | undefined): Promise<readonly string[]> {
   const fix = "copy the file here before the start, or start with a --config that lists its key in spec.unset";
   return checkNewSettings(spec, last).then(
@@ -101,7 +107,7 @@ function readSource(file: string, { from, dataDir }: Destination): KeysSource | 
     if (from !== undefined) return { path: from, backup: clusterBackupFrom(from) };
     const companion = readClusterBackup(file);
     if (companion !== undefined) return { path: clusterBackupPath(file), backup: companion };
-    // A directory whose members were moved away still has the cluster's keys.
+    // The target directory may still have the cluster's keys, if only the members' data was removed.
     if (readClusterFile(dataDir) !== undefined) return { path: dataDir, backup: clusterBackupFrom(dataDir) };
     return undefined;
   } catch (error) {
@@ -114,8 +120,8 @@ function validateTargetDirectory(dataDir: string, { spec, names, source }: Prepa
   const mark = readMark(dataDir);
   if (typeof mark !== "object") refuseForeignFiles(dataDir, spec);
   else {
-    // An interrupted restore has left a marker file. Finishing this one would remove it, and the unfinished master
-    // would then start empty.
+    // An interrupted restore left a marker file. If it covered a master that this restore does not, finishing would
+    // remove the marker and let that master start without data.
     const unfinished = spec.masters.find(({ name }) => mark.members.includes(name) && !names.includes(name));
     if (unfinished !== undefined)
       throw new OperationError(

@@ -14,11 +14,11 @@ export interface ReplayOptions {
   readonly dataDir: string;
   /** Default: the last revision that was recorded. */
   readonly toRevision: number | undefined;
-  /** The command that repeats this replay. A start suggests it if the replay was interrupted. */
+  /** The command line of this replay. If the replay is interrupted, the next startup suggests rerunning it. */
   readonly command: string;
 }
 
-/** The API keeps history for twice this time. Node's timers allow at most 24 days. */
+/** The API server's compaction interval, so history is kept for up to twice this long. Node.js timers allow at most 24 days. */
 const HISTORY_MS = 7 * 86_400_000;
 
 /**
@@ -49,7 +49,7 @@ function isUnused(dataDir: string): boolean {
   if (!existsSync(dataDir)) return true;
   if (!statSync(dataDir).isDirectory()) return false;
   if (typeof readMark(dataDir) !== "object") return readdirSync(dataDir).every(isIgnoredFile);
-  // The mark may be that of a restore into a real cluster's directory.
+  // The marker may belong to an interrupted restore of a real cluster, which must not be overwritten.
   const file = readClusterFile(dataDir);
   return file === undefined || file.recording !== undefined;
 }
@@ -59,7 +59,10 @@ function throwReplayError(error: unknown): never {
   throw new OperationError("recordingUnreadable", error.message, { cause: error });
 }
 
-/** Returns one master on free ports. Without controllers, scheduler and nodes, nothing acts on what was recorded. */
+/**
+ * Returns the spec of a single master on free ports. It has no controllers, scheduler or nodes, so the recorded objects
+ * stay unchanged.
+ */
 async function passiveCluster(): Promise<ClusterSpec> {
   const spec = await withFreePorts(shippedCluster(1));
   return { ...spec, loops: [], nodes: 0, historyMs: HISTORY_MS };

@@ -28,10 +28,14 @@ import { restoreInto } from "./target.js";
 export interface RestoredCluster<Member extends Restored = Restored> {
   readonly members: ReadonlyMap<string, Member>;
   readonly spec: ClusterSpec;
+  /** The number of simulated nodes. */
   readonly hollowNodes: number;
   /** The file or directory that the keys come from. Undefined if there was only a snapshot. */
   readonly sourcePath: string | undefined;
-  /** Without the earlier keys, the first start creates new ones, and earlier credentials stop working. */
+  /**
+   * False if the original keys were not restored. New ones are then generated at startup, and existing credentials stop
+   * working.
+   */
   readonly hasKeys: boolean;
   readonly volumes: RestoredVolumes;
   readonly warnings: readonly string[];
@@ -52,10 +56,11 @@ export async function restoreSnapshot(options: SnapshotOptions): Promise<Restore
   const { holdsKubernetes, restoreBackup } = await import("../member-data/index.js");
   let { bumpRevision } = options;
   const restored = await writeCluster(options, prepared, {
-    // Volumes belong to the machine that they were saved on, which a single member's machine may not be.
+    // Skip volumes when restoring a single member, because its machine may not be the one that they were saved on.
     stageVolumes: async () => (member === undefined ? stageVolumes(file, dataDir, prepared.source?.backup.volumes ?? []) : NO_VOLUMES),
     stageMember: async (newMember) => {
-      // Kubelets and controllers that kept running would wait for revisions that they have seen already, and miss every change until then.
+      // Bump the revision for Kubernetes data. Otherwise running kubelets and controllers would watch from revisions
+      // that the store has not reached, and miss changes.
       bumpRevision ??= (await holdsKubernetes(file)) ? CLUSTER_LIMITS.KUBERNETES_BUMP : 0;
       return restoreBackup({ ...newMember, bumpRevision, file });
     },
@@ -68,7 +73,10 @@ export interface EtcdOptions extends Destination {
   readonly etcdWalDirectory?: string | undefined;
 }
 
-/** Imports the data directory of a stopped etcd. Unless recorded settings say otherwise, the new cluster is only a store, as that etcd was. */
+/**
+ * Imports the data directory of a stopped etcd. Unless there are saved settings, the new cluster runs only the store,
+ * without a Kubernetes API.
+ */
 export async function importEtcdDirectory(options: EtcdOptions): Promise<RestoredCluster<Imported>> {
   const { etcdDirectory, etcdWalDirectory } = options;
   const prepared = await prepareRestore(etcdDirectory, options);
@@ -93,8 +101,8 @@ interface StagingSteps<Member> {
 }
 
 /**
- * Writes the cluster crash-safely. A marker file blocks any start until the end, and nothing is moved into place before
- * everything is staged.
+ * Writes the cluster crash-safely. A marker file blocks startup until it is complete, and nothing is moved into place
+ * before everything is staged.
  */
 function writeCluster<Member extends Restored>(
   destination: Destination,
@@ -111,7 +119,8 @@ function writeCluster<Member extends Restored>(
     restoration.publish();
     const volumes = await stagedVolumes.publish(restoration);
     if (source) placeKeys(dataDir, source.backup);
-    // With a cluster.json beside a single member, `up` would create empty members in place of those on other machines.
+    // Do not write cluster.json for a single member, or `trimast up` would create empty local copies of the members on
+    // other machines.
     if (destination.member === undefined) recordSettings(dataDir, prepared);
     for (const [name, { memberId, clusterId }] of members) writeStartRecord(join(dataDir, name), { id: memberId, clusterId });
     const hollowNodes = addedNodeGroups(prepared).reduce((sum, { count }) => sum + count, spec.nodes ?? 0);
@@ -119,7 +128,10 @@ function writeCluster<Member extends Restored>(
   });
 }
 
-/** The old ID counts only if all members are written here. Other machines may not know it, and must derive the same new ID. */
+/**
+ * Returns the ID of the cluster being replaced, from which the new ID is derived. It is used only if all members are
+ * restored here, because other machines may not know it and must derive the same ID.
+ */
 function replacedClusterId(spec: ClusterSpec, { dataDir, member }: Destination): string | undefined {
   if (member !== undefined || spec.masters.some((m) => isSpread(spec, m))) return undefined;
   return spec.masters.map((m) => readStartRecord(join(dataDir, m.name))?.clusterId).find((id) => id !== undefined);
@@ -136,7 +148,7 @@ function recordSettings(dataDir: string, prepared: PreparedRestore): void {
   updateClusterFile(dataDir, () => ({ formatVersion: 1, spec, ...metadata, masters: [] }));
 }
 
-/** If the scheduler's configuration file is gone, the backup's copy replaces it, unless the directory has a copy of its own. */
+/** If the scheduler's configuration file is missing, uses the copy in the backup, unless the directory already has a copy. */
 function withSchedulerConfig(dataDir: string, { spec, source, before }: PreparedRestore): ClusterSpec {
   const text = source?.backup.schedulerConfig;
   if (spec.schedulerConfig === undefined || text === undefined || existsSync(spec.schedulerConfig)) return spec;

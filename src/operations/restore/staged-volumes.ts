@@ -8,15 +8,15 @@ import { throwVolumesError, volumePath } from "../backup/index.js";
 import { OperationError } from "../base/index.js";
 
 // A backup may include an archive of local PersistentVolumes. A restore unpacks it into a staging folder, and later
-// moves ("publishes") the volumes into place. Their fingerprints are recorded in the restore's marker file, so that a
-// retry removes only what the restore itself has put there.
+// moves the volumes into place. Their fingerprints are recorded in the restore's marker file, so that a retry removes
+// only what the restore itself created.
 
 const importContainersModule = () => import("../../node/containers/index.js");
 
-/** The only paths that are ever moved or removed, whatever an archive's index or a mark says. */
+/** Only paths of this form are ever moved or removed, regardless of what an archive's index or a marker file contains. */
 const VOLUME_PATH = /^node\/(?!\.\.?\/)[^/]+\/claims\/pvc-[^/]+$/;
 
-/** `missing` lists volumes that the cluster had, and whose files are neither in the backup nor in the directory. */
+/** `missing` lists volumes that the cluster had, but whose files are neither in the backup nor in the directory. */
 export type RestoredVolumes =
   | { readonly kind: "none" }
   | { readonly kind: "restored" | "missing"; readonly volumes: readonly LocalVolume[] };
@@ -27,7 +27,10 @@ export interface StagedVolumes {
 }
 export const NO_VOLUMES: StagedVolumes = { publish: async () => ({ kind: "none" }) };
 
-/** Unpacks the backup's volumes into the staging folder. It refuses to replace a volume in the data directory, which may be newer. */
+/**
+ * Unpacks the backup's volumes into the staging folder. It throws rather than overwrite an existing volume, which may
+ * be newer.
+ */
 export async function stageVolumes(snapshot: string, dataDir: string, recordedVolumes: readonly LocalVolume[]): Promise<StagedVolumes> {
   const archive = volumesBackupPath(snapshot);
   if (!existsSync(archive)) {
@@ -84,8 +87,8 @@ export async function discardVolumes(dataDir: string, published: Restoration["vo
     .map((path) => resolve(dataDir, path));
   if (paths.length === 0 && !existsSync(staging)) return;
   const { moveVolumes, removeVolumes } = await importContainersModule();
-  // Each volume is moved back before it is deleted, because one that was half deleted in place would no longer match
-  // its fingerprint.
+  // Move each volume back to the staging folder before deleting it, because a partly deleted volume would no longer
+  // match its fingerprint.
   for (const [i, path] of paths.entries()) {
     const discarded = join(staging, `discarded-${process.pid}-${i}`);
     mkdirSync(discarded, { recursive: true, mode: CLUSTER_LIMITS.DIRECTORY_MODE });

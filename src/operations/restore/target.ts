@@ -2,8 +2,8 @@ import { Restoration } from "../../cluster/directory/index.js";
 import { discardVolumes } from "./staged-volumes.js";
 
 /**
- * Runs a restore's `write` step while a marker file keeps the data directory from being started. If it fails, the
- * member data and volumes that it has written are removed.
+ * Runs a restore's `write` step while a marker file prevents the cluster from starting. If the step fails, the member
+ * data and volumes that it wrote are removed.
  */
 export async function restoreInto<T>(
   dataDir: string,

@@ -33,7 +33,7 @@ import { deleteJoinTokens, publishBundles, renewTokenSecrets } from "./objects.j
 // phases: trust the new key, sign with it, and drop the old one. It records the phase in the store, and polls until all
 // masters, API objects and nodes have confirmed it. An interrupted rotation is resumed by running the command again.
 
-/** Unlike other errors of a round, a refusal is not retried. */
+/** A permanent error. All other errors in the polling loop are retried. */
 class RotationRefused extends OperationError {
   constructor(message: string, fix: string) {
     super("rotationRefused", message, { fix });
@@ -54,14 +54,15 @@ export interface DriverOptions {
   /** The data directory of a master on this machine. */
   readonly dataDir: string;
   readonly kind: RotationKind;
+  /** The last phase to run. The rotation pauses after it. */
   readonly until: Phase;
   readonly skippedNodes: readonly string[];
   /** By default the grace period depends on the kinds of nodes that the cluster has. */
   readonly graceMs: number | undefined;
-  /** This limits the wait for the confirmations of one phase. */
+  /** How long to wait for the confirmations of one phase. */
   readonly timeoutMs: number;
   readonly endpoints: readonly string[];
-  /** Each call reads the credentials again, because the rotation changes them. */
+  /** Builds the store client's options. It rereads the credentials on each call, because the rotation changes them. */
   readonly remote: (endpoints: readonly string[]) => RemoteOptions;
   readonly clock: Clock;
   readonly report: Report<RotationEvent>;
@@ -131,7 +132,7 @@ class RotationDriver {
       const { members } = await etcd.memberList(this.#context(), { linearizable: true });
       return await work({ record, state, members });
     } catch (error) {
-      // The next round begins with another member: this one may hang, or be a learner.
+      // Rotate the endpoints, so that the next attempt uses another member. This one may be hung, or a learner.
       this.#endpoints = [...this.#endpoints.slice(1), ...this.#endpoints.slice(0, 1)];
       throw error;
     } finally {
@@ -162,10 +163,11 @@ class RotationDriver {
       }
       if (holders.length > 0)
         throw new RotationRefused("this master does not have the new keys yet", `repeat the command on ${holders.join(" or ")}`);
-      // No remaining master has confirmed these keys, so none signs with them: they can be replaced.
+      // No current master has confirmed the lost keys, so nothing has been signed with them, and the rotation can start
+      // over.
     }
     const keys = rings.map((ring) => ({ ring, key: ring.generate() }));
-    // The keys go to disk first, because a rotation whose keys were lost could not be resumed.
+    // Save the keys to disk first, because a rotation whose keys were lost could not be resumed.
     for (const { ring, key } of keys) ring.trust(key);
     const next = Object.fromEntries(keys.map(({ ring, key }) => [ring.name, publicKeyHash(key.keyPem)]));
     const rotation: Rotation = { id: randomBytes(ID_BYTES).toString("hex"), cluster: state.cluster, kind, phase: "trust", next };
@@ -190,7 +192,10 @@ class RotationDriver {
         "copy it to every master first",
       );
   }
-  /** A master that does not respond is no reason to refuse. It just delays the first phase until it confirms. */
+  /**
+   * Throws if a master runs a version without rotation support. An unresponsive master is not an error; it only delays
+   * the first phase.
+   */
   async #checkReleases(members: readonly Member[]): Promise<void> {
     const runsEarlierRelease = async ({ clientUrls }: Member): Promise<boolean> => {
       if (clientUrls.length === 0) return false;
@@ -204,8 +209,8 @@ class RotationDriver {
     ).flat();
     if (outdatedMasters.length > 0)
       throw new RotationRefused(
-        `an earlier release, which cannot change its keys, runs on ${outdatedMasters.join(", ")}`,
-        "install this release there, then: trimast restart --rolling",
+        `an older version without key rotation is running on ${outdatedMasters.join(", ")}`,
+        "install this version there, then: trimast restart --rolling",
       );
   }
   #readKeys({ kind, next }: Rotation): NewKeys | undefined {
@@ -214,7 +219,7 @@ class RotationDriver {
     return keys.every(([, key]) => key !== undefined) ? Object.fromEntries(keys) : undefined;
   }
 
-  /** Runs one round of the rotation. */
+  /** Runs one iteration of the polling loop. */
   async #advance(
     store: StoreSession,
     expected: Rotation,
@@ -240,6 +245,7 @@ class RotationDriver {
     }
     this.#recordConfirmation(rotation.phase, decision);
     if (decision.kind === "pause") return { kind: "paused", phase: rotation.phase };
+    // The kind "authority" is a CA rotation.
     if (decision.kind === "begin" && this.#hasWaited(rotation.kind === "authority" ? LIMITS.PHASE_PAUSE_MS : 0)) {
       if (rotation.kind === "authority" && decision.phase === "sign") await this.#withApi(deleteJoinTokens);
       await record.advance(state, { ...rotation, phase: decision.phase });

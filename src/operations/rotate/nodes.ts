@@ -11,14 +11,14 @@ const trustConfigMaps = (client: RestClient) => client.resource<ConfigMap>(RESOU
 export interface NodeRotationStatus {
   readonly pending: readonly PendingTarget[];
   readonly count: number;
-  /** True if some of the nodes are not simulated (hollow). */
+  /** True if any of the nodes is real rather than simulated. */
   readonly hasReal: boolean;
 }
 interface NodeRotationOptions {
   readonly rotation: Rotation;
   readonly nodeScope: "real" | "all";
   readonly skipped: readonly string[];
-  /** The CA as PEM, for a cluster in which no controller publishes it. */
+  /** The CA bundle as PEM. It is used to create the ConfigMap if no controller has done so. */
   readonly ca: string;
 }
 

@@ -20,7 +20,7 @@ async function listTokenSecrets(client: RestClient): Promise<readonly Secret[]> 
   const { items } = await secretsIn(client, "").listAll({ fieldSelector: "type=kubernetes.io/service-account-token" });
   return items.filter(({ data }) => data?.["token"]);
 }
-/** An immutable Secret can be changed only by creating it again, so the rotation waits for the user. */
+/** An immutable Secret can only be changed by recreating it, so the rotation waits for the user to do that. */
 const immutableSecretProblem = ({ metadata }: Secret): PendingTarget => ({
   name: `Secret ${metadata.namespace}/${metadata.name}`,
   problem: "it is immutable: delete it, and create it again",
@@ -52,13 +52,17 @@ export interface Bundles {
   readonly frontProxyCa: string;
 }
 
-/** Writes the CAs into every object that publishes them. Controllers and API servers do most of that too, but do not report when they are done. */
+/**
+ * Writes the CA bundles into every object that publishes them. Controllers and API servers also update most of these,
+ * but do not report when they are done.
+ */
 export async function publishBundles(client: RestClient, { phase, next }: Rotation, bundles: Bundles): Promise<readonly PendingTarget[]> {
   const isCurrent = (pem: string | undefined, id = next.ca): boolean => {
     const ids = readBundle(pem ?? "").map(publicKeyHash);
     return ids.some((entry) => entry === id) && (phase !== "drop" || ids.every((entry) => entry === id));
   };
-  if (!isCurrent(bundles.ca)) throw new Error("the data directory has not followed the rotation: its master does not run");
+  if (!isCurrent(bundles.ca))
+    throw new Error("the keys in the data directory are not up to date with the rotation: its master is not running");
   const rewrite = ({ metadata }: ConfigMap, data: object): Promise<unknown> =>
     mapsIn(client, metadata.namespace).patch(metadata.name, "merge", { data }).catch(ignoreNotFound);
   const { items: rootCaMaps } = await mapsIn(client, "").listAll({ fieldSelector: `metadata.name=${NODE_TRUST.name}` });
@@ -83,15 +87,12 @@ export async function publishBundles(client: RestClient, { phase, next }: Rotati
     await secretsIn(client, metadata.namespace)
       .patch(metadata.name, "merge", { data: { [CA_KEY]: toBase64(bundles.ca) } })
       .catch(ignoreNotFound);
-  // A Secret that was created again during the rotation contains both CAs, which is good enough.
+  // A Secret that was recreated during the rotation contains both CAs, which is sufficient.
   const lacksNewCa = ({ data }: Secret): boolean =>
     !readBundle(fromBase64(data?.[CA_KEY])).some((entry) => publicKeyHash(entry) === next.ca);
   return outdated.filter((secret) => secret.immutable && lacksNewCa(secret)).map(immutableSecretProblem);
 }
 
-/**
- * Deletes all bootstrap tokens. A removed machine may know some, and could use one to get a node's certificate from the
- * new CA.
- */
+/** Deletes all bootstrap tokens, because a removed machine could use one to obtain a node certificate from the new CA. */
 export const deleteJoinTokens = (client: RestClient): Promise<void> =>
   secretsIn(client, SYSTEM_NAMESPACE).deleteCollection({ fieldSelector: "type=bootstrap.kubernetes.io/token" });

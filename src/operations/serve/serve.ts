@@ -33,8 +33,8 @@ import { isDiskFull, nodeArguments, readServiceProcesses, recordProcess, supervi
 
 /**
  * Implements `trimast serve`, the long-running service of a machine that `trimast init` or `join` has set up. The
- * master (control plane) runs in this process, and the node in a child. It never creates a cluster or adds a member. It
- * rejects if the service cannot start, and otherwise runs until the process exits.
+ * master (control plane) runs in this process, and the node in a child process. It never creates a cluster or adds a
+ * member. It rejects if the service cannot start, and otherwise never resolves.
  */
 export async function serveMachine(dataDir: string, log: Log): Promise<never> {
   const { service } = readServiceProcesses(dataDir);
@@ -62,8 +62,8 @@ export async function serveMachine(dataDir: string, log: Log): Promise<never> {
 }
 
 /**
- * Returns true if no other master has a leader. Without a quorum the node cannot free any space, so the master must try
- * to start with what is left.
+ * Returns true if no other master reports a leader. Without a quorum the node cannot evict pods to free space, so this
+ * master must try to start despite the full disk.
  */
 async function isMasterNeeded(dataDir: string, machine: MachineFile): Promise<boolean> {
   if (machine.role !== "master") return false;
@@ -76,9 +76,9 @@ async function isMasterNeeded(dataDir: string, machine: MachineFile): Promise<bo
 }
 
 /**
- * Runs only the node, which can evict pods and delete volumes through the other masters. Once there is space, the
- * process exits so that it is restarted normally, because on a full disk the node cannot probe its file system's
- * features. Returns only if a node cannot help.
+ * Runs only the node, which can free disk space by evicting pods and deleting volumes through the other masters. Once
+ * there is space, the process exits and is restarted normally, because the node could not probe its file system's
+ * features on a full disk. Returns immediately if running the node would not help.
  */
 async function runNodeUntilDiskHasSpace(dataDir: string, storedMachine: MachineFile, log: Log, atLeastMs: number): Promise<void> {
   const spec = storedMachine.role === "master" ? (await readLocalMaster(dataDir, storedMachine)).spec : undefined;
@@ -90,7 +90,7 @@ async function runNodeUntilDiskHasSpace(dataDir: string, storedMachine: MachineF
   for (const name of ["SIGTERM", "SIGINT"]) process.on(name, () => process.exit(0));
   void superviseNode(dataDir, () => nodeArguments(dataDir, withCurrentAddress(storedMachine, spec?.front), spec), log);
   await waitForDiskSpace(dataDir, atLeastMs);
-  log.info("the disk has room: ending for a restart", { dataDir });
+  log.info("disk space is available again, exiting to restart", { dataDir });
   process.exit(0);
 }
 
@@ -104,7 +104,10 @@ function readReadyMachine(dataDir: string): MachineFile {
   throw new OperationError("wrongMachineState", what, { fix });
 }
 
-/** Records and returns the machine's current address. If it changes later, the process exits, and its next start uses the new one. */
+/**
+ * Saves and returns the machine's current IP address. If the address changes later, the process exits so that it
+ * restarts with the new one.
+ */
 function followAddress(dataDir: string, storedMachine: MachineFile, log: Log, front?: string): MachineFile {
   const machine = withCurrentAddress(storedMachine, front);
   if (machine !== storedMachine) {
@@ -114,7 +117,7 @@ function followAddress(dataDir: string, storedMachine: MachineFile, log: Log, fr
   const addressTimer = setInterval(() => {
     if (withCurrentAddress(machine, front) === machine) return;
     clearInterval(addressTimer);
-    log.warn("the machine's address has changed: ending for a restart", { from: machine.address });
+    log.warn("the machine's address has changed: exiting to restart", { from: machine.address });
     process.kill(process.pid, "SIGTERM");
   }, MACHINE_LIMITS.ADDRESS_POLL_MS);
   return machine;
@@ -147,6 +150,7 @@ async function serveMaster(dataDir: string, storedMachine: MachineFile, log: Log
       name,
       ...paths,
       initialState: "existing",
+      // The member's identity comes from its data, not from the configuration.
       dataDecides: true,
       service: "serve",
       checkNextStart: () => checkNextStart(dataDir, machine),
@@ -154,7 +158,7 @@ async function serveMaster(dataDir: string, storedMachine: MachineFile, log: Log
     log,
     onControlSocketReady,
   );
-  // This is loaded now, because an upgrade of the package deletes this release's files.
+  // Import this now, because a package upgrade deletes the running version's files.
   const { createStatusFetcher } = await import("../observe/remote/index.js");
   new MembershipReconciler({
     member,
@@ -168,7 +172,7 @@ function checkMembership(dataDir: string, { master }: LocalMaster): void {
     throw new OperationError("wrongMachineState", `${master.name} was removed from its cluster`, {
       fix: `trimast uninstall; or, to bring it back: ${advise("memberLost", "init")}`,
     });
-  // Without the shared files the start would create CAs that the other masters reject.
+  // Without the shared keys, startup would generate new CAs, which the other masters would reject.
   const missing = missingShared(dataDir, master);
   if (missing !== undefined)
     throw new OperationError("certificatesMissing", `${master.name} needs ${missing}, which all masters share`, {

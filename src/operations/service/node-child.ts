@@ -13,10 +13,13 @@ import { readServiceProcesses, recordProcess } from "./processes.js";
 // a child process. This module builds its arguments and restarts it when it exits.
 
 export const nodeRoot = (dataDir: string): string => join(dataDir, "node");
-/** On a worker, this file has the cluster's address and CA, and the token that it joined with. */
+/** On a worker, this kubeconfig has the cluster's address and CA, and the token that the worker joined with. */
 export const joinKubeconfigPath = (dataDir: string): string => join(dataDir, "join.kubeconfig");
 
-/** Returns the arguments of `trimast` that start the node. Only a master passes `cluster`. */
+/**
+ * Returns the `trimast` arguments that start the node. `cluster` is passed only on a master, and overrides the node's
+ * own settings.
+ */
 export function nodeArguments(dataDir: string, { role, name, address, node }: MachineFile, cluster?: ClusterSpec): readonly string[] {
   const kubeconfig = role === "master" ? kubeconfigPath(dataDir) : joinKubeconfigPath(dataDir);
   const images = [...(node?.images ?? []), ...(cluster?.images ?? [])];
@@ -37,15 +40,19 @@ export function nodeArguments(dataDir: string, { role, name, address, node }: Ma
 
 let supervisionLoop: Promise<never> | undefined;
 
-/** Keeps the node running for as long as this process does. The node ends when its channel to this process closes. */
+/**
+ * Keeps the node process running for the lifetime of this process. The node exits when its IPC channel to this process
+ * closes.
+ */
 export function superviseNode(dataDir: string, args: () => readonly string[], log: Log): Promise<never> {
-  // A master's start can fail on a full disk before or after it has started the node.
+  // This may be called twice if a master's startup fails on a full disk after it has started the node. Start only one
+  // loop.
   supervisionLoop ??= runNodeWithRestarts(dataDir, args, log);
   return supervisionLoop;
 }
 
 async function runNodeWithRestarts(dataDir: string, args: () => readonly string[], log: Log): Promise<never> {
-  // The node of the service's last run may still be ending.
+  // Wait for the node process of the previous service instance to exit.
   while (readServiceProcesses(dataDir).node !== undefined) await sleep(NODE_RESTART_MS_MIN / 10);
   // Only a worker's node may request a restart of the service. Otherwise permission to patch Nodes would allow
   // restarting masters, and so breaking the quorum.
@@ -53,15 +60,16 @@ async function runNodeWithRestarts(dataDir: string, args: () => readonly string[
   for (let backoffMs = NODE_RESTART_MS_MIN; ; ) {
     const beganMs = performance.now();
     const child = startChild(process.execPath, [bundled("trimast.js"), ...args()], { env, stdio: ["ignore", "inherit", "inherit", "ipc"] });
+    // The only message that the node sends is a restart request from `trimast restart`.
     child.once("message", () => {
-      log.info("ending for a restart: the service starts what is installed", {});
+      log.info("exiting to restart; the service manager will start the installed version", {});
       process.kill(process.pid, "SIGTERM");
     });
     if (child.pid !== undefined) recordProcess(dataDir, "node", child.pid);
     await waitForEnd(child);
     const wasStable = performance.now() - beganMs > NODE_RESTART_MS_MAX;
     backoffMs = wasStable ? NODE_RESTART_MS_MIN : Math.min(2 * backoffMs, NODE_RESTART_MS_MAX);
-    log.warn("the node has ended, starting it again", { code: child.exitCode ?? child.signalCode ?? "", afterMs: backoffMs });
+    log.warn("the node process exited, restarting it", { code: child.exitCode ?? child.signalCode ?? "", afterMs: backoffMs });
     await sleep(backoffMs);
   }
 }

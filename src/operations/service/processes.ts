@@ -23,7 +23,7 @@ export function readServiceProcesses(dataDir: string): ServiceProcesses {
     const all = JSON.parse(readFileSync(pidFilePath(dataDir), "utf8")) as Required<ServiceProcesses>;
     return Object.fromEntries(Object.entries(all).filter(([, ref]) => isAlive(ref)));
   } catch {
-    // The service has not run yet, or a power cut has emptied the file.
+    // The service has not run yet, or a power failure left the file empty.
     return {};
   }
 }
@@ -34,6 +34,7 @@ export function recordProcess(dataDir: string, role: keyof ServiceProcesses, pid
   try {
     replaceFile(pidFilePath(dataDir), text);
   } catch (error) {
+    // This rethrows any error other than a full disk.
     ignoreFullDisk(error);
     const existing = statSync(pidFilePath(dataDir), { throwIfNoEntry: false });
     if (existing === undefined) throw error;
@@ -43,8 +44,8 @@ export function recordProcess(dataDir: string, role: keyof ServiceProcesses, pid
 }
 
 /**
- * Stops the master and the node; containers keep running. A service manager other than systemd would restart `serve`, so the caller first
- * takes the machine out of the phase `ready`.
+ * Stops the master and the node; containers keep running. The caller must first take machine.json out of the phase
+ * `ready`, or a service manager other than systemd would restart the service.
  */
 export async function stopService(dataDir: string): Promise<void> {
   await stopUnit(dataDir);
@@ -55,5 +56,5 @@ export async function stopService(dataDir: string): Promise<void> {
     while (running().length > 0 && performance.now() < deadlineMs) await sleep(POLL_MS);
   }
   const [stuck] = running();
-  if (stuck !== undefined) throw new Error(`process ${stuck.pid} of the service does not end`);
+  if (stuck !== undefined) throw new Error(`process ${stuck.pid} of the service did not exit`);
 }

@@ -5,8 +5,8 @@ import { ENGINE_FLAGS, MASTER_ENVIRONMENT } from "../../cluster/processes/index.
 import { runProgram } from "../../lib/host/programs/index.js";
 import { SERVICE_STOP_MS_MAX } from "../../master/machine/index.js";
 
-// This module writes, starts and removes the systemd unit that runs `trimast serve` on a machine of `trimast init` or
-// `trimast join`.
+// This module writes, starts and removes the systemd unit that runs `trimast serve` on a machine set up by `trimast
+// init` or `trimast join`.
 
 export const UNIT = "trimast.service";
 export const UNIT_PATH = `/etc/systemd/system/${UNIT}`;
@@ -18,7 +18,10 @@ export const hasSystemd = (): boolean => existsSync("/run/systemd/system") && pr
 const unitHeader = (dataDir: string): string =>
   `# Written by trimast for ${JSON.stringify(resolve(dataDir))}; trimast uninstall removes it.`;
 
-/** Returns whether the unit runs this data directory. An `other` unit was written by hand or for another directory, and is never touched. */
+/**
+ * Returns `own` if Trimast wrote the unit for this data directory. An `other` unit was written by hand or for another
+ * directory, and is never modified.
+ */
 export function unitOwnership(dataDir: string): "absent" | "own" | "other" {
   if (!existsSync(UNIT_PATH)) return "absent";
   return readFileSync(UNIT_PATH, "utf8").startsWith(`${unitHeader(dataDir)}\n`) ? "own" : "other";
@@ -28,9 +31,9 @@ export interface UnitOptions {
   readonly dataDir: string;
   /** The path of the Node.js executable. */
   readonly node: string;
-  /** The path of the `trimast` command, which stays the same when another release is installed. */
+  /** The path of the `trimast` command, which stays the same across upgrades. */
   readonly program: string;
-  /** The exit code of a machine that must not start until an operator acts. */
+  /** The exit code with which the service tells systemd not to restart it, because an operator must intervene. */
   readonly stayDownCode: number;
 }
 

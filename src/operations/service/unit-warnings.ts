@@ -1,11 +1,11 @@
 import { configuredProxy, type Variables } from "../../lib/host/proxy/index.js";
 
-/** Version managers and snap keep each Node.js in a folder that an update or an uninstall removes. */
+/** Version managers and snap install Node.js in a versioned directory, which an update removes. */
 const VERSIONED_FOLDER = /\/(\.nvm|\.?fnm|\.volta|\.asdf|mise|\.nodenv|snap|Cellar)\//;
 
 /**
- * Returns warnings about things that the systemd service will lack, compared with the shell in which `trimast init` or
- * `join` ran.
+ * Returns warnings about ways in which the systemd service's environment will differ from the shell that ran `trimast
+ * init` or `join`.
  */
 export function unitWarnings(nodeJsPath: string, environment: Variables): readonly string[] {
   const hasProxy = (["http", "https"] as const).some((protocol) => configuredProxy(protocol, environment) !== undefined);

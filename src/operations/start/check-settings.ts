@@ -3,8 +3,8 @@ import { type ClusterSpec, namedSettingFiles } from "../../cluster/settings/inde
 import { OperationError } from "../base/index.js";
 
 /**
- * Lists the files that masters read at their start. The scheduler's configuration is checked separately, because a copy
- * can replace it.
+ * Lists the files that masters read at startup. The scheduler's configuration is excluded, because a stored copy can
+ * stand in for it.
  */
 function referencedFiles(spec: ClusterSpec): readonly unknown[] {
   const apiFiles = spec.loops === undefined ? [] : namedSettingFiles(spec).filter((file) => file !== spec.schedulerConfig);
@@ -12,9 +12,9 @@ function referencedFiles(spec: ClusterSpec): readonly unknown[] {
 }
 
 /**
- * Validates the files that the settings name, if any of them is new. This runs before the settings are recorded,
- * because a recorded security setting cannot simply be removed again, so a broken file would block every later start.
- * `next` lists only the masters of this machine. Without `last`, all files count as new.
+ * Validates the files that the settings refer to, if any of them is not in `previous`. Call this before saving the
+ * settings: a saved security setting cannot simply be removed again, so a broken file would block every later startup.
+ * `next` must list only the masters of this machine.
  */
 export async function checkNewSettings(next: ClusterSpec, last: ClusterSpec | undefined): Promise<void> {
   const previousFiles = last === undefined ? [] : referencedFiles(last);

@@ -5,13 +5,17 @@ import type { ClusterSpec } from "../../cluster/settings/index.js";
 import { readText } from "../../lib/host/text/index.js";
 import { OperationError } from "../base/index.js";
 
-/** Keeps a copy of the scheduler's configuration in the data directory. It is used when the original file is missing, as after a move. */
+/**
+ * Saves a copy of the scheduler's configuration in the data directory. If the original file is missing, returns a spec
+ * that uses the copy.
+ */
 export async function keepSchedulerConfig(dataDir: string, spec: ClusterSpec): Promise<ClusterSpec> {
   const { schedulerConfig: file } = spec;
   const copy = schedulerCopyPath(dataDir);
   if (file === undefined || file === copy) return spec;
   if (existsSync(file)) {
-    // Copies are read leniently, so a file with a mistake must not become one. The master that reads the file reports the mistake.
+    // Never copy an invalid file, because copies are parsed leniently, which would hide the error. The master reports
+    // it at startup.
     const isValid = await readSchedulerWarnings(file).then(
       () => true,
       () => false,

@@ -28,7 +28,7 @@ export interface Invitation {
   readonly command: string;
 }
 
-/** Creates a token with which a machine joins at the server of `access`. */
+/** Creates a token with which a machine can join through the server in `clientOptions`. */
 export async function createInvitation(
   dataDir: string,
   access: HttpsOptions,
@@ -39,6 +39,7 @@ export async function createInvitation(
   const defaultTtlMs = role === "master" ? MASTER_TOKEN_MS : WORKER_TOKEN_MS;
   const expiration = new Date(Date.now() + (ttlMs ?? defaultTtlMs)).toISOString();
   const bearer = await createBootstrapToken(access, { expiration, [TOKEN_KEYS.role]: role });
+  // A master token also carries an HMAC that proves that it was created on a master.
   const proof = role === "master" ? [computeMasterProof(dataDir, { bearer, expiration })] : [];
   const token = [bearer, pinOf(access.ca ?? ""), ...proof].join(":");
   const { host, hostname, port } = new URL(access.server);
@@ -67,7 +68,7 @@ export async function createToken(
   const { spec } = requireClusterFile(dataDir);
   if (role === "master") checkMastersCanJoin(dataDir, deriveMasterSettings(spec));
   const access = await findAdminAccess(dataDir);
-  // Other machines reach the masters of `up --listen` only at their shared address.
+  // If the API server listens on loopback, other machines must use the cluster's shared address (`spec.front`).
   const server = (isLoopback(hostOf(access.server)) ? spec.front : undefined) ?? access.server;
   return { invitation: await createInvitation(dataDir, { ...access, server }, role, ttlMs), server };
 }
@@ -98,8 +99,8 @@ export async function createNodeToken({ dataDir, ttlMs }: TokenOptions): Promise
 
 function checkMastersCanJoin(dataDir: string, settings: ReturnType<typeof deriveMasterSettings>): void {
   const hasKey = computeMasterProof(dataDir, { bearer: "", expiration: "" }) !== undefined;
-  const keyProblem = hasKey ? undefined : "this machine lacks pki/etcd-ca.key";
-  // A string in place of the settings is the reason why there are none.
+  const keyProblem = hasKey ? undefined : "pki/etcd-ca.key is missing on this machine";
+  // `deriveMasterSettings` returns a string if the cluster does not support joining. The string is the reason.
   const why = typeof settings === "string" ? settings : keyProblem;
   if (why !== undefined)
     throw new OperationError("wrongMachineState", `this cluster does not accept more masters: ${why}`, {

@@ -21,7 +21,7 @@ export interface UninstallOptions {
   /** Removes only the service and the pods. */
   readonly keepData: boolean;
   readonly confirm: (plan: UninstallPlan) => Promise<boolean>;
-  /** Deletes the directory's files as `reset` does. `lastFile` is deleted after all others. */
+  /** Deletes the data directory's files, like `trimast reset`. `lastFile` is deleted after all others. */
   readonly deleteFiles: (deletion: { readonly names: readonly string[]; readonly lastFile: string }) => Promise<void>;
 }
 
@@ -58,7 +58,7 @@ export async function uninstallMachine(options: UninstallOptions, report: Report
   if (view !== undefined) throwIfQuorumWouldBeLost(view, machine);
   if (!(await options.confirm({ machine, data: keepData ? [] : listData(dataDir, machine) }))) return { kind: "declined" };
 
-  // From here on the service does not start, and only a repeat of this operation is accepted.
+  // In this phase the service does not start, and the only command accepted is another `trimast uninstall`.
   writeMachineFile(dataDir, { ...machine, phase: { kind: "uninstalling" } });
   if (await removeUnit(dataDir)) report({ kind: "unitRemoved" });
   await stopService(dataDir);
@@ -67,7 +67,7 @@ export async function uninstallMachine(options: UninstallOptions, report: Report
     writeMachineFile(dataDir, machine);
     return { kind: "dataKept", name };
   }
-  // A repeat recognizes the directory by machine.json, so that file is deleted last.
+  // Delete machine.json last, so that a rerun after an interruption still recognizes the directory.
   await options.deleteFiles({ names: [name], lastFile: "machine.json" });
   return { kind: "deleted", name, mayBeListed: isListedElsewhere(view, machine) };
 }

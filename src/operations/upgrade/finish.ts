@@ -4,27 +4,27 @@ import { OperationError, type Report, type Warning } from "../base/index.js";
 import { explainStoreError } from "../observe/remote/index.js";
 
 const REQUEST_TIMEOUT_MS = 5_000;
-/** Before the version is raised, every member hashes its whole store. */
+/** The timeout for raising the version, which first makes every member hash its whole store. */
 const RAISE_TIMEOUT_MS = 60_000;
-/** Saving a backup reads the store twice. */
+/** The timeout for a backup, which reads the data twice. */
 const BACKUP_TIMEOUT_MS = 15 * 60_000;
 
 export type Versions = Awaited<ReturnType<RemoteAdmin["finishUpgrade"]>>;
 export type UpgradeEvent = Warning | { readonly kind: "backupSaved"; readonly name: string; readonly path: string };
 
 export interface UpgradeOptions {
-  /** Each entry connects to one member. */
+  /** The connection options for each member. */
   readonly members: readonly RemoteOptions[];
   /** Replaces the default timeout of each step. */
   readonly timeoutMs: number | undefined;
-  /** Called only if the version can be raised, which cannot be undone. */
+  /** Prompts the user before the irreversible step. It is called only if the version can be raised. */
   readonly confirm: () => Promise<boolean>;
   readonly report: Report<UpgradeEvent>;
 }
 
 /**
- * Finishes a rolling upgrade by raising the cluster version, as etcd does once all members run the new release. There
- * is no rollback afterwards, so the members save backups first. Repeating it changes nothing.
+ * Finishes a rolling upgrade by raising the cluster version, as etcd does once all members run the new version.
+ * Rollback is impossible afterwards, so the members save backups first. It is idempotent.
  */
 export async function raiseClusterVersion({ members, timeoutMs, confirm, report }: UpgradeOptions): Promise<Versions | "declined"> {
   const { member, versions } = await findRespondingMember(members, timeoutMs ?? REQUEST_TIMEOUT_MS);
@@ -53,7 +53,10 @@ async function callFinishUpgrade(
   }
 }
 
-/** Each member that keeps backups saves one. The client ports of some may not be reachable from here, but that of `required` was. */
+/**
+ * Makes every member with backups enabled save one. An unreachable member is only a warning, except for `required`,
+ * which is known to be reachable.
+ */
 async function backUpAll(
   members: readonly RemoteOptions[],
   { required, timeoutMs }: { readonly required: RemoteOptions; readonly timeoutMs: number },
@@ -75,6 +78,7 @@ async function backUpAll(
       admin.close();
     }
   };
+  // A result has `why` if the backup failed, and an empty `path` if backups are disabled.
   const results = (await Promise.all(members.map(backUp))).flat();
   const failed = results.find(({ why }) => why !== "");
   if (failed !== undefined)
@@ -82,7 +86,7 @@ async function backUpAll(
   return results.filter(({ path }) => path !== "");
 }
 
-/** Returns the first member that responds. Others may be down, or run an earlier release. */
+/** Returns the first member that responds. Others may be down, or run an older version. */
 async function findRespondingMember(
   members: readonly RemoteOptions[],
   timeoutMs: number,

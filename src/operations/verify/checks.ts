@@ -1,13 +1,20 @@
-// `trimast verify` checks the integrity of the store's data, like fsck. Its report is a list of checks, each with a
-// verdict: "sound" (intact), "unsound" (damaged), or "unknown" if it could not be determined. These are the types and
-// their constructors.
+// `trimast verify` checks the integrity of the store's data, like fsck. Its report is a list of checks. This module has
+// their types and constructors.
 
+/**
+ * "sound" means intact, "unsound" damaged, and "unknown" that it could not be determined. These values appear in the
+ * JSON output.
+ */
 export type Verdict = "sound" | "unsound" | "unknown";
 
 /** One line of the report. Scripts read these fields, so none may be removed. */
 export interface Check {
   /** A member's name, an endpoint, or "cluster". */
   readonly subject: string;
+  /**
+   * The component that was checked. "record" is the stored Raft term and vote, "log" the WAL, "state" the backend, and
+   * "start" a prediction of the next startup.
+   */
   readonly part: "directory" | "record" | "log" | "state" | "repair" | "start" | "status" | "alarm" | "data" | "configuration" | "keys";
   readonly verdict: Verdict;
   readonly detail: string;

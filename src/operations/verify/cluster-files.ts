@@ -28,19 +28,19 @@ export function inspectClusterFile(dataDir: string): { readonly file?: ClusterFi
   try {
     const file = readClusterFile(dataDir);
     if (file === undefined) return {};
-    // A damaged or missing file has been rebuilt in memory from the arguments of the last start, so its text is compared.
+    // `readClusterFile` rebuilds a damaged or missing file in memory, so compare its result with the text on disk.
     if (matchesStoredText(file, text, dataDir)) return { file, finding: soundFinding("configuration", `${path} is intact`) };
     return {
       file,
       finding: unsoundFinding(
         "configuration",
         `${path} is missing or damaged`,
-        `${advise("stopped", detectClusterKind(dataDir))}; a start writes it again`,
+        `${advise("stopped", detectClusterKind(dataDir))}; it is rewritten at startup`,
       ),
     };
   } catch (error) {
     if (error instanceof ClusterFileTooNew)
-      return { finding: unknownFinding("configuration", error.message, "use the release that wrote it") };
+      return { finding: unknownFinding("configuration", error.message, "use the Trimast version that wrote it") };
     if ((error as NodeJS.ErrnoException).code !== undefined) return { finding: unreadableFinding("configuration", error) };
     return { finding: unsoundFinding("configuration", messageOf(error), advise("clusterFileLost", detectClusterKind(dataDir))) };
   }
@@ -59,14 +59,14 @@ function tryParse<T>(parse: () => T): T | undefined {
   }
 }
 
-/** These keys cannot be regenerated, because everything that they have signed would be refused. */
+/** These keys cannot be regenerated, because that would invalidate everything that they have signed. */
 const IRREPLACEABLE = /^(ca|etcd-ca|front-proxy-ca|sa)\.key$/;
 const adviceForKeyFile = (name: string): string =>
   IRREPLACEABLE.test(name)
     ? "put it back from a backup: snapshot save writes the keys to FILE.cluster"
-    : "the next start makes it again if the CA's key is here; otherwise copy it from the machine that has that key";
+    : "it is regenerated at startup if the CA's key is here; otherwise copy it from the machine that has that key";
 
-/** Checks that each existing key and certificate parses, and that each pair belongs together. */
+/** Checks that each key and certificate parses, and that each key matches its certificate. */
 export function inspectKeys(dataDir: string): readonly Finding[] {
   const directory = pkiDirectory(dataDir);
   if (!existsSync(directory)) return [];

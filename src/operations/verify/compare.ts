@@ -10,9 +10,9 @@ export interface Replica {
   /** The member's directory, if it is known. */
   readonly directory: string | undefined;
   readonly appliedIndex: number;
-  /** Its revision at `appliedIndex`. */
+  /** The member's revision at `appliedIndex`. */
   readonly revision: number;
-  /** The newest revision to compare. Running members share one. */
+  /** The highest revision at which to compare. It is the same for all running members that have caught up. */
   readonly compareRevision: number;
   hashAt(revision: number): Promise<HashKvResult>;
 }
@@ -78,7 +78,7 @@ const peersWithOutcome = (pairs: readonly Pair[], name: string, kind: Outcome["k
     .map(({ a, b }) => (a.name === name ? b.name : a.name))
     .sort();
 
-/** Returns a majority that agrees within itself and differs from this member, or undefined if there is none. */
+/** Returns a majority of members that agree with each other and differ from this member, or undefined if there is none. */
 function majorityAgainst(pairs: readonly Pair[], name: string, voters: number): readonly string[] | undefined {
   const differingPeers = peersWithOutcome(pairs, name, "different");
   return differingPeers
@@ -135,6 +135,7 @@ function agreementFinding(name: string, pairs: readonly Pair[]): Finding {
 /** A single member has no peer to compare with, but hashing it still reads every record. */
 export async function checkSingleReplica(replica: Replica): Promise<readonly Check[]> {
   try {
+    // Revision 0 means the current revision.
     await replica.hashAt(0);
     return checksFor(replica.name, soundFinding("data", "all records are readable; there is no other member to compare with"));
   } catch (error) {

@@ -2,9 +2,10 @@ import { buildAdvice, type Findings, type OpenPlan, planOpen, type Survey } from
 import { type Finding, soundFinding, unknownFinding, unsoundFinding } from "./checks.js";
 
 /**
- * This is the part of `trimast verify` that describes a stopped member's directory. Its input is a survey: the result
- * of reading the WAL, the state (backend) and the promise record (two copies of the Raft term and vote) as a start
- * would. The findings say which of them is damaged, and whether the next start would repair it or refuse.
+ * This is the part of `trimast verify` that reports on a stopped member's directory. Its input, a `Survey`, is the
+ * result of reading the WAL, the backend ("state") and the two stored copies of the Raft term and vote ("promise
+ * record"). `planOpen` predicts what the next startup would do with them. The findings state what is damaged, and
+ * whether startup would repair it or fail.
  */
 
 export type AdviceTarget = Parameters<typeof buildAdvice>[1];
@@ -12,8 +13,9 @@ type ResumePlan = Extract<OpenPlan, { kind: "resume" }>;
 
 export interface DescribeOptions {
   readonly member: AdviceTarget;
-  /** True if the configuration of the next start is known. For `trimast etcd` it is in flags that are not stored. */
+  /** True if the configuration of the next startup is known. It is unknown for `trimast etcd`, whose flags are not stored. */
   readonly isConfigured: boolean;
+  /** True if the WAL is in a separate directory (--wal-dir). */
   readonly hasLogDisk?: boolean;
 }
 
@@ -35,10 +37,7 @@ export function describeSurvey(survey: Survey, { member, isConfigured, hasLogDis
   ];
 }
 
-/**
- * Fills in the unknown flags. A member of the initial cluster is assumed to start with the flags that it was created
- * with.
- */
+/** Fills in the unknown flags. It assumes that the bootstrap members (`founders`) are those in the configuration. */
 const withFlags = (findings: Findings, flags: Pick<Findings, "hasConfiguredPeers">): Findings => ({
   ...findings,
   ...flags,
@@ -49,7 +48,7 @@ export const noDataFinding = (member: AdviceTarget): Finding =>
   unsoundFinding("directory", "holds no data", `if ${member.name} has never run, start it. Otherwise: ${buildAdvice("oldCopy", member)}`);
 
 function recordFinding({ copies }: Survey): Finding {
-  if (copies.record === "absent") return soundFinding("record", "none yet, as after a restore or a release before 0.4.0");
+  if (copies.record === "absent") return soundFinding("record", "none yet, which is normal after a restore or with a version before 0.4.0");
   if (copies.record === "damaged") return unsoundFinding("record", "no copy of the promise record (term and vote) is readable");
   if (copies.unsound.length > 0)
     return unsoundFinding("record", `${copies.unsound.join()} is missing or damaged; the other copy is intact`);
@@ -61,10 +60,11 @@ function logFinding({ log }: Findings, plan: OpenPlan): Finding {
   if (log.kind === "damaged") return unsoundFinding("log", log.why);
   if (plan.kind === "refuse") {
     const lacksEntries = plan.refusal === "onlyLogLost" || plan.refusal === "votesUnknown";
-    // A refusal that is caused by the promise record has its own finding.
+    // If startup would fail because of the term and vote, that is reported in their own finding.
     if (lacksEntries && !plan.why.includes("promise record")) return unsoundFinding("log", plan.why);
   }
-  // `floor` is set if the log may have lost its end, and `isProven` if the lost entries were acknowledged.
+  // `floor` is set if the end of the WAL may have been lost, and `isProven` if the lost entries are known to have been
+  // acknowledged.
   if (plan.kind === "resume" && plan.floor?.isProven)
     return unsoundFinding("log", `acknowledged entries are missing: ${describeLogLoss(plan)}`);
   if (plan.kind === "resume" && plan.floor !== undefined)
@@ -73,6 +73,7 @@ function logFinding({ log }: Findings, plan: OpenPlan): Finding {
       `entries may be missing, as after a power cut: ${describeLogLoss(plan)}`,
       "start the member, and verify again",
     );
+  // `runs` are the contiguous sequences of readable entries.
   const last = log.runs.at(-1)?.entries.at(-1) ?? log.start;
   return soundFinding("log", `all checksums match, up to index ${last?.index ?? 0}`);
 }
@@ -90,7 +91,7 @@ function stateFinding({ findings: { state: stateStatus }, state }: Survey, plan:
 
 function startFinding(plan: OpenPlan, member: AdviceTarget, partFindings: readonly Finding[]): Finding {
   if (plan.kind === "bootstrap") return noDataFinding(member);
-  if (plan.kind === "refuse") return unsoundFinding("start", `the next start refuses: ${plan.why}`, buildAdvice(plan.refusal, member));
+  if (plan.kind === "refuse") return unsoundFinding("start", `the next startup will fail: ${plan.why}`, buildAdvice(plan.refusal, member));
   const isRecordRewritten = partFindings.some(({ part, verdict }) => part === "record" && verdict !== "sound");
   const repairs = [...(isRecordRewritten ? ["rewrites the promise record"] : []), ...describeRepairs(plan)];
   if (repairs.length === 0) return soundFinding("start", "the next start loads this data as it is");

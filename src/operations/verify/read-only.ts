@@ -3,10 +3,10 @@ import { join } from "node:path";
 import { type Disk, DiskError } from "../../lib/host/index.js";
 import { type Backend, withBackendCopy } from "../../store/backend/index.js";
 
-// `trimast verify` reads a stopped member's directory with the same code as a start, but must not change it. These
+// `trimast verify` reads a stopped member's directory with the normal startup code, but must not change it. These
 // helpers guarantee that, and detect a concurrent writer.
 
-/** The code that reads a directory at a start may also repair it. This disk refuses those writes. */
+/** Wraps a disk so that all writes fail, because the startup code may try to repair what it reads. */
 export function readOnlyDisk(disk: Disk): Disk {
   const refuse = (path: string): Promise<never> => Promise.reject(new DiskError("EROFS", path, "verify does not write to"));
   return {
@@ -48,11 +48,11 @@ export class BackendCopies {
 }
 
 /**
- * Returns a value that changes when a member writes. The lock alone would miss a member in another network namespace, or one that starts
- * meanwhile.
+ * Returns a value that changes whenever a member writes to the directory. Checking the lock is not enough: it would
+ * miss a member in another network namespace, or one that starts during the check.
  */
 export async function modificationStamp(directory: string): Promise<string> {
-  // If stat fails, the error serves as the stamp. The code that needs the file reports it.
+  // If stat fails, use the error text as the value. The code that reads the file reports the error.
   const fileStamp = (path: string): Promise<string> => stat(path).then(({ size, mtimeMs }) => `${path} ${size} ${mtimeMs}`, String);
   const listRecursively = async (path: string): Promise<readonly string[]> =>
     (await readdir(path, { recursive: true }).catch(() => [])).map((name) => join(path, name));

@@ -18,9 +18,9 @@ import { memberNameById } from "./stopped.js";
 // and their alarms. It also prepares their hashes for comparison.
 
 export interface ConnectOptions {
-  /** Connects to one member at its addresses. The caller closes the client. */
+  /** Connects to one member at the given URLs. The caller closes the client. */
   connect(urls: readonly string[]): RemoteEtcd;
-  /** This limits each request, and the wait for a lagging member. */
+  /** The timeout for each request, and for waiting on a lagging member. */
   readonly timeoutMs: number;
 }
 
@@ -42,11 +42,11 @@ export interface RunningCluster {
   /** The cluster's member list, or undefined if no member returned one. */
   readonly members: readonly Member[] | undefined;
   readonly clusterId: bigint | undefined;
-  /** The members that have a state to compare. */
+  /** The members whose data can be compared, which excludes those under repair. */
   readonly comparable: readonly RunningMember[];
 }
 
-/** Hashing reads the whole store, so it gets at least this long. */
+/** The minimum timeout for a hash request, which reads the whole store. */
 const HASH_MS_MIN = 120_000;
 const CATCH_UP_POLL_MS = 50;
 const deadlineIn = (ms: number): CallContext => ({ deadlineMonotonicMs: performance.now() + ms });
@@ -109,7 +109,7 @@ export async function inspectRunning(
 
 const NOT_A_MEMBER_FINDING = unsoundFinding(
   "status",
-  "answers, but is not in the cluster's list of members",
+  "responds, but is not in the cluster's member list",
   "stop it; add it again if it should be one",
 );
 const isSameUrl = (url: string, endpoint: string): boolean => url === endpoint || url.replace(/^\w+:\/\//, "") === endpoint;
@@ -153,7 +153,7 @@ async function inspectMember(
 ): Promise<{ readonly checks: readonly Check[]; readonly running?: RunningMember }> {
   const name = member.name || hexId(member.id);
   const withSingleFinding = (finding: Finding) => ({ checks: checksFor(name, finding) });
-  // The endpoints that were given may work where the advertised ones do not.
+  // Prefer the endpoints that the user specified, because the advertised URLs may not be reachable from here.
   const contactById = initialContacts.find((entry) => isResponding(entry) && entry.status.header.memberId === member.id);
   if (contactById === undefined && member.clientUrls.length === 0)
     return withSingleFinding(unknownFinding("status", "has published no client address", "start it, or remove it from the cluster"));
@@ -171,7 +171,11 @@ async function inspectMember(
 }
 
 const wrongMemberFinding = (urls: readonly string[], id: MemberId): Finding =>
-  unknownFinding("status", `member ${hexId(id)} answers at its address ${urls.join(", ")}`, "name its real address with --endpoints");
+  unknownFinding(
+    "status",
+    `member ${hexId(id)} responds at this member's address ${urls.join(", ")}`,
+    "specify its real address with --endpoints",
+  );
 
 function statusFinding({ header, leader, isLearner, raftAppliedIndex }: Status, problems: readonly string[]): Finding {
   if (problems.length > 0) return unsoundFinding("status", problems.join("; "), "bring all members up, wait for them, and verify again");
@@ -219,7 +223,7 @@ export async function prepareReplicas(
 async function waitForIndex(member: RunningMember, index: number, { timeoutMs }: ConnectOptions): Promise<RunningMember> {
   const deadlineMs = performance.now() + timeoutMs;
   for (let last = member; ; await sleep(CATCH_UP_POLL_MS)) {
-    // If it is gone, the request for its hash will report that.
+    // If the member has become unreachable, the hash request will report that.
     const status = await member.api.status(deadlineIn(timeoutMs)).catch(() => undefined);
     if (status === undefined) return last;
     last = { ...member, status };
@@ -230,8 +234,8 @@ async function waitForIndex(member: RunningMember, index: number, { timeoutMs }:
 async function fetchHash(api: RemoteEtcd, revision: number, timeoutMs: number): Promise<HashKvResult> {
   const result = await api.hashKv(deadlineIn(timeoutMs), revision);
   if (result.header.revision !== revision) return result;
-  // At the revision of a compaction, a member may return a cached hash from before it, which a restarted member no longer has. Revision 0 is
-  // never cached.
+  // At the compaction revision, a member may return a hash that it cached before compacting, which would differ from
+  // that of a restarted member. Revision 0 (the current one) bypasses the cache.
   const current = await api.hashKv(deadlineIn(timeoutMs), 0);
   return current.header.revision === revision ? current : result;
 }

@@ -25,14 +25,13 @@ import type { Replica } from "./compare.js";
 import { type AdviceTarget, alarmFinding, describeSurvey, noDataFinding } from "./findings.js";
 import { type BackendCopies, modificationStamp, readOnlyDisk } from "./read-only.js";
 
-// This is the part of `trimast verify` that inspects the directory of a stopped member. It surveys the WAL, the backend
-// and the promise record (the stored Raft term and vote) as a start would, but read-only. Founders are the members of
-// the initial cluster, whose IDs follow from the configuration.
+// This is the part of `trimast verify` that inspects the directory of a stopped member. It reads the WAL, the backend
+// and the stored Raft term and vote as startup would, but without writing.
 
 export interface MemberDirectory {
   readonly name: string;
   readonly directory: string;
-  /** This is undefined for a member's directory that is verified without its cluster. */
+  /** The member's configuration, or undefined if its directory is verified on its own, without cluster.json. */
   readonly configured?: { readonly cluster: ClusterSpec; readonly master: MasterSpec } | undefined;
 }
 
@@ -45,14 +44,14 @@ export interface StoppedMember {
   readonly name: string;
   readonly findings: readonly Finding[];
   readonly ids?: Ids;
-  /** This is set only if the state is sound. */
+  /** Set only if the backend is intact. */
   readonly loaded?: { readonly replica: Replica; readonly members: readonly Member[] };
 }
 
 const WAL_DIRECTORY = "wal";
 type LoadedState = NonNullable<Survey["state"]>;
 
-/** Reads a directory as a start does, and writes nothing there. The replica can be hashed until `copies` is closed. */
+/** Inspects a member's directory without modifying it. The resulting replica can be hashed until `copies` is closed. */
 export async function inspectStopped(memberDir: MemberDirectory, copies: BackendCopies): Promise<StoppedMember> {
   const { name, directory } = memberDir;
   const stampBefore = await modificationStamp(directory);
@@ -63,10 +62,10 @@ export async function inspectStopped(memberDir: MemberDirectory, copies: Backend
 }
 
 function failureFinding(error: unknown): Finding {
-  if (error instanceof StartRefused) return unsoundFinding("start", `the next start refuses: ${error.refusal.what}`, error.refusal.fix);
-  if (error instanceof WrongDirectory) return unsoundFinding("start", `the next start refuses: ${error.message}`);
+  if (error instanceof StartRefused) return unsoundFinding("start", `the next startup will fail: ${error.refusal.what}`, error.refusal.fix);
+  if (error instanceof WrongDirectory) return unsoundFinding("start", `the next startup will fail: ${error.message}`);
   if (error instanceof WalTooNew || error instanceof BackendTooNew)
-    return unknownFinding("directory", error.message, "verify it with the release that wrote it");
+    return unknownFinding("directory", error.message, "verify it with the Trimast version that wrote it");
   return unreadableFinding("directory", error);
 }
 
@@ -122,7 +121,10 @@ function configuredIds({ configured }: MemberDirectory): Ids | undefined {
   };
 }
 
-/** Returns the IDs with which a start would open the directory. Founders on one machine must match their configuration. */
+/**
+ * Returns the IDs that startup would use. For a bootstrap member of a single-machine cluster they are derived from the
+ * configuration, and otherwise they are read from the WAL.
+ */
 async function resolveIds(memberDir: MemberDirectory, disk: Disk): Promise<Ids | undefined> {
   const hasOwnIds = (await disk.readFile(IDENTITY_FILE)) !== undefined;
   const identityFromData =

@@ -25,7 +25,7 @@ import { inspectStopped, looksLikeMember, type MemberDirectory, type StoppedMemb
 export interface VerifyOptions extends ConnectOptions {
   /** A cluster's directory or one member's. */
   readonly dataDir: string | undefined;
-  /** These replace the addresses in the cluster's file. */
+  /** Overrides the endpoints in cluster.json. */
   readonly endpoints: readonly string[] | undefined;
 }
 
@@ -34,7 +34,7 @@ export interface VerifyReport {
   readonly checks: readonly Check[];
 }
 
-/** The members that a data directory describes, and the checks of its own files. */
+/** The members found in a data directory, and the checks of its cluster-wide files. */
 interface Layout {
   readonly checks: readonly Check[];
   readonly directories: readonly MemberDirectory[];
@@ -49,12 +49,15 @@ interface Endpoint {
 }
 const EMPTY_LAYOUT: Layout = { checks: [], directories: [], remoteEndpoints: [], isOneMember: false };
 
-/** A comparison is tried this often, because a compaction can invalidate it, and etcd's status may show a revision older than its index. */
+/**
+ * The maximum number of comparison attempts. A concurrent compaction can invalidate one, and a member's status may
+ * report a revision that lags behind its applied index.
+ */
 const COMPARISONS_MAX = 3;
 
 /**
  * Implements `trimast verify`, an integrity check of the store. It checks stopped members on disk and running ones over
- * the network, and compares their data. A report without checks means that no data of Trimast was found.
+ * the network, and compares their data. A report without checks means that no Trimast data was found.
  */
 export async function verifyStore(options: VerifyOptions): Promise<VerifyReport> {
   const layout = options.dataDir === undefined ? EMPTY_LAYOUT : discoverLayout(options.dataDir);

@@ -114,6 +114,6 @@ test.each([
 });
 
 test("masters of one machine, and a cluster without a front, are refused", () => {
-  expect(() => checkFrontOn(MACHINE, { ...shippedCluster(3), front: "https://10.0.0.100:6443" })).toThrow("share one");
+  expect(() => checkFrontOn(MACHINE, { ...shippedCluster(3), front: "https://10.0.0.100:6443" })).toThrow("run on the same machine");
   expect(() => checkFrontOn(MACHINE, { masters })).toThrow("needs spec.front");
 });

@@ -52,7 +52,7 @@ test("a master starts in each phase, after a crash between a phase's two files, 
     ring.trust(key);
     expect(started(a)).toEqual(after);
   }
-  expect(() => ring.dropOthers("unknown")).toThrow("would be empty");
+  expect(() => ring.dropOthers("unknown")).toThrow("would become empty");
 });
 
 test("masters that renew their CAs at the same time keep the keys, and end with the same certificates", async () => {

@@ -63,7 +63,7 @@ test("the check before a restart reads files that are in use already", async () 
   };
   writeSettings({ auditPolicy });
   recordSpec(dataDir, specWith({ auditPolicy }));
-  await expect(checkNextStart(dataDir, machine)).rejects.toThrow("which this machine lacks");
+  await expect(checkNextStart(dataDir, machine)).rejects.toThrow("which is missing on this machine");
   writeFileSync(auditPolicy, "kind: Other\n");
   await expect(checkNextStart(dataDir, machine)).rejects.toMatchObject({ reason: "startFailed" });
   writeFileSync(auditPolicy, "apiVersion: audit.k8s.io/v1\nkind: Policy\nrules: [{ level: Metadata }]\n");

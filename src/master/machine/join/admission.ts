@@ -2,14 +2,17 @@ import { hexId } from "../../../lib/base/index.js";
 import type { Member } from "../../../store/etcd/api/index.js";
 import { MASTERS_MAX } from "../limits.js";
 
-/** A machine that requests to join the cluster as a master. It has a `memberId` if it still has a member's data. */
+/**
+ * A machine that requests to join as a master (control-plane member). `memberId` is set if it still has data from an
+ * earlier membership.
+ */
 export interface Candidate {
   readonly name: string;
   readonly peerUrls: readonly string[];
   readonly memberId?: string;
 }
 
-/** The decision on a join: the machine is a member already, is to be added, or is refused. */
+/** The decision on a join request: the machine is already a member, is to be added, or is rejected. */
 export type Admission =
   | { readonly kind: "member"; readonly member: Member }
   /** The members in `replaced` are removed first. */
@@ -29,7 +32,7 @@ export function decideAdmission(candidate: Candidate, members: readonly Member[]
   const sameName = members.find((m) => m.name === name);
   if (sameName !== undefined && !isDisconnected(name))
     return { kind: "refuse", why: `a master named ${name} is running at ${sameName.peerUrls.join()}: choose another --name` };
-  // An entry without a name is from a join that was interrupted.
+  // A member without a name never started, so it is left over from an interrupted join and may be replaced.
   const sameAddress = members.find((m) => m !== sameName && hasPeerUrl(m, peerUrls));
   if (sameAddress !== undefined && sameAddress.name !== "")
     return {

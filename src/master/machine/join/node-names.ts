@@ -21,10 +21,11 @@ export async function isNameBound(client: RestClient, node: string): Promise<boo
 export async function releaseNodeName(client: RestClient, node: string): Promise<void> {
   if (!canBind(node)) return;
   const initialBinding = await fetchBinding(client, node);
-  // The write is retried if its outcome is unknown, such as after a timeout. `mayBeStored` is true on such a retry.
+  // The write is retried if its outcome is unknown, for example after a timeout.
   await retryOnUnknownOutcome(async (mayBeStored) => {
     const { keys, wasRemoved, revokedKeys } = mayBeStored ? await fetchBinding(client, node) : initialBinding;
-    // The earlier attempt was stored. Any key that is bound now belongs to the name's next owner.
+    // The earlier attempt succeeded. Any key that is bound now belongs to a new machine with this name, and must be
+    // kept.
     if (mayBeStored && wasRemoved && initialBinding.keys.every((key) => revokedKeys.includes(key))) return;
     const releasedBinding = toBindingConfigMap(node, {
       keys: [],
@@ -33,7 +34,7 @@ export async function releaseNodeName(client: RestClient, node: string): Promise
     });
     await bindingsClient(client).patch(bindingName(node), "apply", releasedBinding, { fieldManager: "trimast", force: true });
   });
-  // A pending CSR would be mistaken for a request of the name's next owner.
+  // Delete pending CSRs, which would otherwise be mistaken for requests from the next machine with this name.
   const requests = client.resource<CertificateSigningRequest>(RESOURCES.certificateSigningRequests);
   for (const { metadata, spec, status } of (await requests.listAll()).items)
     if (spec.username === `system:node:${node}` && !status?.certificate) await deleteByName(requests, metadata.name);

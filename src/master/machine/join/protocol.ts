@@ -39,15 +39,15 @@ export interface MasterJoinResponse {
   /** The contents of the responding master's settings.yaml. */
   readonly settingsFile?: string;
   /**
-   * The effective settings of the responding master, which may differ from its edited file. Releases before 0.6.0 do
-   * not send them.
+   * The responding master's effective settings, which may differ from its settings file if that was edited since
+   * startup. Versions before 0.6.0 omit this field.
    */
   readonly specInForce?: ClusterSpec;
   /** The cluster's CA and service account keys. */
   readonly keys: SharedKeys;
 }
 
-/** A master's name is also that of its Node and of its folder in the data directory. */
+/** A master's name is also used for its Node and for its subdirectory in the data directory. */
 const NAME_PATTERN = /^[a-z0-9]([a-z0-9.-]{0,61}[a-z0-9])?$/;
 const RESERVED_FOLDER_NAMES = ["backups", "kubeconfig", "leader", "logs", "node", "pki", "recovering", "restoring", "run", "started"];
 

@@ -22,15 +22,16 @@ import {
 } from "./protocol.js";
 import { TOKEN_KEYS, TOKEN_SECRETS, type TokenSecret, tokenField, verifyMasterProof } from "./token.js";
 
-// This is the server side of `trimast join`. A worker only has its name checked, and gets the node settings. A new
-// master also needs a single-use master token; it is added to the store as a learner, and gets the cluster's settings
-// and keys.
+// This is the server side of `trimast join`. For a worker, it checks the name and returns the node settings. A new
+// master (control-plane member) must present a single-use master token. It is added to the store as a learner, and
+// receives the cluster's settings and keys.
 
 export interface JoinDependencies {
   readonly dataDir: string;
   readonly etcd: Pick<EtcdApi, "memberList" | "memberAdd" | "memberRemove" | "status">;
   /** A client with administrator permissions. */
   readonly client: RestClient;
+  /** The state of this master's peer connections. */
   readonly links: Pick<Links, "isDown">;
   readonly log: Log;
 }
@@ -59,6 +60,7 @@ function parseJson(body: Uint8Array): unknown {
   }
 }
 
+/** Derives the settings from cluster.json, for a cluster that was not set up with `trimast init`. */
 function configuredSettings(dataDir: string): MasterSettings {
   const spec = readClusterFile(dataDir)?.spec;
   const settings = spec === undefined ? "its cluster.json is missing" : deriveMasterSettings(spec);
@@ -76,7 +78,7 @@ async function admitWorker(deps: JoinDependencies, request: JoinRequest): Promis
   return omitUndefined({ seccompDefault, podLogsDir, containerLogsDir });
 }
 
-/** Refuses the name of a running node, because cloned machines often have the same host name. */
+/** Rejects a name that a running node already uses. This is common, because cloned machines share a host name. */
 async function throwIfNodeIsRunning(deps: JoinDependencies, { name, address }: JoinRequest): Promise<void> {
   const node = await deps.client.resource<Node>(RESOURCES.nodes).get(name).catch(ignoreNotFound);
   if (node === undefined) return;
@@ -87,8 +89,8 @@ async function throwIfNodeIsRunning(deps: JoinDependencies, { name, address }: J
 }
 
 /**
- * Returns true if the Node is Ready only because `trimast recover` restored it so. A recovery bumps the revision, and a
- * node that is really running has renewed its Lease since that bump.
+ * Returns true if the Node's Ready condition is merely restored state from `trimast recover`. A recovery raises the
+ * revision by KUBERNETES_BUMP, so a Lease that is at least that far behind has not been renewed since.
  */
 async function isStaleAfterRecovery({ client, etcd }: JoinDependencies, node: Node): Promise<boolean> {
   const lease = await client.resource(RESOURCES.leases, "kube-node-lease").get(node.metadata.name).catch(ignoreNotFound);
@@ -105,8 +107,8 @@ async function throwIfNameIsWorker(deps: JoinDependencies, request: MasterJoinRe
 
 const secretPath = (name: string): string => `/api/v1/namespaces/${TOKEN_SECRETS.namespace}/secrets/${name}`;
 /**
- * The claim is a random secret that lets the same machine retry with a used token. Only its hash is stored, because the
- * Secret is readable by users that may not join.
+ * `claim` is a random secret that lets the same machine retry with an already used token. Only its hash is stored,
+ * because users who can read the Secret must not be able to join.
  */
 const hashClaim = ({ claim, name }: MasterJoinRequest): string => createHash("sha256").update(`${name} ${claim}`).digest("hex");
 
@@ -130,6 +132,7 @@ async function consumeToken({ client }: JoinDependencies, secret: TokenSecret, r
       await client.json({ method: "PATCH", path: secretPath(name), contentType: "application/merge-patch+json", body });
     } catch (error) {
       if (!mayBeStored || !isConflict(error)) throw error;
+      // The conflict may have been caused by this machine's own earlier attempt.
       const current = await client.json<TokenSecret>({ method: "GET", path: secretPath(name) });
       if (tokenField(current, TOKEN_KEYS.claim) !== hashClaim(request)) throw error;
     }

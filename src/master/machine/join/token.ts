@@ -8,7 +8,7 @@ import { sharedKeys } from "../../../cluster/pki/index.js";
  */
 export interface JoinToken {
   readonly id: string;
-  /** The bootstrap token with the pin of the CA, as `trimast node --token` takes it. */
+  /** The `ID.SECRET:PIN` prefix, which is the format that `trimast node --token` accepts. */
   readonly nodeToken: string;
   readonly proof: string | undefined;
 }
@@ -37,7 +37,10 @@ export interface MasterProofInput {
   readonly expiration: string;
 }
 
-/** Computes the PROOF part of a token. Returns undefined if this machine lacks the key, which only masters have. */
+/**
+ * Computes the PROOF part of a token. Returns undefined if the store's CA key, which only masters have, is not on this
+ * machine.
+ */
 export function computeMasterProof(dataDir: string, { bearer, expiration }: MasterProofInput): string | undefined {
   const key = sharedKeys(dataDir)["etcd-ca.key"];
   return key && createHmac("sha256", key).update(`join a master\n${bearer}\n${expiration}`).digest("hex").slice(0, PROOF_CHARS);

@@ -28,7 +28,7 @@ export interface ApiArguments extends Pick<MasterArguments, "name" | "frontFd" |
   readonly auditLog: string;
   /** `fd` is the dashboard's socket, if it was inherited. */
   readonly dashboard: { readonly url: string; readonly fd: number | undefined } | undefined;
-  /** The offset by which `trimast clock` has moved the wall clock, in shared memory. */
+  /** The wall clock offset injected by `trimast clock`, in shared memory. */
   readonly clockOffsetMs?: Float64Array;
 }
 
@@ -36,18 +36,18 @@ export interface ApiArguments extends Pick<MasterArguments, "name" | "frontFd" |
 export interface LinkState {
   /** The names of the masters to which there is no peer connection. */
   readonly down: readonly string[];
-  /** Masters to which a link is up, and this one, if they are a majority. */
+  /** The masters to which there is a peer connection, plus this one. It is empty unless they form a majority. */
   readonly connected: readonly string[];
   readonly isLearner: boolean;
 }
 
 /** A message from the main thread to the API thread. */
 export type ApiThreadCommand =
-  /** The store is ready for calls. `paths` lists its methods in order. */
+  /** The store is ready for calls. `paths` lists its gRPC method paths, in the order by which calls refer to them. */
   | ({ readonly kind: "begin"; readonly paths: readonly string[] } & LinkState)
   /** The store's health has changed. The store counts as healthy until it reports otherwise. */
   | { readonly kind: "health"; readonly sickness: Sickness | undefined; readonly isSlow: boolean }
-  /** `lost` is true if a link was just closed, or the member's role has changed. */
+  /** The peer connections changed. `lost` is true if a connection was just closed, or the member's role has changed. */
   | ({ readonly kind: "links"; readonly lost: boolean } & LinkState)
   /** A request for the thread's fault injector. The response has the same `serial`. */
   | { readonly kind: "clients"; readonly serial: number; readonly request: InjectorRequest }
@@ -60,7 +60,7 @@ export type ApiThreadEvent =
   /** `loaded` means that the thread's code has been loaded. */
   | { readonly kind: "loaded" | "listening" | "ready" | "stopped" }
   | { readonly kind: "failed"; readonly message: string }
-  /** The thread has bound the socket of the shared URL itself or, if `fd` is undefined, has closed it. */
+  /** The thread has bound the shared URL's socket, or has closed it if `fd` is undefined. */
   | { readonly kind: "front"; readonly fd: number | undefined }
   | { readonly kind: "clients"; readonly serial: number; readonly answer: InjectorAnswer | { readonly refused: string } }
   | { readonly kind: "keys"; readonly serial: number; readonly problem?: string }

@@ -7,14 +7,14 @@ import type { ApiConfig } from "../api-assembly/index.js";
 import { admissionOf } from "./admission.js";
 import { readFiles } from "./api-files.js";
 
-// This module turns a cluster's settings into the API server's configuration, by reading the files that they name
+// This module turns a cluster's settings into the API server's configuration, by reading the files that they refer to
 // (authentication, authorization, encryption, audit, admission and tracing).
 
 /** The cluster's settings are passed as a whole, so that a new key in `cluster/settings/keys.ts` needs no plumbing. */
 export type ApiSettings = Partial<ClusterSpec> & Pick<MasterSpec, "serving">;
 export type ApiHost = Pick<Host, "clock" | "log" | "random">;
 
-/** Reads the files that the settings name, and throws if one is invalid. */
+/** Reads the configuration files that the settings refer to, and throws if one is invalid. */
 export function readSettingFiles(settings: ApiSettings) {
   const { auditPolicy, auditWebhook, tracingConfig, tokenWebhook } = settings;
   const files = readFiles({
@@ -36,6 +36,7 @@ export function readApiSettings(settings: ApiSettings, host: ApiHost, auditLog: 
   const { audit, ...fromFiles } = readSettingFiles(settings);
   return {
     ...fromFiles,
+    // `followsEncryption` reloads the encryption configuration when its file changes.
     followsEncryption: settings.encryptionReload ?? false,
     historyMs: settings.historyMs,
     eventTtlMs: settings.eventTtlMs,

@@ -20,7 +20,7 @@ export interface ApiThreadOptions {
   readonly log: Log;
   /** Called when the thread has loaded its code. */
   readonly onLoaded: () => void;
-  /** Called when the thread has failed for good. */
+  /** Called when the thread has failed irrecoverably. */
   readonly onFatal: (error: unknown) => void;
 }
 /** The store member and the RPC methods that are served to the API thread. */
@@ -33,13 +33,17 @@ export interface RunningApi {
   /** Resolves when the API serves requests. */
   readonly ready: Promise<void>;
 }
-/** How long a stop waits for requests, watches and controllers to end. */
+/** How long shutdown waits for requests, watches and controllers to finish. */
 const STOP_MS_MAX = 500;
 
 /** The main thread's handle on the API thread, which loads its code while the store opens. */
 export interface ApiThread {
   readonly injector: ApiInjector;
-  /** Resolves when the API listens, and rejects if it cannot. With `mayServe` it resolves immediately, and a later failure is fatal. */
+  /**
+   * Connects the thread to the store and starts the API server. Resolves when it listens, and rejects if it cannot. If
+   * `startSignal` is given, this resolves immediately, the API server starts once that promise resolves, and a failure
+   * is reported to `onFatal`.
+   */
   begin(store: StoreServices, mayServe?: Promise<void>): Promise<RunningApi>;
   /** Resolves when the API uses the keys and certificates that are currently in the data directory. */
   reloadKeys(): Promise<void>;
@@ -51,6 +55,7 @@ export interface ApiThread {
 function startWorker(args: ApiArguments, store: MessagePort): Worker {
   // The watch cache lives on this heap, which V8 would otherwise limit to 2 or 4 GB regardless of the machine's memory.
   const resourceLimits = { maxOldGenerationSizeMb: Math.floor(totalmem() / 1024 ** 2) };
+  // Both threads count their connection buffers in shared memory, so that they share one memory budget.
   const totals = new ThreadTotals("store");
   getMemoryBudget().shareWith(totals);
   const workerData = { args, store, totals: totals.buffer };
@@ -86,11 +91,11 @@ export function startApiThread({ args, log, onLoaded, onFatal }: ApiThreadOption
     stopped.resolve();
     if (!isStopping) listening.reject(new Error("the API thread exited before it started listening"));
   });
-  // The thread may end before `begin` awaits this.
+  // Avoid an unhandled rejection if the thread exits before `begin` awaits this promise.
   listening.promise.catch(() => {});
   const watches: { stop(): void }[] = [];
   const listen = async ({ member, methods, nowMs }: StoreServices): Promise<void> => {
-    // The API has its own authorization, and must keep working after `etcdctl auth enable` has closed the store's ports.
+    // Calls run as root: the API server does its own authorization, and must keep working after `etcdctl auth enable`.
     serveThread({ port: mainPort, methods, nowMs, statusOf, user: "root" });
     sendCommand({ kind: "begin", paths: methods.map((m) => m.path), ...readLinkState(member) });
     watches.push(...forwardMemberState(member, sendCommand));

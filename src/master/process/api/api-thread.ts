@@ -14,14 +14,15 @@ import { type ServeApiOptions, type ServedApi, serveApi } from "./api.js";
 import type { ApiArguments, ApiThreadCommand, ApiThreadEvent, LinkState } from "./api-messages.js";
 
 /**
- * The thread of a master in which the API and the loops run. The store has the main thread to itself: reading a large object may take a second,
- * and heartbeats, other clients' writes and watches must not wait for that.
+ * This is the entry point of the worker thread that runs a master's API server, controllers and scheduler. The store
+ * keeps the main thread to itself, because decoding a large object can take a second and must not delay Raft heartbeats
+ * or other clients. The two threads communicate through the messages in api-messages.ts.
  */
 interface Given {
   readonly args: ApiArguments;
-  /** To the store. */
+  /** The channel for RPCs to the store. */
   readonly store: MessagePort;
-  /** The memory that the connections of both threads use. */
+  /** Shared counters of the memory used by the connections of both threads. */
   readonly totals: SharedArrayBuffer;
 }
 
@@ -30,7 +31,7 @@ getMemoryBudget().shareWith(new ThreadTotals("api", totals));
 const orders = parentPort as MessagePort;
 const tell = (news: ApiThreadEvent): void => orders.postMessage(news);
 
-/** Written by the main thread, with the master's other lines. */
+/** Returns a logger that forwards its lines to the main thread, which writes the master's log. */
 function forwardedLog(context: LogFields = {}): Log {
   const at = (level: LogLevel) => (message: string, fields?: LogFields) =>
     tell({ kind: "log", level, message, fields: { ...context, ...fields } });
@@ -43,7 +44,7 @@ function forwardedLog(context: LogFields = {}): Log {
   };
 }
 
-/** The links of the store's member, as its thread last reported them. */
+/** The store member's peer connections, as last reported by the main thread. */
 class MirroredLinks implements Links {
   #state: LinkState;
   readonly #lost = new Set<() => void>();
@@ -89,7 +90,10 @@ class MirroredHealth implements MemberHealth {
 }
 
 const health = new MirroredHealth();
-/** The store's thread serves `status` even while this one is busy, so it keeps a copy of the faults, which is refreshed this often. */
+/**
+ * The main thread caches the list of injected faults, so that it can serve `status` while this thread is busy. Changes
+ * are batched for this long.
+ */
 const FAULTS_REPORT_MS = 20;
 let faultsReport: NodeJS.Timeout | undefined;
 const injector = new Injector(createNodeClock(), () => {
@@ -105,7 +109,7 @@ function reportFaults(): void {
 async function askInjector(request: InjectorRequest): Promise<InjectorAnswer> {
   if (request.kind !== "set" || request.fault.target === undefined || targetsPath(request.fault.kind))
     return handleInjectorRequest(injector, request, openTally);
-  // Only the API can resolve the target, and it may not have received `begin` yet.
+  // Only the API server can resolve a resource name, so wait for it if it has not started yet.
   const api = await (running ?? new Promise<ServedApi>((resolve) => waitingForBegin.push(resolve)));
   await api.ready;
   const target = await api.resourceNamed(request.fault.target, request.fault.name);
@@ -148,7 +152,7 @@ async function reloadKeys(serial: number): Promise<void> {
 }
 
 async function stop(): Promise<void> {
-  // An API that could not start has been reported, and has nothing to stop.
+  // If the API server failed to start, the failure was already reported and there is nothing to stop.
   const api = await running?.catch(() => undefined);
   await api?.stop();
   tell({ kind: "stopped" });

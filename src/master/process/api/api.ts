@@ -27,9 +27,10 @@ import { dialPods } from "./pods-door.js";
 import { ActiveKeys, reloadCertificatesPeriodically } from "./renewed.js";
 import { StepAside } from "./step-aside.js";
 
-// This module assembles the Kubernetes API server of one master, with its dashboard, controllers and scheduler (the
-// "loops"). The front is the API address that all masters share. A master whose store member is unhealthy ("sick")
-// steps aside: it stops serving the front and hands its loops to another master.
+// This module assembles the Kubernetes API server of one master, with its dashboard and its control loops (controllers
+// and scheduler). `front` is the load-balanced API address that all masters share. While a master's store member is
+// unhealthy, the master "steps aside": it stops accepting at that address, and hands its control loops to another
+// master.
 
 export interface ServeApiOptions extends ApiArguments {
   readonly etcd: EtcdApi;
@@ -45,7 +46,7 @@ export interface ServeApiOptions extends ApiArguments {
 const refuseDial = (): Promise<never> => Promise.reject(new Error("this cluster replays a recording and calls no other servers"));
 
 export interface ServedApi extends RunningApiServer {
-  /** Uses the keys and certificates that the data directory has now. */
+  /** Reloads the keys and certificates from the data directory. */
   reloadKeys(): void;
 }
 
@@ -57,7 +58,7 @@ interface ClusterApiOptions {
   readonly auditLog?: string;
 }
 
-/** Builds the configuration of an API from a cluster's settings and keys, whether its store is in this process or remote. */
+/** Builds an API server's configuration from a cluster's settings and keys. The store may be in this process or remote. */
 export function configureClusterApi({ settings, spec, host, clusterDir, auditLog }: ClusterApiOptions, pki: ActiveKeys) {
   const advertise = { ...chooseAdvertisedAddress(addressOf(spec.url), spec.front), own: ownEndpoint(spec) };
   const { allowedHosts = [], allowedOrigins = [] } = settings.serving ?? {};
@@ -76,6 +77,7 @@ export function configureClusterApi({ settings, spec, host, clusterDir, auditLog
     tls: pki.tls,
     advertise,
     identity: apiServerIdentity(advertise, spec.url),
+    // These are the allowed Origin and Host headers for requests from browsers.
     pages: {
       origins: allowedOrigins,
       hosts: [...allowedHosts, ...(settings.tlsSan ?? []), ...[spec.url, spec.front ?? spec.url].map(urlHost)],
@@ -116,7 +118,10 @@ export async function serveApi(options: ServeApiOptions, disposers: Disposers): 
   return { ...api, reloadKeys: () => pki.apply(readPki(clusterDir), api) };
 }
 
-/** These addresses are bound like the front, because one may appear later (as a VPN's does) or belong to another master. Loopback is for tunnels. */
+/**
+ * Returns additional IP addresses to listen on. Binding them is retried, because an address may appear later (on a VPN,
+ * for example) or currently belong to another master. Loopback is included for SSH tunnels.
+ */
 function extraListenAddresses({ settings: { tlsSan = [] }, spec: { url, front = url }, clusterDir }: ServeApiOptions): readonly Address[] {
   const { port } = addressOf(isLoopback(urlHost(url)) ? front : url);
   const hosts = new Set([...tlsSan, ...(isMachineDirectory(clusterDir) ? ["127.0.0.1"] : [])]);
@@ -162,7 +167,7 @@ function stepAsideWhenSick({ name, health, host }: ServeApiOptions, { api, front
     probeOtherMasters: (path) => others.probe(path),
     promptReconnect: api.sendAway,
     stepAside: (why) => {
-      // Stop accepting first, so that clients that are sent away do not reconnect here.
+      // Stop accepting first, so that clients that receive GOAWAY do not reconnect to this master.
       for (const front of fronts) front.setAside(true);
       api.stepAside(why);
       loops.setAside(true);
@@ -194,8 +199,8 @@ export function chooseAdvertisedAddress(ownAddress: Address, front: string | und
   return { ip: advertisedIp(ownAddress.host), port: ownAddress.port, scope: isReachable(ownAddress.host) ? "own" : "none" };
 }
 /**
- * Returns this master's entry in the endpoints of `kubernetes`, even if there is a shared address. Endpoints have one port, so all masters
- * need the same.
+ * Returns this master's entry for the Endpoints of the `kubernetes` Service in a multi-master cluster. Returns
+ * undefined unless all masters are routable on the same port, because the Endpoints have a single port.
  */
 export function ownEndpoint({ url, reachedAt = url, others = [], mayGrow = false }: ApiAddresses): Advertised["own"] {
   const { host, port } = addressOf(reachedAt);

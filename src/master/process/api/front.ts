@@ -4,13 +4,13 @@ import type { RunningApiServer } from "../../../control-plane/apiserver/index.js
 import type { Host } from "../../../lib/host/index.js";
 import type { Listener } from "../../../lib/http/index.js";
 
-/** Grace period for the last responses on a socket that is being released. */
+/** How long in-flight responses may take before the socket is closed. */
 const RELEASE_GRACE_MS = 100;
 
 export interface FrontOptions {
   readonly api: Pick<RunningApiServer, "listen" | "ready" | "listeners">;
   readonly host: Pick<Host, "clock" | "log">;
-  /** Undefined if the masters share no address. */
+  /** The shared address, or undefined if the cluster has none. */
   readonly address: { readonly host: string; readonly port: number } | undefined;
   /** The front's socket, if it was inherited. */
   readonly fd?: number | undefined;
@@ -18,14 +18,14 @@ export interface FrontOptions {
   readonly listensWhenReady?: boolean;
   /** Called with the descriptor when this master binds the socket itself, and with undefined when it releases it. */
   readonly onSocketChanged?: (fd: number | undefined) => void;
-  /** Interval between attempts to bind, for an address that is not urgent. */
+  /** Overrides the interval between bind attempts. */
   readonly retryMs?: number;
 }
 
 /**
- * Manages this master's listener at the "front": the API address that all masters share. On one machine the masters
- * inherit one listening socket, and all accept on it. Otherwise one master at a time binds the address. An unhealthy
- * master is "set aside", and stops accepting so that clients reach a healthy one.
+ * Manages this master's listener on the API address that all masters share (`spec.front`). If the masters run on one
+ * machine, they inherit the same listening socket and all accept on it. Otherwise only one master at a time can bind
+ * the address. An unhealthy master suspends its listener, so that clients reach a healthy one.
  */
 export class FrontListener {
   readonly #options: FrontOptions;
@@ -70,8 +70,8 @@ export class FrontListener {
   }
 
   /**
-   * Without an inherited socket, each master tries to listen on the shared address until it succeeds: when the previous holder has ended or
-   * stepped aside, or when a virtual address moves to this machine.
+   * Retries binding the shared address until it succeeds, which happens when the previous holder exits or suspends its
+   * listener, or when a virtual IP moves to this machine. This is used only without an inherited socket.
    */
   #bind(): void {
     const { api, address, host, onSocketChanged } = this.#options;
@@ -94,7 +94,7 @@ export class FrontListener {
         }),
     );
   }
-  /** Closes a socket that this master bound itself. No other master accepts on it, and none can bind the address while it is open. */
+  /** Closes a socket that this master bound itself, because no other master can bind the address while it is open. */
   #releaseIfAside(): void {
     if (!this.#isAside || this.#listener === undefined) return;
     this.#options.onSocketChanged?.(undefined);

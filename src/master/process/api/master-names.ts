@@ -13,15 +13,16 @@ function hostsInCertificate(pem: string): readonly string[] {
 
 /**
  * Returns the host names and node names that belong to masters (control-plane machines). The CSR approver does not
- * approve a node's certificate for them automatically, because the node could then impersonate a master. `hosts` are
- * the other masters' hosts at the time of this master's start.
+ * auto-approve node certificates for them, because the node could then impersonate a master. `hosts` are the other
+ * masters' hosts as known at startup.
  */
 export function listReservedMasterNames(dataDir: string, serverCert: string, hosts: readonly string[]) {
   const spec = readClusterFile(dataDir)?.spec;
   const masters = spec?.masters ?? [];
   return {
     hosts: [...hostsInCertificate(serverCert), ...(spec ? apiNames(dataDir, spec) : []), ...hosts],
-    // If the master was set up by hand, a node of the same name may join with a token.
+    // Node names are reserved only for masters set up by `trimast init` or `join`. A manually configured master's node
+    // joins with a token.
     nodes: readMachineFile(dataDir) === undefined ? [] : masters.map(({ name }) => name),
   };
 }

@@ -18,7 +18,7 @@ export interface ServeRemote {
   readonly pki: Pki;
   /** Reads the current keys and certificates. It is called periodically, so that renewed certificates are used without a restart. */
   readonly renewed?: () => Pki;
-  /** Called with the reason if the store is not reachable yet, and the start has to wait for it. */
+  /** Called with the reason if startup has to wait because the store is not reachable yet. */
   readonly waits?: (why: string) => void;
   /** The cluster whose encryption, audit and other settings apply. If it is absent, the defaults apply. */
   readonly cluster?: { readonly settings: ApiSettings; readonly clusterDir: string; readonly auditLog: string };
@@ -40,11 +40,11 @@ export function serveRemote({ endpoints, tls, url, pki, cluster, ...callbacks }:
   });
 }
 
-/** Reports an invalid file that the settings name as SettingsRefused, which the CLI prints with advice. */
+/** Wraps configuration errors in SettingsRefused, which the CLI prints with a suggested fix. */
 const configureOrRefuse: typeof configureClusterApi = (api, keys) => {
   try {
     return configureClusterApi(api, keys);
   } catch (error) {
-    throw new SettingsRefused("file", (error as Error).message, "restore or correct that file: the cluster's settings name it");
+    throw new SettingsRefused("file", (error as Error).message, "restore or correct that file: the cluster's settings refer to it");
   }
 };

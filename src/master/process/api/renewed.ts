@@ -78,6 +78,7 @@ export function reloadCertificatesPeriodically(options: CertificateReloadOptions
     againMs: intervalMs,
     run: async () => {
       keys.apply(readPki(), api);
+      // Returning false makes the task run again after `againMs`.
       return false;
     },
   });

@@ -22,7 +22,7 @@ export class BcryptThread {
   /** Returns the hash in its stored form. The caller runs one job at a time. */
   async hash(job: BcryptJob): Promise<string> {
     clearTimeout(this.#idleTimer);
-    // Flags of an embedding program, such as --input-type or --import, are not meant for this file.
+    // Do not inherit the host program's Node.js flags, such as --input-type or --import.
     this.#worker ??= new Worker(bundled("bcrypt-thread.js"), { execArgv: [] });
     const worker = this.#worker;
     worker.ref();

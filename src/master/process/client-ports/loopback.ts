@@ -10,7 +10,7 @@ import { openClientPorts } from "./ports.js";
 
 export interface LoopbackStore {
   readonly api: EtcdApi;
-  /** Returns the member whose health and version the HTTP pages show. */
+  /** Returns the member whose health and version are served at /health and /version. */
   readonly member: () => StoreMember;
   readonly nowMs: () => number;
 }
@@ -25,5 +25,5 @@ export async function openLoopbackPort({ api, member, nowMs }: LoopbackStore): P
   const serving = { methods: etcdMethods(api), receiveBytesMax: DEFAULT_STORE.requestBytesMax + GRPC_OVERHEAD_BYTES, nowMs };
   const spec = { clientUrls: ["http://127.0.0.1:0"], advertiseClientUrls: [] };
   const [port] = await openClientPorts(spec, {}, { admit: admitOwner([]), serving, handle });
-  return assertDefined(port, "one address has one port");
+  return assertDefined(port, "expected a listener for the client URL");
 }

@@ -11,7 +11,7 @@ export function createEtcdPeerWarning(log: Log, name: string): (caller: EtcdCall
     if (hasWarned) return;
     hasWarned = true;
     const why = `an etcd ${version} member tried to connect to ${name}, which runs Trimast: they cannot be members of one cluster`;
-    // An unknown version is empty, and leaves two spaces.
+    // If the version is unknown, it is empty, which leaves a double space in the message.
     log.error("refused a peer", { why: why.replace("  ", " "), path });
   };
 }

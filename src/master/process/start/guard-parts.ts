@@ -15,8 +15,8 @@ import type { StartKind } from "./start-kind.js";
 import { adviseMaster, enclosingClusterDir, type MasterStartContext } from "./start-place.js";
 
 // The start guard checks a member's data directory against its configuration and its peers before the member may serve,
-// so that lost or foreign data cannot cause a split brain. The guard does no I/O of its own. This module supplies the
-// real disk, network and messages.
+// so that lost data or another cluster's data cannot cause a split brain. The guard does no I/O itself, so that it can
+// run in simulation. This module builds its production dependencies: disk, network and error messages.
 
 export interface GuardOptions extends Pick<GuardParts, "fatal" | "removed"> {
   readonly initialState: "new" | "existing";
@@ -42,14 +42,15 @@ export function buildGuardDependencies(context: MasterStartContext, options: Gua
     },
     machine: createMachineRecords(context),
     wording: buildGuardMessages(context),
-    // A survey reads the member's WAL and backend without starting it.
+    // The guard uses these dependencies to inspect the member's WAL and backend without starting the member.
     surveyParts: ({ id, clusterId, members: seeds, founder }) => ({
       host,
+      // `founder` is true for a member of the initial bootstrap, as opposed to one that joined later.
       config: { ...cluster.store, id, clusterId, seeds, initialMembers: founder ? seeds : [], forceNewCluster: false },
       walDirectory: WAL_DIRECTORY,
       openWal,
       openBackend: () => openLevelBackend({ log, disk, directory: "backend", nativeDirectory: join(dataDir, "backend") }),
-      discardBackend: () => Promise.reject(new Error("a survey discards nothing")),
+      discardBackend: () => Promise.reject(new Error("the backend must not be discarded during inspection")),
       beginLoad,
       mvccRange: { from: MVCC_FROM, to: MVCC_TO },
     }),
@@ -59,6 +60,7 @@ export function buildGuardDependencies(context: MasterStartContext, options: Gua
 }
 
 function buildGuardFlags(context: MasterStartContext, { initialState, start, forceNewCluster = false }: GuardOptions): Flags {
+  // These are the members of the initial bootstrap, as in etcd's --initial-cluster.
   const members = foundersOf(context.cluster);
   const peerUrls = context.spec.advertisePeerUrls;
   return {
@@ -69,11 +71,12 @@ function buildGuardFlags(context: MasterStartContext, { initialState, start, for
     initialState,
     identityFromData: start.identityFromData,
     forceNewCluster,
+    // Reject a leftover --force-new-cluster flag that an earlier startup has already applied.
     refusesSpentForce: enclosingClusterDir(context) !== undefined,
   };
 }
 
-/** Returns the names and the advice that the guard puts into its error messages. */
+/** Returns the names and the suggested commands that the guard uses in its error messages. */
 function buildGuardMessages(context: MasterStartContext): MessageContext {
   const { spec, dataDir } = context;
   return {
@@ -87,8 +90,8 @@ function buildGuardMessages(context: MasterStartContext): MessageContext {
 }
 
 /**
- * Builds the error for a member that has run before but has no data now. `trimast etcd` and the library's `open` may be
- * given a master's directory without its cluster's, so the spec is then read from the parent directory.
+ * Builds the error for a member that has run before but has no data now. `trimast etcd` and the library API know only
+ * the member's own directory, so in those cases the cluster spec is read from the parent directory.
  */
 function ranBeforeError({ dataDir, clusterDir, cluster, advice }: MasterStartContext): StartRefused {
   const parent = dirname(resolve(dataDir));

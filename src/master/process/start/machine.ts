@@ -22,9 +22,9 @@ import { isSuccessor } from "./ids.js";
 import { enclosingClusterDir, type MasterStartContext } from "./start-place.js";
 
 /**
- * Gives the start guard, which checks a member's data before it may serve, access to the evidence on this machine: the
- * record that the master has run before, and its siblings (other masters whose data is in the same cluster directory).
- * The master's directory must be locked.
+ * Implements the start guard's access to local files. The start guard checks a member's data before the member may
+ * serve. It needs the record that this master has run before, and the identities of its siblings (other masters whose
+ * data is in the same cluster directory). The caller must hold the lock on the master's directory.
  */
 export function createMachineRecords(context: MasterStartContext): Machine {
   const { dataDir, clusterDir } = context;
@@ -38,7 +38,7 @@ export function createMachineRecords(context: MasterStartContext): Machine {
       if (enclosingClusterDir(context) !== undefined || record !== undefined)
         writeStartRecord(dataDir, { id: hexId(id), clusterId: hexId(clusterId) });
     },
-    // After --force-new-cluster the siblings are marked as removed. Otherwise `up` would start them, and they could
+    // After --force-new-cluster, mark the siblings as removed. Otherwise `trimast up` would start them, and they could
     // continue as the old cluster.
     recordForce: () => {
       for (const directory of siblingDirectories(context)) {
@@ -48,14 +48,18 @@ export function createMachineRecords(context: MasterStartContext): Machine {
     },
     recordRemoval: () => recordRemoval(dataDir),
     readRecovery: (member) => readOwnRecovery(context, member),
-    // A master for which `recover` has not finished lacks the record of its own recovery.
+    // Whether to believe a peer that claims to have replaced this cluster through `trimast recover`. Do not while this
+    // machine's own setup is unfinished (phase "founding"), because its own recovery record is not stored yet.
     trustsRecoveries: () =>
       usesClusterKeys(context) && (clusterDir === undefined || readMachineFile(clusterDir)?.phase.kind !== "founding"),
     isRecoveredId: isSuccessor,
   };
 }
 
-/** Outside a cluster's directory, a file of that name may belong to another program, so it counts only if it has an ID. */
+/**
+ * Outside a cluster directory, a file at the record's path may belong to another program, so it counts only if it
+ * contains a cluster ID.
+ */
 function findStartRecord(context: MasterStartContext): StartRecord | undefined {
   const record = readStartRecord(context.dataDir);
   return enclosingClusterDir(context) !== undefined || record?.clusterId !== undefined ? record : undefined;
@@ -78,16 +82,22 @@ async function readSibling(directory: string): Promise<readonly Sibling[]> {
     const hasIdentityFile = existsSync(join(directory, IDENTITY_FILE));
     return identity === undefined ? [] : [{ directory, clusterId: identity.clusterId, hasIdentityFile }];
   } catch {
-    // A log that cannot be read is no evidence, and its own master reports it.
+    // Ignore a sibling whose WAL is unreadable. That master reports the error when it starts.
     return [];
   }
 }
 
-/** Only with the cluster's own keys does a connection to the peer port prove that the other side comes from this cluster. */
+/**
+ * Returns true if peer TLS uses the cluster's own CA. Only then does a peer connection prove that the other side
+ * originates from this cluster.
+ */
 export const usesClusterKeys = ({ spec }: MasterStartContext): boolean =>
   spec.tls?.peer?.kind === "cluster" && spec.peerUrls.every(isSecure);
 
-/** Resolves with undefined unless `recover` created this cluster. Rejects while the member cannot serve reads. */
+/**
+ * Returns the recovery record if `trimast recover` created this cluster, and otherwise undefined. Rejects while the
+ * member cannot serve reads.
+ */
 export async function readOwnRecovery(context: MasterStartContext, member: StoreMember): Promise<RecoveryRecord | undefined> {
   if (!usesClusterKeys(context) || !member.hasState) return undefined;
   const record = await readRecovery(new MemberApi(member), { user: "root" });

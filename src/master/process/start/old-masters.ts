@@ -12,18 +12,21 @@ import type { MasterStartContext } from "./start-place.js";
 const NOTIFY_EVERY_MS = 1_000;
 
 /**
- * After `trimast recover` has replaced a cluster, masters of the old cluster may come back and form a second one (a
- * "rival"). This class keeps contacting their addresses, so that they learn of the recovery and stop serving. An
- * operator may overrule that, for example if the recovery was only a test; `goesOn` records it. The front is the
- * virtual API address, which both clusters would claim.
+ * Prevents a split brain after `trimast recover` has replaced a cluster. Masters of the old cluster may come back and
+ * keep serving, so this class polls their addresses and notifies them of the recovery, which makes them stop. An
+ * operator can override that on the old cluster, for example if the recovery was only a test. The override is recorded
+ * as `goesOn`.
  */
 export class OldMasterNotifier {
   readonly #context: MasterStartContext;
   readonly #member: StoreMember;
   readonly #guard: StartGuard;
-  /** Addresses with a notice in flight. They are tracked so that an unresponsive one does not delay the others. */
+  /** Addresses with a request in flight. They are skipped, so that an unresponsive one does not delay the others. */
   readonly #pending = new Set<string>();
-  /** The addresses known at the start that have not been tried yet. One that is learned later must not interrupt the front. */
+  /**
+   * The addresses from the first round that have not been contacted yet. Addresses discovered later are not added,
+   * because that would make this cluster give up its virtual IP again.
+   */
   #untried: Set<string> | undefined;
   /** The old masters, or undefined until the recovery record has been read. */
   #masters: readonly OldMaster[] | undefined;
@@ -36,26 +39,27 @@ export class OldMasterNotifier {
     if (!usesClusterKeys(context)) this.#masters = [];
   }
 
-  /** The masters of other clusters. Old masters that kept serving count even if they are unreachable now. */
+  /** The masters of other clusters with the same origin. Old masters with the override count even if they are unreachable now. */
   get rivals(): readonly RivalStatus[] {
     const serving = (this.#masters ?? []).filter((m) => m.goesOn);
     const predecessors = serving.map((m) => ({ kind: "predecessor", at: m.name, address: hostOf(m.peerUrl) }) as const);
     const others = this.#guard.succession.rivals.map(
+      // The kind "founding" means that the same cluster was bootstrapped a second time.
       ({ kind, at }): RivalStatus => (kind === "founding" ? { kind: "successor", at, isSecondFounding: true } : { kind, at }),
     );
     return [...predecessors, ...others];
   }
 
   /**
-   * True if this cluster must not take the front. If both clusters keep serving, the older one keeps it, because
-   * otherwise a test of recovery could take over production's address during an outage.
+   * True if this cluster must not take the virtual IP of the API. If both clusters keep serving, the older one keeps
+   * it, because otherwise a recovery test could take over production's address during an outage.
    */
   get isContested(): boolean {
     const areAllTried = this.#masters?.length === 0 || this.#untried?.size === 0;
     return this.#guard.succession.hasPendingDecision || !areAllTried || this.rivals.some(({ kind }) => kind === "predecessor");
   }
 
-  /** Resolves when the member has stopped, or no address is left. */
+  /** Notifies the old masters periodically, until the member stops or none is left. */
   async keepNotifying(): Promise<void> {
     while (!this.#member.stopped && this.#masters?.length !== 0) {
       if (this.#member.hasState) await this.#beginRound().catch((error: unknown) => this.#logFailure(error));
@@ -81,18 +85,21 @@ export class OldMasterNotifier {
 
   async #notify({ name, peerUrl }: OldMaster, record: RecoveryRecord): Promise<void> {
     const { asker, identity, succession } = this.#guard;
+    // If the address has rejoined this cluster, a no-op update removes it from the record.
     if (this.#memberUrls().includes(peerUrl)) return this.#update(record, (masters) => masters);
     const memberList = await asker.fetchMemberList(peerUrl, "members");
     if (memberList === undefined || memberList.clusterId === identity.clusterId) return;
-    // A cluster's standing describes its ancestry, from which both sides determine which cluster replaces the other.
+    // Exchange ancestry with the peer (the IDs of the clusters that each side replaced), to determine which cluster is
+    // the newer one.
     const peerStanding = await succession.exchangeStandings({ ...memberList, name, url: peerUrl });
     if (peerStanding === undefined) {
-      // An earlier release cannot be stopped from here.
+      // The peer runs an older version, which cannot be stopped from here. Report it if its cluster still has a quorum.
       const hasQuorum = (await asker.fetchMemberList(peerUrl, "quorum")) !== undefined;
       if (hasQuorum) succession.report({ kind: "predecessor", at: name });
     } else if (peerStanding.overruled.includes(record.clusterId))
       await this.#update(record, (masters) => masters.map((m) => (m.peerUrl === peerUrl ? { ...m, goesOn: true } : m)));
-    // The old master may know of masters that joined or moved after the backup.
+    // The peer has accepted the recovery. Add its members, because some may have joined or moved after the backup was
+    // taken.
     else if (isSuccessorOf(await succession.buildStanding(), peerStanding))
       await this.#update(record, (masters) => [...masters, ...toOldMasters(memberList.members)]);
   }
@@ -105,7 +112,10 @@ export class OldMasterNotifier {
     await updateRecoveryRecord(new MemberApi(this.#member), { user: "root" }, apply);
   }
 
-  /** A member has its name once it has started; until then the old master may still be at that address. */
+  /**
+   * Returns the peer URLs of the members that have started. A member without a name has not, so an old master may still
+   * be at its address.
+   */
   #memberUrls(): readonly string[] {
     return this.#member.state.members.list().flatMap(({ name, peerUrls }) => (name === "" ? [] : peerUrls));
   }

@@ -7,8 +7,8 @@ import { EtcdError, isUnavailable } from "../../../store/etcd/api/index.js";
 import { readIdentityFile } from "../../../store/etcd/guard/index.js";
 import { MemberApi, PUBLISHED_CLUSTER_VERSION, type StoreMember } from "../../../store/etcd/member/index.js";
 
-// Like an etcd member, a master publishes its name and client URLs through Raft at each start. This module does that,
-// and checks beforehand that the entry fits the size limits.
+// Like an etcd member, a master publishes its name and client URLs through Raft on every startup. This module does
+// that, and checks beforehand that the entry fits the size limits.
 
 /** Name and addresses are limited because every checkpoint and every member list carries them. A DNS name has up to 253 bytes. */
 export const NAME_BYTES_MAX = 255;
@@ -19,7 +19,7 @@ const URL_OVERHEAD_BYTES = 3;
 /** A proposal may be rejected immediately and repeatedly. Without a pause, the retry loop would starve the process. */
 const RETRY_MS = 100;
 
-/** Throws for settings with which a member could not publish itself. */
+/** Throws if the member's name and client URLs are too large to publish. */
 export function checkPublishLimits({ name, advertiseClientUrls }: MasterSpec, { requestBytesMax }: StoreSettings): void {
   const nameBytes = Buffer.byteLength(name);
   const urlBytes = Buffer.byteLength(advertiseClientUrls.join(""));
@@ -33,8 +33,8 @@ export function checkPublishLimits({ name, advertiseClientUrls }: MasterSpec, { 
 }
 
 /**
- * Lowers the maximum request size to what fits into a Raft entry. Files and flags cannot exceed that, but settings
- * stored by earlier releases can, and so can programs written for them.
+ * Lowers the maximum request size to what fits into a Raft entry. Configuration files and flags are validated against
+ * that limit, but settings stored by older versions, or passed through the library API, may exceed it.
  */
 export function capRequestSize(cluster: ClusterSpec, log: Log): ClusterSpec {
   const why = requestLimitWarning(cluster.store);
@@ -44,14 +44,15 @@ export function capRequestSize(cluster: ClusterSpec, log: Log): ClusterSpec {
 }
 
 /**
- * Publishes the member's name and client addresses once per start, as soon as there is a leader. A learner from `rejoin` has caught up
- * when it has applied that entry, and then promotes itself.
+ * Publishes the member's name and client URLs as soon as there is a leader. A learner that was added by `trimast
+ * rejoin` then promotes itself, because it has caught up once it has applied that entry.
  */
 export async function publishWhenPossible(member: StoreMember, spec: MasterSpec): Promise<void> {
+  // `speaks` is the highest cluster version that this member supports.
   const publish = { id: member.id, name: spec.name, clientUrls: [...spec.advertiseClientUrls], speaks: PUBLISHED_CLUSTER_VERSION };
   await retryWhileRunning(member, "cannot publish name and client URLs, retrying", () => member.propose({ kind: "publish", publish }, {}));
   if (!member.isLearner) return;
-  // A learner serves requests only through its master's internal API.
+  // Use the in-process API, because a learner's client port rejects most requests.
   const internalApi = new MemberApi(member, member.parts.config);
   await retryWhileRunning(member, "cannot become a voter, retrying", async () => {
     const identity = await readIdentityFile(member.parts.host.disk);

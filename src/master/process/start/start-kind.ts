@@ -1,20 +1,23 @@
 import type { MasterArguments, ServiceCommand } from "../../../cluster/settings/index.js";
 
-// A master (a control-plane process with a store member) can be started in three ways. The way decides which features
-// it has, such as backups and restarts on request.
+// A master (a control-plane process with a store member) can be launched in three ways. The launch mode determines
+// which features are available, such as automatic backups and remote restarts.
 
 type StartedBy =
-  /** Started by `trimast etcd` or as an embedded store. There is no cluster directory, and thus no backups, renewals or rotations. */
+  /**
+   * Started by `trimast etcd` or embedded as a library. There is no cluster directory, so there are no backups,
+   * certificate renewals or key rotations.
+   */
   | { readonly kind: "standalone"; readonly clusterDir?: undefined }
-  /** Started by `up`, `start` or `init`. Nothing restarts the master when it exits. */
+  /** Started by `trimast up`, `start` or `init`. The master is not restarted when it exits. */
   | { readonly kind: "command"; readonly clusterDir: string }
-  /** Started by a service manager, which also restarts it. Only library callers omit the directory. */
+  /** Started by a service manager such as systemd, which also restarts it. `clusterDir` is undefined only for library callers. */
   | { readonly kind: "service"; readonly command: ServiceCommand; readonly clusterDir: string | undefined };
 
-/** If `identityFromData` is true, existing data identifies the member, regardless of the configuration. */
+/** If `identityFromData` is true, the member's ID is taken from its existing data rather than from the configuration. */
 export type StartKind = StartedBy & { readonly identityFromData: boolean };
 
-/** The representation that library callers and the argument files of every release use. */
+/** The same information in its public form, which the library API and the on-disk argument files use. */
 export type StartFields = Pick<MasterArguments, "dataDecides" | "service" | "clusterDir">;
 
 export function toStartKind({ dataDecides: identityFromData = false, service, clusterDir }: StartFields): StartKind {

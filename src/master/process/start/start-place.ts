@@ -18,7 +18,7 @@ export interface MasterStartContext extends Pick<MasterArguments, "advice"> {
 export const enclosingClusterDir = ({ dataDir, clusterDir }: MasterStartContext): string | undefined =>
   clusterDir !== undefined && resolve(clusterDir) === dirname(resolve(dataDir)) ? clusterDir : undefined;
 
-/** Returns the fix for a problem, with the commands that fit the way in which this master was started. */
+/** Returns the suggested fix for a problem, using the commands that match how this master was started. */
 export function adviseMaster(problem: Problem, context: MasterStartContext): string {
   const { spec, dataDir, advice } = context;
   const clusterDir = enclosingClusterDir(context);

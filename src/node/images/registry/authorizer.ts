@@ -8,7 +8,7 @@ import { basicAuthorization, fetchToken, type Login, type Token, type TokenReque
 export interface RegistryCredentials {
   readonly username: string;
   readonly password: string;
-  /** An identity token, which OAuth calls a refresh token. Only a token service gets it, in exchange for access tokens. */
+  /** An identity token (an OAuth refresh token). It is sent only to the token service, in exchange for access tokens. */
   readonly token: string;
   /** An access token, which is sent to the registry as it is. */
   readonly registryToken?: string;
@@ -34,8 +34,8 @@ interface BearerSession {
 
 /**
  * Authenticates requests to an OCI image registry by responding to its 401 challenges (Basic or Bearer). Each host has
- * its own session, because redirects may lead to other hosts. Only the repository's own host, and the token service
- * that it names, receive the credentials.
+ * its own session, because redirects may lead to other hosts. Credentials are sent only to the repository's own host
+ * and to the token service in that host's challenge.
  */
 export class Authorizer {
   readonly #exchange: Exchange;
@@ -76,7 +76,7 @@ export class Authorizer {
     }
   }
 
-  /** Returns false if there is nothing better to send than the `rejected` authorization. */
+  /** Updates the session from a 401 response. Returns false if a retry would only resend the `rejected` authorization. */
   #acceptChallenge(reply: Reply, rejected: string | undefined): boolean {
     const { url, response } = reply;
     const challenge = parseChallenge(response.headers["www-authenticate"]);
@@ -101,10 +101,10 @@ export class Authorizer {
     const realm = parseHttpUrl(challenge.realm);
     if (realm === undefined || isDowngrade(url, realm)) {
       response.destroy();
-      const problem = realm === undefined ? "names an invalid address for tokens" : "asks to send credentials without encryption";
+      const problem = realm === undefined ? "returned an invalid token service URL" : "asks to send credentials without encryption";
       throw new RegistryError("unauthorized", `${url.host} ${problem}`);
     }
-    // A challenge may name no scope, or only that of the current request.
+    // A challenge may have no scope, or only the scope of the current request.
     const scopes = new Set([...challenge.scope.split(" "), repositoryScope(this.#access)]);
     scopes.delete("");
     return { realm, service: challenge.service, scopes: [...scopes].sort(), login: selectLogin(this.#credentialsFor(url)) };
@@ -118,7 +118,7 @@ export class Authorizer {
 const repositoryScope = ({ name, action }: RepositoryAccess): string => `repository:${name}:${action === "push" ? "pull,push" : "pull"}`;
 const tokenCacheKey = ({ realm, service, scopes }: TokenRequest): string => JSON.stringify([realm.href, service, scopes]);
 
-/** `docker login` stores a user name without a password beside an identity token, so a name alone does not take precedence. */
+/** `docker login` stores an identity token together with a user name but no password, so in that case the token is used. */
 function selectLogin(credentials: RegistryCredentials | undefined): Login {
   const { username = "", password = "", token = "" } = credentials ?? {};
   if (username !== "" && (password !== "" || token === "")) return { kind: "password", username, password };

@@ -26,7 +26,7 @@ const TRANSIENT_CODES: ReadonlySet<unknown> = new Set(["ETIMEDOUT", "ECONNRESET"
 export function toNetworkError(url: URL, error: unknown): RegistryError {
   if (error instanceof RegistryError) return error;
   const message = error instanceof Error ? error.message : String(error);
-  // The HTTP client reports a silent connection with an error that has no code.
+  // The HTTP client reports an idle timeout with an error that has no code.
   const isTransient = !(error instanceof Error && "code" in error) || TRANSIENT_CODES.has(error.code);
   return new RegistryError("unavailable", `${url.host}: ${message}`, { cause: error, retryAfterMs: isTransient ? 0 : undefined });
 }

@@ -14,7 +14,7 @@ export interface RegistryClientOptions extends ConnectionOptions {
   readonly retryDelayMs?: number;
 }
 
-/** With these statuses users need the registry's explanation, such as a blocked address or a used-up quota. */
+/** For these statuses the response body matters to users, because it may explain a blocked address or an exhausted quota. */
 const EXPLAINED_STATUSES: ReadonlySet<number | undefined> = new Set([403, 429]);
 
 /** Sends requests to a registry, handling challenges, redirects and retries. All methods reject with RegistryError. */
@@ -41,7 +41,7 @@ export class RegistryClient {
   async send(request: RegistryRequest): Promise<IncomingMessage> {
     return (await this.request(request)).response;
   }
-  /** Returns a small body whole. The request is also retried if the connection breaks within the body. */
+  /** Reads a small response body into memory. The request is also retried if the connection breaks during the body. */
   read(request: RegistryRequest, bytesMax: number): Promise<Bytes> {
     return this.#retry(request.url, async () => readBody((await this.#attempt(request)).response, bytesMax));
   }

@@ -8,7 +8,7 @@ import { registryUrl } from "./registry-url.js";
 // This module creates the client for one image repository, at its registry or at a mirror of it.
 
 export interface PullOptions extends RegistryClientOptions {
-  /** The login for the registry that the image's name begins with. */
+  /** The credentials for the registry in the image reference. */
   readonly credentials?: RegistryCredentials | undefined;
   /** Mirrors, which are tried before the registry itself. */
   readonly mirrors?: (registry: string) => readonly Mirror[];
@@ -19,7 +19,10 @@ export interface Mirror {
   readonly tls?: ClientTls;
   /** Returns the mirror's bearer token. It is called before every pull, so that a rotated token is used. */
   readonly token?: () => string | undefined;
-  /** Set if this is the registry itself, under another address or with its own certificate. No other endpoint is tried then. */
+  /**
+   * True if this endpoint is the registry itself, possibly with a different address or certificate. No other endpoint
+   * is then tried.
+   */
   readonly isRegistry?: boolean;
 }
 export interface Repository {

@@ -31,7 +31,7 @@ export function createExchange({ dial, tls = {}, signal, silenceMs }: Connection
   const http = new HttpClient(dial === undefined ? {} : { dial });
   return async ({ method = "GET", url, headers, body }, authorization) => {
     const content = body?.();
-    // An upload that is refused halfway would otherwise keep its file open.
+    // Close the body stream when done, or a rejected upload would leak its file descriptor.
     const closeContent = (): void => {
       if (content instanceof Readable) content.destroy();
     };

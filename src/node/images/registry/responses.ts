@@ -26,7 +26,7 @@ export async function readBody(response: IncomingMessage, bytesMax: number): Pro
   return concatBytes(parts);
 }
 
-/** Returns no fields if the bytes are not a JSON object. */
+/** Parses a JSON object. Returns an empty object if the bytes are anything else. */
 export function parseFields(bytes: Bytes): Readonly<Record<string, unknown>> {
   try {
     const value: unknown = JSON.parse(utf8Text(bytes));
@@ -36,7 +36,7 @@ export function parseFields(bytes: Bytes): Readonly<Record<string, unknown>> {
   }
 }
 
-/** containerd retries all of these but 502, which proxies in front of a restarting registry send. */
+/** containerd retries the same statuses except 502, which a proxy returns while the registry behind it restarts. */
 const TRANSIENT_STATUSES: ReadonlySet<number> = new Set([408, 429, 500, 502, 503, 504]);
 
 /** Consumes a registry's error response. */
@@ -51,14 +51,14 @@ export async function readRegistryError(reply: Reply, action: "pull" | "push"): 
   return new RegistryError("notFound", `${status === 404 ? "not found" : summary}${detail}`, { status });
 }
 
-/** Consumes a token service's error response. An overloaded service has not judged the login, so it counts as unavailable. */
+/** Consumes a token service's error response. Overload is reported as "unavailable", because the credentials were not checked. */
 export async function readTokenError(reply: Reply): Promise<RegistryError> {
   const { summary, detail, isUnavailable, retryAfterMs } = await readFailure(reply);
   return new RegistryError(isUnavailable ? "unavailable" : "unauthorized", `cannot get a token: ${summary}${detail}`, { retryAfterMs });
 }
 
 interface Failure {
-  /** Names the host but not the URL, whose query may hold a signature. */
+  /** Includes the host but not the full URL, whose query may contain a signature. */
   readonly summary: string;
   /** The server's own explanation after a colon, or "". */
   readonly detail: string;

@@ -28,7 +28,10 @@ export interface Token {
 export const basicAuthorization = (username: string, password: string): string =>
   `Basic ${Buffer.from(`${username}:${password}`).toString("base64")}`;
 
-/** As containerd does, this presents a login in OAuth's POST first, and in a GET if the service does not support that. */
+/**
+ * Fetches a token. Like containerd, it tries an OAuth POST first, and falls back to a GET with basic auth if the
+ * service does not support that.
+ */
 export async function fetchToken(exchange: Exchange, request: TokenRequest): Promise<Token> {
   const { login } = request;
   const startMs = performance.now();

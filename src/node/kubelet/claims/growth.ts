@@ -21,9 +21,9 @@ export const needsExpansion = ({ spec, status }: PersistentVolumeClaim): boolean
   status?.phase === "Bound" && Boolean(spec.volumeName) && bytesOf(spec.resources?.requests) > bytesOf(status.capacity);
 
 /**
- * Marks the PVC, enlarges the storage, and then updates the capacities of the PV and the PVC. Each step is idempotent, and the PVC counts
- * as growing until the last, so a restart after a crash completes the work. This follows expandAndRecover in
- * kubernetes-csi/external-resizer.
+ * Marks the PVC as resizing, enlarges the storage, and then updates the capacities of the PV and the PVC. Each step is
+ * idempotent and the PVC's capacity is updated last, so a retry after a crash completes the work. This follows
+ * expandAndRecover in kubernetes-csi/external-resizer.
  */
 export async function expandVolume(context: ResizeContext, claim: PersistentVolumeClaim): Promise<void> {
   const volumes = context.client.resource<PersistentVolume>(RESOURCES.persistentVolumes);
@@ -52,7 +52,10 @@ export async function expandVolume(context: ResizeContext, claim: PersistentVolu
   context.events.event(claimReference(claim), "Normal", "VolumeResizeSuccessful", "Resize volume succeeded");
 }
 
-/** Like `markFailed`, this writes only changes, because each write requeues the PVC and would defeat the backoff between retries. */
+/**
+ * Like `markFailed`, this skips the write if nothing changed, because each write requeues the PVC and would defeat the
+ * retry backoff.
+ */
 async function markResizing(
   context: ResizeContext,
   claim: PersistentVolumeClaim,

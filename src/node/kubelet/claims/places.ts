@@ -10,16 +10,22 @@ import type { VolumeFolder } from "./volume-folder.js";
 export interface VolumeBackend {
   /** Returns the name of the volume's host, for use in events. */
   hostName(volume: PersistentVolume): string;
-  /** Returns whether this backend serves the node. The name is "" if the PVC's class binds before a node is selected. */
+  /**
+   * Returns whether this backend serves the node. `nodeName` is "" if the StorageClass binds immediately, before a node
+   * is selected.
+   */
   servesNode(nodeName: string): boolean;
-  /** Creates the storage for a PVC. `impossible` is the reason why this node can never provide it. */
+  /**
+   * Creates the storage for a PVC, and returns its path and node affinity label. If this node can never provide it,
+   * returns the reason as `impossible`.
+   */
   create(claim: PersistentVolumeClaim): Promise<Place | { readonly impossible: string }>;
-  /** Returns whether this backend created the volume. No other volume is removed, whatever path its PV names. */
+  /** Returns whether this backend created the volume. Other volumes are never deleted, regardless of the path in their PV. */
   ownsVolume(volume: PersistentVolume): boolean;
   /** Grows the volume to at least `bytes`. No disk space is reserved. */
   grow(volume: PersistentVolume, bytes: bigint): Promise<void>;
   remove(volume: PersistentVolume): Promise<void>;
-  /** Records the PVC of a volume that an earlier release created without that record. */
+  /** Writes the metadata file that links a volume to its PVC, which older versions did not create. */
   recordClaim(volume: PersistentVolume): Promise<void>;
 }
 

@@ -7,19 +7,20 @@ import type { CreateVolumeResult, VolumeFolder } from "./volume-folder.js";
 // The volume provisioner runs in the control plane, but a local volume's folder is on a node. This module has both ends
 // of the HTTP calls between them, which go through the API server's node proxy.
 
-/** Removing a large volume may take longer than this. The node then continues, and the next attempt has less to do. */
+/** Deleting a large volume may exceed this timeout. The node keeps deleting, so a retry has less to do. */
 const CALL_MS_MAX = 30_000;
 const BYTES_DIGITS_MAX = 30;
 
 /**
- * Manages a node's volumes through its endpoint. The masters call the node so that it needs no permission for PVs, with which it could
- * give a pod any path on another machine.
+ * Returns a client that manages a node's volumes over HTTP. The control plane calls the node, rather than the node
+ * watching PVs, so that nodes need no write access to PVs. With that access, a node could expose any path on another
+ * machine to a pod.
  */
 export function remoteVolumeFolder(client: RestClient, nodeName: string): VolumeFolder {
   const call = async (name: string, action: string, query: Readonly<Record<string, string>> = {}): Promise<string> => {
     const path = `/api/v1/nodes/${nodeName}/proxy/volumes/${name}/${action}`;
     return client.text({ method: "POST", path, query, signal: AbortSignal.timeout(CALL_MS_MAX) }).catch((error: Error) => {
-      // Hide the status, because callers would take NotFound for a deleted object and not retry.
+      // Strip the API status from the error, because callers would mistake NotFound for a deleted object and not retry.
       throw reasonOf(error) === undefined ? error : new Error(error.message, { cause: error });
     });
   };

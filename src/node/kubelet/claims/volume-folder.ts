@@ -4,6 +4,7 @@ import { join } from "node:path";
 import { refreshLoops } from "../volumes/block.js";
 import { noteOf, noteText } from "./folder/index.js";
 
+/** The new volume's path or, in `impossible`, the reason why this node can never provide it. */
 export type CreateVolumeResult = { readonly path: string } | { readonly impossible: string };
 /**
  * Manages the local PersistentVolumes on one node's disk by name. Every call is idempotent. `claim` is the PVC, as
@@ -14,14 +15,14 @@ export interface VolumeFolder {
   create(name: string, request: { readonly claim: string; readonly bytes: bigint; readonly isDisk: boolean }): Promise<CreateVolumeResult>;
   /** This affects only block devices, because a folder has no size of its own. */
   grow(name: string, bytes: bigint): Promise<void>;
-  /** Records the PVC of a volume that an earlier release created without that record. */
+  /** Writes the metadata file that links a volume to its PVC, which older versions did not create. */
   recordClaim(name: string, claim: string): Promise<void>;
   remove(name: string): Promise<void>;
 }
 
 /**
- * Stores the volumes in `root`, an absolute path. Each is a folder, or a sparse file that backs a loop device. A small
- * note file next to it names its PVC.
+ * Stores the volumes in `root`, an absolute path. Each is a directory, or a sparse file that backs a loop device. A
+ * small metadata file next to each volume records its PVC.
  */
 export const volumeFolder = (root: string): VolumeFolder => ({
   create: async (name, { claim, bytes, isDisk }) => {
@@ -32,7 +33,7 @@ export const volumeFolder = (root: string): VolumeFolder => ({
     if (isDisk) await createSparseFile(path, bytes);
     else {
       await mkdir(path, { recursive: true });
-      // The pod may run as any user. Only the node can enter the parent folder.
+      // The pod may run as any user. This is safe because other local users cannot enter the parent directory.
       await chmod(path, 0o777);
     }
     return { path };

@@ -24,6 +24,7 @@ const YAML_TRUE = /^(?:true|yes|y|on)$/i;
 export function parseStages(text: string, file: string): readonly Stage[] {
   const error: YamlFile["error"] = ({ line, col }, message) => new StageError(`${file}:${line}:${col}: ${message}`);
   const parsed = readYamlDocuments(text);
+  // The kind "fault" is a YAML syntax error.
   if (parsed.kind === "fault") throw error(parsed, parsed.message);
   const documents = parsed.documents.filter(({ contents }) => !isEmpty(contents));
   if (documents.length > STAGES_MAX) throw new StageError(`${file}: ${documents.length} stages; at most ${STAGES_MAX}`);
@@ -129,7 +130,7 @@ function readString(file: YamlFile, map: YAMLMap, name: string): string | undefi
   return isEmpty(node) ? undefined : scalarToString(file, node, name);
 }
 
-/** Accepts a list or a single value, as a cluster's file does. */
+/** Accepts a list or a single value, like the cluster configuration file. */
 function readStrings(file: YamlFile, map: YAMLMap, name: string): readonly string[] {
   const node: unknown = map.get(name, true);
   if (isEmpty(node)) return [];

@@ -1,6 +1,6 @@
-// A stage is a user's YAML rule for how simulated pods change state, as in KWOK. Releases up to 0.3.0 parsed stages by
-// other rules, and data directories and backups still hold files that they accepted, so this module keeps the old
-// parser as a fallback.
+// A stage is a user's YAML rule for how simulated pods change state, as in KWOK. Versions up to 0.3.0 parsed stages by
+// different rules, and data directories and backups may still contain such files, so this module keeps the old parser
+// as a fallback.
 import { isObject, type Json, type JsonObject } from "../../../kube/meta/index.js";
 import { parseEarlierYaml } from "../../../kube/schema/index.js";
 import { STAGES_MAX } from "./limits.js";
@@ -9,34 +9,40 @@ import { API_VERSION, EXIT_CODE_MAX, NEXT_KINDS, parseStages } from "./stages-fi
 
 export interface StoredStages {
   readonly stages: readonly Stage[];
-  /** This is absent if all releases interpret the stages in the same way. */
+  /** Set if the old and the current parser disagree about the file. */
   readonly warning?: string;
 }
 
 /**
- * Parses stages that an earlier release stored, which users cannot correct. That release is unknown, so the current rules, which are also
- * those of 0.4.0, are tried first. Throws StageError if no release could parse them.
+ * Parses stages from a data directory or backup, where users cannot easily correct them. The version that stored them
+ * is unknown, so the current rules (since 0.4.0) take precedence. Throws StageError if neither parser accepts them.
  */
 export function parseStoredStages(text: string, file: string): StoredStages {
   const legacyStages = parseLegacyStages(text);
   try {
     const stages = parseStages(text, file);
     if (legacyStages === undefined || canonicalJson(legacyStages) === canonicalJson(stages)) return { stages };
-    return { stages, warning: `${file} is read as by release 0.4.0; earlier ones took yes and on for true, and notReady only as a list` };
+    return {
+      stages,
+      warning: `${file} is parsed by the rules of version 0.4.0; earlier versions treated yes and on as true, and accepted notReady only as a list`,
+    };
   } catch (error) {
     if (legacyStages === undefined) throw error;
     return { stages: legacyStages, warning: `${(error as Error).message}. The stored text is read as by release 0.3.0` };
   }
 }
 
-/** The two readers round durations differently. */
+/** Serializes stages for comparison. Durations are rounded, because the two parsers compute them differently. */
 const canonicalJson = (stages: readonly Stage[]): string =>
   JSON.stringify(stages, (key, value: unknown) => {
     if (key === "delayMs") return Math.round(Number(value));
     return isObject(value as Json) ? Object.fromEntries(Object.entries(value as JsonObject).sort()) : value;
   });
 
-/** Returns undefined if releases up to 0.3.0 rejected the text. Their error is dropped, because the current parser reports its own. */
+/**
+ * Parses by the rules up to version 0.3.0. Returns undefined on any error, because the current parser's error is the
+ * one to report.
+ */
 function parseLegacyStages(text: string): readonly Stage[] | undefined {
   const documents = text.split(/^---\s*$/m).filter((part) => part.trim() !== "");
   try {
@@ -46,7 +52,7 @@ function parseLegacyStages(text: string): readonly Stage[] | undefined {
   }
 }
 function throwInvalidStage(): never {
-  throw new SyntaxError("not a stage of release 0.3.0");
+  throw new SyntaxError("invalid stage in the 0.3.0 format");
 }
 
 function readStage(value: Json): Stage {

@@ -10,8 +10,8 @@ const CACHED = { resourceVersion: "0" };
 
 /**
  * Returns the handler for metrics.k8s.io, which replaces metrics-server and runs inside the API server. Real nodes are
- * scraped through their kubelets, and the usage of simulated (hollow) nodes is computed from their pods. Requests are
- * already authorized. The only state is the kubelets' last responses, so every master can run it.
+ * scraped through their kubelets, and the usage of simulated (hollow) nodes is computed from their pods. Requests have
+ * already been authorized. The handler only caches the kubelets' last responses, so every API server can run its own.
  */
 export function createMetricsHandler(deps: {
   readonly client: RestClient;
@@ -23,6 +23,7 @@ export function createMetricsHandler(deps: {
   const now = (): string => timeText(clock.wallMs());
   return async (url) => {
     const request = metricsQuestion("GET", url);
+    // Discovery requests need no usage data.
     if (!asksForUsage(url) || "path" in request) return metricsDocument(url, { nodes: () => [], pods: () => [], measured: [], now });
     const { items: nodes } = await client.resource<Node>(RESOURCES.nodes).list(CACHED);
     const hollowNodes = nodes.filter(isHollowNode);
@@ -34,8 +35,8 @@ export function createMetricsHandler(deps: {
   };
 }
 /**
- * Returns whether the node's kubelet is scraped, which includes upstream kubelets. Nodes that are not ready are
- * skipped, because every response would wait for their timeout.
+ * Returns whether to scrape the node's kubelet. Trimast's nodes can disable metrics, and upstream kubelets are scraped
+ * too. Nodes that are not ready are skipped, because every response would wait for their timeout.
  */
 const shouldScrape = (node: Node): boolean =>
   !isHollowNode(node) && isNodeReady(node) && (reportsAddons(node) ? hasAddon(node, "metrics") : !isSwitchedOff(node, "metrics"));

@@ -2,7 +2,7 @@ import type { ContainerState, ContainerStatus, Pod } from "../../../kube/api/ind
 import { allContainersOf } from "../config/index.js";
 import type { ContainerRun, Observed } from "./types.js";
 
-/** The kubelet reports this termination for a container that was running and that the runtime no longer knows. */
+/** The termination state that the kubelet reports for a running container that has disappeared from the runtime. */
 const LOST_TERMINATION = {
   exitCode: 137,
   reason: "ContainerStatusUnknown",
@@ -12,9 +12,10 @@ const LOST_TERMINATION = {
 const REPORTED_RUNS = 2;
 
 /**
- * A run is one execution of a container. After a reboot the runtime may have lost earlier runs, so this function
- * restores them from the pod's status. Otherwise a container that must run only once would run again. Runs outside the
- * current sandbox cause no crash back-off, because Kubernetes keeps that in memory, where a reboot clears it.
+ * Merges the container runs (executions) from the pod's status into those observed in the runtime. After a reboot the
+ * runtime may have lost earlier runs, and a container that must run only once would otherwise run again. The crash
+ * count of runs outside the current sandbox is reset, because upstream keeps the back-off in memory, so a reboot clears
+ * it.
  */
 export function restoreRunsFromStatus(pod: Pod, observed: Observed): Observed {
   const { initContainerStatuses = [], containerStatuses = [], ephemeralContainerStatuses = [] } = pod.status ?? {};
@@ -30,12 +31,15 @@ export function restoreRunsFromStatus(pod: Pod, observed: Observed): Observed {
   return { ...observed, runs };
 }
 
-/** The runtime's data wins for every run that it knows, and a running container is always the latest run. */
+/**
+ * Merges runs, newest first. The runtime's data takes precedence over the status, and a running container is always the
+ * latest run.
+ */
 function mergeRuns(runtimeRuns: readonly ContainerRun[], reported: readonly ContainerRun[]): readonly ContainerRun[] {
   const isLost = ({ id, attempt }: ContainerRun): boolean =>
     runtimeRuns.every((run) => run.id !== id && run.attempt !== attempt && (run.state === "exited" || run.attempt > attempt));
   const mergedRuns = [...runtimeRuns, ...reported.filter(isLost)].sort((a, b) => b.attempt - a.attempt);
-  // An outdated status may name runs that the kubelet has removed since, because they were too old.
+  // A stale status may list old runs that the kubelet has since garbage-collected, so drop those.
   return mergedRuns.filter((run, i) => i < REPORTED_RUNS || runtimeRuns.includes(run));
 }
 
@@ -47,6 +51,7 @@ function reportedRuns(status: ContainerStatus, requestedImage: string): readonly
     sandboxId: "",
     attempt: status.restartCount - i,
     crashes: 0,
+    // These two fields track restarts of all containers together, which the status does not record.
     isWithAll: false,
     knownAllMs: undefined,
     state: "exited",
@@ -59,7 +64,7 @@ function reportedRuns(status: ContainerStatus, requestedImage: string): readonly
 }
 
 type RunEnd = Pick<ContainerRun, "id" | "startedMs" | "finishedMs" | "exitCode" | "reason" | "message">;
-/** Returns how a reported run ended. A run that is reported as running counts as lost. */
+/** Returns the termination details from a container state. A state of "running" is treated as a lost container. */
 function readRunEnd({ running, terminated }: ContainerState = {}, status: ContainerStatus): RunEnd | undefined {
   const id = (running === undefined ? terminated?.containerID : status.containerID)?.split("://")[1];
   if (id === undefined) return undefined;

@@ -41,7 +41,10 @@ const FSCK_LEFT_ERRORS = 4;
 const PROBED_BYTES = 64 * 1024;
 const LONG_TIMEOUT = { timeoutMs: FILE_SYSTEM_MS_MAX };
 
-/** Mounts a device's file system, and formats the device first if it is empty. It is unmounted with the pod's other mounts. */
+/**
+ * Mounts a device's file system, and formats the device first if it is empty. Pod
+ * cleanup unmounts it.
+ */
 export const mountDisk = (disk: Disk, options: DiskOptions): Promise<void> => inTurn(() => mount(disk, options));
 async function mount({ device, folder }: Disk, { fsType, isReadOnly, flags }: DiskOptions): Promise<void> {
   if (await isMounted(folder)) return;
@@ -55,7 +58,8 @@ async function mount({ device, folder }: Disk, { fsType, isReadOnly, flags }: Di
   if (contentType === undefined) await format(device, type);
   else if (mode === "rw" && sharedMode === undefined) await repair(device);
   await mkdir(folder, { recursive: true, mode: 0o750 });
-  // All mounts of a device share one superblock, so a further mount must use its mode. Containers get read-only binds in any case.
+  // All mounts of a device share one superblock, so an additional mount must first use the existing mode, and is
+  // remounted below if needed.
   const options = [...(flags.length === 0 ? [] : ["-o", flags.join()]), (sharedMode ?? mode) === "ro" ? "-r" : "-w"];
   await runProgram("mount", ["-t", type, ...options, "--", device, folder], LONG_TIMEOUT).catch((error: Error) => {
     const why =
@@ -95,11 +99,11 @@ async function detectContentType(device: string): Promise<string | undefined> {
   if (exitCode === BLKID_FOUND_NOTHING && stderr === "") return undefined;
   if (exitCode !== 0) throw new ConfigError(`cannot determine the contents of ${device}: ${stderr.trim()}`);
   const tags = new Map(stdout.split("\n").map((line) => [line.split("=")[0], line.split("=")[1]]));
-  // A partition has tags of its own, whatever is in it.
+  // Look only at PTTYPE and TYPE, because blkid also reports PART_* tags for a partition that is empty.
   return tags.has("PTTYPE") ? "partitions" : tags.get("TYPE");
 }
 
-/** Only uncorrected errors count, because fsck also fails for a device that is in use elsewhere. */
+/** Runs fsck, and throws only for uncorrected errors, because fsck also fails for a device that is in use elsewhere. */
 async function repair(device: string): Promise<void> {
   if (findProgram("fsck") === undefined) return;
   const { exitCode, stdout } = await tryProgram("fsck", ["-a", device], LONG_TIMEOUT);

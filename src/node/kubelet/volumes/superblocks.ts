@@ -15,13 +15,14 @@ interface SuperblockLayout {
   readonly type: string;
   offsets(deviceBytes: number): readonly number[];
   isSuperblock(bytes: Buffer): boolean;
+  /** The command that repairs this file system. */
   readonly repair: string;
 }
 const LAYOUTS: readonly SuperblockLayout[] = [
   {
     type: "ext2, ext3 or ext4",
-    // Backups are at the start of block groups 1, 3, 5, 7 and 9. A group has eight blocks for each byte of a block.
-    // With blocks of 1 KiB, groups begin one block later.
+    // Backups are at the start of block groups 1, 3, 5, 7 and 9. A group has 8 * blockSize blocks. With 1 KiB blocks,
+    // groups begin one block later.
     offsets: () =>
       [KIB, 2 * KIB, 4 * KIB].flatMap((block) => [1, 3, 5, 7, 9].map((group) => group * 8 * block * block + (block === KIB ? KIB : 0))),
     // The magic (s_magic, 0x38) has only two bytes, so s_log_block_size (0x18) and s_rev_level (0x4c) must be plausible

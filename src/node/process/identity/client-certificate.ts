@@ -6,11 +6,11 @@ import { publicKeyHash } from "../../../lib/pki/index.js";
 import { withClient } from "../with-client.js";
 import { CertificateRefused, keptPair, nodeSubject, type Pair, requestCertificate } from "./certificates.js";
 
-/** The files of the node's current key and certificate. */
+/** Reads and writes the files with the node's current key and certificate. */
 export const CLIENT_PAIR = keptPair("node");
-/** Holds a new key until its certificate has been issued or denied. */
+/** Stores a new key until its certificate has been issued or denied. */
 const PENDING_PAIR = keptPair("node-next");
-/** Controllers approve a CSR quickly. Manual approval may take longer; the node then repeats the request at its next start. */
+/** Automatic approval is fast. If manual approval takes longer than this, the node repeats the request when it restarts. */
 const ISSUE_TIMEOUT_MS = 120_000;
 
 export interface NodeIdentity {
@@ -43,9 +43,9 @@ export async function requestClientCertificate(
 }
 
 /**
- * Requests a certificate with a bootstrap token. A join tries a new key first, and so does a node whose last request
- * for a new key may have been approved. If that is denied because the name is bound to the current key, it falls back
- * to that key.
+ * Requests a certificate with a bootstrap token. It uses a new key when joining, or if a request for a new key is still
+ * pending and may have been approved. If that is denied because the node's name is bound to the current key, it retries
+ * with the current key.
  */
 export async function requestWithToken(credentials: HttpsOptions, node: NodeIdentity & { readonly isJoining?: boolean }): Promise<Pair> {
   const { directory, isJoining } = node;

@@ -16,22 +16,22 @@ import { kubeconfigText } from "./token.js";
 // connections use them.
 
 const BOOTSTRAP_TOKEN_PATTERN = /^[a-z0-9]{6}\.[a-z0-9]{16}$/;
-/**
- * A certificate is renewed when less than this fraction of its lifetime is left. Upstream kubelets renew after 70 to 90
- * %.
- */
+/** Renew when less than this fraction of the lifetime is left. Upstream kubelets renew with 10% to 30% left. */
 const RENEW_FRACTION = 0.3;
 
 export interface NodeCredentialsOptions {
-  /** A kubeconfig of an administrator or of a node, or one with the token of `trimast node token`. */
+  /** The path of a kubeconfig with an administrator's or node's certificate, or with a bootstrap token. */
   readonly kubeconfig: string;
   /** The node's name. */
   readonly name: string;
   /** The directory in which the node's certificate is saved. */
   readonly directory: string;
-  /** By default, only the kubeconfig's server is used. */
+  /** The API servers to fail over between. By default, only the kubeconfig's server is used. */
   readonly servers?: ApiServers;
-  /** Only when an operator joins the machine may the token replace a rejected certificate. A restart must not undo `trimast remove`. */
+  /**
+   * True during `trimast join`. Only then may the token replace a revoked certificate, so that a restart does not undo
+   * `trimast remove`.
+   */
   readonly isJoining?: boolean;
 }
 
@@ -45,7 +45,8 @@ export async function nodeCredentials(options: NodeCredentialsOptions): Promise<
   const lifetimeLeft = savedPair === undefined ? 0 : shareLeft(savedPair.cert);
   const isSignedByOtherCa =
     savedPair !== undefined && findIssuer(new X509Certificate(savedPair.cert), readBundle(configured.ca ?? "")) === undefined;
-  // Either the node missed a rotation and got a new token, or the cluster has a separate client CA and the token may have expired.
+  // Either the node missed a CA rotation and was given a new token, or the cluster has a separate client CA. In the
+  // second case the token may have expired, so ignore a failure.
   const newPair = isSignedByOtherCa ? await requestWithToken(configured, options).catch(() => undefined) : undefined;
   if (newPair !== undefined) return { ...server, ...newPair };
   const certCredentials = savedPair !== undefined && lifetimeLeft > 0 ? { ...server, ...savedPair } : undefined;
@@ -69,7 +70,10 @@ const isRefused = (credentials: HttpsOptions): Promise<boolean> =>
   withClient(credentials, "kubelet", (client) => client.json({ method: "GET", path: "/version" })).then(() => false, isUnauthorized);
 const isUnauthorized = (error: unknown): boolean => error instanceof StatusError && error.status.code === 401;
 
-/** Writes another server into a token kubeconfig, once that server has presented the cluster's CA and accepted the node's saved certificate. */
+/**
+ * Points a bootstrap kubeconfig at another API server, after verifying that the server has the cluster's CA and accepts
+ * the node's certificate.
+ */
 export async function moveToServer(
   { kubeconfig, name, directory }: NodeCredentialsOptions,
   server: string,
@@ -86,14 +90,14 @@ export async function moveToServer(
 type BundleLocation = Pick<NodeCredentialsOptions, "kubeconfig" | "directory">;
 const bundleFile = (directory: string): string => join(directory, "pki", "ca.crt");
 /**
- * Returns the first line of the bundle file, which ties the bundle to one kubeconfig. With a new token or CA, the kubeconfig takes
- * precedence again.
+ * Returns the first line of the saved CA bundle: a hash of the kubeconfig's CA and token. If either changes, the saved
+ * bundle is ignored.
  */
 function bundleHeader(kubeconfig: string): string {
   const { ca, token } = readKubeconfig(kubeconfig);
   return `# ${createHash("sha256").update(`${ca} ${token?.()}`).digest("hex")}\n`;
 }
-/** Saves the CA bundle that the cluster has published, for the node's next start. */
+/** Saves the CA bundle that the cluster has published, for use after the node restarts. */
 export function saveCaBundle({ kubeconfig, directory }: BundleLocation, ca: string): void {
   mkdirSync(dirname(bundleFile(directory)), { recursive: true, mode: CLUSTER_LIMITS.DIRECTORY_MODE });
   replaceFile(bundleFile(directory), bundleHeader(kubeconfig) + ca);
@@ -115,7 +119,10 @@ export interface RenewalOptions extends NodeCredentialsOptions {
   /** Called when a renewal fails. */
   readonly failed?: () => void;
 }
-/** Renews the certificate in `credentials`, which new connections then use. A kubeconfig's certificate is only reloaded. */
+/**
+ * Periodically renews the certificate in `credentials`. If the certificate comes from a kubeconfig, it is reloaded from
+ * there instead.
+ */
 export function startCredentialRenewal(credentials: HttpsOptions, options: RenewalOptions): { stop(): void } {
   if (!hasOwnCertificate(credentials, options)) return followKubeconfig(credentials, options);
   const failed = ({ message }: Error): void => {
@@ -132,7 +139,7 @@ export function startCredentialRenewal(credentials: HttpsOptions, options: Renew
   return renewalTask;
 }
 /**
- * Polls the kubeconfig, and copies its certificate and any changed CA bundle into `access`. The file is renewed
+ * Polls the kubeconfig, and copies its certificate and any changed CA bundle into `clientOptions`. The file is renewed
  * externally: by the masters for an administrator's certificate, and by the user for a node's.
  */
 export function followKubeconfig(
@@ -151,7 +158,8 @@ export function followKubeconfig(
     againMs: pollMs,
     run: async () => {
       const text = readFileSync(kubeconfig, "utf8");
-      // With `credentials`, the certificate is in other files.
+      // If `credentials` is set, the kubeconfig refers to separate certificate files, which may have changed even if it
+      // has not.
       if (text === lastRead.text && access.credentials === undefined) return false;
       const { cert, key, ca } = readKubeconfig(kubeconfig);
       if (cert !== undefined && key !== undefined) Object.assign(access, { cert, key });
@@ -172,17 +180,17 @@ export async function renewIfDue(
   if (credentials.cert === undefined || shareLeft(credentials.cert) > fraction) return;
   Object.assign(credentials, await requestClientCertificate(credentials, { name, directory }, "current"));
 }
-/** Requests a certificate for a new key during a CA rotation. A leaked key must not match the new certificate, which is public. */
+/** Requests a certificate for a new key. This is done during a CA rotation, so that a leaked key becomes useless. */
 export async function replaceKey(credentials: HttpsOptions, node: NodeIdentity): Promise<void> {
   Object.assign(credentials, await requestClientCertificate(credentials, node, "new"));
 }
-/** Returns whether the certificate is the node's own rather than a kubeconfig's. */
+/** Returns true if the certificate was issued to this node through a CSR, rather than read from a kubeconfig. */
 export const hasOwnCertificate = (
   { cert }: HttpsOptions,
   { directory, name }: Pick<NodeCredentialsOptions, "name" | "directory">,
 ): boolean => cert !== undefined && CLIENT_PAIR.read(directory, name)?.cert === cert;
 
-/** Adds the cause and the fix to the 401 that a removed node gets at its start. */
+/** Adds an explanation and a suggested fix to the 401 that a removed node gets at startup. */
 export function explainUnauthorized(error: unknown, { name, directory }: Pick<NodeCredentialsOptions, "name" | "directory">): unknown {
   if (!isUnauthorized(error) || CLIENT_PAIR.read(directory, name) === undefined) return error;
   const fix = `repeat trimast join with a new token; for trimast node, delete ${join(directory, "pki", "node.key")} and start it with one`;

@@ -4,8 +4,8 @@ import { takeNodeFolder } from "../node-folder.js";
 import { nodeCredentials } from "./credentials.js";
 
 /**
- * Exchanges a bootstrap token for a node's client certificate during `trimast join`, and saves it in the node's folder
- * below `root`. This cannot wait for the node's first start, because the token may have expired by then.
+ * Exchanges a bootstrap token for a node's client certificate during `trimast join`, and saves it in the node's
+ * directory under `root`. This is not left to the node's first startup, because the token may have expired by then.
  */
 export function enrollNode({ kubeconfig, root, name }: Readonly<Record<"kubeconfig" | "root" | "name", string>>): Promise<HttpsOptions> {
   const directory = resolve(root, name);

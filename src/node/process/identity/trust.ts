@@ -11,7 +11,7 @@ import { hasOwnCertificate, replaceKey, saveCaBundle } from "./credentials.js";
 /** The delay between attempts doubles from `RETRY_MS` up to `RETRY_MS_MAX`. */
 const RETRY_MS = 500;
 const RETRY_MS_MAX = 15_000;
-/** The first attempts are expected to fail while certificates are being issued. */
+/** Failures are not reported before this many attempts, because they are expected while certificates are being issued. */
 const QUIET_ATTEMPTS = 3;
 const CONCURRENT_PATCHES = 20;
 
@@ -19,7 +19,7 @@ export interface NodeTrustOptions extends InformerFactoryOptions {
   /** The options that `client` uses. Their CA bundle and certificate are replaced in place. */
   readonly access: HttpsOptions;
   readonly kubeconfig: string;
-  /** This process confirms a rotation on behalf of these Nodes. */
+  /** The Nodes on whose behalf this process confirms a rotation. */
   readonly names: readonly string[];
   /** Called when `access.ca` has changed. */
   readonly onCaChanged: (ca: string) => void;
@@ -43,7 +43,7 @@ export class NodeTrust {
   readonly #informers: InformerFactory;
   readonly #task: DelayedTask;
   #published: ConfigMap | undefined;
-  /** These hold the last bundle that was taken from the ConfigMap, and the last that was passed to `onCaChanged`. */
+  /** The last bundle taken from the ConfigMap, and the last one passed to `onCaChanged`. */
   #adoptedBundle: string | undefined;
   #announcedBundle: string | undefined;
   #confirmedRequest: string | undefined;
@@ -80,7 +80,7 @@ export class NodeTrust {
       const { message } = error as Error;
       this.#task.after(Math.min(RETRY_MS_MAX, RETRY_MS * 2 ** this.#failures));
       this.#failures++;
-      if (this.#failures === QUIET_ATTEMPTS) log.warn("cannot follow the cluster's keys", { why: message });
+      if (this.#failures === QUIET_ATTEMPTS) log.warn("cannot apply the cluster's key changes", { why: message });
       if (this.#failures >= QUIET_ATTEMPTS && requested !== undefined)
         await this.#annotate(names.slice(0, 1), { [ROTATION_PROBLEM_ANNOTATION]: message });
     }
@@ -94,7 +94,7 @@ export class NodeTrust {
     if (ca && ca !== this.#adoptedBundle && ca !== access.ca) {
       // Test the bundle first: one from a restored backup or a lagging master would lock this node out permanently.
       const { servers, ...rest } = access;
-      // Without `servers`, a refused handshake does not count against the master.
+      // Omit `servers`, so that a failed handshake does not trigger a failover to another API server.
       await withClient({ ...rest, ca, server: servers?.current ?? rest.server }, "kubelet", (client) =>
         client.json({ method: "GET", path: "/version" }),
       );
@@ -107,6 +107,7 @@ export class NodeTrust {
   }
 
   async #confirm({ step, phase, authority }: RotationRequest): Promise<void> {
+    // The errors below are printed by `trimast rotate` after this node's name, so "it" means this node.
     const { access, names, realNode } = this.#options;
     if (authority !== undefined) {
       const bundle = readBundle(access.ca ?? "");

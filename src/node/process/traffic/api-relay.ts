@@ -6,15 +6,18 @@ import { type Listener, type NodeNetwork, openRelay, relayTo } from "../../../ne
 export const API_SERVICE = "default/kubernetes";
 /** The limit on concurrent connections from pods to the API. */
 const CONNECTIONS_MAX = 4_096;
-/** A machine without power does not refuse connections, so the next master is tried after this time. */
+/**
+ * The connect timeout before the next API server is tried. It is needed because a powered-off machine does not refuse
+ * connections.
+ */
 const FAILOVER_TIMEOUT_MS = 1_000;
-/** The last untried master gets more time, because there is no other to fail over to. */
+/** The last remaining API server gets a longer timeout, because there is no other to fail over to. */
 const LAST_SERVER_TIMEOUT_MS = 10_000;
 
 export interface ApiRelayOptions {
   readonly network: Pick<NodeNetwork, "listen">;
   readonly address: string;
-  /** The API servers of the node's own client. Its watches detect a failed master, and the relay follows its choice. */
+  /** The API servers that the node's own client uses. That client detects failures, and the proxy follows its current choice. */
   readonly servers: Pick<ApiServers, "all" | "current" | "onChosen">;
 }
 
@@ -38,7 +41,8 @@ export async function openApiRelay({ network, address, servers }: ApiRelayOption
   };
   const relay = relayTo(dialAnyServer, { connectionsMax: CONNECTIONS_MAX });
   const listener = await openRelay(relay, (accept) => network.listen({ address, port: 0 }, accept));
-  // After a failover, drop connections to other masters: a paused master closes none, and client-go would wait 45 s.
+  // After a failover, close connections to other servers. A frozen server would keep them open, and client-go takes 45
+  // s to notice.
   const subscription = servers.onChosen((chosen) => {
     for (const [socket, server] of serverBySocket) if (server !== chosen) socket.destroy();
   });

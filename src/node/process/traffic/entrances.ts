@@ -10,9 +10,7 @@ import type { TrafficOptions } from "./options.js";
 export interface IngressAndBalancerContext extends Pick<IngressOptions, "ownServices" | "nodeTopology"> {
   /** The machine's address as pods can reach it. */
   readonly address: string;
-  /**
-   * Returns the machine's IPv6 address, or undefined if it has none or the packet filter does not handle packets to it.
-   */
+  /** Returns the machine's IPv6 address, or undefined if it has none or the packet filter does not handle it. */
   secondAddress(): string | undefined;
   /** True if the node can use the kernel's packet filter (nftables). */
   readonly hasFilter: boolean;
@@ -22,7 +20,7 @@ export interface IngressAndBalancerContext extends Pick<IngressOptions, "ownServ
   serve<T extends { close(): void }>(server: T): T;
 }
 
-/** The wait is long because the masters may be losing their leader at this moment. */
+/** The timeout is long because the control plane may be in the middle of a failover. */
 const ACCESS_REVIEW_MS_MAX = 5 * 60_000;
 
 /** Opens the machine's ports for Ingresses and load balancers, and reports them on the Node object. */
@@ -31,7 +29,7 @@ export async function openIngressAndBalancers(options: TrafficOptions, context: 
   const { address, secondAddress, hasFilter, serve } = context;
   const addresses = (): readonly string[] => [options.address, secondAddress()].filter((ip) => ip !== undefined);
   addons.report({ addresses: addresses(), hasFilter });
-  // Open Ingress first, or load balancers without an address would take ports that Ingresses had before a restart.
+  // Start the Ingress controller first. Otherwise new load balancers could take the ports that it had before a restart.
   if (addons.has("ingress")) await openIngress(options, context);
   if (addons.has("load-balancer")) {
     const events = new CoreEventRecorder({ ...options, component: "trimast-proxy", host: nodeName });

@@ -13,15 +13,19 @@ import { DEVICE } from "./tunnel-plan.js";
 const gatewaysFilePath = (folder: string): string => join(folder, "gateways.json");
 
 /**
- * Records the addresses that a node adds to the loopback device, because unlike its routes and rules they carry no mark. `folder` is the
- * node's folder.
+ * Records the addresses that a node adds to the loopback device, so that they can be removed later. Unlike its routes
+ * and rules, they cannot be recognized by a tag. `folder` is the node's state directory.
  */
 export function recordGateways(folder: string, addresses: readonly string[]): void {
-  // Write only changes, because a restart must work on a full disk.
+  // Skip the write if nothing changed, so that a restart works on a full disk.
   if (readGateways(folder).join() !== addresses.join()) replaceFile(gatewaysFilePath(folder), `${JSON.stringify(addresses)}\n`);
 }
 
-/** Undoes a node's changes to the machine's network after its process has exited. Routes and the tunnel belong to all nodes of the machine. */
+/**
+ * Undoes a node's changes to the machine's network after its process has exited. `linkGroup` is the interface group of
+ * its pods, and identifies its nftables tables. The routes and the tunnel are shared by all nodes on the machine, and
+ * are removed too.
+ */
 export async function removeNodeNetworking(
   network: NodeNetwork,
   { folder, linkGroup }: { readonly folder: string; readonly linkGroup: number },

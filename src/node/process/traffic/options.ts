@@ -15,7 +15,7 @@ export interface TrafficOptions {
   readonly informers: InformerFactory;
   readonly runtime: PodsNetwork;
   readonly nodeName: string;
-  /** The node's folder. */
+  /** The node's state directory. */
   readonly folder: string;
   readonly addons: Pick<NodeAddons, "has" | "report" | "markReportComplete">;
   /** The machine's address. */
@@ -30,14 +30,17 @@ export interface TrafficOptions {
   /** Returns the DNS search path of the local pod that has this address. */
   dnsSearchPath(address: string): readonly string[];
   /**
-   * Settings of the stand-in for a cloud provider, which exposes ports on the machine if nodes run next to the masters.
-   * Of the nodes with the same key, only one runs it.
+   * Settings for the local substitute for a cloud provider, which exposes Service ports on the machine when nodes run
+   * on the same machine as the masters. Among the nodes with the same `key`, only one runs it.
    */
   readonly cloud: (Pick<LocalCloudOptions, "isFormer"> & { readonly key: string }) | undefined;
 }
 
 /** The host side of the pods' network interfaces, for any container runtime. */
 export interface PodsNetwork extends Pick<ContainerRuntime, "network" | "linkGroup" | "hasIpv6"> {
-  /** Set if an external container engine created the links, which then have no link group. */
+  /**
+   * True if an external container engine created the interfaces, so that they are not in a Linux interface group
+   * (`linkGroup`).
+   */
   readonly lacksGroups?: true;
 }

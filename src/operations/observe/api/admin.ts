@@ -11,8 +11,8 @@ import { observeEverywhere, requireClusterFile, throwIfOriginalIsRunning } from 
 // API.
 
 /**
- * Returns a master's API address, or undefined if the cluster serves no API. A master that joined later is in no configuration, but uses
- * the same port as the others.
+ * Returns a master's API URL, or undefined if the cluster serves no API. A master that joined later is not in the spec,
+ * so its URL is derived from its client URL and the common API port.
  */
 export function apiUrlOf({ masters }: ClusterSpec, { name, clientUrl }: MemberView): string | undefined {
   const configuredMaster = masters.find((m) => m.name === name && m.advertiseClientUrls.includes(clientUrl));
@@ -30,7 +30,10 @@ export function readAdminAccess(dataDir: string): HttpsOptions {
   return readKubeconfig(kubeconfigPath(dataDir));
 }
 
-/** Returns the administrator's access through a ready master, preferably one on this machine. `candidates` restricts the choice. */
+/**
+ * Returns admin client options for a ready API server, preferably one on this machine. `candidates` restricts the
+ * choice of masters.
+ */
 export async function findAdminAccess(dataDir: string, candidates?: readonly MemberView[]): Promise<HttpsOptions> {
   const { spec } = requireClusterFile(dataDir);
   const access = readAdminAccess(dataDir);

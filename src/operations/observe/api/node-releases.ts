@@ -7,8 +7,8 @@ import { createNodeClock } from "../../../lib/host/node/index.js";
 import { apiUrlOf, readAdminAccess } from "./admin.js";
 
 /**
- * The Trimast release that each node runs, for `trimast status`. Simulated (hollow) nodes are only counted. A null
- * field is unknown: without a quorum, nodes cannot report whether they are ready.
+ * The Trimast version of each node, for `trimast status`. Simulated (hollow) nodes are only counted. Null means
+ * unknown; readiness is unknown without a quorum, because nodes cannot report it then.
  */
 export interface NodeReleases {
   readonly real: readonly { readonly name: string; readonly ready: boolean | null; readonly release: string | null }[];
@@ -17,9 +17,10 @@ export interface NodeReleases {
 
 const LIST_MS_MAX = 2_000;
 export const REAL_NODES_SELECTOR = "trimast.dev/hollow!=true";
-/** All releases before 0.5.0 report one of these runtime versions, so they do not identify a release. */
+/** All versions before 0.5.0 report one of these fixed runtime versions, so the actual version cannot be derived from them. */
 const LEGACY_RUNTIME_VERSIONS = ["trimast://0.1.0", "hollow://1"];
 
+/** Derives the Trimast version from the container runtime version. With an external runtime, it uses the Node's annotation. */
 function releaseOfRuntime(runtime: string, annotated?: string): string | null {
   const [name, version] = runtime.split("://");
   if (LEGACY_RUNTIME_VERSIONS.includes(runtime)) return null;

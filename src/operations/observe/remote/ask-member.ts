@@ -26,7 +26,7 @@ export function createStatusFetcher(dataDir: string, file: ClusterFile, onCertTi
       });
     } catch (error) {
       if (CERT_VALIDITY_ERROR.test(String(error))) onCertTimeError?.(url);
-      // After any failure, including credentials that are missing here, the member's state is unknown.
+      // On any failure, including missing local credentials, the member's state is unknown.
       return undefined;
     }
   };
@@ -41,7 +41,7 @@ async function fetchAdminStatus(options: RemoteOptions, context: CallContext): P
   }
 }
 
-/** Builds a status from etcd's own calls, because releases before 0.4.0 lack the admin service. */
+/** Builds a status from the standard etcd RPCs, for versions before 0.4.0, which have no admin service. */
 async function fetchEtcdStatus(options: RemoteOptions, context: CallContext): Promise<MasterStatus> {
   const api = new RemoteEtcd(options);
   try {

@@ -13,8 +13,9 @@ interface ProbeOptions {
 type ProbeResult = "hasLeader" | "noLeader" | "down" | "unknown";
 
 /**
- * Diagnoses a failed request, before a command advises forcing a new cluster. Returns true only if so many voters
- * report no leader, or refuse connections, that the rest cannot be a majority. A member that times out proves nothing.
+ * Determines whether a request failed because quorum is lost, before a command suggests forcing a new cluster. Returns
+ * true only if so many voters report no leader, or refuse connections, that the rest cannot be a majority. A member
+ * that times out might still have a leader.
  */
 export async function isQuorumLost(
   endpoints: readonly string[],
