@@ -1,8 +1,7 @@
 import { advise, type Fix, fixFor } from "../cluster/settings/index.js";
 
-// Lists every error code of the command line with its exit code, title, explanation and suggested fix. A fix may be a
-// function, because the right command depends on how the cluster was started; `fixFor` and `advise` look up such advice
-// by situation.
+// Lists every error code of the CLI with its exit code, title, explanation and suggested fix. Some fixes depend on how
+// the cluster was started (`kind`); `fixFor` and `advise` look those up by the name of the situation.
 
 /** `stayDown` (EX_CONFIG) tells systemd not to restart the service. */
 export const EXIT = { done: 0, failed: 1, usage: 2, notReady: 3, quorumLost: 4, locked: 5, stayDown: 78, interrupted: 130 } as const;
@@ -21,13 +20,8 @@ const defineError = (exit: ExitCode, title: string, why: string, fix: Fix): Erro
 
 /** `trimast explain` prints this table. A code is never reused for another error. */
 export const ERRORS = {
-  TE0001: defineError(
-    EXIT.usage,
-    "wrong usage",
-    "The command line names a command, a flag or an argument that does not exist.",
-    "trimast --help",
-  ),
-  TE0002: defineError(EXIT.usage, "wrong value", "A flag or an argument has a value that it cannot have.", "trimast COMMAND --help"),
+  TE0001: defineError(EXIT.usage, "wrong usage", "The command line contains an unknown command, flag or argument.", "trimast --help"),
+  TE0002: defineError(EXIT.usage, "wrong value", "A flag or an argument has an invalid value.", "trimast COMMAND --help"),
   TE0003: defineError(
     EXIT.failed,
     "unexpected error",
@@ -37,7 +31,7 @@ export const ERRORS = {
   TE0101: defineError(
     EXIT.usage,
     "the configuration is wrong",
-    "A cluster configuration has an unknown key, a wrong value, or is not YAML. The line and column are named.",
+    "A cluster configuration has an unknown key, a wrong value, or is not YAML. The message gives the line and column.",
     "compare with cluster-configs/three-masters.yaml; editors check it with cluster-configs/cluster.schema.json",
   ),
   TE0102: defineError(
@@ -49,7 +43,7 @@ export const ERRORS = {
   TE0103: defineError(
     EXIT.usage,
     "the data directory belongs to another set of masters",
-    "A directory remembers the masters it was made with: names and peer addresses are part of the cluster's identity.",
+    "A data directory records the masters that it was created with: names and peer addresses are part of the cluster's identity.",
     fixFor("otherMasters"),
   ),
   TE0104: defineError(EXIT.failed, "a master could not start", "The master's error is above; its log has more.", "trimast doctor"),
@@ -62,32 +56,32 @@ export const ERRORS = {
   TE0106: defineError(
     EXIT.failed,
     "the data was written by a newer version",
-    "A file has a format or a setting that this program does not know. It does not guess, and ignores nothing.",
+    "A file has a format or a setting that this program does not know. Ignoring it would be unsafe.",
     "run the newer version of trimast on this directory",
   ),
   TE0107: defineError(EXIT.failed, "a port is in use", "Another process listens on an address that a master needs.", fixFor("portInUse")),
   TE0108: defineError(
     EXIT.failed,
     "the master cannot repair its data",
-    "It no longer knows how it has voted, its directory is an old copy, or no other member has what it lost. Starting could lose acknowledged writes, so it refuses. Nothing was deleted; `trimast verify` shows what is damaged.",
+    "Its Raft vote is lost, its directory is an outdated copy, or no other member has the lost entries. It does not start, because that could lose acknowledged writes. Nothing was deleted; `trimast verify` shows what is damaged.",
     replaceOrRestore,
   ),
   TE0109: defineError(
     EXIT.failed,
     "an address cannot be listened on",
-    "The system refuses the address.",
+    "The operating system did not allow binding to the address.",
     "trimast config print --show-origin",
   ),
   TE0110: defineError(
     EXIT.usage,
     "the directory holds files that are not Trimast's",
-    "A cluster gets a directory of its own, so that nobody's files lie between its files. Nothing was written.",
+    "A cluster needs a dedicated directory, so that its files are not mixed with others. Nothing was written.",
     "name a subdirectory that does not exist yet: --data-dir DIR/trimast",
   ),
   TE0111: defineError(
     EXIT.usage,
     "the directory holds the data of a real etcd",
-    "etcd keeps its data in `member`, in a format of its own. A start here would begin an empty store beside it. Nothing was written.",
+    "etcd keeps its data in `member`, in a format of its own. Starting here would create an empty store next to it. Nothing was written.",
     "trimast import DATA-DIR brings the data over; or name another --data-dir",
   ),
   TE0112: defineError(
@@ -129,13 +123,13 @@ export const ERRORS = {
   TE0118: defineError(
     EXIT.failed,
     "a restore did not finish",
-    "The directory has the mark `restoring`: a restore, import or replay was interrupted, or still runs. A start would serve part of the data, or none.",
+    "The directory contains the marker `restoring`: a restore, import or replay was interrupted, or is still running. Starting now would serve incomplete data.",
     "repeat that command: it discards what the interrupted one wrote",
   ),
   TE0119: defineError(
     EXIT.failed,
     "a master has lost its data",
-    "It has run before, and its directory is empty. Under its old id it could vote twice and elect a leader that lacks acknowledged writes; alone it would be an empty cluster.",
+    "It has run before, and its directory is empty. With its old member ID it could vote twice and elect a leader that is missing acknowledged writes. As the only member, it would start an empty cluster.",
     replaceOrRestore,
   ),
   TE0120: defineError(
@@ -147,13 +141,13 @@ export const ERRORS = {
   TE0121: defineError(
     EXIT.failed,
     "--force-new-cluster is not needed",
-    "It removes all other members, and drops writes that only they have. It is for a quorum that is lost for good, and acts once.",
+    "It removes all other members, and drops writes that only they have. Use it only if the quorum is permanently lost. It takes effect only once.",
     "start without the flag",
   ),
   TE0130: defineError(
     EXIT.usage,
     "this machine cannot hold the front's address",
-    "With spec.holdFront, a master adds the IP of spec.front to its own link. It must be an unused address of a subnet that all masters share.",
+    "With spec.holdFront, a master adds the virtual IP in spec.front to its network interface. It must be an unused address of a subnet that all masters share.",
     "name such an address, and run the master as root on Linux",
   ),
   TE0201: defineError(
@@ -166,13 +160,13 @@ export const ERRORS = {
   TE0203: defineError(
     EXIT.failed,
     "the master is in the wrong state",
-    "The command needs it running, paused or stopped, and it is not.",
+    "The master is not in the state (running, paused or stopped) that the command requires.",
     "trimast status",
   ),
   TE0204: defineError(
     EXIT.failed,
     "a process did not respond",
-    "It got the signal or the request and nothing happened in time.",
+    "The process did not react to the signal or request in time.",
     "trimast status",
   ),
   TE0205: defineError(
@@ -190,7 +184,7 @@ export const ERRORS = {
   TE0207: defineError(
     EXIT.failed,
     "the masters belong to another release",
-    "An attached `trimast up` starts masters from the package that it was started from. Until it ends, they stay at that release.",
+    "An attached `trimast up` starts masters from the package that it was started from. They keep running that version until it exits.",
     (kind) => `end the attached command with ctrl-c, and start it from the new release: ${advise("stopped", kind)}`,
   ),
   TE0208: defineError(
@@ -208,25 +202,25 @@ export const ERRORS = {
   TE0252: defineError(
     EXIT.notReady,
     "a rotation is not finished",
-    "A phase begins only when all masters and nodes have confirmed the one before. The cluster works meanwhile, for any length of time.",
+    "A phase begins only when all masters and nodes have confirmed the one before. The cluster keeps working in the meantime, however long that takes.",
     "start or remove what is named, and repeat the command",
   ),
   TE0301: defineError(
     EXIT.locked,
     "the data directory is locked",
-    "Another running process has the directory open. Two masters on one directory would destroy it. The lock ends with its process.",
+    "Another running process has the directory open. Two masters on one directory would destroy it. The lock is released when that process exits.",
     (kind) => `${advise("running", kind)}, or end that process`,
   ),
   TE0302: defineError(
     EXIT.failed,
     "cluster.json cannot be read",
-    "The file that says what runs here is damaged or from another version, and no other file in the directory says the same. The data of the masters lies beside it and is intact.",
+    "The file that describes this cluster is corrupt or from another version, and cannot be rebuilt from other files. The masters' data is intact.",
     fixFor("clusterFileLost"),
   ),
   TE0401: defineError(
     EXIT.quorumLost,
     "no quorum",
-    "Fewer than a majority of the masters run, reach each other and have all their data. Writes and linearizable reads wait, and continue as soon as a majority is back, so start the silent masters first. If they are lost for good, or all answer and none can be elected, restore a backup or go on with the master that has the newest log, which loses the writes that it lacks.",
+    "Fewer than a majority of the masters run, reach each other and have all their data. Writes and linearizable reads wait, and continue as soon as a majority is back, so start the unreachable masters first. If they are permanently lost, or all respond but none can be elected, restore a backup or continue with the master that has the newest log. Writes that it has not received are then lost.",
     (kind) => `${advise("mastersDown", kind)}; only if they are lost for good, for the survivor: ${advise("majorityLost", kind)}`,
   ),
   TE0402: defineError(
@@ -238,13 +232,13 @@ export const ERRORS = {
   TE0403: defineError(
     EXIT.quorumLost,
     "not served in time",
-    "The masters that were asked are silent, slow or cut off from the others. Whether the cluster has a quorum is unknown from here. A write may still be carried out.",
+    "The contacted masters are unresponsive, slow or partitioned from the others. Whether the cluster has a quorum is unknown from here. A write may still be carried out.",
     "trimast status",
   ),
   TE0404: defineError(
     EXIT.notReady,
     "a process has ended after its start",
-    "A master or a node that this command started does not run any more. Its log has the reason. The other processes go on.",
+    "A master or a node that this command started has exited. Its log has the reason. The other processes keep running.",
     "trimast status",
   ),
   TE0501: defineError(EXIT.failed, "no endpoint answers", "None of the client addresses accepts a connection.", "trimast status"),
@@ -282,7 +276,7 @@ export const ERRORS = {
   TE0603: defineError(
     EXIT.failed,
     "the backup's cluster file cannot be read",
-    "Beside a snapshot lies a file `.cluster` with the roles, nodes and keys of its cluster. It is damaged, or was written with another snapshot.",
+    "A snapshot comes with a `.cluster` file that holds the roles, nodes and keys of its cluster. It is damaged, or was written with another snapshot.",
     "--from DATA-DIR takes the same from a data directory; without the file the cluster gets the roles of `up` and new keys",
   ),
   TE0604: defineError(
@@ -294,13 +288,13 @@ export const ERRORS = {
   TE0605: defineError(
     EXIT.failed,
     "the volumes of a backup cannot be saved or restored",
-    "Files of PVCs are beside a snapshot in an archive `.volumes`. It is damaged, was written with another snapshot, or the directory has such volumes already.",
+    "The files of PVCs are saved in a `.volumes` archive next to the snapshot. It is damaged, was written with another snapshot, or the directory has such volumes already.",
     "move FILE.volumes away to restore the cluster without its volumes",
   ),
   TE0701: defineError(
     EXIT.usage,
     "the etcd flag is not supported yet",
-    "It is one of etcd's flags, and this version does not have what it switches on. It is refused rather than ignored.",
+    "It is one of etcd's flags, but this version does not implement the feature. The flag is rejected rather than ignored.",
     "leave it out",
   ),
   TE0702: defineError(EXIT.usage, "unknown etcd flag", "etcd has no such flag.", "trimast etcd --help"),
@@ -326,25 +320,25 @@ export const ERRORS = {
   TE0901: defineError(
     EXIT.usage,
     "the program does not start",
-    "It cannot be run, ends at once, or sends no request to the cluster in KUBECONFIG or ETCD_ENDPOINTS.",
+    "It cannot be run, exits immediately, or sends no request to the cluster in KUBECONFIG or ETCD_ENDPOINTS.",
     "try it by itself: trimast run -- PROGRAM",
   ),
   TE0902: defineError(
     EXIT.notReady,
     "no verdict",
-    "Runs with faults are compared with three runs without. Those must succeed, come to rest, and agree on which objects exist.",
+    "Runs with faults are compared with three runs without. Those must succeed, become idle, and agree on which objects exist.",
     "trimast try --help",
   ),
   TE1001: defineError(
     EXIT.failed,
     "the machine is in the wrong state",
-    "`init` founds a cluster once, `join` adds the machine to one, and its service runs it from then on. This command does not fit what the data directory holds. Nothing was changed.",
+    "`init` creates a cluster, `join` adds the machine to one, and its service runs it from then on. This command conflicts with the contents of the data directory. Nothing was changed.",
     "trimast status; to begin again: trimast uninstall",
   ),
   TE1002: defineError(
     EXIT.failed,
     "the machine cannot join",
-    "The master does not respond, is not the one of the token, or refuses the token or the machine. The same command can be repeated.",
+    "The master does not respond, does not match the token, or rejects the token or the machine. The same command can be repeated.",
     "trimast token create, on a master, prints a new line",
   ),
   TE1003: defineError(
@@ -356,7 +350,7 @@ export const ERRORS = {
   TE1004: defineError(
     EXIT.failed,
     "a recovery is not needed here",
-    "`recover` makes a new cluster of one master, and drops writes that only the others have. It is for a majority that is lost for good. Nothing was changed.",
+    "`recover` makes a new cluster of one master, and drops writes that only the others have. Use it only if a majority is permanently lost. Nothing was changed.",
     "trimast status",
   ),
   TE1005: defineError(

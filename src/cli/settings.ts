@@ -23,8 +23,8 @@ import { refuseContainers } from "./platform.js";
 import { namedFileExists } from "./terminal/index.js";
 
 // Resolves the cluster settings for `trimast up`, `trimast master` and similar commands. They come from flags, TRIMAST_
-// environment variables, a configuration file, the settings stored in the data directory, and the default
-// configurations that are shipped with the package. `readFlagOrEnv` returns a flag's value, or else that of its variable.
+// environment variables, a configuration file, the spec stored in the data directory, and the defaults bundled with the
+// package.
 
 /** Maps each flag that is also a key of the configuration file to an example value for error messages. */
 const EXAMPLES = {
@@ -62,13 +62,16 @@ export function readSettingFlags(flags: SettingFlags, keys = ALL_FLAGS, env = pr
     const rawValue = flags[key] ?? variable?.value;
     const type = key === "grpcServer" ? oneOf(...GRPC_ADAPTERS) : CLUSTER_WIDE[key].type;
     if (rawValue === undefined || !("read" in type)) return [];
-    // The reader resolves relative paths beside a file, so a flag gets a made-up one in the working directory.
+    // `read` resolves relative paths against the directory of the given file. Pass a dummy file in the working
+    // directory.
     const value = type.read(rawValue, resolve(name));
+    // `read` returns a Refusal for an invalid value.
     if (value instanceof Refusal)
       throw new CliError("TE0002", `${variable?.from ?? `--${name}`} ${value.why}`, { fix: `leave it out, or --${name} ${EXAMPLES[key]}` });
     return [[key, value]];
   });
   const layer: Layer = Object.fromEntries(entries);
+  // A container runtime was requested, so throw unless this is Linux.
   if (layer.runtime !== undefined) refuseContainers();
   const missing = layer.images?.find((file) => !namedFileExists(file));
   if (missing !== undefined)
@@ -86,12 +89,16 @@ export function isAutoPorts(ports: Pick<Resolved<string>, "value" | "from"> | un
 export const selectsCluster = (flags: ClusterFlags): boolean =>
   (readFlagOrEnv(flags.config, "config", process.env) ?? readFlagOrEnv(flags.masters, "masters", process.env)) !== undefined;
 
+/** `wanted` is the requested cluster spec, and `isFile` is true if it came from the user's configuration file. */
 interface RequestedCluster extends Pick<SpecSources, "wanted" | "isFile"> {
-  /** The path of the file, which messages name. */
+  /** The path of the configuration, for error messages. */
   readonly origin: string;
 }
 
-/** Reads the file that a flag or variable names. Without one, it returns the directory's cluster or a shipped one. */
+/**
+ * Reads the configuration file given by `--config` or its variable. Without one, returns the spec stored in the data
+ * directory, or a bundled default.
+ */
 export async function readRequestedCluster(flags: ClusterFlags, stored?: Pick<ClusterFile, "spec" | "origin">): Promise<RequestedCluster> {
   if (stored !== undefined && !selectsCluster(flags)) return { wanted: stored.spec, isFile: false, origin: stored.origin };
   const config = readFlagOrEnv(flags.config, "config", process.env);
@@ -123,17 +130,23 @@ export async function resolveUpSettings(
 
 type Stored = Pick<ClusterFile, "spec" | "origin" | "provenance" | "startedBy">;
 
-/** Files of releases before 0.5.0 do not say which command started the cluster, and a rolling upgrade does not add that. */
+/** Fills in which command started the cluster. Versions before 0.5.0 did not store that, and a rolling upgrade does not add it. */
 export const withStartedBy = (dataDir: string, stored: Stored): Stored => ({
   ...stored,
   startedBy: detectClusterKind(dataDir) === "up" ? "up" : "master",
 });
 
-/** Without a file, a master gets the shipped settings, unless its directory has a cluster of `up` or one with other masters. */
+/**
+ * Resolves the settings of `trimast master`. Without a configuration file it uses the bundled defaults, unless the
+ * stored cluster was created by `trimast up` or has different peers than the default. In those cases it keeps the stored
+ * spec.
+ */
 export async function resolveMasterSettings(flags: SettingFlags, stored?: Stored): Promise<ResolvedSettings> {
   const keepsStoredSettings =
     stored !== undefined && (stored.startedBy === "up" || formatPeers(stored.spec) !== formatPeers(shippedCluster(3)));
-  const { origin, wanted, isFile } = await readRequestedCluster(flags, keepsStoredSettings ? stored : undefined);
-  const sources = { wanted, isFile: wanted !== stored?.spec, isShipped: !isFile, flags: readSettingFlags(flags, MASTER_FLAGS), stored };
+  const { origin, wanted: spec, isFile: isUserConfig } = await readRequestedCluster(flags, keepsStoredSettings ? stored : undefined);
+  // Here bundled defaults count as a file too (`isShipped` marks them). Only the stored spec does not.
+  const isStoredSpec = spec === stored?.spec;
+  const sources = { wanted: spec, isFile: !isStoredSpec, isShipped: !isUserConfig, flags: readSettingFlags(flags, MASTER_FLAGS), stored };
   return { origin, ...resolveSpec({ command: "master", ...sources }) };
 }

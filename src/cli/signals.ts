@@ -1,8 +1,8 @@
 // Installs the signal handlers of long-running commands. Call these functions before any step that other processes can
 // observe, such as printing "ready". A script may send a signal as soon as it sees that step, and a signal without a
-// handler ends the process without any cleanup.
+// handler terminates the process without any cleanup.
 
-/** Resolves at the first SIGINT or SIGTERM. A second signal of the same kind ends the process. */
+/** Resolves at the first SIGINT or SIGTERM. A second signal of the same kind terminates the process. */
 export const listenForStop = (): Promise<void> =>
   new Promise((resolve) => {
     for (const name of ["SIGINT", "SIGTERM"]) process.once(name, () => resolve());

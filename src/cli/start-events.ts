@@ -25,7 +25,7 @@ export const printStartEvents =
       case "nodeStarted":
         return out.print(ok(out.style, `${event.name} started`));
       case "nodeRestarted":
-        return out.print(ok(out.style, `${event.name} restarted; its pods went on`));
+        return out.print(ok(out.style, `${event.name} restarted; its pods kept running`));
       case "connecting":
         return out.print("    the masters are still connecting");
       case "componentReady":

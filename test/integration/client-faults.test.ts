@@ -109,8 +109,8 @@ describe.skipIf(lacks(missingUnless(KUBECTL, "kubectl"), missingProgram("etcdctl
     for (const [line, text] of [
       ["--user app watch-end secretz", "Did you mean secrets?"],
       ["--user app watch-lat 1s", "Did you mean watch-late?"],
-      ["watch-end", "--user names the client"],
-      ["--user app --for 1s", "no fault is named"],
+      ["watch-end", "--user is required"],
+      ["--user app --for 1s", "requires a fault as an argument"],
       ["--user app watch-late", "needs a delay"],
       ["--user app watch-expire --times 2", "has no count"],
       ["--user app stale-list --revision 999999", "only at revision"],

@@ -249,7 +249,7 @@ describe.skipIf(lacks(missingForMachines() ?? missingUnless(has("perl", ["-v"]),
     expect(fleet.log("a", Number.POSITIVE_INFINITY).split("the cluster may be split").at(-1)).not.toContain("front address added");
     expect(await hasFront("a")).toBe(false);
     await fleet.stop("d");
-    expect(await fleet.trimast("a", "remove", "d")).toContain("no longer told");
+    expect(await fleet.trimast("a", "remove", "d")).toContain("no longer be notified");
     await until("a has the front", () => hasFront("a"));
   });
 

@@ -112,7 +112,7 @@ describe.skipIf(lacks(missingProgram("kubectl")))("trimast try in a project", ()
     ["--invariant", "configmaps.all(c, c.metadata.name != 'db')", 3, /is false.*\n.*trimast replay/],
     ["--check", "echo two machines; false", 3, /--check exited with 1.*\n.*two machines/],
     ["--before-each", "exit 4", 2, /--before-each exited with 4/],
-    ["--ignore", "secret:data", 2, /names no resource/],
+    ["--ignore", "secret:data", 2, /matches no resource/],
     ["--as", "nobody", 2, /nobody is not among the serviceaccounts/],
   ] as const)("gives no verdict if %s fails without faults", async ([flag, value, exit, words], { expect }) => {
     const { code, stderr } = await at.run(["try", ...QUICK, "--steps", "steps.sh", "--out", `out${flag}`, flag, value, ...WATCHER]);

@@ -16,7 +16,7 @@ export interface InitFlags extends MachineSetupFlags {
 
 /**
  * Implements `trimast init`, which creates a new cluster with this machine as its first master, and prints the `trimast
- * join` commands (invitations) for further masters.
+ * join` commands for further masters.
  */
 export async function init(flags: InitFlags, out: Out): Promise<ExitCode> {
   const setup = readMachineSetupFlags(flags);
@@ -31,6 +31,6 @@ export async function init(flags: InitFlags, out: Out): Promise<ExitCode> {
 
 function printEvent(event: InitEvent, dataDir: string, out: Out): void {
   if (!("machine" in event)) return printSetupEvent(event, dataDir, out);
-  const status = event.kind === "founded" ? "has founded a cluster" : "is a master already";
+  const status = event.kind === "founded" ? "has created a cluster" : "is a master already";
   out.print(ok(out.style, `${event.machine.name} at ${event.machine.address} ${status}   data ${dataDir}`));
 }

@@ -54,6 +54,7 @@ function readToken(flags: JoinFlags): JoinToken {
   if (token === undefined) throw new CliError("TE0002", `the token is ${text === undefined ? "missing" : "incomplete"}`, { fix });
   if (flags.worker && !flags.node)
     throw new CliError("TE0002", "--worker cannot be combined with --no-node, because a worker runs only a node");
+  // Only a token for masters has a `proof` part.
   if (!flags.worker && token.proof === undefined)
     throw new CliError("TE0002", "this token is for workers", { fix: `add --worker; for a master: ${fix}` });
   return token;

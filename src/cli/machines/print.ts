@@ -15,7 +15,7 @@ import { startError } from "../verbs/master.js";
 import { printWarnings } from "../warnings.js";
 
 // Prints the output that `trimast init`, `join`, `recover` and `remove` share. These commands manage the machines of a
-// multi-machine cluster. An invitation is a `trimast join` command line with its token.
+// multi-machine cluster.
 
 const dataDirFlag = (dataDir: string): string => (dataDir === MACHINE_DIRECTORY ? "" : ` --data-dir ${shellQuote(dataDir)}`);
 
@@ -31,7 +31,7 @@ export function printSetupEvent(event: Warning | LaunchEvent, dataDir: string, o
       return out.print(
         warn(
           out.style,
-          asTyped(`have a service manager run this, and start it again whenever it ends: trimast serve${dataDirFlag(dataDir)}`),
+          asTyped(`run this command under a service manager that restarts it whenever it exits: trimast serve${dataDirFlag(dataDir)}`),
         ),
       );
     case "ready":
@@ -42,7 +42,7 @@ export function printSetupEvent(event: Warning | LaunchEvent, dataDir: string, o
 export function printInvitations(dataDir: string, invitations: readonly Invitation[], out: Out): void {
   const createTokenCommand = `trimast token create${dataDirFlag(dataDir)}`;
   out.print(
-    `\n  Run one line on each further master. A line is good once, for an hour; \`${createTokenCommand}\` prints another, also for --worker.\n`,
+    `\n  Run one of these commands on each additional master. Each can be used once, within an hour; \`${createTokenCommand}\` prints another, also for --worker.\n`,
   );
   for (const { command } of invitations) out.print(`    ${command}\n`);
   out.print(`  For kubectl here: ${kubeconfigExportCommand(kubeconfigPath(dataDir))}`);
@@ -52,10 +52,10 @@ export function printInvitations(dataDir: string, invitations: readonly Invitati
 export function printVoters(view: ClusterView, out: Out): void {
   for (const line of quorumLines(out.style, view)) out.print(line);
   const learners = (clusterMembers(view.members) ?? []).filter((m) => m.isLearner && m.name !== "").map((m) => m.name);
-  if (learners.length > 0) out.print(`    without a vote, since an even number of voters adds no safety: ${learners.join(", ")}`);
+  if (learners.length > 0) out.print(`    without a vote, since an even number of voters adds no fault tolerance: ${learners.join(", ")}`);
 }
 
-/** Rethrows an operation's error. A master's failed start gets the error code of its cause. */
+/** Rethrows an operation's error. If a master failed to start, the error gets the code of the underlying cause. */
 export async function rethrowStartError(error: unknown): Promise<never> {
   throw error instanceof MasterNotStarted ? await startError(error.master, error.cause) : error;
 }

@@ -40,7 +40,7 @@ export async function recover(flags: RecoverFlags, out: Out): Promise<ExitCode> 
   return EXIT.done;
 }
 
-/** Revisions must stay exact as numbers, also after many recoveries. */
+/** Keeps revisions within JavaScript's safe integer range, even after many recoveries. */
 const BUMP_MAX = 1e13;
 
 function parseBump(flag: string | undefined): number | undefined {
@@ -61,10 +61,10 @@ function describeLosses({ name, others, backup, bump }: RecoveryPlan): readonly 
       : `all writes after revision ${backup.revision} are lost; the backup was saved at ${backup.savedAt ?? "an unknown time"}`,
     ...(backup?.hasOtherKeys
       ? [
-          "the backup has other keys than this machine, which keeps its own: run trimast rotate tokens afterwards, to renew the tokens in Secrets",
+          "the backup's keys differ from this machine's, which are kept: run trimast rotate tokens afterwards, to renew the tokens in Secrets",
         ]
       : []),
-    `the revision goes ${bump} above the highest on this machine. What clients saw elsewhere is unknown: after a recovery or restore on another machine, give a larger --bump-revision`,
+    `the revision goes ${bump} above the highest on this machine. Clients may have seen higher revisions elsewhere: after a recovery or restore on another machine, give a larger --bump-revision`,
   ];
 }
 
@@ -82,7 +82,7 @@ function printEvent(event: RecoverEvent, dataDir: string, out: Out): void {
 function printOldMasters({ oldMasters }: RecoveryResult, out: Out): void {
   const masters = oldMasters.map(({ name, peerUrl }) => `${name} (${hostOf(peerUrl)})`).join(", ");
   if (masters === "") return;
-  out.print(`  Old masters are told to stop until they join again: ${masters}. For those that are gone for good: trimast remove NAME`);
+  out.print(`  Former masters will be stopped until they rejoin: ${masters}. If one is permanently lost: trimast remove NAME`);
   out.print(
     warn(
       out.style,

@@ -13,7 +13,7 @@ export interface RemoveFlags {
 
 /**
  * Implements `trimast remove`, which drains a machine and removes it from a multi-machine cluster. An "old master"
- * belonged to the cluster before a `trimast recover`, and only has to be forgotten.
+ * belonged to the cluster before a `trimast recover`, so only the record of it is removed.
  */
 export async function remove(name: string, flags: RemoveFlags, out: Out): Promise<ExitCode> {
   const options = { dataDir: dataDirOf(flags.dataDir, process.env), name, force: flags.force === true };
@@ -21,7 +21,7 @@ export async function remove(name: string, flags: RemoveFlags, out: Out): Promis
   if (removed === "oldMaster") return EXIT.done;
   const next = removed === "thisMachine" ? "trimast uninstall" : `trimast uninstall on ${name}, which still has its data and credentials`;
   out.print(
-    `    next: ${next}. If that machine is not to be trusted: trimast token rm for its token, trimast rotate authority, and trimast rotate tokens`,
+    `    next: ${next}. If that machine may be compromised: trimast token rm for its token, trimast rotate authority, and trimast rotate tokens`,
   );
   return EXIT.done;
 }
@@ -31,7 +31,7 @@ function printEvent(event: RemoveEvent, out: Out): void {
   if (event.kind === "votersSettled") return printVoters(event.view, out);
   const { name } = event;
   const lines = {
-    oldMasterForgotten: `the old master ${name} is no longer told of the recovery: make sure that it never starts again`,
+    oldMasterForgotten: `the old master ${name} will no longer be notified of the recovery: make sure that it never starts again`,
     drained: `${name} is drained`,
     memberRemoved: `${name} is no longer a master`,
     nodeDeleted: `node ${name} is deleted`,

@@ -7,8 +7,8 @@ import { startError } from "../verbs/master.js";
 import { resolveMachineDir } from "./flags.js";
 
 /**
- * After these errors a restart would fail in the same way, so the exit code tells systemd not to try it.
- * `../error-table.ts` explains the codes.
+ * After these errors a restart would fail in the same way, so the exit code tells systemd not to try it. In order, they
+ * mean: unrepairable data, missing certificates, lost data, a different cluster, and a machine that is not set up.
  */
 const NEEDS_OPERATOR: readonly ErrorCode[] = ["TE0108", "TE0114", "TE0119", "TE0120", "TE1001"];
 

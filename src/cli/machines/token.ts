@@ -47,7 +47,7 @@ function parseTtl({ ttl }: TokenFlags): number | undefined {
 
 function warnIfLocal(dataDir: string, server: string, out: Out): void {
   if (isLoopback(hostOf(server)))
-    out.complain(inDirectory(`other machines do not reach this address: ${advise("loopbackOnly", detectClusterKind(dataDir))}`, dataDir));
+    out.complain(inDirectory(`other machines cannot reach this address: ${advise("loopbackOnly", detectClusterKind(dataDir))}`, dataDir));
 }
 
 export async function tokenList(flags: TokenFlags, out: Out): Promise<ExitCode> {

@@ -33,9 +33,10 @@ export async function uninstall(flags: UninstallFlags, out: Out): Promise<ExitCo
   );
   if (result.kind === "noMachine")
     print(result.hadUnit ? `removed ${UNIT}; ${dataDir} holds no data of it` : `nothing is installed in ${dataDir}`);
-  if (result.kind === "dataKept") print(`${result.name} is stopped, data kept in ${dataDir}. The command that set it up starts it again`);
+  if (result.kind === "dataKept")
+    print(`${result.name} is stopped, data kept in ${dataDir}. To start it again, repeat the command that set it up`);
   if (result.kind === "deleted" && result.mayBeListed)
-    out.print(`    next, unless that was done: trimast remove ${result.name}, on a master`);
+    out.print(`    next, if not done already: trimast remove ${result.name}, on a master`);
   return result.kind === "declined" ? EXIT.failed : EXIT.done;
 }
 

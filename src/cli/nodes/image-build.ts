@@ -52,7 +52,7 @@ function parseEngine(requested: string | undefined): Engine | undefined {
   return match;
 }
 
-/** The import runs in a process of its own, because the images of a rootless node are changed in a namespace. */
+/** Runs the import as a separate command, because a rootless node's image store can only be modified inside a user namespace. */
 async function importFiles(files: readonly string[], location: NodeLocation): Promise<ExitCode> {
   const flags = "rootDir" in location ? ["--root-dir", location.rootDir] : ["--data-dir", location.dataDir];
   return ((await runTrimastCommand(["image", "import", ...files, ...flags])) ?? EXIT.failed) as ExitCode;

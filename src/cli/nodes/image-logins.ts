@@ -16,11 +16,14 @@ export interface LoginFlags {
 /** Logins in the order in which they are tried. Undefined stands for an attempt without a login. */
 export type Logins = readonly (RegistryCredentials | undefined)[];
 
-/** Returns the login of `--creds` alone, or else those of `docker login`. Call it once: the flag may read standard input. */
+/**
+ * Returns the credentials from `--creds` if it is set, and otherwise those saved by `docker login`. Call it only once,
+ * because the flag may read standard input.
+ */
 export async function findLogins(action: "pull" | "push", image: string, flags: LoginFlags, out: Pick<Out, "complain">): Promise<Logins> {
   const creds = secretOf("--creds", flags.creds, flags.credsFile);
   if (creds !== undefined) return [parseCreds(creds)];
-  // This module is loaded late because it brings Kubernetes' schemas, which the other image commands do not need.
+  // This module is loaded lazily because it imports Kubernetes' schemas, which the other image commands do not need.
   const { DockerLogins } = await import("../../node/kubelet/logins/index.js");
   const log = { warn: (message: string, fields?: LogFields) => out.complain(`${message}: ${fields?.["why"]}`) };
   const folders = [process.env["DOCKER_CONFIG"] || join(homedir(), ".docker")];
@@ -29,7 +32,7 @@ export async function findLogins(action: "pull" | "push", image: string, flags: 
   return action === "pull" || logins.length === 0 ? [...logins, undefined] : logins;
 }
 
-/** Tries the next login while the registry refuses. If it refuses all, this rejects with the error of the first. */
+/** Runs `work` with each login until the registry accepts one. If it rejects them all, throws the first error. */
 export async function tryLogins<T>(logins: Logins, work: (credentials: RegistryCredentials | undefined) => Promise<T>): Promise<T> {
   let firstRefusal: RegistryError | undefined;
   for (const credentials of logins) {

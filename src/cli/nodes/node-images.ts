@@ -12,7 +12,7 @@ export interface NodeImagesFlags {
   readonly dataDir?: string;
   readonly rootDir?: string;
 }
-/** This variable marks the second run of a command, which is inside the namespaces. */
+/** This environment variable is set when the command has re-executed itself inside the namespaces. */
 const IN_NAMESPACE_VARIABLE = "TRIMAST_IMAGES_INSIDE";
 
 export const resolveNodeLocation = ({ dataDir, rootDir }: NodeImagesFlags): NodeLocation =>
@@ -30,7 +30,7 @@ export async function withEveryNode(flags: NodeImagesFlags, work: (nodes: readon
 
 async function runWithImages(nodes: readonly LocalNode[], work: (nodes: readonly NodeImages[]) => Promise<ExitCode>): Promise<ExitCode> {
   if (!needsUserNamespace(nodes) || process.env[IN_NAMESPACE_VARIABLE] !== undefined) return withImages(nodes, work);
-  // Like a node, the second run gets a user namespace with all of the user's ids, and a mount namespace.
+  // Like a node, the re-executed command gets a user namespace with all of the user's ids, and a mount namespace.
   const code = await rerunInNamespaces([...(await ownUserNamespace()), "--mount"], { [IN_NAMESPACE_VARIABLE]: "1" });
   return (code ?? EXIT.failed) as ExitCode;
 }

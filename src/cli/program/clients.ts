@@ -18,21 +18,21 @@ export function addTestingCommands(
   addClusterFlags: (command: Command) => Command,
 ): void {
   addClusterFlags(program.command("run <command...>").usage("[options] -- COMMAND [ARGS...]"))
-    .option("--chaos [seed]", "kill, pause, cut and slow a minority of the masters meanwhile; exit code 1 if a write is lost")
-    .option("--strict", "with --chaos: also exit with 1 if a watch skips events or stays away, or a rule of conduct is broken")
+    .option("--chaos [seed]", "kill, pause, partition and slow a minority of the masters during the run; exit code 1 if a write is lost")
+    .option("--strict", "with --chaos: also exit with 1 if a watch skips events or is never reopened, or a client misuses the API")
     .option("--recording <file>", "where the recording goes if the command fails (default: trimast-TIME.recording.gz)")
-    .option("--no-recording", "make none")
+    .option("--no-recording", "do not write a recording")
     .passThroughOptions()
     .action(async (command, flags) => setExitCode(await (await import("../try/run.js")).run(command, flags, out)));
   addTryCommand(program, out, setExitCode);
   choosesCluster(program.command("fault [args...]").usage("--user NAME [options] FAULT [RESOURCE or KEY] [DELAY]"))
     .option("--user <name>", "the client, as trimast clients lists it; system:anonymous has no credentials")
-    .option("--store", "aim at its calls of the store's gRPC, not of the API; the target is the start of keys")
+    .option("--store", "target its etcd gRPC calls instead of its API requests; the target is then a key prefix")
     .option("--for <duration>", "heal after this time, such as 10s")
-    .option("--times <n>", "end after so many hits (default: 1 for kills and for ends of watches and leases)")
+    .option("--times <n>", "stop after affecting this many requests (default: 1 for kills and for ends of watches and leases)")
     .option("--verb <verb>", "only these requests: create, update, patch, delete, get, list; in the store put, delete, txn")
     .option("--object <namespace/name>", "only requests for this object")
-    .option("--skip <n>", "let so many matching writes be stored first")
+    .option("--skip <n>", "let this many matching writes succeed first")
     .option("--revision <n>", "for stale-list, watch-expire and watch-gone (default: the present one)")
     .option("--pid <pid>", "for kill: the client's process on this machine")
     .action(async (args, flags) => setExitCode(await (await import("../verbs/fault.js")).fault(args, flags, out)));
@@ -41,46 +41,46 @@ export function addTestingCommands(
     .action(async (flags) => setExitCode(await (await import("../verbs/clients.js")).clients(flags, out)));
 }
 
-/**
- * `trimast try` runs the user's steps once for each plan (a fault scenario). An alarm is a failure that it detects in
- * the program under test.
- */
+/** `trimast try` runs the user's test steps once for each fault scenario (a plan), and reports the failures that it detects. */
 function addTryCommand(program: Command, out: Out, setExitCode: SetExitCode): void {
   const collect = (value: string, before: readonly string[] = []): readonly string[] => [...before, value];
   program
     .command("try <program...>")
     .usage("[options] -- PROGRAM [ARGS...]")
-    .option("--steps <file>", "what happens to the cluster: a shell script, each command of which is a step")
+    .option("--steps <file>", "the test: a shell script in which each command is one step")
     .option("--setup <file>", "commands that run once before the program starts, such as those that apply its CRDs")
     .option("--before-each <command>", "resets state outside the cluster before each run; $TRIMAST_TRY_DIR is the run's own folder")
-    .option("--check <command>", "judges the end of each run; it is an alarm if this keeps failing")
+    .option("--check <command>", "verifies the result of each run; the plan fails if this keeps failing")
     .option(
       "--for <deployment/name>",
       "give the program the account, environment, volumes and webhooks of a Deployment that --setup installs",
     )
     .option("--as-pod", "with --for: append the container's arguments, and restart the program whenever it exits")
     .option("--as <account>", "run the program as this service account, NAME or NAMESPACE/NAME (default: it may do everything)")
-    .option("--plan <file>", "play one plan again, with the steps and settings in its file")
+    .option("--plan <file>", "rerun one plan, with the steps and settings in its file")
     .option("--invariant <cel>", "must hold at every revision, such as 'pods.size() <= 3'; may be repeated", collect)
-    .option("--time-limit <duration>", "stop playing plans after this time, the most promising first; an alarm still gets its verdict")
-    .option("--fail-fast", "begin no plan after one has failed")
+    .option(
+      "--time-limit <duration>",
+      "stop after this time; the most promising plans run first, and detected failures are still confirmed",
+    )
+    .option("--fail-fast", "start no more plans after the first failure")
     .option("--only <faults>", "only plans with these faults, separated by commas")
-    .option("--except <faults>", "no plans with these faults")
-    .option("--jobs <n>", "plans side by side, or auto, if copies of the program share no port or file (default: 1)")
+    .option("--except <faults>", "skip plans with these faults")
+    .option("--jobs <n>", "number of parallel plans, or auto; instances of the program must share no port or file (default: 1)")
     .option(
       "--isolate",
       "give each run a network namespace that reaches only its cluster, so that fixed ports do not matter; with --for, volumes and the token have their real paths (Linux)",
     )
-    .option("--shard <i/n>", "play one of n parts of the plans, such as 1/4")
+    .option("--shard <i/n>", "run one of n shards of the plans, such as 1/4")
     .option("--ignore <resource:path>", "do not compare this field, such as databases:status.attempts; may be repeated", collect)
-    .option("--accept <file>", "alarms that do not fail the search: lines from the alarms.txt of an earlier one")
+    .option("--accept <file>", "known failures to accept: lines from the alarms.txt of an earlier run")
     .option("--restart", "start the program again when it dies, instead of failing the plan")
-    .option("--quiet <duration>", "so long without a change counts as rest (default: 1s)")
+    .option("--quiet <duration>", "the program counts as idle after this long without a change (default: 1s)")
     .option("--patience <duration>", "how long a wrong state may last before it fails (default: it is late after 20s, and wrong after 90s)")
     .option("--step-limit <duration>", "how long a step may run while nothing changes (default: 1m, or --patience if longer)")
     .option("--nodes <n>", "hollow nodes (default: 3)")
     .option("--endpoints <n>", "URLs in the program's ETCD_ENDPOINTS: 1, or 3 to try its failover (default: 1)")
-    .option("--no-controllers", "run no scheduler and no controllers beside the program")
+    .option("--no-controllers", "do not run the built-in scheduler and controllers")
     .option("--out <dir>", "where the files of failed plans go (default: try)")
     .option("--junit <file>", "also write a JUnit report")
     .addOption(output())

@@ -1,7 +1,7 @@
 import type { Command } from "commander";
 
 // Holds the descriptions and examples that `trimast --help` prints, and attaches them to the commands. The commands'
-// flags are declared in the other files of this folder.
+// flags are declared in the other files of this directory.
 
 /** A command's description, then its examples without the leading `trimast`. */
 type Entry = readonly [description: string, ...examples: string[]];
@@ -34,7 +34,7 @@ export const HELP: Readonly<Record<string, Readonly<Record<string, Entry>>>> = {
   Kubernetes: {
     kubectl: ["run the kubectl on your PATH with this cluster's kubeconfig", "kubectl get pods --all-namespaces"],
     kubeconfig: [
-      "print a kubeconfig for one user, with rights that can be taken back",
+      "print a kubeconfig for one user, with revocable permissions",
       "kubeconfig --for alice --ttl 30d",
       "kubeconfig --for ci --role edit --namespace shop",
     ],
@@ -75,15 +75,19 @@ export const HELP: Readonly<Record<string, Readonly<Record<string, Entry>>>> = {
     "snapshot status": ["check a backup and show its revision and size", "snapshot status backup.db"],
     "snapshot restore": ["create a new cluster's data directory from a backup", "snapshot restore backup.db --data-dir restored"],
     import: ["create a cluster from a stopped etcd's data directory, which is only read", "import /var/lib/etcd"],
-    verify: ["check stopped members' files and compare running members; read-only, exit code 0 if all is sound", "verify"],
+    verify: ["check stopped members' files and compare running members; read-only, exit code 0 if all data is intact", "verify"],
     rejoin: ["add a stopped master to the others as a new member; its old data is set aside", "rejoin m2"],
     rotate: ["replace keys while the cluster runs; repeat it after an interruption"],
     "rotate tokens": ["replace the key that signs ServiceAccount tokens", "rotate tokens"],
-    "rotate authority": ["replace the CAs; all kubeconfigs and join tokens end", "rotate authority", "rotate authority --until trust"],
+    "rotate authority": [
+      "replace the CAs; all kubeconfigs and join tokens become invalid",
+      "rotate authority",
+      "rotate authority --until trust",
+    ],
     "finish-upgrade": ["raise the cluster version; earlier releases cannot use the data afterwards", "finish-upgrade --yes"],
   },
   "Multi-machine": {
-    init: ["found a cluster: this machine becomes a master and a node, run by a service", "init", "init --address 10.0.0.1"],
+    init: ["create a cluster: this machine becomes a master and a node, run by a service", "init", "init --address 10.0.0.1"],
     join: [
       "add this machine to a cluster, with the line that init or token create prints; without a token, tell it a master's new address",
       "join 10.0.0.1 TOKEN",
@@ -91,11 +95,11 @@ export const HELP: Readonly<Record<string, Readonly<Record<string, Entry>>>> = {
       "join 192.168.1.7",
     ],
     token: ["manage the tokens with which machines join"],
-    "token create": ["print the line with which a machine joins", "token create", "token create --worker --ttl 2h"],
+    "token create": ["print the command with which a machine joins", "token create", "token create --worker --ttl 2h"],
     "token ls": ["list the tokens, without their secrets", "token ls"],
-    "token rm": ["end tokens; machines that have joined stay", "token rm 4f2k9a"],
+    "token rm": ["revoke tokens; machines that have already joined are not affected", "token rm 4f2k9a"],
     remove: ["take a master or worker out of the cluster, dead or alive", "remove c"],
-    recover: ["go on alone after a majority of the masters is lost for good", "recover", "recover --from backup.db"],
+    recover: ["continue as the only master after a majority is permanently lost", "recover", "recover --from backup.db"],
     uninstall: ["remove the service, the pods and the data of init or join from this machine", "uninstall"],
     serve: ["run this machine's master and node in the foreground, as its service does", "serve"],
     certs: ["create certificates, one folder per machine", "certs --config cluster.yaml --out certs"],
@@ -126,11 +130,11 @@ export const HELP: Readonly<Record<string, Readonly<Record<string, Entry>>>> = {
       "run --masters 1 -- helm install shop ./chart",
     ],
     fault: [
-      "aim one fault at one client of the running cluster; without arguments, list the faults",
+      "inject a fault into one client's requests; without arguments, list the faults",
       "fault --user my-operator watch-late secrets 3s",
       "fault --user system:anonymous --store write-timeout jobs/ --times 1",
     ],
-    clients: ["show the clients with their watches, lag, faults and conduct", "clients"],
+    clients: ["show the clients with their watches, lag, faults and API misuse", "clients"],
   },
 };
 

@@ -21,7 +21,7 @@ export function addKeyCommands(program: Command, out: Out, setExitCode: SetExitC
   const collect = (value: string, before: readonly string[] = []): readonly string[] => [...before, value];
   for (const kind of ["tokens", "authority"] as const)
     choosesCluster(rotate.command(kind))
-      .addOption(new Option("--until <phase>", "pause after this phase; repeat the command to go on").choices(["trust", "sign"]))
+      .addOption(new Option("--until <phase>", "pause after this phase; repeat the command to continue").choices(["trust", "sign"]))
       .option("--grace <duration>", "time for pods to read new tokens or CAs (default: 90s if there are real nodes)")
       .option("--timeout <duration>", "how long a phase waits for a master or node", "10m")
       .option("--skip-node <name>", "do not wait for this node; may be repeated", collect)

@@ -23,7 +23,7 @@ const addMachineSetupFlags = (command: Command, address: string): Command =>
  */
 export function addMachineCommands(program: Command, out: Out, setExitCode: SetExitCode): void {
   addMachineSetupFlags(program.command("init"), "that of the default route")
-    .option("--front <ip>", "a free address of the masters' subnet, which one healthy master at a time holds for clients")
+    .option("--front <ip>", "a virtual IP for clients: a free address in the masters' subnet, held by one healthy master")
     .option("--tls-san <names...>", "more host names and IP addresses of the API")
     .option("--config <file>", "a cluster configuration without masters; machines that join get a copy")
     .action(async (flags) => setExitCode(await (await import("../machines/init.js")).init(flags, out)));
@@ -36,13 +36,13 @@ export function addMachineCommands(program: Command, out: Out, setExitCode: SetE
   addDataDirFlag(program.command("serve")).action(async (flags) => setExitCode(await (await import("../machines/serve.js")).serve(flags)));
   addTokenCommands(program.command("token"), out, setExitCode);
   choosesCluster(program.command("remove <machine>"))
-    .option("--force", "also if its pods or volumes cannot be moved elsewhere")
+    .option("--force", "remove it even if its pods or volumes cannot be moved")
     .action(async (name, flags) => setExitCode(await (await import("../machines/remove.js")).remove(name, flags, out)));
   addMachineSetupFlags(program.command("recover"), "that of the default route")
-    .option("--from <backup>", "go on from this backup, not from this master's data")
-    .option("--front <ip>", "another shared address, such as for a new site")
-    .option("--no-front", "go on without a shared address")
-    .option("--bump-revision <n>", "go so far above the highest revision that this machine knows (default: 1000000000)")
+    .option("--from <backup>", "recover from this backup instead of this master's data")
+    .option("--front <ip>", "a different virtual IP, such as for a new site")
+    .option("--no-front", "recover without a virtual IP")
+    .option("--bump-revision <n>", "add this to the highest revision that this machine has seen (default: 1000000000)")
     .option("-y, --yes", "do not ask")
     .action(async (flags) => setExitCode(await (await import("../machines/recover.js")).recover(flags, out)));
   addDataDirFlag(program.command("uninstall"))
@@ -56,7 +56,7 @@ function addTokenCommands(token: Command, out: Out, setExitCode: SetExitCode): v
   const output = (): Option => new Option("-o, --output <format>", "text or json").choices(["text", "json"]);
   choosesCluster(token.command("create"))
     .option("--worker", "for any number of workers, instead of one master")
-    .option("--ttl <duration>", "how long it is good (default: 1h; for workers 24h)")
+    .option("--ttl <duration>", "how long the token is valid (default: 1h; for workers 24h)")
     .addOption(output())
     .action(async (flags) => setExitCode(await (await verbs()).tokenCreate(flags, out)));
   choosesCluster(token.command("ls"))

@@ -64,7 +64,10 @@ const resolveDestination = async (flags: RestoreFlags): Promise<Destination> => 
   command: formatCommandLine(),
 });
 
-/** The command includes its working directory, because its paths may be relative and a service reports it from elsewhere. */
+/**
+ * Formats this invocation so that it can be repeated from anywhere. It includes the working directory, because its paths
+ * may be relative.
+ */
 export const formatCommandLine = (): string =>
   `cd ${shellQuote(process.cwd())} && trimast ${process.argv.slice(2).map(shellQuote).join(" ")}`;
 
@@ -99,7 +102,7 @@ function describeRolesAndKeys(style: Style, dataDir: string, restored: RestoredC
     ),
     warn(style, "the cluster gets new keys: kubeconfigs, certificates and tokens in secrets from before will be refused"),
     `    keep them: copy ca.crt, ca.key and sa.key from the old DATA-DIR/pki to ${shellQuote(pkiDirectory(dataDir))} before the first start,`,
-    "               or restore with --from OLD-DATA-DIR, which brings roles, nodes and ports too",
-    "    else, after it: hand out the new kubeconfig, and remove data.token from secrets of type kubernetes.io/service-account-token",
+    "               or restore with --from OLD-DATA-DIR, which also restores roles, nodes and ports",
+    "    otherwise, after starting: distribute the new kubeconfig, and remove data.token from secrets of type kubernetes.io/service-account-token",
   ];
 }

@@ -12,6 +12,7 @@ export interface SaveFlags extends KvFlags {
   readonly volumes?: boolean;
 }
 
+/** Implements `trimast snapshot save`, which saves a backup of the running store, like `etcdctl snapshot save`. */
 export const save = (file: string, flags: SaveFlags, out: Out): Promise<ExitCode> =>
   withStore(flags, async ({ api }) => {
     const saved = await saveBackup({ store: api, file, dataDir: dataDirOfCluster(flags), withVolumes: flags.volumes === true });
@@ -33,18 +34,18 @@ function printSaved(file: string, { bytes, tookMs, clusterFile, volumes, hasPush
   const { style } = out;
   out.print(ok(style, `saved ${file}: ${bytes} bytes in ${Math.round(tookMs)} ms`));
   if (clusterFile !== undefined) out.print(ok(style, `saved ${clusterFile}: its roles, nodes and keys; keep the two together`));
-  if (volumes.kind === "leftOut") out.print(warn(style, `not in it: ${listVolumes(volumes.volumes)}; --volumes brings them along`));
+  if (volumes.kind === "leftOut") out.print(warn(style, `not in it: ${listVolumes(volumes.volumes)}; use --volumes to include them`));
   if (volumes.kind === "saved") {
     out.print(ok(style, `saved ${volumes.file}: ${listVolumes(volumes.volumes)} (${volumes.bytes} bytes)`));
     if (volumes.isChanged)
-      out.print(warn(style, "files changed while they were copied: for a copy of one moment, scale their pods down first"));
+      out.print(warn(style, "files changed while they were copied: for a consistent copy, scale their pods down first"));
   }
   if (hasPushedImages)
     out.print(warn(style, "not in it: layers of images that were pushed to this cluster: push them again after a restore"));
   out.print(`    next: trimast snapshot status ${shellQuote(file)}`);
 }
 
-/** Only if the snapshot is of this data directory's cluster: `--endpoints` may name another one. */
+/** Returns the local data directory, or undefined if `--endpoints` points to a different cluster than the one in that directory. */
 function dataDirOfCluster(flags: KvFlags): string | undefined {
   const dataDir = dataDirOf(flags.dataDir, process.env);
   const cluster = readClusterFile(dataDir);
@@ -52,6 +53,7 @@ function dataDirOfCluster(flags: KvFlags): string | undefined {
   return cluster !== undefined && endpointsOf(flags).every((url) => own.includes(bare(url))) ? dataDir : undefined;
 }
 
+/** Implements `trimast snapshot status`, which verifies a backup and prints its revision and size. */
 export async function fileStatus(file: string, flags: { readonly output?: string }, out: Out): Promise<ExitCode> {
   const { describeBackup } = await import("../../operations/member-data/index.js");
   const facts = await describeBackup(file);

@@ -26,7 +26,7 @@ export async function verify(flags: KvFlags, out: Out): Promise<ExitCode> {
     clients.push(client);
     return client;
   };
-  // This call throws for a wrong flag, which must be a usage error instead of a finding about a member.
+  // Validate the connection flags now, so that an invalid flag is a usage error rather than a failed check of a member.
   optionsFor([]);
   const report = await verifyStore({ dataDir, endpoints, timeoutMs, connect }).finally(() => {
     for (const client of clients) client.close();

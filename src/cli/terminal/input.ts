@@ -1,13 +1,13 @@
 import { existsSync, readFileSync } from "node:fs";
 
-// These helpers read the files that users name on the command line, and standard input.
+// These helpers read the files that users specify on the command line, and standard input.
 
 const STDIN = 0;
 
-/** Checks a path that the user typed, so that the error can name the flag before any work begins. */
+/** Checks a path that the user typed, so that an error can mention the flag before any work begins. */
 export const namedFileExists = (path: string): boolean => existsSync(path);
 
-/** Reads the text of a file that the user named. The name "-" stands for standard input. */
+/** Reads the text of a file that the user specified. The name "-" stands for standard input. */
 export const readFileOrStdin = (file: string): string => readFileSync(file === "-" ? STDIN : file, "utf8");
 
 export const readStandardInput = (): Buffer => readFileSync(STDIN);

@@ -3,8 +3,8 @@ import { type ChaosReport, gapDurationMs, type WatchFinding } from "../../testin
 import { bad, ok, type Style, table, warn } from "../style.js";
 
 // Formats the report of `trimast run --chaos`, which injects faults into the masters while the user's command runs. The
-// report lists the faults, how the command fared, and whether an acknowledged write was lost. "Conduct" means
-// violations of general rules for clients, and a "deaf" watch is one that the command never reopened.
+// report lists the faults, the errors and outages that the command saw, its API misuse (`conduct`), and any acknowledged
+// write that was lost.
 
 const FINDINGS_SHOWN = 30;
 const NONE = "-";
@@ -13,8 +13,9 @@ const pluralize = (count: number, one: string, many = `${one}s`): string => `${c
 const formatSpan = (fromMs: number, toMs: number): string =>
   Number.isFinite(toMs) ? formatShortDuration(Math.max(0, toMs - fromMs)) : "unknown";
 
-/** Returns whether `--strict` fails the run. If a journal is incomplete, there is no proof of a broken rule. */
+/** Returns whether `--strict` fails the run. If the masters' request logs (journals) are incomplete, no violation can be proven. */
 export function hasBrokenRule({ client: { conduct, watches }, journalProblem }: ChaosReport): boolean {
+  // `skipped` counts the watches that missed events when they resumed, and `deaf` those that were never reopened.
   return journalProblem === undefined && conduct.length + watches.verdicts.skipped + watches.verdicts.deaf > 0;
 }
 
@@ -25,7 +26,7 @@ export function formatChaosReport(style: Style, report: ChaosReport): string {
 
 function faultLines(style: Style, report: ChaosReport): readonly string[] {
   const { faults, seed, startMs, endMs } = report;
-  if (faults.length === 0) return [warn(style, `no fault was played: the command ended after ${formatSpan(startMs, endMs)}`)];
+  if (faults.length === 0) return [warn(style, `no fault was injected: the command exited after ${formatSpan(startMs, endMs)}`)];
   const rows = faults.map((fault, i) => [
     new Date(fault.startMs).toISOString().slice(11, -1),
     `+${formatSpan(startMs, fault.startMs)}`,

@@ -12,7 +12,7 @@ const SEED_MAX = 2 ** 32 - 1;
 /** Random seeds stay below this, so that they are short enough to type. */
 const RANDOM_SEED_LIMIT = 1_000_000;
 const MASTERS_MIN = 3;
-/** Signals in this period after the command has ended do not skip the final check, because npx delivers a signal twice. */
+/** Signals in this period after the command has exited do not skip the final check, because npx delivers a signal twice. */
 const DUPLICATE_SIGNAL_WINDOW_MS = 5_000;
 
 export interface ChaosFindings {
@@ -53,7 +53,7 @@ export class ChaosRun {
     return writeCommandKubeconfig(spec, dataDir, tempDir);
   }
 
-  /** Injects faults until the user's command has ended, and then prints the report. */
+  /** Injects faults until the user's command has exited, and then prints the report. */
   async injectFaultsUntil(commandEnded: Promise<unknown>, dataDir: string, tempDir: string): Promise<ChaosFindings> {
     const finished = new AbortController();
     const interrupted = commandEnded.then(() => this.#waitForUserInterrupt(finished.signal)).catch(() => {});

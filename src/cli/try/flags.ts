@@ -18,9 +18,9 @@ import { CliError } from "../errors.js";
 import { TRY_DEFAULTS, TRY_JOB_BYTES, TRY_JOBS_MAX, TRY_JOBS_PER_CPU, TRY_NODES_MAX, TRY_SHARDS_MAX } from "../limits.js";
 import { durationOf } from "../verbs/faults.js";
 
-// Parses the flags of `trimast try`, which tests a controller by injecting faults. The scenario is the user's test: its
-// setup, steps and timings. A plan is one set of faults with which the scenario is run ("played"), and an alarm is a
-// failure that a run detects. With `--plan`, the scenario comes from a saved plan file.
+// Parses the flags of `trimast try`, which tests a controller by injecting faults. The `Scenario` is the user's test:
+// its setup, steps and timings. It runs once for each `Plan` of faults. With `--plan`, both come from a file that an
+// earlier failure produced.
 
 export interface TryFlags {
   readonly steps?: string;
@@ -55,7 +55,7 @@ export interface TryFlags {
 
 export interface TryRequest {
   readonly scenario: Scenario;
-  /** Removes the plans of opt-in kinds that `--only` does not name. The rest makes up a complete search. */
+  /** Removes the plans for faults that run only on request, unless `--only` lists them. */
   readonly dropOptInPlans: (plans: readonly Plan[]) => readonly Plan[];
   /** Applies `--only`, `--except` and `--shard`. */
   readonly selectPlans: (plans: readonly Plan[]) => readonly Plan[];
@@ -66,7 +66,9 @@ export interface TryRequest {
   readonly limitMs: number;
   /** Returns the path of a plan's files, without an extension. */
   readonly basePathFor: (number: number) => string;
+  /** The path, without an extension, for the log and recording of a failed run without faults. */
   readonly referenceFiles: string;
+  /** The detected failures are written to this file, in the format that `--accept` reads. */
   readonly alarmsFile: string;
   readonly accepted: AcceptedAlarms;
   readonly saved: PlanFile | undefined;
@@ -92,7 +94,7 @@ async function readScript(file: string | undefined, flag: string, warnings: stri
   return parseFlagFile(file, flag, async (text) => {
     const [shell, other] = [shellFor(text), findUnsupportedInterpreter(text)];
     if (shell !== undefined && other !== undefined)
-      warnings.push(`${flag} ${file} names ${other} in its first line, but is run by ${shell}`);
+      warnings.push(`${flag} ${file} names ${other} in its shebang line, but is run by ${shell}`);
     return { shell, steps: await parseSteps(text, shell), file: shell && relative(".", file ?? "") };
   });
 }
@@ -148,7 +150,9 @@ async function buildScenario(flags: TryFlags, saved: Scenario | undefined, warni
       fix: "--ignore databases:status.attempts   a path covers all below it, and * is only valid as the whole path",
     });
   if (scenario.asPod && scenario.deployment === undefined)
-    throw new CliError("TE0001", "--as-pod takes the arguments of the Deployment that --for names", { fix: "add --for deployment/NAME" });
+    throw new CliError("TE0001", "--as-pod requires --for, because it uses that Deployment's arguments", {
+      fix: "add --for deployment/NAME",
+    });
   if (scenario.isolates && process.platform !== "linux")
     throw new CliError("TE0002", "--isolate needs Linux", { fix: `leave it out, or remove "isolates" from the plan's file` });
   return scenario;
@@ -183,7 +187,10 @@ function createPlanFilter(flags: TryFlags): TryRequest["selectPlans"] {
   return (plans) => plans.filter(isInShard).filter(({ kind }) => (only?.includes(kind) ?? true) && !except.includes(kind));
 }
 
-/** With --plan the file has the scenario. Flags may change its times and add invariants, but other steps would be another plan. */
+/**
+ * With `--plan`, the scenario is read from the file. Flags may override its timeouts and add invariants, but cannot
+ * replace its steps.
+ */
 export async function parseTryFlags(flags: TryFlags): Promise<TryRequest> {
   const saved = await parseFlagFile(flags.plan, "--plan", parsePlanFile);
   const searchOnlyFlags = {
@@ -200,12 +207,12 @@ export async function parseTryFlags(flags: TryFlags): Promise<TryRequest> {
     throw new CliError("TE0001", `--plan plays one plan with the steps in its file, and takes no ${conflictingFlag}`, {
       fix: `leave ${conflictingFlag} out`,
     });
-  // A plan that is played again gets new file names, so that the original files are kept.
+  // A plan that is run again gets new file names, so that the original files are kept.
   const replayName = flags.plan === undefined ? undefined : `${basename(flags.plan, ".json").replace(/-again$/, "")}-again`;
   const directory = flags.out ?? (flags.plan === undefined ? TRY_DEFAULTS.out : dirname(flags.plan));
   const alarmsFile = join(directory, replayName === undefined ? "alarms.txt" : `${replayName}.alarms.txt`);
   if (flags.accept !== undefined && resolve(flags.accept) === resolve(alarmsFile))
-    throw new CliError("TE0002", `--accept ${flags.accept} would be replaced by the next alarms`, {
+    throw new CliError("TE0002", `--accept ${flags.accept} would be overwritten by this run's results`, {
       fix: "copy its lines to a file of your own",
     });
   const warnings: string[] = [];

@@ -1,6 +1,5 @@
-// This is the entry point of the keeper, the child process that owns the temporary cluster of `trimast run` and
-// `trimast try` and removes it when its parent ends. The file is in `cli` because the keeper runs the commands `up` and
-// `reset`.
+// The entry point of the cleanup process, a child process that owns the temporary cluster of `trimast run` and `trimast
+// try` and removes it when its parent exits. The file is in `cli` because it runs the commands `up` and `reset`.
 
 import { resolveFix } from "../../cluster/settings/index.js";
 import { runCleanupProcess, sendToParent } from "../../testing/keeper/index.js";

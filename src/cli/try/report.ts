@@ -6,26 +6,26 @@ import { shellQuote } from "../hints.js";
 import { age } from "../printers.js";
 import { bad, ok, paint, type Style, warn } from "../style.js";
 
-// Formats the results of `trimast try` as text, JSON and JUnit XML. That command tests a controller ("the program") by
-// comparing runs with faults (plans) against runs without (the reference). An alarm is a failure that a plan detected.
-// A wrong state may last for the patience; if it heals during one further long wait, the plan is only "late". "Another
-// trace" means that the state is right and only its history differs.
+// Formats the results of `trimast try` as text, JSON and JUnit XML. That command tests a controller by running it under
+// many fault plans, and comparing the cluster's state with baseline runs that had no faults. Two verdicts are only
+// warnings: "late" means that the controller recovered only after the recovery timeout (`--patience`), and "another
+// trace" that the state is right but was reached in a different way.
 
 export interface TryReport {
   readonly command: readonly string[];
   readonly scenario: Scenario;
   readonly jobs: number;
-  /** No long wait took place, so a plan may have failed only because the program was slow. */
+  /** The recovery timeout was a hard deadline, so a plan may have failed only because the controller was slow. */
   readonly hasDeadline: boolean;
   readonly reference: Reference;
-  /** The reference came from the plan's file. */
+  /** The baseline came from the plan's file. */
   readonly isReferenceCached: boolean;
-  /** Requests of the program that RBAC has denied, in any run. */
+  /** Requests of the controller that RBAC has denied, in any run. */
   readonly denied: readonly string[];
   readonly alarmsFile: string;
-  /** Lines of the file of accepted alarms that no plan has raised. */
+  /** The lines of the `--accept` file that matched no failure. */
   readonly unusedAccepted: readonly string[];
-  /** The number of plans, including those that were not played. */
+  /** The number of plans, including those that were not run. */
   readonly plans: number;
   /** The number of plans, including those that flags excluded. */
   readonly allPlans: number;
@@ -84,7 +84,7 @@ function findingLines({ outcome }: PlanResult, shown: number): readonly string[]
   return [...text.split("\n"), ...differences.slice(0, shown).flatMap(differenceLines), ...more];
 }
 
-/** These kinds of alarm might have healed during the long wait. */
+/** Returns whether the controller might have recovered from this failure, given more time. */
 const mayBeLate = ({ outcome }: PlanResult): boolean =>
   "finding" in outcome && ["state", "deaf", "check", "restless"].includes(outcome.finding.kind);
 
@@ -123,7 +123,7 @@ function partialRunText(report: TryReport): string {
   const played = countCompletedPlans(report);
   return `partial run: ${played} of ${pluralize(report.allPlans, "plan")} played (${Math.floor((100 * played) / report.allPlans)} %)`;
 }
-/** Estimates the time for this many plans from those played so far. Returns undefined before the first has ended. */
+/** Estimates the time for this many plans from those run so far. Returns undefined before the first has ended. */
 function estimateMs({ results, jobs }: Pick<TryReport, "results" | "jobs">, plans: number): number | undefined {
   const totalMs = results.reduce((sum, { tookMs }) => sum + tookMs, 0);
   return results.length === 0 ? undefined : Math.round(((totalMs / results.length) * plans) / jobs);
@@ -264,7 +264,7 @@ const seconds = (ms: number): string => (ms / 1_000).toFixed(3);
 
 const isSurvived = ({ verdict }: PlanResult): boolean => verdict === "passed" || verdict === "late" || verdict === "another trace";
 
-/** Each plan that was played becomes a test case. One without a verdict is marked as skipped. */
+/** Each plan that was run becomes a test case. A plan without a verdict is marked as skipped. */
 export function junitText(report: TryReport): string {
   const { results, command, tookMs } = report;
   const cases = results.map((result) => {

@@ -13,9 +13,9 @@ import { bad, ok, warn } from "../style.js";
 import { checkFlags, type UpFlags } from "../up/plan.js";
 import { startCleanup } from "./cleanup.js";
 
-// Implements `trimast run`, which runs the user's command against a temporary cluster. A helper process (`cleanup`)
-// owns the cluster and removes it afterwards. If the command fails, the cluster's history is saved as a recording for
-// `trimast replay`. Hollow nodes simulate pods without running containers.
+// Implements `trimast run`, which runs the user's command against a temporary cluster. A helper process (`cleanup`) owns
+// the cluster and removes it afterwards. If the command fails, the cluster's history is saved as a recording for
+// `trimast replay`. As in Kubemark, hollow nodes simulate pods without running containers.
 
 export interface RunFlags extends UpFlags {
   /** With false, no recording is made. */
@@ -25,10 +25,7 @@ export interface RunFlags extends UpFlags {
   readonly strict?: boolean;
 }
 
-/**
- * Returns the command's exit code, or 1 if `--chaos` finds a lost write or, with `--strict`, a client that broke a
- * rule.
- */
+/** Returns the command's exit code, or 1 if `--chaos` finds a lost write or, with `--strict`, a client that misused the API. */
 export async function run(
   command: readonly string[],
   { recording, chaos: seed, strict = false, ...flags }: RunFlags,
@@ -45,7 +42,7 @@ export async function run(
     const { spec } = requireClusterFile(dataDir);
     out.complain(ok(out.errorStyle, readyText(spec)));
     const env = { ...buildCommandEnv(spec, dataDir, cleanup.directory), ...chaos?.prepareCommand(spec, dataDir, cleanup.directory) };
-    // The cluster stays until the command has ended, also after a signal, so that the command can clean up.
+    // The cluster stays until the command has exited, also after a signal, so that the command can clean up.
     const options = { command, env, keeper: cleanup, signals: process, hasTerminal: isatty(0) };
     const { ended } = await startCommand(options).catch(throwStartError);
     const { hasLoss = false, hasBrokenRule = false } = (await chaos?.injectFaultsUntil(ended, dataDir, cleanup.directory)) ?? {};

@@ -16,7 +16,7 @@ export class TimeLimit {
   readonly #deadlineMs: number;
   readonly #logPath: string;
 
-  /** `log` is the file to name if a run without faults has to be stopped. */
+  /** `log` is the log file that the error message points to if a run without faults times out. */
   constructor(limitMs: number, log: string) {
     this.#deadlineMs = performance.now() + limitMs;
     this.#logPath = log;
@@ -39,7 +39,10 @@ export class TimeLimit {
     check();
     return work().finally(() => clearInterval(timer));
   }
-  /** Limits the runs without faults, whose steps otherwise have no deadline while the cluster keeps changing. Throws NoVerdict. */
+  /**
+   * Limits the runs without faults, whose steps otherwise have no deadline while the cluster keeps changing. Throws
+   * SearchAbortedError.
+   */
   async beforePlans<T>(work: () => Promise<T>): Promise<T> {
     try {
       return await this.#runWithDeadline(this.#graceExpired, work, TRY_LEARNING_GRACE_MS);

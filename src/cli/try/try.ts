@@ -29,9 +29,8 @@ import {
 } from "./report.js";
 import { TimeLimit } from "./time-limit.js";
 
-// Implements `trimast try`, which searches for faults that a controller ("the program") does not survive. It runs the
-// user's steps without faults to record a reference, derives plans (fault scenarios) from that, and runs ("plays") the
-// steps again with each plan. `NoVerdict` is the error that aborts the search before any plan is judged.
+// Implements `trimast try`, which searches for bugs in a controller by injecting faults. It runs the user's steps
+// without faults to record a baseline, derives fault plans from that, and runs the steps again with each plan.
 
 const ERROR_CODES = { start: "TE0901", reference: "TE0902", input: "TE0002" } as const satisfies Record<NoVerdict["category"], ErrorCode>;
 
@@ -144,11 +143,14 @@ async function search(context: SearchContext): Promise<TryReport> {
   progress.allPlans = all.length;
   showProgress();
   const results = await limit.duringPlans(() => playPlans(prepared, plans, options));
-  // An alarm may have led to more runs without faults.
+  // Read the baseline again, because confirming a failure may have added runs to it.
   return report({ reference: prepared.reference, results, isReferenceCached: false });
 }
 
-/** Prints results, with one line of progress below them on standard error. A pipe gets that line periodically. */
+/**
+ * Prints results, with one line of progress below them on standard error. If that is not a terminal, the progress line
+ * is printed periodically instead.
+ */
 class Screen {
   readonly style: Out["style"];
   readonly #out: Out;

@@ -50,16 +50,18 @@ export async function planUp(dataDir: string, previous: ClusterFile | undefined,
   const nonLoopbackUrl = offLoopback(spec.masters).find((url) => !offLoopback(previous?.spec.masters ?? []).includes(url));
   if (nonLoopbackUrl !== undefined)
     throw new OperationError("notLoopback", `${bare(nonLoopbackUrl)} in ${resolved.origin} is not a loopback address`);
+  // Throw if the requested number of container nodes is invalid for this data directory.
   if (spec.front !== undefined) refuseContainerNodes(dataDir, spec);
   if (flags.images !== undefined && spec.runtime === undefined)
     throw new OperationError("wrongValue", "--images is for nodes that run containers", { fix: "add --runtime containers" });
-  // A file that the directory already knows is not checked, because its copy is used if it is gone.
+  // Validate only a new scheduler configuration. The previous one may have been deleted, in which case its stored copy
+  // is used.
   if (spec.schedulerConfig !== previous?.spec.schedulerConfig) await readSchedulerWarnings(spec.schedulerConfig);
   await checkNewSettings(spec, previous?.spec);
   const keepsPorts = wantsAuto && resolved.ports === "fixed" && !needsFreePorts && spec === specWithListen;
   const warnings = [
     ...resolved.warnings,
-    ...(keepsPorts ? ["--ports auto: the directory remembers its ports, and they are free; they stay"] : []),
+    ...(keepsPorts ? ["--ports auto: keeping the ports stored in the data directory, because they are free"] : []),
   ];
   return {
     ...resolved,
@@ -70,7 +72,7 @@ export async function planUp(dataDir: string, previous: ClusterFile | undefined,
   };
 }
 
-/** Returns the flags and keys in which a new start would differ from the running cluster. */
+/** Returns the flags and keys that differ from the running cluster, and so would take effect only after a restart. */
 export async function findPendingSettings(running: ClusterFile, flags: UpFlags): Promise<readonly string[]> {
   try {
     const { spec, origins } = await resolveUpSettings(flags, running);

@@ -14,7 +14,7 @@ export interface ClientsFlags {
 
 /**
  * Implements `trimast clients`, which lists the cluster's clients with their requests, watches and injected faults. It
- * also shows their conduct: violations of general rules for clients, such as retrying without backoff.
+ * also shows their API misuse (`conduct`), such as retrying without backoff.
  */
 export async function clients(flags: ClientsFlags, out: Out): Promise<ExitCode> {
   const view = await observeClients((await running(flags)).view);
@@ -33,7 +33,7 @@ function formatClients(style: Style, { clients: all, sinceMs = Date.now(), unkno
     all.length === 0 ? "  no client has an open watch, or has made a request since counting began" : table([head, ...all.map(toTableRow)]),
     "",
     ...notes,
-    `    counted for ${age(Math.max(0, Date.now() - sinceMs))}; counting stops 10 minutes after the last look or fault`,
+    `    counted for ${age(Math.max(0, Date.now() - sinceMs))}; counting stops 10 minutes after the last query or fault`,
   ].join("\n");
 }
 

@@ -3,8 +3,8 @@ import { EXIT, type ExitCode } from "../errors.js";
 import type { Out } from "../out.js";
 
 /**
- * Implements `trimast envtest`. It creates a folder for KUBEBUILDER_ASSETS whose `etcd` and `kube-apiserver` start
- * Trimast, so that controller-runtime's envtest uses it. Only the folder's path goes to standard output.
+ * Implements `trimast envtest`. It creates a directory for KUBEBUILDER_ASSETS whose `etcd` and `kube-apiserver` start
+ * Trimast, so that controller-runtime's envtest uses it. Only the directory's path goes to standard output.
  */
 export function envtest(flags: { readonly dir?: string }, out: Out): ExitCode {
   const options = { directory: flags.dir, script: process.argv[1] as string, env: process.env };

@@ -53,12 +53,12 @@ export async function fault(args: readonly string[], flags: ClientFaultFlags, ou
   out.print(ok(out.style, `${set.user}: ${formatFault(set)}${durationNote}: ${getFaultDefinition(set.kind)[set.side]}`));
   const skippedMasters = view.members.filter(({ state }) => state !== "running" && state !== "removed").map(({ name }) => name);
   if (skippedMasters.length > 0)
-    out.print(warn(out.style, `not on ${skippedMasters.join(",")}: only masters that run on this machine now have it`));
+    out.print(warn(out.style, `not on ${skippedMasters.join(",")}: the fault is set only on masters that are running on this machine`));
   if (set.side === "api" && set.user === ADMINISTRATOR && (view.file.nodes ?? []).length > 0)
     out.print(
       warn(
         out.style,
-        `the hollow nodes and volumes of up are ${ADMINISTRATOR} too, and meet it. Give your client a name: kubectl --as NAME`,
+        `the hollow nodes and volumes of up are ${ADMINISTRATOR} too, so the fault also affects them. Use a separate user for your client: kubectl --as NAME`,
       ),
     );
   if (signal !== undefined) return killAtHit({ view, dataDir, fault: set, victim, signal }, out);
@@ -69,13 +69,13 @@ export async function fault(args: readonly string[], flags: ClientFaultFlags, ou
 function listFaults(flags: ClientFaultFlags, out: Out): ExitCode {
   const setFlag = FAULT_FLAGS.find((flag) => flags[flag] !== undefined);
   if (setFlag !== undefined)
-    throw new CliError("TE0001", `--${setFlag} is given, but no fault is named`, { fix: "trimast fault   lists the faults" });
+    throw new CliError("TE0001", `--${setFlag} requires a fault as an argument`, { fix: "trimast fault   lists the faults" });
   const rows = FAULT_KINDS.map((kind) => {
     const { api, store, needs, at } = getFaultDefinition(kind);
     const sides = [api && "API", store && "store"].filter(Boolean).join(", ");
     return [needs === "delay" ? `${kind} DELAY` : kind, sides, `${api ?? store}${at === "connection" ? " (only in try and tests)" : ""}`];
   });
-  out.print(table([["FAULT", "FOR", "WHAT THE CLIENT MEETS"], ...rows]));
+  out.print(table([["FAULT", "FOR", "WHAT THE CLIENT SEES"], ...rows]));
   out.print("\n    next: trimast clients      trimast fault --user NAME watch-late secrets 3s");
   return EXIT.done;
 }
@@ -89,7 +89,8 @@ function parseFault([kind = "", ...rest]: readonly string[], flags: ClientFaultF
     });
   }
   const { api, needs } = getFaultDefinition(kind);
-  if (flags.user === undefined) throw new CliError("TE0001", "--user names the client that the fault is for", { fix: "trimast clients" });
+  if (flags.user === undefined)
+    throw new CliError("TE0001", "--user is required: the client to inject the fault for", { fix: "trimast clients" });
   const delayMs = needs === "delay" ? durationOf(rest.pop(), "the delay") : undefined;
   const [target, extraArgument] = rest;
   if (extraArgument !== undefined)

@@ -16,11 +16,12 @@ export interface FinishUpgradeFlags extends KvFlags {
 const NO_ROLLBACK_NOTICE = "release 0.3.0 and earlier ones can no longer open this cluster's data";
 
 /**
- * Implements `trimast finish-upgrade`, which raises the cluster version once all members run this release. After that,
- * a rollback is no longer possible.
+ * Implements `trimast finish-upgrade`, which raises the cluster version once all members run this version. After that, a
+ * rollback is no longer possible.
  */
 export async function finishUpgrade(flags: FinishUpgradeFlags, out: Out): Promise<ExitCode> {
-  // This cannot be undone, so etcd's default address is not tried: it may be another cluster's.
+  // Require explicit endpoints or a local cluster. The upgrade cannot be undone, and etcd's default address might belong
+  // to another cluster.
   if (readFlagOrEnv(flags.endpoints, "endpoints", process.env) === undefined) requireClusterFile(dataDirOf(flags.dataDir, process.env));
   const endpoints = endpointsOf(flags);
   const timeoutMs = durationOf(flags.timeout, "--timeout");

@@ -8,7 +8,7 @@ const RAW_VERSION = `version.Info{Major:"${KUBERNETES_MAJOR}", Minor:"${KUBERNET
 
 /**
  * Implements `trimast kube-apiserver`, an API server that takes kube-apiserver's own flags, so that envtest and scripts
- * can start it unchanged. It runs until a signal ends it.
+ * can start it unchanged. It runs until it receives SIGTERM or SIGINT.
  */
 export async function kubeApiserver(args: readonly string[], out: Out): Promise<ExitCode> {
   try {
@@ -30,7 +30,7 @@ async function serve(flags: Flags): Promise<void> {
     flags,
     controllers.filter((name) => name !== ""),
   );
-  // Before these handlers exist, a signal ends the process immediately. So does a second signal of the same kind.
+  // Before these handlers exist, a signal terminates the process immediately. So does a second signal of the same kind.
   await new Promise<void>((signalled, fail) => {
     for (const signal of ["SIGTERM", "SIGINT"] as const) process.once(signal, () => signalled());
     running.ready.catch(fail);
@@ -45,6 +45,7 @@ function toStartError(error: unknown): unknown {
       cause: error,
     });
   const { name, message, syscall } = error as NodeJS.ErrnoException;
+  // This error means that the etcd endpoints could not be reached.
   if (name === "StoreAway")
     return new CliError("TE0501", message, { fix: "start the store, or name another with --etcd-servers", cause: error });
   if (syscall === "listen") return new CliError("TE0002", message, { fix: "choose another --bind-address or --secure-port", cause: error });

@@ -31,7 +31,10 @@ const RBAC = "rbac.authorization.k8s.io";
 const DAY_MS = 86_400_000;
 /** The certificate is backdated by this much because clocks differ, as Kubernetes' signer does. */
 const BACKDATE_MS = 5 * 60_000;
-/** A common name has at most 64 characters (RFC 5280). Without colons, no name is one of Kubernetes' own. */
+/**
+ * A common name has at most 64 characters (RFC 5280). Colons are excluded, so that no name can collide with Kubernetes'
+ * `system:` users.
+ */
 const USER_NAME_PATTERN = /^[A-Za-z0-9][\w.@+-]{0,63}$/;
 const ADMINISTRATOR = "kubernetes-admin";
 const GROUP_BYTES = 5;
@@ -47,7 +50,8 @@ export async function kubeconfig(flags: KubeconfigFlags, out: Out): Promise<Exit
   if (access === undefined) throw new CliError("TE0001", `no API is served in ${dataDir}`, { fix: fixFor("noApi") });
   if (flags.server !== undefined) checkServer(dataDir, flags.server);
   const authority = readCa(dataDir, expiresMs);
-  // Each kubeconfig has its own group: a binding of the name would also revive every earlier certificate with that name.
+  // Bind the role to a group that is unique to this kubeconfig. Binding it to the user name would also restore access
+  // for revoked certificates with that name.
   const id = randomBytes(GROUP_BYTES).toString("hex");
   const [group, binding] = [`trimast:kubeconfig:${id}`, `trimast:kubeconfig:${user}:${id}`];
   const notBefore = new Date(Date.now() - BACKDATE_MS);
@@ -59,7 +63,7 @@ export async function kubeconfig(flags: KubeconfigFlags, out: Out): Promise<Exit
   const { role, namespace } = flags;
   const bindingRef = namespace === undefined ? `clusterrolebinding ${binding}` : `rolebinding -n ${namespace} ${binding}`;
   out.complain(ok(out.errorStyle, `${user} is ${role} in ${namespace ?? "all namespaces"} until ${until}`));
-  out.complain(`    to take it back: kubectl delete ${bindingRef}`);
+  out.complain(`    to revoke it: kubectl delete ${bindingRef}`);
   if (privateKeyPems(authority.keyPem).length > 1)
     out.complain(warn(out.errorStyle, "the CA is being rotated: create this kubeconfig again when that has finished"));
   return EXIT.done;
@@ -77,9 +81,9 @@ function checkServer(dataDir: string, server: string): void {
 function checkUser(user: string | undefined, dataDir: string): string {
   const fix = "trimast kubeconfig --for alice --ttl 30d > alice.kubeconfig";
   if (user === undefined)
-    throw new CliError("TE0001", `--for names the user; the administrator's own kubeconfig is ${kubeconfigPath(dataDir)}`, { fix });
+    throw new CliError("TE0001", `--for USER is required; the administrator's own kubeconfig is ${kubeconfigPath(dataDir)}`, { fix });
   if (user.startsWith("system:") || user === ADMINISTRATOR)
-    throw new CliError("TE0002", `--for ${user}: the name is reserved, and may have rights that cannot be taken back`, { fix });
+    throw new CliError("TE0002", `--for ${user}: the name is reserved, and may have permissions that cannot be revoked`, { fix });
   if (!USER_NAME_PATTERN.test(user))
     throw new CliError("TE0002", `--for ${user}: a name has up to 64 letters, digits and . _ @ + -`, { fix });
   return user;

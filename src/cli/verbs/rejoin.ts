@@ -26,7 +26,8 @@ export async function rejoin(name: string, flags: RejoinFlags, out: Out): Promis
   const { isStarted } = await rejoinMaster({
     dataDir,
     name,
-    // The file is resolved as the master's start will resolve it, so one that loses a protection is refused before the member is replaced.
+    // Resolve the configuration as the master will at startup, so that one which would drop a security setting is
+    // rejected before the member is replaced.
     configured: isConfigured ? (await resolveMasterSettings(flags, readClusterFile(dataDir))).spec : undefined,
     endpoints: readFlagOrEnv(flags.endpoints, "endpoints", process.env)
       ?.value.split(",")

@@ -31,7 +31,7 @@ const CONFIRMED: Readonly<Record<RotationKind, Readonly<Record<Phase, string>>>>
     drop: "all masters refuse the old key",
   },
   authority: {
-    trust: "all masters, nodes and pods have the new CAs beside the old ones",
+    trust: "all masters, nodes and pods trust both the new and the old CAs",
     sign: "all masters and nodes use certificates of the new CAs",
     drop: "all masters and nodes refuse the old CAs",
   },
@@ -64,7 +64,9 @@ export async function rotate(kind: RotationKind, flags: RotateFlags, out: Out): 
   if (outcome.kind === "paused")
     out.print(warn(out.style, `paused after ${outcome.phase}, and the old keys are still trusted; to go on: ${resumeCommand}`));
   else
-    out.print(["", "  What is left to you:", ...listFollowUps(outcome.rotated, dataDir).map((followUp) => `  - ${followUp}`)].join("\n"));
+    out.print(
+      ["", "  Remaining manual steps:", ...listFollowUps(outcome.rotated, dataDir).map((followUp) => `  - ${followUp}`)].join("\n"),
+    );
   return EXIT.done;
 }
 
@@ -108,7 +110,7 @@ function listFollowUps(rotated: readonly RingName[], dataDir: string): readonly 
     ],
     ca: [
       `Replace all kubeconfigs: copy ${kubeconfigPath(dataDir)} again, or run trimast kubeconfig --for NAME.`,
-      "Create new join tokens: all earlier ones have ended. Skipped nodes need one too.",
+      "Create new join tokens: all earlier ones are invalid. Skipped nodes need one too.",
       "Restart pods that read ca.crt only once, as client-go does: they cannot open new connections to the API.",
       "To lock out a former master, also run: trimast rotate tokens",
     ],

@@ -1,4 +1,4 @@
-/** This is thrown if the command line of `trimast kube-apiserver`, or a file that it names, is invalid. */
+/** This is thrown if the command line of `trimast kube-apiserver`, or a file that it refers to, is invalid. */
 export class FlagError extends Error {
   override readonly name = "FlagError";
   /** `usage` means an unknown flag or wrong syntax, and `value` means an invalid value of a known flag. */

@@ -67,21 +67,21 @@ const splitNames = (text: string): readonly string[] =>
 /** The outcome of a flag that sets a feature gate or an API. */
 export type ToggleResult =
   | { readonly kind: "unchanged" }
-  /** The flag enables something that Trimast lacks. Requests that use it fail, and everything else works. */
+  /** The flag enables something that Trimast does not implement. Requests that use it fail, and everything else works. */
   | { readonly kind: "missing"; readonly what: string }
   | { readonly kind: "refused"; readonly why: string };
 
-/** These gates restrict access, and Trimast lacks them. Ignoring one would allow more than the operator intended. */
+/** These gates restrict access, and Trimast does not implement them. Ignoring one would allow more than the operator intended. */
 export const RESTRICTING_GATES: ReadonlyMap<string, string> = new Map([
   ["ManifestBasedAdmissionControlConfig", "policies and webhooks from files would not be enforced"],
 ]);
-/** These names enable many gates. Those among them that restrict access also need a configuration, which is refused. */
+/** These names enable many gates. Those among them that restrict access also need a configuration, which is rejected. */
 const GROUPS: ReadonlyMap<string, string> = new Map([
   ["AllAlpha", "alpha gates"],
   ["AllBeta", "beta gates that are off by default"],
 ]);
 
-/** Disabling a gate is refused, since that may be meant to restrict access. `isOn` is undefined if the value is not a boolean. */
+/** Disabling a gate is rejected, since that may be meant to restrict access. `isOn` is undefined if the value is not a boolean. */
 export function evaluateGate(gate: string, isOn: boolean | undefined): ToggleResult {
   const name = gate.startsWith("kube:") ? gate.slice("kube:".length) : gate;
   const refused = (why: string): ToggleResult => ({ kind: "refused", why });

@@ -1,7 +1,7 @@
 import { FLAGS, type FlagRow } from "./table.js";
 
-// Generates the output of `trimast kube-apiserver --help` from the table of flags. Flags are grouped by their `fate`:
-// supported, accepted without their usual effect, or refused.
+// Generates the output of `trimast kube-apiserver --help` from the table of flags. Flags are grouped by their level of
+// support (`fate`): supported, accepted without their usual effect, or rejected.
 
 const SECTIONS: Readonly<Record<FlagRow["fate"], string>> = {
   effect: "Supported",

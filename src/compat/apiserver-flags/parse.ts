@@ -5,7 +5,7 @@ import { evaluateGate, type ToggleResult } from "./gates.js";
 import { FLAGS, type FlagRow, type FlagType } from "./table.js";
 
 // Parses the command line of `trimast kube-apiserver` as Go's pflag does. `table.ts` lists every flag of kube-apiserver
-// with its `fate`: it has an effect, is accepted without one, or is refused.
+// with its level of support (`fate`): it has an effect, is accepted without one, or is rejected.
 
 /** Only flags that have an effect can be read. */
 export type FlagName = { [K in keyof typeof FLAGS]: (typeof FLAGS)[K]["fate"] extends "effect" ? K : never }[keyof typeof FLAGS];
@@ -64,7 +64,7 @@ const TYPES: Readonly<Record<FlagType, readonly [expected: string, isValid: (tex
   stringArray: ["", () => true],
 };
 
-/** Returns the flag that an argument names, and the value that is attached to it. */
+/** Returns the flag name in an argument, and the value that is attached to it. */
 function splitArgument(argument: string): readonly [name: string, value: string | undefined] {
   if (argument.startsWith("--")) {
     const equalsIndex = argument.indexOf("=");
@@ -110,7 +110,7 @@ function checkFlag(name: string, row: FlagRow, values: readonly string[]): void 
       throw new FlagError(`--${name}=${value} is not supported: ${row.text}`);
 }
 
-/** Returns what the "NAME=VALUE" entries of a flag enable but Trimast lacks. Throws FlagError for an entry that is refused. */
+/** Returns the unimplemented features that a flag's "NAME=VALUE" entries enable. Throws FlagError for an entry that is rejected. */
 export function findUnsupported(
   flag: FlagName,
   entries: readonly string[],
@@ -126,7 +126,7 @@ export function findUnsupported(
     });
   return [...new Set(missing)];
 }
-/** Returns the enabled gates that Trimast lacks. */
+/** Returns the enabled gates that Trimast does not implement. */
 export function findUnsupportedGates(flags: Flags): readonly string[] {
   const entries = flags.list("feature-gates").flatMap((list) => list.split(","));
   return findUnsupported("feature-gates", entries, (name, value) => evaluateGate(name, readBoolean(value)));
@@ -148,7 +148,7 @@ export function parseFlags(args: readonly string[]): Flags {
     isOn: (name) => readBoolean(text(name)) === true,
     notes: rows.filter(({ row }) => row.fate === "accepted").map(({ name, row }) => ({ flag: `--${name}`, instead: row.text })),
   };
-  // The result is not needed, but the call throws for a gate that is refused.
+  // The result is not needed, but the call throws for a gate that is rejected.
   findUnsupportedGates(flags);
   return flags;
 }

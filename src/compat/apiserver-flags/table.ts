@@ -1,6 +1,6 @@
-// Lists the flags of kube-apiserver and how `trimast kube-apiserver` treats each one. A flag's `fate` is "effect" if it
-// is supported, "accepted" if it is ignored with a warning, and "refused" if it stops the start. The parser and the
-// help are both driven by this table.
+// Lists the flags of kube-apiserver and how `trimast kube-apiserver` treats each one. A flag's `fate` is "effect" if
+// it is supported, "accepted" if it is ignored with a warning, and "refused" if it makes startup fail. The parser and
+// the help are both driven by this table.
 
 /** These are pflag's types. `strings` splits at commas and `stringArray` does not; both collect repeated flags. */
 export type FlagType = "bool" | "string" | "int" | "float" | "duration" | "ip" | "strings" | "stringArray";

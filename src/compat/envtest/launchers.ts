@@ -16,14 +16,15 @@ import { delimiter, join, resolve } from "node:path";
 import { OperationError, type Report, type Warning } from "../../operations/base/index.js";
 
 // Implements `trimast envtest`. controller-runtime's envtest starts the programs `etcd` and `kube-apiserver` from the
-// folder KUBEBUILDER_ASSETS. This file writes shell scripts (launchers) with those names, which start Trimast instead.
+// directory KUBEBUILDER_ASSETS. This file writes shell scripts (launchers) with those names, which start Trimast
+// instead.
 
-/** The beginning by which a launcher is recognized. No other file is ever replaced. */
+/** Every launcher starts with this header. No other file is ever replaced. */
 const HEADER = "#!/bin/sh\n# Written by `trimast envtest`, which replaces this file.\n";
 const LAUNCHER_BYTES_MAX = 64 * 1024;
 
 export interface EnvtestOptions {
-  /** The default is a folder in the user's cache. */
+  /** The default is a directory in the user's cache. */
   readonly directory: string | undefined;
   /** The path of the script that the launchers start. */
   readonly script: string;
@@ -31,7 +32,7 @@ export interface EnvtestOptions {
   readonly env: NodeJS.ProcessEnv;
 }
 
-/** Fills a folder for KUBEBUILDER_ASSETS, and returns its path. */
+/** Fills a directory for KUBEBUILDER_ASSETS, and returns its path. */
 export function writeLaunchers(options: EnvtestOptions, report: Report<Warning>): string {
   if (process.platform === "win32")
     throw new OperationError("usage", "the launchers are shell scripts, which Windows cannot run", { fix: "use WSL" });
@@ -53,7 +54,10 @@ export function writeLaunchers(options: EnvtestOptions, report: Report<Warning>)
   return directory;
 }
 
-/** Each installation and each Node.js has its own folder, so that projects on different releases can run their tests at the same time. */
+/**
+ * Each installation and each Node.js has its own directory, so that projects on different versions can run their tests
+ * at the same time.
+ */
 function defaultDirectory(trimast: readonly string[], env: NodeJS.ProcessEnv): string {
   const name = createHash("sha256").update(trimast.join("\n")).digest("hex").slice(0, 12);
   return join(env["XDG_CACHE_HOME"] || join(homedir(), ".cache"), "trimast", "envtest", name);
@@ -79,7 +83,7 @@ function classifyFile(path: string): "none" | "trimast" | "other" {
   return file.isFile() && file.size <= LAUNCHER_BYTES_MAX && readFileSync(path, "utf8").startsWith(HEADER) ? "trimast" : "other";
 }
 
-/** Returns the first kubectl on the PATH that is not a launcher, because the launchers' folder may itself be on the PATH. */
+/** Returns the first kubectl on the PATH that is not a launcher, because the launchers' directory may itself be on the PATH. */
 function findKubectl(env: NodeJS.ProcessEnv): string | undefined {
   const folders = (env["PATH"] ?? "").split(delimiter).filter((folder) => folder !== "");
   return folders

@@ -14,10 +14,12 @@ import { placeLog } from "./wal-directory.js";
  */
 export async function prepareMember(settings: EtcdSettings, log: Log): Promise<EtcdMaster> {
   throwIfRestoreUnfinished(dataDirOf(settings));
-  // etcd ignores its --initial-* flags where there is data.
+  // Like etcd, skip discovery and ignore the --initial-* flags if the member already has a WAL.
   const master = etcdMaster(existsSync(resolve(dataDirOf(settings), "wal")) ? settings : await discoverCluster(settings, log));
+  // Throw if the data directory belongs to a different member or cluster.
   refuseForeignMember(master.dataDir, master.cluster);
   const walDir = settings.get("wal-dir");
+  // Link the data directory's WAL to the requested directory.
   if (walDir) placeLog(master.dataDir, walDir);
   return master;
 }

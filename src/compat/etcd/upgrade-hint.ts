@@ -10,13 +10,15 @@ interface Versioned {
 }
 
 /**
- * Polls until all members run this release while the cluster version is still the older one, and then logs a hint to
- * run `trimast finish-upgrade`. Other clusters get this hint from `trimast status`, which cannot reach members that
- * `trimast etcd` started.
+ * Polls until all members run this version while the cluster version is still the older one, and then logs a hint to run
+ * `trimast finish-upgrade`. Other clusters get this hint from `trimast status`, which cannot reach members that `trimast
+ * etcd` started.
  */
 export function suggestFinishUpgrade(member: Versioned, log: Log): void {
   const timer = setInterval(() => {
     if (!member.hasState) return;
+    // `cluster` is the current cluster version, `newest` is the highest that this binary supports, and `blockers` lists
+    // what prevents raising it.
     const { cluster, newest, blockers } = member.versions;
     if (cluster < newest && blockers.length > 0) return;
     clearInterval(timer);

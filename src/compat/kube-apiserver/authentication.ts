@@ -135,7 +135,7 @@ function buildOidcConfig(flags: Flags): AuthenticationConfig | undefined {
   return { ...config, issuers: config.issuers.map((issuer) => ({ ...issuer, algorithms })) };
 }
 
-/** Other header names are refused, because only these are removed from a client's request before it goes to an aggregated server. */
+/** Other header names are rejected, because only these are removed from a client's request before it goes to an aggregated server. */
 const HEADERS = [
   { part: "user", flag: "requestheader-username-headers", header: "X-Remote-User" },
   { part: "uid", flag: "requestheader-uid-headers", header: "X-Remote-Uid" },
@@ -151,7 +151,7 @@ function buildRequestHeaderConfig(flags: Flags, usersCa: string): ApiServerOptio
   const names = flags.list("requestheader-allowed-names");
   if (names.length === 0 && certificatePems(ca).some((pem) => usersCa.includes(pem)))
     throw new FlagError(
-      "--requestheader-client-ca-file and --client-ca-file overlap, so any user could name another: set --requestheader-allowed-names",
+      "--requestheader-client-ca-file and --client-ca-file overlap, so any user could impersonate another: set --requestheader-allowed-names",
     );
   const unset = HEADERS.filter(({ flag }) => flags.list(flag).length === 0).map(({ part }) => part);
   if (unset.includes("user")) throw new FlagError("--requestheader-client-ca-file needs --requestheader-username-headers=X-Remote-User");

@@ -111,7 +111,7 @@ export function buildAuditor(flags: Flags, host: Pick<Host, "clock" | "log" | "r
   };
   const file = readFileFlag(flags, "audit-log-path", (path) => {
     if (path === "-" || path === "/dev/stdout") return (line: string) => void process.stdout.write(line);
-    // A log that cannot be written stops the start, instead of losing every event.
+    // Create the file now, so that an unwritable log fails startup instead of losing every event.
     mkdirSync(dirname(path), { recursive: true });
     writeFileSync(path, "", { flag: "a", mode: 0o600 });
     return path;

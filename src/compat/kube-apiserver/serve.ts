@@ -37,7 +37,7 @@ const DEBUG_LEVEL = 4;
 /** The serving certificate is read again this often. */
 const CERTIFICATE_POLL_MS = 5_000;
 const EVENT_TTL_MS_MIN = 1_000;
-/** Controllers release their Lease when they stop, which never ends if the store has gone first. */
+/** Limits how long controllers may take to release their Lease at shutdown, which would hang if the store has already stopped. */
 const RELEASE_MS_MAX = 2_000;
 
 function createLog(flags: Flags): Log {
@@ -80,7 +80,7 @@ function readConfigFiles(flags: Flags): Files {
   };
 }
 
-/** Reads and checks everything that the flags name, before any file is written. */
+/** Reads and checks all flags and the files that they refer to, before any file is written. */
 function configure(flags: Flags, host: ApiHost) {
   checkGatesAndApis(flags, host.log);
   const files = readConfigFiles(flags);
@@ -118,7 +118,7 @@ function configure(flags: Flags, host: ApiHost) {
   return { readServing, at: addresses.at, options: { ...checked, audit, tls, nodeCaPem: authentication.caPem || tls.cert } };
 }
 
-/** New connections get a serving certificate that was replaced on disk. */
+/** Polls the serving certificate's files, and uses a changed certificate for new connections. */
 function watchCertificate(read: () => KeyPair, tls: ApiServerOptions["tls"], api: RunningApiServer, { clock, log }: ApiHost): DelayedTask {
   let { cert } = tls;
   const pollTask = new DelayedTask({
@@ -151,8 +151,8 @@ async function warnIfServiceCidrsDiffer(api: RunningApiServer, cidrs: readonly s
 }
 
 /**
- * Starts an API server from kube-apiserver's flags, on a remote store. `controllers` names those that run in its process. Throws FlagError
- * or StoreAway.
+ * Starts an API server from kube-apiserver's flags, on a remote store. `controllers` lists the controllers to run in the
+ * same process. Throws FlagError, or StoreAway if the store is unreachable.
  */
 export const serveKubeApiserver = (flags: Flags, controllers: readonly string[]): Promise<KubeApiserver> =>
   startOrUnwind((disposers) => start(flags, controllers, disposers));

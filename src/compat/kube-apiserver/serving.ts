@@ -25,7 +25,7 @@ export function readAddresses(flags: Flags) {
   const defaultAdvertise = chooseAdvertisedAddress({ host: flags.text("advertise-address") || at.host, port: at.port }, undefined);
   if (isIP(defaultAdvertise.ip) === 6)
     throw new FlagError(`${defaultAdvertise.ip} cannot be advertised, since Services are IPv4 first: set --advertise-address`);
-  // A server that listens on all addresses is reached at the machine's own.
+  // A server that listens on all addresses advertises this machine's address.
   const bindsAllAddresses = ["0.0.0.0", "::"].includes(at.host) && flags.text("advertise-address") === "";
   const advertise: Advertised = bindsAllAddresses ? { ...defaultAdvertise, scope: "own" } : defaultAdvertise;
   const host = flags.text("external-hostname") || (advertise.scope === "none" ? at.host : advertise.ip);
@@ -106,7 +106,10 @@ export function servingCertificate(flags: Flags, hosts: readonly string[], servi
   return () => readPair(certFile, keyFile);
 }
 
-/** These keys of --runtime-config stand for many APIs. Trimast serves all stable versions, and no others. */
+/**
+ * These keys of --runtime-config stand for many APIs. `hasServed` is true if Trimast serves some of them, and `missing`
+ * describes the rest. Trimast serves all stable versions, and no others.
+ */
 const LEVELS: ReadonlyMap<string, { readonly hasServed: boolean; readonly missing?: string }> = new Map([
   ["api/all", { hasServed: true, missing: "alpha and beta APIs" }],
   ["api/ga", { hasServed: true }],
@@ -114,7 +117,10 @@ const LEVELS: ReadonlyMap<string, { readonly hasServed: boolean; readonly missin
   ["api/alpha", { hasServed: false, missing: "alpha APIs" }],
 ]);
 const API_KEY = /^[^/]*\/v\d+((alpha|beta)\d+)?(\/[a-z0-9]+)?$/;
-/** Returns the APIs that --runtime-config enables but Trimast lacks. Disabling one is refused, since that may be meant to restrict access. */
+/**
+ * Returns the APIs that --runtime-config enables but Trimast does not serve. Disabling one is rejected, since that may
+ * be meant to restrict access.
+ */
 function findUnsupportedApis(flags: Flags): readonly string[] {
   const served = new Set(
     builtinRows.flatMap(({ group, resource, versions }) =>
@@ -133,7 +139,7 @@ function findUnsupportedApis(flags: Flags): readonly string[] {
     return { kind: "refused", why: "write GROUP/VERSION, GROUP/VERSION/RESOURCE or api/all" };
   });
 }
-/** Logs one warning for all APIs and gates that the flags enable but Trimast lacks. Throws FlagError for a refused one. */
+/** Logs one warning for all APIs and gates that the flags enable but Trimast does not implement. Throws FlagError for a refused one. */
 export function checkGatesAndApis(flags: Flags, log: Pick<Log, "warn">): void {
   const lists = Object.entries({ apis: findUnsupportedApis(flags), gates: findUnsupportedGates(flags) }).filter(
     ([, names]) => names.length > 0,

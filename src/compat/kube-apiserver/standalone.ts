@@ -6,12 +6,15 @@ import type { Clock, Host } from "../../lib/host/index.js";
 import { FlagError } from "../apiserver-flags/index.js";
 
 // `trimast kube-apiserver` normally runs without a controller manager, as under envtest. The variable
-// TRIMAST_CONTROLLERS can name a few controllers, such as the garbage collector, which this file then runs in the API
+// TRIMAST_CONTROLLERS can list a few controllers, such as the garbage collector, which this file then runs in the API
 // server's process.
 
 type Api = Pick<RunningApiServer, "server" | "ready">;
 
-/** Returns an in-process client that every authorization mode allows. The flags may leave out RBAC, which has the controllers' roles. */
+/**
+ * Returns an in-process client that every authorization mode allows. The controllers cannot rely on their RBAC roles,
+ * because RBAC may be disabled.
+ */
 export function privilegedClient(api: Api, clock: Clock, user: string): RestClient {
   const handle: LoopbackHandle = (request) => api.ready.then(() => api.server.handle(request));
   const transport = loopbackTransport({ handle, identity: loopbackUser(user, ["system:masters"]) });

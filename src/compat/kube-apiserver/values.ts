@@ -4,9 +4,10 @@ import { readText } from "../../lib/host/text/index.js";
 import { certificatePems } from "../../lib/pki/codec/index.js";
 import { FlagError, type FlagName, type Flags } from "../apiserver-flags/index.js";
 
-// These helpers read and validate flag values of `trimast kube-apiserver`. They throw a FlagError that names the flag.
+// These helpers read and validate flag values of `trimast kube-apiserver`. They throw a FlagError that mentions the
+// flag.
 
-/** Runs `read`, and converts any error into a FlagError that names this flag. */
+/** Runs `read`, and converts any error into a FlagError that mentions this flag. */
 export function attributeToFlag<T>(name: FlagName, read: () => T): T {
   try {
     return read();
@@ -15,7 +16,7 @@ export function attributeToFlag<T>(name: FlagName, read: () => T): T {
   }
 }
 
-/** Applies `read` to the file that a flag names. Returns undefined if the flag is empty. */
+/** Applies `read` to the file that a flag points to. Returns undefined if the flag is empty. */
 export function readFileFlag<T>(flags: Flags, name: FlagName, read: (path: string) => T): T | undefined {
   const path = flags.text(name);
   return path === "" ? undefined : attributeToFlag(name, () => read(path));

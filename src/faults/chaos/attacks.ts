@@ -1,8 +1,8 @@
 import { assertDefined, type Random } from "../../lib/base/index.js";
 
-// Defines the faults that a chaos test injects into masters (control-plane processes, each with one member of the
-// store). An attack is a kind of fault together with a way to choose its victims. The nemesis (`nemesis.ts`) performs
-// attacks one at a time.
+// Defines the faults that a chaos test injects into masters (control-plane processes, each with one etcd-compatible
+// store member). An `Attack` is a kind of fault together with a way to choose its victims. `nemesis.ts` performs them
+// one at a time.
 
 /** Injects faults into the masters of a cluster, which are identified by name. */
 export interface Masters {
@@ -48,7 +48,10 @@ export function shuffle<T>(random: Random, list: readonly T[]): T[] {
 }
 
 type ChooseVictims = (context: AttackContext) => Promise<readonly string[]>;
-/** Draws no random number even if there is no leader, because the cluster's state must not change what a seed does next. */
+/**
+ * Falls back to the first master rather than a random one, so that the random sequence for a seed does not depend on the
+ * cluster's state.
+ */
 const chooseLeader: ChooseVictims = async ({ masters }) => [(await masters.leader()) ?? assertDefined(masters.names[0], "a master")];
 const chooseOne: ChooseVictims = async ({ masters: { names }, random }) => [assertDefined(names[random.below(names.length)], "a master")];
 const chooseMinority: ChooseVictims = async ({ masters: { names }, random }) =>

@@ -2,8 +2,8 @@ import type { ChangesPage, RevisionRange } from "./changes.js";
 import { Log } from "./checker.js";
 import type { Receipt } from "./history.js";
 
-// Detects lost writes during a chaos run. Masters record each write that they acknowledge to a client (a `Receipt`),
-// and the audit looks these writes up in the watch history of every master.
+// Detects lost writes during a chaos run. Masters record each write that they acknowledge to a client , and the audit
+// looks these writes up in the watch history of every master.
 
 const PAGE_REVISIONS_MAX = 10_000;
 /** At most this many writes can wait for their first check. */
@@ -36,8 +36,9 @@ function* findReplaced(writes: readonly AuditedWrite[]): Generator<AuditedWrite>
 type ReadHistory = (master: string, range: RevisionRange) => Promise<ChangesPage>;
 
 /**
- * Verifies that acknowledged writes are in each master's history. It works in rounds, because a compaction removes the evidence. A log
- * loses its tail first, so only the newest verified writes are checked again in the next round, on behalf of all earlier ones.
+ * Verifies that acknowledged writes are in each master's history. It works in rounds, because a compaction removes the
+ * evidence. Data loss truncates a log from the end, so each round only needs to recheck the newest verified writes: if
+ * those are still present, so are all earlier ones.
  */
 export class WriteAudit {
   readonly #masters: readonly string[];

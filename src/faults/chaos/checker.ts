@@ -15,7 +15,10 @@ import {
 // clients sent and received, and the log holds what the store committed. Every written value is unique, so each put can
 // be found in the log.
 
-/** Describes one violated guarantee. `late` is a missed time limit, and all other rules are safety properties. */
+/**
+ * Describes one violated guarantee. `invented` is a change that no client requested, and `late` a missed time limit. All
+ * rules except `late` are safety properties.
+ */
 export type Finding = {
   readonly rule: "lost" | "invented" | "order" | "read" | "watch" | "lease" | "members" | "late";
   readonly text: string;
@@ -59,11 +62,15 @@ export class Log {
   deletes(key: string): readonly number[] {
     return (this.#byKey.get(key) ?? []).filter((c) => c.value === undefined).map((c) => c.revision);
   }
-  /** Returns whether the log has the change at the revision with which it was acknowledged. */
+  /**
+   * Returns whether the log contains an acknowledged change at its revision. For a write through the Kubernetes API
+   * (`side` is "api"), `name` is the object's name. For an etcd call it is a key, or a prefix followed by "*" for a
+   * range deletion. `isGone` marks a deletion.
+   */
   has({ side, name, revision, isGone }: Receipt): boolean {
     // The common prefix of a range may end in the middle of a UTF-8 character.
     const prefix = isGone && name.endsWith("*") ? name.slice(0, -1).split("\uFFFD")[0] : undefined;
-    // Journals truncate long keys.
+    // Masters record at most KEY_BYTES_MAX bytes of an acknowledged key, so a name of that length is only a prefix.
     const isSameKey = (key: string): boolean => key === name || (utf8(name).length >= KEY_BYTES_MAX && key.startsWith(name.slice(0, -1)));
     const isNamed = (key: string): boolean => {
       if (side === "api") return key.endsWith(`/${name}`);
@@ -87,7 +94,7 @@ export function checkHistory(history: History, log: Log): Finding[] {
     ...checkInvented(writes, log),
     ...history.operations.flatMap((op) => (op.kind === "read" ? checkRead(op, log) : [])),
     ...checkRealTime(history.operations, log),
-    ...history.watches.flatMap((write) => checkWatch(write, log)),
+    ...history.watches.flatMap((watch) => checkWatch(watch, log)),
     ...history.leaseLosses.filter((l) => l.endMs < l.aliveUntilMs).map(toLeaseFinding),
   ];
 }
@@ -110,15 +117,15 @@ function checkWrite(write: Write, log: Log): Finding[] {
   const duplicated = occurrences.find((p) => p.length > 1);
   if (duplicated)
     return [
-      { rule: "invented", text: `${label} took place ${duplicated.length} times: at ${duplicated.map((c) => c.revision).join(", ")}` },
+      { rule: "invented", text: `${label} was applied ${duplicated.length} times: at ${duplicated.map((c) => c.revision).join(", ")}` },
     ];
   if (outcome.kind === "conditionFailed" || outcome.kind === "refused") {
     const applied = occurrences.find((p) => p.length > 0);
     if (applied)
-      return [{ rule: "invented", text: `${label} was answered with ${outcome.kind} and took place at ${applied[0]?.revision}` }];
+      return [{ rule: "invented", text: `${label} returned ${outcome.kind} but was applied at revision ${applied[0]?.revision}` }];
   }
   const revisions = new Set(write.changes.flatMap((c, i) => (c.value === undefined ? [] : [occurrences[i]?.[0]?.revision])));
-  if (revisions.size > 1) return [{ rule: "lost", text: `${label} took place in part: ${[...revisions].join(", ")}` }];
+  if (revisions.size > 1) return [{ rule: "lost", text: `${label} was not applied atomically: ${[...revisions].join(", ")}` }];
   if (outcome.kind === "conditionFailed") return checkFailedCondition(write, outcome, log);
   const revision = outcome.kind === "done" ? outcome.revision : occurrences.find((p) => p.length > 0)?.[0]?.revision;
   return [...checkAcknowledged(write, log), ...(revision === undefined ? [] : checkCondition(write, revision, log))];
@@ -152,7 +159,7 @@ function checkDeletion(
     : [{ rule: "read", text: `${describeOperation(write)} found nothing at ${revision}, the log says ${storedValue}` }];
 }
 
-/** A revision belongs to one write: two acknowledgements with one revision mean that one of them did not take place. */
+/** A revision belongs to one write: two acknowledgements with one revision mean that one of them was not applied. */
 function checkUniqueRevisions(writes: readonly Write[]): Finding[] {
   const owners = new Map<number, Write>();
   return writes.flatMap((write): Finding[] => {
@@ -178,7 +185,7 @@ function checkCondition(write: Write, revision: number, log: Log): Finding[] {
     : [
         {
           rule: "read",
-          text: `${describeOperation(write)} took place at ${revision} though ${write.condition.key} held ${before}, not ${write.condition.value}`,
+          text: `${describeOperation(write)} was applied at revision ${revision} although ${write.condition.key} held ${before}, not ${write.condition.value}`,
         },
       ];
 }
@@ -210,12 +217,15 @@ function checkInvented(writes: readonly Write[], log: Log): Finding[] {
   const findings: Finding[] = [];
   for (const c of log.changes) {
     if (c.value !== undefined && !requestedPuts.has(`${c.key}=${c.value}`))
-      findings.push({ rule: "invented", text: `nobody wrote ${formatChange(c)}` });
+      findings.push({ rule: "invented", text: `no client wrote ${formatChange(c)}` });
   }
   for (const key of log.keys()) {
     const count = log.deletes(key).length;
     if (!key.startsWith(LEASED_KEY_PREFIX) && count > (deletes.get(key) ?? 0))
-      findings.push({ rule: "invented", text: `${key} was deleted ${count} times, asked for ${deletes.get(key) ?? 0} times` });
+      findings.push({
+        rule: "invented",
+        text: `${key} was deleted ${count} times, but only ${deletes.get(key) ?? 0} deletions were requested`,
+      });
   }
   return findings;
 }
@@ -241,15 +251,15 @@ function checkRealTime(operations: readonly Operation[], log: Log): Finding[] {
   const byStart = [...positioned].sort((a, b) => a.op.startMs - b.op.startMs);
   const findings: Finding[] = [];
   let highestAcknowledged = 0;
-  let at = 0;
+  let nextEnded = 0;
   for (const { op, revision, changed } of byStart) {
-    for (; at < byEnd.length && (byEnd[at] as { op: Operation }).op.endMs < op.startMs; at++) {
-      highestAcknowledged = Math.max(highestAcknowledged, (byEnd[at] as { revision: number }).revision);
+    for (; nextEnded < byEnd.length && (byEnd[nextEnded] as { op: Operation }).op.endMs < op.startMs; nextEnded++) {
+      highestAcknowledged = Math.max(highestAcknowledged, (byEnd[nextEnded] as { revision: number }).revision);
     }
     if (revision < (changed ? highestAcknowledged + 1 : highestAcknowledged)) {
       findings.push({
         rule: "order",
-        text: `${describeOperation(op)} began at ${op.startMs.toFixed(1)} ms and is at revision ${revision}, though ${highestAcknowledged} was answered before`,
+        text: `${describeOperation(op)} began at ${op.startMs.toFixed(1)} ms and is at revision ${revision}, but revision ${highestAcknowledged} had already been acknowledged`,
       });
     }
   }
@@ -296,7 +306,7 @@ function checkWatch(watch: WatchRecord, log: Log): Finding[] {
 function firstDifference(expected: readonly string[], actual: readonly string[]): string | undefined {
   const length = Math.max(expected.length, actual.length);
   for (let i = 0; i < length; i++)
-    if (expected[i] !== actual[i]) return `"${actual[i] ?? "nothing"}" where "${expected[i] ?? "nothing"}" is due`;
+    if (expected[i] !== actual[i]) return `got "${actual[i] ?? "nothing"}", expected "${expected[i] ?? "nothing"}"`;
   return undefined;
 }
 

@@ -3,7 +3,7 @@ import type { Shown, Side } from "../table/index.js";
 // Defines the history that the clients of a chaos test record: their reads, writes, watch events and leases.
 // `checker.ts` compares it with the log that the store committed.
 
-/** A change that a master acknowledged to a client, as recorded in its journal. */
+/** A change that a master acknowledged to a client, as recorded in its request log. */
 export interface Receipt extends Shown {
   /** Says whether the client used the Kubernetes API or the store's etcd API. */
   readonly side: Side;
@@ -17,7 +17,7 @@ export interface Change {
   readonly value: string | undefined;
 }
 
-/** A write takes place if its condition holds; written values are unique in the whole history. */
+/** A write is applied if its condition holds; written values are unique in the whole history. */
 export interface Write {
   readonly kind: "write";
   readonly client: number;

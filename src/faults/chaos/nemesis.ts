@@ -7,7 +7,7 @@ import { type Attack, type Masters, shuffle } from "./attacks.js";
 /** Records one fault. A time that has not been reached yet is infinite. */
 export interface FaultRecord {
   readonly name: string;
-  /** Names the masters that the fault hit. */
+  /** The names of the affected masters. */
   who: readonly string[];
   readonly startMs: number;
   /** When the nemesis began to heal the fault. */
@@ -20,7 +20,10 @@ export interface NemesisOptions {
   readonly masters: Masters;
   readonly attacks: readonly Attack[];
   readonly random: Random;
-  /** `harmMs` is the longest duration of an attack of length 1, and `calmMs` is the mean time between two faults. */
+  /**
+   * `faultMs` is the longest duration of a fault before the attack's own factor is applied. `betweenFaultsMs` is the
+   * mean time between two faults.
+   */
   readonly harmMs: number;
   readonly calmMs: number;
   readonly nowMs: () => number;

@@ -2,7 +2,7 @@ import type { ClientEvent, ClientsReport, FaultView, Side, WatchView } from "../
 import { ConductJudge, type Misconduct } from "./conduct.js";
 
 // Merges the masters' reports about client activity into one summary for each user, which the CLI and the dashboard
-// show. A client's "conduct" is the list of general rules that it violated (see `conduct.ts`).
+// show. The `conduct` field lists the client's API misuse, such as retrying without backoff (see `conduct.ts`).
 
 /** Summarizes one user of the cluster across all masters. */
 export interface ClientView {
@@ -21,9 +21,12 @@ export interface ClientView {
 }
 
 export interface ClientsView {
-  /** The counts and the conduct cover the period since this time. It is absent if clients are not being observed. */
+  /** The counts and the violations cover the period since this time. It is absent if clients are not being observed. */
   readonly sinceMs?: number;
-  /** Lists the masters that did not report. If there are any, conduct is not judged: they may have sent a client events that the others did not. */
+  /**
+   * Lists the masters that did not report. If there are any, no violations are reported, because the record of what each
+   * client has received is incomplete.
+   */
   readonly unknown: readonly string[];
   /** Counts the open watches that exceeded the size limit of a report. */
   readonly watchesLeftOut: number;
@@ -51,7 +54,7 @@ export function mergeFaults(faults: readonly FaultView[]): readonly FaultView[] 
 export function summarizeClients(masters: readonly MasterReport[]): ClientsView {
   const reports = masters.flatMap(({ master, reports: own = [] }) => own.map((report) => ({ master, ...report })));
   const unknown = masters.filter(({ reports: own }) => own === undefined).map(({ master }) => master);
-  // Before the newest journal started, the record of what clients were sent is incomplete.
+  // Before the last master began recording, the record of what clients were sent is incomplete.
   const sinceMs = Math.max(...reports.map((report) => report.sinceMs ?? Number.POSITIVE_INFINITY));
   const events = reports.flatMap((report) => report.events.filter(({ atMs }) => atMs >= sinceMs)).sort((a, b) => a.atMs - b.atMs);
   const judge = new ConductJudge();

@@ -22,7 +22,10 @@ export interface Misconduct {
   readonly atMs: number;
 }
 
-/** This many failures of one write within `RETRY_WINDOW_MS` are a violation. client-go's work queue, whose backoff starts at 5 ms, causes eight. */
+/**
+ * This many failures of one write within `RETRY_WINDOW_MS` are a violation. client-go's work queue, whose backoff starts
+ * at 5 ms, makes eight attempts in that time.
+ */
 export const RETRIES_MAX = 20;
 export const RETRY_WINDOW_MS = 1_000;
 
@@ -44,7 +47,7 @@ class ClientState {
   readonly candidateWrites = new Set<string>();
 }
 
-/** Judges clients by their events alone, in order. A violation is reported only if the events prove it. */
+/** Checks each client's recorded events, in order, against the rules. A violation is reported only if the events prove it. */
 export class ConductJudge {
   readonly #clients = new Map<string, ClientState>();
   /** Maps each Lease to its holder, the user who wrote that holder, and the time since which it has been held. */
@@ -93,6 +96,7 @@ export class ConductJudge {
   }
 
   #updateState(client: ClientState, event: ClientEvent): void {
+    // `shown` holds the object versions that a read or a watch delivered to the client.
     const received = "shown" in event ? event.shown : [];
     const versions = event.kind === "write" ? event.changed : received;
     for (const { name, ...version } of versions) {
@@ -131,9 +135,10 @@ function judgeStaleWrite({ seenVersions, listRevisions }: ClientState, event: Ev
   const { replaced, resource, name, verb } = event;
   const lastSeen = seenVersions.get(`${resource} ${name}`);
   if (replaced === undefined || lastSeen === undefined || lastSeen.isGone) return undefined;
+  // `replaced` describes the stored version that this write overwrote or deleted without a precondition.
   const knownRevision = Math.max(lastSeen.revision, listRevisions.get(resource) ?? 0);
   if (verb === "delete" && knownRevision < replaced.createdAt) {
-    const text = `deleted ${formatObjectPath(event)}, which was made anew at revision ${replaced.createdAt}; it knew only the object before that`;
+    const text = `deleted ${formatObjectPath(event)}, which was recreated at revision ${replaced.createdAt}; it had only seen the earlier object`;
     return ["deleted unseen", `${text}, and sent no UID as a precondition`];
   }
   if (verb !== "update" || knownRevision >= replaced.revision) return undefined;
@@ -159,6 +164,8 @@ function judgeRetry({ failures }: ClientState, event: EventOf<"write">): Violati
 /** After a reset it is unknown which events arrived, so only a clean end proves that the client received an event. */
 function judgeResumption(client: ClientState, event: EventOf<"watch opened">): Violation {
   const { side, resource, selection, after } = event;
+  // `after` is the revision from which the new watch starts. For an ended watch, `sent` is the last revision that was
+  // delivered, and `unsent` the first that was not.
   const predecessors = client.endedWatches.filter((end) => end.side === side && end.resource === resource && end.selection === selection);
   const problems = predecessors.map((end): Violation => {
     if (after !== undefined && end.how === "cleanly" && end.sent !== undefined && after < end.sent)

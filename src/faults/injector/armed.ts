@@ -3,14 +3,13 @@ import { type ClientFault, type FaultView, getFaultDefinition, isAimedAt, maxHit
 import type { Tally } from "./tally.js";
 
 // Tracks one fault that is injected into a client's requests, such as failed writes or a silent watch, from the moment
-// at which it is set until it ends. The `Injector` creates one `Armed` for each fault, and consults it for every
-// matching request.
+// at which it is set until it ends. The `Injector` consults it for every matching request.
 
-/** A client fault that has been set (armed). It counts its hits (the requests that it affected) and notifies listeners when it ends. */
+/** A fault that is currently being injected. It counts its hits (the requests that it affected) and notifies listeners when it ends. */
 export class Armed {
   readonly id: string;
   readonly fault: ClientFault;
-  /** Holds the fault's counters, which several masters may share. */
+  /** The fault's hit counters, which several masters may share. */
   readonly tally: Tally;
   readonly #expiresAtMs: number | undefined;
   /** This is undefined once the fault has ended. */
@@ -23,11 +22,11 @@ export class Armed {
     this.#expiresAtMs = fault.forMs === undefined ? undefined : nowMs + fault.forMs;
   }
 
-  /** The count is capped at the fault's limit, because the tally that masters share also counts attempts made after the last hit. */
+  /** The count is capped at the fault's limit, because the counter that masters share also includes attempts made after the last hit. */
   get hits(): number {
     return Math.min(this.tally.hits, maxHits(this.fault));
   }
-  /** The two setters exist for compatibility: release 0.4.0 let programs assign these counters through `MasterFaults`, on a local tally. */
+  /** The two setters exist for compatibility: the public API of version 0.4.0 let callers assign these counters. */
   set hits(count: number) {
     this.tally.hits = count;
   }

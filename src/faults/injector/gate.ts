@@ -4,10 +4,10 @@ import type { Happening, Shown, Subject, WatchEnd, WatchSubject, WatchView } fro
 import type { Armed } from "./armed.js";
 import { BUFFERED_BYTES_MAX, OBJECTS_PER_EVENT_MAX } from "./limits.js";
 
-// Applies injected faults to watches. The API server and the store (the two "sides") pass all events of a watch through
-// a `WatchGate`. An `Armed` is a fault that is currently set.
+// Applies injected faults to watches. Both the API server and the etcd-compatible store pass all events of a watch
+// through a `WatchGate`, which also records them for the fault injector.
 
-/** The ways in which a fault can end a watch, implemented by each side. Each of them also stops the watch's source. */
+/** The ways in which a fault can end a watch, implemented by each of the two servers. Each of them also stops the watch's source. */
 export interface WatchControls {
   end(): void;
   reset(): void;

@@ -23,9 +23,8 @@ import { FAULTS_MAX, REPORTED_WATCHES_MAX, TALLY_POLL_MS } from "./limits.js";
 import { LocalTally, type Tally } from "./tally.js";
 
 // Injects faults into the requests of chosen clients, to test how controllers cope with them. The API server and the
-// store each have one injector, which they consult at fixed points of a request (a `Moment`). A `Subject` describes the
-// request, an `Armed` is a fault that is currently set, and a fault "hits" a request when it affects it. The owner is
-// the test or command that sets the faults.
+// etcd-compatible store each have one injector, which they consult at fixed points while they handle a request. A fault
+// "hits" a request when it affects it.
 
 interface ApiUser {
   readonly name: string;
@@ -38,15 +37,15 @@ export class FaultRefused extends Error {
   override readonly name = "FaultRefused";
 }
 
-/** Holds the faults that are aimed at clients, the open watches that they can hit, and a journal of client activity. */
+/** Holds the faults that target clients, the open watches that they can hit, and a journal of client activity. */
 export class Injector {
   /** This is false if no fault is set and observation is off. A request then checks nothing else. */
   isActive = false;
-  /** Returns the name of an API user in faults and events. An owner overrides it to distinguish clients that share an account. */
+  /** Returns the name of an API user in faults and events. A test may override it to distinguish clients that share an account. */
   clientNameOf = (user: ApiUser): string => user.name;
-  /** An owner sets this to be notified of requests that authorization denies. */
+  /** A test may set this to be notified of requests that authorization denies. */
   onDenied: ((user: string, request: string) => void) | undefined;
-  /** An owner sets this to count the responses to clients. Responses to masters and nodes are omitted. */
+  /** A test may set this to count the responses to clients. Responses to masters and nodes are omitted. */
   onResponse: ((response: Response) => void) | undefined;
   readonly #clock: Clock;
   readonly #armedFaults = new Map<string, Armed>();
@@ -68,7 +67,7 @@ export class Injector {
     this.#gateHost = { clock, record: (subject, happening) => this.record(subject, happening), closed: (gate) => this.#gates.delete(gate) };
   }
 
-  // ---------------------------------------------------------------- for the owner
+  // ---------------------------------------------------------------- for tests and commands
 
   /** Sets a fault, which hits open watches immediately. It replaces any fault with the same ID. */
   set(fault: ClientFault, id = `fault-${++this.#lastFaultId}`, tally: Tally = new LocalTally()): Armed {
@@ -79,6 +78,7 @@ export class Injector {
       throw new FaultRefused(problem ?? `${FAULTS_MAX} faults are set already: heal them first`);
     }
     this.end(id);
+    // A shared `tally` counts the fault's hits across masters, so it has to be polled for the others' hits.
     const armed = new Armed(id, fault, this.#clock.monotonicMs(), tally);
     if (tally.isShared) this.#pollSharedTally(armed);
     this.#armedFaults.set(id, armed);
@@ -215,7 +215,7 @@ export class Injector {
       ...start,
       ...omitUndefined({ after, acceptsFragments: acceptsFragments || undefined }),
     });
-    // A watch of the store may wait for a revision that its member has not reached.
+    // An etcd watch may start at a future revision, so the current revision limits the expiry only for API watches.
     const expired = this.expiredFor(subject, subject.side === "api" ? start.present : undefined);
     for (const armed of [...this.#dueFaults("watch", subject), ...this.#dueFaults("call", subject)]) {
       const expiresOtherHistory = armed.fault.revision !== undefined && armed !== expired;
@@ -236,6 +236,7 @@ export class Injector {
   }
   #reportHit(armed: Armed, subject: Subject): void {
     this.record(subject, { kind: "fault", fault: armed.id });
+    // Remove a fault that has no hits left and withholds nothing.
     if (armed.isUseless) this.end(armed.id);
     this.#onChange();
   }

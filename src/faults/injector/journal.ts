@@ -2,21 +2,21 @@ import type { Clock, Timer } from "../../lib/host/index.js";
 import { type ClientEvent, type ClientsReport, isOwnComponent } from "../table/index.js";
 import { JOURNAL_EVENTS_MAX, JOURNAL_NAMES_MAX, OBSERVE_MS } from "./limits.js";
 
-/** Counts the objects that an event names, as an estimate of its memory use. */
+/** Counts the objects that an event refers to, as an estimate of its memory use. */
 function countNames(event: ClientEvent): number {
   if ("shown" in event) return event.shown.length;
   return "changed" in event ? event.changed.length : 0;
 }
 
 /**
- * Keeps the latest requests and watch events of clients in memory, for the fault injector's reports. Recording is off
- * by default: `observe` starts it, and it stops `OBSERVE_MS` after the last such call. The cluster's own components are
- * recorded only if they are named explicitly.
+ * Keeps the latest requests and watch events of clients in memory, for the fault injector's reports. Recording is off by
+ * default: `observe` starts it, and it stops `OBSERVE_MS` after the last such call. The cluster's own components are
+ * recorded only if they are passed to `observe`.
  */
 export class Journal {
   readonly #clock: Clock;
   readonly #onChange: () => void;
-  /** Names the cluster's own components that are observed too. */
+  /** The users of the cluster's own components that are recorded too. */
   readonly #observedComponents = new Set<string>();
   #events: ClientEvent[] = [];
   #nameCount = 0;

@@ -3,15 +3,15 @@ import type { Injector } from "./injector.js";
 import type { Tally, TallyLocation } from "./tally.js";
 
 // Defines the messages that control a fault injector from another process or thread: setting a fault for a client,
-// ending one or all faults ("heal"), and fetching a report of client activity. A tally is the fault's hit counter,
-// which masters share through a file.
+// ending one or all faults ("heal"), and fetching a report of client activity. `tally` locates the file in which masters
+// share the count of requests that the fault has affected.
 
-/** A request from the owner of a cluster to an injector in another process or thread. */
+/** A request from a test or command to an injector in another process or thread. */
 export type InjectorRequest =
   | { readonly kind: "set"; readonly id: string; readonly fault: ClientFault; readonly tally?: TallyLocation }
   | { readonly kind: "end"; readonly id: string }
   | { readonly kind: "heal" }
-  /** A report also keeps the journal recording. */
+  /** Requesting a report also starts or extends the recording of client activity. */
   | { readonly kind: "report" };
 
 export interface InjectorAnswer {

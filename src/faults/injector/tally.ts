@@ -1,12 +1,12 @@
-// A tally counts how many requests an injected fault has affected (its "hits"), so that a fault such as "fail three
-// writes" stops in time.
+// Counts how many requests an injected fault has affected (its "hits"), so that a fault such as "fail three writes"
+// stops in time.
 
 /** Holds the counters of one fault. Masters share them, because a client may spread its requests over all masters. */
 export interface Tally {
   readonly isShared: boolean;
-  /** Only a local tally's counts can be assigned. */
+  /** The counts can be assigned only if they are not shared. */
   hits: number;
-  /** Counts the matching writes that were stored. */
+  /** Counts the matching writes that succeeded, for faults that let the first few writes pass. */
   stored: number;
   /** Counts a hit, unless `max` has been reached. */
   claimHit(max: number): boolean;
@@ -36,7 +36,7 @@ export class LocalTally implements Tally {
   close(): void {}
 }
 
-/** Locates the file of a tally that masters share. `seat` is the zero-based index of this master in it. */
+/** Locates the file in which masters share the counters. `seat` is the zero-based index of this master's slot in it. */
 export interface TallyLocation {
   readonly file: string;
   readonly seat: number;

@@ -19,7 +19,7 @@ interface Cursor {
   aliveMs: number;
 }
 
-/** Follows all journals in a folder, and deletes those of dead masters when it has read them. */
+/** Follows all journals in a directory, and deletes those of dead masters when it has read them. */
 export class JournalReader {
   /** If set, this explains why events are missing. */
   problem: string | undefined;

@@ -4,7 +4,10 @@ import type { Injector } from "../injector/index.js";
 import type { Side } from "../table/index.js";
 import type { JournalLine } from "./lines.js";
 
-/** This variable names the folder for journals. Only `trimast run --chaos` sets it, for its masters. */
+/**
+ * This environment variable holds the directory for journals, the files in which a master logs client requests. Only
+ * `trimast run --chaos` sets it, for its masters.
+ */
 export const JOURNALS_VARIABLE = "TRIMAST_CHAOS_JOURNALS";
 /** A journal file gets this suffix after a failed write, so that the reader knows that events are missing. */
 export const BROKEN_SUFFIX = ".broken";
@@ -41,7 +44,8 @@ export function startJournalFile(injector: Injector, side: Side, folder = proces
     }
   };
   const subscription = injector.listen((event) => {
-    // The writes of masters and nodes are checked for loss too.
+    // Skip requests of the cluster's own masters and nodes (`isOwn`), except for their writes, which are checked for
+    // loss too.
     if (!event.isOwn || (event.kind === "write" && event.changed.length > 0)) write(event);
   });
   injector.onResponse = (response) => write({ ...response, atMs: Date.now() });

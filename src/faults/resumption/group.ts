@@ -3,7 +3,7 @@ import { READ_AFTER_OPEN_MS, RECENT_MAX, REOPEN_WITHOUT_FAULT_MS, SUCCESSOR_AMBI
 import { type EndedWatch, isEndedByFault, type Watch, type WatchOpening } from "./watch.js";
 
 // Works out which new watch resumes which ended one, so that a chaos run can check that clients resume their watches
-// correctly. The protocols do not link the two, so they are matched by user, scope (the watched keys), revision and
+// correctly. The protocols do not link the two, so they are matched by user, watched keys (the scope), revision and
 // time.
 
 export interface Read extends Pick<Coverage, "revision" | "isPartial"> {
@@ -21,8 +21,8 @@ export interface Pair {
 const OTHER_CLIENT_RANK = 6;
 
 /**
- * Returns 0 if a watch that starts after `after` continues exactly where the old one ended, 1 if it repeats events, and
- * otherwise 2.
+ * Ranks a new watch that starts after revision `after`. `sent` is the old watch's last event, and `position` also
+ * includes its bookmarks. Returns 0 if the new watch continues exactly there, 1 if it repeats events, and otherwise 2.
  */
 function rankRevision(after: number | undefined, sent: number | undefined, position: number): number {
   if (after === undefined || after > position) return 2;
@@ -61,7 +61,7 @@ export class WatchGroup {
   readonly reads: Read[] = [];
   /** Reads up to this time were dropped. */
   readsDroppedUntilMs = Number.NEGATIVE_INFINITY;
-  /** The last time at which a watch was opened that resumes no other. */
+  /** The last time at which a watch was opened that does not resume an earlier one. */
   unrelatedOpeningMs = Number.NEGATIVE_INFINITY;
   /** The time of the latest read that looks like polling: it came long after the last opening, while a watch was open. */
   polledMs = Number.NEGATIVE_INFINITY;

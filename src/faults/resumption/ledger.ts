@@ -8,9 +8,9 @@ import { covers, isSingleKey, overlaps } from "./scope.js";
 import { type End, type EndedWatch, type FaultSpan, isEndedByFault, Watch, type WatchOpening } from "./watch.js";
 
 // Checks that clients resume their watches correctly during `trimast run --chaos`, which runs the user's command while
-// it kills, pauses and partitions masters. The ledger reads the masters' journals of client activity, pairs each watch
-// that a fault ended with the watch that resumes it (its successor), and reports whether the client skipped or repeated
-// events. It also measures delivery gaps: the time from an event's commit until the client received it.
+// it kills, pauses and partitions masters. This file reads the masters' request logs (journals), pairs each watch that a
+// fault ended with the watch that resumes it (its successor), and reports whether the client skipped or repeated events.
+// It also measures delivery gaps: the time from an event's commit until the client received it.
 
 /** The outcome for one watch that a fault ended. */
 export interface Resumption {
@@ -35,7 +35,10 @@ export interface PendingResumption {
 const NO_EVENTS: MatchingEvents = { all: { count: 0 }, deletions: { count: 0 } };
 const toUserKey = ({ side, user }: ClientEvent): string => `${side} ${user}`;
 
-/** Indexes one user's groups. A read may cover many groups, but a read of one key covers only the groups of that key. */
+/**
+ * Indexes one user's watch groups, each of which holds the watches on the same keys. A read may cover many groups, but a
+ * read of one key covers only the groups of that key.
+ */
 class UserGroups {
   readonly all = new Map<string, WatchGroup>();
   readonly #bySingleKey = new Map<string, WatchGroup[]>();
@@ -122,7 +125,7 @@ export class WatchLedger {
     return open.map(([{ opening }]) => opening);
   }
 
-  /** Returns the cases that later events cannot change. Call it between two faults, and conclude the cases in order. */
+  /** Returns the resumptions that later events cannot change. Call it between two faults, and call their `conclude` in order. */
   settle(nowMs: number): readonly PendingResumption[] {
     const cases = this.#groups.flatMap((group) => group.settle(nowMs).flatMap((pair) => this.#evaluatePair(group, pair) ?? []));
     const tooMany = notJudged(`the command has watches of more than ${GROUPS_MAX} different scopes`);
@@ -136,7 +139,7 @@ export class WatchLedger {
     }
     return [...cases, ...untracked];
   }
-  /** Returns all remaining cases. Call it when the command has exited. */
+  /** Returns all remaining resumptions. Call it when the command has exited. */
   finish(endMs: number): readonly PendingResumption[] {
     const cases = this.settle(Number.POSITIVE_INFINITY);
     for (const open of this.#open.values()) for (const [watch] of open.values()) this.#countGaps(watch);
@@ -179,7 +182,8 @@ export class WatchLedger {
     this.#commits.record(last, atMs);
     watch.firstEvent ??= { revision: first, atMs };
     watch.advance(last, atMs, true);
-    // A new watch may request old events. If it resumes another watch, its gap is measured with that case.
+    // A new watch may request old events. If it resumes another watch, its gap is measured when that resumption is
+    // evaluated.
     this.#recordGap(watch.gapsMs, Math.max(this.#commits.estimateCommitMs(first), watch.opening.atMs), atMs);
   }
   #close(
@@ -189,7 +193,8 @@ export class WatchLedger {
     noticedMs = atMs,
   ): void {
     const [overlappingFault] = this.#faultsDuring(atMs, noticedMs).slice(-1);
-    // If a client closes a watch that it opened during the same fault, it uses short watches, and the fault is not the cause.
+    // If a client closes a watch that it opened during the same fault, it closes its watches routinely, and the fault is
+    // not the cause.
     const isShort = how === "by the client" && watch.opening.atMs > (this.#faults()[overlappingFault ?? -1]?.startMs ?? 0);
     const fault = isTimeout || isShort ? undefined : overlappingFault;
     const span = this.#faults()[fault ?? -1];

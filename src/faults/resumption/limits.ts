@@ -22,13 +22,13 @@ export const SUCCESSOR_AMBIGUITY_MS = 10_000;
 export const REOPEN_TIMEOUT_MS = 30_000;
 /** This replaces `REOPEN_TIMEOUT_MS` for a watch that resumed one that a fault ended. After several failures, client-go backs off for up to 60 s. */
 export const REOPEN_TIMEOUT_AFTER_BACKOFF_MS = 90_000;
-/** A pause in a watch's deliveries of at least this length is remembered, because the client may have left during it. */
+/** A pause in a watch's deliveries of at least this length is remembered, because the client may have disconnected during it. */
 export const SILENCE_MS = 200;
 /** At most this many pauses are remembered for each watch. */
 export const SILENCES_MAX = 16;
 /** At most this many reads and openings are remembered for each user and scope. */
 export const RECENT_MAX = 2_000;
-/** At most this many pairs of user and scope are tracked. Watches of further ones are not judged. */
+/** At most this many pairs of user and scope are tracked. Further watches are not checked. */
 export const GROUPS_MAX = 100_000;
 /** The commit times of this many revisions are remembered. Beyond that, the older half is dropped. */
 export const COMMIT_TIMES_MAX = 1_000_000;

@@ -18,7 +18,7 @@ export interface EventCount {
 }
 export interface MatchingEvents {
   readonly all: EventCount;
-  /** An object that leaves a selector is deleted for that watch. */
+  /** An object that stops matching the selectors counts as deleted for that watch. */
   readonly deletions: EventCount;
   /** If set, this explains why the counts may be too low. */
   readonly unknown?: string;

@@ -3,9 +3,9 @@ import { READ_AFTER_OPEN_MS } from "./limits.js";
 import type { EventCount, MatchingEvents } from "./matching.js";
 import type { EndedWatch } from "./watch.js";
 
-// Decides whether a client resumed a watch correctly after a fault ended it during a chaos run. A `Pair` is the ended
-// watch and its successor, and a group holds all watches of one user on the same keys. Whenever the evidence is
-// ambiguous, the verdict is "not judged", so that a correct client is never reported.
+// Decides whether a client resumed a watch correctly after a fault ended it during a chaos run. A `WatchGroup` holds all
+// watches of one user on the same keys. Whenever the evidence is ambiguous, the verdict is "not judged", so that a
+// correct client is never reported.
 
 /**
  * `skipped` (the client missed events) and `deaf` (it never reopened the watch) are violations. `repeated` (it received
@@ -25,7 +25,7 @@ export interface PendingVerdict {
 
 const FINE: Verdict = { kind: "fine" };
 export const notJudged = (why: string): Verdict => ({ kind: "not judged", why });
-export const OTHER_CLIENT = notJudged("it cannot be told from another client of that user");
+export const OTHER_CLIENT = notJudged("it cannot be distinguished from another client of that user");
 
 /** Proven events decide the verdict even if the count may be incomplete. */
 function decideVerdict(kind: "repeated" | "skipped" | "deaf", events: EventCount, { unknown }: MatchingEvents, fallback: Verdict): Verdict {
@@ -40,15 +40,18 @@ export function findRelatedReads({ reads }: WatchGroup, { ended, next }: Pair): 
   return reads.filter(({ atMs, revision }) => atMs <= untilMs && (atMs >= ended.end.fromMs || revision === next.opening.after));
 }
 
-/** Judges a watch that has a successor. The strongest rules are applied first. */
+/** Evaluates a watch that the client reopened. `ended` is the old watch and `next` the new one. The strongest rules are applied first. */
 export function judgeResumption(group: WatchGroup, pair: Pair): PendingVerdict {
   const { ended, next } = pair;
   const { after, initial, atMs } = next.opening;
+  // The new watch starts after revision `after`. The old one's last event was `sent`, and it was complete up to
+  // `position`.
   const { sent, position } = ended.progressAt(atMs);
   const fixedVerdict = (verdict: Verdict): PendingVerdict => ({ after: position, through: next.startRevision, decide: () => verdict });
   const reads = findRelatedReads(group, pair);
   const completeReads = reads.filter(({ isPartial }) => !isPartial);
   if (pair.isAmbiguous) return fixedVerdict(OTHER_CLIENT);
+  // A watch that first sends the whole state and marks its end with a bookmark cannot miss anything.
   if (initial === "marked") return fixedVerdict(FINE);
   const isFromRead = completeReads.some(({ revision }) => revision === after);
   if (after !== undefined && after <= position)
@@ -79,7 +82,7 @@ interface Absence {
   readonly revision: number;
 }
 
-/** Judges a watch that the server ended and that has no successor when the command exits. */
+/** Evaluates a watch that the server ended and that the client had not reopened when the user's command exited. */
 export function judgeAbsence(group: WatchGroup, ended: EndedWatch, absence: Absence): PendingVerdict {
   const { atMs, fromMs } = ended.end;
   const { position } = ended.progressAt(atMs);

@@ -19,7 +19,7 @@ export interface End {
   readonly how: WatchEnd | "killed";
   /** The index of the fault that may have ended the watch. */
   readonly fault: number | undefined;
-  /** A watch opened from this time on may be the successor. A client can leave long before a paused master notices. */
+  /** A watch opened from this time on may be the successor. A client can disconnect long before a paused master notices. */
   readonly fromMs: number;
   /** The period of that fault. Its end is not known yet when the watch ends. */
   readonly span: FaultSpan | undefined;
@@ -38,7 +38,7 @@ export class Watch {
   successor: Watch | undefined;
   /** This watch resumes one that a fault ended, so its client's backoff may have grown. */
   followsFault = false;
-  /** This watch has no successor, but its user has since opened a watch with overlapping keys that resumes no other. */
+  /** This watch has no successor, but its user has since opened a watch with overlapping keys that does not resume an earlier one. */
   mayBeContinued = false;
   firstEvent: { readonly revision: number; readonly atMs: number } | undefined;
   /** The revision up to which the client had everything before this watch. A master that lags may begin the watch earlier. */
@@ -77,7 +77,10 @@ export class Watch {
     this.#lastDeliveryMs = atMs;
   }
 
-  /** A paused master keeps sending to a client that has left. Those events do not count for a successor that was opened earlier. */
+  /**
+   * A paused master keeps sending to a client that has disconnected. Those events do not count for a successor that was
+   * opened earlier.
+   */
   progressAt(atMs: number): Progress {
     const { sent, position } = this.#silences.find(({ fromMs, untilMs }) => fromMs <= atMs && atMs < untilMs) ?? this.#progress;
     return { sent, position: Math.max(position, this.priorPosition) };

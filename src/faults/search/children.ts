@@ -3,10 +3,9 @@ import { flattenFields, parseItem } from "./fields.js";
 import { type Reference, selectWorkWrites, writtenId } from "./reference.js";
 import { type Action, type Difference, type Finding, type Item, idOf, type Phase, type Plan, type Snapshot } from "./types.js";
 
-// Generates the `trimast try` plans (fault scenarios) that damage the children of the controller under test, which is
-// called "the program". Children are the objects and pods that it creates; a plan deletes or edits one, or keeps pods
-// pending, and expects a repair. The plans are derived from the `Reference`, which records runs of the user's test
-// steps without faults.
+// Generates the fault plans with which `trimast try` checks that a controller repairs its children (the objects and pods
+// that it creates). A plan deletes or edits a child, or keeps pods pending. Plans are derived from the baseline, which
+// records the user's test steps without faults. In a plan's description, "it" is the controller.
 
 interface Body {
   readonly apiVersion?: string;
@@ -39,7 +38,10 @@ function findOwnerChain(item: Item, snapshot: Snapshot, depth = 0): readonly Ite
   return [item, ...(owner ? findOwnerChain(owner, snapshot, depth + 1) : [])];
 }
 
-/** Returns the IDs of the objects that the program created. Server-side apply creates with a patch, so any write of a whole owned object counts. */
+/**
+ * Returns the IDs of the objects that the controller created. Server-side apply creates with a patch, so any write of a
+ * whole owned object counts.
+ */
 function idsCreatedBy(events: readonly ClientEvent[], snapshot: Snapshot): ReadonlySet<string> {
   const hasOwner = (item: Item | undefined): boolean => item !== undefined && parseBody(item).metadata?.ownerReferences !== undefined;
   const writes = selectWorkWrites(events, new Set()).filter(({ side, subresource }) => side === "api" && subresource === "");
@@ -52,7 +54,7 @@ function idsCreatedBy(events: readonly ClientEvent[], snapshot: Snapshot): Reado
   );
 }
 
-/** Returns the running pods that the program created, directly or through another controller. */
+/** Returns the running pods that the controller created, directly or through another controller. */
 export function findRunningPods(events: readonly ClientEvent[], snapshot: Snapshot): readonly Item[] {
   const createdIds = idsCreatedBy(events, snapshot);
   return [...snapshot.values()].filter((item) => {
@@ -74,7 +76,7 @@ function chooseEdit(item: Item, { rules }: Reference): Pick<Extract<Action, { re
   return { path: ["data", keys[0]], value: "edit" };
 }
 
-/** A program is expected to repair a child only if it watches the child's kind. One child is tested for each kind. */
+/** A controller is expected to repair a child only if it watches the child's kind. One child is tested for each kind. */
 function driftPlans(reference: Reference): readonly Plan[] {
   const {
     runs: [run = []],
@@ -156,7 +158,7 @@ function podPlans(reference: Reference): readonly Plan[] {
 export const childPlans = (reference: Reference): readonly Plan[] =>
   reference.isJob ? [] : [...podPlans(reference), ...driftPlans(reference)];
 
-/** Checks that none of these owners reports readiness while fewer than `pods` of the program's pods are running. */
+/** Checks that none of these owners reports readiness while fewer than `pods` of the controller's pods are running. */
 export function checkEarlyReadiness(
   { owners, pods = 1 }: { readonly owners: readonly string[]; readonly pods?: number },
   events: readonly ClientEvent[],

@@ -4,7 +4,7 @@ import { type Difference, type Item, idOf, type Snapshot } from "./types.js";
 
 // Compares two snapshots of the cluster for `trimast try`, which tests a controller by injecting faults: the expected
 // state from a run without faults, and the actual state after a fault. Random names, UIDs and timestamps are normalized
-// first. An item is an API object or a key of the store, and a folder is a key's prefix up to its last slash.
+// first. An item is an API object or a plain etcd key.
 
 /** Holds the comparison rules that were learned from the runs without faults. */
 export interface ComparisonRules {
@@ -20,9 +20,9 @@ export interface ComparisonRules {
 export const ABSENT = "(absent)";
 const LEASED_SUFFIX = " with a lease";
 
-/** The name under which the leased keys of a folder are counted. */
+/** The name under which the leased keys with this prefix are counted. */
 export const leasedKeysIn = (folder: string): string => `${folder}*${LEASED_SUFFIX}`;
-/** Returns whether a folder has leased keys in addition to those that it has without faults. */
+/** Returns whether a key prefix has more leased keys than in the runs without faults, which suggests that a lock has two holders. */
 export const isSecondHolder = ({ object, path, expected, isMissing }: Difference): boolean =>
   object.endsWith(LEASED_SUFFIX) && path === "" && expected !== ABSENT && !isMissing;
 

@@ -2,11 +2,11 @@ import type { ClientEvent } from "../table/index.js";
 import { type Reference, selectWorkWrites, writtenId } from "./reference.js";
 import type { Change, Difference, Finding } from "./types.js";
 
-// Detects data loss in `trimast try`, which tests a controller ("the program") by injecting faults. A controller may
-// delete an object by mistake and recreate it, so that the end state looks correct. This check therefore compares its
-// deletions with those of the reference runs, which had no faults.
+// Detects data loss in `trimast try`, which tests a controller by injecting faults. A controller may delete an object by
+// mistake and recreate it, so that the end state looks correct. This check therefore compares its deletions with those
+// of the baseline runs, which had no faults.
 
-/** Only these resources are known to be inert. Any other object or key may trigger work, which would then be done twice. */
+/** Recreating these resources has no side effects. Any other object or key may trigger work, which would then be done twice. */
 const SCRATCH_RESOURCES = ["configmaps", "secrets"];
 
 function countDeletions(events: readonly ClientEvent[], locks: ReadonlySet<string>): ReadonlyMap<string, number> {
@@ -24,7 +24,10 @@ function formatDeletionCount(count: number): string {
   return count === 1 ? "deleted once" : `deleted ${count} times`;
 }
 
-/** A key is the program's own lock if, at each deletion, it had a lease and the program had written it last. It would have expired anyway. */
+/**
+ * A key is the controller's own lock if, at each deletion, it had a lease and the controller had written it last. It
+ * would have expired anyway.
+ */
 function isOwnLock(id: string, events: readonly ClientEvent[], changes: readonly Change[]): boolean {
   const ownRevisions = new Set(
     selectWorkWrites(events, new Set()).flatMap(({ side, changed }) => (side === "store" ? changed.map(({ revision }) => revision) : [])),
@@ -34,15 +37,14 @@ function isOwnLock(id: string, events: readonly ClientEvent[], changes: readonly
   return replaced.length > 0 && replaced.every((put) => put?.item.isLeased && ownRevisions.has(put.revision));
 }
 
-/** An object is scratch data if, without faults, it never outlasts the phase that created it. */
+/** An object is temporary if, without faults, it is always deleted within the test step that created it. */
 const isScratch = (id: string, { runs }: Reference): boolean =>
   SCRATCH_RESOURCES.some((resource) => id.startsWith(`${resource}/`)) && runs.flat().every(({ snapshot }) => !snapshot.has(id));
 
 /**
- * Finds the program's own deletions that exceed those of the reference runs, and returns them as an `alarm`. Fewer
- * deletions are fine, because a program that missed a state is right to do less, and the garbage collector deletes
- * whatever it recreates for a deleted owner. A retry that releases its lock or removes its scratch object once more
- * loses nothing, and is returned as a `trace`, which does not fail the test.
+ * Finds deletions that the controller made more often than in the baseline runs. Harmful ones are returned in `alarm`
+ * and fail the test. Harmless ones, where a retry released its lock or removed a temporary object again, are returned in
+ * `trace`. Fewer deletions are fine, because a controller that missed an intermediate state has less to clean up.
  */
 export function findExtraDeletions(
   reference: Reference,

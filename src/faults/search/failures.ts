@@ -1,9 +1,9 @@
 import { type ClientEvent, isHousekeeping, toRequestKey } from "../table/index.js";
 import type { Reference, Write } from "./reference.js";
 
-// Tracks the failed writes of the controller that `trimast try` tests. A controller with a recent failure may be
-// backing off before a retry, so it must not be considered idle yet. Reference runs are the runs without faults, and a
-// phase is the part of a run that belongs to one test step.
+// Tracks the failed writes of the controller that `trimast try` tests. A controller with a recent failure may be backing
+// off before a retry, so it must not be considered idle yet. Baseline runs have no faults, and each phase of a run is
+// one test step.
 
 /** A failed creation has no name, so any later write of its resource may be the one that replaces it. */
 function replaces(later: Write, failed: Write): boolean {
@@ -11,7 +11,7 @@ function replaces(later: Write, failed: Write): boolean {
   return failed.name === "" || failed.name === later.name || later.changed.some(({ name }) => name === failed.name);
 }
 
-/** Tracks refused or failed writes that no successful write has replaced yet. Their user may be about to retry them. */
+/** Tracks rejected or failed writes that no successful write has superseded yet. The client may be about to retry them. */
 export class UnresolvedFailures {
   readonly #unresolved = new Map<string, { readonly write: Write; readonly atMs: number }>();
 
@@ -27,7 +27,10 @@ export class UnresolvedFailures {
   }
 }
 
-/** Returns the requests that remained failed in this phase of every reference run, such as creating an existing object. They are not retried. */
+/**
+ * Returns the requests that remained failed in this phase of every baseline run, such as creating an existing object.
+ * They are not retried.
+ */
 export function findAcceptedFailures({ runs }: Pick<Reference, "runs">, phase: number): readonly string[] {
   const [first = [], ...others] = runs.map((run) => {
     const failures = new UnresolvedFailures();

@@ -87,7 +87,7 @@ export function flattenFields(item: Item, nameOfUid: (uid: string) => string): R
   return fields;
 }
 
-/** Keys finalizers, conditions and named elements by name, because their order depends on arrival or on a map in the program. */
+/** Keys finalizers, conditions and named elements by name, because their order depends on arrival or on a map in the controller. */
 function keyElements(list: readonly unknown[], path: string): readonly (readonly [string, unknown])[] {
   if (path.endsWith("finalizers")) return list.map((name) => [String(name), "present"]);
   const keys = list.map((element) => (isRecord(element) ? element[path.endsWith("onditions") ? "type" : "name"] : undefined));

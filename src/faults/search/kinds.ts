@@ -1,16 +1,16 @@
 import type { FaultKind } from "../table/index.js";
 
-// Lists the kinds of plans that `trimast try` runs against the controller under test ("the program"). A plan is one
-// fault scenario, such as killing the program after its third write. Kinds are grouped into families, and users can
-// select plans by either name. The "life" family kills or restarts the program, "rival" adds a competing writer, and
-// "children" damages objects that the program created.
+// Lists the kinds of plans that `trimast try` runs against the controller under test. A plan is one fault scenario, such
+// as killing the controller after its third write. Kinds are grouped into families, and users can select plans by either
+// name. The "life" family kills or restarts the controller, "rival" adds a competing writer, and "children" damages
+// objects that the controller created.
 
 export const FAMILIES = ["life", "watches", "writes", "rival", "leases", "reads", "recovery", "children", "outages"] as const;
 export type Family = (typeof FAMILIES)[number];
 
 /**
- * `spacing` is the inverse of a kind's priority: its n-th plan gets the rank n * spacing, and low ranks run first. A
- * short search thus favors the kinds that found most bugs in published studies.
+ * `spacing` sets a kind's priority: its n-th plan gets the rank n * spacing, and low ranks run first. A short search
+ * therefore favors the kinds that found the most bugs in published studies.
  */
 const defineKind = (family: Family, spacing: number) => ({ family, spacing });
 
@@ -48,7 +48,7 @@ const SERVER_FAULT_KINDS = {
   "renewals-withheld": defineKind("leases", 10),
 } satisfies Record<FaultKind, unknown>;
 
-/** The test runner causes these faults itself, by controlling the program's process or by sending ordinary requests. */
+/** The test runner causes these faults itself, by controlling the controller's process or by sending ordinary requests. */
 const RUNNER_FAULT_KINDS = {
   down: defineKind("life", 1),
   restart: defineKind("life", 2),

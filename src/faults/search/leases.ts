@@ -1,15 +1,18 @@
 import type { ClientEvent } from "../table/index.js";
 import { DOWNTIME_SECONDS } from "./types.js";
 
-// Finds the etcd leases of the controller that `trimast try` tests ("the program") in its recorded requests, to decide
-// which of them an injected fault may expire.
+// Finds the etcd leases of the controller that `trimast try` tests in its recorded requests, to decide which of them an
+// injected fault may expire.
 
-/** A lease of the store that the program was granted. */
+/** A lease of the store that the controller was granted. */
 export interface GrantedLease {
   /** The lease ID is in hexadecimal. */
   readonly id: string;
   readonly ttlSeconds: number;
-  /** This is true if the program renewed any lease with this TTL, because a lease's own first renewal may come after the run has ended. */
+  /**
+   * This is true if the controller renewed any lease with this TTL, because a lease's own first renewal may come after
+   * the run has ended.
+   */
   readonly isRenewed: boolean;
 }
 
@@ -18,7 +21,7 @@ function findGrants(events: readonly ClientEvent[]): readonly Omit<GrantedLease,
 }
 
 /**
- * Returns the leases that were granted in `events`. `allEvents` holds the program's events from all runs, and shows
+ * Returns the leases that were granted in `events`. `allEvents` holds the controller's events from all runs, and shows
  * which leases it renews.
  */
 export function findGrantedLeases(events: readonly ClientEvent[], allEvents: readonly ClientEvent[] = events): readonly GrantedLease[] {

@@ -6,9 +6,9 @@ import { DOWNTIME_SECONDS, type Item, type Phase, type Plan } from "./types.js";
 import { cancellingPairs, createWatchFault, listWatches, stepsWithEvents } from "./watch-plans.js";
 import { findWriteTargets, type WriteTarget } from "./write-plans.js";
 
-// Generates the `trimast try` plans (fault scenarios) that stop, restart or pause the controller under test, which is
-// called "the program", and "it" in a plan's text. The plans are derived from the `Reference`, which records runs of
-// the user's test steps without faults. Step 0 is the program's start.
+// Generates the fault plans with which `trimast try` stops, restarts or pauses the controller under test. Plans are
+// derived from the baseline, which records the user's test steps without faults. Step 0 is the controller's startup, and
+// "it" in a plan's description is the controller.
 
 const downtimePlan = (from: number, to: number): Plan => ({
   kind: "down",
@@ -19,7 +19,7 @@ const downtimePlan = (from: number, to: number): Plan => ({
   ],
 });
 
-/** Returns the first write with which the program reacts to each step. */
+/** Returns the first write with which the controller reacts to each step. */
 function firstWritesPerStep(reference: Reference): readonly (WriteTarget & { readonly step: number })[] {
   const writeTargets = findWriteTargets(reference);
   return (reference.runs[0] ?? []).flatMap(({ events }, step) => {
@@ -52,7 +52,10 @@ function pausePlans(reference: Reference): readonly Plan[] {
 const readLeaseDurationSeconds = (lease: Item): number =>
   (parseItem(lease) as { readonly spec?: { readonly leaseDurationSeconds?: number } }).spec?.leaseDurationSeconds ?? 0;
 
-/** Other plans expire the program's locks while it is down. Here it has to wait for them, which is slow, so there is only one such plan. */
+/**
+ * Other plans expire the controller's locks while it is down. Here it has to wait for them, which is slow, so there is
+ * only one such plan.
+ */
 function quickRestartPlans({ runs: [run = []], checkpoints }: Reference): readonly Plan[] {
   const holdsLock = ({ events, snapshot }: Phase): boolean =>
     events.some((event) => event.kind === "write" && event.resource === LEASES && event.holder) ||
@@ -84,7 +87,7 @@ export function lifecyclePlans(reference: Reference): readonly Plan[] {
     actions: [{ before: step + 1, do: "restart" }],
   });
   return [
-    // Deletions tend to come last.
+    // Test the last steps first, because they tend to delete objects, and missed deletions are a common bug.
     ...activeSteps
       .filter((step) => step > 0)
       .toReversed()
@@ -96,7 +99,7 @@ export function lifecyclePlans(reference: Reference): readonly Plan[] {
   ];
 }
 
-/** Returns plans that inject a second fault while the program recovers from the first. */
+/** Returns plans that inject a second fault while the controller recovers from the first. */
 export function recoveryPlans(reference: Reference): readonly Plan[] {
   const watchRecoveryPlans = listWatches(reference).flatMap((watch) =>
     stepsWithEvents(watch, reference)

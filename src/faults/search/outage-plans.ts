@@ -2,19 +2,22 @@ import { type FaultKind, formatShortDuration, type Side } from "../table/index.j
 import type { Reference } from "./reference.js";
 import type { Plan } from "./types.js";
 
-// Generates the `trimast try` plans (fault scenarios) in which a server is unreachable or its connections break. The
-// controller under test is called "the program", and "it" in a plan's text. A side is the server that it uses: the
-// Kubernetes API or the store. The plans are derived from the `Reference`, which records runs of the user's test steps
-// without faults.
+// Generates the fault plans with which `trimast try` makes a server unreachable or breaks its connections. `side`
+// selects the server: the Kubernetes API or the etcd store. Plans are derived from the baseline, which records the
+// user's test steps without faults. Step 0 is the controller's startup, and "it" in a plan's description is the
+// controller under test.
 
-/** Models a server restart. A client's backoff has reached a few seconds by its end. */
+/** Models a server restart. `graceMs` is extra recovery time, because a client's backoff has grown to a few seconds by then. */
 const SHORT_OUTAGE = { forMs: 3_000, graceMs: 10_000 };
 /** This outage outlasts the usual timeouts and Leases. client-go's backoff reaches 30 s, and its jitter may double that. */
 const LONG_OUTAGE = { forMs: 35_000, graceMs: 60_000 };
 /** client-go notices a dead connection after 45 s, and may then back off. */
 const DEAD_GRACE_MS = 75_000;
 
-/** Returns the first step in which the program uses this side. If there is none, returns the end, provided that it still watches then. */
+/**
+ * Returns the first step in which the controller uses this server. If there is none, returns the index after the last
+ * step, provided that the controller still has a watch open then.
+ */
 function firstActiveStep(side: Side, { runs: [run = []], checkpoints }: Reference): number | undefined {
   const steps = [...run.keys()].filter((step) => step > 0 && run[step]?.events.some((event) => event.side === side));
   const end = checkpoints.at(-1)?.watches.some((watch) => watch.side === side) ? run.length : undefined;
@@ -31,7 +34,7 @@ function plansForServer(side: Side, reference: Reference, endpointCount: number)
     let when = `at step ${before}`;
     if (before === 0) when = "at its start";
     else if (before === run.length) when = "at the end";
-    // At the start the time counts from the first connection: a program that starts slowly would miss the fault.
+    // At the start the time counts from the first connection: a controller that starts slowly would miss the fault.
     const duration = forMs !== undefined && (before === 0 ? { lastsMs: forMs } : { fault: { kind, side, forMs } });
     return {
       kind,

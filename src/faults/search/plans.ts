@@ -10,13 +10,13 @@ import type { Plan } from "./types.js";
 import { watchPlans } from "./watch-plans.js";
 import { writePlans } from "./write-plans.js";
 
-// Generates and orders all plans of `trimast try`, which tests a controller ("the program", or "it" in a plan's text)
-// by injecting faults. A plan is one fault scenario. Plans are derived from the `Reference`, which records what the
-// program did in each of the user's test steps without faults. Step 0 is the program's start.
+// Generates and orders the fault plans of `trimast try`, which tests a controller by injecting faults. Plans are derived
+// from the baseline, which records what the controller did in each of the user's test steps without faults. Step 0 is
+// the controller's startup, and "it" in a plan's description is the controller.
 
 /** This is roughly the duration of an election. */
 const NO_LEADER_MS = 1_500;
-/** If a program takes a lease for each piece of work, only its first leases are tested. */
+/** If a controller takes a lease for each piece of work, only its first leases are tested. */
 const LEASES_MAX = 8;
 
 /** Only a list with `resourceVersion=0` may be stale: a client that reads consistently cannot be sent back in time. */
@@ -33,10 +33,7 @@ function staleListPlans({ runs: [run = []], locks }: Reference): readonly Plan[]
   }));
 }
 
-/**
- * Returns a plan that blocks the leader's Lease renewals while a second replica runs, if the program uses leader
- * election.
- */
+/** Returns a plan that blocks the leader's Lease renewals while a second replica runs, if the controller uses leader election. */
 function secondCopyPlans({ runs: [run = []], checkpoints }: Reference): readonly Plan[] {
   const leaderStep = run.findIndex(({ events }) =>
     events.some((event) => event.kind === "write" && event.resource === LEASES && event.holder),
@@ -62,7 +59,7 @@ function storePlans({ runs: [run = []] }: Reference): readonly Plan[] {
   const elections = activeSteps.map((step): Plan => {
     const text = `its member has no leader for ${formatShortDuration(NO_LEADER_MS)} ${step === 0 ? "at its start" : `during step ${step}`}`;
     const fault = { kind: "no-leader", side: "store" } as const;
-    // At the start the time counts from the first call: a program that starts slowly would miss the fault.
+    // At the start the time counts from the first call: a controller that starts slowly would miss the fault.
     const timed = step === 0 ? { fault, lastsMs: NO_LEADER_MS } : { fault: { ...fault, forMs: NO_LEADER_MS } };
     return { kind: fault.kind, text, actions: [{ before: step, do: "set", ...timed }] };
   });
@@ -72,7 +69,7 @@ function storePlans({ runs: [run = []] }: Reference): readonly Plan[] {
   return [...leases, ...elections, ...(acceptsFragments ? [fragments] : [])];
 }
 
-/** Returns the distinct plans that the reference suggests: first one of each family, then the others, the most promising first. */
+/** Returns the distinct plans that the baseline suggests: first one of each family, then the others, the most promising first. */
 export function generatePlans(reference: Reference, endpointCount = 1): readonly Plan[] {
   const all = [
     ...writePlans(reference),
@@ -84,7 +81,7 @@ export function generatePlans(reference: Reference, endpointCount = 1): readonly
     ...recoveryPlans(reference),
     ...childPlans(reference),
   ];
-  // These plans would show nothing for a program that neither writes nor watches.
+  // These plans would show nothing for a controller that neither writes nor watches.
   if (all.length > 0) all.push(...readPlans(reference), ...outagePlans(reference, endpointCount));
   const counts = new Map<PlanKind, number>();
   const ranked = [...new Map(all.map((plan) => [JSON.stringify(plan.actions), plan])).values()].map((plan) => {

@@ -31,7 +31,7 @@ export function findRaces(differencesByRun: readonly (readonly Difference[])[]):
     ];
     const values = [...new Set(all)].sort();
     const neverRepeats = values.length === all.length && values.every((value) => value.length >= RANDOM_CHARS_MIN);
-    // The cluster numbers its writes, and programs copy those numbers.
+    // Controllers often copy resource versions and revisions into fields, and those differ in every run.
     const isRevision = /version|revision/i.test(path) && values.every((value) => /^\d+$/.test(value));
     const isRandom = neverRepeats || [...path.split(/[.[\]]/), ...values].some(looksRandom);
     return isRandom || isRevision ? [] : [{ object, path, values }];
@@ -39,7 +39,7 @@ export function findRaces(differencesByRun: readonly (readonly Difference[])[]):
 }
 
 /**
- * Returns whether all values are single words. A further word would then be a state that only a fault caused, whereas
- * another number or list could appear in any run.
+ * Returns whether all values are single words, like enum values. Such a field can still be checked: a value that no
+ * baseline run produced must have been caused by the fault.
  */
 export const hasEnumValues = ({ values }: Race): boolean => values.every((value) => /^[A-Za-z]+$/.test(value));

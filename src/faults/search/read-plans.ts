@@ -3,15 +3,15 @@ import { type ClientEvent, formatShortDuration, isHousekeeping } from "../table/
 import { folderOf, type Reference } from "./reference.js";
 import { idOf, type Plan, type PlannedFault } from "./types.js";
 
-// Generates the `trimast try` plans (fault scenarios) that make reads, later list pages and API discovery fail. The
-// controller under test is called "the program", and "it" in a plan's text. The plans are derived from the `Reference`,
-// which records runs of the user's test steps without faults. Step 0 is the program's start.
+// Generates the fault plans with which `trimast try` makes reads, list continuations and API discovery fail. Plans are
+// derived from the baseline, which records the user's test steps without faults. Step 0 is the controller's startup, and
+// "it" in a plan's description is the controller under test.
 
 /** Reads fail for long enough to outlast a few quick retries. */
 const FAILING_MS = 2_000;
 /** controller-runtime repeats a failed discovery after 10 s. */
 const RETRY_GRACE_MS = 10_000;
-/** If a program reads many objects in a step, or discovers every group, only a few of those requests are tested. */
+/** If a controller reads many objects in a step, or discovers every group, only a few of those requests are tested. */
 const READS_MAX = 6;
 const DOCUMENTS_MAX = 4;
 
@@ -40,7 +40,7 @@ function describeRead(event: ReadEvent, step: number, { rules }: Reference): Rea
   return { step, event, fault: { kind: "read-error", side, ...selector }, text: `"${verb} ${[target, name].filter(Boolean).join("/")}"` };
 }
 
-/** Returns the reads that belong to the program's work and that every run made in the same step. */
+/** Returns the reads that belong to the controller's work and that every run made in the same step. */
 function findCommonReads(reference: Reference): readonly Read[] {
   const [first = [], ...others] = reference.runs.map((run) =>
     run.map(({ events }, step) =>
@@ -109,7 +109,7 @@ function pagePlans(reads: readonly Read[], reference: Reference): readonly Plan[
   return firstOfEach(plans, ({ what: description }) => description).map(({ plan }) => plan);
 }
 
-/** The last discovery documents are preferred, because they describe the program's own kinds. */
+/** The last discovery documents are preferred, because they describe the controller's own kinds. */
 function discoveryPlans({ runs: [run = []] }: Reference): readonly Plan[] {
   const all = run.flatMap(({ events }, step) =>
     events.filter(({ kind }) => kind === "discovered").map(({ resource: path }) => ({ step, path })),

@@ -5,16 +5,15 @@ import { findRaces, hasEnumValues, type Race } from "./races.js";
 import { learnRelations, type Relations } from "./relations.js";
 import { type Difference, idOf, type Phase, type Plan, type WatchTarget } from "./types.js";
 
-// Builds the reference for `trimast try`, which tests a controller ("the program") by injecting faults. The user's test
-// steps first run several times without faults; the part of a run that belongs to one step is a phase. The state on
-// which these runs agree is expected after a fault too, and fields that vary between them are masked (excluded from
-// comparisons).
+// Builds the baseline for `trimast try`, which tests a controller by injecting faults. The user's test steps first run
+// several times without faults; the part of a run that belongs to one step is a phase. The state on which these runs
+// agree is expected after a fault too, and fields that vary between them are masked (excluded from comparisons).
 
 export type Write = Extract<ClientEvent, { readonly kind: "write" }>;
 
 /** The state that a run with a fault must reach at the end of one phase. */
 export interface Checkpoint extends Pick<Phase, "snapshot" | "watches" | "longestPauseMs" | "hasExited"> {
-  /** This is true if the program wrote during this phase in every run. */
+  /** This is true if the controller wrote during this phase in every run. */
   readonly hasReacted: boolean;
 }
 
@@ -23,19 +22,19 @@ export interface Reference {
   readonly runs: readonly (readonly Phase[])[];
   readonly checkpoints: readonly Checkpoint[];
   readonly rules: ComparisonRules;
-  /** Returns whether a difference should not raise an alarm. */
+  /** Returns whether a difference should not raise a failure. */
   readonly isIgnored: (difference: Difference) => boolean;
   /** The fields that differ between the runs, as "OBJECT PATH". */
   readonly masked: readonly string[];
   /** Lists the masked fields whose values are neither timestamps nor random. */
   readonly races: readonly Race[];
   readonly relations: Relations;
-  /** Holds the leader locks that are not Leases. Writes to them do not count as the program's work. */
+  /** Holds the leader locks that are not Leases. Writes to them do not count as the controller's work. */
   readonly locks: ReadonlySet<string>;
-  /** The program ends by itself, so a failure is followed by another attempt, as with a Job. */
+  /** Whether the controller exits when its work is done. It is then restarted after a failure, like a Job. */
   readonly isJob: boolean;
 }
-/** The result is `differ` if the runs do not even produce the same objects, so that there is no reference. */
+/** The result is `differ` if the runs do not even produce the same objects, so that there is no baseline. */
 export type ReferenceResult =
   | { readonly kind: "agreed"; readonly reference: Reference }
   | { readonly kind: "differ"; readonly phase: number; readonly differences: readonly Difference[] };
@@ -114,7 +113,7 @@ export function learnReference(runs: readonly (readonly Phase[])[], isIgnored: R
   };
 }
 
-/** A key with a random part, such as a lock's, is identified by its folder. */
+/** A key with a random part, such as a lock's, is identified by its prefix up to the last slash. */
 export const folderOf = (key: string): string => key.slice(0, key.lastIndexOf("/") + 1);
 const withStableResource = ({ side, resource }: WatchTarget, rules: ComparisonRules): WatchTarget => ({
   side,
@@ -136,8 +135,8 @@ const buildCheckpoint = ({ snapshot, watches }: Phase, all: readonly Phase[], lo
 });
 
 /**
- * A program that is kept from seeing a step's state is right to omit that state's effects, such as the PVC of a replica that is scaled
- * away again. The returned function checks whether a difference is such an omission.
+ * A controller that is kept from seeing a step's state is right to omit that state's effects, such as the PVC of a
+ * replica that is scaled away again. The returned function checks whether a difference is such an omission.
  */
 export function createOmissionCheck({ runs: [run = []] }: Reference, { actions }: Plan): (difference: Difference) => boolean {
   const [from = 0] = actions.flatMap((action) =>

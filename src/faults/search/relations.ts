@@ -2,9 +2,9 @@ import { LEASES } from "../table/index.js";
 import { flattenFields, isBookkeeping, parseItem } from "./fields.js";
 import { type Difference, type Item, idOf, type Phase, type Snapshot } from "./types.js";
 
-// Checks random values, such as generated passwords, for `trimast try`, which tests a controller ("the program") by
-// injecting faults. Such values differ in every run, but runs without faults show which of them equal each other and
-// which never change. The same must hold after a fault. A phase is the part of a run that belongs to one test step.
+// Checks random values, such as generated passwords, for `trimast try`, which tests a controller by injecting faults.
+// Such values differ in every run, but runs without faults show which of them equal each other and which never change.
+// The same must hold after a fault. A phase is the part of a run that belongs to one test step.
 
 type FieldRef = Pick<Difference, "object" | "path">;
 type Runs = readonly (readonly Phase[])[];
@@ -88,7 +88,8 @@ export function learnRelations(runs: Runs, isIgnored: (difference: Difference) =
     for (const { values, ...field } of fields.filter(isRelevant)) groups.set(values.join(), [...(groups.get(values.join()) ?? []), field]);
     return [...groups.values()].filter((group) => group.length > 1);
   });
-  // A value that the program generates at its start, such as its webhook's certificate, may be regenerated at each start.
+  // A value that the controller generates at its start, such as its webhook's certificate, may be regenerated at each
+  // start.
   const startupValues = new Set(phases[0]?.map(({ values }) => values.join()));
   const later = phases.flat().filter(({ values }) => !startupValues.has(values.join()));
   const fields = new Map(later.map(({ object, path }) => [formatField({ object, path }), { object, path }]));
@@ -96,7 +97,7 @@ export function learnRelations(runs: Runs, isIgnored: (difference: Difference) =
 }
 
 /**
- * Returns the violated relations. `previousIdleState` is this run's state when the program was last idle. The values
+ * Returns the violated relations. `previousIdleState` is this run's state when the controller was last idle. The values
  * may be passwords, so they are not shown.
  */
 export function findBrokenRelations(

@@ -3,9 +3,9 @@ import { ABSENT } from "./compare.js";
 import { parseItem } from "./fields.js";
 import { type Change, type Finding, type Item, idOf } from "./types.js";
 
-// Detects lost updates in `trimast try`, which tests a controller ("the program") by injecting faults. The
-// `write-rival` fault acts as a competing writer (the rival): it annotates an object just before the program updates
-// it. A correct program handles the conflict and keeps the annotation.
+// Detects lost updates in `trimast try`, which tests a controller by injecting faults. The `write-rival` fault simulates
+// a competing writer: it annotates an object just before the controller updates it. A correct controller handles the
+// conflict and keeps the annotation.
 
 function hasRivalAnnotation(item: Item): boolean {
   if (item.resource === "" || !item.text.includes(RIVAL.annotation)) return false;
@@ -15,13 +15,13 @@ function hasRivalAnnotation(item: Item): boolean {
   return metadata.annotations?.[RIVAL.annotation] === metadata.uid;
 }
 
-/** The verdict is `open` until the program writes the object again. */
+/** The verdict is `open` until the controller writes the object again. */
 export type RivalVerdict = { readonly kind: "open" | "passed" } | { readonly kind: "lost"; readonly finding: Finding };
 
 /**
- * Checks what happened to the rival's annotation. A program may delete the object, remove an annotation that it has seen, or write its own
- * object from scratch. It must not remove the annotation with an update that is based on an older version, or that overwrites another's
- * object from scratch.
+ * Checks what happened to the competing writer's annotation. The controller may delete the object, remove an annotation
+ * that it has seen, or rewrite an object that it created. It must not drop the annotation by updating from a stale
+ * version, or by blindly overwriting an object that it did not create.
  */
 export function judgeRival(changes: readonly Change[], events: readonly ClientEvent[]): RivalVerdict {
   const rivalChange = changes.find(({ item }) => hasRivalAnnotation(item));
@@ -36,6 +36,8 @@ export function judgeRival(changes: readonly Change[], events: readonly ClientEv
   if (loss === undefined) return { kind: later.some((change) => findWrite(change)?.subresource === "") ? "passed" : "open" };
   const write = findWrite(loss);
   const isCreatedByProgram = writes.some(({ verb }) => verb === "create");
+  // `knowsRival` tells whether the update was based on a version with the annotation. It is undefined if the request
+  // does not show that.
   if (loss.isGone || write?.verb !== "update" || (write.knowsRival ?? isCreatedByProgram)) return { kind: "passed" };
   const difference = {
     object,

@@ -1,9 +1,9 @@
 import type { ClientEvent, ClientFault, Side } from "../table/index.js";
 import type { PlanKind } from "./kinds.js";
 
-// Defines the data of `trimast try`, which tests a controller ("the program") by injecting faults. The user's test
-// steps first run without faults, which gives the reference. They then run once for each `Plan` (a fault scenario), and
-// each deviation from the reference is a `Finding`. The program is "at rest" when it has been idle for a while.
+// Defines the data types of `trimast try`, which tests a controller by injecting faults. The user's test steps first run
+// without faults, to record a baseline. They then run once for each `Plan` of faults, and each deviation from the
+// baseline is a `Finding`.
 
 /** One object of the API, or one key of the store. */
 export interface Item {
@@ -30,10 +30,10 @@ export interface WatchTarget {
   readonly resource: string;
 }
 
-/** Records the period from the start of a step until the program was at rest. Phase 0 is the program's start. */
+/** Records the period from the start of a step until the controller was idle. Phase 0 is the controller's start. */
 export interface Phase {
   readonly snapshot: Snapshot;
-  /** Holds only the program's own events. */
+  /** Holds only the controller's own events. */
   readonly events: readonly ClientEvent[];
   readonly changes: readonly Change[];
   /** Lists the watches that were open at the end of the phase. */
@@ -41,7 +41,7 @@ export interface Phase {
   /** The longest idle time that was followed by more activity. */
   readonly longestPauseMs: number;
   readonly tookMs?: number;
-  /** The program had exited with 0. */
+  /** The controller had exited with 0. */
   readonly hasExited: boolean;
 }
 
@@ -51,31 +51,37 @@ export type PlannedFault = Omit<ClientFault, "user" | "revision">;
 export type Action =
   /** With `lastsMs`, the fault ends that long after its first hit. */
   | { readonly do: "set"; readonly fault: PlannedFault; readonly lastsMs?: number }
-  /** Events wait until a `release`. No state is compared meanwhile. */
+  /** Withholds the watch's events until a `release` action. No state is compared meanwhile. */
   | { readonly do: "hold"; readonly watch: WatchTarget }
   /** Ends the held watch with `fault`, and drops its held events. `again` also ends the next watch, before that has caught up. */
   | { readonly do: "release"; readonly fault: PlannedFault; readonly again?: PlannedFault }
-  /** From `stop` to `start` the program is down, and from `cordon` to `uncordon` new pods stay pending. No state is compared meanwhile. */
+  /**
+   * From `stop` to `start` the controller is down, and from `cordon` to `uncordon` new pods stay pending. No state is
+   * compared meanwhile.
+   */
   | { readonly do: "stop" | "start" | "cordon" | "resume" }
-  /** With `keepsLocks`, the program is back before its Leases and its store leases have expired. */
+  /** With `keepsLocks`, the controller is back before its Leases and its store leases have expired. */
   | { readonly do: "restart"; readonly keepsLocks?: true }
   /** `owners` holds the IDs of the objects that must not report readiness while fewer than `pods` (by default one) are running. */
   | { readonly do: "uncordon"; readonly owners: readonly string[]; readonly pods?: number }
-  /** Sends SIGSTOP where the fault would kill, and keeps the program stopped until `resume`. A second copy takes over. */
+  /** Sends SIGSTOP at the request that `fault` selects, and keeps the controller stopped until `resume`. A second replica takes over. */
   | { readonly do: "pause"; readonly fault: PlannedFault }
-  /** These four end the run when the program has repaired the damage. `path` is a field and a key in it. */
+  /**
+   * These four actions damage an object that the controller created. They end the run when the controller has repaired
+   * the damage. `path` is a field and a key in it.
+   */
   | { readonly do: "delete child"; readonly id: string }
   | { readonly do: "edit child"; readonly id: string; readonly path: readonly [string, string]; readonly value: string | number }
   | { readonly do: "fail pod" | "evict pod" }
-  /** Restarts the program, whose lists then show the moment before its deletion number `nth` (from 0) of that resource. */
+  /** Restarts the controller, whose lists then show the moment before its deletion number `nth` (from 0) of that resource. */
   | { readonly do: "time travel"; readonly resource: string; readonly nth: number }
   | { readonly do: "second copy" }
-  /** Ends the `nth` store lease (from 0) that the program was granted. */
+  /** Ends the `nth` store lease (from 0) that the controller was granted. */
   | { readonly do: "end lease"; readonly nth: number };
 
 /**
- * Says when an action runs. `before: 0` is before the program starts, and one past the last step is the end. `after` is
- * when the step's command has exited.
+ * Says when an action runs. `before: 0` is before the controller starts, and one past the last step is the end. `after`
+ * is when the step's command has exited.
  */
 export type ActionTiming = { readonly before: number } | { readonly after: number };
 
@@ -83,16 +89,13 @@ export interface Plan {
   readonly kind: PlanKind;
   readonly text: string;
   readonly actions: readonly (ActionTiming & Action)[];
-  /**
-   * This is added to the time that the program gets to converge, because a correct client's own timers may take this
-   * long.
-   */
+  /** This is added to the time that the controller gets to converge, because a correct client's own timers may take this long. */
   readonly graceMs?: number;
-  /** If true, the program may exit, and is then restarted as a pod would be. */
+  /** If true, the controller may exit, and is then restarted as a pod would be. */
   readonly excusesExit?: boolean;
 }
 
-/** A killed program is assumed to stay down this long, so leases with a longer TTL survive. */
+/** A killed controller is assumed to stay down this long, so leases with a longer TTL survive. */
 export const DOWNTIME_SECONDS = 60;
 
 export interface Difference {
@@ -103,13 +106,14 @@ export interface Difference {
   readonly actual: string;
   /** There are fewer such objects than expected. */
   readonly isMissing?: true;
-  /** The difference violates a rule, such as one about readiness or random values, rather than differing from the reference. */
+  /** The difference violates a rule, such as one about readiness or random values, rather than differing from the baseline. */
   readonly breaksRule?: true;
 }
 
 /**
- * `restless` means that the program never became idle, `deaf` that it did not reopen a watch, and `conduct` that it
- * broke a general rule for clients. `step` and `check` mean that one of the user's commands failed.
+ * `state` is a wrong cluster state, `deleted` an unexpected deletion, and `died` an exit of the controller. `restless`
+ * means that it never became idle, `deaf` that it stopped reacting or did not reopen a watch, and `conduct` that it
+ * misused the API. `step` and `check` mean that one of the user's commands failed.
  */
 export type FindingKind = "state" | "deleted" | "died" | "restless" | "deaf" | "conduct" | "invariant" | "step" | "check";
 export interface Finding {

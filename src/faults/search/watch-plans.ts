@@ -2,11 +2,11 @@ import { type FaultKind, formatShortDuration, getFaultDefinition, type Shown } f
 import { isSameWatch, type Reference } from "./reference.js";
 import type { Phase, Plan, PlannedFault, WatchTarget } from "./types.js";
 
-// Generates the `trimast try` plans (fault scenarios) that break, silence or delay watches. The controller under test
-// is called "the program", and "it" in a plan's text. The plans are derived from the `Reference`, which records runs of
-// the user's test steps without faults. Step 0 is the program's start.
+// Generates the fault plans with which `trimast try` breaks, silences or delays watches. Plans are derived from the
+// baseline, which records the user's test steps without faults. Step 0 is the controller's startup, and "it" in a plan's
+// description is the controller under test.
 
-/** This delay gives the program time to act on the other kinds first. */
+/** This delay gives the controller time to act on events of other resources first. */
 const SKEW_MS = 1_500;
 
 const ENDINGS = {
@@ -86,7 +86,7 @@ function plansForWatch(watch: WatchTarget, reference: Reference): readonly Plan[
   const endings: readonly Ending[] = ["watch-expire", "watch-gone", watch.side === "api" ? "watch-reset" : "watch-end"];
   return [
     ...pairs.flatMap((pair) => [holdPlan(watch, pair, "watch-expire"), holdPlan(watch, pair, "watch-gone")]),
-    // The later the step, the more events a wrong point of resumption repeats.
+    // Test later steps first: resuming from a wrong revision replays more events there.
     ...steps
       .toReversed()
       .flatMap((step) => [...breakPlans(watch, step), ...endings.map((ending) => holdPlan(watch, [step, step], ending))]),

@@ -3,11 +3,14 @@ import { type FaultKind, formatShortDuration, getFaultDefinition, isAimedAt } fr
 import { folderOf, isSameWatch, type Reference, selectWorkWrites, type Write, writtenId } from "./reference.js";
 import type { Plan, PlannedFault } from "./types.js";
 
-// Generates the `trimast try` plans (fault scenarios) that inject a fault at one write of the controller under test,
-// which is called "the program", and "it" in a plan's text. The writes are taken from the `Reference`, which records
-// runs of the user's test steps without faults. A rival is a simulated competing writer.
+// Generates the fault plans with which `trimast try` injects a fault at one write of the controller under test. The
+// writes are taken from the baseline, which records the user's test steps without faults. In a plan's description, "it"
+// is the controller, and "a rival" is a simulated competing writer.
 
-/** This is longer than the pauses after which frameworks consider their cache complete, and shorter than those after which they give up on it. */
+/**
+ * How long the watch event for the controller's own write is delayed. It is long enough that frameworks assume their
+ * cache has caught up, but shorter than their cache timeouts.
+ */
 export const LATE_MS = 3_000;
 /** This is long enough to distinguish a tight retry loop from one that backs off. */
 const OUTAGE_MS = 1_000;

@@ -28,9 +28,8 @@ import {
 } from "./subjects.js";
 import type { ExpiredTokens } from "./tokens.js";
 
-// Injects faults into the store's unary etcd calls, and records these calls in the injector's journal. A `Subject`
-// describes a call. `injector.take` returns the fault (an `Armed`) that applies to the call at a given point, if any,
-// and counts it as used.
+// Injects faults into the store's unary etcd calls, and records these calls in the injector's request log.
+// `injector.take(point, call)` returns the fault that applies to a call at that point, if any, and counts it as used.
 
 export interface StoreParts {
   readonly api: EtcdApi;
@@ -68,7 +67,7 @@ export const isServerError = (error: unknown): boolean =>
 
 type Write = PutRequest | DeleteRangeRequest | TxnRequest;
 
-/** Handles the calls of a user that is observed, or at which a fault is aimed. */
+/** Handles the calls of a user that is observed, or targeted by a fault. */
 export class FaultyCalls {
   readonly #parts: StoreParts;
   readonly #tokens: ExpiredTokens;
@@ -181,7 +180,8 @@ export class FaultyCalls {
     const errorCode = armed && ERROR_CODES[armed.fault.kind];
     if (errorCode !== undefined) throw new EtcdError(errorCode);
     if (armed === undefined || comparison === undefined) return;
-    // The rival write uses the client's own permissions, and keeps the value and lease. A deleted key needs no rival.
+    // Cause a conflict by rewriting the compared key with its current value and lease, using the client's own
+    // permissions. Ignore errors: if the key is gone, the comparison fails anyway.
     const { encoded: _, ...credentials } = context;
     const conflictingPut = putRequest({ key: comparison.key, value: NO_BYTES, ignoreValue: true, ignoreLease: true });
     await this.#parts.api.put(credentials, conflictingPut).catch(() => undefined);

@@ -2,9 +2,8 @@ import { type Bytes, latin1, utf8Text } from "../../lib/base/index.js";
 import type { KeyRange, KeyValue, OpResult, RangeRequest, RangeResult, RequestOp } from "../../store/etcd/api/index.js";
 import { type Coverage, KEY_BYTES_MAX, type Scope, type Shown, type Subject, singleKeyScope } from "../table/index.js";
 
-// Converts etcd requests and results into the records of the fault injector's journal. A `Subject` says which user did
-// what to which keys, a `Scope` is a key range, a `Coverage` is the range that a read returned, and a `Shown` is one
-// version of a key that the client has seen.
+// Converts etcd requests and results into the records that the fault injector keeps of each client's activity: the call
+// and its keys, the range that a read returned, and the key versions that a write changed.
 
 export const formatKey = (key: Bytes): string => utf8Text(key.subarray(0, KEY_BYTES_MAX));
 
@@ -20,7 +19,7 @@ export function formatRange({ key, rangeEnd }: KeyRange): string {
   return `${formatKey(isPrefix ? key : key.subarray(0, prefixLength))}*`;
 }
 
-/** Returns undefined if a key is too long for the journal. */
+/** Returns undefined if a key is too long to be recorded. */
 export function toScope({ key, rangeEnd }: KeyRange): Scope | undefined {
   if (Math.max(key.length, rangeEnd.length) > KEY_BYTES_MAX) return undefined;
   if (rangeEnd.length === 0) return singleKeyScope(latin1(key));

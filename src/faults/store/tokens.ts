@@ -26,6 +26,7 @@ export class ExpiredTokens {
     const subject = storeSubject(user, "authenticate");
     if (token !== this.#lastToken) this.#injector.record(subject, { kind: "new token" });
     this.#lastToken = token;
+    // `take` returns the matching fault, if any, and counts it as used.
     const armed = this.#injector.take("token", subject);
     if (armed === undefined) return false;
     this.#expired.add(token);

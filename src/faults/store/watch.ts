@@ -60,6 +60,7 @@ export class GatedStream implements WatchStream {
     this.#user = identifyUser(parts, context);
     this.#sink = sink;
     const subject = storeSubject(this.#user, "watch");
+    // Reject the stream if a `no-leader` fault applies. `take` returns such a fault and counts it as used.
     if (context.requireLeader && injector.isActive && injector.take("call", subject)) throw new EtcdError("noLeader");
     this.#source = api.watch(context, {
       deliver: (response) => this.#deliver(response),

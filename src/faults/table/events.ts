@@ -1,9 +1,9 @@
 import type { ClientFault, Subject } from "./fault.js";
 import type { Side } from "./kinds.js";
 
-// Defines the events and reports in which the fault injector records client activity. An event consists of a `Subject`
-// (the user, verb and resource of a request) and a `Happening` (what occurred). A master keeps the events in its
-// journal, from which tests and `trimast try` check the client's behavior.
+// Defines the events and reports in which the fault injector records client activity. An event consists of a request's
+// attributes (user, verb and resource) and the details of what occurred. Each master keeps the events in a request log
+// (its journal), from which tests and `trimast try` check the client's behavior.
 
 /** Keys are truncated to this length, so that a journal does not keep a megabyte for each. */
 export const KEY_BYTES_MAX = 256;
@@ -46,7 +46,7 @@ export interface Coverage {
 export interface WatchStart {
   /** This is absent if a key is too long for the journal. */
   readonly scope?: Scope;
-  /** Identifies the program by the request's headers. Different values mean different clients, even for the same user. */
+  /** Identifies the client software by the request's headers. Different values mean different clients, even for the same user. */
   readonly client?: string;
   /** The master's revision at that moment. */
   readonly present?: number;
@@ -69,7 +69,7 @@ export interface WatchSubject extends Subject {
   readonly after?: number;
 }
 
-/** Describes what occurred in an event. A rival is the competing writer that some faults simulate. */
+/** Describes what occurred in an event.  */
 export type Happening =
   /** `revision` is set for a list, which shows all objects at that revision. `isPaged` is set if a fault on later pages could hit the read. */
   | {
@@ -93,7 +93,7 @@ export type Happening =
        * created the object.
        */
       readonly replaced?: { readonly revision: number; readonly createdAt: number };
-      /** This is set for a transaction that a rival's write would make fail. */
+      /** This is set for a transaction that a competing write would make fail. */
       readonly comparesVersion?: true;
       /** For an update whose body has managed fields, this shows whether it was based on a version that included the write of `write-rival`. */
       readonly knowsRival?: boolean;
@@ -165,7 +165,7 @@ export interface ClientsReport {
   readonly sinceMs?: number;
 }
 
-/** Recognizes the cluster's own masters, nodes and controllers. There are many, so they are observed only if a fault is aimed at them. */
+/** Recognizes the cluster's own masters, nodes and controllers. There are many, so they are observed only if a fault targets them. */
 export function isOwnComponent(user: string): boolean {
   if (user.startsWith("system:serviceaccount:")) return user.startsWith("system:serviceaccount:kube-system:");
   return user.startsWith("system:") && user !== "system:anonymous";

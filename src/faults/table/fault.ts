@@ -1,8 +1,8 @@
 import { FAULT_KINDS, type FaultKind, getFaultDefinition, isDiscoveryPath, isFaultKind, killsClient, type Side } from "./kinds.js";
 
 // Describes, matches and validates client faults: failures that are injected into the requests of one user, to test how
-// a controller copes with them. A fault applies to one side, which is either the Kubernetes API or the store's etcd
-// API, and "hits" a request when it affects it.
+// a controller copes with them. A fault applies to either the Kubernetes API or the store's etcd API (its `side`), and
+// "hits" a request when it affects it.
 
 /** The user of requests without credentials, on both sides. */
 export const ANONYMOUS_USER = "system:anonymous";
@@ -24,7 +24,7 @@ export interface Subject {
   readonly isOwn?: true;
 }
 
-/** A fault, aimed at the calls of one user. Each optional field narrows it. */
+/** A fault, targeting the calls of one user. Each optional field narrows it. */
 export interface ClientFault {
   readonly kind: FaultKind;
   readonly side: Side;
@@ -64,8 +64,8 @@ export function isAimedAt(fault: ClientFault, subject: Subject): boolean {
 }
 
 /**
- * Returns how often the fault may hit. A duration lifts a kind's default of one hit, except for `token-expire`, because
- * no server rejects every token that it has just issued.
+ * Returns how often the fault may hit. Some kinds hit once by default, but without limit if a duration is given.
+ * `token-expire` still hits once, because no real server would keep rejecting newly issued tokens.
  */
 export function maxHits({ kind, times, forMs }: ClientFault): number {
   const hitsOnce = getFaultDefinition(kind).isOnce && (forMs === undefined || kind === "token-expire");

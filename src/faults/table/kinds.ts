@@ -1,6 +1,6 @@
 // Lists the faults that can be injected into the requests of one client, to test how a controller copes with them. A
-// fault "hits" a request when it affects it, and a rival is a simulated competing writer. `trimast fault` prints the
-// descriptions, in which "it" is the client.
+// fault "hits" a request when it affects it, and `trimast fault` prints the descriptions below. In them, "it" is the
+// client, and "a rival" is a simulated competing writer.
 
 /** A fault is injected either into the Kubernetes API or into the store's gRPC API. */
 export type Side = "api" | "store";
@@ -35,15 +35,15 @@ export interface FaultDefinition {
 }
 
 /**
- * Lists every fault that can be aimed at a client. Kubernetes or etcd may really cause each: events stay in order, and consistent reads
- * stay fresh.
+ * Lists every client fault. Each can also occur with real Kubernetes or etcd, so their guarantees still hold: events
+ * stay in order, and consistent reads stay fresh.
  */
 export const FAULTS = {
   kill: {
     at: "stored write",
     api: "its process is killed after a write is stored, before the answer",
     store: "its process is killed after a write is stored, before the answer",
-    finds: "states in between",
+    finds: "bugs in intermediate states",
     isOnce: true,
     holds: true,
   },
@@ -51,7 +51,7 @@ export const FAULTS = {
     at: "write",
     api: "its process is killed at a write, which is lost",
     store: "its process is killed at a write, which is lost",
-    finds: "outside effects that are done twice",
+    finds: "duplicated external side effects",
     isOnce: true,
     holds: true,
   },
@@ -59,7 +59,7 @@ export const FAULTS = {
     at: "stored write",
     api: "the Raft leader is killed after a write is stored, before the answer",
     store: "the Raft leader is killed after a write is stored, before the answer",
-    finds: "what a real failover does to it",
+    finds: "bugs during a real failover",
     isOnce: true,
     holds: true,
   },
@@ -78,13 +78,13 @@ export const FAULTS = {
     at: "write",
     api: "a write is refused with 500",
     store: "a write is lost, and answered with a timeout",
-    finds: "swallowed errors, retries without a pause",
+    finds: "swallowed errors, retries without backoff",
   },
   "write-throttle": {
     at: "write",
     api: "a write is refused with 429 and Retry-After",
     store: "a write is refused: too many requests",
-    finds: "swallowed errors, retries without a pause",
+    finds: "swallowed errors, retries without backoff",
   },
   "write-conflict": {
     at: "write",
@@ -108,7 +108,7 @@ export const FAULTS = {
     at: "watch",
     api: "events come late, in order",
     store: "events come late, in order",
-    finds: "skew between kinds, decisions from an old cache",
+    finds: "skew between kinds, decisions from a stale cache",
     needs: "delay",
     holds: true,
   },
@@ -123,13 +123,13 @@ export const FAULTS = {
     at: "watch",
     api: "a watch ends cleanly",
     store: "a watch stream ends: the server has stopped",
-    finds: "wrong points of resumption, dead watchers",
+    finds: "resuming from a wrong revision, dead watchers",
     isOnce: true,
   },
   "watch-reset": {
     at: "watch",
     api: "a watch is reset",
-    finds: "wrong points of resumption, dead watchers",
+    finds: "resuming from a wrong revision, dead watchers",
     isOnce: true,
   },
   "watch-expire": {
@@ -179,25 +179,25 @@ export const FAULTS = {
     at: "read",
     api: "a get or a list is refused with 500",
     store: "a read is answered with a timeout",
-    finds: "errors taken for absence",
+    finds: "errors mistaken for NotFound",
   },
   "page-error": {
     at: "page",
     api: "a list with a limit gets a short page, and the next is refused with 500",
     store: "a read with a limit and a revision is answered with a timeout",
-    finds: "half a list taken for the whole",
+    finds: "a partial list treated as complete",
   },
   "page-expire": {
     at: "page",
     api: "a list with a limit gets a short page, and the next gets 410",
     store: "a read with a limit and a revision finds it compacted",
-    finds: "half a list taken for the whole, endless retries",
+    finds: "a partial list treated as complete, endless retries",
     isOnce: true,
   },
   "discovery-error": {
     at: "discovery",
     api: "discovery is refused with 503",
-    finds: "kinds taken for not installed",
+    finds: "discovery errors mistaken for missing CRDs",
   },
   "token-expire": {
     at: "token",
@@ -227,7 +227,7 @@ export const FAULTS = {
     at: "connection",
     api: "its open connections take no new requests (GOAWAY)",
     store: "its open connections take no new requests (GOAWAY)",
-    finds: "clients that never connect again",
+    finds: "clients that never reconnect",
     isOnce: true,
   },
 } as const satisfies Record<string, FaultDefinition>;

@@ -1,12 +1,12 @@
 import type { FaultKind } from "./kinds.js";
 
-// Keeps the public type `MasterFaults` compatible with release 0.4.0. Fault kinds that were added later are left out,
+// Keeps the public type `MasterFaults` compatible with version 0.4.0. Fault kinds that were added later are left out,
 // because a wider union would break programs that handle every kind.
 
 /** Checks at compile time that each listed kind still exists. */
 type Among<Kinds extends FaultKind> = Kinds;
 
-/** These are the fault kinds of release 0.4.0. */
+/** These are the fault kinds of version 0.4.0. */
 type ReleasedFaultKind = Among<
   | "kill"
   | "kill-leader"
@@ -29,5 +29,5 @@ type ReleasedFaultKind = Among<
   | "no-leader"
 >;
 
-/** Narrows the `kind` of a fault, or of a fault's status, to the kinds of release 0.4.0. */
+/** Narrows the `kind` of a fault, or of a fault's status, to the kinds of version 0.4.0. */
 export type Released<Fault extends { readonly kind: FaultKind }> = Omit<Fault, "kind"> & { readonly kind: ReleasedFaultKind };

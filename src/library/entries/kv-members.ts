@@ -2,13 +2,13 @@ import type { Member } from "../../store/etcd/api/index.js";
 import { type OpenPlan, SINGLE_MEMBER_NAME } from "./kv-options.js";
 
 // When a program embeds a store member with `open()` of `trimast/kv`, these checks compare its `name` and `peers`
-// options (the `OpenPlan`) with the member list in the existing data directory. A refusal's `why` describes what the
+// options (the `OpenPlan`) with the member list in the existing data directory. On a mismatch, `why` describes what the
 // directory holds, and how to open it.
 
 type ListedMember = Pick<Member, "name" | "peerUrls">;
 
 export type PeersCheck =
-  /** `moved` means that the store's only member has a new address, which it can record by itself. */
+  /** `fits` means that the options match. `moved` means that the store's only member has a new address, which it can record by itself. */
   | { readonly kind: "fits" }
   | { readonly kind: "moved"; readonly peerUrls: readonly string[] }
   | { readonly kind: "refused"; readonly why: string };
@@ -17,7 +17,10 @@ export const configuredUrls = ({ cluster }: Pick<OpenPlan, "cluster">): readonly
   cluster.masters.flatMap((m) => m.peerUrls).sort();
 export const listedUrls = (members: readonly ListedMember[]): readonly string[] => members.flatMap((m) => m.peerUrls).sort();
 
-/** `open({ dataDir })` listens for no peer, so the other members could never reach this one. */
+/**
+ * Rejects a replicated store that is opened without `peers`: it would not listen for peers, so the other members could
+ * never reach it.
+ */
 export function checkWithoutPeers(members: readonly (ListedMember & Pick<Member, "isLearner">)[]): PeersCheck {
   if (members.filter(({ isLearner }) => !isLearner).length <= 1) return { kind: "fits" };
   return { kind: "refused", why: `a store with the members ${members.map(({ name }) => name).join(", ")}: open it with name and peers` };

@@ -27,7 +27,7 @@ export interface OpenOptions {
   readonly join?: boolean;
   /** How long revisions are kept before they are compacted, such as "1h". Without it all are kept, until the store reaches its quota. */
   readonly history?: string;
-  /** Ends the wait for a majority. */
+  /** Aborts the wait for a quorum. */
   readonly signal?: AbortSignal;
 }
 
@@ -61,7 +61,7 @@ function readPeers(value: unknown, path: string): ReadonlyMap<string, string> {
   return peers;
 }
 
-/** The first releases had only these options. */
+/** The first versions had only these options. */
 const ORIGINAL_FIELDS = {
   dataDir: (value: unknown, path: string) => text(value, path) || throwTypeError(path, "the path of a directory", value),
   listen: optional((value, path) =>
@@ -79,7 +79,7 @@ const NEWER_FIELDS = {
 const readAll = optionsObject({ ...ORIGINAL_FIELDS, ...NEWER_FIELDS });
 type Options = ReturnType<typeof readAll>;
 
-/** If only `dataDir` and `listen` are used, an unknown field causes just a warning, as in earlier releases. */
+/** If only `dataDir` and `listen` are used, an unknown field causes just a warning, as in earlier versions. */
 function readOptions(options: unknown): Options {
   const usesOnlyOriginalFields = Object.keys(requireObject(options, OPTIONS_PATH)).every((field) => !Object.hasOwn(NEWER_FIELDS, field));
   return readAll(usesOnlyOriginalFields ? record(ORIGINAL_FIELDS)(options, OPTIONS_PATH) : options, OPTIONS_PATH);
@@ -100,7 +100,7 @@ function buildMasterSpecs({ name, peers, listen, tls, join }: Options): readonly
     if (tls !== undefined && listen === undefined) throw new TypeError(`${OPTIONS_PATH}.tls has nothing to protect: add peers or listen`);
     const peerSide = { peerUrls: [], advertisePeerUrls: ["http://localhost:2380"] };
     const singleMaster = [{ name: SINGLE_MEMBER_NAME, clientUrls, advertiseClientUrls: clientUrls, ...peerSide, ...security }];
-    // Only warn, because earlier releases accepted this.
+    // Only warn, because earlier versions accepted this.
     for (const url of offLoopback(singleMaster)) process.emitWarning(insecureUrlMessage(url), "TrimastWarning");
     return singleMaster;
   }
@@ -110,7 +110,8 @@ function buildMasterSpecs({ name, peers, listen, tls, join }: Options): readonly
     const peerUrls = [`${scheme}://${address}`];
     const common = { name: peer, peerUrls, advertisePeerUrls: peerUrls, ...security };
     if (peer !== name) return { ...common, clientUrls: [], advertiseClientUrls: [] };
-    // A published client URL shows the peers that a member has run before, and must not return with an empty directory.
+    // Always advertise a client URL. Peers take it as proof that this member has run before, and can then reject it if
+    // it comes back with an empty directory.
     return { ...common, clientUrls, advertiseClientUrls: clientUrls.length > 0 ? clientUrls : peerUrls };
   });
   const [exposed] = offLoopback(masters);

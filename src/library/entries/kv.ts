@@ -167,7 +167,7 @@ async function start(
     if (opened !== undefined) warnIfPeersDiffer(plan, opened.member, log);
   }, WAIT_WARNING_MS);
   const removed = (): void => fatal(new Error(`${plan.name} was removed from the store's members`));
-  // A joining member waits inside startMaster, until it has a state or is stopped.
+  // A joining member waits inside startMaster, until it has received the store's state from its peers or is stopped.
   let abort = (): void => {};
   const waiting: MasterOptions["waiting"] = async (member) => {
     abort = () => void member.stop({ transfer: false }).catch(fatal);
@@ -202,10 +202,12 @@ async function checkPeersAfterReplay(plan: Plan, member: StoreMember): Promise<P
 }
 
 async function checkMemberIdentity(plan: Plan, member: StoreMember): Promise<PeersCheck> {
-  // Earlier releases also opened a store with `join`, or with the peers that bootstrapped it, however its membership had changed since.
+  // For compatibility with earlier versions, accept a mismatch if the caller passed `join` or the peers that
+  // bootstrapped the store, because the membership may have changed since.
   const isTrusted = plan.initialState === "existing" || member.parts.config.initialMembers.length > 0;
   const verdict = await checkPeersAfterReplay(plan, member);
-  // A store that never had another member has joined nothing, and the other peers may have bootstrapped their own.
+  // Never accept a mismatch for a store that has always had one member: the other peers may have bootstrapped a separate
+  // store.
   const { members } = member.state;
   const wasAlwaysAlone = members.list().length === 1 && members.removed().length === 0 && plan.cluster.masters.length > 1;
   if (!isTrusted || wasAlwaysAlone) throwIfRefused(plan, verdict);
@@ -222,7 +224,7 @@ function warnIfPeersDiffer(plan: Plan, member: StoreMember, log: Log): void {
   if (members !== "" && members !== peers) log.warn("peers differs from the store's members, which are used", { peers, members, fix });
 }
 
-/** Any response to a linearizable read proves that there is a majority, even a refusal. */
+/** Any response to a linearizable read proves that there is a majority, even an error such as permission denied. */
 async function awaitMajority(master: RunningMaster, signal: AbortSignal | undefined): Promise<void> {
   const call = { what: "open", signal, limitMs: Number.POSITIVE_INFINITY };
   const probe = etcd.rangeRequest({ key: utf8("health"), countOnly: true });

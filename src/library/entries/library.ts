@@ -34,10 +34,10 @@ export { recordCluster } from "../../testing/recorder/index.js";
 export interface MasterOptions extends Omit<internal.MasterOptions, "faults" | "opened"> {
   /** Lets the caller slow this master's disk, shift its clock and cut its links. It must come from `new MasterFaults()`. */
   readonly faults?: ReleasedMasterFaults;
-  /** Called when the member is open. The start continues afterwards, and may still fail. */
+  /** Called when the member is open. Startup continues afterwards, and may still fail. */
   readonly opened?: (watched: Omit<WatchedMember, "faults"> & { readonly faults: ReleasedMasterFaults }) => void;
 }
-/** A start that fails leaves nothing open, so the caller may try again. */
+/** Starts a master in this process. If startup fails, nothing is left open, so the caller may try again. */
 export const startMaster = internal.startMaster as unknown as (options: MasterOptions) => Promise<internal.RunningMaster>;
 
 /** @deprecated Part of `trimast join`: run that command. */

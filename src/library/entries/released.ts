@@ -1,6 +1,6 @@
-// Release 0.4.0 exported the class `MasterFaults`, and with it the type of the whole fault injector. These types freeze
-// the members that were public then, so that later changes to the injector do not change the package's API. Nothing
-// here exists at run time.
+// Version 0.4.0 exported the class `MasterFaults`, and with it the type of the whole fault injector. These types freeze
+// the members that were public then, so that later changes to the injector do not change the package's API. Nothing here
+// exists at run time.
 import type { Armed, Injector, WatchControls, WatchGate } from "../../faults/injector/index.js";
 import type * as table from "../../faults/table/index.js";
 import type { MasterFaults } from "../../master/faults/index.js";

@@ -90,7 +90,10 @@ interface Conditions {
   readonly signal?: AbortSignal | undefined;
 }
 
-/** Runs one write as a transaction with its conditions. If they fail, the same transaction reads which one did. */
+/**
+ * Runs one write as a transaction with its conditions. If a condition fails, the transaction's failure branch reads the
+ * compared keys, to report which one.
+ */
 export async function write(
   session: Session,
   operation: PutRequest | DeleteRangeRequest,

@@ -9,7 +9,7 @@ import type { Lease } from "./types.js";
 // Grants etcd leases for the `trimast/kv` handle, and renews them in the background. The `Session` sends the calls and
 // retries them.
 
-/** The store counts `ttl` seconds from some moment after `sentMs`. */
+/** A successful grant or renewal. The request was sent at `sentMs`, so the lease lasts at least `ttl` seconds from then. */
 interface Renewal {
   readonly ttl: number;
   readonly sentMs: number;

@@ -11,7 +11,10 @@ export const CALL_MS_MAX = 15_000;
  * call's time.
  */
 export const ATTEMPT_MS_MAX = 5_000;
-/** The store's deadline for a write is this much earlier than the call's, so that the store can still report that the write reached no log. */
+/**
+ * The store's deadline for a write is this much earlier than the call's, so that the store can still report that the
+ * write was never proposed to Raft.
+ */
 export const DEADLINE_MARGIN_MS = 500;
 export const RETRY_PAUSE_MS = 100;
 /** The number of keys in one page of a list. */
@@ -24,7 +27,10 @@ export const WATCH_BUFFER_EVENTS_MAX = 1_000;
 /** Maximum number of compare-and-set rounds of one `update`, and the longest random pause between two rounds. */
 export const UPDATE_ATTEMPTS_MAX = 100;
 export const UPDATE_PAUSE_MS_MAX = 100;
-/** After this time the next `update` of the same key starts anyway, because `change` may be waiting for it. */
+/**
+ * Updates of one key are queued. After this time the next one starts anyway, to avoid a deadlock if the running update's
+ * callback waits for it.
+ */
 export const UPDATE_TURN_MS_MAX = 1_000;
 /** Default TTL of a lock's or a leader's lease. etcd's sessions use 60 s, so a dead holder blocks the others for that long there. */
 export const HOLD_TTL_SECONDS = 10;

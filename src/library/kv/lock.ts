@@ -93,7 +93,7 @@ async function awaitTurn(session: Session, name: string, { key, fence }: LockEnt
   }
 }
 
-/** Resolves with undefined if the place in the queue was lost, or if there is a holder and `shouldWait` is false. */
+/** Resolves with undefined if the contender's key was lost while it waited, or if there is a holder and `shouldWait` is false. */
 async function acquireOnce(session: Session, lockRequest: LockRequest, shouldWait: boolean): Promise<LockEntry | undefined> {
   const limitMs = shouldWait ? Number.POSITIVE_INFINITY : CALL_MS_MAX;
   const lease = await grantLease(session, { ttl: lockRequest.ttl, signal: lockRequest.signal, limitMs });
@@ -122,10 +122,7 @@ async function acquireOnce(session: Session, lockRequest: LockRequest, shouldWai
 export const tryAcquire = (session: Session, lockRequest: LockRequest): Promise<LockEntry | undefined> =>
   acquireOnce(session, lockRequest, false);
 
-/**
- * Resolves when the lock is held, waiting through outages. A waiter that lost its key has held nothing, so it queues
- * again.
- */
+/** Resolves when the lock is held, waiting through outages. If a waiter's key is lost before it gets the lock, it safely queues again. */
 export async function acquire(session: Session, lockRequest: LockRequest): Promise<LockEntry> {
   for (;;) {
     const lockEntry = await acquireOnce(session, lockRequest, true);

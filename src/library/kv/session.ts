@@ -18,8 +18,9 @@ interface Call {
   /** Describes the call in error messages, such as `put "a"`. */
   readonly what: string;
   readonly signal: AbortSignal | undefined;
-  /** With Infinity, the call is retried until the signal aborts. */
+  /** The timeout for all attempts together. With Infinity, the call is retried until the signal aborts. */
   readonly limitMs?: number;
+  /** The timeout for a single attempt. */
   readonly tryMs?: number;
   /** A cleanup call keeps running while the handle closes. */
   readonly isCleanup?: boolean;
@@ -51,7 +52,7 @@ export class Session {
     return this.#closing.signal;
   }
 
-  /** Retries a read or a lease call. These put no key, and are harmless if they are applied twice. */
+  /** Retries a read or a lease call. These write no key, and are harmless if they are applied twice. */
   async retry<T>(call: Call, send: Send<T>): Promise<T> {
     return this.#retryLoop(call, (signal) => this.#attempt(send, signal, call.tryMs ?? ATTEMPT_MS_MAX));
   }

@@ -39,7 +39,8 @@ export class UpdateQueues {
       const timer = this.#session.clock.after(UPDATE_TURN_MS_MAX, leave);
       return await update().finally(() => timer.cancel());
     } catch (error) {
-      // In an outage, the time limits of the waiting calls must not add up.
+      // During an outage, start all queued updates now. Otherwise each would wait for its predecessors to time out
+      // first.
       if (error instanceof StoreUnavailable || error instanceof OutcomeUnknown) for (const start of queue) start();
       throw error;
     } finally {

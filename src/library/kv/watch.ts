@@ -54,7 +54,7 @@ async function* streamFrom(session: Session, range: KeyRange, startRevision: num
       },
     },
   );
-  // A reader that has stopped reading never reaches `finally`.
+  // Also close the stream on abort, because `finally` never runs if the consumer has stopped iterating.
   const close = (): void => stream.close();
   signal.addEventListener("abort", close);
   try {
@@ -83,13 +83,16 @@ async function* streamFrom(session: Session, range: KeyRange, startRevision: num
   }
 }
 
-/** A server puts its own prefix before the text of the error. */
+/** Converts a watch's cancel reason to an error. The server may put a prefix before etcd's message. */
 function toCancelError(reason: string): Error {
   const code = etcdCodeOf(reason.slice(Math.max(0, reason.indexOf("etcdserver: "))));
   return code === undefined ? new RemoteError(GRPC.unknown, `the store ended the watch: ${reason}`) : new EtcdError(code);
 }
 
-/** Yields the changes after a revision, reopening the stream as needed. It ends only by throwing the signal's reason or a refusal. */
+/**
+ * Yields the changes after a revision, reopening the stream as needed. It ends only by throwing the signal's reason or a
+ * permanent error from the store.
+ */
 export async function* followChanges(session: Session, range: KeyRange, after: number, signal: AbortSignal): Batches {
   let lastRevision = after;
   for (;;) {
@@ -104,7 +107,7 @@ export async function* followChanges(session: Session, range: KeyRange, after: n
       isCompacted = compactRevision > 0;
       if (canceled && !isCompacted && cancelReason !== "") throw toCancelError(cancelReason);
       if (canceled || isCompacted) break;
-      // The header of a creation, or of a response with events, may be ahead of what was delivered.
+      // The header revision of a `created` response, or of a response with events, may be ahead of what was delivered.
       if (created) continue;
       lastRevision = Math.max(lastRevision, events.at(-1)?.kv.modRevision ?? header.revision);
       if (events.length > 0) yield events.map(toChange);

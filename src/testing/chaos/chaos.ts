@@ -16,7 +16,7 @@ const READ_EVERY_MS = 250;
 
 export interface ChaosOptions {
   readonly dataDir: string;
-  /** The folder into which the masters write their journals. */
+  /** The directory into which the masters write their journals. */
   readonly journals: string;
   readonly seed: number;
   /** Resolves when the command under test has exited. */
@@ -31,7 +31,7 @@ export interface ChaosReport {
   readonly startMs: number;
   readonly endMs: number;
   readonly faults: readonly FaultRecord[];
-  /** Lists the problems of the masters other than the injected faults. */
+  /** Lists the masters' failures that were not injected. */
   readonly troubles: readonly string[];
   /** If set, this explains why `client` and `audit` missed some events. */
   readonly journalProblem: string | undefined;
@@ -61,7 +61,7 @@ export async function runChaos({ dataDir, journals, seed, commandExited, interru
     calmMs: BETWEEN_FAULTS_MS,
     nowMs: Date.now,
     wait: (ms) => sleep(ms, undefined, { signal: stopping.signal }).catch(() => {}),
-    // Heal first: the command may have killed a master itself, and one more failure would cost the quorum.
+    // Heal first: the command may have killed a master itself, and one more failure would lose the quorum.
     beforeFault: async () => {
       await masters.heal();
       await audit.check();

@@ -7,11 +7,11 @@ import type { ClientEvent, Response } from "../../faults/table/index.js";
 import { issue } from "../../lib/pki/index.js";
 import { type CountEvents, type WatchSummary, WatchTally } from "./watches.js";
 
-// Summarizes how the user's command fared during `trimast run --chaos`: its errors, its longest waits during each
-// fault, and its conduct (violations of general rules for clients, such as retrying without backoff). The input is the
-// journals in which the masters record requests.
+// Summarizes what the user's command experienced during `trimast run --chaos`: its errors and its longest waits during
+// each fault. It also collects the command's API misuse (`conduct`), such as retrying without backoff. The input is the
+// masters' request logs (journals).
 
-/** The command has a user of its own, so that a fault which it aims at itself does not hit the cluster's nodes. */
+/** The command authenticates as a separate user, so that faults which it injects for itself do not affect the cluster's nodes. */
 const COMMAND_USER = "trimast-run";
 const MISCONDUCT_MAX = 10_000;
 
@@ -67,18 +67,19 @@ export class ClientTally {
     const { ledger } = this.#watches;
     if (entry.kind === "response") return this.#addResponse(entry);
     if (entry.kind === "journal ended") {
-      // End these watches, or the conduct rules would attribute their resumptions to other watches.
+      // End these watches, or the misuse detector would attribute their resumptions to other watches.
       for (const watch of ledger.endSource(entry)) this.#judgeConduct({ ...watch, kind: "watch ended", how: "reset" });
       return;
     }
     if (entry.kind === "write") ledger.recordCommit(entry.changed.at(-1)?.revision ?? 0, entry.atMs);
+    // Skip the requests of the cluster's own masters and nodes.
     if (entry.isOwn) return;
     if (entry.kind === "write") this.#counts.writes += entry.changed.length;
     if (entry.kind === "sent") this.#counts.lastServedMs = entry.atMs;
     this.#judgeConduct(entry);
     ledger.add(entry, entry.source);
   }
-  /** Judges the resumptions that are complete by `nowMs`, before a compaction can remove their history. */
+  /** Evaluates the watch resumptions that are complete by `nowMs`, before a compaction can remove their history. */
   judgeWatches(nowMs: number): Promise<void> {
     return this.#watches.judge((ledger) => ledger.settle(nowMs));
   }

@@ -10,7 +10,7 @@ import { commandKubeconfig } from "./client.js";
 
 export const journalsPath = (tempDir: string): string => join(tempDir, "journals");
 
-/** Creates the folder for the masters' journals, and returns the variables that point the masters to it. */
+/** Creates the directory for the masters' journals, and returns the variables that point the masters to it. */
 export function prepareJournals(tempDir: string): NodeJS.ProcessEnv {
   mkdirSync(journalsPath(tempDir));
   return { [JOURNALS_VARIABLE]: journalsPath(tempDir) };

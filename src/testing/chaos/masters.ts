@@ -9,7 +9,7 @@ import { requireApiReady } from "./api-ready.js";
 const RESPONSE_MS_MAX = 30_000;
 const HEAL_MS_MAX = 60_000;
 const HEAL_RETRY_MS = 200;
-/** Ends only the faults between masters. `clear` would also end the faults that the command has aimed at clients. */
+/** Clears only the network faults between masters. Clearing all faults would also remove those that the user's command injected. */
 const END_LINK_FAULTS: FaultRequest = { peers: "all", drop: false, delayMs: 0, forMs: 0 };
 
 /**
@@ -18,7 +18,7 @@ const END_LINK_FAULTS: FaultRequest = { peers: "all", drop: false, delayMs: 0, f
  */
 export class ClusterMasters implements Masters {
   readonly names: readonly string[];
-  /** Names the masters that were found down although this class had not killed them. */
+  /** The masters that were found down although this class had not killed them. */
   readonly exitedUnexpectedly = new Set<string>();
   readonly #dataDir: string;
   readonly #killed = new Set<string>();

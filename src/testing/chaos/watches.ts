@@ -9,9 +9,9 @@ import {
   WatchLedger,
 } from "../../faults/resumption/index.js";
 
-// Summarizes how the user's command resumed its watches during `trimast run --chaos`. The `WatchLedger` pairs each
-// watch that a fault ended with the watch that resumed it. This file fetches the history that is needed to decide
-// whether events were skipped or repeated, and counts the results (verdicts).
+// Summarizes how the user's command resumed its watches during `trimast run --chaos`. The tracker pairs each watch that
+// a fault ended with the watch that resumed it. This file fetches the history that is needed to decide whether events
+// were skipped or repeated, and counts the results (verdicts).
 
 export type CountEvents = (queries: readonly EventsQuery[]) => Promise<readonly MatchingEvents[]>;
 
@@ -47,7 +47,7 @@ export interface WatchSummary {
 const FINDINGS_MAX = 1_000;
 /** A master evaluates at most this many queries in one pass over its history. */
 const QUERIES_MAX = 200;
-/** After this time, the remaining cases of a round are not judged. */
+/** After this time, the remaining resumptions of a round are reported as "not judged". */
 const ROUND_MS_MAX = 30_000;
 
 const toFaultSpan = (fault: FaultRecord): FaultSpan => ({
@@ -58,7 +58,7 @@ const toFaultSpan = (fault: FaultRecord): FaultSpan => ({
   },
 });
 
-/** Resolves the ledger's queries against the masters' history, and summarizes its verdicts. */
+/** Resolves the tracker's queries against the masters' history, and summarizes its verdicts. */
 export class WatchTally {
   readonly ledger: WatchLedger;
   readonly #countEvents: CountEvents;
@@ -84,7 +84,7 @@ export class WatchTally {
 
   async judge(collectCases: (ledger: WatchLedger) => readonly PendingResumption[]): Promise<void> {
     const cases = collectCases(this.ledger);
-    // Deduplicate the queries: identical watches that one kill ends have the same query.
+    // Deduplicate the queries: identical watches that ended at the same time have the same query.
     const queries = [...new Map(cases.flatMap(({ query }) => (query ? [[JSON.stringify(query), query] as const] : []))).values()];
     const responses = new Map<string, MatchingEvents | undefined>();
     const deadlineMs = performance.now() + ROUND_MS_MAX;

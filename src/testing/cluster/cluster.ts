@@ -22,14 +22,14 @@ import { realWaiting, waitingMethods } from "./waiting.js";
 import { realWorld, toMilliseconds, type World } from "./world.js";
 
 // Assembles the in-process cluster that `startCluster` returns to tests: masters with in-memory stores, optional
-// simulated nodes, and a fault injector. The `World` supplies the clock and the randomness, which are either real or
-// simulated.
+// simulated nodes, and a fault injector. `world` supplies the clock and the randomness, which are either real or
+// simulated. Its `during(promise)` advances simulated time until the promise settles.
 
 const ADMIN = loopbackUser("kubernetes-admin", ["system:masters"]);
-/** The nodes have their own user, so that a fault aimed at the test's client, the administrator, does not hit them. */
+/** The nodes have their own user, so that a fault targeting the test's client, the administrator, does not hit them. */
 const NODES_USER = loopbackUser("system:hollow-nodes", ["system:masters"]);
 
-/** The initial state of a clone. The member list is part of the store. */
+/** The state from which a clone starts. The store includes its member list, so the clone needs the same number of masters. */
 export interface Image {
   readonly store: MemoryStore;
   readonly masters: number;
@@ -149,7 +149,10 @@ const withTimeAdvance = (transport: Transport, { during }: World): Transport => 
 });
 
 const EXTENSIONS = [".yaml", ".yml", ".json"];
-/** Like `kubectl apply -f`, reads a folder's files in name order and skips subfolders. Kustomizations are skipped: they are not API objects. */
+/**
+ * Like `kubectl apply -f`, reads a directory's files in name order and skips subdirectories. Kustomizations are skipped:
+ * they are not API objects.
+ */
 function readManifests(paths: readonly string[]): readonly { readonly file: string; readonly text: string }[] {
   const listManifestFiles = (path: string): readonly string[] => {
     if (!statSync(path).isDirectory()) return [path];

@@ -6,13 +6,13 @@ import type { Ports } from "./ports.js";
 import { type Duration, toMilliseconds } from "./world.js";
 
 // Implements `TestCluster.fault()`, which injects a failure into the requests of one client. A fault "hits" a request
-// when it affects it, and an `Armed` is a fault that is currently set.
+// when it affects it.
 
 /** A fault for one client. The fields are the arguments and flags of `trimast fault`. */
 export interface FaultOptions<Kind extends FaultKind = FaultKind>
   extends Pick<ClientFault, "user" | "target" | "verb" | "subresource" | "skip" | "times" | "revision"> {
   readonly kind: Kind;
-  /** Aims the fault at the client's gRPC calls to the store. By default it is aimed at the API, if that kind of fault exists there. */
+  /** Applies the fault to the client's gRPC calls to the store. By default it targets the API, if that kind of fault exists there. */
   readonly store?: boolean;
   /** Limits the fault to one object, given as "namespace/name". */
   readonly object?: string;
@@ -38,6 +38,8 @@ export async function setFault(options: FaultOptions, injector: Injector, master
     throw new TypeError(
       'the fault "kill" or "kill-before" needs a function `kill` that terminates the client; other faults do not accept one',
     );
+  // `api` is undefined for faults that exist only in the store, `needs` is a required argument, and `at` is the
+  // injection point.
   const { api, needs, at } = isFaultKind(options.kind) ? getFaultDefinition(options.kind) : { api: "", needs: undefined, at: undefined };
   const side = store || api === undefined ? "store" : "api";
   const [relaysNeeded, option] = rest.kind === "endpoint-down" ? [3, "endpoints: 3"] : [1, "outages: true"];

@@ -52,6 +52,7 @@ export function createStoreProxy(masters: Masters, { during }: World): EtcdApi {
     if (masters.serving === undefined) throw new EtcdError("stopped");
     return masters.serving;
   };
+  // Runs one call on the serving master, and fails it if that master dies first.
   const unary = async (call: (instance: MasterInstance) => unknown): Promise<unknown> => {
     const instance = serving();
     return new Promise((resolve, reject) => {
@@ -59,7 +60,7 @@ export function createStoreProxy(masters: Masters, { during }: World): EtcdApi {
       Promise.resolve(call(instance)).then(resolve, reject).finally(untrack);
     });
   };
-  /** Forwards every method that `overrides` lacks as a unary call. A proxy avoids listing them all again. */
+  /** Forwards every method that is not in `overrides` as a unary call. `during` advances simulated time while the call is pending. */
   const forward = <T extends object>(pick: (instance: MasterInstance) => T, overrides: Partial<T>): T =>
     new Proxy(overrides as T, {
       get: (target, name) => {

@@ -22,13 +22,19 @@ export interface SharedDependencies {
   readonly dial: Dial;
   /** Returns the name of the master that currently serves clients. */
   readonly serving: () => string | undefined;
-  /** Returns whether an API server that starts now takes over from another master. A real master would have started its API with the cluster. */
+  /**
+   * Returns whether an API server that starts now takes over from another master. It must then leave the RBAC roles
+   * alone, because in a real cluster it would have been running all along.
+   */
   readonly isFailover: () => boolean;
 }
 
 /** The timeout for an API server to load. Without a quorum, loading never finishes. */
 const LOAD_MS_MAX = 10_000;
-/** The timeout for a loaded API server to become ready. A webhook may delay its repairs for their whole time limit. */
+/**
+ * The timeout for a loaded API server to become ready. An unavailable webhook can block the server's startup repair
+ * loops until they time out.
+ */
 const FINISH_MS_MAX = REPAIR_MS_MAX + LOAD_MS_MAX;
 /** The API advertises an address reserved for documentation (RFC 5737), because endpoints must not be loopback addresses. */
 const ADVERTISED = { ip: "192.0.2.1", port: 6443, scope: "none" } as const;
@@ -65,6 +71,7 @@ export class MasterInstance {
 
   /** Makes this master serve clients, and starts its API server the first time. */
   serve(): Promise<RunningApiServer> {
+    // Resume the controllers and the scheduler if they were suspended.
     this.#loops?.setAside(false);
     this.#starting ??= this.#start();
     return this.#starting;

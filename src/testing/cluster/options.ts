@@ -7,7 +7,7 @@ import type { ClusterOptions } from "./types.js";
 const OPTIONS = ["masters", "loops", "nodes", "stages", "apply"] as const satisfies readonly (keyof ClusterOptions)[];
 const VIRTUAL_TIME_OPTIONS = ["time", "seed", "startsAt"];
 
-/** Throws for an invalid value. An unknown option only causes a warning, because programs pass objects with fields of their own. */
+/** Throws for an invalid value. An unknown option only causes a warning, because existing callers pass objects with additional fields. */
 export function checkOptions(options: ClusterOptions): void {
   const { masters, loops, nodes, apply } = options;
   if (masters !== undefined && !isMastersCount(masters)) throw new RangeError(`masters must be 1, 3 or 5, not ${JSON.stringify(masters)}`);
@@ -23,7 +23,10 @@ export function checkOptions(options: ClusterOptions): void {
       process.emitWarning(ignoredOptionWarning(name), "TrimastWarning");
 }
 
-/** Programs written for 0.3.0 pass `Number(process.env.N)` or `n / 2`. As in that release, NaN means no nodes and a fraction is rounded down. */
+/**
+ * Programs written for 0.3.0 pass `Number(process.env.N)` or `n / 2`. As in that version, NaN means no nodes and a
+ * fraction is rounded down.
+ */
 function checkNodes(nodes: number): void {
   if (typeof nodes !== "number" || nodes > Number.MAX_SAFE_INTEGER)
     throw new RangeError(`nodes must be a count, not ${typeof nodes === "number" ? nodes : JSON.stringify(nodes)}`);

@@ -4,9 +4,9 @@ import { type Disposers, startOrUnwind } from "../../lib/host/index.js";
 import { admitOwner } from "../../lib/host/node/index.js";
 import { Relay } from "./relay.js";
 
-// Injects connection faults, such as refused, reset or silent connections, for one client of an in-process test
-// cluster. The client connects through its own TCP proxies (relays), each of which acts as one endpoint of the server.
-// An `Armed` is a fault that is currently set, and `side` says whether the server is the API server or the store.
+// Injects connection faults, such as refused, reset or silent connections, for one client of an in-process test cluster.
+// The client connects through its own TCP proxies (relays), each of which acts as one endpoint of the server. `side`
+// says whether the server is the API server or the store.
 
 /** A server's socket on loopback. */
 export interface Port {
@@ -31,7 +31,10 @@ export const openEndpoints = (server: Port, client: Client): Promise<Endpoints> 
 async function assemble(server: Port, { injector, side, user, endpoints }: Client, disposers: Disposers): Promise<Endpoints> {
   const subject: Subject = { side, user, verb: "connect", resource: "", subresource: "", name: "" };
   const relays: Relay[] = [];
-  /** A refused connection cannot be observed, so a fault for a disconnected client stays here until the client connects. */
+  /**
+   * A refused connection cannot be observed, so a fault for a client that is not connected is kept here and injected
+   * when the client connects.
+   */
   const pendingFaults = new Set<Armed>();
   let lastUsedRelay: Relay | undefined;
   const inject = (armed: Armed): void => {

@@ -14,8 +14,8 @@ import { type Endpoints, openEndpoints, type Port } from "./outages.js";
 import { HOST } from "./relay.js";
 import { toServerTls, type World } from "./world.js";
 
-// Opens the loopback ports through which programs outside this process reach an in-process test cluster. A side is one
-// of its two servers: the API server or the store. A relay is a TCP proxy in front of such a port, at which connection
+// Opens the loopback ports through which programs outside this process reach an in-process test cluster. `side` selects
+// the API server or the etcd-compatible store. A relay is a TCP proxy in front of such a port, at which connection
 // faults can be injected.
 
 /** The identity of a client outside this process. */

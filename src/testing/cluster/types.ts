@@ -18,7 +18,7 @@ export interface ClusterOptions {
   readonly nodes?: number;
   /** Lifecycle rules for pods on the hollow nodes. They take precedence over the default, in which a pod runs and becomes ready. */
   readonly stages?: readonly Stage[];
-  /** Manifests to apply at the start: YAML or JSON files, or folders of them. CRDs are established before the start resolves. */
+  /** Manifests to apply at the start: YAML or JSON files, or directories of them. CRDs are established before the start resolves. */
   readonly apply?: readonly string[];
 }
 
@@ -51,7 +51,7 @@ export interface TestCluster<_Kind extends FaultKind = never> {
   start(master: string): Promise<void>;
   /** Partitions a master from the others, until `heal` or for the given duration. Resolves to its name. */
   partition(master: string, lasts?: Duration): Promise<string>;
-  /** Aims a fault at one client. */
+  /** Injects a fault into one client's requests. */
   fault(options: FaultOptions): Promise<FaultHandle>;
   /** Ends all partitions and all client faults. */
   heal(): Promise<void>;

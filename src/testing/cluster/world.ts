@@ -18,9 +18,12 @@ export interface World extends Pick<Host, "clock" | "random">, Pick<ApiServerOpt
   readonly tempDir?: string;
   /** Called for each request on the API server's socket. */
   readonly onApiRequest?: () => void;
-  /** If set and a client enables the store's authentication, the API and `etcd` act as root, and faults still identify clients by port. */
+  /**
+   * If set and a client enables the store's authentication, the API server and the test's own etcd client call the store
+   * as root. Faults still identify clients by their port.
+   */
   readonly ownsStore?: boolean;
-  /** Wraps every promise that the test itself awaits, so that time advances as far as that promise needs. */
+  /** Advances simulated time until `work` settles, and returns its result. Every promise that the test awaits is wrapped in it. */
   readonly during: <T>(work: Promise<T>) => Promise<T>;
 }
 

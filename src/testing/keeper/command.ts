@@ -2,8 +2,8 @@ import type { EventEmitter } from "node:events";
 import { constants } from "node:os";
 import { type Child, ProgramError, signalChild, startProgram, waitForEnd } from "../../lib/host/programs/index.js";
 
-// Runs the user's command for `trimast run`. The keeper is a helper process that kills the command and removes the
-// temporary cluster if this process dies.
+// Runs the user's command for `trimast run`, and forwards signals to it. The command is registered with a cleanup
+// process, which kills it if this process dies.
 
 /** These exit codes are the ones that a shell reports. */
 const NOT_FOUND = 127;
@@ -32,15 +32,19 @@ export interface RunningCommand {
   readonly ended: Promise<{ readonly code: number; readonly wasInterrupted: boolean }>;
 }
 
-/** Starts a user's command with this process's standard streams. From now on a signal goes to the command, and does not end this process. */
+/**
+ * Starts a user's command with this process's standard streams. From now on a signal goes to the command, and does not
+ * terminate this process.
+ */
 export async function startCommand({ command, env, keeper, signals, hasTerminal }: CommandOptions): Promise<RunningCommand> {
   const [program = "", ...args] = command;
   let wasInterrupted = false;
-  // The handlers must exist before the command does. Otherwise an early signal would end this process, and the keeper would kill the command.
+  // The handlers must exist before the command does. Otherwise an early signal would terminate this process, and the
+  // cleanup process would kill the command.
   for (const name of ["SIGINT", "SIGTERM", "SIGHUP"] as const) {
     signals.on(name, () => {
       wasInterrupted = true;
-      // A terminal sends Ctrl-C to the command itself, and a second one would end its cleanup.
+      // A terminal sends Ctrl-C to the command itself, and a second one would interrupt its cleanup.
       if (name !== "SIGINT" || !hasTerminal) starting.then((child) => signalChild(child, name)).catch(() => {});
     });
   }
@@ -48,7 +52,7 @@ export async function startCommand({ command, env, keeper, signals, hasTerminal 
   const child = await starting.catch((error: unknown) => {
     throw error instanceof ProgramError ? new CommandNotStarted(error) : error;
   });
-  // On Windows a group is the tree of a process. A batch file, such as npm, runs its programs below cmd.exe.
+  // On Windows, kill the whole process tree, because a batch file such as npm runs its programs as children of cmd.exe.
   keeper.guard(child, process.platform === "win32");
   const exitCode = (): number => child.exitCode ?? SIGNAL_BASE + constants.signals[child.signalCode ?? "SIGKILL"];
   return { ended: waitForEnd(child).then(() => ({ code: exitCode(), wasInterrupted })) };

@@ -5,11 +5,11 @@ import { readClusterFile } from "../../cluster/directory/index.js";
 import { formatRef, parseRef, refOf, stateOf } from "../../lib/host/process/index.js";
 import { CLUSTER_FOLDER } from "./messages.js";
 
-// Manages the temporary directory of `trimast run` and `trimast try`. A cleanup process (the keeper) owns the directory
-// and removes it at the end. If that process is killed too, a later run finds the directory and removes it.
+// Manages the temporary directory of `trimast run` and `trimast try`. A cleanup process owns the directory and removes
+// it at the end. If that process is killed too, a later run finds the directory and removes it.
 
 const PREFIX = "trimast-run-";
-/** This file names the cleanup process that owns the directory, and also shows whether the directory is still in use. */
+/** This file identifies the cleanup process that owns the directory, and also shows whether the directory is still in use. */
 const OWNER_FILE = "keeper";
 /** Removal is retried, because processes that are being killed may still write to the directory. */
 const REMOVE_RETRIES = 5;
@@ -32,10 +32,11 @@ export function abandonedDirectories(): readonly string[] {
   const isAbandoned = (directory: string): boolean => {
     try {
       const stats = lstatSync(directory);
-      // Nothing is opened in another user's directory: a FIFO there would block for ever.
+      // Nothing is opened in another user's directory: a FIFO there would block forever.
       if (!stats.isDirectory() || stats.uid !== (process.getuid?.() ?? stats.uid)) return false;
       const file = lstatSync(join(directory, OWNER_FILE));
-      // A container that shares this folder has its own PIDs, so check the mtime too: a live cleanup process keeps renewing it.
+      // A container that shares this directory has its own PIDs, so check the mtime too: a live cleanup process keeps
+      // renewing it.
       if (!file.isFile() || Date.now() - file.mtimeMs <= IDLE_MS) return false;
       const owner = parseRef(readFileSync(join(directory, OWNER_FILE), "utf8"));
       return owner !== undefined && stateOf(owner) === "gone";

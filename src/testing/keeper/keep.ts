@@ -3,11 +3,11 @@ import { descendantsOf, isAlive, signal, signalGroup, startedWith } from "../../
 import { abandonedDirectories, makeDirectory, removeDirectory, startHeartbeat } from "./directory.js";
 import { CLUSTER_FOLDER, type CleanupEvent, type CleanupRequest, type Guarded } from "./messages.js";
 
-// This is the main code of the keeper, a child process of `trimast run` and `trimast try`. It owns their temporary
-// directory and cluster. When its parent ends, even by SIGKILL, it kills the processes that the parent registered
-// ("guarded") and removes the directory.
+// The main code of the cleanup process, a child process of `trimast run` and `trimast try`. It owns their temporary
+// directory and cluster. When its parent exits, even by SIGKILL, it kills the processes that the parent registered and
+// removes the directory.
 
-/** The keeper's entry point supplies these, because it starts and removes a cluster as the commands `up` and `reset` do. */
+/** The process's entry point supplies these implementations of `trimast up` and `trimast reset`. */
 export interface ClusterCommands<Flags> {
   /** Runs the cluster until the signal aborts. It reports "ready" or "failed" to the parent, and never rejects. */
   up(flags: Flags, dataDir: string, signal: AbortSignal): Promise<unknown>;
@@ -20,7 +20,7 @@ export function sendToParent<Code>(event: CleanupEvent<Code>): void {
   if (process.connected) process.send?.(event, undefined, undefined, ignore);
 }
 
-/** Makes this process the owner of a new temporary directory, which it removes when its parent ends in any way. */
+/** Makes this process the owner of a new temporary directory, which it removes when its parent exits in any way. */
 export function runCleanupProcess<Flags>({ up, reset }: ClusterCommands<Flags>): void {
   // Signals for a whole process tree arrive here too. They are ignored, because the parent decides when the command is over.
   for (const name of ["SIGINT", "SIGTERM", "SIGHUP"]) process.on(name, ignore);

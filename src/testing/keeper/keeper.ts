@@ -6,15 +6,14 @@ import { OperationError, type Report, type Warning } from "../../operations/base
 import { CLUSTER_FOLDER, type CleanupEvent, type CleanupRequest, type Guarded, type StartFailure } from "./messages.js";
 
 export interface CleanupOptions<Code> {
-  /** An "output" event is a line that the cluster's start wrote to standard error. */
+  /** An "output" event is a line that was written to standard error while the cluster started. */
   readonly report: Report<Warning | Extract<CleanupEvent<Code>, { readonly kind: "output" }>>;
   readonly toError: (failure: StartFailure<Code>) => Error;
 }
 
 /**
- * Starts and controls the cleanup process (the keeper) of `trimast run` and `trimast try`. It owns their temporary
- * directory and cluster, and outlives this process just long enough to remove them, even after SIGKILL. Its code is in
- * `keep.ts`.
+ * Starts and controls the cleanup process of `trimast run` and `trimast try`. It owns their temporary directory and
+ * cluster, and outlives this process just long enough to remove them, even after SIGKILL. Its code is in `keep.ts`.
  */
 export class CleanupProcess<Flags, Code> {
   readonly #child: Child;

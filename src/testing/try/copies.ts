@@ -7,11 +7,10 @@ import { BACKOFF_MS, RECOVERY_WAIT_FACTOR, RESTARTS_MAX, START_MS_MAX } from "./
 import type { GroupProcess } from "./process.js";
 import { createUserSubject, PROGRAM, type Stage } from "./stage.js";
 
-// Starts, kills and restarts the controller that `trimast try` tests ("the program"). A run has one copy (replica) of
-// it, or two if it tests leader election. The `Stage` holds the run's cluster and the recorded requests, and
-// `stage.disturb` logs an intervention and restarts the wait for the program to become idle.
+// Starts, kills and restarts the controller that `trimast try` tests under injected faults. A run has one replica of the
+// controller, or two if it tests leader election.
 
-/** One copy of the program under test in one run, across all restarts of its process. */
+/** One replica of the controller under test in one run, across all restarts of its process. */
 export class ProgramCopy {
   readonly user: string;
   process: GroupProcess | undefined;
@@ -20,13 +19,13 @@ export class ProgramCopy {
   isDown = false;
   restarts = 0;
   readonly #stage: Stage;
-  /** The index in the stage's events at which the current process started. */
+  /** The index in the testbed's events at which the current process started. */
   #firstEventIndex = 0;
   /** The index of the first event whose locks have not been released. */
   #firstLockEventIndex = 0;
-  /** Maps the ID of each lease that `expireLease` revoked to the names under which its keys are counted. */
+  /** Maps the ID of each lease that `expireLease` revoked to the prefixes of its keys, in the form that state comparisons report. */
   readonly #revokedLeases = new Map<string, readonly string[]>();
-  /** Holds the long leases of this copy's dead processes, which have not been revoked. */
+  /** Holds the long leases of this replica's dead processes, which have not been revoked. */
   #lingeringLeases: GrantedLease[] = [];
   readonly #eventsWithoutFaults: readonly ClientEvent[];
   #exits = 0;
@@ -41,17 +40,19 @@ export class ProgramCopy {
     this.user = user;
   }
 
-  /** Detects the program's first request. */
+  /** Detects the controller's first request. */
   poll(): void {
     if (this.isRestarting || this.#hasMadeRequest) return;
+    // A request count above the count at startup means that the new process has reached the API server.
     const { requests, nowMs, base } = this.#stage;
     if (requests > this.#requestsBefore) this.#firstContactMs ??= nowMs;
-    // A program that reached the API a while ago but has requested no resource may be waiting for a CRD that a step creates.
+    // A controller that reached the API a while ago but has requested no resource may be waiting for a CRD that a step
+    // creates.
     const waitsForCrd = this.#firstContactMs !== undefined && nowMs - this.#firstContactMs > RECOVERY_WAIT_FACTOR * base.scenario.quietMs;
     this.#hasMadeRequest = waitsForCrd || this.events.some(isRequest);
     if (this.#hasMadeRequest) this.#stage.resetPauseTracking();
   }
-  /** The program is running but had made no request at the last poll. */
+  /** The controller is running but had made no request at the last poll. */
   get isStarting(): boolean {
     return this.isRestarting || (!this.#hasMadeRequest && this.process?.hasEnded === false);
   }
@@ -86,7 +87,7 @@ export class ProgramCopy {
     this.#stage.disturb(`${this.user} ${reason}`);
     if (!keepsLocks) await this.#releaseLocks();
   }
-  /** `between` runs after the old process has died and before the new one starts. */
+  /** The `between` callback runs after the old process has died and before the new one starts. */
   async restart(reason: string, { between = (): void => {}, keepsLocks = false, delayMs = 0 } = {}): Promise<void> {
     this.isRestarting = true;
     this.restarts++;
@@ -115,7 +116,10 @@ export class ProgramCopy {
       return false;
     }
   }
-  /** Lists the keys whose lease `expireLease` revoked, unless the program has renewed a similar lease. Such keys may be meant to expire. */
+  /**
+   * Lists the keys whose lease `expireLease` revoked, unless the controller has renewed a similar lease. Such keys may
+   * be meant to expire.
+   */
   get unrenewedKeys(): readonly string[] {
     return this.#findLeases(this.#stage.events).flatMap(({ id, isRenewed }) => (isRenewed ? [] : (this.#revokedLeases.get(id) ?? [])));
   }
@@ -136,8 +140,8 @@ export class ProgramCopy {
   }
 
   /**
-   * Releases the dead process's locks, or the next process would wait for them to expire in every plan. client-go acquires a Lease without
-   * a holder immediately.
+   * Releases the dead process's locks, or the next process would always have to wait for them to expire. client-go
+   * acquires a Lease without a holder immediately.
    */
   async #releaseLocks(): Promise<void> {
     const { cluster, history } = this.#stage;

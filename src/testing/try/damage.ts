@@ -2,12 +2,11 @@ import { type Action, findRunningPods, type Item, idOf, parseBody, type Snapshot
 import { RESOURCES } from "../../kube/api/index.js";
 import type { Stage } from "./stage.js";
 
-// Carries out the `trimast try` faults that damage a child, which is an object or pod that the controller under test
-// ("the program") created and should repair. The `Stage` holds the run's cluster, and `stage.disturb` logs an
-// intervention and restarts the wait for the program to become idle.
+// Injects the `trimast try` faults that delete or modify a child object, which is an object or pod that the controller
+// under test created and is expected to repair.
 
 export type DamageAction = Extract<Action, { readonly do: "delete child" | "edit child" | "fail pod" | "evict pod" }>;
-/** Records what a plan did to one of the program's child objects. */
+/** Records what a plan did to one of the controller's child objects. */
 export interface Damage {
   readonly action: DamageAction;
   readonly victim: Item;
@@ -49,5 +48,5 @@ export function withoutVictim(state: Snapshot, { action, victim }: Damage): Snap
 export async function cordonNodes(stage: Stage, unschedulable: boolean): Promise<void> {
   for (const { name } of [...stage.history.currentState.values()].filter(({ resource }) => resource === "nodes"))
     await stage.cluster.client.resource(RESOURCES.nodes).patch(name, "merge", { spec: { unschedulable } });
-  stage.disturb(unschedulable ? "all nodes are cordoned" : "the nodes take pods again");
+  stage.disturb(unschedulable ? "all nodes are cordoned" : "all nodes are uncordoned");
 }

@@ -3,8 +3,8 @@ import { dirname } from "node:path";
 import * as CLUSTER_LIMITS from "../../cluster/limits/index.js";
 import type { Stage } from "./stage.js";
 
-// Saves the evidence of a failed `trimast try` run: its log, and a recording of the cluster's history that `trimast
-// replay` can show. The `Stage` holds the run's cluster and log, and the verdict is the result that ends the log.
+// Saves the evidence of a failed `trimast try` run (a fault injection test of a controller): its log, which ends with
+// the verdict, and a recording of the cluster's history that `trimast replay` can show.
 
 /** `basePath` is a path without an extension. */
 export const evidenceFilePaths = (basePath: string) => ({

@@ -4,7 +4,7 @@ import { formatStepTitle, resolveStepLimitMs } from "./steps.js";
 import { NoVerdict } from "./types.js";
 
 // Runs the user's `--before-each` and `--check` shell commands during a run of `trimast try`, which tests a controller
-// ("the program") by injecting faults. The `Stage` holds the run's cluster and clock.
+// by injecting faults.
 
 type WaitUntil = (isDone: () => boolean) => Promise<void>;
 
@@ -19,22 +19,21 @@ async function runHook(stage: Stage, name: string, text: string, waitUntil: Wait
   return [summary, ...command.lastLines.map((line) => `| ${line}`)].join("\n");
 }
 
-/**
- * Runs before the program starts. A failure is therefore not the program's fault, and aborts the whole search without a
- * result.
- */
+/** Runs before the controller starts. A failure is therefore not the controller's fault, and aborts the whole test without a result. */
 export async function runBeforeEach(stage: Stage): Promise<void> {
   const { beforeEach } = stage.base.scenario;
   if (beforeEach === undefined) return;
   const failure = await runHook(stage, "before-each", beforeEach, async (isDone) => {
     while (!isDone()) await stage.tick();
   });
-  if (failure !== undefined) throw new NoVerdict("input", failure, "it must succeed before the first run, and after any other");
+  if (failure !== undefined)
+    throw new NoVerdict("input", failure, "the command must succeed both on a clean machine and after a previous run");
 }
 
 /**
- * Runs the check until it succeeds, because the program may still be working outside the cluster when the cluster is
- * idle. Once `patienceMs` has passed, each failure is passed to `raise`, which throws to stop the retries.
+ * Runs the check until it succeeds, because the controller may still be working outside the cluster when the cluster is
+ * idle. Once the recovery timeout (`patienceMs`) has passed, each failure is passed to `reportFailure`, which throws to
+ * stop the retries.
  */
 export async function runCheck(stage: Stage, waitUntil: WaitUntil, raise: (finding: Finding) => void): Promise<void> {
   const { check, quietMs, patienceMs } = stage.base.scenario;

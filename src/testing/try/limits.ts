@@ -1,71 +1,89 @@
-// These are the timings and limits of `trimast try`, which tests a controller ("the program") by running the user's
-// shell steps, first without faults (the reference runs) and then once for each fault scenario (a plan). The program is
-// at rest when it has changed nothing for the quiet period (`--quiet`). A wrong state that outlasts the patience
-// (`--patience`) raises an alarm.
+// Timings and limits of `trimast try`, which tests a controller by running the user's shell steps, first without faults
+// (the baseline runs) and then once for each fault plan. Two flags recur below: the controller counts as idle after
+// `--quiet` without a change (the quiet period), and must recover from a fault within `--patience` (the recovery
+// timeout).
 
 /** With only two runs, a random field would too often have the same value in both. */
 export const REFERENCE_RUNS = 3;
-/** An alarm is confirmed if it recurs within this many replays. */
+/** A failure is confirmed if it recurs within this many replays. */
 export const CONFIRMATIONS_MAX = 2;
-/** An alarm that could heal gets this much time after the patience. It outlasts the retries of common frameworks: kopf retries after 60 s. */
+/**
+ * The extra wait after the recovery timeout, which distinguishes a slow recovery from none. It exceeds the retry delays
+ * of common frameworks: kopf retries after 60 s.
+ */
 export const LONG_WAIT_MS = 70_000;
-/** The time from the program's start to its first request. It allows for a JVM, or for a compiler that runs first. */
+/** The time from the controller's start to its first request. It allows for a JVM, or for a compiler that runs first. */
 export const START_MS_MAX = 60_000;
 /** By default a step may run this long without any change in the cluster. It exceeds the 30 s after which `kubectl wait` reports its own timeout. */
 export const STEP_LIMIT_MS = 60_000;
-/** Held events are released after this multiple of the quiet period if a step has reached the cluster but does not finish. */
+/**
+ * Watch events that a fault withholds are delivered after this multiple of the quiet period if a test step appears to be
+ * blocked by them.
+ */
 export const STEP_WAITS_FACTOR = 2;
 /** The steps' EXIT traps get this long at the end of a run. */
 export const SHELL_EXIT_MS_MAX = 2_000;
 export const POLL_MS = 20;
 /** Cap on the time credited per poll, so that a stall of this process is not taken for idleness. */
 export const POLL_ELAPSED_MS_MAX = 30;
-/** Cap on the cluster's time that passes during a stall of this process. Far below the election timeout. */
+/** A stall of this process advances the test cluster's clock by at most this much, which is far below the Raft election timeout. */
 export const STALL_ELAPSED_MS_MAX = 50;
-/** Time counts at this rate while the program or the cluster is runnable. It is not 0, so that a program that spins also gets a verdict. */
+/**
+ * Timeouts advance at this rate while the controller or the cluster needs the CPU. It is not 0, so that a controller in
+ * a busy loop still times out.
+ */
 export const BUSY_TIME_FACTOR = 0.2;
 /**
- * The busy check, which finds out whether any of the program's threads is runnable, is not made at every poll, because
- * it reads two files for each thread.
+ * The busy check, which finds out whether any of the controller's threads is runnable, is not made at every poll,
+ * because it reads two files for each thread.
  */
 export const POLLS_PER_BUSY_CHECK = 3;
 /** A poll with less idle time than this counts as busy without a busy check. */
 export const IDLE_MS_MIN = 2;
-/** Even if the reference runs show no pause at all, the program gets this long to continue. */
+/** Even if the baseline runs show no pause at all, the controller gets this long to continue. */
 export const SETTLE_MS_MIN = 100;
 /** After a fault or a failed write, the quiet period grows by this factor, because many clients retry after exactly one second. */
 export const AFTER_FAULT_FACTOR = 1.25;
 /**
- * A run waits this multiple of the quiet period for a watch to reopen, for failed writes to be retried, or for a program that has only
- * used discovery to continue.
+ * A run waits this multiple of the quiet period for a watch to reopen, for failed writes to be retried, or for a
+ * controller that has only used discovery to continue.
  */
 export const RECOVERY_WAIT_FACTOR = 3;
-/** The first run waits this multiple of the quiet period, to learn whether the program pauses in its work. */
+/** The first run waits this multiple of the quiet period, to learn whether the controller pauses in its work. */
 export const FIRST_REST_FACTOR = 6;
-/** Later reference runs wait this multiple of the longest pause seen so far. */
+/** Later baseline runs wait this multiple of the longest pause seen so far. */
 export const PAUSE_FACTOR = 1.5;
-/** A program that exits by itself is restarted at most this often in one run. */
+/** A controller that exits by itself is restarted at most this often in one run. */
 export const RESTARTS_MAX = 5;
 /** The delay before the second restart with `--as-pod`. A kubelet starts at 10 s, or at this value with ReduceDefaultCrashLoopBackOffDecay. */
 export const BACKOFF_MS = 1_000;
-/** A second copy gets this long to take over, on top of the patience. client-go's Leases last 15 s, and others up to a minute. */
+/**
+ * A second replica gets this long to take over, on top of the recovery timeout. client-go's Leases last 15 s, and others
+ * up to a minute.
+ */
 export const TAKEOVER_MS_MAX = 60_000;
-/** A stale state lasts this long after a restart: the watch that follows a stale list is delayed by this much. */
+/** After a restarted controller is served a stale list, its watch is delayed by this much, so that it acts on the stale data. */
 export const STALE_MS = 2_000;
-/** Limits the events and changes of one run. A program that exceeds it is reported as never coming to rest. */
+/** Limits the events and changes of one run. A controller that exceeds it is reported as never becoming idle. */
 export const EVENTS_MAX = 200_000;
 /** Only the last this many characters of a process's output are kept. */
 export const OUTPUT_CHARS_MAX = 256 * 1024;
 /** At most this many distinct RBAC denials are reported for one run. */
 export const DENIALS_MAX = 20;
-/** At most this many differences between the reference runs are reported. */
+/** At most this many differences between the baseline runs are reported. */
 export const DIFFERENCES_MAX = 20;
-/** Only a fault's first hits renew the patience. Otherwise a client that retries against a lasting fault would renew it forever. */
+/**
+ * Only the first few requests that a fault affects reset the recovery timeout. Otherwise a client that keeps retrying
+ * would reset it forever.
+ */
 export const PATIENCE_RENEWING_HITS_MAX = 3;
-/** With a fault, a step and its rest may take this multiple of their usual time, on top of the limits of all their waits. */
+/**
+ * With a fault, a step and the following wait for idleness may take this multiple of their usual time, on top of the
+ * limits of all their waits.
+ */
 export const DEADLINE_FACTOR = 3;
 /** The delay from a watch's reopening to the second fault. The client has read the response headers by then. */
 export const SECOND_FAULT_MS = 200;
-/** These limit the size of the reference in a plan file, as written and before compression. A larger reference is omitted. */
+/** These limit the size of the baseline in a plan file, as written and before compression. A larger baseline is omitted. */
 export const PACKED_REFERENCE_BYTES_MAX = 256 * 1024;
 export const REFERENCE_JSON_BYTES_MAX = 16 * 1024 * 1024;

@@ -3,13 +3,13 @@ import { LONG_WAIT_MS } from "./limits.js";
 import type { Stage } from "./stage.js";
 import type { LateOutcome } from "./types.js";
 
-// In `trimast try`, the controller under test ("the program") has a limited time after a fault, the patience, to reach
-// the expected state. Otherwise it raises an alarm (a `Finding`). The run may then wait once more, for much longer: if
-// the alarm heals in that time, the program is reported as late rather than broken.
+// In `trimast try`, the controller under test must reach the expected state within a recovery timeout after each
+// injected fault. If it does not, the run may wait once more, for much longer. A controller that recovers in that time
+// is reported as late rather than broken.
 
-/** Distinguishes a program that is slow to recover from one that never does, by waiting beyond the patience. */
+/** Distinguishes a controller that is slow to recover from one that never does, by waiting beyond the recovery timeout. */
 export class LongWait {
-  /** The first alarm of the run that has healed. */
+  /** The first failure in this run from which the controller recovered during an extended wait. */
   late: LateOutcome | undefined;
   /** The run's deadlines are extended by this much. */
   grantedMs = 0;
@@ -25,12 +25,15 @@ export class LongWait {
   get isRunning(): boolean {
     return this.#currentWait !== undefined && this.#stage.nowMs <= this.#currentWait.untilMs;
   }
-  /** Returns the extra time that the current alarm has had beyond the patience. It is valid once the wait is over. */
+  /** Returns the extra time that the current failure has had beyond the recovery timeout. It is valid once the wait is over. */
   get spentMs(): number {
     return this.#currentWait === undefined ? 0 : LONG_WAIT_MS;
   }
 
-  /** Starts waiting for a new alarm if that is worthwhile, after which the time limit no longer stops the run. Returns whether the wait continues. */
+  /**
+   * Starts an extended wait for a new failure, if that is worthwhile. From then on, the overall time limit no longer
+   * aborts the run. Returns whether the caller should keep waiting.
+   */
   startOrContinue(finding: Finding): boolean {
     if (this.#currentWait !== undefined && !this.isRunning) this.#stage.lastingAlarm = this.#currentWait.finding;
     if (this.#currentWait !== undefined || !this.#isWorthWaiting(finding)) return this.isRunning;
@@ -41,8 +44,8 @@ export class LongWait {
     return true;
   }
   /**
-   * Call this when a wait has succeeded. `sinceMs` is in real time, which the program's own timers follow. Without `delay`, the alarm is
-   * not reported as late.
+   * Call this when the expected state has been reached. `delay` gives the test step and the real time at which the fault
+   * occurred. If it is undefined, the recovery is not reported as late.
    */
   recordHealed(delay: { readonly step: number; readonly sinceMs: number } | undefined): void {
     if (this.#currentWait === undefined) return;

@@ -4,7 +4,7 @@ import { START_MS_MAX } from "./limits.js";
 import { NoVerdict } from "./types.js";
 
 // Implements `trimast try --isolate`, which gives each run its own network namespace so that parallel runs can use the
-// same fixed ports. A helper process (the holder) keeps the namespace alive, and creates sockets in it on request.
+// same fixed ports. A helper process keeps the namespace alive, and creates sockets in it on request.
 
 const HOST = "127.0.0.1";
 /** This script runs in the namespace and passes out sockets, which stay in the namespace that created them. It exits when its IPC channel closes. */
@@ -21,7 +21,7 @@ interface Reply {
 }
 const isRoot = (): boolean => process.getuid?.() === 0;
 
-/** A network namespace with only a loopback interface, on which some ports of this process appear. */
+/** A network namespace with only a loopback interface, to which selected ports of this process are forwarded. */
 export class NetworkNamespace {
   readonly #holder: Child;
   readonly #pendingRequests = new Map<number, (result: Error | Server | Socket) => void>();
@@ -34,7 +34,7 @@ export class NetworkNamespace {
     const user = isRoot() ? [] : ["--user", "--map-root-user"];
     const args = [...user, "--net", "sh", "-c", 'ip link set lo up && exec "$0" -e "$1"', process.execPath, HOLDER_SCRIPT];
     this.#holder = startChild("unshare", args, { stdio: ["ignore", "ignore", "pipe", "ipc"], detached: true });
-    let exitReason = "its process has ended";
+    let exitReason = "the namespace's helper process exited";
     this.#holder.stderr?.setEncoding("utf8").once("data", (text: string) => {
       exitReason = text.trim();
     });
@@ -84,7 +84,8 @@ export class NetworkNamespace {
     });
   }
   #fail(reason: string): void {
-    const fix = "it needs unshare, nsenter and ip, and root or user namespaces. Otherwise leave it out, and give the program free ports";
+    const fix =
+      "it needs unshare, nsenter and ip, and root or user namespaces. Otherwise omit --isolate, and let the program choose free ports";
     this.#failure ??= new NoVerdict("input", `--isolate has no network namespace: ${reason}`, fix);
     for (const settle of this.#pendingRequests.values()) settle(this.#failure);
   }

@@ -2,9 +2,9 @@ import { readFileSync } from "node:fs";
 import { type Dial, dialTcp } from "../../lib/http/index.js";
 import { NetworkNamespace } from "./network.js";
 
-// With `--isolate`, `trimast try` runs the controller under test ("the program") and the user's shell steps in network
-// namespaces, so that parallel runs can use the same fixed ports. A second copy is a second replica of the program,
-// which tests of leader election start.
+// With `--isolate`, `trimast try` runs the controller under test and the user's shell steps in network namespaces, so
+// that parallel runs can use the same fixed ports. Tests of leader election start a second replica of the controller,
+// which needs its own namespace.
 
 /** Returns the URL of the API server in the environment's kubeconfig. */
 export const readServerUrl = ({ KUBECONFIG = "" }: NodeJS.ProcessEnv): URL =>
@@ -13,7 +13,7 @@ export const readServerUrl = ({ KUBECONFIG = "" }: NodeJS.ProcessEnv): URL =>
 const listClusterPorts = (env: NodeJS.ProcessEnv): readonly number[] =>
   [readServerUrl(env), ...(env["ETCD_ENDPOINTS"] ?? "").split(",")].map((url) => Number(new URL(url).port));
 
-/** Holds a run's network namespaces: one for the program and the steps, and one for a second copy. Each is created on first use. */
+/** Holds a run's network namespaces: one for the controller and the steps, and one for a second replica. Each is created on first use. */
 export class NetworkNamespaces {
   readonly #byName = new Map<"first" | "second", NetworkNamespace>();
 
@@ -22,7 +22,7 @@ export class NetworkNamespaces {
     this.#byName.set(name, network);
     return network.enter(listClusterPorts(env));
   }
-  /** Connects to a webhook. A second copy is preferred, because the first may be paused. */
+  /** Connects to a webhook. A second replica is preferred, because the first may be paused. */
   readonly dial: Dial = (target, signal) => {
     const [first, second] = [this.#byName.get("first"), this.#byName.get("second")];
     if (first === undefined || !["127.0.0.1", "localhost"].includes(target.host)) return dialTcp(target, signal);

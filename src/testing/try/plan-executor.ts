@@ -17,30 +17,28 @@ import { SECOND_FAULT_MS, STALE_MS, TAKEOVER_MS_MAX } from "./limits.js";
 import { LostUpdateCheck } from "./rival.js";
 import { PROGRAM, SECOND_COPY, type Stage } from "./stage.js";
 
-// Injects the faults of one plan (fault scenario) during a run of `trimast try`, which tests a controller ("the
-// program"). The `Stage` holds the run's cluster and fault injector, and `stage.disturb` logs an intervention and
-// restarts the wait for the program to become idle. An `Armed` is a fault that is currently set, and it "hits" when it
-// affects a request.
+// Injects the faults of one plan during a run of `trimast try`, which tests a controller with the user's shell steps. A
+// plan is a list of actions, each scheduled before or after a step. A fault "hits" when it affects a request.
 
 const isOutage = (action: Action): boolean => action.do === "set" && getFaultDefinition(action.fault.kind).at === "connection";
 
-/** Carries out each action of a plan before or after the test step that the action names. */
+/** Carries out each action of a plan before or after the test step at which it is scheduled. */
 export class PlanExecutor {
-  /** The plan may start a second copy while the first is still running. */
+  /** The plan may start a second replica while the first is still running. */
   secondCopy: ProgramCopy | undefined;
-  /** This is set if the plan removed something that the program depends on, so that exiting is correct. */
+  /** This is set if the plan removed something that the controller depends on, so that exiting is correct. */
   excusesExit: boolean;
-  /** The run ends when the program has repaired this damage. */
+  /** The run ends when the controller has repaired this damage. */
   damage: Damage | undefined;
   /** Holds a finding from a check that is specific to this plan. */
   finding: Finding | undefined;
   /**
-   * This is set once a simulated competing writer has added an annotation. The program may copy or hash it, so states
-   * are no longer compared, and the run ends when the program is next idle.
+   * This is set once a simulated competing writer has added an annotation. The controller may copy or hash it, so states
+   * are no longer compared, and the run ends when the controller is next idle.
    */
   rival: LostUpdateCheck | undefined;
   isPaused = false;
-  /** The plan may keep the program down or the nodes cordoned past the end of a step. */
+  /** The plan may keep the controller down or the nodes cordoned past the end of a step. */
   withheld: "program" | "nodes" | undefined;
   /** If set, this explains why the run is inconclusive. */
   inconclusiveReason: string | undefined;
@@ -54,7 +52,10 @@ export class PlanExecutor {
   #holdFault: Armed | undefined;
   /** The timer of this fault starts only when the step begins. */
   #deferredTimer: { readonly armed: Armed; readonly forMs: number } | undefined;
-  /** The watch is still held, so that the reopened watch meets the second fault before it receives any event. */
+  /**
+   * A fault to inject once the controller has reopened its watch. Events are withheld until then, so that the new watch
+   * fails before it receives any.
+   */
   #secondFault: { readonly held: Armed; readonly fault: PlannedFault; readonly atMs: number; readonly hasReopened: boolean } | undefined;
   #hasActed = false;
   #takeoverDeadlineMs: number | undefined;
@@ -70,7 +71,7 @@ export class PlanExecutor {
   get hasHit(): boolean {
     return this.#hasActed || this.damage !== undefined || this.#armedFaults.some(({ hits }) => hits > 0);
   }
-  /** Returns whether events, the program or its pods are held back past the end of a step. */
+  /** Returns whether events, the controller or its pods are held back past the end of a step. */
   get isHolding(): boolean {
     return this.#holdFault !== undefined || this.withheld !== undefined;
   }
@@ -90,22 +91,25 @@ export class PlanExecutor {
   get #hasRunningTimer(): boolean {
     return this.#stage.injector.faults().some(({ leftMs }) => leftMs !== undefined);
   }
-  /** A step may lose its own connection from the kill of the leader until the other masters serve. */
+  /** Returns the progress of the `kill-leader` fault. While it is under way, a test step may lose its own connection too. */
   get leaderKill(): "none" | "under way" | "over" {
     if (this.#plan?.kind !== "kill-leader" || !this.hasHit) return "none";
     return this.#pendingTasks.size > 0 || this.#stage.injector.faults().length > 0 ? "under way" : "over";
   }
 
-  /** Returns whether the program loses its connections just before that step. It may take long to notice. */
+  /** Returns whether the controller loses its connections just before that step. It may take long to notice. */
   isCutOffAt(step: number): boolean {
     return this.#plan?.actions.some((action) => isOutage(action) && "before" in action && action.before === step) === true;
   }
-  /** Counts the program's failed reads, because its webhook is right to reject a step if it cannot read. */
+  /** Counts the controller's failed reads, because its webhook is right to reject a step if it cannot read. */
   get failedReads(): number {
     const readFaults = this.#armedFaults.filter(({ fault }) => ["read", "page", "discovery"].includes(getFaultDefinition(fault.kind).at));
     return readFaults.reduce((sum, { hits }) => sum + hits, 0);
   }
-  /** Ends the timed faults. A pod would restart repeatedly until the server is back, which shows nothing new, and restarts are limited. */
+  /**
+   * Ends the timed faults when the controller exits. Otherwise it would crash-loop until the server is back, which tests
+   * nothing new and exhausts the restart limit.
+   */
   onProgramExit(): void {
     if (this.#plan?.graceMs === undefined) return;
     for (const { id, hits } of this.#timedFaults) if (hits > 0) this.#stage.injector.end(id);
@@ -126,7 +130,10 @@ export class PlanExecutor {
     this.#deferredTimer = undefined;
     void this.#track(this.#endAfter(armed, forMs));
   }
-  /** Ends the hold early, because a step is waiting for the program, which cannot see the step's changes. */
+  /**
+   * Stops withholding events, the controller or its nodes ahead of schedule, because a step is waiting for the
+   * controller, which cannot see the step's changes.
+   */
   async releaseEarly(): Promise<void> {
     const release = this.#plan?.actions.find((action) => ["release", "start", "uncordon"].includes(action.do));
     if (release !== undefined) await this.#execute(release);
@@ -211,7 +218,10 @@ export class PlanExecutor {
     this.finding = checkEarlyReadiness(readiness, this.#stage.events, this.#stage.history.currentState);
     await this.#track(cordonNodes(this.#stage, false));
   }
-  /** A process cannot know that it was paused between checking its Lease and writing. So only that write's effect on the state is judged. */
+  /**
+   * A process cannot know that it was paused between checking its Lease and writing. The write is therefore not reported
+   * as a violation; only the resulting state is checked.
+   */
   async #pause(): Promise<void> {
     this.#stage.excusedRule = "wrote without its Lease";
     this.#setPaused(true);
@@ -266,7 +276,7 @@ export class PlanExecutor {
     const { injector, cluster } = this.#stage;
     const armed = this.#setFault(fault);
     const whenHit = (work: () => Promise<unknown>): void => onFirstHit(injector, armed, () => this.#track(work()));
-    // Release the response once the program is dead, so that the next copy's writes do not queue behind it.
+    // Release the response once the controller is dead, so that the next replica's writes do not queue behind it.
     if (killsClient(fault.kind)) whenHit(() => this.#copy.restart("is killed", { between: () => injector.end(armed.id) }));
     if (fault.kind === "kill-leader") whenHit(() => cluster.kill("leader"));
     if (lastsMs === undefined) return;
@@ -293,12 +303,13 @@ export class PlanExecutor {
       .filter((write) => write.verb === "delete" && write.resource === resource && write.outcome === "stored");
     const revision = deletions[nth]?.changed[0]?.revision;
     if (revision === undefined) return;
-    // The plan also counts as reached if the program lists consistently: it was restarted, and saw the current state.
+    // The fault counts as injected even if the controller only makes consistent lists: it was restarted, and saw the
+    // current state.
     this.#hasActed = true;
     const between = (): void => {
       const stale = this.#setFault({ kind: "stale-list", side: "api" }, revision - 1);
       const watchDelay = this.#stage.injector.set({ kind: "watch-late", side: "api", user: PROGRAM, delayMs: STALE_MS });
-      // The stale master catches up a fixed time after the first list, however long the program takes to start.
+      // The stale master catches up a fixed time after the first list, however long the controller takes to start.
       const catchUp = (): Promise<unknown> =>
         new Promise((resolve) => setTimeout(resolve, STALE_MS)).then(() => this.#stage.injector.end(watchDelay.id));
       onFirstHit(this.#stage.injector, stale, () => this.#track(catchUp()));
@@ -313,7 +324,7 @@ export class PlanExecutor {
     this.secondCopy = new ProgramCopy(this.#stage, SECOND_COPY);
     await this.secondCopy.start();
   }
-  /** Advances the pending faults, and detects that the second copy has taken over or never will. */
+  /** Advances the pending faults, and detects that the second replica has taken over or never will. */
   poll(): void {
     if (this.#armedFaults.some(({ fault, hits }) => fault.kind === "write-rival" && hits > 0))
       this.rival ??= new LostUpdateCheck(this.#stage);

@@ -102,7 +102,7 @@ function checkFields(value: unknown, fields: Readonly<Record<string, Validator>>
     throw new SyntaxError(`${path}.${invalidField} is ${Object.hasOwn(fields, invalidField) ? "missing or not valid" : "unknown"}`);
 }
 
-/** Validates the file, because users may write or edit it. Throws a SyntaxError that names the invalid field. */
+/** Validates the file, because users may write or edit it. Throws a SyntaxError that identifies the invalid field. */
 export function parsePlanFile(text: string): PlanFile {
   const file: unknown = JSON.parse(text);
   if (isRecord(file) && Number(file["formatVersion"]) > FORMAT_VERSION) throw new SyntaxError("it was written by a newer Trimast");
@@ -116,7 +116,7 @@ export function parsePlanFile(text: string): PlanFile {
   checkFields(plan, PLAN_FIELDS, "plan");
   for (const [i, action] of plan.actions.entries()) {
     const timingField = isRecord(action) && "after" in action ? "after" : "before";
-    // Steps count from 1. `before` may also be 0 (the program's start) or one past the last step (the end).
+    // Steps count from 1. `before` may also be 0 (the controller's start) or one past the last step (the end).
     const firstStep = timingField === "after" ? 1 : 0;
     const lastStep = scenario.steps.length + (timingField === "before" ? 1 : 0);
     const isStep: Validator = (value) => Number.isInteger(value) && Number(value) >= firstStep && Number(value) <= lastStep;

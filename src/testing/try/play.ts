@@ -4,18 +4,17 @@ import { Run } from "./run.js";
 import { Stage } from "./stage.js";
 import type { Outcome } from "./types.js";
 
-// Runs ("plays") one plan of `trimast try` on a new cluster, and stops that cluster afterwards. A plan is one fault
-// scenario for the controller under test, the reference records the same test without faults, and the `Stage` holds the
-// run's cluster.
+// Runs one fault plan of `trimast try` against the controller under test on a new cluster, and stops that cluster
+// afterwards. The outcome is compared with the baseline, which is the same test recorded without faults.
 
-/** Holds everything that is needed to play a plan. */
+/** Holds everything that is needed to run a plan. */
 export type PlayInputs = Pick<PreparedSearch, "base" | "reference" | "invariants">;
 
 /** The functions are called while the run's cluster still exists. */
 export interface PlayOptions {
   /** Signals the search's time limit, which stops a run only before it has detected a failure. */
   readonly stop?: AbortSignal;
-  /** Decides whether a wrong state gets extra time to heal. */
+  /** Decides whether a wrong state gets extra time to be corrected. */
   readonly isWorthWaiting?: (stage: Stage, finding: Finding) => boolean;
   readonly onEnded?: (stage: Stage, outcome: Outcome) => Promise<void>;
   readonly onStopped?: (stage: Stage) => void;

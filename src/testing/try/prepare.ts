@@ -25,23 +25,24 @@ import { type SearchInputs, Stage } from "./stage.js";
 import { formatStepTitle, resolveStepLimitMs } from "./steps.js";
 import { NoVerdict, type RunEnvironment, type Scenario } from "./types.js";
 
-// Prepares a search of `trimast try`, which tests a controller ("the program") by injecting faults. It runs the user's
-// setup once and saves the store as an image, which every later run clones. It then runs the test steps several times
-// without faults, which gives the reference with which the runs with faults (plans) are compared. The program is at
-// rest when it has stopped changing the cluster, and `NoVerdict` is the error that aborts the search.
+// Prepares `trimast try`, which searches for bugs in a controller by injecting faults. It runs the user's setup commands
+// once and takes a snapshot of the store, from which every later run starts. It then runs the test steps several times
+// without faults, to record the baseline with which the faulty runs are compared.
 
-/** Holds the cluster image on which plans are played, and the reference with which they are compared. */
+/** Holds what every run with faults needs: the snapshot to start from, and the baseline to compare with. */
 export class PreparedSearch {
   readonly base: SearchInputs;
   readonly setupState: SetupState;
   invariants: Invariants | undefined;
-  /** Includes the resources that the steps or the program define. */
+  /** Includes the resources that the steps or the controller define. */
   resources: readonly string[] = [];
-  /** Holds the container's environment from each reference run. */
+  /** Holds the container's environment from each baseline run. */
   readonly containerEnvs: NodeJS.ProcessEnv[] = [];
   readonly #runs: (readonly Phase[])[] = [];
   #reference: Reference | undefined;
+  /** How long the next baseline run waits without a change before it considers the controller idle. */
   #restMs: number;
+  /** Whether the controller writes periodically, such as a heartbeat. The gaps between such writes are not pauses in its work. */
   #isPeriodic = false;
   #rechecked: Promise<void> | undefined;
 
@@ -54,7 +55,7 @@ export class PreparedSearch {
     return assertDefined(this.#reference, "a recorded reference");
   }
 
-  /** Adds runs without faults to the reference, and calls `onRunFinished` after each. Throws NoVerdict. */
+  /** Adds runs without faults to the baseline, and calls `onRunFinished` after each. Throws SearchAbortedError. */
   async recordReference(onRunFinished: (runs: number) => void = () => {}): Promise<void> {
     const { scenario, isParallel } = this.base;
     const addRun = (): Promise<void> => this.#addRun().then(() => onRunFinished(this.#runs.length));
@@ -74,12 +75,16 @@ export class PreparedSearch {
     }
     this.#reference = learned.reference;
   }
-  /** A field with few possible values may have matched by chance, so the first alarm about fields doubles the number of reference runs. */
+  /**
+   * A field with few possible values may have matched by chance, so the first failure about fields doubles the number of
+   * baseline runs.
+   */
   recheck(): Promise<void> {
     this.#rechecked ??= this.recordReference();
     return this.#rechecked;
   }
 
+  /** The upper bound of that wait. `quietMs` is the user's idle threshold, and `patienceMs` the time allowed for reaching a state. */
   get #longestRestMs(): number {
     const { quietMs, patienceMs } = this.base.scenario;
     return Math.min(FIRST_REST_FACTOR * quietMs, patienceMs / 2);
@@ -93,7 +98,7 @@ export class PreparedSearch {
       if (isPeriodic) this.#isPeriodic = true;
       const pauseMs = this.#isPeriodic ? 0 : Math.max(...this.#runs.flat().map((phase) => phase.longestPauseMs));
       this.#restMs = Math.min(this.#longestRestMs, Math.max(this.base.scenario.quietMs, PAUSE_FACTOR * pauseMs));
-      // The resources that the steps or the program define are known only after a run.
+      // The resources that the steps or the controller define are known only after a run.
       this.resources = stage.history.resources;
       checkIgnoreRules(stage);
       this.invariants ??= await compileAndCheckInvariants(stage);
@@ -111,12 +116,14 @@ function saveLogIfStopped(stage: Stage): void {
   if (signal.aborted && referenceFiles !== undefined) saveLog(stage, referenceFiles, "none: the run was stopped");
 }
 
-const PARALLEL_FIX = "--jobs needs copies that share nothing: add --isolate for fixed ports, and keep files in $TRIMAST_TRY_DIR";
+const PARALLEL_FIX =
+  "--jobs requires that instances of the program share nothing: add --isolate for fixed ports, and keep files in $TRIMAST_TRY_DIR";
 
-/** Awaits parallel reference runs. Copies that interfere with each other fail here, where no fault can be the cause. */
+/** Awaits parallel baseline runs. Controller instances that interfere with each other fail here, where no fault can be the cause. */
 async function awaitParallelRuns(runs: readonly Promise<void>[]): Promise<void> {
   const failed = (await Promise.allSettled(runs)).find((run) => run.status === "rejected");
-  if (failed?.reason instanceof NoVerdict) throw new NoVerdict("reference", `beside another run, ${failed.reason.message}`, PARALLEL_FIX);
+  if (failed?.reason instanceof NoVerdict)
+    throw new NoVerdict("reference", `in parallel with another run, ${failed.reason.message}`, PARALLEL_FIX);
   if (failed !== undefined) throw failed.reason;
 }
 
@@ -129,12 +136,12 @@ function checkIgnoreRules({ base, history, start }: Stage): void {
   if (unmatchedRule !== undefined)
     throw new NoVerdict(
       "input",
-      `--ignore ${unmatchedRule} names no resource and no key`,
+      `--ignore ${unmatchedRule} matches no resource or key`,
       "use the plural, as reports do: deployments:status.replicas",
     );
 }
 
-/** Runs the setup. Throws NoVerdict. */
+/** Runs the setup. Throws SearchAbortedError. */
 export const prepare = (scenario: Scenario, environment: RunEnvironment): Promise<PreparedSearch> =>
   setUp({ ...environment, scenario, keys: temporaryPki(), image: undefined });
 
@@ -161,7 +168,7 @@ async function setUp(base: SearchInputs): Promise<PreparedSearch> {
       throw new NoVerdict(
         "input",
         message,
-        `try it by hand: trimast run -- sh${command.hasEnded ? "" : ". One that is silent for long needs a higher --step-limit"}`,
+        `try it by hand: trimast run -- sh${command.hasEnded ? "" : ". Raise --step-limit for a step that runs long without changing the cluster"}`,
         command.lastLines.map((line) => `| ${line}`),
       );
     }
@@ -184,23 +191,32 @@ async function setUp(base: SearchInputs): Promise<PreparedSearch> {
   }
 }
 
-/** Warns about the parts of its pod that the program does not get. Returns whether the volumes can be mounted at their real paths. */
+/**
+ * Warns about pod settings that cannot be applied to the local process. Returns whether the volumes can be mounted at
+ * their real paths.
+ */
 async function checkWorkload({ scenario, temporary, warn }: SearchInputs, { container }: Workload): Promise<boolean> {
   const [, ...commandArgs] = container.command ?? [];
   if (scenario.asPod && commandArgs.length > 0)
     warn?.(`--as-pod: the words after -- replace the container's command, which also has: ${commandArgs.join(" ")}`);
+  // Volumes can only be mounted with `--isolate`, which gives each run its own namespaces.
   if (!scenario.isolates) return false;
   const mountProblem = await findMountProblem(join(temporary, "mounts"));
   if (mountProblem !== undefined) warn?.(`--isolate cannot mount the pod's volumes and token at their paths: ${mountProblem}`);
   return mountProblem === undefined;
 }
 
+/**
+ * Advice for each kind of failure in a run without faults. `restless` means that the controller never became idle, and
+ * `conduct` that it misused the API.
+ */
 const FIXES: Partial<Record<Finding["kind"], string>> = {
-  step: "try the steps by hand: trimast run -- sh. One that is silent for long needs a higher --step-limit. What must be there before the program starts, such as CRDs, belongs in --setup",
-  restless: "rest is --quiet without a change. Lower it below the period of the program's own writes, or raise --patience for long work",
-  check: "correct the check, or the program. State that an earlier run has left is for --before-each to reset",
-  conduct: "fix that first: it needs no fault",
-  invariant: "correct the invariant, or the program: it needs no fault to break it",
+  step: "try the steps by hand: trimast run -- sh. Raise --step-limit for a step that runs long without changing the cluster. Put prerequisites of the program, such as CRDs, in --setup",
+  restless:
+    "the program is idle after --quiet without a change. Lower --quiet below the interval of its periodic writes, or raise --patience for long work",
+  check: "correct the check, or the program. Use --before-each to reset state left by an earlier run",
+  conduct: "fix this first, because it occurs even without faults",
+  invariant: "correct the invariant, or the program: it is violated even without faults",
 };
 
 async function playWithoutFaults(stage: Stage, restMs: number): Promise<Run> {
@@ -210,7 +226,8 @@ async function playWithoutFaults(stage: Stage, restMs: number): Promise<Run> {
   const { kind, text } = outcome.finding;
   const fix = "try it by itself: trimast run -- PROGRAM. It must read KUBECONFIG or ETCD_ENDPOINTS; CRDs that it needs belong in --setup";
   if (kind === "died" && !run.hasStarted) throw new NoVerdict("start", `the program does not start: ${text}`, fix);
-  const webhookFix = "see in its output why it serves no webhook. With --for and --isolate it finds its certificate where its pod does";
+  const webhookFix =
+    "check the program's output to see why its webhook is not listening. With --for and --isolate, its certificate is at the same path as in its pod";
   return failWithoutFaults(stage, text, stage.closedPorts.size > 0 ? webhookFix : (FIXES[kind] ?? fix));
 }
 

@@ -3,10 +3,10 @@ import { type Child, hasEnded, startChild, waitForEnd, whyNotStarted } from "../
 import { OUTPUT_CHARS_MAX } from "./limits.js";
 import type { RunEnvironment } from "./types.js";
 
-// Starts the child processes of one `trimast try` run, which are the controller under test ("the program") and the
-// user's shell steps, and collects their output.
+// Starts the child processes of one `trimast try` run, which are the controller under test and the user's shell steps,
+// and collects their output.
 
-/** Collects the output of a run's program, steps and faults in chronological order. */
+/** Collects the output of a run's controller, steps and faults in chronological order. */
 export class RunLog {
   readonly #startMs = performance.now();
   #text = "";
@@ -83,7 +83,7 @@ export class GroupProcess {
     };
     // Leftover descendants would hold the output pipes open, and keep writing to the cluster.
     child.once("exit", () => {
-      // On Windows no process group reserves the PID, so it may belong to another program by now.
+      // On Windows no process group reserves the PID, so it may belong to another controller by now.
       if (process.platform !== "win32") this.#killGroup();
       setTimeout(markClosed, OUTPUT_WAIT_MS).unref();
     });
@@ -124,7 +124,7 @@ export class GroupProcess {
     try {
       if (this.#child.pid !== undefined) signalGroup(this.#child.pid, "SIGKILL");
     } catch {
-      // macOS refuses a signal to a group whose members have all ended.
+      // macOS returns an error when all processes of the group have already exited.
     }
   }
 }

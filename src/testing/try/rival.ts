@@ -3,11 +3,11 @@ import type { Stage } from "./stage.js";
 
 /**
  * Detects a lost update during a run of `trimast try`. The `write-rival` fault annotates an object just before the
- * controller under test ("the program") updates it, which causes a conflict. From then on, this class checks that the
- * program's retry keeps the annotation.
+ * controller under test updates it, which causes a conflict. From then on, this class checks that the controller's retry
+ * keeps the annotation.
  */
 export class LostUpdateCheck {
-  /** This is true while the program may still retry the write that lost the conflict. */
+  /** This is true while the controller may still retry the write that lost the conflict. */
   isPending = true;
   readonly #stage: Stage;
   readonly #deadlineMs: number;

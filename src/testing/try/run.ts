@@ -40,14 +40,14 @@ import { PROGRAM, type Stage } from "./stage.js";
 import { formatStepTitle, resolveStepLimitMs } from "./steps.js";
 import type { Outcome } from "./types.js";
 
-// Performs one run of `trimast try`, which tests a controller ("the program", or "it" in messages) with the user's
-// shell steps. A reference run has no faults and records the state after each step; any other run injects the faults of
-// one plan and must reach the same states. The program is at rest when it has changed nothing for the quiet period. A
-// wrong state that outlasts the patience is an alarm (a `Finding`), which may get one extra long wait to heal.
+// Performs one run of `trimast try`, which tests a controller with the user's shell steps. A baseline run has no faults,
+// and records the state once the controller is idle after each step. Every other run injects the faults of one plan, and
+// must reach the same states within the recovery timeout (`patienceMs`). The controller is idle when it has changed
+// nothing for `quietMs`. Failure messages refer to the controller as "it".
 
 /** This is thrown to end a run from inside any wait. */
 class Ended extends Error {
-  override readonly name = "Ended";
+  override readonly name = "RunEnded";
   readonly outcome: Outcome;
   constructor(outcome: Outcome) {
     super(outcome.kind);
@@ -61,19 +61,25 @@ const createFinding = (kind: FindingKind, text: string, process: Command | undef
   differences: [],
 });
 
-/** A run either plays a plan against the reference, or is a reference run that waits `restMs` for further activity. */
+/** A run either executes a fault plan, or records the baseline and waits for the given time before it considers the controller idle. */
 export type RunMode = PlanRun | { readonly restMs: number };
 interface PlanRun {
   readonly plan: Plan;
   readonly reference: Reference;
-  /** Decides whether an alarm that could heal gets the long wait. If this is absent, the patience is a hard deadline. */
+  /**
+   * Decides whether a failure that may still be corrected gets an extended wait. If this is absent, the recovery timeout
+   * is a hard deadline.
+   */
   readonly isWorthWaiting?: ((finding: Finding) => boolean) | undefined;
 }
 
-/** Starts the program and runs the steps, waiting for rest after each. Without a plan, it only records what happens. */
+/**
+ * Starts the controller and runs the steps, waiting after each until the controller is idle. Without a plan, it only
+ * records what happens.
+ */
 export class Run {
   readonly phases: Phase[] = [];
-  /** This is set if the program was never quiet for longer than the usual quiet period. */
+  /** This is set if the controller was never quiet for longer than the usual quiet period. */
   isPeriodic = false;
   readonly #stage: Stage;
   readonly #reference: Reference | undefined;
@@ -87,7 +93,7 @@ export class Run {
   #step = 0;
   /** Marks the start of the current phase. */
   #phaseStart = { events: 0, changes: 0, ms: 0, realMs: 0 };
-  /** The state at the previous rest. */
+  /** The cluster's state when the controller was last idle. */
   #lastRestState: Snapshot | undefined;
   readonly #plan: Plan | undefined;
 
@@ -107,7 +113,7 @@ export class Run {
     this.#executor = new PlanExecutor(stage, this.#copy, planRun?.plan);
   }
 
-  /** Returns whether the program made a request before the run ended. */
+  /** Returns whether the controller made a request before the run ended. */
   get hasStarted(): boolean {
     return this.#copy.hasMadeRequest || this.#copy.restarts > 0;
   }
@@ -127,7 +133,7 @@ export class Run {
       if (error instanceof Ended) return error.outcome;
       throw error;
     } finally {
-      // Stop the program first, or it would react to whatever is released when the faults end.
+      // Stop the controller first, or it would react to whatever is released when the faults end.
       await this.#stage.stopProcesses();
       await this.#executor.finish();
     }
@@ -155,17 +161,20 @@ export class Run {
     await this.#expectWatches();
   }
 
-  /** This wait is bounded, because a program that has not seen a deletion is right to keep recreating what the garbage collector removes. */
+  /**
+   * This wait is bounded, because a controller that has not seen a deletion is right to keep recreating what the garbage
+   * collector removes.
+   */
   async #settleWhileHeld(): Promise<void> {
     const deadlineMs = this.#stage.nowMs + this.#referenceDurationMs + this.#settleMs;
     await this.#waitUntil(() => this.#isQuietFor(this.#settleMs) || this.#stage.nowMs > deadlineMs);
   }
-  /** Returns how long this step and its rest took in the last reference run. The first run rests longer than the others. */
+  /** Returns how long this step took to settle in the last baseline run. The first run waits longer than the others. */
   get #referenceDurationMs(): number {
     return this.#reference?.runs.at(-1)?.[this.#step]?.tookMs ?? 0;
   }
 
-  /** Delays the step until the program is back or has a successor, except for lasting faults, which are meant to overlap the step. */
+  /** Delays the step until the controller is back or has a successor, except for lasting faults, which are meant to overlap the step. */
   async #injectBeforeStep(step: number): Promise<void> {
     const executor = this.#executor;
     const hasActed = await executor.runActionsAt({ before: step });
@@ -194,7 +203,10 @@ export class Run {
     });
   }
 
-  /** A step may need the program, for example as a webhook. If it fails while the plan has the program down, it is retried afterwards. */
+  /**
+   * A step may need the controller, for example as a webhook. If it fails while the plan has the controller down, it is
+   * retried afterwards.
+   */
   async #runStep(step: string): Promise<void> {
     const executor = this.#executor;
     const [wasHolding, restarts] = [executor.isHolding, this.#copy.restarts];
@@ -225,14 +237,14 @@ export class Run {
     stage.stepFirstRequestMs = undefined;
     const command = await stage.startStep(step, `step ${this.#step}`);
     await this.#waitUntil(async () => {
-      // A step may also wait for the program without any request, such as by polling its port.
+      // A step may also wait for the controller without any request, such as by polling its port.
       const isOverdue = this.#isQuietFor(limitMs / 2) || stage.nowMs - this.#phaseStart.ms > this.#referenceDurationMs + limitMs / 2;
       if (command.hasEnded || isOverdue || stage.stepFirstRequestMs !== undefined) this.#executor.onStepBegun();
       if (command.hasEnded) return true;
       if (this.#executor.isHolding && (isOverdue || this.#isStepWaiting)) await this.#executor.releaseEarly();
       if (!this.#isQuietFor(limitMs + (this.#plan?.graceMs ?? 0)) || this.#executor.isBusy) return false;
       const finding = createFinding("step", `step ${this.#step} does not end: ${formatStepTitle(step)}`, command);
-      // A step limit that the user has set is a hard deadline, like an explicit patience.
+      // A step limit that the user has set is a hard deadline, like an explicit recovery timeout.
       if (stage.base.scenario.stepLimitMs === undefined) this.#raiseAlarm(finding);
       else this.#endWithFinding(finding);
       return false;
@@ -248,12 +260,15 @@ export class Run {
     return nowMs - stepFirstRequestMs >= waitMs && this.#isQuietFor(waitMs);
   }
 
-  // ---------------------------------------------------------------- Waiting for rest
+  // ---------------------------------------------------------------- Waiting until idle
 
   get #patienceMs(): number {
     return this.#stage.base.scenario.patienceMs + (this.#plan?.graceMs ?? 0);
   }
-  /** Returns the fixed deadline for a step and its rest. Most other waits count from the last change, so a program can extend them forever. */
+  /**
+   * Returns the fixed deadline for a step to finish and settle. Most other waits count from the last change, so a
+   * controller can extend them forever.
+   */
   get #phaseMsMax(): number {
     if (this.#plan === undefined) return Number.POSITIVE_INFINITY;
     const faults = this.#plan.actions.map((action) => (action.do === "set" ? (action.lastsMs ?? action.fault.forMs ?? 0) : 0));
@@ -264,10 +279,11 @@ export class Run {
   get #checkpoint(): Checkpoint | undefined {
     return this.#reference?.checkpoints[this.#step];
   }
-  /** If the state is right, it is enough to wait a little longer than the program ever paused without faults. */
+  /** If the state is right, it is enough to wait a little longer than the controller ever paused without faults. */
   get #settleMs(): number {
     const { quietMs } = this.#stage.base.scenario;
-    // Those pauses were measured with a single copy. With two, the faster one reaches the state before the other has acted.
+    // Those pauses were measured with a single replica. With two, the faster one reaches the state before the other has
+    // acted.
     if (this.#executor.secondCopy !== undefined && this.#copy.process?.hasEnded === false) return quietMs;
     if (this.#executor.withheld === "nodes") return quietMs;
     const pauseMs = this.#checkpoint?.longestPauseMs;
@@ -277,7 +293,7 @@ export class Run {
     return !this.#copy.isStarting && this.#stage.isQuietFor(ms);
   }
 
-  /** Waits for rest and, with a plan, for the state that the reference runs had at this step. */
+  /** Waits until the controller is idle and, with a plan, for the state that the baseline runs had at this step. */
   async #waitForRest(): Promise<void> {
     const stage = this.#stage;
     const { quietMs } = stage.base.scenario;
@@ -302,14 +318,16 @@ export class Run {
       if (isAtRest) restedMs = nowMs;
       const hasRested = restedMs > sinceMs + patienceMs / 2 + this.#longWait.spentMs;
       if (isPastPatience && this.#restMs > quietMs) {
-        // The program writes periodically, for example a heartbeat. The gaps between those writes are not pauses in its work.
+        // The controller writes periodically, for example a heartbeat. The gaps between those writes are not pauses in
+        // its work.
         this.#restMs = quietMs;
         sinceMs = nowMs;
         this.isPeriodic = true;
         return false;
       }
       if (!isPastPatience || this.#longWait.isRunning) return false;
-      // A heartbeat may arrive at this very moment. That is not an alarm if the program rested recently and the state is right.
+      // A heartbeat may arrive at this very moment. That is not a failure if the controller was recently idle and the
+      // state is right.
       if (hasRested && this.#findStateDifferences().length === 0) return true;
       this.#raiseAlarm(this.#findingAtRest(hasRested));
       return false;
@@ -320,7 +338,7 @@ export class Run {
     this.#lastRestState = new Map(stage.history.currentState);
     this.#judgeHistory();
   }
-  /** Checks the history, because the program may have lost data or left traces on its way to the right state. */
+  /** Checks the history, because the controller may have lost data or left traces on its way to the right state. */
   #judgeHistory(): void {
     const [reference, { events, history }] = [this.#reference, this.#stage];
     if (reference === undefined) return;
@@ -331,7 +349,7 @@ export class Run {
       ...trace,
       ...findAllDifferences(expected, history.currentState, reference.rules).filter((difference) => this.#isRelevant(difference)),
     ];
-    // Without a fault, such a trace says nothing about the plan.
+    // Without a fault, such a difference says nothing about the plan.
     if (stateDifferences.length === 0 || this.#isBeforeFirstHit) return;
     const finding: Finding = {
       kind: "state",
@@ -340,14 +358,17 @@ export class Run {
     };
     this.#traceOutcome ??= { kind: "another trace", finding, step: this.#step };
   }
-  /** A program whose write has just failed is not at rest. The wait is bounded, because it may repeat such a write for ever. */
+  /** A controller whose write has just failed is not idle. The wait is bounded, because it may repeat such a write forever. */
   #mayRetry(reachedMs: number, accepted: readonly string[]): boolean {
     const { nowMs, failures, base } = this.#stage;
     const { quietMs } = base.scenario;
     if (nowMs - reachedMs >= RECOVERY_WAIT_FACTOR * quietMs) return false;
     return failures.since(nowMs - AFTER_FAULT_FACTOR * quietMs).some((request) => !accepted.includes(request));
   }
-  /** Returns whether the program has reopened its usual watches, or has exited as in the reference. A missing watch shows at the next step. */
+  /**
+   * Returns whether the controller has reopened its usual watches, or has exited as in the baseline. A missing watch
+   * shows at the next step.
+   */
   get #hasRecovered(): boolean {
     const { watches = [], hasExited = false } = this.#checkpoint ?? {};
     const open = this.#stage.watches;
@@ -394,7 +415,11 @@ export class Run {
   get #stepDescription(): string {
     return this.#step === 0 ? "after its start" : `after step ${this.#step}`;
   }
-  /** `hasRested` is true if the program rested in the second half of the patience, or in an equally long period at the end of the long wait. */
+  /**
+   * Builds the finding for an expired recovery timeout: "restless" (never idle), "deaf" (no reaction) or "state" (wrong
+   * state). `wasRecentlyIdle` covers the second half of the timeout, or an equally long period at the end of the
+   * extended wait.
+   */
   #findingAtRest(hasRested: boolean): Finding {
     const { history, events } = this.#stage;
     const [stateDifferences, after] = [this.#findStateDifferences(), this.#stepDescription];
@@ -447,7 +472,7 @@ export class Run {
     const { asPod = false, restarts } = this.#stage.base.scenario;
     const isJob = !asPod && (this.#reference?.isJob ?? copy.hasMadeRequest);
     if (process.hasSucceeded && isJob) return;
-    // A program may exit on purpose to be restarted, for example with the certificate that it has just made.
+    // A controller may exit on purpose to be restarted, for example with the certificate that it has just made.
     const isRestarted =
       this.#reference === undefined ? asPod && (copy.hasMadeRequest || copy.restarts > 0) : isJob || excusesExit || restarts || asPod;
     this.#executor.onProgramExit();
@@ -459,9 +484,9 @@ export class Run {
     );
   }
 
-  /** Raises an alarm that could heal. It returns only if the run continues to wait. */
+  /** Ends the run with this finding, unless the controller is given more time to recover. */
   #raiseAlarm(finding: Finding): void {
-    // The only problem may be a lock that a dead process holds. Revoking it renews the patience.
+    // The only problem may be a lock that a dead process holds. Revoking it resets the recovery timeout.
     if (this.#copy.expireLingeringLeases() !== undefined) return;
     const { unrenewedKeys } = this.#copy;
     const differences = finding.differences.filter(({ object, isMissing }) => !isMissing || !unrenewedKeys.includes(object));
@@ -488,7 +513,7 @@ export class Run {
     // Until its fault hits, a plan is just another run without faults.
     if (this.#isBeforeFirstHit && finding.kind === "state" && isAboutValues(finding))
       throw new Ended({ kind: "race", finding, step: this.#step });
-    // Violations of conduct rules and invariants need no comparison, and count with or without a fault.
+    // API misuse ("conduct") and violated invariants need no comparison, and count with or without a fault.
     if (this.#isBeforeFirstHit && finding.kind !== "conduct" && finding.kind !== "invariant")
       throw new Ended({ kind: "inconclusive", why: `before the fault hit, ${text}` });
     throw new Ended({ kind: "failed", finding: { ...finding, text }, step: this.#step });

@@ -19,19 +19,18 @@ import type { PreparedSearch } from "./prepare.js";
 import type { Stage } from "./stage.js";
 import type { PlanResult, StoppedPlan } from "./types.js";
 
-// Runs the plans (fault scenarios) of `trimast try` and decides each one's verdict. An alarm (a `Finding`) is a failure
-// of the controller under test. It is reported only if a replay confirms it, and alarms with the same cause are
-// reported once. A wrong state may last for the patience, and then for one extra long wait, before it counts as an
-// alarm.
+// Runs the fault plans of `trimast try` against the controller under test, and decides each plan's verdict. A failure (a
+// `Finding`) is reported only if running the plan again confirms it, and failures with the same cause are reported once.
+// A controller that misses the recovery timeout normally gets one extended wait, and is "late" if it recovers then.
 
 export interface SearchOptions {
-  /** This many plans are played in parallel. */
+  /** This many plans run in parallel. */
   readonly jobs: number;
   /** No further plan starts after this many have failed. */
   readonly failuresMax: number;
-  /** An alarm that outlasts the patience fails, without the long wait. */
+  /** A failure that outlasts the recovery timeout fails, without the extended wait. */
   readonly hasDeadline: boolean;
-  /** Signals the time limit. It stops the plans in progress, except those that have raised an alarm. */
+  /** Signals the time limit. It stops the plans in progress, except those that have already detected a failure. */
   readonly stop: AbortSignal;
   /** Returns the path of a plan's files, without an extension. */
   readonly basePathFor: (number: number) => string;
@@ -40,7 +39,7 @@ export interface SearchOptions {
   readonly onFinished: (result: PlanResult) => void;
 }
 
-/** Plays the plans in order, within the limits. An interruption also stops the plans in progress, and the results so far are returned. */
+/** Runs the plans in order, within the limits. An interruption also stops the plans in progress, and the results so far are returned. */
 export async function playPlans(prepared: PreparedSearch, plans: readonly Plan[], options: SearchOptions): Promise<readonly PlanResult[]> {
   const { signal } = prepared.base;
   const results: PlanResult[] = [];
@@ -70,11 +69,11 @@ export async function playPlans(prepared: PreparedSearch, plans: readonly Plan[]
 type NumberedPlan = Pick<PlanResult, "number" | "plan">;
 type Failure = { readonly finding: Finding; readonly step: number };
 interface FirstPlay extends Pick<PlayOptions, "isWorthWaiting" | "stop"> {
-  /** If this returns false, the alarm is left unconfirmed. */
+  /** If this returns false, the failure is left unconfirmed. */
   readonly isReportable?: (stage: Stage, failure: Failure) => boolean;
 }
 
-/** Plays a plan for the first time, and keeps its log and recording if it fails or is late. */
+/** Runs a plan for the first time, and keeps its log and recording if it fails or is late. */
 async function playFirst(
   setting: PlayInputs,
   { number, plan }: NumberedPlan,
@@ -113,11 +112,11 @@ class Judge {
   readonly #options: SearchOptions;
   /** Maps each cause to whether a replay reproduced it. The promise settles when all such replays have ended. */
   readonly #confirmed = new Map<string, Promise<boolean>>();
-  /** Holds the pairs of cause and failed call that outlasted the long wait. The same symptom after another call may only be late. */
+  /** Holds the pairs of cause and failed call that outlasted the extended wait. The same symptom after another call may only be late. */
   readonly #persistentAlarms = new Set<string>();
   /** Holds the field values that were seen in a plan before its fault hit. */
   readonly #racingValues = new Set<string>();
-  /** Maps each verdict and clue to the number of the plan whose report covers it. */
+  /** Maps each verdict and grouping key to the number of the plan whose report covers it. */
   readonly #reported = new Map<string, number>();
 
   constructor(prepared: PreparedSearch, options: SearchOptions) {
@@ -158,7 +157,7 @@ class Judge {
     return isAboutValues(finding) && finding.differences.every(isRacing);
   }
 
-  /** An alarm is reported only if this plan, or another one, fails again in the same way. */
+  /** A failure is reported only if this plan, or another one, fails again in the same way. */
   async #confirm(result: PlanResult, finding: Finding): Promise<PlanResult> {
     const cause = toCauseKey(finding);
     const confirmation = Promise.resolve(this.#confirmed.get(cause)).then(
@@ -177,7 +176,7 @@ class Judge {
   async #failsAgain(plan: Plan, finding: Finding): Promise<boolean> {
     if (isAboutFields(finding)) await this.#prepared.recheck();
     for (let plays = 0; plays < CONFIRMATIONS_MAX && !this.#isRace(finding); plays++) {
-      // Another alarm may come first and heal, as it did in the first play.
+      // Another failure may come first and be corrected, as in the first attempt.
       const isWorthWaiting = (_: Stage, alarm: Finding): boolean => !this.#options.hasDeadline && !isSameAlarm(finding, alarm);
       const replay = await playOnce(this.#prepared, plan, { isWorthWaiting });
       if (replay.kind === "failed" && isSameAlarm(finding, replay.finding)) return true;
@@ -201,8 +200,9 @@ class Judge {
 }
 
 /**
- * Plays a plan once against the reference in its file. The program may have changed since, and may correctly reach another state. So only
- * a pass counts, or the exact alarm that the file was written for. Returns undefined if the reference has to be learned again.
+ * Runs a plan once against the baseline in its file. The controller may have changed since, and may correctly reach
+ * another state. So only a pass counts, or the exact failure that the file was written for. Returns undefined if the
+ * baseline has to be learned again.
  */
 export async function playWithCachedReference(
   { base, setupState }: PreparedSearch,

@@ -6,9 +6,9 @@ import { type Command, type GroupProcess, OutputTail, type RunLog } from "./proc
 import { extractLeadIn, extractSettings } from "./steps.js";
 import type { ShellName } from "./types.js";
 
-// Runs the user's test steps for `trimast try`. Each step is a shell command, and all steps of a run share one shell,
-// so that variables, functions and the working directory carry over. A step's lead-in is the lines before its main
-// command that only change the shell's state (its settings) or start background jobs.
+// Runs the user's test steps for `trimast try`. Each step is a shell command, and all steps of a run share one shell, so
+// that variables, functions and the working directory carry over. A step may begin with lead-in lines, which start
+// background jobs or change shell settings (`cd`, `export`, `set`).
 
 /** Precedes a step's exit status. It travels with the output, so the output is complete when it arrives. */
 const STATUS_MARK = "\u001etrimast-status ";
@@ -45,13 +45,14 @@ interface ShellOptions {
   readonly name: ShellName;
   /** The file of the steps, relative to the working directory. */
   readonly file?: string | undefined;
-  /** The driver script is written below this folder, which belongs to the run. */
+  /** The driver script is written below this directory, which belongs to the run. */
   readonly directory?: string;
 }
 
 /**
- * Steps find neighboring files by `$0` and, in bash, by `BASH_SOURCE`. The latter is the path from which the running function was loaded,
- * and cannot be assigned. So the driver is loaded from another folder, by the same relative path as the steps' file.
+ * Steps find neighboring files by `$0` and, in bash, by `BASH_SOURCE`. The latter is the path from which the running
+ * function was loaded, and cannot be assigned. So the driver is loaded from another directory, by the same relative path
+ * as the steps' file.
  */
 function buildShellCommand({ name, file, directory }: ShellOptions): readonly string[] {
   // If its stdin is a socket, bash reads ~/.bashrc, which may set another KUBECONFIG.

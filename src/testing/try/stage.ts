@@ -47,19 +47,17 @@ import { SteadyClock } from "./steady-clock.js";
 import { shellFor } from "./steps.js";
 import type { RunEnvironment, Scenario } from "./types.js";
 
-// A `Stage` is the environment of one run of `trimast try`, which tests a controller ("the program") by injecting
-// faults: a new in-process cluster, the child processes, and a record of the program's requests. It also keeps the
-// run's clock, which decides when the program is at rest (has stopped changing the cluster) and when its patience (its
-// time to recover from a fault) has run out. A copy is one replica of the program, and a plan is the run's fault
-// scenario.
+// A `Testbed` is the environment of one run of `trimast try`, which tests a controller by injecting faults: a new
+// in-process cluster, the child processes, and a record of the controller's requests. It also keeps the run's clock,
+// which decides when the controller counts as idle and when its time to recover from a fault has run out.
 
-/** The program's copies authenticate as these users. */
+/** The controller's replicas authenticate as these users. */
 export const PROGRAM = "program";
 export const SECOND_COPY = "program-2";
 const isProgram = (user: string): boolean => user === PROGRAM || user === SECOND_COPY;
 export const createUserSubject = (user: string): Subject => ({ side: "api", user, verb: "", resource: "", subresource: "", name: "" });
 
-/** Converts a poll interval to the run's time. During `busyMs` the program needed a CPU, or this process did, possibly to serve it. */
+/** Converts a poll interval to the run's time. During `busyMs` the controller needed a CPU, or this process did, possibly to serve it. */
 function toRunTimeMs({ idleMs, busyMs }: { readonly idleMs: number; readonly busyMs: number }): number {
   return (idleMs + busyMs * BUSY_TIME_FACTOR) * Math.min(1, POLL_ELAPSED_MS_MAX / (idleMs + busyMs));
 }
@@ -84,34 +82,34 @@ export class Stage {
   readonly history: History;
   readonly start: Snapshot;
   readonly log = new RunLog();
-  /** Holds the events of the program's copies. */
+  /** Holds the events of the controller's replicas. */
   readonly events: ClientEvent[] = [];
-  /** Holds the program's requests that RBAC denied. */
+  /** Holds the controller's requests that RBAC denied. */
   readonly denied = new Set<string>();
-  /** The ports of webhooks that a step has called, and on which the running program has not listened since. */
+  /** The ports of webhooks that a step has called, and on which the running controller has not listened since. */
   readonly closedPorts = new Set<number>();
   readonly failures = new UnresolvedFailures();
-  /** Holds the variables that `--for` added to the program's environment. */
+  /** Holds the variables that `--for` added to the controller's environment. */
   containerEnv: NodeJS.ProcessEnv = {};
   /** The time of the current step's first read, write or watch. Until then the step is starting, or busy outside the cluster. */
   stepFirstRequestMs: number | undefined;
-  /** The run's own time, in which rest and patience are measured. On a busy machine it is slower than the real one. */
+  /** The run's own time, in which idleness and timeouts are measured. On a busy machine it is slower than the real one. */
   nowMs = 0;
-  /** The time of the last activity other than bookkeeping. */
+  /** The time of the last activity other than leader election and Events. */
   activeMs = 0;
-  /** The time at which a fault last hit or the program was last restarted. */
+  /** The time at which a fault last hit or the controller was last restarted. */
   disturbedMs: number | undefined;
   /** The same instant as `disturbedMs`, in real time. */
   disturbedRealMs = 0;
   /** The search's time limit. It ends the run unless `isStoppable` has been cleared. */
   stop: AbortSignal | undefined;
   isStoppable = true;
-  /** The alarm that has outlasted the long wait, as it was when the wait began. */
+  /** The failure that has outlasted the extended wait, as it was when the wait began. */
   lastingAlarm: Finding | undefined;
-  /** The verb and resource of the program's first request that a fault hit. */
+  /** The verb and resource of the controller's first request that a fault hit. */
   failedCall: string | undefined;
   longestPauseMs = 0;
-  /** This is set before the program starts if the plan has connection faults. */
+  /** This is set before the controller starts if the plan has connection faults. */
   hasOutages = false;
   /** This rule for client behavior is not enforced, because the plan makes it impossible to follow. */
   excusedRule: Misconduct["rule"] | undefined;
@@ -120,7 +118,7 @@ export class Stage {
   readonly #started: StartedCluster & { readonly clock: SteadyClock };
   readonly #networks = new NetworkNamespaces();
   readonly #judge = new ConductJudge();
-  /** Holds the watches whose last attempt hit a fault that no longer renews the patience. */
+  /** Holds the watches whose last attempt hit a fault that no longer resets the recovery timeout. */
   readonly #futileWatches = new Set<string>();
   readonly #checker: InvariantChecker | undefined;
   readonly #processes: (GroupProcess | StepShell)[] = [];
@@ -162,7 +160,10 @@ export class Stage {
     });
     this.#subscriptions = [storeWatch, this.injector.listen((event) => this.#onEvent(event))];
   }
-  /** Always starts three masters, because a clone has as many as its original, and some plans kill the leader. */
+  /**
+   * Always starts three masters, because a cluster restored from a snapshot must have as many as the original, and some
+   * plans kill the leader.
+   */
   static async open(base: SearchInputs, invariants?: Invariants): Promise<Stage> {
     const { scenario, keys, image, temporary } = base;
     const options = { masters: 3, loops: scenario.controllers, nodes: scenario.nodes };
@@ -199,7 +200,7 @@ export class Stage {
     if (this.isStoppable) this.stop?.throwIfAborted();
     this.#podEmulator?.refreshFiles();
     const { idle, active } = performance.eventLoopUtilization(before.load);
-    // A response or an event wakes the program, which invalidates the last busy check.
+    // A response or an event wakes the controller, which invalidates the last busy check.
     const isDue = this.#polls % POLLS_PER_BUSY_CHECK === 0 || this.requests + this.events.length > before.traffic;
     this.#polls++;
     if (isDue) this.#isBusy = undefined;
@@ -214,12 +215,12 @@ export class Stage {
     this.longestPauseMs = Math.max(this.longestPauseMs, this.nowMs - this.activeMs);
     this.activeMs = this.nowMs;
   }
-  /** Restarts the measurement of pauses. The time so far does not count, because the program was starting or a step was running. */
+  /** Restarts the measurement of pauses. The time so far does not count, because the controller was starting or a step was running. */
   resetPauseTracking(): void {
     this.activeMs = this.nowMs;
     this.longestPauseMs = 0;
   }
-  /** Logs a fault or another intervention, which restarts the quiet period and the patience. */
+  /** Logs a fault or another intervention, which restarts the quiet period and the recovery timeout. */
   disturb(description: string): void {
     this.log.add("fault", description);
     this.recordActivity();
@@ -227,7 +228,7 @@ export class Stage {
     this.disturbedRealMs = performance.now();
   }
 
-  /** Returns a finding that needs no comparison of states, such as a violated conduct rule or invariant. */
+  /** Returns a finding that needs no comparison of states, such as a misuse of the API ("conduct") or a violated invariant. */
   get finding(): Finding | undefined {
     const { changes } = this.history;
     this.#finding ??= this.#checker?.check(changes.slice(this.#checkedChangeCount));
@@ -236,7 +237,7 @@ export class Stage {
       this.#finding ??= { kind: "restless", text: `it made more than ${EVENTS_MAX} requests`, differences: [] };
     return this.#finding;
   }
-  /** Returns the program's open watches, without duplicates. */
+  /** Returns the controller's open watches, without duplicates. */
   get watches(): readonly WatchTarget[] {
     const all = this.injector
       .openWatches()
@@ -245,11 +246,11 @@ export class Stage {
     return all.filter((watch, i) => all.findIndex((other) => isSameWatch(watch, other)) === i);
   }
 
-  /** Opens the program's ports, which must exist before a connection fault is set. */
+  /** Opens the controller's ports, which must exist before a connection fault is set. */
   async openPorts(): Promise<void> {
     await this.#buildEnv(PROGRAM);
   }
-  /** Starts a copy of the program with its own credentials and its own store port. */
+  /** Starts a replica of the controller with its own credentials and its own store port. */
   async startCopy(user: string): Promise<GroupProcess> {
     const { command, scenario, keys, hasMounts } = this.base;
     const env = await this.#buildEnv(user);
@@ -309,7 +310,7 @@ export class Stage {
       user === undefined ? {} : omitUndefined({ user, outages: this.hasOutages, endpoints: this.base.scenario.endpoints });
     const env = this.#envs.get(user) ?? this.cluster.env(credentials);
     this.#envs.set(user, env);
-    // The cluster removes its own folder synchronously, which with kubectl's many files would stall the other jobs.
+    // The cluster removes its own directory synchronously, which with kubectl's many files would stall the other jobs.
     const directory = this.#ensureRunDirectory();
     return { ...(await env), KUBECACHEDIR: join(directory, "kubectl"), TRIMAST_TRY_DIR: join(directory, "files") };
   }
@@ -318,7 +319,10 @@ export class Stage {
     mkdirSync(join(this.#directory, "files"), { recursive: true });
     return this.#directory;
   }
-  /** Retries until the webhook's timeout, because a program may be at rest before its port is open, and that race must not fail a step. */
+  /**
+   * Retries until the webhook's timeout, because a controller may be idle before its port is open, and that race must
+   * not fail a step.
+   */
   readonly #dialWebhook: Dial = async (target, signal) => {
     for (; ; await sleep(POLL_MS, undefined, { signal })) {
       try {
@@ -368,11 +372,12 @@ export class Stage {
     const misconduct = this.#judge.judge(event);
     if (misconduct !== undefined && misconduct.rule !== this.excusedRule)
       this.#finding ??= { kind: "conduct", text: `it ${misconduct.text}`, differences: [] };
-    // Reads and no-op writes are not activity, since a program may poll. Nor are endless watch retries, whose pace would decide the alarm.
+    // Reads and no-op writes are not activity, since a controller may poll. Nor are endless watch retries, whose pace
+    // would decide the failure.
     const isActivity = event.kind === "sent" || (event.kind === "watch opened" && !this.#futileWatches.delete(toWatchKey(event)));
     if (isActivity && !this.#isAboutLocks(event)) this.recordActivity();
     if (event.kind === "fault") this.#onFaultHit(event);
-    // A program that mistakes this page for the whole list never hits the fault itself.
+    // A controller that mistakes this page for the whole list never hits the fault itself.
     if (event.kind !== "read" || !event.isShortened) return;
     this.#shortPages++;
     if (this.#shortPages <= PATIENCE_RENEWING_HITS_MAX) this.disturb(`"list ${event.resource}" gets a short page`);

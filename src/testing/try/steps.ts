@@ -3,12 +3,12 @@ import { STEP_LIMIT_MS } from "./limits.js";
 import type { Scenario, ShellName } from "./types.js";
 
 // Splits the user's shell script for `trimast try` into steps. After each step, the test waits until the controller
-// under test ("the program") is idle. A lead-in is a command that needs no such wait, such as `cd`, a function
-// definition or a background job; it is attached to the next step.
+// under test is idle. A lead-in is a command that needs no such wait, such as `cd`, a function definition or a
+// background job; it is attached to the next step.
 
 /**
- * Returns how long a step may run without a change in the cluster. The default is never below the program's time to
- * recover (the patience), because a step may wait for the program.
+ * Returns how long a step may run without a change in the cluster. The default is never below the controller's time to
+ * recover (the recovery timeout), because a step may wait for the controller.
  */
 export const resolveStepLimitMs = ({ stepLimitMs, patienceMs }: Scenario): number => stepLimitMs ?? Math.max(STEP_LIMIT_MS, patienceMs);
 

@@ -1,30 +1,30 @@
 import type { Finding, Plan } from "../../faults/search/index.js";
 import type { Child } from "../../lib/host/programs/index.js";
 
-// Defines the inputs and results of `trimast try`, which tests a controller ("the program") by injecting faults. The
-// user's steps first run without faults, which gives the reference. The search then runs ("plays") them once for each
-// plan, which is one fault scenario. An alarm (a `Finding`) is a failure that a run detected.
+// Defines the inputs and results of `trimast try`, which searches for bugs in a controller by injecting faults. The
+// user's test steps first run without faults, to record a baseline. They then run once for each fault plan. A `Finding`
+// is a failure that such a run detected.
 
 export type ShellName = "sh" | "bash";
 
-/** Describes how a program is tested. A plan file contains all of it, so that the plan can be replayed from the file alone. */
+/** Describes how a controller is tested. A plan file contains all of it, so that the plan can be replayed from the file alone. */
 export interface Scenario {
-  /** These shell commands run once, before the program's first start. */
+  /** These shell commands run once, before the controller's first start. */
   readonly setup: readonly string[];
-  /** After each of these shell commands, the run waits for the program to come to rest. */
+  /** After each of these shell commands, the run waits for the controller to become idle. */
   readonly steps: readonly string[];
   /** The invariants are CEL expressions. */
   readonly invariants: readonly string[];
   readonly nodes: number;
-  /** The number of URLs in the program's ETCD_ENDPOINTS: 1 (the default) or 3. */
+  /** The number of URLs in the controller's ETCD_ENDPOINTS: 1 (the default) or 3. */
   readonly endpoints?: number;
   /** If true, the cluster runs its own scheduler and controllers. */
   readonly controllers: boolean;
-  /** If true, the program is restarted when it dies, as it would be in a pod. */
+  /** If true, the controller is restarted when it dies, as it would be in a pod. */
   readonly restarts: boolean;
-  /** The program is at rest after this long without a change. */
+  /** The controller is idle after this long without a change. */
   readonly quietMs: number;
-  /** How long a wrong state may last before it is an alarm. */
+  /** The recovery timeout: how long a wrong state may last before it counts as a failure. */
   readonly patienceMs: number;
   /** How long a step may run without any change in the cluster. `resolveStepLimitMs` gives the default. */
   readonly stepLimitMs?: number;
@@ -34,41 +34,44 @@ export interface Scenario {
   /** The files that the steps came from, relative to the working directory. Steps see them as `$0`. */
   readonly stepsFile?: string;
   readonly setupFile?: string;
-  /** A shell command that resets state outside the cluster, before the program's first start in each run. */
+  /** A shell command that resets state outside the cluster, before the controller's first start in each run. */
   readonly beforeEach?: string;
-  /** A shell command that judges the end of each run. */
+  /** A shell command that verifies the result at the end of each run. */
   readonly check?: string;
   /** Fields that match these RESOURCE:PATH rules are not compared. */
   readonly ignore?: readonly string[];
   /** If true, each run has its own network namespace. */
   readonly isolates?: boolean;
-  /** [NAMESPACE/]NAME of the Deployment that the program stands in for. */
+  /** [NAMESPACE/]NAME of the Deployment that the controller stands in for. */
   readonly deployment?: string;
-  /** If true, the program also gets the container's arguments, and is restarted whenever it exits. */
+  /** If true, the controller also gets the container's arguments, and is restarted whenever it exits. */
   readonly asPod?: boolean;
-  /** [NAMESPACE/]NAME of the program's service account. It defaults to the Deployment's. Without either, the program may do everything. */
+  /**
+   * [NAMESPACE/]NAME of the controller's service account. It defaults to the Deployment's. Without either, the
+   * controller may do everything.
+   */
   readonly account?: string;
 }
 
 /** Holds the inputs that belong to this invocation, and so are not saved in a plan file. */
 export interface RunEnvironment {
-  /** The program's command line. */
+  /** The controller's command line. */
   readonly command: readonly string[];
   /** The directory for the runs' temporary files. */
   readonly temporary: string;
   /** Ensures that the child's process group is killed if this process is killed. */
   readonly guard: (child: Child) => void;
   readonly signal: AbortSignal;
-  /** A failed reference run saves its files at this path, which has no extension. */
+  /** A failed baseline run saves its files at this path, which has no extension. */
   readonly referenceFiles?: string;
-  /** This is true if runs are played in parallel. */
+  /** This is true if runs run in parallel. */
   readonly isParallel?: boolean;
-  /** Called once in a run for each request of the program that RBAC denies. */
+  /** Called once in a run for each request of the controller that RBAC denies. */
   readonly onDenied?: (request: string) => void;
   readonly warn?: (text: string) => void;
 }
 
-/** An alarm that ended by itself, `healedMs` after the fault or the step that led to it. */
+/** The controller missed the recovery timeout, but recovered `healedMs` after the fault or step that caused the wrong state. */
 export interface LateOutcome {
   readonly kind: "late";
   readonly finding: Finding;
@@ -77,8 +80,9 @@ export interface LateOutcome {
 }
 
 /**
- * With `not reached`, the fault never hit. With `inconclusive`, the run could not continue, for a reason other than the program. With
- * `another trace`, the states were right and only their history differs. With `race`, a field differed that also varies without a fault.
+ * With `not reached`, the fault never hit. With `inconclusive`, the run could not continue, for a reason other than the
+ * controller. With `another trace`, the states were right and only their history differs. With `race`, a field differed
+ * that also varies without a fault.
  */
 export type Outcome =
   | { readonly kind: "passed" | "not reached" }
@@ -90,12 +94,12 @@ export interface PlanResult {
   /** The plan's position in the search, counted from 1. */
   readonly number: number;
   readonly plan: Plan;
-  /** An `unconfirmed` plan failed once but not when replayed. An `accepted` plan's alarm is in the file of accepted alarms. */
+  /** An `unconfirmed` plan failed once but not when replayed. An `accepted` plan's failure is listed in the `--accept` file. */
   readonly verdict: Outcome["kind"] | "unconfirmed" | "accepted";
   /** The number of an earlier result with the same verdict and cause, which stands for this one in the report. */
   readonly sameAs?: number;
   readonly outcome: Outcome;
-  /** The duration of the plan's first play. */
+  /** The duration of the plan's first run. */
   readonly tookMs: number;
   /** This is set if the plan failed once and the search was interrupted before the replay. */
   readonly isCutShort?: true;
@@ -109,11 +113,11 @@ export interface StoppedPlan extends Pick<PlanResult, "number" | "plan"> {
 }
 
 /**
- * Aborts the search before any plan is judged, because the program did not start, the reference runs failed, or the
+ * Aborts the search before any plan is judged, because the controller did not start, the baseline runs failed, or the
  * input is invalid. `details` holds lines of output.
  */
 export class NoVerdict extends Error {
-  override readonly name = "NoVerdict";
+  override readonly name = "SearchAbortedError";
   readonly category: "start" | "reference" | "input";
   readonly fix: string;
   constructor(about: NoVerdict["category"], message: string, fix: string, details: readonly string[] = []) {

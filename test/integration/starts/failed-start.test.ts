@@ -132,7 +132,7 @@ prove("a failed start leaves nothing open", {
       const init = ["init", ...fleet.setupFlags("a"), "--config", shop.path("c.yaml")];
       expect(await fleet.refusal("a", ...init)).toContain("policy.yaml");
       shop.write("policy.yaml", POLICY);
-      expect(await fleet.trimast("a", ...init)).toContain("has founded a cluster");
+      expect(await fleet.trimast("a", ...init)).toContain("has created a cluster");
     }),
 
   etcd: () =>

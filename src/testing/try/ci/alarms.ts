@@ -1,38 +1,39 @@
 import { type Finding, isPlanKind, type Plan } from "../../../faults/search/index.js";
 
-// Gives the alarms of `trimast try` a stable form. An alarm (a `Finding`) is a failure that the controller under test
-// showed in a plan, which is one fault scenario. Its symptoms are one-line descriptions without anything that varies
-// between runs. They are used to group alarms by cause, and to match the user's file of accepted alarms.
+// `trimast try` tests a controller by injecting faults. This file describes each failure that it finds (a `Finding`) in
+// one-line symptoms that are identical in every run. Symptoms are used to group findings by cause, and to match them
+// against the user's file of known failures.
 
 const splitWords = (text: string): readonly string[] => text.trim().split(/\s+/);
 
 /** A word may vary between runs if it has a digit, or a suffix like those of generated names. */
 const mayVary = (text: string): boolean => /\d|-[bcdfghj-np-tv-xz]{5}\b/.test(text);
 
-/** Masks revisions, times and random names. Resource names are kept although many have a digit, as in `k8s.io`. */
+/** Replaces revisions, times and random names with `*`. Resource names are kept, although many contain a digit (`k8s.io`). */
 export function maskVarying(line: string): string {
   const masked = splitWords(line).map((word, at, words) => {
+    // A resource name appears before a slash ("leases.k8s.io/lock") or after "of" ("its watch of leases.k8s.io").
     const hasResource = /^[a-z]/.test(word) && (word.includes("/") || words[at - 1] === "of");
     return word.split("/").map((part, i) => (mayVary(part) && !(hasResource && i === 0) ? "*" : part));
   });
   return masked.map((parts) => parts.join("/")).join(" ");
 }
 
-/**
- * Returns a finding's first line without the parts that differ between plans with the same cause. Steps keep their number, since many
- * begin alike.
- */
+/** Returns a finding's first line without the details that vary between runs. */
 function summarizeStably({ kind, text }: Finding): string {
   const [line = ""] = text.split("\n");
   if (kind === "invariant") return text.split(" at revision ")[0] ?? "";
+  // Keep the number of a failed test step, because many steps have the same first line.
   if (kind === "step") return line.replace(/^step /, "");
+  // The messages for a failed `--check` command ("check") and a controller exit ("died") contain nothing that varies.
   return kind === "check" || kind === "died" ? line : maskVarying(line);
 }
 
 /** Describes a finding in strings that are the same in every run. */
 export function listSymptoms(finding: Finding): readonly string[] {
   const { kind, differences } = finding;
-  // Treat "deaf" as "state": whether the program has reacted at all can depend on timing.
+  // "deaf" means that the controller did not react at all, and "state" that it reached a wrong state. Timing can decide
+  // which of the two occurs, so treat them as the same kind.
   const alarm = kind === "deaf" ? "state" : kind;
   const symptoms = differences.map(({ object, path, isMissing }) => {
     if (kind === "deleted") return `${alarm} ${object} ${path}`;
@@ -43,7 +44,10 @@ export function listSymptoms(finding: Finding): readonly string[] {
     .sort();
 }
 
-/** Returns a key that is equal for findings that can share one confirmation. Crashes and failed commands differ only in their output. */
+/**
+ * Returns a key that is equal for findings with the same likely cause. It includes the quoted process output (lines that
+ * start with "| "), because nothing else distinguishes one crash or failed command from another.
+ */
 export function toCauseKey(finding: Finding): string {
   const output = finding.text.split("\n").filter((line) => line.startsWith("| "));
   return [...listSymptoms(finding), ...output.map(maskVarying)].join("\n");
@@ -59,17 +63,20 @@ function describeFaultTarget({ actions }: PlayedPlan): string {
   return targetText || `step ${"before" in first ? first.before : first.after}`;
 }
 
-/** An exit and a failed check name no object, so the fault's target is added. Otherwise accepting one of them would accept all. */
+/**
+ * Appends the fault's target to the symptoms of a controller exit or a failed check. These symptoms mention no object,
+ * so accepting one of them would otherwise accept them all.
+ */
 const symptomsWithTarget = (plan: PlayedPlan, finding: Finding): readonly string[] =>
   listSymptoms(finding).map((symptom) =>
     finding.kind === "died" || finding.kind === "check" ? `${symptom} (at ${describeFaultTarget(plan)})` : symptom,
   );
 
-/** Returns the lines that would accept this alarm in a file of accepted alarms. */
+/** Returns the lines that the user must add to the file of known failures to accept this finding. */
 export const alarmLines = (plan: PlayedPlan, finding: Finding): readonly string[] =>
   symptomsWithTarget(plan, finding).map((symptom) => `${plan.kind} ${symptom}`);
 
-/** A file of alarms that do not fail the search. Each line is a fault or `*`, and a symptom. */
+/** The user's file of known failures, which do not fail the test. Each line is a fault kind (or `*` for any), followed by a symptom. */
 export class AcceptedAlarms {
   readonly #lines = new Set<string>();
   readonly #used = new Set<string>();
@@ -80,11 +87,13 @@ export class AcceptedAlarms {
       const [fault = ""] = words;
       if (fault === "" || fault.startsWith("#")) continue;
       if (words.length < 3 || !(fault === "*" || isPlanKind(fault)))
-        throw new SyntaxError(`line ${i + 1} is not FAULT ALARM WHAT: copy lines from the alarms.txt of a search`);
+        throw new SyntaxError(
+          `line ${i + 1} must have the form <fault kind or *> <finding kind> <details>: copy lines from the alarms.txt of a search`,
+        );
       this.#lines.add(words.join(" "));
     }
   }
-  /** Returns whether all symptoms of the alarm are listed, and marks the matching lines as used. */
+  /** Returns whether all symptoms of the failure are listed, and marks the matching lines as used. */
   accept(plan: PlayedPlan, finding: Finding): boolean {
     const matches = symptomsWithTarget(plan, finding).map((symptom) =>
       [`${plan.kind} ${symptom}`, `* ${symptom}`].filter((line) => this.#lines.has(line)),

@@ -1,6 +1,6 @@
-// When `trimast try` finds a failure, it saves the fault scenario as a plan file that users can commit and replay. This
-// file packs the reference (the recorded runs without faults) into that plan file, so that a replay need not repeat
-// those runs. It is only a cache: a reference that does not match is recorded again.
+// When `trimast try` finds a controller bug, it saves the faults that caused it in a plan file that users can commit and
+// replay. This file packs the baseline (the recorded runs without faults) into that plan file, so that a replay need not
+// repeat those runs. It is only a cache: an outdated baseline is recorded again.
 import { createHash } from "node:crypto";
 import { brotliCompressSync, brotliDecompressSync, constants } from "node:zlib";
 import { VERSION } from "../../../cluster/settings/index.js";
@@ -19,22 +19,30 @@ import type { Scenario } from "../types.js";
 import { listSymptoms } from "./alarms.js";
 import { isIgnoredBy } from "./ignore.js";
 
-/** The state after the setup. The setup runs again for each search, with new UIDs and a new CA, so only differences from this state are stored. */
+/**
+ * The cluster's state after the user's setup commands. Every invocation repeats the setup, with new UIDs and a new CA,
+ * so only the differences from this state are stored.
+ */
 export interface SetupState {
   readonly scenario: Scenario;
+  /** The cluster's objects and keys at the start of each run. */
   readonly start: Snapshot;
   readonly ca: string;
 }
 export interface CachedReference {
   readonly reference: Reference;
-  /** The invariants are compiled against these resources. */
+  /** The user's CEL invariants are compiled against these API resources. */
   readonly resources: readonly string[];
-  /** The fingerprint of the alarm that the plan raised (see `fingerprintFinding`). */
+  /** The fingerprint of the failure that the plan raised (see `fingerprintFinding`). */
   readonly alarm: string;
 }
 
+/** The record of one test step. It holds only the objects that changed (`items`) or were deleted (`gone`) since the setup. */
 type PackedPhase = Omit<Phase, "snapshot"> & { readonly items: readonly Item[]; readonly gone: readonly string[] };
-/** The relations are stored too, because they cannot be learned from digests. */
+/**
+ * The serialized form. `relations` (which random values equal each other) is stored too, because it cannot be recomputed
+ * once Secret data is hashed.
+ */
 type Packed = Omit<CachedReference, "reference"> & Pick<Reference, "relations"> & { readonly runs: readonly (readonly PackedPhase[])[] };
 interface Body {
   readonly metadata?: { readonly uid?: string; readonly annotations?: Record<string, string>; managedFields?: undefined };
@@ -43,18 +51,22 @@ interface Body {
 
 /** The digest is valid base64, because it replaces the data of Secrets. */
 const computeDigest = (text: string): string => `sha256${createHash("sha256").update(text).digest("hex").slice(0, 26)}`;
-/** The values of objects with random names are compared as one sorted list. */
+/**
+ * Returns whether the expected value is the hash of the actual one. For objects with random names, each side is a
+ * sorted, comma-separated list of values.
+ */
 const matchesDigest = ({ expected, actual }: Difference): boolean =>
   expected === computeDigest(actual) || expected === actual.split(", ").map(computeDigest).sort().join(", ");
 
 export const fingerprintFinding = (finding: Finding, step: number): string =>
   computeDigest(JSON.stringify([step, listSymptoms(finding), finding.differences.map(({ actual }) => actual)]));
 
-/** Ties the data to the release and the scenario that it was learned with, and detects corruption. */
+/** Ties the data to the Trimast version and the test settings that it was recorded with, and detects corruption. */
 const computeChecksum = (scenario: Scenario, data: string): string =>
   computeDigest(JSON.stringify([VERSION, { ...scenario, patienceMs: 0 }, data]));
 
 function redactItem(item: Item): Item {
+  // An item without a resource is a plain etcd key.
   if (item.resource === "") return item;
   const body = JSON.parse(item.text) as Body;
   const { metadata = {}, data = {} } = body;
@@ -96,8 +108,8 @@ function hasCredential(json: string, { runs }: Reference, envs: readonly NodeJS.
 }
 
 /**
- * Returns undefined if the result is unfit to be committed, because it is too large or contains a credential. `envs` holds the variables
- * that the program received in addition to this process's environment.
+ * Returns undefined if the result is unfit to be committed, because it is too large or contains a credential. `envs`
+ * holds the variables that the controller received in addition to this process's environment.
  */
 export function packReference(
   { reference, ...rest }: CachedReference,
@@ -117,10 +129,11 @@ export function packReference(
   const text = listPlaceholders(setup).reduce((result, [value, name]) => result.replaceAll(value, name), json);
   // The default quality would stall the clusters of the other jobs for seconds.
   const data = brotliCompressSync(text, { params: { [constants.BROTLI_PARAM_QUALITY]: 5 } }).toString("base64");
+  // The checksum comes first, so that an outdated baseline is rejected without decompressing it.
   return data.length > PACKED_REFERENCE_BYTES_MAX ? undefined : `${computeChecksum(scenario, data)}:${data}`;
 }
 
-/** Returns undefined if the data is corrupt, or belongs to another release or scenario. */
+/** Returns undefined if the data is corrupt, or belongs to another version or other test settings. */
 export function unpackReference(encoded: string, setup: SetupState): CachedReference | undefined {
   const { start, scenario } = setup;
   const [checksum, data = ""] = encoded.split(":");

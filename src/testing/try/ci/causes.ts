@@ -2,27 +2,26 @@ import { type Finding, PLAN_KINDS, type Plan } from "../../../faults/search/inde
 import type { Outcome } from "../types.js";
 import { maskVarying, toCauseKey } from "./alarms.js";
 
-// Groups the failures that `trimast try` finds by their likely cause, so that one bug is reported once. A plan is one
-// fault scenario, and a finding or alarm is the failure that the controller under test ("the program") showed in it. A
-// clue is a string that failures with the same cause tend to share.
+// `trimast try` tests a controller under many fault plans, and one bug usually fails several of them. This file derives
+// keys that failures with the same cause tend to share, so that the bug is reported only once.
 
-/** Holds a run's clues about the cause of its finding, other than the finding itself. */
+/** Additional information from a failed run that points to the cause. */
 export interface Evidence {
   /** The request that the fault hit first. */
   readonly failedCall: string | undefined;
   readonly log: string;
-  /** The alarm that persisted even after the extended wait for slow retries. */
+  /** The failure that persisted even after the extended wait for slow retries. */
   readonly lastingAlarm?: Finding | undefined;
 }
 
-/** Every injected API error contains these words, so a log line with them is the program's own report of the failed call. */
+/** Every injected API error contains these words, so a log line with them is the controller's own report of the failed call. */
 const INJECTED = "injected by the fault";
-/** Alarms that heal after about the same time are assumed to depend on the same timer. */
+/** Recoveries that take about the same time are assumed to depend on the same timer. */
 const TIMER_STEP_MS = 15_000;
 
 /**
- * Describes the failed request together with the family of its fault. Returns an empty string if the plan affected no
- * request.
+ * Describes the failed request together with the category of the injected fault. Returns an empty string if the plan
+ * affected no request.
  */
 export function describeFailedCall({ kind, actions }: Plan, failedCall: string | undefined): string {
   const fault = actions.findLast((action) => "fault" in action)?.fault.kind ?? kind;
@@ -34,12 +33,14 @@ function findLoggedError(log: string): string {
   return line === undefined ? "" : maskVarying(line);
 }
 
-/** Results with the same verdict are reported together if they share any of these clues. */
+/** Results with the same verdict are reported together if they share any of the returned keys. */
 export function listClues(plan: Plan, outcome: Outcome & { readonly finding: Finding }, { failedCall, log }: Evidence): readonly string[] {
   const { finding } = outcome;
+  // "late" means that the controller recovered, but only after the recovery timeout.
   if (outcome.kind === "late") return [`healed after ${Math.round(outcome.healedMs / TIMER_STEP_MS)}`];
   if (outcome.kind !== "failed") return finding.differences.map(({ object, path }) => `${object} ${path}`);
-  // Whether a program has reacted at all can depend on timing. Other kinds of alarm after one call are different bugs.
+  // Timing can decide between "deaf" (no reaction) and "state" (wrong state), so treat them as one kind. Any other kind
+  // indicates a different bug, even after the same failed request.
   const alarm = finding.kind === "deaf" ? "state" : finding.kind;
   const clues = [describeFailedCall(plan, failedCall), findLoggedError(log)].filter(Boolean);
   return [toCauseKey(finding), ...clues.map((clue) => `${alarm} ${clue}`)];

@@ -14,7 +14,7 @@ export const isIgnoreRule = (rule: string): boolean =>
 const hasPathPrefix = (text: string, start: string, separators: string): boolean =>
   text === start || [...separators].some((separator) => text.startsWith(start + separator));
 
-/** `objects` is a resource, with or without its group and optionally followed by a namespace and a name, or a key or folder of the store. */
+/** `objects` is a resource, with or without its group and optionally followed by a namespace and a name, or an etcd key or key prefix. */
 function matchesObjects(object: string, objects: string): boolean {
   const [resource = "", ...rest] = object.split("/");
   return [object, [resource.split(".")[0], ...rest].join("/")].some((name) => hasPathPrefix(name, objects.replace(/\/$/, ""), "/ "));

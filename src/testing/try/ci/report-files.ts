@@ -3,8 +3,7 @@ import { dirname } from "node:path";
 import type { PlanResult } from "../types.js";
 import { alarmLines } from "./alarms.js";
 
-// Writes the result files of `trimast try` for CI. A plan is one fault scenario, and an alarm is the failure that the
-// controller under test showed in it.
+// Writes the result files that CI jobs collect from `trimast try`, which tests a controller by injecting faults.
 
 export function saveJunitReport(file: string, text: string): void {
   mkdirSync(dirname(file), { recursive: true });
@@ -12,8 +11,8 @@ export function saveJunitReport(file: string, text: string): void {
 }
 
 /**
- * Writes the alarms of the failed plans as lines that users can copy into their file of accepted alarms. Without any,
- * no file is written.
+ * Writes one line for each failure, in the format of the user's file of known failures, so that the lines can be copied
+ * there. Writes no file if nothing failed.
  */
 export function saveAlarms(alarmsFile: string, results: readonly PlanResult[]): void {
   const lines = results.flatMap(({ plan, verdict, outcome }) =>

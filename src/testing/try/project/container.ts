@@ -10,9 +10,8 @@ import type { Workload } from "./installed.js";
 import { prepareMounts } from "./mounts.js";
 import { API_AUDIENCE } from "./tokens.js";
 
-// Implements `trimast try --for DEPLOYMENT`, which runs the controller under test ("the program") as a local process
-// with the environment variables and volumes of its pod. A copy is one replica of the program, and `NoVerdict` is the
-// error that aborts the test.
+// Implements `trimast try --for DEPLOYMENT`, which runs the controller under test as a local process with the
+// environment variables and volumes of its pod.
 
 const NODE: NodeView = {
   hostIps: ["127.0.0.1"],
@@ -27,7 +26,7 @@ const ACCOUNT_PATH = "/var/run/secrets/kubernetes.io/serviceaccount";
 export interface ContainerOptions {
   /** This snapshot is kept up to date with the store. */
   readonly clusterState: Snapshot;
-  /** The volumes are written below this folder, which belongs to the run. */
+  /** The volumes are written below this directory, which belongs to the run. */
   readonly root: string;
   /** Maps each audience to its token. */
   readonly tokens: ReadonlyMap<string, string>;
@@ -35,20 +34,23 @@ export interface ContainerOptions {
   readonly pod?: { readonly ca: string; readonly server: URL } | undefined;
 }
 
-/** Gives one copy of the program the variables and volumes that a kubelet would give its container. The volumes live in a local folder. */
+/**
+ * Gives one replica of the controller the variables and volumes that a kubelet would give its container. The volumes
+ * live in a local directory.
+ */
 export class LocalContainer {
   readonly #workload: Workload;
   readonly #options: ContainerOptions;
   readonly #variables: ReadonlyMap<string, string>;
   /** Holds the mount paths whose content comes from the API. */
   readonly #apiBackedPaths = new Set<string>();
-  /** Lists the mount paths that the program sees at the same place as in its pod. */
+  /** Lists the mount paths that the controller sees at the same place as in its pod. */
   readonly #mounted: readonly string[];
   /** This command prefix runs a command with those mounts in place. */
   readonly #commandPrefix: readonly string[];
   #files = new Map<string, Bytes>();
 
-  /** Throws NoVerdict if the pod could not start. */
+  /** Throws SearchAbortedError if the pod could not start. */
   constructor(workload: Workload, options: ContainerOptions) {
     this.#workload = workload;
     this.#options = options;
@@ -95,8 +97,8 @@ export class LocalContainer {
     return [...this.#commandPrefix, program, ...[...userArgs, ...podArgs].map((arg) => this.#redirect(arg, [...this.#apiBackedPaths]))];
   }
   /**
-   * Updates the files, because a program that creates its own certificate stores it in a Secret and waits for the file. As with a kubelet,
-   * files outlast their source.
+   * Updates the files, because a controller that creates its own certificate stores it in a Secret and waits for the
+   * file. As with a kubelet, the files remain if their Secret or ConfigMap is deleted.
    */
   refresh(): void {
     try {
@@ -128,7 +130,7 @@ export class LocalContainer {
   #localPath(path: string): string {
     return join(this.#options.root, posix.resolve("/", path));
   }
-  /** Rewrites a path in a volume to its local folder. `text` has the form PATH or --flag=PATH. */
+  /** Rewrites a path in a volume to its local directory. `text` has the form PATH or --flag=PATH. */
   #redirect(text: string, mountPaths: readonly string[]): string {
     const pathStart = text.startsWith("-") ? text.indexOf("=") + 1 : 0;
     const isBelow = (path: string): boolean => `${text.slice(pathStart)}/`.startsWith(posix.join(path, "/"));

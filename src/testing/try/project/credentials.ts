@@ -4,20 +4,17 @@ import { issue } from "../../../lib/pki/index.js";
 import type { Keys } from "../../cluster/inside/index.js";
 import { type Account, findServices, type Workload } from "./installed.js";
 
-// Provides credentials for the controller that `trimast try` tests ("the program"), when it runs locally as its service
-// account or in place of its Deployment. A copy is one replica of the program.
+// Provides credentials for the controller under test when `trimast try` runs it locally, under its service account or in
+// place of its Deployment.
 
-/** All copies share one service account, so an additional group lets faults distinguish them. */
+/** All replicas share one service account, so an additional group lets faults distinguish them. */
 const COPY_GROUP = "trimast:try:";
 
-/**
- * Returns the name by which faults address a caller: the copy's name if it has such a group, and otherwise the user
- * name.
- */
+/** Returns the name by which faults address a caller: the replica's name if it has such a group, and otherwise the user name. */
 export const clientNameOf = ({ name, groups }: { readonly name: string; readonly groups: readonly string[] }): string =>
   groups.find((group) => group.startsWith(COPY_GROUP))?.slice(COPY_GROUP.length) ?? name;
 
-/** Returns keys whose kubeconfigs give the program's copies the service account's name, groups and namespace. */
+/** Returns a PKI whose kubeconfigs give the controller's replicas the service account's name, groups and namespace. */
 export function withAccount(keys: Keys, { namespace, name }: Account): Keys {
   const kubeconfig: Keys["kubeconfig"] = (server, copy) => {
     if (copy === undefined) return keys.kubeconfig(server);

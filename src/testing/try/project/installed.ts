@@ -1,6 +1,5 @@
-// `trimast try --for DEPLOYMENT` runs the controller under test ("the program") locally in place of that Deployment's
-// pods, and `--as` gives it a service account. This file finds those objects in a snapshot of the cluster after the
-// user's setup. `NoVerdict` is the error that aborts the test.
+// `trimast try --for DEPLOYMENT` runs the controller under test locally in place of that Deployment's pods, and `--as`
+// gives it a service account. This file finds those objects in a snapshot of the cluster after the user's setup.
 import type { Snapshot } from "../../../faults/search/index.js";
 import type { Container, Deployment, Pod, Service, ServiceAccount } from "../../../kube/api/index.js";
 import { assertDefined } from "../../../lib/base/index.js";
@@ -10,7 +9,7 @@ export interface Account {
   readonly namespace: string;
   readonly name: string;
 }
-/** The program stands in for this container. */
+/** The pod and container that the local controller process replaces. */
 export interface Workload {
   readonly pod: Pod;
   readonly container: Container;
@@ -45,7 +44,7 @@ const selects = (selector: Readonly<Record<string, string>> | undefined, { metad
 
 function toWorkload({ metadata, spec: { template } }: Deployment, snapshot: Snapshot): Workload {
   const { name, namespace, uid } = metadata;
-  // Programs look up their own pod, so use the name of the Deployment's pod on a simulated node, if there is one.
+  // Controllers look up their own pod, so use the name of the Deployment's pod on a simulated node, if there is one.
   const hollowPod = listObjects<Pod>(snapshot, "pods", namespace).find((one) => selects(template.metadata?.labels, one));
   const pod = {
     ...template,
@@ -57,7 +56,7 @@ function toWorkload({ metadata, spec: { template } }: Deployment, snapshot: Snap
   return { pod, container: assertDefined(containers.find((one) => one.name === main) ?? containers[0], "a pod has a container") };
 }
 
-/** Throws NoVerdict if the Deployment or the service account cannot be resolved. */
+/** Throws SearchAbortedError if the Deployment or the service account cannot be resolved. */
 export function findInstalled({ deployment, account }: Pick<Scenario, "deployment" | "account">, snapshot: Snapshot): Installed {
   const workload = deployment === undefined ? undefined : toWorkload(findOne(snapshot, "deployments.apps", deployment, "--for"), snapshot);
   const qualifiedName = account ?? (workload && `${workload.pod.metadata.namespace}/${workload.pod.spec.serviceAccountName || "default"}`);
@@ -73,7 +72,7 @@ export function findInstalled({ deployment, account }: Pick<Scenario, "deploymen
 export const findServices = ({ pod }: Workload, snapshot: Snapshot): readonly Service[] =>
   listObjects<Service>(snapshot, "services", pod.metadata.namespace).filter(({ spec }) => selects(spec.selector, pod));
 
-/** Returns the program's port that a Service port targets, or undefined if the Service routes elsewhere. */
+/** Returns the controller's port that a Service port targets, or undefined if the Service routes elsewhere. */
 export function findTargetPort(
   workload: Workload,
   snapshot: Snapshot,

@@ -1,16 +1,16 @@
-// `trimast try --for --isolate` runs a controller ("the program") locally in place of its pod. This file gives that
-// process a mount namespace in which the pod's volumes appear at the same paths as in the pod.
+// `trimast try --for --isolate` runs a controller locally in place of its pod. This file gives that process a mount
+// namespace in which the pod's volumes appear at the same paths as in the pod.
 import { type Dirent, existsSync, mkdirSync, readdirSync, readlinkSync, realpathSync, statSync, symlinkSync, writeFileSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import { tryProgram } from "../../../lib/host/programs/index.js";
 
 export interface Mount {
-  /** A folder or a file of the run. */
+  /** The local directory or file to bind-mount. */
   readonly source: string;
   readonly target: string;
 }
 
-/** `mount` reads all mounts from one table, because a process for each would slow every start of the program. */
+/** `mount` reads all mounts from one table, because a process for each would slow every start of the controller. */
 const ENTER_SCRIPT =
   'mount --all --no-mtab --fstab "$1/fstab" && root="$1/root" && shift && exec unshare --root="$root" --wd="$PWD" -- "$@"';
 
@@ -23,7 +23,7 @@ function listEntries(folder: string): readonly Dirent[] {
   try {
     return readdirSync(folder, { withFileTypes: true });
   } catch {
-    // The folder does not exist on this machine, or the program could not read it either.
+    // The directory does not exist on this machine, or the controller could not read it either.
     return [];
   }
 }
@@ -37,8 +37,8 @@ export function prepareMounts(directory: string, requested: readonly Mount[]): r
   const resolved = requested.map(({ source, target }) => ({ source, target: resolveLinks(target) }));
   const mounts = resolved.filter(({ target }) => !resolved.some((other) => other.target !== target && isBelow(target, other.target)));
   const root = join(directory, "root");
-  // The new root lies in a folder that is itself bound below the root. Without this entry that folder would contain the whole machine, and a
-  // program that empties /tmp would continue into /usr.
+  // The new root lies in a directory that is itself bound below the root. Mark it unbindable, or that directory would
+  // recursively contain the host's whole file system, and a process that empties /tmp would also delete /usr.
   const lines = [`${escapeField(root)} ${escapeField(root)} none bind,unbindable 0 0`];
   const bind = (source: string, target: string, isFolder: boolean, options: string): void => {
     if (isFolder) mkdirSync(join(root, target));
@@ -52,7 +52,7 @@ export function prepareMounts(directory: string, requested: readonly Mount[]): r
     for (const entry of listEntries(folder)) {
       const path = join(folder, entry.name);
       if (replaced.has(path)) continue;
-      // An entry of a folder such as /tmp may be gone by the time of the mount.
+      // An entry of a directory such as /tmp may be gone by the time of the mount.
       if (!entry.isSymbolicLink()) bind(path, path, entry.isDirectory(), "rbind,nofail");
       else if (existsSync(path)) symlinkSync(readlinkSync(path), join(root, path));
     }

@@ -6,9 +6,9 @@ import { type Account, findTargetPort, type Workload } from "./installed.js";
 import { PodTokens } from "./tokens.js";
 
 /**
- * Implements `trimast try --for DEPLOYMENT` for one run: the controller under test ("the program") runs locally in
- * place of the Deployment's pods. Each copy (replica) of it gets the pod's variables, volumes and tokens, and webhook
- * calls to the pod's Services are routed to it.
+ * Implements `trimast try --for DEPLOYMENT` for one run: the controller under test runs locally in place of the
+ * Deployment's pods. Each replica of it gets the pod's variables, volumes and tokens, and webhook calls to the pod's
+ * Services are routed to it.
  */
 export class PodEmulator {
   readonly tokens: PodTokens;
@@ -26,8 +26,8 @@ export class PodEmulator {
   }
 
   /**
-   * Returns the copy's container, and creates it on first use. A second copy gets a different pod name, because that
-   * name is often its identity in leader election. Rejects if the pod could not start.
+   * Returns the replica's container, and creates it on first use. A second replica gets a different pod name, because
+   * that name is often its identity in leader election. Rejects if the pod could not start.
    */
   async ensureContainer(copy: string, directory: string, podAccess: ContainerOptions["pod"]): Promise<LocalContainer> {
     const existing = this.#containers.get(copy);

@@ -2,17 +2,17 @@ import { RESOURCES } from "../../../kube/api/index.js";
 import type { StartedCluster } from "../../cluster/inside/index.js";
 import type { Account, Workload } from "./installed.js";
 
-/** Tokens outlast any run. */
+/** The tokens' lifetime, which is longer than any test run. */
 const TOKEN_SECONDS = 86_400;
 const CREDENTIAL_ID = "authentication.kubernetes.io/credential-id";
-/** The key of the token for the API itself. */
+/** The empty audience stands for the API server's default audience. */
 export const API_AUDIENCE = "";
 
 type User = { readonly extra?: ReadonlyMap<string, readonly string[]> };
 
 /**
- * Issues service account tokens for the controller that `trimast try --for` runs locally in place of its pod. Each copy
- * (replica) gets its own tokens, so that an injected fault can target one copy although all share the account.
+ * Issues service account tokens for the controller that `trimast try --for` runs locally in place of its pod. Each
+ * replica gets its own tokens, so that an injected fault can target one replica although all share the account.
  */
 export class PodTokens {
   readonly #client: StartedCluster["cluster"]["client"];
@@ -22,7 +22,7 @@ export class PodTokens {
     this.#client = client;
   }
 
-  /** Returns the name of the copy whose token authenticated this user. */
+  /** Returns the name of the replica whose token authenticated this user. */
   findCopy({ extra }: User): string | undefined {
     return this.#copyById.get(extra?.get(CREDENTIAL_ID)?.[0] ?? "");
   }
