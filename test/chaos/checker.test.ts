@@ -10,6 +10,7 @@ import {
   Log,
   type Operation,
   type Read,
+  type ReceivedEvent,
   type WatchRecord,
   type Write,
   type WriteOutcome,
@@ -53,7 +54,7 @@ const WATCH: WatchRecord = {
   prefix: "",
   from: 1,
   upTo: 6,
-  heard: LOG.map((c, i) => ({ ...c, before: [undefined, undefined, "1", "2", "3"][i] })),
+  heard: LOG.map((c, i): ReceivedEvent => ({ ...c, before: [undefined, undefined, "1", "2", "3"][i] })),
 };
 function good(): { operations: Operation[]; watches: WatchRecord[]; leaseLosses: History["leaseLosses"] } {
   return {

@@ -17,6 +17,7 @@ export interface TryReport {
   readonly jobs: number;
   /** The recovery timeout was a hard deadline, so a plan may have failed only because the controller was slow. */
   readonly hasDeadline: boolean;
+  /** The baseline: the behavior on which the runs without faults agreed. */
   readonly reference: Reference;
   /** The baseline came from the plan's file. */
   readonly isReferenceCached: boolean;

@@ -43,7 +43,7 @@ export async function run(
     out.complain(ok(out.errorStyle, readyText(spec)));
     const env = { ...buildCommandEnv(spec, dataDir, cleanup.directory), ...chaos?.prepareCommand(spec, dataDir, cleanup.directory) };
     // The cluster stays until the command has exited, also after a signal, so that the command can clean up.
-    const options = { command, env, keeper: cleanup, signals: process, hasTerminal: isatty(0) };
+    const options: Parameters<typeof startCommand>[0] = { command, env, keeper: cleanup, signals: process, hasTerminal: isatty(0) };
     const { ended } = await startCommand(options).catch(throwStartError);
     const { hasLoss = false, hasBrokenRule = false } = (await chaos?.injectFaultsUntil(ended, dataDir, cleanup.directory)) ?? {};
     const { code, wasInterrupted } = await ended;

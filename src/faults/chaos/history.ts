@@ -50,14 +50,19 @@ export interface Read {
 }
 export type Operation = Write | Read;
 
+/** A watch event, with the key's previous value. */
+export interface ReceivedEvent extends Change {
+  readonly before: string | undefined;
+}
+
 /** Records all events that one client received for a prefix, across all its reconnections. */
 export interface WatchRecord {
   readonly client: number;
   readonly prefix: string;
   /** The watch must have delivered all revisions from `from` to `upTo`, inclusive. */
   readonly from: number;
-  /** Holds the received events, each with the key's previous value. */
-  readonly heard: (Change & { readonly before: string | undefined })[];
+  /** The events in the order of their arrival. */
+  readonly heard: ReceivedEvent[];
   upTo: number;
 }
 

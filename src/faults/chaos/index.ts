@@ -11,6 +11,7 @@ export {
   type Operation,
   type Read,
   type Receipt,
+  type ReceivedEvent,
   type WatchRecord,
   type Write,
   type WriteOutcome,

@@ -21,8 +21,8 @@ export interface NemesisOptions {
   readonly attacks: readonly Attack[];
   readonly random: Random;
   /**
-   * `faultMs` is the longest duration of a fault before the attack's own factor is applied. `betweenFaultsMs` is the
-   * mean time between two faults.
+   * `harmMs` is the longest duration of a fault, before the attack's own factor is applied. `calmMs` is the mean time
+   * between two faults.
    */
   readonly harmMs: number;
   readonly calmMs: number;

@@ -1,14 +1,17 @@
-import type { Finding, Plan } from "../../faults/search/index.js";
-import type { PreparedSearch } from "./prepare.js";
+import type { Finding, Invariants, Plan, Reference } from "../../faults/search/index.js";
 import { Run } from "./run.js";
-import { Stage } from "./stage.js";
+import { type SearchInputs, Stage } from "./stage.js";
 import type { Outcome } from "./types.js";
 
 // Runs one fault plan of `trimast try` against the controller under test on a new cluster, and stops that cluster
 // afterwards. The outcome is compared with the baseline, which is the same test recorded without faults.
 
 /** Holds everything that is needed to run a plan. */
-export type PlayInputs = Pick<PreparedSearch, "base" | "reference" | "invariants">;
+export interface PlayInputs {
+  readonly base: SearchInputs;
+  readonly reference: Reference;
+  readonly invariants: Invariants | undefined;
+}
 
 /** The functions are called while the run's cluster still exists. */
 export interface PlayOptions {

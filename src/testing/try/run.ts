@@ -102,7 +102,7 @@ export class Run {
     this.#stage = stage;
     this.#plan = planRun?.plan;
     this.#reference = planRun?.reference;
-    this.#restMs = "restMs" in mode ? mode.restMs : stage.base.scenario.quietMs;
+    this.#restMs = "plan" in mode ? stage.base.scenario.quietMs : mode.restMs;
     this.#isOmission = planRun === undefined ? () => false : createOmissionCheck(planRun.reference, planRun.plan);
     this.#longWait = new LongWait(stage, (finding) => planRun?.isWorthWaiting?.(finding) === true);
     this.#copy = new ProgramCopy(

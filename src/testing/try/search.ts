@@ -9,7 +9,7 @@ import {
   type Reference,
 } from "../../faults/search/index.js";
 import { type AcceptedAlarms, listSymptoms, toCauseKey } from "./ci/alarms.js";
-import { fingerprintFinding, packReference, unpackReference } from "./ci/cached-reference.js";
+import { type CachedReference, fingerprintFinding, packReference, unpackReference } from "./ci/cached-reference.js";
 import { describeFailedCall, type Evidence, listClues } from "./ci/causes.js";
 import { evidenceFilePaths, saveEvidence, saveLog } from "./evidence.js";
 import { CONFIRMATIONS_MAX } from "./limits.js";
@@ -187,7 +187,7 @@ class Judge {
   #savePlan({ plan, verdict, files }: PlanResult, { finding, step }: Failure): void {
     if (files === undefined) return;
     const { base, reference: learned, resources, setupState, containerEnvs } = this.#prepared;
-    const cached = { reference: learned, resources, alarm: fingerprintFinding(finding, step) };
+    const cached: CachedReference = { reference: learned, resources, alarm: fingerprintFinding(finding, step) };
     const reference = verdict === "failed" || verdict === "late" ? packReference(cached, setupState, containerEnvs) : undefined;
     writeFileSync(files.plan, serializePlanFile({ scenario: base.scenario, plan, reference }));
   }

@@ -10,7 +10,7 @@ import { prepare } from "../../../src/testing/try/prepare.js";
 import type { GroupProcess } from "../../../src/testing/try/process.js";
 import { Run } from "../../../src/testing/try/run.js";
 import { createUserSubject, PROGRAM, SECOND_COPY, type SearchInputs, Stage } from "../../../src/testing/try/stage.js";
-import type { Scenario } from "../../../src/testing/try/types.js";
+import type { RunEnvironment, Scenario } from "../../../src/testing/try/types.js";
 
 const QUIET_MS = 1_000;
 const PATIENCE_MS = 4_000;
@@ -24,7 +24,7 @@ const SCENARIO: Scenario = {
   quietMs: QUIET_MS,
   patienceMs: PATIENCE_MS,
 };
-const surroundings = { command: [], temporary: "", guard: () => {}, signal: new AbortController().signal };
+const surroundings: RunEnvironment = { command: [], temporary: "", guard: () => {}, signal: new AbortController().signal };
 const keys = temporaryPki();
 let image: SearchInputs["image"];
 

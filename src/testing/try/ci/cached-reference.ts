@@ -43,7 +43,8 @@ type PackedPhase = Omit<Phase, "snapshot"> & { readonly items: readonly Item[]; 
  * The serialized form. `relations` (which random values equal each other) is stored too, because it cannot be recomputed
  * once Secret data is hashed.
  */
-type Packed = Omit<CachedReference, "reference"> & Pick<Reference, "relations"> & { readonly runs: readonly (readonly PackedPhase[])[] };
+type Packed = Pick<CachedReference, "resources" | "alarm"> &
+  Pick<Reference, "relations"> & { readonly runs: readonly (readonly PackedPhase[])[] };
 interface Body {
   readonly metadata?: { readonly uid?: string; readonly annotations?: Record<string, string>; managedFields?: undefined };
   readonly data?: Record<string, string>;
