@@ -15,7 +15,7 @@ export async function promptForConfirmation(question: string): Promise<boolean> 
  * Returns whether a destructive command may proceed. Call it after printing what the command would do. Throws if there
  * is neither --yes nor a terminal.
  */
-export async function confirmOrRefuse({ yes }: { readonly yes?: boolean }, verb: string, out: Out): Promise<boolean> {
+export async function confirmDestructiveAction({ yes }: { readonly yes?: boolean }, verb: string, out: Out): Promise<boolean> {
   if (yes) return true;
   if (!process.stdin.isTTY) throw new CliError("TE0205", `${verb} cannot be undone`);
   if (await promptForConfirmation("go on?")) return true;

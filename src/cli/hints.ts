@@ -1,5 +1,5 @@
 import { join } from "node:path";
-import { clustersFolder, detectClusterKind, givenName } from "../cluster/directory/index.js";
+import { clustersFolder, detectClusterKind, getClusterNameOfDirectory } from "../cluster/directory/index.js";
 import { type ClusterKind, readFlagOrEnv, shellQuote } from "../cluster/settings/index.js";
 import { dataDirOf } from "./resolve.js";
 import { hasOtherName } from "./which-cluster.js";
@@ -26,7 +26,7 @@ export const inDirectory = (hint: string, dataDir: string | undefined, env = pro
   asTyped(withDirectory(hint, dataDir, env), env);
 function withDirectory(hint: string, dataDir: string | undefined, env: NodeJS.ProcessEnv): string {
   if (dataDir === undefined || dataDir === usualDirectory(env)) return hint;
-  const name = givenName(dataDir);
+  const name = getClusterNameOfDirectory(dataDir);
   return hint.replace(COMMAND, (command, at: number) => {
     const rest = hint.slice(at + command.length).split(END)[0] ?? "";
     if (/--(data-dir|help)\b/.test(rest)) return command;

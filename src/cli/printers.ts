@@ -1,10 +1,10 @@
-import { detectClusterKind, findUnfinishedSetup, livingSupervisor } from "../cluster/directory/index.js";
+import { detectClusterKind, findLiveSupervisor, findUnfinishedSetup } from "../cluster/directory/index.js";
 import {
   brokenNow,
   type ClusterView,
   findLinkProblems,
   hasQuorum,
-  isUnknown,
+  isUnreachableRemote,
   listClientFaults,
   type MemberView,
   majority,
@@ -126,7 +126,7 @@ function shownState(m: MemberView): string {
   if (m.status?.repairing !== undefined) return "repairing";
   if (m.status?.outOfService !== undefined) return "out of service";
   if (m.status?.sickness !== undefined) return "sick";
-  return isUnknown(m) ? "unknown" : m.state;
+  return isUnreachableRemote(m) ? "unknown" : m.state;
 }
 
 function narrow(style: Style, m: MemberView): string[] {
@@ -156,7 +156,7 @@ const problemsOf = (view: ClusterView): ReturnType<typeof brokenNow> =>
 /** The advice depends on whether an `up` is still running, because that holds the directory. */
 function startFix({ file, dataDir }: ClusterView): string {
   const unfinished = dataDir === undefined ? undefined : findUnfinishedSetup(dataDir);
-  return unfinished?.fix ?? advise(livingSupervisor(file) === undefined ? "stopped" : "mastersDown", detectClusterKind(dataDir));
+  return unfinished?.fix ?? advise(findLiveSupervisor(file) === undefined ? "stopped" : "mastersDown", detectClusterKind(dataDir));
 }
 
 /** How much more may fail, and what is broken now. */

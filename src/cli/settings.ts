@@ -4,7 +4,9 @@ import { detectClusterKind } from "../cluster/directory/index.js";
 import type { Resolved } from "../cluster/settings/index.js";
 import {
   CLUSTER_WIDE,
-  formatPeers,
+  defaultClusterSpec,
+  defaultConfigPath,
+  formatPeerAddresses,
   GRPC_ADAPTERS,
   isMastersCount,
   type Layer,
@@ -15,12 +17,10 @@ import {
   readFlagOrEnv,
   resolveSpec,
   type SpecSources,
-  shippedCluster,
-  shippedPath,
 } from "../cluster/settings/index.js";
 import { CliError } from "./errors.js";
-import { refuseContainers } from "./platform.js";
-import { namedFileExists } from "./terminal/index.js";
+import { assertContainersSupported } from "./platform.js";
+import { userFileExists } from "./terminal/index.js";
 
 // Resolves the cluster settings for `trimast up`, `trimast master` and similar commands. They come from flags, TRIMAST_
 // environment variables, a configuration file, the spec stored in the data directory, and the defaults bundled with the
@@ -72,8 +72,8 @@ export function readSettingFlags(flags: SettingFlags, keys = ALL_FLAGS, env = pr
   });
   const layer: Layer = Object.fromEntries(entries);
   // A container runtime was requested, so throw unless this is Linux.
-  if (layer.runtime !== undefined) refuseContainers();
-  const missing = layer.images?.find((file) => !namedFileExists(file));
+  if (layer.runtime !== undefined) assertContainersSupported();
+  const missing = layer.images?.find((file) => !userFileExists(file));
   if (missing !== undefined)
     throw new CliError("TE0002", `--images ${missing}: there is no such file`, { fix: "docker save IMAGE -o FILE" });
   return layer;
@@ -89,8 +89,8 @@ export function isAutoPorts(ports: Pick<Resolved<string>, "value" | "from"> | un
 export const selectsCluster = (flags: ClusterFlags): boolean =>
   (readFlagOrEnv(flags.config, "config", process.env) ?? readFlagOrEnv(flags.masters, "masters", process.env)) !== undefined;
 
-/** `wanted` is the requested cluster spec, and `isFile` is true if it came from the user's configuration file. */
-interface RequestedCluster extends Pick<SpecSources, "wanted" | "isFile"> {
+/** `requested` is the requested cluster spec, and `isFromFile` is true if it came from the user's configuration file. */
+interface RequestedCluster extends Pick<SpecSources, "requested" | "isFromFile"> {
   /** The path of the configuration, for error messages. */
   readonly origin: string;
 }
@@ -100,21 +100,22 @@ interface RequestedCluster extends Pick<SpecSources, "wanted" | "isFile"> {
  * directory, or a bundled default.
  */
 export async function readRequestedCluster(flags: ClusterFlags, stored?: Pick<ClusterFile, "spec" | "origin">): Promise<RequestedCluster> {
-  if (stored !== undefined && !selectsCluster(flags)) return { wanted: stored.spec, isFile: false, origin: stored.origin };
+  if (stored !== undefined && !selectsCluster(flags)) return { requested: stored.spec, isFromFile: false, origin: stored.origin };
   const config = readFlagOrEnv(flags.config, "config", process.env);
   const masters = readFlagOrEnv(flags.masters, "masters", process.env);
   const count = Number(masters?.value ?? 3);
   if (!isMastersCount(count))
     throw new CliError("TE0002", `${masters?.from} ${masters?.value}: a quorum has 1, 3 or 5 masters`, { fix: "--masters 3" });
-  if (config === undefined) return { wanted: shippedCluster(count), isFile: false, origin: stored?.origin ?? shippedPath(count) };
-  if (!namedFileExists(config.value))
+  if (config === undefined)
+    return { requested: defaultClusterSpec(count), isFromFile: false, origin: stored?.origin ?? defaultConfigPath(count) };
+  if (!userFileExists(config.value))
     throw new CliError("TE0101", `${config.from}: there is no file ${config.value}`, { fix: "ls cluster-configs" });
-  const wanted = await readClusterConfig(config.value);
-  if (masters !== undefined && wanted.masters.length !== count)
-    throw new CliError("TE0002", `${masters.from} says ${count} masters, ${config.value} has ${wanted.masters.length}`, {
+  const requestedSpec = await readClusterConfig(config.value);
+  if (masters !== undefined && requestedSpec.masters.length !== count)
+    throw new CliError("TE0002", `${masters.from} says ${count} masters, ${config.value} has ${requestedSpec.masters.length}`, {
       fix: `leave ${masters.from} out`,
     });
-  return { wanted, isFile: true, origin: config.value };
+  return { requested: requestedSpec, isFromFile: true, origin: config.value };
 }
 
 export type ResolvedSettings = Resolution & Pick<RequestedCluster, "origin">;
@@ -124,8 +125,8 @@ export async function resolveUpSettings(
   stored: ClusterFile | undefined,
 ): Promise<ResolvedSettings> {
   const { origin, ...cluster } = await readRequestedCluster(flags, stored);
-  const wantsAuto = isAutoPorts(readFlagOrEnv(flags.ports, "ports", process.env));
-  return { origin, ...resolveSpec({ command: "up", ...cluster, flags: readSettingFlags(flags), wantsAuto, stored }) };
+  const useAutoPorts = isAutoPorts(readFlagOrEnv(flags.ports, "ports", process.env));
+  return { origin, ...resolveSpec({ command: "up", ...cluster, flags: readSettingFlags(flags), wantsAuto: useAutoPorts, stored }) };
 }
 
 type Stored = Pick<ClusterFile, "spec" | "origin" | "provenance" | "startedBy">;
@@ -142,11 +143,17 @@ export const withStartedBy = (dataDir: string, stored: Stored): Stored => ({
  * spec.
  */
 export async function resolveMasterSettings(flags: SettingFlags, stored?: Stored): Promise<ResolvedSettings> {
-  const keepsStoredSettings =
-    stored !== undefined && (stored.startedBy === "up" || formatPeers(stored.spec) !== formatPeers(shippedCluster(3)));
-  const { origin, wanted: spec, isFile: isUserConfig } = await readRequestedCluster(flags, keepsStoredSettings ? stored : undefined);
+  const useStoredSpec =
+    stored !== undefined && (stored.startedBy === "up" || formatPeerAddresses(stored.spec) !== formatPeerAddresses(defaultClusterSpec(3)));
+  const { origin, requested: spec, isFromFile: isUserConfig } = await readRequestedCluster(flags, useStoredSpec ? stored : undefined);
   // Here bundled defaults count as a file too (`isShipped` marks them). Only the stored spec does not.
   const isStoredSpec = spec === stored?.spec;
-  const sources = { wanted: spec, isFile: !isStoredSpec, isShipped: !isUserConfig, flags: readSettingFlags(flags, MASTER_FLAGS), stored };
+  const sources = {
+    requested: spec,
+    isFromFile: !isStoredSpec,
+    isShipped: !isUserConfig,
+    flags: readSettingFlags(flags, MASTER_FLAGS),
+    stored,
+  };
   return { origin, ...resolveSpec({ command: "master", ...sources }) };
 }

@@ -2,12 +2,12 @@ import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import {
   type Change,
+  CommittedLog,
   checkHistory,
   checkMembersAgree,
   emptyHistory,
   type Finding,
   type History,
-  Log,
   type Operation,
   type Read,
   type ReceivedEvent,
@@ -54,7 +54,7 @@ const WATCH: WatchRecord = {
   prefix: "",
   from: 1,
   upTo: 6,
-  heard: LOG.map((c, i): ReceivedEvent => ({ ...c, before: [undefined, undefined, "1", "2", "3"][i] })),
+  receivedEvents: LOG.map((c, i): ReceivedEvent => ({ ...c, previousValue: [undefined, undefined, "1", "2", "3"][i] })),
 };
 function good(): { operations: Operation[]; watches: WatchRecord[]; leaseLosses: History["leaseLosses"] } {
   return {
@@ -73,10 +73,12 @@ function good(): { operations: Operation[]; watches: WatchRecord[]; leaseLosses:
     watches: [structuredClone(WATCH)],
   };
 }
-const rules = (history: History, log = LOG): Finding["rule"][] => [...new Set(checkHistory(history, new Log(log)).map((f) => f.rule))];
+const rules = (history: History, log = LOG): Finding["rule"][] => [
+  ...new Set(checkHistory(history, new CommittedLog(log)).map((f) => f.rule)),
+];
 
 test("a true history has nothing to find", () => {
-  expect(checkHistory(good(), new Log(LOG))).toEqual([]);
+  expect(checkHistory(good(), new CommittedLog(LOG))).toEqual([]);
 });
 
 describe("a doctored history is found out", () => {
@@ -148,17 +150,17 @@ describe("a doctored history is found out", () => {
       rule: "read",
       change: (h) => void h.operations.push(write(5, 9, { key: "b", value: undefined }, done(4, false))),
     },
-    { name: "a watch left out an event", rule: "watch", change: (h) => void h.watches[0]?.heard.splice(2, 1) },
+    { name: "a watch left out an event", rule: "watch", change: (h) => void h.watches[0]?.receivedEvents.splice(2, 1) },
     {
       name: "a watch repeated an event",
       rule: "watch",
-      change: (h) => void h.watches[0]?.heard.splice(2, 0, { revision: 3, key: "b", value: "2", before: undefined }),
+      change: (h) => void h.watches[0]?.receivedEvents.splice(2, 0, { revision: 3, key: "b", value: "2", previousValue: undefined }),
     },
-    { name: "a watch told events in another order", rule: "watch", change: (h) => void h.watches[0]?.heard.reverse() },
+    { name: "a watch told events in another order", rule: "watch", change: (h) => void h.watches[0]?.receivedEvents.reverse() },
     {
       name: "a watch told a wrong previous value",
       rule: "watch",
-      change: (h) => void h.watches[0]?.heard.splice(4, 1, { revision: 6, key: "a", value: "4", before: "1" }),
+      change: (h) => void h.watches[0]?.receivedEvents.splice(4, 1, { revision: 6, key: "a", value: "4", previousValue: "1" }),
     },
     {
       name: "a lease ended before its time",

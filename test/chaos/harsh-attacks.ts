@@ -23,7 +23,7 @@ export function attacksOn(field: Field): readonly Attack[] {
   const own = (name: string, weight: number, perform: Perform): Attack => ({
     name,
     weight,
-    length: 1,
+    durationFactor: 1,
     perform: async (context) => (await perform({ ...context, field })).map((m) => m.name),
   });
   const attacks = [
@@ -51,7 +51,7 @@ const rollingRestart: Perform = async ({ field, random }) => {
 };
 
 /** Little room is left for one master: the others have room, so writes go on. */
-const leaveLittleRoom: Perform = async ({ field, harmMs }) => {
+const leaveLittleRoom: Perform = async ({ field, durationMs: harmMs }) => {
   if (!field.smallDisk) return [];
   const { master } = field.smallDisk;
   field.fill(48);
@@ -61,7 +61,7 @@ const leaveLittleRoom: Perform = async ({ field, harmMs }) => {
 };
 
 /** Nothing is left: the master may end, and must come back with everything when there is room. */
-const fillDisk: Perform = async ({ field, harmMs }) => {
+const fillDisk: Perform = async ({ field, durationMs: harmMs }) => {
   if (!field.smallDisk) return [];
   const { master } = field.smallDisk;
   const before = field.crashes.length;

@@ -1,5 +1,6 @@
 import {
   type Change,
+  CommittedLog,
   checkHistory,
   checkMembersAgree,
   emptyHistory,
@@ -8,7 +9,6 @@ import {
   type Gap,
   type History,
   LEASED_KEY_PREFIX,
-  Log,
   Nemesis,
   readChanges,
 } from "../../src/faults/chaos/index.js";
@@ -130,7 +130,7 @@ async function attackAndCheck(field: Field, options: ChaosOptions): Promise<Chao
       for (const w of watchers) w.stop();
     });
   history.watches.push(...watchers.map((w) => w.record));
-  const report = judge({ field, options, history, acks, faults: nemesis.done, watchers, settled });
+  const report = judge({ field, options, history, acks, faults: nemesis.faults, watchers, settled });
   if (stuck !== undefined && isSafe(report)) throw stuck.error;
   return report;
 }
@@ -157,9 +157,9 @@ async function passed(options: ChaosOptions, nemesis: Nemesis, acks: readonly nu
   });
   const end = performance.now() + options.durationMs;
   const { faultsMin = 0, writesMin = 0 } = options;
-  for (let told = 0; !hasEnded && (performance.now() < end || nemesis.done.length < faultsMin || acks.length < writesMin); ) {
+  for (let told = 0; !hasEnded && (performance.now() < end || nemesis.faults.length < faultsMin || acks.length < writesMin); ) {
     await wait(200);
-    for (; told < nemesis.done.length; told++) options.progress(`${nemesis.done[told]?.name}`);
+    for (; told < nemesis.faults.length; told++) options.progress(`${nemesis.faults[told]?.name}`);
   }
 }
 
@@ -222,7 +222,7 @@ function judge(seen: {
   readonly settled: Settled;
 }): ChaosReport {
   const { history, settled, field, options } = seen;
-  const log = new Log(settled.logs.get(field.masters[0]?.name ?? "") ?? []);
+  const log = new CommittedLog(settled.logs.get(field.masters[0]?.name ?? "") ?? []);
   const writes = history.operations.flatMap((op) => (op.kind === "write" ? [op] : []));
   const outcomes = (kind: string): number => writes.filter((w) => w.outcome.kind === kind).length;
   return {
@@ -233,7 +233,7 @@ function judge(seen: {
     unknown: outcomes("unknown"),
     refused: outcomes("refused"),
     reads: history.operations.length - writes.length,
-    events: history.watches.reduce((sum, w) => sum + w.heard.length, 0),
+    events: history.watches.reduce((sum, w) => sum + w.receivedEvents.length, 0),
     watchReconnections: seen.watchers.reduce((sum, w) => sum + w.reconnections, 0),
     gaps: gapsOf(seen.acks),
     registers: registersOf(history, log),
@@ -247,7 +247,7 @@ function judge(seen: {
 
 const gapsOf = (acks: readonly number[]): Gap[] => acks.slice(1).map((endMs, i) => ({ startMs: acks[i] as number, endMs }));
 
-function registersOf(history: History, log: Log): ChaosReport["registers"] {
+function registersOf(history: History, log: CommittedLog): ChaosReport["registers"] {
   const verdicts = [...log.keys()]
     .filter((key) => !key.startsWith(LEASED_KEY_PREFIX))
     .map((key) => ({ key, verdict: checkRegister(registerOf(key, history.operations)) }));

@@ -19,7 +19,7 @@ export class Watcher {
   reconnections = 0;
 
   constructor(options: { readonly id: number; readonly endpoints: readonly string[]; readonly prefix: string; readonly from: number }) {
-    this.record = { client: options.id, prefix: options.prefix, from: options.from, heard: [], upTo: options.from - 1 };
+    this.record = { client: options.id, prefix: options.prefix, from: options.from, receivedEvents: [], upTo: options.from - 1 };
     this.#apis = options.endpoints.map((endpoint) => new RemoteEtcd({ endpoints: [endpoint] }));
     this.#at = options.id;
     this.#open();
@@ -74,7 +74,7 @@ export class Watcher {
     if (response.canceled) return this.#reopen();
     for (const e of response.events) {
       const change: Change = { revision: e.kv.modRevision, key: text(e.kv.key), value: e.type === "put" ? text(e.kv.value) : undefined };
-      this.record.heard.push({ ...change, before: e.prevKv && text(e.prevKv.value) });
+      this.record.receivedEvents.push({ ...change, previousValue: e.prevKv && text(e.prevKv.value) });
     }
     const last = response.events.at(-1)?.kv.modRevision;
     if (last !== undefined) this.record.upTo = Math.max(this.record.upTo, last);

@@ -4,7 +4,7 @@ import type { Out } from "../../src/cli/out.js";
 import { FIRST_STEPS, HELP } from "../../src/cli/program/help.js";
 import { buildProgram, runProgram } from "../../src/cli/program/program.js";
 import { PLAIN } from "../../src/cli/style.js";
-import { effectiveKeys, shippedCluster } from "../../src/cluster/settings/index.js";
+import { defaultClusterSpec, effectiveKeys } from "../../src/cluster/settings/index.js";
 
 const outTo = (print: (text: string) => void): Out => ({
   style: PLAIN,
@@ -59,7 +59,7 @@ test("stop suggests down", () =>
   expect(runProgram(["stop"], outTo(ignore))).rejects.toMatchObject({ code: "TE0001", fix: "trimast down" }));
 
 test("the effective configuration has the file's names and units", () => {
-  const keys = effectiveKeys({ ...shippedCluster(1), eventTtlMs: 120_000 });
+  const keys = effectiveKeys({ ...defaultClusterSpec(1), eventTtlMs: 120_000 });
   const values = Object.fromEntries(keys.map(({ key, value }) => [key, value]));
   expect(values).toMatchObject({ "store.maxTxnOps": 128, "store.electionTimeout": "1s", history: "5m", eventTtl: "2m" });
   expect(Object.keys(values)).toContain("masters.m1.apiserver");

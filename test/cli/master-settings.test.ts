@@ -4,7 +4,7 @@ import { dirname, join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { resolveMasterSettings, withStartedBy } from "../../src/cli/settings.js";
 import { argumentsPath, clusterFilePath } from "../../src/cluster/directory/index.js";
-import { resolveSpec, shippedCluster } from "../../src/cluster/settings/index.js";
+import { defaultClusterSpec, resolveSpec } from "../../src/cluster/settings/index.js";
 
 const PROTECTIONS = { encryptionConfig: "/enc.yaml", admissionConfig: "/admission.yaml", auditPolicy: "/audit.yaml" };
 
@@ -12,7 +12,7 @@ const PROTECTIONS = { encryptionConfig: "/enc.yaml", admissionConfig: "/admissio
 function upgradedDirectory(command: "up" | "master") {
   const dataDir = mkdtempSync(join(tmpdir(), "trimast-settings-"));
   onTestFinished(() => rmSync(dataDir, { recursive: true }));
-  const { spec } = resolveSpec({ command: "up", wanted: { ...shippedCluster(3), ...PROTECTIONS }, isFile: true });
+  const { spec } = resolveSpec({ command: "up", requested: { ...defaultClusterSpec(3), ...PROTECTIONS }, isFromFile: true });
   const file = { formatVersion: 2, spec, origin: "c.yaml", masters: [] };
   writeFileSync(clusterFilePath(dataDir), JSON.stringify(file));
   if (command === "up") {

@@ -2,7 +2,7 @@ import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
-import { kubeconfigExportCommand, refuseContainers } from "../../src/cli/platform.js";
+import { assertContainersSupported, kubeconfigExportCommand } from "../../src/cli/platform.js";
 import { replaceFile, withPatience } from "../../src/cluster/directory/durable-file.js";
 import { isDetached } from "../../src/cluster/processes/spawn.js";
 
@@ -13,8 +13,8 @@ test.each([
 ])("on %s a printed line makes kubectl use a file", (platform, file, line) => expect(kubeconfigExportCommand(file, platform)).toBe(line));
 
 test("containers are refused where there are none, before anything is written", () => {
-  expect(() => refuseContainers("linux")).not.toThrow();
-  for (const platform of ["darwin", "win32"]) expect(() => refuseContainers(platform)).toThrow("containers run on Linux alone");
+  expect(() => assertContainersSupported("linux")).not.toThrow();
+  for (const platform of ["darwin", "win32"]) expect(() => assertContainersSupported(platform)).toThrow("containers run on Linux alone");
 });
 
 test("masters outlive the command that started them, but for those that belong to it on Windows", () => {

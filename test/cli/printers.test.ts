@@ -11,8 +11,8 @@ import { memberColour, PLAIN, styleFor, table, textWidth } from "../../src/cli/s
 import { logLine } from "../../src/cli/up/report.js";
 import { explain } from "../../src/cli/verbs/explain.js";
 import type { LinkState, MasterStatus } from "../../src/cluster/control/index.js";
-import { addRemoteStatuses, type ClusterView, type MemberView, quorumOf } from "../../src/cluster/members/index.js";
-import { ConfigError, shippedCluster } from "../../src/cluster/settings/index.js";
+import { addRemoteStatuses, type ClusterView, computeQuorum, type MemberView } from "../../src/cluster/members/index.js";
+import { ConfigError, defaultClusterSpec } from "../../src/cluster/settings/index.js";
 import { EtcdError } from "../../src/store/etcd/api/index.js";
 
 const STATUS: MasterStatus = {
@@ -34,7 +34,7 @@ const STATUS: MasterStatus = {
   peers: [],
   alarms: [],
 };
-const SPEC = shippedCluster(3);
+const SPEC = defaultClusterSpec(3);
 
 function member(i: number, state: MemberView["state"], status: Partial<MasterStatus> = {}): MemberView {
   const spec = SPEC.masters[i];
@@ -51,7 +51,7 @@ function member(i: number, state: MemberView["state"], status: Partial<MasterSta
   };
 }
 function view(...members: MemberView[]): ClusterView {
-  return { file: { formatVersion: 1, spec: SPEC, origin: "", masters: [] }, members, quorum: quorumOf(members) };
+  return { file: { formatVersion: 1, spec: SPEC, origin: "", masters: [] }, members, quorum: computeQuorum(members) };
 }
 const HEALTHY = view(member(0, "running"), member(1, "running", { role: "leader" }), member(2, "running", { appliedIndex: 18 }));
 const ONE_DOWN = view(member(0, "running"), member(1, "running", { role: "leader" }), member(2, "down"));

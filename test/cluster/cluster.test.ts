@@ -9,7 +9,7 @@ import {
   type ClusterFile,
   ClusterFileBroken,
   controlSocketPath,
-  isDoubtful,
+  isPidAmbiguous,
   processState,
   readClusterFile,
   signal,
@@ -18,14 +18,14 @@ import {
 } from "../../src/cluster/directory/index.js";
 import {
   describePortOwner,
+  findPortsInUse,
   freePorts,
   isPortOfOthers,
   offLoopback,
   ownerOfPort,
-  portsTaken,
   withFreePorts,
 } from "../../src/cluster/processes/index.js";
-import { shippedCluster } from "../../src/cluster/settings/index.js";
+import { defaultClusterSpec } from "../../src/cluster/settings/index.js";
 import type { TlsSide } from "../../src/lib/host/index.js";
 import { refOf } from "../../src/lib/host/process/index.js";
 import { IS_WINDOWS } from "../kit/systems.js";
@@ -39,7 +39,7 @@ function directory(): string {
 afterEach(() => {
   for (const d of directories.splice(0)) rmSync(d, { recursive: true, force: true });
 });
-const EMPTY: ClusterFile = { formatVersion: 1, spec: shippedCluster(1), origin: "a test", masters: [] };
+const EMPTY: ClusterFile = { formatVersion: 1, spec: defaultClusterSpec(1), origin: "a test", masters: [] };
 
 describe("cluster.json", () => {
   test("is absent, then what was written", () => {
@@ -98,7 +98,7 @@ describe.skipIf(IS_WINDOWS)("processes", () => {
           expect([platform, processState(entry, platform)]).toEqual([platform, "gone"]);
           expect(signal(entry, "SIGKILL", platform)).toBe(false);
         }
-        expect(isDoubtful({ pid, startedAt: "", socket }, platform)).toBe(true);
+        expect(isPidAmbiguous({ pid, startedAt: "", socket }, platform)).toBe(true);
       }
       expect(child.signalCode).toBeNull();
     } finally {
@@ -111,7 +111,7 @@ describe.skipIf(IS_WINDOWS)("processes", () => {
     const entry = { pid: process.pid, startedAt: "", socket };
     await answering(socket, () => {
       expect(processState(entry, "win32")).toBe("running");
-      expect(isDoubtful(entry, "win32")).toBe(false);
+      expect(isPidAmbiguous(entry, "win32")).toBe(false);
     });
     expect(processState(entry, "win32")).toBe("gone");
   });
@@ -123,13 +123,15 @@ describe("ports", () => {
     expect(new Set(ports).size).toBe(6);
     // Below what Linux (and, higher still, others) gives to connections and to servers that ask for any port: they stay free until used.
     expect(Math.max(...ports)).toBeLessThan(32_768);
-    const spec = await withFreePorts(shippedCluster(1));
-    expect(await portsTaken(spec.masters)).toEqual([]);
+    const spec = await withFreePorts(defaultClusterSpec(1));
+    expect(await findPortsInUse(spec.masters)).toEqual([]);
     const port = Number(new URL(spec.masters[0]?.peerUrls[0] ?? "").port);
     const server = createServer();
     await new Promise<void>((resolve) => server.listen({ port, host: "127.0.0.1" }, resolve));
     try {
-      expect((await portsTaken(spec.masters)).map((t) => [t.port, t.member, t.use, t.code])).toEqual([[port, "m1", "peer", "EADDRINUSE"]]);
+      expect((await findPortsInUse(spec.masters)).map((t) => [t.port, t.member, t.use, t.code])).toEqual([
+        [port, "m1", "peer", "EADDRINUSE"],
+      ]);
       if (process.platform !== "linux") return;
       expect(ownerOfPort(port)?.pid).toBe(process.pid);
       expect(describePortOwner(port)).toContain(`(pid ${process.pid})`);
@@ -141,7 +143,7 @@ describe("ports", () => {
   });
 
   test("only loopback counts as loopback", () => {
-    const [m1] = shippedCluster(1).masters;
+    const [m1] = defaultClusterSpec(1).masters;
     const at = (url: string) => offLoopback(m1 ? [{ ...m1, clientUrls: [url] }] : []);
     expect(["http://127.0.0.1:1", "http://localhost:1", "http://[::1]:1", "http://127.8.9.1:1"].flatMap(at)).toEqual([]);
     expect(["http://0.0.0.0:1", "http://10.0.0.1:1", "http://127.example.com:1"].flatMap(at)).toHaveLength(3);
@@ -149,7 +151,7 @@ describe("ports", () => {
   });
 
   test("peers off loopback need the peers' certificates, not their encryption alone", () => {
-    const [m1] = shippedCluster(1).masters;
+    const [m1] = defaultClusterSpec(1).masters;
     const files = { kind: "files", certFile: "c", keyFile: "k" } as const;
     const at = (peer: TlsSide) => offLoopback(m1 ? [{ ...m1, peerUrls: ["https://10.0.0.1:1"], tls: { peer } }] : []);
     expect(at({ kind: "auto", days: 1 })).toHaveLength(1);

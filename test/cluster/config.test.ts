@@ -7,13 +7,13 @@ import {
   COMPONENTS,
   ConfigError,
   DEFAULT_STORE,
+  defaultClusterSpec,
+  defaultConfigPath,
   type MastersCount,
   parseDuration,
   ROLES,
   readClusterConfig,
   resolveSpec,
-  shippedCluster,
-  shippedPath,
 } from "../../src/cluster/settings/index.js";
 import { parseClusterConfig } from "../../src/cluster/settings/parse.js";
 import { COST } from "../../src/master/process/auth/passwords.js";
@@ -34,7 +34,7 @@ function refusal(text: string): ConfigError {
 
 describe("cluster configuration", () => {
   test.each([1, 3, 5] as const)("the shipped file for %i says what a start assumes", async (count: MastersCount) => {
-    expect(await readClusterConfig(shippedPath(count))).toEqual(shippedCluster(count));
+    expect(await readClusterConfig(defaultConfigPath(count))).toEqual(defaultClusterSpec(count));
   });
 
   test.each([
@@ -205,8 +205,8 @@ describe("cluster configuration", () => {
     const [stored, wanted] = ["10", "0010"].map((token) => parseClusterConfig(`${HEAD}spec:\n  store: { token: ${token} }\n${ONE}`, "f"));
     for (const way of ["up", "master"] as const)
       expect(
-        resolveSpec({ command: way, isFile: true, wanted: wanted as ClusterSpec, stored: { spec: stored as ClusterSpec } }).spec.store
-          .token,
+        resolveSpec({ command: way, isFromFile: true, requested: wanted as ClusterSpec, stored: { spec: stored as ClusterSpec } }).spec
+          .store.token,
       ).toBe("10");
   });
 

@@ -5,7 +5,7 @@ import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { parse } from "yaml";
 import { addContext, removeContext } from "../../src/cluster/context/context.js";
 import { ensurePki } from "../../src/cluster/pki/index.js";
-import { type ClusterSpec, shippedCluster } from "../../src/cluster/settings/index.js";
+import { type ClusterSpec, defaultClusterSpec } from "../../src/cluster/settings/index.js";
 import { HAS_MODES } from "../kit/systems.js";
 
 let root = "";
@@ -23,7 +23,7 @@ const files = (...names: string[]) => ({ KUBECONFIG: names.map((name) => at(name
 /** What a start leaves in a data directory, without masters. */
 function cluster(project: string, port = 6443): { readonly dataDir: string; readonly spec: ClusterSpec } {
   const dataDir = at(project, ".trimast");
-  const spec = { ...shippedCluster(1), name: project, front: `https://127.0.0.1:${port}` };
+  const spec = { ...defaultClusterSpec(1), name: project, front: `https://127.0.0.1:${port}` };
   ensurePki(dataDir, { server: spec.front, ips: [], name: project });
   writeFileSync(join(dataDir, "cluster.json"), "{}");
   return { dataDir, spec };

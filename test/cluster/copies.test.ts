@@ -2,7 +2,7 @@ import { cpSync, mkdirSync, renameSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { readClusterFile, updateClusterFile } from "../../src/cluster/directory/index.js";
-import { shippedCluster } from "../../src/cluster/settings/index.js";
+import { defaultClusterSpec } from "../../src/cluster/settings/index.js";
 import { folderFor } from "../kit/folder.js";
 
 const MASTER = { name: "m1", pid: 1, startedAt: "1", socket: "m1.sock" };
@@ -10,7 +10,7 @@ const MASTER = { name: "m1", pid: 1, startedAt: "1", socket: "m1.sock" };
 function original(masters = [MASTER]) {
   const base = folderFor("trimast-copies-");
   const [first, second] = [join(base, "a"), join(base, "b")];
-  updateClusterFile(first, () => ({ formatVersion: 1, spec: shippedCluster(1), origin: "a test", masters }));
+  updateClusterFile(first, () => ({ formatVersion: 1, spec: defaultClusterSpec(1), origin: "a test", masters }));
   return { first, second };
 }
 const copiedFrom = { copiedFrom: expect.stringMatching(/[\\/]a$/) };

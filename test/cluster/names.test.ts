@@ -2,7 +2,7 @@ import { mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from "node
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, test } from "vitest";
-import { claimName, clustersFolder, namedDirectories, releaseName } from "../../src/cluster/directory/index.js";
+import { claimName, clustersFolder, listNamedClusters, unregisterClusterName } from "../../src/cluster/directory/index.js";
 import { IS_WINDOWS } from "../kit/systems.js";
 
 let root = "";
@@ -23,7 +23,7 @@ const project = (...parts: string[]): string => join(root, ...parts, ".trimast")
 test("a cluster is called after its project, and keeps the name", () => {
   expect(claimName(project("shop"), "three-masters")).toBe("shop");
   expect(claimName(project("shop"), "shop")).toBe("shop");
-  expect(namedDirectories()).toEqual([{ name: "shop", directory: project("shop") }]);
+  expect(listNamedClusters()).toEqual([{ name: "shop", directory: project("shop") }]);
 });
 
 test("clusters of one configuration, and of projects with one name, get names that differ", () => {
@@ -37,7 +37,7 @@ test("clusters of one configuration, and of projects with one name, get names th
 
 test("a name is free again when its cluster is reset, or its directory was deleted", () => {
   claimName(project("a", "web"), "trimast");
-  releaseName(project("a", "web"));
+  unregisterClusterName(project("a", "web"));
   expect(readdirSync(clustersFolder())).toEqual([]);
   expect(claimName(project("b", "web"), "trimast")).toBe("web");
   rmSync(join(root, "b"), { recursive: true });
@@ -53,5 +53,5 @@ test("without a home that can be written to, a cluster has a name all the same",
   mkdirSync(root, { recursive: true });
   writeFileSync(join(root, "home"), "");
   expect(claimName(project("shop"), "three-masters")).toBe("shop");
-  expect(namedDirectories()).toEqual([]);
+  expect(listNamedClusters()).toEqual([]);
 });

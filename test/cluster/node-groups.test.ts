@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { lowestFree, nextFirst, rangeText } from "../../src/cluster/directory/node-groups.js";
+import { formatNodeRange, lowestFree, nextFirst } from "../../src/cluster/directory/node-groups.js";
 
 const ranges = (text: string) =>
   text === "" ? [] : text.split(" ").map((part) => ({ first: Number(part.split("+")[0]), count: Number(part.split("+")[1]) }));
@@ -18,6 +18,6 @@ describe("names of hollow nodes", () => {
 
   test("the next ones are behind all", () => {
     expect([nextFirst([]), nextFirst(ranges("4+2 1+3"))]).toEqual([1, 6]);
-    expect(ranges("4+1 4+2").map(rangeText)).toEqual(["node-4", "node-4 to node-5"]);
+    expect(ranges("4+1 4+2").map(formatNodeRange)).toEqual(["node-4", "node-4 to node-5"]);
   });
 });

@@ -1,8 +1,8 @@
 import { expect, test } from "vitest";
 import { processPlans } from "../../src/cluster/processes/index.js";
-import { shippedCluster } from "../../src/cluster/settings/index.js";
+import { defaultClusterSpec } from "../../src/cluster/settings/index.js";
 
-const spec = { ...shippedCluster(3), nodes: 2 };
+const spec = { ...defaultClusterSpec(3), nodes: 2 };
 const added = { first: 1, count: 1, stages: [] };
 
 test("hollow nodes have a process a group", () => {

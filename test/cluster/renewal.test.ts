@@ -81,7 +81,7 @@ describe("a wrong clock", () => {
     const clock = new MovableClock();
     const logged = (text: string) =>
       until(text, () => {
-        clock.advance(CLUSTER_LIMITS.CLOCK_LOOK_MS);
+        clock.advance(CLUSTER_LIMITS.CLOCK_POLL_MS);
         return lines.some((line) => line.includes(text));
       });
     return { dataDir: directory, clock, log: createNodeLog({ write: (line) => lines.push(line) }), logged };

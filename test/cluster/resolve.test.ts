@@ -1,15 +1,15 @@
 import { describe, expect, test } from "vitest";
 import {
+  assertNotWeakened,
   buildProvenance,
   CLUSTER_WIDE,
-  guardProtections,
+  defaultClusterSpec,
+  mergeSecuritySettings,
   nameInFile,
   PROTECTIONS,
   resolveSpec,
   SERVING,
   type SpecSources,
-  shippedCluster,
-  withProtectionsOf,
 } from "../../src/cluster/settings/index.js";
 import { parseClusterConfig } from "../../src/cluster/settings/parse.js";
 
@@ -21,7 +21,7 @@ const file = (keys: object) =>
   );
 /** One start, as the next one finds it in cluster.json. */
 function start(keys: object, more: Partial<SpecSources> = {}) {
-  const resolved = resolveSpec({ command: "up", wanted: file(keys), isFile: true, ...more });
+  const resolved = resolveSpec({ command: "up", requested: file(keys), isFromFile: true, ...more });
   const stored = { spec: resolved.spec, provenance: buildProvenance(resolved.spec, resolved) };
   return { ...(JSON.parse(JSON.stringify(stored)) as typeof stored), warnings: resolved.warnings.join("\n") };
 }
@@ -89,7 +89,7 @@ test("a flag is remembered until a file sets or unsets its key", () => {
 
 test("a start without a file changes nothing, also with --masters", () => {
   const stored = start({ ...SAMPLES, tls: { cluster: true } });
-  expect(start({}, { stored, wanted: shippedCluster(1), isFile: false })).toEqual({ ...stored, warnings: "" });
+  expect(start({}, { stored, requested: defaultClusterSpec(1), isFromFile: false })).toEqual({ ...stored, warnings: "" });
 });
 
 test("dualStack cannot be undone, and a file that tries gets a warning", () => {
@@ -185,7 +185,7 @@ describe("the guard of protections", () => {
   describe.each(Object.entries(CASES))("%s", (key, [strong, weak]) => {
     const [last, next] = [start(strong), start(weak)];
     test("is not weakened by settings that the user did not name", () => {
-      expect(() => guardProtections({ last: last.spec, next: next.spec })).toThrow(`weaken the cluster's ${key}`);
+      expect(() => assertNotWeakened({ previous: last.spec, next: next.spec })).toThrow(`weaken the cluster's ${key}`);
       expect(() => start(weak, { command: "master", stored: last, isShipped: true })).toThrow(`weaken the cluster's ${key}`);
     });
     test("is weakened by the user's file only with a warning, or with unset", () => {
@@ -193,12 +193,12 @@ describe("the guard of protections", () => {
       if (PROTECTIONS[key]?.needsUnset) expect(change).toThrow(`the cluster has ${key}`);
       else expect(change()).toContain(key);
     });
-    test("may stay as it is", () => expect(guardProtections({ last: last.spec, next: last.spec })).toEqual([]));
+    test("may stay as it is", () => expect(assertNotWeakened({ previous: last.spec, next: last.spec })).toEqual([]));
   });
 
   test("TLS between masters is guarded apart from that of clients", () => {
     const [last, next] = [start({ tls: { cluster: true } }).spec, start({ tls: { client: { auto: true } } }).spec];
-    expect(() => guardProtections({ last, next, file: {} })).toThrow("the cluster has tls");
+    expect(() => assertNotWeakened({ previous: last, next, file: {} })).toThrow("the cluster has tls");
   });
 
   test("seccomp is guarded on machines, whose settings name no runtime", () =>
@@ -206,20 +206,20 @@ describe("the guard of protections", () => {
 
   test.each(Object.entries(CASES))("%s stays on record after one master has run with it", (_, [strong, weak]) => {
     const used = start(strong).spec;
-    expect(guardProtections({ last: used, next: withProtectionsOf(used, start(weak).spec) })).toEqual([]);
+    expect(assertNotWeakened({ previous: used, next: mergeSecuritySettings(used, start(weak).spec) })).toEqual([]);
   });
 
   test("one master's run never weakens the stored settings, nor moves their ports", () => {
     const secure = { tls: { client: { auto: true } } };
     const moved = start({ ...secure, allowedUsers: "*", masters: [{ ...master(2), name: "m1" }] }).spec;
-    const [m1] = withProtectionsOf(moved, start({}).spec).masters;
+    const [m1] = mergeSecuritySettings(moved, start({}).spec).masters;
     expect([m1?.clientUrls, m1?.serving]).toEqual([["https://127.0.0.1:7011"], undefined]);
     const stored = start({ ...secure, allowedUsers: "*" }).spec;
-    expect(guardProtections({ last: stored, next: withProtectionsOf(start({}).spec, stored) })).toEqual([]);
+    expect(assertNotWeakened({ previous: stored, next: mergeSecuritySettings(start({}).spec, stored) })).toEqual([]);
   });
 
   test("a grant may shrink, and a protection may be added", () =>
     expect(
-      guardProtections({ last: start({ allowedUsers: "*" }).spec, next: start({ allowedUsers: 997, auditPolicy: "x" }).spec }),
+      assertNotWeakened({ previous: start({ allowedUsers: "*" }).spec, next: start({ allowedUsers: 997, auditPolicy: "x" }).spec }),
     ).toEqual([]));
 });

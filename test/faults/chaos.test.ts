@@ -1,5 +1,13 @@
 import { describe, expect, test } from "vitest";
-import { type Change, type ChangesPage, Log, MINORITY_ATTACKS, Nemesis, type Receipt, WriteAudit } from "../../src/faults/chaos/index.js";
+import {
+  type AcknowledgedChange,
+  type Change,
+  type ChangesPage,
+  CommittedLog,
+  MINORITY_ATTACKS,
+  Nemesis,
+  WriteAudit,
+} from "../../src/faults/chaos/index.js";
 import { formatRange } from "../../src/faults/store/subjects.js";
 import { seededRandom } from "../../src/lib/base/index.js";
 
@@ -20,11 +28,11 @@ async function play(seed: number, count: number, leader: string | undefined) {
     nowMs: () => nowMs,
     wait: async (ms) => {
       nowMs += ms;
-      if (nemesis.done.length === 50) nemesis.stop();
+      if (nemesis.faults.length === 50) nemesis.stop();
     },
   });
   await nemesis.run();
-  return { faults: nemesis.done, mostHarmed, left: harmed.size };
+  return { faults: nemesis.faults, mostHarmed, left: harmed.size };
 }
 
 describe("the nemesis", () => {
@@ -43,7 +51,7 @@ describe("the nemesis", () => {
   });
 });
 
-test.each<[Partial<Receipt>, Partial<Change>, boolean]>([
+test.each<[Partial<AcknowledgedChange>, Partial<Change>, boolean]>([
   [{}, {}, true],
   [{}, { revision: 6 }, false],
   [{}, { key: "ab" }, false],
@@ -56,9 +64,9 @@ test.each<[Partial<Receipt>, Partial<Change>, boolean]>([
   [{ side: "api", name: "shop/a" }, { key: "/registry/pods/shop/a" }, true],
   [{ side: "api", name: "shop/a" }, { key: "/registry/pods/workshop/a" }, false],
 ])("a receipt is matched with a change: case %#", (receipt, change, isThere) => {
-  expect(new Log([{ key: "a", revision: 5, value: "", ...change }]).has({ side: "store", name: "a", revision: 5, ...receipt })).toBe(
-    isThere,
-  );
+  expect(
+    new CommittedLog([{ key: "a", revision: 5, value: "", ...change }]).has({ side: "store", name: "a", revision: 5, ...receipt }),
+  ).toBe(isThere);
 });
 
 describe("the audit", () => {

@@ -11,13 +11,13 @@ import { Injector } from "../../src/faults/injector/index.js";
 import { JournalReader, startJournalFile } from "../../src/faults/journal/index.js";
 import { singleKeyScope } from "../../src/faults/table/index.js";
 import { createNodeClock } from "../../src/lib/host/node/index.js";
-import { ClientTally } from "../../src/testing/chaos/client.js";
+import { ClientStats } from "../../src/testing/chaos/client.js";
 
 const SUBJECT = { side: "store", user: "app", verb: "put", resource: "a", subresource: "", name: "" } as const;
 const READ = { kind: "read", shown: [] } as const;
 const REPORT = { seed: 1, startMs: 0, endMs: 5_000, faults: [], troubles: [], audit: { lost: 0, examples: [], unknown: [] } };
 
-const newTally = (faults: readonly FaultRecord[] = []) => new ClientTally(faults, () => Promise.reject(new Error("no master")));
+const newTally = (faults: readonly FaultRecord[] = []) => new ClientStats(faults, () => Promise.reject(new Error("no master")));
 const response = (atMs: number, more = {}) => ({ kind: "response", isWrite: false, isError: false, atMs, source: "m1", ...more }) as const;
 
 let folder: string;
@@ -53,8 +53,8 @@ test.each(["full", "gone"])("a journal that is %s makes the verdicts unknown", (
 });
 
 const CUT = { name: "cut", who: ["m1"], startMs: 1_100, endMs: 3_900, healedMs: 4_100 };
-async function reportOf(tally: ClientTally, faults: readonly FaultRecord[]): Promise<string> {
-  await tally.judgeLastWatches(REPORT.endMs);
+async function reportOf(tally: ClientStats, faults: readonly FaultRecord[]): Promise<string> {
+  await tally.evaluateRemainingWatches(REPORT.endMs);
   return formatChaosReport(PLAIN, { ...REPORT, faults, journalProblem: undefined, client: tally.summary });
 }
 
@@ -88,11 +88,11 @@ test("a resumption whose history cannot be read is counted, and gets no tick", a
 
 test("a watch that never comes back is a broken rule", async () => {
   const missed = { count: 1, first: { key: "a", revision: 4 } };
-  const tally = new ClientTally([CUT], async (queries) => queries.map(() => ({ all: missed, deletions: { count: 0 } })));
+  const tally = new ClientStats([CUT], async (queries) => queries.map(() => ({ all: missed, deletions: { count: 0 } })));
   tally.add({ ...SUBJECT, kind: "watch opened", watch: 1, selection: "", scope: { start: "a" }, present: 3, atMs: 1_000, source: "m1" });
   tally.add({ kind: "journal ended", atMs: 1_200, noticedMs: 1_300, source: "m1" });
   tally.add({ ...SUBJECT, kind: "write", outcome: "stored", changed: [{ name: "a", revision: 4 }], atMs: 2_000, source: "m2" });
-  await tally.judgeLastWatches(60_000);
+  await tally.evaluateRemainingWatches(60_000);
   expect(hasBrokenRule({ ...REPORT, journalProblem: undefined, client: tally.summary })).toBe(true);
 });
 
@@ -110,7 +110,7 @@ test("the cluster's own writes reach the audit but are not the command's, and an
 });
 
 test("many harmless repetitions do not hide a watch that was not judged", async () => {
-  const tally = new ClientTally([CUT], async (queries) => queries.map(() => ({ all: { count: 1 }, deletions: { count: 0 } })));
+  const tally = new ClientStats([CUT], async (queries) => queries.map(() => ({ all: { count: 1 }, deletions: { count: 0 } })));
   const watches = Array.from({ length: 40 }, (_, watch) => ({
     ...SUBJECT,
     watch,

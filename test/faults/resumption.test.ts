@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { EventCounter, EventCounters, type FaultSpan, WatchLedger } from "../../src/faults/resumption/index.js";
+import { EventCounter, EventCounters, type FaultSpan, WatchResumptionTracker } from "../../src/faults/resumption/index.js";
 import { type ClientEvent, type Scope, singleKeyScope } from "../../src/faults/table/index.js";
 import { utf8 } from "../../src/lib/base/index.js";
 
@@ -10,7 +10,7 @@ const FAULT: FaultSpan = { startMs: 10_000, healedMs: 15_000, isPause: false };
 /** The store's history: `k/` changes at these revisions, and 14 is a deletion. Other revisions are of other keys. */
 const REVISIONS = [5, 9, 10, 13, 14, 15];
 
-type Step = (ledger: WatchLedger) => void;
+type Step = (ledger: WatchResumptionTracker) => void;
 const at =
   (second: number, master: string, happening: object): Step =>
   (ledger) =>
@@ -36,7 +36,7 @@ const BEFORE = [open(1, "m1", { present: 4 }), send(2, "m1", 5), send(9, "m1", 1
 const KILLED = [...BEFORE, kill(10, "m1"), commit(11, 13), commit(11.5, 15)];
 
 function judge(steps: readonly Step[], { endSecond = 60, faults = [FAULT], unknown = undefined as string | undefined } = {}) {
-  const ledger = new WatchLedger(() => faults);
+  const ledger = new WatchResumptionTracker(() => faults);
   for (const step of steps) step(ledger);
   const resumptions = ledger.finish(endSecond * 1_000).map(({ query, conclude }) => {
     if (query === undefined) return conclude();
@@ -177,7 +177,7 @@ describe("a paused master", () => {
 });
 
 test("a round between two faults returns only what later events cannot change", () => {
-  const ledger = new WatchLedger(() => [FAULT]);
+  const ledger = new WatchResumptionTracker(() => [FAULT]);
   for (const step of [...KILLED, open(12, "m2", { after: 10 })]) step(ledger);
   expect([ledger.settle(16_000), ledger.settle(30_000), ledger.finish(60_000)].map(({ length }) => length)).toEqual([0, 1, 0]);
 });

@@ -1,9 +1,9 @@
 import { expect, test } from "vitest";
-import { type Change, judgeRival } from "../../src/faults/search/index.js";
-import { type ClientEvent, RIVAL } from "../../src/faults/table/index.js";
+import { type Change, checkLostUpdate } from "../../src/faults/search/index.js";
+import { type ClientEvent, COMPETING_WRITER } from "../../src/faults/table/index.js";
 
 function version(revision: number, isMarked: boolean, name = "a"): Change {
-  const metadata = { uid: name, annotations: isMarked ? { [RIVAL.annotation]: "a" } : {} };
+  const metadata = { uid: name, annotations: isMarked ? { [COMPETING_WRITER.annotation]: "a" } : {} };
   return { revision, isGone: false, item: { resource: "sets", name, text: JSON.stringify({ metadata }), isLeased: false } };
 }
 function write(verb: string, revision: number, more = {}, name = "a"): ClientEvent {
@@ -23,5 +23,5 @@ test.each([
   ["drops a copy in a child", [version(3, true, "b"), version(4, false, "b")], [write("update", 4, {}, "b")], "open"],
   ["is not the one that removes it", without, [], "passed"],
 ] as const)("after a rival's write, a program that %s", (_, changes, events, verdict) => {
-  expect(judgeRival([version(1, false), version(2, true), ...changes], events).kind).toBe(verdict);
+  expect(checkLostUpdate([version(1, false), version(2, true), ...changes], events).kind).toBe(verdict);
 });

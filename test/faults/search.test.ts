@@ -1,5 +1,7 @@
 import { describe, expect, test } from "vitest";
 import {
+  type Baseline,
+  buildBaseline,
   checkEarlyReadiness,
   compileInvariants,
   createOmissionCheck,
@@ -12,11 +14,9 @@ import {
   type Invariants,
   type Item,
   idOf,
-  isSecondHolder,
-  learnReference,
+  isExtraLeasedKey,
   type Phase,
   PLAN_KINDS,
-  type Reference,
 } from "../../src/faults/search/index.js";
 import { type ClientEvent, FAULT_KINDS, getFaultDefinition, LEASES, validateFault } from "../../src/faults/table/index.js";
 
@@ -38,10 +38,10 @@ const phase = (items: readonly Item[], more: Partial<Phase> = {}): Phase => ({
   hasExited: false,
   ...more,
 });
-function referenceOf(run: (n: number) => readonly Phase[]): Reference {
-  const learned = learnReference([1, 2, 3].map(run));
+function referenceOf(run: (n: number) => readonly Phase[]): Baseline {
+  const learned = buildBaseline([1, 2, 3].map(run));
   if (learned.kind !== "agreed") throw new Error(JSON.stringify(learned));
-  return learned.reference;
+  return learned.baseline;
 }
 /** What differs from three runs that ended in `state(n)`. */
 function compare(state: (n: number) => readonly Item[], actual: readonly Item[]): readonly string[] {
@@ -115,7 +115,7 @@ describe("states", () => {
   });
 
   test("of runs with different objects are no reference", () => {
-    const learned = learnReference([1, 2, 3].map((n) => [phase([]), phase(n === 2 ? [key("a", "1")] : [])]));
+    const learned = buildBaseline([1, 2, 3].map((n) => [phase([]), phase(n === 2 ? [key("a", "1")] : [])]));
     expect(learned).toMatchObject({ kind: "differ", phase: 1 });
   });
 });
@@ -180,7 +180,7 @@ test("a further leased key is a second holder only beside one that should be the
     [0, 1],
     [2, 1],
   ] as const;
-  expect(cases.map(([expected, actual]) => findDifferences(holders(expected), holders(actual), lens).some(isSecondHolder))).toEqual([
+  expect(cases.map(([expected, actual]) => findDifferences(holders(expected), holders(actual), lens).some(isExtraLeasedKey))).toEqual([
     true,
     false,
     false,
@@ -368,7 +368,7 @@ describe("under the masks", () => {
 
   test("an ignored place is no partner of others", () => {
     const runs = [1, 2, 3].map((n) => [phase(pair(`random-${n}`))]);
-    expect(learnReference(runs, ({ object }) => object.startsWith("secrets/"))).toMatchObject({
+    expect(buildBaseline(runs, ({ object }) => object.startsWith("secrets/"))).toMatchObject({
       reference: { relations: { equal: [[]] } },
     });
   });

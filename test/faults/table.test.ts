@@ -7,14 +7,14 @@ import {
   FAULT_KINDS,
   FAULT_MS_MAX,
   getFaultDefinition,
-  isAimedAt,
-  type Subject,
+  matchesRequest,
+  type RequestAttributes,
   validateFault,
 } from "../../src/faults/table/index.js";
 import { Schedule, SimClock } from "../../src/lib/host/sim/index.js";
 
 const FAULT: ClientFault = { kind: "write-error", side: "api", user: "app" };
-const WRITE: Subject = { side: "api", user: "app", verb: "update", resource: "pods", subresource: "", name: "default/a" };
+const WRITE: RequestAttributes = { side: "api", user: "app", verb: "update", resource: "pods", subresource: "", name: "default/a" };
 
 test.each(FAULT_KINDS)("%s can be set on the sides of its row, and has that row in docs/faults.md", (kind) => {
   const { needs, api, store, finds } = getFaultDefinition(kind);
@@ -51,7 +51,7 @@ test.each<[object, string]>([
   [{ kind: "kill", times: 2 }, "hits once"],
 ])("%j is refused: %s", (wrong, text) => expect(validateFault({ ...FAULT, ...wrong })).toContain(text));
 
-test.each<[Partial<ClientFault>, Partial<Subject>, boolean]>([
+test.each<[Partial<ClientFault>, Partial<RequestAttributes>, boolean]>([
   [{}, {}, true],
   [{}, { user: "app2" }, false],
   [{}, { side: "store" }, false],
@@ -63,7 +63,7 @@ test.each<[Partial<ClientFault>, Partial<Subject>, boolean]>([
   [{ side: "store", target: "a/b" }, { side: "store", resource: "a/*" }, true],
   [{ side: "store", target: "a/b" }, { side: "store", resource: "a/" }, false],
 ])("a fault with %j is aimed at a call with %j: %s", (fault, call, isHit) => {
-  expect(isAimedAt({ ...FAULT, ...fault }, { ...WRITE, ...call })).toBe(isHit);
+  expect(matchesRequest({ ...FAULT, ...fault }, { ...WRITE, ...call })).toBe(isHit);
 });
 
 function injectorInTime() {

@@ -50,13 +50,13 @@ const SAMPLES: Record<string, { path: string; body?: object; admitted: number }[
   "PATCH /v2/*": [{ path: "/v2/shop/blobs/uploads/none", admitted: 404 }],
   "DELETE /v2/*": [{ path: "/v2/shop/manifests/1", admitted: 404 }],
 };
-const routeAttempts = ROUTES.flatMap(({ methods, paths, admits }) =>
+const routeAttempts = ROUTES.flatMap(({ methods, paths, allowedCallers: admits }) =>
   methods.flatMap((method) =>
     paths
       .flatMap((path) => SAMPLES[`${method} ${path}`] ?? [{ path, admitted: 200 }])
       .flatMap(({ path, ...sample }) => {
         const direct = { ...sample, kind: "http", method, url: API + path, admits, row: `${method} ${path}` };
-        const signedIn = admits.filter((caller) => LISTENERS["Dashboard: sessions"]?.admits.includes(caller));
+        const signedIn = admits.filter((caller) => LISTENERS["Dashboard: sessions"]?.allowedCallers.includes(caller));
         return path.startsWith("/v2") ? [direct] : [direct, { ...direct, kind: "session", url: DASHBOARD + path, admits: signedIn }];
       }),
   ),
@@ -219,7 +219,7 @@ describe.skipIf(lacks(missingForNodeCluster()))("the table of access", () => {
     const guess = { kind: "http", url: `http://${streams.address}/exec/guess`, headers: { connection: "Upgrade", upgrade: "SPDY/3.1" } };
     rows.push(["Streams of `crictl exec`", { ...guess, admitted: 101, refused: 404 }]);
     expect([...new Set(rows.map(([row]) => row)), ...NOT_PLAYED].sort(), "rows without a socket").toEqual(Object.keys(LISTENERS).sort());
-    attempts = [...routeAttempts, ...rows.map(([row, attempt]) => ({ ...attempt, row, admits: LISTENERS[row]?.admits ?? [] }))];
+    attempts = [...routeAttempts, ...rows.map(([row, attempt]) => ({ ...attempt, row, admits: LISTENERS[row]?.allowedCallers ?? [] }))];
   });
 
   async function wrongOutcomes(caller: Caller, isAdmitted: (attempt: RowAttempt) => boolean, list = attempts) {

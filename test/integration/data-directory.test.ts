@@ -1,6 +1,6 @@
 import { existsSync, mkdirSync, readdirSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
-import { clusterFolder, foreignFiles } from "../../src/cluster/directory/index.js";
+import { clusterFolder, listUnrelatedFiles } from "../../src/cluster/directory/index.js";
 import { Workshop } from "../kit/command-line.js";
 import { freePorts } from "../kit/ports.js";
 
@@ -84,11 +84,11 @@ describe("a directory that holds somebody's files", () => {
 test("the table of owned files names everything that a cluster with nodes writes, and only the owner may read it", async () => {
   expect((await up("d")).code).toBe(0);
   await at.done("node", "add", "--hollow", "1", "--data-dir", "d");
-  expect(foreignFiles(at.path("d"), clusterFolder(["m1"]))).toEqual([]);
+  expect(listUnrelatedFiles(at.path("d"), clusterFolder(["m1"]))).toEqual([]);
   await at.done("down", "--data-dir", "d");
   // As a kubectl leaves it that was killed.
   writeFileSync(at.path("d", "kubeconfig.lock"), "", { mode: 0 });
-  expect(foreignFiles(at.path("d"), clusterFolder(["m1"]))).toEqual([]);
+  expect(listUnrelatedFiles(at.path("d"), clusterFolder(["m1"]))).toEqual([]);
   const open = readdirSync(at.path("d")).filter((name) => (statSync(at.path("d", name)).mode & 0o077) !== 0);
   expect(open).toEqual([]);
   expect(await at.done("reset", "--yes", "--data-dir", "d")).toContain("deleted d");

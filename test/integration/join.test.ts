@@ -6,7 +6,7 @@ import { fromKubeconfig, httpsTransport, RestClient } from "../../src/kube/clien
 import { createNodeClock } from "../../src/lib/host/node/index.js";
 import { makeRequest } from "../../src/lib/pki/index.js";
 import { replaceKey } from "../../src/node/process/identity/credentials.js";
-import { kubeconfigFor, nodeCredentials, renewIfDue } from "../../src/node/process/index.js";
+import { kubeconfigFor, loadNodeCredentials, renewIfDue } from "../../src/node/process/index.js";
 import { TestApi } from "../kit/api.js";
 import { until } from "../kit/until.js";
 
@@ -74,24 +74,24 @@ test("a node buys its certificate with a token once, and comes back with it when
   const kubeconfig = join(api.directory, "join.kubeconfig");
   writeFileSync(kubeconfig, await api.trimast("node", "token"));
   const options = { kubeconfig, name: "machine-8", directory: join(api.directory, "node") };
-  const first = await nodeCredentials(options);
+  const first = await loadNodeCredentials(options);
   await clientOf(first).json({
     method: "POST",
     path: "/api/v1/nodes",
     body: { apiVersion: "v1", kind: "Node", metadata: { name: "machine-8" } },
   });
   await api.request("DELETE", "/api/v1/namespaces/kube-system/secrets?fieldSelector=type%3Dbootstrap.kubernetes.io%2Ftoken");
-  expect(await nodeCredentials(options)).toMatchObject({ cert: first.cert, key: first.key });
+  expect(await loadNodeCredentials(options)).toMatchObject({ cert: first.cert, key: first.key });
   // It renews in its own name, while it runs.
-  const running = await nodeCredentials(options);
+  const running = await loadNodeCredentials(options);
   await renewIfDue(running, options, 0.01);
   expect(running.cert).toBe(first.cert);
   await renewIfDue(running, options, 1);
   expect(running.cert).not.toBe(first.cert);
-  expect(await nodeCredentials(options)).toMatchObject({ cert: running.cert, key: running.key });
+  expect(await loadNodeCredentials(options)).toMatchObject({ cert: running.cert, key: running.key });
   await clientOf(running).json({ method: "GET", path: "/api/v1/nodes/machine-8" });
   // Another name is another node, which the token no longer pays for.
-  await expect(nodeCredentials({ ...options, name: "machine-9" })).rejects.toThrow("Unauthorized");
+  await expect(loadNodeCredentials({ ...options, name: "machine-9" })).rejects.toThrow("Unauthorized");
 });
 
 describe("a node's name", () => {
@@ -111,33 +111,33 @@ describe("a node's name", () => {
 
   test("goes to one of two machines that join at the same time, and outlives its Node and its certificate", async () => {
     const twins = [machine("twin-1", "pi"), machine("twin-2", "pi")] as const;
-    const outcomes = await Promise.allSettled(twins.map(nodeCredentials));
+    const outcomes = await Promise.allSettled(twins.map(loadNodeCredentials));
     expect(outcomes.map(({ status }) => status).sort()).toEqual(["fulfilled", "rejected"]);
     const [owner, other] = outcomes[0]?.status === "fulfilled" ? twins : [twins[1], twins[0]];
-    await register(await nodeCredentials(owner), "pi");
+    await register(await loadNodeCredentials(owner), "pi");
     await api.request("DELETE", "/api/v1/nodes/pi");
-    await expect(nodeCredentials(other)).rejects.toThrow(TAKEN);
+    await expect(loadNodeCredentials(other)).rejects.toThrow(TAKEN);
     rmSync(join(owner.directory, "pki/node.crt"));
-    await register(await nodeCredentials({ ...owner, isJoining: true }), "pi");
+    await register(await loadNodeCredentials({ ...owner, isJoining: true }), "pi");
   });
 
   test("is freed by remove, after which the old machine is refused until it is joined again", async () => {
     const [old, next] = [machine("old", "w"), machine("next", "w")];
-    const before = await nodeCredentials(old);
+    const before = await loadNodeCredentials(old);
     await register(before, "w");
     await api.trimast("remove", "w");
     await expect(renewIfDue(before, old, 1)).rejects.toThrow("Unauthorized");
-    await expect(register(await nodeCredentials(old), "w")).rejects.toThrow("Unauthorized");
-    const after = await nodeCredentials(next);
+    await expect(register(await loadNodeCredentials(old), "w")).rejects.toThrow("Unauthorized");
+    const after = await loadNodeCredentials(next);
     const { key } = after;
     await replaceKey(after, next);
     expect(after.key).not.toBe(key);
     await renewIfDue(after, next, 1);
     await expect(renewIfDue(before, old, 1)).rejects.toThrow("Unauthorized");
-    await expect(nodeCredentials({ ...old, isJoining: true })).rejects.toThrow(TAKEN);
+    await expect(loadNodeCredentials({ ...old, isJoining: true })).rejects.toThrow(TAKEN);
     // It has no Node yet.
     await api.trimast("remove", "w");
-    await register(await nodeCredentials({ ...old, isJoining: true }), "w");
+    await register(await loadNodeCredentials({ ...old, isJoining: true }), "w");
     await expect(renewIfDue(after, next, 1)).rejects.toThrow("Unauthorized");
     await expect(renewIfDue(before, old, 1), "a copy of its old key").rejects.toThrow("Unauthorized");
   });
@@ -145,10 +145,10 @@ describe("a node's name", () => {
   test("of an earlier release is bound at its first renewal, and no token takes it before", async () => {
     const forget = () => api.request("DELETE", "/api/v1/namespaces/kube-system/configmaps/trimast-node.early");
     const [first, clone] = [machine("early-1", "early"), machine("early-2", "early")];
-    const asFirst = await nodeCredentials(first).finally(forget);
-    const asClone = await nodeCredentials(clone).finally(forget);
+    const asFirst = await loadNodeCredentials(first).finally(forget);
+    const asClone = await loadNodeCredentials(clone).finally(forget);
     await register(asFirst, "early");
-    await expect(nodeCredentials(machine("early-3", "early"))).rejects.toThrow(TAKEN);
+    await expect(loadNodeCredentials(machine("early-3", "early"))).rejects.toThrow(TAKEN);
     await renewIfDue(asFirst, first, 1);
     await expect(renewIfDue(asClone, clone, 1)).rejects.toThrow(TAKEN);
   });
@@ -161,7 +161,7 @@ test("a server and a short token are as good as a file, if they belong together"
     ) ?? [];
   const root = join(api.directory, "short");
   const kubeconfig = await kubeconfigFor({ server, token, root });
-  expect(await nodeCredentials({ kubeconfig, name: "machine-5", directory: root })).toMatchObject({ server });
+  expect(await loadNodeCredentials({ kubeconfig, name: "machine-5", directory: root })).toMatchObject({ server });
   // It is there for the next start, also while no master answers.
   expect(await kubeconfigFor({ server, token, root })).toBe(kubeconfig);
   const other = { server, root: join(api.directory, "other") };

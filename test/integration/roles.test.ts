@@ -1,6 +1,6 @@
 // What a cluster's file says of roles, and what a flag, the environment and the directory say beside it.
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { ROLES, rolesIn } from "../../src/cluster/settings/index.js";
+import { deriveRoles, ROLES } from "../../src/cluster/settings/index.js";
 import { Workshop } from "../kit/command-line.js";
 import { freePorts } from "../kit/ports.js";
 
@@ -26,7 +26,7 @@ const up = async (...more: readonly string[]) => {
   await at.done("up", "--detach", "--config", "c.yaml", "--data-dir", "d", ...more);
   const { spec } = at.clusterFile("d");
   await at.done("down", "--data-dir", "d");
-  return { roles: rolesIn(spec).join(), nodes: spec.nodes ?? 0, schedulerConfig: spec.schedulerConfig, rest: "roles" in spec };
+  return { roles: deriveRoles(spec).join(), nodes: spec.nodes ?? 0, schedulerConfig: spec.schedulerConfig, rest: "roles" in spec };
 };
 
 test("the file's roles, nodes and scheduler start; a flag wins; what leaves the file returns to its default", async () => {

@@ -1,7 +1,7 @@
 import type { Random } from "../../src/lib/base/index.js";
 import type { Backend, MemoryStore } from "../../src/store/backend/index.js";
-import type { GuardParts } from "../../src/store/etcd/guard/index.js";
-import type { MemberConfig, MemberParts, StoreMember } from "../../src/store/etcd/member/index.js";
+import type { GuardDeps } from "../../src/store/etcd/guard/index.js";
+import type { MemberConfig, MemberDeps, StoreMember } from "../../src/store/etcd/member/index.js";
 import type { MvccOptions } from "../../src/store/mvcc/index.js";
 import type { Raft, RaftConfig, RaftStart } from "../../src/store/raft/index.js";
 import type { Wal, WalContents } from "../../src/store/wal/index.js";
@@ -20,8 +20,8 @@ export interface BugHooks {
   wal?(wal: Wal): Wal;
   contents?(contents: WalContents, node: Node): WalContents;
   raft?(config: RaftConfig, start: RaftStart): Raft;
-  parts?(parts: MemberParts, node: Node, world: World): MemberParts;
-  guard?(parts: GuardParts, node: Node): GuardParts;
+  parts?(parts: MemberDeps, node: Node, world: World): MemberDeps;
+  guard?(parts: GuardDeps, node: Node): GuardDeps;
   backend?(backend: Backend, store: MemoryStore): Backend;
   mvcc?(options: MvccOptions, node: number): MvccOptions;
   config?(node: number): Partial<MemberConfig>;

@@ -1,9 +1,9 @@
 import { type Bytes, clusterId, memberId, utf8, utf8Text } from "../../src/lib/base/index.js";
 import type { Host } from "../../src/lib/host/index.js";
 import type { Member } from "../../src/store/etcd/api/index.js";
-import { type Flags, StartRefused } from "../../src/store/etcd/decision/index.js";
-import type { GuardParts, PeerCalls } from "../../src/store/etcd/guard/index.js";
-import { deriveTimeouts, type MemberParts } from "../../src/store/etcd/member/index.js";
+import { StartRefused, type StartupFlags } from "../../src/store/etcd/decision/index.js";
+import type { GuardDeps, PeerRequestSender } from "../../src/store/etcd/guard/index.js";
+import { deriveTimeouts, type MemberDeps } from "../../src/store/etcd/member/index.js";
 import type { Node } from "./world.js";
 
 /* The guard's ports in the simulator. A simulated machine is one of `trimast etcd`: it keeps nothing outside the member's directory. */
@@ -23,7 +23,7 @@ export function founderNamed(name: string): Member {
   return { id, name, peerUrls: [`http://${name}:2380`], clientUrls: [], isLearner: false };
 }
 
-export function flagsOf({ name, url, isForced }: Node, unit: Unit, founders: readonly Member[]): Flags {
+export function flagsOf({ name, url, isForced }: Node, unit: Unit, founders: readonly Member[]): StartupFlags {
   const members = unit.members.map(founderNamed);
   const sumOf = (some: readonly Member[]): bigint => some.reduce((sum, { id }) => sum + (1n << (id % 48n)), 0n);
   return {
@@ -34,23 +34,23 @@ export function flagsOf({ name, url, isForced }: Node, unit: Unit, founders: rea
     initialState: unit.initialState,
     identityFromData: true,
     forceNewCluster: isForced,
-    refusesSpentForce: false,
+    rejectsRepeatedForce: false,
   };
 }
 
 /** `partsAs` gives the member's parts for an identity. */
 export function guardParts(
   node: Node,
-  flags: Flags,
-  partsAs: (identity: Parameters<GuardParts["surveyParts"]>[0]) => MemberParts,
-): GuardParts {
-  const { host, config, fatal, onRule } = partsAs({ ...flags, founder: true, isRestored: false });
+  flags: StartupFlags,
+  partsAs: (identity: Parameters<GuardDeps["createScanDeps"]>[0]) => MemberDeps,
+): GuardDeps {
+  const { host, config, fatal, onRule } = partsAs({ ...flags, isInitialMember: true, isRestored: false });
   const hasData = node.disk.paths().some((path) => path.startsWith("wal/")) || node.store.meta !== undefined || node.faults.isDamaged;
   return {
     host,
     flags,
     times: deriveTimeouts(config),
-    calls: callsOver(host),
+    peerRequests: callsOver(host),
     machine: {
       record: undefined,
       hasData,
@@ -63,7 +63,7 @@ export function guardParts(
       trustsRecoveries: () => false,
       isRecoveredId: () => false,
     },
-    wording: {
+    messageContext: {
       name: node.name,
       dataDir: "its directory",
       pathOf: (file) => file,
@@ -71,7 +71,7 @@ export function guardParts(
       forceFix: "force it",
       ranBefore: () => new StartRefused({ reason: "lostData", what: "it has run before", fix: "" }),
     },
-    surveyParts: (identity) => {
+    createScanDeps: (identity) => {
       const parts = partsAs(identity);
       return { ...parts, config: { ...parts.config, forceNewCluster: false } };
     },
@@ -83,7 +83,7 @@ export function guardParts(
 const callsAt = (url: string): string => `${url}/calls`;
 
 /** Each call is a connection of its own, so it meets the same holes, delays, pauses and deaths as the members' links. */
-function callsOver({ net, clock }: Host): PeerCalls {
+function callsOver({ net, clock }: Host): PeerRequestSender {
   return {
     fetchEtcdVersion: async () => undefined,
     request: (url, { path, request, timeoutMs }) =>

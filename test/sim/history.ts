@@ -5,7 +5,7 @@ import type { Member, WatchEvent } from "../../src/store/etcd/api/index.js";
 import { AuthState } from "../../src/store/etcd/auth/index.js";
 import { applySilently, type State } from "../../src/store/etcd/member/applier.js";
 import { ClusterMembers } from "../../src/store/etcd/member/index.js";
-import { ownLimits } from "../../src/store/etcd/member/membership/cluster-version.js";
+import { localLimits } from "../../src/store/etcd/member/membership/cluster-version.js";
 import { BOOTSTRAP_SNAPSHOT } from "../../src/store/etcd/member/start/open.js";
 import { createMvcc } from "../../src/store/mvcc/index.js";
 import type { Entry } from "../../src/store/raft/types.js";
@@ -46,7 +46,7 @@ export class Truth {
   constructor(log: readonly Entry[], founders: readonly Member[]) {
     const space = createMemoryBackend();
     // Until the log sets limits, a cluster of release 0.3.0 goes by flags, which are the defaults then.
-    const minLeaseTtlSeconds = ownLimits(DEFAULT_STORE).leaseTtlMinSeconds;
+    const minLeaseTtlSeconds = localLimits(DEFAULT_STORE).leaseTtlMinSeconds;
     const mvcc = createMvcc({ space, quotaBytes: 0, fragmentBytesMax: 1 << 30, txnOpsMax: 128, minLeaseTtlSeconds });
     const members = new ClusterMembers(clusterId(0xc1n), founders);
     this.#state = {

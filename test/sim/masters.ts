@@ -1,7 +1,7 @@
 import { signerOf, temporaryPki } from "../../src/cluster/pki/index.js";
 import { linksOf } from "../../src/cluster/processes/index.js";
 import { LOOPS } from "../../src/cluster/settings/index.js";
-import { AsideGate } from "../../src/control-plane/apiserver/aside-gate.js";
+import { DrainGate } from "../../src/control-plane/apiserver/aside-gate.js";
 import { type ApiRequest, type ApiResponse, type RunningApiServer, startApiServer } from "../../src/control-plane/apiserver/index.js";
 import type { Webhooks } from "../../src/control-plane/apiserver/webhooks/index.js";
 import {
@@ -83,7 +83,7 @@ export class Masters {
       listen: [],
     });
     await api.ready;
-    const gate = new AsideGate();
+    const gate = new DrainGate();
     const handle: Handle = (request) => gate.handleRequest(request, (passed) => api.server.handle(passed));
     const door = loopbackTransport({ identity: ADMIN, handle: this.#options.door?.(handle) ?? handle });
     const master: Master = { life, api, door };

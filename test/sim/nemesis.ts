@@ -1,5 +1,5 @@
 import type { Random } from "../../src/lib/base/index.js";
-import { readPromise } from "../../src/store/etcd/member/start/promise.js";
+import { readHardStateRecord } from "../../src/store/etcd/member/start/promise.js";
 import type { Clients } from "./clients.js";
 import * as damage from "./damage.js";
 import { LAST_VERSION } from "./earlier-releases.js";
@@ -296,7 +296,8 @@ export class Nemesis {
   /** Takes a copy of the directory; or puts an earlier one back, the state alone or all of it; or empties the directory. */
   async #replaceDirectory(node: Node): Promise<void> {
     const stage = this.#stage;
-    const recordOf = async ({ disk }: Node) => (await readPromise({ readFile: async (path: string) => disk.peek(path) } as never)).record;
+    const recordOf = async ({ disk }: Node) =>
+      (await readHardStateRecord({ readFile: async (path: string) => disk.peek(path) } as never)).record;
     const [own, ...records] = await Promise.all([node, ...stage.nodes.filter((other) => other !== node)].map(recordOf));
     const earlier = this.#copies.get(node) ?? (this.#random.chance(1, 2) ? { copy: damage.EMPTY_COPY, starts: 0 } : undefined);
     if (earlier === undefined && typeof own === "object" && !this.#harmed.has(node)) {

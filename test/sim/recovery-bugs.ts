@@ -1,8 +1,8 @@
 import { Bug, type Bytes } from "../../src/lib/base/index.js";
 import { BackendDamaged } from "../../src/store/backend/index.js";
 import { decideStart } from "../../src/store/etcd/decision/index.js";
-import type { MemberParts } from "../../src/store/etcd/member/index.js";
-import { ownLimits } from "../../src/store/etcd/member/membership/cluster-version.js";
+import type { MemberDeps } from "../../src/store/etcd/member/index.js";
+import { localLimits } from "../../src/store/etcd/member/membership/cluster-version.js";
 import { createCore } from "../../src/store/raft/core.js";
 import { createRaft, type Raft, type RaftEvent } from "../../src/store/raft/index.js";
 import { FLOOR_CONTEXT_MIN } from "../../src/store/raft/limits.js";
@@ -15,7 +15,7 @@ const NOT_WHOLE = /did not settle|does not serve|no service/;
 const DIVERGED = /states differ|CORRUPT|the log says|is lost|where the log has/;
 
 /** The member never sees these files. */
-function hiding(parts: MemberParts, isHidden: (path: string) => boolean): MemberParts {
+function hiding(parts: MemberDeps, isHidden: (path: string) => boolean): MemberDeps {
   const { disk } = parts.host;
   return {
     ...parts,
@@ -246,7 +246,7 @@ export const RECOVERY_BUGS = {
         const finish = () => {
           const mvcc = loader.finish();
           const setLimits = mvcc.setLimits.bind(mvcc);
-          return Object.assign(mvcc, { setLimits: () => setLimits(ownLimits(parts.config)) });
+          return Object.assign(mvcc, { setLimits: () => setLimits(localLimits(parts.config)) });
         };
         return { ...loader, finish };
       },
@@ -258,7 +258,10 @@ export const RECOVERY_BUGS = {
     caughtAs: /takes part, though its directory was replaced/,
     guard: (parts) => ({
       ...parts,
-      calls: { ...parts.calls, request: (url, call) => parts.calls.request(parts.flags.initialState === "new" ? "" : url, call) },
+      peerRequests: {
+        ...parts.peerRequests,
+        request: (url, call) => parts.peerRequests.request(parts.flags.initialState === "new" ? "" : url, call),
+      },
     }),
     parts: (parts) => rewritingHellos(parts, { start: undefined, denied: undefined }),
   },
@@ -315,7 +318,7 @@ export const RECOVERY_BUGS = {
     caughtAs: /did not settle after the accident/,
     guard: (parts) => ({
       ...parts,
-      decide: (evidence) => decideStart({ ...evidence, directory: { ...evidence.directory, hasLog: evidence.directory.hasData } }),
+      decide: (evidence) => decideStart({ ...evidence, directory: { ...evidence.directory, hasWal: evidence.directory.hasData } }),
     }),
   },
   alarmWaitsForItsMember: {

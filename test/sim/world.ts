@@ -7,7 +7,7 @@ import { type Backend, createMemoryBackend, createMemoryStore, type MemoryStore 
 import type { Member } from "../../src/store/etcd/api/index.js";
 import type { Identity } from "../../src/store/etcd/decision/index.js";
 import { listMembers, MEMBER_LIST_PATH, StartGuard } from "../../src/store/etcd/guard/index.js";
-import type { AuthParts, MemberApi, MemberConfig, MemberParts, StoreMember } from "../../src/store/etcd/member/index.js";
+import type { AuthParts, MemberApi, MemberConfig, MemberDeps, StoreMember } from "../../src/store/etcd/member/index.js";
 import { FRAME_BYTES_MAX, LINK_QUEUE_BYTES_MAX } from "../../src/store/etcd/peer/index.js";
 import { MVCC_FROM, MVCC_TO } from "../../src/store/mvcc/index.js";
 import type { Wal } from "../../src/store/wal/index.js";
@@ -214,7 +214,7 @@ export class World {
     }
   }
 
-  #checkStart(node: Node, parts: MemberParts): Promise<StartGuard> {
+  #checkStart(node: Node, parts: MemberDeps): Promise<StartGuard> {
     // Flags that no longer add up to the cluster's id name no founders.
     const hasOtherFlags = !node.joined && parts.config.initialMembers.length === 0;
     const flags = flagsOf(node, hasOtherFlags ? { ...node.unit, members: [...node.unit.members, "m9"] } : node.unit, this.founders);
@@ -233,7 +233,7 @@ export class World {
   }
 
   /** The guard of an earlier release lay outside its store. Today's decides its start, and it then answers its peers with its members. */
-  async #open(node: Node, parts: MemberParts, checked: StartGuard | undefined): Promise<void> {
+  async #open(node: Node, parts: MemberDeps, checked: StartGuard | undefined): Promise<void> {
     const { life, release } = node;
     const guard = release === TODAY ? checked : undefined;
     const recorded = { ...parts, createRaft: this.#recordOf(node, parts.config.clusterId).wrap(parts.createRaft) };
@@ -298,7 +298,7 @@ export class World {
     };
   }
 
-  #parts(node: Node, life: number): MemberParts {
+  #parts(node: Node, life: number): MemberDeps {
     const bug = this.#bug(node);
     const { release, clock } = node;
     const random = this.random.fork(`${node.name} life ${life}`);
@@ -410,11 +410,11 @@ export const damagedStates = ({ disk }: Node): readonly string[] =>
 
 const founder = (i: number): Member => founderNamed(`m${i + 1}`);
 
-function withIdentity(parts: MemberParts, { id, clusterId, members, founder: isFounder }: Identity): MemberParts {
+function withIdentity(parts: MemberDeps, { id, clusterId, members, isInitialMember: isFounder }: Identity): MemberDeps {
   return { ...parts, config: { ...parts.config, id, clusterId, seeds: members, initialMembers: isFounder ? members : [] } };
 }
 
-const identified = (parts: MemberParts, guard: StartGuard): MemberParts => ({
+const identified = (parts: MemberDeps, guard: StartGuard): MemberDeps => ({
   ...withIdentity(parts, guard.identity),
   removed: () => guard.onMemberRemoved(),
 });

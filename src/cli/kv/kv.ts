@@ -5,7 +5,7 @@ import { hexId, leaseId, utf8 } from "../../lib/base/index.js";
 import { isSecure } from "../../lib/host/index.js";
 import { readText } from "../../lib/host/text/index.js";
 import { OperationError } from "../../operations/base/index.js";
-import { explainStoreError, isQuorumLost } from "../../operations/observe/remote/index.js";
+import { isQuorumLost, toStoreOperationError } from "../../operations/observe/remote/index.js";
 import { type TlsFlags, tlsFor } from "../../operations/store-tls/index.js";
 import {
   type Credentials,
@@ -109,7 +109,7 @@ export async function withStore(flags: KvFlags, run: (call: Call) => Promise<Exi
   try {
     return await run({ api, context: { deadlineMonotonicMs: performance.now() + timeoutMs } });
   } catch (error) {
-    const failure = explainStoreError(error, endpoints, timeoutMs);
+    const failure = toStoreOperationError(error, endpoints, timeoutMs);
     const isLate = failure instanceof OperationError && failure.reason === "notServed";
     throw isLate && (await isQuorumLost(endpoints, remotes)) ? new CliError("TE0401", failure.message, { cause: error }) : failure;
   } finally {

@@ -5,7 +5,7 @@ import type { Out } from "../out.js";
 import { readSettingFlags } from "../settings.js";
 import { ok } from "../style.js";
 import { type MachineSetupFlags, readMachineSetupFlags } from "./flags.js";
-import { printInvitations, printSetupEvent, rethrowStartError } from "./print.js";
+import { printJoinCommands, printSetupEvent, rethrowStartError } from "./print.js";
 
 export interface InitFlags extends MachineSetupFlags {
   readonly config?: string;
@@ -23,9 +23,9 @@ export async function init(flags: InitFlags, out: Out): Promise<ExitCode> {
   const { dataDir } = setup;
   const { tlsSan } = readSettingFlags(flags, ["tlsSan"]);
   const options = { ...setup, config: flags.config, front: flags.front, ...(flags.tlsSan ? { tlsSan } : { defaultTlsSan: tlsSan }) };
-  const invitations = await initMachine(options, (event) => printEvent(event, dataDir, out)).catch(rethrowStartError);
-  if (invitations === undefined) out.print(inDirectory("    next: trimast status, or trimast token create", dataDir));
-  else printInvitations(dataDir, invitations, out);
+  const joinCommands = await initMachine(options, (event) => printEvent(event, dataDir, out)).catch(rethrowStartError);
+  if (joinCommands === undefined) out.print(inDirectory("    next: trimast status, or trimast token create", dataDir));
+  else printJoinCommands(dataDir, joinCommands, out);
   return EXIT.done;
 }
 

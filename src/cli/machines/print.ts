@@ -3,9 +3,9 @@ import { type ClusterView, clusterMembers } from "../../cluster/members/index.js
 import { kubeconfigPath } from "../../cluster/pki/index.js";
 import { shellQuote } from "../../cluster/settings/index.js";
 import type { Warning } from "../../operations/base/index.js";
-import { type LaunchEvent, MasterNotStarted } from "../../operations/machine/index.js";
+import { type LaunchEvent, MasterStartError } from "../../operations/machine/index.js";
 import { UNIT, unitWarnings } from "../../operations/service/index.js";
-import type { Invitation } from "../../operations/tokens/index.js";
+import type { JoinCommand } from "../../operations/tokens/index.js";
 import { asTyped } from "../hints.js";
 import type { Out } from "../out.js";
 import { kubeconfigExportCommand } from "../platform.js";
@@ -39,7 +39,7 @@ export function printSetupEvent(event: Warning | LaunchEvent, dataDir: string, o
   }
 }
 
-export function printInvitations(dataDir: string, invitations: readonly Invitation[], out: Out): void {
+export function printJoinCommands(dataDir: string, invitations: readonly JoinCommand[], out: Out): void {
   const createTokenCommand = `trimast token create${dataDirFlag(dataDir)}`;
   out.print(
     `\n  Run one of these commands on each additional master. Each can be used once, within an hour; \`${createTokenCommand}\` prints another, also for --worker.\n`,
@@ -57,5 +57,5 @@ export function printVoters(view: ClusterView, out: Out): void {
 
 /** Rethrows an operation's error. If a master failed to start, the error gets the code of the underlying cause. */
 export async function rethrowStartError(error: unknown): Promise<never> {
-  throw error instanceof MasterNotStarted ? await startError(error.master, error.cause) : error;
+  throw error instanceof MasterStartError ? await startError(error.master, error.cause) : error;
 }

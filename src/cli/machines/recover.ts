@@ -1,13 +1,13 @@
 import { resolve } from "node:path";
 import { hostOf } from "../../master/machine/index.js";
 import { type RecoverEvent, type RecoveryPlan, type RecoveryResult, recoverMachine } from "../../operations/recover/index.js";
-import { confirmOrRefuse } from "../confirm.js";
+import { confirmDestructiveAction } from "../confirm.js";
 import { CliError, EXIT, type ExitCode } from "../errors.js";
 import { wholeNumber } from "../kv/values.js";
 import type { Out } from "../out.js";
 import { ok, warn } from "../style.js";
 import { type MachineSetupFlags, readMachineSetupFlags } from "./flags.js";
-import { printInvitations, printSetupEvent, rethrowStartError } from "./print.js";
+import { printJoinCommands, printSetupEvent, rethrowStartError } from "./print.js";
 
 // Implements `trimast recover`, the disaster recovery after a majority of the masters is permanently lost. Like etcd's
 // --force-new-cluster, it makes this machine the only master of a new cluster, from its own data or from a backup. The
@@ -31,11 +31,11 @@ export async function recover(flags: RecoverFlags, out: Out): Promise<ExitCode> 
   };
   const confirm = (plan: RecoveryPlan): Promise<boolean> => {
     for (const line of describeLosses(plan)) out.print(warn(out.style, line));
-    return confirmOrRefuse(flags, "recover", out);
+    return confirmDestructiveAction(flags, "recover", out);
   };
   const recovered = await recoverMachine(options, confirm, (event) => printEvent(event, options.dataDir, out)).catch(rethrowStartError);
   if (recovered === undefined) return EXIT.failed;
-  printInvitations(options.dataDir, recovered.invitations, out);
+  printJoinCommands(options.dataDir, recovered.invitations, out);
   printOldMasters(recovered, out);
   return EXIT.done;
 }
@@ -53,9 +53,9 @@ function parseBump(flag: string | undefined): number | undefined {
 }
 
 function describeLosses({ name, others, backup, bump }: RecoveryPlan): readonly string[] {
-  const without = `, without ${others.join(", ")}. If they can be started, do that instead; if not, make sure that they are stopped, not merely cut off`;
+  const removedMastersNote = `, without ${others.join(", ")}. If they can be started, do that instead; if not, make sure that they are stopped, not merely cut off`;
   return [
-    `${name} becomes the only master of a new cluster${others.length > 0 ? without : ""}`,
+    `${name} becomes the only master of a new cluster${others.length > 0 ? removedMastersNote : ""}`,
     backup === undefined
       ? `writes that ${name} has not received are lost: those made while it was down or cut off, and the very last ones`
       : `all writes after revision ${backup.revision} are lost; the backup was saved at ${backup.savedAt ?? "an unknown time"}`,

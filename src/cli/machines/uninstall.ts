@@ -1,7 +1,7 @@
 import { listVolumes } from "../../cluster/directory/index.js";
 import { UNIT } from "../../operations/service/index.js";
 import { type StoredData, type UninstallPlan, uninstallMachine } from "../../operations/uninstall/index.js";
-import { confirmOrRefuse } from "../confirm.js";
+import { confirmDestructiveAction } from "../confirm.js";
 import { EXIT, type ExitCode } from "../errors.js";
 import type { Out } from "../out.js";
 import { megabytes } from "../printers.js";
@@ -25,7 +25,7 @@ export async function uninstall(flags: UninstallFlags, out: Out): Promise<ExitCo
   const confirm = ({ machine, data }: UninstallPlan): Promise<boolean> => {
     out.print(warn(out.style, `this ends ${machine.name}${machine.node ? " and its pods" : ""}${data.length > 0 ? ", and deletes:" : ""}`));
     for (const item of data) out.print(`      ${describeData(item)}`);
-    return confirmOrRefuse(flags, "uninstall", out);
+    return confirmDestructiveAction(flags, "uninstall", out);
   };
   const result = await uninstallMachine(
     { dataDir, keepData: flags.keepData === true, confirm, deleteFiles: (deletion) => deleteCluster(dataDir, deletion, out) },

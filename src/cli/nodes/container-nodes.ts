@@ -1,22 +1,22 @@
 import { join } from "node:path";
-import { type ClusterFile, livingMasters, livingSupervisor, updateClusterFile } from "../../cluster/directory/index.js";
+import { type ClusterFile, findLiveSupervisor, listLiveMasters, updateClusterFile } from "../../cluster/directory/index.js";
 import { kubeconfigPath } from "../../cluster/pki/index.js";
 import type { ContainerNode } from "../../cluster/processes/index.js";
-import { containerNodes, viewOfNode } from "../../cluster/processes/index.js";
+import { containerNodes, getNodeView } from "../../cluster/processes/index.js";
 import { killNode, stopNode } from "../../node/lifecycle/index.js";
-import { explainNodeFailure, startNodes } from "../../operations/lifecycle/index.js";
+import { startNodes, wrapNodeError } from "../../operations/lifecycle/index.js";
 import { requireClusterFile } from "../../operations/observe/index.js";
 import { CliError, EXIT, type ExitCode } from "../errors.js";
 import { inDirectory } from "../hints.js";
 import type { Out } from "../out.js";
 import { printStartEvents } from "../start-events.js";
 import { bad, ok, warn } from "../style.js";
-import { refuseContainerNodes } from "./count.js";
+import { validateContainerNodes } from "./count.js";
 
 export async function killOne(dataDir: string, node: ContainerNode, flags: { readonly output?: string }, out: Out): Promise<ExitCode> {
   const { name } = node;
   const file = requireClusterFile(dataDir);
-  const { pid } = viewOfNode(file, node);
+  const { pid } = getNodeView(file, node);
   const result = await killNode(dataDir, file, node);
   if (result === "down") throw new CliError("TE0203", `${name} is down already`, { fix: `trimast start ${name}` });
   const what = pid === undefined ? `${name} killed (its process was dead already)` : `${name} killed (pid ${pid}, SIGKILL)`;
@@ -33,8 +33,8 @@ export async function killOne(dataDir: string, node: ContainerNode, flags: { rea
 export async function startMissing(dataDir: string, out: Out): Promise<boolean> {
   const file = requireClusterFile(dataDir);
   // Such an `up` starts them again by itself.
-  if (livingSupervisor(file)?.restart === true || livingMasters(file).length === 0) return true;
-  const down = containerNodes(dataDir, file.spec).filter((node) => viewOfNode(file, node).state !== "running");
+  if (findLiveSupervisor(file)?.restart === true || listLiveMasters(file).length === 0) return true;
+  const down = containerNodes(dataDir, file.spec).filter((node) => getNodeView(file, node).state !== "running");
   return startNodes(dataDir, down, printStartEvents(dataDir, out)).then(
     () => true,
     ({ message }: Error) => {
@@ -48,11 +48,11 @@ export async function startMissing(dataDir: string, out: Out): Promise<boolean> 
 export async function changeNumber(dataDir: string, file: ClusterFile, count: number | undefined, out: Out): Promise<void> {
   const nodes = containerNodes(dataDir, file.spec);
   if (count === undefined || count === nodes.length) return;
-  if (nodes.length === 0 || livingSupervisor(file) !== undefined)
+  if (nodes.length === 0 || findLiveSupervisor(file) !== undefined)
     throw new CliError("TE0203", "this cluster gets another number of nodes when it starts", {
       fix: `trimast down, then trimast up --runtime containers --container-nodes ${count}`,
     });
-  refuseContainerNodes(dataDir, { ...file.spec, containerNodes: count });
+  validateContainerNodes(dataDir, { ...file.spec, containerNodes: count });
   const left = nodes.slice(count);
   for (const node of left) await drain(dataDir, node, count);
   const changed = updateClusterFile(dataDir, (now) => {
@@ -62,7 +62,7 @@ export async function changeNumber(dataDir: string, file: ClusterFile, count: nu
   if (changed === undefined) return;
   if (left.length === 0)
     return void (await startNodes(dataDir, containerNodes(dataDir, changed.spec).slice(nodes.length), printStartEvents(dataDir, out)));
-  await Promise.all(left.map((node) => explainNodeFailure(node, stopNode(dataDir, file, node))));
+  await Promise.all(left.map((node) => wrapNodeError(node, stopNode(dataDir, file, node))));
   const { deleteFormerNodes } = await import("../../node/process/index.js");
   const machineNodes = nodes.slice(0, count).map(({ name }) => name);
   await deleteFormerNodes({ kubeconfig: kubeconfigPath(dataDir), root: join(dataDir, "node"), machineNodes });

@@ -5,7 +5,7 @@ import type { ClusterSpec } from "../../cluster/settings/index.js";
 import { CliError } from "../errors.js";
 
 /** Such nodes need a runtime; and one that is no longer asked for may have volumes that exist nowhere else. */
-export function refuseContainerNodes(dataDir: string, { runtime, containerNodes: count = runtime && 1 }: ClusterSpec): void {
+export function validateContainerNodes(dataDir: string, { runtime, containerNodes: count = runtime && 1 }: ClusterSpec): void {
   if (count === undefined) return;
   if (runtime === undefined)
     throw new CliError("TE0002", `${count} nodes that run containers need a runtime`, {

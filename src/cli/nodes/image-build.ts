@@ -38,8 +38,8 @@ function checkName(tag: string): void {
 export function parseTags(args: readonly string[]): readonly string[] {
   return args.flatMap((arg, i) => {
     if (arg === "-t" || arg === "--tag") return args[i + 1] ?? [];
-    const joined = /^(?:--tag=|-t=?)(?!-)(.+)$/.exec(arg)?.[1];
-    return joined ?? [];
+    const attachedValue = /^(?:--tag=|-t=?)(?!-)(.+)$/.exec(arg)?.[1];
+    return attachedValue ?? [];
   });
 }
 

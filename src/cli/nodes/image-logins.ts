@@ -34,16 +34,16 @@ export async function findLogins(action: "pull" | "push", image: string, flags: 
 
 /** Runs `work` with each login until the registry accepts one. If it rejects them all, throws the first error. */
 export async function tryLogins<T>(logins: Logins, work: (credentials: RegistryCredentials | undefined) => Promise<T>): Promise<T> {
-  let firstRefusal: RegistryError | undefined;
+  let firstError: RegistryError | undefined;
   for (const credentials of logins) {
     try {
       return await work(credentials);
     } catch (error) {
       if (!(error instanceof RegistryError) || error.code === "unavailable") throw error;
-      firstRefusal ??= error;
+      firstError ??= error;
     }
   }
-  throw firstRefusal;
+  throw firstError;
 }
 
 function parseCreds(text: string): RegistryCredentials {

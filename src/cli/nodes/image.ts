@@ -3,7 +3,7 @@ import { importArchive } from "../../operations/images/index.js";
 import { CliError, EXIT, type ExitCode } from "../errors.js";
 import type { Out } from "../out.js";
 import { ok, table } from "../style.js";
-import { namedFileExists } from "../terminal/index.js";
+import { userFileExists } from "../terminal/index.js";
 import { findLogins, type LoginFlags, tryLogins } from "./image-logins.js";
 import { type NodeImagesFlags, withEveryNode, withNodeImages } from "./node-images.js";
 
@@ -28,7 +28,7 @@ export async function imageImport(files: readonly string[], flags: ImageFlags & 
   if (flags.name !== undefined && files.length > 1)
     throw new CliError("TE0002", "--name is for one archive", { fix: "trimast image import --name NAME FILE" });
   for (const file of files)
-    if (file !== STDIN && !namedFileExists(file)) throw new CliError("TE0002", `there is no file ${file}`, { fix: "ls *.tar" });
+    if (file !== STDIN && !userFileExists(file)) throw new CliError("TE0002", `there is no file ${file}`, { fix: "ls *.tar" });
   return withEveryNode(flags, async (nodes) => {
     const imported: NodeImage[] = [];
     for (const file of files) {

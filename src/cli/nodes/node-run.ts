@@ -5,10 +5,10 @@ import type { RunningKubelet, RuntimeChoice } from "../../node/process/index.js"
 import { CliError, EXIT, type ExitCode } from "../errors.js";
 import { shellQuote } from "../hints.js";
 import type { Out } from "../out.js";
-import { refuseContainers } from "../platform.js";
+import { assertContainersSupported } from "../platform.js";
 import { secretOf } from "../secrets.js";
 import { ok } from "../style.js";
-import { namedFileExists } from "../terminal/index.js";
+import { userFileExists } from "../terminal/index.js";
 
 export interface NodeRunFlags {
   readonly kubeconfig?: string;
@@ -136,10 +136,10 @@ function isExternal({ cloudProvider }: NodeRunFlags): boolean {
   });
 }
 function runtimeOf({ runtime, images = [], cniConfDir }: NodeRunFlags): RuntimeChoice {
-  const missing = images.find((file) => !namedFileExists(file));
+  const missing = images.find((file) => !userFileExists(file));
   if (missing !== undefined)
     throw new CliError("TE0002", `--images ${missing}: there is no such file`, { fix: "docker save IMAGE -o FILE" });
-  refuseContainers();
+  assertContainersSupported();
   if (runtime === OWN) return { kind: "own", archives: images };
   if (!runtime.startsWith(`${SOCKET}/`))
     throw new CliError("TE0002", `--runtime ${runtime}: the address of a socket, unix:///PATH, or "${OWN}"`, {

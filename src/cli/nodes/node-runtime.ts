@@ -1,7 +1,7 @@
 import { serveRuntime } from "../../operations/node-runtime/index.js";
 import { CliError, EXIT, type ExitCode } from "../errors.js";
 import type { Out } from "../out.js";
-import { refuseContainers } from "../platform.js";
+import { assertContainersSupported } from "../platform.js";
 import { listenForStop } from "../signals.js";
 import { ok } from "../style.js";
 
@@ -24,7 +24,7 @@ export async function nodeRuntime(flags: NodeRuntimeFlags, out: Out): Promise<Ex
   if (process.getuid?.() !== 0)
     throw new CliError("TE0104", "only root can run the runtime alone", { fix: "trimast up --runtime containers, which needs no root" });
   const path = flags.listen.slice(SOCKET.length);
-  refuseContainers();
+  assertContainersSupported();
   const runtime = await serveRuntime({
     socket: path,
     rootDir: flags.rootDir,

@@ -1,5 +1,5 @@
 import { join } from "node:path";
-import { livingMasters, type NodeGroup, rangeText, readStages, type StagesFile } from "../../cluster/directory/index.js";
+import { formatNodeRange, listLiveMasters, type NodeGroup, readStages, type StagesFile } from "../../cluster/directory/index.js";
 import * as CLUSTER_LIMITS from "../../cluster/limits/index.js";
 import { addNodeGroup, forgetNodeGroups, nodesPlan, startProcess } from "../../cluster/processes/index.js";
 import { fixFor } from "../../cluster/settings/index.js";
@@ -34,7 +34,7 @@ export async function addNodes(flags: NodeFlags, out: Out): Promise<ExitCode> {
     });
   const dataDir = dataDirOf(flags.dataDir, process.env);
   const file = requireClusterFile(dataDir);
-  if (file.spec.front === undefined || livingMasters(file).length === 0)
+  if (file.spec.front === undefined || listLiveMasters(file).length === 0)
     throw new CliError("TE0001", `no API is served in ${dataDir}: nodes have nobody to register with`, { fix: fixFor("noApi") });
   const began = performance.now();
   const group = addNodeGroup(dataDir, settings);
@@ -47,7 +47,7 @@ export async function addNodes(flags: NodeFlags, out: Out): Promise<ExitCode> {
     throw new CliError("TE0104", (error as Error).message, { fix: `see ${shellQuote(join(dataDir, "logs", `nodes-${group.first}.log`))}` });
   }
   nodes.release();
-  out.print(ok(out.style, `${rangeText(group)} joined (pid ${nodes.pid})   ${Math.round(performance.now() - began)} ms`));
+  out.print(ok(out.style, `${formatNodeRange(group)} joined (pid ${nodes.pid})   ${Math.round(performance.now() - began)} ms`));
   out.print(inDirectory("    next: trimast kubectl get nodes", dataDir));
   return EXIT.done;
 }
@@ -64,7 +64,7 @@ async function carryNodes({ first, ...joining }: JoinContext, out: Out): Promise
     const place = await findPlace(joining.kubeconfig);
     const group = { ...joining, first: first ?? place.first };
     await runNodes({ ...group, attached: false, ...(place.address === undefined ? {} : { address: place.address }) });
-    out.print(ok(out.style, `${rangeText(group)} joined   ctrl-c ends them`));
+    out.print(ok(out.style, `${formatNodeRange(group)} joined   ctrl-c ends them`));
   } catch (error) {
     throw new CliError("TE0104", `hollow nodes: ${(error as Error).message}`, {
       fix: `kubectl --kubeconfig ${shellQuote(joining.kubeconfig)} get nodes`,

@@ -6,7 +6,7 @@ import type { Command } from "commander";
 /** A command's description, then its examples without the leading `trimast`. */
 type Entry = readonly [description: string, ...examples: string[]];
 
-export const ABOUT = "Trimast is a highly available Kubernetes API and etcd-compatible store in one npm package.";
+export const DESCRIPTION = "Trimast is a highly available Kubernetes API and etcd-compatible store in one npm package.";
 export const FIRST_STEPS = ["up", "kubectl get nodes", "kill leader", "kv put hello world"];
 
 /** Every command, under its heading in `trimast --help` and in that order. docs/cli.md is generated from the help. */
@@ -163,5 +163,5 @@ export function addHelp(program: Command): void {
   }
   const order = [...entries.keys()];
   (program.commands as Command[]).sort((a, b) => order.indexOf(a.name()) - order.indexOf(b.name()));
-  program.description(ABOUT).helpCommand(false).addHelpText("after", formatExamples(FIRST_STEPS));
+  program.description(DESCRIPTION).helpCommand(false).addHelpText("after", formatExamples(FIRST_STEPS));
 }

@@ -52,17 +52,17 @@ export function addMachineCommands(program: Command, out: Out, setExitCode: SetE
 }
 
 function addTokenCommands(token: Command, out: Out, setExitCode: SetExitCode): void {
-  const verbs = () => import("../machines/token.js");
+  const loadTokenCommands = () => import("../machines/token.js");
   const output = (): Option => new Option("-o, --output <format>", "text or json").choices(["text", "json"]);
   choosesCluster(token.command("create"))
     .option("--worker", "for any number of workers, instead of one master")
     .option("--ttl <duration>", "how long the token is valid (default: 1h; for workers 24h)")
     .addOption(output())
-    .action(async (flags) => setExitCode(await (await verbs()).tokenCreate(flags, out)));
+    .action(async (flags) => setExitCode(await (await loadTokenCommands()).tokenCreate(flags, out)));
   choosesCluster(token.command("ls"))
     .addOption(output())
-    .action(async (flags) => setExitCode(await (await verbs()).tokenList(flags, out)));
+    .action(async (flags) => setExitCode(await (await loadTokenCommands()).tokenList(flags, out)));
   choosesCluster(token.command("rm <ids...>")).action(async (ids, flags) =>
-    setExitCode(await (await verbs()).tokenRemove(ids, flags, out)),
+    setExitCode(await (await loadTokenCommands()).tokenRemove(ids, flags, out)),
   );
 }

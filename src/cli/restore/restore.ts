@@ -1,7 +1,7 @@
 import { listVolumes, pkiDirectory } from "../../cluster/directory/index.js";
-import { readFlagOrEnv, rolesIn } from "../../cluster/settings/index.js";
+import { deriveRoles, readFlagOrEnv } from "../../cluster/settings/index.js";
 import type { Restored } from "../../operations/member-data/index.js";
-import { type Destination, importEtcdDirectory, type RestoredCluster, restoreSnapshot } from "../../operations/restore/index.js";
+import { importEtcdDirectory, type RestoreDestination, type RestoredCluster, restoreSnapshot } from "../../operations/restore/index.js";
 import { CliError, EXIT, type ExitCode } from "../errors.js";
 import { shellQuote } from "../hints.js";
 import { wholeNumber } from "../kv/values.js";
@@ -36,8 +36,8 @@ export async function restore(file: string, flags: RestoreFlags, out: Out): Prom
   const restored = await restoreSnapshot({ ...(await resolveDestination(flags)), file, bumpRevision });
   for (const [name, member] of restored.members)
     out.print(ok(out.style, `${name} restored at revision ${member.revision}: ${describeMember(member)}`));
-  const raised = `Kubernetes data: revision raised by ${restored.bumpRevision} and marked compacted, so that its clients list again (off: --bump-revision 0)`;
-  if (restored.bumpRevision !== requestedBump) out.print(ok(out.style, raised));
+  const bumpNotice = `Kubernetes data: revision raised by ${restored.bumpRevision} and marked compacted, so that its clients list again (off: --bump-revision 0)`;
+  if (restored.bumpRevision !== requestedBump) out.print(ok(out.style, bumpNotice));
   return printRestored(restored, flags, out);
 }
 
@@ -55,7 +55,7 @@ export async function importData(
   return printRestored(imported, flags, out);
 }
 
-const resolveDestination = async (flags: RestoreFlags): Promise<Destination> => ({
+const resolveDestination = async (flags: RestoreFlags): Promise<RestoreDestination> => ({
   dataDir: flags.dataDir,
   from: flags.from,
   member: flags.name,
@@ -91,7 +91,7 @@ function printRestored(restored: RestoredCluster, flags: RestoreFlags, out: Out)
 
 function describeRolesAndKeys(style: Style, dataDir: string, restored: RestoredCluster): readonly string[] {
   const { spec, hollowNodes, sourcePath, hasKeys } = restored;
-  const roles = rolesIn(spec);
+  const roles = deriveRoles(spec);
   const summary = `roles ${roles.join(", ")}; ${hollowNodes} hollow node${hollowNodes === 1 ? "" : "s"}`;
   if (!roles.includes("apiserver")) return [ok(style, summary)];
   if (hasKeys) return [ok(style, `${summary}; keys as before${sourcePath ? ` (${sourcePath})` : ""}: earlier kubeconfigs and tokens work`)];

@@ -49,17 +49,17 @@ function printSaved(file: string, { bytes, tookMs, clusterFile, volumes, hasPush
 function dataDirOfCluster(flags: KvFlags): string | undefined {
   const dataDir = dataDirOf(flags.dataDir, process.env);
   const cluster = readClusterFile(dataDir);
-  const own = cluster?.spec.masters.flatMap((m) => [...m.advertiseClientUrls, ...m.clientUrls]).map(bare) ?? [];
-  return cluster !== undefined && endpointsOf(flags).every((url) => own.includes(bare(url))) ? dataDir : undefined;
+  const clusterUrls = cluster?.spec.masters.flatMap((m) => [...m.advertiseClientUrls, ...m.clientUrls]).map(bare) ?? [];
+  return cluster !== undefined && endpointsOf(flags).every((url) => clusterUrls.includes(bare(url))) ? dataDir : undefined;
 }
 
 /** Implements `trimast snapshot status`, which verifies a backup and prints its revision and size. */
 export async function fileStatus(file: string, flags: { readonly output?: string }, out: Out): Promise<ExitCode> {
   const { describeBackup } = await import("../../operations/member-data/index.js");
-  const facts = await describeBackup(file);
-  if (flags.output === "json") out.print(JSON.stringify(facts, undefined, 2));
+  const info = await describeBackup(file);
+  if (flags.output === "json") out.print(JSON.stringify(info, undefined, 2));
   else {
-    const { revision, records, index, term, bytes, sha256, members } = facts;
+    const { revision, records, index, term, bytes, sha256, members } = info;
     const rows = {
       revision,
       records,

@@ -1,4 +1,4 @@
-import { type ClusterFile, ClusterFileBroken, namedDirectories, readClusterFile } from "../../cluster/directory/index.js";
+import { type ClusterFile, ClusterFileBroken, listNamedClusters, readClusterFile } from "../../cluster/directory/index.js";
 import { type ClusterView, observeMembers, verdictOf } from "../../cluster/members/index.js";
 import { contextName } from "../../cluster/pki/index.js";
 import { withRemoteMembers } from "../../operations/observe/index.js";
@@ -28,7 +28,7 @@ interface ListedCluster {
 
 /** All clusters that this user started, wherever they lie. */
 export async function listClusters(flags: ListFlags, out: Out): Promise<ExitCode> {
-  const clusters = (await Promise.all(namedDirectories().map(look))).filter((one) => one !== undefined);
+  const clusters = (await Promise.all(listNamedClusters().map(look))).filter((one) => one !== undefined);
   clusters.sort((a, b) => (a.name < b.name ? -1 : 1));
   const format = flags.json ? "json" : (flags.output ?? "text");
   if (format === "json") out.print(JSON.stringify({ clusters }, undefined, 2));

@@ -1,7 +1,7 @@
 import { type ClusterView, hasQuorum, verdictOf } from "../../cluster/members/index.js";
 import { firstExpiry, futureNotBefore } from "../../cluster/pki/index.js";
 import { omitUndefined } from "../../lib/base/index.js";
-import { observeEverywhere } from "../../operations/observe/index.js";
+import { observeWholeCluster } from "../../operations/observe/index.js";
 import { EXIT, type ExitCode } from "../errors.js";
 import type { Out } from "../out.js";
 import { type StatusView, statusJson, statusText, statusWide } from "../printers.js";
@@ -16,7 +16,7 @@ export interface StatusFlags {
 export async function status(flags: StatusFlags, out: Out): Promise<ExitCode> {
   const dataDir = dataDirOf(flags.dataDir, process.env);
   const dates = { certificatesExpire: firstExpiry(dataDir)?.toISOString(), certificatesBegin: futureNotBefore(dataDir)?.toISOString() };
-  const view = { ...(await observeEverywhere(dataDir)), ...omitUndefined(dates) };
+  const view = { ...(await observeWholeCluster(dataDir)), ...omitUndefined(dates) };
   const clusterNodes = flags.output === "name" ? undefined : await listNodes(dataDir, view);
   out.print(await statusIn(flags.output ?? "text", { ...view, clusterNodes }, out));
   return hasQuorum(view.quorum) ? EXIT.done : EXIT.quorumLost;
@@ -24,7 +24,7 @@ export async function status(flags: StatusFlags, out: Out): Promise<ExitCode> {
 
 async function listNodes(dataDir: string, view: ClusterView): Promise<StatusView["clusterNodes"]> {
   if (verdictOf(view) === "stopped" || view.file.spec.masters.every((m) => m.apiUrl === undefined)) return undefined;
-  return (await import("../../operations/observe/api/index.js")).listNodeReleases(dataDir, view).catch(() => null);
+  return (await import("../../operations/observe/api/index.js")).listNodeVersions(dataDir, view).catch(() => null);
 }
 
 async function statusIn(format: NonNullable<StatusFlags["output"]>, view: StatusView, out: Out): Promise<string> {

@@ -37,13 +37,13 @@ export async function verify(flags: KvFlags, out: Out): Promise<ExitCode> {
   return report.verdict === "sound" ? EXIT.done : EXIT.failed;
 }
 
-const MARKS = { sound: ok, unsound: bad, unknown: warn } as const;
+const FORMATTERS = { sound: ok, unsound: bad, unknown: warn } as const;
 
 function formatReport(style: Style, { verdict, checks }: VerifyReport, dataDir: string | undefined): string {
   const subjects = [...new Set(checks.map((check) => check.subject))];
   const partWidth = Math.max(...checks.map((check) => check.part.length));
   const formatCheck = ({ part, verdict: checkVerdict, detail, fix }: Check): readonly string[] => [
-    MARKS[checkVerdict](style, `${part.padEnd(partWidth)}  ${checkVerdict === "unknown" ? "unknown: " : ""}${detail}`),
+    FORMATTERS[checkVerdict](style, `${part.padEnd(partWidth)}  ${checkVerdict === "unknown" ? "unknown: " : ""}${detail}`),
     ...(fix === undefined ? [] : [`    ${" ".repeat(partWidth)}  fix: ${inDirectory(fix, dataDir)}`]),
   ];
   const blocks = subjects.flatMap((subject) => [subject, ...checks.filter((check) => check.subject === subject).flatMap(formatCheck)]);
@@ -52,5 +52,5 @@ function formatReport(style: Style, { verdict, checks }: VerifyReport, dataDir: 
     return names.length === 0 ? [] : [`${label}: ${names.join(", ")}.`];
   };
   const summary = verdict === "sound" ? ["All is sound."] : [...summaryFor("unsound", "Not sound"), ...summaryFor("unknown", "Unknown")];
-  return [...blocks, "", MARKS[verdict](style, [...summary, "Nothing was changed."].join(" "))].join("\n");
+  return [...blocks, "", FORMATTERS[verdict](style, [...summary, "Nothing was changed."].join(" "))].join("\n");
 }

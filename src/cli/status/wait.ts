@@ -1,6 +1,6 @@
-import { type ClusterView, hasQuorum, isUnknown, pollUntil } from "../../cluster/members/index.js";
+import { type ClusterView, hasQuorum, isUnreachableRemote, pollUntil } from "../../cluster/members/index.js";
 import { OperationError } from "../../operations/base/index.js";
-import { observeEverywhere } from "../../operations/observe/index.js";
+import { observeWholeCluster } from "../../operations/observe/index.js";
 import { CliError, EXIT, type ExitCode } from "../errors.js";
 import { WAIT_TIMEOUT_MS } from "../limits.js";
 import type { Out } from "../out.js";
@@ -41,7 +41,9 @@ export function holds(condition: Condition, view: ClusterView): boolean {
 
 /** Names the members elsewhere that did not report their state, such as those that require a login. */
 export function unknownNote(view: ClusterView | undefined): string {
-  const names = (view?.members ?? []).filter((m) => isUnknown(m) || (m.state === "connected" && m.status === undefined)).map((m) => m.name);
+  const names = (view?.members ?? [])
+    .filter((m) => isUnreachableRemote(m) || (m.state === "connected" && m.status === undefined))
+    .map((m) => m.name);
   return names.length === 0 ? "" : `; the state of ${names.join(", ")} is unknown from here`;
 }
 
@@ -51,7 +53,7 @@ export async function wait(flags: WaitFlags, out: Out): Promise<ExitCode> {
   const began = performance.now();
   let latest: ClusterView | undefined;
   const view = await pollUntil(timeoutMs, async () => {
-    latest = await observeEverywhere(dataDir).catch((error: unknown) => {
+    latest = await observeWholeCluster(dataDir).catch((error: unknown) => {
       // Not started yet is what one waits for.
       if (error instanceof OperationError && error.reason === "notRunning") return undefined;
       throw error;

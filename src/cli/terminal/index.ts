@@ -1,4 +1,4 @@
 export { openInBrowser } from "./browser.js";
 export { rerunInNamespaces, runKubectl, runTrimastCommand } from "./handover.js";
-export { namedFileExists, readFileOrStdin, readStandardInput } from "./input.js";
+export { readFileOrStdin, readStandardInput, userFileExists } from "./input.js";
 export { hideSecrets } from "./process-title.js";

@@ -5,7 +5,7 @@ import { existsSync, readFileSync } from "node:fs";
 const STDIN = 0;
 
 /** Checks a path that the user typed, so that an error can mention the flag before any work begins. */
-export const namedFileExists = (path: string): boolean => existsSync(path);
+export const userFileExists = (path: string): boolean => existsSync(path);
 
 /** Reads the text of a file that the user specified. The name "-" stands for standard input. */
 export const readFileOrStdin = (file: string): string => readFileSync(file === "-" ? STDIN : file, "utf8");

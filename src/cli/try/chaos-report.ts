@@ -20,8 +20,8 @@ export function hasBrokenRule({ client: { conduct, watches }, journalProblem }: 
 }
 
 export function formatChaosReport(style: Style, report: ChaosReport): string {
-  const troubles = report.troubles.map((text) => warn(style, text));
-  return [...faultLines(style, report), ...troubles, ...clientLines(style, report), ...lossLines(style, report)].join("\n");
+  const masterProblems = report.troubles.map((text) => warn(style, text));
+  return [...faultLines(style, report), ...masterProblems, ...clientLines(style, report), ...lossLines(style, report)].join("\n");
 }
 
 function faultLines(style: Style, report: ChaosReport): readonly string[] {

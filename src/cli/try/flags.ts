@@ -4,7 +4,7 @@ import { expandKindName, FAMILIES, OPT_IN_KINDS, type Plan } from "../../faults/
 import { omitUndefined } from "../../lib/base/index.js";
 import { readText } from "../../lib/host/text/index.js";
 import {
-  AcceptedAlarms,
+  AcceptedFindings,
   assignShard,
   findUnsupportedInterpreter,
   isIgnoreRule,
@@ -67,10 +67,10 @@ export interface TryRequest {
   /** Returns the path of a plan's files, without an extension. */
   readonly basePathFor: (number: number) => string;
   /** The path, without an extension, for the log and recording of a failed run without faults. */
-  readonly referenceFiles: string;
+  readonly baselineBasePath: string;
   /** The detected failures are written to this file, in the format that `--accept` reads. */
-  readonly alarmsFile: string;
-  readonly accepted: AcceptedAlarms;
+  readonly findingsFile: string;
+  readonly accepted: AcceptedFindings;
   readonly saved: PlanFile | undefined;
 }
 
@@ -92,9 +92,9 @@ function wholeNumber(text: string | undefined, flag: string, [min, max]: readonl
 
 async function readScript(file: string | undefined, flag: string, warnings: string[]) {
   return parseFlagFile(file, flag, async (text) => {
-    const [shell, other] = [shellFor(text), findUnsupportedInterpreter(text)];
-    if (shell !== undefined && other !== undefined)
-      warnings.push(`${flag} ${file} names ${other} in its shebang line, but is run by ${shell}`);
+    const [shell, unsupportedInterpreter] = [shellFor(text), findUnsupportedInterpreter(text)];
+    if (shell !== undefined && unsupportedInterpreter !== undefined)
+      warnings.push(`${flag} ${file} names ${unsupportedInterpreter} in its shebang line, but is run by ${shell}`);
     return { shell, steps: await parseSteps(text, shell), file: shell && relative(".", file ?? "") };
   });
 }
@@ -108,33 +108,33 @@ function parseDeployment(text: string | undefined): string | undefined {
   });
 }
 
-async function buildScenario(flags: TryFlags, saved: Scenario | undefined, warnings: string[]): Promise<Scenario> {
+async function buildScenario(flags: TryFlags, savedScenario: Scenario | undefined, warnings: string[]): Promise<Scenario> {
   const setup = await readScript(flags.setup, "--setup", warnings);
   const script = await readScript(flags.steps, "--steps", warnings);
-  const controllers = flags.controllers === false ? false : (saved?.controllers ?? true);
+  const controllers = flags.controllers === false ? false : (savedScenario?.controllers ?? true);
   const scenario = {
-    setup: setup?.steps ?? saved?.setup ?? [],
-    steps: script?.steps ?? saved?.steps ?? [],
-    invariants: flags.invariant ?? saved?.invariants ?? [],
-    nodes: wholeNumber(flags.nodes, "--nodes", [0, TRY_NODES_MAX]) ?? saved?.nodes ?? TRY_DEFAULTS.nodes,
+    setup: setup?.steps ?? savedScenario?.setup ?? [],
+    steps: script?.steps ?? savedScenario?.steps ?? [],
+    invariants: flags.invariant ?? savedScenario?.invariants ?? [],
+    nodes: wholeNumber(flags.nodes, "--nodes", [0, TRY_NODES_MAX]) ?? savedScenario?.nodes ?? TRY_DEFAULTS.nodes,
     controllers,
-    restarts: flags.restart ?? saved?.restarts ?? false,
-    quietMs: durationOf(flags.quiet, "--quiet") ?? saved?.quietMs ?? TRY_DEFAULTS.quietMs,
-    patienceMs: durationOf(flags.patience, "--patience") ?? saved?.patienceMs ?? TRY_DEFAULTS.patienceMs,
+    restarts: flags.restart ?? savedScenario?.restarts ?? false,
+    quietMs: durationOf(flags.quiet, "--quiet") ?? savedScenario?.quietMs ?? TRY_DEFAULTS.quietMs,
+    patienceMs: durationOf(flags.patience, "--patience") ?? savedScenario?.patienceMs ?? TRY_DEFAULTS.patienceMs,
     ...omitUndefined({
-      stepLimitMs: durationOf(flags.stepLimit, "--step-limit") ?? saved?.stepLimitMs,
-      endpoints: wholeNumber(flags.endpoints, "--endpoints", [1, 3]) ?? saved?.endpoints,
-      setupShell: setup?.shell ?? saved?.setupShell,
-      stepsShell: script?.shell ?? saved?.stepsShell,
-      setupFile: setup?.file ?? saved?.setupFile,
-      stepsFile: script?.file ?? saved?.stepsFile,
-      beforeEach: flags.beforeEach ?? saved?.beforeEach,
-      check: flags.check ?? saved?.check,
-      ignore: flags.ignore === undefined ? saved?.ignore : [...new Set([...(saved?.ignore ?? []), ...flags.ignore])],
-      isolates: flags.isolate ?? saved?.isolates,
-      asPod: flags.asPod ?? saved?.asPod,
-      deployment: parseDeployment(flags.for) ?? saved?.deployment,
-      account: flags.as?.replace(/^system:serviceaccount:/, "").replace(":", "/") ?? saved?.account,
+      stepLimitMs: durationOf(flags.stepLimit, "--step-limit") ?? savedScenario?.stepLimitMs,
+      endpoints: wholeNumber(flags.endpoints, "--endpoints", [1, 3]) ?? savedScenario?.endpoints,
+      setupShell: setup?.shell ?? savedScenario?.setupShell,
+      stepsShell: script?.shell ?? savedScenario?.stepsShell,
+      setupFile: setup?.file ?? savedScenario?.setupFile,
+      stepsFile: script?.file ?? savedScenario?.stepsFile,
+      beforeEach: flags.beforeEach ?? savedScenario?.beforeEach,
+      check: flags.check ?? savedScenario?.check,
+      ignore: flags.ignore === undefined ? savedScenario?.ignore : [...new Set([...(savedScenario?.ignore ?? []), ...flags.ignore])],
+      isolates: flags.isolate ?? savedScenario?.isolates,
+      asPod: flags.asPod ?? savedScenario?.asPod,
+      deployment: parseDeployment(flags.for) ?? savedScenario?.deployment,
+      account: flags.as?.replace(/^system:serviceaccount:/, "").replace(":", "/") ?? savedScenario?.account,
     }),
   };
   if (scenario.endpoints === 2) throw new CliError("TE0002", "--endpoints must be 1 or 3", { fix: "--endpoints 3" });
@@ -192,7 +192,7 @@ function createPlanFilter(flags: TryFlags): TryRequest["selectPlans"] {
  * replace its steps.
  */
 export async function parseTryFlags(flags: TryFlags): Promise<TryRequest> {
-  const saved = await parseFlagFile(flags.plan, "--plan", parsePlanFile);
+  const savedPlan = await parseFlagFile(flags.plan, "--plan", parsePlanFile);
   const searchOnlyFlags = {
     "--steps": flags.steps,
     "--only": flags.only,
@@ -203,32 +203,32 @@ export async function parseTryFlags(flags: TryFlags): Promise<TryRequest> {
     "--fail-fast": flags.failFast,
   };
   const [conflictingFlag] = Object.entries(searchOnlyFlags).find(([, value]) => value !== undefined) ?? [];
-  if (saved !== undefined && conflictingFlag !== undefined)
+  if (savedPlan !== undefined && conflictingFlag !== undefined)
     throw new CliError("TE0001", `--plan plays one plan with the steps in its file, and takes no ${conflictingFlag}`, {
       fix: `leave ${conflictingFlag} out`,
     });
   // A plan that is run again gets new file names, so that the original files are kept.
   const replayName = flags.plan === undefined ? undefined : `${basename(flags.plan, ".json").replace(/-again$/, "")}-again`;
   const directory = flags.out ?? (flags.plan === undefined ? TRY_DEFAULTS.out : dirname(flags.plan));
-  const alarmsFile = join(directory, replayName === undefined ? "alarms.txt" : `${replayName}.alarms.txt`);
-  if (flags.accept !== undefined && resolve(flags.accept) === resolve(alarmsFile))
+  const findingsFile = join(directory, replayName === undefined ? "alarms.txt" : `${replayName}.alarms.txt`);
+  if (flags.accept !== undefined && resolve(flags.accept) === resolve(findingsFile))
     throw new CliError("TE0002", `--accept ${flags.accept} would be overwritten by this run's results`, {
       fix: "copy its lines to a file of your own",
     });
   const warnings: string[] = [];
   const requested = parseFaultKinds(flags.only, "--only") ?? [];
   return {
-    scenario: await buildScenario(flags, saved?.scenario, warnings),
+    scenario: await buildScenario(flags, savedPlan?.scenario, warnings),
     warnings,
-    hasDeadline: flags.patience !== undefined || saved !== undefined,
+    hasDeadline: flags.patience !== undefined || savedPlan !== undefined,
     dropOptInPlans: (plans) => plans.filter(({ kind }) => !OPT_IN_KINDS.includes(kind) || requested.includes(kind)),
     selectPlans: createPlanFilter(flags),
-    saved,
-    accepted: (await parseFlagFile(flags.accept, "--accept", (text) => new AcceptedAlarms(text))) ?? new AcceptedAlarms(),
-    alarmsFile,
+    saved: savedPlan,
+    accepted: (await parseFlagFile(flags.accept, "--accept", (text) => new AcceptedFindings(text))) ?? new AcceptedFindings(),
+    findingsFile,
     jobs: parseJobs(flags.jobs),
     limitMs: durationOf(flags.timeLimit, "--time-limit") ?? Number.POSITIVE_INFINITY,
     basePathFor: (number) => join(directory, replayName ?? String(number)),
-    referenceFiles: join(directory, "without-faults"),
+    baselineBasePath: join(directory, "without-faults"),
   };
 }

@@ -26,8 +26,8 @@ function reportFailure(error: unknown): void {
 runCleanupProcess<UpFlags>({
   up: async (flags, dataDir, signal) => {
     const upFlags = { ...flags, dataDir, ports: "auto", context: false, json: true };
-    const joined = (nodes: Promise<void>): void => void nodes.then(() => sendToParent({ kind: "ready" }), reportFailure);
-    await (await import("../up/up.js")).up(upFlags, out, { signal, joined }).catch(reportFailure);
+    const onNodesJoining = (nodes: Promise<void>): void => void nodes.then(() => sendToParent({ kind: "ready" }), reportFailure);
+    await (await import("../up/up.js")).up(upFlags, out, { signal, joined: onNodesJoining }).catch(reportFailure);
   },
   reset: async (dataDir) => (await import("../verbs/lifecycle.js")).reset({ dataDir, yes: true }, out),
 });

@@ -1,6 +1,6 @@
-import { type Difference, listWatches, type Race, type Reference, selectWorkWrites } from "../../faults/search/index.js";
+import { type Baseline, type Difference, listWatches, type Race, selectReconcileWrites } from "../../faults/search/index.js";
 import { formatShortDuration } from "../../faults/table/index.js";
-import { LONG_WAIT_MS } from "../../testing/try/index.js";
+import { EXTENDED_WAIT_MS } from "../../testing/try/index.js";
 import type { PlanResult, Scenario, StoppedPlan } from "../../testing/try/types.js";
 import { shellQuote } from "../hints.js";
 import { age } from "../printers.js";
@@ -18,12 +18,12 @@ export interface TryReport {
   /** The recovery timeout was a hard deadline, so a plan may have failed only because the controller was slow. */
   readonly hasDeadline: boolean;
   /** The baseline: the behavior on which the runs without faults agreed. */
-  readonly reference: Reference;
+  readonly reference: Baseline;
   /** The baseline came from the plan's file. */
   readonly isReferenceCached: boolean;
   /** Requests of the controller that RBAC has denied, in any run. */
   readonly denied: readonly string[];
-  readonly alarmsFile: string;
+  readonly findingsFile: string;
   /** The lines of the `--accept` file that matched no failure. */
   readonly unusedAccepted: readonly string[];
   /** The number of plans, including those that were not run. */
@@ -37,26 +37,26 @@ export interface TryReport {
 
 /** The screen shows this many differences of a failed plan. `-o json` has more. */
 const DIFFERENCES_SHOWN = 3;
-const MASKS_SHOWN = 10;
+const FIELDS_SHOWN = 10;
 const VALUE_CHARS_MAX = 100;
 
 const pluralize = (n: number, one: string, many = `${one}s`): string => `${n} ${n === 1 ? one : many}`;
 const withVerdict = ({ results }: Pick<TryReport, "results">, verdict: PlanResult["verdict"]) =>
   results.filter((result) => result.verdict === verdict);
 
-function summarizeReference(reference: Reference) {
-  const { runs, locks, masked } = reference;
-  const writes = selectWorkWrites(
+function summarizeBaseline(baseline: Baseline) {
+  const { runs, locks, masked } = baseline;
+  const writes = selectReconcileWrites(
     (runs[0] ?? []).flatMap(({ events }) => events),
     locks,
   ).length;
-  return { runs: runs.length, writes, watches: listWatches(reference).length, maskedFields: masked.length, masked };
+  return { runs: runs.length, writes, watches: listWatches(baseline).length, maskedFields: masked.length, masked };
 }
 
-export const SAVED_REFERENCE_LINE = `  compared with the runs without faults in the plan's file; remove its "reference" to learn them again`;
+export const SAVED_BASELINE_LINE = `  compared with the runs without faults in the plan's file; remove its "reference" to learn them again`;
 
-export function referenceLine(style: Style, reference: Reference): string {
-  const { runs, writes, watches, maskedFields } = summarizeReference(reference);
+export function baselineLine(style: Style, baseline: Baseline): string {
+  const { runs, writes, watches, maskedFields } = summarizeBaseline(baseline);
   const masked =
     maskedFields === 0
       ? ""
@@ -65,7 +65,7 @@ export function referenceLine(style: Style, reference: Reference): string {
     style,
     `${runs} runs without faults agree: ${pluralize(writes, "write")}, ${pluralize(watches, "watch", "watches")}${masked}`,
   );
-  const names = [...reference.masked.slice(0, MASKS_SHOWN), ...(maskedFields > MASKS_SHOWN ? ["... -o json has all"] : [])];
+  const names = [...baseline.masked.slice(0, FIELDS_SHOWN), ...(maskedFields > FIELDS_SHOWN ? ["... -o json has all"] : [])];
   return [head, ...names.map((name) => `    ${paint(style, "dim", name)}`)].join("\n");
 }
 
@@ -110,19 +110,19 @@ export function resultText(
   const note = verdictText(result, report.hasDeadline);
   if (note === undefined || result.sameAs !== undefined) return undefined;
   const head = `plan ${number} of ${plans}: ${plan.text}${note}`;
-  const next = files && [
+  const nextSteps = files && [
     `again: trimast try --plan ${shellQuote(files.plan)} -- ${command.map(shellQuote).join(" ")}`,
     `look:  trimast replay ${shellQuote(files.recording)}      output: ${files.log}`,
   ];
-  const lines = [...findingLines(result, DIFFERENCES_SHOWN), ...(next ?? []).map((line) => paint(style, "dim", line))];
+  const lines = [...findingLines(result, DIFFERENCES_SHOWN), ...(nextSteps ?? []).map((line) => paint(style, "dim", line))];
   return [(verdict === "failed" ? bad : warn)(style, head), ...lines.map((line) => `      ${line}`)].join("\n");
 }
 
 const countCompletedPlans = ({ results }: TryReport): number => results.filter(({ isCutShort }) => !isCutShort).length;
 const isPartial = (report: TryReport): boolean => countCompletedPlans(report) < report.allPlans;
 function partialRunText(report: TryReport): string {
-  const played = countCompletedPlans(report);
-  return `partial run: ${played} of ${pluralize(report.allPlans, "plan")} played (${Math.floor((100 * played) / report.allPlans)} %)`;
+  const completed = countCompletedPlans(report);
+  return `partial run: ${completed} of ${pluralize(report.allPlans, "plan")} played (${Math.floor((100 * completed) / report.allPlans)} %)`;
 }
 /** Estimates the time for this many plans from those run so far. Returns undefined before the first has ended. */
 function estimateMs({ results, jobs }: Pick<TryReport, "results" | "jobs">, plans: number): number | undefined {
@@ -136,18 +136,18 @@ function partialLines(style: Style, report: TryReport): readonly string[] {
   return isPartial(report) ? [warn(style, `${partialRunText(report)}${estimate}`), ...stopped] : [];
 }
 
-const REPEATED: Partial<Record<PlanResult["verdict"], string>> = {
+const DUPLICATE_LABELS: Partial<Record<PlanResult["verdict"], string>> = {
   failed: "the cause",
   late: "the delay",
   "another trace": "the trace",
   unconfirmed: "the unconfirmed alarm",
 };
 
-function repeatLines(style: Style, { results }: TryReport): readonly string[] {
+function duplicateLines(style: Style, { results }: TryReport): readonly string[] {
   return results.flatMap(({ number, verdict }) => {
-    const repeats = results.filter(({ sameAs }) => sameAs === number).map((one) => `${one.number} (${one.plan.kind})`);
-    const text = `${REPEATED[verdict]} of plan ${number} came in ${pluralize(repeats.length, "more plan")}: ${repeats.join(", ")}`;
-    return repeats.length === 0 || REPEATED[verdict] === undefined ? [] : [(verdict === "failed" ? bad : warn)(style, text)];
+    const duplicates = results.filter(({ sameAs }) => sameAs === number).map((one) => `${one.number} (${one.plan.kind})`);
+    const text = `${DUPLICATE_LABELS[verdict]} of plan ${number} came in ${pluralize(duplicates.length, "more plan")}: ${duplicates.join(", ")}`;
+    return duplicates.length === 0 || DUPLICATE_LABELS[verdict] === undefined ? [] : [(verdict === "failed" ? bad : warn)(style, text)];
   });
 }
 
@@ -162,18 +162,18 @@ function raceLines(style: Style, report: TryReport): readonly string[] {
   const races = collectRaces(report);
   const formatRace = ({ object, path, values }: Race): string =>
     warn(style, `a race in the program: ${object} ${path} ends as ${values.map(truncate).join(" or ")}, even without faults`);
-  const more = races.length > MASKS_SHOWN ? [`      and ${races.length - MASKS_SHOWN} more; -o json has all`] : [];
-  return [...races.slice(0, MASKS_SHOWN).map(formatRace), ...more];
+  const more = races.length > FIELDS_SHOWN ? [`      and ${races.length - FIELDS_SHOWN} more; -o json has all`] : [];
+  return [...races.slice(0, FIELDS_SHOWN).map(formatRace), ...more];
 }
 
 function noteLines(report: TryReport): readonly string[] {
-  const { scenario, alarmsFile, unusedAccepted } = report;
+  const { scenario, findingsFile, unusedAccepted } = report;
   const outside = `effects outside the cluster${scenario.check === undefined ? "" : " that --check does not test"}`;
   return [
-    ...(withVerdict(report, "failed").length > 0 ? [`to accept an alarm, copy its lines from ${alarmsFile} to a file for --accept`] : []),
+    ...(withVerdict(report, "failed").length > 0 ? [`to accept an alarm, copy its lines from ${findingsFile} to a file for --accept`] : []),
     ...(report.hasDeadline && withVerdict(report, "failed").some(mayBeLate)
       ? [
-          `the patience was a deadline; without --patience and --plan, an alarm gets ${formatShortDuration(LONG_WAIT_MS)} more, and is only late if it heals`,
+          `the patience was a deadline; without --patience and --plan, an alarm gets ${formatShortDuration(EXTENDED_WAIT_MS)} more, and is only late if it heals`,
         ]
       : []),
     ...(isPartial(report) ? [] : unusedAccepted.map((line) => `accepted, but not raised: ${line}`)),
@@ -188,16 +188,16 @@ export function summaryText(style: Style, report: TryReport): string {
   const others = (["late", "another trace", "race", "accepted", "not reached", "inconclusive", "unconfirmed"] as const).map(
     (verdict) => [withVerdict(report, verdict).length, verdict] as const,
   );
-  const rest = [...others, [plans - results.length, "not played"] as const]
+  const otherCounts = [...others, [plans - results.length, "not played"] as const]
     .filter(([n]) => n > 0)
     .map(([n, label]) => `${n} ${SUMMARY_LABELS[label] ?? label}`);
-  const tail = `${rest.length > 0 ? ` (${rest.join(", ")})` : ""}, in ${Math.round(tookMs / 1_000)} s`;
+  const tail = `${otherCounts.length > 0 ? ` (${otherCounts.join(", ")})` : ""}, in ${Math.round(tookMs / 1_000)} s`;
   const head =
     failed > 0
       ? bad(style, `${failed} of ${pluralize(plans, "plan")} failed${tail}`)
       : (passed > 0 && !isPartial(report) ? ok : warn)(style, `${passed} of ${pluralize(plans, "plan")} passed${tail}`);
   const notes = noteLines(report).map((line) => `    ${paint(style, "dim", line)}`);
-  return [...partialLines(style, report), ...raceLines(style, report), ...repeatLines(style, report), head, ...notes].join("\n");
+  return [...partialLines(style, report), ...raceLines(style, report), ...duplicateLines(style, report), head, ...notes].join("\n");
 }
 
 function medianMs(results: readonly PlanResult[]): number | undefined {
@@ -215,15 +215,15 @@ export function progressText(report: Pick<TryReport, "results" | "plans" | "jobs
 
 /** The shape of `try -o json`, which scripts depend on. */
 export function reportJson(report: TryReport) {
-  const { results, plans, tookMs, reference } = report;
+  const { results, plans, tookMs, reference: baseline } = report;
   const [failed, passed] = [withVerdict(report, "failed").length, withVerdict(report, "passed").length];
   const [accepted, late, traces] = [withVerdict(report, "accepted"), withVerdict(report, "late"), withVerdict(report, "another trace")];
-  const hasSurvived = passed + accepted.length + late.length + traces.length > 0;
-  const verdictWithoutFailures = hasSurvived ? "passed" : "none";
+  const hasNonFailingPlan = passed + accepted.length + late.length + traces.length > 0;
+  const verdictWithoutFailures = hasNonFailingPlan ? "passed" : "none";
   return {
     verdict: failed > 0 ? "failed" : verdictWithoutFailures,
     partial: isPartial(report),
-    reference: { ...summarizeReference(reference), fromFile: report.isReferenceCached },
+    reference: { ...summarizeBaseline(baseline), fromFile: report.isReferenceCached },
     plans,
     allPlans: report.allPlans,
     stopped: report.stopped.map(({ number, plan, log }) => ({ number, fault: plan.kind, plan: plan.text, log })),
@@ -263,7 +263,7 @@ function escapeCharacter(c: string): string {
 const escapeXml = (text: string): string => [...text].map(escapeCharacter).join("");
 const seconds = (ms: number): string => (ms / 1_000).toFixed(3);
 
-const isSurvived = ({ verdict }: PlanResult): boolean => verdict === "passed" || verdict === "late" || verdict === "another trace";
+const isNonFailing = ({ verdict }: PlanResult): boolean => verdict === "passed" || verdict === "late" || verdict === "another trace";
 
 /** Each plan that was run becomes a test case. A plan without a verdict is marked as skipped. */
 export function junitText(report: TryReport): string {
@@ -274,13 +274,13 @@ export function junitText(report: TryReport): string {
     const failure = `<failure type="${outcome.kind === "failed" ? outcome.finding.kind : ""}" message="${escapeXml(lines[0] ?? "")}">${escapeXml(lines.join("\n"))}</failure>`;
     const note = `<system-out>${escapeXml([verdict, ...lines].join("\n"))}</system-out>`;
     const skipped = `<skipped message="${escapeXml([verdict, lines[0]].filter(Boolean).join(": "))}"/>`;
-    let inner = isSurvived(result) ? note : skipped;
+    let inner = isNonFailing(result) ? note : skipped;
     if (verdict === "failed") inner = failure;
     if (verdict === "passed") inner = "";
     return `    <testcase classname="${plan.kind}" name="${escapeXml(`plan ${number}: ${plan.text}`)}" time="${seconds(result.tookMs)}">${inner}</testcase>`;
   });
   const failures = withVerdict(report, "failed").length;
-  const skipped = results.length - failures - results.filter(isSurvived).length;
+  const skipped = results.length - failures - results.filter(isNonFailing).length;
   return junitSuite(
     command,
     `tests="${results.length}" failures="${failures}" errors="0" skipped="${skipped}" time="${seconds(tookMs)}"`,

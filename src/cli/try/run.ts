@@ -4,7 +4,7 @@ import { clientEnvironment } from "../../cluster/processes/index.js";
 import type { ClusterSpec } from "../../cluster/settings/index.js";
 import { requireClusterFile } from "../../operations/observe/index.js";
 import { CommandNotStarted, startCommand } from "../../testing/keeper/index.js";
-import { refuseExistingFile } from "../../testing/recorder/index.js";
+import { assertFileDoesNotExist } from "../../testing/recorder/index.js";
 import { CliError, EXIT, type ExitCode, toCliError } from "../errors.js";
 import { shellQuote } from "../hints.js";
 import type { Out } from "../out.js";
@@ -34,7 +34,7 @@ export async function run(
   checkFlags(flags);
   if (strict && seed === undefined)
     throw new CliError("TE0001", "--strict requires --chaos", { fix: "trimast run --chaos --strict -- ./e2e.sh" });
-  if (typeof recording === "string") refuseExistingFile(recording);
+  if (typeof recording === "string") assertFileDoesNotExist(recording);
   const chaos = seed === undefined ? undefined : new (await import("./chaos.js")).ChaosRun(seed, out);
   const cleanup = await startCleanup(out);
   try {
@@ -43,16 +43,16 @@ export async function run(
     out.complain(ok(out.errorStyle, readyText(spec)));
     const env = { ...buildCommandEnv(spec, dataDir, cleanup.directory), ...chaos?.prepareCommand(spec, dataDir, cleanup.directory) };
     // The cluster stays until the command has exited, also after a signal, so that the command can clean up.
-    const options: Parameters<typeof startCommand>[0] = { command, env, keeper: cleanup, signals: process, hasTerminal: isatty(0) };
+    const options: Parameters<typeof startCommand>[0] = { command, env, cleanup, signals: process, hasTerminal: isatty(0) };
     const { ended } = await startCommand(options).catch(throwStartError);
     const { hasLoss = false, hasBrokenRule = false } = (await chaos?.injectFaultsUntil(ended, dataDir, cleanup.directory)) ?? {};
     const { code, wasInterrupted } = await ended;
     let finding: string | undefined;
     if (hasLoss) finding = "a write was lost";
     else if (strict && hasBrokenRule && code === 0) finding = "the command broke a rule";
-    const failed = code === 0 ? finding : `the command ended with ${code}`;
-    if (failed !== undefined && !wasInterrupted && recording !== false)
-      await saveRecording({ dataDir, file: recording ?? recordingName(new Date()), failed }, out);
+    const failureReason = code === 0 ? finding : `the command ended with ${code}`;
+    if (failureReason !== undefined && !wasInterrupted && recording !== false)
+      await saveRecording({ dataDir, file: recording ?? recordingName(new Date()), failed: failureReason }, out);
     return finding === undefined ? (code as ExitCode) : EXIT.failed;
   } finally {
     await cleanup.end();
@@ -60,18 +60,18 @@ export async function run(
 }
 
 function readyText({ masters, nodes = 0, runtime }: ClusterSpec): string {
-  const hollow = `${nodes} hollow ${nodes === 1 ? "node, whose pods succeed" : "nodes, whose pods succeed"} without running (real ones: --runtime containers)`;
+  const hollowNodesText = `${nodes} hollow ${nodes === 1 ? "node, whose pods succeed" : "nodes, whose pods succeed"} without running (real ones: --runtime containers)`;
   const parts = [
     `${masters.length} ${masters.length === 1 ? "master" : "masters"}`,
     runtime !== undefined && "containers",
-    nodes > 0 && hollow,
+    nodes > 0 && hollowNodesText,
   ];
   return `temporary cluster ready in ${Math.round(performance.now())} ms: ${parts.filter(Boolean).join(", ")}`;
 }
 
-function buildCommandEnv({ masters }: ClusterSpec, dataDir: string, temporary: string): NodeJS.ProcessEnv {
+function buildCommandEnv({ masters }: ClusterSpec, dataDir: string, tempDir: string): NodeJS.ProcessEnv {
   const endpoints = masters.flatMap(({ advertiseClientUrls }) => advertiseClientUrls.slice(0, 1));
-  return { ...clientEnvironment({ kubeconfig: kubeconfigPath(dataDir), endpoints, temporary }), TRIMAST_DATA_DIR: dataDir };
+  return { ...clientEnvironment({ kubeconfig: kubeconfigPath(dataDir), endpoints, tempDir }), TRIMAST_DATA_DIR: dataDir };
 }
 
 function throwStartError(error: unknown): never {
@@ -81,13 +81,13 @@ function throwStartError(error: unknown): never {
 }
 
 async function saveRecording(
-  { dataDir, file, failed }: { readonly dataDir: string; readonly file: string; readonly failed: string },
+  { dataDir, file, failed: failureReason }: { readonly dataDir: string; readonly file: string; readonly failed: string },
   out: Out,
 ): Promise<void> {
   try {
     await recordPast(dataDir, file);
-    out.complain(bad(out.errorStyle, `${failed}. What the cluster did: trimast replay ${shellQuote(file)}`));
+    out.complain(bad(out.errorStyle, `${failureReason}. What the cluster did: trimast replay ${shellQuote(file)}`));
   } catch (error) {
-    out.complain(warn(out.errorStyle, `${failed}, and there is no recording: ${toCliError(error).message}`));
+    out.complain(warn(out.errorStyle, `${failureReason}, and there is no recording: ${toCliError(error).message}`));
   }
 }

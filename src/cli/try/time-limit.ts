@@ -1,4 +1,4 @@
-import { NoVerdict } from "../../testing/try/types.js";
+import { SearchAbortedError } from "../../testing/try/types.js";
 import { TRY_LEARNING_GRACE_MS, TRY_LIMIT_CHECK_MS, TRY_VERDICT_GRACE_MS } from "../limits.js";
 
 /**
@@ -49,7 +49,7 @@ export class TimeLimit {
     } catch (error) {
       if (!this.signal.aborted) throw error;
       const fix = `raise it, or look for a step that does not end in ${this.#logPath}`;
-      throw new NoVerdict("reference", "the setup and the runs without faults did not end within --time-limit", fix);
+      throw new SearchAbortedError("reference", "the setup and the runs without faults did not end within --time-limit", fix);
     }
   }
 }

@@ -1,14 +1,14 @@
 import { generatePlans, type Plan } from "../../faults/search/index.js";
 import {
-  playPlans,
-  playWithCachedReference,
-  prepare,
-  REFERENCE_RUNS,
+  BASELINE_RUNS,
+  prepareSearch,
+  runPlans,
+  runWithCachedBaseline,
   type SearchOptions,
-  saveAlarms,
+  saveFindings,
   saveJunitReport,
 } from "../../testing/try/index.js";
-import { NoVerdict, type PlanResult, type StoppedPlan } from "../../testing/try/types.js";
+import { type PlanResult, SearchAbortedError, type StoppedPlan } from "../../testing/try/types.js";
 import { CliError, type ErrorCode, EXIT, type ExitCode } from "../errors.js";
 import { TRY_PROGRESS_MS } from "../limits.js";
 import type { Out } from "../out.js";
@@ -17,13 +17,13 @@ import { warn } from "../style.js";
 import { type Cleanup, startCleanup } from "./cleanup.js";
 import { parseTryFlags, type TryFlags, type TryRequest } from "./flags.js";
 import {
+  baselineLine,
   junitErrorText,
   junitText,
   progressText,
-  referenceLine,
   reportJson,
   resultText,
-  SAVED_REFERENCE_LINE,
+  SAVED_BASELINE_LINE,
   summaryText,
   type TryReport,
 } from "./report.js";
@@ -32,7 +32,10 @@ import { TimeLimit } from "./time-limit.js";
 // Implements `trimast try`, which searches for bugs in a controller by injecting faults. It runs the user's steps
 // without faults to record a baseline, derives fault plans from that, and runs the steps again with each plan.
 
-const ERROR_CODES = { start: "TE0901", reference: "TE0902", input: "TE0002" } as const satisfies Record<NoVerdict["category"], ErrorCode>;
+const ERROR_CODES = { start: "TE0901", reference: "TE0902", input: "TE0002" } as const satisfies Record<
+  SearchAbortedError["category"],
+  ErrorCode
+>;
 
 /** Runs the search, prints and saves its reports, and returns the exit code. */
 export async function tryProgram(command: readonly string[], flags: TryFlags, out: Out): Promise<ExitCode> {
@@ -43,14 +46,14 @@ export async function tryProgram(command: readonly string[], flags: TryFlags, ou
   const interrupted = listenForInterrupt();
   // Writing the file now also shows that it is writable, before the long search begins.
   saveJunit(junitErrorText(command, "trimast try did not finish"));
-  const screen = new Screen(out, flags.output === "json");
-  for (const warning of request.warnings) screen.warn(warning);
+  const printer = new ProgressPrinter(out, flags.output === "json");
+  for (const warning of request.warnings) printer.warn(warning);
   const cleanup = await startCleanup(out);
   try {
-    const report = await search({ command, request, flags, cleanup, screen, signal: interrupted });
+    const report = await search({ command, request, flags, cleanup, screen: printer, signal: interrupted });
     saveJunit(junitText(report));
-    saveAlarms(report.alarmsFile, report.results);
-    screen.print(summaryText(out.style, report));
+    saveFindings(report.findingsFile, report.results);
+    printer.print(summaryText(out.style, report));
     const json = reportJson(report);
     if (flags.output === "json") out.print(JSON.stringify(json, undefined, 2));
     if (json.verdict === "failed") return EXIT.failed;
@@ -58,13 +61,13 @@ export async function tryProgram(command: readonly string[], flags: TryFlags, ou
     return json.verdict === "passed" ? EXIT.done : EXIT.notReady;
   } catch (error) {
     if (interrupted.aborted) return EXIT.interrupted;
-    if (!(error instanceof NoVerdict)) throw error;
+    if (!(error instanceof SearchAbortedError)) throw error;
     saveJunit(junitErrorText(command, error.message));
     if (flags.output === "json")
       out.print(JSON.stringify({ verdict: "none", code: ERROR_CODES[error.category], why: error.message }, undefined, 2));
     throw new CliError(ERROR_CODES[error.category], error.message, { fix: error.fix });
   } finally {
-    screen.progress("");
+    printer.progress("");
     await cleanup.end();
   }
 }
@@ -74,7 +77,7 @@ interface SearchContext {
   readonly request: TryRequest;
   readonly flags: TryFlags;
   readonly cleanup: Cleanup;
-  readonly screen: Screen;
+  readonly screen: ProgressPrinter;
   readonly signal: AbortSignal;
 }
 
@@ -82,76 +85,80 @@ function choosePlans(all: readonly Plan[], { request, flags }: SearchContext): r
   const plans = request.selectPlans(all);
   if (plans.length > 0) return plans;
   if (all.length === 0)
-    throw new NoVerdict("reference", "the program neither writes nor watches, so no fault can hit it", "give it work with --steps");
+    throw new SearchAbortedError(
+      "reference",
+      "the program neither writes nor watches, so no fault can hit it",
+      "give it work with --steps",
+    );
   const faults = `its plans have these faults: ${[...new Set(all.map(({ kind }) => kind))].join(",")}`;
-  if (flags.shard !== undefined) throw new NoVerdict("input", `shard ${flags.shard} has no plan`, `use fewer shards; ${faults}`);
-  throw new NoVerdict("input", "--only and --except leave no plan for this program", faults);
+  if (flags.shard !== undefined) throw new SearchAbortedError("input", `shard ${flags.shard} has no plan`, `use fewer shards; ${faults}`);
+  throw new SearchAbortedError("input", "--only and --except leave no plan for this program", faults);
 }
 
 async function search(context: SearchContext): Promise<TryReport> {
-  const { command, request, flags, cleanup, screen, signal } = context;
-  const { scenario, saved, jobs, limitMs, basePathFor, referenceFiles, accepted, alarmsFile, hasDeadline } = request;
-  const limit = new TimeLimit(limitMs, `${referenceFiles}.log`);
-  const beganMs = performance.now();
+  const { command, request, flags, cleanup, screen: printer, signal } = context;
+  const { scenario, saved, jobs, limitMs, basePathFor, baselineBasePath, accepted, findingsFile, hasDeadline } = request;
+  const limit = new TimeLimit(limitMs, `${baselineBasePath}.log`);
+  const startMs = performance.now();
   const denied = new Set<string>();
-  screen.progress("  setting up");
+  printer.progress("  setting up");
   const prepared = await limit.beforePlans(() =>
-    prepare(scenario, {
+    prepareSearch(scenario, {
       command,
-      temporary: cleanup.directory,
+      tempDir: cleanup.directory,
       guard: (child) => cleanup.guard(child, true),
       signal: AbortSignal.any([signal, limit.signal]),
-      referenceFiles,
+      referenceFiles: baselineBasePath,
       isParallel: jobs > 1,
-      warn: (text) => screen.warn(text),
+      warn: (text) => printer.warn(text),
       onDenied: (deniedRequest) => {
-        if (!denied.has(deniedRequest)) screen.print(warn(screen.style, `RBAC denied the program: ${deniedRequest}`));
+        if (!denied.has(deniedRequest)) printer.print(warn(printer.style, `RBAC denied the program: ${deniedRequest}`));
         denied.add(deniedRequest);
       },
     }),
   );
   const progress = { command, jobs, hasDeadline, plans: 1, allPlans: 1, results: [] as PlanResult[], stopped: [] as StoppedPlan[] };
-  const showProgress = (): void => screen.progress(progressText(progress, limit.leftMs));
+  const showProgress = (): void => printer.progress(progressText(progress, limit.leftMs));
   const onFinished = (result: PlanResult): void => {
     progress.results.push(result);
-    const text = resultText(screen.style, result, progress);
-    if (text !== undefined) screen.print(text);
+    const text = resultText(printer.style, result, progress);
+    if (text !== undefined) printer.print(text);
     showProgress();
   };
   const failuresMax = flags.failFast ? 1 : Number.POSITIVE_INFINITY;
   const onStopped = (plan: StoppedPlan): void => void progress.stopped.push(plan);
   const options: SearchOptions = { jobs, failuresMax, hasDeadline, stop: limit.stop, basePathFor, accepted, onFinished, onStopped };
-  const report = (played: Pick<TryReport, "reference" | "results" | "isReferenceCached">): TryReport => {
+  const report = (outcome: Pick<TryReport, "reference" | "results" | "isReferenceCached">): TryReport => {
     const unusedAccepted = saved === undefined ? accepted.unused : [];
-    return { ...progress, ...played, scenario, denied: [...denied], alarmsFile, unusedAccepted, tookMs: performance.now() - beganMs };
+    return { ...progress, ...outcome, scenario, denied: [...denied], findingsFile, unusedAccepted, tookMs: performance.now() - startMs };
   };
 
-  const cachedRun = saved && (await playWithCachedReference(prepared, saved, options));
+  const cachedRun = saved && (await runWithCachedBaseline(prepared, saved, options));
   if (cachedRun !== undefined) {
-    screen.print(SAVED_REFERENCE_LINE);
+    printer.print(SAVED_BASELINE_LINE);
     cachedRun.results.forEach(onFinished);
     return report({ ...cachedRun, isReferenceCached: true });
   }
-  const played = (runs: number): void => screen.progress(`  ${runs} of ${REFERENCE_RUNS} runs without faults`);
-  played(0);
-  await limit.beforePlans(() => prepared.recordReference(played));
-  const { reference } = prepared;
-  screen.print(referenceLine(screen.style, reference));
-  const all = saved === undefined ? request.dropOptInPlans(generatePlans(reference, scenario.endpoints)) : [saved.plan];
+  const onBaselineRunFinished = (runs: number): void => printer.progress(`  ${runs} of ${BASELINE_RUNS} runs without faults`);
+  onBaselineRunFinished(0);
+  await limit.beforePlans(() => prepared.recordBaseline(onBaselineRunFinished));
+  const { baseline } = prepared;
+  printer.print(baselineLine(printer.style, baseline));
+  const all = saved === undefined ? request.dropOptInPlans(generatePlans(baseline, scenario.endpoints)) : [saved.plan];
   const plans = choosePlans(all, context);
   progress.plans = plans.length;
   progress.allPlans = all.length;
   showProgress();
-  const results = await limit.duringPlans(() => playPlans(prepared, plans, options));
+  const results = await limit.duringPlans(() => runPlans(prepared, plans, options));
   // Read the baseline again, because confirming a failure may have added runs to it.
-  return report({ reference: prepared.reference, results, isReferenceCached: false });
+  return report({ reference: prepared.baseline, results, isReferenceCached: false });
 }
 
 /**
  * Prints results, with one line of progress below them on standard error. If that is not a terminal, the progress line
  * is printed periodically instead.
  */
-class Screen {
+class ProgressPrinter {
   readonly style: Out["style"];
   readonly #out: Out;
   readonly #isJson: boolean;

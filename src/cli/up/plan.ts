@@ -3,20 +3,20 @@ import { networkInterfaces } from "node:os";
 import type { ClusterFile } from "../../cluster/directory/index.js";
 import {
   describePortOwner,
+  findPortsInUse,
   frontTaken,
   offLoopback,
   ownerOfPort,
   type PortTaken,
-  portsTaken,
   withFreeApiPorts,
   withFreePorts,
   withoutTakenPorts,
 } from "../../cluster/processes/index.js";
 import { type ClusterSpec, changedKeys, readFlagOrEnv } from "../../cluster/settings/index.js";
 import { OperationError } from "../../operations/base/index.js";
-import { copyError } from "../../operations/observe/index.js";
+import { copiedDirectoryError } from "../../operations/observe/index.js";
 import { checkNewSettings, readSchedulerWarnings } from "../../operations/start/index.js";
-import { refuseContainerNodes } from "../nodes/count.js";
+import { validateContainerNodes } from "../nodes/count.js";
 import { bare } from "../printers.js";
 import { flagName, isAutoPorts, type ResolvedSettings, readSettingFlags, resolveUpSettings, type SettingFlags } from "../settings.js";
 
@@ -42,23 +42,23 @@ export interface UpPlan extends ResolvedSettings {
 /** Resolves the settings of `up`, and completes them with this machine's free ports and addresses. */
 export async function planUp(dataDir: string, previous: ClusterFile | undefined, flags: UpFlags): Promise<UpPlan> {
   const resolved = await resolveUpSettings(flags, previous);
-  const wantsAuto = isAutoPorts(readFlagOrEnv(flags.ports, "ports", process.env));
-  const needsFreePorts = previous?.spec.masters[0]?.apiUrl === undefined && (wantsAuto || resolved.ports === "auto");
+  const useAutoPorts = isAutoPorts(readFlagOrEnv(flags.ports, "ports", process.env));
+  const needsFreePorts = previous?.spec.masters[0]?.apiUrl === undefined && (useAutoPorts || resolved.ports === "auto");
   const specWithPorts = needsFreePorts ? await (previous === undefined ? withFreePorts : withFreeApiPorts)(resolved.spec) : resolved.spec;
   const specWithListen = withListen(specWithPorts, flags);
-  const spec = previous !== undefined && wantsAuto ? await withoutTakenPorts(specWithListen) : specWithListen;
+  const spec = previous !== undefined && useAutoPorts ? await withoutTakenPorts(specWithListen) : specWithListen;
   const nonLoopbackUrl = offLoopback(spec.masters).find((url) => !offLoopback(previous?.spec.masters ?? []).includes(url));
   if (nonLoopbackUrl !== undefined)
     throw new OperationError("notLoopback", `${bare(nonLoopbackUrl)} in ${resolved.origin} is not a loopback address`);
   // Throw if the requested number of container nodes is invalid for this data directory.
-  if (spec.front !== undefined) refuseContainerNodes(dataDir, spec);
+  if (spec.front !== undefined) validateContainerNodes(dataDir, spec);
   if (flags.images !== undefined && spec.runtime === undefined)
     throw new OperationError("wrongValue", "--images is for nodes that run containers", { fix: "add --runtime containers" });
   // Validate only a new scheduler configuration. The previous one may have been deleted, in which case its stored copy
   // is used.
   if (spec.schedulerConfig !== previous?.spec.schedulerConfig) await readSchedulerWarnings(spec.schedulerConfig);
   await checkNewSettings(spec, previous?.spec);
-  const keepsPorts = wantsAuto && resolved.ports === "fixed" && !needsFreePorts && spec === specWithListen;
+  const keepsPorts = useAutoPorts && resolved.ports === "fixed" && !needsFreePorts && spec === specWithListen;
   const warnings = [
     ...resolved.warnings,
     ...(keepsPorts ? ["--ports auto: keeping the ports stored in the data directory, because they are free"] : []),
@@ -86,11 +86,11 @@ export async function findPendingSettings(running: ClusterFile, flags: UpFlags):
   }
 }
 
-export async function refuseTakenPorts({ spec }: UpPlan, previous: ClusterFile | undefined): Promise<void> {
-  const taken = (await portsTaken(spec.masters))[0] ?? (await frontTaken(spec));
-  if (taken === undefined) return;
-  const error = portError(taken, previous !== undefined);
-  throw previous?.copiedFrom === undefined ? error : copyError(error.reason, error.message, previous.copiedFrom);
+export async function assertPortsAvailable({ spec }: UpPlan, previous: ClusterFile | undefined): Promise<void> {
+  const portInUse = (await findPortsInUse(spec.masters))[0] ?? (await frontTaken(spec));
+  if (portInUse === undefined) return;
+  const error = portError(portInUse, previous !== undefined);
+  throw previous?.copiedFrom === undefined ? error : copiedDirectoryError(error.reason, error.message, previous.copiedFrom);
 }
 
 export function checkFlags(flags: UpFlags): void {
@@ -121,18 +121,21 @@ function withListen(spec: ClusterSpec, flags: UpFlags): ClusterSpec {
 }
 const isRoutable = (address: string): boolean => !/^(127\.|::1$|fe80:)/.test(address);
 
-function portError(taken: PortTaken, hasStoredPorts: boolean): OperationError {
-  if (taken.code !== "EADDRINUSE")
-    return new OperationError("cannotListen", `${bare(taken.url)} (${taken.use} address of ${taken.member}): ${taken.code}`);
-  const owner = ownerOfPort(taken.port);
-  const end = owner ? `end it (kill ${owner.pid})` : "end it";
-  let fix = `trimast up --ports auto     or ${end}`;
+function portError(portInUse: PortTaken, hasStoredPorts: boolean): OperationError {
+  if (portInUse.code !== "EADDRINUSE")
+    return new OperationError(
+      "cannotListen",
+      `${bare(portInUse.url)} (${portInUse.use} address of ${portInUse.member}): ${portInUse.code}`,
+    );
+  const owner = ownerOfPort(portInUse.port);
+  const killHint = owner ? `end it (kill ${owner.pid})` : "end it";
+  let fix = `trimast up --ports auto     or ${killHint}`;
   if (!hasStoredPorts) fix = "trimast up --ports auto     or other ports with --config";
-  else if (taken.use === "peer")
-    fix = `${end}: a member is known to the others by this address; or trimast up --data-dir OTHER --ports auto`;
+  else if (portInUse.use === "peer")
+    fix = `${killHint}: a member is known to the others by this address; or trimast up --data-dir OTHER --ports auto`;
   return new OperationError(
     "portInUse",
-    `port ${taken.port} (${taken.use} address of ${taken.member}) is used by ${describePortOwner(taken.port)}`,
+    `port ${portInUse.port} (${portInUse.use} address of ${portInUse.member}) is used by ${describePortOwner(portInUse.port)}`,
     { fix },
   );
 }

@@ -4,13 +4,13 @@ import {
   type ClusterFile,
   claimName,
   detectClusterKind,
-  givenName,
+  findLiveSupervisor,
+  formatNodeRange,
+  getClusterNameOfDirectory,
   isRemovedMaster,
-  livingMasters,
-  livingSupervisor,
+  listLiveMasters,
   MasterFailed,
   masterDirectory,
-  rangeText,
   readClusterFile,
   throwIfDataLost,
   throwIfRestoreUnfinished,
@@ -23,12 +23,12 @@ import { advise, buildProvenance, isOpenToAll, VERSION } from "../../cluster/set
 import { stopProcesses } from "../../node/lifecycle/index.js";
 import { observeLocalCluster, StartedProcesses } from "../../operations/observe/index.js";
 import {
-  keepSchedulerConfig,
   prepareUndo,
   readSchedulerWarnings,
-  refuseForeignFiles,
-  refuseFullDisk,
-  rememberedCluster,
+  readStoredCluster,
+  syncSchedulerConfigCopy,
+  throwIfDiskFull,
+  throwIfUnrelatedFiles,
 } from "../../operations/start/index.js";
 import { CliError, EXIT, type ExitCode, toCliError } from "../errors.js";
 import { inDirectory, shellQuote } from "../hints.js";
@@ -41,7 +41,7 @@ import { bad, ok, warn } from "../style.js";
 import { printStoredWarnings, printWarnings } from "../warnings.js";
 import { Beside } from "./beside.js";
 import { bindKeys } from "./hot-keys.js";
-import { checkFlags, findPendingSettings, planUp, refuseTakenPorts, type UpFlags, type UpPlan } from "./plan.js";
+import { assertPortsAvailable, checkFlags, findPendingSettings, planUp, type UpFlags, type UpPlan } from "./plan.js";
 import { createReport, type Report } from "./report.js";
 
 /** A program that runs `up` in its own process, and stops it through `signal` instead of an OS signal. */
@@ -56,20 +56,23 @@ export async function up(typed: UpFlags, out: Out, owner?: UpOwner): Promise<Exi
   checkFlags(typed);
   const dataDir = ownDataDirOf(typed.dataDir, process.env);
   // Clusters with names run side by side.
-  const flags = givenName(dataDir) === undefined ? typed : { ...typed, ports: "auto" };
+  const flags = getClusterNameOfDirectory(dataDir) === undefined ? typed : { ...typed, ports: "auto" };
   throwIfRestoreUnfinished(dataDir);
-  const before = rememberedCluster(dataDir, selectsCluster(flags));
-  if (before && (livingSupervisor(before) || livingMasters(before).length > 0)) return alreadyRuns(dataDir, before, flags, out);
-  refuseFullDisk(dataDir);
+  const before = readStoredCluster(dataDir, selectsCluster(flags));
+  if (before && (findLiveSupervisor(before) || listLiveMasters(before).length > 0)) return alreadyRuns(dataDir, before, flags, out);
+  throwIfDiskFull(dataDir);
   const planned = await planUp(dataDir, before, flags);
-  if (before === undefined) refuseForeignFiles(dataDir, planned.spec);
+  if (before === undefined) throwIfUnrelatedFiles(dataDir, planned.spec);
   throwIfDataLost(
     dataDir,
     planned.spec,
     planned.spec.masters.map((m) => m.name),
   );
-  await refuseTakenPorts(planned, before);
-  const plan = { ...planned, spec: await keepSchedulerConfig(dataDir, { ...planned.spec, name: claimName(dataDir, planned.spec.name) }) };
+  await assertPortsAvailable(planned, before);
+  const plan = {
+    ...planned,
+    spec: await syncSchedulerConfigCopy(dataDir, { ...planned.spec, name: claimName(dataDir, planned.spec.name) }),
+  };
   if (plan.origins.nodes === "flag") onlyThese(plan, out);
   await warnOfSettings(plan, out);
   const undo = before === undefined ? prepareUndo(dataDir, plan.spec) : undefined;
@@ -89,7 +92,7 @@ async function warnOfSettings({ dataDir, spec, warnings }: UpPlan, out: Out): Pr
 /** --nodes says how many there are: scripts that add others after each start must not find those of the last time too. */
 function onlyThese({ dataDir, spec }: UpPlan, out: Out): void {
   for (const group of forgetNodeGroups(dataDir))
-    out.complain(warn(out.errorStyle, `${rangeText(group)} do not come back: --nodes ${spec.nodes ?? 0} names all that start`));
+    out.complain(warn(out.errorStyle, `${formatNodeRange(group)} do not come back: --nodes ${spec.nodes ?? 0} names all that start`));
 }
 
 async function alreadyRuns(dataDir: string, file: ClusterFile, flags: UpFlags, out: Out): Promise<ExitCode> {
@@ -109,7 +112,7 @@ async function alreadyRuns(dataDir: string, file: ClusterFile, flags: UpFlags, o
   const { up: running, members, leader } = view.quorum;
   if (flags.json) out.print(JSON.stringify({ event: "alreadyRunning", members: running, leader }));
   else {
-    const by = livingSupervisor(file);
+    const by = findLiveSupervisor(file);
     out.print(
       ok(
         out.style,

@@ -1,7 +1,7 @@
 import { join, resolve } from "node:path";
 import { detectClusterKind, readClusterFile } from "../../cluster/directory/index.js";
 import { kubeconfigPath } from "../../cluster/pki/index.js";
-import { type ClusterSpec, formatPeers, readClusterConfig } from "../../cluster/settings/index.js";
+import { type ClusterSpec, formatPeerAddresses, readClusterConfig } from "../../cluster/settings/index.js";
 import { omitUndefined } from "../../lib/base/index.js";
 import { apiCertificateSource, validateApiDirectory } from "../../operations/start/index.js";
 import { readTls } from "../../operations/store-tls/index.js";
@@ -28,7 +28,7 @@ async function readSpec(dataDir: string, out: Out): Promise<ClusterSpec | undefi
   if (file === undefined || file.provenance !== undefined || detectClusterKind(dataDir) !== "master") return file?.spec;
   // Earlier releases recorded only the first start of `master`.
   const config = await readClusterConfig(file.origin).catch(() => undefined);
-  if (config !== undefined && formatPeers(config) === formatPeers(file.spec)) return config;
+  if (config !== undefined && formatPeerAddresses(config) === formatPeerAddresses(file.spec)) return config;
   printWarnings([`${file.origin} cannot be read, and the directory's settings may be older   fix: restart one of its masters first`], out);
   return file.spec;
 }

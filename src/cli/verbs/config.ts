@@ -1,4 +1,4 @@
-import { givenName, type MasterSettings, readClusterFile, readMachineFile } from "../../cluster/directory/index.js";
+import { getClusterNameOfDirectory, type MasterSettings, readClusterFile, readMachineFile } from "../../cluster/directory/index.js";
 import {
   type ClusterSpec,
   effectiveKeys,
@@ -38,8 +38,8 @@ export async function configPrint(flags: ConfigFlags, out: Out): Promise<ExitCod
   if (flags.output === "json") {
     // The fields of the file, or of the directory, stay for programs that read them.
     const settings = Object.fromEntries(keys.map(({ key, value }) => [key, value]));
-    const { wanted } = await readRequestedCluster(flags, readClusterFile(dataDir));
-    out.print(JSON.stringify({ ...wanted, settings }, undefined, 2));
+    const { requested } = await readRequestedCluster(flags, readClusterFile(dataDir));
+    out.print(JSON.stringify({ ...requested, settings }, undefined, 2));
     return EXIT.done;
   }
   const named = readFlagOrEnv(flags.config, "config", process.env) ?? readFlagOrEnv(flags.masters, "masters", process.env);
@@ -64,7 +64,7 @@ async function nextStart(dataDir: string, flags: ConfigFlags): Promise<ResolvedS
   const stored = readClusterFile(dataDir);
   const founded = readMachineFile(dataDir)?.settings;
   if (stored && founded && !selectsCluster(flags)) return nextStartOfMachine(settingsPath(dataDir), founded, stored.spec);
-  const typed = givenName(dataDir) === undefined ? flags : { ...flags, ports: "auto" };
+  const typed = getClusterNameOfDirectory(dataDir) === undefined ? flags : { ...flags, ports: "auto" };
   try {
     return await (stored?.startedBy === "master" && selectsCluster(flags) ? resolveMasterSettings : resolveUpSettings)(
       typed,

@@ -1,4 +1,4 @@
-import { ClientFaultRefused, type ClusterView, setClientFault } from "../../cluster/members/index.js";
+import { ClientFaultError, type ClusterView, setClientFault } from "../../cluster/members/index.js";
 import {
   type ClientFault,
   FAULT_KINDS,
@@ -46,23 +46,28 @@ export async function fault(args: readonly string[], flags: ClientFaultFlags, ou
   const { view, dataDir } = await running(flags);
   // A fault that kills must be removed when this command is interrupted, so the handlers are installed before it is set.
   const signal = killsClient(requestedFault.kind) || requestedFault.kind === "kill-leader" ? listenForInterrupt() : undefined;
-  const set = await setClientFault(view, requestedFault).catch((error: unknown) => {
-    throw error instanceof ClientFaultRefused ? new CliError("TE0002", error.message, { fix: "trimast fault   lists the faults" }) : error;
+  const activeFault = await setClientFault(view, requestedFault).catch((error: unknown) => {
+    throw error instanceof ClientFaultError ? new CliError("TE0002", error.message, { fix: "trimast fault   lists the faults" }) : error;
   });
   const durationNote = flags.for === undefined ? "" : `, for ${flags.for}`;
-  out.print(ok(out.style, `${set.user}: ${formatFault(set)}${durationNote}: ${getFaultDefinition(set.kind)[set.side]}`));
+  out.print(
+    ok(
+      out.style,
+      `${activeFault.user}: ${formatFault(activeFault)}${durationNote}: ${getFaultDefinition(activeFault.kind)[activeFault.side]}`,
+    ),
+  );
   const skippedMasters = view.members.filter(({ state }) => state !== "running" && state !== "removed").map(({ name }) => name);
   if (skippedMasters.length > 0)
     out.print(warn(out.style, `not on ${skippedMasters.join(",")}: the fault is set only on masters that are running on this machine`));
-  if (set.side === "api" && set.user === ADMINISTRATOR && (view.file.nodes ?? []).length > 0)
+  if (activeFault.side === "api" && activeFault.user === ADMINISTRATOR && (view.file.nodes ?? []).length > 0)
     out.print(
       warn(
         out.style,
         `the hollow nodes and volumes of up are ${ADMINISTRATOR} too, so the fault also affects them. Use a separate user for your client: kubectl --as NAME`,
       ),
     );
-  if (signal !== undefined) return killAtHit({ view, dataDir, fault: set, victim, signal }, out);
-  out.print(inDirectory(`    ${set.hits > 0 ? "it has hit open watches. " : ""}next: trimast clients      trimast heal`, dataDir));
+  if (signal !== undefined) return killOnFirstHit({ view, dataDir, fault: activeFault, victim, signal }, out);
+  out.print(inDirectory(`    ${activeFault.hits > 0 ? "it has hit open watches. " : ""}next: trimast clients      trimast heal`, dataDir));
   return EXIT.done;
 }
 
@@ -133,7 +138,7 @@ interface KillOptions {
   readonly signal: AbortSignal;
 }
 
-async function killAtHit({ victim, ...options }: KillOptions, out: Out): Promise<ExitCode> {
+async function killOnFirstHit({ victim, ...options }: KillOptions, out: Out): Promise<ExitCode> {
   out.print("    waiting for its write; Ctrl-C ends the fault");
   const code = await runOnFaultHit(options, async () => {
     if (victim === undefined) return kill("leader", { dataDir: options.dataDir }, out);

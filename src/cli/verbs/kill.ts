@@ -1,8 +1,8 @@
 import { controlPost, type MasterStatus, type ProbeAnswer } from "../../cluster/control/index.js";
-import { livingSupervisor, processState, readClusterFile, signal } from "../../cluster/directory/index.js";
-import { type ClusterView, hasQuorum, type MemberView, pause, pollUntil, quorumOf, statusOf } from "../../cluster/members/index.js";
+import { findLiveSupervisor, processState, readClusterFile, signal } from "../../cluster/directory/index.js";
+import { type ClusterView, computeQuorum, hasQuorum, type MemberView, pause, pollUntil, statusOf } from "../../cluster/members/index.js";
 import { fixFor } from "../../cluster/settings/index.js";
-import { splitNames } from "../../operations/lifecycle/index.js";
+import { splitNodeAndMasterNames } from "../../operations/lifecycle/index.js";
 import { observeLocalCluster, requireClusterFile, requireLocalProcess, requireMasterName } from "../../operations/observe/index.js";
 import { CliError, EXIT, type ExitCode } from "../errors.js";
 import { inDirectory } from "../hints.js";
@@ -21,7 +21,7 @@ export interface KillFlags {
 /** SIGKILL, and then the story of what the others do about it. */
 export async function kill(who: string, flags: KillFlags, out: Out): Promise<ExitCode> {
   const dataDir = dataDirOf(flags.dataDir, process.env);
-  const [node] = splitNames(dataDir, requireClusterFile(dataDir), [who]).nodes;
+  const [node] = splitNodeAndMasterNames(dataDir, requireClusterFile(dataDir), [who]).nodes;
   if (node !== undefined) return killOne(dataDir, node, flags, out);
   const before = await observeLocalCluster(dataDir);
   const victim = chosen(before, who);
@@ -30,7 +30,7 @@ export async function kill(who: string, flags: KillFlags, out: Out): Promise<Exi
   const began = performance.now();
   if (!signal(process_, "SIGKILL")) throw new CliError("TE0203", `${victim.name} is gone already`, { fix: fixFor("down", victim.name) });
   // Masters that are cut off run too, but cannot elect a leader: waiting for them would take the whole time limit.
-  const left = quorumOf(before.members.map((m) => (m.name === victim.name ? { ...m, state: "down" as const } : m)));
+  const left = computeQuorum(before.members.map((m) => (m.name === victim.name ? { ...m, state: "down" as const } : m)));
   const next = survivors.length > 0 && hasQuorum(left) ? await follow(victim, survivors, began) : {};
   await pollUntil(FAILOVER_TIMEOUT_MS, () => (processState(process_) === "gone" ? true : undefined));
   const facts: KillFacts = { name: victim.name, pid: process_.pid, ...next };
@@ -99,7 +99,7 @@ async function firstAcknowledged(survivors: readonly MemberView[]): Promise<Prob
 /** Whether an attached `up --restart` will start the master again. */
 function autoRestart(dataDir: string): boolean {
   const file = readClusterFile(dataDir);
-  return file !== undefined && livingSupervisor(file) !== undefined && file.supervisor?.restart === true;
+  return file !== undefined && findLiveSupervisor(file) !== undefined && file.supervisor?.restart === true;
 }
 
 // ---------------------------------------------------------------- pause and resume

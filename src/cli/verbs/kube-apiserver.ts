@@ -31,9 +31,9 @@ async function serve(flags: Flags): Promise<void> {
     controllers.filter((name) => name !== ""),
   );
   // Before these handlers exist, a signal terminates the process immediately. So does a second signal of the same kind.
-  await new Promise<void>((signalled, fail) => {
-    for (const signal of ["SIGTERM", "SIGINT"] as const) process.once(signal, () => signalled());
-    running.ready.catch(fail);
+  await new Promise<void>((resolve, reject) => {
+    for (const signal of ["SIGTERM", "SIGINT"] as const) process.once(signal, () => resolve());
+    running.ready.catch(reject);
   });
   await running.stop();
 }

@@ -56,13 +56,15 @@ export async function kubeconfig(flags: KubeconfigFlags, out: Out): Promise<Exit
   const [group, binding] = [`trimast:kubeconfig:${id}`, `trimast:kubeconfig:${user}:${id}`];
   const notBefore = new Date(Date.now() - BACKDATE_MS);
   const days = (expiresMs - notBefore.getTime()) / DAY_MS;
-  const admin = issue(authority, { commonName: user, organizations: [group], usages: ["client"], notBefore, days });
-  const until = new Date(expiresMs).toISOString();
-  await createRoleBinding({ ...flags, dataDir, group, binding, until });
-  out.print(kubeconfigText({ ...access, server: flags.server ?? access.server, admin, name: `${user}@${access.name}` }).trimEnd());
+  const clientCert = issue(authority, { commonName: user, organizations: [group], usages: ["client"], notBefore, days });
+  const expiresAt = new Date(expiresMs).toISOString();
+  await createRoleBinding({ ...flags, dataDir, group, binding, until: expiresAt });
+  out.print(
+    kubeconfigText({ ...access, server: flags.server ?? access.server, admin: clientCert, name: `${user}@${access.name}` }).trimEnd(),
+  );
   const { role, namespace } = flags;
   const bindingRef = namespace === undefined ? `clusterrolebinding ${binding}` : `rolebinding -n ${namespace} ${binding}`;
-  out.complain(ok(out.errorStyle, `${user} is ${role} in ${namespace ?? "all namespaces"} until ${until}`));
+  out.complain(ok(out.errorStyle, `${user} is ${role} in ${namespace ?? "all namespaces"} until ${expiresAt}`));
   out.complain(`    to revoke it: kubectl delete ${bindingRef}`);
   if (privateKeyPems(authority.keyPem).length > 1)
     out.complain(warn(out.errorStyle, "the CA is being rotated: create this kubeconfig again when that has finished"));
@@ -114,7 +116,7 @@ interface Binding extends KubeconfigFlags {
   readonly binding: string;
   readonly until: string;
 }
-async function createRoleBinding({ dataDir, role, namespace, group, binding, until }: Binding): Promise<void> {
+async function createRoleBinding({ dataDir, role, namespace, group, binding, until: expiresAt }: Binding): Promise<void> {
   const access = readKubeconfig(runningKubeconfig(dataDir));
   const client = new RestClient({ transport: httpsTransport(access), clock: createNodeClock(), userAgent: "trimast" });
   const mustExist = async (kind: string, collection: string, name: string): Promise<void> => {
@@ -136,7 +138,7 @@ async function createRoleBinding({ dataDir, role, namespace, group, binding, unt
         body: {
           apiVersion: `${RBAC}/v1`,
           kind: namespace === undefined ? "ClusterRoleBinding" : "RoleBinding",
-          metadata: { name: binding, labels: { "trimast.dev/kubeconfig": "true" }, annotations: { "trimast.dev/expires": until } },
+          metadata: { name: binding, labels: { "trimast.dev/kubeconfig": "true" }, annotations: { "trimast.dev/expires": expiresAt } },
           roleRef: { apiGroup: RBAC, kind: "ClusterRole", name: role },
           subjects: [{ apiGroup: RBAC, kind: "Group", name: group }],
         },

@@ -3,26 +3,26 @@ import {
   type ClusterFile,
   controlSocketPath,
   detectClusterKind,
-  isSpread,
+  hasRemoteMasters,
   masterDirectory,
   ownProcess,
   throwIfRestoreUnfinished,
   updateClusterFile,
   withMaster,
 } from "../../cluster/directory/index.js";
-import { missingShared, prepareCertificates, waitForClock } from "../../cluster/pki/index.js";
+import { findMissingSharedKeyFile, prepareCertificates, waitForClock } from "../../cluster/pki/index.js";
 import { offLoopback } from "../../cluster/processes/index.js";
-import { buildProvenance, type MasterSpec, withProtectionsOf } from "../../cluster/settings/index.js";
+import { buildProvenance, type MasterSpec, mergeSecuritySettings } from "../../cluster/settings/index.js";
 import { assertDefined } from "../../lib/base/index.js";
 import { createNodeClock, createNodeLog } from "../../lib/host/node/index.js";
 import { requireMasterName } from "../../operations/observe/index.js";
 import {
   checkNewSettings,
-  keepSchedulerConfig,
   readSchedulerWarnings,
-  refuseForeignFiles,
+  readStoredCluster,
   refuseForeignMember,
-  rememberedCluster,
+  syncSchedulerConfigCopy,
+  throwIfUnrelatedFiles,
 } from "../../operations/start/index.js";
 import { CliError, type ExitCode, OF_FAILURE, toCliError } from "../errors.js";
 import { shellQuote } from "../hints.js";
@@ -53,10 +53,10 @@ export async function master(flags: MasterFlags, out: Out): Promise<ExitCode> {
   const planned = await plan(dataDir, flags);
   const { name } = planned.mine;
   printWarnings(planned.warnings, out);
-  refuseForeignFiles(dataDir, planned.spec);
+  throwIfUnrelatedFiles(dataDir, planned.spec);
   refuseForeignMember(masterDirectory(dataDir, name), planned.spec);
   if (planned.spread) refuseMissingCertificates(dataDir, planned);
-  const spec = await keepSchedulerConfig(dataDir, planned.spec);
+  const spec = await syncSchedulerConfigCopy(dataDir, planned.spec);
   const { runMaster } = await import("../../master/process/index.js");
   await waitForClock({ dataDir, clock: createNodeClock(), log: createNodeLog({}) });
   prepareCertificates(resolve(dataDir), spec, [planned.mine]);
@@ -97,7 +97,7 @@ export async function startError(name: string, error: unknown): Promise<CliError
 
 async function plan(dataDir: string, flags: MasterFlags): Promise<Planned> {
   // The configuration is at hand: it stands in for a cluster.json that is lost.
-  const stored = rememberedCluster(dataDir, true);
+  const stored = readStoredCluster(dataDir, true);
   const settled = await resolveMasterSettings(flags, stored && withStartedBy(dataDir, stored));
   const { spec, origin: from } = settled;
   if (spec.loops !== undefined) await readSchedulerWarnings(spec.schedulerConfig);
@@ -110,7 +110,7 @@ async function plan(dataDir: string, flags: MasterFlags): Promise<Planned> {
   if (outside !== undefined)
     throw new CliError("TE0102", `${bare(outside)} of ${name} in ${from} is not a loopback address`, { fix: CLUSTER_TLS_FIX });
   await checkNewSettings({ ...spec, masters: [mine] }, stored?.spec);
-  return { ...settled, mine, spread: isSpread(spec, mine) };
+  return { ...settled, mine, spread: hasRemoteMasters(spec, mine) };
 }
 
 /** All files are read, because one that is in use may have been edited since the start. */
@@ -125,11 +125,11 @@ function fileOf(dataDir: string, file: ClusterFile | undefined, planned: Planned
   const changesRoles = origins.roles === "flag" && file?.spec.loops?.join() !== spec.loops?.join();
   if (file === undefined || spread || !(changesRoles || detectClusterKind(dataDir) === "up"))
     return { formatVersion: 1, masters: [], ...file, spec, origin, startedBy: "master", provenance: buildProvenance(spec, planned) };
-  return { ...file, spec: withProtectionsOf(spec, file.spec) };
+  return { ...file, spec: mergeSecuritySettings(spec, file.spec) };
 }
 
 function refuseMissingCertificates(dataDir: string, { mine, origin: from }: Planned): void {
-  const missing = missingShared(dataDir, mine);
+  const missing = findMissingSharedKeyFile(dataDir, mine);
   if (missing === undefined) return;
   throw new CliError("TE0114", `${mine.name} needs ${missing}, which all masters of ${from} share`, {
     fix: `trimast certs --config ${shellQuote(from)} --out certs   once, on one machine; then copy certs/${mine.name}/. to ${shellQuote(dataDir)} here`,

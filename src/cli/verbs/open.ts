@@ -1,4 +1,4 @@
-import { livingProcesses } from "../../cluster/directory/index.js";
+import { listLiveProcesses } from "../../cluster/directory/index.js";
 import { containerNodes, isPortOfOthers } from "../../cluster/processes/index.js";
 import { answeringAddresses } from "../../node/process/index.js";
 import { requireClusterFile, runningKubeconfig } from "../../operations/observe/index.js";
@@ -21,7 +21,7 @@ export async function open(what: string, flags: OpenFlags, out: Out): Promise<Ex
   const namespace = flags.namespace ?? "default";
   // The process of a node leads a group with all that it started.
   const nodes = new Set(containerNodes(dataDir, cluster.spec).map(({ processName }) => processName));
-  const groups = livingProcesses(cluster).flatMap(({ name, pid }) => (name !== undefined && nodes.has(name) ? [pid] : []));
+  const groups = listLiveProcesses(cluster).flatMap(({ name, pid }) => (name !== undefined && nodes.has(name) ? [pid] : []));
   const isOthers = (port: number): boolean => groups.length > 0 && isPortOfOthers(port, groups);
   const asked = { namespace, name, isPortOfOthers: isOthers };
   const addresses = await answeringAddresses(runningKubeconfig(dataDir), asked).catch((error: Error) => {

@@ -19,8 +19,8 @@ export async function restart(names: readonly string[], { rolling = false, ...fl
 
 function printEvent(event: RestartEvent, dataDir: string, out: Out): void {
   if (event.kind === "restarted") {
-    const releaseNote = event.release === null ? "" : `, and runs ${event.release}`;
-    out.print(ok(out.style, `${event.name} restarted${releaseNote}   ${Math.round(event.tookMs)} ms`));
+    const versionNote = event.release === null ? "" : `, and runs ${event.release}`;
+    out.print(ok(out.style, `${event.name} restarted${versionNote}   ${Math.round(event.tookMs)} ms`));
   } else if (event.kind === "restartsDone") {
     for (const line of quorumLines(out.style, event.view)) out.print(line);
   } else printStartEvents(dataDir, out)(event);

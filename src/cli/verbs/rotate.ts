@@ -24,7 +24,7 @@ export interface RotateFlags extends Pick<KvFlags, "dataDir" | "user" | "passwor
 
 const NAMES_SHOWN_MAX = 5;
 /** Describes what has been achieved when a phase is complete. */
-const CONFIRMED: Readonly<Record<RotationKind, Readonly<Record<Phase, string>>>> = {
+const PHASE_RESULTS: Readonly<Record<RotationKind, Readonly<Record<Phase, string>>>> = {
   tokens: {
     trust: "all masters accept the new key, and publish it",
     sign: "all masters sign with it, and pods and Secrets have new tokens",
@@ -51,7 +51,7 @@ export async function rotate(kind: RotationKind, flags: RotateFlags, out: Out): 
     ...{ dataDir, kind, graceMs, timeoutMs, endpoints },
     until: flags.until ?? "drop",
     skippedNodes: flags.skipNode ?? [],
-    remote: remotesFor(flags),
+    buildClientOptions: remotesFor(flags),
     clock: createNodeClock(),
     report: (event) => out.print(describeEvent(event, kind, out)),
   });
@@ -75,7 +75,7 @@ function describeEvent(event: RotationEvent, kind: RotationKind, { style }: Out)
     case "resumed":
       return ok(style, `resuming in phase ${event.phase}`);
     case "confirmed":
-      return ok(style, `${event.phase}: ${CONFIRMED[kind][event.phase]}`);
+      return ok(style, `${event.phase}: ${PHASE_RESULTS[kind][event.phase]}`);
     case "grace":
       return `    programs get ${event.ms / 1_000} s to read ${kind === "tokens" ? "their new tokens" : "the new CAs"} (--grace)`;
     case "waiting": {

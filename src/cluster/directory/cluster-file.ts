@@ -89,7 +89,7 @@ export function updateClusterFile(
  * As `updateClusterFile`, for processes that end: a full disk, or one that became read-only, must not keep them from it. `change` is called nevertheless,
  * and the file goes on naming processes that are gone, which readers can tell.
  */
-export function updateIfRoom(dataDir: string, change: (file: ClusterFile | undefined) => ClusterFile | undefined): void {
+export function updateClusterFileUnlessDiskFull(dataDir: string, change: (file: ClusterFile | undefined) => ClusterFile | undefined): void {
   try {
     updateClusterFile(dataDir, change);
   } catch (error) {
@@ -150,7 +150,7 @@ export function withoutSupervisor(file: ClusterFile): ClusterFile {
   return rest;
 }
 
-export const livingMasters = (file: ClusterFile): readonly MasterProcess[] => file.masters.filter((m) => isAlive(m));
+export const listLiveMasters = (file: ClusterFile): readonly MasterProcess[] => file.masters.filter((m) => isAlive(m));
 /**
  * True if all masters have their data here and none runs. A socket counts too, because the processes of a container and of its host
  * cannot see each other.
@@ -160,9 +160,9 @@ export function isStopped(dataDir: string, file: ClusterFile): boolean {
   const isWhole = file.spec.masters.every(({ name }) => hasTrimastWal(masterDirectory(dataDir, name)));
   return isWhole && !file.masters.some((master) => isAlive(master) || hasSocket(master));
 }
-export const livingSupervisor = (file: ClusterFile): ClusterFile["supervisor"] =>
+export const findLiveSupervisor = (file: ClusterFile): ClusterFile["supervisor"] =>
   file.supervisor !== undefined && isAlive(file.supervisor) ? file.supervisor : undefined;
-export const livingProcesses = (file: ClusterFile): readonly ComponentProcess[] => (file.nodes ?? []).filter((n) => isAlive(n));
+export const listLiveProcesses = (file: ClusterFile): readonly ComponentProcess[] => (file.nodes ?? []).filter((n) => isAlive(n));
 /** The hollow nodes that running processes carry. */
 export const livingNodes = (file: ClusterFile): readonly NodeRange[] =>
-  livingProcesses(file).flatMap(({ first, count }) => (first === undefined || count === undefined ? [] : [{ first, count }]));
+  listLiveProcesses(file).flatMap(({ first, count }) => (first === undefined || count === undefined ? [] : [{ first, count }]));

@@ -1,6 +1,6 @@
 import { fstatSync, openSync, statSync } from "node:fs";
 import { join } from "node:path";
-import { DIRECTORY_LOOK_MS } from "../limits/index.js";
+import { DIRECTORY_POLL_MS } from "../limits/index.js";
 import { clusterFilePath } from "./paths.js";
 
 /**
@@ -8,7 +8,7 @@ import { clusterFilePath } from "./paths.js";
  * processes use this to exit, because no command could find and stop them any more. Two consecutive polls must agree,
  * and a poll that fails does not count.
  */
-export function watchForDirectoryRemoval(dataDir: string, onGone: () => void, pollMs = DIRECTORY_LOOK_MS): void {
+export function watchForDirectoryRemoval(dataDir: string, onGone: () => void, pollMs = DIRECTORY_POLL_MS): void {
   // Holding the directory open keeps its inode number from being reused. On Windows that would prevent its deletion.
   const original = process.platform === "win32" ? undefined : fstatSync(openSync(dataDir, "r"));
   const exists = (path: string): boolean => statSync(path, { throwIfNoEntry: false }) !== undefined;

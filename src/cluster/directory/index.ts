@@ -1,15 +1,15 @@
 export {
   ClusterFileBroken,
   ClusterFileTooNew,
+  findLiveSupervisor,
   isForeignClusterFile,
   isStopped,
-  livingMasters,
+  listLiveMasters,
+  listLiveProcesses,
   livingNodes,
-  livingProcesses,
-  livingSupervisor,
   readClusterFile,
   updateClusterFile,
-  updateIfRoom,
+  updateClusterFileUnlessDiskFull,
   withMaster,
   withoutSupervisor,
 } from "./cluster-file.js";
@@ -34,19 +34,28 @@ export {
   readMachineFile,
   writeMachineFile,
 } from "./machine-file.js";
-export { hostsOf, isElsewhere, isEverywhere, isOnNetwork, isSpread } from "./machines.js";
-export { ANY, claimName, clustersFolder, directoryOfName, givenName, namedDirectories, placeName, releaseName } from "./names.js";
-export { lowestFree, type NodeGroup, type NodeRange, nextFirst, rangeText, readStages, type StagesFile } from "./node-groups.js";
+export { hasRemoteMasters, hostsOf, isEverywhere, isNetworkedCluster, isRemoteMaster } from "./machines.js";
+export {
+  ANY,
+  claimName,
+  clustersFolder,
+  directoryOfName,
+  getClusterNameOfDirectory,
+  listNamedClusters,
+  placeName,
+  unregisterClusterName,
+} from "./names.js";
+export { formatNodeRange, lowestFree, type NodeGroup, type NodeRange, nextFirst, readStages, type StagesFile } from "./node-groups.js";
 export {
   BACKUP_FILE,
   clusterFolder,
-  foreignFiles,
   hasTrimastWal,
   holdsEtcdData,
   isIgnoredFile,
+  listUnrelatedFiles,
   MEMBER_FOLDER,
   type OwnedFolder,
-  removeOwned,
+  removeTrimastFiles,
 } from "./owned.js";
 export {
   argumentsPath,
@@ -68,10 +77,10 @@ export {
   schedulerCopyPath,
   supervisorSocketPath,
 } from "./paths.js";
-export { isAlive, isDoubtful, killGroup, ownProcess, processState, signal } from "./process-state.js";
+export { isAlive, isPidAmbiguous, killGroup, ownProcess, processState, signal } from "./process-state.js";
 export { findMasters } from "./rebuild.js";
-export { DirectoryNotEmpty, Restoration } from "./restoration.js";
-export { readMark, throwIfRestoreUnfinished } from "./restore-mark.js";
+export { DirectoryNotEmpty, RestoreTransaction } from "./restoration.js";
+export { readMarker, throwIfRestoreUnfinished } from "./restore-mark.js";
 export { DirectoryLocked, FrontRefused, MasterFailed, MastersEnded, NotReadyInTime, StartRefused } from "./start-failures.js";
 export {
   hasLostData,

@@ -3,7 +3,7 @@ import type { ClusterKind } from "../settings/index.js";
 import { readClusterFile } from "./cluster-file.js";
 import type { ClusterFile } from "./formats.js";
 import { isMachineDirectory, MACHINE_DIRECTORY, readMachineFile } from "./machine-file.js";
-import { isOnNetwork } from "./machines.js";
+import { isNetworkedCluster } from "./machines.js";
 import { hasTrimastWal } from "./owned.js";
 import { argumentsPath, DEFAULT_DATA_DIR, masterDirectory } from "./paths.js";
 
@@ -14,13 +14,13 @@ import { argumentsPath, DEFAULT_DATA_DIR, masterDirectory } from "./paths.js";
  * Returns the kind of cluster in a data directory, or `fallback` if it contains no cluster. This is called while
  * reporting other errors, so it never throws.
  */
-export function detectClusterKind(dataDir: string | undefined, ifNone: ClusterKind = "up"): ClusterKind {
-  if (dataDir === undefined) return ifNone;
+export function detectClusterKind(dataDir: string | undefined, fallback: ClusterKind = "up"): ClusterKind {
+  if (dataDir === undefined) return fallback;
   try {
     if (isMachineDirectory(dataDir)) return readMachineFile(dataDir)?.role === "worker" ? "worker" : "init";
     const file = readClusterFile(dataDir);
     if (file !== undefined) return file.startedBy ?? inferKind(dataDir, file);
-    return hasTrimastWal(dataDir) ? "etcd" : ifNone;
+    return hasTrimastWal(dataDir) ? "etcd" : fallback;
   } catch {
     return "unknown";
   }
@@ -32,8 +32,8 @@ export function detectClusterKind(dataDir: string | undefined, ifNone: ClusterKi
  */
 function inferKind(dataDir: string, { spec, masters }: ClusterFile): ClusterKind {
   if (spec.masters.some(({ name }) => existsSync(argumentsPath(dataDir, name)))) return "up";
-  const hasAllData = spec.masters.every(({ name }) => existsSync(masterDirectory(dataDir, name)));
-  const runsMastersSeparately = masters.length > 0 || !hasAllData || isOnNetwork(spec);
+  const areAllMastersLocal = spec.masters.every(({ name }) => existsSync(masterDirectory(dataDir, name)));
+  const runsMastersSeparately = masters.length > 0 || !areAllMastersLocal || isNetworkedCluster(spec);
   return runsMastersSeparately ? "master" : "up";
 }
 

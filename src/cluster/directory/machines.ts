@@ -17,17 +17,17 @@ export function hostsOf(master: MasterSpec): readonly string[] {
 }
 
 /** Whether masters of the cluster run on other machines than this one. */
-export function isSpread({ masters }: ClusterSpec, mine: MasterSpec): boolean {
+export function hasRemoteMasters({ masters }: ClusterSpec, mine: MasterSpec): boolean {
   const own = new Set(hostsOf(mine));
   return masters.some((m) => m.name !== mine.name && hostsOf(m).some((host) => !isLoopback(host) && !own.has(host)));
 }
 
 /** Whether other machines can be members. The configuration may name one master alone, which others have joined. */
-export const isOnNetwork = ({ masters }: ClusterSpec): boolean =>
+export const isNetworkedCluster = ({ masters }: ClusterSpec): boolean =>
   masters.some((m) => m.advertisePeerUrls.map(endpointOf).some((at) => at.kind === "tcp" && !isLoopback(at.host)));
 
 /** A master of another machine: it has no data here, and its addresses are not this machine's. */
-export function isElsewhere(dataDir: string, master: MasterSpec): boolean {
+export function isRemoteMaster(dataDir: string, master: MasterSpec): boolean {
   const own = new Set(Object.values(networkInterfaces()).flatMap((all) => (all ?? []).map((a) => a.address)));
   const peers = master.advertisePeerUrls.map(endpointOf).flatMap((at) => (at.kind === "tcp" ? [at.host] : []));
   const isHere = peers.length === 0 || peers.some((host) => isLoopback(host) || isEverywhere(host) || own.has(host));

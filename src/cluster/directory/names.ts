@@ -30,7 +30,7 @@ export function placeName(dataDir: string): string {
 }
 
 /** The name under which `--name` made this directory; undefined for one elsewhere. */
-export const givenName = (dataDir: string): string | undefined =>
+export const getClusterNameOfDirectory = (dataDir: string): string | undefined =>
   dirname(resolve(dataDir)) === clustersFolder() ? basename(resolve(dataDir)) : undefined;
 
 /** Returns the data directory of the cluster with this name, or the place where `up` is to create it. */
@@ -47,7 +47,7 @@ export function claimName(dataDir: string, ownName: string): string {
   const place = placeName(dataDir);
   // Copies of the shipped configurations are all called the same.
   const isCommon = ownName === ANY || Object.values<string>(CLUSTER_NAMES).includes(ownName);
-  const first = givenName(dataDir) ?? (isCommon ? place || ANY : asName(ownName));
+  const first = getClusterNameOfDirectory(dataDir) ?? (isCommon ? place || ANY : asName(ownName));
   try {
     mkdirSync(clustersFolder(), { recursive: true, mode: DIRECTORY_MODE });
     // The name of a cluster whose directory was deleted, given anew.
@@ -87,13 +87,13 @@ function realPath(path: string): string | undefined {
 }
 
 /** The name is free again. */
-export function releaseName(dataDir: string): void {
+export function unregisterClusterName(dataDir: string): void {
   for (const { entry, directory } of entries()) if (directory === resolve(dataDir) && isLink(entry)) rmSync(entry, { force: true });
 }
 const isLink = (entry: string): boolean => lstatSync(entry, { throwIfNoEntry: false })?.isSymbolicLink() === true;
 
 /** Data directories of this user's clusters by name, those that are gone included. */
-export const namedDirectories = (): readonly { readonly name: string; readonly directory: string }[] =>
+export const listNamedClusters = (): readonly { readonly name: string; readonly directory: string }[] =>
   entries().map(({ entry, directory }) => ({ name: basename(entry), directory }));
 
 function entries(): readonly { readonly entry: string; readonly directory: string }[] {

@@ -40,5 +40,5 @@ export function lowestFree(count: number, taken: readonly NodeRange[]): readonly
 }
 
 /** `node-4`, or `node-4 to node-6`. */
-export const rangeText = ({ first, count }: NodeRange): string =>
+export const formatNodeRange = ({ first, count }: NodeRange): string =>
   count === 1 ? `node-${first}` : `node-${first} to node-${first + count - 1}`;

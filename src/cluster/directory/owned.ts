@@ -93,7 +93,7 @@ export const isIgnoredFile = (name: string): boolean => IGNORED.test(name);
 
 /** Paths below `directory` that are not in the table; a folder without anything of ours is named once. `named`: absolute paths of files that the
  *  configuration names, which belong to the cluster and are not its own. */
-export function foreignFiles(directory: string, folder: OwnedFolder, named: readonly string[] = []): readonly string[] {
+export function listUnrelatedFiles(directory: string, folder: OwnedFolder, named: readonly string[] = []): readonly string[] {
   const ours = ownOutputs();
   const isNamed = (path: string): boolean => named.includes(resolve(directory, path));
   const holdsNamed = (path: string): boolean => named.some((file) => file.startsWith(resolve(directory, path) + sep));
@@ -110,7 +110,7 @@ export function foreignFiles(directory: string, folder: OwnedFolder, named: read
 
 /** Deletes what the table names, and each folder that is empty then; `last` goes when all else is gone, so that a deletion that was
  *  interrupted can be repeated. Answers what is left. */
-export function removeOwned(directory: string, folder: OwnedFolder, last: string): readonly string[] {
+export function removeTrimastFiles(directory: string, folder: OwnedFolder, last: string): readonly string[] {
   const clear = (at: string, table: OwnedFolder): void => {
     for (const entry of entriesOf(join(directory, at))) {
       const path = join(at, entry.name);

@@ -33,7 +33,7 @@ export const isAlive = (entry: ClusterProcess, platform: string = process.platfo
 export const ownProcess = (): ProcessRef => refOf(process.pid);
 
 /** Its pid is in use, and neither the system nor a control socket tells by what. It is never signalled. */
-export const isDoubtful = (entry: ClusterProcess, platform: string = process.platform): boolean =>
+export const isPidAmbiguous = (entry: ClusterProcess, platform: string = process.platform): boolean =>
   stateOf(entry, platform) === "unproven" && !isAlive(entry, platform);
 
 /** Sends a signal; false when the process is gone, or belongs to another user. */

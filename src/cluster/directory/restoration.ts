@@ -5,7 +5,7 @@ import { DIRECTORY_MODE } from "../limits/index.js";
 import { syncDirectory, syncTree } from "./durable-file.js";
 import { isIgnoredFile } from "./owned.js";
 import { RESTORE_MARK, STAGING_FOLDER } from "./paths.js";
-import { createMark, EMPTY_MARK, isInProgress, markPath, type RestoreMark, readMark, replaceMark } from "./restore-mark.js";
+import { createMarker, EMPTY_MARKER, isInProgress, markerPath, type RestoreMarker, readMarker, replaceMarker } from "./restore-mark.js";
 
 /** Thrown if the target directory of a restore is not empty. */
 export class DirectoryNotEmpty extends Error {
@@ -29,46 +29,46 @@ const NON_DATA_FILES = new RegExp(`^(LOCK|control\\.sock|${RESTORE_MARK}(\\.\\d+
  * No member starts from a marked directory. The staging folder is inside the member's directory because that may be a mount point, which
  * cannot be renamed over.
  */
-export class Restoration {
+export class RestoreTransaction {
   readonly #root: string;
-  #mark: RestoreMark;
+  #marker: RestoreMarker;
   /** True if an earlier attempt was interrupted. In that case the marker must stay even if this attempt fails. */
   readonly #isRetry: boolean;
   /** Directories that this attempt created, outermost first. */
   readonly #created: string[] = [];
 
-  private constructor(root: string, previousMark: RestoreMark | undefined) {
+  private constructor(root: string, previousMarker: RestoreMarker | undefined) {
     this.#root = root;
-    this.#mark = previousMark ?? EMPTY_MARK;
-    this.#isRetry = previousMark !== undefined;
+    this.#marker = previousMarker ?? EMPTY_MARKER;
+    this.#isRetry = previousMarker !== undefined;
   }
 
   /** `members` are directories below `root`, where "." is `root` itself. Throws DirectoryNotEmpty before it changes anything. */
-  static begin(root: string, { command, members }: Pick<RestoreMark, "command" | "members">): Restoration {
-    const previousMark = readInterruptedMark(root);
-    for (const member of new Set([...members, ...(previousMark?.members ?? [])]))
-      throwIfHoldsData(join(root, member), previousMark?.logs[member]);
-    const restoration = new Restoration(root, previousMark);
+  static begin(root: string, { command, members }: Pick<RestoreMarker, "command" | "members">): RestoreTransaction {
+    const previousMarker = readInterruptedMarker(root);
+    for (const member of new Set([...members, ...(previousMarker?.members ?? [])]))
+      throwIfHoldsData(join(root, member), previousMarker?.logs[member]);
+    const restoration = new RestoreTransaction(root, previousMarker);
     try {
-      restoration.#markDirectory({ ...(command === undefined ? {} : { command }), members });
+      restoration.#markAsRestoring({ ...(command === undefined ? {} : { command }), members });
     } catch (error) {
       // EEXIST means that a concurrent restore created the marker first, so do not clean up.
-      if ((error as NodeJS.ErrnoException).code !== "EEXIST") restoration.abandon();
+      if ((error as NodeJS.ErrnoException).code !== "EEXIST") restoration.rollBack();
       throw error;
     }
     return restoration;
   }
 
-  #markDirectory(attempt: Pick<RestoreMark, "command" | "members">): void {
+  #markAsRestoring(attempt: Pick<RestoreMarker, "command" | "members">): void {
     const owner = refOf(process.pid);
     if (this.#isRetry) {
-      this.#saveMark({ ...this.#mark, owner });
+      this.#saveMarker({ ...this.#marker, owner });
       this.#discardMembers();
-      this.#saveMark({ ...attempt, owner, logs: {}, volumes: this.#mark.volumes });
+      this.#saveMarker({ ...attempt, owner, logs: {}, volumes: this.#marker.volumes });
     } else {
       this.#createDirectory(this.#root);
-      this.#mark = { ...EMPTY_MARK, ...attempt, owner };
-      createMark(this.#root, this.#mark);
+      this.#marker = { ...EMPTY_MARKER, ...attempt, owner };
+      createMarker(this.#root, this.#marker);
     }
     for (const member of attempt.members) this.#createDirectory(join(this.#root, member, STAGING_FOLDER));
   }
@@ -77,19 +77,19 @@ export class Restoration {
    * The persistent volumes that this attempt or an interrupted one has moved into place. The caller is responsible for
    * removing them.
    */
-  get volumes(): RestoreMark["volumes"] {
-    return this.#mark.volumes;
+  get volumes(): RestoreMarker["volumes"] {
+    return this.#marker.volumes;
   }
-  recordVolumes(volumes: RestoreMark["volumes"]): void {
-    if (Object.keys({ ...volumes, ...this.#mark.volumes }).length > 0) this.#saveMark({ ...this.#mark, volumes });
+  recordVolumes(volumes: RestoreMarker["volumes"]): void {
+    if (Object.keys({ ...volumes, ...this.#marker.volumes }).length > 0) this.#saveMarker({ ...this.#marker, volumes });
   }
 
   /** Moves each member's staged files to their final location. */
   publish(): void {
     const stagingPath = (member: string): string => join(this.#root, member, STAGING_FOLDER);
-    const { members } = this.#mark;
+    const { members } = this.#marker;
     for (const member of members) syncTree(stagingPath(member));
-    this.#saveMark({ ...this.#mark, logs: Object.fromEntries(members.map((member) => [member, fingerprintWal(stagingPath(member))])) });
+    this.#saveMarker({ ...this.#marker, logs: Object.fromEntries(members.map((member) => [member, fingerprintWal(stagingPath(member))])) });
     for (const staging of members.map(stagingPath)) {
       // Move the WAL last, because a directory with a WAL is treated as a complete member directory.
       const names = [...readdirSync(staging).filter((name) => name !== WAL_DIRECTORY), WAL_DIRECTORY];
@@ -102,17 +102,17 @@ export class Restoration {
 
   finish(): void {
     syncDirectory(this.#root);
-    rmSync(markPath(this.#root));
+    rmSync(markerPath(this.#root));
     syncDirectory(this.#root);
   }
 
   /** Removes what this attempt wrote, after an error. If the cleanup fails too, the marker stays and prevents startup. */
-  abandon(): void {
+  rollBack(): void {
     try {
       this.#discardMembers();
-      const { owner: _owner, ...mark } = this.#mark;
-      if (this.#isRetry || Object.keys(mark.volumes).length > 0) return this.#saveMark({ ...mark, logs: {} });
-      rmSync(markPath(this.#root), { force: true });
+      const { owner: _owner, ...marker } = this.#marker;
+      if (this.#isRetry || Object.keys(marker.volumes).length > 0) return this.#saveMarker({ ...marker, logs: {} });
+      rmSync(markerPath(this.#root), { force: true });
       for (const directory of this.#created.toReversed()) removeIfUnused(directory);
     } catch {
       // The caller reports the first error.
@@ -120,20 +120,20 @@ export class Restoration {
   }
 
   #discardMembers(): void {
-    for (const member of this.#mark.members) {
+    for (const member of this.#marker.members) {
       const directory = join(this.#root, member);
       if (!existsSync(directory)) continue;
       const staging = join(directory, STAGING_FOLDER);
-      const log = this.#mark.logs[member];
-      if (log !== undefined) unpublish(directory, log);
+      const walFingerprint = this.#marker.logs[member];
+      if (walFingerprint !== undefined) unpublish(directory, walFingerprint);
       rmSync(staging, { recursive: true, force: true });
       syncDirectory(directory);
     }
   }
 
-  #saveMark(mark: RestoreMark): void {
-    replaceMark(this.#root, mark);
-    this.#mark = mark;
+  #saveMarker(marker: RestoreMarker): void {
+    replaceMarker(this.#root, marker);
+    this.#marker = marker;
   }
 
   #createDirectory(path: string): void {
@@ -147,12 +147,12 @@ export class Restoration {
   }
 }
 
-function readInterruptedMark(root: string): RestoreMark | undefined {
-  const mark = readMark(root);
-  if (mark === "absent") return undefined;
-  if (mark === "unreadable") throw new DirectoryNotEmpty(`${markPath(root)} exists, but is not a valid restore marker`);
-  if (isInProgress(mark)) throw new DirectoryNotEmpty(`process ${mark.owner?.pid} is restoring ${root}`);
-  return mark;
+function readInterruptedMarker(root: string): RestoreMarker | undefined {
+  const marker = readMarker(root);
+  if (marker === "absent") return undefined;
+  if (marker === "unreadable") throw new DirectoryNotEmpty(`${markerPath(root)} exists, but is not a valid restore marker`);
+  if (isInProgress(marker)) throw new DirectoryNotEmpty(`process ${marker.owner?.pid} is restoring ${root}`);
+  return marker;
 }
 
 const MEMBER_FILES = ["backend", "identity.json", WAL_DIRECTORY];

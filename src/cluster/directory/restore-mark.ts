@@ -12,7 +12,7 @@ import { StartRefused } from "./start-failures.js";
  * directory, and removes it when it has finished. Members refuse to start while it exists, because their data may be
  * incomplete.
  */
-export interface RestoreMark {
+export interface RestoreMarker {
   /** The command line with which to retry the restore. It is absent if the restore was started through the library API. */
   readonly command?: string;
   /** The process that performs the restore. */
@@ -24,29 +24,29 @@ export interface RestoreMark {
   /** A fingerprint of each volume that was moved into place, keyed by its relative path. */
   readonly volumes: Readonly<Record<string, string>>;
 }
-export const EMPTY_MARK: RestoreMark = { members: [], logs: {}, volumes: {} };
+export const EMPTY_MARKER: RestoreMarker = { members: [], logs: {}, volumes: {} };
 
-export const markPath = (directory: string): string => join(directory, RESTORE_MARK);
+export const markerPath = (directory: string): string => join(directory, RESTORE_MARK);
 
-export function readMark(directory: string): RestoreMark | "absent" | "unreadable" {
+export function readMarker(directory: string): RestoreMarker | "absent" | "unreadable" {
   let text: string;
   try {
-    text = readFileSync(markPath(directory), "utf8");
+    text = readFileSync(markerPath(directory), "utf8");
   } catch (error) {
     // The marker is always a file, so ignore a directory with the same name.
     if (["ENOENT", "ENOTDIR", "EISDIR"].includes((error as NodeJS.ErrnoException).code ?? "")) return "absent";
     throw error;
   }
   // An empty or zero-filled marker means that the restore crashed while creating it, before writing anything else.
-  return text.replaceAll("\0", "") === "" ? EMPTY_MARK : parseMark(text);
+  return text.replaceAll("\0", "") === "" ? EMPTY_MARKER : parseMarker(text);
 }
 
-function parseMark(text: string): RestoreMark | "unreadable" {
+function parseMarker(text: string): RestoreMarker | "unreadable" {
   try {
-    const mark = JSON.parse(text) as RestoreMark;
+    const marker = JSON.parse(text) as RestoreMarker;
     const isValid =
-      mark.members.every(isSinglePathSegment) && [mark.logs, mark.volumes].every((map) => typeof map === "object" && map !== null);
-    return isValid ? mark : "unreadable";
+      marker.members.every(isSinglePathSegment) && [marker.logs, marker.volumes].every((map) => typeof map === "object" && map !== null);
+    return isValid ? marker : "unreadable";
   } catch {
     return "unreadable";
   }
@@ -57,10 +57,10 @@ const isSinglePathSegment = (name: string): boolean => name !== ".." && name ===
  * Creates the marker in place with O_EXCL, so that it takes effect immediately and only one of two concurrent restores
  * succeeds.
  */
-export function createMark(directory: string, mark: RestoreMark): void {
-  const fd = openSync(markPath(directory), "wx", FILE_MODE);
+export function createMarker(directory: string, marker: RestoreMarker): void {
+  const fd = openSync(markerPath(directory), "wx", FILE_MODE);
   try {
-    writeFileSync(fd, JSON.stringify(mark));
+    writeFileSync(fd, JSON.stringify(marker));
     fsyncSync(fd);
   } finally {
     closeSync(fd);
@@ -68,39 +68,39 @@ export function createMark(directory: string, mark: RestoreMark): void {
   syncDirectory(directory);
 }
 
-export const replaceMark = (directory: string, mark: RestoreMark): void => replaceFile(markPath(directory), JSON.stringify(mark));
+export const replaceMarker = (directory: string, marker: RestoreMarker): void => replaceFile(markerPath(directory), JSON.stringify(marker));
 
-export const isInProgress = ({ owner }: RestoreMark): boolean => owner !== undefined && isAlive(owner);
+export const isInProgress = ({ owner }: RestoreMarker): boolean => owner !== undefined && isAlive(owner);
 
 /** Throws StartRefused if a restore into this cluster directory or member directory has not finished. */
 export function throwIfRestoreUnfinished(directory: string): void {
-  const ownMark = readMark(directory);
-  if (ownMark !== "absent") throw unfinishedRestoreError(directory, ownMark === "unreadable" ? EMPTY_MARK : ownMark);
-  const parentMark = readParentMark(directory);
-  if (parentMark !== undefined) throw unfinishedRestoreError(dirname(resolve(directory)), parentMark);
+  const ownMarker = readMarker(directory);
+  if (ownMarker !== "absent") throw unfinishedRestoreError(directory, ownMarker === "unreadable" ? EMPTY_MARKER : ownMarker);
+  const parentMarker = readParentMarker(directory);
+  if (parentMarker !== undefined) throw unfinishedRestoreError(dirname(resolve(directory)), parentMarker);
   // The cluster directory may not be the parent, if the member directory is a symlink or a mount. So check for staged
   // files too.
-  if (existsSync(join(directory, STAGING_FOLDER))) throw unfinishedRestoreError(directory, EMPTY_MARK);
+  if (existsSync(join(directory, STAGING_FOLDER))) throw unfinishedRestoreError(directory, EMPTY_MARKER);
 }
 
 /** The parent directory may be unrelated, so its marker counts only if it lists this member. */
-function readParentMark(memberDirectory: string): RestoreMark | undefined {
+function readParentMarker(memberDirectory: string): RestoreMarker | undefined {
   const path = resolve(memberDirectory);
   try {
-    const mark = readMark(dirname(path));
-    return typeof mark === "object" && mark.members.includes(basename(path)) ? mark : undefined;
+    const marker = readMarker(dirname(path));
+    return typeof marker === "object" && marker.members.includes(basename(path)) ? marker : undefined;
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code === "EACCES") return undefined;
     throw error;
   }
 }
 
-function unfinishedRestoreError(directory: string, mark: RestoreMark): StartRefused {
-  const retryAdvice = mark.command ?? "repeat the restore, import or replay that wrote this directory";
-  if (isInProgress(mark))
+function unfinishedRestoreError(directory: string, marker: RestoreMarker): StartRefused {
+  const retryAdvice = marker.command ?? "repeat the restore, import or replay that wrote this directory";
+  if (isInProgress(marker))
     return new StartRefused({
       reason: "restoring",
-      what: `process ${mark.owner?.pid} is restoring ${directory}`,
+      what: `process ${marker.owner?.pid} is restoring ${directory}`,
       fix: "wait until it has finished",
     });
   return new StartRefused({ reason: "restoring", what: `a restore into ${directory} did not finish`, fix: retryAdvice });

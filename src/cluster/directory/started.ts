@@ -5,7 +5,7 @@ import type { ClusterSpec } from "../settings/index.js";
 import { advise, shellQuote } from "../settings/index.js";
 import { replaceFile, syncDirectory } from "./durable-file.js";
 import { detectClusterKind } from "./kind.js";
-import { isSpread } from "./machines.js";
+import { hasRemoteMasters } from "./machines.js";
 import { hasTrimastWal } from "./owned.js";
 import { IDENTITY_FILE, masterDirectory, REMOVED_FILE } from "./paths.js";
 import { StartRefused } from "./start-failures.js";
@@ -63,7 +63,7 @@ export const hasSeparateWalDir = (memberDirectory: string): boolean =>
  * Returns true if the directory has neither data nor an identity file. A master that is about to join already has an
  * identity file.
  */
-function isBlank(memberDirectory: string): boolean {
+function isEmptyMemberDirectory(memberDirectory: string): boolean {
   try {
     return !hasMemberData(memberDirectory) && !existsSync(join(memberDirectory, IDENTITY_FILE));
   } catch {
@@ -74,13 +74,13 @@ function isBlank(memberDirectory: string): boolean {
 
 export function isRemovedMaster(dataDir: string, name: string): boolean {
   const directory = masterDirectory(dataDir, name);
-  return existsSync(join(directory, REMOVED_FILE)) || (readStartRecord(directory)?.removed === true && isBlank(directory));
+  return existsSync(join(directory, REMOVED_FILE)) || (readStartRecord(directory)?.removed === true && isEmptyMemberDirectory(directory));
 }
 
 export function hasLostData(dataDir: string, name: string): boolean {
   const directory = masterDirectory(dataDir, name);
   const record = readStartRecord(directory);
-  return record !== undefined && record.removed !== true && isBlank(directory);
+  return record !== undefined && record.removed !== true && isEmptyMemberDirectory(directory);
 }
 
 /** Fails early, before a command spawns the given masters. Each master runs a more thorough check when it starts. */
@@ -97,7 +97,7 @@ export function lostDataError(dataDir: string, spec: ClusterSpec, name: string, 
   const directory = masterDirectory(dataDir, name);
   const master = spec.masters.find((m) => m.name === name);
   const hasOtherCopies =
-    (master !== undefined && isSpread(spec, master)) || spec.masters.some((m) => hasTrimastWal(masterDirectory(dataDir, m.name)));
+    (master !== undefined && hasRemoteMasters(spec, master)) || spec.masters.some((m) => hasTrimastWal(masterDirectory(dataDir, m.name)));
   const kind = detectClusterKind(dataDir, "master");
   const newClusterAdvice = kind === "init" ? "" : `; for a new, empty cluster delete ${shellQuote(dirname(startRecordPath(directory)))}`;
   const restoreAdvice = `${advise("allDataLost", kind, { dataDir })}${newClusterAdvice}`;

@@ -56,10 +56,10 @@ export const LOG_LOOK_MS = 60_000;
 /** A certificate that ends sooner is made anew. */
 export const RENEW_BEFORE_MS = 30 * 86_400_000;
 /** How often processes that go on for long look whether that is so. */
-export const CERTIFICATE_LOOK_MS = 60 * 60_000;
+export const CERTIFICATE_CHECK_INTERVAL_MS = 60 * 60_000;
 /** A master waits this long for a clock that is behind its certificates. After that it assumes that the clock was ahead when they were issued. */
 export const CLOCK_WAIT_MS_MAX = 10 * 60_000;
-export const CLOCK_LOOK_MS = 2_000;
+export const CLOCK_POLL_MS = 2_000;
 /** A larger step of the wall clock is logged, and the certificates are checked. */
 export const CLOCK_JUMP_MS = 60_000;
 /** Clocks that differ by more than this are reported, as by etcd's prober. */
@@ -75,7 +75,7 @@ export const REPLACE_PAUSE_MS = 20;
 /** This is the largest `maxRequest`, because a request must fit into one entry of the log (`RECORD_BYTES_MAX`). */
 export const REQUEST_BYTES_SETTING_MAX = 64 * 1024 * 1024;
 /** A process checks this often that its cluster's directory still exists. */
-export const DIRECTORY_LOOK_MS = 1_000;
+export const DIRECTORY_POLL_MS = 1_000;
 
 /** A restore raises the revision by this much. Kubernetes' manual suggests the value, which exceeds what a cluster writes between two backups. */
 export const KUBERNETES_BUMP = 1_000_000_000;

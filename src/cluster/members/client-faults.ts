@@ -2,7 +2,7 @@ import { randomUUID } from "node:crypto";
 import { rm } from "node:fs/promises";
 import { resolve } from "node:path";
 import { type ClientsView, mergeFaults, summarizeClients } from "../../faults/conduct/index.js";
-import type { InjectorAnswer, InjectorRequest } from "../../faults/injector/index.js";
+import type { InjectorRequest, InjectorResponse } from "../../faults/injector/index.js";
 import {
   type ClientFault,
   type FaultKind,
@@ -21,7 +21,7 @@ import type { ClusterView, MemberView } from "./view.js";
 // (control-plane process) on this machine.
 
 /** After this error, the fault is not set on any master. */
-export class ClientFaultRefused extends Error {
+export class ClientFaultError extends Error {
   override readonly name = "ClientFaultRefused";
 }
 
@@ -35,8 +35,8 @@ const CONNECTION_ADVICE: Partial<Record<FaultKind, string>> = {
   goaway: `${USER_UNTRACKED}. For all clients of a master: trimast partition NAME (its API sends GOAWAY), or trimast restart NAME`,
 };
 
-const sendToInjector = ({ process }: MemberView, request: InjectorRequest): Promise<InjectorAnswer> =>
-  controlPost<InjectorAnswer>(process?.socket ?? "", "/clients", request);
+const sendToInjector = ({ process }: MemberView, request: InjectorRequest): Promise<InjectorResponse> =>
+  controlPost<InjectorResponse>(process?.socket ?? "", "/clients", request);
 const runningMembers = ({ members }: ClusterView): readonly MemberView[] => members.filter(({ state }) => state === "running");
 
 /** Returns the active client faults, merged over all masters. */
@@ -54,13 +54,13 @@ export async function setClientFault(view: ClusterView, requested: ClientFault):
   const needsRevision = isFaultKind(requested.kind) && getFaultDefinition(requested.kind).needs === "revision";
   const fault = needsRevision ? { revision, ...requested } : requested;
   const problem = validateFault(fault) ?? ((fault.revision ?? 0) > revision ? `the store is only at revision ${revision}` : undefined);
-  if (problem !== undefined) throw new ClientFaultRefused(problem);
+  if (problem !== undefined) throw new ClientFaultError(problem);
   if (getFaultDefinition(fault.kind).at === "connection")
-    throw new ClientFaultRefused(`${fault.kind} is only in trimast try and trimast/testing: ${CONNECTION_ADVICE[fault.kind]}`);
+    throw new ClientFaultError(`${fault.kind} is only in trimast try and trimast/testing: ${CONNECTION_ADVICE[fault.kind]}`);
   const servesFaultTarget = ({ name }: MemberView): boolean =>
     fault.side === "store" || view.file.spec.masters.some((m) => m.name === name && m.apiUrl !== undefined);
   const masters = runningMembers(view).filter(servesFaultTarget);
-  if (masters.length === 0) throw new ClientFaultRefused("no master with an API runs here; clients of the store need a fault of the store");
+  if (masters.length === 0) throw new ClientFaultError("no master with an API runs here; clients of the store need a fault of the store");
   // The same fault, set again, replaces the earlier one.
   const id = [fault.kind, fault.side, fault.user, fault.target, fault.verb, fault.name].filter(Boolean).join(" ");
   // Masters share the count of affected requests (hits) through a file. `seat` is each master's index in it.
@@ -73,11 +73,11 @@ export async function setClientFault(view: ClusterView, requested: ClientFault):
   // The masters keep the deleted file open until the fault ends.
   if (counterFile !== undefined) await rm(counterFile, { force: true });
   const failedIndex = responses.findIndex(({ status }) => status === "rejected");
-  const [activeFault] = mergeFaults(responses.flatMap((answer) => (answer.status === "fulfilled" ? (answer.value.set ?? []) : [])));
+  const [activeFault] = mergeFaults(responses.flatMap((result) => (result.status === "fulfilled" ? (result.value.set ?? []) : [])));
   if (failedIndex >= 0 || activeFault === undefined) {
     await endClientFault(view, id);
-    throw new ClientFaultRefused(
-      describeRefusal(masters[failedIndex]?.name ?? "", (responses[failedIndex] as PromiseRejectedResult).reason),
+    throw new ClientFaultError(
+      describeInjectorError(masters[failedIndex]?.name ?? "", (responses[failedIndex] as PromiseRejectedResult).reason),
     );
   }
   // End a fault that has already reached its hit limit. Older versions count hits per master, so another master would
@@ -86,7 +86,7 @@ export async function setClientFault(view: ClusterView, requested: ClientFault):
   return activeFault;
 }
 
-function describeRefusal(master: string, error: unknown): string {
+function describeInjectorError(master: string, error: unknown): string {
   const { message } = error as Error;
   if (!(error instanceof ControlRefused)) return `${master} does not answer: ${message}`;
   return message.startsWith("no POST") ? `${master} runs an older version that does not support this fault` : message;

@@ -1,5 +1,5 @@
 import { advise, type ClusterKind } from "../settings/index.js";
-import { isUnknown } from "./quorum.js";
+import { isUnreachableRemote } from "./quorum.js";
 import type { ClusterProblem, ClusterView } from "./view.js";
 
 // An election is deadlocked if the running members cannot elect a leader among themselves, for example because some of
@@ -7,17 +7,17 @@ import type { ClusterProblem, ClusterView } from "./view.js";
 // prints it with a fix.
 
 /** Returns the report of the member that is in contact with the most peers. */
-function bestDeadlockReport({ quorum, members }: ClusterView) {
+function selectDeadlockReport({ quorum, members }: ClusterView) {
   const reports = quorum.leader === null ? members.flatMap(({ status }) => status?.deadlock ?? []) : [];
   return reports.sort((a, b) => a.waitsFor.length - b.waitsFor.length)[0];
 }
 
 export function findDeadlockProblems(view: ClusterView, kind: ClusterKind): readonly ClusterProblem[] {
-  const deadlock = bestDeadlockReport(view);
+  const deadlock = selectDeadlockReport(view);
   if (deadlock === undefined) return [];
   const { why, waitsFor } = deadlock;
   // The unreachable members may be the majority, and may have a leader.
-  const mayHaveRemoteLeader = view.members.some((m) => waitsFor.includes(m.name) && isUnknown(m));
+  const mayHaveRemoteLeader = view.members.some((m) => waitsFor.includes(m.name) && isUnreachableRemote(m));
   const what = `no leader can be elected${mayHaveRemoteLeader ? " here" : ""}: ${why}`;
   if (waitsFor.length > 0) {
     const areDown = waitsFor.every((name) => view.members.some((m) => m.name === name && m.state === "down"));

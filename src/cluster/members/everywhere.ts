@@ -1,5 +1,5 @@
 import type { ClusterMember, MasterStatus } from "../control/index.js";
-import { clusterMembers, isSame, isUnknown, quorumOf } from "./quorum.js";
+import { clusterMembers, computeQuorum, isSameMember, isUnreachableRemote } from "./quorum.js";
 import type { ClusterView, MemberView } from "./view.js";
 
 // A `ClusterView` is first built from cluster.json and the local processes. This module adds the status of members on
@@ -12,7 +12,7 @@ export type FetchMemberStatus = (clientUrl: string) => Promise<MasterStatus | un
 const ROUNDS_MAX = 3;
 
 /** The states "connected" and "unreachable" (without a local process) are used for members on other machines. */
-const isRemote = (m: MemberView): boolean => m.state === "connected" || isUnknown(m);
+const isRemote = (m: MemberView): boolean => m.state === "connected" || isUnreachableRemote(m);
 
 /** Completes this machine's view by querying every other member in the cluster's member list. */
 export async function addRemoteStatuses(view: ClusterView, fetchStatus: FetchMemberStatus): Promise<ClusterView> {
@@ -26,7 +26,7 @@ export async function addRemoteStatuses(view: ClusterView, fetchStatus: FetchMem
   };
   let members = alignWithMemberList(await withClientUrls(view.members, fetchStatus));
   for (let round = 0; round < ROUNDS_MAX; round++) members = alignWithMemberList(await Promise.all(members.map(withStatus)));
-  return { ...view, members, quorum: quorumOf(members) };
+  return { ...view, members, quorum: computeQuorum(members) };
 }
 
 /**
@@ -35,7 +35,7 @@ export async function addRemoteStatuses(view: ClusterView, fetchStatus: FetchMem
  */
 async function withClientUrls(members: readonly MemberView[], fetchStatus: FetchMemberStatus): Promise<readonly MemberView[]> {
   const lacksClientUrls = clusterMembers(members)?.some(
-    (entry) => entry.clientUrls === undefined && !members.some((m) => isSame(m, entry)),
+    (entry) => entry.clientUrls === undefined && !members.some((m) => isSameMember(m, entry)),
   );
   const localMember = lacksClientUrls ? members.find((m) => m.state === "running") : undefined;
   const memberList = localMember && (await fetchStatus(localMember.clientUrl))?.members;
@@ -48,9 +48,9 @@ async function withClientUrls(members: readonly MemberView[], fetchStatus: Fetch
 function alignWithMemberList(members: readonly MemberView[]): readonly MemberView[] {
   const memberList = clusterMembers(members);
   if (memberList === undefined) return members;
-  const added = memberList.filter((entry) => !members.some((m) => isSame(m, entry))).map(toMemberView);
+  const added = memberList.filter((entry) => !members.some((m) => isSameMember(m, entry))).map(toMemberView);
   return [...members, ...added].map((m): MemberView => {
-    const listEntry = memberList.find((entry) => isSame(m, entry));
+    const listEntry = memberList.find((entry) => isSameMember(m, entry));
     if (listEntry === undefined) return { ...m, state: "removed" };
     if (!isRemote(m) || m.status !== undefined) return m;
     const hasConnectedPeer = members.some((other) => other.status?.peers.some((p) => p.name === m.name && p.up && !p.isSilent));

@@ -1,5 +1,5 @@
 export {
-  ClientFaultRefused,
+  ClientFaultError,
   describeClientFault,
   endClientFault,
   listClientFaults,
@@ -7,11 +7,11 @@ export {
   setClientFault,
 } from "./client-faults.js";
 export { addRemoteStatuses, type FetchMemberStatus } from "./everywhere.js";
-export { endMasters, MasterEnded, MasterStuck, restartMasters, startHere, startMasters } from "./life.js";
+export { MasterEnded, MasterStuck, restartMasters, startHere, startMasters, stopMasterProcesses } from "./life.js";
 export { EXIT_TIMEOUT_MS, STATUS_TIMEOUT_MS } from "./limits.js";
 export { findLinkProblems } from "./links.js";
 export { brokenNow, type Fault, faultsIn, observeMembers, statusOf } from "./observe.js";
 export { pause, pollUntil } from "./poll.js";
-export { clusterMembers, hasQuorum, isUnknown, judgeStop, majority, quorumOf, verdictOf } from "./quorum.js";
+export { checkSafeToStop, clusterMembers, computeQuorum, hasQuorum, isUnreachableRemote, majority, verdictOf } from "./quorum.js";
 export { replicationLag } from "./store-faults.js";
 export type { ClusterView, MemberState, MemberView, Quorum } from "./view.js";

@@ -8,8 +8,8 @@ import {
 } from "../control/index.js";
 import {
   type ClusterFile,
-  livingMasters,
-  livingSupervisor,
+  findLiveSupervisor,
+  listLiveMasters,
   MasterFailed,
   type MasterProcess,
   NotReadyInTime,
@@ -17,7 +17,7 @@ import {
   readClusterFile,
   signal,
   throwIfDataLost,
-  updateIfRoom,
+  updateClusterFileUnlessDiskFull,
 } from "../directory/index.js";
 import * as CLUSTER_LIMITS from "../limits/index.js";
 import { type Lent, ownProgram, Supervisor } from "../processes/index.js";
@@ -57,7 +57,7 @@ export async function startMasters(
 ): Promise<void> {
   if (names.length === 0) return;
   throwIfDataLost(dataDir, spec, names);
-  const supervisor = livingSupervisor(file);
+  const supervisor = findLiveSupervisor(file);
   if (supervisor) {
     await controlPost(supervisor.socket, "/start", { names });
     // A supervisor that restarts masters may still bring one back.
@@ -71,7 +71,7 @@ export async function startMasters(
 async function startedByAnother({ file, spec }: Pick<StartFrom, "file" | "spec">, names: readonly string[]): Promise<boolean> {
   if (spec.front === undefined || process.platform === "win32") return false;
   const request: StartOthersRequest = { names, spec, program: ownProgram() };
-  for (const { name, socket } of livingMasters(file)) {
+  for (const { name, socket } of listLiveMasters(file)) {
     if (names.includes(name)) continue;
     const answer = await lentBy(socket, request);
     if (answer?.failed !== undefined) throw new MasterFailed(answer.failed.master, answer.failed.failure);
@@ -146,7 +146,7 @@ async function answering(dataDir: string, file: ClusterFile, names: readonly str
 }
 
 /** Stops processes and waits for their end. After a time limit they are killed. */
-export async function endMasters(dataDir: string, masters: readonly MasterProcess[], request: StopRequest): Promise<void> {
+export async function stopMasterProcesses(dataDir: string, masters: readonly MasterProcess[], request: StopRequest): Promise<void> {
   await Promise.all(
     masters.map(async (m) => {
       signal(m, "SIGCONT");
@@ -158,7 +158,7 @@ export async function endMasters(dataDir: string, masters: readonly MasterProces
       if (!(await gone(EXIT_TIMEOUT_MS))) throw new MasterStuck("end", `${m.name} (pid ${m.pid}) does not end`);
     }),
   );
-  updateIfRoom(
+  updateClusterFileUnlessDiskFull(
     dataDir,
     (file) => file && { ...file, masters: file.masters.filter((m) => !masters.some((x) => x.name === m.name && x.pid === m.pid)) },
   );
@@ -172,9 +172,9 @@ export async function restartMasters(
 ): Promise<void> {
   // This is checked before any master is stopped, because none of them could be started again.
   throwIfDataLost(dataDir, from.spec, names);
-  const supervisor = livingSupervisor(from.file);
+  const supervisor = findLiveSupervisor(from.file);
   if (supervisor) await controlPost(supervisor.socket, "/expect", { names });
-  const masters = livingMasters(from.file).filter((m) => names.includes(m.name));
-  await endMasters(dataDir, masters, { transfer: names.length < from.file.spec.masters.length });
+  const masters = listLiveMasters(from.file).filter((m) => names.includes(m.name));
+  await stopMasterProcesses(dataDir, masters, { transfer: names.length < from.file.spec.masters.length });
   await startMasters(dataDir, from, names);
 }

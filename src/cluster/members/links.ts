@@ -28,11 +28,11 @@ export function diagnoseLink(from: MemberView, to: MemberView): LinkProblem["kin
 export function findLinkProblems(members: readonly MemberView[]): readonly LinkProblem[] {
   return members.flatMap((from, fromIndex) =>
     members.flatMap((to, toIndex): LinkProblem[] => {
-      const ends = { from: from.name, to: to.name };
+      const endpoints = { from: from.name, to: to.name };
       const kind = from === to ? undefined : diagnoseLink(from, to);
-      if (kind !== undefined) return [{ ...ends, kind }];
+      if (kind !== undefined) return [{ ...endpoints, kind }];
       const slow = fromIndex < toIndex ? [findPeerStatus(from, to), findPeerStatus(to, from)].find((peer) => peer?.isSlow) : undefined;
-      return slow === undefined ? [] : [{ ...ends, kind: "slow", roundTripMs: slow.roundTripMs ?? 0 }];
+      return slow === undefined ? [] : [{ ...endpoints, kind: "slow", roundTripMs: slow.roundTripMs ?? 0 }];
     }),
   );
 }

@@ -4,16 +4,16 @@ import { controlGet, type MasterStatus } from "../control/index.js";
 import {
   type ClusterFile,
   detectClusterKind,
+  findLiveSupervisor,
   findUnfinishedSetup,
   hasLostData,
-  isElsewhere,
+  isRemoteMaster,
   isRemovedMaster,
-  livingMasters,
-  livingProcesses,
-  livingSupervisor,
+  listLiveMasters,
+  listLiveProcesses,
   processState,
 } from "../directory/index.js";
-import { containerNodes, type ProcessPlan, processPlans, viewOfNode } from "../processes/index.js";
+import { containerNodes, getNodeView, type ProcessPlan, processPlans } from "../processes/index.js";
 import { advise, type ClusterKind, type ClusterSpec } from "../settings/index.js";
 import { findBackupProblems } from "./backup-faults.js";
 import { describeClientFault, listClientFaults } from "./client-faults.js";
@@ -21,7 +21,7 @@ import { findClockProblems } from "./clock-faults.js";
 import { findDeadlockProblems } from "./deadlock.js";
 import { FREE_DISK_BYTES_MIN, STATUS_TIMEOUT_MS } from "./limits.js";
 import { describeLinkProblems, findLinkProblems } from "./links.js";
-import { clusterMembers, hasQuorum, isSame, isUnknown, quorumOf } from "./quorum.js";
+import { clusterMembers, computeQuorum, hasQuorum, isSameMember, isUnreachableRemote } from "./quorum.js";
 import { findSplitBrainProblems } from "./rival-faults.js";
 import { findStoreProblems } from "./store-faults.js";
 import type { ClusterProblem, ClusterView, MemberView } from "./view.js";
@@ -30,15 +30,15 @@ import type { ClusterProblem, ClusterView, MemberView } from "./view.js";
 export async function observeMembers(dataDir: string, file: ClusterFile): Promise<ClusterView> {
   const views = await Promise.all(file.spec.masters.map((m) => memberView(file, m)));
   const reported = clusterMembers(views);
-  const elsewhere = new Set(file.spec.masters.filter((m) => isElsewhere(dataDir, m)).map((m) => m.name));
+  const elsewhere = new Set(file.spec.masters.filter((m) => isRemoteMaster(dataDir, m)).map((m) => m.name));
   const members = views.map((m): MemberView => {
-    const isRemoved = reported === undefined ? isRemovedMaster(dataDir, m.name) : !reported.some((member) => isSame(m, member));
+    const isRemoved = reported === undefined ? isRemovedMaster(dataDir, m.name) : !reported.some((member) => isSameMember(m, member));
     if (isRemoved) return { ...m, state: "removed" };
     return elsewhere.has(m.name) ? { ...m, state: isSeenBy(views, m.name) ? "connected" : "unreachable" } : m;
   });
-  const nodes = containerNodes(dataDir, file.spec).map((node) => viewOfNode(file, node));
+  const nodes = containerNodes(dataDir, file.spec).map((node) => getNodeView(file, node));
   const freeBytes = freeBytesAt(dataDir);
-  return { dataDir, file, members, quorum: quorumOf(members), nodes, ...(freeBytes === undefined ? {} : { freeBytes }) };
+  return { dataDir, file, members, quorum: computeQuorum(members), nodes, ...(freeBytes === undefined ? {} : { freeBytes }) };
 }
 
 const isSeenBy = (views: readonly MemberView[], name: string): boolean =>
@@ -97,8 +97,8 @@ function describeOwnFaults({ name, status }: MemberView): readonly string[] {
 
 /** Components with processes of their own that do not run, while masters do. Nodes with containers are known by their own names. */
 function processesDown(file: ClusterFile): readonly ProcessPlan[] {
-  if (livingMasters(file).length === 0) return [];
-  const running = new Set(livingProcesses(file).map(({ name }) => name));
+  if (listLiveMasters(file).length === 0) return [];
+  const running = new Set(listLiveProcesses(file).map(({ name }) => name));
   return processPlans(file).filter(({ name, component }) => component !== "container node" && !running.has(name));
 }
 
@@ -130,8 +130,8 @@ export function brokenNow(view: ClusterView): readonly { readonly what: string; 
   const { freeBytes = Number.POSITIVE_INFINITY, dataDir = "" } = view;
   const kind = detectClusterKind(view.dataDir);
   const isService = kind === "init";
-  const isFull = freeBytes < FREE_DISK_BYTES_MIN;
-  if (isFull) {
+  const isDiskFull = freeBytes < FREE_DISK_BYTES_MIN;
+  if (isDiskFull) {
     const what = `the disk of ${dataDir} is full: ${Math.floor(freeBytes / MEGABYTE)} MB free`;
     broken.push({ what, fix: isService ? advise("diskFull", kind) : `free some space there; then ${advise("mastersDown", kind)}` });
   }
@@ -147,13 +147,13 @@ export function brokenNow(view: ClusterView): readonly { readonly what: string; 
         fix: `none needed; to bring it back: ${advise("memberLost", kind, m)}`,
       });
     if (m.state === "paused") broken.push({ what: `${m.name} is paused`, fix: `trimast resume ${m.name}` });
-    if (isUnknown(m))
+    if (isUnreachableRemote(m))
       broken.push({
         what: `no connection to ${m.name} at ${m.peerUrl}: its state is unknown from here`,
         fix: `see the log of its machine${isService ? "; if it has a new address: trimast join ADDRESS" : ""}${isService ? adviseIfGone(view, m) : ""}`,
       });
     else if (m.state === "unreachable") broken.push({ what: `${m.name} does not answer`, fix: advise("needsRestart", kind, m) });
-    broken.push(...findStoreProblems(m, { view, isFull }), ...findBackupProblems(m), ...findSplitBrainProblems(m, view.members));
+    broken.push(...findStoreProblems(m, { view, isDiskFull }), ...findBackupProblems(m), ...findSplitBrainProblems(m, view.members));
     if (m.status?.front?.failure !== undefined)
       broken.push({
         what: `${m.name} cannot hold the front: ${m.status.front.failure}`,
@@ -163,9 +163,9 @@ export function brokenNow(view: ClusterView): readonly { readonly what: string; 
   for (const { component } of processesDown(view.file))
     broken.push({
       what: `the process of ${component} is down`,
-      fix: livingSupervisor(view.file) ? "trimast up --restart" : advise("mastersDown", kind),
+      fix: findLiveSupervisor(view.file) ? "trimast up --restart" : advise("mastersDown", kind),
     });
-  if (livingMasters(view.file).length > 0)
+  if (listLiveMasters(view.file).length > 0)
     for (const { name, state } of view.nodes ?? [])
       if (state === "down") broken.push({ what: `${name} is down`, fix: advise("down", kind, { name }) });
   for (const what of [

@@ -6,13 +6,13 @@ export const majority = (members: number): number => Math.floor(members / 2) + 1
 export const hasQuorum = (q: Quorum): boolean => q.up >= majority(q.members);
 
 /** The member is on another machine, and neither it nor a member that is connected to it has responded. It may still be running. */
-export const isUnknown = ({ state, process }: MemberView): boolean => state === "unreachable" && process === undefined;
+export const isUnreachableRemote = ({ state, process }: MemberView): boolean => state === "unreachable" && process === undefined;
 
 /** The verdict is `unknown` if the members of unknown state could complete a majority, and `stopped` if all are on this machine and none runs. */
 export function verdictOf({ quorum, members }: { readonly quorum: Quorum; readonly members: readonly MemberView[] }): Verdict {
   if (hasQuorum(quorum)) return "quorum";
   if (members.every((m) => m.state === "down" || m.state === "removed")) return "stopped";
-  return quorum.up + members.filter(isUnknown).length >= majority(quorum.members) ? "unknown" : "noQuorum";
+  return quorum.up + members.filter(isUnreachableRemote).length >= majority(quorum.members) ? "unknown" : "noQuorum";
 }
 export type Verdict = "quorum" | "noQuorum" | "unknown" | "stopped";
 
@@ -25,7 +25,7 @@ interface Voter {
   readonly isUp: boolean;
 }
 
-export function quorumOf(members: readonly MemberView[]): Quorum {
+export function computeQuorum(members: readonly MemberView[]): Quorum {
   const reported = clusterMembers(members);
   const voters = votersOf(members, reported);
   const up = voters.filter((v) => v.isUp);
@@ -55,7 +55,7 @@ const largest = (among: readonly Voter[]): number => Math.max(0, ...among.map((o
  * Judges the effect on the quorum of stopping this master. `notYet` means that enough others may run, but are not known to be healthy and
  * connected.
  */
-export function judgeStop(members: readonly MemberView[], name: string): "safe" | "onlyVoter" | "notYet" | "losesQuorum" {
+export function checkSafeToStop(members: readonly MemberView[], name: string): "safe" | "onlyVoter" | "notYet" | "losesQuorum" {
   const voters = votersOf(members, clusterMembers(members));
   const running = voters.filter(({ view }) => view?.state !== "down" && view?.state !== "paused");
   const others = running.filter((voter) => voter.name !== name);
@@ -71,7 +71,8 @@ export function clusterMembers(members: readonly MemberView[]): readonly Cluster
   return answering.sort((a, b) => (b.status?.appliedIndex ?? 0) - (a.status?.appliedIndex ?? 0))[0]?.status?.members;
 }
 
-export const isSame = (m: MemberView, member: ClusterMember): boolean => m.name === member.name || member.peerUrls.includes(m.peerUrl);
+export const isSameMember = (m: MemberView, member: ClusterMember): boolean =>
+  m.name === member.name || member.peerUrls.includes(m.peerUrl);
 
 const isWhole = ({ view }: Voter): boolean =>
   view?.status?.repairing === undefined && view?.status?.outOfService === undefined && view?.status?.sickness === undefined;
@@ -86,7 +87,7 @@ function votersOf(members: readonly MemberView[], reported: readonly ClusterMemb
   return reported
     .filter((member) => !member.isLearner)
     .map((member) => {
-      const view = members.find((m) => isSame(m, member));
+      const view = members.find((m) => isSameMember(m, member));
       // A member that was added by hand has no process in cluster.json: use its peers' connections.
       const isSeen = members.some((m) => m.state === "running" && m.status?.peers.some((p) => p.name === member.name && p.up));
       return { name: view?.name ?? member.name, view, isUp: view === undefined ? isSeen : isUp(view) };

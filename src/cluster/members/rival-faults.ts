@@ -20,7 +20,7 @@ export function findSplitBrainProblems(
   const rivals = members.flatMap(({ status }) => status?.rivals ?? []);
   const listRivals = (kind: RivalStatus["kind"] | "founding"): string =>
     [...new Set(rivals.flatMap((r) => ((r.isSecondFounding ? "founding" : r.kind) === kind ? [r.at] : [])))].sort().join(", ");
-  const [successors, predecessors, founders] = [listRivals("successor"), listRivals("predecessor"), listRivals("founding")];
+  const [successors, predecessors, duplicateBootstraps] = [listRivals("successor"), listRivals("predecessor"), listRivals("founding")];
   const address = rivals.find((rival) => rival.address !== undefined)?.address;
   // The front is the cluster's load-balanced API address, which only one of the two clusters can hold.
   const frontNote = member.status?.front === undefined ? "" : ", and keeps the shared API address";
@@ -33,7 +33,10 @@ export function findSplitBrainProblems(
     problems.push({ what: `a second cluster, recovered from this one, runs at ${successors}`, fix: KEEP_ONE_CLUSTER_FIX });
   if (predecessors !== "")
     problems.push({ what: `the cluster that this one replaces is still running at ${predecessors}${frontNote}`, fix });
-  if (founders !== "")
-    problems.push({ what: `this cluster was bootstrapped twice, and the other one runs at ${founders}`, fix: STOP_EMPTY_MASTERS_FIX });
+  if (duplicateBootstraps !== "")
+    problems.push({
+      what: `this cluster was bootstrapped twice, and the other one runs at ${duplicateBootstraps}`,
+      fix: STOP_EMPTY_MASTERS_FIX,
+    });
   return problems;
 }

@@ -5,15 +5,15 @@ import type { ClusterProblem, ClusterView, MemberView } from "./view.js";
 
 /**
  * Returns the store problems of one member for `trimast status` to print, each with its fix: alarms, corruption, an
- * ongoing repair, a slow disk, or replication lag. `isFull` means that the data directory's disk is full.
+ * ongoing repair, a slow disk, or replication lag. `isDiskFull` means that the data directory's disk is full.
  */
 export function findStoreProblems(
   member: MemberView,
-  { view, isFull }: { readonly view: ClusterView; readonly isFull: boolean },
+  { view, isDiskFull }: { readonly view: ClusterView; readonly isDiskFull: boolean },
 ): readonly ClusterProblem[] {
   const { name, status } = member;
   if (status === undefined) return [];
-  const noSpaceFix = isFull
+  const noSpaceFix = isDiskFull
     ? "clears when disk space is freed"
     : "raise spec.store.quota, or etcdctl compact REVISION and etcdctl defrag; then etcdctl alarm disarm";
   const alarms = status.alarms.map((alarm) => ({

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { type Issued, issue, type Lifetime, lastingLifetime, makeCa } from "../../lib/pki/index.js";
 import { replaceFile } from "../directory/index.js";
 import { RENEW_BEFORE_MS } from "../limits/index.js";
-import { isTimely, KeyDamaged, keptAuthority, readCertificate, readText } from "./pki-files.js";
+import { isValidForAtLeast, KeyDamaged, keptAuthority, readCertificate, readText } from "./pki-files.js";
 
 /** The certificate by which aggregated servers recognize the apiserver. They trust the user names that it sends. */
 export interface FrontProxy {
@@ -65,7 +65,7 @@ function readPair(directory: string, name: string): Issued | undefined {
   try {
     const [certPem, keyPem] = [`${name}.crt`, `${name}.key`].map((file) => readFileSync(join(directory, file), "utf8")) as [string, string];
     const certificate = new X509Certificate(certPem);
-    return isTimely(certificate, RENEW_BEFORE_MS) && certificate.checkPrivateKey(createPrivateKey(keyPem))
+    return isValidForAtLeast(certificate, RENEW_BEFORE_MS) && certificate.checkPrivateKey(createPrivateKey(keyPem))
       ? { certPem, keyPem }
       : undefined;
   } catch {

@@ -5,16 +5,16 @@ export {
   adminAccess,
   apiAddress,
   apiNames,
+  findMissingSharedKeyFile,
+  installSharedKeys,
   makeMachineFolders,
-  missingShared,
-  placeSharedKeys,
   prepareCertificates,
   type SharedKeys,
   sharedKeys,
   storeClient,
 } from "./machine-pki.js";
 export { ensurePki, type Pki, readPki, signerOf, temporaryPki } from "./pki.js";
-export { isTimely, KeyDamaged, namesHost } from "./pki-files.js";
+export { isValidForAtLeast, KeyDamaged, namesHost } from "./pki-files.js";
 export {
   firstExpiry,
   futureNotBefore,

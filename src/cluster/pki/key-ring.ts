@@ -43,7 +43,7 @@ export class KeyRing {
     this.#certFile = COMMON_NAMES[name] === undefined ? undefined : join(this.#directory, `${name}.crt`);
   }
 
-  get isUsed(): boolean {
+  get exists(): boolean {
     return existsSync(this.#certFile ?? this.keyFile);
   }
   /** False if the CA's key is kept on another machine. */
@@ -92,8 +92,8 @@ export class KeyRing {
   }
   /** Installs a renewed certificate for the same key. */
   replaceCertificate(renewed: X509Certificate): void {
-    const isRenewed = hasId(publicKeyHash(renewed));
-    withPkiLock(this.#directory, () => this.#writeCertificates((certs) => certs.map((cert) => (isRenewed(cert) ? renewed : cert))));
+    const hasSameKey = hasId(publicKeyHash(renewed));
+    withPkiLock(this.#directory, () => this.#writeCertificates((certs) => certs.map((cert) => (hasSameKey(cert) ? renewed : cert))));
   }
 
   #keys(): readonly string[] {

@@ -92,7 +92,7 @@ function ensureStorePki(dataDir: string, hosts: readonly string[]): Issued {
 }
 
 /** The first shared file that is missing in this data directory; undefined when all exist. */
-export function missingShared(dataDir: string, mine: MasterSpec): string | undefined {
+export function findMissingSharedKeyFile(dataDir: string, mine: MasterSpec): string | undefined {
   const needed = [...(mine.apiUrl === undefined ? [] : API_NEEDED), ...(usesClusterTls(mine) ? STORE_NEEDED : [])];
   return needed.map((name) => join(pkiDirectory(dataDir), name)).find((file) => !existsSync(file));
 }
@@ -104,7 +104,7 @@ export function makeMachineFolders(
   { out, from }: { readonly out: string; readonly from: readonly string[] },
 ): string | undefined {
   const folders = cluster.masters.map((m) => ({ master: m, dataDir: join(out, m.name) }));
-  const isSource = (dataDir: string): boolean => cluster.masters.every((m) => missingShared(dataDir, m) === undefined);
+  const isSource = (dataDir: string): boolean => cluster.masters.every((m) => findMissingSharedKeyFile(dataDir, m) === undefined);
   const source = from.find(isSource);
   const first = folders[0]?.dataDir ?? out;
   for (const { master, dataDir } of folders) {
@@ -115,7 +115,7 @@ export function makeMachineFolders(
 }
 
 function copyShared(from: string, to: string): void {
-  if (from !== to) placeSharedKeys(to, sharedKeys(from));
+  if (from !== to) installSharedKeys(to, sharedKeys(from));
 }
 
 /** Contents of the files below `pki` that all masters share, by file name. */
@@ -129,7 +129,7 @@ export function sharedKeys(dataDir: string): SharedKeys {
 }
 
 /** Only expected names are written: the keys may come over the network. */
-export function placeSharedKeys(dataDir: string, keys: SharedKeys): void {
+export function installSharedKeys(dataDir: string, keys: SharedKeys): void {
   mkdirSync(pkiDirectory(dataDir), { recursive: true, mode: DIRECTORY_MODE });
   const existing = sharedKeys(dataDir);
   for (const name of SHARED_FILES) {

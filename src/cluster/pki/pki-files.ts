@@ -34,7 +34,7 @@ export interface Authority {
 }
 
 /** Returns whether the certificate is valid now, and for at least `marginMs` more. */
-export function isTimely(certificate: X509Certificate, marginMs: number): boolean {
+export function isValidForAtLeast(certificate: X509Certificate, marginMs: number): boolean {
   const now = Date.now();
   return Date.parse(certificate.validFrom) <= now && Date.parse(certificate.validTo) - now > marginMs;
 }
@@ -57,7 +57,7 @@ export function keptAuthority(directory: string, { file, commonName, kubeconfig 
   const own = bundle.find((one) => one.checkPrivateKey(key));
   if (known !== undefined && own === undefined)
     throw new KeyDamaged(`${keyFile} does not belong to ${certFile}: one of them is another cluster's`, `${FROM_BACKUP}, both of them`);
-  const isGood = own !== undefined && isTimely(own, RENEW_BEFORE_MS);
+  const isGood = own !== undefined && isValidForAtLeast(own, RENEW_BEFORE_MS);
   if (known !== undefined && isGood && own === bundle[0]) return { file, certPem: known.pem, keyPem };
   // The signing CA comes first, also after a crash in a rotation. The others stay trusted.
   const first = isGood ? own.toString() : renewCa(keyPem, { commonName, old: own }).certPem;
@@ -86,7 +86,7 @@ function certificateOf(file: string, text: string | undefined, kubeconfig: strin
 
 function withoutKey(file: string, known: ReadCertificate | undefined): Omit<Authority, "file"> {
   if (known === undefined) throw new KeyDamaged(`${file} is damaged`, "copy it from the machine that keeps its key, or from a backup");
-  if (!isTimely(known.cert, 0))
+  if (!isValidForAtLeast(known.cert, 0))
     throw new KeyDamaged(
       `${file} is not valid now, and its key is not here to make another`,
       "check this machine's clock; if it is right, renew it where the key is kept, and copy it",
@@ -115,8 +115,8 @@ export function keptLeaf(
   if (certPem !== undefined && keyPem !== undefined && isWhole) {
     const by = new X509Certificate(ca.certPem);
     const hasNames = hosts.every((host) => namesHost(cert, host)) && !withdrawn.some((host) => namesHost(cert, host));
-    const isGood = isTimely(cert, RENEW_BEFORE_MS) && cert.checkIssued(by) && cert.verify(by.publicKey) && hasNames;
-    if (isGood || (ca.keyPem === undefined && isTimely(cert, 0))) return { certPem, keyPem };
+    const isGood = isValidForAtLeast(cert, RENEW_BEFORE_MS) && cert.checkIssued(by) && cert.verify(by.publicKey) && hasNames;
+    if (isGood || (ca.keyPem === undefined && isValidForAtLeast(cert, 0))) return { certPem, keyPem };
   }
   if (ca.keyPem === undefined)
     throw new KeyDamaged(

@@ -3,10 +3,10 @@ import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { type Clock, DelayedTask, type Log } from "../../lib/host/index.js";
 import { masterDirectory, pkiDirectory, readClusterFile } from "../directory/index.js";
-import { CERTIFICATE_LOOK_MS, CLOCK_JUMP_MS, CLOCK_LOOK_MS, CLOCK_WAIT_MS_MAX, RENEW_BEFORE_MS } from "../limits/index.js";
+import { CERTIFICATE_CHECK_INTERVAL_MS, CLOCK_JUMP_MS, CLOCK_POLL_MS, CLOCK_WAIT_MS_MAX, RENEW_BEFORE_MS } from "../limits/index.js";
 import type { ClusterSpec } from "../settings/index.js";
 import { prepareCertificates } from "./machine-pki.js";
-import { isTimely, readCertificate } from "./pki-files.js";
+import { isValidForAtLeast, readCertificate } from "./pki-files.js";
 
 // Masters renew their own TLS certificates in the background. Because validity depends on the wall clock, this module
 // also detects clock jumps, and waits for a clock that is behind.
@@ -36,7 +36,7 @@ function readCertificates(directory: string): readonly (X509Certificate | undefi
 }
 /** Damaged certificates count too, because they are also reissued. */
 const countDueForRenewal = (directory: string): number =>
-  readCertificates(directory).filter((cert) => cert === undefined || !isTimely(cert, RENEW_BEFORE_MS)).length;
+  readCertificates(directory).filter((cert) => cert === undefined || !isValidForAtLeast(cert, RENEW_BEFORE_MS)).length;
 
 /** Returns undefined if there are no certificates, or if they cannot be read. */
 export function firstExpiry(dataDir: string): Date | undefined {
@@ -75,7 +75,7 @@ export async function waitForClock(
   if (validFrom === undefined) return;
   log.warn("waiting for the clock: the certificates are not valid yet", { validFrom, atMostMs: CLOCK_WAIT_MS_MAX, fix: SET_CLOCK_ADVICE });
   for (const untilMs = clock.monotonicMs() + CLOCK_WAIT_MS_MAX; clock.monotonicMs() < untilMs; ) {
-    await new Promise<void>((resolve) => clock.after(CLOCK_LOOK_MS, resolve));
+    await new Promise<void>((resolve) => clock.after(CLOCK_POLL_MS, resolve));
     if (signal?.aborted) return;
     if (futureNotBefore(dataDir) === undefined) return log.info("the clock has reached the certificates");
   }
@@ -97,19 +97,19 @@ export function startCertificateRenewal({ dataDir, cluster, clock, log }: Certif
     clock,
     // If the CA's key is on another machine, an operator must renew the certificates. The error explains how.
     failed: (error) => log.warn("certificates expire soon and cannot be renewed", { why: error.message, fix: adviceFromError(error) }),
-    againMs: CLOCK_LOOK_MS,
+    againMs: CLOCK_POLL_MS,
     // Returning false makes the task run again after `againMs`.
     run: async () => {
       const jumpMs = Math.round(readOffsetMs() - lastCheck.offsetMs);
       if (Math.abs(jumpMs) > CLOCK_JUMP_MS) log.warn("the clock has jumped", { byMs: jumpMs });
-      else if (clock.monotonicMs() - lastCheck.atMs < CERTIFICATE_LOOK_MS) return false;
+      else if (clock.monotonicMs() - lastCheck.atMs < CERTIFICATE_CHECK_INTERVAL_MS) return false;
       lastCheck = { atMs: clock.monotonicMs(), offsetMs: readOffsetMs() };
       await waitForClock({ dataDir, clock, log }, stopped.signal);
       if (!stopped.signal.aborted && renewIfDue(dataDir, cluster)) log.info("certificates renewed", { directory: pkiDirectory(dataDir) });
       return false;
     },
   });
-  renewalTask.after(CLOCK_LOOK_MS);
+  renewalTask.after(CLOCK_POLL_MS);
   return {
     stop: () => {
       stopped.abort();

@@ -12,11 +12,11 @@ export interface ClientEnvironmentOptions {
   readonly kubeconfig: string;
   readonly endpoints: readonly string[];
   /** A directory that is deleted with the cluster. */
-  readonly temporary: string;
+  readonly tempDir: string;
 }
 
 /** Returns the environment for a client of a temporary cluster. Inherited variables that point to another cluster are removed. */
-export function clientEnvironment({ kubeconfig, endpoints, temporary }: ClientEnvironmentOptions): NodeJS.ProcessEnv {
+export function clientEnvironment({ kubeconfig, endpoints, tempDir }: ClientEnvironmentOptions): NodeJS.ProcessEnv {
   // ETCDCTL_ENDPOINTS is removed and not replaced, because etcdctl rejects --endpoints if the variable is also set.
   const { ETCDCTL_ENDPOINTS, KUBERNETES_SERVICE_HOST, KUBERNETES_SERVICE_PORT, TRIMAST_NAME, ...inherited } = process.env;
   const noProxyVariables = buildNoProxyVariables(LOOPBACK_NAMES, inherited);
@@ -24,7 +24,7 @@ export function clientEnvironment({ kubeconfig, endpoints, temporary }: ClientEn
     ...inherited,
     ...noProxyVariables,
     KUBECONFIG: kubeconfig,
-    KUBECACHEDIR: join(temporary, "kubectl-cache"),
+    KUBECACHEDIR: join(tempDir, "kubectl-cache"),
     ETCD_ENDPOINTS: endpoints.join(","),
   };
 }

@@ -2,7 +2,7 @@ import { existsSync } from "node:fs";
 import { hostname } from "node:os";
 import { join } from "node:path";
 import type { ClusterFile } from "../directory/index.js";
-import { livingProcesses, localVolumes } from "../directory/index.js";
+import { listLiveProcesses, localVolumes } from "../directory/index.js";
 import type { ClusterSpec } from "../settings/index.js";
 import { processName } from "../settings/index.js";
 
@@ -64,7 +64,7 @@ export interface NodeView {
   /** The ID of the node's process, if it runs. */
   readonly pid: number | undefined;
 }
-export function viewOfNode(file: ClusterFile, { name, processName }: ContainerNode): NodeView {
-  const pid = livingProcesses(file).find((one) => one.name === processName)?.pid;
+export function getNodeView(file: ClusterFile, { name, processName }: ContainerNode): NodeView {
+  const pid = listLiveProcesses(file).find((one) => one.name === processName)?.pid;
   return { name, state: pid === undefined ? "down" : "running", pid };
 }

@@ -1,22 +1,30 @@
 export { clientEnvironment } from "./client-environment.js";
 export type { ContainerNode, NodeView } from "./container-nodes.js";
-export { containerNodeNames, containerNodes, NODES_FOLDER, viewOfNode } from "./container-nodes.js";
+export { containerNodeNames, containerNodes, getNodeView, NODES_FOLDER } from "./container-nodes.js";
 export { DASHBOARD_URL, dashboardLink } from "./dashboard.js";
 export { connectedMajority, type Links, linksOf, mastersDown } from "./links.js";
 export { NODE_ANNOTATIONS, WORKER_VARIABLE } from "./node-reports.js";
 export { addNodeGroup, forgetNodeGroups, type NodesArguments, nodeGroupsOf, nodesPlan } from "./nodes.js";
 export { keepOwnLogShort } from "./own-log.js";
-export { endForSuccessors, endPods, endProcesses, ProcessLate, processPlans, type StartedProcess, startProcess } from "./own-processes.js";
+export {
+  endPods,
+  endProcesses,
+  ProcessLate,
+  processPlans,
+  type StartedProcess,
+  startProcess,
+  stopNodesKeepingPods,
+} from "./own-processes.js";
 export { describePortOwner, isPortOfOthers, ownerOfPort } from "./port-owner.js";
 export {
-  answersAt,
+  acceptsConnections,
+  findPortsInUse,
   freePorts,
   frontTaken,
   isOwnAddress,
   offLoopback,
   type PortTaken,
   portsOfCluster,
-  portsTaken,
   withFreeApiPorts,
   withFreePorts,
   withoutApi,

@@ -1,11 +1,11 @@
 import type { ClusterFile } from "../directory/index.js";
 import {
+  formatNodeRange,
   livingNodes,
   lowestFree,
   type NodeGroup,
   type NodeRange,
   nextFirst,
-  rangeText,
   readClusterFile,
   updateClusterFile,
 } from "../directory/index.js";
@@ -24,7 +24,7 @@ export const nodesPlan = (group: NodeGroup): ProcessPlan => ({
   name: `nodes-${group.first}`,
   args: group,
   nodes: { first: group.first, count: group.count },
-  ready: `${rangeText(group)} joined`,
+  ready: `${formatNodeRange(group)} joined`,
   readyMs: REGISTER_TIMEOUT_MS + group.count * REGISTER_MS_PER_NODE,
   isEarly: false,
 });

@@ -8,11 +8,11 @@ import {
   controlSocketPath,
   isAlive,
   killGroup,
-  livingProcesses,
+  listLiveProcesses,
   logPath,
   signal,
   updateClusterFile,
-  updateIfRoom,
+  updateClusterFileUnlessDiskFull,
 } from "../directory/index.js";
 import { DIRECTORY_MODE, EXIT_POLL_MS, FILE_MODE, PROCESS_STOP_MS_MAX, READY_TIMEOUT_MS } from "../limits/index.js";
 import { kubeconfigPath } from "../pki/index.js";
@@ -95,7 +95,7 @@ export function startProcess({ dataDir, plan, attached, masters = Promise.resolv
   if (pid !== undefined) {
     const entry: ComponentProcess = { ...refOf(pid), name, ...plan.nodes, ...proof };
     try {
-      updateClusterFile(dataDir, (now) => now && { ...now, nodes: [...livingProcesses(now), entry] });
+      updateClusterFile(dataDir, (now) => now && { ...now, nodes: [...listLiveProcesses(now), entry] });
     } catch (error) {
       // "down" would not find it.
       signalChild(child, "SIGKILL");
@@ -131,7 +131,7 @@ export async function endPods(dataDir: string, plan: ProcessPlan): Promise<void>
     await ending.ended;
   } finally {
     ending.release();
-    updateIfRoom(dataDir, (file) => file && { ...file, nodes: livingProcesses(file) });
+    updateClusterFileUnlessDiskFull(dataDir, (file) => file && { ...file, nodes: listLiveProcesses(file) });
   }
 }
 
@@ -139,7 +139,7 @@ export async function endPods(dataDir: string, plan: ProcessPlan): Promise<void>
  * Ends these processes so that others can go on with what they carried. They are killed, because a node that is told to end shuts its pods down;
  * containers have groups of their own, and the next process finds them.
  */
-export async function endForSuccessors({ nodes = [] }: Pick<ClusterFile, "nodes">): Promise<void> {
+export async function stopNodesKeepingPods({ nodes = [] }: Pick<ClusterFile, "nodes">): Promise<void> {
   for (const running of nodes) killGroup(running);
   await untilGone(nodes);
 }

@@ -33,7 +33,7 @@ const answers = (host: string, port: number): Promise<boolean> =>
 const close = (server: Server): Promise<void> => new Promise((resolve) => server.close(() => resolve()));
 
 /** Addresses of `masters` that cannot be listened on, tried all at once. */
-export async function portsTaken(masters: readonly MasterSpec[]): Promise<readonly PortTaken[]> {
+export async function findPortsInUse(masters: readonly MasterSpec[]): Promise<readonly PortTaken[]> {
   const all = masters.flatMap((m) => [
     ...m.clientUrls.map((url) => ({ url, member: m.name, use: "client" as const })),
     ...m.peerUrls.map((url) => ({ url, member: m.name, use: "peer" as const })),
@@ -62,7 +62,7 @@ export async function frontTaken({ front }: ClusterSpec): Promise<PortTaken | un
 }
 
 /** Returns whether anything accepts connections at this address, which may be on another machine. */
-export async function answersAt(url: string): Promise<boolean> {
+export async function acceptsConnections(url: string): Promise<boolean> {
   const at = endpointOf(url);
   return at.kind === "tcp" && answers(at.host, at.port);
 }
@@ -83,7 +83,7 @@ async function tryAddress(url: string): Promise<string | undefined> {
 
 /** Free ports instead of those that others use, where a member can move: peers' addresses are its identity. */
 export async function withoutTakenPorts(cluster: ClusterSpec): Promise<ClusterSpec> {
-  const taken = [...(await portsTaken(cluster.masters)), await frontTaken(cluster)].flatMap((t) =>
+  const taken = [...(await findPortsInUse(cluster.masters)), await frontTaken(cluster)].flatMap((t) =>
     t === undefined || t.use === "peer" || t.code !== "EADDRINUSE" ? [] : [t.url],
   );
   if (taken.length === 0) return cluster;

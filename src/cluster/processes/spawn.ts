@@ -3,7 +3,7 @@ import { dirname, join, resolve } from "node:path";
 import type { Readable } from "node:stream";
 import { type Child, signalChild, startChild } from "../../lib/host/programs/index.js";
 import type { MasterMessage, MasterProgram } from "../control/index.js";
-import { argumentsPath, controlSocketPath, isSpread, logDirectory, logPath, masterDirectory } from "../directory/index.js";
+import { argumentsPath, controlSocketPath, hasRemoteMasters, logDirectory, logPath, masterDirectory } from "../directory/index.js";
 import { DIRECTORY_MODE, FILE_MODE } from "../limits/index.js";
 import type { ClusterSpec, MasterArguments } from "../settings/index.js";
 import { turnOver } from "./own-log.js";
@@ -109,7 +109,7 @@ function writeArguments(name: string, controlSocket: string, options: SpawnOptio
     clusterDir: options.dataDir,
     startedIn: resolve(options.dataDir),
     // Machines are replaced while the others keep their data: the cluster's file then names other founders than the log.
-    ...(options.cluster.masters.some((m) => m.name === name && isSpread(options.cluster, m)) ? { dataDecides: true } : {}),
+    ...(options.cluster.masters.some((m) => m.name === name && hasRemoteMasters(options.cluster, m)) ? { dataDecides: true } : {}),
     ...(options.frontFd === undefined ? {} : { frontFd: FRONT_FD }),
     ...(options.joinsFront ? { joinsFront: true } : {}),
     ...(options.dashboard === undefined ? {} : { dashboard: options.dashboard.url }),

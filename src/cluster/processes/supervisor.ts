@@ -5,7 +5,7 @@ import { type ControlServer, controlPost, serveControl } from "../control/index.
 import type { ClusterFile, MasterProcess } from "../directory/index.js";
 import {
   isRemovedMaster,
-  livingMasters,
+  listLiveMasters,
   logDirectory,
   logPath,
   MasterFailed,
@@ -16,7 +16,7 @@ import {
   signal,
   supervisorSocketPath,
   updateClusterFile,
-  updateIfRoom,
+  updateClusterFileUnlessDiskFull,
   withMaster,
   withoutSupervisor,
 } from "../directory/index.js";
@@ -135,7 +135,7 @@ export class Supervisor {
     prepareCertificates(dataDir, cluster, cluster.masters);
     const file = readClusterFile(dataDir);
     const opening = cluster.front === undefined ? undefined : openFront(cluster.front);
-    const page = openDashboard(cluster, { known: file?.dashboard, othersRun: file !== undefined && livingMasters(file).length > 0 });
+    const page = openDashboard(cluster, { known: file?.dashboard, othersRun: file !== undefined && listLiveMasters(file).length > 0 });
     this.#front = await opening;
     this.#dashboard = await page;
   }
@@ -252,7 +252,7 @@ export class Supervisor {
     await this.#until(() => this.#runs.size === 0);
     clearTimeout(deadline);
     await this.#control?.close();
-    updateIfRoom(this.#options.dataDir, (file) => file && withoutSupervisor(file));
+    updateClusterFileUnlessDiskFull(this.#options.dataDir, (file) => file && withoutSupervisor(file));
     return runs.length;
   }
 

@@ -2,13 +2,13 @@ import { omitUndefined } from "../../lib/base/index.js";
 import { isSecure } from "../../lib/host/index.js";
 import { SettingsRefused } from "./error.js";
 import type { Provenance } from "./layers.js";
-import { shippedCluster } from "./shipped.js";
+import { defaultClusterSpec } from "./shipped.js";
 import type { ClusterSpec, MasterSpec } from "./spec.js";
 
 // When `trimast up` restarts an existing cluster, the requested configuration may differ from the stored one. This
 // module decides which addresses the masters get, and rejects changes to what identifies the Raft members.
 
-export const formatPeers = ({ masters }: ClusterSpec): string =>
+export const formatPeerAddresses = ({ masters }: ClusterSpec): string =>
   masters.map((m) => `${m.name} ${m.advertisePeerUrls.join().replaceAll("http://", "")}`).join(", ");
 
 export interface Addresses extends Pick<Provenance, "ports"> {
@@ -18,9 +18,9 @@ interface RestartRequest extends Pick<Provenance, "ports"> {
   readonly stored: ClusterSpec;
   readonly requested: ClusterSpec;
   /** True if the requested spec comes from a configuration file. */
-  readonly isFile: boolean;
+  readonly isFromFile: boolean;
   /** True if free ports are to be chosen automatically (`--ports auto`). */
-  readonly wantsAuto: boolean;
+  readonly autoPorts: boolean;
 }
 
 export const hasSecurePeers = ({ masters }: ClusterSpec): boolean => masters.some((m) => m.peerUrls.some(isSecure));
@@ -36,28 +36,28 @@ const peerTlsChangeError = (hadTls: boolean): SettingsRefused =>
  * Returns the masters' addresses for restarting an existing cluster. Throws if names or peer addresses changed, because
  * they identify the Raft members. Automatically chosen ports take precedence over those in the configuration file.
  */
-export function resolveRestartAddresses({ stored, requested, isFile, wantsAuto, ports: recorded }: RestartRequest): Addresses {
-  const matchesFile = isFile && formatPeers(stored) === formatPeers(requested);
+export function resolveRestartAddresses({ stored, requested, isFromFile, autoPorts, ports: recorded }: RestartRequest): Addresses {
+  const matchesFile = isFromFile && formatPeerAddresses(stored) === formatPeerAddresses(requested);
   // `defaultClusterSpec(5)` is the built-in default spec for five masters. Smaller default clusters use a prefix of its
   // addresses.
-  const usesDefaultPorts = formatPeers(shippedCluster(5)).startsWith(formatPeers(stored));
+  const usesDefaultPorts = formatPeerAddresses(defaultClusterSpec(5)).startsWith(formatPeerAddresses(stored));
   const inferPortMode = (): Provenance["ports"] => {
     if (matchesFile || usesDefaultPorts) return "fixed";
-    return isFile && wantsAuto ? "auto" : undefined;
+    return isFromFile && autoPorts ? "auto" : undefined;
   };
   const ports = recorded ?? inferPortMode();
   const mismatchError = new SettingsRefused(
     "identity",
-    `the cluster was made with ${formatPeers(stored)}, not with ${formatPeers(requested)}`,
+    `the cluster was made with ${formatPeerAddresses(stored)}, not with ${formatPeerAddresses(requested)}`,
   );
   if (stored.masters.length !== requested.masters.length) throw mismatchError;
-  if (!isFile) return { masters: stored.masters, ports };
+  if (!isFromFile) return { masters: stored.masters, ports };
   if (stored.store.token !== requested.store.token) throw new SettingsRefused("identity", "the cluster was made with another store.token");
   // With automatic ports, version 0.4.0 stored peer certificates even though the peer URLs stayed http. Such clusters
   // must still start.
   const hasSamePeerCertificates = ports !== "fixed" && Boolean(stored.masters[0]?.tls?.peer) === Boolean(requested.masters[0]?.tls?.peer);
   if (hasSecurePeers(stored) !== hasSecurePeers(requested) && !hasSamePeerCertificates) throw peerTlsChangeError(hasSecurePeers(stored));
-  if (ports === "fixed" && !wantsAuto) {
+  if (ports === "fixed" && !autoPorts) {
     if (!matchesFile) throw mismatchError;
     return { masters: requested.masters, ports };
   }

@@ -3,7 +3,7 @@ import type { TlsSettings, TlsSide } from "../../lib/host/index.js";
 import type { Keys } from "./key.js";
 import { DEFAULT_STORE, MASTER, SPEC } from "./keys.js";
 import type { ClusterSpec, MasterSpec } from "./spec.js";
-import { rolesIn } from "./spec.js";
+import { deriveRoles } from "./spec.js";
 import { duration } from "./values.js";
 
 // This module lists a cluster's effective configuration, including defaults, under the key names of the configuration
@@ -76,7 +76,7 @@ function masterKeys(master: MasterSpec): readonly EffectiveKey[] {
 export function effectiveKeys(spec: ClusterSpec): readonly EffectiveKey[] {
   const [first] = spec.masters;
   const store = { ...DEFAULT_STORE, ...spec.store, autoCompaction: compactionValues(spec) };
-  const values = { ...spec, ...first?.serving, roles: spec.roles ?? rolesIn(spec), store, tls: first?.tls && tlsValues(first.tls) };
+  const values = { ...spec, ...first?.serving, roles: spec.roles ?? deriveRoles(spec), store, tls: first?.tls && tlsValues(first.tls) };
   return [{ key: "name", value: spec.name, isDefault: false }, ...spec.masters.flatMap(masterKeys), ...listKeys(SPEC, values, "")];
 }
 

@@ -1,4 +1,4 @@
-export { formatPeers } from "./addresses.js";
+export { formatPeerAddresses } from "./addresses.js";
 export type { Fix } from "./advice.js";
 export { advise, type ClusterKind, fixFor, type Problem, resolveFix } from "./advice.js";
 export type { AuditWebhookSettings } from "./audit-webhook.js";
@@ -12,7 +12,7 @@ export { type FlagKind, type Keys, Refusal, type Settings } from "./key.js";
 export {
   CLUSTER_WIDE,
   DEFAULT_STORE,
-  namedSettingFiles,
+  listReferencedFiles,
   nameInFile,
   SERVING,
   STORE,
@@ -23,27 +23,34 @@ export {
 } from "./keys.js";
 export { buildProvenance, type Layer, type Provenance, storedLayer } from "./layers.js";
 export { isLoopback } from "./loopback.js";
-export { findWeakened, guardProtections, PROTECTIONS, protectingSettings, type SettingsChange, withProtectionsOf } from "./protections.js";
+export {
+  assertNotWeakened,
+  findWeakened,
+  mergeSecuritySettings,
+  PROTECTIONS,
+  pickSecuritySettings,
+  type SettingsChange,
+} from "./protections.js";
 export { kubeconfigExportCommand, shellQuote } from "./quoted.js";
 export { type Resolution, resolveSpec, type SpecSources } from "./resolve.js";
 export {
   CLUSTER_NAMES,
+  defaultClusterSpec,
+  defaultConfigPath,
   isMastersCount,
   type MastersCount,
   readClusterConfig,
   readSettingsFile,
-  shippedCluster,
-  shippedPath,
 } from "./shipped.js";
 export {
   type ClusterSpec,
   componentSettings,
+  deriveRoles,
   GRPC_ADAPTERS,
   type GrpcAdapter,
   isOpenToAll,
   type MasterArguments,
   type MasterSpec,
-  rolesIn,
   type ServiceCommand,
   type ServingSettings,
 } from "./spec.js";

@@ -481,7 +481,7 @@ export const FILE = {
 };
 
 /** The files that masters with these settings read. */
-export function namedSettingFiles(cluster: Partial<Settings<typeof CLUSTER_WIDE>>): readonly string[] {
+export function listReferencedFiles(cluster: Partial<Settings<typeof CLUSTER_WIDE>>): readonly string[] {
   const settings = Object.entries(CLUSTER_WIDE).flatMap(([setting, { type }]) => (type === value.file ? [setting] : []));
   const files = [...settings.map((setting) => Reflect.get(cluster, setting)), cluster.auditWebhook?.config];
   return files.filter((file) => typeof file === "string");

@@ -3,7 +3,7 @@ import { omitUndefined } from "../../lib/base/index.js";
 import { LOOPS } from "./components.js";
 import { DEFAULT_STORE } from "./keys.js";
 import type { ClusterSpec, GrpcAdapter, ServingSettings } from "./spec.js";
-import { rolesIn } from "./spec.js";
+import { deriveRoles } from "./spec.js";
 
 // A cluster's settings are merged from several sources: flags, the configuration file, the values stored by the last
 // start, and defaults. Each source is a layer. This module converts between layers and the `ClusterSpec`, and tracks
@@ -41,7 +41,7 @@ export function specToLayer({ name: _name, loops: _loops, unset: _unset, masters
  * `loops`; the roles are then left unset.
  */
 export function storedLayer(spec: ClusterSpec): Layer {
-  const roles = rolesIn(spec);
+  const roles = deriveRoles(spec);
   return { ...specToLayer(spec), ...((spec.loops !== undefined || !roles.includes("apiserver")) && { roles }) };
 }
 

@@ -8,7 +8,7 @@ import type { ClusterSpec, MasterSpec, ServingSettings } from "./spec.js";
 
 interface Protection {
   /** Returns true if `next` is less secure than `previous`. */
-  readonly isWeakened: (last: ClusterSpec, next: ClusterSpec) => boolean;
+  readonly isWeakened: (previous: ClusterSpec, next: ClusterSpec) => boolean;
   /** The consequence of losing the protection. It completes the sentence "The cluster ...". */
   readonly consequence: string;
   /**
@@ -22,15 +22,15 @@ type List = readonly (string | number)[] | undefined;
 
 const weakenedIfRemoved =
   (read: (spec: ClusterSpec) => unknown): WeakeningTest =>
-  (last, next) =>
-    Boolean(read(last)) && !read(next);
+  (previous, next) =>
+    Boolean(read(previous)) && !read(next);
 /** Returns true if `list` has an item that is not in `baseline`. A "*" in `baseline` matches every item. */
 const hasExtraItems = (list: List, baseline: List): boolean =>
   !baseline?.includes("*") && (list ?? []).some((item) => !baseline?.includes(item));
 const weakenedIfAllowListGrows =
   (key: keyof Pick<ServingSettings, "allowedUsers" | "allowedHosts" | "allowedOrigins">): WeakeningTest =>
-  (last, next) =>
-    hasExtraItems(next.masters[0]?.serving?.[key], last.masters[0]?.serving?.[key]);
+  (previous, next) =>
+    hasExtraItems(next.masters[0]?.serving?.[key], previous.masters[0]?.serving?.[key]);
 const isClientTlsRemoved = weakenedIfRemoved(({ masters }) => masters.some((m) => m.clientUrls.some(isSecure)));
 const isPeerTlsRemoved = weakenedIfRemoved(({ masters }) => masters.some((m) => m.peerUrls.some(isSecure)));
 
@@ -42,17 +42,17 @@ export const PROTECTIONS: Readonly<Record<string, Protection>> = {
     needsUnset: true,
   },
   tls: {
-    isWeakened: (last, next) => isClientTlsRemoved(last, next) || isPeerTlsRemoved(last, next),
+    isWeakened: (previous, next) => isClientTlsRemoved(previous, next) || isPeerTlsRemoved(previous, next),
     consequence: "would use plain text without it",
     needsUnset: true,
   },
   admissionConfig: { isWeakened: weakenedIfRemoved((s) => s.admissionConfig), consequence: "would admit objects that it refuses now" },
   enableAdmissionPlugins: {
-    isWeakened: (last, next) => hasExtraItems(last.enableAdmissionPlugins, next.enableAdmissionPlugins),
+    isWeakened: (previous, next) => hasExtraItems(previous.enableAdmissionPlugins, next.enableAdmissionPlugins),
     consequence: "would run fewer admission plugins",
   },
   disableAdmissionPlugins: {
-    isWeakened: (last, next) => hasExtraItems(next.disableAdmissionPlugins, last.disableAdmissionPlugins),
+    isWeakened: (previous, next) => hasExtraItems(next.disableAdmissionPlugins, previous.disableAdmissionPlugins),
     consequence: "would run fewer admission plugins",
   },
   auditPolicy: { isWeakened: weakenedIfRemoved((s) => s.auditPolicy), consequence: "would stop writing its audit log" },
@@ -64,9 +64,9 @@ export const PROTECTIONS: Readonly<Record<string, Protection>> = {
   authorizationConfig: { isWeakened: weakenedIfRemoved((s) => s.authorizationConfig), consequence: "would stop calling its authorizers" },
   seccompDefault: {
     // `up` sets this key on every cluster, so its absence is no loss for a cluster that runs no containers.
-    isWeakened: (last, next) => {
-      const runsContainers = (last.runtime ?? next.runtime) !== undefined;
-      return last.seccompDefault === true && (runsContainers ? !next.seccompDefault : next.seccompDefault === false);
+    isWeakened: (previous, next) => {
+      const runsContainers = (previous.runtime ?? next.runtime) !== undefined;
+      return previous.seccompDefault === true && (runsContainers ? !next.seccompDefault : next.seccompDefault === false);
     },
     consequence: "would run containers without a seccomp profile",
   },
@@ -77,14 +77,14 @@ export const PROTECTIONS: Readonly<Record<string, Protection>> = {
 
 export interface SettingsChange {
   /** The settings of the previous start. */
-  readonly last: ClusterSpec;
+  readonly previous: ClusterSpec;
   readonly next: ClusterSpec;
   /** The user's own file that `next` comes from. Absent if it comes from a backup, from another machine or from the defaults. */
   readonly file?: Pick<ClusterSpec, "unset"> | undefined;
 }
 
-const weakenedProtections = ({ last, next, file }: SettingsChange): readonly (readonly [string, Protection])[] =>
-  Object.entries(PROTECTIONS).filter(([key, { isWeakened }]) => isWeakened(last, next) && !file?.unset?.includes(key));
+const weakenedProtections = ({ previous, next, file }: SettingsChange): readonly (readonly [string, Protection])[] =>
+  Object.entries(PROTECTIONS).filter(([key, { isWeakened }]) => isWeakened(previous, next) && !file?.unset?.includes(key));
 
 /**
  * Returns the keys of all weakened protections without throwing, for callers that report them with their own advice.
@@ -96,8 +96,8 @@ export const findWeakened = (change: SettingsChange): readonly string[] => weake
  * a security setting. Returns the keys that this file weakens without listing them in `spec.unset`, so that the caller
  * can warn. Throws SettingsRefused if the weakening is not allowed.
  */
-export function guardProtections({ last, next, file }: SettingsChange): readonly string[] {
-  const weakened = weakenedProtections({ last, next, file });
+export function assertNotWeakened({ previous, next, file }: SettingsChange): readonly string[] {
+  const weakened = weakenedProtections({ previous, next, file });
   for (const [key, { consequence, needsUnset }] of weakened) {
     if (file === undefined)
       throw new SettingsRefused(
@@ -119,7 +119,7 @@ export function guardProtections({ last, next, file }: SettingsChange): readonly
  * Returns the cluster-wide protections of `spec`, to be carried over to a cluster that gets its other settings from
  * elsewhere.
  */
-export const protectingSettings = (spec: ClusterSpec): Partial<ClusterSpec> =>
+export const pickSecuritySettings = (spec: ClusterSpec): Partial<ClusterSpec> =>
   Object.fromEntries(Object.entries(spec).filter(([key, value]) => key in PROTECTIONS && key !== "disableAdmissionPlugins" && value));
 
 const ALLOW_LISTS = ["allowedUsers", "allowedHosts", "allowedOrigins"] as const;
@@ -128,16 +128,16 @@ const ALLOW_LISTS = ["allowedUsers", "allowedHosts", "allowedOrigins"] as const;
  * Merges the security settings that a master was running with into the cluster's stored settings. The result is at
  * least as strict as the stored settings, and keeps their ports.
  */
-export function withProtectionsOf(used: ClusterSpec, stored: ClusterSpec): ClusterSpec {
-  const widenedLists = ALLOW_LISTS.filter((key) => weakenedIfAllowListGrows(key)(used, stored));
+export function mergeSecuritySettings(running: ClusterSpec, stored: ClusterSpec): ClusterSpec {
+  const widenedLists = ALLOW_LISTS.filter((key) => weakenedIfAllowListGrows(key)(running, stored));
   const masters = stored.masters.map((master) => {
-    const usedMaster = used.masters.find(({ name }) => name === master.name);
-    const grants = widenedLists.map((key) => [key, commonItems(master.serving?.[key], usedMaster?.serving?.[key])]);
+    const runningMaster = running.masters.find(({ name }) => name === master.name);
+    const grants = widenedLists.map((key) => [key, commonItems(master.serving?.[key], runningMaster?.serving?.[key])]);
     const narrowed = grants.length === 0 ? master : { ...master, serving: { ...master.serving, ...Object.fromEntries(grants) } };
-    return isClientTlsRemoved(used, stored) && usedMaster?.tls?.client ? withClientTls(narrowed, usedMaster.tls.client) : narrowed;
+    return isClientTlsRemoved(running, stored) && runningMaster?.tls?.client ? withClientTls(narrowed, runningMaster.tls.client) : narrowed;
   });
-  const stillDisabled = stored.disableAdmissionPlugins?.filter((plugin) => used.disableAdmissionPlugins?.includes(plugin));
-  return { ...stored, ...protectingSettings(used), masters, ...(stillDisabled && { disableAdmissionPlugins: stillDisabled }) };
+  const stillDisabled = stored.disableAdmissionPlugins?.filter((plugin) => running.disableAdmissionPlugins?.includes(plugin));
+  return { ...stored, ...pickSecuritySettings(running), masters, ...(stillDisabled && { disableAdmissionPlugins: stillDisabled }) };
 }
 
 /** Returns the intersection of two allow lists, where "*" matches everything. */

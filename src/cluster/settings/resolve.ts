@@ -19,7 +19,7 @@ import {
   storedLayer,
 } from "./layers.js";
 import { isLoopback } from "./loopback.js";
-import { guardProtections } from "./protections.js";
+import { assertNotWeakened } from "./protections.js";
 import type { ClusterSpec } from "./spec.js";
 
 // This module computes the settings with which a cluster starts, by merging layers (flat sets of settings): defaults,
@@ -33,8 +33,8 @@ export interface SpecSources {
    */
   readonly command: "up" | "master";
   /** The requested spec. If `isFromFile` is false, only its list of masters is used. */
-  readonly wanted: ClusterSpec;
-  readonly isFile: boolean;
+  readonly requested: ClusterSpec;
+  readonly isFromFile: boolean;
   /**
    * True if the user specified no file and the built-in default is used. That file is not allowed to weaken a security
    * setting.
@@ -65,18 +65,18 @@ const isAddress = (key: LayerKey): boolean => key === "front" || key === "apiUrl
  * side effects. Throws SettingsRefused.
  */
 export function resolveSpec(input: SpecSources): Resolution {
-  const sources: SpecSources = { ...input, wanted: withOriginalToken(input) };
-  const { command, wanted: requested, isFile, flags = {}, wantsAuto = false, inherited = {}, stored } = sources;
+  const sources: SpecSources = { ...input, requested: preserveLegacyToken(input) };
+  const { command, requested, isFromFile, flags = {}, wantsAuto: autoPorts = false, inherited = {}, stored } = sources;
   const { masters, ports } = resolveAddresses(sources);
-  const ignoresAddresses = wantsAuto || ports !== "fixed";
-  const file = isFile ? filterLayer(specToLayer(requested), (key) => !(ignoresAddresses && isAddress(key))) : {};
+  const ignoresAddresses = autoPorts || ports !== "fixed";
+  const file = isFromFile ? filterLayer(specToLayer(requested), (key) => !(ignoresAddresses && isAddress(key))) : {};
   const previousLayer = stored ? storedLayer(stored.spec) : {};
   const previousOrigin = (key: LayerKey): Origin => findStoredOrigin(key, previousLayer, stored?.provenance);
   const isUnset = (key: LayerKey): boolean => requested.unset?.includes(nameInFile(key)) === true;
   // The cluster's addresses depend on these keys, so they keep their stored values.
   const isImmutable = (key: LayerKey): boolean => key === "dualStack" || (ignoresAddresses && isAddress(key));
   const keepsStoredValue = (key: LayerKey): boolean => {
-    if (!isFile) return true;
+    if (!isFromFile) return true;
     if (command !== "up") return false;
     return isImmutable(key) || (!isUnset(key) && previousOrigin(key) !== "file");
   };
@@ -100,19 +100,22 @@ export function resolveSpec(input: SpecSources): Resolution {
     if (key in retained) return previousOrigin(key);
     return key in explicit ? "chosen" : "default";
   };
-  const hasUnexplainedValue = (key: LayerKey): boolean =>
-    isFile && originOf(key) === "unknown" && !isImmutable(key) && !isDeepStrictEqual(retained[key], newClusterDefaults(sources, {})[key]);
+  const hasUnknownOrigin = (key: LayerKey): boolean =>
+    isFromFile &&
+    originOf(key) === "unknown" &&
+    !isImmutable(key) &&
+    !isDeepStrictEqual(retained[key], newClusterDefaults(sources, {})[key]);
   const warnings = [
-    ...layerKeys(retained).filter(hasUnexplainedValue).map(nameInFile).map(unexplainedValueWarning),
-    ...(isFile ? layerKeys(retained).filter(isUnset).map(nameInFile).map(immutableWarning) : []),
+    ...layerKeys(retained).filter(hasUnknownOrigin).map(nameInFile).map(unknownOriginWarning),
+    ...(isFromFile ? layerKeys(retained).filter(isUnset).map(nameInFile).map(immutableWarning) : []),
     ...changeWarnings(
       sources,
       spec,
       layerKeys(previousLayer).filter((key) => !(key in explicit)),
     ),
     ...(undoesDualStack ? [DUAL_STACK_WARNING] : []),
-    ...unusedWarnings(command, { ...(isFile && specToLayer(requested)), ...flags }, layer),
-    ...(isFile ? addressWarnings(sources, spec, ports) : []),
+    ...unusedWarnings(command, { ...(isFromFile && specToLayer(requested)), ...flags }, layer),
+    ...(isFromFile ? addressWarnings(sources, spec, ports) : []),
   ];
   return { spec, ports, warnings, origins: Object.fromEntries(layerKeys(layer).map((key) => [key, originOf(key)])) };
 }
@@ -121,20 +124,20 @@ export function resolveSpec(input: SpecSources): Resolution {
  * Versions before 0.6.0 parsed `token: 0010` as "10". A cluster that was created that way must keep the token, because
  * its member IDs are derived from it.
  */
-function withOriginalToken({ wanted: requested, stored }: SpecSources): ClusterSpec {
+function preserveLegacyToken({ requested, stored }: SpecSources): ClusterSpec {
   const token = stored?.spec.store.token;
   const isSameNumber = token !== undefined && Number.isFinite(Number(token)) && token === String(Number(requested.store.token));
   if (!isSameNumber || token === requested.store.token) return requested;
   return { ...requested, store: { ...requested.store, token } };
 }
 
-function resolveAddresses({ command, wanted: requested, isFile, wantsAuto = false, stored }: SpecSources): Addresses {
-  if (command === "master" || stored === undefined) return { masters: requested.masters, ports: wantsAuto ? "auto" : "fixed" };
-  return resolveRestartAddresses({ stored: stored.spec, requested, isFile, wantsAuto, ports: stored.provenance?.ports });
+function resolveAddresses({ command, requested, isFromFile, wantsAuto: autoPorts = false, stored }: SpecSources): Addresses {
+  if (command === "master" || stored === undefined) return { masters: requested.masters, ports: autoPorts ? "auto" : "fixed" };
+  return resolveRestartAddresses({ stored: stored.spec, requested, isFromFile, autoPorts, ports: stored.provenance?.ports });
 }
 
 /** The masters' API ports are 16443, 26443 and so on. `front` is the load-balancing proxy in front of them. */
-const newClusterDefaults = ({ wanted: requested }: SpecSources, { runtime }: Layer): Layer => ({
+const newClusterDefaults = ({ requested }: SpecSources, { runtime }: Layer): Layer => ({
   roles: ROLES,
   front: `https://127.0.0.1:${API_PORT}`,
   apiUrls: requested.masters.map((_, i) => `https://127.0.0.1:${(i + 1) * 10_000 + API_PORT}`),
@@ -147,19 +150,19 @@ const newClusterDefaults = ({ wanted: requested }: SpecSources, { runtime }: Lay
  * default could break it: its pods may need what seccomp forbids, for example.
  */
 function defaultsFor(sources: SpecSources, explicit: Layer, previousLayer: Layer): Layer {
-  const { command, wanted: requested, flags, stored, inherited } = sources;
+  const { command, requested, flags, stored, inherited } = sources;
   if (command === "master") return { roles: explicit.apiUrls?.includes(null) === false ? ROLES : ["store"] };
-  const hasNodes = "nodes" in previousLayer ? (flags?.roles ?? requested.roles) === undefined : explicit.roles === undefined;
+  const usesDefaultNodeCount = "nodes" in previousLayer ? (flags?.roles ?? requested.roles) === undefined : explicit.roles === undefined;
   const applies: Partial<Record<LayerKey, boolean>> = {
     front: "front" in previousLayer || !("apiUrls" in previousLayer),
-    nodes: hasNodes,
+    nodes: usesDefaultNodeCount,
     seccompDefault:
       "seccompDefault" in previousLayer || ((stored ?? inherited) === undefined && explicit.roles?.includes("apiserver") !== false),
   };
   return filterLayer(newClusterDefaults(sources, explicit), (key) => applies[key] ?? true);
 }
 
-const unexplainedValueWarning = (name: string): string =>
+const unknownOriginWarning = (name: string): string =>
   `${name} keeps its stored value, whose source is unknown   fix: set it in the file, or list it in spec.unset`;
 
 const DUAL_STACK_WARNING = "dualStack stays true, because Services may have IPv6 addresses   fix: set it to true in the file";
@@ -172,13 +175,13 @@ const immutableWarning = (name: string): string =>
  * be weakened without permission.
  */
 function changeWarnings(
-  { wanted: requested, isFile, isShipped = false, stored }: SpecSources,
+  { requested, isFromFile, isShipped: isBuiltInFile = false, stored }: SpecSources,
   spec: ClusterSpec,
   removed: readonly LayerKey[],
 ): readonly string[] {
   if (stored === undefined) return [];
-  const weakened = guardProtections({ last: stored.spec, next: spec, file: isFile && !isShipped ? requested : undefined });
-  if (!isFile) return [];
+  const weakened = assertNotWeakened({ previous: stored.spec, next: spec, file: isFromFile && !isBuiltInFile ? requested : undefined });
+  if (!isFromFile) return [];
   const reset = changedKeys(stored.spec, spec)
     .filter(({ key, isDefault }) => isDefault || removed.map(nameInFile).includes(key))
     .map(({ key }) => key);
@@ -201,7 +204,7 @@ function unusedWarnings(command: "up" | "master", explicit: Layer, { roles = [] 
 }
 const UP_ONLY_KEYS: readonly LayerKey[] = ["nodes", "runtime", "containerNodes"];
 
-function addressWarnings({ command, wanted: requested }: SpecSources, spec: ClusterSpec, ports: Provenance["ports"]): readonly string[] {
+function addressWarnings({ command, requested }: SpecSources, spec: ClusterSpec, ports: Provenance["ports"]): readonly string[] {
   const { front } = requested;
   const masterCount = requested.masters.length;
   const hostOf = (url: string | undefined): string => (url === undefined ? "localhost" : placeOfUrl(url).host);

@@ -15,7 +15,7 @@ export const CLUSTER_NAMES = { 1: "one-master", 3: "three-masters", 5: "five-mas
 
 /** What cluster-configs/*.yaml say, without reading YAML: a start must not wait for a parser. test/master/config.test.ts holds the two
  *  equal. */
-export function shippedCluster(count: MastersCount): ClusterSpec {
+export function defaultClusterSpec(count: MastersCount): ClusterSpec {
   return {
     name: CLUSTER_NAMES[count],
     front: "https://127.0.0.1:6443",
@@ -33,7 +33,7 @@ function shippedMaster(i: number): MasterSpec {
 }
 
 /** The package's folder of configurations, from wherever this code was bundled to. */
-export function shippedPath(count: MastersCount): string {
+export function defaultConfigPath(count: MastersCount): string {
   for (let at = import.meta.dirname; ; at = dirname(at)) {
     const path = join(at, "cluster-configs", SHIPPED[count]);
     if (existsSync(path) || dirname(at) === at) return path;

@@ -108,5 +108,5 @@ export function componentSettings(spec: ClusterSpec): Partial<ClusterSpec> {
 }
 
 /** The roles that a cluster's masters have. */
-export const rolesIn = ({ masters, loops = [] }: ClusterSpec): readonly Role[] =>
+export const deriveRoles = ({ masters, loops = [] }: ClusterSpec): readonly Role[] =>
   masters.every((m) => m.apiUrl !== undefined) ? ["store", "apiserver", ...loops] : ["store"];

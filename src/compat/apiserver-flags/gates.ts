@@ -72,7 +72,7 @@ export type ToggleResult =
   | { readonly kind: "refused"; readonly why: string };
 
 /** These gates restrict access, and Trimast does not implement them. Ignoring one would allow more than the operator intended. */
-export const RESTRICTING_GATES: ReadonlyMap<string, string> = new Map([
+export const SECURITY_GATES: ReadonlyMap<string, string> = new Map([
   ["ManifestBasedAdmissionControlConfig", "policies and webhooks from files would not be enforced"],
 ]);
 /** These names enable many gates. Those among them that restrict access also need a configuration, which is rejected. */
@@ -85,12 +85,13 @@ const GROUPS: ReadonlyMap<string, string> = new Map([
 export function evaluateGate(gate: string, isOn: boolean | undefined): ToggleResult {
   const name = gate.startsWith("kube:") ? gate.slice("kube:".length) : gate;
   const refused = (why: string): ToggleResult => ({ kind: "refused", why });
-  const byDefault = splitNames(ON_BY_DEFAULT).includes(name);
-  if (!byDefault && !GROUPS.has(name) && !splitNames(OFF_BY_DEFAULT).includes(name)) return refused(`unrecognized feature gate: ${name}`);
+  const isOnByDefault = splitNames(ON_BY_DEFAULT).includes(name);
+  if (!isOnByDefault && !GROUPS.has(name) && !splitNames(OFF_BY_DEFAULT).includes(name))
+    return refused(`unrecognized feature gate: ${name}`);
   if (isOn === undefined) return refused(`write ${name}=true or ${name}=false`);
   if (name === "AllBeta" && !isOn) return refused("gates cannot be switched off, and most beta gates are on");
-  if (isOn === byDefault) return { kind: "unchanged" };
+  if (isOn === isOnByDefault) return { kind: "unchanged" };
   if (!isOn) return refused(`gates cannot be switched off, and ${name} is on, as by default in 1.36`);
-  const consequence = RESTRICTING_GATES.get(name);
+  const consequence = SECURITY_GATES.get(name);
   return consequence === undefined ? { kind: "missing", what: GROUPS.get(name) ?? name } : refused(`${name} is off, so ${consequence}`);
 }

@@ -2,7 +2,7 @@ import { parseGoDuration } from "../../cluster/settings/index.js";
 import { parseIp } from "../../lib/base/ip/index.js";
 import { FlagError } from "./error.js";
 import { evaluateGate, type ToggleResult } from "./gates.js";
-import { FLAGS, type FlagRow, type FlagType } from "./table.js";
+import { FLAGS, type FlagDefinition, type FlagType } from "./table.js";
 
 // Parses the command line of `trimast kube-apiserver` as Go's pflag does. `table.ts` lists every flag of kube-apiserver
 // with its level of support (`fate`): it has an effect, is accepted without one, or is rejected.
@@ -22,7 +22,7 @@ export interface Flags {
   readonly notes: readonly { readonly flag: string; readonly instead: string }[];
 }
 
-const ROWS: ReadonlyMap<string, FlagRow> = new Map(Object.entries(FLAGS));
+const FLAG_DEFINITIONS: ReadonlyMap<string, FlagDefinition> = new Map(Object.entries(FLAGS));
 const SHORTHANDS: Readonly<Record<string, string>> = { h: "help", v: "v" };
 
 /** Parses as Go's strconv.ParseBool does, and returns undefined for any other text. */
@@ -70,7 +70,7 @@ function splitArgument(argument: string): readonly [name: string, value: string 
     const equalsIndex = argument.indexOf("=");
     // Kubernetes' programs accept underscores in place of hyphens.
     const name = argument.slice(2, equalsIndex < 0 ? undefined : equalsIndex).replaceAll("_", "-");
-    if (!ROWS.has(name)) throw new FlagError(`unknown flag: --${name}`, "usage");
+    if (!FLAG_DEFINITIONS.has(name)) throw new FlagError(`unknown flag: --${name}`, "usage");
     return [name, equalsIndex < 0 ? undefined : argument.slice(equalsIndex + 1)];
   }
   const name = SHORTHANDS[argument.charAt(1)];
@@ -82,13 +82,13 @@ function splitArgument(argument: string): readonly [name: string, value: string 
 function collectValues(args: readonly string[]): ReadonlyMap<string, readonly string[]> {
   const values = new Map<string, readonly string[]>();
   const positionals: string[] = [];
-  const rest = [...args];
-  for (let argument = rest.shift(); argument !== undefined; argument = rest.shift()) {
-    if (argument === "--") positionals.push(...rest.splice(0));
+  const remainingArgs = [...args];
+  for (let argument = remainingArgs.shift(); argument !== undefined; argument = remainingArgs.shift()) {
+    if (argument === "--") positionals.push(...remainingArgs.splice(0));
     else if (!argument.startsWith("-") || argument === "-") positionals.push(argument);
     else {
       const [name, attached] = splitArgument(argument);
-      const value = attached ?? (ROWS.get(name)?.type === "bool" ? "true" : rest.shift());
+      const value = attached ?? (FLAG_DEFINITIONS.get(name)?.type === "bool" ? "true" : remainingArgs.shift());
       if (value === undefined) throw new FlagError(`flag needs an argument: --${name}`, "usage");
       values.set(name, [...(values.get(name) ?? []), value]);
     }
@@ -99,15 +99,15 @@ function collectValues(args: readonly string[]): ReadonlyMap<string, readonly st
   return values;
 }
 
-function checkFlag(name: string, row: FlagRow, values: readonly string[]): void {
-  const [expected, isValid] = TYPES[row.type];
+function checkFlag(name: string, definition: FlagDefinition, values: readonly string[]): void {
+  const [expected, isValid] = TYPES[definition.type];
   const invalid = values.find((value) => !isValid(value) && !(name === "version" && value === "raw"));
   if (invalid !== undefined) throw new FlagError(`invalid argument ${JSON.stringify(invalid)} for "--${name}" flag: expected ${expected}`);
-  if (row.fate !== "refused") return;
+  if (definition.fate !== "refused") return;
   // For a flag that is not a list, only the last value counts.
-  for (const value of row.type === "strings" || row.type === "stringArray" ? values : values.slice(-1))
-    if (!row.except.includes(row.type === "bool" ? String(readBoolean(value)) : value))
-      throw new FlagError(`--${name}=${value} is not supported: ${row.text}`);
+  for (const value of definition.type === "strings" || definition.type === "stringArray" ? values : values.slice(-1))
+    if (!definition.except.includes(definition.type === "bool" ? String(readBoolean(value)) : value))
+      throw new FlagError(`--${name}=${value} is not supported: ${definition.text}`);
 }
 
 /** Returns the unimplemented features that a flag's "NAME=VALUE" entries enable. Throws FlagError for an entry that is rejected. */
@@ -135,8 +135,8 @@ export function findUnsupportedGates(flags: Flags): readonly string[] {
 /** Reads arguments as pflag does. Throws FlagError. */
 export function parseFlags(args: readonly string[]): Flags {
   const values = collectValues(args);
-  const rows = [...values].map(([name, all]) => ({ name, all, row: ROWS.get(name) as FlagRow }));
-  for (const { name, row, all } of rows) checkFlag(name, row, all);
+  const rows = [...values].map(([name, all]) => ({ name, all, row: FLAG_DEFINITIONS.get(name) as FlagDefinition }));
+  for (const { name, row: definition, all } of rows) checkFlag(name, definition, all);
   const getValues = (name: FlagName): readonly string[] =>
     values.get(name) ?? (FLAGS[name].byDefault === "" ? [] : [FLAGS[name].byDefault]);
   const text = (name: FlagName): string => getValues(name).at(-1) ?? "";
@@ -146,7 +146,9 @@ export function parseFlags(args: readonly string[]): Flags {
     list: (name) => (FLAGS[name].type === "strings" ? getValues(name).flatMap((value) => splitCsv(value) ?? []) : getValues(name)),
     number: (name) => (FLAGS[name].type === "duration" ? parseGoDuration(text(name)) : Number(text(name))),
     isOn: (name) => readBoolean(text(name)) === true,
-    notes: rows.filter(({ row }) => row.fate === "accepted").map(({ name, row }) => ({ flag: `--${name}`, instead: row.text })),
+    notes: rows
+      .filter(({ row: definition }) => definition.fate === "accepted")
+      .map(({ name, row: definition }) => ({ flag: `--${name}`, instead: definition.text })),
   };
   // The result is not needed, but the call throws for a gate that is rejected.
   findUnsupportedGates(flags);

@@ -5,7 +5,7 @@
 /** These are pflag's types. `strings` splits at commas and `stringArray` does not; both collect repeated flags. */
 export type FlagType = "bool" | "string" | "int" | "float" | "duration" | "ip" | "strings" | "stringArray";
 
-export type FlagRow = { readonly type: FlagType; readonly text: string } & (
+export type FlagDefinition = { readonly type: FlagType; readonly text: string } & (
   | { readonly fate: "effect"; readonly byDefault: string }
   /** `text` says what happens instead, and goes to the log. */
   | { readonly fate: "accepted" }
@@ -17,7 +17,7 @@ const supported = (type: FlagType, text: string, byDefault = "") => ({ fate: "ef
 const accepted = (type: FlagType, text: string) => ({ fate: "accepted", type, text }) as const;
 const refused = (type: FlagType, text: string, ...except: readonly string[]) => ({ fate: "refused", type, text, except }) as const;
 
-const SEATS = "priority and fairness shares 600 seats";
+const FIXED_CONCURRENCY = "priority and fairness shares 600 seats";
 const STOPS_AT_ONCE = "open requests and watches end when the server stops";
 const CACHE = "one cache holds all objects";
 const NO_POLLING = "the store is not polled for metrics";
@@ -29,7 +29,7 @@ const ALL_METRICS = "all of Trimast's metrics are shown, with all labels";
 const UNBUFFERED = "each line goes to standard error immediately";
 const NO_ELECTION = "coordinated leader election is off";
 const NO_PEERS = "requests are not proxied to other API servers";
-const ONE_RELEASE = "only 1.36 is served";
+const SINGLE_VERSION = "only 1.36 is served";
 const NO_EMULATION = "no earlier release is emulated, so there is nothing to keep compatible";
 const NODE_ADDRESS =
   "a node is reached at the address and port in its status, by InternalIP, ExternalIP, Hostname, InternalDNS and ExternalDNS in this order";
@@ -43,7 +43,7 @@ export const FLAGS = {
     "the address in the endpoints of the Service kubernetes; by default that of --bind-address or the machine",
   ),
   "cors-allowed-origins": refused("strings", "regular expressions for origins are not supported; use kubectl proxy", ""),
-  "emulated-version": refused("strings", ONE_RELEASE, "", "1.36", "kube=1.36"),
+  "emulated-version": refused("strings", SINGLE_VERSION, "", "1.36", "kube=1.36"),
   "emulation-forward-compatible": accepted("bool", NO_EMULATION),
   "external-hostname": supported("string", "the host name in discovery documents"),
   "feature-gates": supported(
@@ -52,8 +52,8 @@ export const FLAGS = {
   ),
   "goaway-chance": accepted("float", "connections are not closed at random"),
   "livez-grace-period": accepted("duration", "/livez fails until the server has started"),
-  "max-mutating-requests-inflight": accepted("int", SEATS),
-  "max-requests-inflight": accepted("int", SEATS),
+  "max-mutating-requests-inflight": accepted("int", FIXED_CONCURRENCY),
+  "max-requests-inflight": accepted("int", FIXED_CONCURRENCY),
   "min-compatibility-version": refused("strings", "it is always 1.35", "", "1.35", "kube=1.35"),
   "min-request-timeout": accepted("int", "watches without a timeout of their own get the default one"),
   "request-timeout": accepted("duration", "requests time out after one minute, or by their timeout parameter"),
@@ -143,7 +143,7 @@ export const FLAGS = {
   // Features
   "contention-profiling": accepted("bool", NO_PROFILES),
   "debug-socket-path": accepted("string", NO_PROFILES),
-  "enable-priority-and-fairness": accepted("bool", SEATS),
+  "enable-priority-and-fairness": accepted("bool", FIXED_CONCURRENCY),
   profiling: accepted("bool", NO_PROFILES),
 
   // Authentication
@@ -260,4 +260,4 @@ export const FLAGS = {
   // Global
   help: supported("bool", "print this help; also -h"),
   version: supported("bool", "print the version of Kubernetes; --version=raw prints more"),
-} as const satisfies Readonly<Record<string, FlagRow>>;
+} as const satisfies Readonly<Record<string, FlagDefinition>>;

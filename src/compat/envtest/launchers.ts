@@ -38,7 +38,7 @@ export function writeLaunchers(options: EnvtestOptions, report: Report<Warning>)
     throw new OperationError("usage", "the launchers are shell scripts, which Windows cannot run", { fix: "use WSL" });
   const trimast = [process.execPath, realpathSync(options.script)];
   const directory = resolve(options.directory || defaultDirectory(trimast, options.env));
-  const launchers = new Map(["etcd", "kube-apiserver"].map((verb) => [join(directory, verb), [...trimast, verb]]));
+  const launchers = new Map(["etcd", "kube-apiserver"].map((subcommand) => [join(directory, subcommand), [...trimast, subcommand]]));
   makeDirectory(directory);
   for (const path of launchers.keys()) if (classifyFile(path) === "other") throw foreignFileError(path);
   const kubectl = join(directory, "kubectl");
@@ -102,12 +102,12 @@ const quote = (word: string): string => `'${word.replaceAll("'", "'\\''")}'`;
 
 /** Writes the launcher atomically, so that another run, or a test that starts it meanwhile, never sees half of it. */
 function writeLauncher(path: string, command: readonly string[]): void {
-  const temporary = `${path}.${randomUUID()}.tmp`;
+  const tempPath = `${path}.${randomUUID()}.tmp`;
   try {
-    writeFileSync(temporary, `${HEADER}exec ${command.map(quote).join(" ")} "$@"\n`, { mode: 0o755, flag: "wx" });
+    writeFileSync(tempPath, `${HEADER}exec ${command.map(quote).join(" ")} "$@"\n`, { mode: 0o755, flag: "wx" });
     if (classifyFile(path) === "other") throw foreignFileError(path);
-    renameSync(temporary, path);
+    renameSync(tempPath, path);
   } finally {
-    rmSync(temporary, { force: true });
+    rmSync(tempPath, { force: true });
   }
 }

@@ -6,7 +6,7 @@ import { refuseForeignMember } from "../../operations/start/index.js";
 import { discoverCluster } from "./discovery.js";
 import type { EtcdSettings } from "./flags.js";
 import { dataDirOf, type EtcdMaster, etcdMaster } from "./master.js";
-import { placeLog } from "./wal-directory.js";
+import { linkWalDirectory } from "./wal-directory.js";
 
 /**
  * Prepares the start of `trimast etcd`, which runs one store member with etcd's flags: finds the member's cluster and
@@ -20,6 +20,6 @@ export async function prepareMember(settings: EtcdSettings, log: Log): Promise<E
   refuseForeignMember(master.dataDir, master.cluster);
   const walDir = settings.get("wal-dir");
   // Link the data directory's WAL to the requested directory.
-  if (walDir) placeLog(master.dataDir, walDir);
+  if (walDir) linkWalDirectory(master.dataDir, walDir);
   return master;
 }

@@ -4,7 +4,7 @@ import type { Log } from "../../lib/host/index.js";
 /** This delay also lets a member apply a change of the cluster version that it missed while it was down. */
 const CHECK_EVERY_MS = 5_000;
 
-interface Versioned {
+interface MemberVersionInfo {
   readonly hasState: boolean;
   readonly versions: NonNullable<MasterStatus["versions"]>;
 }
@@ -14,7 +14,7 @@ interface Versioned {
  * `trimast finish-upgrade`. Other clusters get this hint from `trimast status`, which cannot reach members that `trimast
  * etcd` started.
  */
-export function suggestFinishUpgrade(member: Versioned, log: Log): void {
+export function suggestFinishUpgrade(member: MemberVersionInfo, log: Log): void {
   const timer = setInterval(() => {
     if (!member.hasState) return;
     // `cluster` is the current cluster version, `newest` is the highest that this binary supports, and `blockers` lists

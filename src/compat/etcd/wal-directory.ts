@@ -4,7 +4,7 @@ import { shellQuote } from "../../cluster/settings/index.js";
 import { OperationError } from "../../operations/base/index.js";
 
 /** `--wal-dir`: the log lies on another disk, and the data directory has a link to it. */
-export function placeLog(dataDir: string, walDir: string): void {
+export function linkWalDirectory(dataDir: string, walDir: string): void {
   const log = resolve(dataDir, "wal");
   const place = resolve(walDir);
   if (place === log) return;

@@ -5,7 +5,14 @@ import { text } from "node:stream/consumers";
 import { DEFAULT_STORE, type MasterSpec, type ServingSettings } from "../../cluster/settings/index.js";
 import { EXPOSITION_TYPE, memberId, tlsTrustOptions, utf8 } from "../../lib/base/index.js";
 import { endpointOf, isSecure, type Log, type TlsSettings } from "../../lib/host/index.js";
-import { type HandleHttp, type HttpResponse, notFound, openClientPorts, securityOf, servingOf } from "../../master/process/index.js";
+import {
+  type HandleHttp,
+  type HttpResponse,
+  loadTlsConfig,
+  notFound,
+  openClientPorts,
+  toServerOptions,
+} from "../../master/process/index.js";
 import { type CallContext, type EtcdApi, EtcdError, rangeRequest } from "../../store/etcd/api/index.js";
 import { RemoteEtcd, type RemoteOptions, type RemoteTls } from "../../store/etcd/rpc/client/index.js";
 import { etcdMethods, GRPC_OVERHEAD_BYTES, statusOf } from "../../store/etcd/rpc/index.js";
@@ -43,13 +50,13 @@ export async function startProxy(options: ProxyOptions): Promise<{ close(): Prom
     ...(options.tls === undefined ? {} : { tls: options.tls }),
   };
   const cluster = { name: "proxy", masters: [spec], store: DEFAULT_STORE };
-  const security = await securityOf(cluster, spec, { dataDir: options.dataDir, clusterDir: options.dataDir, log });
+  const security = await loadTlsConfig(cluster, spec, { dataDir: options.dataDir, clusterDir: options.dataDir, log });
   const serving = {
     methods: etcdMethods(api),
     observe: () => {},
     receiveBytesMax: options.requestBytesMax + GRPC_OVERHEAD_BYTES,
     nowMs: () => performance.now(),
-    ...servingOf(options.serving),
+    ...toServerOptions(options.serving),
   };
   const ports = await openClientPorts(spec, security, { admit: undefined, serving, handle: pages(api, options) });
   const timer = options.syncMs > 0 ? setInterval(() => void follow(api, log), options.syncMs) : undefined;

@@ -26,14 +26,14 @@ export function buildAuthentication(flags: Flags, file: AuthenticationConfig | u
   if (oidc !== undefined && file !== undefined)
     throw new FlagError("--authentication-config and the --oidc-* flags are mutually exclusive");
   const authentication = file ?? oidc;
-  const tokenTerms = readTokenSettings(flags);
-  const conflictingIssuer = authentication?.issuers.find(({ url }) => tokenTerms.issuers.includes(url));
+  const tokenSettings = readTokenSettings(flags);
+  const conflictingIssuer = authentication?.issuers.find(({ url }) => tokenSettings.issuers.includes(url));
   if (conflictingIssuer !== undefined)
     throw new FlagError(`--service-account-issuer=${conflictingIssuer.url}: an OpenID issuer has this URL too`);
   return {
     caPem,
     authentication,
-    tokenTerms,
+    tokenTerms: tokenSettings,
     tokenKey: readSigningKey(flags),
     staticTokens: readFileFlag(flags, "token-auth-file", readTokens),
     refusesBootstrapTokens: !flags.isOn("enable-bootstrap-token-auth"),
@@ -74,7 +74,7 @@ function readPublicKeys(path: string): readonly KeyObject[] {
 }
 
 /** These are Kubernetes' limits for a token's lifetime. */
-const [LIFE_SECONDS_MIN, LIFE_SECONDS_MAX] = [3_600, 2 ** 32];
+const [LIFETIME_SECONDS_MIN, LIFETIME_SECONDS_MAX] = [3_600, 2 ** 32];
 function readTokenSettings(flags: Flags): TokenTerms {
   const [first, ...others] = flags.list("service-account-issuer");
   if (first === undefined) throw new FlagError("--service-account-issuer is a required flag");
@@ -84,12 +84,13 @@ function readTokenSettings(flags: Flags): TokenTerms {
     throw new FlagError(`--service-account-issuer=${invalid}: write a URL or a name without a colon, and each only once`);
   const audiences = flags.list("api-audiences");
   const isLimited = flags.number("service-account-max-token-expiration") !== 0;
-  const lifeMs = () => readNumberInRange(flags, "service-account-max-token-expiration", LIFE_SECONDS_MIN * 1_000, LIFE_SECONDS_MAX * 1_000);
+  const readMaxLifetimeMs = () =>
+    readNumberInRange(flags, "service-account-max-token-expiration", LIFETIME_SECONDS_MIN * 1_000, LIFETIME_SECONDS_MAX * 1_000);
   return {
     issuers,
     audiences: audiences.length === 0 ? issuers : audiences,
     publicKeys: attributeToFlag("service-account-key-file", () => flags.list("service-account-key-file").flatMap(readPublicKeys)),
-    secondsMax: isLimited ? Math.floor(lifeMs() / 1_000) : undefined,
+    secondsMax: isLimited ? Math.floor(readMaxLifetimeMs() / 1_000) : undefined,
     extendsInjected: flags.isOn("service-account-extend-token-expiration"),
   };
 }

@@ -27,8 +27,8 @@ const WEBHOOK_MS_MAX = 30_000;
 /** Returns the authorizers in their order. `file` has those of --authorization-config. */
 export function buildAuthorizers(flags: Flags, file: readonly Configured[] | undefined): readonly Configured[] {
   if (file !== undefined) {
-    const other = MODE_FLAGS.find((name) => flags.has(name));
-    if (other !== undefined) throw new FlagError(`--authorization-config and --${other} are mutually exclusive`);
+    const conflictingFlag = MODE_FLAGS.find((name) => flags.has(name));
+    if (conflictingFlag !== undefined) throw new FlagError(`--authorization-config and --${conflictingFlag} are mutually exclusive`);
     return file;
   }
   const modes = flags.list("authorization-mode");
@@ -63,7 +63,7 @@ function readPluginNames(flags: Flags, name: FlagName): readonly string[] {
   if (unknown !== undefined) throw new FlagError(`--${name}: plugin "${unknown}" is unknown; must be one of ${PLUGIN_NAMES.join(", ")}`);
   return flags.list(name);
 }
-function chosenPlugins(flags: Flags): { readonly enabled: readonly string[]; readonly disabled: readonly string[] } {
+function resolvePlugins(flags: Flags): { readonly enabled: readonly string[]; readonly disabled: readonly string[] } {
   const [enabled, disabled] = [readPluginNames(flags, "enable-admission-plugins"), readPluginNames(flags, "disable-admission-plugins")];
   if (flags.has("admission-control")) {
     if (enabled.length + disabled.length > 0)
@@ -71,14 +71,15 @@ function chosenPlugins(flags: Flags): { readonly enabled: readonly string[]; rea
     const only = readPluginNames(flags, "admission-control");
     return { enabled: only, disabled: PLUGIN_NAMES.filter((name) => !only.includes(name)) };
   }
-  const both = enabled.find((name) => disabled.includes(name));
-  if (both !== undefined) throw new FlagError(`--enable-admission-plugins and --disable-admission-plugins both name ${both}`);
+  const conflictingPlugin = enabled.find((name) => disabled.includes(name));
+  if (conflictingPlugin !== undefined)
+    throw new FlagError(`--enable-admission-plugins and --disable-admission-plugins both name ${conflictingPlugin}`);
   // Trimast's clusters enable NodeRestriction by default, as kubeadm's do, but kube-apiserver does not.
   return { enabled, disabled: enabled.includes("NodeRestriction") ? disabled : [...disabled, "NodeRestriction"] };
 }
 export function buildAdmission(flags: Flags): Admission {
   const config = flags.text("admission-control-config-file");
-  const { enabled, disabled } = chosenPlugins(flags);
+  const { enabled, disabled } = resolvePlugins(flags);
   const admission = attributeToFlag("admission-control-config-file", () =>
     admissionOf({
       enableAdmissionPlugins: enabled,

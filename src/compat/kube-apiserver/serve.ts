@@ -92,7 +92,7 @@ function configure(flags: Flags, host: ApiHost) {
     host.log.warn("anonymous requests are refused, because the authorization mode is AlwaysAllow");
   const kubeletClient = readKeyPairFlags(flags, "kubelet-client-certificate", "kubelet-client-key");
   const frontProxy = readKeyPairFlags(flags, "proxy-client-cert-file", "proxy-client-key-file");
-  const checked = {
+  const validatedOptions = {
     ...addresses.options,
     ...authentication,
     ...(kubeletClient && { kubeletClient }),
@@ -111,11 +111,19 @@ function configure(flags: Flags, host: ApiHost) {
   } satisfies Partial<ApiConfig>;
   const protocol = readTlsProtocol(flags);
   const audit = buildAuditor(flags, host);
-  const readServing = servingCertificate(flags, [addresses.at.host, addresses.host, checked.advertise.ip], checked.serviceCidrs);
+  const readServingCert = servingCertificate(
+    flags,
+    [addresses.at.host, addresses.host, validatedOptions.advertise.ip],
+    validatedOptions.serviceCidrs,
+  );
   const ca = [authentication.caPem, authentication.requestHeader?.ca ?? ""].filter((pem) => pem !== "");
-  const tls = { ...readServing(), ca, protocol };
+  const tls = { ...readServingCert(), ca, protocol };
   // Without a client CA, the serving certificate is used as the CA of nodes. It has signed nothing, so no node is trusted.
-  return { readServing, at: addresses.at, options: { ...checked, audit, tls, nodeCaPem: authentication.caPem || tls.cert } };
+  return {
+    readServing: readServingCert,
+    at: addresses.at,
+    options: { ...validatedOptions, audit, tls, nodeCaPem: authentication.caPem || tls.cert },
+  };
 }
 
 /** Polls the serving certificate's files, and uses a changed certificate for new connections. */
@@ -164,17 +172,17 @@ async function start(flags: Flags, controllers: readonly string[], disposers: Di
   const store = readStoreOptions(flags);
   const prefix = readEtcdPrefix(flags);
   const delayMs = readNumberInRange(flags, "shutdown-delay-duration", 0);
-  const { readServing, at, options } = configure(flags, host);
+  const { readServing: readServingCert, at: listenAddress, options } = configure(flags, host);
   const remote = await connectStore(store, { clock, waits: (why) => log.warn("waiting for the store", { why }) }, disposers);
   const etcd = prefix === undefined ? remote : prefixedStore(remote, prefix);
   let isStopping = false;
   const api = await assembleApi({ ...options, etcd, clock, log, isSick: () => isStopping }, disposers);
-  disposers.use(watchCertificate(readServing, options.tls, api, host));
+  disposers.use(watchCertificate(readServingCert, options.tls, api, host));
   const running = startControllers(api, host);
   disposers.defer(() => Promise.race([running.stop(), pause(clock, RELEASE_MS_MAX, new AbortController().signal)]));
   const ready = api.ready.then(async () => {
     await warnIfServiceCidrsDiffer(api, options.serviceCidrs, host);
-    log.info("serving securely", { ...at, controllers: controllers.join() || "none" });
+    log.info("serving securely", { ...listenAddress, controllers: controllers.join() || "none" });
   });
   const stop = async (): Promise<void> => {
     isStopping = true;

@@ -21,20 +21,27 @@ const HOST_BITS_MIN = 3;
 
 /** Returns the address on which the server listens, and the one that it advertises. */
 export function readAddresses(flags: Flags) {
-  const at = { host: flags.text("bind-address") || "0.0.0.0", port: readNumberInRange(flags, "secure-port", 1, PORT_MAX) };
-  const defaultAdvertise = chooseAdvertisedAddress({ host: flags.text("advertise-address") || at.host, port: at.port }, undefined);
+  const listenAddress = { host: flags.text("bind-address") || "0.0.0.0", port: readNumberInRange(flags, "secure-port", 1, PORT_MAX) };
+  const defaultAdvertise = chooseAdvertisedAddress(
+    { host: flags.text("advertise-address") || listenAddress.host, port: listenAddress.port },
+    undefined,
+  );
   if (isIP(defaultAdvertise.ip) === 6)
     throw new FlagError(`${defaultAdvertise.ip} cannot be advertised, since Services are IPv4 first: set --advertise-address`);
   // A server that listens on all addresses advertises this machine's address.
-  const bindsAllAddresses = ["0.0.0.0", "::"].includes(at.host) && flags.text("advertise-address") === "";
+  const bindsAllAddresses = ["0.0.0.0", "::"].includes(listenAddress.host) && flags.text("advertise-address") === "";
   const advertise: Advertised = bindsAllAddresses ? { ...defaultAdvertise, scope: "own" } : defaultAdvertise;
-  const host = flags.text("external-hostname") || (advertise.scope === "none" ? at.host : advertise.ip);
-  const address = `https://${hostPort({ host, port: at.port })}`;
+  const host = flags.text("external-hostname") || (advertise.scope === "none" ? listenAddress.host : advertise.ip);
+  const address = `https://${hostPort({ host, port: listenAddress.port })}`;
   const jwksUri = flags.text("service-account-jwks-uri") || undefined;
   if (jwksUri !== undefined && !(URL.canParse(jwksUri) && jwksUri.startsWith("https://")))
     throw new FlagError(`--service-account-jwks-uri=${jwksUri}: write an https URL`);
-  const identity = apiServerIdentity(advertise, `https://${hostPort(at)}`);
-  return { at, host, options: { listen: [at], advertise, identity, published: { address, jwksUri } } satisfies Partial<ApiServerOptions> };
+  const identity = apiServerIdentity(advertise, `https://${hostPort(listenAddress)}`);
+  return {
+    at: listenAddress,
+    host,
+    options: { listen: [listenAddress], advertise, identity, published: { address, jwksUri } } satisfies Partial<ApiServerOptions>,
+  };
 }
 
 export function readServiceCidrs(flags: Flags): readonly string[] {
@@ -110,7 +117,7 @@ export function servingCertificate(flags: Flags, hosts: readonly string[], servi
  * These keys of --runtime-config stand for many APIs. `hasServed` is true if Trimast serves some of them, and `missing`
  * describes the rest. Trimast serves all stable versions, and no others.
  */
-const LEVELS: ReadonlyMap<string, { readonly hasServed: boolean; readonly missing?: string }> = new Map([
+const API_LEVELS: ReadonlyMap<string, { readonly hasServed: boolean; readonly missing?: string }> = new Map([
   ["api/all", { hasServed: true, missing: "alpha and beta APIs" }],
   ["api/ga", { hasServed: true }],
   ["api/beta", { hasServed: false, missing: "beta APIs" }],
@@ -125,17 +132,20 @@ function findUnsupportedApis(flags: Flags): readonly string[] {
   const served = new Set(
     builtinRows.flatMap(({ group, resource, versions }) =>
       versions.flatMap(({ name }) =>
-        (group === "" ? [name, `/${name}`, `api/${name}`] : [`${group}/${name}`]).flatMap((at) => [at, `${at}/${resource}`]),
+        (group === "" ? [name, `/${name}`, `api/${name}`] : [`${group}/${name}`]).flatMap((groupVersion) => [
+          groupVersion,
+          `${groupVersion}/${resource}`,
+        ]),
       ),
     ),
   );
   return findUnsupported("runtime-config", flags.list("runtime-config"), (key, value): ToggleResult => {
     const isOn = readBoolean(value || "true");
     if (isOn === undefined) return { kind: "refused", why: `write ${key}=true or ${key}=false` };
-    const { hasServed, missing } = LEVELS.get(key) ?? (served.has(key) ? { hasServed: true } : { hasServed: false, missing: key });
+    const { hasServed, missing } = API_LEVELS.get(key) ?? (served.has(key) ? { hasServed: true } : { hasServed: false, missing: key });
     if (!isOn && hasServed) return { kind: "refused", why: "switching off an API that is on by default in 1.36 is not supported" };
     if (!isOn || missing === undefined) return { kind: "unchanged" };
-    if (LEVELS.has(key) || API_KEY.test(key)) return { kind: "missing", what: missing };
+    if (API_LEVELS.has(key) || API_KEY.test(key)) return { kind: "missing", what: missing };
     return { kind: "refused", why: "write GROUP/VERSION, GROUP/VERSION/RESOURCE or api/all" };
   });
 }

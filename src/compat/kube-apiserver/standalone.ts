@@ -23,18 +23,18 @@ export function privilegedClient(api: Api, clock: Clock, user: string): RestClie
 
 /** Checks the names of TRIMAST_CONTROLLERS, and returns the function that starts them. Throws FlagError. */
 export function standaloneControllers(names: readonly string[]) {
-  const rows = names.flatMap((name) => {
-    const needed = STANDALONE_CONTROLLERS.get(name);
-    if (needed !== undefined) return needed;
+  const controllers = names.flatMap((name) => {
+    const required = STANDALONE_CONTROLLERS.get(name);
+    if (required !== undefined) return required;
     throw new FlagError(
       `TRIMAST_CONTROLLERS: there is no controller "${name}"; write ${[...STANDALONE_CONTROLLERS.keys()].join()} or one of them`,
     );
   });
   return (api: Api, host: Pick<Host, "clock" | "log" | "random">): { stop(): Promise<void> } => {
-    if (rows.length === 0) return { stop: async () => {} };
+    if (controllers.length === 0) return { stop: async () => {} };
     const toUserName = (account: string) =>
       account === "" ? "system:kube-controller-manager" : `system:serviceaccount:kube-system:${account}`;
-    return runControllers([...new Set(rows)], {
+    return runControllers([...new Set(controllers)], {
       ...host,
       identity: randomUUID(),
       // These controllers have their own Lease, so that a real controller manager does not wait for them.

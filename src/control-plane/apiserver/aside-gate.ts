@@ -6,16 +6,16 @@ import {
   type ByteSink,
   EndingSink,
   isLongRunning,
+  RequestContext,
   type RequestInfo,
   type RequestWork,
   requestInfo,
-  Work,
 } from "./chain/index.js";
 import { refusedResponse } from "./refused.js";
 import { withUnknownOutcome } from "./store-error.js";
 
 /** This header makes Trimast's clients retry on another API server immediately. It is only set for requests that stored nothing. */
-const ASIDE_HEADERS = new Map([["trimast-aside", "true"]]);
+const RETRY_ELSEWHERE_HEADERS = new Map([["trimast-aside", "true"]]);
 const RETRY_SECONDS = 1;
 const DISCARDING_SINK: ByteSink = { write: () => true, end: () => {}, queuedBytes: 0 };
 
@@ -24,7 +24,7 @@ interface PendingRequest {
   readonly request: ApiRequest;
   readonly work: RequestWork;
   readonly resolve: (response: ApiResponse) => void;
-  isRefused: boolean;
+  isRejected: boolean;
 }
 
 /**
@@ -32,36 +32,36 @@ interface PendingRequest {
  * pending and new resource requests and closes watches, so that clients move to the other server. Probes, metrics and
  * discovery are still served. In-process clients bypass the gate.
  */
-export class AsideGate {
+export class DrainGate {
   readonly #pending = new Slots<PendingRequest>();
   readonly #watches = new Set<() => void>();
-  #asideReason: string | undefined;
+  #drainReason: string | undefined;
 
-  get isAside(): boolean {
-    return this.#asideReason !== undefined;
+  get isDraining(): boolean {
+    return this.#drainReason !== undefined;
   }
   /** Starts draining: fails the pending resource requests, and closes all watches. */
   stepAside(reason: string): void {
-    this.#asideReason = reason;
+    this.#drainReason = reason;
     for (const pending of this.#pending) {
       const info = parseRequestInfo(pending.request);
       // Logs, exec and proxies wait for a node or a pod, not for the store.
-      if (pending.isRefused || !info.isResource || (isLongRunning(info) && info.verb !== "watch")) continue;
+      if (pending.isRejected || !info.isResource || (isLongRunning(info) && info.verb !== "watch")) continue;
       const { request, work } = pending;
       const error = createRetryableError(info, reason);
-      pending.isRefused = true;
+      pending.isRejected = true;
       work.end(error);
       pending.resolve(
         work.mayHaveStored
           ? refusedResponse(request, info, withUnknownOutcome(error))
-          : refusedResponse(request, info, error, ASIDE_HEADERS),
+          : refusedResponse(request, info, error, RETRY_ELSEWHERE_HEADERS),
       );
     }
     this.endWatches();
   }
   /** Stops draining. */
   comeBack(): void {
-    this.#asideReason = undefined;
+    this.#drainReason = undefined;
   }
   /** Ends all watches without an error, as at their timeout, so that clients resume from their resourceVersion and do not relist. */
   endWatches(): void {
@@ -69,23 +69,23 @@ export class AsideGate {
   }
 
   handleRequest(request: ApiRequest, handle: (request: ApiRequest) => Promise<ApiResponse>): Promise<ApiResponse> {
-    if (this.#asideReason !== undefined) {
+    if (this.#drainReason !== undefined) {
       const info = parseRequestInfo(request);
       if (info.isResource)
-        return Promise.resolve(refusedResponse(request, info, createRetryableError(info, this.#asideReason), ASIDE_HEADERS));
+        return Promise.resolve(refusedResponse(request, info, createRetryableError(info, this.#drainReason), RETRY_ELSEWHERE_HEADERS));
     }
     return new Promise((resolve, reject) => {
       // The request's cancellation context also tracks whether anything may have been written to the store.
-      const work = new Work(request);
+      const work = new RequestContext(request);
       request.work = work;
-      const pending: PendingRequest = { request, work, resolve, isRefused: false };
+      const pending: PendingRequest = { request, work, resolve, isRejected: false };
       const slot = this.#pending.add(pending);
       handle(request).then(
         (response) => {
           this.#pending.remove(slot);
           if (response.kind !== "stream") resolve(response);
           // A stream releases its resources only when it is closed, so start it and close it at once.
-          else if (pending.isRefused) response.start(DISCARDING_SINK).closed();
+          else if (pending.isRejected) response.start(DISCARDING_SINK).closed();
           else resolve(parseRequestInfo(request).verb === "watch" ? this.#trackWatch(request, response) : response);
         },
         (error: unknown) => {

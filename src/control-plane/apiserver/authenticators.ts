@@ -14,7 +14,7 @@ import type { ObjectReader } from "./resources/index.js";
 import type { Cacher } from "./storage/index.js";
 import {
   bootstrapTokens,
-  forApiAlone,
+  forApiServerAudience,
   ServiceAccountTokens,
   type StaticToken,
   staticTokens,
@@ -78,7 +78,7 @@ export function authenticating(
       ...(choices.staticTokens === undefined ? [] : [staticTokens(choices.staticTokens)]),
       accounts,
       ...(choices.refusesBootstrapTokens ? [] : [bootstrapTokens(reader, nowMs)]),
-      forApiAlone((token) => oidc.check(token)),
+      forApiServerAudience((token) => oidc.check(token)),
       ...(webhook === undefined ? [] : [webhook]),
     ],
     terms.audiences,

@@ -1,5 +1,5 @@
 import { StatusError, unauthorized } from "../../kube/meta/index.js";
-import { type Clock, onceThere, type Soon } from "../../lib/host/index.js";
+import { type Clock, type Soon, whenAvailable } from "../../lib/host/index.js";
 import { type AuditParts, Trail } from "./audit/index.js";
 import {
   ANONYMOUS,
@@ -15,10 +15,10 @@ import {
   impersonate,
   isImpersonating,
   NO_PAGE,
+  RequestContext,
   type RequestInfo,
   type RequestWork,
   refusal,
-  Work,
 } from "./chain/index.js";
 import type { Fairness, SchemaFlows } from "./flowcontrol/index.js";
 import { refusedResponse } from "./refused.js";
@@ -74,7 +74,7 @@ export class Passage {
     this.request = request;
     this.info = info;
     this.auditId = auditId;
-    this.work = request.work ?? new Work(request);
+    this.work = request.work ?? new RequestContext(request);
   }
 }
 
@@ -89,7 +89,7 @@ const authenticateCaller: Stage = (passage, { authenticators, anonymous, audit }
       const refuse = (): undefined => {
         throw unauthorized();
       };
-      return onceThere(audit && Trail.unauthenticated(audit, passage), refuse);
+      return whenAvailable(audit && Trail.unauthenticated(audit, passage), refuse);
     }
     passage.user = found.user;
     passage.untilMs = found.untilMs;
@@ -102,7 +102,7 @@ const authenticateCaller: Stage = (passage, { authenticators, anonymous, audit }
 
 const beginAudit: Stage = (passage, { audit }) => {
   if (audit === undefined) return undefined;
-  return onceThere(Trail.begin(audit, passage), (trail) => {
+  return whenAvailable(Trail.begin(audit, passage), (trail) => {
     passage.trail = trail;
     if (trail !== undefined) passage.request = trail.watched(passage.request);
     return undefined;

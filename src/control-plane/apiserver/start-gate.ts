@@ -12,7 +12,7 @@ const HEALTH_POLL_MS = 100;
  * readiness first, and never hit it.
  */
 export const GATE_WAIT_MS_MAX = 30_000;
-const NOT_LOADED =
+const NOT_LOADED_MESSAGE =
   "this API has not loaded yet: the store has no quorum or no leader at the moment, or the server is still starting or is stopping";
 /** These are Trimast's own routes, including those that show and repair the quorum. They read no cached object, and bypass admission. */
 const TRIMAST_ROUTES = "/trimast/";
@@ -53,11 +53,11 @@ export class StartGate {
 
   /** Resolves to an error response, or to undefined when the request may proceed. */
   async wait(request: ApiRequest, info: RequestInfo): Promise<ApiResponse | undefined> {
-    if (needsNoData(request, info)) return undefined;
+    if (bypassesGate(request, info)) return undefined;
     if (this.#state === "loading" && !this.#options.isSick?.())
       await this.#hold(request.signal, Math.min(allowedMs(info.query) ?? GATE_WAIT_MS_MAX, GATE_WAIT_MS_MAX));
     if (this.isOpen) return undefined;
-    return refusedResponse(request, info, failure("ServiceUnavailable", NOT_LOADED, { details: { retryAfterSeconds: 1 } }));
+    return refusedResponse(request, info, failure("ServiceUnavailable", NOT_LOADED_MESSAGE, { details: { retryAfterSeconds: 1 } }));
   }
 
   /** Resolves when all requests are released, when `timeoutMs` has passed, or when the client disconnects. */
@@ -77,11 +77,11 @@ export class StartGate {
     });
   }
   #pollHealth(): void {
-    const { clock, isSick } = this.#options;
-    if (isSick === undefined || this.#waiting.size === 0) return;
+    const { clock, isSick: isStoreUnhealthy } = this.#options;
+    if (isStoreUnhealthy === undefined || this.#waiting.size === 0) return;
     this.#poll ??= clock.after(HEALTH_POLL_MS, () => {
       this.#poll = undefined;
-      if (isSick()) this.#releaseWaiting();
+      if (isStoreUnhealthy()) this.#releaseWaiting();
       else this.#pollHealth();
     });
   }
@@ -96,7 +96,7 @@ export class StartGate {
  * Health probes must work during startup, and members of system:masters must be able to inspect a cluster without a
  * quorum. Neither needs RBAC data.
  */
-function needsNoData(request: ApiRequest, { path }: RequestInfo): boolean {
+function bypassesGate(request: ApiRequest, { path }: RequestInfo): boolean {
   if (isOpenProbe(path)) return true;
   const { identity, certificate } = request;
   const groups = identity?.groups ?? (certificate?.isTrusted ? certificate.organizations : []);

@@ -15,7 +15,7 @@ import {
   TrustKeeper,
   trustData,
 } from "./aggregation/index.js";
-import { AsideGate } from "./aside-gate.js";
+import { DrainGate } from "./aside-gate.js";
 import type { AuditParts } from "./audit/index.js";
 import type { AuthenticationConfig } from "./authentication/index.js";
 import { type AuthenticationChoices, authenticating } from "./authenticators.js";
@@ -33,7 +33,7 @@ import {
   refusal,
 } from "./chain/index.js";
 import { configuredAdmission } from "./configured.js";
-import { customRules, DEFINITIONS, Definitions, definitionRow, terminatingKinds, webhookConverters } from "./custom/index.js";
+import { createTerminatingCrdPlugin, customRules, DEFINITIONS, Definitions, definitionRow, webhookConverters } from "./custom/index.js";
 import { Encryption, encryptedStore, KeysAway, type Rule, WAITS } from "./encryption/index.js";
 import { FaultInterceptor, resolveResourceName, storedResources } from "./faults/index.js";
 import { Fairness, FlowSchemaStatuses } from "./flowcontrol/index.js";
@@ -49,7 +49,7 @@ import { builtinRows, type ResourceRow, ResourceTable } from "./resources/index.
 import { ApiServer, type PathHandler } from "./server.js";
 import { AddressKeeper, Claims, clusterRanges, endpointsRemover, type PortRange, serviceHooks } from "./services/index.js";
 import { StartGate } from "./start-gate.js";
-import { createSteppingAside, registerListener, type SteppingAside } from "./stepping-aside.js";
+import { createDrainControl, type DrainControl, registerListener } from "./stepping-aside.js";
 import { Cacher, Compactor, isDeadline, ObjectStore, RevisionCompacted, type StoreCalls } from "./storage/index.js";
 import { type NodeTls, Outgoings, streamAction } from "./streams/index.js";
 import { ISSUER, TokenTracking } from "./tokens/index.js";
@@ -123,7 +123,7 @@ export interface ApiServerOptions extends Omit<BootstrapFacts, "trust">, Authent
   readonly injector?: Injector | undefined;
 }
 export type ApiKeys = Pick<ApiServerOptions, "caPem" | "tokenKey" | "frontProxy">;
-export interface RunningApiServer extends SteppingAside {
+export interface RunningApiServer extends DrainControl {
   /** Signs what a service account's token says. */
   readonly signToken: (claims: object) => string;
   /** The server's `handle` holds requests until the data for authorizing and admitting them is loaded. */
@@ -381,7 +381,7 @@ function assemble(options: ApiServerOptions, life: Life, more: More) {
     configured: configured.plugins,
   });
   const checks = [escalationCheck(rbac, authorizers), claimRights(authorizers)];
-  const admission = new AdmissionChain([terminatingKinds(definitions), ...plugins, ...checks], () => clock.monotonicMs());
+  const admission = new AdmissionChain([createTerminatingCrdPlugin(definitions), ...plugins, ...checks], () => clock.monotonicMs());
   const api: Api = { table, registry, cacher, clock, log, admission, ...verbHooks(options, authorizers, () => aggregator) };
   const { requests, recent, observers, fairness, tracer } = observing(options, table, cacher);
   const outgoings = new Outgoings(client, { node: options.kubeletClient, ca: options.nodeCaPem ?? options.caPem });
@@ -475,7 +475,7 @@ export async function startApiServer(options: ApiServerOptions): Promise<Running
   const parts = assemble(options, life, more);
   const { addresses, aggregator, exposed, api, followers, cacher, compactor, definitions, encryption, elsewhere, tracer } = parts;
   const handle = withPasswords((request) => exposed.server.handle(request));
-  const asideGate = new AsideGate();
+  const asideGate = new DrainGate();
   const serving: ListenerOptions = {
     clock: options.clock,
     tls: options.tls,
@@ -503,7 +503,7 @@ export async function startApiServer(options: ApiServerOptions): Promise<Running
       const [more] = await listen(serving, [at]);
       return registerListener(more as Listener, listeners, asideGate);
     },
-    ...createSteppingAside(asideGate, listeners, addresses),
+    ...createDrainControl(asideGate, listeners, addresses),
     stop: async () => {
       life.isStopping = true;
       life.startGate.abandon();

@@ -1,4 +1,4 @@
-import type { AsideGate } from "./aside-gate.js";
+import type { DrainGate } from "./aside-gate.js";
 import type { ApiAddresses } from "./bootstrap/index.js";
 import type { Listener } from "./listener/index.js";
 
@@ -6,12 +6,12 @@ import type { Listener } from "./listener/index.js";
  * Drains an API server while its store member is unhealthy, so that its clients move to another API server. The process
  * that hosts the server decides when.
  */
-export interface SteppingAside {
+export interface DrainControl {
   /**
    * Starts draining: closes connections and watches, rejects requests, and removes this server from the `kubernetes`
    * Service's endpoints.
    */
-  stepAside(why: string): void;
+  stepAside(reason: string): void;
   /** Stops draining, and serves clients again. */
   comeBack(): void;
   /** Asks clients to reconnect, but keeps serving. */
@@ -19,9 +19,9 @@ export interface SteppingAside {
 }
 
 /** Adds a listener that was opened later to `listeners`, until it is closed. */
-export function registerListener(listener: Listener, listeners: Listener[], gate: AsideGate): Listener {
+export function registerListener(listener: Listener, listeners: Listener[], gate: DrainGate): Listener {
   // While the server is draining, every connection is closed after its next request.
-  listener.leaving.isLasting = gate.isAside;
+  listener.leaving.isLasting = gate.isDraining;
   listeners.push(listener);
   const close = (): Promise<void> => {
     if (listeners.includes(listener)) listeners.splice(listeners.indexOf(listener), 1);
@@ -30,27 +30,27 @@ export function registerListener(listener: Listener, listeners: Listener[], gate
   return { ...listener, close };
 }
 
-export function createSteppingAside(gate: AsideGate, listeners: readonly Listener[], addresses: ApiAddresses): SteppingAside {
-  const setAside = (isAside: boolean): void => {
-    for (const { leaving } of listeners) leaving.isLasting = isAside;
-    addresses.setAside(isAside);
+export function createDrainControl(gate: DrainGate, listeners: readonly Listener[], addresses: ApiAddresses): DrainControl {
+  const setDraining = (isDraining: boolean): void => {
+    for (const { leaving: connectionDrainer } of listeners) connectionDrainer.isLasting = isDraining;
+    addresses.setAside(isDraining);
   };
   // Send GOAWAY before ending a watch, or the client would resume on the same connection.
-  const endConnections = (): void => {
-    for (const { leaving } of listeners) leaving.sendAway();
+  const askClientsToReconnect = (): void => {
+    for (const { leaving: connectionDrainer } of listeners) connectionDrainer.sendAway();
   };
   return {
-    stepAside: (why) => {
-      setAside(true);
-      endConnections();
-      gate.stepAside(why);
+    stepAside: (reason) => {
+      setDraining(true);
+      askClientsToReconnect();
+      gate.stepAside(reason);
     },
     comeBack: () => {
-      setAside(false);
+      setDraining(false);
       gate.comeBack();
     },
     sendAway: ({ endsWatches }) => {
-      endConnections();
+      askClientsToReconnect();
       if (endsWatches) gate.endWatches();
     },
   };

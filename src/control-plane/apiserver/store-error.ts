@@ -32,6 +32,6 @@ export function translateStoreError(error: unknown): StatusError | undefined {
  */
 export function withUnknownOutcome(error: StatusError): StatusError {
   const { code = SERVER_ERROR, details, message } = error.status;
-  const invitesRetry = code === TOO_MANY_REQUESTS || (code >= SERVER_ERROR && details?.retryAfterSeconds !== undefined);
-  return invitesRetry ? errorWithoutReason(`${message}; the write may or may not be stored: read before you send it again`) : error;
+  const isAutoRetried = code === TOO_MANY_REQUESTS || (code >= SERVER_ERROR && details?.retryAfterSeconds !== undefined);
+  return isAutoRetried ? errorWithoutReason(`${message}; the write may or may not be stored: read before you send it again`) : error;
 }

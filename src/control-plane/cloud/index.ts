@@ -19,5 +19,5 @@ export function startCloudControllers(provider: CloudProvider, options: Controll
   return runControllers(rows, { ...options, election: { ...options.election, name: LEASE } });
 }
 
-export { balancerAddressRow, ingressAddressRow, watchingAddons } from "./addresses/reconcile.js";
+export { balancerAddressController, ingressAddressController, watchNodeAddons } from "./addresses/reconcile.js";
 export { type HollowAddressesOptions, startHollowAddresses } from "./hollow/index.js";

@@ -3,7 +3,7 @@ import { type ControllersOptions, type RunningControllers, runControllers } from
 import { CONTROLLERS } from "./table.js";
 
 export { type ControllersOptions, type RunningControllers, runControllers } from "./framework/manager.js";
-export type { CertificateSigner, ControllerRow } from "./framework/types.js";
+export type { CertificateSigner, ControllerDefinition } from "./framework/types.js";
 export { STANDALONE_CONTROLLERS } from "./standalone/table.js";
 
 /** Stands for election and runs all controllers while it leads. */

@@ -11,12 +11,12 @@ import { endpointsRow } from "./endpoints/reconcile.js";
 import { endpointSliceRow } from "./endpointslice/reconcile.js";
 import { endpointSliceMirroringRow } from "./endpointslicemirroring/reconcile.js";
 import { ephemeralVolumeRow } from "./ephemeralvolume/reconcile.js";
-import type { ControllerRow } from "./framework/types.js";
-import { garbageCollectorRow } from "./gc/reconcile.js";
+import type { ControllerDefinition } from "./framework/types.js";
+import { garbageCollectorController } from "./gc/reconcile.js";
 import { horizontalPodAutoscalerRow } from "./horizontalpodautoscaler/reconcile.js";
 import { jobRow } from "./job/reconcile.js";
 import { legacyTokenCleanerRow } from "./legacytokencleaner/reconcile.js";
-import { namespaceRow } from "./namespace/reconcile.js";
+import { namespaceController } from "./namespace/reconcile.js";
 import { nodeLifecycleRow } from "./nodelifecycle/reconcile.js";
 import { persistentVolumeRow } from "./persistentvolume/reconcile.js";
 import { persistentVolumeExpanderRow } from "./persistentvolumeexpander/reconcile.js";
@@ -34,11 +34,11 @@ import { taintEvictionRow } from "./tainteviction/reconcile.js";
 import { tokenCleanerRow } from "./tokencleaner/reconcile.js";
 import { ttlAfterFinishedRow } from "./ttlafterfinished/reconcile.js";
 import { policyStatusRow } from "./validatingadmissionpolicystatus/reconcile.js";
-import { claimProtectionRow } from "./volumeprotection/claims.js";
+import { pvcProtectionController } from "./volumeprotection/claims.js";
 import { classProtectionRow, volumeProtectionRow } from "./volumeprotection/reconcile.js";
 
 /** All controllers, in the order in which they start. */
-export const CONTROLLERS: readonly ControllerRow[] = [
+export const CONTROLLERS: readonly ControllerDefinition[] = [
   serviceAccountRow,
   serviceAccountTokenRow,
   rootCaRow,
@@ -48,8 +48,8 @@ export const CONTROLLERS: readonly ControllerRow[] = [
   endpointsRow,
   endpointSliceRow,
   endpointSliceMirroringRow,
-  namespaceRow,
-  garbageCollectorRow,
+  namespaceController,
+  garbageCollectorController,
   jobRow,
   cronJobRow,
   daemonSetRow,
@@ -68,7 +68,7 @@ export const CONTROLLERS: readonly ControllerRow[] = [
   attachDetachRow,
   ephemeralVolumeRow,
   resourceClaimRow,
-  claimProtectionRow,
+  pvcProtectionController,
   volumeProtectionRow,
   classProtectionRow,
   clusterRoleAggregationRow,

@@ -11,7 +11,7 @@ export interface Masters {
   kill(name: string): Promise<void>;
   pause(name: string): void;
   /** Drops all traffic between these masters and the others. Connections stay open. */
-  cut(side: readonly string[]): Promise<void>;
+  cut(minority: readonly string[]): Promise<void>;
   slow(name: string, delayMs: number): Promise<void>;
   /** Resolves when all masters are running and connected, and accept writes. */
   heal(): Promise<void>;
@@ -21,7 +21,7 @@ interface AttackContext {
   readonly masters: Masters;
   readonly random: Random;
   /** The fault lasts this long. */
-  readonly harmMs: number;
+  readonly durationMs: number;
   readonly wait: (ms: number) => Promise<void>;
 }
 
@@ -30,7 +30,7 @@ export interface Attack {
   /** The relative probability with which the attack is drawn. */
   readonly weight: number;
   /** Scales the fault's duration. Peers notice a kill immediately, but other faults only after a timeout. */
-  readonly length: number;
+  readonly durationFactor: number;
   /** Resolves to the victims once the fault has lasted long enough. The nemesis then heals it. */
   perform(context: AttackContext): Promise<readonly string[]>;
 }
@@ -58,15 +58,15 @@ const chooseMinority: ChooseVictims = async ({ masters: { names }, random }) =>
   shuffle(random, names).slice(0, 1 + random.below(Math.max(1, Math.floor((names.length - 1) / 2))));
 
 const defineAttack =
-  (length: number, inject: (context: AttackContext, victims: readonly string[]) => unknown) =>
+  (durationFactor: number, inject: (context: AttackContext, victims: readonly string[]) => unknown) =>
   (name: string, weight: number, choose: ChooseVictims): Attack => ({
     name,
     weight,
-    length,
+    durationFactor,
     perform: async (context) => {
       const victims = await choose(context);
       await inject(context, victims);
-      await context.wait(context.harmMs);
+      await context.wait(context.durationMs);
       return victims;
     },
   });

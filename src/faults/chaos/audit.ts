@@ -1,6 +1,6 @@
 import type { ChangesPage, RevisionRange } from "./changes.js";
-import { Log } from "./checker.js";
-import type { Receipt } from "./history.js";
+import { CommittedLog } from "./checker.js";
+import type { AcknowledgedChange } from "./history.js";
 
 // Detects lost writes during a chaos run. Masters record each write that they acknowledge to a client , and the audit
 // looks these writes up in the watch history of every master.
@@ -10,7 +10,7 @@ const PAGE_REVISIONS_MAX = 10_000;
 const PENDING_MAX = 1_000_000;
 const EXAMPLES_MAX = 10;
 
-interface AuditedWrite extends Receipt {
+interface AuditedWrite extends AcknowledgedChange {
   readonly resource: string;
 }
 export interface AuditResult {
@@ -23,7 +23,7 @@ export interface AuditResult {
 const toWriteKey = ({ side, resource, name, revision }: AuditedWrite): string => `${revision} ${side === "api" ? resource : ""} ${name}`;
 
 /** Finds lost writes whose revision was reused for the same name. In that case the history alone looks complete. */
-function* findReplaced(writes: readonly AuditedWrite[]): Generator<AuditedWrite> {
+function* findOverwrittenRevisions(writes: readonly AuditedWrite[]): Generator<AuditedWrite> {
   const latest = new Map<string, AuditedWrite>();
   for (const write of writes) {
     const existing = latest.get(toWriteKey(write));
@@ -75,7 +75,7 @@ export class WriteAudit {
         this.#uncheckedReasons.add(`the history of ${master} could not be read: ${(error as Error).message}`);
       }
     }
-    for (const write of findReplaced(writes)) if (!lost.has(write)) lost.set(write, "any master");
+    for (const write of findOverwrittenRevisions(writes)) if (!lost.has(write)) lost.set(write, "any master");
     this.#lostCount += lost.size;
     for (const [write, master] of lost) if (this.#examples.length < EXAMPLES_MAX) this.#examples.push({ ...write, master });
     this.#lastVerified = new Set((newWrites.length > 0 ? newWrites : writes).filter((write) => !lost.has(write)));
@@ -90,7 +90,7 @@ export class WriteAudit {
       const covered = remaining.filter(({ revision }) => revision <= end);
       remaining = remaining.slice(covered.length);
       if (page.kind === "changes") {
-        const log = new Log(page.changes);
+        const log = new CommittedLog(page.changes);
         yield* covered.filter((write) => !log.has(write));
       } else if (covered.some((write) => !this.#lastVerified.has(write)))
         this.#uncheckedReasons.add("some writes were compacted before they were checked");

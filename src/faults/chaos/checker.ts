@@ -1,12 +1,12 @@
 import { utf8 } from "../../lib/base/index.js";
 import { KEY_BYTES_MAX } from "../table/index.js";
 import {
+  type AcknowledgedChange,
   type Change,
   type History,
   LEASED_KEY_PREFIX,
   type Operation,
   type Read,
-  type Receipt,
   type WatchRecord,
   type Write,
 } from "./history.js";
@@ -25,7 +25,7 @@ export type Finding = {
 };
 
 /** Indexes the final log, on which all masters agree, to look up each key's value at any revision. */
-export class Log {
+export class CommittedLog {
   readonly changes: readonly Change[];
   readonly lastRevision: number;
   readonly #byKey = new Map<string, Change[]>();
@@ -35,10 +35,10 @@ export class Log {
   constructor(changes: readonly Change[]) {
     this.changes = changes;
     this.lastRevision = changes.at(-1)?.revision ?? 1;
-    for (const c of changes) {
-      append(this.#byRevision, c.revision, c);
-      append(this.#byKey, c.key, c);
-      if (c.value !== undefined) append(this.#byValue, `${c.key}=${c.value}`, c);
+    for (const change of changes) {
+      append(this.#byRevision, change.revision, change);
+      append(this.#byKey, change.key, change);
+      if (change.value !== undefined) append(this.#byValue, `${change.key}=${change.value}`, change);
     }
   }
 
@@ -60,23 +60,23 @@ export class Log {
   }
   /** Returns the revisions at which the key was deleted. */
   deletes(key: string): readonly number[] {
-    return (this.#byKey.get(key) ?? []).filter((c) => c.value === undefined).map((c) => c.revision);
+    return (this.#byKey.get(key) ?? []).filter((change) => change.value === undefined).map((change) => change.revision);
   }
   /**
    * Returns whether the log contains an acknowledged change at its revision. For a write through the Kubernetes API
    * (`side` is "api"), `name` is the object's name. For an etcd call it is a key, or a prefix followed by "*" for a
    * range deletion. `isGone` marks a deletion.
    */
-  has({ side, name, revision, isGone }: Receipt): boolean {
+  has({ side, name, revision, isGone }: AcknowledgedChange): boolean {
     // The common prefix of a range may end in the middle of a UTF-8 character.
     const prefix = isGone && name.endsWith("*") ? name.slice(0, -1).split("\uFFFD")[0] : undefined;
     // Masters record at most KEY_BYTES_MAX bytes of an acknowledged key, so a name of that length is only a prefix.
     const isSameKey = (key: string): boolean => key === name || (utf8(name).length >= KEY_BYTES_MAX && key.startsWith(name.slice(0, -1)));
-    const isNamed = (key: string): boolean => {
+    const matchesName = (key: string): boolean => {
       if (side === "api") return key.endsWith(`/${name}`);
       return prefix === undefined ? isSameKey(key) : key.startsWith(prefix);
     };
-    return (this.#byRevision.get(revision) ?? []).some(({ key, value }) => (value === undefined) === (isGone === true) && isNamed(key));
+    return (this.#byRevision.get(revision) ?? []).some(({ key, value }) => (value === undefined) === (isGone === true) && matchesName(key));
   }
   keys(): Iterable<string> {
     return this.#byKey.keys();
@@ -86,16 +86,16 @@ export class Log {
 /**
  * Checks a recorded history against the store's guarantees. Operations are ordered by revision, and that order must agree with real time.
  */
-export function checkHistory(history: History, log: Log): Finding[] {
+export function checkHistory(history: History, log: CommittedLog): Finding[] {
   const writes = history.operations.filter((op): op is Write => op.kind === "write");
   return [
     ...writes.flatMap((write) => checkWrite(write, log)),
     ...checkUniqueRevisions(writes),
-    ...checkInvented(writes, log),
+    ...checkUnrequestedChanges(writes, log),
     ...history.operations.flatMap((op) => (op.kind === "read" ? checkRead(op, log) : [])),
     ...checkRealTime(history.operations, log),
     ...history.watches.flatMap((watch) => checkWatch(watch, log)),
-    ...history.leaseLosses.filter((l) => l.endMs < l.aliveUntilMs).map(toLeaseFinding),
+    ...history.leaseLosses.filter((loss) => loss.endMs < loss.aliveUntilMs).map(toLeaseFinding),
   ];
 }
 
@@ -110,43 +110,51 @@ export function checkMembersAgree(logs: ReadonlyMap<string, readonly Change[]>):
   });
 }
 
-function checkWrite(write: Write, log: Log): Finding[] {
+function checkWrite(write: Write, log: CommittedLog): Finding[] {
   const outcome = write.outcome;
-  const occurrences = write.changes.map((c) => (c.value === undefined ? [] : log.puts(c.key, c.value)));
+  const occurrences = write.changes.map((change) => (change.value === undefined ? [] : log.puts(change.key, change.value)));
   const label = describeOperation(write);
-  const duplicated = occurrences.find((p) => p.length > 1);
+  const duplicated = occurrences.find((entry) => entry.length > 1);
   if (duplicated)
     return [
-      { rule: "invented", text: `${label} was applied ${duplicated.length} times: at ${duplicated.map((c) => c.revision).join(", ")}` },
+      {
+        rule: "invented",
+        text: `${label} was applied ${duplicated.length} times: at ${duplicated.map((change) => change.revision).join(", ")}`,
+      },
     ];
   if (outcome.kind === "conditionFailed" || outcome.kind === "refused") {
-    const applied = occurrences.find((p) => p.length > 0);
+    const applied = occurrences.find((entry) => entry.length > 0);
     if (applied)
       return [{ rule: "invented", text: `${label} returned ${outcome.kind} but was applied at revision ${applied[0]?.revision}` }];
   }
-  const revisions = new Set(write.changes.flatMap((c, i) => (c.value === undefined ? [] : [occurrences[i]?.[0]?.revision])));
+  const revisions = new Set(write.changes.flatMap((change, i) => (change.value === undefined ? [] : [occurrences[i]?.[0]?.revision])));
   if (revisions.size > 1) return [{ rule: "lost", text: `${label} was not applied atomically: ${[...revisions].join(", ")}` }];
   if (outcome.kind === "conditionFailed") return checkFailedCondition(write, outcome, log);
-  const revision = outcome.kind === "done" ? outcome.revision : occurrences.find((p) => p.length > 0)?.[0]?.revision;
+  const revision = outcome.kind === "done" ? outcome.revision : occurrences.find((entry) => entry.length > 0)?.[0]?.revision;
   return [...checkAcknowledged(write, log), ...(revision === undefined ? [] : checkCondition(write, revision, log))];
 }
 
-function checkAcknowledged(write: Write, log: Log): Finding[] {
+function checkAcknowledged(write: Write, log: CommittedLog): Finding[] {
   const outcome = write.outcome;
   if (outcome.kind !== "done") return [];
   return write.changes.flatMap(({ key, value }): Finding[] => {
     if (value === undefined) return checkDeletion(write, { key, ...outcome }, log);
-    const at = log.puts(key, value)[0]?.revision;
-    return at === outcome.revision
+    const committedRevision = log.puts(key, value)[0]?.revision;
+    return committedRevision === outcome.revision
       ? []
-      : [{ rule: "lost", text: `acknowledged ${describeOperation(write)} at revision ${outcome.revision} is at ${at ?? "no revision"}` }];
+      : [
+          {
+            rule: "lost",
+            text: `acknowledged ${describeOperation(write)} at revision ${outcome.revision} is at ${committedRevision ?? "no revision"}`,
+          },
+        ];
   });
 }
 
 function checkDeletion(
   write: Write,
   ack: { readonly key: string; readonly revision: number; readonly changed: boolean },
-  log: Log,
+  log: CommittedLog,
 ): Finding[] {
   const { key, revision, changed } = ack;
   if (changed)
@@ -177,7 +185,7 @@ function checkUniqueRevisions(writes: readonly Write[]): Finding[] {
   });
 }
 
-function checkCondition(write: Write, revision: number, log: Log): Finding[] {
+function checkCondition(write: Write, revision: number, log: CommittedLog): Finding[] {
   if (write.condition === undefined) return [];
   const before = log.valueAt(write.condition.key, revision - 1);
   return before === write.condition.value
@@ -193,7 +201,7 @@ function checkCondition(write: Write, revision: number, log: Log): Finding[] {
 function checkFailedCondition(
   write: Write,
   outcome: { readonly revision: number; readonly found: string | undefined },
-  log: Log,
+  log: CommittedLog,
 ): Finding[] {
   if (write.condition === undefined) return [];
   const storedValue = log.valueAt(write.condition.key, outcome.revision);
@@ -207,7 +215,7 @@ function checkFailedCondition(
 }
 
 /** Checks that every change in the log was requested by a client. Deletions have no unique value, so only their counts are compared. */
-function checkInvented(writes: readonly Write[], log: Log): Finding[] {
+function checkUnrequestedChanges(writes: readonly Write[], log: CommittedLog): Finding[] {
   const requestedPuts = new Set<string>();
   const deletes = new Map<string, number>();
   for (const { key, value } of writes.flatMap((write) => (write.outcome.kind === "refused" ? [] : write.changes))) {
@@ -215,9 +223,9 @@ function checkInvented(writes: readonly Write[], log: Log): Finding[] {
     else requestedPuts.add(`${key}=${value}`);
   }
   const findings: Finding[] = [];
-  for (const c of log.changes) {
-    if (c.value !== undefined && !requestedPuts.has(`${c.key}=${c.value}`))
-      findings.push({ rule: "invented", text: `no client wrote ${formatChange(c)}` });
+  for (const change of log.changes) {
+    if (change.value !== undefined && !requestedPuts.has(`${change.key}=${change.value}`))
+      findings.push({ rule: "invented", text: `no client wrote ${formatChange(change)}` });
   }
   for (const key of log.keys()) {
     const count = log.deletes(key).length;
@@ -230,7 +238,7 @@ function checkInvented(writes: readonly Write[], log: Log): Finding[] {
   return findings;
 }
 
-function checkRead(read: Read, log: Log): Finding[] {
+function checkRead(read: Read, log: CommittedLog): Finding[] {
   return read.found.flatMap(({ key, value }): Finding[] => {
     const storedValue = log.valueAt(key, read.revision);
     return storedValue === value
@@ -242,12 +250,12 @@ function checkRead(read: Read, log: Log): Finding[] {
 /**
  * Checks that no operation has a lower revision than one that ended before it began. This includes applied writes with an unknown outcome.
  */
-function checkRealTime(operations: readonly Operation[], log: Log): Finding[] {
+function checkRealTime(operations: readonly Operation[], log: CommittedLog): Finding[] {
   const positioned = operations.flatMap((op) => {
-    const at = findLogPosition(op, log);
-    return at === undefined ? [] : [{ op, ...at }];
+    const position = findLogPosition(op, log);
+    return position === undefined ? [] : [{ op, ...position }];
   });
-  const byEnd = positioned.filter((p) => p.isAcknowledged).sort((a, b) => a.op.endMs - b.op.endMs);
+  const byEnd = positioned.filter((entry) => entry.isAcknowledged).sort((a, b) => a.op.endMs - b.op.endMs);
   const byStart = [...positioned].sort((a, b) => a.op.startMs - b.op.startMs);
   const findings: Finding[] = [];
   let highestAcknowledged = 0;
@@ -268,7 +276,7 @@ function checkRealTime(operations: readonly Operation[], log: Log): Finding[] {
 
 function findLogPosition(
   op: Operation,
-  log: Log,
+  log: CommittedLog,
 ): { readonly revision: number; readonly changed: boolean; readonly isAcknowledged: boolean } | undefined {
   if (op.kind === "read") return op.serializable ? undefined : { revision: op.revision, changed: false, isAcknowledged: true };
   const outcome = op.outcome;
@@ -280,24 +288,26 @@ function findLogPosition(
     case "refused":
       return undefined;
     case "unknown": {
-      const put = op.changes.find((c) => c.value !== undefined);
+      const put = op.changes.find((change) => change.value !== undefined);
       const storedPut = put?.value === undefined ? undefined : log.puts(put.key, put.value)[0];
       return storedPut && { revision: storedPut.revision, changed: true, isAcknowledged: false };
     }
   }
 }
 
-function checkWatch(watch: WatchRecord, log: Log): Finding[] {
-  const expected = log.changes.filter((c) => c.revision >= watch.from && c.revision <= watch.upTo && c.key.startsWith(watch.prefix));
-  const difference = firstDifference(expected.map(formatChange), watch.heard.map(formatChange));
+function checkWatch(watch: WatchRecord, log: CommittedLog): Finding[] {
+  const expected = log.changes.filter(
+    (change) => change.revision >= watch.from && change.revision <= watch.upTo && change.key.startsWith(watch.prefix),
+  );
+  const difference = firstDifference(expected.map(formatChange), watch.receivedEvents.map(formatChange));
   const name = `client ${watch.client}'s watch of "${watch.prefix}" from ${watch.from}`;
   if (difference !== undefined) return [{ rule: "watch", text: `${name}: ${difference}` }];
-  const mismatch = watch.heard.find((h) => h.before !== log.valueAt(h.key, h.revision - 1));
+  const mismatch = watch.receivedEvents.find((event) => event.previousValue !== log.valueAt(event.key, event.revision - 1));
   return mismatch
     ? [
         {
           rule: "watch",
-          text: `${name}: ${formatChange(mismatch)} came with the previous value ${mismatch.before}, the log says ${log.valueAt(mismatch.key, mismatch.revision - 1)}`,
+          text: `${name}: ${formatChange(mismatch)} came with the previous value ${mismatch.previousValue}, the log says ${log.valueAt(mismatch.key, mismatch.revision - 1)}`,
         },
       ]
     : [];
@@ -310,16 +320,19 @@ function firstDifference(expected: readonly string[], actual: readonly string[])
   return undefined;
 }
 
-const formatChange = (c: Change): string => `${c.revision} ${c.key}${c.value === undefined ? " deleted" : `=${c.value}`}`;
-const toLeaseFinding = (l: { readonly key: string; readonly endMs: number; readonly aliveUntilMs: number }): Finding => ({
+const formatChange = (change: Change): string =>
+  `${change.revision} ${change.key}${change.value === undefined ? " deleted" : `=${change.value}`}`;
+const toLeaseFinding = (loss: { readonly key: string; readonly endMs: number; readonly aliveUntilMs: number }): Finding => ({
   rule: "lease",
-  text: `${l.key} was gone at ${l.endMs.toFixed(0)} ms, its lease was renewed until ${l.aliveUntilMs.toFixed(0)} ms`,
+  text: `${loss.key} was gone at ${loss.endMs.toFixed(0)} ms, its lease was renewed until ${loss.aliveUntilMs.toFixed(0)} ms`,
 });
 
 export function describeOperation(op: Operation): string {
-  if (op.kind === "read") return `client ${op.client}'s read of ${op.found.map((f) => f.key).join(",")}`;
-  const what = op.changes.map((c) => (c.value === undefined ? `delete ${c.key}` : `put ${c.key}=${c.value}`)).join(" and ");
-  return `client ${op.client}'s ${what}${op.condition ? ` if ${op.condition.key}=${op.condition.value}` : ""}`;
+  if (op.kind === "read") return `client ${op.client}'s read of ${op.found.map((entry) => entry.key).join(",")}`;
+  const changesText = op.changes
+    .map((change) => (change.value === undefined ? `delete ${change.key}` : `put ${change.key}=${change.value}`))
+    .join(" and ");
+  return `client ${op.client}'s ${changesText}${op.condition ? ` if ${op.condition.key}=${op.condition.value}` : ""}`;
 }
 
 function append<K, V>(map: Map<K, V[]>, key: K, value: V): void {

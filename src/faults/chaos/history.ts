@@ -1,10 +1,10 @@
-import type { Shown, Side } from "../table/index.js";
+import type { ObjectVersion, Side } from "../table/index.js";
 
 // Defines the history that the clients of a chaos test record: their reads, writes, watch events and leases.
 // `checker.ts` compares it with the log that the store committed.
 
 /** A change that a master acknowledged to a client, as recorded in its request log. */
-export interface Receipt extends Shown {
+export interface AcknowledgedChange extends ObjectVersion {
   /** Says whether the client used the Kubernetes API or the store's etcd API. */
   readonly side: Side;
 }
@@ -52,7 +52,7 @@ export type Operation = Write | Read;
 
 /** A watch event, with the key's previous value. */
 export interface ReceivedEvent extends Change {
-  readonly before: string | undefined;
+  readonly previousValue: string | undefined;
 }
 
 /** Records all events that one client received for a prefix, across all its reconnections. */
@@ -62,7 +62,7 @@ export interface WatchRecord {
   /** The watch must have delivered all revisions from `from` to `upTo`, inclusive. */
   readonly from: number;
   /** The events in the order of their arrival. */
-  readonly heard: ReceivedEvent[];
+  readonly receivedEvents: ReceivedEvent[];
   upTo: number;
 }
 

@@ -1,8 +1,9 @@
 export { type Attack, killAttack, type Masters, MINORITY_ATTACKS, shuffle } from "./attacks.js";
 export { type AuditResult, WriteAudit } from "./audit.js";
 export { type ChangesPage, type RevisionRange, readChanges, visitHistory } from "./changes.js";
-export { checkHistory, checkMembersAgree, type Finding, Log } from "./checker.js";
+export { CommittedLog, checkHistory, checkMembersAgree, type Finding } from "./checker.js";
 export {
+  type AcknowledgedChange,
   type Change,
   emptyHistory,
   type History,
@@ -10,7 +11,6 @@ export {
   type LeaseRecord,
   type Operation,
   type Read,
-  type Receipt,
   type ReceivedEvent,
   type WatchRecord,
   type Write,

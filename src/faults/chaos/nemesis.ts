@@ -35,7 +35,7 @@ export interface NemesisOptions {
 /** Injects faults one at a time and heals each before the next, so that every effect has a single cause. */
 export class Nemesis {
   /** Lists all faults so far, including the current one. */
-  readonly done: FaultRecord[] = [];
+  readonly faults: FaultRecord[] = [];
   readonly #options: NemesisOptions;
   #isStopped = false;
 
@@ -67,10 +67,10 @@ export class Nemesis {
       endMs: Number.POSITIVE_INFINITY,
       healedMs: Number.POSITIVE_INFINITY,
     };
-    this.done.push(record);
-    const halfMs = (harmMs * attack.length) / 2;
+    this.faults.push(record);
+    const halfMs = (harmMs * attack.durationFactor) / 2;
     try {
-      record.who = await attack.perform({ masters, random, wait, harmMs: halfMs + random.below(halfMs) });
+      record.who = await attack.perform({ masters, random, wait, durationMs: halfMs + random.below(halfMs) });
       record.endMs = nowMs();
     } finally {
       await masters.heal();

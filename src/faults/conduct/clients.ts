@@ -1,5 +1,5 @@
 import type { ClientEvent, ClientsReport, FaultView, Side, WatchView } from "../table/index.js";
-import { ConductJudge, type Misconduct } from "./conduct.js";
+import { type Misconduct, MisuseDetector } from "./conduct.js";
 
 // Merges the masters' reports about client activity into one summary for each user, which the CLI and the dashboard
 // show. The `conduct` field lists the client's API misuse, such as retrying without backoff (see `conduct.ts`).
@@ -57,8 +57,8 @@ export function summarizeClients(masters: readonly MasterReport[]): ClientsView 
   // Before the last master began recording, the record of what clients were sent is incomplete.
   const sinceMs = Math.max(...reports.map((report) => report.sinceMs ?? Number.POSITIVE_INFINITY));
   const events = reports.flatMap((report) => report.events.filter(({ atMs }) => atMs >= sinceMs)).sort((a, b) => a.atMs - b.atMs);
-  const judge = new ConductJudge();
-  const conduct = unknown.length > 0 ? [] : events.flatMap((event) => judge.judge(event) ?? []);
+  const detector = new MisuseDetector();
+  const conduct = unknown.length > 0 ? [] : events.flatMap((event) => detector.check(event) ?? []);
   const watches = reports.flatMap(({ master, watches: own }) => own.map((watch) => ({ ...watch, master })));
   const faults = mergeFaults(reports.flatMap((report) => report.faults));
   const users = [...new Set([...events, ...watches, ...faults].map(({ user }) => user))].sort();
@@ -73,18 +73,18 @@ export function summarizeClients(masters: readonly MasterReport[]): ClientsView 
 function summarizeClient(
   user: string,
   events: readonly ClientEvent[],
-  rest: Pick<ClientView, "watches" | "faults" | "conduct">,
+  details: Pick<ClientView, "watches" | "faults" | "conduct">,
 ): ClientView {
   const writes = events.filter((event) => event.kind === "write");
   const lastSeenMs = events.at(-1)?.atMs;
   return {
     user,
-    sides: [...new Set([...events, ...rest.watches, ...rest.faults].map(({ side }) => side))].sort(),
+    sides: [...new Set([...events, ...details.watches, ...details.faults].map(({ side }) => side))].sort(),
     reads: events.filter(({ kind }) => kind === "read").length,
     writes: writes.length,
     failedWrites: writes.filter(({ outcome }) => outcome === "failed" || outcome === "refused").length,
     ...(lastSeenMs !== undefined && { lastSeenMs }),
-    ...rest,
+    ...details,
   };
 }
 

@@ -1,4 +1,4 @@
-import { type ClientEvent, isHousekeeping, isSameResource, LEASES, toRequestKey } from "../table/index.js";
+import { type ClientEvent, isLeaseOrEvent, isSameResource, LEASES, toRequestKey } from "../table/index.js";
 
 // Detects common bugs of Kubernetes and etcd clients ("misconduct"), such as overwriting a version that the client
 // never read or retrying without backoff. The input is the journal in which the servers record each client's requests
@@ -48,36 +48,36 @@ class ClientState {
 }
 
 /** Checks each client's recorded events, in order, against the rules. A violation is reported only if the events prove it. */
-export class ConductJudge {
+export class MisuseDetector {
   readonly #clients = new Map<string, ClientState>();
   /** Maps each Lease to its holder, the user who wrote that holder, and the time since which it has been held. */
   readonly #holders = new Map<string, { readonly holder: string; readonly user: string; readonly sinceMs: number }>();
 
-  judge(event: ClientEvent): Misconduct | undefined {
+  check(event: ClientEvent): Misconduct | undefined {
     const { user, resource, atMs } = event;
     if (event.kind === "restarted") this.#clients.delete(user);
     const client = this.#clients.get(user) ?? new ClientState();
     this.#clients.set(user, client);
     let violation: Violation;
-    if (event.kind === "write") violation = this.#judgeWrite(client, event);
-    else if (event.kind === "watch opened") violation = judgeResumption(client, event);
+    if (event.kind === "write") violation = this.#checkWrite(client, event);
+    else if (event.kind === "watch opened") violation = checkResumption(client, event);
     this.#updateState(client, event);
     return violation && { rule: violation[0], text: violation[1], user, resource, atMs };
   }
 
-  #judgeWrite(client: ClientState, event: EventOf<"write">): Violation {
+  #checkWrite(client: ClientState, event: EventOf<"write">): Violation {
     let violation: Violation;
-    if (event.outcome === "failed") violation = judgeRetry(client, event);
-    else if (event.outcome === "stored") violation = judgeStaleWrite(client, event);
-    return violation ?? this.#judgeLease(client, event);
+    if (event.outcome === "failed") violation = checkRetryRate(client, event);
+    else if (event.outcome === "stored") violation = checkStaleWrite(client, event);
+    return violation ?? this.#checkLeaseHolder(client, event);
   }
 
   /**
    * An attempted write counts too, because only a race with the new holder decides whether it is stored. A client with one Lease for each
    * shard may continue as long as it holds any of them.
    */
-  #judgeLease({ leases, candidateWrites }: ClientState, event: EventOf<"write">): Violation {
-    if (leases.size === 0 || isHousekeeping(event) || event.isDryRun) return undefined;
+  #checkLeaseHolder({ leases, candidateWrites }: ClientState, event: EventOf<"write">): Violation {
+    if (leases.size === 0 || isLeaseOrEvent(event) || event.isDryRun) return undefined;
     const isStored = event.outcome === "stored";
     if (!isStored && candidateWrites.has(toRequestKey(event))) return undefined;
     const otherHolders = [...leases].map(([name, ownHolder]) => {
@@ -131,7 +131,7 @@ const formatObjectPath = ({ resource, name, changed }: EventOf<"write">): string
   [resource, name || changed[0]?.name].filter(Boolean).join("/");
 
 /** Only a client that has seen an older version acts on stale data. One that has seen nothing writes blindly on purpose. */
-function judgeStaleWrite({ seenVersions, listRevisions }: ClientState, event: EventOf<"write">): Violation {
+function checkStaleWrite({ seenVersions, listRevisions }: ClientState, event: EventOf<"write">): Violation {
   const { replaced, resource, name, verb } = event;
   const lastSeen = seenVersions.get(`${resource} ${name}`);
   if (replaced === undefined || lastSeen === undefined || lastSeen.isGone) return undefined;
@@ -148,7 +148,7 @@ function judgeStaleWrite({ seenVersions, listRevisions }: ClientState, event: Ev
   ];
 }
 
-function judgeRetry({ failures }: ClientState, event: EventOf<"write">): Violation {
+function checkRetryRate({ failures }: ClientState, event: EventOf<"write">): Violation {
   // Creations and keys have no name, so many of them at once are not retries of a single write.
   if (event.side === "api" && event.name === "") return undefined;
   const key = `${event.verb} ${formatObjectPath(event)} ${event.subresource}`;
@@ -162,7 +162,7 @@ function judgeRetry({ failures }: ClientState, event: EventOf<"write">): Violati
 }
 
 /** After a reset it is unknown which events arrived, so only a clean end proves that the client received an event. */
-function judgeResumption(client: ClientState, event: EventOf<"watch opened">): Violation {
+function checkResumption(client: ClientState, event: EventOf<"watch opened">): Violation {
   const { side, resource, selection, after } = event;
   // `after` is the revision from which the new watch starts. For an ended watch, `sent` is the last revision that was
   // delivered, and `unsent` the first that was not.

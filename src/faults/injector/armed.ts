@@ -1,21 +1,21 @@
 import { omitUndefined } from "../../lib/base/index.js";
-import { type ClientFault, type FaultView, getFaultDefinition, isAimedAt, maxHits, type Subject } from "../table/index.js";
-import type { Tally } from "./tally.js";
+import { type ClientFault, type FaultView, getFaultDefinition, matchesRequest, maxHits, type RequestAttributes } from "../table/index.js";
+import type { FaultCounters } from "./tally.js";
 
 // Tracks one fault that is injected into a client's requests, such as failed writes or a silent watch, from the moment
 // at which it is set until it ends. The `Injector` consults it for every matching request.
 
 /** A fault that is currently being injected. It counts its hits (the requests that it affected) and notifies listeners when it ends. */
-export class Armed {
+export class ActiveFault {
   readonly id: string;
   readonly fault: ClientFault;
   /** The fault's hit counters, which several masters may share. */
-  readonly tally: Tally;
+  readonly tally: FaultCounters;
   readonly #expiresAtMs: number | undefined;
   /** This is undefined once the fault has ended. */
   #endListeners: Set<() => void> | undefined = new Set();
 
-  constructor(id: string, fault: ClientFault, nowMs: number, tally: Tally) {
+  constructor(id: string, fault: ClientFault, nowMs: number, tally: FaultCounters) {
     this.tally = tally;
     this.id = id;
     this.fault = fault;
@@ -54,8 +54,8 @@ export class Armed {
     return this.isSpent && !getFaultDefinition(this.fault.kind).holds;
   }
   /** Returns whether the fault should hit this request now. */
-  isDue(subject: Subject): boolean {
-    return isAimedAt(this.fault, subject) && !this.isSpent && !this.isSkipping;
+  isDue(subject: RequestAttributes): boolean {
+    return matchesRequest(this.fault, subject) && !this.isSpent && !this.isSkipping;
   }
 
   /** Calls `run` when the fault ends, or immediately if it already has. Returns a function that cancels the callback. */

@@ -1,7 +1,7 @@
 import { omitUndefined } from "../../lib/base/index.js";
 import type { Clock, Timer } from "../../lib/host/index.js";
-import type { Happening, Shown, Subject, WatchEnd, WatchSubject, WatchView } from "../table/index.js";
-import type { Armed } from "./armed.js";
+import type { EventDetails, ObjectVersion, RequestAttributes, WatchEnd, WatchSubject, WatchView } from "../table/index.js";
+import type { ActiveFault } from "./armed.js";
 import { BUFFERED_BYTES_MAX, OBJECTS_PER_EVENT_MAX } from "./limits.js";
 
 // Applies injected faults to watches. Both the API server and the etcd-compatible store pass all events of a watch
@@ -17,9 +17,9 @@ export interface WatchControls {
 }
 
 /** A batch of complete events on its way to a client. */
-export interface Delivery {
+export interface EventBatch {
   /** Lists the object versions in the batch. It is empty for bookmarks and similar notifications. */
-  readonly shown: readonly Shown[];
+  readonly shown: readonly ObjectVersion[];
   /** Initial events show the state at the start of the watch, and are not ordered by revision. */
   readonly isInitial: boolean;
   /** The revision of a bookmark or a progress notification. */
@@ -31,12 +31,12 @@ export interface Delivery {
 /** The injector that owns the gates implements this interface. */
 export interface GateHost {
   readonly clock: Clock;
-  record(subject: Subject, happening: Happening): void;
+  record(subject: RequestAttributes, details: EventDetails): void;
   closed(gate: WatchGate): void;
 }
 
-interface HeldDelivery {
-  readonly delivery: Delivery;
+interface BufferedBatch {
+  readonly batch: EventBatch;
   readonly atMs: number;
 }
 
@@ -48,8 +48,8 @@ export class WatchGate {
   readonly #host: GateHost;
   readonly #openedMs: number;
   /** Maps each fault that holds this watch to the function that unsubscribes the gate from it. */
-  #holdingFaults: Map<Armed, () => void> | undefined;
-  #buffered: HeldDelivery[] | undefined;
+  #delayingFaults: Map<ActiveFault, () => void> | undefined;
+  #buffered: BufferedBatch[] | undefined;
   #bufferedBytes = 0;
   #timer: Timer | undefined;
   #lastSentRevision: number | undefined;
@@ -70,17 +70,17 @@ export class WatchGate {
     return this.#buffered !== undefined;
   }
   /** Returns whether a fault of this kind has hit the watch and is still active. */
-  isHitBy(kind: Armed["fault"]["kind"]): boolean {
-    return [...(this.#holdingFaults?.keys() ?? [])].some(({ fault }) => fault.kind === kind);
+  isHitBy(kind: ActiveFault["fault"]["kind"]): boolean {
+    return [...(this.#delayingFaults?.keys() ?? [])].some(({ fault }) => fault.kind === kind);
   }
 
   /** Sends a batch to the client, or buffers it while a fault delays the watch. */
-  pass(delivery: Delivery): void {
+  pass(batch: EventBatch): void {
     if (this.#isOver) return;
-    if (this.#buffered === undefined && this.#delayMsFor(delivery) === 0) return this.#send(delivery);
+    if (this.#buffered === undefined && this.#delayMsFor(batch) === 0) return this.#send(batch);
     this.#buffered ??= [];
-    this.#buffered.push({ delivery, atMs: this.#host.clock.monotonicMs() });
-    this.#bufferedBytes += delivery.bytes;
+    this.#buffered.push({ batch, atMs: this.#host.clock.monotonicMs() });
+    this.#bufferedBytes += batch.bytes;
     if (this.#bufferedBytes > BUFFERED_BYTES_MAX) this.#terminate("reset", () => this.#controls.reset());
     else if (this.#buffered.length === 1) this.#flushDue();
   }
@@ -90,18 +90,18 @@ export class WatchGate {
   }
 
   /** Applies a fault, which either ends the watch or delays its events for as long as the fault lasts. */
-  apply(armed: Armed): void {
-    const { kind, revision = 0 } = armed.fault;
+  apply(activeFault: ActiveFault): void {
+    const { kind, revision = 0 } = activeFault.fault;
     if (this.#isOver) return;
     if (kind === "watch-end" || kind === "watch-gone") return this.#terminate("cleanly", () => this.#controls.end());
     if (kind === "watch-reset") return this.#terminate("reset", () => this.#controls.reset());
     if (kind === "watch-expire") return this.#terminate("expired", () => this.#controls.expire(revision));
     const onFaultEnded = (): void => {
-      this.#holdingFaults?.delete(armed);
+      this.#delayingFaults?.delete(activeFault);
       this.#flushDue();
     };
-    this.#holdingFaults ??= new Map();
-    this.#holdingFaults.set(armed, armed.whenEnded(onFaultEnded));
+    this.#delayingFaults ??= new Map();
+    this.#delayingFaults.set(activeFault, activeFault.whenEnded(onFaultEnded));
   }
 
   /** Ends the watch, and drops any held events. */
@@ -109,10 +109,10 @@ export class WatchGate {
     if (this.#isOver) return;
     this.#isOver = true;
     this.#timer?.cancel();
-    for (const unsubscribe of this.#holdingFaults?.values() ?? []) unsubscribe();
-    const unsent = this.#buffered?.find(({ delivery }) => !delivery.isInitial && delivery.shown.length > 0)?.delivery.shown[0]?.revision;
+    for (const unsubscribe of this.#delayingFaults?.values() ?? []) unsubscribe();
+    const unsent = this.#buffered?.find(({ batch }) => !batch.isInitial && batch.shown.length > 0)?.batch.shown[0]?.revision;
     this.#buffered = undefined;
-    this.#holdingFaults = undefined;
+    this.#delayingFaults = undefined;
     this.#host.closed(this);
     const { selection } = this.subject;
     this.#host.record(this.subject, {
@@ -127,7 +127,7 @@ export class WatchGate {
   view(): WatchView {
     const { side, user, resource, selection } = this.subject;
     const nowMs = this.#host.clock.monotonicMs();
-    const events = this.#buffered?.filter(({ delivery }) => delivery.shown.length > 0) ?? [];
+    const events = this.#buffered?.filter(({ batch }) => batch.shown.length > 0) ?? [];
     return {
       side,
       user,
@@ -135,7 +135,7 @@ export class WatchGate {
       selection,
       openMs: Math.round(nowMs - this.#openedMs),
       lagMs: Math.round(nowMs - (events[0]?.atMs ?? nowMs)),
-      heldEvents: events.reduce((sum, { delivery }) => sum + delivery.shown.length, 0),
+      heldEvents: events.reduce((sum, { batch }) => sum + batch.shown.length, 0),
       unreadBytes: this.#controls.unreadBytes(),
     };
   }
@@ -146,9 +146,9 @@ export class WatchGate {
   }
 
   /** Initial events are not delayed, because even a master with a lagging cache has an initial state to send. */
-  #delayMsFor({ isInitial }: Delivery): number {
+  #delayMsFor({ isInitial }: EventBatch): number {
     let delayMs = 0;
-    for (const { fault } of this.#holdingFaults?.keys() ?? []) {
+    for (const { fault } of this.#delayingFaults?.keys() ?? []) {
       if (fault.kind === "watch-silent" || fault.kind === "no-leader") return Number.POSITIVE_INFINITY;
       if (!isInitial) delayMs = Math.max(delayMs, fault.delayMs ?? 0);
     }
@@ -159,20 +159,20 @@ export class WatchGate {
   #flushDue(): void {
     this.#timer?.cancel();
     for (let next = this.#buffered?.[0]; next !== undefined; next = this.#buffered?.[0]) {
-      const leftMs = next.atMs + this.#delayMsFor(next.delivery) - this.#host.clock.monotonicMs();
+      const leftMs = next.atMs + this.#delayMsFor(next.batch) - this.#host.clock.monotonicMs();
       if (leftMs === Number.POSITIVE_INFINITY) return;
       if (leftMs > 0) {
         this.#timer = this.#host.clock.after(leftMs, () => this.#flushDue());
         return;
       }
       this.#buffered?.shift();
-      this.#bufferedBytes -= next.delivery.bytes;
-      this.#send(next.delivery);
+      this.#bufferedBytes -= next.batch.bytes;
+      this.#send(next.batch);
     }
     this.#buffered = undefined;
   }
 
-  #send({ shown, isInitial, progress, send }: Delivery): void {
+  #send({ shown, isInitial, progress, send }: EventBatch): void {
     if (!isInitial) this.#lastSentRevision = shown.at(-1)?.revision ?? this.#lastSentRevision;
     // Record large batches in chunks, because an omitted name would look as if it had never been sent.
     for (let offset = 0; offset < shown.length; offset += OBJECTS_PER_EVENT_MAX)

@@ -4,23 +4,23 @@ import {
   type ClientEvent,
   type ClientFault,
   type ClientsReport,
+  type EventDetails,
   type FaultKind,
   type FaultView,
   getFaultDefinition,
-  type Happening,
-  isAimedAt,
-  type Moment,
+  type InjectionPoint,
+  matchesRequest,
+  type RequestAttributes,
   type Response,
-  type Subject,
   validateFault,
   type WatchStart,
   type WatchSubject,
 } from "../table/index.js";
-import { Armed } from "./armed.js";
+import { ActiveFault } from "./armed.js";
 import { type GateHost, type WatchControls, WatchGate } from "./gate.js";
 import { Journal } from "./journal.js";
 import { FAULTS_MAX, REPORTED_WATCHES_MAX, TALLY_POLL_MS } from "./limits.js";
-import { LocalTally, type Tally } from "./tally.js";
+import { type FaultCounters, LocalFaultCounters } from "./tally.js";
 
 // Injects faults into the requests of chosen clients, to test how controllers cope with them. The API server and the
 // etcd-compatible store each have one injector, which they consult at fixed points while they handle a request. A fault
@@ -48,30 +48,30 @@ export class Injector {
   /** A test may set this to count the responses to clients. Responses to masters and nodes are omitted. */
   onResponse: ((response: Response) => void) | undefined;
   readonly #clock: Clock;
-  readonly #armedFaults = new Map<string, Armed>();
+  readonly #activeFaults = new Map<string, ActiveFault>();
   readonly #gates = new Set<WatchGate>();
   readonly #journal: Journal;
   readonly #listeners = new Set<(event: ClientEvent) => void>();
-  readonly #setListeners = new Set<(armed: Armed) => void>();
+  readonly #setListeners = new Set<(activeFault: ActiveFault) => void>();
   readonly #gateHost: GateHost;
   readonly #onChange: () => void;
   #lastFaultId = 0;
   #lastWatchId = 0;
   #isStopped = false;
 
-  /** `changed` is called whenever the result of `faults()` changes. */
-  constructor(clock: Clock, changed: () => void = () => {}) {
+  /** `onChange` is called whenever the result of `faults()` changes. */
+  constructor(clock: Clock, onChange: () => void = () => {}) {
     this.#clock = clock;
-    this.#onChange = changed;
+    this.#onChange = onChange;
     this.#journal = new Journal(clock, () => this.#updateIsActive());
-    this.#gateHost = { clock, record: (subject, happening) => this.record(subject, happening), closed: (gate) => this.#gates.delete(gate) };
+    this.#gateHost = { clock, record: (subject, details) => this.record(subject, details), closed: (gate) => this.#gates.delete(gate) };
   }
 
   // ---------------------------------------------------------------- for tests and commands
 
   /** Sets a fault, which hits open watches immediately. It replaces any fault with the same ID. */
-  set(fault: ClientFault, id = `fault-${++this.#lastFaultId}`, tally: Tally = new LocalTally()): Armed {
-    const isFull = this.#armedFaults.size >= FAULTS_MAX && !this.#armedFaults.has(id);
+  set(fault: ClientFault, id = `fault-${++this.#lastFaultId}`, tally: FaultCounters = new LocalFaultCounters()): ActiveFault {
+    const isFull = this.#activeFaults.size >= FAULTS_MAX && !this.#activeFaults.has(id);
     const problem = this.#isStopped ? "the cluster is stopped" : validateFault(fault);
     if (problem !== undefined || isFull) {
       tally.close();
@@ -79,25 +79,25 @@ export class Injector {
     }
     this.end(id);
     // A shared `tally` counts the fault's hits across masters, so it has to be polled for the others' hits.
-    const armed = new Armed(id, fault, this.#clock.monotonicMs(), tally);
-    if (tally.isShared) this.#pollSharedTally(armed);
-    this.#armedFaults.set(id, armed);
+    const activeFault = new ActiveFault(id, fault, this.#clock.monotonicMs(), tally);
+    if (tally.isShared) this.#pollSharedCounter(activeFault);
+    this.#activeFaults.set(id, activeFault);
     this.#journal.observe(fault.user);
     const timer = fault.forMs === undefined ? undefined : this.#clock.after(fault.forMs, () => this.end(id));
-    armed.whenEnded(() => timer?.cancel());
-    for (const listener of [...this.#setListeners]) listener(armed);
-    this.#hitOpenWatches(armed);
-    return armed;
+    activeFault.whenEnded(() => timer?.cancel());
+    for (const listener of [...this.#setListeners]) listener(activeFault);
+    this.#hitOpenWatches(activeFault);
+    return activeFault;
   }
   end(id: string): void {
-    const armed = this.#armedFaults.get(id);
-    this.#armedFaults.delete(id);
-    armed?.end();
+    const activeFault = this.#activeFaults.get(id);
+    this.#activeFaults.delete(id);
+    activeFault?.end();
     this.#updateIsActive();
   }
   /** Ends all faults. */
   heal(): void {
-    for (const id of [...this.#armedFaults.keys()]) this.end(id);
+    for (const id of [...this.#activeFaults.keys()]) this.end(id);
   }
   /** Ends all faults and cancels all timers. */
   stop(): void {
@@ -122,10 +122,10 @@ export class Injector {
   }
 
   faults(): readonly FaultView[] {
-    return [...this.#armedFaults.values()].map((armed) => this.viewOf(armed));
+    return [...this.#activeFaults.values()].map((activeFault) => this.viewOf(activeFault));
   }
-  viewOf(armed: Armed): FaultView {
-    return armed.view(this.#clock.monotonicMs());
+  viewOf(activeFault: ActiveFault): FaultView {
+    return activeFault.view(this.#clock.monotonicMs());
   }
   openWatches(): readonly WatchSubject[] {
     return [...this.#gates].map(({ subject }) => subject);
@@ -141,55 +141,56 @@ export class Injector {
   /** If this returns false, the user's calls need no further inspection. */
   observes(user: string): boolean {
     return (
-      this.#listeners.size > 0 || this.#journal.observes(user) || [...this.#armedFaults.values()].some(({ fault }) => fault.user === user)
+      this.#listeners.size > 0 || this.#journal.observes(user) || [...this.#activeFaults.values()].some(({ fault }) => fault.user === user)
     );
   }
   /**
    * Adds an event to the journal and passes it to the listeners. `isOwn` marks a request of the cluster's own
    * components.
    */
-  record({ side, user, verb, resource, subresource, name, isOwn }: Subject, happening: Happening): void {
+  record({ side, user, verb, resource, subresource, name, isOwn }: RequestAttributes, details: EventDetails): void {
     if (!this.isActive) return;
-    const event = { side, user, verb, resource, subresource, name, ...(isOwn && { isOwn }), ...happening, atMs: this.#clock.wallMs() };
+    const event = { side, user, verb, resource, subresource, name, ...(isOwn && { isOwn }), ...details, atMs: this.#clock.wallMs() };
     if (this.#journal.observes(user)) this.#journal.add(event);
     for (const listener of this.#listeners) listener(event);
   }
   /**
-   * Returns the first fault that hits this call now, and counts the hit. `can` checks whether a kind of fault would
+   * Returns the first fault that hits this call now, and counts the hit. `isApplicable` checks whether a kind of fault would
    * have an effect.
    */
-  take(at: Moment, subject: Subject, can: (kind: FaultKind) => boolean = () => true): Armed | undefined {
-    return this.#dueFaults(at, subject).find((armed) => can(armed.fault.kind) && this.hit(armed, subject));
+  take(at: InjectionPoint, subject: RequestAttributes, isApplicable: (kind: FaultKind) => boolean = () => true): ActiveFault | undefined {
+    return this.#dueFaults(at, subject).find((activeFault) => isApplicable(activeFault.fault.kind) && this.hit(activeFault, subject));
   }
   /** Returns whether a fault would hit this call at the given moment. */
-  awaits(at: Moment, subject: Subject): boolean {
+  awaits(at: InjectionPoint, subject: RequestAttributes): boolean {
     return this.#dueFaults(at, subject).length > 0;
   }
   /** Like `take`, for a write that changed something. The write is also counted by faults that skip their first matches. */
-  takeStored(subject: Subject): Armed | undefined {
-    const taken = this.take("stored write", subject);
-    for (const armed of this.#armedFaults.values()) if (isAimedAt(armed.fault, subject) && armed.isSkipping) armed.tally.countStored();
-    return taken;
+  takeStored(subject: RequestAttributes): ActiveFault | undefined {
+    const hitFault = this.take("stored write", subject);
+    for (const activeFault of this.#activeFaults.values())
+      if (matchesRequest(activeFault.fault, subject) && activeFault.isSkipping) activeFault.tally.countStored();
+    return hitFault;
   }
   /** Counts a hit. Returns false if the fault has no hits left. */
-  hit(armed: Armed, subject: Subject): boolean {
-    if (!armed.claimHit()) return false;
-    this.#reportHit(armed, subject);
+  hit(activeFault: ActiveFault, subject: RequestAttributes): boolean {
+    if (!activeFault.claimHit()) return false;
+    this.#reportHit(activeFault, subject);
     return true;
   }
   /**
-   * Returns the fault that has expired the history which this watch requests. `present` is the current revision; later
+   * Returns the fault that has expired the history which this watch requests. `currentRevision` is the current revision; later
    * ones never count as expired.
    */
-  expiredFor(subject: WatchSubject, present = Number.POSITIVE_INFINITY): Armed | undefined {
+  expiredFor(subject: WatchSubject, currentRevision = Number.POSITIVE_INFINITY): ActiveFault | undefined {
     const { after } = subject;
     if (!this.isActive || after === undefined) return undefined;
     // etcd keeps the events of the revision at which it compacts; the API's cache keeps those after its oldest.
     const neededRevision = subject.side === "store" ? after + 1 : after;
-    return this.#dueFaults("watch", subject).find(({ fault }) => neededRevision < Math.min(fault.revision ?? 0, present));
+    return this.#dueFaults("watch", subject).find(({ fault }) => neededRevision < Math.min(fault.revision ?? 0, currentRevision));
   }
   /** Calls the listener for each fault as it is set, before open watches are hit. */
-  onSet(listener: (armed: Armed) => void): () => void {
+  onSet(listener: (activeFault: ActiveFault) => void): () => void {
     this.#setListeners.add(listener);
     return () => void this.#setListeners.delete(listener);
   }
@@ -217,46 +218,49 @@ export class Injector {
     });
     // An etcd watch may start at a future revision, so the current revision limits the expiry only for API watches.
     const expired = this.expiredFor(subject, subject.side === "api" ? start.present : undefined);
-    for (const armed of [...this.#dueFaults("watch", subject), ...this.#dueFaults("call", subject)]) {
-      const expiresOtherHistory = armed.fault.revision !== undefined && armed !== expired;
+    for (const activeFault of [...this.#dueFaults("watch", subject), ...this.#dueFaults("call", subject)]) {
+      const expiresOtherHistory = activeFault.fault.revision !== undefined && activeFault !== expired;
       if (gate.isOver || expiresOtherHistory) continue;
-      if (!armed.claimHit()) continue;
-      gate.apply(armed);
-      this.#reportHit(armed, subject);
+      if (!activeFault.claimHit()) continue;
+      gate.apply(activeFault);
+      this.#reportHit(activeFault, subject);
     }
   }
 
-  #hitOpenWatches(armed: Armed): void {
-    const { at } = getFaultDefinition(armed.fault.kind);
-    const gates = at === "watch" || at === "call" ? [...this.#gates].filter(({ subject }) => isAimedAt(armed.fault, subject)) : [];
-    for (const gate of gates) gate.apply(armed);
+  #hitOpenWatches(activeFault: ActiveFault): void {
+    const { at } = getFaultDefinition(activeFault.fault.kind);
+    const gates =
+      at === "watch" || at === "call" ? [...this.#gates].filter(({ subject }) => matchesRequest(activeFault.fault, subject)) : [];
+    for (const gate of gates) gate.apply(activeFault);
     if (gates[0] === undefined) return;
-    armed.tally.countOpenWatches();
-    this.#reportHit(armed, gates[0].subject);
+    activeFault.tally.countOpenWatches();
+    this.#reportHit(activeFault, gates[0].subject);
   }
-  #reportHit(armed: Armed, subject: Subject): void {
-    this.record(subject, { kind: "fault", fault: armed.id });
+  #reportHit(activeFault: ActiveFault, subject: RequestAttributes): void {
+    this.record(subject, { kind: "fault", fault: activeFault.id });
     // Remove a fault that has no hits left and withholds nothing.
-    if (armed.isUseless) this.end(armed.id);
+    if (activeFault.isUseless) this.end(activeFault.id);
     this.#onChange();
   }
-  #pollSharedTally(armed: Armed): void {
+  #pollSharedCounter(activeFault: ActiveFault): void {
     let reportedHits = 0;
     const poll = (): void => {
-      if (armed.isUseless) return this.end(armed.id);
-      const { hits } = armed;
+      if (activeFault.isUseless) return this.end(activeFault.id);
+      const { hits } = activeFault;
       if (hits !== reportedHits) this.#onChange();
       reportedHits = hits;
       timer = this.#clock.after(TALLY_POLL_MS, poll);
     };
     let timer = this.#clock.after(TALLY_POLL_MS, poll);
-    armed.whenEnded(() => timer.cancel());
+    activeFault.whenEnded(() => timer.cancel());
   }
-  #dueFaults(at: Moment, subject: Subject): readonly Armed[] {
-    return [...this.#armedFaults.values()].filter((armed) => getFaultDefinition(armed.fault.kind).at === at && armed.isDue(subject));
+  #dueFaults(at: InjectionPoint, subject: RequestAttributes): readonly ActiveFault[] {
+    return [...this.#activeFaults.values()].filter(
+      (activeFault) => getFaultDefinition(activeFault.fault.kind).at === at && activeFault.isDue(subject),
+    );
   }
   #updateIsActive(): void {
-    this.isActive = this.#armedFaults.size > 0 || this.#listeners.size > 0 || this.#journal.isOn;
+    this.isActive = this.#activeFaults.size > 0 || this.#listeners.size > 0 || this.#journal.isOn;
     this.#onChange();
   }
 }

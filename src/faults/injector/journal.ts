@@ -3,7 +3,7 @@ import { type ClientEvent, type ClientsReport, isOwnComponent } from "../table/i
 import { JOURNAL_EVENTS_MAX, JOURNAL_NAMES_MAX, OBSERVE_MS } from "./limits.js";
 
 /** Counts the objects that an event refers to, as an estimate of its memory use. */
-function countNames(event: ClientEvent): number {
+function countObjects(event: ClientEvent): number {
   if ("shown" in event) return event.shown.length;
   return "changed" in event ? event.changed.length : 0;
 }
@@ -19,7 +19,7 @@ export class Journal {
   /** The users of the cluster's own components that are recorded too. */
   readonly #observedComponents = new Set<string>();
   #events: ClientEvent[] = [];
-  #nameCount = 0;
+  #objectCount = 0;
   #sinceMs: number | undefined;
   #stopTimer: Timer | undefined;
 
@@ -45,17 +45,17 @@ export class Journal {
     this.#stopTimer?.cancel();
     this.#observedComponents.clear();
     this.#events = [];
-    this.#nameCount = 0;
+    this.#objectCount = 0;
     this.#sinceMs = undefined;
     this.#onChange();
   }
 
   add(event: ClientEvent): void {
     this.#events.push(event);
-    this.#nameCount += countNames(event);
-    if (this.#events.length <= JOURNAL_EVENTS_MAX && this.#nameCount <= JOURNAL_NAMES_MAX) return;
+    this.#objectCount += countObjects(event);
+    if (this.#events.length <= JOURNAL_EVENTS_MAX && this.#objectCount <= JOURNAL_NAMES_MAX) return;
     const dropped = this.#events.splice(0, Math.ceil(this.#events.length / 2));
-    for (const old of dropped) this.#nameCount -= countNames(old);
+    for (const old of dropped) this.#objectCount -= countObjects(old);
     this.#sinceMs = (dropped.at(-1)?.atMs ?? 0) + 1;
   }
   read(): Pick<ClientsReport, "events" | "sinceMs"> {

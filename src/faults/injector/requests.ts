@@ -1,6 +1,6 @@
 import type { ClientFault, ClientsReport, FaultView } from "../table/index.js";
 import type { Injector } from "./injector.js";
-import type { Tally, TallyLocation } from "./tally.js";
+import type { FaultCounters, SharedCountersLocation } from "./tally.js";
 
 // Defines the messages that control a fault injector from another process or thread: setting a fault for a client,
 // ending one or all faults ("heal"), and fetching a report of client activity. `tally` locates the file in which masters
@@ -8,13 +8,13 @@ import type { Tally, TallyLocation } from "./tally.js";
 
 /** A request from a test or command to an injector in another process or thread. */
 export type InjectorRequest =
-  | { readonly kind: "set"; readonly id: string; readonly fault: ClientFault; readonly tally?: TallyLocation }
+  | { readonly kind: "set"; readonly id: string; readonly fault: ClientFault; readonly tally?: SharedCountersLocation }
   | { readonly kind: "end"; readonly id: string }
   | { readonly kind: "heal" }
   /** Requesting a report also starts or extends the recording of client activity. */
   | { readonly kind: "report" };
 
-export interface InjectorAnswer {
+export interface InjectorResponse {
   /** Shows the fault just after it hit the open watches. It may have ended since. */
   readonly set?: FaultView;
   readonly reports: readonly ClientsReport[];
@@ -23,11 +23,11 @@ export interface InjectorAnswer {
 export function handleInjectorRequest(
   injector: Injector,
   request: InjectorRequest,
-  openTally: (location: TallyLocation) => Tally,
-): InjectorAnswer {
+  openCounter: (location: SharedCountersLocation) => FaultCounters,
+): InjectorResponse {
   switch (request.kind) {
     case "set":
-      return { set: injector.viewOf(injector.set(request.fault, request.id, request.tally && openTally(request.tally))), reports: [] };
+      return { set: injector.viewOf(injector.set(request.fault, request.id, request.tally && openCounter(request.tally))), reports: [] };
     case "end":
       injector.end(request.id);
       return { reports: [] };

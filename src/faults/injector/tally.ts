@@ -2,7 +2,7 @@
 // stops in time.
 
 /** Holds the counters of one fault. Masters share them, because a client may spread its requests over all masters. */
-export interface Tally {
+export interface FaultCounters {
   readonly isShared: boolean;
   /** The counts can be assigned only if they are not shared. */
   hits: number;
@@ -17,7 +17,7 @@ export interface Tally {
 }
 
 /** Keeps the counters in memory, for a fault that is set in only one process. */
-export class LocalTally implements Tally {
+export class LocalFaultCounters implements FaultCounters {
   readonly isShared = false;
   hits = 0;
   stored = 0;
@@ -37,7 +37,7 @@ export class LocalTally implements Tally {
 }
 
 /** Locates the file in which masters share the counters. `seat` is the zero-based index of this master's slot in it. */
-export interface TallyLocation {
+export interface SharedCountersLocation {
   readonly file: string;
   readonly seat: number;
 }

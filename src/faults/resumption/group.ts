@@ -1,4 +1,4 @@
-import type { Coverage } from "../table/index.js";
+import type { ReadCoverage } from "../table/index.js";
 import { READ_AFTER_OPEN_MS, RECENT_MAX, REOPEN_WITHOUT_FAULT_MS, SUCCESSOR_AMBIGUITY_MS } from "./limits.js";
 import { type EndedWatch, isEndedByFault, type Watch, type WatchOpening } from "./watch.js";
 
@@ -6,12 +6,12 @@ import { type EndedWatch, isEndedByFault, type Watch, type WatchOpening } from "
 // correctly. The protocols do not link the two, so they are matched by user, watched keys (the scope), revision and
 // time.
 
-export interface Read extends Pick<Coverage, "revision" | "isPartial"> {
+export interface Read extends Pick<ReadCoverage, "revision" | "isPartial"> {
   readonly atMs: number;
 }
 
 /** A watch that has ended, and the one that continues it. */
-export interface Pair {
+export interface ResumptionPair {
   readonly ended: EndedWatch;
   readonly next: Watch;
   /** This is set if `next` may belong to another client of the same user. */
@@ -66,9 +66,9 @@ export class WatchGroup {
   /** The time of the latest read that looks like polling: it came long after the last opening, while a watch was open. */
   polledMs = Number.NEGATIVE_INFINITY;
   /** The user has reopened a watch without any fault, so an end during a fault was not necessarily caused by it. */
-  hasShortWatches = false;
+  reopensWatchesRoutinely = false;
   #unmatched: Watch[] = [];
-  #pairs: Pair[] = [];
+  #pairs: ResumptionPair[] = [];
   #openCount = 0;
   #openedMs = 0;
   /** A read is only known to be a poll when no watch is opened right after it. */
@@ -102,7 +102,7 @@ export class WatchGroup {
   }
 
   /** Matches the new openings. Call it between two faults, when all ends are known. Returns the pairs that no later event can change. */
-  settle(nowMs: number): readonly Pair[] {
+  matchPending(nowMs: number): readonly ResumptionPair[] {
     for (const watch of this.#unmatched.splice(0)) this.#match(watch);
     this.#dropAbandoned(nowMs);
     const settled = this.#pairs.filter(({ next }) => next.opening.atMs + SUCCESSOR_AMBIGUITY_MS < nowMs);
@@ -136,7 +136,7 @@ export class WatchGroup {
     }
     const hasOtherCandidate = candidates.some((other) => other.end.atMs < atMs && isEndedByFault(other) !== isEndedByFault(ended));
     if (hasOtherCandidate) this.unrelatedOpeningMs = atMs;
-    if (ended.end.how === "by the client" && ended.end.fault === undefined) this.hasShortWatches = true;
+    if (ended.end.how === "by the client" && ended.end.fault === undefined) this.reopensWatchesRoutinely = true;
     ended.successor = next;
     next.followsFault = isEndedByFault(ended);
     this.awaitingSuccessor.splice(this.awaitingSuccessor.indexOf(ended), 1);

@@ -1,11 +1,11 @@
-import type { ClientEvent, Coverage, Scope } from "../table/index.js";
+import type { ClientEvent, ReadCoverage, Scope } from "../table/index.js";
 import { CommitTimes } from "./commit-times.js";
-import { type Pair, WatchGroup } from "./group.js";
+import { type ResumptionPair, WatchGroup } from "./group.js";
 import { CLOSE_DELAY_MS, FAULT_AFTERMATH_MS, GROUPS_MAX } from "./limits.js";
 import type { EventsQuery, MatchingEvents } from "./matching.js";
-import { findRelatedReads, judgeAbsence, judgeResumption, notJudged, type PendingVerdict, type Verdict } from "./rules.js";
+import { evaluateResumption, evaluateUnresumed, findRelatedReads, notJudged, type PendingVerdict, type Verdict } from "./rules.js";
 import { covers, isSingleKey, overlaps } from "./scope.js";
-import { type End, type EndedWatch, type FaultSpan, isEndedByFault, Watch, type WatchOpening } from "./watch.js";
+import { type EndedWatch, type FaultSpan, isEndedByFault, Watch, type WatchOpening, type WatchTermination } from "./watch.js";
 
 // Checks that clients resume their watches correctly during `trimast run --chaos`, which runs the user's command while
 // it kills, pauses and partitions masters. This file reads the masters' request logs (journals), pairs each watch that a
@@ -74,7 +74,7 @@ class UserGroups {
 }
 
 /** Follows the command's watches through the masters' journals. Events must be added in chronological order. */
-export class WatchLedger {
+export class WatchResumptionTracker {
   /** Counts the watches that were opened. */
   openedCount = 0;
   /** Maps each fault's index to the longest time from an event's commit to its delivery. */
@@ -127,24 +127,26 @@ export class WatchLedger {
 
   /** Returns the resumptions that later events cannot change. Call it between two faults, and call their `conclude` in order. */
   settle(nowMs: number): readonly PendingResumption[] {
-    const cases = this.#groups.flatMap((group) => group.settle(nowMs).flatMap((pair) => this.#evaluatePair(group, pair) ?? []));
-    const tooMany = notJudged(`the command has watches of more than ${GROUPS_MAX} different scopes`);
+    const resumptions = this.#groups.flatMap((group) => group.matchPending(nowMs).flatMap((pair) => this.#evaluatePair(group, pair) ?? []));
+    const tooManyScopes = notJudged(`the command has watches of more than ${GROUPS_MAX} different scopes`);
     const untracked = this.#untracked
       .splice(0)
-      .map((watch) => createPendingResumption(watch, { after: 0, through: 0, decide: () => tooMany }));
+      .map((watch) => createPendingResumption(watch, { after: 0, through: 0, decide: () => tooManyScopes }));
     for (const watch of this.#ended.splice(0)) this.#countGaps(watch);
     for (const groups of this.#users.values()) {
       groups.markPossiblyContinued();
       groups.dropIdle();
     }
-    return [...cases, ...untracked];
+    return [...resumptions, ...untracked];
   }
   /** Returns all remaining resumptions. Call it when the command has exited. */
   finish(endMs: number): readonly PendingResumption[] {
-    const cases = this.settle(Number.POSITIVE_INFINITY);
+    const resumptions = this.settle(Number.POSITIVE_INFINITY);
     for (const open of this.#open.values()) for (const [watch] of open.values()) this.#countGaps(watch);
-    const absent = this.#groups.flatMap((group) => group.awaitingSuccessor.map((watch) => this.#evaluateAbsence(group, watch, endMs)));
-    return [...cases, ...absent];
+    const unresumed = this.#groups.flatMap((group) =>
+      group.awaitingSuccessor.map((watch) => this.#evaluateUnresumedWatch(group, watch, endMs)),
+    );
+    return [...resumptions, ...unresumed];
   }
 
   get #groups(): readonly WatchGroup[] {
@@ -167,7 +169,7 @@ export class WatchLedger {
     this.#open.set(source, (this.#open.get(source) ?? new Map()).set(id, [watch, group]));
     this.openedCount++;
   }
-  #addRead(event: ClientEvent, { scope, revision, isPartial }: Coverage): void {
+  #addRead(event: ClientEvent, { scope, revision, isPartial }: ReadCoverage): void {
     for (const group of this.#users.get(toUserKey(event))?.candidatesForRead(scope) ?? []) {
       const watched = group.firstOpening.scope;
       if (watched === undefined || !overlaps(scope, watched)) continue;
@@ -189,14 +191,14 @@ export class WatchLedger {
   #close(
     watch: Watch,
     group: WatchGroup | undefined,
-    { how, atMs, isTimeout }: Pick<End, "how" | "atMs"> & { readonly isTimeout?: true },
+    { how, atMs, isTimeout }: Pick<WatchTermination, "how" | "atMs"> & { readonly isTimeout?: true },
     noticedMs = atMs,
   ): void {
     const [overlappingFault] = this.#faultsDuring(atMs, noticedMs).slice(-1);
     // If a client closes a watch that it opened during the same fault, it closes its watches routinely, and the fault is
     // not the cause.
-    const isShort = how === "by the client" && watch.opening.atMs > (this.#faults()[overlappingFault ?? -1]?.startMs ?? 0);
-    const fault = isTimeout || isShort ? undefined : overlappingFault;
+    const isRoutineClose = how === "by the client" && watch.opening.atMs > (this.#faults()[overlappingFault ?? -1]?.startMs ?? 0);
+    const fault = isTimeout || isRoutineClose ? undefined : overlappingFault;
     const span = this.#faults()[fault ?? -1];
     const { startMs = 0, isPause = false } = span ?? {};
     const endMs = Math.max(atMs, startMs);
@@ -221,10 +223,10 @@ export class WatchLedger {
   }
 
   /** Returns undefined if no fault was involved. */
-  #evaluatePair(group: WatchGroup, pair: Pair): PendingResumption | undefined {
+  #evaluatePair(group: WatchGroup, pair: ResumptionPair): PendingResumption | undefined {
     const { ended, next } = pair;
     const { position } = ended.progressAt(next.opening.atMs);
-    const pending = judgeResumption(group, pair);
+    const pending = evaluateResumption(group, pair);
     const reads = findRelatedReads(group, pair).filter(({ isPartial }) => !isPartial);
     if (!pair.isAmbiguous) next.priorPosition = Math.max(position, ...reads.map(({ revision }) => revision));
     if (ended.end.fault === undefined && ended.end.how !== "killed") return undefined;
@@ -236,8 +238,8 @@ export class WatchLedger {
         this.#recordGap(this.gapsMs, this.#commits.estimateCommitMs(Math.max(missed.revision, position + 1)), missed.atMs);
     });
   }
-  #evaluateAbsence(group: WatchGroup, ended: EndedWatch, endMs: number): PendingResumption {
-    return createPendingResumption(ended, judgeAbsence(group, ended, { endMs, revision: this.#commits.newestRevision }));
+  #evaluateUnresumedWatch(group: WatchGroup, ended: EndedWatch, endMs: number): PendingResumption {
+    return createPendingResumption(ended, evaluateUnresumed(group, ended, { endMs, revision: this.#commits.newestRevision }));
   }
 }
 

@@ -23,9 +23,9 @@ export const REOPEN_TIMEOUT_MS = 30_000;
 /** This replaces `REOPEN_TIMEOUT_MS` for a watch that resumed one that a fault ended. After several failures, client-go backs off for up to 60 s. */
 export const REOPEN_TIMEOUT_AFTER_BACKOFF_MS = 90_000;
 /** A pause in a watch's deliveries of at least this length is remembered, because the client may have disconnected during it. */
-export const SILENCE_MS = 200;
+export const DELIVERY_PAUSE_MS = 200;
 /** At most this many pauses are remembered for each watch. */
-export const SILENCES_MAX = 16;
+export const DELIVERY_PAUSES_MAX = 16;
 /** At most this many reads and openings are remembered for each user and scope. */
 export const RECENT_MAX = 2_000;
 /** At most this many pairs of user and scope are tracked. Further watches are not checked. */

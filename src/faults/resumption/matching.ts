@@ -33,7 +33,7 @@ interface StoredEvent {
 /** This exceeds the length of any scope's bounds, so that a truncated key compares like the whole key. */
 const COMPARED_BYTES_MAX = KEY_BYTES_MAX * 4;
 /** An absent value of these fields is selected as the empty string. Other fields have defaults or other names in the stored object. */
-const PLAIN_FIELDS = ["metadata.namespace", "spec.nodeName"];
+const EMPTY_BY_DEFAULT_FIELDS = ["metadata.namespace", "spec.nodeName"];
 
 const valueAt = (object: unknown, path: string): unknown =>
   path.split(".").reduce((value, key) => (isRecord(value) ? value[key] : undefined), object);
@@ -58,8 +58,8 @@ export class EventCounter {
 
   add({ type, kv, prevKv }: StoredEvent): void {
     if (!hasKey(this.#scope, latin1(kv.key.subarray(0, COMPARED_BYTES_MAX))) || this.#scope.omits?.includes(type)) return;
-    const isSelected = type === "put" && this.#selects(kv.value);
-    const wasSelected = (type === "delete" || kv.version > 1) && this.#selects(prevKv?.value);
+    const isSelected = type === "put" && this.#matchesSelectors(kv.value);
+    const wasSelected = (type === "delete" || kv.version > 1) && this.#matchesSelectors(prevKv?.value);
     if (isSelected === undefined || (!isSelected && wasSelected === undefined)) {
       this.result = { ...this.result, unknown: "its selector cannot be applied to the stored objects" };
       return;
@@ -72,13 +72,13 @@ export class EventCounter {
   }
 
   /** Returns undefined if the value is missing or encrypted, or if a selected field is not stored as a string. */
-  #selects(value: Bytes | undefined): boolean | undefined {
+  #matchesSelectors(value: Bytes | undefined): boolean | undefined {
     if (!this.needsValues) return true;
     const object = value && parseObject(value);
     if (object === undefined) return undefined;
     if (!matchesLabels(this.#labels, valueAt(object, "metadata.labels") as Record<string, string> | undefined)) return false;
     const terms = this.#fields.map(({ label, equal, value: expected }) => {
-      const actual = valueAt(object, label) ?? (PLAIN_FIELDS.includes(label) ? "" : undefined);
+      const actual = valueAt(object, label) ?? (EMPTY_BY_DEFAULT_FIELDS.includes(label) ? "" : undefined);
       return typeof actual === "string" ? (actual === expected) === equal : undefined;
     });
     if (terms.includes(false)) return false;

@@ -1,4 +1,4 @@
-import type { Pair, Read, WatchGroup } from "./group.js";
+import type { Read, ResumptionPair, WatchGroup } from "./group.js";
 import { READ_AFTER_OPEN_MS } from "./limits.js";
 import type { EventCount, MatchingEvents } from "./matching.js";
 import type { EndedWatch } from "./watch.js";
@@ -25,7 +25,7 @@ export interface PendingVerdict {
 
 const FINE: Verdict = { kind: "fine" };
 export const notJudged = (why: string): Verdict => ({ kind: "not judged", why });
-export const OTHER_CLIENT = notJudged("it cannot be distinguished from another client of that user");
+export const AMBIGUOUS_CLIENT = notJudged("it cannot be distinguished from another client of that user");
 
 /** Proven events decide the verdict even if the count may be incomplete. */
 function decideVerdict(kind: "repeated" | "skipped" | "deaf", events: EventCount, { unknown }: MatchingEvents, fallback: Verdict): Verdict {
@@ -34,14 +34,14 @@ function decideVerdict(kind: "repeated" | "skipped" | "deaf", events: EventCount
 }
 
 /** Returns the reads that may belong to a resumption: from the end of one watch until shortly after the opening of the next. */
-export function findRelatedReads({ reads }: WatchGroup, { ended, next }: Pair): readonly Read[] {
+export function findRelatedReads({ reads }: WatchGroup, { ended, next }: ResumptionPair): readonly Read[] {
   // A watch opens without a leader, but a read waits for one. So the time for the read begins when the fault is over.
   const untilMs = Math.max(next.opening.atMs, ended.end.span?.healedMs ?? 0) + READ_AFTER_OPEN_MS;
   return reads.filter(({ atMs, revision }) => atMs <= untilMs && (atMs >= ended.end.fromMs || revision === next.opening.after));
 }
 
 /** Evaluates a watch that the client reopened. `ended` is the old watch and `next` the new one. The strongest rules are applied first. */
-export function judgeResumption(group: WatchGroup, pair: Pair): PendingVerdict {
+export function evaluateResumption(group: WatchGroup, pair: ResumptionPair): PendingVerdict {
   const { ended, next } = pair;
   const { after, initial, atMs } = next.opening;
   // The new watch starts after revision `after`. The old one's last event was `sent`, and it was complete up to
@@ -50,7 +50,7 @@ export function judgeResumption(group: WatchGroup, pair: Pair): PendingVerdict {
   const fixedVerdict = (verdict: Verdict): PendingVerdict => ({ after: position, through: next.startRevision, decide: () => verdict });
   const reads = findRelatedReads(group, pair);
   const completeReads = reads.filter(({ isPartial }) => !isPartial);
-  if (pair.isAmbiguous) return fixedVerdict(OTHER_CLIENT);
+  if (pair.isAmbiguous) return fixedVerdict(AMBIGUOUS_CLIENT);
   // A watch that first sends the whole state and marks its end with a bookmark cannot miss anything.
   if (initial === "marked") return fixedVerdict(FINE);
   const isFromRead = completeReads.some(({ revision }) => revision === after);
@@ -60,12 +60,12 @@ export function judgeResumption(group: WatchGroup, pair: Pair): PendingVerdict {
       : { after, through: sent, decide: (events) => decideVerdict("repeated", events.all, events, FINE) };
   const mayHaveLostReads = group.readsDroppedUntilMs >= ended.end.fromMs;
   const mayBePolling = reads.length > 0 && group.polledMs > ended.opening.atMs;
-  if (mayHaveLostReads || mayBePolling) return fixedVerdict(OTHER_CLIENT);
+  if (mayHaveLostReads || mayBePolling) return fixedVerdict(AMBIGUOUS_CLIENT);
   // Without a revision, only a read after the opening is certain to close the gap.
   const closesGap = (read: Read): boolean => read.revision >= next.startRevision && (after !== undefined || read.atMs >= atMs);
   if (completeReads.some(closesGap)) return fixedVerdict(FINE);
   if (reads.length > completeReads.length) return fixedVerdict(notJudged("it read only a part of its keys again"));
-  if (ended.end.how === "by the client" && group.hasShortWatches)
+  if (ended.end.how === "by the client" && group.reopensWatchesRoutinely)
     return fixedVerdict(notJudged("it also ends its watches without any fault"));
   const knownRevision = Math.max(position, ...completeReads.map(({ revision }) => revision));
   const fallback: Verdict = after === undefined ? { kind: "would skip" } : FINE;
@@ -76,23 +76,23 @@ export function judgeResumption(group: WatchGroup, pair: Pair): PendingVerdict {
   };
 }
 
-interface Absence {
+interface RunEnd {
   /** The time at which the command exited, and the store's revision at that time. */
   readonly endMs: number;
   readonly revision: number;
 }
 
 /** Evaluates a watch that the server ended and that the client had not reopened when the user's command exited. */
-export function judgeAbsence(group: WatchGroup, ended: EndedWatch, absence: Absence): PendingVerdict {
+export function evaluateUnresumed(group: WatchGroup, ended: EndedWatch, runEnd: RunEnd): PendingVerdict {
   const { atMs, fromMs } = ended.end;
   const { position } = ended.progressAt(atMs);
   const fixedVerdict = (verdict: Verdict): PendingVerdict => ({ after: position, through: position, decide: () => verdict });
   const hasRead =
     group.readsDroppedUntilMs >= fromMs || group.reads.some((read) => read.atMs >= fromMs && read.atMs < atMs + ended.reopenTimeoutMs);
-  if (ended.mayBeContinued) return fixedVerdict(OTHER_CLIENT);
-  if (absence.endMs - atMs < ended.reopenTimeoutMs) return fixedVerdict(notJudged("the command ended before it came back"));
+  if (ended.mayBeContinued) return fixedVerdict(AMBIGUOUS_CLIENT);
+  if (runEnd.endMs - atMs < ended.reopenTimeoutMs) return fixedVerdict(notJudged("the command ended before it came back"));
   if (hasRead) return fixedVerdict(notJudged("it read again, and opened no new watch"));
   if (ended.end.span?.isPause) return fixedVerdict(notJudged("it did not come back, but may have left while its master was paused"));
   const fallback = notJudged("it did not come back, but no event has happened since");
-  return { after: position, through: absence.revision, decide: (events) => decideVerdict("deaf", events.all, events, fallback) };
+  return { after: position, through: runEnd.revision, decide: (events) => decideVerdict("deaf", events.all, events, fallback) };
 }

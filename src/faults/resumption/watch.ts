@@ -1,5 +1,5 @@
 import type { ClientEvent, WatchEnd } from "../table/index.js";
-import { REOPEN_TIMEOUT_AFTER_BACKOFF_MS, REOPEN_TIMEOUT_MS, SILENCE_MS, SILENCES_MAX } from "./limits.js";
+import { DELIVERY_PAUSE_MS, DELIVERY_PAUSES_MAX, REOPEN_TIMEOUT_AFTER_BACKOFF_MS, REOPEN_TIMEOUT_MS } from "./limits.js";
 
 // Tracks how far one watch has progressed, based on its master's journal. A chaos run uses this to check that the
 // watch's successor (the watch with which the client resumes it after a fault) starts at the right revision.
@@ -14,7 +14,7 @@ export interface FaultSpan {
   readonly isPause: boolean;
 }
 
-export interface End {
+export interface WatchTermination {
   readonly atMs: number;
   readonly how: WatchEnd | "killed";
   /** The index of the fault that may have ended the watch. */
@@ -34,7 +34,7 @@ interface Progress {
 /** One watch at one master. */
 export class Watch {
   readonly opening: WatchOpening;
-  end: End | undefined;
+  end: WatchTermination | undefined;
   successor: Watch | undefined;
   /** This watch resumes one that a fault ended, so its client's backoff may have grown. */
   followsFault = false;
@@ -47,7 +47,7 @@ export class Watch {
   readonly gapsMs = new Map<number, number>();
   #progress: Progress;
   #lastDeliveryMs: number;
-  readonly #silences: (Progress & { readonly untilMs: number; readonly fromMs: number })[] = [];
+  readonly #deliveryPauses: (Progress & { readonly untilMs: number; readonly fromMs: number })[] = [];
 
   constructor(opening: WatchOpening) {
     this.opening = opening;
@@ -70,8 +70,9 @@ export class Watch {
    * `progressAt`.
    */
   advance(revision: number, atMs: number, isEvent: boolean): void {
-    if (atMs - this.#lastDeliveryMs >= SILENCE_MS) this.#silences.push({ ...this.#progress, fromMs: this.#lastDeliveryMs, untilMs: atMs });
-    if (this.#silences.length > SILENCES_MAX) this.#silences.shift();
+    if (atMs - this.#lastDeliveryMs >= DELIVERY_PAUSE_MS)
+      this.#deliveryPauses.push({ ...this.#progress, fromMs: this.#lastDeliveryMs, untilMs: atMs });
+    if (this.#deliveryPauses.length > DELIVERY_PAUSES_MAX) this.#deliveryPauses.shift();
     const { sent, position } = this.#progress;
     this.#progress = { sent: isEvent ? revision : sent, position: Math.max(position, revision) };
     this.#lastDeliveryMs = atMs;
@@ -82,12 +83,12 @@ export class Watch {
    * opened earlier.
    */
   progressAt(atMs: number): Progress {
-    const { sent, position } = this.#silences.find(({ fromMs, untilMs }) => fromMs <= atMs && atMs < untilMs) ?? this.#progress;
+    const { sent, position } = this.#deliveryPauses.find(({ fromMs, untilMs }) => fromMs <= atMs && atMs < untilMs) ?? this.#progress;
     return { sent, position: Math.max(position, this.priorPosition) };
   }
 }
 
-export type EndedWatch = Watch & { readonly end: End };
+export type EndedWatch = Watch & { readonly end: WatchTermination };
 
 /** Returns whether the server ended the watch because of a fault, so that the client has to reopen it. */
 export const isEndedByFault = ({ end: { how, fault } }: EndedWatch): boolean =>

@@ -1,20 +1,20 @@
 import type { ClientEvent } from "../table/index.js";
 import { flattenFields, parseItem } from "./fields.js";
-import { type Reference, selectWorkWrites, writtenId } from "./reference.js";
+import { type Baseline, selectReconcileWrites, writtenId } from "./reference.js";
 import { type Action, type Difference, type Finding, type Item, idOf, type Phase, type Plan, type Snapshot } from "./types.js";
 
 // Generates the fault plans with which `trimast try` checks that a controller repairs its children (the objects and pods
 // that it creates). A plan deletes or edits a child, or keeps pods pending. Plans are derived from the baseline, which
 // records the user's test steps without faults. In a plan's description, "it" is the controller.
 
-interface Body {
+interface ObjectBody {
   readonly apiVersion?: string;
   readonly immutable?: boolean;
   readonly metadata?: { readonly uid?: string; readonly ownerReferences?: readonly { readonly uid: string }[] };
   readonly spec?: { readonly replicas?: unknown };
   readonly data?: Readonly<Record<string, string>>;
 }
-export const parseBody = (item: Item): Body => (item.resource === "" ? {} : (parseItem(item) as Body));
+export const parseBody = (item: Item): ObjectBody => (item.resource === "" ? {} : (parseItem(item) as ObjectBody));
 
 /** Objects commonly report readiness with these fields and values. */
 const READY_VALUES: Readonly<Record<string, readonly string[]>> = {
@@ -44,7 +44,7 @@ function findOwnerChain(item: Item, snapshot: Snapshot, depth = 0): readonly Ite
  */
 function idsCreatedBy(events: readonly ClientEvent[], snapshot: Snapshot): ReadonlySet<string> {
   const hasOwner = (item: Item | undefined): boolean => item !== undefined && parseBody(item).metadata?.ownerReferences !== undefined;
-  const writes = selectWorkWrites(events, new Set()).filter(({ side, subresource }) => side === "api" && subresource === "");
+  const writes = selectReconcileWrites(events, new Set()).filter(({ side, subresource }) => side === "api" && subresource === "");
   return new Set(
     writes.flatMap((write) =>
       write.changed
@@ -67,7 +67,7 @@ export function findRunningPods(events: readonly ClientEvent[], snapshot: Snapsh
  * Chooses a field of the child and a new value that its controller should revert. Returns undefined if there is no such
  * field.
  */
-function chooseEdit(item: Item, { rules }: Reference): Pick<Extract<Action, { readonly do: "edit child" }>, "path" | "value"> | undefined {
+function chooseEdit(item: Item, { rules }: Baseline): Pick<Extract<Action, { readonly do: "edit child" }>, "path" | "value"> | undefined {
   const { spec, data = {}, immutable } = parseBody(item);
   if (typeof spec?.replicas === "number") return { path: ["spec", "replicas"], value: spec.replicas + 1 };
   const keys = Object.keys(data);
@@ -77,15 +77,15 @@ function chooseEdit(item: Item, { rules }: Reference): Pick<Extract<Action, { re
 }
 
 /** A controller is expected to repair a child only if it watches the child's kind. One child is tested for each kind. */
-function driftPlans(reference: Reference): readonly Plan[] {
+function driftPlans(baseline: Baseline): readonly Plan[] {
   const {
     runs: [run = []],
     checkpoints,
     rules,
-  } = reference;
+  } = baseline;
   const children = run.flatMap(({ events, snapshot }, step) =>
     [...idsCreatedBy(events, snapshot)]
-      .flatMap((id) => (rules.isFixed(id) && !run[step - 1]?.snapshot.has(id) ? (snapshot.get(id) ?? []) : []))
+      .flatMap((id) => (rules.isStableId(id) && !run[step - 1]?.snapshot.has(id) ? (snapshot.get(id) ?? []) : []))
       .filter((item) => parseBody(item).metadata?.ownerReferences !== undefined && !NOT_REPLACED.includes(item.resource))
       .filter((item) => checkpoints[step]?.watches.some(({ resource }) => resource === item.resource))
       .map((item) => ({ item, step })),
@@ -93,7 +93,7 @@ function driftPlans(reference: Reference): readonly Plan[] {
   return children
     .filter(({ item }, i) => children.findIndex((other) => other.item.resource === item.resource) === i)
     .flatMap(({ item, step }): readonly Plan[] => {
-      const [id, edit, before] = [idOf(item), chooseEdit(item, reference), step + 1];
+      const [id, edit, before] = [idOf(item), chooseEdit(item, baseline), step + 1];
       const deleted: Plan = { kind: "child-deleted", text: `its ${id} is deleted`, actions: [{ before, do: "delete child", id }] };
       if (edit === undefined) return [deleted];
       const text = `${edit.path.join(".")} of its ${id} is edited`;
@@ -112,41 +112,41 @@ const reportsAllPodsReady = (item: Item | undefined): boolean =>
  * Returns a plan that keeps the pods which this step adds pending, to check that their owners do not report readiness
  * early.
  */
-function unreadyPlan({ runs: [run = []], rules, locks }: Reference, step: number): Plan | undefined {
-  const podsAt = (at: number) => findRunningPods(eventsUntil(run, at), run[at]?.snapshot ?? new Map());
+function pendingPodsPlan({ runs: [run = []], rules, locks }: Baseline, step: number): Plan | undefined {
+  const podsAt = (stepIndex: number) => findRunningPods(eventsUntil(run, stepIndex), run[stepIndex]?.snapshot ?? new Map());
   const [{ snapshot = new Map<string, Item>() } = {}, before] = [run[step], run[step - 1]?.snapshot];
   const [pods, events] = [podsAt(step), eventsUntil(run, step)];
   const added = pods.filter((pod) => !before?.has(idOf(pod)));
   if (before === undefined || added.length === 0) return undefined;
-  const isFirst = podsAt(step - 1).length === 0;
+  const areFirstPods = podsAt(step - 1).length === 0;
   const isReady = (item: Item | undefined): boolean => item !== undefined && findReadyField(item) !== undefined;
   const createdIds = idsCreatedBy(events, snapshot);
-  const written = new Set(selectWorkWrites(events, locks).map((write) => writtenId(write, write.name)));
+  const written = new Set(selectReconcileWrites(events, locks).map((write) => writtenId(write, write.name)));
   const ownerIds = added.flatMap((pod) => findOwnerChain(pod, snapshot).map(idOf));
   const becameReady = (id: string): boolean => isReady(snapshot.get(id)) && !isReady(before.get(id));
   const candidates = [...written].filter(
-    (id) => rules.isFixed(id) && !createdIds.has(id) && (isFirst ? becameReady(id) : reportsAllPodsReady(snapshot.get(id))),
+    (id) => rules.isStableId(id) && !createdIds.has(id) && (areFirstPods ? becameReady(id) : reportsAllPodsReady(snapshot.get(id))),
   );
   const owners = candidates.filter((id) => candidates.length === 1 || ownerIds.includes(id));
   return {
     kind: "pod-unready",
-    text: `its ${isFirst ? "" : "new "}pods stay pending during step ${step}`,
+    text: `its ${areFirstPods ? "" : "new "}pods stay pending during step ${step}`,
     actions: [
       { before: step, do: "cordon" },
-      { after: step, do: "uncordon", owners, ...(!isFirst && { pods: pods.length }) },
+      { after: step, do: "uncordon", owners, ...(!areFirstPods && { pods: pods.length }) },
     ],
   };
 }
 const eventsUntil = (run: readonly Phase[], step: number): readonly ClientEvent[] => run.slice(0, step + 1).flatMap(({ events }) => events);
 
-function podPlans(reference: Reference): readonly Plan[] {
-  const [run = []] = reference.runs;
+function podPlans(baseline: Baseline): readonly Plan[] {
+  const [run = []] = baseline.runs;
   const step = run.findIndex(({ events, snapshot }) => findRunningPods(events, snapshot).length > 0);
   const phase = run[step];
   if (phase === undefined) return [];
-  const unready = [...run.keys()].flatMap((at) => unreadyPlan(reference, at) ?? []);
+  const unready = [...run.keys()].flatMap((stepIndex) => pendingPodsPlan(baseline, stepIndex) ?? []);
   const createdIds = idsCreatedBy(phase.events, phase.snapshot);
-  const watchesPods = reference.checkpoints[step]?.watches.some(({ resource }) => resource === "pods");
+  const watchesPods = baseline.checkpoints[step]?.watches.some(({ resource }) => resource === "pods");
   if (findRunningPods(phase.events, phase.snapshot).some((pod) => createdIds.has(idOf(pod))) && !watchesPods) return unready;
   return [
     ...unready,
@@ -155,8 +155,7 @@ function podPlans(reference: Reference): readonly Plan[] {
   ];
 }
 
-export const childPlans = (reference: Reference): readonly Plan[] =>
-  reference.isJob ? [] : [...podPlans(reference), ...driftPlans(reference)];
+export const childPlans = (baseline: Baseline): readonly Plan[] => (baseline.isJob ? [] : [...podPlans(baseline), ...driftPlans(baseline)]);
 
 /** Checks that none of these owners reports readiness while fewer than `pods` of the controller's pods are running. */
 export function checkEarlyReadiness(

@@ -1,5 +1,5 @@
 import { flattenFields, isBookkeeping, isGenerationUnchecked, parseItem } from "./fields.js";
-import { isCounter, withoutFormerTemplates } from "./traces.js";
+import { isRolloutCounter, withoutFormerTemplates } from "./traces.js";
 import { type Difference, type Item, idOf, type Snapshot } from "./types.js";
 
 // Compares two snapshots of the cluster for `trimast try`, which tests a controller by injecting faults: the expected
@@ -9,7 +9,7 @@ import { type Difference, type Item, idOf, type Snapshot } from "./types.js";
 /** Holds the comparison rules that were learned from the runs without faults. */
 export interface ComparisonRules {
   /** Returns whether the ID is the same in every run. Other items are matched by resource, namespace, generateName and owner. */
-  readonly isFixed: (id: string) => boolean;
+  readonly isStableId: (id: string) => boolean;
   /**
    * Returns whether a field is excluded because it varies even without faults. A field that varies between a few enum
    * values is excluded only for those values.
@@ -23,7 +23,7 @@ const LEASED_SUFFIX = " with a lease";
 /** The name under which the leased keys with this prefix are counted. */
 export const leasedKeysIn = (folder: string): string => `${folder}*${LEASED_SUFFIX}`;
 /** Returns whether a key prefix has more leased keys than in the runs without faults, which suggests that a lock has two holders. */
-export const isSecondHolder = ({ object, path, expected, isMissing }: Difference): boolean =>
+export const isExtraLeasedKey = ({ object, path, expected, isMissing }: Difference): boolean =>
   object.endsWith(LEASED_SUFFIX) && path === "" && expected !== ABSENT && !isMissing;
 
 interface Meta {
@@ -59,13 +59,13 @@ class NormalizedSnapshot {
       const counterpart = other.get(id);
       if ((counterpart?.text === item.text && counterpart.isLeased === item.isLeased) || isBookkeeping(item)) continue;
       if (counterpart !== undefined && isBookkeeping(counterpart)) continue;
-      const name = this.#nameOf(item);
+      const name = this.#stableName(item);
       groups.set(name, [...(groups.get(name) ?? []), item]);
     }
     return groups;
   }
   countOf(name: string): number {
-    return [...this.#snapshot.values()].filter((item) => !isBookkeeping(item) && this.#nameOf(item) === name).length;
+    return [...this.#snapshot.values()].filter((item) => !isBookkeeping(item) && this.#stableName(item) === name).length;
   }
   /** Maps each path to the sorted values of all these items. */
   fieldsOf(items: readonly Item[]): ReadonlyMap<string, string> {
@@ -75,18 +75,18 @@ class NormalizedSnapshot {
     return new Map([...values].map(([path, all]) => [path, all.sort().join(", ")]));
   }
 
-  #nameOf(item: Item, depth = 0): string {
-    if (!item.isLeased && this.#rules.isFixed(idOf(item))) return idOf(item);
-    const { generateName = "", ownerReferences: [reference] = [] } = readMetadata(item);
-    const owner = reference && depth < OWNER_DEPTH_MAX ? this.#itemByUid(reference.uid) : undefined;
+  #stableName(item: Item, depth = 0): string {
+    if (!item.isLeased && this.#rules.isStableId(idOf(item))) return idOf(item);
+    const { generateName = "", ownerReferences: [ownerReference] = [] } = readMetadata(item);
+    const owner = ownerReference && depth < OWNER_DEPTH_MAX ? this.#itemByUid(ownerReference.uid) : undefined;
     // generateName derives from the owner's name, so omit it if that name is random too.
-    const start = owner !== undefined && !this.#rules.isFixed(idOf(owner)) ? "" : generateName;
-    const name = `${item.name.slice(0, item.name.lastIndexOf("/") + 1)}${start}*`;
-    return `${idOf({ resource: item.resource, name })}${item.isLeased ? LEASED_SUFFIX : ""}${owner ? ` of ${this.#nameOf(owner, depth + 1)}` : ""}`;
+    const namePrefix = owner !== undefined && !this.#rules.isStableId(idOf(owner)) ? "" : generateName;
+    const name = `${item.name.slice(0, item.name.lastIndexOf("/") + 1)}${namePrefix}*`;
+    return `${idOf({ resource: item.resource, name })}${item.isLeased ? LEASED_SUFFIX : ""}${owner ? ` of ${this.#stableName(owner, depth + 1)}` : ""}`;
   }
   #uidText(uid: string): string {
     const item = this.#itemByUid(uid);
-    return item === undefined ? "<UID of no present object>" : `<UID of ${this.#nameOf(item)}>`;
+    return item === undefined ? "<UID of no present object>" : `<UID of ${this.#stableName(item)}>`;
   }
   #itemByUid(uid: string): Item | undefined {
     this.#byUid ??= new Map([...this.#snapshot.values()].map((item) => [readMetadata(item).uid, item]));
@@ -109,7 +109,7 @@ const countDifference = (object: string, expected: number, actual: number): Diff
 
 /** Lists missing and surplus objects first, then fields. Data that only records how a state was reached is ignored. */
 export const findDifferences = (expected: Snapshot, actual: Snapshot, rules: ComparisonRules): readonly Difference[] =>
-  findAllDifferences(withoutFormerTemplates(expected), withoutFormerTemplates(actual), rules).filter(({ path }) => !isCounter(path));
+  findAllDifferences(withoutFormerTemplates(expected), withoutFormerTemplates(actual), rules).filter(({ path }) => !isRolloutCounter(path));
 
 /**
  * Also compares the rollout counters and old templates that `findDifferences` ignores, which only show that the state

@@ -1,5 +1,5 @@
 import type { ClientEvent } from "../table/index.js";
-import { type Reference, selectWorkWrites, writtenId } from "./reference.js";
+import { type Baseline, selectReconcileWrites, writtenId } from "./reference.js";
 import type { Change, Difference, Finding } from "./types.js";
 
 // Detects data loss in `trimast try`, which tests a controller by injecting faults. A controller may delete an object by
@@ -7,11 +7,11 @@ import type { Change, Difference, Finding } from "./types.js";
 // of the baseline runs, which had no faults.
 
 /** Recreating these resources has no side effects. Any other object or key may trigger work, which would then be done twice. */
-const SCRATCH_RESOURCES = ["configmaps", "secrets"];
+const TEMPORARY_RESOURCES = ["configmaps", "secrets"];
 
 function countDeletions(events: readonly ClientEvent[], locks: ReadonlySet<string>): ReadonlyMap<string, number> {
   const counts = new Map<string, number>();
-  for (const write of selectWorkWrites(events, locks)) {
+  for (const write of selectReconcileWrites(events, locks)) {
     const isDeletion = write.side === "api" ? write.verb.startsWith("delete") : write.changed.some(({ isGone }) => isGone);
     for (const id of isDeletion ? new Set(write.changed.map(({ name }) => writtenId(write, name))) : [])
       counts.set(id, (counts.get(id) ?? 0) + 1);
@@ -30,7 +30,9 @@ function formatDeletionCount(count: number): string {
  */
 function isOwnLock(id: string, events: readonly ClientEvent[], changes: readonly Change[]): boolean {
   const ownRevisions = new Set(
-    selectWorkWrites(events, new Set()).flatMap(({ side, changed }) => (side === "store" ? changed.map(({ revision }) => revision) : [])),
+    selectReconcileWrites(events, new Set()).flatMap(({ side, changed }) =>
+      side === "store" ? changed.map(({ revision }) => revision) : [],
+    ),
   );
   const keyChanges = changes.filter(({ item }) => item.resource === "" && item.name === id);
   const replaced = keyChanges.flatMap(({ isGone, revision }, i) => (isGone && ownRevisions.has(revision) ? [keyChanges[i - 1]] : []));
@@ -38,8 +40,8 @@ function isOwnLock(id: string, events: readonly ClientEvent[], changes: readonly
 }
 
 /** An object is temporary if, without faults, it is always deleted within the test step that created it. */
-const isScratch = (id: string, { runs }: Reference): boolean =>
-  SCRATCH_RESOURCES.some((resource) => id.startsWith(`${resource}/`)) && runs.flat().every(({ snapshot }) => !snapshot.has(id));
+const isTemporaryObject = (id: string, { runs }: Baseline): boolean =>
+  TEMPORARY_RESOURCES.some((resource) => id.startsWith(`${resource}/`)) && runs.flat().every(({ snapshot }) => !snapshot.has(id));
 
 /**
  * Finds deletions that the controller made more often than in the baseline runs. Harmful ones are returned in `alarm`
@@ -47,11 +49,11 @@ const isScratch = (id: string, { runs }: Reference): boolean =>
  * `trace`. Fewer deletions are fine, because a controller that missed an intermediate state has less to clean up.
  */
 export function findExtraDeletions(
-  reference: Reference,
+  baseline: Baseline,
   events: readonly ClientEvent[],
   changes: readonly Change[],
 ): { readonly alarm: Finding | undefined; readonly trace: readonly Difference[] } {
-  const { runs, rules, locks, isIgnored } = reference;
+  const { runs, rules, locks, isIgnored } = baseline;
   const allowed = runs.map((run) =>
     countDeletions(
       run.flatMap((phase) => phase.events),
@@ -61,9 +63,9 @@ export function findExtraDeletions(
   const extraDeletions = [...countDeletions(events, locks)].flatMap(([object, count]): readonly Difference[] => {
     const allowedCount = Math.max(...allowed.map((counts) => counts.get(object) ?? 0));
     const difference = { object, path: "", expected: formatDeletionCount(allowedCount), actual: formatDeletionCount(count) };
-    return rules.isFixed(object) && count > allowedCount && !isIgnored(difference) ? [difference] : [];
+    return rules.isStableId(object) && count > allowedCount && !isIgnored(difference) ? [difference] : [];
   });
-  const trace = extraDeletions.filter(({ object }) => isOwnLock(object, events, changes) || isScratch(object, reference));
+  const trace = extraDeletions.filter(({ object }) => isOwnLock(object, events, changes) || isTemporaryObject(object, baseline));
   const differences = extraDeletions.filter((one) => !trace.includes(one));
   const text = "it deleted what it does not delete without faults";
   return { alarm: differences.length === 0 ? undefined : { kind: "deleted", text, differences }, trace };

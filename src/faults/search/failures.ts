@@ -1,12 +1,12 @@
-import { type ClientEvent, isHousekeeping, toRequestKey } from "../table/index.js";
-import type { Reference, Write } from "./reference.js";
+import { type ClientEvent, isLeaseOrEvent, toRequestKey } from "../table/index.js";
+import type { Baseline, Write } from "./reference.js";
 
 // Tracks the failed writes of the controller that `trimast try` tests. A controller with a recent failure may be backing
 // off before a retry, so it must not be considered idle yet. Baseline runs have no faults, and each phase of a run is
 // one test step.
 
 /** A failed creation has no name, so any later write of its resource may be the one that replaces it. */
-function replaces(later: Write, failed: Write): boolean {
+function supersedes(later: Write, failed: Write): boolean {
   if (later.user !== failed.user || later.resource !== failed.resource) return false;
   return failed.name === "" || failed.name === later.name || later.changed.some(({ name }) => name === failed.name);
 }
@@ -16,10 +16,10 @@ export class UnresolvedFailures {
   readonly #unresolved = new Map<string, { readonly write: Write; readonly atMs: number }>();
 
   add(event: ClientEvent, atMs: number): void {
-    if (event.kind !== "write" || isHousekeeping(event)) return;
+    if (event.kind !== "write" || isLeaseOrEvent(event)) return;
     if (event.outcome === "refused" || event.outcome === "failed")
       this.#unresolved.set(`${event.user} ${toRequestKey(event)}`, { write: event, atMs });
-    else for (const [key, { write }] of this.#unresolved) if (replaces(event, write)) this.#unresolved.delete(key);
+    else for (const [key, { write }] of this.#unresolved) if (supersedes(event, write)) this.#unresolved.delete(key);
   }
   /** Returns the requests whose last failure was after `sinceMs`. */
   since(sinceMs: number): readonly string[] {
@@ -31,7 +31,7 @@ export class UnresolvedFailures {
  * Returns the requests that remained failed in this phase of every baseline run, such as creating an existing object.
  * They are not retried.
  */
-export function findAcceptedFailures({ runs }: Pick<Reference, "runs">, phase: number): readonly string[] {
+export function findExpectedFailures({ runs }: Pick<Baseline, "runs">, phase: number): readonly string[] {
   const [first = [], ...others] = runs.map((run) => {
     const failures = new UnresolvedFailures();
     for (const event of run[phase]?.events ?? []) failures.add(event, 0);

@@ -83,7 +83,7 @@ export function flattenFields(item: Item, nameOfUid: (uid: string) => string): R
   };
   // After a fault, any of several candidates may hold a leased key.
   if (!item.isLeased && !COUNT_ONLY_RESOURCES.has(item.resource)) visit(body, "");
-  if (item.resource !== "") for (const own of ["metadata.name", "metadata.uid"]) fields.delete(own);
+  if (item.resource !== "") for (const identityField of ["metadata.name", "metadata.uid"]) fields.delete(identityField);
   return fields;
 }
 

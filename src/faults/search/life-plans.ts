@@ -1,9 +1,9 @@
 import { LEASES } from "../table/index.js";
 import { parseItem } from "./fields.js";
 import { findGrantedLeases } from "./leases.js";
-import type { Reference } from "./reference.js";
+import type { Baseline } from "./reference.js";
 import { DOWNTIME_SECONDS, type Item, type Phase, type Plan } from "./types.js";
-import { cancellingPairs, createWatchFault, listWatches, stepsWithEvents } from "./watch-plans.js";
+import { createWatchFault, findCreateDeletePairs, listWatches, stepsWithEvents } from "./watch-plans.js";
 import { findWriteTargets, type WriteTarget } from "./write-plans.js";
 
 // Generates the fault plans with which `trimast try` stops, restarts or pauses the controller under test. Plans are
@@ -20,9 +20,9 @@ const downtimePlan = (from: number, to: number): Plan => ({
 });
 
 /** Returns the first write with which the controller reacts to each step. */
-function firstWritesPerStep(reference: Reference): readonly (WriteTarget & { readonly step: number })[] {
-  const writeTargets = findWriteTargets(reference);
-  return (reference.runs[0] ?? []).flatMap(({ events }, step) => {
+function firstWritesPerStep(baseline: Baseline): readonly (WriteTarget & { readonly step: number })[] {
+  const writeTargets = findWriteTargets(baseline);
+  return (baseline.runs[0] ?? []).flatMap(({ events }, step) => {
     const writeTarget = step === 0 ? undefined : writeTargets.find(({ write }) => events.includes(write));
     return writeTarget === undefined ? [] : [{ ...writeTarget, step }];
   });
@@ -32,12 +32,12 @@ function firstWritesPerStep(reference: Reference): readonly (WriteTarget & { rea
  * Pauses the leader in the middle of a step and resumes it after the next one, so that its remaining work is outdated.
  * Each plan waits for the Lease to expire, so a step gets only one.
  */
-function pausePlans(reference: Reference): readonly Plan[] {
-  const [run = []] = reference.runs;
+function pausePlans(baseline: Baseline): readonly Plan[] {
+  const [run = []] = baseline.runs;
   const leaderStep = run.findIndex(({ events }) =>
     events.some((event) => event.kind === "write" && event.resource === LEASES && event.holder),
   );
-  return firstWritesPerStep(reference)
+  return firstWritesPerStep(baseline)
     .filter(({ step, isIntermediate }) => leaderStep >= 0 && step > leaderStep && isIntermediate)
     .map(({ step, trigger, text }) => ({
       kind: "pause",
@@ -56,7 +56,7 @@ const readLeaseDurationSeconds = (lease: Item): number =>
  * Other plans expire the controller's locks while it is down. Here it has to wait for them, which is slow, so there is
  * only one such plan.
  */
-function quickRestartPlans({ runs: [run = []], checkpoints }: Reference): readonly Plan[] {
+function quickRestartPlans({ runs: [run = []], checkpoints }: Baseline): readonly Plan[] {
   const holdsLock = ({ events, snapshot }: Phase): boolean =>
     events.some((event) => event.kind === "write" && event.resource === LEASES && event.holder) ||
     (findGrantedLeases(events).length > 0 && [...snapshot.values()].some(({ isLeased }) => isLeased));
@@ -66,21 +66,21 @@ function quickRestartPlans({ runs: [run = []], checkpoints }: Reference): readon
   const items = [...new Set(written.map(({ name }) => name))].flatMap((name) => run.at(-1)?.snapshot.get(`${LEASES}/${name}`) ?? []);
   const ttlsSeconds = [...findGrantedLeases(events).map(({ ttlSeconds }) => ttlSeconds), ...items.map(readLeaseDurationSeconds)];
   if (step < 0 || ttlsSeconds.some((seconds) => seconds > DOWNTIME_SECONDS)) return [];
-  const next = checkpoints.findIndex(({ hasReacted }, i) => hasReacted && i > step);
+  const next = checkpoints.findIndex(({ hasWritten }, i) => hasWritten && i > step);
   const actions = [{ before: next < 0 ? step + 1 : next, do: "restart", keepsLocks: true }] as const;
   return [{ kind: "restart", text: "it is restarted while its old locks still exist", actions, graceMs: DOWNTIME_SECONDS * 1_000 }];
 }
 
-export function lifecyclePlans(reference: Reference): readonly Plan[] {
+export function lifecyclePlans(baseline: Baseline): readonly Plan[] {
   const {
     runs: [run = []],
     checkpoints,
     isJob,
-  } = reference;
+  } = baseline;
   if (isJob) return [];
-  const watches = listWatches(reference);
-  const eventSteps = watches.flatMap((watch) => stepsWithEvents(watch, reference));
-  const activeSteps = [...run.keys()].filter((step) => checkpoints[step]?.hasReacted || eventSteps.includes(step));
+  const watches = listWatches(baseline);
+  const eventSteps = watches.flatMap((watch) => stepsWithEvents(watch, baseline));
+  const activeSteps = [...run.keys()].filter((step) => checkpoints[step]?.hasWritten || eventSteps.includes(step));
   const restart = (step: number): Plan => ({
     kind: "restart",
     text: `it is restarted at rest ${step === 0 ? "after its start" : `after step ${step}`}`,
@@ -92,17 +92,17 @@ export function lifecyclePlans(reference: Reference): readonly Plan[] {
       .filter((step) => step > 0)
       .toReversed()
       .map((step) => downtimePlan(step, step)),
-    ...watches.flatMap((watch) => cancellingPairs(run, watch)).map(([from, to]) => downtimePlan(from, to)),
+    ...watches.flatMap((watch) => findCreateDeletePairs(run, watch)).map(([from, to]) => downtimePlan(from, to)),
     ...activeSteps.map(restart),
-    ...quickRestartPlans(reference),
-    ...pausePlans(reference),
+    ...quickRestartPlans(baseline),
+    ...pausePlans(baseline),
   ];
 }
 
 /** Returns plans that inject a second fault while the controller recovers from the first. */
-export function recoveryPlans(reference: Reference): readonly Plan[] {
-  const watchRecoveryPlans = listWatches(reference).flatMap((watch) =>
-    stepsWithEvents(watch, reference)
+export function recoveryPlans(baseline: Baseline): readonly Plan[] {
+  const watchRecoveryPlans = listWatches(baseline).flatMap((watch) =>
+    stepsWithEvents(watch, baseline)
       .slice(-1)
       .flatMap((step) =>
         (["watch-end", "watch-expire"] as const).map(
@@ -117,7 +117,7 @@ export function recoveryPlans(reference: Reference): readonly Plan[] {
         ),
       ),
   );
-  const writeRecoveryPlans = (reference.isJob ? [] : firstWritesPerStep(reference)).flatMap(({ step, trigger, text }) => {
+  const writeRecoveryPlans = (baseline.isJob ? [] : firstWritesPerStep(baseline)).flatMap(({ step, trigger, text }) => {
     const down = downtimePlan(step, step);
     return (["write-error", "kill"] as const).map(
       (kind): Plan => ({

@@ -1,5 +1,5 @@
 import { type FaultKind, formatShortDuration, type Side } from "../table/index.js";
-import type { Reference } from "./reference.js";
+import type { Baseline } from "./reference.js";
 import type { Plan } from "./types.js";
 
 // Generates the fault plans with which `trimast try` makes a server unreachable or breaks its connections. `side`
@@ -18,18 +18,18 @@ const DEAD_GRACE_MS = 75_000;
  * Returns the first step in which the controller uses this server. If there is none, returns the index after the last
  * step, provided that the controller still has a watch open then.
  */
-function firstActiveStep(side: Side, { runs: [run = []], checkpoints }: Reference): number | undefined {
+function firstActiveStep(side: Side, { runs: [run = []], checkpoints }: Baseline): number | undefined {
   const steps = [...run.keys()].filter((step) => step > 0 && run[step]?.events.some((event) => event.side === side));
   const end = checkpoints.at(-1)?.watches.some((watch) => watch.side === side) ? run.length : undefined;
-  return steps.find((step) => checkpoints[step]?.hasReacted) ?? steps[0] ?? end;
+  return steps.find((step) => checkpoints[step]?.hasWritten) ?? steps[0] ?? end;
 }
 
-function plansForServer(side: Side, reference: Reference, endpointCount: number): readonly Plan[] {
-  const [run = []] = reference.runs;
+function plansForServer(side: Side, baseline: Baseline, endpointCount: number): readonly Plan[] {
+  const [run = []] = baseline.runs;
   const events = run.flatMap((phase) => phase.events).filter((event) => event.side === side);
   if (events.length === 0) return [];
   const server = side === "api" ? "the API" : "the store";
-  const step = firstActiveStep(side, reference);
+  const step = firstActiveStep(side, baseline);
   const createPlan = (kind: FaultKind, before: number, description: string, forMs?: number): Plan => {
     let when = `at step ${before}`;
     if (before === 0) when = "at its start";
@@ -43,18 +43,18 @@ function plansForServer(side: Side, reference: Reference, endpointCount: number)
       graceMs: SHORT_OUTAGE.graceMs,
     };
   };
-  const serverAwayPlan = (before: number, { forMs, graceMs }: typeof SHORT_OUTAGE): Plan => ({
+  const serverDownPlan = (before: number, { forMs, graceMs }: typeof SHORT_OUTAGE): Plan => ({
     ...createPlan("server-away", before, `${server} is away for ${formatShortDuration(forMs)}`, forMs),
     graceMs,
     excusesExit: true,
   });
   const endpointDownPlans = (before: number): readonly Plan[] =>
     side === "store" && endpointCount > 1 ? [createPlan("endpoint-down", before, `one of its ${endpointCount} endpoints goes down`)] : [];
-  if (step === undefined) return [serverAwayPlan(0, SHORT_OUTAGE), ...endpointDownPlans(0)];
+  if (step === undefined) return [serverDownPlan(0, SHORT_OUTAGE), ...endpointDownPlans(0)];
   return [
-    serverAwayPlan(step, SHORT_OUTAGE),
-    serverAwayPlan(0, SHORT_OUTAGE),
-    serverAwayPlan(step, LONG_OUTAGE),
+    serverDownPlan(step, SHORT_OUTAGE),
+    serverDownPlan(0, SHORT_OUTAGE),
+    serverDownPlan(step, LONG_OUTAGE),
     ...endpointDownPlans(step),
     ...endpointDownPlans(0),
     createPlan("goaway", step, `${server} sends GOAWAY`),
@@ -65,5 +65,5 @@ function plansForServer(side: Side, reference: Reference, endpointCount: number)
 }
 
 /** These plans wait for the client's timers, so each runs at only one step. */
-export const outagePlans = (reference: Reference, endpointCount: number): readonly Plan[] =>
-  (["api", "store"] as const).flatMap((side) => plansForServer(side, reference, endpointCount));
+export const outagePlans = (baseline: Baseline, endpointCount: number): readonly Plan[] =>
+  (["api", "store"] as const).flatMap((side) => plansForServer(side, baseline, endpointCount));

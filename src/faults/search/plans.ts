@@ -5,7 +5,7 @@ import { findGrantedLeases, mayExpire } from "./leases.js";
 import { lifecyclePlans, recoveryPlans } from "./life-plans.js";
 import { outagePlans } from "./outage-plans.js";
 import { readPlans } from "./read-plans.js";
-import { type Reference, selectWorkWrites } from "./reference.js";
+import { type Baseline, selectReconcileWrites } from "./reference.js";
 import type { Plan } from "./types.js";
 import { watchPlans } from "./watch-plans.js";
 import { writePlans } from "./write-plans.js";
@@ -20,10 +20,10 @@ const NO_LEADER_MS = 1_500;
 const LEASES_MAX = 8;
 
 /** Only a list with `resourceVersion=0` may be stale: a client that reads consistently cannot be sent back in time. */
-function staleListPlans({ runs: [run = []], locks }: Reference): readonly Plan[] {
+function staleListPlans({ runs: [run = []], locks }: Baseline): readonly Plan[] {
   const events = run.flatMap((phase) => phase.events);
   if (!events.some((event) => event.kind === "read" && event.acceptsStale)) return [];
-  const deletions = selectWorkWrites(events, locks).filter(({ side, verb }) => side === "api" && verb === "delete");
+  const deletions = selectReconcileWrites(events, locks).filter(({ side, verb }) => side === "api" && verb === "delete");
   return deletions.map(({ resource, name }, i) => ({
     kind: "stale-list",
     text: `it restarts at the end, and its lists show the moment before it deleted ${resource}/${name}`,
@@ -34,18 +34,18 @@ function staleListPlans({ runs: [run = []], locks }: Reference): readonly Plan[]
 }
 
 /** Returns a plan that blocks the leader's Lease renewals while a second replica runs, if the controller uses leader election. */
-function secondCopyPlans({ runs: [run = []], checkpoints }: Reference): readonly Plan[] {
+function secondReplicaPlans({ runs: [run = []], checkpoints }: Baseline): readonly Plan[] {
   const leaderStep = run.findIndex(({ events }) =>
     events.some((event) => event.kind === "write" && event.resource === LEASES && event.holder),
   );
   if (leaderStep < 0) return [];
-  const step = checkpoints.findIndex(({ hasReacted }, i) => hasReacted && i > leaderStep);
+  const step = checkpoints.findIndex(({ hasWritten }, i) => hasWritten && i > leaderStep);
   const text = "the renewals of its Lease are withheld, and a second copy takes over";
   return [{ kind: "renewals-withheld", text, actions: [{ before: step < 0 ? run.length : step, do: "second copy" }] }];
 }
 
 /** Returns the plans for etcd clients: expired leases, a member without a leader, and fragmented watch responses. */
-function storePlans({ runs: [run = []] }: Reference): readonly Plan[] {
+function storePlans({ runs: [run = []] }: Baseline): readonly Plan[] {
   const grants = run.flatMap(({ events }, phase) => events.filter(({ kind }) => kind === "lease granted").map(() => phase));
   const leases = findGrantedLeases(run.flatMap(({ events }) => events))
     .flatMap((lease, nth): readonly Plan[] => {
@@ -56,7 +56,7 @@ function storePlans({ runs: [run = []] }: Reference): readonly Plan[] {
   const activeSteps = [...run.keys()].filter((step) =>
     run[step]?.events.some(({ side, kind }) => side === "store" && kind !== "lease renewal" && kind !== "progress"),
   );
-  const elections = activeSteps.map((step): Plan => {
+  const noLeaderPlans = activeSteps.map((step): Plan => {
     const text = `its member has no leader for ${formatShortDuration(NO_LEADER_MS)} ${step === 0 ? "at its start" : `during step ${step}`}`;
     const fault = { kind: "no-leader", side: "store" } as const;
     // At the start the time counts from the first call: a controller that starts slowly would miss the fault.
@@ -64,25 +64,25 @@ function storePlans({ runs: [run = []] }: Reference): readonly Plan[] {
     return { kind: fault.kind, text, actions: [{ before: step, do: "set", ...timed }] };
   });
   const fault = { kind: "watch-fragments", side: "store" } as const;
-  const fragments: Plan = { kind: fault.kind, text: "its watches get fragments", actions: [{ before: 0, do: "set", fault }] };
+  const fragmentsPlan: Plan = { kind: fault.kind, text: "its watches get fragments", actions: [{ before: 0, do: "set", fault }] };
   const acceptsFragments = run.some(({ events }) => events.some((event) => event.kind === "watch opened" && event.acceptsFragments));
-  return [...leases, ...elections, ...(acceptsFragments ? [fragments] : [])];
+  return [...leases, ...noLeaderPlans, ...(acceptsFragments ? [fragmentsPlan] : [])];
 }
 
 /** Returns the distinct plans that the baseline suggests: first one of each family, then the others, the most promising first. */
-export function generatePlans(reference: Reference, endpointCount = 1): readonly Plan[] {
+export function generatePlans(baseline: Baseline, endpointCount = 1): readonly Plan[] {
   const all = [
-    ...writePlans(reference),
-    ...watchPlans(reference),
-    ...staleListPlans(reference),
-    ...secondCopyPlans(reference),
-    ...storePlans(reference),
-    ...lifecyclePlans(reference),
-    ...recoveryPlans(reference),
-    ...childPlans(reference),
+    ...writePlans(baseline),
+    ...watchPlans(baseline),
+    ...staleListPlans(baseline),
+    ...secondReplicaPlans(baseline),
+    ...storePlans(baseline),
+    ...lifecyclePlans(baseline),
+    ...recoveryPlans(baseline),
+    ...childPlans(baseline),
   ];
   // These plans would show nothing for a controller that neither writes nor watches.
-  if (all.length > 0) all.push(...readPlans(reference), ...outagePlans(reference, endpointCount));
+  if (all.length > 0) all.push(...readPlans(baseline), ...outagePlans(baseline, endpointCount));
   const counts = new Map<PlanKind, number>();
   const ranked = [...new Map(all.map((plan) => [JSON.stringify(plan.actions), plan])).values()].map((plan) => {
     counts.set(plan.kind, (counts.get(plan.kind) ?? 0) + 1);

@@ -1,6 +1,6 @@
 import { omitUndefined } from "../../lib/base/index.js";
-import { type ClientEvent, formatShortDuration, isHousekeeping } from "../table/index.js";
-import { folderOf, type Reference } from "./reference.js";
+import { type ClientEvent, formatShortDuration, isLeaseOrEvent } from "../table/index.js";
+import { type Baseline, keyPrefixOf } from "./reference.js";
 import { idOf, type Plan, type PlannedFault } from "./types.js";
 
 // Generates the fault plans with which `trimast try` makes reads, list continuations and API discovery fail. Plans are
@@ -24,7 +24,7 @@ interface Read {
   readonly text: string;
 }
 
-function firstOfEach<T>(all: readonly T[], keyOf: (one: T) => string): readonly T[] {
+function uniqueBy<T>(all: readonly T[], keyOf: (one: T) => string): readonly T[] {
   const firsts = new Map<string, T>();
   for (const one of all) if (!firsts.has(keyOf(one))) firsts.set(keyOf(one), one);
   return [...firsts.values()];
@@ -32,26 +32,26 @@ function firstOfEach<T>(all: readonly T[], keyOf: (one: T) => string): readonly 
 const formatStep = (step: number): string => (step === 0 ? "at its start" : `in step ${step}`);
 const hasResults = ({ event }: Read): boolean => event.shown.some(({ isGone }) => !isGone);
 
-function describeRead(event: ReadEvent, step: number, { rules }: Reference): Read {
+function describeRead(event: ReadEvent, step: number, { rules }: Baseline): Read {
   const { side, verb, resource } = event;
-  const target = side === "api" || resource.endsWith("*") || rules.isFixed(resource) ? resource : folderOf(resource);
-  const name = side === "api" && rules.isFixed(idOf(event)) ? event.name : undefined;
+  const target = side === "api" || resource.endsWith("*") || rules.isStableId(resource) ? resource : keyPrefixOf(resource);
+  const name = side === "api" && rules.isStableId(idOf(event)) ? event.name : undefined;
   const selector = omitUndefined({ target: target || undefined, verb: side === "api" ? verb : undefined, name });
   return { step, event, fault: { kind: "read-error", side, ...selector }, text: `"${verb} ${[target, name].filter(Boolean).join("/")}"` };
 }
 
 /** Returns the reads that belong to the controller's work and that every run made in the same step. */
-function findCommonReads(reference: Reference): readonly Read[] {
-  const [first = [], ...others] = reference.runs.map((run) =>
+function findCommonReads(baseline: Baseline): readonly Read[] {
+  const [first = [], ...others] = baseline.runs.map((run) =>
     run.map(({ events }, step) =>
       events
         .filter((event) => event.kind === "read")
-        .filter((event) => event.verb !== "txn" && !isHousekeeping(event) && !reference.locks.has(idOf(event)))
-        .map((event) => describeRead(event, step, reference)),
+        .filter((event) => event.verb !== "txn" && !isLeaseOrEvent(event) && !baseline.locks.has(idOf(event)))
+        .map((event) => describeRead(event, step, baseline)),
     ),
   );
   return first.flatMap((reads, step) =>
-    firstOfEach(reads, ({ text, event }) => `${text} ${event.isPaged}`)
+    uniqueBy(reads, ({ text, event }) => `${text} ${event.isPaged}`)
       .filter((read) => others.every((run) => run[step]?.some(({ text }) => text === read.text)))
       .toSorted((a, b) => Number(hasResults(b)) - Number(hasResults(a)))
       .slice(0, READS_MAX),
@@ -74,12 +74,7 @@ const failTemporarily = (fault: PlannedFault, step: number, description: string)
  * Fails a read after a restart, because reads at the first start find little. Returns no plan if there are never `minObjects` objects to
  * read.
  */
-function failAfterRestart(
-  fault: PlannedFault,
-  description: string,
-  minObjects: number,
-  { checkpoints, isJob }: Reference,
-): readonly Plan[] {
+function failAfterRestart(fault: PlannedFault, description: string, minObjects: number, { checkpoints, isJob }: Baseline): readonly Plan[] {
   const { side, target = "" } = fault;
   const prefix = side === "api" ? `${target}/${fault.name ?? ""}` : target.replace("*", "");
   const counts = checkpoints.map(({ snapshot }) => [...snapshot.keys()].filter((id) => id.startsWith(prefix)).length);
@@ -94,53 +89,53 @@ function failAfterRestart(
   return [{ ...failOnce(fault, 0, description), text: `it restarts after step ${step}, and ${description}`, actions }];
 }
 
-function pagePlans(reads: readonly Read[], reference: Reference): readonly Plan[] {
+function pagePlans(reads: readonly Read[], baseline: Baseline): readonly Plan[] {
   const plans = reads
     .filter(({ event }) => event.isPaged)
     .flatMap(({ step, event, fault: { side, target }, text }) =>
       (["page-error", "page-expire"] as const).flatMap((kind) => {
         const fault = { kind, side, ...omitUndefined({ target }) };
         const description = `a later page of its ${text} ${kind === "page-error" ? "fails" : "has expired"}`;
-        const restarted = step === 0 ? failAfterRestart(fault, description, 2, reference) : [];
-        const inPlace = side === "store" || event.shown.length > 1 ? [failOnce(fault, step, description)] : [];
-        return [...restarted, ...inPlace].map((plan) => ({ plan, what: description }));
+        const afterRestart = step === 0 ? failAfterRestart(fault, description, 2, baseline) : [];
+        const withoutRestart = side === "store" || event.shown.length > 1 ? [failOnce(fault, step, description)] : [];
+        return [...afterRestart, ...withoutRestart].map((plan) => ({ plan, what: description }));
       }),
     );
-  return firstOfEach(plans, ({ what: description }) => description).map(({ plan }) => plan);
+  return uniqueBy(plans, ({ what: description }) => description).map(({ plan }) => plan);
 }
 
 /** The last discovery documents are preferred, because they describe the controller's own kinds. */
-function discoveryPlans({ runs: [run = []] }: Reference): readonly Plan[] {
+function discoveryPlans({ runs: [run = []] }: Baseline): readonly Plan[] {
   const all = run.flatMap(({ events }, step) =>
     events.filter(({ kind }) => kind === "discovered").map(({ resource: path }) => ({ step, path })),
   );
   if (all[0] === undefined) return [];
   const fault = { kind: "discovery-error", side: "api" } as const;
-  const single = firstOfEach(all, ({ path }) => path)
+  const perDocumentPlans = uniqueBy(all, ({ path }) => path)
     .slice(-DOCUMENTS_MAX)
     .toReversed()
     .map(({ step, path }) => failOnce({ ...fault, target: path }, step, `its discovery of ${path} fails`));
-  return [...single, failTemporarily(fault, all[0].step, "its discovery fails")];
+  return [...perDocumentPlans, failTemporarily(fault, all[0].step, "its discovery fails")];
 }
 
 /** Reads that find something come first, because only for them does an error differ from "not found". */
-export function readPlans(reference: Reference): readonly Plan[] {
-  const reads = findCommonReads(reference);
+export function readPlans(baseline: Baseline): readonly Plan[] {
+  const reads = findCommonReads(baseline);
   const readsWithResults = reads.filter(hasResults);
   const failReadOnce = ({ fault, step, text }: Read): Plan => failOnce(fault, step, `its ${text} fails`);
-  const toReadKind = ({ fault }: Read): string => `${fault.verb} ${fault.side === "api" ? fault.target : folderOf(fault.target ?? "")}`;
+  const toReadKind = ({ fault }: Read): string => `${fault.verb} ${fault.side === "api" ? fault.target : keyPrefixOf(fault.target ?? "")}`;
   const startupReads = reads.filter(({ step }) => step === 0);
   const sides = [
-    ...new Set([...startupReads.map(({ event }) => event), ...(reference.checkpoints[0]?.watches ?? [])].map(({ side }) => side)),
+    ...new Set([...startupReads.map(({ event }) => event), ...(baseline.checkpoints[0]?.watches ?? [])].map(({ side }) => side)),
   ];
-  const later = [...readsWithResults, ...reads].filter(({ step }) => step > 0);
+  const laterReads = [...readsWithResults, ...reads].filter(({ step }) => step > 0);
   return [
     ...readsWithResults.map(failReadOnce),
-    ...startupReads.flatMap(({ fault, text }) => failAfterRestart(fault, `its ${text} fails`, 1, reference)),
-    ...firstOfEach(reads, toReadKind).map(failReadOnce),
-    ...firstOfEach(later, toReadKind).map(({ fault, step, text }) => failTemporarily(fault, step, `its ${text} fails`)),
+    ...startupReads.flatMap(({ fault, text }) => failAfterRestart(fault, `its ${text} fails`, 1, baseline)),
+    ...uniqueBy(reads, toReadKind).map(failReadOnce),
+    ...uniqueBy(laterReads, toReadKind).map(({ fault, step, text }) => failTemporarily(fault, step, `its ${text} fails`)),
     ...sides.map((side) => failTemporarily({ kind: "read-error", side }, 0, `its reads of the ${side === "api" ? "API" : "store"} fail`)),
-    ...pagePlans(reads, reference),
-    ...discoveryPlans(reference),
+    ...pagePlans(reads, baseline),
+    ...discoveryPlans(baseline),
   ];
 }

@@ -1,4 +1,4 @@
-import { type ClientEvent, isHousekeeping, isSameResource } from "../table/index.js";
+import { type ClientEvent, isLeaseOrEvent, isSameResource } from "../table/index.js";
 import { ABSENT, type ComparisonRules, findDifferences } from "./compare.js";
 import { isBookkeeping } from "./fields.js";
 import { findRaces, hasEnumValues, type Race } from "./races.js";
@@ -14,11 +14,11 @@ export type Write = Extract<ClientEvent, { readonly kind: "write" }>;
 /** The state that a run with a fault must reach at the end of one phase. */
 export interface Checkpoint extends Pick<Phase, "snapshot" | "watches" | "longestPauseMs" | "hasExited"> {
   /** This is true if the controller wrote during this phase in every run. */
-  readonly hasReacted: boolean;
+  readonly hasWritten: boolean;
 }
 
 /** The behavior on which the runs without faults agree. */
-export interface Reference {
+export interface Baseline {
   readonly runs: readonly (readonly Phase[])[];
   readonly checkpoints: readonly Checkpoint[];
   readonly rules: ComparisonRules;
@@ -35,8 +35,8 @@ export interface Reference {
   readonly isJob: boolean;
 }
 /** The result is `differ` if the runs do not even produce the same objects, so that there is no baseline. */
-export type ReferenceResult =
-  | { readonly kind: "agreed"; readonly reference: Reference }
+export type BaselineResult =
+  | { readonly kind: "agreed"; readonly baseline: Baseline }
   | { readonly kind: "differ"; readonly phase: number; readonly differences: readonly Difference[] };
 
 export const isSameWatch = (one: WatchTarget, other: WatchTarget): boolean =>
@@ -45,15 +45,15 @@ export const isSameWatch = (one: WatchTarget, other: WatchTarget): boolean =>
 export const writtenId = ({ side, resource }: Write, name: string): string => idOf({ resource: side === "api" ? resource : "", name });
 
 /** Returns the writes that changed something, except for leader election and Events. */
-export const selectWorkWrites = (events: readonly ClientEvent[], locks: ReadonlySet<string>): readonly Write[] =>
+export const selectReconcileWrites = (events: readonly ClientEvent[], locks: ReadonlySet<string>): readonly Write[] =>
   events
     .filter((event) => event.kind === "write")
     .filter(
       (write) =>
-        write.outcome === "stored" && !isHousekeeping(write) && !write.changed.some(({ name }) => locks.has(writtenId(write, name))),
+        write.outcome === "stored" && !isLeaseOrEvent(write) && !write.changed.some(({ name }) => locks.has(writtenId(write, name))),
     );
 
-export function learnReference(runs: readonly (readonly Phase[])[], isIgnored: Reference["isIgnored"] = () => false): ReferenceResult {
+export function buildBaseline(runs: readonly (readonly Phase[])[], isIgnored: Baseline["isIgnored"] = () => false): BaselineResult {
   const [first = []] = runs;
   const idsOf = (run: readonly Phase[]) =>
     new Set(run.flatMap(({ snapshot, changes }) => [...snapshot.keys(), ...changes.map(({ item }) => idOf(item))]));
@@ -61,7 +61,7 @@ export function learnReference(runs: readonly (readonly Phase[])[], isIgnored: R
   const masks = new Map<string, Set<string>>();
   const races = new Map<string, Race>();
   const rules: ComparisonRules = {
-    isFixed: (id) => ids.every((own) => own.has(id)),
+    isStableId: (id) => ids.every((runIds) => runIds.has(id)),
     isMasked: (object, path, value) =>
       races.get(`${object} ${path}`)?.values.some((seen) => seen === (value ?? seen)) ||
       [...(masks.get(object) ?? [])].some((mask) => path === mask || path.startsWith(`${mask}.`) || path.startsWith(`${mask}[`)),
@@ -99,7 +99,7 @@ export function learnReference(runs: readonly (readonly Phase[])[], isIgnored: R
   const isJob = runs.some((run) => run.at(-1)?.hasExited);
   return {
     kind: "agreed",
-    reference: {
+    baseline: {
       runs,
       checkpoints,
       rules,
@@ -114,10 +114,10 @@ export function learnReference(runs: readonly (readonly Phase[])[], isIgnored: R
 }
 
 /** A key with a random part, such as a lock's, is identified by its prefix up to the last slash. */
-export const folderOf = (key: string): string => key.slice(0, key.lastIndexOf("/") + 1);
+export const keyPrefixOf = (key: string): string => key.slice(0, key.lastIndexOf("/") + 1);
 const withStableResource = ({ side, resource }: WatchTarget, rules: ComparisonRules): WatchTarget => ({
   side,
-  resource: side === "api" || resource.endsWith("*") || rules.isFixed(resource) ? resource : `${folderOf(resource)}*`,
+  resource: side === "api" || resource.endsWith("*") || rules.isStableId(resource) ? resource : `${keyPrefixOf(resource)}*`,
 });
 
 /** Masks the parent of a field that only some runs have, because its name may be random and differ again in the next run. */
@@ -131,14 +131,14 @@ const buildCheckpoint = ({ snapshot, watches }: Phase, all: readonly Phase[], lo
   watches: watches.filter((watch) => all.every((phase) => phase.watches.some((other) => isSameWatch(watch, other)))),
   longestPauseMs: Math.max(...all.map((phase) => phase.longestPauseMs)),
   hasExited: all.every((phase) => phase.hasExited),
-  hasReacted: all.every((phase) => selectWorkWrites(phase.events, locks).length > 0),
+  hasWritten: all.every((phase) => selectReconcileWrites(phase.events, locks).length > 0),
 });
 
 /**
  * A controller that is kept from seeing a step's state is right to omit that state's effects, such as the PVC of a
  * replica that is scaled away again. The returned function checks whether a difference is such an omission.
  */
-export function createOmissionCheck({ runs: [run = []] }: Reference, { actions }: Plan): (difference: Difference) => boolean {
+export function createOmissionCheck({ runs: [run = []] }: Baseline, { actions }: Plan): (difference: Difference) => boolean {
   const [from = 0] = actions.flatMap((action) =>
     (action.do === "hold" || action.do === "stop") && "before" in action ? [action.before] : [],
   );
@@ -147,7 +147,7 @@ export function createOmissionCheck({ runs: [run = []] }: Reference, { actions }
   );
   const before = run[from - 1]?.snapshot;
   const created = run.slice(from, to).flatMap(({ snapshot }) => [...snapshot].filter(([id]) => !before?.has(id)));
-  const prefixes = [...new Set(created.map(([, { resource, name }]) => (resource === "" ? folderOf(name) : `${resource}/`)))];
+  const prefixes = [...new Set(created.map(([, { resource, name }]) => (resource === "" ? keyPrefixOf(name) : `${resource}/`)))];
   return ({ object, isMissing }) => isMissing === true && prefixes.some((prefix) => object.startsWith(prefix));
 }
 
@@ -155,7 +155,7 @@ export function createOmissionCheck({ runs: [run = []] }: Reference, { actions }
  * Returns the watches that must be open after the last step. `processEvents` holds the events of the current process. A watch that it
  * never had is not required: it may be opened on demand, and after a fault another candidate may wait for a lock.
  */
-export function requiredWatches({ checkpoints }: Reference, processEvents: readonly ClientEvent[]): readonly WatchTarget[] {
+export function requiredWatches({ checkpoints }: Baseline, processEvents: readonly ClientEvent[]): readonly WatchTarget[] {
   const last = checkpoints.at(-1);
   const expectedWatches = [
     ...(checkpoints[0]?.watches ?? []),

@@ -4,26 +4,26 @@
 import { parseItem } from "./fields.js";
 import type { Item, Snapshot } from "./types.js";
 
-interface Body {
+interface ObjectBody {
   readonly metadata?: { readonly ownerReferences?: readonly { readonly kind?: string }[] };
   readonly spec?: { readonly replicas?: number };
   readonly status?: { readonly replicas?: number };
 }
 
 /** Kubernetes' controllers count rollouts in these fields. */
-const COUNTERS = new Set([
+const ROLLOUT_COUNTERS = new Set([
   "metadata.annotations.deployment.kubernetes.io/revision",
   "metadata.annotations.deployment.kubernetes.io/revision-history",
   "metadata.annotations.deprecated.daemonset.template.generation",
   "metadata.labels.pod-template-generation",
 ]);
-export const isCounter = (path: string): boolean => COUNTERS.has(path);
+export const isRolloutCounter = (path: string): boolean => ROLLOUT_COUNTERS.has(path);
 
 /** Returns whether the item is a workload's former template, which is kept for a rollback. */
 function isFormerTemplate(item: Item): boolean {
   if (item.resource === "controllerrevisions.apps") return true;
   if (item.resource !== "replicasets.apps") return false;
-  const { metadata, spec, status } = parseItem(item) as Body;
+  const { metadata, spec, status } = parseItem(item) as ObjectBody;
   return spec?.replicas === 0 && !status?.replicas && metadata?.ownerReferences?.[0]?.kind === "Deployment";
 }
 

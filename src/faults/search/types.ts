@@ -122,10 +122,11 @@ export interface Finding {
   readonly differences: readonly Difference[];
 }
 /** Returns whether the same objects exist and only their values differ. */
-export const isAboutFields = ({ differences }: Finding): boolean => differences.length > 0 && differences.every(({ path }) => path !== "");
+export const hasOnlyFieldDifferences = ({ differences }: Finding): boolean =>
+  differences.length > 0 && differences.every(({ path }) => path !== "");
 /**
  * Returns whether the finding could also come from a race that occurs without faults: only values differ, and no rule
  * is violated.
  */
-export const isAboutValues = (finding: Finding): boolean =>
-  isAboutFields(finding) && !finding.differences.some(({ breaksRule }) => breaksRule);
+export const mayBeRace = (finding: Finding): boolean =>
+  hasOnlyFieldDifferences(finding) && !finding.differences.some(({ breaksRule }) => breaksRule);

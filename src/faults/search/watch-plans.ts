@@ -1,5 +1,5 @@
-import { type FaultKind, formatShortDuration, getFaultDefinition, type Shown } from "../table/index.js";
-import { isSameWatch, type Reference } from "./reference.js";
+import { type FaultKind, formatShortDuration, getFaultDefinition, type ObjectVersion } from "../table/index.js";
+import { type Baseline, isSameWatch } from "./reference.js";
 import type { Phase, Plan, PlannedFault, WatchTarget } from "./types.js";
 
 // Generates the fault plans with which `trimast try` breaks, silences or delays watches. Plans are derived from the
@@ -9,20 +9,20 @@ import type { Phase, Plan, PlannedFault, WatchTarget } from "./types.js";
 /** This delay gives the controller time to act on events of other resources first. */
 const SKEW_MS = 1_500;
 
-const ENDINGS = {
+const ENDING_DESCRIPTIONS = {
   "watch-end": "ends",
   "watch-reset": "is reset",
   "watch-expire": "expires",
   "watch-gone": "ends, and cannot be resumed",
 } as const satisfies Partial<Record<FaultKind, string>>;
-type Ending = keyof typeof ENDINGS;
+type Ending = keyof typeof ENDING_DESCRIPTIONS;
 
 export const createWatchFault = (kind: FaultKind, { side, resource }: WatchTarget): PlannedFault => ({
   kind,
   side,
   ...(resource !== "*" && { target: resource }),
 });
-const findSentEvents = (phase: Phase | undefined, watch: WatchTarget): readonly Shown[] =>
+const findSentEvents = (phase: Phase | undefined, watch: WatchTarget): readonly ObjectVersion[] =>
   (phase?.events ?? []).flatMap((event) => (event.kind === "sent" && isSameWatch(event, watch) ? event.shown : []));
 
 /** Breaks the watch once, and twice in a row: the second break hits a client that has just reconnected. */
@@ -31,18 +31,18 @@ function breakPlans(watch: WatchTarget, step: number): readonly Plan[] {
   return (["watch-end", "watch-reset"] as const).flatMap((kind) =>
     [1, 2].map((times) => ({
       kind,
-      text: `its watch of ${watch.resource} ${ENDINGS[kind]} ${times === 2 ? "twice " : ""}${when}`,
+      text: `its watch of ${watch.resource} ${ENDING_DESCRIPTIONS[kind]} ${times === 2 ? "twice " : ""}${when}`,
       actions: [{ before: step, do: "set", fault: { ...createWatchFault(kind, watch), times } }],
     })),
   );
 }
 
 /** Withholds the watch's events during these steps, and then ends the watch without delivering them. */
-function holdPlan(watch: WatchTarget, [from, to]: readonly [number, number], ending: Ending): Plan {
+function withholdEventsPlan(watch: WatchTarget, [from, to]: readonly [number, number], ending: Ending): Plan {
   const steps = from === to ? `step ${from}` : `steps ${from} to ${to}`;
   return {
     kind: ending === "watch-end" || ending === "watch-reset" ? "watch-silent" : ending,
-    text: `its watch of ${watch.resource} is silent during ${steps}, then ${ENDINGS[ending]}`,
+    text: `its watch of ${watch.resource} is silent during ${steps}, then ${ENDING_DESCRIPTIONS[ending]}`,
     actions: [
       { before: from, do: "hold", watch },
       { after: to, do: "release", fault: createWatchFault(ending, watch) },
@@ -51,7 +51,7 @@ function holdPlan(watch: WatchTarget, [from, to]: readonly [number, number], end
 }
 
 /** Returns the pairs of steps that create and delete an object, or delete and recreate it. A client that misses both sees the same names. */
-export function cancellingPairs(run: readonly Phase[], watch: WatchTarget): readonly (readonly [number, number])[] {
+export function findCreateDeletePairs(run: readonly Phase[], watch: WatchTarget): readonly (readonly [number, number])[] {
   const last = new Map<string, { readonly step: number; readonly isGone: boolean }>();
   const pairs = new Map<string, readonly [number, number]>();
   for (const [step, phase] of run.entries()) {
@@ -66,18 +66,18 @@ export function cancellingPairs(run: readonly Phase[], watch: WatchTarget): read
 }
 
 /** Returns the steps during which this watch was already open and delivered events. */
-export const stepsWithEvents = (watch: WatchTarget, { runs: [run = []], checkpoints }: Reference): readonly number[] =>
+export const stepsWithEvents = (watch: WatchTarget, { runs: [run = []], checkpoints }: Baseline): readonly number[] =>
   [...run.keys()].filter(
     (step) => checkpoints[step - 1]?.watches.some((open) => isSameWatch(open, watch)) && findSentEvents(run[step], watch).length > 0,
   );
 
-function plansForWatch(watch: WatchTarget, reference: Reference): readonly Plan[] {
+function plansForWatch(watch: WatchTarget, baseline: Baseline): readonly Plan[] {
   const {
     runs: [run = []],
     checkpoints,
-  } = reference;
-  const steps = stepsWithEvents(watch, reference);
-  const pairs = cancellingPairs(run, watch).filter(([from]) => steps.includes(from));
+  } = baseline;
+  const steps = stepsWithEvents(watch, baseline);
+  const pairs = findCreateDeletePairs(run, watch).filter(([from]) => steps.includes(from));
   const delayPlan = (step: number): Plan => ({
     kind: "watch-late",
     text: `its watch of ${watch.resource} is ${formatShortDuration(SKEW_MS)} late during step ${step}`,
@@ -85,11 +85,11 @@ function plansForWatch(watch: WatchTarget, reference: Reference): readonly Plan[
   });
   const endings: readonly Ending[] = ["watch-expire", "watch-gone", watch.side === "api" ? "watch-reset" : "watch-end"];
   return [
-    ...pairs.flatMap((pair) => [holdPlan(watch, pair, "watch-expire"), holdPlan(watch, pair, "watch-gone")]),
+    ...pairs.flatMap((pair) => [withholdEventsPlan(watch, pair, "watch-expire"), withholdEventsPlan(watch, pair, "watch-gone")]),
     // Test later steps first: resuming from a wrong revision replays more events there.
     ...steps
       .toReversed()
-      .flatMap((step) => [...breakPlans(watch, step), ...endings.map((ending) => holdPlan(watch, [step, step], ending))]),
+      .flatMap((step) => [...breakPlans(watch, step), ...endings.map((ending) => withholdEventsPlan(watch, [step, step], ending))]),
     ...breakPlans(watch, 0),
     ...steps.filter((step) => (checkpoints[step - 1]?.watches.length ?? 0) > 1).map(delayPlan),
   ].filter(({ actions }) =>
@@ -97,16 +97,16 @@ function plansForWatch(watch: WatchTarget, reference: Reference): readonly Plan[
   );
 }
 
-export function listWatches({ checkpoints }: Reference): readonly WatchTarget[] {
+export function listWatches({ checkpoints }: Baseline): readonly WatchTarget[] {
   const all = checkpoints.flatMap(({ watches }) => watches);
   return all.filter((watch, i) => all.findIndex((other) => isSameWatch(watch, other)) === i);
 }
 
 /** Watches that carry more events come first. */
-export function watchPlans(reference: Reference): readonly Plan[] {
+export function watchPlans(baseline: Baseline): readonly Plan[] {
   const countEvents = (watch: WatchTarget): number =>
-    (reference.runs[0] ?? []).slice(1).flatMap((phase) => findSentEvents(phase, watch)).length;
-  return listWatches(reference)
+    (baseline.runs[0] ?? []).slice(1).flatMap((phase) => findSentEvents(phase, watch)).length;
+  return listWatches(baseline)
     .toSorted((a, b) => countEvents(b) - countEvents(a))
-    .flatMap((watch) => plansForWatch(watch, reference));
+    .flatMap((watch) => plansForWatch(watch, baseline));
 }

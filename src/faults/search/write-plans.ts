@@ -1,6 +1,6 @@
 import { omitUndefined } from "../../lib/base/index.js";
-import { type FaultKind, formatShortDuration, getFaultDefinition, isAimedAt } from "../table/index.js";
-import { folderOf, isSameWatch, type Reference, selectWorkWrites, type Write, writtenId } from "./reference.js";
+import { type FaultKind, formatShortDuration, getFaultDefinition, matchesRequest } from "../table/index.js";
+import { type Baseline, isSameWatch, keyPrefixOf, selectReconcileWrites, type Write, writtenId } from "./reference.js";
 import type { Plan, PlannedFault } from "./types.js";
 
 // Generates the fault plans with which `trimast try` injects a fault at one write of the controller under test. The
@@ -11,7 +11,7 @@ import type { Plan, PlannedFault } from "./types.js";
  * How long the watch event for the controller's own write is delayed. It is long enough that frameworks assume their
  * cache has caught up, but shorter than their cache timeouts.
  */
-export const LATE_MS = 3_000;
+export const ECHO_DELAY_MS = 3_000;
 /** This is long enough to distinguish a tight retry loop from one that backs off. */
 const OUTAGE_MS = 1_000;
 
@@ -34,11 +34,11 @@ const PLAN_TEXTS: Partial<Record<FaultKind, (write: string) => string>> = {
   "write-throttle": (write) => `its ${write}, is refused: too many requests`,
   "write-conflict": (write) => `a rival is faster than its ${write}`,
   "write-rival": (write) => `a rival annotates the object just before its ${write}`,
-  "echo-late": (write) => `its ${write}, comes back ${formatShortDuration(LATE_MS)} late while a rival writes`,
+  "echo-late": (write) => `its ${write}, comes back ${formatShortDuration(ECHO_DELAY_MS)} late while a rival writes`,
   "kill-leader": (write) => `the leader is killed at its ${write}`,
 };
 
-function createTrigger(write: Write, { rules }: Reference): Trigger {
+function createTrigger(write: Write, { rules }: Baseline): Trigger {
   const { side, verb, resource, subresource, name } = write;
   if (side === "api")
     return {
@@ -46,22 +46,24 @@ function createTrigger(write: Write, { rules }: Reference): Trigger {
       target: resource,
       verb,
       subresource,
-      ...omitUndefined({ name: rules.isFixed(writtenId(write, name)) ? name : undefined }),
+      ...omitUndefined({ name: rules.isStableId(writtenId(write, name)) ? name : undefined }),
     };
-  const target = rules.isFixed(resource) ? resource : folderOf(resource);
+  const target = rules.isStableId(resource) ? resource : keyPrefixOf(resource);
   return { side, verb, ...omitUndefined({ target: target || undefined }) };
 }
 
 /** Returns the writes of the first run that the other runs made too. */
-export function findWriteTargets(reference: Reference): readonly WriteTarget[] {
-  const { runs, locks } = reference;
+export function findWriteTargets(baseline: Baseline): readonly WriteTarget[] {
+  const { runs, locks } = baseline;
   const stored = runs.map((run) =>
     run.flatMap(({ events }) => events).filter((event) => event.kind === "write" && event.outcome === "stored"),
   );
-  const phases = (runs[0] ?? []).map(({ events }) => selectWorkWrites(events, locks));
+  const phases = (runs[0] ?? []).map(({ events }) => selectReconcileWrites(events, locks));
   return phases.flat().flatMap((write, i) => {
-    const trigger = createTrigger(write, reference);
-    const matching = stored.map((events) => events.filter((event) => isAimedAt({ ...trigger, kind: "kill", user: event.user }, event)));
+    const trigger = createTrigger(write, baseline);
+    const matching = stored.map((events) =>
+      events.filter((event) => matchesRequest({ ...trigger, kind: "kill", user: event.user }, event)),
+    );
     const skip = matching[0]?.indexOf(write) ?? 0;
     if (matching.some((events) => events.length <= skip)) return [];
     const object =
@@ -74,7 +76,7 @@ export function findWriteTargets(reference: Reference): readonly WriteTarget[] {
 }
 
 /** Returns whether this kind of fault applies to the write. */
-function canHit(kind: FaultKind, { write }: WriteTarget, { checkpoints }: Reference): boolean {
+function appliesToWrite(kind: FaultKind, { write }: WriteTarget, { checkpoints }: Baseline): boolean {
   if (getFaultDefinition(kind)[write.side] === undefined) return false;
   if (kind === "write-rival") return write.verb === "update" && write.subresource === "";
   if (kind === "write-conflict") return write.verb === "update" || write.verb === "patch" || write.comparesVersion === true;
@@ -91,13 +93,13 @@ function rankWrite({ write, isIntermediate }: WriteTarget): number {
   return priority;
 }
 
-export function writePlans(reference: Reference): readonly Plan[] {
-  const writeTargets = findWriteTargets(reference).toSorted((a, b) => rankWrite(b) - rankWrite(a));
-  const single = Object.entries(PLAN_TEXTS).flatMap(([name, describePlan]) => {
+export function writePlans(baseline: Baseline): readonly Plan[] {
+  const writeTargets = findWriteTargets(baseline).toSorted((a, b) => rankWrite(b) - rankWrite(a));
+  const singleFaultPlans = Object.entries(PLAN_TEXTS).flatMap(([name, describePlan]) => {
     const kind = name as FaultKind;
-    const delay = getFaultDefinition(kind).needs === "delay" && { delayMs: LATE_MS };
+    const delay = getFaultDefinition(kind).needs === "delay" && { delayMs: ECHO_DELAY_MS };
     return writeTargets
-      .filter((writeTarget) => canHit(kind, writeTarget, reference))
+      .filter((writeTarget) => appliesToWrite(kind, writeTarget, baseline))
       .map(
         ({ trigger, text }): Plan => ({
           kind,
@@ -118,5 +120,5 @@ export function writePlans(reference: Reference): readonly Plan[] {
       actions: [{ before: 0, do: "set", fault, lastsMs: OUTAGE_MS }],
     };
   });
-  return [...single, ...outages];
+  return [...singleFaultPlans, ...outages];
 }

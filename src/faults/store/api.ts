@@ -1,18 +1,18 @@
 import { type CallContext, type EtcdApi, EtcdError } from "../../store/etcd/api/index.js";
-import { FaultyCalls, identifyUser, type StoreParts } from "./calls.js";
+import { FaultInjectingCalls, identifyUser, type StoreFaultDependencies } from "./calls.js";
 import { ResponseCounter } from "./responses.js";
-import { findFirstWrittenRange, storeSubject } from "./subjects.js";
+import { describeStoreCall, findFirstWrittenRange } from "./subjects.js";
 import { ExpiredTokens } from "./tokens.js";
-import { GatedStream, onNoLeader } from "./watch.js";
+import { FaultInjectingWatchStream, onNoLeader } from "./watch.js";
 
 /**
  * Wraps the store's etcd API so that the fault injector can record, delay or fail the key, watch and lease calls of
  * chosen users. Membership and maintenance calls are not affected.
  */
-export function withClientFaults(parts: StoreParts): EtcdApi {
-  const { api, injector } = parts;
+export function withClientFaults(deps: StoreFaultDependencies): EtcdApi {
+  const { api, injector } = deps;
   const tokens = new ExpiredTokens(injector);
-  const calls = new FaultyCalls(parts, tokens);
+  const calls = new FaultInjectingCalls(deps, tokens);
   const responses = new ResponseCounter(injector);
   /**
    * Returns the caller's name if its calls are recorded or targeted by a fault. Otherwise the call goes straight to the
@@ -20,10 +20,10 @@ export function withClientFaults(parts: StoreParts): EtcdApi {
    */
   const findObservedUser = (context: CallContext): string | undefined => {
     if (!injector.isActive) return undefined;
-    const user = identifyUser(parts, context);
+    const user = identifyUser(deps, context);
     return injector.observes(user) ? user : undefined;
   };
-  const write: FaultyCalls["write"] = (user, context, request, execute) =>
+  const write: FaultInjectingCalls["write"] = (user, context, request, execute) =>
     responses.track(context, findFirstWrittenRange(request) !== undefined, calls.write(user, context, request, execute));
   return {
     ...passThroughMethods(api),
@@ -56,27 +56,29 @@ export function withClientFaults(parts: StoreParts): EtcdApi {
     leaseRevoke: (context, id) => {
       const user = findObservedUser(context);
       if (user === undefined) return api.leaseRevoke(context, id);
-      const revocation = calls.admit(storeSubject(user, "revoke"), context).then(() => api.leaseRevoke(context, id));
+      const revocation = calls.admit(describeStoreCall(user, "revoke"), context).then(() => api.leaseRevoke(context, id));
       return responses.track(context, true, revocation);
     },
     watch: (context, sink) => {
       const user = findObservedUser(context);
       // With an invalid token, the store itself rejects each watcher of the stream with its usual error.
-      const isRefused = user !== undefined && tokens.shouldReject(user, context);
-      return responses.openStream(() => new GatedStream(parts, isRefused ? { ...context, token: "expired" } : context, sink));
+      const isTokenRejected = user !== undefined && tokens.shouldReject(user, context);
+      return responses.openStream(
+        () => new FaultInjectingWatchStream(deps, isTokenRejected ? { ...context, token: "expired" } : context, sink),
+      );
     },
-    openKeepAlive: (context, end) => responses.openStream(() => openKeepAlive(parts, context, end)),
+    openKeepAlive: (context, end) => responses.openStream(() => openKeepAlive(deps, context, end)),
   };
 }
 
 /** Opens a lease keep-alive stream. If the client requires a leader, a `no-leader` fault rejects or ends the stream. */
-function openKeepAlive(parts: StoreParts, context: CallContext, end: (error: Error) => void): { stop(): void } | undefined {
-  const { api, injector } = parts;
+function openKeepAlive(deps: StoreFaultDependencies, context: CallContext, end: (error: Error) => void): { stop(): void } | undefined {
+  const { api, injector } = deps;
   if (!context.requireLeader) return api.openKeepAlive?.(context, end);
-  const user = identifyUser(parts, context);
-  if (injector.isActive && injector.take("call", storeSubject(user, "renew"))) throw new EtcdError("noLeader");
+  const user = identifyUser(deps, context);
+  if (injector.isActive && injector.take("call", describeStoreCall(user, "renew"))) throw new EtcdError("noLeader");
   const monitor = api.openKeepAlive?.(context, end);
-  const stopListening = onNoLeader(parts, user, () => end(new EtcdError("noLeader")));
+  const stopListening = onNoLeader(deps, user, () => end(new EtcdError("noLeader")));
   return {
     stop: () => {
       stopListening();

@@ -1,6 +1,13 @@
 import { type Bytes, latin1, utf8Text } from "../../lib/base/index.js";
 import type { KeyRange, KeyValue, OpResult, RangeRequest, RangeResult, RequestOp } from "../../store/etcd/api/index.js";
-import { type Coverage, KEY_BYTES_MAX, type Scope, type Shown, type Subject, singleKeyScope } from "../table/index.js";
+import {
+  KEY_BYTES_MAX,
+  type ObjectVersion,
+  type ReadCoverage,
+  type RequestAttributes,
+  type Scope,
+  singleKeyScope,
+} from "../table/index.js";
 
 // Converts etcd requests and results into the records that the fault injector keeps of each client's activity: the call
 // and its keys, the range that a read returned, and the key versions that a write changed.
@@ -27,7 +34,11 @@ export function toScope({ key, rangeEnd }: KeyRange): Scope | undefined {
 }
 
 /** `currentRevision` is the revision in the response's header. A count-only read covers no keys. */
-export function describeCoverage(request: RangeRequest, { more }: RangeResult, currentRevision: number): { readonly covers?: Coverage } {
+export function describeCoverage(
+  request: RangeRequest,
+  { more }: RangeResult,
+  currentRevision: number,
+): { readonly covers?: ReadCoverage } {
   const scope = request.countOnly ? undefined : toScope(request);
   const bounds = [request.minModRevision, request.maxModRevision, request.minCreateRevision, request.maxCreateRevision];
   const isPartial = more || bounds.some((revision) => revision > 0);
@@ -35,7 +46,7 @@ export function describeCoverage(request: RangeRequest, { more }: RangeResult, c
   return scope === undefined ? {} : { covers: { scope, revision, ...(isPartial && { isPartial }) } };
 }
 
-export const storeSubject = (user: string, verb: string, resource = ""): Subject => ({
+export const describeStoreCall = (user: string, verb: string, resource = ""): RequestAttributes => ({
   side: "store",
   user,
   verb,
@@ -44,7 +55,7 @@ export const storeSubject = (user: string, verb: string, resource = ""): Subject
   name: "",
 });
 
-export const toShownVersion = ({ key, modRevision }: KeyValue): Shown => ({ name: formatKey(key), revision: modRevision });
+export const toObjectVersion = ({ key, modRevision }: KeyValue): ObjectVersion => ({ name: formatKey(key), revision: modRevision });
 
 /** Returns the first range that an operation may write, in either branch, or undefined if it only reads. */
 export function findFirstWrittenRange(op: RequestOp): KeyRange | undefined {
@@ -54,7 +65,7 @@ export function findFirstWrittenRange(op: RequestOp): KeyRange | undefined {
 }
 
 /** Derives an operation's changes from its result. */
-export function listChanges(op: RequestOp, result: OpResult | undefined, revision: number): readonly Shown[] {
+export function listChanges(op: RequestOp, result: OpResult | undefined, revision: number): readonly ObjectVersion[] {
   if (op.kind === "put") return [{ name: formatKey(op.key), revision }];
   if (op.kind === "deleteRange" && result?.kind === "deleteRange")
     return result.deleted === 0 ? [] : [{ name: formatRange(op), revision, isGone: true }];

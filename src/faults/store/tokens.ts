@@ -1,6 +1,6 @@
 import type { CallContext } from "../../store/etcd/api/index.js";
 import type { Injector } from "../injector/index.js";
-import { storeSubject } from "./subjects.js";
+import { describeStoreCall } from "./subjects.js";
 
 /**
  * Implements the injected fault `token-expire`, which makes the store reject a client's auth token, to test that the
@@ -23,14 +23,14 @@ export class ExpiredTokens {
   shouldReject(user: string, { token }: CallContext): boolean {
     if (token === undefined) return false;
     if (this.#expired.has(token)) return true;
-    const subject = storeSubject(user, "authenticate");
+    const subject = describeStoreCall(user, "authenticate");
     if (token !== this.#lastToken) this.#injector.record(subject, { kind: "new token" });
     this.#lastToken = token;
     // `take` returns the matching fault, if any, and counts it as used.
-    const armed = this.#injector.take("token", subject);
-    if (armed === undefined) return false;
+    const activeFault = this.#injector.take("token", subject);
+    if (activeFault === undefined) return false;
     this.#expired.add(token);
-    armed.whenEnded(() => this.#expired.delete(token));
+    activeFault.whenEnded(() => this.#expired.delete(token));
     return true;
   }
 }

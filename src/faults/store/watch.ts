@@ -9,9 +9,9 @@ import {
   type WatchStream,
 } from "../../store/etcd/api/index.js";
 import type { WatchGate } from "../injector/index.js";
-import type { Shown, WatchEnd, WatchStart, WatchSubject } from "../table/index.js";
-import { identifyUser, type StoreParts } from "./calls.js";
-import { formatRange, storeSubject, toScope, toShownVersion } from "./subjects.js";
+import type { ObjectVersion, WatchEnd, WatchStart, WatchSubject } from "../table/index.js";
+import { identifyUser, type StoreFaultDependencies } from "./calls.js";
+import { describeStoreCall, formatRange, toObjectVersion, toScope } from "./subjects.js";
 
 // Injects faults into the store's etcd watch streams. Each watcher's events pass through a `WatchGate`, with which the
 // fault injector records or delays them, or ends the watch.
@@ -27,7 +27,10 @@ interface Watcher {
 
 /** Estimates the size of an event without its key and values. */
 const EVENT_BYTES = 64;
-const toEventVersion = (event: WatchEvent): Shown => ({ ...toShownVersion(event.kv), ...(event.type === "delete" && { isGone: true }) });
+const toEventVersion = (event: WatchEvent): ObjectVersion => ({
+  ...toObjectVersion(event.kv),
+  ...(event.type === "delete" && { isGone: true }),
+});
 const estimateBytes = ({ kv, prevKv }: WatchEvent): number => EVENT_BYTES + kv.key.length + kv.value.length + (prevKv?.value.length ?? 0);
 
 function describeWatchStart(request: WatchCreateRequest, currentRevision: number): WatchStart {
@@ -41,8 +44,8 @@ function describeWatchStart(request: WatchCreateRequest, currentRevision: number
 }
 
 /** A watch stream in which each watcher has its own gate. As in etcd, one watcher may lag while the others are up to date. */
-export class GatedStream implements WatchStream {
-  readonly #parts: StoreParts;
+export class FaultInjectingWatchStream implements WatchStream {
+  readonly #deps: StoreFaultDependencies;
   readonly #user: string;
   readonly #sink: WatchSink;
   readonly #source: WatchStream;
@@ -54,29 +57,28 @@ export class GatedStream implements WatchStream {
   readonly #stopListening: (() => void) | undefined;
   #isClosed = false;
 
-  constructor(parts: StoreParts, context: CallContext, sink: WatchSink) {
-    const { api, injector } = parts;
-    this.#parts = parts;
-    this.#user = identifyUser(parts, context);
+  constructor(deps: StoreFaultDependencies, context: CallContext, sink: WatchSink) {
+    const { api, injector } = deps;
+    this.#deps = deps;
+    this.#user = identifyUser(deps, context);
     this.#sink = sink;
-    const subject = storeSubject(this.#user, "watch");
+    const subject = describeStoreCall(this.#user, "watch");
     // Reject the stream if a `no-leader` fault applies. `take` returns such a fault and counts it as used.
     if (context.requireLeader && injector.isActive && injector.take("call", subject)) throw new EtcdError("noLeader");
     this.#source = api.watch(context, {
       deliver: (response) => this.#deliver(response),
-      ...(sink.deliverAlike && { deliverAlike: (response, ids) => this.#deliverAlike(response, ids) }),
+      ...(sink.deliverAlike && { deliverAlike: (response, ids) => this.#deliverToMany(response, ids) }),
       closed: (error) => {
         const wasOpen = this.#finish("reset");
         if (wasOpen) sink.closed(error);
       },
     });
-    if (context.requireLeader && !this.#isClosed)
-      this.#stopListening = onNoLeader(parts, this.#user, () => this.#fail("noLeader", "reset"));
+    if (context.requireLeader && !this.#isClosed) this.#stopListening = onNoLeader(deps, this.#user, () => this.#fail("noLeader", "reset"));
   }
 
   create(request: WatchCreateRequest): void {
     const subject = {
-      ...storeSubject(this.#user, "watch", formatRange(request)),
+      ...describeStoreCall(this.#user, "watch", formatRange(request)),
       selection: request.filters.join(),
       ...(request.startRevision > 0 && { after: request.startRevision - 1 }),
     };
@@ -101,15 +103,15 @@ export class GatedStream implements WatchStream {
   }
 
   /** Delivers the same response to several watchers. */
-  #deliverAlike(response: WatchResponse, ids: readonly bigint[]): void {
-    if (!this.#parts.injector.isActive) return this.#sink.deliverAlike?.(response, ids);
+  #deliverToMany(response: WatchResponse, ids: readonly bigint[]): void {
+    if (!this.#deps.injector.isActive) return this.#sink.deliverAlike?.(response, ids);
     for (const watchId of ids) this.#deliver({ ...response, watchId });
   }
   #deliver(response: WatchResponse): void {
     if (this.#isClosed) return;
     if (response.created) return this.#onCreated(response);
     if (response.canceled) return this.#onCanceled(response);
-    if (!this.#parts.injector.isActive) return this.#sink.deliver(response);
+    if (!this.#deps.injector.isActive) return this.#sink.deliver(response);
     const watcher = this.#watchers.get(response.watchId);
     if (watcher !== undefined) return this.#sendThroughGate(watcher, response);
     // A progress notification for the whole stream would promise that no older event follows.
@@ -122,7 +124,7 @@ export class GatedStream implements WatchStream {
   #onCreated(response: WatchResponse): void {
     const pending = this.#pendingCreates.shift();
     this.#sink.deliver(response);
-    const { injector } = this.#parts;
+    const { injector } = this.#deps;
     injector.onResponse?.({ kind: "response", isWrite: false, isError: false });
     if (pending === undefined || response.canceled || this.#isClosed) return;
     const gate = injector.openWatch(pending.subject, {
@@ -160,14 +162,14 @@ export class GatedStream implements WatchStream {
     this.#expired.add(watchId);
     this.#sink.deliver({ ...created, header: { ...header, revision: 0 }, created: false, canceled: true, compactRevision: revision });
     // Cancel later, because the store's current call is still creating the watcher.
-    this.#parts.clock.soon(() => {
+    this.#deps.clock.soon(() => {
       if (!this.#isClosed) this.#source.cancel(watchId);
     });
   }
   #fail(code: EtcdCode, how: WatchEnd): void {
     if (!this.#finish(how)) return;
     this.#sink.closed(new EtcdError(code));
-    this.#parts.clock.soon(() => this.#source.close());
+    this.#deps.clock.soon(() => this.#source.close());
   }
   /** Closes the gates of all watchers. Returns false if the stream was already closed. */
   #finish(how: WatchEnd): boolean {
@@ -181,10 +183,10 @@ export class GatedStream implements WatchStream {
 }
 
 /** Calls `end` when a `no-leader` fault is set for this user. Returns a function that unsubscribes. */
-export const onNoLeader = ({ injector }: StoreParts, user: string, end: () => void): (() => void) =>
-  injector.onSet((armed) => {
-    const subject = storeSubject(user, "stream");
-    if (armed.fault.kind !== "no-leader" || !armed.isDue(subject)) return;
-    injector.hit(armed, subject);
+export const onNoLeader = ({ injector }: StoreFaultDependencies, user: string, end: () => void): (() => void) =>
+  injector.onSet((activeFault) => {
+    const subject = describeStoreCall(user, "stream");
+    if (activeFault.fault.kind !== "no-leader" || !activeFault.isDue(subject)) return;
+    injector.hit(activeFault, subject);
     end();
   });

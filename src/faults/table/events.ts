@@ -1,4 +1,4 @@
-import type { ClientFault, Subject } from "./fault.js";
+import type { ClientFault, RequestAttributes } from "./fault.js";
 import type { Side } from "./kinds.js";
 
 // Defines the events and reports in which the fault injector records client activity. An event consists of a request's
@@ -9,7 +9,7 @@ import type { Side } from "./kinds.js";
 export const KEY_BYTES_MAX = 256;
 
 /** One version of an object or key that was sent to a client. */
-export interface Shown {
+export interface ObjectVersion {
   readonly name: string;
   readonly revision: number;
   /** The client was informed that the object does not exist. */
@@ -36,7 +36,7 @@ export interface Scope {
 export const singleKeyScope = (key: string): Scope => ({ start: key, end: `${key}\0` });
 
 /** Describes what a read returned. `isPartial` is set if a limit or a filter may have omitted keys. */
-export interface Coverage {
+export interface ReadCoverage {
   readonly scope: Scope;
   readonly revision: number;
   readonly isPartial?: true;
@@ -62,7 +62,7 @@ export interface Response {
   readonly isError: boolean;
 }
 
-export interface WatchSubject extends Subject {
+export interface WatchSubject extends RequestAttributes {
   /** Namespace and selectors, or the end of a range: watches with the same resource and selection get the same events. */
   readonly selection: string;
   /** The watch starts after this revision, or at the current one if this is absent. */
@@ -70,24 +70,24 @@ export interface WatchSubject extends Subject {
 }
 
 /** Describes what occurred in an event.  */
-export type Happening =
+export type EventDetails =
   /** `revision` is set for a list, which shows all objects at that revision. `isPaged` is set if a fault on later pages could hit the read. */
   | {
       readonly kind: "read";
-      readonly shown: readonly Shown[];
+      readonly shown: readonly ObjectVersion[];
       readonly revision?: number;
       readonly acceptsStale?: true;
       readonly isPaged?: true;
       /** A fault on later pages shortened this page. It counts as a hit only if the client requests the next page. */
       readonly isShortened?: true;
-      readonly covers?: Coverage;
+      readonly covers?: ReadCoverage;
     }
   /** For a discovery request, `resource` is the path. */
   | { readonly kind: "discovered" | "new token" }
   | {
       readonly kind: "write";
       readonly outcome: Outcome;
-      readonly changed: readonly Shown[];
+      readonly changed: readonly ObjectVersion[];
       /**
        * For a deletion or an update without a resourceVersion, this holds the first revision of the replaced content and the revision that
        * created the object.
@@ -108,7 +108,7 @@ export type Happening =
   | { readonly kind: "lease renewal"; readonly lease: string }
   /** `watch` numbers the watches of one injector. */
   | ({ readonly kind: "watch opened"; readonly watch?: number } & WatchStart & Pick<WatchSubject, "selection" | "after">)
-  | { readonly kind: "sent"; readonly watch?: number; readonly shown: readonly Shown[]; readonly isInitial?: true }
+  | { readonly kind: "sent"; readonly watch?: number; readonly shown: readonly ObjectVersion[]; readonly isInitial?: true }
   /** A bookmark or a progress notification: the watch has had all its events up to this revision. */
   | { readonly kind: "progress"; readonly watch: number; readonly revision: number }
   /** `sent` is the revision of the last change that was sent, and `unsent` that of the first change that was not. */
@@ -127,7 +127,7 @@ export type Happening =
   | { readonly kind: "restarted" };
 
 /** One thing that a client did or experienced. `atMs` is wall-clock time, so that the journals of several masters can be merged. */
-export type ClientEvent = Subject & Happening & { readonly atMs: number };
+export type ClientEvent = RequestAttributes & EventDetails & { readonly atMs: number };
 
 /** The current state of a fault. `hits` counts the requests that it has affected. */
 export interface FaultView extends ClientFault {
@@ -172,13 +172,14 @@ export function isOwnComponent(user: string): boolean {
 }
 
 /** Returns a key that is equal for a request and its retries, whatever their outcomes. */
-export const toRequestKey = ({ verb, resource, name, subresource }: Subject): string => [verb, resource, name, subresource].join(" ");
+export const toRequestKey = ({ verb, resource, name, subresource }: RequestAttributes): string =>
+  [verb, resource, name, subresource].join(" ");
 
 /** Returns whether the client requested objects or keys, or hit a fault. Discovery and logins are only preparation. */
-export const isRequest = ({ kind }: Happening): boolean =>
+export const isRequest = ({ kind }: EventDetails): boolean =>
   !["sent", "progress", "lease renewal", "watch ended", "discovered", "new token"].includes(kind);
 
 export const LEASES = "leases.coordination.k8s.io";
 /** Writes of Leases and events only keep a client alive or report on it, and are not part of its work. */
-export const isHousekeeping = ({ side, resource }: Pick<Subject, "side" | "resource">): boolean =>
+export const isLeaseOrEvent = ({ side, resource }: Pick<RequestAttributes, "side" | "resource">): boolean =>
   side === "api" && (resource === LEASES || resource === "events" || resource === "events.events.k8s.io");

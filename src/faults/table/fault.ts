@@ -10,7 +10,7 @@ export const ANONYMOUS_USER = "system:anonymous";
 export const FAULT_MS_MAX = 24 * 86_400_000;
 
 /** Identifies the caller and the target of a call. */
-export interface Subject {
+export interface RequestAttributes {
   readonly side: Side;
   readonly user: string;
   /** Kubernetes' verb, or the store's method. */
@@ -52,7 +52,7 @@ export function isSameResource(side: Side, one: string, other: string): boolean 
 }
 
 /** Returns whether the call matches all filters of the fault. */
-export function isAimedAt(fault: ClientFault, subject: Subject): boolean {
+export function matchesRequest(fault: ClientFault, subject: RequestAttributes): boolean {
   const { side, user, target, verb, subresource, name } = fault;
   if (side !== subject.side || user !== subject.user) return false;
   if (target !== undefined && !isSameResource(side, side === "api" ? target : `${withoutStar(target)}*`, subject.resource)) return false;
@@ -89,11 +89,12 @@ export function validateFault(fault: ClientFault): string | undefined {
   const { kind, side, user, delayMs, revision, skip, times, forMs } = fault;
   if (!isFaultKind(kind)) return `unknown fault ${kind}; must be one of ${FAULT_KINDS.join(", ")}`;
   if (side !== "api" && side !== "store") return `${side} is neither "api" nor "store"`;
-  const row = getFaultDefinition(kind);
-  if (row[side] === undefined) return `${kind} applies only to ${SIDE_NAMES[side === "api" ? "store" : "api"]}`;
+  const definition = getFaultDefinition(kind);
+  if (definition[side] === undefined) return `${kind} applies only to ${SIDE_NAMES[side === "api" ? "store" : "api"]}`;
   if (typeof user !== "string" || user === "") return "a fault requires a user";
-  if ((row.needs === "delay") !== (delayMs !== undefined)) return `${kind} ${delayMs === undefined ? "needs a" : "takes no"} delay`;
-  if ((row.needs === "revision") !== (revision !== undefined)) return `${kind} ${revision === undefined ? "needs a" : "takes no"} revision`;
+  if ((definition.needs === "delay") !== (delayMs !== undefined)) return `${kind} ${delayMs === undefined ? "needs a" : "takes no"} delay`;
+  if ((definition.needs === "revision") !== (revision !== undefined))
+    return `${kind} ${revision === undefined ? "needs a" : "takes no"} revision`;
   if (!isOptionalDuration(delayMs) || !isOptionalDuration(forMs)) return "a delay or a duration must be between 1 ms and 24 days";
   if (!isOptionalCount(skip, 0)) return "the number of writes to skip must be a whole number, at least 0";
   if (!isOptionalCount(times, 1) || !isOptionalCount(revision, 1)) return "a count or a revision must be a whole number, at least 1";

@@ -6,7 +6,7 @@
 export type Side = "api" | "store";
 
 /** The point at which a fault hits. A `write` is hit before it is executed, and a `stored write` after it has changed something. */
-export type Moment =
+export type InjectionPoint =
   | "write"
   | "stored write"
   | "watch"
@@ -20,7 +20,7 @@ export type Moment =
   | "connection";
 
 export interface FaultDefinition {
-  readonly at: Moment;
+  readonly at: InjectionPoint;
   /** These describe what a client of each side experiences. A side without a description has no such fault. */
   readonly api?: string;
   readonly store?: string;
@@ -246,4 +246,4 @@ export function isDiscoveryPath(path: string): boolean {
 }
 
 /** The annotation that `write-rival` adds, and its field manager. The value is the object's UID, which distinguishes the original from copies. */
-export const RIVAL = { annotation: "trimast.dev/rival", manager: "trimast-rival" } as const;
+export const COMPETING_WRITER = { annotation: "trimast.dev/rival", manager: "trimast-rival" } as const;

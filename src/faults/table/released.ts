@@ -4,10 +4,10 @@ import type { FaultKind } from "./kinds.js";
 // because a wider union would break programs that handle every kind.
 
 /** Checks at compile time that each listed kind still exists. */
-type Among<Kinds extends FaultKind> = Kinds;
+type ExistingKinds<Kinds extends FaultKind> = Kinds;
 
 /** These are the fault kinds of version 0.4.0. */
-type ReleasedFaultKind = Among<
+type ReleasedFaultKind = ExistingKinds<
   | "kill"
   | "kill-leader"
   | "write-timeout"

@@ -67,8 +67,8 @@ async function waitUntilCrdServed(client: RestClient, name: string, signal: Abor
   for (;;) {
     const { spec, status } = await client.resource(RESOURCES.customResourceDefinitions).get(name, signal && { signal });
     const findCondition = (type: string) => status.conditions?.find((condition) => condition.type === type);
-    const names = findCondition("NamesAccepted");
-    if (names?.status === "False") throw failure("Conflict", `the CRD ${name} is stored but not served: ${names.message}`);
+    const namesAccepted = findCondition("NamesAccepted");
+    if (namesAccepted?.status === "False") throw failure("Conflict", `the CRD ${name} is stored but not served: ${namesAccepted.message}`);
     const served = spec.versions.filter((version) => version.served).map((version) => `${spec.group}/${version.name}`);
     const resources = await Promise.all(served.map((apiVersion) => findResource(client, { apiVersion, kind: spec.names.kind }, signal)));
     if (findCondition("Established")?.status === "True" && !resources.includes(undefined)) return;

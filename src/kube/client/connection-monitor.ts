@@ -1,7 +1,7 @@
 import type { Socket } from "node:net";
 import type { HttpClientSession } from "../../lib/wire/http/index.js";
 import { CONNECTION_CHECK_MS, PING_AFTER_CHECKS, SILENT_AFTER_CHECKS, UPLOAD_BYTES_PER_CHECK } from "./limits.js";
-import type { ApiServers, Doubt } from "./servers.js";
+import type { ApiServers, SuspicionReason } from "./servers.js";
 import { TransportError } from "./transport.js";
 
 const PING_PAYLOAD = Buffer.from("trimast!");
@@ -10,7 +10,7 @@ export interface ConnectionMonitorOptions {
   readonly server: string;
   readonly servers: Pick<ApiServers, "onChosen">;
   /** Reports that the server is suspect, which starts a search for a ready one. */
-  readonly doubt: (why: Doubt) => void;
+  readonly reportSuspect: (reason: SuspicionReason) => void;
 }
 interface ConnectionState {
   /** Undefined during the handshake. */
@@ -19,13 +19,14 @@ interface ConnectionState {
   /** The socket's `bytesWritten` when data last arrived. */
   bytesWritten: number;
   /** Checks are counted instead of elapsed time, so that a pause of this process is not blamed on the server. */
-  silentChecks: number;
-  isSilent: boolean;
+  checksWithoutData: number;
+  isUnresponsive: boolean;
   /** True if the connection accepts no new streams, as after GOAWAY. */
-  isLeaving: boolean;
+  isDraining: boolean;
 }
 
-const isStillSilent = (socket: Socket, { isSilent, bytesRead }: ConnectionState): boolean => isSilent && socket.bytesRead === bytesRead;
+const isStillUnresponsive = (socket: Socket, { isUnresponsive, bytesRead }: ConnectionState): boolean =>
+  isUnresponsive && socket.bytesRead === bytesRead;
 
 /**
  * Detects an unresponsive API server, by checking that its busy HTTP/2 connections receive data and sending a PING if
@@ -37,14 +38,14 @@ export class ConnectionMonitor {
   readonly #connections = new Map<Socket, ConnectionState>();
   #running: { readonly timer: NodeJS.Timeout; readonly observer: { stop(): void } } | undefined;
   /** The number of connections that this monitor has closed. */
-  cuts = 0;
+  closedCount = 0;
 
   constructor(options: ConnectionMonitorOptions) {
     this.#options = options;
   }
 
-  get hasSilent(): boolean {
-    return [...this.#connections].some(([socket, state]) => isStillSilent(socket, state));
+  get hasUnresponsiveConnection(): boolean {
+    return [...this.#connections].some(([socket, state]) => isStillUnresponsive(socket, state));
   }
 
   add(socket: Socket): void {
@@ -52,23 +53,23 @@ export class ConnectionMonitor {
       session: undefined,
       bytesRead: 0,
       bytesWritten: 0,
-      silentChecks: 0,
-      isSilent: false,
-      isLeaving: false,
+      checksWithoutData: 0,
+      isUnresponsive: false,
+      isDraining: false,
     });
     socket.once("close", () => this.#connections.delete(socket));
-    this.wake();
+    this.ensureRunning();
   }
-  connected(socket: Socket, session: HttpClientSession): void {
+  onConnected(socket: Socket, session: HttpClientSession): void {
     const state = this.#connections.get(socket);
     if (state !== undefined) Object.assign(state, { session, silentChecks: 0, isSilent: false });
   }
   /** Called when the client closes its own connections, so that this is not blamed on the server. */
-  closing(): void {
-    for (const state of this.#connections.values()) state.isLeaving = true;
+  onClientClosing(): void {
+    for (const state of this.#connections.values()) state.isDraining = true;
   }
   /** Starts the periodic checks if they are not running. It is called whenever a request is sent. */
-  wake(): void {
+  ensureRunning(): void {
     this.#running ??= {
       timer: setInterval(() => this.#checkAll(), CONNECTION_CHECK_MS).unref(),
       observer: this.#options.servers.onChosen((chosen) => this.#closeAfterFailover(chosen)),
@@ -92,26 +93,26 @@ export class ConnectionMonitor {
 
   #checkConnection(socket: Socket, state: ConnectionState): void {
     const connection = state.session?.connection;
-    if (connection?.canOpen === false && !state.isLeaving) {
-      state.isLeaving = true;
-      this.#options.doubt("leaving");
+    if (connection?.canOpen === false && !state.isDraining) {
+      state.isDraining = true;
+      this.#options.reportSuspect("leaving");
     }
     if (socket.bytesRead !== state.bytesRead) {
       Object.assign(state, { bytesRead: socket.bytesRead, bytesWritten: socket.bytesWritten, silentChecks: 0, isSilent: false });
       return;
     }
-    state.silentChecks++;
-    if (state.silentChecks === PING_AFTER_CHECKS) connection?.ping(PING_PAYLOAD);
+    state.checksWithoutData++;
+    if (state.checksWithoutData === PING_AFTER_CHECKS) connection?.ping(PING_PAYLOAD);
     // The PING queues behind the data that was sent before it, so allow extra time for a large upload.
     const uploadChecks = Math.floor((socket.bytesWritten - state.bytesWritten) / UPLOAD_BYTES_PER_CHECK);
-    state.isSilent = state.silentChecks >= (connection === undefined ? PING_AFTER_CHECKS : SILENT_AFTER_CHECKS + uploadChecks);
-    if (state.isSilent) this.#options.doubt("silent");
+    state.isUnresponsive = state.checksWithoutData >= (connection === undefined ? PING_AFTER_CHECKS : SILENT_AFTER_CHECKS + uploadChecks);
+    if (state.isUnresponsive) this.#options.reportSuspect("silent");
   }
 
   #closeAfterFailover(chosen: string): void {
     for (const [socket, state] of this.#connections) {
-      if (chosen === this.#options.server && !isStillSilent(socket, state)) continue;
-      this.cuts++;
+      if (chosen === this.#options.server && !isStillUnresponsive(socket, state)) continue;
+      this.closedCount++;
       state.session?.connection.lost("another master is ready");
       socket.destroy(new TransportError("ETIMEDOUT", "no connection, while another master is ready"));
     }

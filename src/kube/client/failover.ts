@@ -5,11 +5,11 @@ import type { HttpsOptions } from "./https-options.js";
 import { FAILOVERS_MAX } from "./limits.js";
 import { outcomeOf } from "./outcome.js";
 import { findReady } from "./readiness.js";
-import { ApiServers, type Doubt } from "./servers.js";
+import { ApiServers, type SuspicionReason } from "./servers.js";
 import { type Transport, TransportError, type TransportRequest, type TransportResponse } from "./transport.js";
 
 /** An unhealthy API server adds this header to its error response if it knows that another one is ready. */
-const ASIDE_HEADER = "trimast-aside";
+const RETRY_ELSEWHERE_HEADER = "trimast-aside";
 
 interface ServerConnections {
   readonly http1: Transport;
@@ -25,7 +25,7 @@ interface ServerConnections {
 export class FailoverTransport implements Transport {
   readonly #options: HttpsOptions;
   readonly #servers: ApiServers;
-  readonly #routes = new Map<string, ServerConnections>();
+  readonly #connectionsByServer = new Map<string, ServerConnections>();
 
   constructor(options: HttpsOptions) {
     this.#options = options;
@@ -34,7 +34,7 @@ export class FailoverTransport implements Transport {
     this.#connectionsFor(this.#servers.current);
   }
   close(): void {
-    for (const { http1, http2 } of this.#routes.values()) {
+    for (const { http1, http2 } of this.#connectionsByServer.values()) {
       http1.close();
       http2?.close();
     }
@@ -44,42 +44,47 @@ export class FailoverTransport implements Transport {
     for (let failovers = 0; ; failovers++) {
       const server = this.#servers.current;
       const { http1, http2, monitor } = this.#connectionsFor(server);
-      const { cuts } = monitor;
+      const { closedCount: closedCountBefore } = monitor;
       try {
         const response = (await http2?.request(request)) ?? (await http1.request(request));
         // Fail over only once. If there is no other server, the caller gets the error and waits for Retry-After.
-        if (failovers > 0 || response.header(ASIDE_HEADER) === undefined) return response;
+        if (failovers > 0 || response.header(RETRY_ELSEWHERE_HEADER) === undefined) return response;
         await response.bytes().catch(() => {});
         await this.#suspectServer(server, "aside");
       } catch (error) {
         if (!(error instanceof TransportError) || request.signal?.aborted || failovers >= FAILOVERS_MAX) throw error;
         const isUnsent = outcomeOf(error) === "notStored";
-        const wasDisconnected = monitor.cuts !== cuts;
+        const wasDisconnected = monitor.closedCount !== closedCountBefore;
         if (isUnsent && !wasDisconnected) await this.#suspectServer(server, "unreachable");
-        const hasOtherRoute = wasDisconnected || this.#servers.current !== server;
-        if (!hasOtherRoute || !(isUnsent || request.method === "GET")) throw error;
+        const canReconnect = wasDisconnected || this.#servers.current !== server;
+        if (!canReconnect || !(isUnsent || request.method === "GET")) throw error;
       }
     }
   }
 
-  #suspectServer(server: string, reason: Doubt): Promise<void> {
+  #suspectServer(server: string, reason: SuspicionReason): Promise<void> {
     return this.#servers.doubt(server, reason, async (servers) => {
       const readiness = await findReady(servers, this.#options);
       // A server that has responded since was only slow. If all are slow, a client that failed over each time would never finish a request.
-      const hasResponded = reason === "silent" && this.#routes.get(server)?.monitor.hasSilent !== true;
+      const hasResponded = reason === "silent" && this.#connectionsByServer.get(server)?.monitor.hasUnresponsiveConnection !== true;
       return hasResponded ? { ...readiness, ready: undefined } : readiness;
     });
   }
   #connectionsFor(server: string): ServerConnections {
-    const existing = this.#routes.get(server);
+    const existing = this.#connectionsByServer.get(server);
     if (existing !== undefined) return existing;
     // Drop the entries of servers that are no longer listed, or they would accumulate.
-    for (const former of this.#routes.keys()) if (!this.#servers.all.includes(former)) this.#routes.delete(former);
+    for (const staleServer of this.#connectionsByServer.keys())
+      if (!this.#servers.all.includes(staleServer)) this.#connectionsByServer.delete(staleServer);
     const options = { ...this.#options, server };
-    const monitor = new ConnectionMonitor({ server, servers: this.#servers, doubt: (reason) => void this.#suspectServer(server, reason) });
+    const monitor = new ConnectionMonitor({
+      server,
+      servers: this.#servers,
+      reportSuspect: (reason) => void this.#suspectServer(server, reason),
+    });
     const http2 = new URL(server).protocol === "https:" ? new Http2Connections(options, monitor) : undefined;
-    const route = { http1: http1Transport(options), http2, monitor };
-    this.#routes.set(server, route);
-    return route;
+    const connections = { http1: http1Transport(options), http2, monitor };
+    this.#connectionsByServer.set(server, connections);
+    return connections;
   }
 }

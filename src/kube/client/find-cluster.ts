@@ -22,7 +22,7 @@ export interface FoundCluster {
   readonly namespace: string;
 }
 
-function readFile(path: string): KubeconfigFile {
+function readKubeconfig(path: string): KubeconfigFile {
   try {
     const root = parseYaml(readText(path)).value ?? {};
     if (!isObject(root)) throw new Error("it is not a YAML mapping");
@@ -39,8 +39,8 @@ function readFile(path: string): KubeconfigFile {
 export function findCluster({ kubeconfig, context, env, serviceAccount = SERVICE_ACCOUNT }: ClusterSearch): FoundCluster {
   const searchPaths = env["KUBECONFIG"] ? env["KUBECONFIG"].split(delimiter) : [join(env["HOME"] || homedir(), ".kube", "config")];
   const paths = kubeconfig === undefined ? [...new Set(searchPaths)].filter((path) => existsSync(path)) : [kubeconfig];
-  const files = paths.map(readFile);
-  const name = context || currentContextOf(files);
+  const files = paths.map(readKubeconfig);
+  const contextName = context || currentContextOf(files);
   const isInPod = env["KUBERNETES_SERVICE_HOST"] && env["KUBERNETES_SERVICE_PORT"] && existsSync(join(serviceAccount, "token"));
   const namespaceFile = join(serviceAccount, "namespace");
   const defaultNamespace = (): string => {
@@ -49,7 +49,7 @@ export function findCluster({ kubeconfig, context, env, serviceAccount = SERVICE
     const mountedNamespace = existsSync(namespaceFile) ? readText(namespaceFile).trim() : "";
     return mountedNamespace || "default";
   };
-  if (name === undefined) {
+  if (contextName === undefined) {
     if (isInPod) return { https: inClusterConfig(env, serviceAccount), namespace: defaultNamespace() };
     throw new KubeconfigError(
       paths.length === 0
@@ -58,7 +58,7 @@ export function findCluster({ kubeconfig, context, env, serviceAccount = SERVICE
     );
   }
   try {
-    const { https, namespace } = readContext(files, name);
+    const { https, namespace } = readContext(files, contextName);
     return { https, namespace: namespace ?? defaultNamespace() };
   } catch (cause) {
     throw new KubeconfigError(`${(paths.length > 0 ? paths : searchPaths).join(", ")}: ${(cause as Error).message}`, { cause });

@@ -83,7 +83,7 @@ export class Http2Connections {
 
   /** Idle ones end at once, others with their last request. */
   close(): void {
-    this.#monitor.closing();
+    this.#monitor.onClientClosing();
     for (const session of this.#open.keys()) session.connection.drain();
     this.#open.clear();
     if (this.#underWay > 0) return;
@@ -113,7 +113,7 @@ export class Http2Connections {
         // The connection accepts no more requests, or has just closed.
         if (sent === undefined) this.#forsake(connected);
         else {
-          this.#monitor.wake();
+          this.#monitor.ensureRunning();
           const begun = await answer.begin(sent);
           if (begun !== "refused" && isUnavailable(begun)) this.#forsake(connected);
           if (begun !== "refused") return begun;
@@ -186,7 +186,7 @@ export class Http2Connections {
           },
         });
         this.#open.set(session, socket);
-        this.#monitor.connected(socket, session);
+        this.#monitor.onConnected(socket, session);
         resolve(session);
         return session;
       });

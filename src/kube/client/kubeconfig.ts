@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import { dirname, resolve } from "node:path";
 import { readText } from "../../lib/host/text/index.js";
-import { refuseProxy } from "../../lib/wire/socket/index.js";
+import { validateProxyUrl } from "../../lib/wire/socket/index.js";
 import { isObject, type JsonObject } from "../meta/index.js";
 import { parseYaml } from "../schema/index.js";
 import type { HttpsOptions } from "./https-options.js";
@@ -63,7 +63,7 @@ export function readContext(files: readonly KubeconfigFile[], name: string): { h
   const ca = pem(cluster, "certificate-authority");
   const serverName = textOf(cluster["tls-server-name"]);
   const proxy = textOf(cluster["proxy-url"]);
-  const refused = proxy === undefined ? undefined : refuseProxy(proxy);
+  const refused = proxy === undefined ? undefined : validateProxyUrl(proxy);
   if (refused !== undefined) throw new KubeconfigError(`cluster of context "${name}": proxy-url: ${refused}`);
   const https = {
     server,

@@ -87,11 +87,11 @@ export function createOnce<T>(create: () => Promise<T>, getExisting: () => T | P
 
 /** Deletes the object that has this name now, and never a later one with the same name. Resolves with false if there is none. */
 export async function deleteByName(objects: Pick<ResourceClient<ApiObject>, "get" | "delete">, name: string): Promise<boolean> {
-  const ignoreGone = (error: unknown): undefined => {
+  const ignoreIfAlreadyDeleted = (error: unknown): undefined => {
     if (!isNotFound(error) && !isConflict(error)) throw error;
   };
-  const existing = await objects.get(name).catch(ignoreGone);
+  const existing = await objects.get(name).catch(ignoreIfAlreadyDeleted);
   if (existing === undefined) return false;
-  await retryOnUnknownOutcome(() => objects.delete(name, { preconditions: { uid: existing.metadata.uid } }).catch(ignoreGone));
+  await retryOnUnknownOutcome(() => objects.delete(name, { preconditions: { uid: existing.metadata.uid } }).catch(ignoreIfAlreadyDeleted));
   return true;
 }

@@ -8,7 +8,7 @@ const HTTPS_PORT = 443;
  * Why an API server is suspect. `silent` means that it stopped responding, and `aside` that it reported itself as
  * unhealthy. `leaving` means that it sent GOAWAY or 503, which a healthy server may do too.
  */
-export type Doubt = "silent" | "unreachable" | "aside" | "leaving";
+export type SuspicionReason = "silent" | "unreachable" | "aside" | "leaving";
 export type FindReady = (servers: readonly string[]) => Promise<Readiness>;
 
 /** Returns the URLs of the API servers in the EndpointSlice default/kubernetes. */
@@ -54,38 +54,38 @@ export class ApiServers {
     this.#others = [...new Set([...servers, ...this.#others])].slice(0, SERVERS_MAX);
   }
 
-  /** Calls `run` whenever a server is chosen, even the same one again, until `stop` is called. */
-  onChosen(run: (chosen: string) => void): { stop(): void } {
-    this.#observers.add(run);
-    return { stop: () => this.#observers.delete(run) };
+  /** Calls `listener` whenever a server is chosen, even the same one again, until `stop` is called. */
+  onChosen(listener: (chosen: string) => void): { stop(): void } {
+    this.#observers.add(listener);
+    return { stop: () => this.#observers.delete(listener) };
   }
 
   /**
    * Reports `server` as suspect, and searches for a ready one if it is the server in use. Concurrent calls share one
    * search. Never rejects.
    */
-  doubt(server: string, why: Doubt, findReady: FindReady, searches = 1): Promise<void> {
+  doubt(server: string, reason: SuspicionReason, findReady: FindReady, attempt = 1): Promise<void> {
     // With a single address, reconnecting only helps if the server is unresponsive: the address may be a load balancer
     // with one bad backend.
-    if (server !== this.#current || (why !== "silent" && this.all.length === 1)) return Promise.resolve();
+    if (server !== this.#current || (reason !== "silent" && this.all.length === 1)) return Promise.resolve();
     clearTimeout(this.#retryTimer);
-    this.#search ??= this.#chooseServer(why, findReady).then((hasChosen) => {
+    this.#search ??= this.#chooseServer(reason, findReady).then((hasChosen) => {
       this.#search = undefined;
       // Only "leaving" needs a retry timer. Other problems are reported again if they persist, but a server sends GOAWAY only once.
-      if (hasChosen || why !== "leaving" || searches >= SEARCHES_MAX) return;
-      this.#retryTimer = setTimeout(() => this.doubt(server, why, findReady, searches + 1), SEARCH_AGAIN_MS).unref();
+      if (hasChosen || reason !== "leaving" || attempt >= SEARCHES_MAX) return;
+      this.#retryTimer = setTimeout(() => this.doubt(server, reason, findReady, attempt + 1), SEARCH_AGAIN_MS).unref();
     });
     return this.#search;
   }
 
-  async #chooseServer(why: Doubt, findReady: FindReady): Promise<boolean> {
-    if (why === "leaving" && (await findReady([this.#current])).ready !== undefined) return true;
+  async #chooseServer(reason: SuspicionReason, findReady: FindReady): Promise<boolean> {
+    if (reason === "leaving" && (await findReady([this.#current])).ready !== undefined) return true;
     const { ready, unready } = await findReady(this.all);
     // Without a quorum no server is ready, but a running one still serves from its cache.
-    const chosen = ready ?? (why === "unreachable" ? unready[0] : undefined);
+    const chosen = ready ?? (reason === "unreachable" ? unready[0] : undefined);
     if (chosen === undefined) return false;
     this.#current = chosen;
-    for (const run of [...this.#observers]) run(chosen);
+    for (const listener of [...this.#observers]) listener(chosen);
     return true;
   }
 }

@@ -29,34 +29,36 @@ type NamedObject<T> = Input<T> & Named;
  * Checks `Actual` against `Expected`, recursively. Parts of type `unknown` are accepted and left for the server to
  * validate. A field that does not exist in `Expected` becomes `never`, which causes a compile error.
  */
-type Fitting<Given, Wanted> = unknown extends Given | Wanted
+type CheckedAgainst<Actual, Expected> = unknown extends Actual | Expected
   ? unknown
-  : Given extends readonly (infer Item)[]
-    ? FittingItems<Item, Wanted>
-    : Given extends Date
-      ? Wanted
-      : Given extends object
-        ? FittingFields<Given, Exclude<Extract<Wanted, object>, readonly unknown[] | Date>>
-        : Wanted;
-type FittingItems<Item, Wanted> = Wanted extends readonly (infer WantedItem)[] ? readonly Fitting<Item, WantedItem>[] : never;
-type FittingFields<Given, Wanted> = [Wanted] extends [never]
+  : Actual extends readonly (infer Item)[]
+    ? CheckedItems<Item, Expected>
+    : Actual extends Date
+      ? Expected
+      : Actual extends object
+        ? CheckedFields<Actual, Exclude<Extract<Expected, object>, readonly unknown[] | Date>>
+        : Expected;
+type CheckedItems<Item, Expected> = Expected extends readonly (infer ExpectedItem)[]
+  ? readonly CheckedAgainst<Item, ExpectedItem>[]
+  : never;
+type CheckedFields<Actual, Expected> = [Expected] extends [never]
   ? never
   : {
-      readonly [Field in keyof Given]: Field extends keyof Wanted
-        ? Fitting<Given[Field], Wanted[Field]>
+      readonly [Field in keyof Actual]: Field extends keyof Expected
+        ? CheckedAgainst<Actual[Field], Expected[Field]>
         : string extends Field
-          ? Fitting<Given[Field], never>
+          ? CheckedAgainst<Actual[Field], never>
           : never;
     };
 /** An object with parts that the program has not typed, such as a `spec` that it has read from a file. */
-type PartlyTyped<O, T> = O & NoInfer<Fitting<O, Sendable<T>>>;
+type PartlyTyped<O, T> = O & NoInfer<CheckedAgainst<O, Sendable<T>>>;
 /**
  * The argument of `update`. At a call site, where `O` is inferred, it accepts everything that the server does. Where
  * `O` is not inferred, it is no wider than `Input`, so code that implements the method or reads its parameter type need
  * not handle `null` or numeric quantities.
  */
-type AtCall<O extends Named, T> = O &
-  NoInfer<O extends unknown ? (IsOnlyNamed<O> extends true ? NamedObject<T> : Fitting<O, Sendable<T>>) : never>;
+type UpdateArgument<O extends Named, T> = O &
+  NoInfer<O extends unknown ? (IsOnlyNamed<O> extends true ? NamedObject<T> : CheckedAgainst<O, Sendable<T>>) : never>;
 type IsOnlyNamed<O extends Named> = [keyof O, keyof O["metadata"]] extends ["metadata", "name"] ? true : false;
 
 /** The verbs of a resource whose type is known. The compiler also checks the objects that are written. */
@@ -65,11 +67,11 @@ export interface TypedResourceClient<T extends ApiObject> extends ResourceClient
   create(object: NewObject<T>, options?: WriteOptions): Promise<T>;
   create<O extends ObjectToSend>(object: PartlyTyped<O, T>, options?: WriteOptions): Promise<T>;
   /** This overload has the same signature as `update`, so that a program can choose between the two methods at run time. */
-  create<O extends Named>(object: T | NamedObject<T> | AtCall<O, T>, options?: WriteOptions): Promise<T>;
+  create<O extends Named>(object: T | NamedObject<T> | UpdateArgument<O, T>, options?: WriteOptions): Promise<T>;
   /** An explicit type argument allows another shape, such as one with fields from a newer Kubernetes version. */
   create<O extends ObjectToSend = never>(object: NewObject<T> | NoInfer<O>, options?: WriteOptions): Promise<T>;
-  update<O extends Named>(object: T | NamedObject<T> | AtCall<O, T>, options?: WriteOptions): Promise<T>;
-  updateStatus<O extends Named>(object: T | NamedObject<T> | AtCall<O, T>, options?: WriteOptions): Promise<T>;
+  update<O extends Named>(object: T | NamedObject<T> | UpdateArgument<O, T>, options?: WriteOptions): Promise<T>;
+  updateStatus<O extends Named>(object: T | NamedObject<T> | UpdateArgument<O, T>, options?: WriteOptions): Promise<T>;
 }
 
 /** The result type: the resource's own type (`~type`) if that is at least as specific as the caller's `T`, and otherwise `T`. */

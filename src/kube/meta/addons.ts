@@ -38,11 +38,11 @@ interface NodeView {
 }
 
 /** True if an administrator has disabled the add-on with a label, which takes effect while the node runs. */
-export const isSwitchedOff = (node: NodeView | undefined, addon: Addon): boolean =>
+export const isAddonDisabled = (node: NodeView | undefined, addon: Addon): boolean =>
   node?.metadata.labels?.[`trimast.dev/${addon}`] === "false";
 export const reportsAddons = ({ metadata }: NodeView): boolean => metadata.annotations?.[ADDONS_KEY] !== undefined;
 export const hasAddon = (node: NodeView, addon: Addon): boolean =>
-  (node.metadata.annotations?.[ADDONS_KEY] ?? "").split(",").includes(addon) && !isSwitchedOff(node, addon);
+  (node.metadata.annotations?.[ADDONS_KEY] ?? "").split(",").includes(addon) && !isAddonDisabled(node, addon);
 export const isNodeReady = ({ status }: NodeView): boolean =>
   status?.conditions?.some((condition) => condition.type === "Ready" && condition.status === "True") === true;
 

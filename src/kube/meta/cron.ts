@@ -111,16 +111,16 @@ function parseField(field: string, bounds: Bounds): ReadonlySet<number> {
 }
 
 function parseRange(expression: string, bounds: Bounds): { readonly start: number; readonly end: number; readonly step: number } {
-  const [range = "", stride, ...moreStrides] = expression.split("/");
-  const [low = "", high, ...moreEnds] = range.split("-");
+  const [range = "", stepText, ...extraSteps] = expression.split("/");
+  const [low = "", high, ...extraBounds] = range.split("-");
   const isStar = low === "*" || low === "?";
   const start = isStar ? bounds.min : parseValue(low, bounds);
-  if (!isStar && moreEnds.length > 0) throw new CronError(`too many hyphens: ${expression}`);
+  if (!isStar && extraBounds.length > 0) throw new CronError(`too many hyphens: ${expression}`);
   // "5/10" means "5-max/10".
-  const isOpenEnded = isStar || (high === undefined && stride !== undefined);
+  const isOpenEnded = isStar || (high === undefined && stepText !== undefined);
   const end = isOpenEnded ? bounds.max : parseValue(high ?? low, bounds);
-  if (moreStrides.length > 0) throw new CronError(`too many slashes: ${expression}`);
-  const step = parseNumber(stride ?? "1");
+  if (extraSteps.length > 0) throw new CronError(`too many slashes: ${expression}`);
+  const step = parseNumber(stepText ?? "1");
   if (start < bounds.min) throw new CronError(`beginning of range (${start}) below minimum (${bounds.min}): ${expression}`);
   if (end > bounds.max) throw new CronError(`end of range (${end}) above maximum (${bounds.max}): ${expression}`);
   if (start > end) throw new CronError(`beginning of range (${start}) beyond end of range (${end}): ${expression}`);

@@ -11,14 +11,14 @@ export class ByteCollector {
   get length(): number {
     return this.#length;
   }
-  append(piece: Bytes): void {
-    const length = this.#length + piece.length;
+  append(chunk: Bytes): void {
+    const length = this.#length + chunk.length;
     if (length > this.#buffer.length) {
       const grown = Buffer.allocUnsafe(Math.max(length, 2 * this.#buffer.length));
       grown.set(this.#buffer);
       this.#buffer = grown;
     }
-    this.#buffer.set(piece, this.#length);
+    this.#buffer.set(chunk, this.#length);
     this.#length = length;
   }
   /** Returns all bytes and empties the collector. The caller owns the result. */

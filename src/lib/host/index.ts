@@ -12,7 +12,7 @@ export { IdleWriteDelay } from "./idle-write-delay.js";
 export { type Log, type LogFields, type LogLevel, SILENT } from "./log.js";
 export { type Link, type LinkHandlers, type Net, NO_NET } from "./net.js";
 export { JobQueue, RoundRobin } from "./round-robin.js";
-export { inTurn, onceThere, type Soon, stage } from "./soon.js";
+export { inTurn, type Soon, stage, whenAvailable } from "./soon.js";
 export { CIPHER_SUITES, opensslCiphers } from "./suites.js";
 export { TimeSlicer } from "./time-slicer.js";
 export { TLS_VERSIONS, type TlsAuto, type TlsCluster, type TlsFiles, type TlsSettings, type TlsSide, type TlsVersion } from "./tls.js";

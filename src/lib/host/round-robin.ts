@@ -29,7 +29,7 @@ export class RoundRobin {
   }
 
   /** Resolves with the result of the work, or rejects with what it throws. */
-  finish<T>(steps: Iterator<void, T, void>): Promise<T> {
+  runToCompletion<T>(steps: Iterator<void, T, void>): Promise<T> {
     return new Promise((resolve, reject) => {
       this.add(() => {
         try {
@@ -45,8 +45,8 @@ export class RoundRobin {
   }
 
   /** Like `runToCompletion`, for work that has a single step. */
-  once<T>(work: () => T): Promise<T> {
-    return this.finish({ next: () => ({ done: true, value: work() }) });
+  runOnce<T>(work: () => T): Promise<T> {
+    return this.runToCompletion({ next: () => ({ done: true, value: work() }) });
   }
 
   #schedule(): void {
@@ -55,14 +55,14 @@ export class RoundRobin {
     this.#clock.soon(this.#run);
   }
   readonly #run = (): void => {
-    const endMs = this.#clock.monotonicMs() + BUDGET_MS;
+    const deadlineMs = this.#clock.monotonicMs() + BUDGET_MS;
     let stepsLeft = BUDGET_STEPS;
     // A job that is added again goes to the end, where this loop finds it.
     for (const step of this.#jobs) {
       this.#jobs.delete(step);
       if (step()) this.#jobs.add(step);
       stepsLeft--;
-      if (stepsLeft === 0 || this.#clock.monotonicMs() >= endMs) break;
+      if (stepsLeft === 0 || this.#clock.monotonicMs() >= deadlineMs) break;
     }
     this.#isScheduled = false;
     this.#schedule();
@@ -86,11 +86,11 @@ export class JobQueue {
     return this.#waiting.length >= this.#limits.waitingMax;
   }
 
-  async finish<T>(steps: Steps<T>): Promise<T> {
+  async runToCompletion<T>(steps: Steps<T>): Promise<T> {
     if (this.#running < this.#limits.runningMax) this.#running++;
     else await new Promise<void>((admit) => this.#waiting.push(admit));
     try {
-      return await this.#roundRobin.finish(steps);
+      return await this.#roundRobin.runToCompletion(steps);
     } finally {
       const next = this.#waiting.shift();
       if (next === undefined) this.#running--;

@@ -5,7 +5,7 @@
 export type Soon<T> = T | Promise<T>;
 
 /** Calls `next` with the value: at once if it is available. */
-export const onceThere = <A, B>(value: Soon<A>, next: (value: A) => Soon<B>): Soon<B> =>
+export const whenAvailable = <A, B>(value: Soon<A>, next: (value: A) => Soon<B>): Soon<B> =>
   value instanceof Promise ? value.then(next) : next(value);
 
 /** Calls `ask` for one item after the other, and waits only for those that return a promise. */

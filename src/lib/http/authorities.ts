@@ -2,7 +2,7 @@ import { createHash, type X509Certificate } from "node:crypto";
 import type { Socket } from "node:net";
 import type { PeerCertificate, TLSSocket } from "node:tls";
 import { authorityId, type Chain, PeerChains, publicKeyHash, readBundle } from "../pki/index.js";
-import type { ShownCertificate } from "./types.js";
+import type { ClientCertificateInfo } from "./types.js";
 
 // Verifies the client certificates of TLS connections against a CA bundle that can change while the server runs, and
 // remembers the result for each socket.
@@ -12,10 +12,10 @@ type Pems = string | readonly string[];
 /** Size of the cache of verified certificates. Verifying a chain takes longer than the handshake, and most clients reconnect. */
 const CERTIFICATE_CACHE_MAX = 1_000;
 
-const CERTIFICATES = new WeakMap<Socket, ShownCertificate>();
+const CERTIFICATES = new WeakMap<Socket, ClientCertificateInfo>();
 const REVERIFIERS = new WeakMap<Socket, () => void>();
 /** Returns the client's certificate, if it presented one. The caller must check its validity period on each request. */
-export function getClientCertificate(socket: Socket): ShownCertificate | undefined {
+export function getClientCertificate(socket: Socket): ClientCertificateInfo | undefined {
   const certificate = CERTIFICATES.get(socket);
   if (certificate === undefined || Date.now() <= certificate.untilMs) return certificate;
   // One of its CAs may have expired while another chain is still valid. Verify again, because clients keep their connection after a 401.
@@ -24,9 +24,9 @@ export function getClientCertificate(socket: Socket): ShownCertificate | undefin
 }
 
 /** Holds a listener's client CAs. A certificate is verified once per connection, so removing a CA closes the connections that relied on it. */
-export class ClientAuthorities {
+export class ClientCaVerifier {
   readonly #sockets = new Set<TLSSocket>();
-  readonly #verified = new Map<string, ShownCertificate>();
+  readonly #verified = new Map<string, ClientCertificateInfo>();
   readonly #chains = new PeerChains();
   #trusted: readonly X509Certificate[] = [];
 
@@ -62,15 +62,15 @@ export class ClientAuthorities {
     else CERTIFICATES.set(socket, verified);
   }
 
-  #cached({ fingerprint256 }: PeerCertificate): ShownCertificate | undefined {
+  #cached({ fingerprint256 }: PeerCertificate): ClientCertificateInfo | undefined {
     const cached = this.#verified.get(fingerprint256);
     // Verify again once the cached chain has expired, because the client may have a renewed intermediate.
     return cached !== undefined && Date.now() <= cached.untilMs ? cached : undefined;
   }
 
-  #verify(socket: TLSSocket, peer: PeerCertificate): ShownCertificate | undefined {
-    const byAuthority = longestLivedChains(this.#chains.verify(socket, this.#trusted, { nowMs: Date.now(), usage: "client" }));
-    const chains = [...byAuthority.values()].sort((a, b) => a.length - b.length);
+  #verify(socket: TLSSocket, peer: PeerCertificate): ClientCertificateInfo | undefined {
+    const chainsByCa = longestLivedChains(this.#chains.verify(socket, this.#trusted, { nowMs: Date.now(), usage: "client" }));
+    const chains = [...chainsByCa.values()].sort((a, b) => a.length - b.length);
     const [leaf, ...issuers] = chains.at(-1) ?? [];
     if (leaf === undefined) return undefined;
     const certificate = {
@@ -78,7 +78,7 @@ export class ClientAuthorities {
       rootFingerprint: sha256Fingerprint(issuers.at(-1) ?? leaf),
       isTrusted: true,
       keyHash: publicKeyHash(leaf),
-      authorities: [...byAuthority.keys()],
+      authorities: [...chainsByCa.keys()],
       fromMs: Math.max(...chains.flat().map(({ validFrom }) => Date.parse(validFrom))),
       untilMs: earliestExpiryMs(chains.flat()),
     };
@@ -91,13 +91,13 @@ const earliestExpiryMs = (chain: Chain): number => Math.min(...chain.map(({ vali
 
 /** For each trusted CA, the chain to it that expires last. */
 function longestLivedChains(chains: readonly Chain[]): ReadonlyMap<string, Chain> {
-  const byAuthority = new Map<string, Chain>();
+  const chainsByCa = new Map<string, Chain>();
   for (const chain of chains) {
     const id = authorityId(chain.at(-1) as X509Certificate);
-    const existing = byAuthority.get(id);
-    if (existing === undefined || earliestExpiryMs(chain) > earliestExpiryMs(existing)) byAuthority.set(id, chain);
+    const existing = chainsByCa.get(id);
+    if (existing === undefined || earliestExpiryMs(chain) > earliestExpiryMs(existing)) chainsByCa.set(id, chain);
   }
-  return byAuthority;
+  return chainsByCa;
 }
 
 function setWithLruEviction<T>(map: Map<string, T>, [key, value]: readonly [string, T], sizeMax: number): void {
@@ -109,7 +109,7 @@ function setWithLruEviction<T>(map: Map<string, T>, [key, value]: readonly [stri
 
 const sha256Fingerprint = ({ raw }: { readonly raw: Uint8Array }): string => createHash("sha256").update(raw).digest("hex");
 
-function describeUntrusted(peer: PeerCertificate): ShownCertificate {
+function describeUntrusted(peer: PeerCertificate): ClientCertificateInfo {
   const subject = peer.subject as unknown as Readonly<Record<string, string | readonly string[] | undefined>> | undefined;
   return {
     commonName: [subject?.["CN"] ?? []].flat().at(-1) ?? "",

@@ -14,7 +14,7 @@ import {
 } from "../wire/socket/index.js";
 import { getClientCertificate } from "./authorities.js";
 import { Disconnect } from "./disconnect.js";
-import { gzippedPieces, PieceWriter } from "./pieces.js";
+import { ChunkedResponseWriter, gzipChunks } from "./pieces.js";
 import { type Field, fieldsOf, GZIP_FIELDS, gzipped, lengthOf, wantsGzip } from "./response.js";
 import type {
   BodyErrors,
@@ -211,7 +211,7 @@ async function send(
   if (pieces !== undefined) {
     chargeUntilSent(response, pieces.heldBytes);
     response.writeHead(answer.code, headersOf(fields));
-    return sendPieces(response, request.method === "HEAD" ? [] : gzip ? gzippedPieces(pieces) : pieces);
+    return sendPieces(response, request.method === "HEAD" ? [] : gzip ? gzipChunks(pieces) : pieces);
   }
   const body = gzip ? [await gzipped(answer.body)] : answer.body;
   const length = lengthOf(body);
@@ -227,7 +227,7 @@ async function send(
 
 function sendPieces(response: http.ServerResponse, pieces: Iterable<Bytes>): void {
   if (response.destroyed) return;
-  const writer = new PieceWriter(pieces, {
+  const writer = new ChunkedResponseWriter(pieces, {
     write: (bytes) => {
       if (response.write(bytes)) return true;
       reportBufferedBytes(response.req.socket);

@@ -5,20 +5,20 @@ import { type HttpExchange, type HttpHandler, type HttpHead, HttpServerSession }
 import type { Drained, Http2Socket, Session, SessionEvents } from "../wire/socket/index.js";
 import { getClientCertificate } from "./authorities.js";
 import { Disconnect } from "./disconnect.js";
-import type { Leaving } from "./leaving.js";
-import { gzippedPieces, PieceWriter } from "./pieces.js";
+import type { ConnectionDrainer } from "./leaving.js";
+import { ChunkedResponseWriter, gzipChunks } from "./pieces.js";
 import { RequestBody } from "./request-body.js";
 import { type Field, fieldsOf, GZIP_FIELDS, gzipped, lengthOf, wantsGzip } from "./response.js";
 import type {
   BodyErrors,
   ByteSink,
+  ClientCertificateInfo,
   Handle,
   HttpResponse,
   IncomingRequest,
   ListenerLimits,
   Pieces,
   RawRequest,
-  ShownCertificate,
   StreamHandlers,
 } from "./types.js";
 
@@ -28,7 +28,7 @@ interface At {
   readonly errors: BodyErrors;
   readonly clock: Pick<Clock, "monotonicMs" | "wallMs">;
   readonly socket: TLSSocket;
-  readonly leaving: Leaving;
+  readonly leaving: ConnectionDrainer;
 }
 
 /** HTTP/2 on one connection, over our own framing. */
@@ -66,7 +66,7 @@ export function http2Session(at: At): (events: SessionEvents, out: Http2Socket) 
 }
 
 interface Facts {
-  readonly certificate: ShownCertificate | undefined;
+  readonly certificate: ClientCertificateInfo | undefined;
   readonly remoteAddress: string;
   readonly serverName: string | undefined;
   readonly clock: Pick<Clock, "monotonicMs" | "wallMs">;
@@ -117,7 +117,7 @@ class Http2Request implements IncomingRequest, HttpHandler, Drained, ByteSink {
   get url(): string {
     return this.#exchange.head.path;
   }
-  get certificate(): ShownCertificate | undefined {
+  get certificate(): ClientCertificateInfo | undefined {
     return this.#facts.certificate;
   }
   get serverName(): string | undefined {
@@ -211,7 +211,7 @@ class Http2Request implements IncomingRequest, HttpHandler, Drained, ByteSink {
     exchange.respond(code, gzip ? [...fields, ...GZIP_FIELDS] : fields, this.method === "HEAD");
     if (!exchange.isOpen) return;
     exchange.hold(pieces.heldBytes);
-    this.#handlers = new PieceWriter(gzip ? gzippedPieces(pieces) : pieces, {
+    this.#handlers = new ChunkedResponseWriter(gzip ? gzipChunks(pieces) : pieces, {
       write: (bytes) => {
         if (!exchange.write(bytes)) return false;
         if (!this.#out.isBusy) return true;

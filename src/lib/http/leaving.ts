@@ -6,7 +6,7 @@ import type { HttpServerSession } from "../wire/http/index.js";
  * Drains the connections of one listener: it prompts their clients to reconnect, so that they may reach another server.
  * Requests in progress are completed.
  */
-export class Leaving {
+export class ConnectionDrainer {
   readonly #http2 = new Set<HttpServerSession>();
   /** The latest response of each HTTP/1.1 connection; undefined once it is sent. */
   readonly #http1 = new Map<Socket, ServerResponse | undefined>();

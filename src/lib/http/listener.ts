@@ -4,10 +4,10 @@ import { trustWholeBundle } from "../base/index.js";
 import { type Clock, descriptorOf, openAllOrNone } from "../host/index.js";
 import { getMemoryBudget, Http2Sockets, OpenSockets, serveHttp1, trackHttp1Memory } from "../wire/socket/index.js";
 import { type ListenAt, type TakenAddress, withAddress } from "./address.js";
-import { ClientAuthorities } from "./authorities.js";
+import { ClientCaVerifier } from "./authorities.js";
 import { http1Server } from "./http1.js";
 import { http2Session } from "./http2.js";
-import { Leaving, setAccepting } from "./leaving.js";
+import { ConnectionDrainer, setAccepting } from "./leaving.js";
 import type { BodyErrors, Handle, ListenerLimits } from "./types.js";
 
 export interface ListenerOptions {
@@ -31,7 +31,7 @@ export interface Listener {
   readonly fd: number | undefined;
   /** Applies to new connections. Existing ones are closed if their certificate comes from a CA that is no longer listed. */
   setTls(tls: ListenerTls): void;
-  readonly leaving: Pick<Leaving, "sendAway" | "isLasting">;
+  readonly leaving: Pick<ConnectionDrainer, "sendAway" | "isLasting">;
   /** Pauses or resumes accepting on an inherited socket. Returns false if that had no effect. */
   setAccepting(isAccepting: boolean): boolean;
   close(): Promise<void>;
@@ -47,10 +47,10 @@ function listenOne(options: ListenerOptions, at: TakenAddress): Promise<Listener
   const keepAlive = { intervalMs: limits.silenceMs, timeoutMs: limits.pingMs };
   const http2 = new Http2Sockets({ nowMs: () => clock.monotonicMs(), keepAlive, bytesMax: limits.connectionsBytesMax });
   const http1 = http1Server(options);
-  const leaving = new Leaving();
+  const leaving = new ConnectionDrainer();
   leaving.followHttp1(http1);
   const sockets = new OpenSockets(limits.connectionsMax);
-  const authorities = new ClientAuthorities(options.tls.ca);
+  const authorities = new ClientCaVerifier(options.tls.ca);
   const server = tls.createServer({
     ...contextOf(options.tls),
     ALPNProtocols: ["h2", "http/1.1"],

@@ -9,7 +9,7 @@ import type { StreamHandlers } from "./types.js";
 const STALL_MS_MAX = 60_000;
 const ROUND_ROBIN = new RoundRobin({ monotonicMs: () => performance.now(), soon: (run) => void setImmediate(run) });
 
-export interface PieceSink {
+export interface ChunkSink {
   /** Returns false if the next chunk must wait for `drained`. */
   write(bytes: Bytes): boolean;
   end(): void;
@@ -18,14 +18,14 @@ export interface PieceSink {
 }
 
 /** Produces and writes a response chunk by chunk, round-robin with all other such responses of this thread. */
-export class PieceWriter implements StreamHandlers {
-  readonly #sink: PieceSink;
+export class ChunkedResponseWriter implements StreamHandlers {
+  readonly #sink: ChunkSink;
   /** Undefined once the response has ended. */
-  #pieces: Iterator<Bytes> | undefined;
+  #chunks: Iterator<Bytes> | undefined;
   readonly #stallTimer = setTimeout(() => this.#abort(), STALL_MS_MAX).unref();
 
-  constructor(pieces: Iterable<Bytes>, sink: PieceSink) {
-    this.#pieces = pieces[Symbol.iterator]();
+  constructor(chunks: Iterable<Bytes>, sink: ChunkSink) {
+    this.#chunks = chunks[Symbol.iterator]();
     this.#sink = sink;
     this.drained();
   }
@@ -34,15 +34,15 @@ export class PieceWriter implements StreamHandlers {
     ROUND_ROBIN.add(this.#step);
   }
   closed(): void {
-    this.#pieces = undefined;
+    this.#chunks = undefined;
     clearTimeout(this.#stallTimer);
   }
 
   readonly #step = (): boolean => {
-    if (this.#pieces === undefined) return false;
+    if (this.#chunks === undefined) return false;
     this.#stallTimer.refresh();
     try {
-      const next = this.#pieces.next();
+      const next = this.#chunks.next();
       if (!next.done) return next.value.length === 0 || this.#sink.write(next.value);
       this.closed();
       this.#sink.end();
@@ -58,17 +58,17 @@ export class PieceWriter implements StreamHandlers {
 }
 
 /** The gzip header (RFC 1952): deflate, no name, no time, and an unknown operating system. */
-const GZIP_HEAD = Uint8Array.of(0x1f, 0x8b, 8, 0, 0, 0, 0, 0, 0, 0xff);
+const GZIP_HEADER = Uint8Array.of(0x1f, 0x8b, 8, 0, 0, 0, 0, 0, 0, 0xff);
 
 /** Compresses each chunk independently, because keeping a compressor would cost 256 KB for each client that does not read. */
-export function* gzippedPieces(pieces: Iterable<Bytes>): Generator<Bytes> {
+export function* gzipChunks(chunks: Iterable<Bytes>): Generator<Bytes> {
   let checksum = 0;
   let length = 0;
-  yield GZIP_HEAD;
-  for (const piece of pieces) {
-    if (piece.length > 0) checksum = crc32(piece, checksum);
-    length += piece.length;
-    yield piece.length === 0 ? piece : deflateRawSync(piece, { level: 1, finishFlush: constants.Z_SYNC_FLUSH });
+  yield GZIP_HEADER;
+  for (const chunk of chunks) {
+    if (chunk.length > 0) checksum = crc32(chunk, checksum);
+    length += chunk.length;
+    yield chunk.length === 0 ? chunk : deflateRawSync(chunk, { level: 1, finishFlush: constants.Z_SYNC_FLUSH });
   }
   // An empty last block, then the checksum and the length.
   const tail = Buffer.alloc(10);

@@ -1,13 +1,13 @@
-import { proxyFor, type Variables } from "../host/proxy/index.js";
-import { refuseProxy } from "../wire/socket/index.js";
+import { type Environment, proxyFor } from "../host/proxy/index.js";
+import { validateProxyUrl } from "../wire/socket/index.js";
 import { type Dial, dialTcp, dialThrough } from "./connect.js";
 
 /** Connects directly or through a proxy, according to HTTP_PROXY, HTTPS_PROXY and NO_PROXY. */
 export const dialWithProxyFromEnv =
-  (variables: Variables = process.env): Dial =>
+  (variables: Environment = process.env): Dial =>
   (target, signal) => {
     const proxy = proxyFor({ protocol: target.tls === undefined ? "http" : "https", host: target.host, port: target.port }, variables);
     if (proxy === undefined) return dialTcp(target, signal);
-    const proxyError = refuseProxy(proxy);
+    const proxyError = validateProxyUrl(proxy);
     return proxyError === undefined ? dialThrough(proxy)(target, signal) : Promise.reject(new Error(proxyError));
   };

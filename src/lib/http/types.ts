@@ -2,7 +2,7 @@ import type { Duplex, Readable } from "node:stream";
 import type { Bytes } from "../base/index.js";
 
 /** The certificate that a client presented, with the fields that Kubernetes uses. */
-export interface ShownCertificate {
+export interface ClientCertificateInfo {
   /** The last common name, as in Go: another choice could log in a different user than the one that was approved. */
   readonly commonName: string;
   readonly organizations: readonly string[];
@@ -35,7 +35,7 @@ export interface IncomingRequest {
   /** Rejects with `BodyErrors.tooLarge` beyond `bodyBytesMax`. Called once. */
   body(): Promise<Bytes>;
   /** The client's certificate, valid or not. */
-  readonly certificate: ShownCertificate | undefined;
+  readonly certificate: ClientCertificateInfo | undefined;
   readonly remoteAddress: string;
   /** True if the response may use `pieces`. */
   readonly takesPieces?: boolean;

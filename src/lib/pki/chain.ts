@@ -36,19 +36,20 @@ export function verifyChains(
 ): readonly Chain[] {
   const [leaf, ...others] = presented;
   if (leaf === undefined || !meetsRequirements(leaf, requirements)) return [];
-  const distinct = new Map([...others, ...trusted].map((member) => [member.fingerprint256, member]));
+  const distinct = new Map([...others, ...trusted].map((cert) => [cert.fingerprint256, cert]));
   const candidates = [...new Set([...trusted, ...distinct.values()])];
   const chains: Chain[] = [];
   let signatureChecks = 0;
-  const extend = (below: Chain, last: X509Certificate): void => {
-    const chain = [...below, last];
+  const extend = (chainSoFar: Chain, last: X509Certificate): void => {
+    const chain = [...chainSoFar, last];
     if (trusted.includes(last)) chains.push(chain);
-    if (chain.length >= CHAIN_LENGTH_MAX || (below.length > 0 && readConstraints(last).role !== "CA")) return;
+    if (chain.length >= CHAIN_LENGTH_MAX || (chainSoFar.length > 0 && readConstraints(last).role !== "CA")) return;
     for (const issuer of candidates) {
       if (!last.checkIssued(issuer)) continue;
       signatureChecks++;
       if (signatureChecks > SIGNATURE_CHECKS_MAX) return;
-      if (meetsRequirements(issuer, requirements) && maySign(issuer, chain) && isNextLink(issuer, chain, last)) extend(chain, issuer);
+      if (meetsRequirements(issuer, requirements) && constraintsAllowSigning(issuer, chain) && isValidIssuer(issuer, chain, last))
+        extend(chain, issuer);
     }
   };
   extend([], trusted.find(({ raw }) => raw.equals(leaf.raw)) ?? leaf);
@@ -70,17 +71,17 @@ function meetsRequirements(certificate: X509Certificate, { nowMs, usage, isRevok
 }
 
 /** `checkIssued` has checked the key usage. As in RFC 5280 and OpenSSL, but not in Go, a self-issued certificate does not add to the path length. */
-function maySign(issuer: X509Certificate, below: Chain): boolean {
+function constraintsAllowSigning(issuer: X509Certificate, chainSoFar: Chain): boolean {
   const { role, pathLengthMax } = readConstraints(issuer);
-  const intermediates = below.slice(1).filter((member) => member.subject !== member.issuer);
+  const intermediates = chainSoFar.slice(1).filter((cert) => cert.subject !== cert.issuer);
   return role !== "leaf" && intermediates.length <= pathLengthMax;
 }
 
 /** Also returns false for a CA that is already in the chain, because cross-certificates can form a loop. */
-function isNextLink(issuer: X509Certificate, chain: Chain, last: X509Certificate): boolean {
+function isValidIssuer(issuer: X509Certificate, chain: Chain, last: X509Certificate): boolean {
   try {
-    const isSame = (member: X509Certificate): boolean =>
-      member.subject === issuer.subject && member.subjectAltName === issuer.subjectAltName && member.publicKey.equals(issuer.publicKey);
+    const isSame = (cert: X509Certificate): boolean =>
+      cert.subject === issuer.subject && cert.subjectAltName === issuer.subjectAltName && cert.publicKey.equals(issuer.publicKey);
     return !chain.some(isSame) && findIssuer(last, [issuer]) !== undefined;
   } catch {
     // A peer may send a key that OpenSSL cannot decode, and reading it throws.

@@ -37,7 +37,7 @@ export class PeerChains {
     if (leaf === undefined) return [];
     let chains = verifyChains(presented, trusted, requirements);
     if (chains.length === 0) chains = verifyChains([...presented, ...this.#intermediates.values()], trusted, requirements);
-    if (chains.length === 0) chains = verifyChains(this.#readAllSent(socket, leaf), trusted, requirements);
+    if (chains.length === 0) chains = verifyChains(this.#readAllSentCertificates(socket, leaf), trusted, requirements);
     for (const issuer of chains.flatMap((chain) => chain.slice(1))) if (!trusted.includes(issuer)) this.#remember(issuer);
     return chains;
   }
@@ -46,7 +46,7 @@ export class PeerChains {
    * Returns all certificates that the peer sent, even if they are out of order. In Node.js 20 and 24 this removes them
    * from the socket and leaks their memory, so it is a last resort and the number of reads is limited.
    */
-  #readAllSent(socket: TLSSocket, { fingerprint256 }: X509Certificate): readonly X509Certificate[] {
+  #readAllSentCertificates(socket: TLSSocket, { fingerprint256 }: X509Certificate): readonly X509Certificate[] {
     const peerReads = this.#readsByPeer.get(fingerprint256) ?? 0;
     if (this.#outOfOrderReads >= OUT_OF_ORDER_READS_MAX || peerReads >= OUT_OF_ORDER_READS_PER_PEER_MAX) return [];
     const sent: X509Certificate[] = [];

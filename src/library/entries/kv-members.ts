@@ -1,8 +1,8 @@
 import type { Member } from "../../store/etcd/api/index.js";
-import { type OpenPlan, SINGLE_MEMBER_NAME } from "./kv-options.js";
+import { type ResolvedOpenOptions, SINGLE_MEMBER_NAME } from "./kv-options.js";
 
 // When a program embeds a store member with `open()` of `trimast/kv`, these checks compare its `name` and `peers`
-// options (the `OpenPlan`) with the member list in the existing data directory. On a mismatch, `why` describes what the
+// options (the `ResolvedOpenOptions`) with the member list in the existing data directory. On a mismatch, `why` describes what the
 // directory holds, and how to open it.
 
 type ListedMember = Pick<Member, "name" | "peerUrls">;
@@ -13,9 +13,9 @@ export type PeersCheck =
   | { readonly kind: "moved"; readonly peerUrls: readonly string[] }
   | { readonly kind: "refused"; readonly why: string };
 
-export const configuredUrls = ({ cluster }: Pick<OpenPlan, "cluster">): readonly string[] =>
+export const configuredPeerUrls = ({ cluster }: Pick<ResolvedOpenOptions, "cluster">): readonly string[] =>
   cluster.masters.flatMap((m) => m.peerUrls).sort();
-export const listedUrls = (members: readonly ListedMember[]): readonly string[] => members.flatMap((m) => m.peerUrls).sort();
+export const memberPeerUrls = (members: readonly ListedMember[]): readonly string[] => members.flatMap((m) => m.peerUrls).sort();
 
 /**
  * Rejects a replicated store that is opened without `peers`: it would not listen for peers, so the other members could
@@ -28,21 +28,22 @@ export function checkWithoutPeers(members: readonly (ListedMember & Pick<Member,
 
 /** The member list in the data is authoritative. `name` and `peers` only show whether this is the directory that the caller means. */
 export function checkPeers(
-  plan: Pick<OpenPlan, "cluster" | "name">,
+  plan: Pick<ResolvedOpenOptions, "cluster" | "name">,
   localMember: ListedMember,
   members: readonly ListedMember[],
 ): PeersCheck {
   const peerUrls = plan.cluster.masters.find((m) => m.name === plan.name)?.peerUrls ?? [];
-  const refuse = (why: string): PeersCheck => ({ kind: "refused", why });
+  const mismatch = (why: string): PeersCheck => ({ kind: "refused", why });
   const isSingleMember = members.length === 1;
   // The other peers would bootstrap a second store next to this one.
   if (isSingleMember && plan.cluster.masters.length > 1)
-    return refuse(
+    return mismatch(
       "a store with one member: open it with only that one in peers, then add each other with api.memberAdd. Only their new, empty directories take join: true",
     );
   if (localMember.peerUrls.some((url) => peerUrls.includes(url))) return { kind: "fits" };
   if (isSingleMember && [plan.name, SINGLE_MEMBER_NAME, ""].includes(localMember.name)) return { kind: "moved", peerUrls };
   // The others may have recorded its new address while it was down.
-  if (localMember.name === plan.name && listedUrls(members).some((url) => configuredUrls(plan).includes(url))) return { kind: "fits" };
-  return refuse(`the member ${localMember.name} at ${localMember.peerUrls.join()}: use another data directory, or that name and address`);
+  if (localMember.name === plan.name && memberPeerUrls(members).some((url) => configuredPeerUrls(plan).includes(url)))
+    return { kind: "fits" };
+  return mismatch(`the member ${localMember.name} at ${localMember.peerUrls.join()}: use another data directory, or that name and address`);
 }

@@ -32,7 +32,7 @@ export interface OpenOptions {
 }
 
 /** Holds the validated options, in the form that starts a member. */
-export interface OpenPlan {
+export interface ResolvedOpenOptions {
   readonly cluster: ClusterSpec;
   readonly name: string;
   readonly dataDir: string;
@@ -44,7 +44,8 @@ export const SINGLE_MEMBER_NAME = "embedded";
 const OPTIONS_PATH = "open: options";
 const { requireObject, flag, optionsObject, withDefault, record, throwTypeError, text } = readers;
 
-const readPath: readers.Read<string> = (value, path) => resolve(text(value, path) || throwTypeError(path, "the path of a file", value));
+const readPath: readers.Validator<string> = (value, path) =>
+  resolve(text(value, path) || throwTypeError(path, "the path of a file", value));
 
 function readPeers(value: unknown, path: string): ReadonlyMap<string, string> {
   const peers = new Map<string, string>();
@@ -92,14 +93,14 @@ function buildMasterSpecs({ name, peers, listen, tls, join }: Options): readonly
   const scheme = tls === undefined ? "http" : "https";
   const clientUrls = listen === undefined ? [] : [`${scheme}://${listen}`];
   const files: TlsFiles | undefined = tls && { kind: "files", ...tls, clientCertAuth: true };
-  const security = omitUndefined({
+  const tlsSettings = omitUndefined({
     tls: files && omitUndefined({ peer: peers && files, client: listen === undefined ? undefined : files }),
   });
   if (peers === undefined) {
     if (name !== undefined || join) throw new TypeError(`${OPTIONS_PATH}.${join ? "join" : "name"} is for a replicated store: add peers`);
     if (tls !== undefined && listen === undefined) throw new TypeError(`${OPTIONS_PATH}.tls has nothing to protect: add peers or listen`);
-    const peerSide = { peerUrls: [], advertisePeerUrls: ["http://localhost:2380"] };
-    const singleMaster = [{ name: SINGLE_MEMBER_NAME, clientUrls, advertiseClientUrls: clientUrls, ...peerSide, ...security }];
+    const peerUrlFields = { peerUrls: [], advertisePeerUrls: ["http://localhost:2380"] };
+    const singleMaster = [{ name: SINGLE_MEMBER_NAME, clientUrls, advertiseClientUrls: clientUrls, ...peerUrlFields, ...tlsSettings }];
     // Only warn, because earlier versions accepted this.
     for (const url of offLoopback(singleMaster)) process.emitWarning(insecureUrlMessage(url), "TrimastWarning");
     return singleMaster;
@@ -108,19 +109,19 @@ function buildMasterSpecs({ name, peers, listen, tls, join }: Options): readonly
     throwTypeError(`${OPTIONS_PATH}.name`, `one of the peers (${[...peers.keys()].join(", ")})`, name);
   const masters = [...peers].map(([peer, address]): MasterSpec => {
     const peerUrls = [`${scheme}://${address}`];
-    const common = { name: peer, peerUrls, advertisePeerUrls: peerUrls, ...security };
+    const common = { name: peer, peerUrls, advertisePeerUrls: peerUrls, ...tlsSettings };
     if (peer !== name) return { ...common, clientUrls: [], advertiseClientUrls: [] };
     // Always advertise a client URL. Peers take it as proof that this member has run before, and can then reject it if
     // it comes back with an empty directory.
     return { ...common, clientUrls, advertiseClientUrls: clientUrls.length > 0 ? clientUrls : peerUrls };
   });
-  const [exposed] = offLoopback(masters);
-  if (exposed !== undefined) throw new TypeError(insecureUrlMessage(exposed));
+  const [nonLoopbackUrl] = offLoopback(masters);
+  if (nonLoopbackUrl !== undefined) throw new TypeError(insecureUrlMessage(nonLoopbackUrl));
   return masters;
 }
 
 /** Throws TypeError for wrong options. */
-export function planOpen(input: unknown): OpenPlan {
+export function parseOpenOptions(input: unknown): ResolvedOpenOptions {
   const options = readOptions(input);
   const { history, name = SINGLE_MEMBER_NAME, signal } = options;
   const store =

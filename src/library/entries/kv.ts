@@ -18,8 +18,8 @@ import {
 import { type StoreMember, WrongDirectory } from "../../store/etcd/member/index.js";
 import { RemoteEtcd, type RemoteOptions } from "../../store/etcd/rpc/client/index.js";
 import { AbortScope, createKv, type Kv, optional, Session, StoreClosed } from "../kv/index.js";
-import { checkPeers, checkWithoutPeers, configuredUrls, listedUrls, type PeersCheck } from "./kv-members.js";
-import { type OpenOptions, type OpenPlan, planOpen } from "./kv-options.js";
+import { checkPeers, checkWithoutPeers, configuredPeerUrls, memberPeerUrls, type PeersCheck } from "./kv-members.js";
+import { type OpenOptions, parseOpenOptions, type ResolvedOpenOptions } from "./kv-options.js";
 
 // This is the entry point `trimast/kv`. `open` embeds an etcd-compatible store member in this process, and `connect`
 // connects to a remote store or to etcd. Both offer etcd's API and a higher-level handle with keys, watches, leases,
@@ -97,18 +97,18 @@ export async function open(options?: OpenOptions): Promise<EmbeddedStore & Kv> {
     const member = await openInMemory();
     return { ...createHandle(member, lifetime), api: checkedApi(member.api, lifetime), clientPorts: [] };
   }
-  const plan = planOpen(options);
+  const config = parseOpenOptions(options);
   const log = createNodeLog({ level: "warn" });
-  const fatal = (cause: unknown): void => {
+  const onFatalError = (cause: unknown): void => {
     const why = cause instanceof Error ? cause.message : String(cause);
-    log.error("the embedded store failed", { dataDir: plan.dataDir, why });
+    log.error("the embedded store failed", { dataDir: config.dataDir, why });
     lifetime.end(new etcd.EtcdError("stopped", { more: `the store failed: ${why}`, cause }));
   };
   // A member that has failed must not go on waiting for a majority.
-  const wait = new AbortScope(plan.signal);
-  lifetime.onEnd((error) => wait.abort(error));
-  const starting = startOrUnwind((disposers) => start({ ...plan, signal: wait.signal }, log, fatal, disposers)).finally(() =>
-    wait.detach(),
+  const quorumWait = new AbortScope(config.signal);
+  lifetime.onEnd((error) => quorumWait.abort(error));
+  const starting = startOrUnwind((disposers) => start({ ...config, signal: quorumWait.signal }, log, onFatalError, disposers)).finally(() =>
+    quorumWait.detach(),
   );
   let stopping: Promise<void> | undefined;
   const stop = (): Promise<void> => {
@@ -142,45 +142,45 @@ function createHandle(member: { readonly api: etcd.EtcdApi; stop(): Promise<void
 
 /** Starts a durable member. If it has peers, checks that the data directory matches them, and waits for a majority. */
 async function start(
-  { signal, ...plan }: OpenPlan,
+  { signal, ...config }: ResolvedOpenOptions,
   log: Log,
-  fatal: (cause: unknown) => void,
+  onFatalError: (cause: unknown) => void,
   disposers: Disposers,
 ): Promise<RunningMaster> {
   signal?.throwIfAborted();
   const advice = { kind: "kv" } as const;
-  const peers = plan.cluster.masters.flatMap((master) => master.peerUrls).join();
+  const peers = config.cluster.masters.flatMap((master) => master.peerUrls).join();
   if (peers === "")
     return startMaster({
-      ...plan,
+      ...config,
       advice,
       log,
-      fatal,
-      inspect: async ({ state }) => throwIfRefused(plan, checkWithoutPeers(state.members.list())),
+      fatal: onFatalError,
+      inspect: async ({ state }) => throwIfMismatch(config, checkWithoutPeers(state.members.list())),
     });
   let opened: { readonly member: StoreMember; readonly verdict: PeersCheck } | undefined;
   const inspect = async (member: StoreMember): Promise<void> => {
-    opened = { member, verdict: await checkMemberIdentity(plan, member) };
+    opened = { member, verdict: await checkMemberIdentity(config, member) };
   };
   const warning = setTimeout(() => {
     log.warn("waiting for a majority of the peers to start", { peers });
-    if (opened !== undefined) warnIfPeersDiffer(plan, opened.member, log);
+    if (opened !== undefined) warnIfPeersDiffer(config, opened.member, log);
   }, WAIT_WARNING_MS);
-  const removed = (): void => fatal(new Error(`${plan.name} was removed from the store's members`));
+  const removed = (): void => onFatalError(new Error(`${config.name} was removed from the store's members`));
   // A joining member waits inside startMaster, until it has received the store's state from its peers or is stopped.
   let abort = (): void => {};
   const waiting: MasterOptions["waiting"] = async (member) => {
-    abort = () => void member.stop({ transfer: false }).catch(fatal);
+    abort = () => void member.stop({ transfer: false }).catch(onFatalError);
     if (signal?.aborted) abort();
     else signal?.addEventListener("abort", abort);
   };
   try {
-    const master = await startMaster({ ...plan, advice, log, fatal, waiting, removed, inspect, dataDecides: true });
+    const master = await startMaster({ ...config, advice, log, fatal: onFatalError, waiting, removed, inspect, dataDecides: true });
     disposers.defer(() => master.stop({ transfer: false }));
     await awaitMajority(master, signal);
     if (opened?.verdict.kind === "moved")
       await master.api.memberUpdate({ user: "root" }, { id: master.member.id, peerUrls: opened.verdict.peerUrls });
-    warnIfPeersDiffer(plan, master.member, log);
+    warnIfPeersDiffer(config, master.member, log);
     return master;
   } finally {
     clearTimeout(warning);
@@ -188,38 +188,38 @@ async function start(
   }
 }
 
-type Plan = Omit<OpenPlan, "signal">;
+type MemberConfig = Omit<ResolvedOpenOptions, "signal">;
 
 /** After a crash, the last membership change may be only in the log. A single member commits its whole log by itself. */
-async function checkPeersAfterReplay(plan: Plan, member: StoreMember): Promise<PeersCheck> {
+async function checkPeersAfterReplay(config: MemberConfig, member: StoreMember): Promise<PeersCheck> {
   const { commit, lastIndex } = member.raft.status();
   for (const endMs = member.nowMs() + REPLAY_MS_MAX; ; await sleep(REPLAY_POLL_MS)) {
     const [localMember, members] = [member.state.members.get(member.id), member.state.members.list()];
-    const verdict: PeersCheck = localMember === undefined ? { kind: "fits" } : checkPeers(plan, localMember, members);
+    const verdict: PeersCheck = localMember === undefined ? { kind: "fits" } : checkPeers(config, localMember, members);
     const isReplayed = member.state.appliedIndex >= (members.length === 1 ? lastIndex : commit);
     if (verdict.kind === "fits" || isReplayed || member.stopped || member.nowMs() > endMs) return verdict;
   }
 }
 
-async function checkMemberIdentity(plan: Plan, member: StoreMember): Promise<PeersCheck> {
+async function checkMemberIdentity(config: MemberConfig, member: StoreMember): Promise<PeersCheck> {
   // For compatibility with earlier versions, accept a mismatch if the caller passed `join` or the peers that
   // bootstrapped the store, because the membership may have changed since.
-  const isTrusted = plan.initialState === "existing" || member.parts.config.initialMembers.length > 0;
-  const verdict = await checkPeersAfterReplay(plan, member);
+  const isTrusted = config.initialState === "existing" || member.parts.config.initialMembers.length > 0;
+  const verdict = await checkPeersAfterReplay(config, member);
   // Never accept a mismatch for a store that has always had one member: the other peers may have bootstrapped a separate
   // store.
   const { members } = member.state;
-  const wasAlwaysAlone = members.list().length === 1 && members.removed().length === 0 && plan.cluster.masters.length > 1;
-  if (!isTrusted || wasAlwaysAlone) throwIfRefused(plan, verdict);
+  const wasAlwaysAlone = members.list().length === 1 && members.removed().length === 0 && config.cluster.masters.length > 1;
+  if (!isTrusted || wasAlwaysAlone) throwIfMismatch(config, verdict);
   return verdict;
 }
 
-function throwIfRefused(plan: Plan, verdict: PeersCheck): void {
-  if (verdict.kind === "refused") throw new WrongDirectory(`${plan.dataDir} belongs to ${verdict.why}`);
+function throwIfMismatch(config: MemberConfig, verdict: PeersCheck): void {
+  if (verdict.kind === "refused") throw new WrongDirectory(`${config.dataDir} belongs to ${verdict.why}`);
 }
 
-function warnIfPeersDiffer(plan: Plan, member: StoreMember, log: Log): void {
-  const [peers, members] = [configuredUrls(plan).join(), listedUrls(member.state.members.list()).join()];
+function warnIfPeersDiffer(config: MemberConfig, member: StoreMember, log: Log): void {
+  const [peers, members] = [configuredPeerUrls(config).join(), memberPeerUrls(member.state.members.list()).join()];
   const fix = "correct peers, or change the members with api.memberAdd, api.memberRemove or api.memberUpdate";
   if (members !== "" && members !== peers) log.warn("peers differs from the store's members, which are used", { peers, members, fix });
 }
@@ -244,7 +244,7 @@ const readRemoteOptions = record({
   user: optional(record({ name: text, password: text })),
   ignoreProxy: optional(flag),
   nowMs: optional(callback<() => number>),
-}) as readers.Read<RemoteOptions>;
+}) as readers.Validator<RemoteOptions>;
 
 export interface RemoteStore extends KvApi {
   readonly kv: Kv;

@@ -1,14 +1,14 @@
 // Version 0.4.0 exported the class `MasterFaults`, and with it the type of the whole fault injector. These types freeze
 // the members that were public then, so that later changes to the injector do not change the package's API. Nothing here
 // exists at run time.
-import type { Armed, Injector, WatchControls, WatchGate } from "../../faults/injector/index.js";
+import type { ActiveFault, Injector, WatchControls, WatchGate } from "../../faults/injector/index.js";
 import type * as table from "../../faults/table/index.js";
 import type { MasterFaults } from "../../master/faults/index.js";
 
 type Fault = table.Released<table.ClientFault>;
 type FaultView = table.Released<table.FaultView>;
 type Event = Exclude<table.ClientEvent, { readonly kind: "discovered" | "new token" | "progress" | "lease renewal" }>;
-type Moment = Extract<table.Moment, "write" | "stored write" | "watch" | "list" | "renewal" | "call">;
+type Moment = Extract<table.InjectionPoint, "write" | "stored write" | "watch" | "list" | "renewal" | "call">;
 
 interface Report extends Omit<table.ClientsReport, "faults" | "events"> {
   readonly faults: readonly FaultView[];
@@ -16,28 +16,29 @@ interface Report extends Omit<table.ClientsReport, "faults" | "events"> {
 }
 
 /** A fault that is currently set. */
-interface SetFault extends Pick<Armed, "id" | "hits" | "skipped" | "isSpent" | "isUseless" | "isDue" | "whenEnded" | "ended" | "end"> {
+interface ReleasedActiveFault
+  extends Pick<ActiveFault, "id" | "hits" | "skipped" | "isSpent" | "isUseless" | "isDue" | "whenEnded" | "ended" | "end"> {
   readonly fault: Fault;
   view(nowMs: number): FaultView;
 }
 
 /** The filter through which a fault delays or ends one watch. */
 interface Gate extends Omit<WatchGate, "apply" | "id" | "noteProgress"> {
-  apply(armed: SetFault): void;
+  apply(activeFault: ReleasedActiveFault): void;
 }
 
-type Unchanged = "isActive" | "end" | "heal" | "stop" | "observe" | "openWatches" | "observes" | "record";
-interface StoreInjector extends Pick<Injector, Unchanged> {
-  set(fault: Fault, id?: string): SetFault;
+type UnchangedMethods = "isActive" | "end" | "heal" | "stop" | "observe" | "openWatches" | "observes" | "record";
+interface StoreInjector extends Pick<Injector, UnchangedMethods> {
+  set(fault: Fault, id?: string): ReleasedActiveFault;
   listen(listener: (event: Event) => void): { stop(): void };
   faults(): readonly FaultView[];
-  viewOf(armed: SetFault): FaultView;
+  viewOf(activeFault: ReleasedActiveFault): FaultView;
   report(): Report;
-  take(at: Moment, subject: table.Subject, can?: (kind: Fault["kind"]) => boolean): SetFault | undefined;
-  takeStored(subject: table.Subject): SetFault | undefined;
-  hit(armed: SetFault, subject: table.Subject): void;
-  expiredFor(subject: table.WatchSubject, present?: number): SetFault | undefined;
-  onSet(listener: (armed: SetFault) => void): () => void;
+  take(at: Moment, subject: table.RequestAttributes, can?: (kind: Fault["kind"]) => boolean): ReleasedActiveFault | undefined;
+  takeStored(subject: table.RequestAttributes): ReleasedActiveFault | undefined;
+  hit(activeFault: ReleasedActiveFault, subject: table.RequestAttributes): void;
+  expiredFor(subject: table.WatchSubject, present?: number): ReleasedActiveFault | undefined;
+  onSet(listener: (activeFault: ReleasedActiveFault) => void): () => void;
   openWatch(subject: table.WatchSubject, controls: WatchControls): Gate;
   begin(gate: Gate, start: { readonly acceptsFragments?: boolean; readonly present?: number }): void;
 }
@@ -49,16 +50,16 @@ type Request =
   | { readonly kind: "heal" }
   | { readonly kind: "report" };
 
-interface Answer {
+interface InjectorResult {
   readonly set?: FaultView;
   readonly reports: readonly Report[];
 }
 
 interface ClientFaults {
   readonly store: StoreInjector;
-  api: { ask(request: Request): Promise<Answer>; faults(): readonly FaultView[] } | undefined;
+  api: { ask(request: Request): Promise<InjectorResult>; faults(): readonly FaultView[] } | undefined;
   readonly all: readonly FaultView[];
-  answer(request: Request): Promise<Answer>;
+  answer(request: Request): Promise<InjectorResult>;
 }
 
 export interface ReleasedMasterFaults

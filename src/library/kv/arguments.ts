@@ -1,13 +1,13 @@
 import { parseDuration } from "../../cluster/settings/index.js";
 import type { Bytes } from "../../lib/base/index.js";
 import { readers } from "../../store/etcd/checked/index.js";
-import { HOLD_TTL_SECONDS, TTL_SECONDS_MAX } from "./limits.js";
+import { LOCK_TTL_SECONDS, TTL_SECONDS_MAX } from "./limits.js";
 
 // Validates the arguments of the `trimast/kv` handle's methods, which may come from untyped JavaScript. A `Read<T>`
 // takes a value and its path for error messages, and returns the parsed value or throws a TypeError (through `throwTypeError`).
 
 const { bytes, requireObject, flag, optionsObject, withDefault, throwTypeError, text } = readers;
-type Read<T> = readers.Read<T>;
+type Read<T> = readers.Validator<T>;
 export const optional = <T>(read: Read<T>): Read<T | undefined> => withDefault(read, undefined);
 
 export const readKey: Read<Bytes> = (value, path) => {
@@ -64,4 +64,4 @@ export const readPutOptions = withConditions(optionsObject({ ifRevision, ifHeld,
 export const readUpdateOptions = withConditions(optionsObject({ ifHeld, lease, signal }));
 export const readDeleteOptions = withConditions(optionsObject({ prefix, ifRevision, ifHeld, signal }));
 export const readWatchOptions = optionsObject({ prefix, initial: withDefault(flag, false), after: optional(atLeast(0)), signal });
-export const readHoldOptions = optionsObject({ ttl: withDefault(readTtl, HOLD_TTL_SECONDS), signal });
+export const readLockOptions = optionsObject({ ttl: withDefault(readTtl, LOCK_TTL_SECONDS), signal });

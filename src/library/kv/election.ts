@@ -1,9 +1,9 @@
 import { utf8 } from "../../lib/base/index.js";
 import { putRequest } from "../../store/etcd/api/index.js";
 import { readers } from "../../store/etcd/checked/index.js";
-import { readCallOptions, readHoldOptions } from "./arguments.js";
+import { readCallOptions, readLockOptions } from "./arguments.js";
 import { toEntry, write } from "./keys.js";
-import { acquire, checkHolder, type LockEntry, oldestKeyRequest, queueRange, runWhileHeld, toLock } from "./lock.js";
+import { acquire, assertHasLease, type LockEntry, oldestKeyRequest, queueRange, runWhileHeld, toLock } from "./lock.js";
 import type { Session } from "./session.js";
 import type { Election, Entry, Leadership } from "./types.js";
 import { type Batches, openWatch } from "./watch.js";
@@ -27,7 +27,7 @@ function toLeadership(session: Session, lockEntry: LockEntry): Leadership {
  * Yields each change of the leader or its value. Candidates are compared only at the end of a revision, because one
  * that is deleted together with the leader never led.
  */
-async function* eachLeader(name: string, batches: Batches): AsyncGenerator<Entry | undefined> {
+async function* leaderChanges(name: string, batches: Batches): AsyncGenerator<Entry | undefined> {
   const candidates = new Map<string, Entry>();
   let lastReported: string | undefined;
   for await (const batch of batches)
@@ -43,7 +43,7 @@ async function* eachLeader(name: string, batches: Batches): AsyncGenerator<Entry
       let leader: Entry | undefined;
       for (const entry of candidates.values()) if (leader === undefined || entry.createRevision < leader.createRevision) leader = entry;
       const state = `${leader?.revision} ${leader?.key}`;
-      if (state !== lastReported) yield leader && checkHolder(name, leader);
+      if (state !== lastReported) yield leader && assertHasLease(name, leader);
       lastReported = state;
     }
 }
@@ -52,7 +52,7 @@ export function createElection(session: Session, name: string): Election {
   const readLockRequest = (verb: string, value: unknown, options: unknown) => ({
     name,
     value: bytes(value, `${verb}: value`),
-    ...readHoldOptions(options, `${verb}: options`),
+    ...readLockOptions(options, `${verb}: options`),
   });
   return {
     lead: async (value, work, options) => {
@@ -73,14 +73,14 @@ export function createElection(session: Session, name: string): Election {
     leader: async (options) => {
       const call = { what: `reading the leader of "${name}"`, ...readCallOptions(options, "leader: options") };
       const [oldest] = (await session.retry(call, (context) => session.api.range(context, oldestKeyRequest(name)))).kvs;
-      return oldest && checkHolder(name, toEntry(oldest));
+      return oldest && assertHasLease(name, toEntry(oldest));
     },
     observe: (options) =>
       openWatch(
         session,
         queueRange(name),
         { initial: true, after: undefined, ...readCallOptions(options, "observe: options") },
-        (batches) => eachLeader(name, batches),
+        (batches) => leaderChanges(name, batches),
       ),
   };
 }

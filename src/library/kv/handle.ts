@@ -64,7 +64,7 @@ function lockMethods(session: Session): Pick<Kv, "lock" | "tryLock"> {
   const readLockRequest = (verb: string, name: unknown, options: unknown) => ({
     name: read.readName(name, `${verb}: name`),
     value: NO_BYTES,
-    ...read.readHoldOptions(options, `${verb}: options`),
+    ...read.readLockOptions(options, `${verb}: options`),
   });
   const toCallerOwnedLock = (lockEntry: LockEntry): Lock => {
     lockEntry.lease.releaseOnClose();

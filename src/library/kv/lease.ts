@@ -25,7 +25,7 @@ export interface GrantOptions {
 export async function grantLease(session: Session, { ttl, ...call }: GrantOptions): Promise<RenewingLease> {
   // The ID must be a positive signed 64-bit integer.
   const id = leaseId(session.random.uint64() >> 1n || 1n);
-  const first = await session.retry({ what: "lease", ...call }, async (context) => {
+  const initialRenewal = await session.retry({ what: "lease", ...call }, async (context) => {
     const sentMs = session.clock.monotonicMs();
     try {
       return { sentMs, ttl: (await session.api.leaseGrant(context, { id, ttl })).ttl };
@@ -34,7 +34,7 @@ export async function grantLease(session: Session, { ttl, ...call }: GrantOption
       return { sentMs, ttl: (await session.api.leaseKeepAlive(context, id)).ttl };
     }
   });
-  return new RenewingLease(session, id, first);
+  return new RenewingLease(session, id, initialRenewal);
 }
 
 /**
@@ -50,27 +50,27 @@ export class RenewingLease {
   #expiry: Timer | undefined;
   #releasing: Promise<void> | undefined;
 
-  constructor(session: Session, id: LeaseId, first: Renewal) {
+  constructor(session: Session, id: LeaseId, initialRenewal: Renewal) {
     this.#session = session;
     this.id = id;
-    this.ttlSeconds = first.ttl;
+    this.ttlSeconds = initialRenewal.ttl;
     this.#scope.follow(session.closing);
-    this.#keepAlive(first)
+    this.#keepAlive(initialRenewal)
       .catch((cause: unknown) => this.#markLost(`could not be renewed: ${messageOf(cause)}`, { cause }))
       .finally(() => this.#expiry?.cancel());
   }
 
-  async #keepAlive(first: Renewal): Promise<void> {
+  async #keepAlive(initialRenewal: Renewal): Promise<void> {
     const { clock, api } = this.#session;
-    for (let last = first; last.ttl > 0; ) {
-      const ttlMs = last.ttl * 1000;
-      const msUntil = (share: number): number => Math.max(0, last.sentMs + ttlMs * share - clock.monotonicMs());
+    for (let lastRenewal = initialRenewal; lastRenewal.ttl > 0; ) {
+      const ttlMs = lastRenewal.ttl * 1000;
+      const msUntil = (fraction: number): number => Math.max(0, lastRenewal.sentMs + ttlMs * fraction - clock.monotonicMs());
       this.#expiry?.cancel();
       this.#expiry = clock.after(msUntil(TTL_TRUSTED_FRACTION), () => this.#markLost("could not be renewed in time"));
       await sleep(clock, msUntil(1 / RENEWALS_PER_TTL), this.signal);
       const tryMs = Math.min(ttlMs / RENEWALS_PER_TTL, ATTEMPT_MS_MAX);
       const call = { what: "renewing a lease", signal: this.signal, limitMs: Number.POSITIVE_INFINITY, tryMs };
-      last = await this.#session.retry(call, async (context) => {
+      lastRenewal = await this.#session.retry(call, async (context) => {
         const sentMs = clock.monotonicMs();
         return { sentMs, ttl: (await api.leaseKeepAlive(context, this.id)).ttl };
       });

@@ -31,9 +31,9 @@ export const UPDATE_PAUSE_MS_MAX = 100;
  * Updates of one key are queued. After this time the next one starts anyway, to avoid a deadlock if the running update's
  * callback waits for it.
  */
-export const UPDATE_TURN_MS_MAX = 1_000;
+export const UPDATE_QUEUE_WAIT_MS_MAX = 1_000;
 /** Default TTL of a lock's or a leader's lease. etcd's sessions use 60 s, so a dead holder blocks the others for that long there. */
-export const HOLD_TTL_SECONDS = 10;
+export const LOCK_TTL_SECONDS = 10;
 /** The TTL is limited because timers overflow after 24 days. */
 export const TTL_SECONDS_MAX = 7 * 24 * 3600;
 /** A lease is renewed this often per TTL, as by etcd's client. */

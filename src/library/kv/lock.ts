@@ -29,7 +29,7 @@ export const oldestKeyRequest = (name: string): RangeRequest =>
   rangeRequest({ ...queueRange(name), sortTarget: "create", sortOrder: "ascend", limit: 1 });
 
 /** A key without a lease is ordinary data. If it were treated as a holder, it would block the queue forever. */
-export function checkHolder(name: string, entry: Entry): Entry {
+export function assertHasLease(name: string, entry: Entry): Entry {
   if (entry.lease !== undefined) return entry;
   throw new Error(
     `"${name}" cannot name a lock or an election: the key "${entry.key}" has its prefix and no lease. Choose another name, or delete that key`,
@@ -65,7 +65,7 @@ async function enqueue(
   const fence = result.succeeded
     ? result.header.revision
     : assertDefined(getFirstKey(result.responses[0]), "a key that exists").createRevision;
-  const oldest = checkHolder(name, toEntry(assertDefined(getFirstKey(result.responses[1]), "a key in the queue")));
+  const oldest = assertHasLease(name, toEntry(assertDefined(getFirstKey(result.responses[1]), "a key in the queue")));
   const held = new AbortScope();
   const toLockLost = (cause: unknown): unknown =>
     cause === session.closing.reason ? cause : new LockLost(`"${name}" is not held any more: ${messageOf(cause)}`, { cause });
@@ -75,7 +75,7 @@ async function enqueue(
     (error: unknown) => held.abort(toLockLost(error)),
   );
   const lockEntry: LockEntry = { key, fence, signal: held.signal, lease };
-  return { claim: lockEntry, isFirst: oldest.createRevision === fence };
+  return { lockEntry, isFirst: oldest.createRevision === fence };
 }
 
 /** Watches only the next older key, so that a release wakes one waiter. The last read also proves that this key still exists. */
@@ -88,7 +88,7 @@ async function awaitTurn(session: Session, name: string, { key, fence }: LockEnt
     if (!succeeded) throw new LockLost(`"${key}" was deleted while it waited`);
     const predecessor = getFirstKey(responses[0]);
     if (predecessor === undefined) return;
-    checkHolder(name, toEntry(predecessor));
+    assertHasLease(name, toEntry(predecessor));
     await awaitDeletion(session, predecessor.key, { createRevision: predecessor.createRevision, after: header.revision }, signal);
   }
 }
@@ -99,7 +99,7 @@ async function acquireOnce(session: Session, lockRequest: LockRequest, shouldWai
   const lease = await grantLease(session, { ttl: lockRequest.ttl, signal: lockRequest.signal, limitMs });
   const waiting = new AbortScope(lockRequest.signal, lease.signal);
   try {
-    const { claim: lockEntry, isFirst } = await enqueue(session, lease, lockRequest, { signal: waiting.signal, limitMs });
+    const { lockEntry, isFirst } = await enqueue(session, lease, lockRequest, { signal: waiting.signal, limitMs });
     waiting.follow(lockEntry.signal);
     if (!isFirst && shouldWait) await awaitTurn(session, lockRequest.name, lockEntry, waiting.signal);
     waiting.signal.throwIfAborted();
@@ -111,8 +111,8 @@ async function acquireOnce(session: Session, lockRequest: LockRequest, shouldWai
     void lease.release();
     const isEntryLost = error instanceof LeaseLost || error instanceof LockLost || hasCode(error, "leaseNotFound");
     // If the store refused a request, such as a watch that is not permitted, queueing again would not help.
-    const isRefused = error instanceof LockLost && error.cause !== undefined && !(error.cause instanceof LeaseLost);
-    if (!shouldWait || !isEntryLost || isRefused || lockRequest.signal?.aborted) throw error;
+    const isRejectedByStore = error instanceof LockLost && error.cause !== undefined && !(error.cause instanceof LeaseLost);
+    if (!shouldWait || !isEntryLost || isRejectedByStore || lockRequest.signal?.aborted) throw error;
     return undefined;
   } finally {
     waiting.detach();

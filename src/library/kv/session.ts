@@ -5,7 +5,7 @@ import { hasCode, isStoreCondition, isTransient, OutcomeUnknown, StoreClosed, St
 import { ATTEMPT_MS_MAX, CALL_MS_MAX, CLOSE_MS_MAX, DEADLINE_MARGIN_MS, RETRY_PAUSE_MS } from "./limits.js";
 import { AbortScope, sleep } from "./scope.js";
 
-export interface SessionParts {
+export interface SessionOptions {
   readonly api: EtcdApi;
   readonly clock: Clock;
   readonly random: Random;
@@ -40,7 +40,7 @@ export class Session {
   readonly #cleanups = new Set<Promise<unknown>>();
   readonly #startingWatches = new Set<Promise<unknown>>();
 
-  constructor({ api, clock, random, nowMs }: SessionParts) {
+  constructor({ api, clock, random, nowMs }: SessionOptions) {
     this.api = api;
     this.clock = clock;
     this.random = random;
@@ -74,11 +74,11 @@ export class Session {
 
   /** Retries the write only if it was certainly not applied. */
   async write<T>(call: Pick<Call, "what" | "signal">, send: Send<T>): Promise<T> {
-    const dueMs = this.clock.monotonicMs() + CALL_MS_MAX;
+    const deadlineMs = this.clock.monotonicMs() + CALL_MS_MAX;
     return this.#retryLoop(call, async (signal) => {
       if (this.#startingWatches.size > 0) await unlessAborted(Promise.allSettled(this.#startingWatches), signal);
       signal.throwIfAborted();
-      const leftMs = dueMs - this.clock.monotonicMs();
+      const leftMs = deadlineMs - this.clock.monotonicMs();
       // An attempt that cannot get its response in time would turn a known outcome into an unknown one.
       if (leftMs <= DEADLINE_MARGIN_MS) throw new EtcdError("contextDeadline");
       try {

@@ -1,7 +1,7 @@
 import { type Bytes, latin1 } from "../../lib/base/index.js";
 import { unlessAborted } from "../../lib/host/index.js";
 import { OutcomeUnknown, StoreUnavailable } from "./errors.js";
-import { UPDATE_TURN_MS_MAX } from "./limits.js";
+import { UPDATE_QUEUE_WAIT_MS_MAX } from "./limits.js";
 import { AbortScope } from "./scope.js";
 import type { Session } from "./session.js";
 
@@ -27,7 +27,7 @@ export class UpdateQueues {
     });
     this.#queues.set(name, queue.add(begin));
     if (queue.size === 1) begin();
-    const leave = (): void => {
+    const dequeue = (): void => {
       if (!queue.delete(begin)) return;
       const [first] = queue;
       if (first === undefined) this.#queues.delete(name);
@@ -36,7 +36,7 @@ export class UpdateQueues {
     const waiting = new AbortScope(signal, this.#session.closing);
     try {
       await unlessAborted(turn, waiting.signal);
-      const timer = this.#session.clock.after(UPDATE_TURN_MS_MAX, leave);
+      const timer = this.#session.clock.after(UPDATE_QUEUE_WAIT_MS_MAX, dequeue);
       return await update().finally(() => timer.cancel());
     } catch (error) {
       // During an outage, start all queued updates now. Otherwise each would wait for its predecessors to time out
@@ -45,7 +45,7 @@ export class UpdateQueues {
       throw error;
     } finally {
       waiting.detach();
-      leave();
+      dequeue();
     }
   }
 }

@@ -18,6 +18,6 @@ export const CALLERS = {
 } as const;
 export type Caller = keyof typeof CALLERS;
 
-export const EVERYONE = Object.keys(CALLERS) as readonly Caller[];
-export const LOCAL_WITH_TOKEN: readonly Caller[] = ["viewer", "wildcard URLs", "named URLs", "namespace admin"];
-export const LOCAL: readonly Caller[] = ["local user", ...LOCAL_WITH_TOKEN];
+export const ALL_CALLERS = Object.keys(CALLERS) as readonly Caller[];
+export const AUTHENTICATED_LOCAL_CALLERS: readonly Caller[] = ["viewer", "wildcard URLs", "named URLs", "namespace admin"];
+export const LOCAL_CALLERS: readonly Caller[] = ["local user", ...AUTHENTICATED_LOCAL_CALLERS];

@@ -17,13 +17,13 @@ export interface Route {
   readonly paths: readonly string[];
   readonly purpose: string;
   /** The RBAC permissions that the caller needs in addition, because they give equivalent access in Kubernetes. */
-  readonly needs: readonly Permission[];
+  readonly requiredPermissions: readonly Permission[];
   /** Alternatively, an RBAC rule that explicitly lists a URL with this prefix (not just "*") grants access. */
   readonly orRuleFor?: string;
   /** Alternatively, membership in this group grants access. */
   readonly orGroup?: string;
   /** The kinds of caller that get access as a result. This is for documentation and tests. */
-  readonly admits: readonly Caller[];
+  readonly allowedCallers: readonly Caller[];
 }
 
 const onAllResources = (verb: string): Permission => ({ verb, group: "*", resource: "*" });
@@ -31,79 +31,85 @@ const onCoreResource = (verb: string, resource: string): Permission => ({ verb, 
 const TRIMAST_PREFIX = "/trimast/";
 const REGISTRY_PREFIX = "/v2";
 // These are the kinds of caller described in callers.ts. A removed master still holds the cluster's keys.
-const WITH_ANY_URL_RULE: readonly Caller[] = ["wildcard URLs", "named URLs", "former master"];
-const WITH_NAMED_URL_RULE: readonly Caller[] = ["named URLs", "former master"];
+const CALLERS_WITH_ANY_URL_RULE: readonly Caller[] = ["wildcard URLs", "named URLs", "former master"];
+const CALLERS_WITH_EXPLICIT_URL_RULE: readonly Caller[] = ["named URLs", "former master"];
 
 export const ROUTES: readonly Route[] = [
   {
     methods: ["GET"],
     paths: ["/trimast/about", "/trimast/quorum", "/trimast/store"],
     purpose: "Settings, health and sizes",
-    needs: [],
-    admits: WITH_ANY_URL_RULE,
+    requiredPermissions: [],
+    allowedCallers: CALLERS_WITH_ANY_URL_RULE,
   },
-  { methods: ["POST"], paths: ["/trimast/pulse"], purpose: "Times a write that changes nothing", needs: [], admits: WITH_ANY_URL_RULE },
+  {
+    methods: ["POST"],
+    paths: ["/trimast/pulse"],
+    purpose: "Times a write that changes nothing",
+    requiredPermissions: [],
+    allowedCallers: CALLERS_WITH_ANY_URL_RULE,
+  },
   {
     methods: ["GET"],
     paths: ["/trimast/requests", "/trimast/clients", "/trimast/recorded"],
     purpose: "Other users' requests, with objects' names and error messages",
-    needs: [onAllResources("list")],
+    requiredPermissions: [onAllResources("list")],
     orRuleFor: TRIMAST_PREFIX,
-    admits: WITH_NAMED_URL_RULE,
+    allowedCallers: CALLERS_WITH_EXPLICIT_URL_RULE,
   },
   {
     methods: ["GET"],
     paths: ["/trimast/why"],
     purpose: "Why a pod fits a node or not",
-    needs: [onCoreResource("list", "pods"), onCoreResource("list", "nodes")],
+    requiredPermissions: [onCoreResource("list", "pods"), onCoreResource("list", "nodes")],
     orRuleFor: TRIMAST_PREFIX,
-    admits: WITH_NAMED_URL_RULE,
+    allowedCallers: CALLERS_WITH_EXPLICIT_URL_RULE,
   },
   {
     methods: ["GET"],
     paths: ["/trimast/key"],
     purpose: "Any stored value, including Secrets",
-    needs: [onAllResources("get")],
-    admits: ["former master"],
+    requiredPermissions: [onAllResources("get")],
+    allowedCallers: ["former master"],
   },
   {
     methods: ["GET"],
     paths: ["/trimast/keys", "/trimast/history", "/trimast/leases"],
     purpose: "All keys and their changes",
-    needs: [onAllResources("list")],
-    admits: ["former master"],
+    requiredPermissions: [onAllResources("list")],
+    allowedCallers: ["former master"],
   },
   {
     methods: ["POST"],
     paths: ["/trimast/masters/*", "/trimast/nodes/*"],
     purpose: "Faults of masters, nodes and clients",
-    needs: [onAllResources("*")],
+    requiredPermissions: [onAllResources("*")],
     orRuleFor: TRIMAST_PREFIX,
-    admits: WITH_NAMED_URL_RULE,
+    allowedCallers: CALLERS_WITH_EXPLICIT_URL_RULE,
   },
   {
     methods: ["POST"],
     paths: ["/trimast/v1/join"],
     purpose: "Joins a machine, with a join token only; a master also needs the token's last part",
-    needs: [],
-    admits: ["worker's token"],
+    requiredPermissions: [],
+    allowedCallers: ["worker's token"],
   },
   {
     methods: ["GET", "HEAD"],
     paths: ["/v2", "/v2/*"],
     purpose: "Pulls images",
-    needs: [onCoreResource("create", "pods")],
+    requiredPermissions: [onCoreResource("create", "pods")],
     orRuleFor: REGISTRY_PREFIX,
     orGroup: "system:nodes",
-    admits: [...WITH_NAMED_URL_RULE, "node"],
+    allowedCallers: [...CALLERS_WITH_EXPLICIT_URL_RULE, "node"],
   },
   {
     methods: ["POST", "PUT", "PATCH", "DELETE"],
     paths: ["/v2/*"],
     purpose: "Pushes and deletes images, which any pod may run",
-    needs: [onCoreResource("patch", "pods")],
+    requiredPermissions: [onCoreResource("patch", "pods")],
     orRuleFor: REGISTRY_PREFIX,
-    admits: WITH_NAMED_URL_RULE,
+    allowedCallers: CALLERS_WITH_EXPLICIT_URL_RULE,
   },
 ];
 

@@ -1,7 +1,7 @@
 import type { LocalGroup } from "../../control-plane/apiserver/index.js";
-import { balancerAddressRow, ingressAddressRow, watchingAddons } from "../../control-plane/cloud/index.js";
+import { balancerAddressController, ingressAddressController, watchNodeAddons } from "../../control-plane/cloud/index.js";
 import {
-  type ControllerRow,
+  type ControllerDefinition,
   type ControllersOptions,
   type RunningControllers,
   runControllers,
@@ -24,7 +24,7 @@ import {
 /** The only queue key of a controller that reconciles all nodes together. */
 const ALL = "nodes";
 
-const ingressClassRow: ControllerRow = {
+const ingressClassRow: ControllerDefinition = {
   name: "node-ingress-class",
   account: "trimast-ingress",
   workers: 1,
@@ -32,7 +32,7 @@ const ingressClassRow: ControllerRow = {
   create: ({ client, informers }) => {
     const nodes = informers.of<Node>(RESOURCES.nodes);
     return {
-      watches: [watchingAddons(nodes, () => [ALL])],
+      watches: [watchNodeAddons(nodes, () => [ALL])],
       reconcile: async () => {
         if (nodes.lister.list().some((node) => hasAddon(node, "ingress"))) await ensureIngressClass(client);
         return undefined;
@@ -42,7 +42,7 @@ const ingressClassRow: ControllerRow = {
 };
 
 /** Starts the provisioner as soon as any node has the volumes add-on. */
-const volumesRow: ControllerRow = {
+const volumesRow: ControllerDefinition = {
   name: "node-folder",
   account: "node-folder",
   workers: 1,
@@ -53,7 +53,7 @@ const volumesRow: ControllerRow = {
     let provisioner: Provisioner | undefined;
     let isStopped = false;
     return {
-      watches: [watchingAddons(nodes, () => [ALL])],
+      watches: [watchNodeAddons(nodes, () => [ALL])],
       reconcile: async () => {
         if (nodes.lister.list().some((node) => hasAddon(node, "volumes")))
           provisioner ??= await startProvisioner({ ...context, places, hollow: false });
@@ -79,7 +79,7 @@ function folderOf(client: RestClient, node: Node | undefined): VolumeFolder | un
 
 /** Runs the add-on controllers under leader election. They write the objects that nodes are not authorized to write. */
 export const startAddonControllers = (options: ControllersOptions): RunningControllers =>
-  runControllers([volumesRow, ingressClassRow, balancerAddressRow, ingressAddressRow], options);
+  runControllers([volumesRow, ingressClassRow, balancerAddressController, ingressAddressController], options);
 
 export const metricsGroup = (parts: { readonly client: RestClient; readonly clock: Clock; readonly log: Log }): LocalGroup => ({
   ...METRICS_API,

@@ -117,7 +117,7 @@ export function hasOtherKeys(dataDir: string, { keys }: ClusterBackup): boolean 
 }
 
 /** Puts the keys where a start finds them. What is there already is the directory's own, and stays. */
-export function placeKeys(dataDir: string, { keys }: ClusterBackup): void {
+export function installBackupKeys(dataDir: string, { keys }: ClusterBackup): void {
   const directory = pkiDirectory(dataDir);
   if (existsSync(join(directory, "ca.crt"))) return;
   mkdirSync(directory, { recursive: true, mode: CLUSTER_LIMITS.DIRECTORY_MODE });

@@ -96,9 +96,9 @@ export async function readDiskSpace(folder: string): Promise<Disk> {
  */
 export async function removeBackup(path: string): Promise<void> {
   await rename(path, `${path}${PART_SUFFIX}`);
-  await removeParts(path);
+  await removePartialFiles(path);
 }
-async function removeParts(path: string): Promise<void> {
+async function removePartialFiles(path: string): Promise<void> {
   const cluster = clusterBackupPath(path);
   for (const file of [cluster, `${cluster}${PART_SUFFIX}`, `${path}${PART_SUFFIX}`]) await rm(file, { force: true });
 }
@@ -112,5 +112,5 @@ export async function removeUnfinished(folder: string, name: string): Promise<vo
   const unfinished = files
     .flatMap((file) => (file.endsWith(PART_SUFFIX) ? [file.slice(0, -PART_SUFFIX.length)] : []))
     .filter((file) => !files.includes(file));
-  for (const backup of parseBackups(folder, unfinished)) if (backup.name === name) await removeParts(backup.path);
+  for (const backup of parseBackups(folder, unfinished)) if (backup.name === name) await removePartialFiles(backup.path);
 }

@@ -8,7 +8,7 @@ export {
   clusterBackupPath,
   clusterBackupText,
   hasOtherKeys,
-  placeKeys,
+  installBackupKeys,
   readClusterBackup,
   volumesBackupPath,
 } from "./cluster-backup.js";

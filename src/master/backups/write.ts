@@ -33,22 +33,23 @@ export interface WriteBackupOptions {
  */
 export async function writeBackup(backup: WriteBackupOptions): Promise<number> {
   const { path, cluster } = backup;
-  const [part, clusterPart] = [`${path}${PART_SUFFIX}`, `${clusterBackupPath(path)}${PART_SUFFIX}`];
+  const [tempPath, clusterTempPath] = [`${path}${PART_SUFFIX}`, `${clusterBackupPath(path)}${PART_SUFFIX}`];
   try {
-    const { bytes, checksum } = await createFile(part, (handle) => writeChunks(handle, backup));
-    await verifySnapshot(part, { bytes, checksum });
+    const { bytes, checksum } = await createFile(tempPath, (handle) => writeChunks(handle, backup));
+    await verifySnapshot(tempPath, { bytes, checksum });
     if (cluster !== undefined) {
       const text = clusterBackupText(cluster, checksum.toString("hex"));
-      await createFile(clusterPart, (handle) => handle.writeFile(text));
-      if ((await readFile(clusterPart, "utf8")) !== text) throw new SnapshotDamaged(`${clusterPart} does not read back as it was written`);
-      await rename(clusterPart, clusterBackupPath(path));
+      await createFile(clusterTempPath, (handle) => handle.writeFile(text));
+      if ((await readFile(clusterTempPath, "utf8")) !== text)
+        throw new SnapshotDamaged(`${clusterTempPath} does not read back as it was written`);
+      await rename(clusterTempPath, clusterBackupPath(path));
       await syncFolder(dirname(path));
     }
-    await rename(part, path);
+    await rename(tempPath, path);
     await syncFolder(dirname(path));
     return bytes;
   } catch (error) {
-    await Promise.allSettled([part, clusterPart].map((file) => rm(file, { force: true })));
+    await Promise.allSettled([tempPath, clusterTempPath].map((file) => rm(file, { force: true })));
     throw error;
   }
 }

@@ -1,7 +1,7 @@
 import { X509Certificate } from "node:crypto";
 import { readdirSync, readFileSync } from "node:fs";
 import { basename, join, resolve } from "node:path";
-import { namedDirectories, readClusterFile } from "../../cluster/directory/index.js";
+import { listNamedClusters, readClusterFile } from "../../cluster/directory/index.js";
 import { type ClusterSpec, effectiveKeys, formatEffectiveValue, VERSION } from "../../cluster/settings/index.js";
 import type { About, CertificateFrame, Setting } from "../../dashboard/server/feed/index.js";
 
@@ -10,7 +10,7 @@ export function aboutCluster(dataDir: string): About {
   const file = readClusterFile(dataDir);
   if (file === undefined) throw new Error(`no cluster in ${dataDir}`);
   return {
-    name: namedDirectories().find(({ directory }) => directory === resolve(dataDir))?.name ?? basename(resolve(dataDir)),
+    name: listNamedClusters().find(({ directory }) => directory === resolve(dataDir))?.name ?? basename(resolve(dataDir)),
     version: VERSION,
     node: process.version,
     platform: `${process.platform} ${process.arch}`,

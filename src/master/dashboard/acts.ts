@@ -1,7 +1,7 @@
 import { controlPost, type FaultRequest, type FaultRequests } from "../../cluster/control/index.js";
-import { type ClusterFile, livingMasters, readClusterFile, signal } from "../../cluster/directory/index.js";
+import { type ClusterFile, listLiveMasters, readClusterFile, signal } from "../../cluster/directory/index.js";
 import { restartMasters, startMasters } from "../../cluster/members/index.js";
-import { containerNodes, viewOfNode } from "../../cluster/processes/index.js";
+import { containerNodes, getNodeView } from "../../cluster/processes/index.js";
 import type { Act } from "../../dashboard/server/feed/index.js";
 import { killNode, restartNode, startNode } from "../../node/lifecycle/index.js";
 import { runDetachedCli } from "./command.js";
@@ -52,7 +52,7 @@ export async function actOn(dataDir: string, { act, name, delayMs = SLOW_MS, pee
       return startMasters(dataDir, { file, spec: file.spec }, [name]);
     case "restart":
       // This master could stop itself but not start itself again, so a separate process restarts it.
-      if (livingMasters(file).some((m) => m.name === name && m.pid === process.pid))
+      if (listLiveMasters(file).some((m) => m.name === name && m.pid === process.pid))
         return void runDetachedCli(["restart", name, `--data-dir=${dataDir}`]);
       return restartMasters(dataDir, { file, spec: file.spec }, [name]);
   }
@@ -71,7 +71,7 @@ async function injectInto<Path extends keyof FaultRequests>(
   path: Path,
   request: FaultRequests[Path],
 ): Promise<void> {
-  const master = livingMasters(file).find((m) => m.name === name);
+  const master = listLiveMasters(file).find((m) => m.name === name);
   if (master === undefined) throw new ActRefused(`${name} does not run on this machine`);
   await controlPost(master.socket, path, request);
 }
@@ -86,7 +86,7 @@ export async function actOnNode(dataDir: string, { act, name }: Asked): Promise<
       if ((await killNode(dataDir, file, node)) === "down") throw new ActRefused(`${name} is down already`);
       return;
     case "start":
-      if (viewOfNode(file, node).state === "running") throw new ActRefused(`${name} is running already`);
+      if (getNodeView(file, node).state === "running") throw new ActRefused(`${name} is running already`);
       return startNode(dataDir, file, node);
     case "restart":
       return restartNode(dataDir, file, node);
@@ -96,7 +96,7 @@ export async function actOnNode(dataDir: string, { act, name }: Asked): Promise<
 }
 
 function send(file: ClusterFile, name: string, how: NodeJS.Signals): void {
-  const master = livingMasters(file).find((m) => m.name === name);
+  const master = listLiveMasters(file).find((m) => m.name === name);
   if (master === undefined) throw new ActRefused(`${name} does not run on this machine`);
   if (process.platform === "win32" && how !== "SIGKILL") throw new ActRefused("Windows cannot pause a process: cut it off instead");
   if (master.pid === process.pid) setTimeout(() => signal(master, how), ANSWER_LEAVES_MS);
@@ -111,6 +111,6 @@ async function bothWays(
 }
 /** A master that is down or paused gets nothing: it has no connections that could be cut. */
 async function inject(file: ClusterFile, names: readonly string[], request: FaultRequest): Promise<void> {
-  const living = livingMasters(file).filter((m) => names.includes(m.name));
+  const living = listLiveMasters(file).filter((m) => names.includes(m.name));
   await Promise.all(living.map((m) => controlPost(m.socket, "/faults", request).catch(() => undefined)));
 }

@@ -1,5 +1,5 @@
 import {
-  ClientFaultRefused,
+  ClientFaultError,
   type ClusterView,
   endClientFault,
   listClientFaults,
@@ -59,7 +59,7 @@ export async function applyFaultCommand(dataDir: string, command: FaultCommand):
     throw new ActRefused(`only the command line signals a client's process: trimast fault --user NAME ${fault.kind} --pid PID`);
   if (fault.kind === "kill-leader") return killLeaderAtWrite(dataDir, view, fault).then(() => ({}));
   const { hits } = await setClientFault(view, fault).catch((error: unknown) => {
-    throw error instanceof ClientFaultRefused ? new ActRefused(error.message) : error;
+    throw error instanceof ClientFaultError ? new ActRefused(error.message) : error;
   });
   return { hits };
 }

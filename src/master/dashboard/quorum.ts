@@ -4,7 +4,7 @@ import {
   brokenNow,
   type ClusterView,
   describeClientFault,
-  isUnknown,
+  isUnreachableRemote,
   listClientFaults,
   type MemberView,
   observeMembers,
@@ -47,7 +47,7 @@ const nodesOf = ({ nodes = [] }: ClusterView): Pick<QuorumFrame, "nodes"> =>
 function memberOf(member: MemberView): MemberFrame {
   const { name, state, status, rssBytes } = member;
   if (status !== undefined) return { name, state, now: nowOf(status, rssBytes) };
-  return state === "connected" || isUnknown(member) ? { name, state, isElsewhere: true } : { name, state };
+  return state === "connected" || isUnreachableRemote(member) ? { name, state, isElsewhere: true } : { name, state };
 }
 
 const nowOf = (s: MasterStatus, rssBytes: number): MemberNow => ({

@@ -1,4 +1,4 @@
-import { handleInjectorRequest, Injector, type InjectorAnswer, type InjectorRequest } from "../../faults/injector/index.js";
+import { handleInjectorRequest, Injector, type InjectorRequest, type InjectorResponse } from "../../faults/injector/index.js";
 import { startJournalFile } from "../../faults/journal/index.js";
 import type { FaultView } from "../../faults/table/index.js";
 import { createNodeClock } from "../../lib/host/node/index.js";
@@ -7,7 +7,7 @@ import { openTally } from "./tally.js";
 /** The interface to the injector in the API thread. */
 export interface ApiInjector {
   /** Sends a request to the injector, and resolves with its response. */
-  ask(request: InjectorRequest): Promise<InjectorAnswer>;
+  ask(request: InjectorRequest): Promise<InjectorResponse>;
   /** Returns the faults that the thread last reported. */
   faults(): readonly FaultView[];
 }
@@ -34,7 +34,7 @@ export class ClientFaults {
   }
 
   /** Routes a new fault to the store's or the API's injector, depending on `fault.side`. Other requests go to both. */
-  async answer(request: InjectorRequest): Promise<InjectorAnswer> {
+  async answer(request: InjectorRequest): Promise<InjectorResponse> {
     if (request.kind === "set" && request.fault.side === "store") return handleInjectorRequest(this.store, request, openTally);
     if (request.kind === "set") {
       if (this.api === undefined) throw new Error("this master has no API");

@@ -4,7 +4,7 @@ import type { PeerFault, Peers } from "../../store/etcd/peer/index.js";
 import { ClientFaults } from "./clients.js";
 import { DiskFaultInjector } from "./disk.js";
 
-type Links = Pick<Peers, "setFault" | "views">;
+type PeerLinks = Pick<Peers, "setFault" | "views">;
 
 /**
  * Holds the faults injected into one master: a slow disk, a clock jump, broken peer links, and faults for its clients.
@@ -34,12 +34,12 @@ export class MasterFaults {
     this.#scheduleExpiry("clock", forMs, () => this.setClock(0));
   }
 
-  setLink(links: Links, peer: MemberId, fault: PeerFault | undefined, forMs?: number): void {
+  setLink(links: PeerLinks, peer: MemberId, fault: PeerFault | undefined, forMs?: number): void {
     links.setFault(peer, fault);
     this.#scheduleExpiry(peer, forMs, () => this.setLink(links, peer, undefined));
   }
 
-  heal(links: Links): void {
+  heal(links: PeerLinks): void {
     this.setDisk(undefined);
     this.setClock(0);
     for (const { id } of links.views()) this.setLink(links, id, undefined);

@@ -1,5 +1,5 @@
 import { closeSync, openSync, readSync, writeSync } from "node:fs";
-import type { Tally, TallyLocation } from "../../faults/injector/index.js";
+import type { FaultCounters, SharedCountersLocation } from "../../faults/injector/index.js";
 
 // An injected client fault may be limited to a number of hits (affected requests) across all masters on a machine. The masters count
 // them in a shared file, in which each byte is one of the following markers.
@@ -20,7 +20,7 @@ const COUNTED_HITS_MAX = 10_000_000;
  * A file to which each master appends one byte per event. The kernel orders the appends, so all masters agree on which one got the last
  * hit. That needs neither a quorum nor a lock that a paused master could hold.
  */
-class FileTally implements Tally {
+class FileTally implements FaultCounters {
   readonly isShared = true;
   readonly #ownMarker: number;
   readonly #buffer = new Uint8Array(READ_BYTES);
@@ -32,7 +32,7 @@ class FileTally implements Tally {
   /** The position of this master's latest claim among the claims of all masters. */
   #lastClaimPosition = 0;
 
-  constructor({ file, seat }: TallyLocation) {
+  constructor({ file, seat }: SharedCountersLocation) {
     this.#fd = openSync(file, "a+", OWNER_ONLY);
     this.#ownMarker = FIRST_MASTER_MARKER + seat;
   }
@@ -85,4 +85,4 @@ class FileTally implements Tally {
   }
 }
 
-export const openTally = (place: TallyLocation): Tally => new FileTally(place);
+export const openTally = (location: SharedCountersLocation): FaultCounters => new FileTally(location);

@@ -11,18 +11,18 @@ import { findProgram } from "../../lib/host/programs/index.js";
 // can assign it. A check that fails throws FrontRefused, with the problem and a suggested fix.
 
 /** A network interface with one of its addresses. */
-export interface Link {
+export interface NetworkInterface {
   readonly name: string;
   readonly mac: string;
   readonly cidr: Cidr;
 }
-export interface FrontAddress {
+export interface VipAssignment {
   readonly ip: Ip;
-  readonly link: Link;
+  readonly link: NetworkInterface;
 }
-export interface Machine {
+export interface MachineInfo {
   readonly platform: string;
-  readonly links: readonly Link[];
+  readonly links: readonly NetworkInterface[];
   /** The capabilities that a child process gets, as a bit mask. */
   readonly capabilities: bigint;
   readonly hasPerl: boolean;
@@ -33,7 +33,7 @@ const NO_MAC = "00:00:00:00:00:00";
 const LOAD_BALANCER_ADVICE = "or use a load balancer as spec.front, without spec.holdFront";
 
 /** Lists the addresses of this machine's Ethernet interfaces. Interfaces without a carrier are left out. */
-export const readLinks = (): readonly Link[] =>
+export const listInterfaces = (): readonly NetworkInterface[] =>
   Object.entries(networkInterfaces()).flatMap(([label, addresses = []]) =>
     addresses.flatMap(({ cidr: text, mac, internal }) => {
       const cidr = parseCidr(text ?? "");
@@ -54,7 +54,7 @@ const bytesEqual = (a: readonly number[], b: readonly number[]): boolean => a.jo
 const hostBitCount = ({ ip, bits }: Cidr): number => 8 * ip.bytes.length - bits;
 
 /** Returns the interface with the narrowest subnet that contains the address. */
-export const findLink = (links: readonly Link[], ip: Ip): Link | undefined =>
+export const findInterface = (links: readonly NetworkInterface[], ip: Ip): NetworkInterface | undefined =>
   links.filter(({ cidr }) => hostBitCount(cidr) > 0 && contains(cidr, ip)).sort((a, b) => b.cidr.bits - a.cidr.bits)[0];
 
 /** True for the subnet's network address, and for IPv4's broadcast address. */
@@ -87,19 +87,19 @@ function checkAddress({ front, masters }: FrontSpec): Ip {
 }
 const isLoopbackUrl = (url: string): boolean => isLoopback(placeOfUrl(url).host);
 
-export function checkFrontOn(machine: Machine, spec: FrontSpec): FrontAddress {
+export function checkVipOnMachine(machine: MachineInfo, spec: FrontSpec): VipAssignment {
   const ip = checkAddress(spec);
   const address = formatIp(ip.bytes);
   if (machine.platform !== "linux")
     throw new FrontRefused("masters can hold the front only on Linux", `run them on Linux, ${LOAD_BALANCER_ADVICE}`);
   // An address with a full-length prefix was added by an earlier Trimast process, and is ignored.
-  const conflictingLink = machine.links.find(({ cidr }) => hostBitCount(cidr) > 0 && bytesEqual(cidr.ip.bytes, ip.bytes));
-  if (conflictingLink !== undefined)
+  const conflictingInterface = machine.links.find(({ cidr }) => hostBitCount(cidr) > 0 && bytesEqual(cidr.ip.bytes, ip.bytes));
+  if (conflictingInterface !== undefined)
     throw new FrontRefused(
-      `the front ${address} is an address of this machine, on ${conflictingLink.name}`,
+      `the front ${address} is an address of this machine, on ${conflictingInterface.name}`,
       "specify an unused address, or stop the program that assigns it",
     );
-  const link = findLink(machine.links, ip);
+  const link = findInterface(machine.links, ip);
   if (link === undefined) {
     const subnets = machine.links.filter(({ cidr }) => cidr.ip.bytes.length === ip.bytes.length && hostBitCount(cidr) > 0);
     const list = subnets.map(({ name, cidr }) => `${formatCidr(cidr)} on ${name}`).join(", ") || "none";
@@ -121,8 +121,8 @@ export function checkFrontOn(machine: Machine, spec: FrontSpec): FrontAddress {
 }
 
 /** Throws FrontRefused unless a master on this machine can assign `spec.front` as a VIP. Has no side effects. */
-export const checkFront = (spec: FrontSpec): FrontAddress =>
-  checkFrontOn(
-    { platform: process.platform, links: readLinks(), capabilities: readCapabilities(), hasPerl: findProgram("perl") !== undefined },
+export const checkVip = (spec: FrontSpec): VipAssignment =>
+  checkVipOnMachine(
+    { platform: process.platform, links: listInterfaces(), capabilities: readCapabilities(), hasPerl: findProgram("perl") !== undefined },
     spec,
   );

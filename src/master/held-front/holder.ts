@@ -4,9 +4,9 @@ import { formatIp } from "../../lib/base/ip/index.js";
 import type { Host, Timer } from "../../lib/host/index.js";
 import type { CallContext } from "../../store/etcd/api/index.js";
 import type { StoreMember } from "../../store/etcd/member/index.js";
-import { type FrontAddress, findLink, type Link, readLinks } from "./check.js";
+import { findInterface, listInterfaces, type NetworkInterface, type VipAssignment } from "./check.js";
 import { type LeaseStore, readLease, replaceLease } from "./lease.js";
-import { LinkAddress } from "./link-address.js";
+import { InterfaceAddress } from "./link-address.js";
 import {
   addressLifetimeSeconds,
   type HeldAddress,
@@ -24,14 +24,14 @@ import {
 /** Interval at which the member's local copy of the lease is polled. */
 const POLL_MS = 50;
 /** After failing to add the address, a master does not compete for the lease for this long. */
-const FAILED_PAUSE_MS = 5_000;
+const FAILURE_BACKOFF_MS = 5_000;
 /** How long a stopping master waits for another one to take over. The wait is bounded because all masters may be stopping. */
-const SUCCESSOR_MS_MAX = 500;
+const TAKEOVER_TIMEOUT_MS = 500;
 const AS_ROOT = { user: "root" } as const;
 
-export interface HolderOptions {
+export interface VipManagerOptions {
   /** The VIP, and the network interface on which to assign it. */
-  readonly place: FrontAddress;
+  readonly place: VipAssignment;
   readonly member: Pick<StoreMember, "id" | "isLeader" | "isLearner" | "health" | "status" | "mvcc" | "hasState" | "observe" | "peers">;
   readonly store: LeaseStore;
   readonly host: Pick<Host, "clock" | "log">;
@@ -47,23 +47,23 @@ export interface HolderOptions {
  * master runs a VipManager, which polls a lease in the store and performs the step that plan.ts chooses: acquire or
  * renew the lease, add or remove the IP address, and announce it by ARP.
  */
-export class FrontHolder {
-  readonly #options: HolderOptions;
-  readonly #times: LeaseTimings;
-  readonly #address: LinkAddress;
+export class VipManager {
+  readonly #options: VipManagerOptions;
+  readonly #timings: LeaseTimings;
+  readonly #address: InterfaceAddress;
   readonly #addressText: string;
-  #link: Link;
+  #link: NetworkInterface;
   #leaseState: LeaseState = INITIAL_LEASE_STATE;
-  #held: HeldAddress | undefined;
+  #assignment: HeldAddress | undefined;
   #failure: { readonly why: string; readonly atMs: number } | undefined;
   #phase: "starting" | "serving" | "stopped" = "starting";
   #currentStep: Promise<void> = Promise.resolve();
   #timer: Timer | undefined;
 
-  constructor(options: HolderOptions) {
+  constructor(options: VipManagerOptions) {
     this.#options = options;
-    this.#times = leaseTimings(options.electionMs);
-    this.#address = new LinkAddress(options.place.ip);
+    this.#timings = leaseTimings(options.electionMs);
+    this.#address = new InterfaceAddress(options.place.ip);
     this.#addressText = formatIp(options.place.ip.bytes);
     this.#link = options.place.link;
   }
@@ -81,25 +81,25 @@ export class FrontHolder {
     this.#phase = "stopped";
     this.#timer?.cancel();
     await this.#currentStep;
-    const wasHeld = this.#held !== undefined;
+    const wasHeld = this.#assignment !== undefined;
     // Reset the rate limit, so that the final step releases the lease immediately.
     this.#leaseState = { ...this.#leaseState, lastRequestMs: INITIAL_LEASE_STATE.lastRequestMs };
     await this.#step().catch((error: Error) => this.#recordFailure(error));
     this.#address.close();
-    if (wasHeld && this.#options.member.peers.views().some(({ up }) => up)) await this.#waitForSuccessor();
+    if (wasHeld && this.#options.member.peers.views().some(({ up }) => up)) await this.#waitForTakeover();
   }
   /**
    * Keeps the member running until the lease is taken. If it is the Raft leader, stopping it first would delay the
    * takeover by an election.
    */
-  async #waitForSuccessor(): Promise<void> {
-    const untilMs = this.#nowMs() + SUCCESSOR_MS_MAX;
-    while (this.#nowMs() < untilMs && (await this.#readView()).lease === undefined)
+  async #waitForTakeover(): Promise<void> {
+    const untilMs = this.#nowMs() + TAKEOVER_TIMEOUT_MS;
+    while (this.#nowMs() < untilMs && (await this.#readLeaseView()).lease === undefined)
       await new Promise<void>((resolve) => this.#options.host.clock.after(POLL_MS, resolve));
   }
 
   get status(): FrontStatus {
-    const isHeld = this.#held !== undefined && this.#nowMs() < this.#held.untilMs;
+    const isHeld = this.#assignment !== undefined && this.#nowMs() < this.#assignment.untilMs;
     return { address: this.#addressText, isHeld, ...omitUndefined({ failure: this.#failure?.why }) };
   }
 
@@ -127,10 +127,10 @@ export class FrontHolder {
     const { member } = this.#options;
     return member.hasState && member.mvcc.alarms().some(({ alarm }) => alarm === "nospace") ? member.status.term : undefined;
   }
-  async #readView(): Promise<MemberLeaseView> {
+  async #readLeaseView(): Promise<MemberLeaseView> {
     const { member, store } = this.#options;
-    const storedLease = await readLease(store, AS_ROOT, { ...this.#times, serializable: true }).catch(() => "unreadable" as const);
-    if (this.#failure !== undefined && this.#nowMs() - this.#failure.atMs >= FAILED_PAUSE_MS) this.#failure = undefined;
+    const storedLease = await readLease(store, AS_ROOT, { ...this.#timings, serializable: true }).catch(() => "unreadable" as const);
+    if (this.#failure !== undefined && this.#nowMs() - this.#failure.atMs >= FAILURE_BACKOFF_MS) this.#failure = undefined;
     const isHealthy = storedLease !== "unreadable" && member.health.sickness === undefined && this.#failure === undefined;
     return {
       id: hexId(member.id),
@@ -143,12 +143,12 @@ export class FrontHolder {
 
   async #step(): Promise<void> {
     const { store, isListening } = this.#options;
-    const view = await this.#readView();
-    const timing = { ...this.#times, nowMs: this.#nowMs() };
+    const view = await this.#readLeaseView();
+    const timing = { ...this.#timings, nowMs: this.#nowMs() };
     this.#leaseState = updateLeaseState(this.#leaseState, view, timing);
     const { modRevision } = this.#leaseState;
     const step = planStep(this.#leaseState, view, timing);
-    if (step === "drop" || step === "release" || timing.nowMs >= (this.#held?.untilMs ?? 0)) await this.#removeAddress();
+    if (step === "drop" || step === "release" || timing.nowMs >= (this.#assignment?.untilMs ?? 0)) await this.#removeAddress();
     if (step === "release") await this.#requestStore((context) => replaceLease(store, context, { modRevision }));
     if (step === "claim" || step === "confirm") {
       const next = { holder: view.id, leaseMs: timing.leaseMs };
@@ -158,14 +158,14 @@ export class FrontHolder {
       if (isGranted) await this.#addAddress(timing.nowMs);
     }
     const nowMs = this.#nowMs();
-    if (this.#held === undefined || nowMs >= this.#held.untilMs) return;
-    if (!isAnnouncementDue(this.#held, { nowMs, isListening: isListening() })) return;
-    this.#held = { ...this.#held, announcedMs: nowMs };
+    if (this.#assignment === undefined || nowMs >= this.#assignment.untilMs) return;
+    if (!isAnnouncementDue(this.#assignment, { nowMs, isListening: isListening() })) return;
+    this.#assignment = { ...this.#assignment, announcedMs: nowMs };
     await this.#address.announce(this.#link);
   }
 
   async #confirmLeadership(context: CallContext, { noSpaceTerm }: MemberLeaseView): Promise<boolean> {
-    await readLease(this.#options.store, context, { ...this.#times, serializable: false });
+    await readLease(this.#options.store, context, { ...this.#timings, serializable: false });
     return this.#options.member.isLeader && this.#noSpaceTerm() === noSpaceTerm;
   }
 
@@ -182,7 +182,7 @@ export class FrontHolder {
       const hasNewLeader = status.leader !== leader && status.leader !== 0n;
       if (hasNewLeader) abort.abort();
     });
-    const deadlineMonotonicMs = lastRequestMs + this.#times.holdMs - SECOND_MS;
+    const deadlineMonotonicMs = lastRequestMs + this.#timings.holdMs - SECOND_MS;
     const hasSucceeded = await request({ ...AS_ROOT, deadlineMonotonicMs, signal: abort.signal }).catch(() => false);
     watch.stop();
     if (!abort.signal.aborted) this.#leaseState = { ...this.#leaseState, lastRequestMs };
@@ -191,25 +191,25 @@ export class FrontHolder {
 
   async #addAddress(requestedAtMs: number): Promise<void> {
     const { place, host } = this.#options;
-    if (this.#held === undefined) {
+    if (this.#assignment === undefined) {
       // Look the interface up again, because it may have been renamed, replaced or readdressed since startup.
-      const link = findLink(readLinks(), place.ip);
+      const link = findInterface(listInterfaces(), place.ip);
       if (link === undefined) throw new Error("no network interface of this machine is up in its subnet");
       this.#link = link;
     }
     const nowMs = this.#nowMs();
-    const seconds = addressLifetimeSeconds(this.#times, nowMs - requestedAtMs);
+    const seconds = addressLifetimeSeconds(this.#timings, nowMs - requestedAtMs);
     if (seconds === 0) return;
-    await this.#address.hold(this.#link, seconds);
-    if (this.#held === undefined) host.log.info("front address added", { address: this.#addressText, link: this.#link.name });
-    this.#held = { sinceMs: nowMs, announcedMs: undefined, ...this.#held, untilMs: nowMs + seconds * SECOND_MS };
+    await this.#address.assign(this.#link, seconds);
+    if (this.#assignment === undefined) host.log.info("front address added", { address: this.#addressText, link: this.#link.name });
+    this.#assignment = { sinceMs: nowMs, announcedMs: undefined, ...this.#assignment, untilMs: nowMs + seconds * SECOND_MS };
   }
 
   async #removeAddress(): Promise<void> {
-    if (this.#held === undefined) return;
+    if (this.#assignment === undefined) return;
     // If this fails, the lease is not released until the address's lifetime has expired.
-    if (this.#nowMs() < this.#held.untilMs) await this.#address.remove(this.#link);
-    this.#held = undefined;
+    if (this.#nowMs() < this.#assignment.untilMs) await this.#address.remove(this.#link);
+    this.#assignment = undefined;
     this.#options.host.log.info("front address removed", { address: this.#addressText, link: this.#link.name });
   }
 }

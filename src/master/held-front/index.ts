@@ -1,2 +1,2 @@
-export { checkFront, type FrontAddress } from "./check.js";
-export { FrontHolder, type HolderOptions } from "./holder.js";
+export { checkVip, type VipAssignment } from "./check.js";
+export { VipManager, type VipManagerOptions } from "./holder.js";

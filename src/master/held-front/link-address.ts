@@ -1,7 +1,7 @@
 import { createInterface } from "node:readline";
 import type { Ip } from "../../lib/base/ip/index.js";
 import { hasEnded, type PipedChild, signalChild, startProgram } from "../../lib/host/programs/index.js";
-import type { Link } from "./check.js";
+import type { NetworkInterface } from "./check.js";
 
 // This module adds the cluster's virtual IP to a network interface, removes it, and announces it to the subnet. Node.js
 // has no netlink or raw sockets, so a small Perl helper process makes the system calls.
@@ -81,7 +81,7 @@ remove_held();
 `;
 
 /** The helper normally responds within a millisecond. After this timeout it is killed, and the next call starts a new one. */
-const RESPONSE_MS_MAX = 5_000;
+const RESPONSE_TIMEOUT_MS = 5_000;
 
 interface Helper {
   readonly child: PipedChild;
@@ -89,7 +89,7 @@ interface Helper {
 }
 
 /** Manages one IP address on a network interface of this machine. Calls must not overlap. */
-export class LinkAddress {
+export class InterfaceAddress {
   readonly #ip: Ip;
   #helper: Helper | undefined;
 
@@ -98,14 +98,14 @@ export class LinkAddress {
   }
 
   /** Adds the address, or gives it a new lifetime. */
-  hold(link: Link, seconds: number): Promise<void> {
-    return this.#sendCommand("hold", link, seconds);
+  assign(link: NetworkInterface, lifetimeSeconds: number): Promise<void> {
+    return this.#sendCommand("hold", link, lifetimeSeconds);
   }
-  announce(link: Link): Promise<void> {
+  announce(link: NetworkInterface): Promise<void> {
     return this.#sendCommand("announce", link);
   }
   /** Removes the address, and succeeds if it is already absent. */
-  remove(link: Link): Promise<void> {
+  remove(link: NetworkInterface): Promise<void> {
     return this.#sendCommand("remove", link);
   }
   close(): void {
@@ -113,11 +113,11 @@ export class LinkAddress {
     this.#helper = undefined;
   }
 
-  async #sendCommand(verb: "hold" | "announce" | "remove", { name, mac }: Link, seconds = 0): Promise<void> {
+  async #sendCommand(verb: "hold" | "announce" | "remove", { name, mac }: NetworkInterface, lifetimeSeconds = 0): Promise<void> {
     if (this.#helper === undefined || hasEnded(this.#helper.child)) this.#helper = await this.#start();
     const { child, responses } = this.#helper;
-    const killTimer = setTimeout(() => signalChild(child, "SIGKILL"), RESPONSE_MS_MAX);
-    child.stdin.write(`${verb} ${name} ${mac.replaceAll(":", "")} ${seconds}\n`);
+    const killTimer = setTimeout(() => signalChild(child, "SIGKILL"), RESPONSE_TIMEOUT_MS);
+    child.stdin.write(`${verb} ${name} ${mac.replaceAll(":", "")} ${lifetimeSeconds}\n`);
     const response = await responses.next().finally(() => clearTimeout(killTimer));
     if (response.done === true) this.close();
     if (response.value !== "") throw new Error(`cannot ${verb} the address on ${name}: ${response.value ?? "perl has exited"}`);

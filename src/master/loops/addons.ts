@@ -34,8 +34,8 @@ export function startAddons({ api, client, nodesClient, ...options }: AddonsOpti
     api.serveGroup(nodes.lister.list().some((node) => hasAddon(node, "metrics")) ? metrics : undefined);
     return true;
   };
-  const failed = ({ message }: Error): void => log.warn("cannot start the controllers for nodes' add-ons", { why: message });
-  const syncTask = new DelayedTask({ clock, failed, againMs: RETRY_MS, run: syncAddons });
+  const logFailure = ({ message }: Error): void => log.warn("cannot start the controllers for nodes' add-ons", { why: message });
+  const syncTask = new DelayedTask({ clock, failed: logFailure, againMs: RETRY_MS, run: syncAddons });
   const scheduleSync = (): void => syncTask.after(0);
   nodes.addHandlers({
     add: scheduleSync,
@@ -48,7 +48,7 @@ export function startAddons({ api, client, nodesClient, ...options }: AddonsOpti
     if (isStopped) return;
     informers.start();
     await nodes.synced();
-    if (nodes.lister.list().length > 0) await syncAddons().catch(failed);
+    if (nodes.lister.list().length > 0) await syncAddons().catch(logFailure);
   });
   // `nudge` makes standby controllers retry their leader election immediately.
   return {

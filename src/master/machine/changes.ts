@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import type { ClusterId } from "../../lib/base/index.js";
 import { type CallContext, type EtcdApi, type EtcdCode, EtcdError, isUnavailable, type Member } from "../../store/etcd/api/index.js";
-import { type Candidate, decideAdmission } from "./join/admission.js";
+import { decideJoin, type JoinCandidate } from "./join/admission.js";
 import { MEMBERSHIP_CHANGE_MS_MAX, MEMBERSHIP_CHANGE_RETRY_MS } from "./limits.js";
 
 // These functions change the store's Raft membership when a master joins or rejoins the cluster.
@@ -37,17 +37,17 @@ export async function retryMembershipChange<T>(
 }
 
 /** Thrown if a machine may not join as a master. The message gives the reason. */
-export class AdmissionRefused extends Error {}
+export class JoinRejectedError extends Error {}
 
-interface AdmitOptions {
+interface AddMemberOptions {
   readonly etcd: Pick<EtcdApi, "memberList" | "memberAdd" | "memberRemove">;
   /** Returns true if there is no connection to the master of that name. */
   readonly isDisconnected: (name: string) => boolean;
   /** Called in each attempt before anything is changed. It may throw to reject the join. */
-  readonly approve?: (hasNewName: boolean) => Promise<void>;
+  readonly approve?: (isNewName: boolean) => Promise<void>;
   readonly attemptMs?: number;
 }
-interface AdmittedMember {
+interface AddedMember {
   readonly id: Member["id"];
   readonly clusterId: ClusterId;
   /** The member list before the change. */
@@ -60,16 +60,16 @@ interface AdmittedMember {
  * Adds a member for `trimast join` and `trimast rejoin`, after removing any member that it replaces. It is added as a
  * learner, so that the quorum is unaffected if it never starts. Rejects with JoinRejectedError.
  */
-export async function admitMember(
-  candidate: Candidate,
-  { etcd, isDisconnected, approve, attemptMs }: AdmitOptions,
-): Promise<AdmittedMember> {
+export async function addJoiningMember(
+  candidate: JoinCandidate,
+  { etcd, isDisconnected, approve, attemptMs }: AddMemberOptions,
+): Promise<AddedMember> {
   const { name, peerUrls } = candidate;
   let replaced: Member | undefined;
   return retryMembershipChange(async (context) => {
     const { header, members } = await etcd.memberList(context, { linearizable: true });
-    const admission = decideAdmission(candidate, members, isDisconnected);
-    if (admission.kind === "refuse") throw new AdmissionRefused(admission.why);
+    const admission = decideJoin(candidate, members, isDisconnected);
+    if (admission.kind === "refuse") throw new JoinRejectedError(admission.why);
     if (admission.kind === "add") replaced ??= admission.replaced.find((m) => m.name === name);
     await approve?.(admission.kind === "add" && replaced === undefined);
     const cluster = { clusterId: header.clusterId, members, replaced };

@@ -4,7 +4,7 @@ import { DelayedTask, type Log } from "../../lib/host/index.js";
 import type { Member } from "../../store/etcd/api/index.js";
 import { changeMembers, MemberApi, type StoreMember } from "../../store/etcd/member/index.js";
 import { httpsUrl } from "./address.js";
-import { ADDRESS_SEARCH_MS, BEHIND_ENTRIES_MAX, MASTERS_MAX, MEMBERSHIP_RECONCILE_MS } from "./limits.js";
+import { ADDRESS_SEARCH_MS, CAUGHT_UP_LAG_MAX, MASTERS_MAX, MEMBERSHIP_RECONCILE_MS } from "./limits.js";
 import { nextPeerUrls } from "./moves.js";
 import { isVoteChangePossible, nextVoteChange, type VoterState } from "./votes.js";
 
@@ -127,10 +127,10 @@ export class MembershipReconciler {
     const { commit, leader } = member.status;
     const status = url === undefined ? undefined : await fetchStatus(url);
     const identity = { id, isLearner, isLeader: id === leader };
-    if (status?.name !== name) return { ...identity, state: "silent", followsRule: false };
-    const isReady = isHealthy(status) && status.appliedIndex >= commit - BEHIND_ENTRIES_MAX;
+    if (status?.name !== name) return { ...identity, state: "silent", isSelfManaging: false };
+    const isReady = isHealthy(status) && status.appliedIndex >= commit - CAUGHT_UP_LAG_MAX;
     // Only masters that run as `trimast serve` have this reconciler, and so promote or demote themselves.
-    return { ...identity, state: isReady ? "ready" : "behind", followsRule: status.service === "serve" };
+    return { ...identity, state: isReady ? "ready" : "behind", isSelfManaging: status.service === "serve" };
   }
 
   /** Logs an error only if it differs from the previous one, because the loop retries twice a second. */

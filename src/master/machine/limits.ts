@@ -9,8 +9,8 @@ export const VOTERS_MAX = 5;
 export const MASTERS_MAX = 9;
 
 /** The default lifetimes of join tokens for masters and for workers. */
-export const MASTER_TOKEN_MS = 60 * 60_000;
-export const WORKER_TOKEN_MS = 24 * 60 * 60_000;
+export const MASTER_TOKEN_TTL_MS = 60 * 60_000;
+export const WORKER_TOKEN_TTL_MS = 24 * 60 * 60_000;
 
 /**
  * Timeout for a membership change. Changes are rejected until the peer connections have been up for 5 s, and while
@@ -22,7 +22,7 @@ export const MEMBERSHIP_CHANGE_RETRY_MS = 500;
 /** How often a master reconciles its voter status and address with the member list. */
 export const MEMBERSHIP_RECONCILE_MS = 500;
 /** A master counts as caught up if at most this many committed entries are unapplied. */
-export const BEHIND_ENTRIES_MAX = 1_000;
+export const CAUGHT_UP_LAG_MAX = 1_000;
 /**
  * How long an even number of voters is tolerated before one is demoted. The delay covers a member replacement, which
  * removes one voter just before adding another.

@@ -22,7 +22,7 @@ export async function fetchMemberStatuses(
   return all.filter((status, index) => all.findIndex(({ name }) => name === status.name) === index);
 }
 
-export interface Survivors {
+export interface RecoveryCheckInput {
   /** The name of the master from which the cluster is recovered. */
   readonly name: string;
   /** False if the cluster is recovered from a backup. */
@@ -47,11 +47,11 @@ function newestFirst(statuses: readonly SurvivorStatus[]): readonly SurvivorStat
 }
 
 /** Returns the reason why the recovery should not proceed, with a suggested fix, or undefined if it may proceed. */
-export function findRecoveryObjection({
+export function checkRecoveryIsSafe({
   name,
   usesOwnData,
   statuses,
-}: Survivors): { readonly why: string; readonly fix: string } | undefined {
+}: RecoveryCheckInput): { readonly why: string; readonly fix: string } | undefined {
   const intact = statuses.filter(hasIntactData);
   const names = intact.map((survivor) => survivor.name);
   const isMajority = (memberNames: readonly string[]): boolean =>
@@ -59,11 +59,11 @@ export function findRecoveryObjection({
       const voters = members.filter((m) => !m.isLearner);
       return voters.filter((m) => memberNames.includes(m.name)).length > voters.length / 2;
     });
-  const withLeader = statuses.find(({ leader, sickness }) => leader !== "" && sickness === undefined);
-  if (isMajority(names) || withLeader !== undefined) {
+  const memberWithLeader = statuses.find(({ leader, sickness }) => leader !== "" && sickness === undefined);
+  if (isMajority(names) || memberWithLeader !== undefined) {
     const why = isMajority(names)
       ? `a majority of the masters is responding: ${names.join(", ")}`
-      : `${withLeader?.name} has a leader: ${withLeader?.leader}`;
+      : `${memberWithLeader?.name} has a leader: ${memberWithLeader?.leader}`;
     return { why, fix: usesOwnData ? "trimast status" : "to go back to the backup, stop the service on all masters first" };
   }
   if (!usesOwnData) return undefined;
@@ -74,11 +74,12 @@ export function findRecoveryObjection({
     };
   const localStatus = statuses.find((survivor) => survivor.name === name);
   // If logs are equal, this master's own is preferred.
-  const [best] = newestFirst([...(localStatus === undefined ? [] : [localStatus]), ...statuses].filter(hasUsableLog));
-  if (best === undefined || best.name === name) return undefined;
-  if (localStatus !== undefined) return { why: `${best.name} has a more recent log than ${name}`, fix: `trimast recover, on ${best.name}` };
+  const [mostUpToDate] = newestFirst([...(localStatus === undefined ? [] : [localStatus]), ...statuses].filter(hasUsableLog));
+  if (mostUpToDate === undefined || mostUpToDate.name === name) return undefined;
+  if (localStatus !== undefined)
+    return { why: `${mostUpToDate.name} has a more recent log than ${name}`, fix: `trimast recover, on ${mostUpToDate.name}` };
   return {
-    why: `${best.name} is running, and may have a more recent log than ${name}`,
-    fix: `start this master's service to compare them, or recover on ${best.name}`,
+    why: `${mostUpToDate.name} is running, and may have a more recent log than ${name}`,
+    fix: `start this master's service to compare them, or recover on ${mostUpToDate.name}`,
   };
 }

@@ -41,8 +41,8 @@ export async function resolveMachineSpec(initialSettings: MasterSettings, file: 
   const { name, store } = initialSettings.cluster;
   return resolveSpec({
     command: "master",
-    isFile: true,
-    wanted: { name, store, ...cluster, masters: masters.map((master) => ({ ...master, serving })) },
+    isFromFile: true,
+    requested: { name, store, ...cluster, masters: masters.map((master) => ({ ...master, serving })) },
     inherited: storedLayer({ ...initialSettings.cluster, masters: [buildMasterSpec(initialSettings, "", "127.0.0.1")] }),
     stored: last && { spec: last },
   });

@@ -11,14 +11,14 @@ export interface VoterState {
   /** `ready` means healthy and caught up, `behind` means unhealthy or lagging, and `silent` means that it did not respond. */
   readonly state: "ready" | "behind" | "silent";
   /** True if the member runs as a service set up by `trimast init` or `join`, and therefore promotes or demotes itself. */
-  readonly followsRule: boolean;
+  readonly isSelfManaging: boolean;
 }
 
 /** `afterMs` is how long the same change must remain indicated before it is applied. */
 export type VoteChange = { readonly kind: "promote" | "demote"; readonly id: bigint; readonly afterMs: number };
 
 /** Returns how many learners must be ready before one is promoted. None is promoted unless the number of voters can end up odd. */
-function neededLearners(voters: number): number {
+function learnersNeededForPromotion(voters: number): number {
   if (voters >= VOTERS_MAX) return Number.POSITIVE_INFINITY;
   return voters % 2 === 0 ? 1 : 2;
 }
@@ -27,7 +27,7 @@ function neededLearners(voters: number): number {
 export function isVoteChangePossible(members: readonly Pick<VoterState, "isLearner">[]): boolean {
   const learners = members.filter((m) => m.isLearner).length;
   const voters = members.length - learners;
-  return voters % 2 === 0 || learners >= neededLearners(voters);
+  return voters % 2 === 0 || learners >= learnersNeededForPromotion(voters);
 }
 
 /**
@@ -36,13 +36,14 @@ export function isVoteChangePossible(members: readonly Pick<VoterState, "isLearn
 export function nextVoteChange(members: readonly VoterState[]): VoteChange | undefined {
   const voters = members.filter((member) => !member.isLearner);
   const learners = members.filter((member) => member.isLearner);
-  const ready = learners.filter((member) => member.followsRule && member.state === "ready");
-  const [toPromote] = ready;
-  if (toPromote !== undefined && ready.length >= neededLearners(voters.length)) return { kind: "promote", id: toPromote.id, afterMs: 0 };
+  const readyLearners = learners.filter((member) => member.isSelfManaging && member.state === "ready");
+  const [toPromote] = readyLearners;
+  if (toPromote !== undefined && readyLearners.length >= learnersNeededForPromotion(voters.length))
+    return { kind: "promote", id: toPromote.id, afterMs: 0 };
   // Never demote while a voter is not ready, because the demoted member's vote might be needed for quorum.
   if (voters.length % 2 === 1 || voters.some((member) => member.state !== "ready")) return undefined;
-  const isLearnerCatchingUp = voters.length < VOTERS_MAX && learners.some((member) => member.followsRule && member.state === "behind");
-  const toDemote = voters.findLast((member) => member.followsRule && !member.isLeader);
+  const isLearnerCatchingUp = voters.length < VOTERS_MAX && learners.some((member) => member.isSelfManaging && member.state === "behind");
+  const toDemote = voters.findLast((member) => member.isSelfManaging && !member.isLeader);
   if (isLearnerCatchingUp || toDemote === undefined) return undefined;
   return { kind: "demote", id: toDemote.id, afterMs: learners.length > 0 ? EVEN_VOTERS_WITH_LEARNER_MS_MAX : EVEN_VOTERS_MS_MAX };
 }

@@ -9,23 +9,23 @@ type WalHeader = Pick<WalContents, "identity" | "start" | "hardState">;
  * survive a simulated kill of the member but not the end of the process.
  */
 export class MemoryLog {
-  #head: WalHeader | undefined;
+  #header: WalHeader | undefined;
   #entries: WalEntry[] = [];
   /** Incremented by each kill, so that a killed member can no longer write. */
   #generation = 0;
 
   /** If `header` is given, the log starts after a checkpoint. Otherwise the log does not exist until `create` is called. */
-  constructor(head?: WalHeader) {
-    this.#head = head;
+  constructor(header?: WalHeader) {
+    this.#header = header;
   }
 
   open(): { readonly wal: Wal; readonly contents: WalContents } | "absent" {
-    return this.#head === undefined
+    return this.#header === undefined
       ? "absent"
-      : { wal: this.#createWriter(), contents: { ...this.#head, entries: [...this.#entries], tornBytes: 0 } };
+      : { wal: this.#createWriter(), contents: { ...this.#header, entries: [...this.#entries], tornBytes: 0 } };
   }
   create({ identity, start, hardState }: WalHeader): Wal {
-    this.#head = { identity, start, hardState };
+    this.#header = { identity, start, hardState };
     this.#entries = [];
     return this.#createWriter();
   }
@@ -36,19 +36,19 @@ export class MemoryLog {
   #createWriter(): Wal {
     this.#generation++;
     const generation = this.#generation;
-    const write = (change: (head: WalHeader) => WalHeader): Promise<void> => {
+    const write = (change: (header: WalHeader) => WalHeader): Promise<void> => {
       // The writes of a killed member never complete, as in a real crash.
-      if (generation !== this.#generation || this.#head === undefined) return new Promise(() => {});
-      this.#head = change(this.#head);
+      if (generation !== this.#generation || this.#header === undefined) return new Promise(() => {});
+      this.#header = change(this.#header);
       return RESOLVED;
     };
     return {
-      append: ({ entries, hardState }) => write((head) => this.#append(head, entries, hardState)),
-      cut: (start) => write((head) => this.#dropPrefix(head, start)),
+      append: ({ entries, hardState }) => write((header) => this.#append(header, entries, hardState)),
+      cut: (start) => write((header) => this.#dropPrefix(header, start)),
       reset: (start, hardState) =>
-        write((head) => {
+        write((header) => {
           this.#entries = [];
-          return { ...head, start, hardState };
+          return { ...header, start, hardState };
         }),
       position: () => ({ segment: 1, batch: 1 }),
       sizeBytes: () => 0,
@@ -56,14 +56,14 @@ export class MemoryLog {
     };
   }
   /** Appends entries, overwriting any existing entries from the first new index on. */
-  #append(head: WalHeader, entries: readonly WalEntry[], hardState: WalHardState | null): WalHeader {
-    if (entries[0] !== undefined) this.#entries.length = entries[0].index - head.start.index - 1;
+  #append(header: WalHeader, entries: readonly WalEntry[], hardState: WalHardState | null): WalHeader {
+    if (entries[0] !== undefined) this.#entries.length = entries[0].index - header.start.index - 1;
     for (const entry of entries) this.#entries.push(entry);
-    return hardState === null ? head : { ...head, hardState };
+    return hardState === null ? header : { ...header, hardState };
   }
-  #dropPrefix(head: WalHeader, start: WalStart): WalHeader {
-    if (start.index <= head.start.index) return head;
+  #dropPrefix(header: WalHeader, start: WalStart): WalHeader {
+    if (start.index <= header.start.index) return header;
     this.#entries = this.#entries.filter(({ index }) => index > start.index);
-    return { ...head, start };
+    return { ...header, start };
   }
 }

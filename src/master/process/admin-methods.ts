@@ -22,11 +22,11 @@ const RESTART_AFTER_MS = 50;
  * replaced the installed files under this running process. The pre-restart validation loads modules lazily, so it can
  * fail this way, and such a failure must not block the restart that completes the upgrade.
  */
-function isReleaseReplaced(error: unknown): boolean {
+function isMissingOwnModule(error: unknown): boolean {
   if (!(error instanceof Error)) return false;
   const { code, path = "" } = error as NodeJS.ErrnoException;
   // All bundled modules are in the same directory as this one.
-  return (code === "ENOENT" && dirname(path) === import.meta.dirname) || isReleaseReplaced(error.cause);
+  return (code === "ENOENT" && dirname(path) === import.meta.dirname) || isMissingOwnModule(error.cause);
 }
 
 /**
@@ -44,7 +44,7 @@ function restartRefusedError(name: string, { message, fix }: Error & { readonly 
  * list these RPCs, so that it shows only etcd's services.
  */
 export function adminMethods(member: StoreMember, api: MemberApi, deps: AdminDependencies): readonly RpcMethod[] {
-  const { status, restart, checkNextStart, backups } = deps;
+  const { status, restart, checkNextStart: validateSettings, backups } = deps;
   const raiseClusterVersion = (context: CallContext): Promise<boolean> =>
     api.finishUpgrade(context).catch((error: unknown) => {
       throw error instanceof UpgradeRefused ? new RpcError(GRPC.failedPrecondition, error.message) : error;
@@ -58,8 +58,8 @@ export function adminMethods(member: StoreMember, api: MemberApi, deps: AdminDep
       await member.gate.admin(context);
       if (restart === undefined)
         throw new RpcError(GRPC.failedPrecondition, "this master is not managed by a service that would restart it");
-      await checkNextStart?.().catch((error: Error) => {
-        if (!isReleaseReplaced(error)) throw restartRefusedError(status().name, error);
+      await validateSettings?.().catch((error: Error) => {
+        if (!isMissingOwnModule(error)) throw restartRefusedError(status().name, error);
       });
       setTimeout(restart, RESTART_AFTER_MS);
       return {};

@@ -23,7 +23,7 @@ import { rangeRequest } from "../../store/etcd/api/index.js";
 import { describeDeadlock, PUBLISHED_CLUSTER_VERSION, type StoreMember } from "../../store/etcd/member/index.js";
 import { countMatchingEvents, type MasterFaults, readChangedKeys } from "../faults/index.js";
 import { peekRotation } from "../rotation/index.js";
-import type { LinkWatch } from "./link-watch.js";
+import type { PeerProber } from "./link-watch.js";
 import type { Metrics } from "./metrics.js";
 
 /** A member, and what its master knows about it. */
@@ -31,7 +31,7 @@ export interface WatchedMember {
   readonly name: string;
   readonly member: StoreMember;
   readonly faults: MasterFaults;
-  readonly links: LinkWatch;
+  readonly links: PeerProber;
   readonly guard?: { readonly rivals: readonly RivalStatus[] };
   readonly metrics: Pick<Metrics, "syncMs">;
   readonly service?: ServiceCommand | undefined;
@@ -135,7 +135,7 @@ export function statusOf({
     ...omitUndefined({ repairing, outOfService: member.outOfService, sickness: member.health.sickness }),
     ...omitUndefined({ syncMs: syncMs && Math.round(syncMs), backups: backups?.status, front: front?.status, service, rotation }),
     ...omitUndefined({ deadlock: deadlock && { why: describeDeadlock(deadlock), waitsFor: deadlock.silent } }),
-    isStarting: !links.isSettled,
+    isStarting: !links.isWarmedUp,
     ...(member.hasState ? { versions: member.versions } : {}),
   };
 }
@@ -174,7 +174,7 @@ async function probe({ member }: ControlOptions): Promise<ProbeAnswer> {
 
 function setLinks({ member, faults, links }: ControlOptions, request: FaultRequest): void {
   if ("clear" in request) {
-    links.forget();
+    links.reset();
     return faults.heal(member.peers);
   }
   const { peers, drop, delayMs, forMs } = request;

@@ -5,7 +5,7 @@ import type { Disposers, Host } from "../../lib/host/index.js";
 import { type EtcdApi, prefixEnd, rangeRequest } from "../../store/etcd/api/index.js";
 import type { StoreMember } from "../../store/etcd/member/index.js";
 import type { BackupScheduler } from "../backups/index.js";
-import { KEYS_PREFIX, KeyFollower } from "../rotation/index.js";
+import { KEYS_PREFIX, KeyRotationAgent } from "../rotation/index.js";
 import type { ApiThread } from "./api/api-thread-host.js";
 import type { Security } from "./security.js";
 
@@ -40,7 +40,7 @@ export function startKeyMaintenance(
   const { clock, log } = host;
   disposers.use(startCertificateRenewal({ dataDir, cluster, clock, log }));
   disposers.use(
-    new KeyFollower({
+    new KeyRotationAgent({
       dataDir,
       clock,
       log,

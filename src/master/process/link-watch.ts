@@ -10,13 +10,13 @@ import { type Ping, pingPeer, type StoreMember } from "../../store/etcd/member/i
  */
 const BROKEN_ROUNDS = 4;
 /** A link counts as slow after this many consecutive slow round trips, because a single one may have waited for a busy process. */
-const SLOW_TRIPS = 3;
+const SLOW_PING_COUNT = 3;
 
 interface LinkStats {
   receivedFrames: number;
   silentRounds: number;
   downRounds: number;
-  tripsMs: readonly number[];
+  roundTripsMs: readonly number[];
   /** The problem that was last logged for this link. */
   loggedProblem: string | undefined;
   clockAheadMs?: number | undefined;
@@ -44,7 +44,7 @@ export function estimateClockDrift({ roundTripMs, wallMs }: Ping, ownWallMs: num
  * broken link can be shown. Time is counted in rounds, so that a stall of this process is not mistaken for a silent
  * peer.
  */
-export class LinkWatch {
+export class PeerProber {
   readonly #member: StoreMember;
   readonly #links = new Map<MemberId, LinkStats>();
   readonly #roundMs: number;
@@ -58,13 +58,13 @@ export class LinkWatch {
   }
 
   /** False during the first few rounds after startup, when peers may not have reconnected yet. */
-  get isSettled(): boolean {
+  get isWarmedUp(): boolean {
     return this.#rounds >= BROKEN_ROUNDS;
   }
 
   stateOf({ id, up, heardFrames }: { readonly id: MemberId; readonly up: boolean; readonly heardFrames: number }): LinkState {
     const link = this.#links.get(id);
-    const fastestTripMs = link?.tripsMs.length === SLOW_TRIPS ? Math.round(Math.min(...link.tripsMs)) : undefined;
+    const fastestTripMs = link?.roundTripsMs.length === SLOW_PING_COUNT ? Math.round(Math.min(...link.roundTripsMs)) : undefined;
     return {
       isSilent: link !== undefined && link.silentRounds >= BROKEN_ROUNDS && link.receivedFrames === heardFrames,
       cannotConnect: link !== undefined && link.downRounds >= BROKEN_ROUNDS && !up,
@@ -74,7 +74,7 @@ export class LinkWatch {
   }
 
   /** Discards all measurements. Those taken under injected faults are meaningless once the faults have ended. */
-  forget(): void {
+  reset(): void {
     this.#links.clear();
   }
   stop(): void {
@@ -88,21 +88,27 @@ export class LinkWatch {
     const views = member.peers.views();
     for (const id of this.#links.keys()) if (!views.some((view) => view.id === id)) this.#links.delete(id);
     for (const view of views) {
-      const link = this.#links.get(view.id) ?? { receivedFrames: 0, silentRounds: 0, downRounds: 0, tripsMs: [], loggedProblem: undefined };
+      const link = this.#links.get(view.id) ?? {
+        receivedFrames: 0,
+        silentRounds: 0,
+        downRounds: 0,
+        roundTripsMs: [],
+        loggedProblem: undefined,
+      };
       this.#links.set(view.id, link);
       link.silentRounds = view.heardFrames === link.receivedFrames ? link.silentRounds + 1 : 0;
       link.downRounds = view.up ? 0 : link.downRounds + 1;
       link.receivedFrames = view.heardFrames;
       this.#logChange(view.id, link, this.stateOf(view));
-      void pingPeer(member, view.id).then((ping) => this.#measure(view.id, link, ping));
+      void pingPeer(member, view.id).then((ping) => this.#recordPing(view.id, link, ping));
     }
     this.#timer = member.parts.host.clock.after(this.#roundMs, () => this.#runRound());
   }
 
-  #measure(id: MemberId, link: LinkStats, ping: Ping | undefined): void {
+  #recordPing(id: MemberId, link: LinkStats, ping: Ping | undefined): void {
     const { clock, log } = this.#member.parts.host;
     const previousMs = link.clockAheadMs;
-    link.tripsMs = ping === undefined ? [] : [...link.tripsMs, ping.roundTripMs].slice(-SLOW_TRIPS);
+    link.roundTripsMs = ping === undefined ? [] : [...link.roundTripsMs, ping.roundTripMs].slice(-SLOW_PING_COUNT);
     link.clockAheadMs = ping && estimateClockDrift(ping, clock.wallMs(), previousMs);
     const hadDrift = previousMs !== undefined;
     const hasDrift = link.clockAheadMs !== undefined;

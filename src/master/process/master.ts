@@ -22,7 +22,7 @@ import { getMemoryBudget, ResponseQueue } from "../../lib/wire/socket/index.js";
 import { openLevelBackend } from "../../store/backend/index.js";
 import { setAside } from "../../store/disposal/index.js";
 import { type Identity, WAL_DIRECTORY } from "../../store/etcd/decision/index.js";
-import { MEMBER_LIST_PATH, STANDING_PATH, StartGuard } from "../../store/etcd/guard/index.js";
+import { MEMBER_LIST_PATH, PEER_STATUS_PATH, StartGuard } from "../../store/etcd/guard/index.js";
 import { deriveTimeouts, MEMBER_LIMITS, type MemberConfig, StoreMember } from "../../store/etcd/member/index.js";
 import { FRAME_BYTES_MAX, LINK_QUEUE_BYTES_MAX } from "../../store/etcd/peer/index.js";
 import { type ClientPort, etcdMethods, GRPC_OVERHEAD_BYTES, type RpcMethod } from "../../store/etcd/rpc/index.js";
@@ -31,28 +31,28 @@ import { createRaft } from "../../store/raft/index.js";
 import { createWal, openWal } from "../../store/wal/index.js";
 import type { BackupScheduler } from "../backups/index.js";
 import { MasterFaults, offsetClock } from "../faults/index.js";
-import { checkFront, type FrontAddress, FrontHolder, type HolderOptions } from "../held-front/index.js";
+import { checkVip, type VipAssignment, VipManager, type VipManagerOptions } from "../held-front/index.js";
 import { MACHINE_LIMITS } from "../machine/index.js";
 import { adminMethods } from "./admin-methods.js";
 import type { ApiArguments } from "./api/api-messages.js";
 import { type ApiThread, startApiThread } from "./api/api-thread-host.js";
 import { createAuth } from "./auth/index.js";
-import { openClientPorts, servingOf } from "./client-ports/ports.js";
+import { openClientPorts, toServerOptions } from "./client-ports/ports.js";
 import { statusOf, type WatchedMember } from "./control.js";
 import { MasterApi } from "./former-api.js";
 import { handleHttp } from "./http.js";
 import { startKeyMaintenance } from "./keys.js";
-import { LinkWatch } from "./link-watch.js";
+import { PeerProber } from "./link-watch.js";
 import { Metrics, sumOf } from "./metrics.js";
 import { createBackupScheduler } from "./own-backups.js";
-import { securityOf } from "./security.js";
+import { loadTlsConfig } from "./security.js";
 import { slowRequests } from "./slow-requests.js";
 import { createEtcdPeerWarning } from "./start/foreign.js";
 import { buildGuardDependencies } from "./start/guard-parts.js";
 import { sha1 } from "./start/ids.js";
 import { OldMasterNotifier } from "./start/old-masters.js";
 import { capRequestSize, checkPublishLimits, publishWhenPossible } from "./start/publish.js";
-import { type StartFields, type StartKind, serviceCommandOf, toStartKind } from "./start/start-kind.js";
+import { getServiceCommand, type LaunchFields, type LaunchMode, toLaunchMode } from "./start/start-kind.js";
 
 // A master is one control-plane process: a Raft store member with its etcd client ports and, optionally, a Kubernetes
 // API server on a worker thread. This module starts a master and wires its components together. A `StartGuard` first
@@ -63,7 +63,7 @@ import { type StartFields, type StartKind, serviceCommandOf, toStartKind } from 
  * Builds the error for a locked data directory. `heldBy` is the owner's pid (0 if unknown), and `doubtful` is set if
  * the pid may have been reused.
  */
-export function lockedError(directory: string, { heldBy, doubtful }: DiskLockHeld): DirectoryLocked {
+export function directoryLockedError(directory: string, { heldBy, doubtful }: DiskLockHeld): DirectoryLocked {
   if (heldBy === 0) return new DirectoryLocked(`${directory} is in use by another process`);
   if (doubtful === undefined) return new DirectoryLocked(`${directory} is in use by process ${heldBy}`);
   return new DirectoryLocked(`${directory} may be in use by process ${heldBy}: if that is not Trimast, delete ${join(directory, "LOCK")}`);
@@ -76,11 +76,11 @@ export interface MasterOptions extends Omit<MasterArguments, "controlSocket" | "
   /** If set, the API server starts only when this promise resolves, and `startMaster` does not wait for it. */
   readonly mayServe?: Promise<void>;
   /** Called when all threads have loaded their code. The argument is true if there is no API thread. */
-  readonly loaded?: (isAlone: boolean) => void;
+  readonly loaded?: (isStoreOnly: boolean) => void;
   /** Called when the member is open but has not published its attributes yet. A rejection aborts startup. */
   readonly inspect?: (member: StoreMember) => Promise<void>;
   /** Called when the member is open. Startup continues afterwards, and may still fail. */
-  readonly opened?: (watched: WatchedMember) => void;
+  readonly opened?: (statusSources: WatchedMember) => void;
   /** Called if the member has no applied state yet, and must receive it from its peers before serving clients. */
   readonly waiting?: (member: StoreMember) => Promise<void>;
   /** Called when an operator has requested a restart. The process should stop the master and exit. */
@@ -107,14 +107,14 @@ export interface RunningMaster {
   stop(options?: { readonly transfer: boolean }): Promise<void>;
 }
 
-type StartOptions = Omit<MasterOptions, keyof StartFields> & { readonly start: StartKind; readonly faults: MasterFaults };
+type StartOptions = Omit<MasterOptions, keyof LaunchFields> & { readonly start: LaunchMode; readonly faults: MasterFaults };
 
 /** Starts a master. On failure all resources are released, so the caller may retry. */
 export async function startMaster(masterOptions: MasterOptions): Promise<RunningMaster> {
   const { faults = new MasterFaults() } = masterOptions;
   const options: StartOptions = {
     ...masterOptions,
-    start: toStartKind(masterOptions),
+    start: toLaunchMode(masterOptions),
     cluster: capRequestSize(masterOptions.cluster, masterOptions.log),
     faults,
   };
@@ -123,10 +123,10 @@ export async function startMaster(masterOptions: MasterOptions): Promise<Running
     throw new Error(`no master named ${options.name}: the configuration has ${options.cluster.masters.map((m) => m.name).join(", ")}`);
   throwIfRestoreUnfinished(options.dataDir);
   checkPublishLimits(spec, options.cluster.store);
-  const frontAddress = options.cluster.holdFront ? checkFront(options.cluster) : undefined;
+  const frontAddress = options.cluster.holdFront ? checkVip(options.cluster) : undefined;
   const disk = options.faults.brake.disk(await createNodeDisk(options.dataDir));
   const lock = await disk.lock(".");
-  if ("heldBy" in lock) throw lockedError(options.dataDir, lock);
+  if ("heldBy" in lock) throw directoryLockedError(options.dataDir, lock);
   return startOrUnwind(async (disposers) => {
     disposers.defer(() => lock.release());
     const thread = disposers.use(startApiThreadIfNeeded(options, spec));
@@ -166,15 +166,15 @@ interface StartResources {
   readonly disk: Host["disk"];
   readonly disposers: Disposers;
   readonly thread: ApiThread | undefined;
-  readonly frontAddress: FrontAddress | undefined;
+  readonly frontAddress: VipAssignment | undefined;
 }
 
 /** Returns the manager of the virtual IP, or undefined if this master has no API server or the cluster uses no virtual IP. */
-function createFrontHolder(
-  { thread, frontAddress: place }: StartResources,
-  parts: Omit<HolderOptions, "place" | "isListening">,
-): FrontHolder | undefined {
-  return place && thread && new FrontHolder({ ...parts, place, isListening: () => thread.frontFd() !== undefined });
+function createVipManager(
+  { thread, frontAddress: vip }: StartResources,
+  holderOptions: Omit<VipManagerOptions, "place" | "isListening">,
+): VipManager | undefined {
+  return vip && thread && new VipManager({ ...holderOptions, place: vip, isListening: () => thread.frontFd() !== undefined });
 }
 
 /** Sets up TLS and the peer network, and runs the startup safety checks, before the member is opened. */
@@ -183,29 +183,29 @@ async function prepareMember(options: StartOptions, spec: MasterSpec, disk: Host
   const clock = offsetClock(createNodeClock(), options.faults.clockOffsetMs);
   let guard: StartGuard | undefined;
   const log = options.log.with({ member: spec.name });
-  const security = await securityOf(options.cluster, spec, { dataDir, clusterDir: start.clusterDir ?? dataDir, log });
-  const answerGuardCall = (path: string, request: Bytes): Promise<Bytes> | undefined => guard?.handlePeerRequest(path, request);
+  const security = await loadTlsConfig(options.cluster, spec, { dataDir, clusterDir: start.clusterDir ?? dataDir, log });
+  const handleGuardRequest = (path: string, request: Bytes): Promise<Bytes> | undefined => guard?.handlePeerRequest(path, request);
   const admit = admitOwner(spec.serving?.allowedUsers ?? []);
   const limits = { ...PEER_LIMITS, silenceMs: deriveTimeouts(options.cluster.store).linkSilenceMs };
   const net = await createPeerNetwork({
     limits,
-    calls: answerGuardCall,
+    calls: handleGuardRequest,
     security: security.peer,
     admit,
     etcdRefused: createEtcdPeerWarning(log, spec.name),
   });
   const host: Host = { clock, net, log, disk, random: createNodeRandom() };
-  const place = { ...options, clusterDir: start.clusterDir, spec, log };
-  const parts = buildGuardDependencies(place, options, { ...host, security: security.peer });
-  guard = await StartGuard.check(parts);
-  const { rejoinFix, forceFix } = parts.wording;
-  return { host, security, admit, place, guard, config: { ...memberConfig(options, spec, guard.identity), rejoinFix, forceFix } };
+  const location = { ...options, clusterDir: start.clusterDir, spec, log };
+  const guardDependencies = buildGuardDependencies(location, options, { ...host, security: security.peer });
+  guard = await StartGuard.check(guardDependencies);
+  const { rejoinFix, forceFix } = guardDependencies.messageContext;
+  return { host, security, admit, place: location, guard, config: { ...memberConfig(options, spec, guard.identity), rejoinFix, forceFix } };
 }
 
 async function runMaster(options: StartOptions, spec: MasterSpec, resources: StartResources): Promise<RunningMaster> {
   const { cluster, start, faults } = options;
   const { disposers, thread } = resources;
-  const { host, security, admit, place, guard, config } = await prepareMember(options, spec, resources.disk);
+  const { host, security, admit, place: location, guard, config } = await prepareMember(options, spec, resources.disk);
   const metrics = new Metrics();
   let clientPorts: readonly ClientPort[] = [];
   // Disposers run in reverse order. The ports close after the member stops, so that clients are served during the
@@ -217,30 +217,30 @@ async function runMaster(options: StartOptions, spec: MasterSpec, resources: Sta
   disposers.use(guard);
   await guard.onMemberOpened(member);
   // After a disaster recovery, this notifies the replaced cluster's masters, to prevent a split brain.
-  const oldMasters = new OldMasterNotifier(place, member, guard);
+  const oldMasters = new OldMasterNotifier(location, member, guard);
   await options.inspect?.(member);
   if (options.cluster.store.initialCorruptCheck && member.state.appliedIndex > 0) await member.compareData();
   const api = new MasterApi(member);
   const internalApi = new MasterApi(member, { learnersMax: MACHINE_LIMITS.MASTERS_MAX });
   const backups = createBackupScheduler(options, { member, api, metrics, host });
   const isContested = (): boolean => oldMasters.isContested;
-  const front = createFrontHolder(resources, { member, store: api, host, electionMs: config.electionMs, isContested });
+  const front = createVipManager(resources, { member, store: api, host, electionMs: config.electionMs, isContested });
   // Stop the API thread before the member, because it needs the store to release its Leases.
   disposers.defer(() => Promise.all([thread?.stop().then(() => front?.stop()), backups?.stop()]));
   disposers.use(faults.clients.store);
   disposers.defer(() => faults.setDisk(undefined));
-  const service = serviceCommandOf(start);
-  const links = disposers.use(new LinkWatch(member));
-  const watched = { name: spec.name, member, guard: oldMasters, metrics, backups, front, faults, links, service };
-  options.opened?.(watched);
+  const service = getServiceCommand(start);
+  const links = disposers.use(new PeerProber(member));
+  const statusSources = { name: spec.name, member, guard: oldMasters, metrics, backups, front, faults, links, service };
+  options.opened?.(statusSources);
   const admin = adminMethods(member, api, {
-    status: () => statusOf(watched),
+    status: () => statusOf(statusSources),
     restart: service && options.restart,
     checkNextStart: options.checkNextStart,
     backups,
   });
   const serving = buildClientServing(spec, { member, api, metrics, faults, admin });
-  void oldMasters.keepNotifying();
+  void oldMasters.runUntilStopped();
   await guard.waitUntilSafeToServe();
   const published = publishWhenPossible(member, spec);
   // A joining member has an empty store, and must not serve yet. Once its own published attributes are applied, it has
@@ -270,7 +270,7 @@ async function runMaster(options: StartOptions, spec: MasterSpec, resources: Sta
   };
 }
 
-interface ServingParts {
+interface ClientServingDependencies {
   readonly member: StoreMember;
   readonly api: MasterApi;
   readonly metrics: Metrics;
@@ -279,7 +279,7 @@ interface ServingParts {
 }
 
 /** Returns the RPC methods and the limits of the client ports. */
-function buildClientServing(spec: MasterSpec, { member, api, metrics, faults, admin }: ServingParts) {
+function buildClientServing(spec: MasterSpec, { member, api, metrics, faults, admin }: ClientServingDependencies) {
   const { clock, log } = member.parts.host;
   const withFaults = withClientFaults({ api, gate: member.gate, clock, injector: faults.clients.store });
   const methods = [...metrics.counted(etcdMethods(withFaults, new ResponseQueue(getMemoryBudget()), () => member.isLearner)), ...admin];
@@ -287,11 +287,11 @@ function buildClientServing(spec: MasterSpec, { member, api, metrics, faults, ad
     ...withRequestMetrics(methods, { metrics, log, slowMs: spec.serving?.slowRequestMs }),
     receiveBytesMax: member.parts.config.requestBytesMax + GRPC_OVERHEAD_BYTES,
     nowMs: () => clock.monotonicMs(),
-    ...servingOf(spec.serving),
+    ...toServerOptions(spec.serving),
   };
 }
 
-interface MemberParts {
+interface MemberDependencies {
   readonly host: Host;
   readonly config: MemberConfig;
   readonly removed?: () => void;
@@ -299,7 +299,10 @@ interface MemberParts {
 }
 type MemberOptions = Pick<StartOptions, "cluster" | "dataDir" | "faults" | "fatal">;
 
-export async function openMember(options: MemberOptions, { host, config, removed = () => {}, metrics }: MemberParts): Promise<StoreMember> {
+export async function openMember(
+  options: MemberOptions,
+  { host, config, removed = () => {}, metrics }: MemberDependencies,
+): Promise<StoreMember> {
   const { log, disk } = host;
   const backendPaths = { directory: "backend", nativeDirectory: join(options.dataDir, "backend") };
   let member: StoreMember | undefined;
@@ -357,7 +360,7 @@ function apiArguments(options: StartOptions, { apiUrl, serving }: MasterSpec): A
       url: apiUrl,
       ...omitUndefined({ front: cluster.front }),
       ...apiAddresses(cluster, name),
-      mayGrow: serviceCommandOf(start) === "serve",
+      mayGrow: getServiceCommand(start) === "serve",
     },
     clusterDir: start.clusterDir ?? dataDir,
     auditLog: join(dataDir, "audit.log"),
@@ -376,13 +379,13 @@ export function memberConfig(
     name: spec.name,
     id: identity.id,
     clusterId: identity.clusterId,
-    initialMembers: identity.founder ? identity.members : [],
+    initialMembers: identity.isInitialMember ? identity.members : [],
     seeds: identity.members,
     clientUrls: spec.advertiseClientUrls,
     peerListenUrls: spec.peerUrls,
     advertisePeerUrls: spec.advertisePeerUrls,
     forceNewCluster: options.forceNewCluster ?? false,
-    waitsForPeers: serviceCommandOf(options.start) === "serve",
+    waitsForPeers: getServiceCommand(options.start) === "serve",
     followsMoves: options.start.kind === "service",
   };
 }
@@ -410,5 +413,5 @@ async function createPeerNetwork(options: WireNetOptions): Promise<Net> {
   if (process.env["TRIMAST_PEER_NET"] !== "grpc-js") return wireNet(options);
   // The grpc-js transport has no TLS, so it would send plain text to an https address.
   if (options.security !== undefined) throw new Error("TRIMAST_PEER_NET=grpc-js: peer TLS requires the default transport");
-  return grpcNet(options.limits, options.admit, options.calls && { paths: [MEMBER_LIST_PATH, STANDING_PATH], answer: options.calls });
+  return grpcNet(options.limits, options.admit, options.calls && { paths: [MEMBER_LIST_PATH, PEER_STATUS_PATH], answer: options.calls });
 }

@@ -3,7 +3,7 @@ import type { Host } from "../../lib/host/index.js";
 import type { MemberApi, StoreMember } from "../../store/etcd/member/index.js";
 import { BackupScheduler } from "../backups/index.js";
 import type { Metrics } from "./metrics.js";
-import type { StartKind } from "./start/start-kind.js";
+import type { LaunchMode } from "./start/start-kind.js";
 
 interface BackupDependencies {
   readonly member: StoreMember;
@@ -17,7 +17,7 @@ interface BackupDependencies {
  * undefined if backups are disabled. They are enabled by default only for masters that run as a service.
  */
 export function createBackupScheduler(
-  { cluster, name, start }: Pick<MasterArguments, "cluster" | "name"> & { readonly start: StartKind },
+  { cluster, name, start }: Pick<MasterArguments, "cluster" | "name"> & { readonly start: LaunchMode },
   { member, api, metrics, host }: BackupDependencies,
 ): BackupScheduler | undefined {
   const settings = cluster.backups ?? (start.kind === "service" ? DEFAULT_BACKUPS : undefined);

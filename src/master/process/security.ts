@@ -28,7 +28,7 @@ const CLIENT_PROTOCOLS = ["h2", "http/1.1"];
 const PEER_PROTOCOLS = ["h2"];
 
 /** What a master needs to speak TLS. In plain text nothing is loaded, read or made. */
-export async function securityOf(
+export async function loadTlsConfig(
   cluster: ClusterSpec,
   spec: MasterSpec,
   at: { readonly dataDir: string; readonly clusterDir: string; readonly log: Log },

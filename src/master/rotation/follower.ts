@@ -10,7 +10,7 @@ import { type NewKeys, type Report, type Rotation, type RotationState, RotationS
 import { hasRenewedCa, syncRenewedCas } from "./renewed.js";
 import { Recipient } from "./sealed.js";
 
-export interface FollowerOptions {
+export interface KeyRotationAgentOptions {
   readonly dataDir: string;
   /** This master's member ID in hexadecimal. */
   readonly memberId: string;
@@ -34,49 +34,49 @@ export interface FollowerOptions {
  * drop the old one) to the store. Each master polls that record, updates its key files, reloads them, and reports back.
  * When idle, a poll costs one stat and one lookup.
  */
-export class KeyFollower {
-  readonly #options: FollowerOptions;
-  readonly #record: RotationStore;
+export class KeyRotationAgent {
+  readonly #options: KeyRotationAgentOptions;
+  readonly #rotationStore: RotationStore;
   readonly #task: DelayedTask;
   /** A temporary key pair. The new private keys are encrypted to it before they are sent through the store. */
   #recipient: Recipient | undefined;
   /** The versions of the key files and of the rotation record at the last successful poll. */
-  #handledStamps = { files: "", record: "" };
+  #lastVersions = { files: "", record: "" };
   #lastFailure = "";
   /** The phase that this process has applied last. */
   #appliedPhase = "";
 
-  constructor(options: FollowerOptions) {
+  constructor(options: KeyRotationAgentOptions) {
     const { etcd, clock, log } = options;
     this.#options = options;
-    this.#record = new RotationStore(etcd, () => ({ user: "root", deadlineMonotonicMs: clock.monotonicMs() + CALL_MS_MAX }));
-    const failed = (error: Error): void => {
+    this.#rotationStore = new RotationStore(etcd, () => ({ user: "root", deadlineMonotonicMs: clock.monotonicMs() + CALL_MS_MAX }));
+    const logFailure = (error: Error): void => {
       const { message } = error;
       if (!isUnavailable(error) && message !== this.#lastFailure) log.warn("cannot apply the cluster's key changes", { why: message });
       this.#lastFailure = message;
     };
-    this.#task = new DelayedTask({ clock, failed, againMs: POLL_MS, run: () => this.#check().then(() => false) });
+    this.#task = new DelayedTask({ clock, failed: logFailure, againMs: POLL_MS, run: () => this.#poll().then(() => false) });
     this.#task.after(POLL_MS);
   }
   stop(): void {
     this.#task.stop();
   }
 
-  async #check(): Promise<void> {
+  async #poll(): Promise<void> {
     const { dataDir, recordStamp, reissue, reload } = this.#options;
     // Files are replaced by renaming, so the directory's mtime reveals any change.
     const files = String(statSync(pkiDirectory(dataDir), { throwIfNoEntry: false })?.mtimeMs ?? "");
-    const stamps = { files, record: recordStamp() };
-    if (stamps.files === this.#handledStamps.files && stamps.record === this.#handledStamps.record) return;
-    const state = stamps.record === "" && !hasRenewedCa(dataDir) ? undefined : await this.#record.read();
-    if (state !== undefined && (await syncRenewedCas(dataDir, this.#record, state))) reissue();
+    const versions = { files, record: recordStamp() };
+    if (versions.files === this.#lastVersions.files && versions.record === this.#lastVersions.record) return;
+    const state = versions.record === "" && !hasRenewedCa(dataDir) ? undefined : await this.#rotationStore.read();
+    if (state !== undefined && (await syncRenewedCas(dataDir, this.#rotationStore, state))) reissue();
     if (state?.rotation === undefined) await reload();
     else await this.#applyAndReport(state, state.rotation);
     if (state?.rotation === undefined && this.#appliedPhase !== "") {
       this.#appliedPhase = "";
       this.#options.onFinished();
     }
-    this.#handledStamps = stamps;
+    this.#lastVersions = versions;
     this.#lastFailure = "";
   }
 
@@ -84,7 +84,8 @@ export class KeyFollower {
     const { memberId, log, reload } = this.#options;
     const { kind, phase } = rotation;
     const isReported = (report: Report): boolean => JSON.stringify(report) === JSON.stringify(state.reports.get(memberId));
-    const sendIfChanged = async (report: Report): Promise<boolean> => !isReported(report) && this.#record.report(state, memberId, report);
+    const sendIfChanged = async (report: Report): Promise<boolean> =>
+      !isReported(report) && this.#rotationStore.report(state, memberId, report);
     // Do not apply a confirmed phase again. Applying creates a lock file, which changes the directory's mtime and would
     // trigger this forever.
     if (isReported({ phase, kind: "confirmed" }) && this.#appliedPhase === `${rotation.id}/${phase}`) return reload();
@@ -98,26 +99,26 @@ export class KeyFollower {
   async #apply(state: RotationState, { id, kind, phase, next }: Rotation): Promise<Report> {
     // The errors below are printed by `trimast rotate` after this master's name, so "it" means this master.
     const { dataDir, reissue, reload, onOldCasDropped } = this.#options;
-    const rings = KEYS_BY_ROTATION_KIND[kind].map((name) => new KeyRing(dataDir, name)).filter((ring) => ring.isUsed);
+    const rings = KEYS_BY_ROTATION_KIND[kind].map((name) => new KeyRing(dataDir, name)).filter((ring) => ring.exists);
     const nextKeys = rings.map((ring) => {
-      const key = next[ring.name];
-      if (key === undefined) throw new Error(`it uses ${ring.keyFile}, which the master that began the rotation does not have`);
+      const keyId = next[ring.name];
+      if (keyId === undefined) throw new Error(`it uses ${ring.keyFile}, which the master that began the rotation does not have`);
       if (!ring.canSign) throw new Error(`${ring.keyFile} is missing: copy it from another master`);
-      return { ring, key };
+      return { ring, key: keyId };
     });
-    for (const { ring, key } of nextKeys) {
-      if (ring.find(key) !== undefined) continue;
+    for (const { ring, key: keyId } of nextKeys) {
+      if (ring.find(keyId) !== undefined) continue;
       // The new key is missing. Decrypt it if the command has delivered it, and otherwise request it.
       this.#recipient ??= new Recipient();
-      const sealed = state.deliveries.get(this.#options.memberId);
-      const decrypted = sealed && this.#recipient.open(sealed);
+      const encryptedKeys = state.deliveries.get(this.#options.memberId);
+      const decrypted = encryptedKeys && this.#recipient.open(encryptedKeys);
       if (decrypted === undefined) return { phase, kind: "needsKeys", publicKey: this.#recipient.publicKey };
       const delivered = (JSON.parse(decrypted) as NewKeys)[ring.name];
-      if (delivered === undefined || publicKeyHash(delivered.keyPem) !== key) throw new Error(`it was sent a wrong ${ring.name}.key`);
+      if (delivered === undefined || publicKeyHash(delivered.keyPem) !== keyId) throw new Error(`it was sent a wrong ${ring.name}.key`);
       ring.trust(delivered);
     }
-    if (phase !== "trust") for (const { ring, key } of nextKeys) ring.signWith(key);
-    if (phase === "drop") for (const { ring, key } of nextKeys) ring.dropOthers(key);
+    if (phase !== "trust") for (const { ring, key: keyId } of nextKeys) ring.signWith(keyId);
+    if (phase === "drop") for (const { ring, key: keyId } of nextKeys) ring.dropOthers(keyId);
     // The kind "authority" is a CA rotation.
     if (kind === "authority") reissue();
     await reload();

@@ -1,15 +1,15 @@
-export { KeyFollower } from "./follower.js";
+export { KeyRotationAgent } from "./follower.js";
 export * as ROTATION_LIMITS from "./limits.js";
 export {
-  type Decision,
   decideNextAction,
   KEYS_BY_ROTATION_KIND,
+  type NextAction,
   type PendingTarget,
   PHASES,
   type Phase,
-  type Progress,
   type RotationKind,
-  STEPS,
+  type RotationProgress,
+  TASKS_BY_PHASE,
 } from "./phases.js";
 export { KEYS_PREFIX, type NewKeys, peekRotation, type Rotation, type RotationState, RotationStore } from "./record.js";
 export { seal } from "./sealed.js";

@@ -18,24 +18,24 @@ export const PHASES = ["trust", "sign", "drop"] as const;
 export type Phase = (typeof PHASES)[number];
 
 /** The work that follows when all masters have confirmed a phase. */
-export interface Step {
+export interface PhaseTasks {
   /** The API objects to rewrite: service account token Secrets, or objects that contain the CA bundle. */
   readonly objects: "none" | "tokenSecrets" | "bundles";
   /** The nodes that must confirm. "real" excludes simulated nodes, which give no tokens to pods. */
   readonly nodes: "none" | "real" | "all";
   /** True if programs need time to read the rewritten objects before the next phase invalidates the old content. */
-  readonly hasGrace: boolean;
+  readonly needsGracePeriod: boolean;
 }
-export const STEPS: Readonly<Record<RotationKind, Readonly<Record<Phase, Step>>>> = {
+export const TASKS_BY_PHASE: Readonly<Record<RotationKind, Readonly<Record<Phase, PhaseTasks>>>> = {
   tokens: {
-    trust: { objects: "none", nodes: "none", hasGrace: false },
-    sign: { objects: "tokenSecrets", nodes: "real", hasGrace: true },
-    drop: { objects: "none", nodes: "none", hasGrace: false },
+    trust: { objects: "none", nodes: "none", needsGracePeriod: false },
+    sign: { objects: "tokenSecrets", nodes: "real", needsGracePeriod: true },
+    drop: { objects: "none", nodes: "none", needsGracePeriod: false },
   },
   authority: {
-    trust: { objects: "bundles", nodes: "all", hasGrace: true },
-    sign: { objects: "bundles", nodes: "all", hasGrace: false },
-    drop: { objects: "bundles", nodes: "all", hasGrace: false },
+    trust: { objects: "bundles", nodes: "all", needsGracePeriod: true },
+    sign: { objects: "bundles", nodes: "all", needsGracePeriod: false },
+    drop: { objects: "bundles", nodes: "all", needsGracePeriod: false },
   },
 };
 
@@ -45,7 +45,7 @@ export interface PendingTarget {
   /** The problem that it has reported, if any. */
   readonly problem?: string | undefined;
 }
-export interface Progress {
+export interface RotationProgress {
   readonly kind: RotationKind;
   readonly phase: Phase;
   /** The last phase to run. */
@@ -61,10 +61,10 @@ export interface Progress {
  * `ask` requests confirmation from the nodes, `grace` waits out the grace period, and `pause` stops because the phase
  * `until` is complete.
  */
-export type Decision =
+export type NextAction =
   | { readonly kind: "wait"; readonly on: "masters" | "objects" | "nodes"; readonly pending: readonly PendingTarget[] }
-  | { readonly kind: "rewrite"; readonly objects: Exclude<Step["objects"], "none"> }
-  | { readonly kind: "ask"; readonly nodes: Exclude<Step["nodes"], "none"> }
+  | { readonly kind: "rewrite"; readonly objects: Exclude<PhaseTasks["objects"], "none"> }
+  | { readonly kind: "ask"; readonly nodes: Exclude<PhaseTasks["nodes"], "none"> }
   | { readonly kind: "grace" | "pause" | "finish" }
   | { readonly kind: "begin"; readonly phase: Phase };
 
@@ -72,19 +72,19 @@ export type Decision =
  * Returns the next action. Objects are rewritten after the masters have confirmed, or a controller with the old keys
  * would revert them. Nodes come last, because they copy the objects into pods.
  */
-export function decideNextAction({ kind, phase, until, masters, objects, nodes, isGraceOver = false }: Progress): Decision {
-  const step = STEPS[kind][phase];
+export function decideNextAction({ kind, phase, until, masters, objects, nodes, isGraceOver = false }: RotationProgress): NextAction {
+  const tasks = TASKS_BY_PHASE[kind][phase];
   if (masters.length > 0) return { kind: "wait", on: "masters", pending: masters };
-  if (step.objects !== "none") {
-    if (objects === undefined) return { kind: "rewrite", objects: step.objects };
+  if (tasks.objects !== "none") {
+    if (objects === undefined) return { kind: "rewrite", objects: tasks.objects };
     if (objects.length > 0) return { kind: "wait", on: "objects", pending: objects };
   }
-  if (step.nodes !== "none") {
-    if (nodes === undefined) return { kind: "ask", nodes: step.nodes };
+  if (tasks.nodes !== "none") {
+    if (nodes === undefined) return { kind: "ask", nodes: tasks.nodes };
     if (nodes.length > 0) return { kind: "wait", on: "nodes", pending: nodes };
   }
   const next = PHASES[PHASES.indexOf(phase) + 1];
   if (next === undefined) return { kind: "finish" };
   if (PHASES.indexOf(phase) >= PHASES.indexOf(until)) return { kind: "pause" };
-  return step.hasGrace && !isGraceOver ? { kind: "grace" } : { kind: "begin", phase: next };
+  return tasks.needsGracePeriod && !isGraceOver ? { kind: "grace" } : { kind: "begin", phase: next };
 }

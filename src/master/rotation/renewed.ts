@@ -1,5 +1,5 @@
 import type { X509Certificate } from "node:crypto";
-import { isTimely, KeyRing } from "../../cluster/pki/index.js";
+import { isValidForAtLeast, KeyRing } from "../../cluster/pki/index.js";
 import { isRenewedCa, publicKeyHash, readBundle } from "../../lib/pki/index.js";
 import { KEYS_BY_ROTATION_KIND } from "./phases.js";
 import type { RotationState, RotationStore } from "./record.js";
@@ -18,7 +18,7 @@ const listCaCertificates = (dataDir: string) =>
     const ring = new KeyRing(dataDir, name);
     return ring.certificates().map((certificate) => ({ ring, certificate }));
   });
-const isValidRenewedCa = (certificate: X509Certificate): boolean => isRenewedCa(certificate) && isTimely(certificate, 0);
+const isValidRenewedCa = (certificate: X509Certificate): boolean => isRenewedCa(certificate) && isValidForAtLeast(certificate, 0);
 export const hasRenewedCa = (dataDir: string): boolean =>
   listCaCertificates(dataDir).some(({ certificate }) => isValidRenewedCa(certificate));
 
@@ -26,18 +26,18 @@ export const hasRenewedCa = (dataDir: string): boolean =>
  * Installs the CA certificates that other masters have renewed, and publishes those that were renewed here. Returns
  * true if a local file changed.
  */
-export async function syncRenewedCas(dataDir: string, record: RotationStore, { renewed }: RotationState): Promise<boolean> {
+export async function syncRenewedCas(dataDir: string, rotationStore: RotationStore, { renewed }: RotationState): Promise<boolean> {
   let hasChanged = false;
   for (const { ring, certificate } of listCaCertificates(dataDir)) {
     const id = publicKeyHash(certificate);
-    const shared = readBundle(renewed.get(id) ?? "").find(
-      (candidate) => publicKeyHash(candidate) === id && candidate.verify(certificate.publicKey) && isTimely(candidate, 0),
+    const published = readBundle(renewed.get(id) ?? "").find(
+      (candidate) => publicKeyHash(candidate) === id && candidate.verify(certificate.publicKey) && isValidForAtLeast(candidate, 0),
     );
-    if (shared !== undefined && isNewer(shared, certificate)) {
-      ring.replaceCertificate(shared);
+    if (published !== undefined && isNewer(published, certificate)) {
+      ring.replaceCertificate(published);
       hasChanged = true;
-    } else if (isValidRenewedCa(certificate) && (shared === undefined || isNewer(certificate, shared))) {
-      await record.shareRenewed(id, certificate.toString());
+    } else if (isValidRenewedCa(certificate) && (published === undefined || isNewer(certificate, published))) {
+      await rotationStore.shareRenewed(id, certificate.toString());
     }
   }
   return hasChanged;

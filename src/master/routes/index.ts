@@ -19,7 +19,7 @@ export function serveRoutes(api: RoutedApi, prefix: string, handle: PathHandler)
     const route = path.startsWith(prefix) ? findRoute(method, path) : undefined;
     if (route === undefined) return undefined;
     if (await hasRights(api, route, { user, method, path })) return handle(request, info, user);
-    const rights = route.needs
+    const rights = route.requiredPermissions
       .map(({ verb, group, resource }) => `the verb "${verb}" on "${resource}" in API group "${group}"`)
       .join(" and ");
     const named = route.orRuleFor === undefined ? "" : `, or a rule for it that begins with "${route.orRuleFor}"`;
@@ -35,9 +35,13 @@ export async function mayUseRoute(api: RoutedApi, request: Request): Promise<boo
   return route !== undefined && (await api.server.mayRequest(user, method, path)) && hasRights(api, route, request);
 }
 
-async function hasRights({ server }: RoutedApi, { needs, orRuleFor, orGroup }: Route, { user, method, path }: Request): Promise<boolean> {
+async function hasRights(
+  { server }: RoutedApi,
+  { requiredPermissions, orRuleFor, orGroup }: Route,
+  { user, method, path }: Request,
+): Promise<boolean> {
   if (orGroup !== undefined && user.groups.includes(orGroup)) return true;
   if (orRuleFor !== undefined && (await server.urlsAllowing(user, method, path)).some((url) => url.startsWith(orRuleFor))) return true;
-  for (const right of needs) if (!(await server.mayEverywhere(user, right))) return false;
+  for (const right of requiredPermissions) if (!(await server.mayEverywhere(user, right))) return false;
   return true;
 }

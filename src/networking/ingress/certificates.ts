@@ -2,7 +2,7 @@ import { createSecureContext } from "node:tls";
 import { RESOURCES, type Secret } from "../../kube/api/index.js";
 import type { Informer, InformerFactory } from "../../kube/client/index.js";
 import type { ServerCertificate } from "./front/index.js";
-import { NAMED_SECRETS_MAX, type NamedSecrets, TLS_SECRETS } from "./named-secrets.js";
+import { TLS_SECRET_SELECTOR, type TlsSecretWatcher, WATCHED_SECRETS_MAX } from "./named-secrets.js";
 
 type Read = { readonly certificate: ServerCertificate } | { readonly problem: string };
 
@@ -11,10 +11,10 @@ export class Certificates {
   readonly #informers: InformerFactory;
   readonly #read = new WeakMap<Secret, Read>();
   readonly #changed: () => void;
-  readonly #named: NamedSecrets | undefined;
+  readonly #named: TlsSecretWatcher | undefined;
   #secrets: Informer<Secret> | undefined;
   /** `named` is given for a node that may not read all Secrets. */
-  constructor(informers: InformerFactory, changed: () => void, named?: NamedSecrets) {
+  constructor(informers: InformerFactory, changed: () => void, named?: TlsSecretWatcher) {
     this.#informers = informers;
     this.#changed = changed;
     this.#named = named;
@@ -27,7 +27,7 @@ export class Certificates {
   /** Loads all TLS Secrets. Call this before looking up arbitrary ones. */
   async load(): Promise<void> {
     if (this.#secrets === undefined) {
-      this.#secrets = this.#informers.of<Secret>(RESOURCES.secrets, { fieldSelector: TLS_SECRETS });
+      this.#secrets = this.#informers.of<Secret>(RESOURCES.secrets, { fieldSelector: TLS_SECRET_SELECTOR });
       this.#secrets.addHandlers({ add: this.#changed, update: this.#changed, delete: this.#changed });
     }
     await this.#secrets.synced();
@@ -47,7 +47,7 @@ export class Certificates {
   }
   #of(key: string): Read {
     if (this.#named?.has(key) === false)
-      return { problem: `the secret ${key} is not read: a node that joined with a token reads at most ${NAMED_SECRETS_MAX}` };
+      return { problem: `the secret ${key} is not read: a node that joined with a token reads at most ${WATCHED_SECRETS_MAX}` };
     const secret = (this.#named ?? this.#secrets?.lister)?.get(key);
     if (secret === undefined) return { problem: `there is no secret ${key} of the type kubernetes.io/tls` };
     const read = this.#read.get(secret) ?? readCertificate(key, secret);

@@ -1,7 +1,7 @@
 import type { Socket } from "node:net";
 import { type Ingress, type Node, RESOURCES, type Service } from "../../kube/api/index.js";
 import type { RestClient } from "../../kube/client/index.js";
-import { addonFingerprint, hasTrimastIngressClass, isSwitchedOff, type PortReport } from "../../kube/meta/index.js";
+import { addonFingerprint, hasTrimastIngressClass, isAddonDisabled, type PortReport } from "../../kube/meta/index.js";
 import { DelayedTask, type Log } from "../../lib/host/index.js";
 import { type AddressAndPort, type Listener, listenOnMachine, machineNetwork, type NodeNetwork } from "../network/index.js";
 import { balancerAt } from "./balanced-ports.js";
@@ -10,7 +10,7 @@ import { Entrances, type OpenPorts } from "./entrances.js";
 import { type Directions, HttpFront, type Received, type ServerCertificate } from "./front/index.js";
 import { type Gateway, type GatewayPlan, type PlannedGateway, placeGateways, planGateways, readReportedExposure } from "./gateway/index.js";
 import { GatewayApi } from "./gateway-api.js";
-import { NamedSecrets } from "./named-secrets.js";
+import { TlsSecretWatcher } from "./named-secrets.js";
 import { OwnAddresses } from "./own-addresses.js";
 import { PORTS, Reports, type Served } from "./reports.js";
 import { decide, type Port, type PortSource, type Ports, portsOf, secretFor, sourceOf } from "./routes/index.js";
@@ -75,7 +75,7 @@ export class IngressController {
     this.#task = new DelayedTask({ clock, failed, againMs: AGAIN_MS, run: () => this.#apply().finally(this.#applied) });
     const changed = (): void => this.#task.after(GATHER_MS);
     this.#services = new BackendSelector(options);
-    this.#certificates = new Certificates(informers, changed, options.readsSecrets ? undefined : new NamedSecrets(options, changed));
+    this.#certificates = new Certificates(informers, changed, options.readsSecrets ? undefined : new TlsSecretWatcher(options, changed));
     this.#gateways = new GatewayApi({ ...options, changed });
     this.#ownAddresses = new OwnAddresses({ ...options, address: options.ownAddress });
     this.#reports = new Reports({
@@ -96,7 +96,7 @@ export class IngressController {
       if (this.#gateways.objects() !== undefined) changed();
     };
     const nodeChanged = (old: Node, now: Node): void => {
-      if (now.metadata.name === nodeName && isSwitchedOff(old, "ingress") !== isSwitchedOff(now, "ingress")) changed();
+      if (now.metadata.name === nodeName && isAddonDisabled(old, "ingress") !== isAddonDisabled(now, "ingress")) changed();
       else if (addonFingerprint(old) !== addonFingerprint(now)) ofGateways();
     };
     this.#stopListening.push(
@@ -104,7 +104,7 @@ export class IngressController {
       informers.of<Ingress>(RESOURCES.ingresses).addHandlers({ add: changed, update: changed, delete: changed }),
       // Routes of Gateways say in their status whether their services are there.
       informers.of<Service>(RESOURCES.services).addHandlers({ add: ofGateways, update: ofGateways, delete: ofGateways }),
-      this.#services.onEndpointsLeft((addresses) => this.#open?.front.retire(addresses)),
+      this.#services.onEndpointsRemoved((addresses) => this.#open?.front.retire(addresses)),
     );
     if (readsGateways) this.#gateways.start();
   }
@@ -131,7 +131,7 @@ export class IngressController {
 
   async #apply(): Promise<boolean> {
     const { informers, nodeName, readsGateways, report } = this.#options;
-    const isOff = isSwitchedOff(informers.of<Node>(RESOURCES.nodes).lister.get(nodeName), "ingress");
+    const isOff = isAddonDisabled(informers.of<Node>(RESOURCES.nodes).lister.get(nodeName), "ingress");
     const ingresses = isOff ? [] : informers.of<Ingress>(RESOURCES.ingresses).lister.list().filter(hasTrimastIngressClass);
     const { gateways, routes } = isOff ? NO_GATEWAYS : await this.#planGateways();
     const ofIngresses = ingresses.map(sourceOf).flatMap((source): readonly PortSource[] => [

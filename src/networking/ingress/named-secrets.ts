@@ -1,9 +1,9 @@
 import { RESOURCES, type Secret } from "../../kube/api/index.js";
 import { type Informer, InformerFactory, type InformerFactoryOptions, pause } from "../../kube/client/index.js";
 
-export const TLS_SECRETS = "type=kubernetes.io/tls";
+export const TLS_SECRET_SELECTOR = "type=kubernetes.io/tls";
 /** The number is limited because each Secret needs its own watch. */
-export const NAMED_SECRETS_MAX = 500;
+export const WATCHED_SECRETS_MAX = 500;
 /** A route update waits at most this long for a Secret. If the Secret arrives later, `onChange` triggers another update. */
 const SYNC_TIMEOUT_MS = 2_000;
 
@@ -11,7 +11,7 @@ const SYNC_TIMEOUT_MS = 2_000;
  * Watches the TLS Secrets that Ingresses refer to, for a node's ingress proxy. Each has its own watch, because a node
  * may not list Secrets.
  */
-export class NamedSecrets {
+export class TlsSecretWatcher {
   readonly #options: InformerFactoryOptions;
   readonly #onChange: () => void;
   readonly #watched = new Map<string, { readonly informers: InformerFactory; readonly secrets: Informer<Secret> }>();
@@ -23,7 +23,7 @@ export class NamedSecrets {
 
   /** Watches exactly the given Secrets, as NAMESPACE/NAME. Resolves when the new watches have synced or timed out. */
   async setWatchedKeys(keys: readonly string[]): Promise<void> {
-    const desiredKeys = new Set(this.#isClosed ? [] : [...new Set(keys)].slice(0, NAMED_SECRETS_MAX));
+    const desiredKeys = new Set(this.#isClosed ? [] : [...new Set(keys)].slice(0, WATCHED_SECRETS_MAX));
     for (const [key, { informers }] of this.#watched) {
       if (desiredKeys.has(key)) continue;
       this.#watched.delete(key);
@@ -49,7 +49,7 @@ export class NamedSecrets {
   #watch(key: string): Promise<void> {
     const [namespace = "", name = ""] = key.split("/");
     const informers = new InformerFactory(this.#options);
-    const secrets = informers.of<Secret>(RESOURCES.secrets, { namespace, fieldSelector: `metadata.name=${name},${TLS_SECRETS}` });
+    const secrets = informers.of<Secret>(RESOURCES.secrets, { namespace, fieldSelector: `metadata.name=${name},${TLS_SECRET_SELECTOR}` });
     secrets.addHandlers({ add: this.#onChange, update: this.#onChange, delete: this.#onChange });
     this.#watched.set(key, { informers, secrets });
     informers.start();

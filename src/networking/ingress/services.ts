@@ -3,7 +3,7 @@ import type { InformerFactory, Lister } from "../../kube/client/index.js";
 import type { Random } from "../../lib/base/index.js";
 import type { Clock } from "../../lib/host/index.js";
 import type { AddressAndPort } from "../network/index.js";
-import { type NodePlace, type OwnServices, ruleFor, type ServiceRule } from "../proxy/rules/index.js";
+import { type NodeTopology, type OwnServices, ruleFor, type ServiceRule } from "../proxy/rules/index.js";
 import { SessionAffinity } from "./affinity.js";
 import { type Backend, protocolOf, type Received } from "./front/index.js";
 import type { RouteBackend } from "./routes/index.js";
@@ -15,7 +15,7 @@ export interface BackendSelectorOptions {
   /** The Services that this node serves itself. */
   readonly ownServices: OwnServices;
   /** Returns this node's topology, for routing. The result is compared by identity, so it must be the same object until it changes. */
-  nodeTopology(): NodePlace;
+  nodeTopology(): NodeTopology;
 }
 
 /**
@@ -28,7 +28,7 @@ type Request = Pick<Received, "method" | "headers" | "address">;
 interface CachedRule {
   readonly service: Service;
   readonly slices: readonly EndpointSlice[];
-  readonly topology: NodePlace;
+  readonly topology: NodeTopology;
   readonly rule: ServiceRule;
 }
 const BY_SERVICE = "ingress/service";
@@ -57,10 +57,10 @@ export class BackendSelector {
   }
 
   /** Calls `onRemoved` with the addresses in an EndpointSlice that stop being ready or serving. Returns a function that unsubscribes. */
-  onEndpointsLeft(onLeft: (addresses: ReadonlySet<string>) => void): () => void {
+  onEndpointsRemoved(onRemoved: (addresses: ReadonlySet<string>) => void): () => void {
     const compare = (old: EndpointSlice, current?: EndpointSlice): void => {
       const addresses = new Set([...lostAddresses(old, current, isReady), ...lostAddresses(old, current, isServing)]);
-      if (addresses.size > 0) onLeft(addresses);
+      if (addresses.size > 0) onRemoved(addresses);
     };
     return this.#options.informers
       .of<EndpointSlice>(RESOURCES.endpointSlices)

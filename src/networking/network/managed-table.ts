@@ -38,11 +38,11 @@ export class ManagedNftTable {
   /** `changes` is the difference from the previous call's table. Without it, or if the kernel rejects it, the table is replaced. */
   write(commands: () => string, changes?: string): Promise<void> {
     return this.#serial.run(async () => {
-      const canChange = changes !== undefined && this.#desired !== undefined && !this.#isMissing;
-      if (canChange && changes === "") return;
+      const canApplyDelta = changes !== undefined && this.#desired !== undefined && !this.#isMissing;
+      if (canApplyDelta && changes === "") return;
       const desired = { commands };
       this.#desired = desired;
-      await (canChange ? this.#ruleset.load(changes).catch(() => this.#replace(desired)) : this.#replace(desired));
+      await (canApplyDelta ? this.#ruleset.load(changes).catch(() => this.#replace(desired)) : this.#replace(desired));
     });
   }
   remove(): Promise<void> {
@@ -65,7 +65,7 @@ export class ManagedNftTable {
     const { desired, listing } = snapshot;
     if (listing !== undefined && !this.#isMissing) {
       // This runs outside the queue, so that changes of Services need not wait for it.
-      desired.listing ??= await this.#listInEmptyNetwork(desired);
+      desired.listing ??= await this.#listInScratchNamespace(desired);
       if (listing === desired.listing) {
         this.#verifiedForeignCount = foreignCount;
         return false;
@@ -86,7 +86,7 @@ export class ManagedNftTable {
    * Computes the expected listing by loading the rules into an empty network namespace, because nft prints rules
    * differently than it reads them.
    */
-  async #listInEmptyNetwork({ commands }: DesiredTable): Promise<string> {
+  async #listInScratchNamespace({ commands }: DesiredTable): Promise<string> {
     const command = ["unshare", "--net", "sh", "-c", 'nft -f - && nft "list table $0"', this.id];
     return normalizeListing((await this.#network.run(command, { ...LIST_OPTIONS, input: commands() })).stdout);
   }
@@ -121,16 +121,16 @@ export function startRepairLoop(
   tables: () => Iterable<ManagedNftTable>,
   { clock, log }: { readonly clock: Clock; readonly log?: Log },
 ): { stop(): void } {
-  const failed = ({ message }: Error): void => log?.warn("cannot check or restore nftables rules", { why: message });
+  const logFailure = ({ message }: Error): void => log?.warn("cannot check or restore nftables rules", { why: message });
   const run = async (): Promise<boolean> => {
     for (const table of tables()) {
-      const wasRepaired = await table.repair().catch(failed);
+      const wasRepaired = await table.repair().catch(logFailure);
       if (wasRepaired) log?.warn("restored nftables rules that were missing or changed", { table: table.id });
     }
     // Returning false makes the task run again after RECHECK_MS.
     return false;
   };
-  const task = new DelayedTask({ clock, failed, againMs: RECHECK_MS, run });
+  const task = new DelayedTask({ clock, failed: logFailure, againMs: RECHECK_MS, run });
   task.after(RECHECK_MS);
   return task;
 }

@@ -57,8 +57,8 @@ export class Ruleset {
    */
   foreignTransactions(): Promise<number | undefined> {
     return this.#serial.run(async () => {
-      const printed = await this.#network.run(["perl", "-e", PRINT_GENERATION]).catch(() => undefined);
-      return printed && Number(printed.stdout) - this.#ownTransactions;
+      const result = await this.#network.run(["perl", "-e", PRINT_GENERATION]).catch(() => undefined);
+      return result && Number(result.stdout) - this.#ownTransactions;
     });
   }
 }

@@ -15,7 +15,7 @@ import {
   type Family,
   familyOf,
   healthOf,
-  type NodePlace,
+  type NodeTopology,
   type OwnServices,
   RuleBook,
   type ServiceRule,
@@ -69,7 +69,7 @@ export class ServiceProxy {
   readonly #metrics: ProxyMetrics;
   readonly #stopListening: readonly (() => void)[];
   readonly #books = { IPv4: new RuleBook(), IPv6: new RuleBook() };
-  #here: NodePlace | undefined;
+  #here: NodeTopology | undefined;
   #rules: readonly ServiceRule[] = [];
   #applied: (() => void)[] = [];
   #isStarted = false;
@@ -150,7 +150,7 @@ export class ServiceProxy {
     this.#opensPorts = true;
   }
   /** Returns the node as the current rules see it. The object stays the same until something in it changes. */
-  place(): NodePlace {
+  place(): NodeTopology {
     return this.#here ?? this.#place();
   }
   /** What is carried out stays so. */
@@ -189,7 +189,7 @@ export class ServiceProxy {
     await deleteConntrackEntries(network, findStaleFlows(before, rules, address));
     return true;
   }
-  async #carryOut(here: NodePlace, services: readonly Service[], slices: readonly EndpointSlice[]): Promise<readonly ServiceRule[]> {
+  async #carryOut(here: NodeTopology, services: readonly Service[], slices: readonly EndpointSlice[]): Promise<readonly ServiceRule[]> {
     const { clock, plane, secondPlane, own, expected, network } = this.#options;
     const readMs = clock.monotonicMs();
     const addresses = Object.values(networkInterfaces()).flatMap((all = []) => all.map(({ address }) => address));
@@ -210,7 +210,7 @@ export class ServiceProxy {
     return all;
   }
   /** The same object until something of it changes. */
-  #place(): NodePlace {
+  #place(): NodeTopology {
     const name = this.#options.nodeName;
     const zone = this.#nodes.get(name)?.metadata.labels?.[ZONE_LABEL] ?? "";
     const hollow = new Set(this.#nodes.list().flatMap((node) => (isHollowNode(node) ? (node.metadata.name ?? []) : [])));

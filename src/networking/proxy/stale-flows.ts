@@ -13,12 +13,12 @@ interface Flow {
   readonly port: number;
   readonly backend: Backend;
 }
-function listFlows({ clusterIp, externalIps, balancerIps, port, nodePort, serving }: ServiceRule): readonly Flow[] {
+function listFlows({ clusterIp, externalIps, balancerIps, port, nodePort, serving: servingBackends }: ServiceRule): readonly Flow[] {
   const frontends = [
     ...[clusterIp, ...externalIps, ...balancerIps].map((address) => ({ address, port })),
     ...(nodePort === undefined ? [] : [{ address: undefined, port: nodePort }]),
   ];
-  return serving.flatMap((backend) => frontends.map((frontend) => ({ ...frontend, backend })));
+  return servingBackends.flatMap((backend) => frontends.map((frontend) => ({ ...frontend, backend })));
 }
 /**
  * Returns the flows that may have begun before the Service had the address, and so were never NATed. There are none for

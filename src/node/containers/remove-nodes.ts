@@ -4,7 +4,7 @@ import { join, resolve } from "node:path";
 import { FOLDER_MARK } from "../../lib/host/folders/index.js";
 import { runProgram, tryProgram } from "../../lib/host/programs/index.js";
 import { unmountAll } from "../images/index.js";
-import { isServed } from "../images/service/index.js";
+import { isSocketListening } from "../images/service/index.js";
 import { removeLogFolders } from "../kubelet/log-folders/index.js";
 import { hasLivePods } from "./held/index.js";
 import { imageSocket } from "./node-images.js";
@@ -23,7 +23,7 @@ export const runtimeDirectory = (node: string): string | undefined =>
 /** Whether the node in this folder has pods that were not shut down, while no process has its runtime open. */
 export async function hasAbandonedPods(node: string): Promise<boolean> {
   const runtime = runtimeDirectory(node);
-  if (runtime === undefined || (await isServed(imageSocket(runtime)))) return false;
+  if (runtime === undefined || (await isSocketListening(imageSocket(runtime)))) return false;
   // An exited container keeps its mounts and configuration until it is shut down, even in a stopped sandbox.
   const containers = await readdir(join(runtime, "containers")).catch(() => []);
   return containers.some((id) => existsSync(join(runtime, "containers", id, "config.json"))) || hasLivePods(runtime);
@@ -42,7 +42,7 @@ export async function removeNodes(root: string): Promise<boolean> {
   const mounts = nodes.flatMap(mountsBelow);
   // Parts of volumes have the type of the disk that they are on, which is an overlay where the machine is a container itself.
   if (mounts.some(({ type, path }) => type === "overlay" && !path.includes("/volume-subpaths/"))) return false;
-  for (const node of nodes) if (await isServed(imageSocket(join(node, "runtime")))) return false;
+  for (const node of nodes) if (await isSocketListening(imageSocket(join(node, "runtime")))) return false;
   // Volumes that a killed node left. One may be a directory of the machine, whose files must stay.
   if (mounts.length > 0) await unmountAll(...mounts.map(({ path }) => path).reverse());
   if (nodes.some((node) => mountsBelow(node).length > 0)) return false;

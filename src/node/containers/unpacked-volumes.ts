@@ -1,5 +1,5 @@
 import { ProgramError } from "../../lib/host/programs/index.js";
-import { asRootOfOwnIds } from "./volume-archive.js";
+import { runInUserNamespace } from "./volume-archive.js";
 
 // These are the file operations on volumes that a restore has unpacked from a backup. A rootless node's volumes belong
 // to several subordinate UIDs, so the commands run as root in a user namespace that maps all of them. Paths are
@@ -15,6 +15,6 @@ export const moveVolumes = (paths: readonly string[], folder: string): Promise<v
 export const removeVolumes = (paths: readonly string[]): Promise<void> => runAsNamespaceRoot("rm", ["-rf", "--", ...paths]);
 
 async function runAsNamespaceRoot(program: string, args: readonly string[]): Promise<void> {
-  const result = await asRootOfOwnIds(program, args);
+  const result = await runInUserNamespace(program, args);
   if (result.exitCode !== 0) throw new ProgramError(`${program}: ${result.stderr.trim()}`, result);
 }

@@ -118,7 +118,7 @@ export async function unpackVolumes(file: string, { base, paths }: ArchivedFolde
   const result = await tar([...args, ...selected], paths.map((path) => `${path}\0`).join(""));
   const fault = result.exitCode === 0 ? await linkFault({ base, paths }) : lastLine(result.stderr);
   if (fault === undefined) return;
-  await asRootOfOwnIds("rm", ["-rf", "--", ...paths.map((path) => resolve(base, path))]);
+  await runInUserNamespace("rm", ["-rf", "--", ...paths.map((path) => resolve(base, path))]);
   throw new VolumesUnreadable(`${file}: ${fault}`);
 }
 
@@ -129,8 +129,8 @@ async function linkFault({ base, paths }: ArchivedFolders): Promise<string | und
 }
 
 const lastLine = (text: string): string => text.trim().split("\n").at(-1) ?? "";
-const tar = (args: readonly string[], input = "") => asRootOfOwnIds("tar", args, input);
-export async function asRootOfOwnIds(program: string, args: readonly string[], input = "") {
+const tar = (args: readonly string[], input = "") => runInUserNamespace("tar", args, input);
+export async function runInUserNamespace(program: string, args: readonly string[], input = "") {
   const options = { input, timeoutMs: ARCHIVE_MS_MAX, env: { ...process.env, LC_ALL: "C" } };
   if (process.getuid?.() === 0) return tryProgram(program, args, options);
   return tryProgram("unshare", [...(await ownUserNamespace()), program, ...args], options);

@@ -1,15 +1,15 @@
 import { resolve } from "node:path";
 import type { ClusterFile } from "../../cluster/directory/index.js";
-import { livingProcesses, livingSupervisor, updateIfRoom } from "../../cluster/directory/index.js";
+import { findLiveSupervisor, listLiveProcesses, updateClusterFileUnlessDiskFull } from "../../cluster/directory/index.js";
 import type { ContainerNode, ProcessPlan } from "../../cluster/processes/index.js";
 import {
   containerNodes,
-  endForSuccessors,
   endPods,
   endProcesses,
   NODES_FOLDER,
   processPlans,
   startProcess,
+  stopNodesKeepingPods,
 } from "../../cluster/processes/index.js";
 
 function planOf(file: ClusterFile, node: ContainerNode): ProcessPlan {
@@ -28,24 +28,24 @@ export async function startNode(dataDir: string, file: ClusterFile, node: Contai
 export type KillResult = "killed" | "restarts" | "down";
 /** Ends a node as when a machine loses power: its process is killed, and so are its containers, which would outlive that. */
 export async function killNode(dataDir: string, file: ClusterFile, node: ContainerNode): Promise<KillResult> {
-  const running = livingProcesses(file).filter(({ name }) => name === node.processName);
+  const running = listLiveProcesses(file).filter(({ name }) => name === node.processName);
   if (running.length === 0 && !(await hasLeftPods(dataDir, node))) return "down";
-  await endForSuccessors({ nodes: running });
-  if (livingSupervisor(file)?.restart === true) return "restarts";
+  await stopNodesKeepingPods({ nodes: running });
+  if (findLiveSupervisor(file)?.restart === true) return "restarts";
   await endPods(dataDir, planOf(file, node));
   return "killed";
 }
 
 /** Its pods end in order, as when a machine is shut down. */
 export async function stopNode(dataDir: string, file: ClusterFile, node: ContainerNode): Promise<void> {
-  const killed = await endProcesses(livingProcesses(file).filter(({ name }) => name === node.processName));
+  const killed = await endProcesses(listLiveProcesses(file).filter(({ name }) => name === node.processName));
   if (killed.length > 0 || (await hasLeftPods(dataDir, node))) await endPods(dataDir, planOf(file, node));
 }
 
 /** Its containers go on. */
 export async function restartNode(dataDir: string, file: ClusterFile, node: ContainerNode): Promise<void> {
-  await endForSuccessors({ nodes: livingProcesses(file).filter(({ name }) => name === node.processName) });
-  if (livingSupervisor(file)?.restart !== true) await startNode(dataDir, file, node);
+  await stopNodesKeepingPods({ nodes: listLiveProcesses(file).filter(({ name }) => name === node.processName) });
+  if (findLiveSupervisor(file)?.restart !== true) await startNode(dataDir, file, node);
 }
 
 /**
@@ -54,13 +54,13 @@ export async function restartNode(dataDir: string, file: ClusterFile, node: Cont
  */
 export async function stopProcesses(dataDir: string): Promise<void> {
   let before: ClusterFile | undefined;
-  updateIfRoom(dataDir, (file) => {
+  updateClusterFileUnlessDiskFull(dataDir, (file) => {
     before = file;
     return file && { ...file, nodes: [] };
   });
   if (before === undefined) return;
   const { nodes = [] } = before;
-  const ending = livingProcesses(before);
+  const ending = listLiveProcesses(before);
   const hadDied = nodes.filter((one) => !ending.includes(one));
   const killed = await endProcesses(ending);
   const plans = processPlans(before);

@@ -12,7 +12,7 @@ export interface NodeAddonsOptions {
   readonly addons: readonly Addon[];
 }
 const RETRY_MS = 2_000;
-const CLASSES_MS_MAX = 5_000;
+const CLASSES_TIMEOUT_MS = 5_000;
 const CLASSES_POLL_MS = 50;
 
 /**
@@ -31,8 +31,8 @@ export class NodeAddons {
   /** The node must already be registered. */
   constructor(options: NodeAddonsOptions) {
     this.#options = options;
-    const failed = ({ message }: Error): void => options.log.warn("cannot report the node's add-ons", { why: message });
-    this.#task = new DelayedTask({ clock: options.clock, failed, againMs: RETRY_MS, run: () => this.#write() });
+    const logFailure = ({ message }: Error): void => options.log.warn("cannot report the node's add-ons", { why: message });
+    this.#task = new DelayedTask({ clock: options.clock, failed: logFailure, againMs: RETRY_MS, run: () => this.#syncAnnotations() });
     this.#task.after(0);
   }
   has(addon: Addon): boolean {
@@ -69,14 +69,14 @@ export class NodeAddons {
       // The StorageClass for simulated nodes must have been replaced by the real one.
       return items.length > 0 && !items.some(isHollowClass);
     };
-    const deadlineMs = clock.monotonicMs() + CLASSES_MS_MAX;
+    const deadlineMs = clock.monotonicMs() + CLASSES_TIMEOUT_MS;
     while (!signal.aborted && clock.monotonicMs() < deadlineMs) {
       if (await classesExist().catch(() => false)) return;
       await pause(clock, CLASSES_POLL_MS, signal);
     }
   }
 
-  async #write(): Promise<boolean> {
+  async #syncAnnotations(): Promise<boolean> {
     const { client, nodeName, addons } = this.#options;
     const annotations = { [ADDONS_KEY]: addons.join(), ...(this.#isComplete && { [OPEN_PORTS_KEY]: JSON.stringify(this.#ports) }) };
     const text = JSON.stringify(annotations);

@@ -2,9 +2,9 @@ import { existsSync, readdirSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { linkGroup, machineNetwork } from "../../networking/network/index.js";
 import { imageSocket, runtimeDirectory } from "../containers/index.js";
-import { isServed } from "../images/service/index.js";
+import { isSocketListening } from "../images/service/index.js";
 import { removeMachineLeftovers } from "../kubelet/index.js";
-import { endPods } from "./end-pods.js";
+import { killNodePods } from "./end-pods.js";
 import { removeNodeNetworking } from "./traffic/leftovers.js";
 
 /**
@@ -17,9 +17,10 @@ export async function cleanUpStoppedNodes(root: string): Promise<void> {
     const folder = resolve(root, nodeName);
     const runtime = runtimeDirectory(folder);
     if (runtime === undefined) continue;
-    if (await isServed(imageSocket(runtime))) throw new Error(`the node ${nodeName} still runs in ${root}: stop its process first`);
+    if (await isSocketListening(imageSocket(runtime)))
+      throw new Error(`the node ${nodeName} still runs in ${root}: stop its process first`);
     // Stop and remove all of the node's pods.
-    await endPods(folder, undefined);
+    await killNodePods(folder, undefined);
     await removeNodeNetworking(machineNetwork(), { folder, linkGroup: linkGroup(join(folder, "runtime")) });
     await removeMachineLeftovers({ nodeName, root: folder });
   }

@@ -5,7 +5,7 @@ import { unmountBelow } from "../kubelet/index.js";
 import { removeTables } from "./traffic/table-name.js";
 
 /** What a machine that loses power does to a node's pods. Its process was killed before. `folder`: the node's, absolute. */
-export async function endPods(folder: string, nodeNetwork: string | undefined): Promise<void> {
+export async function killNodePods(folder: string, nodeNetwork: string | undefined): Promise<void> {
   const directory = join(folder, "runtime");
   const runtime = await ContainerRuntime.open({
     directory,

@@ -19,8 +19,8 @@ import {
   type StoredStages,
   serveNode,
 } from "../kubelet/index.js";
-import { followKubeconfig } from "./identity/credentials.js";
-import { NodeTrust } from "./identity/trust.js";
+import { watchKubeconfig } from "./identity/credentials.js";
+import { NodeKeyRotator } from "./identity/trust.js";
 import { ApiServerTracker } from "./masters.js";
 import { type Surroundings, surroundHollow } from "./surroundings.js";
 import { serveUsage } from "./usage.js";
@@ -55,7 +55,7 @@ export async function runNodes(args: NodesArguments, ready: () => void = () => {
   const given = readKubeconfig(args.kubeconfig);
   const masters = new ApiServerTracker(given.server);
   const access = { ...given, servers: masters.servers, connections: NODE_CONNECTIONS };
-  followKubeconfig(access, { kubeconfig: args.kubeconfig, clock, log });
+  watchKubeconfig(access, { kubeconfig: args.kubeconfig, clock, log });
   let carried: HollowNodes | undefined;
   const client = new RestClient({ transport: componentTransport(access), clock, userAgent: "kubelet" });
   const endpoint = await serveEndpoint(at, access.ca, new ApiAccess({ client, clock }), () => carried);
@@ -92,7 +92,7 @@ export async function runNodes(args: NodesArguments, ready: () => void = () => {
     // The metrics server reloads the front proxy's CA by itself.
     metrics?.trust(ca).catch(() => {});
   };
-  new NodeTrust({ client, clock, random: createNodeRandom(), log, access, kubeconfig: args.kubeconfig, names, onCaChanged });
+  new NodeKeyRotator({ client, clock, random: createNodeRandom(), log, access, kubeconfig: args.kubeconfig, names, onCaChanged });
   ready();
   // After `ready`, because the process that started this one waits for the nodes.
   surroundings = await surroundHollow({ client, clock, random: createNodeRandom(), log }, (name) => nodes.has(name));
@@ -122,10 +122,10 @@ async function serveEndpoint(
 export { retryUntilReachable } from "./api-wait.js";
 export { drainNode, findStrandedClaims } from "./drain.js";
 export { deleteFormerNodes } from "./former-nodes.js";
-export { isSavedCertificateRefused, moveToServer, nodeCredentials, renewIfDue } from "./identity/credentials.js";
+export { isSavedCertificateRefused, loadNodeCredentials, renewIfDue, switchApiServer } from "./identity/credentials.js";
 export { enrollNode } from "./identity/enroll.js";
 export { findPlace, type Place } from "./identity/join.js";
-export { isPinned, kubeconfigFor, pinOf } from "./identity/short-token.js";
+export { computeCaPin, isPinned, kubeconfigFor } from "./identity/short-token.js";
 export { createBootstrapToken, kubeconfigText } from "./identity/token.js";
 export { type KubeletArguments, type RunningKubelet, type RuntimeChoice, runKubelet } from "./kubelet.js";
 export { endPodsOf, type OwnNodeArguments, type OwnNodePlace, runOwnNode } from "./own-node.js";

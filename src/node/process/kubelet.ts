@@ -18,10 +18,10 @@ import { retryUntilReachable, waitForApiReady } from "./api-wait.js";
 import { clusterMirrors } from "./cluster-images.js";
 import { ensureEngineNetwork, otherProxy } from "./engine-network.js";
 import { CertificateMetrics } from "./identity/certificate-metrics.js";
-import { explainUnauthorized, nodeCredentials, startCredentialRenewal } from "./identity/credentials.js";
-import { NodeTrust } from "./identity/trust.js";
+import { loadNodeCredentials, startCredentialRenewal, wrapUnauthorizedError } from "./identity/credentials.js";
+import { NodeKeyRotator } from "./identity/trust.js";
 import { ApiServerTracker } from "./masters.js";
-import { takeNodeFolder } from "./node-folder.js";
+import { claimNodeDirectory } from "./node-folder.js";
 import { reservedMasterPorts } from "./reserved-ports.js";
 import { startProcessAnnotations } from "./run-report.js";
 import { ServingCertificate } from "./serving.js";
@@ -147,14 +147,14 @@ async function openRuntime(
 export async function runKubelet(args: KubeletArguments): Promise<RunningKubelet> {
   const { runtime, address = machineAddress(), name = hostname().toLowerCase() } = args;
   const root = resolve(args.root, name);
-  takeNodeFolder(root);
+  claimNodeDirectory(root);
   const masters = new ApiServerTracker(readKubeconfig(args.kubeconfig).server, root);
   const clock = createNodeClock();
   const log = createNodeLog({});
   const wait = { clock, log, server: masters.servers.current, timeoutMs: args.apiMsMax, signal: args.signal };
-  const refuse = (error: unknown): Promise<never> => Promise.reject(explainUnauthorized(error, { name, directory: root }));
+  const refuse = (error: unknown): Promise<never> => Promise.reject(wrapUnauthorizedError(error, { name, directory: root }));
   const credentials = await retryUntilReachable(wait, () =>
-    nodeCredentials({ kubeconfig: args.kubeconfig, name, directory: root, servers: masters.servers }),
+    loadNodeCredentials({ kubeconfig: args.kubeconfig, name, directory: root, servers: masters.servers }),
   ).catch(refuse);
   const { ca } = credentials;
   if (ca === undefined) throw new Error(`${args.kubeconfig} names no authority, which the node's clients need`);
@@ -191,18 +191,10 @@ export async function runKubelet(args: KubeletArguments): Promise<RunningKubelet
   const onCaChanged = (): void => kubelet.setTls({ ...serving.used, ca: credentials.ca ?? ca });
   serving.start(onCaChanged);
   const realNode = { ...identity, serving, renewVolumes: kubelet.renewVolumes };
-  const trust = new NodeTrust({ ...parts, ...identity, access: credentials, names: [name], onCaChanged, realNode });
-  const door = runtime.kind === "own" && runtime.nodeNetwork !== undefined ? join(args.root, "pods.sock") : undefined;
+  const trust = new NodeKeyRotator({ ...parts, ...identity, access: credentials, names: [name], onCaChanged, realNode });
+  const podDialSocket = runtime.kind === "own" && runtime.nodeNetwork !== undefined ? join(args.root, "pods.sock") : undefined;
   const addons = new NodeAddons({ ...parts, nodeName: name, addons: addonsOf(args) });
-  const node = {
-    address,
-    nodeName: name,
-    folder: root,
-    addons,
-    podDialSocket: door,
-    dnsSearchPath: kubelet.searches,
-    cloud: localCloud(args),
-  };
+  const node = { address, nodeName: name, folder: root, addons, podDialSocket, dnsSearchPath: kubelet.searches, cloud: localCloud(args) };
   const place = { ...parts, ...node, informers, servers: masters.servers };
   traffic = cri instanceof EngineCri ? await engineTraffic(cri, args, place) : await carryTraffic({ ...place, runtime: cri });
   const stopNetwork = runtime.kind === "socket" ? ensureEngineNetwork({ ...parts, nodeName: name, directory: runtime.networks }) : () => {};

@@ -11,7 +11,7 @@ const FORMER_ALL = [...PREPARED, "runtime", "pki", "logs", "pods"];
 /** Volumes with secrets lie there, with modes that pods need: other users of the machine may not enter. */
 const MODE = 0o700;
 
-export function takeNodeFolder(folder: string): void {
+export function claimNodeDirectory(folder: string): void {
   useNodeUmask();
   takeFolder(folder, {
     owner: "a node",

@@ -62,8 +62,8 @@ export async function runOwnNode(args: OwnNodeArguments, place: OwnNodePlace): P
 /** After the node's process was killed, as its machine would have been. */
 export async function endPodsOf({ kubeconfig, number = 1 }: OwnNodeArguments, { root, network }: OwnNodePlace): Promise<void> {
   // Loaded for those that use it.
-  const { endPods } = await import("./end-pods.js");
-  await endPods(resolve(root, nameOf(kubeconfig, number)), network);
+  const { killNodePods } = await import("./end-pods.js");
+  await killNodePods(resolve(root, nameOf(kubeconfig, number)), network);
 }
 const nameOf = (kubeconfig: string, number: number): string => containerNodeNames(dirname(kubeconfig), number)[number - 1] as string;
 

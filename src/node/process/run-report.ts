@@ -5,10 +5,10 @@ import { type Node, RESOURCES } from "../../kube/api/index.js";
 import type { InformerFactory, InformerFactoryOptions } from "../../kube/client/index.js";
 import { DelayedTask } from "../../lib/host/index.js";
 
-const RETRY_MS = 5_000;
+const RESYNC_INTERVAL_MS = 5_000;
 const CLEANUP_TIMEOUT_MS = 1_000;
 
-interface ReportOptions extends InformerFactoryOptions {
+interface AnnotatorOptions extends InformerFactoryOptions {
   readonly informers: InformerFactory;
   readonly nodeName: string;
 }
@@ -19,27 +19,27 @@ interface ReportOptions extends InformerFactoryOptions {
  * When this process sees its own ID there, it sends a restart request to its parent, the worker's service.
  */
 export function startProcessAnnotations(
-  { client, clock, log, informers, nodeName }: ReportOptions,
+  { client, clock, log, informers, nodeName }: AnnotatorOptions,
   hasBuiltInRuntime: boolean,
 ): { stop(): Promise<void> } {
   // Only a node that runs under a worker's service can be restarted this way. A null value removes the annotation.
-  const processId = process.env[WORKER_VARIABLE] === undefined ? null : randomUUID();
+  const instanceId = process.env[WORKER_VARIABLE] === undefined ? null : randomUUID();
   // The built-in container runtime already reports the Trimast version as its own, so no annotation is needed then.
-  const desired = { [NODE_ANNOTATIONS.run]: processId, [NODE_ANNOTATIONS.release]: hasBuiltInRuntime ? null : VERSION };
+  const desiredAnnotations = { [NODE_ANNOTATIONS.run]: instanceId, [NODE_ANNOTATIONS.release]: hasBuiltInRuntime ? null : VERSION };
   const nodes = informers.of<Node>(RESOURCES.nodes, { fieldSelector: `metadata.name=${nodeName}` });
-  const patch = { method: "PATCH", path: `/api/v1/nodes/${nodeName}`, contentType: "application/merge-patch+json" } as const;
+  const patchRequest = { method: "PATCH", path: `/api/v1/nodes/${nodeName}`, contentType: "application/merge-patch+json" } as const;
   const syncAnnotations = async (): Promise<boolean> => {
     const annotations = nodes.lister.get(nodeName)?.metadata.annotations ?? {};
-    if (Object.entries(desired).some(([key, value]) => (annotations[key] ?? null) !== value))
-      await client.json({ ...patch, body: { metadata: { annotations: desired } } });
+    if (Object.entries(desiredAnnotations).some(([key, value]) => (annotations[key] ?? null) !== value))
+      await client.json({ ...patchRequest, body: { metadata: { annotations: desiredAnnotations } } });
     // Returning false makes the task run again. It must, because restoring a backup brings back stale annotations.
     return false;
   };
-  const failed = ({ message }: Error): void => log.debug("cannot annotate the Node", { why: message });
-  const task = new DelayedTask({ clock, failed, againMs: RETRY_MS, run: syncAnnotations });
+  const logFailure = ({ message }: Error): void => log.debug("cannot annotate the Node", { why: message });
+  const task = new DelayedTask({ clock, failed: logFailure, againMs: RESYNC_INTERVAL_MS, run: syncAnnotations });
   task.after(0);
   const restartIfRequested = ({ metadata }: Node): void => {
-    if (metadata.annotations?.[NODE_ANNOTATIONS.restart] === processId) process.send?.("restart", undefined, undefined, () => {});
+    if (metadata.annotations?.[NODE_ANNOTATIONS.restart] === instanceId) process.send?.("restart", undefined, undefined, () => {});
   };
   nodes.addHandlers({ add: restartIfRequested, update: (_before, node) => restartIfRequested(node) });
   return {
@@ -47,7 +47,8 @@ export function startProcessAnnotations(
       task.stop();
       // Remove the version annotation: after a downgrade, the older version would not update it.
       const body = { metadata: { annotations: { [NODE_ANNOTATIONS.release]: null } } };
-      if (!hasBuiltInRuntime) await client.json({ ...patch, body, signal: AbortSignal.timeout(CLEANUP_TIMEOUT_MS) }).catch(failed);
+      if (!hasBuiltInRuntime)
+        await client.json({ ...patchRequest, body, signal: AbortSignal.timeout(CLEANUP_TIMEOUT_MS) }).catch(logFailure);
     },
   };
 }

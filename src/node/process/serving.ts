@@ -4,9 +4,9 @@ import type { CertificateSigningRequest } from "../../kube/api/index.js";
 import { isForbidden, type RestClient } from "../../kube/client/index.js";
 import { type Clock, DelayedTask, type Log } from "../../lib/host/index.js";
 import { findIssuer, readBundle, selfSigned } from "../../lib/pki/index.js";
-import { keptPair, nodeSubject, type Pair, requestCertificate, shareLeft } from "./identity/certificates.js";
+import { certificateFiles, nodeSubject, type Pair, remainingLifetimeFraction, requestCertificate } from "./identity/certificates.js";
 
-const KEPT = keptPair("serving");
+const KEPT = certificateFiles("serving");
 /** As for the node's other certificate. */
 const RENEW_SHARE = 0.3;
 const LOOK_MS = 60 * 60_000;
@@ -33,7 +33,11 @@ export interface ServingOptions {
 /** The machine may have another address by now, or the cluster another authority. */
 function isUsable({ cert }: Pair, { address, ca }: ServingOptions): boolean {
   const certificate = new X509Certificate(cert);
-  return shareLeft(cert) > 0 && certificate.checkIP(address) !== undefined && findIssuer(certificate, readBundle(ca)) !== undefined;
+  return (
+    remainingLifetimeFraction(cert) > 0 &&
+    certificate.checkIP(address) !== undefined &&
+    findIssuer(certificate, readBundle(ca)) !== undefined
+  );
 }
 
 /** The certificate that a node shows to its clients: of the cluster's authority as soon as it has one, until then signed by itself. */
@@ -94,7 +98,7 @@ export class ServingCertificate {
   async #keep(): Promise<boolean> {
     const { client, directory } = this.#o;
     await this.#announce();
-    if (this.#kept === undefined || this.#isOutdated || shareLeft(this.#kept.cert) < RENEW_SHARE) {
+    if (this.#kept === undefined || this.#isOutdated || remainingLifetimeFraction(this.#kept.cert) < RENEW_SHARE) {
       const fresh = await requestCertificate(client, {
         signerName: "kubernetes.io/kubelet-serving",
         names: this.#names(),

@@ -3,7 +3,7 @@ import { type ApiServers, componentTransport, RestClient, readKubeconfig } from 
 import { createNodeClock, createNodeLog, createNodeRandom } from "../../lib/host/node/index.js";
 import { selfSigned } from "../../lib/pki/index.js";
 import { METRICS_SERVER_NAME, type MetricsServer, serveMetrics } from "../kubelet/index.js";
-import { followKubeconfig } from "./identity/credentials.js";
+import { watchKubeconfig } from "./identity/credentials.js";
 
 export interface UsageEndpoint {
   readonly host: string;
@@ -18,7 +18,7 @@ export async function serveUsage(kubeconfig: string, endpoint: UsageEndpoint, se
   if (access.ca === undefined) return undefined;
   const clock = createNodeClock();
   const log = createNodeLog({});
-  followKubeconfig(access, { kubeconfig, clock, log });
+  watchKubeconfig(access, { kubeconfig, clock, log });
   const own = selfSigned({
     commonName: METRICS_SERVER_NAME,
     dnsNames: [METRICS_SERVER_NAME],

@@ -3,13 +3,13 @@ import { closeSync, existsSync, fdatasyncSync, mkdtempSync, openSync, rmSync, st
 import { createServer } from "node:net";
 import { cpus, freemem, platform, release, totalmem } from "node:os";
 import { join } from "node:path";
-import { detectClusterKind, isElsewhere, livingMasters, readClusterFile } from "../../cluster/directory/index.js";
+import { detectClusterKind, isRemoteMaster, listLiveMasters, readClusterFile } from "../../cluster/directory/index.js";
 import { statusOf } from "../../cluster/members/index.js";
-import { describePortOwner, ownerOfPort, portsTaken } from "../../cluster/processes/index.js";
-import { advise, type ClusterSpec, shippedCluster, VERSION } from "../../cluster/settings/index.js";
+import { describePortOwner, findPortsInUse, ownerOfPort } from "../../cluster/processes/index.js";
+import { advise, type ClusterSpec, defaultClusterSpec, VERSION } from "../../cluster/settings/index.js";
 import { existingFolder, writeFailureOf } from "../../lib/host/folders/index.js";
 import { configuredProxy, type Protocol } from "../../lib/host/proxy/index.js";
-import { observeEverywhere } from "../observe/index.js";
+import { observeWholeCluster } from "../observe/index.js";
 
 /** An fdatasync that takes longer than this makes every write slow. */
 const SLOW_SYNC_MS = 10;
@@ -151,9 +151,9 @@ function proxies(env: NodeJS.ProcessEnv): Finding {
 
 async function ports(dataDir: string): Promise<readonly Finding[]> {
   const file = readClusterFile(dataDir);
-  const spec: ClusterSpec = file?.spec ?? shippedCluster(3);
-  const here = spec.masters.filter((master) => !isElsewhere(dataDir, master));
-  const taken = await portsTaken(here);
+  const spec: ClusterSpec = file?.spec ?? defaultClusterSpec(3);
+  const here = spec.masters.filter((master) => !isRemoteMaster(dataDir, master));
+  const taken = await findPortsInUse(here);
   if (taken.length === 0)
     return [
       good(
@@ -163,7 +163,7 @@ async function ports(dataDir: string): Promise<readonly Finding[]> {
           .join(", ")}`,
       ),
     ];
-  const living = file === undefined ? [] : livingMasters(file);
+  const living = file === undefined ? [] : listLiveMasters(file);
   // Where the system does not tell which process has a port, a master that answers has its own.
   const answering = new Set((await Promise.all(living.map(async (m) => ((await statusOf(m)) ? [m.name] : [])))).flat());
   return taken.map((t) => {
@@ -178,6 +178,6 @@ async function ports(dataDir: string): Promise<readonly Finding[]> {
 
 async function running(dataDir: string): Promise<Finding> {
   if (!existsSync(join(dataDir, "cluster.json"))) return good(`no cluster in ${dataDir}`);
-  const { quorum } = await observeEverywhere(dataDir);
+  const { quorum } = await observeWholeCluster(dataDir);
   return good(`cluster in ${dataDir}: ${quorum.up} of ${quorum.members} up, leader ${quorum.leader ?? "none"}`);
 }

@@ -22,7 +22,7 @@ const SAVE_ARGS: Readonly<Record<Engine, (tag: string, file: string) => readonly
   podman: (tag, file) => ["push", tag, `docker-archive:${file}:${fullName(tag)}`],
   buildah: (tag, file) => ["push", tag, `docker-archive:${file}:${fullName(tag)}`],
 };
-const SAVE_MS_MAX = 1_800_000;
+const SAVE_TIMEOUT_MS = 1_800_000;
 
 export interface BuildOptions {
   readonly engine: Engine;
@@ -35,8 +35,11 @@ export interface BuildOptions {
  * Runs the build, and passes one archive per tag to `useArchives`. The archives are deleted afterwards. The builder
  * inherits stdio.
  */
-export async function buildImages<T>({ engine, args, tags }: BuildOptions, use: (archives: readonly string[]) => Promise<T>): Promise<T> {
-  const child = await startProgram(engine, ["build", ...moveFolderToEnd(args)], { stdio: "inherit" });
+export async function buildImages<T>(
+  { engine, args, tags }: BuildOptions,
+  useArchives: (archives: readonly string[]) => Promise<T>,
+): Promise<T> {
+  const child = await startProgram(engine, ["build", ...moveBuildContextToEnd(args)], { stdio: "inherit" });
   await waitForEnd(child);
   const exitCode = child.exitCode ?? 1;
   if (exitCode !== 0) throw new OperationError("buildFailed", `${engine} build: exit code ${exitCode}`, { fix: "see its output above" });
@@ -44,8 +47,8 @@ export async function buildImages<T>({ engine, args, tags }: BuildOptions, use: 
   try {
     const files = tags.map((_, i) => join(folder, `${i}.tar`));
     for (const [i, tag] of tags.entries())
-      await runProgram(engine, SAVE_ARGS[engine](tag, files[i] ?? ""), { timeoutMs: SAVE_MS_MAX }).catch(throwSaveError);
-    return await use(files);
+      await runProgram(engine, SAVE_ARGS[engine](tag, files[i] ?? ""), { timeoutMs: SAVE_TIMEOUT_MS }).catch(throwSaveError);
+    return await useArchives(files);
   } finally {
     rmSync(folder, { recursive: true, force: true });
   }
@@ -58,7 +61,7 @@ function throwSaveError(error: Error): never {
 }
 
 /** Moves the build context to the end of the arguments, because buildah ignores options that follow it. */
-function moveFolderToEnd(args: readonly string[]): readonly string[] {
+function moveBuildContextToEnd(args: readonly string[]): readonly string[] {
   const [first, ...rest] = args;
   return first === undefined || first.startsWith("-") || rest.length === 0 ? args : [...rest, first];
 }
@@ -75,5 +78,5 @@ export async function chooseEngine(requested: Engine | undefined): Promise<Engin
 }
 const hasDaemon = (engine: Engine): boolean => engine === "docker" || engine === "nerdctl";
 const isDaemonRunning = async (engine: Engine): Promise<boolean> =>
-  (await tryProgram(engine, ["info"], { timeoutMs: INFO_MS_MAX })).exitCode === 0;
-const INFO_MS_MAX = 5_000;
+  (await tryProgram(engine, ["info"], { timeoutMs: INFO_TIMEOUT_MS })).exitCode === 0;
+const INFO_TIMEOUT_MS = 5_000;

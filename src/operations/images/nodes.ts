@@ -1,7 +1,7 @@
 import { existsSync, readdirSync } from "node:fs";
 import { join } from "node:path";
 import { imageSocket, openStoppedImages, runtimeDirectory } from "../../node/containers/index.js";
-import { isServed, type NodeImages, remoteImages } from "../../node/images/service/index.js";
+import { isSocketListening, type NodeImages, remoteImages } from "../../node/images/service/index.js";
 import { OperationError } from "../base/index.js";
 
 // The `trimast image` commands work on the image stores of the nodes on this machine. This module finds those nodes,
@@ -28,7 +28,7 @@ export async function findNodes(location: NodeLocation): Promise<readonly LocalN
   let stopped: readonly LocalNode[] | undefined;
   for (const directories of roots.map(listRuntimeDirectories).filter((group) => group.length > 0)) {
     const nodes = await Promise.all(
-      directories.map(async (directory) => ({ directory, isRunning: await isServed(imageSocket(directory)) })),
+      directories.map(async (directory) => ({ directory, isRunning: await isSocketListening(imageSocket(directory)) })),
     );
     const running = nodes.find(({ isRunning }) => isRunning);
     if (running !== undefined) return [running, ...nodes.filter((node) => node !== running)];

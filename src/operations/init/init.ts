@@ -17,10 +17,9 @@ import { buildMasterSpec, MACHINE_LIMITS, settingsPath, withSettingsFile } from 
 import { OperationError, type Report, type Warning } from "../base/index.js";
 import {
   alreadySetUpError,
+  bootstrapCluster,
   checkSettings,
   chooseMachineSetup,
-  finishFounding,
-  frontSettings,
   type LaunchEvent,
   launchService,
   type MachineSetupOptions,
@@ -29,9 +28,10 @@ import {
   throwIfSettingsUnusable,
   throwIfSetupDiffers,
   throwIfUninstalling,
+  virtualIpSettings,
 } from "../machine/index.js";
 import { checkNewSettings } from "../start/index.js";
-import type { Invitation } from "../tokens/index.js";
+import type { JoinCommand } from "../tokens/index.js";
 
 export interface InitOptions extends MachineSetupOptions {
   /** The path of a configuration file, which becomes the machine's settings.yaml. */
@@ -58,17 +58,17 @@ const NEW_CLUSTER_SETTINGS: MasterSettings = {
  * (control-plane node), starts the service, and returns join tokens. It is idempotent: running it again completes an
  * interrupted run, and returns undefined if the cluster was already set up.
  */
-export async function initMachine(options: InitOptions, report: Report<InitEvent>): Promise<readonly Invitation[] | undefined> {
+export async function initMachine(options: InitOptions, report: Report<InitEvent>): Promise<readonly JoinCommand[] | undefined> {
   const { dataDir, unit } = options;
   const existing = readMachineFile(dataDir);
   // The phase "founding" means that the bootstrap has not completed. If it has written no data yet, start over.
   const canResume =
     existing !== undefined && (existing.phase.kind !== "founding" || hasMemberData(masterDirectory(dataDir, existing.name)));
   const machine = canResume ? await checkRepeatedInit(existing, options, report) : await createMachineFile(options);
-  const invitations = machine.phase.kind === "founding" ? await finishFounding(dataDir, machine) : undefined;
-  report({ kind: invitations ? "founded" : "foundedEarlier", machine });
+  const joinTokens = machine.phase.kind === "founding" ? await bootstrapCluster(dataDir, machine) : undefined;
+  report({ kind: joinTokens ? "founded" : "foundedEarlier", machine });
   await launchService({ dataDir, machine, unit }, report);
-  return invitations;
+  return joinTokens;
 }
 
 async function createMachineFile(options: InitOptions): Promise<MachineFile> {
@@ -76,7 +76,7 @@ async function createMachineFile(options: InitOptions): Promise<MachineFile> {
   const setup = chooseMachineSetup(options);
   const cluster = {
     ...NEW_CLUSTER_SETTINGS.cluster,
-    ...(front !== undefined && frontSettings(front, NEW_CLUSTER_SETTINGS.ports)),
+    ...(front !== undefined && virtualIpSettings(front, NEW_CLUSTER_SETTINGS.ports)),
     ...omitUndefined({ tlsSan }),
   };
   const settings = { ...NEW_CLUSTER_SETTINGS, cluster };
@@ -107,8 +107,8 @@ async function createMachineFile(options: InitOptions): Promise<MachineFile> {
  * directory.
  */
 async function readPortableSettings(file: string, dataDir: string): Promise<string> {
-  const [inPlace, copied] = [await readSettingsFile(file), await readSettingsFile(file, settingsPath(dataDir))];
-  if (isDeepStrictEqual(inPlace, copied)) return readText(file);
+  const [atOriginalPath, atTargetPath] = [await readSettingsFile(file), await readSettingsFile(file, settingsPath(dataDir))];
+  if (isDeepStrictEqual(atOriginalPath, atTargetPath)) return readText(file);
   throw new OperationError("wrongSettings", `${file} has relative paths, and is copied to each master`, { fix: "write absolute paths" });
 }
 
@@ -125,7 +125,7 @@ async function checkRepeatedInit(machine: MachineFile, options: InitOptions, rep
       `this machine ${phase.kind === "ready" ? "has joined" : "is joining"} a cluster as the ${role} ${name}`,
     );
   throwIfSetupDiffers(options, machine);
-  if (options.front !== undefined && frontSettings(options.front, NEW_CLUSTER_SETTINGS.ports).front !== machine.settings?.cluster.front)
+  if (options.front !== undefined && virtualIpSettings(options.front, NEW_CLUSTER_SETTINGS.ports).front !== machine.settings?.cluster.front)
     throw alreadySetUpError(machine, "--front");
   const storedSettingsText = existsSync(settingsPath(dataDir)) ? readFileSync(settingsPath(dataDir), "utf8") : undefined;
   const hasOtherTlsSan = options.tlsSan && !isDeepStrictEqual(options.tlsSan, machine.settings?.cluster.tlsSan);

@@ -8,7 +8,7 @@ import {
   replaceFile,
   writeMachineFile,
 } from "../../cluster/directory/index.js";
-import { placeSharedKeys, prepareCertificates } from "../../cluster/pki/index.js";
+import { installSharedKeys, prepareCertificates } from "../../cluster/pki/index.js";
 import type { HttpsOptions } from "../../kube/client/index.js";
 import { hexId, omitUndefined } from "../../lib/base/index.js";
 import { type JoinToken, type MasterJoinResponse, settingsPath, type WorkerJoinResponse } from "../../master/machine/index.js";
@@ -25,7 +25,7 @@ import {
 import { joinKubeconfigPath, nodeRoot, stopService } from "../service/index.js";
 import { checkNewSettings } from "../start/index.js";
 import { type JoinEndpoint, sendJoinRequest } from "./inviter.js";
-import { checkJoinedProtections } from "./protections.js";
+import { checkSecuritySettingsForJoin } from "./protections.js";
 
 // These are the steps of `trimast join` that contact the cluster and change the data directory, for a worker and for a
 // master (a control-plane machine with a store member).
@@ -97,7 +97,7 @@ export async function joinAsMaster(
   );
   const request = { role: "master", name, address, proof: token.proof ?? "", claim: machine.token.claim } as const;
   const response = await sendJoinRequest<MasterJoinResponse>(endpoint, { ...request, ...omitUndefined({ memberId }) });
-  const warnings = [...(current?.warnings ?? []), ...(await checkJoinedProtections(dataDir, response, effectiveSpec))];
+  const warnings = [...(current?.warnings ?? []), ...(await checkSecuritySettingsForJoin(dataDir, response, effectiveSpec))];
   for (const text of warnings) report({ kind: "warning", text });
 
   // 2. Enter the phase "joining". The service cannot start in it, so settings, keys and data can be replaced safely.
@@ -105,12 +105,12 @@ export async function joinAsMaster(
   await stopService(dataDir);
   await writeSettingsAndKeys(dataDir, admitted, response);
   // Unless the cluster still lists this member, move its old data aside and write the new member ID.
-  const setAside = response.isMember ? undefined : await becomeMember(directory, response);
+  const oldDataDir = response.isMember ? undefined : await becomeMember(directory, response);
 
   // 3. Mark the setup as complete, which allows the service to start.
   const ready = writeMachineFile(dataDir, { ...admitted, phase: { kind: "ready" } });
   const newMemberRole = response.hasReplaced ? "replacement" : "learner";
-  report({ kind: "masterJoined", machine: ready, as: response.isMember ? "member" : newMemberRole, setAside });
+  report({ kind: "masterJoined", machine: ready, as: response.isMember ? "member" : newMemberRole, setAside: oldDataDir });
   return ready;
 }
 
@@ -137,7 +137,7 @@ async function writeSettingsAndKeys(
   throwIfSettingsUnusable(spec);
   await throwIfPortsInUse(master);
   await checkNewSettings({ ...spec, masters: [master] }, readLastSpec(dataDir));
-  placeSharedKeys(dataDir, keys);
+  installSharedKeys(dataDir, keys);
   prepareCertificates(dataDir, spec, [master]);
   recordSpec(dataDir, spec);
 }

@@ -17,10 +17,10 @@ export interface JoinEndpoint {
   readonly access: HttpsOptions;
   readonly kubeconfig: string;
   /** The local IP address from which this machine reaches that master. */
-  readonly ownAddress: string;
+  readonly localAddress: string;
 }
 
-const CONNECT_MS_MAX = 10_000;
+const CONNECT_TIMEOUT_MS = 10_000;
 
 /** Returns the API's URL for an IP address, a host name or a URL, each with or without a port. */
 export function parseServer(address: string): string {
@@ -35,7 +35,7 @@ export function parseServer(address: string): string {
 }
 
 export async function connectToJoinEndpoint(server: string, token: JoinToken): Promise<JoinEndpoint> {
-  const ownAddress = await findLocalAddress(server).catch((error: Error) => {
+  const localAddress = await findLocalAddress(server).catch((error: Error) => {
     const fix = `start that master's service, and open its port ${placeOfUrl(server).port} to this machine`;
     throw new OperationError("cannotJoin", `${server} cannot be reached: ${error.message}`, { fix });
   });
@@ -43,7 +43,7 @@ export async function connectToJoinEndpoint(server: string, token: JoinToken): P
   return inTemporaryDirectory("trimast-join-", async (root) => {
     try {
       const kubeconfig = readFileSync(await kubeconfigFor({ server, token: token.nodeToken, root }), "utf8");
-      return { access: fromKubeconfig(kubeconfig, { directory: root }), kubeconfig, ownAddress };
+      return { access: fromKubeconfig(kubeconfig, { directory: root }), kubeconfig, localAddress };
     } catch (error) {
       throw new OperationError("cannotJoin", (error as Error).message, { cause: error });
     }
@@ -52,7 +52,7 @@ export async function connectToJoinEndpoint(server: string, token: JoinToken): P
 
 function findLocalAddress(server: string): Promise<string> {
   return new Promise((resolve, reject) => {
-    const socket = connect({ ...placeOfUrl(server), timeout: CONNECT_MS_MAX });
+    const socket = connect({ ...placeOfUrl(server), timeout: CONNECT_TIMEOUT_MS });
     socket.once("timeout", () => socket.destroy(new Error("no response")));
     socket.once("error", reject);
     socket.once("connect", () => {

@@ -7,7 +7,7 @@ import { kubeconfigPath } from "../../cluster/pki/index.js";
 import { readKubeconfig } from "../../kube/client/index.js";
 import { omitUndefined } from "../../lib/base/index.js";
 import { type JoinToken, listLocalAddresses } from "../../master/machine/index.js";
-import { isSavedCertificateRefused, pinOf } from "../../node/process/index.js";
+import { computeCaPin, isSavedCertificateRefused } from "../../node/process/index.js";
 import { OperationError, type Report, type Warning } from "../base/index.js";
 import {
   alreadySetUpError,
@@ -51,9 +51,9 @@ export async function joinMachine(options: JoinOptions, report: Report<JoinEvent
   const machine = hasAlreadyJoined ? existing : await joinInRole(await prepareJoin(options, existing), report);
   if (hasAlreadyJoined) report({ kind: "joinedEarlier", name: machine.name });
   if (machine.role === "master") await deleteUsedToken(options, report);
-  const access = machine.role === "worker" ? await enrollWorker(dataDir, machine) : undefined;
-  const isUp = await launchService({ dataDir, machine, unit, ...omitUndefined({ access }) }, report);
-  if (isUp && machine.role === "master") report({ kind: "votersSettled", view: await waitForVoters(dataDir) });
+  const clientOptions = machine.role === "worker" ? await enrollWorker(dataDir, machine) : undefined;
+  const isServiceUp = await launchService({ dataDir, machine, unit, ...omitUndefined({ access: clientOptions }) }, report);
+  if (isServiceUp && machine.role === "master") report({ kind: "votersSettled", view: await waitForVoters(dataDir) });
 }
 
 /** Returns true if `trimast remove` has removed this machine. It must then join again, to replace its revoked certificate. */
@@ -82,7 +82,7 @@ async function prepareJoin(options: JoinOptions, existing: MachineFile | undefin
   if (existing !== undefined) throwIfOtherCluster(dataDir, existing, endpoint);
   const existingSetup = existing && { name: existing.name, hasNode: existing.node !== undefined };
   const hasOldAddress = listLocalAddresses().some(({ address }) => address === existing?.address);
-  const setup = chooseMachineSetup({ ...options, ...existingSetup }, hasOldAddress ? existing?.address : endpoint.ownAddress);
+  const setup = chooseMachineSetup({ ...options, ...existingSetup }, hasOldAddress ? existing?.address : endpoint.localAddress);
   await runPreflightChecks(dataDir, setup, options.unit);
   const previousToken = readMachineFile(dataDir)?.token;
   const machine = {
@@ -101,16 +101,16 @@ async function prepareJoin(options: JoinOptions, existing: MachineFile | undefin
  * The new CA is accepted if the machine may simply have missed a CA rotation: for a master, if the server is one of its
  * known peers, and for a worker, if its service has been stopped.
  */
-function throwIfOtherCluster(dataDir: string, { role, name, phase }: MachineFile, { access }: JoinEndpoint): void {
+function throwIfOtherCluster(dataDir: string, { role, name, phase }: MachineFile, { access: clientOptions }: JoinEndpoint): void {
   const kubeconfig = role === "master" ? kubeconfigPath(dataDir) : joinKubeconfigPath(dataDir);
   if (!existsSync(kubeconfig) || phase.kind === "joining" || isRemovedMaster(dataDir, name)) return;
-  if (pinOf(readKubeconfig(kubeconfig).ca ?? "") === pinOf(access.ca ?? "")) return;
-  const isKnownMaster = readClusterFile(dataDir)?.spec.masters.some((m) => m.name !== name && m.apiUrl === access.server) === true;
+  if (computeCaPin(readKubeconfig(kubeconfig).ca ?? "") === computeCaPin(clientOptions.ca ?? "")) return;
+  const isKnownMaster = readClusterFile(dataDir)?.spec.masters.some((m) => m.name !== name && m.apiUrl === clientOptions.server) === true;
   const mayAcceptNewCa = role === "master" ? isKnownMaster : readServiceProcesses(dataDir).service === undefined;
   if (mayAcceptNewCa) return;
   throw new OperationError(
     "wrongMachineState",
-    `this machine is the ${role} ${name}, and its cluster CA differs from that of ${access.server}`,
+    `this machine is the ${role} ${name}, and its cluster CA differs from that of ${clientOptions.server}`,
     {
       fix:
         role === "master"

@@ -19,7 +19,7 @@ const PER_MACHINE_KEYS = ["allowedUsers", "allowedHosts", "allowedOrigins"];
  * ones. The machine's existing settings.yaml may be outdated, so omitting a setting is not enough to drop it: it must
  * be listed in `spec.unset`. Returns warnings, and has no side effects.
  */
-export function checkJoinedProtections(
+export function checkSecuritySettingsForJoin(
   dataDir: string,
   clusterSettings: ClusterSettingsResponse,
   current: ClusterSpec | undefined,
@@ -31,15 +31,15 @@ export function checkJoinedProtections(
     const file = hasOwnFile ? ownFile : clusterFile;
     const next = (await resolveMachineSpec(clusterSettings.settings, file)).spec;
     const { unset = [] } = await readUnset(file);
-    const findWeakerThan = (last: ClusterSpec): readonly string[] => findWeakened({ last, next, file: { unset } });
+    const findWeakerThan = (baseline: ClusterSpec): readonly string[] => findWeakened({ previous: baseline, next, file: { unset } });
 
     // `specInForce` is the effective spec of the responding master. Older versions do not send it.
     const weakerThanCluster = findWeakerThan(
       clusterSettings.specInForce ?? (await resolveMachineSpec(clusterSettings.settings, clusterFile)).spec,
     );
-    const refused = weakerThanCluster.filter((key) => !(hasOwnFile && PER_MACHINE_KEYS.includes(key)));
-    if (refused.length > 0)
-      throw new OperationError("wrongSettings", `this master would weaken the cluster's ${refused.join(", ")}`, {
+    const disallowed = weakerThanCluster.filter((key) => !(hasOwnFile && PER_MACHINE_KEYS.includes(key)));
+    if (disallowed.length > 0)
+      throw new OperationError("wrongSettings", `this master would weaken the cluster's ${disallowed.join(", ")}`, {
         fix: hasOwnFile
           ? `update ${ownFile} from that of a master, or delete it to get a copy; then repeat the command. ${ABORT_HINT}`
           : `the master's settings.yaml was edited since its start: undo that, or run trimast restart --rolling there; then repeat the command. ${ABORT_HINT}`,

@@ -4,7 +4,7 @@ import { controlSocketPath, type MachineFile, type MasterSettings, signal } from
 import { pollUntil, statusOf } from "../../cluster/members/index.js";
 import { StatusError } from "../../kube/client/index.js";
 import { hostOf, httpsUrl } from "../../master/machine/index.js";
-import { moveToServer } from "../../node/process/index.js";
+import { switchApiServer } from "../../node/process/index.js";
 import { OperationError } from "../base/index.js";
 import { alreadySetUpError, throwIfSetupDiffers } from "../machine/index.js";
 import { requireClusterFile } from "../observe/index.js";
@@ -73,7 +73,7 @@ async function reconnectMaster({ dataDir, name, server }: ReconnectTarget, { por
 
 async function reconnectWorker({ dataDir, name, server }: ReconnectTarget): Promise<ReconnectResult> {
   const credentials = { kubeconfig: joinKubeconfigPath(dataDir), name, directory: resolve(nodeRoot(dataDir), name) };
-  await moveToServer(credentials, server, AbortSignal.timeout(STEP_MS_MAX)).catch((error: Error) => {
+  await switchApiServer(credentials, server, AbortSignal.timeout(STEP_MS_MAX)).catch((error: Error) => {
     const isRefused = error instanceof StatusError && error.status.code === 401;
     const fix = isRefused
       ? JOIN_WITH_TOKEN_HINT

@@ -21,7 +21,7 @@ function toOperationError(dataDir: string, error: unknown): unknown {
  * Awaits the start or stop of a master process, and converts its failure into an OperationError, which the CLI prints
  * with an error code and advice.
  */
-export const explainMasterFailure = (dataDir: string, work: Promise<void>): Promise<void> =>
+export const wrapMasterError = (dataDir: string, work: Promise<void>): Promise<void> =>
   work.catch((error: unknown) => {
     throw toOperationError(dataDir, error);
   });

@@ -1,6 +1,6 @@
-import { type ClusterFile, livingMasters, livingSupervisor } from "../../cluster/directory/index.js";
+import { type ClusterFile, findLiveSupervisor, listLiveMasters } from "../../cluster/directory/index.js";
 import type { ContainerNode } from "../../cluster/processes/index.js";
-import { containerNodes, viewOfNode } from "../../cluster/processes/index.js";
+import { containerNodes, getNodeView } from "../../cluster/processes/index.js";
 import { fixFor } from "../../cluster/settings/index.js";
 import { restartNode, startNode } from "../../node/lifecycle/index.js";
 import { OperationError, type Report } from "../base/index.js";
@@ -13,7 +13,7 @@ import { requireClusterFile } from "../observe/index.js";
  * Splits names, which may be comma-separated, into container nodes and masters. Unknown names are returned as masters,
  * for the caller to reject.
  */
-export function splitNames(
+export function splitNodeAndMasterNames(
   dataDir: string,
   { spec }: ClusterFile,
   names: readonly string[],
@@ -29,11 +29,11 @@ export type NodeEvent = { readonly kind: "alreadyRunning" | "nodeStarted" | "nod
 /** Starts the nodes that are down. Resolves with the process names of all requested nodes. */
 export async function startNodes(dataDir: string, nodes: readonly ContainerNode[], report: Report<NodeEvent>): Promise<readonly string[]> {
   const file = requireClusterFile(dataDir);
-  if (nodes.length > 0 && livingMasters(file).length === 0)
+  if (nodes.length > 0 && listLiveMasters(file).length === 0)
     throw new OperationError("wrongMasterState", "a node needs the API, and no master runs", { fix: fixFor("mastersDown") });
   const start = async (node: ContainerNode): Promise<void> => {
-    if (viewOfNode(file, node).state === "running") return report({ kind: "alreadyRunning", name: node.name });
-    await explainNodeFailure(node, startNode(dataDir, file, node));
+    if (getNodeView(file, node).state === "running") return report({ kind: "alreadyRunning", name: node.name });
+    await wrapNodeError(node, startNode(dataDir, file, node));
     report({ kind: "nodeStarted", name: node.name });
   };
   await Promise.all(nodes.map(start));
@@ -50,14 +50,14 @@ export async function restartNodes(
   report: Report<NodeEvent>,
 ): Promise<readonly string[]> {
   for (const node of nodes) {
-    await explainNodeFailure(node, restartNode(dataDir, requireClusterFile(dataDir), node));
+    await wrapNodeError(node, restartNode(dataDir, requireClusterFile(dataDir), node));
     report({ kind: "nodeRestarted", name: node.name });
   }
-  return livingSupervisor(requireClusterFile(dataDir))?.restart === true ? [] : nodes.map(({ processName }) => processName);
+  return findLiveSupervisor(requireClusterFile(dataDir))?.restart === true ? [] : nodes.map(({ processName }) => processName);
 }
 
 /** Awaits the start of a node, and converts its failure into an OperationError. */
-export const explainNodeFailure = (node: ContainerNode, work: Promise<void>): Promise<void> =>
+export const wrapNodeError = (node: ContainerNode, work: Promise<void>): Promise<void> =>
   work.catch(({ message }: Error) => {
     throw new OperationError("startFailed", `${node.name}: ${message}`, { fix: `see the log ${node.processName}.log in logs` });
   });

@@ -5,13 +5,13 @@ import {
   clusterFolder,
   controlSocketPath,
   findMasters,
-  foreignFiles,
   type LocalVolume,
+  listUnrelatedFiles,
   localVolumes,
   readClusterFile,
-  readMark,
-  releaseName,
-  removeOwned,
+  readMarker,
+  removeTrimastFiles,
+  unregisterClusterName,
 } from "../../cluster/directory/index.js";
 import { pause } from "../../cluster/members/index.js";
 import { OperationError } from "../base/index.js";
@@ -59,12 +59,12 @@ export async function deleteClusterFiles({ dataDir, names, lastFile, removeConte
   await discardVolumes(dataDir, {});
   await removeContext();
   // Free the name that `--name` registered for this cluster.
-  releaseName(dataDir);
+  unregisterClusterName(dataDir);
   // Remove the control sockets explicitly, because one with a very long path is created outside the directory.
   for (const name of [...names, "run"]) rmSync(controlSocketPath(dataDir, name), { force: true });
-  const folder = clusterFolder(names);
-  const remaining = removeOwned(dataDir, folder, lastFile);
-  const foreign = foreignFiles(dataDir, folder);
+  const expectedLayout = clusterFolder(names);
+  const remaining = removeTrimastFiles(dataDir, expectedLayout, lastFile);
+  const foreign = listUnrelatedFiles(dataDir, expectedLayout);
   return remaining.length > 0 && foreign.length > 0 ? foreign : remaining;
 }
 
@@ -76,7 +76,7 @@ async function removeNode(dataDir: string): Promise<void> {
   const root = join(dataDir, "node");
   if (!existsSync(root)) return;
   const { removeNodes } = await import("../../node/containers/index.js");
-  const deadlineMs = performance.now() + NODE_ENDED_MS_MAX;
+  const deadlineMs = performance.now() + NODE_EXIT_TIMEOUT_MS;
   while (!(await removeNodes(root))) {
     if (performance.now() > deadlineMs)
       throw new OperationError("noResponse", `containers still use ${root}: nothing was deleted`, {
@@ -85,7 +85,7 @@ async function removeNode(dataDir: string): Promise<void> {
     await pause(NODE_POLL_MS);
   }
 }
-const NODE_ENDED_MS_MAX = 30_000;
+const NODE_EXIT_TIMEOUT_MS = 30_000;
 const NODE_POLL_MS = 200;
 
 /** Returns the names of the directory's masters, or undefined if it has no cluster. */
@@ -109,6 +109,6 @@ function readMasterNames(dataDir: string): readonly string[] | undefined {
  * yet.
  */
 function readRestoringMasterNames(dataDir: string): readonly string[] | undefined {
-  const mark = readMark(dataDir);
-  return typeof mark === "object" && !mark.members.includes(".") ? mark.members : undefined;
+  const marker = readMarker(dataDir);
+  return typeof marker === "object" && !marker.members.includes(".") ? marker.members : undefined;
 }

@@ -1,11 +1,11 @@
 import {
   type ClusterFile,
+  findLiveSupervisor,
   hasLostData,
-  isElsewhere,
+  isRemoteMaster,
   isRemovedMaster,
-  livingMasters,
-  livingProcesses,
-  livingSupervisor,
+  listLiveMasters,
+  listLiveProcesses,
   throwIfDataLost,
   throwIfRestoreUnfinished,
 } from "../../cluster/directory/index.js";
@@ -13,9 +13,9 @@ import { type ClusterView, findLinkProblems, hasQuorum, pollUntil, startMasters 
 import { ProcessLate, processPlans, startProcess } from "../../cluster/processes/index.js";
 import { OperationError, type Report, type Warning } from "../base/index.js";
 import { observeLocalCluster, parseMasterNames, requireClusterFile, StartedProcesses, throwIfOriginalIsRunning } from "../observe/index.js";
-import { keepSchedulerConfig, storedSettingsWarnings } from "../start/index.js";
-import { explainMasterFailure } from "./master-errors.js";
-import { type NodeEvent, splitNames, startNodes } from "./nodes.js";
+import { storedSettingsWarnings, syncSchedulerConfigCopy } from "../start/index.js";
+import { wrapMasterError } from "./master-errors.js";
+import { type NodeEvent, splitNodeAndMasterNames, startNodes } from "./nodes.js";
 
 export type StartEvent =
   | Warning
@@ -43,8 +43,8 @@ export async function startCluster({ dataDir, names, all, report }: StartOptions
   throwIfRestoreUnfinished(dataDir);
   throwIfOriginalIsRunning(dataDir);
   const file = requireClusterFile(dataDir);
-  const runningNames = new Set(livingMasters(file).map((m) => m.name));
-  const { nodes, masters } = splitNames(dataDir, file, names);
+  const runningNames = new Set(listLiveMasters(file).map((m) => m.name));
+  const { nodes, masters } = splitNodeAndMasterNames(dataDir, file, names);
   const requested = all ? file.spec.masters.map((m) => m.name) : parseMasterNames(file.spec, masters);
   if (requested.length + nodes.length === 0)
     throw new OperationError("usage", "start needs the name of a master or node, or --all", { fix: "trimast start --all" });
@@ -55,7 +55,7 @@ export async function startCluster({ dataDir, names, all, report }: StartOptions
   const startSettings = await readStartSettings(dataDir, file);
   for (const text of await storedSettingsWarnings({ ...file, spec: startSettings.spec })) report({ kind: "warning", text });
   const started = new StartedProcesses(dataDir);
-  await explainMasterFailure(dataDir, startMasters(dataDir, startSettings, startableNames));
+  await wrapMasterError(dataDir, startMasters(dataDir, startSettings, startableNames));
   started.add(...startableNames);
   started.throwIfAnyExited();
   for (const name of startableNames) report({ kind: "masterStarted", name, tookMs: performance.now() - beganMs });
@@ -94,7 +94,7 @@ export function selectLocalMembers(
   names: readonly string[],
   { named }: { readonly named: boolean },
 ): readonly string[] {
-  const remoteNames = new Set(spec.masters.filter((m) => isElsewhere(dataDir, m)).map((m) => m.name));
+  const remoteNames = new Set(spec.masters.filter((m) => isRemoteMaster(dataDir, m)).map((m) => m.name));
   const remoteName = names.find((name) => remoteNames.has(name));
   if (named && remoteName !== undefined)
     throw new OperationError("wrongMasterState", `${remoteName} runs on another machine`, { fix: "repeat the command there" });
@@ -109,8 +109,8 @@ export function selectLocalMembers(
 /** Starts the stopped components that run in separate processes. A foreground `trimast up` does that itself. */
 export async function startStoppedComponents(dataDir: string, started: StartedProcesses, report: Report<StartEvent>): Promise<void> {
   const file = requireClusterFile(dataDir);
-  if (livingSupervisor(file) !== undefined) return;
-  const running = new Set(livingProcesses(file).map(({ name }) => name));
+  if (findLiveSupervisor(file) !== undefined) return;
+  const running = new Set(listLiveProcesses(file).map(({ name }) => name));
   for (const plan of processPlans(file).filter(({ name }) => !running.has(name))) {
     const component = startProcess({ dataDir, plan, attached: false });
     started.add(plan.name);
@@ -132,5 +132,5 @@ export async function startStoppedComponents(dataDir: string, started: StartedPr
  */
 export const readStartSettings = async (dataDir: string, file: ClusterFile) => ({
   file,
-  spec: await keepSchedulerConfig(dataDir, file.spec),
+  spec: await syncSchedulerConfigCopy(dataDir, file.spec),
 });

@@ -1,19 +1,19 @@
 import { controlPost } from "../../cluster/control/index.js";
 import {
   type ClusterFile,
-  isDoubtful,
-  livingMasters,
-  livingSupervisor,
+  findLiveSupervisor,
+  isPidAmbiguous,
+  listLiveMasters,
   processState,
   readClusterFile,
   signal,
-  updateIfRoom,
+  updateClusterFileUnlessDiskFull,
   withoutSupervisor,
 } from "../../cluster/directory/index.js";
-import { EXIT_TIMEOUT_MS, endMasters, pollUntil } from "../../cluster/members/index.js";
+import { EXIT_TIMEOUT_MS, pollUntil, stopMasterProcesses } from "../../cluster/members/index.js";
 import { stopProcesses } from "../../node/lifecycle/index.js";
 import type { Report, Warning } from "../base/index.js";
-import { explainMasterFailure } from "./master-errors.js";
+import { wrapMasterError } from "./master-errors.js";
 
 /**
  * Implements `trimast down`: it stops all processes of a local cluster, and keeps the data. Resolves with the number of
@@ -33,7 +33,7 @@ function ambiguousPidWarnings(file: ClusterFile | undefined): readonly string[] 
   const supervisorEntries = file.supervisor === undefined ? [] : [{ ...file.supervisor, name: "up" }];
   const killCommand = process.platform === "win32" ? "taskkill /F /PID" : "kill";
   return [...file.masters, ...(file.nodes ?? []), ...supervisorEntries]
-    .filter((entry) => isDoubtful(entry))
+    .filter((entry) => isPidAmbiguous(entry))
     .map(({ name, pid }) => `process ${pid} may be ${name} or another program: left alone. If it is Trimast's: ${killCommand} ${pid}`);
 }
 
@@ -41,18 +41,18 @@ function ambiguousPidWarnings(file: ClusterFile | undefined): readonly string[] 
 export async function stopAll(dataDir: string): Promise<number> {
   const file = readClusterFile(dataDir);
   if (!file) return 0;
-  const masters = livingMasters(file);
-  const supervisor = livingSupervisor(file);
-  const processesEnded = stopProcesses(dataDir);
+  const masters = listLiveMasters(file);
+  const supervisor = findLiveSupervisor(file);
+  const processesStopped = stopProcesses(dataDir);
   if (supervisor) {
     const accepted = await controlPost(supervisor.socket, "/stop", {}).catch(() => undefined);
     const hasExited = accepted && (await pollUntil(EXIT_TIMEOUT_MS, () => (processState(supervisor) === "gone" ? true : undefined)));
     if (!hasExited) signal(supervisor, "SIGKILL");
   }
   const remaining = masters.filter((m) => processState(m) !== "gone");
-  await explainMasterFailure(dataDir, endMasters(dataDir, remaining, { transfer: false }));
-  await processesEnded;
+  await wrapMasterError(dataDir, stopMasterProcesses(dataDir, remaining, { transfer: false }));
+  await processesStopped;
   // Clear the process list in cluster.json. This is skipped if the disk is full.
-  updateIfRoom(dataDir, (f) => f && { ...withoutSupervisor(f), masters: [] });
+  updateClusterFileUnlessDiskFull(dataDir, (f) => f && { ...withoutSupervisor(f), masters: [] });
   return masters.length;
 }

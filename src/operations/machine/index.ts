@@ -1,4 +1,4 @@
-export { finishFounding, MasterNotStarted } from "./founding.js";
+export { bootstrapCluster, MasterStartError } from "./founding.js";
 export { isNodeReady, type LaunchEvent, launchService } from "./launch.js";
 export {
   alreadySetUpError,
@@ -12,15 +12,15 @@ export {
   withCurrentAddress,
 } from "./place.js";
 export {
-  checkNextStart,
+  checkCanRestart,
   checkSettings,
-  frontSettings,
   type LocalMaster,
   readLastSpec,
   readLocalMaster,
   recordSpec,
   resolveCheckedSettings,
   throwIfSettingsUnusable,
+  virtualIpSettings,
 } from "./settings.js";
 export { waitForVoters } from "./settled.js";
 export { inTemporaryDirectory } from "./temporary.js";

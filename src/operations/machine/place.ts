@@ -2,7 +2,7 @@ import { realpathSync } from "node:fs";
 import { isIP } from "node:net";
 import { hostname } from "node:os";
 import { isMachineDirectory, type MachineFile, readClusterFile } from "../../cluster/directory/index.js";
-import { describePortOwner, portsTaken } from "../../cluster/processes/index.js";
+import { describePortOwner, findPortsInUse } from "../../cluster/processes/index.js";
 import type { MasterSpec } from "../../cluster/settings/index.js";
 import {
   chooseDefaultAddress,
@@ -14,7 +14,7 @@ import {
 } from "../../master/machine/index.js";
 import { OperationError } from "../base/index.js";
 import { hasSystemd, UNIT_PATH, type UnitOptions, unitOwnership } from "../service/index.js";
-import { refuseForeignFiles, refuseFullDisk } from "../start/index.js";
+import { throwIfDiskFull, throwIfUnrelatedFiles } from "../start/index.js";
 
 // `trimast init`, `join` and `recover` set up a machine. This module chooses its name and address, and has the
 // preflight checks that run before anything is written.
@@ -100,9 +100,9 @@ export async function runPreflightChecks(dataDir: string, setup: MachineSetup, u
       throw new OperationError("wrongMachineState", `${dataDir} contains a cluster created by trimast up or trimast master`, {
         fix: "use another --data-dir",
       });
-    refuseForeignFiles(dataDir, { masters: [] });
+    throwIfUnrelatedFiles(dataDir, { masters: [] });
   }
-  refuseFullDisk(dataDir);
+  throwIfDiskFull(dataDir);
   if (unit !== undefined && hasSystemd()) checkCanInstallUnit(dataDir, unit);
   if (setup.node !== undefined) await checkCanRunNode();
 }
@@ -132,7 +132,7 @@ async function checkCanRunNode(): Promise<void> {
 }
 
 export async function throwIfPortsInUse(master: MasterSpec): Promise<void> {
-  const [taken] = await portsTaken([master]);
+  const [taken] = await findPortsInUse([master]);
   if (taken !== undefined)
     throw new OperationError("portInUse", `port ${taken.port} (${taken.use}) is used by ${describePortOwner(taken.port)}`, {
       fix: "stop that program",

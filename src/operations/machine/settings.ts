@@ -1,9 +1,9 @@
 import { existsSync } from "node:fs";
 import { isIP } from "node:net";
 import { type MachineFile, type MasterSettings, machineFilePath, updateClusterFile } from "../../cluster/directory/index.js";
-import { type ClusterSpec, type MasterSpec, namedSettingFiles, type Resolution } from "../../cluster/settings/index.js";
+import { type ClusterSpec, listReferencedFiles, type MasterSpec, type Resolution } from "../../cluster/settings/index.js";
 import { assertDefined } from "../../lib/base/index.js";
-import { checkFront } from "../../master/held-front/index.js";
+import { checkVip } from "../../master/held-front/index.js";
 import {
   buildClusterSpec,
   buildMasterSpec,
@@ -15,15 +15,15 @@ import {
   withSettingsFile,
 } from "../../master/machine/index.js";
 import { OperationError } from "../base/index.js";
-import { checkNewSettings, readSchedulerWarnings, rememberedCluster } from "../start/index.js";
+import { checkNewSettings, readSchedulerWarnings, readStoredCluster } from "../start/index.js";
 
 // These functions read and validate the settings of a master that was set up with `trimast init` or `join`: those that
 // the cluster was created with, overridden by the operator's settings.yaml.
 
 /** Throws if this machine cannot assign the cluster's virtual IP, or if a file that the settings refer to is missing. */
 export function throwIfSettingsUnusable(spec: ClusterSpec): void {
-  if (spec.holdFront) checkFront(spec);
-  const missing = namedSettingFiles(spec).find((file) => !existsSync(file));
+  if (spec.holdFront) checkVip(spec);
+  const missing = listReferencedFiles(spec).find((file) => !existsSync(file));
   if (missing !== undefined)
     throw new OperationError("wrongSettings", `the cluster's settings refer to ${missing}, which is missing on this machine`, {
       fix: "copy it here, then repeat the command",
@@ -53,9 +53,9 @@ export async function readLocalMaster(dataDir: string, machine: MachineFile, lis
  * lists only this machine's master.
  */
 export async function resolveCheckedSettings(dataDir: string, { settings, name, address }: MachineFile): Promise<Resolution> {
-  const foundingSettings = assertDefined(settings, "a master's settings");
-  return resolveMachineSpec(foundingSettings, settingsPath(dataDir), {
-    masters: [buildMasterSpec(foundingSettings, name, address)],
+  const initialSettings = assertDefined(settings, "a master's settings");
+  return resolveMachineSpec(initialSettings, settingsPath(dataDir), {
+    masters: [buildMasterSpec(initialSettings, name, address)],
     last: readLastSpec(dataDir),
   });
 }
@@ -71,7 +71,7 @@ export async function checkSettings(dataDir: string, machine: MachineFile): Prom
  * Checks that a running master would be able to restart. It reads all referenced files, because any of them may have
  * been edited since startup.
  */
-export async function checkNextStart(dataDir: string, machine: MachineFile): Promise<void> {
+export async function checkCanRestart(dataDir: string, machine: MachineFile): Promise<void> {
   const { spec } = await resolveCheckedSettings(dataDir, machine);
   throwIfSettingsUnusable(spec);
   await checkNewSettings(spec, undefined);
@@ -79,7 +79,7 @@ export async function checkNextStart(dataDir: string, machine: MachineFile): Pro
 }
 
 /** Returns the settings of the last startup. A corrupt cluster.json is moved aside, and is rewritten on the next startup. */
-export const readLastSpec = (dataDir: string): ClusterSpec | undefined => rememberedCluster(dataDir, true)?.spec;
+export const readLastSpec = (dataDir: string): ClusterSpec | undefined => readStoredCluster(dataDir, true)?.spec;
 
 /**
  * Saves the settings as the baseline for the next startup's checks. The caller must have verified that they drop no
@@ -90,7 +90,7 @@ export function recordSpec(dataDir: string, spec: ClusterSpec): void {
 }
 
 /** Returns the settings that make `ip` the API's virtual IP, managed by the masters. */
-export function frontSettings(ip: string, ports: MasterSettings["ports"]): Pick<MasterSettings["cluster"], "front" | "holdFront"> {
+export function virtualIpSettings(ip: string, ports: MasterSettings["ports"]): Pick<MasterSettings["cluster"], "front" | "holdFront"> {
   if (isIP(ip) === 0)
     throw new OperationError("wrongValue", `--front ${ip}: must be an IP address`, {
       fix: "for a name or a load balancer: spec.front in the settings (--config of init)",

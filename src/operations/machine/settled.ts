@@ -1,6 +1,6 @@
 import { type ClusterView, clusterMembers, pollUntil } from "../../cluster/members/index.js";
 import { isVoteChangePossible } from "../../master/machine/index.js";
-import { observeEverywhere } from "../observe/index.js";
+import { observeWholeCluster } from "../observe/index.js";
 
 /** Promotions and demotions take only seconds, unless something blocks them. */
 const SETTLE_TIMEOUT_MS = 20_000;
@@ -14,12 +14,12 @@ export async function waitForVoters(dataDir: string): Promise<ClusterView> {
   const settledView = await pollUntil(
     SETTLE_TIMEOUT_MS,
     async () => {
-      const view = await observeEverywhere(dataDir);
+      const view = await observeWholeCluster(dataDir);
       return isVoterCountSettled(view) ? view : undefined;
     },
     POLL_MS,
   );
-  return settledView ?? observeEverywhere(dataDir);
+  return settledView ?? observeWholeCluster(dataDir);
 }
 
 function isVoterCountSettled({ members, quorum }: ClusterView): boolean {

@@ -6,10 +6,10 @@ export { becomeMember, recoverMember, type StoppedMaster, snapshotAlone, storedI
 export { type Replayed, type ReplayOptions, replayRecording } from "./replay.js";
 export {
   type BackupFacts,
-  type BackupOrigin,
+  type BackupInfo,
   describeBackup,
   holdsKubernetes,
   type RestoreOptions,
-  readOrigin,
+  readBackupInfo,
   restoreBackup,
 } from "./restore.js";

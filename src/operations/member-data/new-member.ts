@@ -1,12 +1,20 @@
 import { join } from "node:path";
-import { Restoration, STAGING_FOLDER } from "../../cluster/directory/index.js";
+import { RestoreTransaction, STAGING_FOLDER } from "../../cluster/directory/index.js";
 import type { ClusterSpec } from "../../cluster/settings/index.js";
 import { type ClusterId, check, copyBytes, hexId, type Index, index, type Term, term } from "../../lib/base/index.js";
 import type { Log } from "../../lib/host/index.js";
 import { createNodeDisk } from "../../lib/host/node/index.js";
 import { BackupUnreadable } from "../../master/backups/index.js";
 import type { BackupRecord } from "../../master/backups/read/index.js";
-import { COST, clusterIdOf, createPasswords, foundersOf, lockedError, memberIdOf, restoredClusterId } from "../../master/process/index.js";
+import {
+  COST,
+  clusterIdOf,
+  createPasswords,
+  directoryLockedError,
+  listBootstrapMembers,
+  memberIdOf,
+  restoredClusterId,
+} from "../../master/process/index.js";
 import { openLevelBackend, type Replacement } from "../../store/backend/index.js";
 import type { EtcdTail } from "../../store/etcd/database/index.js";
 import { writeIdentity } from "../../store/etcd/guard/index.js";
@@ -70,21 +78,21 @@ export async function whileMarked<T>(
   stage: () => Promise<T>,
 ): Promise<T> {
   if (stageOnly) return stage();
-  const restoration = Restoration.begin(dataDir, { members: ["."] });
+  const restoration = RestoreTransaction.begin(dataDir, { members: ["."] });
   try {
     const result = await stage();
     restoration.publish();
     restoration.finish();
     return result;
   } catch (error) {
-    restoration.abandon();
+    restoration.rollBack();
     throw error;
   }
 }
 
 export async function whileLocked<T>(directory: string, work: () => Promise<T>): Promise<T> {
   const lock = await (await createNodeDisk(directory)).lock(".");
-  if ("heldBy" in lock) throw lockedError(directory, lock);
+  if ("heldBy" in lock) throw directoryLockedError(directory, lock);
   return work().finally(() => lock.release());
 }
 
@@ -107,7 +115,7 @@ async function writeFiles(options: NewMember, source: MemberSource): Promise<Res
   const disk = await createNodeDisk(dataDir);
   const spec = cluster.masters.find((m) => m.name === name);
   check(spec !== undefined, `no master named ${name}`);
-  const founders = foundersOf(cluster);
+  const founders = listBootstrapMembers(cluster);
   const foundersId = clusterIdOf(founders.map((m) => m.id));
   const memberId = memberIdOf(spec.advertisePeerUrls, cluster.store.token);
   const backend = await openLevelBackend({ log, disk, directory: "backend", nativeDirectory: join(dataDir, "backend") });

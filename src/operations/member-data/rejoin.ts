@@ -2,7 +2,7 @@ import { hasMemberData, readStartRecord } from "../../cluster/directory/index.js
 import type { MasterSpec } from "../../cluster/settings/index.js";
 import { hexId } from "../../lib/base/index.js";
 import { createNodeDisk } from "../../lib/host/node/index.js";
-import { AdmissionRefused, admitMember, hasPeerUrl } from "../../master/machine/index.js";
+import { addJoiningMember, hasPeerUrl, JoinRejectedError } from "../../master/machine/index.js";
 import type { EtcdApi, Member } from "../../store/etcd/api/index.js";
 import { type MemberAndClusterId, WAL_DIRECTORY } from "../../store/etcd/decision/index.js";
 import { writeIdentity } from "../../store/etcd/guard/index.js";
@@ -73,7 +73,9 @@ async function replaceEntry({ api, master, timeoutMs }: RejoinOptions): Promise<
   const stoppedMember = members.find((m) => hasPeerUrl(m, peerUrls));
   const sameNameMember = members.find((m) => m.name === master.name && m !== stoppedMember);
   if (sameNameMember !== undefined)
-    throw new AdmissionRefused(`the cluster has a ${master.name} at ${sameNameMember.peerUrls.join()}, member ${hexId(sameNameMember.id)}`);
+    throw new JoinRejectedError(
+      `the cluster has a ${master.name} at ${sameNameMember.peerUrls.join()}, member ${hexId(sameNameMember.id)}`,
+    );
   const isDisconnected = (name: string): boolean => name === stoppedMember?.name;
-  return admitMember({ name: stoppedMember?.name || master.name, peerUrls }, { etcd: api, isDisconnected, attemptMs: timeoutMs });
+  return addJoiningMember({ name: stoppedMember?.name || master.name, peerUrls }, { etcd: api, isDisconnected, attemptMs: timeoutMs });
 }

@@ -6,7 +6,7 @@ import {
   isIgnoredFile,
   MEMBER_FOLDER,
   masterDirectory,
-  removeOwned,
+  removeTrimastFiles,
   syncDirectory,
   writeStartRecord,
 } from "../../cluster/directory/index.js";
@@ -88,7 +88,7 @@ export function becomeMember(
 async function inScratchDirectory<T>(dataDir: string, name: "old" | "new", work: (directory: string) => Promise<T>): Promise<T> {
   const parent = join(dataDir, "recovering");
   const clear = (): void => {
-    removeOwned(parent, { files: /^$/, folders: [[/^(old|new)$/, MEMBER_FOLDER]] }, "LOCK");
+    removeTrimastFiles(parent, { files: /^$/, folders: [[/^(old|new)$/, MEMBER_FOLDER]] }, "LOCK");
   };
   clear();
   mkdirSync(join(parent, name), { recursive: true, mode: CLUSTER_LIMITS.DIRECTORY_MODE });
@@ -103,9 +103,9 @@ const MEMBER_FILES = [WAL_DIRECTORY, "backend", "promise.1", "promise.2"];
  * have been acknowledged to a client. It applies them by forcing a single-member cluster on a copy of the data, so the
  * original stays usable.
  */
-export function snapshotAlone<T>(stopped: StoppedMaster, save: (chunks: AsyncIterable<SnapshotChunk>) => Promise<T>): Promise<T> {
-  const directory = masterDirectory(stopped.dataDir, stopped.master.name);
-  const { cluster, master, log } = stopped;
+export function snapshotAlone<T>(stoppedMaster: StoppedMaster, save: (chunks: AsyncIterable<SnapshotChunk>) => Promise<T>): Promise<T> {
+  const directory = masterDirectory(stoppedMaster.dataDir, stoppedMaster.master.name);
+  const { cluster, master, log } = stoppedMaster;
   const copyAndSave = async (copy: string): Promise<T> => {
     const ids = await storedIds(directory);
     if (ids === undefined) throw new Error(`${directory} has no log that can be read`);
@@ -114,7 +114,7 @@ export function snapshotAlone<T>(stopped: StoppedMaster, save: (chunks: AsyncIte
       cpSync(join(directory, name), join(copy, name), { recursive: true, dereference: true });
     const host = { clock: createNodeClock(), random: createNodeRandom(), disk: await createNodeDisk(copy), net: NO_NET, log };
     const standaloneOptions = { cluster, forceNewCluster: true, start: { kind: "standalone", identityFromData: true } } as const;
-    const config = memberConfig(standaloneOptions, master, { ...ids, members: [], founder: false, isRestored: false });
+    const config = memberConfig(standaloneOptions, master, { ...ids, members: [], isInitialMember: false, isRestored: false });
     let fail: (error: unknown) => void = () => {};
     const options = { cluster, dataDir: copy, faults: new MasterFaults(), fatal: (error: unknown) => fail(error) };
     const member = await openMember(options, { host, config, metrics: new Metrics() });
@@ -124,7 +124,7 @@ export function snapshotAlone<T>(stopped: StoppedMaster, save: (chunks: AsyncIte
     });
     return saved.finally(() => member.stop({ transfer: false }));
   };
-  return whileLocked(directory, () => inScratchDirectory(stopped.dataDir, "old", copyAndSave));
+  return whileLocked(directory, () => inScratchDirectory(stoppedMaster.dataDir, "old", copyAndSave));
 }
 
 export interface RecoveredMember extends Restored {
@@ -139,13 +139,13 @@ export interface RecoveredMember extends Restored {
 export function recoverMember(
   { dataDir, cluster, master, log }: StoppedMaster,
   backup: string,
-  replaces = "0",
+  oldClusterId = "0",
   bumpRevision: number = CLUSTER_LIMITS.KUBERNETES_BUMP,
 ): Promise<RecoveredMember> {
   const directory = masterDirectory(dataDir, master.name);
   const restoreAndMove = async (staged: string): Promise<RecoveredMember> => {
     const restoreOptions = { cluster: { ...cluster, masters: [master] }, name: master.name, dataDir: staged, log };
-    const newId = successorClusterId(clusterId(BigInt(`0x${replaces}`)));
+    const newId = successorClusterId(clusterId(BigInt(`0x${oldClusterId}`)));
     const restored = await restoreBackup({ ...restoreOptions, file: backup, bumpRevision, clusterId: newId });
     const setAsideDir = moveDataAside(directory);
     // Move the WAL last, because a directory with a WAL is treated as a complete member directory.

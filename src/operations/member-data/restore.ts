@@ -31,14 +31,14 @@ export async function holdsKubernetes(file: string): Promise<boolean> {
 }
 
 /** The facts that a backup records about the cluster that it was taken from. */
-export interface BackupOrigin {
+export interface BackupInfo {
   /** The store's revision. After a revision bump it is higher than that of the last write. */
   readonly revision: number;
   readonly members: readonly Member[];
   readonly recovery: RecoveryRecord | undefined;
 }
 
-export async function readOrigin(file: string): Promise<BackupOrigin> {
+export async function readBackupInfo(file: string): Promise<BackupInfo> {
   await verifyBackup(file);
   let revision = 1;
   let members: readonly Member[] = [];

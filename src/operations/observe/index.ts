@@ -2,9 +2,9 @@ export { existingKubeconfig } from "./kubeconfig.js";
 export { parseMasterNames, requireMasterName } from "./names.js";
 export { exitedAfterStartError, StartedProcesses } from "./started.js";
 export {
-  copyError,
-  observeEverywhere,
+  copiedDirectoryError,
   observeLocalCluster,
+  observeWholeCluster,
   requireClusterFile,
   requireLocalProcess,
   runningKubeconfig,

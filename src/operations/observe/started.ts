@@ -1,4 +1,4 @@
-import { isRemovedMaster, livingMasters, livingProcesses, logPath } from "../../cluster/directory/index.js";
+import { isRemovedMaster, listLiveMasters, listLiveProcesses, logPath } from "../../cluster/directory/index.js";
 import { shellQuote } from "../../cluster/settings/index.js";
 import { OperationError } from "../base/index.js";
 import { requireClusterFile } from "./view.js";
@@ -27,12 +27,12 @@ export class StartedProcesses {
   /** Throws if any of the processes has exited or failed. */
   throwIfAnyExited(): void {
     const file = requireClusterFile(this.#dataDir);
-    const runningNames = new Set([...livingMasters(file), ...livingProcesses(file)].map(({ name }) => name));
+    const runningNames = new Set([...listLiveMasters(file), ...listLiveProcesses(file)].map(({ name }) => name));
     // Ignore removed masters, which exit deliberately when they discover the removal at startup.
     const members = [...this.#names].filter((name) => !isRemovedMaster(this.#dataDir, name));
-    const ended = members.filter((name) => this.#failed.has(name) || !runningNames.has(name));
-    if (ended.length === 0) return;
-    throw exitedAfterStartError(this.#dataDir, ended);
+    const exitedNames = members.filter((name) => this.#failed.has(name) || !runningNames.has(name));
+    if (exitedNames.length === 0) return;
+    throw exitedAfterStartError(this.#dataDir, exitedNames);
   }
 }
 

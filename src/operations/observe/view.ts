@@ -1,11 +1,11 @@
 import {
   type ClusterFile,
   findUnfinishedSetup,
-  givenName,
+  getClusterNameOfDirectory,
   isMachineDirectory,
   isStopped,
-  livingMasters,
-  namedDirectories,
+  listLiveMasters,
+  listNamedClusters,
   readClusterFile,
   readMachineFile,
 } from "../../cluster/directory/index.js";
@@ -26,9 +26,9 @@ export function requireClusterFile(dataDir: string): ClusterFile {
   if (file !== undefined) return file;
   if (isMachineDirectory(dataDir)) throw noMasterError(dataDir);
   // This is the cluster name that the user passed with --name, if any.
-  const name = givenName(dataDir);
+  const name = getClusterNameOfDirectory(dataDir);
   if (name === undefined) throw new OperationError("notRunning", `no cluster in ${dataDir}`);
-  const otherNames = namedDirectories().flatMap((entry) => (entry.name === name ? [] : [entry.name]));
+  const otherNames = listNamedClusters().flatMap((entry) => (entry.name === name ? [] : [entry.name]));
   // A very short name is close to every other name, so make no suggestion.
   const suggestion = name.length < NAME_LETTERS_MIN ? undefined : nearest(name, otherNames);
   throw new OperationError("notRunning", `no cluster is named ${name}${suggestion === undefined ? "" : `. Did you mean ${suggestion}?`}`, {
@@ -50,8 +50,8 @@ export function runningKubeconfig(dataDir: string): string {
 }
 
 /** Builds the error for a data directory that is a copy of another. `problem` describes what went wrong. */
-export const copyError = (reason: Reason, what: string, original: string): OperationError =>
-  new OperationError(reason, `${what}. This directory is a copy of ${original}, with the same ports`, {
+export const copiedDirectoryError = (reason: Reason, problem: string, original: string): OperationError =>
+  new OperationError(reason, `${problem}. This directory is a copy of ${original}, with the same ports`, {
     fix: `trimast reset --yes, for a new cluster here; or stop the original: trimast down --data-dir ${shellQuote(original)}`,
   });
 
@@ -63,10 +63,10 @@ export function throwIfOriginalIsRunning(dataDir: string): void {
   const file = readClusterFile(dataDir);
   if (file?.copiedFrom === undefined) return;
   const original = readClusterFile(file.copiedFrom);
-  if (original === undefined || livingMasters(original).length === 0) return;
+  if (original === undefined || listLiveMasters(original).length === 0) return;
   const ownPeerUrls = file.spec.masters.flatMap(({ peerUrls }) => peerUrls);
   if (original.spec.masters.some(({ peerUrls }) => peerUrls.some((url) => ownPeerUrls.includes(url))))
-    throw copyError("wrongMasterState", "the original's masters are running", file.copiedFrom);
+    throw copiedDirectoryError("wrongMasterState", "the original's masters are running", file.copiedFrom);
 }
 
 const noMasterError = (dataDir: string): OperationError =>
@@ -92,7 +92,7 @@ export async function withRemoteMembers(dataDir: string, localView: ClusterView)
   return { ...view, untimelyUrls };
 }
 
-export const observeEverywhere = async (dataDir: string): Promise<ClusterView> =>
+export const observeWholeCluster = async (dataDir: string): Promise<ClusterView> =>
   withRemoteMembers(dataDir, await observeLocalCluster(dataDir));
 
 /** Returns the process of a member that runs on this machine, or throws an error that explains why there is none. */

@@ -3,13 +3,13 @@ import { listBackups } from "../../master/backups/index.js";
 import { inheritRecoveries, toOldMasters } from "../../master/machine/index.js";
 import type { Report, Warning } from "../base/index.js";
 import type { LocalMaster } from "../machine/index.js";
-import { type BackupOrigin, readOrigin } from "../member-data/index.js";
+import { type BackupInfo, readBackupInfo } from "../member-data/index.js";
 
-interface InheritanceSources {
+interface BackupScanInput {
   readonly dataDir: string;
   readonly localMaster: LocalMaster;
   readonly facts: RecoveryInfo;
-  readonly source: BackupOrigin;
+  readonly source: BackupInfo;
 }
 
 /**
@@ -17,17 +17,17 @@ interface InheritanceSources {
  * every revision that the old one issued, and needs the addresses of all old masters, in case they come back. This
  * function collects both from the backup being restored and from this machine's other backups.
  */
-export async function inheritFromBackups(
-  { dataDir, localMaster, facts, source }: InheritanceSources,
+export async function collectRecoveryInfoFromBackups(
+  { dataDir, localMaster, facts, source }: BackupScanInput,
   report: Report<Warning>,
 ): Promise<{ readonly revision: number; readonly facts: RecoveryInfo }> {
-  const origins: BackupOrigin[] = [];
+  const backupInfos: BackupInfo[] = [];
   for (const { path } of listBackups(dataDir, localMaster.spec))
-    await readOrigin(path).then(
-      (origin) => origins.push(origin),
+    await readBackupInfo(path).then(
+      (backupInfo) => backupInfos.push(backupInfo),
       ({ message }: Error) => report({ kind: "warning", text: `the revision of a backup is unknown: ${message}` }),
     );
-  const [latest = source] = [...origins, source].sort((a, b) => b.revision - a.revision);
+  const [latest = source] = [...backupInfos, source].sort((a, b) => b.revision - a.revision);
   // Use only the latest backup and the source. Other backups may list masters that have since been removed.
   const oldMasters = [...facts.oldMasters, ...toOldMasters([...latest.members, ...source.members])];
   const earlierRecoveries = [latest, source].flatMap(({ recovery }) => recovery ?? []);

@@ -1,13 +1,12 @@
 import { FrontRefused, MACHINE_FORMAT, type MachineFile, readMachineFile } from "../../cluster/directory/index.js";
 import * as CLUSTER_LIMITS from "../../cluster/limits/index.js";
-import { type ClusterSpec, guardProtections, SettingsRefused, shellQuote } from "../../cluster/settings/index.js";
+import { assertNotWeakened, type ClusterSpec, SettingsRefused, shellQuote } from "../../cluster/settings/index.js";
 import { type ClusterBackup, readClusterBackup } from "../../master/backups/index.js";
 import { deriveMasterSettings, readUnset, settingsPath, toListedMasters } from "../../master/machine/index.js";
 import { OperationError, type Report, type Warning } from "../base/index.js";
 import {
   checkSettings,
   chooseMachineSetup,
-  frontSettings,
   type LocalMaster,
   type MachineSetupOptions,
   readLocalMaster,
@@ -16,9 +15,10 @@ import {
   throwIfSetupDiffers,
   throwIfUninstalling,
   type UnitCommand,
+  virtualIpSettings,
   withCurrentAddress,
 } from "../machine/index.js";
-import { readOrigin } from "../member-data/index.js";
+import { readBackupInfo } from "../member-data/index.js";
 import { unitOwnership } from "../service/index.js";
 
 // `trimast recover` makes this machine the only master of a new cluster after quorum was permanently lost, using its
@@ -60,8 +60,11 @@ export async function prepareRecovery(options: RecoverOptions, report: Report<Wa
   const { dataDir, bump = CLUSTER_LIMITS.KUBERNETES_BUMP } = options;
   const existing = readMachineFile(dataDir);
   const from = options.from ?? (existing?.phase.kind === "recovering" ? existing.phase.backup : undefined);
-  const source = from === undefined ? undefined : await readSource(from);
-  const machine = withVirtualIp(existing === undefined ? newMachine(options, source) : survivingMachine(existing, options), options);
+  const source = from === undefined ? undefined : await readSourceBackup(from);
+  const machine = withVirtualIp(
+    existing === undefined ? prepareNewMachine(options, source) : prepareExistingMachine(existing, options),
+    options,
+  );
   // Install the systemd unit only on a new machine, or if Trimast wrote the existing one.
   const unit = existing === undefined || unitOwnership(dataDir) === "own" ? options.unit : undefined;
   await runPreflightChecks(dataDir, machine, unit);
@@ -73,7 +76,7 @@ export async function prepareRecovery(options: RecoverOptions, report: Report<Wa
   validateRecoverySettings(options, machine, localMaster);
   const warnings = [
     ...(await checkSettings(dataDir, machine)),
-    ...(await checkBackupProtections(dataDir, localMaster.spec, source?.cluster?.spec)),
+    ...(await compareSecurityWithBackup(dataDir, localMaster.spec, source?.cluster?.spec)),
   ];
   for (const text of warnings) report({ kind: "warning", text });
   return { dataDir, existing, machine, localMaster, source, bump, unit };
@@ -84,16 +87,16 @@ export async function prepareRecovery(options: RecoverOptions, report: Report<Wa
  * warnings. Dropping encryption or TLS is an error; without encryption, for example, the backup's Secrets would be
  * unreadable.
  */
-export async function checkBackupProtections(
+export async function compareSecurityWithBackup(
   dataDir: string,
   next: ClusterSpec,
-  saved: ClusterSpec | undefined,
+  backupSpec: ClusterSpec | undefined,
 ): Promise<readonly string[]> {
-  if (saved === undefined) return [];
+  if (backupSpec === undefined) return [];
   const path = settingsPath(dataDir);
   const file = await readUnset(path);
   try {
-    return guardProtections({ last: saved, next, file }).map(
+    return assertNotWeakened({ previous: backupSpec, next, file }).map(
       (key) => `the backup's cluster was more restricted by ${key} than this machine, whose settings stay   fix: set it in ${path}`,
     );
   } catch (error) {
@@ -105,8 +108,8 @@ export async function checkBackupProtections(
   }
 }
 
-async function readSource(path: string): Promise<SourceBackup> {
-  const { revision } = await readOrigin(path);
+async function readSourceBackup(path: string): Promise<SourceBackup> {
+  const { revision } = await readBackupInfo(path);
   try {
     return { path, revision, cluster: readClusterBackup(path) };
   } catch (error) {
@@ -117,19 +120,19 @@ async function readSource(path: string): Promise<SourceBackup> {
   }
 }
 
-function survivingMachine(machine: MachineFile, options: RecoverOptions): MachineFile {
+function prepareExistingMachine(machine: MachineFile, options: RecoverOptions): MachineFile {
   throwIfUninstalling(machine);
   if (machine.settings === undefined)
     throw new OperationError("wrongMachineState", `${machine.name} is not a master`, {
       fix: "repeat the command on a master, or with --from on a new machine",
     });
-  const moved = withCurrentAddress(machine);
-  throwIfSetupDiffers(options, moved);
-  return moved;
+  const withNewAddress = withCurrentAddress(machine);
+  throwIfSetupDiffers(options, withNewAddress);
+  return withNewAddress;
 }
 
 /** A new machine takes the settings and the keys from the backup. */
-function newMachine(options: RecoverOptions, source: SourceBackup | undefined): MachineFile {
+function prepareNewMachine(options: RecoverOptions, source: SourceBackup | undefined): MachineFile {
   if (source === undefined)
     throw new OperationError("wrongMachineState", "this machine is not a master of trimast init or join", {
       fix: "trimast recover --from BACKUP",
@@ -150,7 +153,7 @@ function withVirtualIp(machine: MachineFile, { front }: RecoverOptions): Machine
   const { settings } = machine;
   if (front === undefined || settings === undefined) return machine;
   const { front: _front, holdFront: _holdFront, ...others } = settings.cluster;
-  const cluster = front === false ? others : { ...others, ...frontSettings(front, settings.ports) };
+  const cluster = front === false ? others : { ...others, ...virtualIpSettings(front, settings.ports) };
   return { ...machine, settings: { ...settings, cluster } };
 }
 

@@ -1,8 +1,8 @@
 import { hasMemberData, type MachineFile, masterDirectory, type OldMaster, writeMachineFile } from "../../cluster/directory/index.js";
 import { hasOtherKeys } from "../../master/backups/index.js";
 import type { Report } from "../base/index.js";
-import { finishFounding, type LaunchEvent, launchService } from "../machine/index.js";
-import type { Invitation } from "../tokens/index.js";
+import { bootstrapCluster, type LaunchEvent, launchService } from "../machine/index.js";
+import type { JoinCommand } from "../tokens/index.js";
 import { prepareRecovery, type RecoverOptions, type RecoveryContext } from "./prepare.js";
 import { noDataError, type ReplaceEvent, replaceCluster } from "./replace.js";
 import { checkRecoveryIsNeeded } from "./survivors.js";
@@ -20,7 +20,7 @@ export interface RecoveryPlan {
 
 export interface RecoveryResult {
   /** Join tokens for the next masters. */
-  readonly invitations: readonly Invitation[];
+  readonly invitations: readonly JoinCommand[];
   /** Masters of the replaced cluster. If they come back, they are notified and stop serving. */
   readonly oldMasters: readonly OldMaster[];
 }
@@ -44,7 +44,7 @@ export async function recoverMachine(
   const isReplaced = machine.phase.kind === "founding" && options.from === undefined && options.bump === undefined;
   const recoveredMachine = isReplaced ? writeMachineFile(dataDir, machine) : await confirmAndReplace(recovery, confirm, report);
   if (recoveredMachine === undefined) return undefined;
-  const invitations = await finishFounding(dataDir, recoveredMachine);
+  const invitations = await bootstrapCluster(dataDir, recoveredMachine);
   await launchService({ dataDir, machine: recoveredMachine, unit }, report);
   return { invitations, oldMasters: recoveredMachine.recovery?.oldMasters ?? [] };
 }

@@ -11,13 +11,13 @@ import {
 import { shellQuote } from "../../cluster/settings/index.js";
 import { hexId, omitUndefined } from "../../lib/base/index.js";
 import { SILENT } from "../../lib/host/index.js";
-import { listBackups, placeKeys, saveBackup } from "../../master/backups/index.js";
+import { installBackupKeys, listBackups, saveBackup } from "../../master/backups/index.js";
 import { toListedMasters, toOldMasters } from "../../master/machine/index.js";
 import { OperationError, type Report, type Warning } from "../base/index.js";
 import { recordSpec } from "../machine/index.js";
-import { readOrigin, recoverMember, type StoppedMaster, snapshotAlone, storedIds } from "../member-data/index.js";
+import { readBackupInfo, recoverMember, type StoppedMaster, snapshotAlone, storedIds } from "../member-data/index.js";
 import { stopService } from "../service/index.js";
-import { inheritFromBackups } from "./inheritance.js";
+import { collectRecoveryInfoFromBackups } from "./inheritance.js";
 import type { RecoveryContext } from "./prepare.js";
 
 export type ReplaceEvent =
@@ -45,37 +45,40 @@ export async function replaceCluster(
   report: Report<ReplaceEvent>,
 ): Promise<MachineFile> {
   const { dataDir, machine, localMaster, source, bump } = recovery;
-  const replaces = await findReplacedCluster(recovery);
-  const knownState = collectKnownState(recovery, statuses, replaces);
+  const oldClusterId = await findOldClusterId(recovery);
+  const knownState = collectKnownState(recovery, statuses, oldClusterId);
 
   // 1. Enter the phase "recovering". The service cannot start in it, so the data does not change while it is backed up.
   writeMachineFile(dataDir, {
     ...machine,
     ...knownState,
-    phase: { kind: "recovering", ...omitUndefined({ backup: source?.path, replaces }) },
+    phase: { kind: "recovering", ...omitUndefined({ backup: source?.path, replaces: oldClusterId }) },
   });
   await stopService(dataDir);
-  if (source?.cluster !== undefined) placeKeys(dataDir, source.cluster);
-  const backup = await saveOwnData(recovery, report);
-  const origin = await readOrigin(backup);
-  const inherited = await inheritFromBackups({ dataDir, localMaster, facts: knownState.recovery, source: origin }, report);
-  const highestRevision = Math.max(knownState.knownRevision, inherited.revision);
-  const planned = { ...machine, recovery: inherited.facts, knownRevision: highestRevision + bump };
+  if (source?.cluster !== undefined) installBackupKeys(dataDir, source.cluster);
+  const backup = await backUpLocalData(recovery, report);
+  const backupInfo = await readBackupInfo(backup);
+  const fromBackups = await collectRecoveryInfoFromBackups(
+    { dataDir, localMaster, facts: knownState.recovery, source: backupInfo },
+    report,
+  );
+  const highestRevision = Math.max(knownState.knownRevision, fromBackups.revision);
+  const nextMachineFile = { ...machine, recovery: fromBackups.facts, knownRevision: highestRevision + bump };
 
   // 2. Record the backup's path. The member's directory is about to be overwritten, so a rerun must read the backup
   // instead.
-  writeMachineFile(dataDir, { ...planned, phase: { kind: "recovering", backup, ...omitUndefined({ replaces }) } });
-  const member = await recoverMember(stoppedMaster(recovery), backup, replaces, planned.knownRevision - origin.revision);
+  writeMachineFile(dataDir, { ...nextMachineFile, phase: { kind: "recovering", backup, ...omitUndefined({ replaces: oldClusterId }) } });
+  const member = await recoverMember(toStoppedMaster(recovery), backup, oldClusterId, nextMachineFile.knownRevision - backupInfo.revision);
   recordSpec(dataDir, { ...localMaster.spec, masters: [localMaster.master] });
 
   // 3. The data is complete. In the phase "founding", a rerun only bootstraps the new cluster.
-  const recoveredMachine = writeMachineFile(dataDir, { ...planned, phase: { kind: "founding" } });
-  const revisions = { keptRevision: origin.revision, highestKnownRevision: highestRevision, newRevision: member.revision };
+  const recoveredMachine = writeMachineFile(dataDir, { ...nextMachineFile, phase: { kind: "founding" } });
+  const revisions = { keptRevision: backupInfo.revision, highestKnownRevision: highestRevision, newRevision: member.revision };
   report({ kind: "replaced", name: machine.name, clusterId: member.clusterId, setAside: member.setAside, ...revisions });
   return recoveredMachine;
 }
 
-const stoppedMaster = ({ dataDir, localMaster }: RecoveryContext): StoppedMaster => ({
+const toStoppedMaster = ({ dataDir, localMaster }: RecoveryContext): StoppedMaster => ({
   dataDir,
   cluster: localMaster.spec,
   master: localMaster.master,
@@ -86,7 +89,7 @@ const stoppedMaster = ({ dataDir, localMaster }: RecoveryContext): StoppedMaster
  * Returns the old cluster's ID. The ID in machine.json takes precedence, because after an interrupted run the member's
  * directory may already have the new one.
  */
-async function findReplacedCluster({ dataDir, machine: { name, phase } }: RecoveryContext): Promise<string | undefined> {
+async function findOldClusterId({ dataDir, machine: { name, phase } }: RecoveryContext): Promise<string | undefined> {
   const directory = masterDirectory(dataDir, name);
   const ids = await storedIds(directory);
   const recordedId = phase.kind === "recovering" ? phase.replaces : undefined;
@@ -98,7 +101,7 @@ async function findReplacedCluster({ dataDir, machine: { name, phase } }: Recove
 function collectKnownState(
   { machine, localMaster, source }: RecoveryContext,
   statuses: readonly MasterStatus[],
-  replaces: string | undefined,
+  oldClusterId: string | undefined,
 ): { readonly recovery: RecoveryInfo; readonly knownRevision: number } {
   const { ancestors = [], oldMasters = [] } = machine.recovery ?? {};
   const listedMasters = [
@@ -109,7 +112,7 @@ function collectKnownState(
     knownRevision: Math.max(machine.knownRevision ?? 0, ...statuses.map(({ revision }) => revision)),
     recovery: {
       beganWallMs: Date.now(),
-      ancestors: replaces === undefined ? ancestors : [replaces, ...ancestors],
+      ancestors: oldClusterId === undefined ? ancestors : [oldClusterId, ...ancestors],
       oldMasters: [...toOldMasters(listedMasters), ...oldMasters],
     },
   };
@@ -119,14 +122,14 @@ function collectKnownState(
  * Backs up the master's own data, and returns the path of the backup to restore: the user's, if given, and otherwise
  * this one.
  */
-async function saveOwnData(recovery: RecoveryContext, report: Report<ReplaceEvent>): Promise<string> {
+async function backUpLocalData(recovery: RecoveryContext, report: Report<ReplaceEvent>): Promise<string> {
   const { dataDir, existing, machine, localMaster, source } = recovery;
   const { name, phase } = machine;
-  const isHalfReplaced = phase.kind === "recovering" && phase.backup !== undefined;
-  if (source !== undefined && (isHalfReplaced || !hasMemberData(masterDirectory(dataDir, name)))) return source.path;
+  const isPartlyReplaced = phase.kind === "recovering" && phase.backup !== undefined;
+  if (source !== undefined && (isPartlyReplaced || !hasMemberData(masterDirectory(dataDir, name)))) return source.path;
   try {
     // The snapshot is taken from a copy of the data, and includes uncommitted entries.
-    const { path } = await snapshotAlone(stoppedMaster(recovery), (chunks) =>
+    const { path } = await snapshotAlone(toStoppedMaster(recovery), (chunks) =>
       saveBackup({ dataDir, name, reason: "recovery", chunks, file: { spec: localMaster.spec } }),
     );
     report({ kind: "ownDataSaved", name, path });
@@ -143,9 +146,9 @@ async function saveOwnData(recovery: RecoveryContext, report: Report<ReplaceEven
   }
 }
 
-export function noDataError({ dataDir, localMaster: { spec } }: RecoveryContext, what: string): OperationError {
+export function noDataError({ dataDir, localMaster: { spec } }: RecoveryContext, problem: string): OperationError {
   const newest = listBackups(dataDir, spec).find(({ path }) => existsSync(path));
-  return new OperationError("cannotRepair", what, {
+  return new OperationError("cannotRepair", problem, {
     fix: `recover on another master, or: trimast recover --from ${newest ? shellQuote(newest.path) : "BACKUP"}`,
   });
 }

@@ -1,13 +1,13 @@
 import type { MasterStatus } from "../../cluster/control/index.js";
 import type { ClusterFile } from "../../cluster/directory/index.js";
 import { prepareCertificates } from "../../cluster/pki/index.js";
-import { type ClusterBackup, placeKeys } from "../../master/backups/index.js";
-import { fetchMemberStatuses, findRecoveryObjection } from "../../master/machine/index.js";
+import { type ClusterBackup, installBackupKeys } from "../../master/backups/index.js";
+import { checkRecoveryIsSafe, fetchMemberStatuses } from "../../master/machine/index.js";
 import { OperationError } from "../base/index.js";
 import { inTemporaryDirectory, type LocalMaster } from "../machine/index.js";
 import { createStatusFetcher } from "../observe/remote/index.js";
 
-interface SurvivorCheck {
+interface RecoveryCheckOptions {
   readonly dataDir: string;
   readonly localMaster: LocalMaster;
   /** The backup from which to take the TLS keys if the machine has none yet. */
@@ -24,7 +24,7 @@ export async function checkRecoveryIsNeeded({
   localMaster: { spec, master },
   keys,
   usesOwnData,
-}: SurvivorCheck): Promise<readonly MasterStatus[]> {
+}: RecoveryCheckOptions): Promise<readonly MasterStatus[]> {
   const file: ClusterFile = { formatVersion: 1, spec, origin: "", masters: [] };
   const urls = spec.masters.flatMap((m) => m.advertiseClientUrls.slice(0, 1));
   const fetchStatuses = (directory: string): Promise<readonly MasterStatus[]> => {
@@ -33,14 +33,14 @@ export async function checkRecoveryIsNeeded({
     return fetchMemberStatuses(urls, createStatusFetcher(directory, file));
   };
   const statuses = keys === undefined ? await fetchStatuses(dataDir) : await withTemporaryKeys(keys, fetchStatuses);
-  const objection = findRecoveryObjection({ name: master.name, usesOwnData, statuses });
+  const objection = checkRecoveryIsSafe({ name: master.name, usesOwnData, statuses });
   if (objection !== undefined) throw new OperationError("recoveryNotNeeded", objection.why, { fix: objection.fix });
   return statuses;
 }
 
 function withTemporaryKeys<T>(keys: ClusterBackup, work: (directory: string) => Promise<T>): Promise<T> {
   return inTemporaryDirectory("trimast-recover-", (directory) => {
-    placeKeys(directory, keys);
+    installBackupKeys(directory, keys);
     return work(directory);
   });
 }

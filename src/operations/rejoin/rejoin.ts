@@ -2,28 +2,28 @@ import {
   type ClusterFile,
   DirectoryLocked,
   detectClusterKind,
+  hasRemoteMasters,
   hasTrimastWal,
   isRemovedMaster,
-  isSpread,
-  livingMasters,
+  listLiveMasters,
   MasterFailed,
   masterDirectory,
   readClusterFile,
   throwIfRestoreUnfinished,
 } from "../../cluster/directory/index.js";
 import { MasterStuck, startMasters } from "../../cluster/members/index.js";
-import { answersAt, isOwnAddress } from "../../cluster/processes/index.js";
+import { acceptsConnections, isOwnAddress } from "../../cluster/processes/index.js";
 import { advise, type ClusterSpec, type MasterSpec, shellQuote } from "../../cluster/settings/index.js";
 import { assertDefined, hexId, omitUndefined } from "../../lib/base/index.js";
-import { AdmissionRefused, retryMembershipChange } from "../../master/machine/index.js";
+import { JoinRejectedError, retryMembershipChange } from "../../master/machine/index.js";
 import { type Credentials, EtcdError } from "../../store/etcd/api/index.js";
 import { RemoteEtcd, type RemoteOptions } from "../../store/etcd/rpc/client/index.js";
 import { OperationError, type Report } from "../base/index.js";
 import { type StartEvent, startCluster } from "../lifecycle/index.js";
 import type { Rejoined } from "../member-data/index.js";
 import { requireClusterFile, requireMasterName, StartedProcesses, throwIfOriginalIsRunning } from "../observe/index.js";
-import { explainStoreError, isQuorumLost } from "../observe/remote/index.js";
-import { checkNewSettings, keepSchedulerConfig } from "../start/index.js";
+import { isQuorumLost, toStoreOperationError } from "../observe/remote/index.js";
+import { checkNewSettings, syncSchedulerConfigCopy } from "../start/index.js";
 import { type TlsFlags, tlsFor } from "../store-tls/index.js";
 
 export type RejoinEvent =
@@ -45,7 +45,7 @@ export interface RejoinOptions {
   readonly report: Report<RejoinEvent>;
 }
 
-interface Target {
+interface RejoinTarget {
   readonly dataDir: string;
   readonly spec: ClusterSpec;
   readonly master: MasterSpec;
@@ -61,24 +61,24 @@ interface Target {
  */
 export async function rejoinMaster(options: RejoinOptions): Promise<{ readonly isStarted: boolean }> {
   const { dataDir, name, timeoutMs, report } = options;
-  const target = await checkTarget(options);
+  const target = await resolveTarget(options);
   const { master, isLocal } = target;
   const started = new StartedProcesses(dataDir);
-  if (isLocal) await startOthers(target, started, report);
+  if (isLocal) await startOtherMasters(target, started, report);
   const { rejoinMember } = await import("../member-data/index.js");
   const clients = createClients(target, options);
   try {
-    const { api, endpoint } = await chooseMember(target, clients);
+    const { api, endpoint } = await chooseHealthyClient(target, clients);
     const rejoined = await rejoinMember({ api, master, dataDir: masterDirectory(dataDir, name), timeoutMs }).catch(
       async (error: unknown) => {
-        throw await toRejoinError(target, clients, explainStoreError(error, [endpoint], timeoutMs));
+        throw await toRejoinError(target, clients, toStoreOperationError(error, [endpoint], timeoutMs));
       },
     );
     report({ kind: "rejoined", ...rejoined });
     if (!isLocal) return { isStarted: false };
     await startCluster({ dataDir, names: [name], all: false, report });
     started.throwIfAnyExited();
-    await promote(api, rejoined.id, report);
+    await promoteLearner(api, rejoined.id, report);
     return { isStarted: true };
   } finally {
     for (const { api } of clients) api.close();
@@ -89,7 +89,7 @@ export async function rejoinMaster(options: RejoinOptions): Promise<{ readonly i
  * Promotes the new learner. A master normally promotes itself, but a foreground `trimast up` may have launched an older
  * version that does not.
  */
-async function promote(api: RemoteEtcd, id: string, report: Report<RejoinEvent>): Promise<void> {
+async function promoteLearner(api: RemoteEtcd, id: string, report: Report<RejoinEvent>): Promise<void> {
   await retryMembershipChange(async (context) => {
     const learner = (await api.memberList(context, { linearizable: true })).members.find((m) => m.isLearner && hexId(m.id) === id);
     if (learner !== undefined) await api.memberPromote(context, learner.id);
@@ -99,7 +99,7 @@ async function promote(api: RemoteEtcd, id: string, report: Report<RejoinEvent>)
   });
 }
 
-async function checkTarget({ dataDir, name, configured, timeoutMs }: RejoinOptions): Promise<Target> {
+async function resolveTarget({ dataDir, name, configured, timeoutMs }: RejoinOptions): Promise<RejoinTarget> {
   throwIfRestoreUnfinished(dataDir);
   throwIfOriginalIsRunning(dataDir);
   const spec = configured ?? requireClusterFile(dataDir).spec;
@@ -112,9 +112,9 @@ async function checkTarget({ dataDir, name, configured, timeoutMs }: RejoinOptio
     throw new OperationError("wrongMasterState", `${name} is the only master: there is no other one to copy the data from`, {
       fix: `move ${shellQuote(masterDirectory(dataDir, name))} away, then: trimast snapshot restore FILE --data-dir ${shellQuote(dataDir)}`,
     });
-  const isLocal = configured === undefined && !isSpread(spec, master);
+  const isLocal = configured === undefined && !hasRemoteMasters(spec, master);
   const file = readClusterFile(dataDir);
-  if (file !== undefined && livingMasters(file).some((m) => m.name === name))
+  if (file !== undefined && listLiveMasters(file).some((m) => m.name === name))
     throw new OperationError("wrongMasterState", `${name} is running`, {
       fix: isLocal ? `trimast kill ${name}, then repeat the command` : "stop its service, then repeat the command",
     });
@@ -130,7 +130,7 @@ async function throwIfRunningElsewhere(master: MasterSpec): Promise<void> {
   const areLocalAddresses = await Promise.all(peerUrls.map(isOwnAddress));
   if (areLocalAddresses.includes(false))
     throw new OperationError("wrongMasterState", `${name} runs on another machine`, { fix: "repeat the command there" });
-  const areListening = await Promise.all(advertisePeerUrls.map(answersAt));
+  const areListening = await Promise.all(advertisePeerUrls.map(acceptsConnections));
   const url = advertisePeerUrls[areListening.indexOf(true)];
   if (url !== undefined)
     throw new OperationError("wrongMasterState", `${name} is running, or another program listens at ${url}`, {
@@ -142,16 +142,20 @@ async function throwIfRunningElsewhere(master: MasterSpec): Promise<void> {
  * Starts the other local masters, because `trimast up` does not start any while one has lost its data. They are started
  * one at a time, so that one failure does not stop the rest.
  */
-async function startOthers({ dataDir, spec, master }: Target, started: StartedProcesses, report: Report<RejoinEvent>): Promise<void> {
+async function startOtherMasters(
+  { dataDir, spec, master }: RejoinTarget,
+  started: StartedProcesses,
+  report: Report<RejoinEvent>,
+): Promise<void> {
   for (const { name } of spec.masters) {
     const file = requireClusterFile(dataDir);
-    const isRunning = livingMasters(file).some((m) => m.name === name);
+    const isRunning = listLiveMasters(file).some((m) => m.name === name);
     if (name === master.name || isRunning) continue;
     const canStart = !isRemovedMaster(dataDir, name) && hasTrimastWal(masterDirectory(dataDir, name));
     if (!canStart) continue;
     started.add(name);
     try {
-      await startMasters(dataDir, { file, spec: await keepSchedulerConfig(dataDir, file.spec) }, [name]);
+      await startMasters(dataDir, { file, spec: await syncSchedulerConfigCopy(dataDir, file.spec) }, [name]);
       report({ kind: "otherStarted", name });
     } catch (error) {
       if (!(error instanceof MasterFailed || error instanceof MasterStuck)) throw error;
@@ -167,7 +171,10 @@ interface Client {
   readonly options: Omit<RemoteOptions, "endpoints">;
 }
 
-function createClients({ dataDir, spec, master }: Target, { endpoints: explicitEndpoints, tls, user }: RejoinOptions): readonly Client[] {
+function createClients(
+  { dataDir, spec, master }: RejoinTarget,
+  { endpoints: explicitEndpoints, tls, user }: RejoinOptions,
+): readonly Client[] {
   const endpoints = explicitEndpoints ?? spec.masters.flatMap((m) => (m === master ? [] : m.advertiseClientUrls.slice(0, 1)));
   const file: ClusterFile = { formatVersion: 1, spec, origin: "", masters: [] };
   const options = omitUndefined({ tls: tlsFor(tls, endpoints, { dataDir, file }), user, ignoreProxy: explicitEndpoints === undefined });
@@ -178,7 +185,7 @@ function createClients({ dataDir, spec, master }: Target, { endpoints: explicitE
  * Chooses the member to send the membership changes to, preferably one with a quorum. Each endpoint is queried
  * separately, to detect whether they belong to different clusters.
  */
-async function chooseMember(target: Target, clients: readonly Client[]): Promise<Client> {
+async function chooseHealthyClient(target: RejoinTarget, clients: readonly Client[]): Promise<Client> {
   let failure: unknown;
   for (const linearizable of [true, false]) {
     const context = { deadlineMonotonicMs: performance.now() + target.timeoutMs };
@@ -199,13 +206,13 @@ async function chooseMember(target: Target, clients: readonly Client[]): Promise
     failure = outcomes.find((outcome) => outcome.status === "rejected")?.reason;
   }
   const endpoints = clients.map(({ endpoint }) => endpoint);
-  throw await toRejoinError(target, clients, explainStoreError(failure, endpoints, target.timeoutMs));
+  throw await toRejoinError(target, clients, toStoreOperationError(failure, endpoints, target.timeoutMs));
 }
 
-async function toRejoinError({ dataDir, master, timeoutMs }: Target, clients: readonly Client[], error: unknown): Promise<unknown> {
+async function toRejoinError({ dataDir, master, timeoutMs }: RejoinTarget, clients: readonly Client[], error: unknown): Promise<unknown> {
   if (error instanceof DirectoryLocked)
     return new OperationError("locked", error.message, { fix: `stop ${master.name}, then repeat the command`, cause: error });
-  if (error instanceof AdmissionRefused)
+  if (error instanceof JoinRejectedError)
     return new OperationError("wrongMasterState", error.message, {
       fix: "if that one is gone for good: etcdctl member remove ID, then repeat the command",
       cause: error,

@@ -1,5 +1,5 @@
 import { isHealthy } from "../../cluster/control/index.js";
-import { isOnNetwork, readMachineFile } from "../../cluster/directory/index.js";
+import { isNetworkedCluster, readMachineFile } from "../../cluster/directory/index.js";
 import { type ClusterView, hasQuorum, type MemberView, majority } from "../../cluster/members/index.js";
 import { containerNodes, nodeGroupsOf } from "../../cluster/processes/index.js";
 import { type Node, type PersistentVolume, RESOURCES } from "../../kube/api/index.js";
@@ -14,8 +14,8 @@ import type { CallContext, Member } from "../../store/etcd/api/index.js";
 import { RemoteEtcd } from "../../store/etcd/rpc/client/index.js";
 import { OperationError, type Report, type Warning } from "../base/index.js";
 import { isNodeReady, waitForVoters } from "../machine/index.js";
-import { findAdminAccess } from "../observe/api/index.js";
-import { observeEverywhere } from "../observe/index.js";
+import { findAdminClientOptions } from "../observe/api/index.js";
+import { observeWholeCluster } from "../observe/index.js";
 import { tlsFor } from "../store-tls/index.js";
 
 export interface RemoveOptions {
@@ -37,7 +37,7 @@ export type RemoveEvent =
  */
 export type RemovedMachineKind = "thisMachine" | "otherMachine" | "oldMaster";
 
-interface Removal extends RemoveOptions {
+interface RemovalContext extends RemoveOptions {
   readonly view: ClusterView;
   readonly master: MemberView | undefined;
   readonly admin: HttpsOptions;
@@ -52,29 +52,29 @@ interface Removal extends RemoveOptions {
  */
 export async function removeMachine(options: RemoveOptions, report: Report<RemoveEvent>): Promise<RemovedMachineKind> {
   const { dataDir, name } = options;
-  const view = await observeEverywhere(dataDir);
+  const view = await observeWholeCluster(dataDir);
   checkClusterAllowsRemoval(dataDir, view, name);
   // A member that never started has no name, and is shown with its address.
   const master = view.members.find(
     (m) => m.state !== "removed" && (m.name === name || (m.name === m.peerUrl && hostOf(m.peerUrl) === name)),
   );
   if (master !== undefined) throwIfQuorumWouldBeLost(view, master);
-  const admin = await findAdminAccess(
+  const admin = await findAdminClientOptions(
     dataDir,
     view.members.filter((m) => m !== master),
   );
-  const { items } = await withClient(admin, "trimast", (client) => client.resource<Node>(RESOURCES.nodes).listAll());
-  const nodes = items.map(({ metadata }) => metadata.name);
+  const { items: nodeObjects } = await withClient(admin, "trimast", (client) => client.resource<Node>(RESOURCES.nodes).listAll());
+  const nodeNames = nodeObjects.map(({ metadata }) => metadata.name);
   const isBound = await withClient(admin, "trimast", (client) => isNameBound(client, name));
   const wasOldMaster = master === undefined && (await forgetIfOldMaster(dataDir, view, name));
   if (wasOldMaster) report({ kind: "oldMasterForgotten", name });
-  if (master === undefined && !nodes.includes(name) && !isBound) {
+  if (master === undefined && !nodeNames.includes(name) && !isBound) {
     if (wasOldMaster) return "oldMaster";
-    throw unknownMachineError(name, [...view.members.map((m) => m.name), ...nodes]);
+    throw unknownMachineError(name, [...view.members.map((m) => m.name), ...nodeNames]);
   }
   const volumes = await withClient(admin, "trimast", (client) => client.resource<PersistentVolume>(RESOURCES.persistentVolumes).listAll());
-  checkStrandedClaims(options, findStrandedClaims(name, items, volumes.items), report);
-  await runRemoval({ ...options, view, master, admin, hasNode: nodes.includes(name), isBound }, report);
+  checkStrandedClaims(options, findStrandedClaims(name, nodeObjects, volumes.items), report);
+  await runRemoval({ ...options, view, master, admin, hasNode: nodeNames.includes(name), isBound }, report);
   if (readMachineFile(dataDir)?.name === name) return "thisMachine";
   if (master !== undefined) report({ kind: "votersSettled", view: await waitForVoters(dataDir) });
   return "otherMachine";
@@ -84,7 +84,7 @@ export async function removeMachine(options: RemoveOptions, report: Report<Remov
  * Performs the removal. Each step is idempotent, and the Node is deleted last, so that a rerun after a crash still
  * finds the machine.
  */
-async function runRemoval(removal: Removal, report: Report<RemoveEvent>): Promise<void> {
+async function runRemoval(removal: RemovalContext, report: Report<RemoveEvent>): Promise<void> {
   const { dataDir, name, view, master, admin, hasNode, isBound } = removal;
   const isRunning = master === undefined ? await isNodeReady(admin, name) : master.status !== undefined;
   if (isRunning && hasNode) await drain(removal, report);
@@ -113,7 +113,7 @@ const namesStartedByUp = (dataDir: string, { file, members }: ClusterView): read
 ];
 
 function checkClusterAllowsRemoval(dataDir: string, view: ClusterView, name: string): void {
-  if (!isOnNetwork(view.file.spec) && namesStartedByUp(dataDir, view).includes(name))
+  if (!isNetworkedCluster(view.file.spec) && namesStartedByUp(dataDir, view).includes(name))
     throw new OperationError("wrongMachineState", `the masters of ${dataDir} are all on this machine, and ${name} starts with them`, {
       fix: "for a node: kubectl delete node NAME",
     });
@@ -162,7 +162,7 @@ function unknownMachineError(name: string, knownNames: readonly string[]): Opera
   );
 }
 
-async function drain({ admin, name, force }: Removal, report: Report<RemoveEvent>): Promise<void> {
+async function drain({ admin, name, force }: RemovalContext, report: Report<RemoveEvent>): Promise<void> {
   const why = await drainNode(admin, name);
   if (why === undefined) return report({ kind: "drained", name });
   if (!force)

@@ -1,17 +1,17 @@
-import { judgeStop, pollUntil } from "../../cluster/members/index.js";
+import { checkSafeToStop, pollUntil } from "../../cluster/members/index.js";
 import { OperationError, type Report, type Warning } from "../base/index.js";
 import type { StartedProcesses } from "../observe/index.js";
-import { observeEverywhere } from "../observe/index.js";
+import { observeWholeCluster } from "../observe/index.js";
 
 // This is the loop of a rolling restart: it restarts one process at a time, and stops a store member only if the others
 // keep a quorum.
 
 /** How long a restarted process may stay unresponsive. A large store takes a long time to load. */
-const NO_RESPONSE_MS_MAX = 120_000;
+const NO_RESPONSE_TIMEOUT_MS = 120_000;
 /** The time limit for a master that responds again, but is still catching up or filling its watch cache. */
-const READY_MS_MAX = 600_000;
+const READY_TIMEOUT_MS = 600_000;
 /** How long to wait until the next member can be stopped safely. After a restart, peer connections need a moment to recover. */
-const SAFE_TO_STOP_MS_MAX = 30_000;
+const SAFE_TO_STOP_TIMEOUT_MS = 30_000;
 const POLL_MS = 250;
 
 export interface RestartedEvent {
@@ -38,7 +38,7 @@ export interface Restartable {
 interface RestartContext {
   /** If true, a member is stopped only while the others have a quorum. */
   readonly dataDir: string;
-  readonly keepsQuorum: boolean;
+  readonly preservesQuorum: boolean;
   readonly started: StartedProcesses;
   readonly report: Report<RestartedEvent | Warning>;
 }
@@ -47,7 +47,7 @@ interface RestartContext {
 export async function restartSequentially(processes: readonly Restartable[], context: RestartContext): Promise<void> {
   const { report } = context;
   for (const target of processes) {
-    if (context.keepsQuorum) await waitUntilSafeToStop(target.name, context);
+    if (context.preservesQuorum) await waitUntilSafeToStop(target.name, context);
     const beganMs = performance.now();
     await target.restart();
     const outcome = await waitUntilReady(target, beganMs, context);
@@ -58,11 +58,11 @@ export async function restartSequentially(processes: readonly Restartable[], con
 
 async function waitUntilSafeToStop(name: string, { dataDir, started, report }: RestartContext): Promise<void> {
   const checkStop = async () => {
-    const safety = judgeStop((await observeEverywhere(dataDir)).members, name);
+    const safety = checkSafeToStop((await observeWholeCluster(dataDir)).members, name);
     started.throwIfAnyExited();
     return safety === "notYet" ? undefined : safety;
   };
-  const safety = await pollUntil(SAFE_TO_STOP_MS_MAX, checkStop, POLL_MS);
+  const safety = await pollUntil(SAFE_TO_STOP_TIMEOUT_MS, checkStop, POLL_MS);
   if (safety === "onlyVoter") report({ kind: "warning", text: `${name} is the only voter: writes wait while it restarts` });
   else if (safety !== "safe")
     throw new OperationError("machineNeeded", `${name} was not restarted: the quorum would be lost`, {
@@ -77,10 +77,10 @@ async function waitUntilReady({ name, progress }: Restartable, beganMs: number, 
     const state = (await progress?.(beganMs)) ?? { release: null };
     if (state === "starting") lastResponseMs = performance.now();
     const isDone = state !== "silent" && state !== "starting";
-    const hasTimedOut = performance.now() - lastResponseMs > NO_RESPONSE_MS_MAX;
+    const hasTimedOut = performance.now() - lastResponseMs > NO_RESPONSE_TIMEOUT_MS;
     return isDone || hasTimedOut ? state : undefined;
   };
-  const state = await pollUntil(READY_MS_MAX, poll, POLL_MS);
+  const state = await pollUntil(READY_TIMEOUT_MS, poll, POLL_MS);
   if (typeof state === "object" || state === "deleted") return state;
   throw new OperationError("notReady", `${name} has not come back: the remaining processes were not restarted`, {
     fix: "see its log: journalctl -u trimast on its machine, or the folder logs of the data directory",

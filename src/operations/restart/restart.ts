@@ -3,13 +3,13 @@ import { isHealthy } from "../../cluster/control/index.js";
 import {
   argumentsPath,
   detectClusterKind,
+  findLiveSupervisor,
   isMachineDirectory,
-  isOnNetwork,
-  livingSupervisor,
+  isNetworkedCluster,
   throwIfRestoreUnfinished,
 } from "../../cluster/directory/index.js";
 import { type ClusterView, type MemberView, restartMasters, STATUS_TIMEOUT_MS } from "../../cluster/members/index.js";
-import { endForSuccessors } from "../../cluster/processes/index.js";
+import { stopNodesKeepingPods } from "../../cluster/processes/index.js";
 import { advise, VERSION } from "../../cluster/settings/index.js";
 import { findReady } from "../../kube/client/index.js";
 import { assertDefined, omitUndefined } from "../../lib/base/index.js";
@@ -17,18 +17,18 @@ import { GRPC } from "../../store/etcd/api/index.js";
 import { RemoteAdmin, RemoteError } from "../../store/etcd/rpc/client/index.js";
 import { OperationError, type Report } from "../base/index.js";
 import {
-  explainMasterFailure,
   readStartSettings,
   restartNodes,
   type StartEvent,
   selectLocalMembers,
-  splitNames,
+  splitNodeAndMasterNames,
   startStoppedComponents,
+  wrapMasterError,
 } from "../lifecycle/index.js";
-import { apiUrlOf, readAdminAccess } from "../observe/api/index.js";
+import { getApiUrl, readAdminClientOptions } from "../observe/api/index.js";
 import {
-  observeEverywhere,
   observeLocalCluster,
+  observeWholeCluster,
   parseMasterNames,
   requireClusterFile,
   requireMasterName,
@@ -60,9 +60,9 @@ export interface RestartOptions {
  */
 export async function restartCluster({ dataDir, names, rolling, report }: RestartOptions): Promise<void> {
   throwIfRestoreUnfinished(dataDir);
-  const view = await observeEverywhere(dataDir);
+  const view = await observeWholeCluster(dataDir);
   const { file } = view;
-  const { nodes, masters } = splitNames(dataDir, file, names);
+  const { nodes, masters } = splitNodeAndMasterNames(dataDir, file, names);
   const hasExplicitNames = names.length > 0;
   const candidates = hasExplicitNames ? masters.map((name) => findMaster(view, name)) : view.members.filter((m) => m.state !== "removed");
   if (rolling || isRunByServices(dataDir, view)) candidates.sort((a, b) => restartPriority(a) - restartPriority(b));
@@ -72,7 +72,7 @@ export async function restartCluster({ dataDir, names, rolling, report }: Restar
     const targets = candidates.filter((m) => rolling || hasExplicitNames || file.masters.some((local) => local.name === m.name));
     await restartSequentially(
       targets.map((m) => asRestartable(dataDir, m, prepareServiceRestart(dataDir, m))),
-      { ...context, keepsQuorum: rolling || targets.length > 1 },
+      { ...context, preservesQuorum: rolling || targets.length > 1 },
     );
   } else {
     const configuredNames = candidates
@@ -87,12 +87,13 @@ export async function restartCluster({ dataDir, names, rolling, report }: Restar
       asRestartable(dataDir, findMaster(view, name), () => restartLocalMasters(dataDir, [name], started)),
     );
     const allAtOnce = { name: targets.join(","), restart: () => restartLocalMasters(dataDir, targets, started) };
-    if (targets.length > 0) await restartSequentially(rolling ? oneByOne : [allAtOnce], { ...context, keepsQuorum: rolling });
+    if (targets.length > 0) await restartSequentially(rolling ? oneByOne : [allAtOnce], { ...context, preservesQuorum: rolling });
     started.add(...(await restartNodes(dataDir, nodes, report)));
-    if (!hasExplicitNames) await restartProcesses(dataDir, started, report);
+    if (!hasExplicitNames) await restartNodeProcesses(dataDir, started, report);
   }
-  if (rolling && !hasExplicitNames) await restartSequentially(await findWorkers(dataDir, view, report), { ...context, keepsQuorum: false });
-  report({ kind: "restartsDone", view: await observeEverywhere(dataDir) });
+  if (rolling && !hasExplicitNames)
+    await restartSequentially(await findWorkers(dataDir, view, report), { ...context, preservesQuorum: false });
+  report({ kind: "restartsDone", view: await observeWholeCluster(dataDir) });
   started.throwIfAnyExited();
 }
 
@@ -123,26 +124,26 @@ function isRunByServices(dataDir: string, { file, members }: ClusterView): boole
   // file.
   const isRunByService = ({ name, state, status }: MemberView): boolean =>
     state === "running" && (status?.service !== undefined || !existsSync(argumentsPath(dataDir, name)));
-  return isMachineDirectory(dataDir) || (isOnNetwork(file.spec) && members.some(isRunByService));
+  return isMachineDirectory(dataDir) || (isNetworkedCluster(file.spec) && members.some(isRunByService));
 }
 
 /**
  * A master counts as restarted when it is healthy and serves the API. Without a quorum it cannot become healthy, so a
  * response is enough.
  */
-function asRestartable(dataDir: string, before: MemberView, restart: () => Promise<void>): Restartable {
-  const { name } = before;
+function asRestartable(dataDir: string, memberBefore: MemberView, restart: () => Promise<void>): Restartable {
+  const { name } = memberBefore;
   const progress: Restartable["progress"] = async (beganMs) => {
-    const { file, members } = await observeEverywhere(dataDir);
-    const lacksQuorum = !isHealthy(before.status) && !members.some((m) => isHealthy(m.status));
+    const { file, members } = await observeWholeCluster(dataDir);
+    const hasNoQuorum = !isHealthy(memberBefore.status) && !members.some((m) => isHealthy(m.status));
     const status = members.find((m) => m.name === name)?.status;
     // An uptime longer than the time since the restart began means that this is still the old process.
     if (status === undefined || status.upMs >= performance.now() - beganMs) return "silent";
-    const api = apiUrlOf(file.spec, before);
+    const api = getApiUrl(file.spec, memberBefore);
     const isApiReady = async (): Promise<boolean> =>
-      api === undefined || (await findReady([api], readAdminAccess(dataDir))).ready !== undefined;
-    const isBack = lacksQuorum || (isHealthy(status) && (await isApiReady()));
-    return isBack ? { release: status.version ?? null } : "starting";
+      api === undefined || (await findReady([api], readAdminClientOptions(dataDir))).ready !== undefined;
+    const hasRecovered = hasNoQuorum || (isHealthy(status) && (await isApiReady()));
+    return hasRecovered ? { release: status.version ?? null } : "starting";
   };
   return { name, restart, progress };
 }
@@ -184,35 +185,35 @@ function toRestartError(name: string, error: Error): OperationError {
 
 async function restartLocalMasters(dataDir: string, names: readonly string[], started: StartedProcesses): Promise<void> {
   throwIfOriginalIsRunning(dataDir);
-  await explainMasterFailure(dataDir, restartMasters(dataDir, await readStartSettings(dataDir, requireClusterFile(dataDir)), names));
+  await wrapMasterError(dataDir, restartMasters(dataDir, await readStartSettings(dataDir, requireClusterFile(dataDir)), names));
   started.add(...names);
-  const supervisor = livingSupervisor(requireClusterFile(dataDir));
-  if (supervisor !== undefined) await throwIfOtherRelease(dataDir, names, supervisor.pid);
+  const supervisor = findLiveSupervisor(requireClusterFile(dataDir));
+  if (supervisor !== undefined) await throwIfVersionDiffers(dataDir, names, supervisor.pid);
 }
 
 /**
  * Throws if a master came back with a different version. A foreground `trimast up` starts masters from its own
  * installation, which may differ from this command's.
  */
-async function throwIfOtherRelease(dataDir: string, names: readonly string[], supervisorPid: number): Promise<void> {
+async function throwIfVersionDiffers(dataDir: string, names: readonly string[], supervisorPid: number): Promise<void> {
   const { members } = await observeLocalCluster(dataDir);
   const other = members.find(({ name, status }) => names.includes(name) && status !== undefined && status.version !== VERSION);
   if (other === undefined) return;
   const version = other.status?.version;
-  const release = version === undefined ? "an older release" : `release ${version}`;
+  const versionText = version === undefined ? "an older release" : `release ${version}`;
   throw new OperationError(
     "otherRelease",
-    `${other.name} runs ${release} again: trimast up (pid ${supervisorPid}) started it. This is release ${VERSION}`,
+    `${other.name} runs ${versionText} again: trimast up (pid ${supervisorPid}) started it. This is release ${VERSION}`,
   );
 }
 
 /**
  * Restarts the node processes, whose containers keep running. A foreground `trimast up` manages its processes itself.
  */
-async function restartProcesses(dataDir: string, started: StartedProcesses, report: Report<RestartEvent>): Promise<void> {
+async function restartNodeProcesses(dataDir: string, started: StartedProcesses, report: Report<RestartEvent>): Promise<void> {
   const file = requireClusterFile(dataDir);
-  if (livingSupervisor(file) !== undefined) return;
+  if (findLiveSupervisor(file) !== undefined) return;
   // Stop them in a way that leaves their containers running for the new processes to adopt.
-  await endForSuccessors(file);
+  await stopNodesKeepingPods(file);
   await startStoppedComponents(dataDir, started, report);
 }

@@ -4,7 +4,7 @@ import { type Node, RESOURCES } from "../../kube/api/index.js";
 import { type HttpsOptions, isNotFound, retryOnUnknownOutcome } from "../../kube/client/index.js";
 import { withClient } from "../../node/process/index.js";
 import type { Report, Warning } from "../base/index.js";
-import { findAdminAccess, isReady, nodeRelease, REAL_NODES_SELECTOR } from "../observe/api/index.js";
+import { findAdminClientOptions, getNodeVersion, isReady, REAL_NODES_SELECTOR } from "../observe/api/index.js";
 import type { Restartable } from "./in-turn.js";
 
 // `trimast restart --rolling` also restarts the node processes of workers on other machines, through the API. Each
@@ -12,16 +12,17 @@ import type { Restartable } from "./in-turn.js";
 // restart annotation. Its service then starts the installed version.
 
 /** Masters that were down before the restart may still be starting their API. */
-const API_MS_MAX = 30_000;
+const API_TIMEOUT_MS = 30_000;
 const POLL_MS = 500;
 
-const readRunId = ({ metadata }: Node): string | undefined => metadata.annotations?.[NODE_ANNOTATIONS.run];
+const readInstanceId = ({ metadata }: Node): string | undefined => metadata.annotations?.[NODE_ANNOTATIONS.run];
 
 /** Returns why a node cannot be restarted from here, with advice, or undefined if it can. */
 export function whyNotRestartable(node: Node): string | undefined {
   if (!isReady(node)) return "it is off, or not ready   fix: start its machine, or run on it: systemctl restart trimast";
-  if (nodeRelease(node) === null) return "it runs an earlier release, or another kubelet   fix: on its machine, systemctl restart trimast";
-  return readRunId(node) === undefined
+  if (getNodeVersion(node) === null)
+    return "it runs an earlier release, or another kubelet   fix: on its machine, systemctl restart trimast";
+  return readInstanceId(node) === undefined
     ? "no worker's service runs it   fix: on its machine, stop its process and start it again"
     : undefined;
 }
@@ -34,7 +35,8 @@ export async function findWorkers(
 ): Promise<readonly Restartable[]> {
   if (file.spec.masters.every((m) => m.apiUrl === undefined)) return [];
   const admin =
-    (await pollUntil(API_MS_MAX, () => findAdminAccess(dataDir).catch(() => undefined), POLL_MS)) ?? (await findAdminAccess(dataDir));
+    (await pollUntil(API_TIMEOUT_MS, () => findAdminClientOptions(dataDir).catch(() => undefined), POLL_MS)) ??
+    (await findAdminClientOptions(dataDir));
   const { items } = await withClient(admin, "trimast", (client) =>
     client.resource<Node>(RESOURCES.nodes).listAll({ labelSelector: REAL_NODES_SELECTOR }),
   );
@@ -51,7 +53,7 @@ export async function findWorkers(
 /** This grants no new power: it needs permission to patch the Node, which already allows evicting its pods. */
 function restartableByAnnotation(admin: HttpsOptions, originalNode: Node): Restartable {
   const { name } = originalNode.metadata;
-  const patch = { metadata: { annotations: { [NODE_ANNOTATIONS.restart]: readRunId(originalNode) } } };
+  const patch = { metadata: { annotations: { [NODE_ANNOTATIONS.restart]: readInstanceId(originalNode) } } };
   return {
     name,
     restart: () =>
@@ -65,11 +67,11 @@ function restartableByAnnotation(admin: HttpsOptions, originalNode: Node): Resta
         (error: unknown) => (isNotFound(error) ? undefined : originalNode),
       );
       if (node === undefined) return "deleted";
-      const release = nodeRelease(node);
+      const version = getNodeVersion(node);
       // An unchanged ID means that the old process is still running, except after a downgrade: older versions report no
       // version and leave the ID in place.
-      if (readRunId(node) === readRunId(originalNode) && release !== null) return "silent";
-      return isReady(node) ? { release } : "starting";
+      if (readInstanceId(node) === readInstanceId(originalNode) && version !== null) return "silent";
+      return isReady(node) ? { release: version } : "starting";
     },
   };
 }

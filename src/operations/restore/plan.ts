@@ -1,18 +1,18 @@
 import {
+  assertNotWeakened,
   type ClusterSpec,
   changedKeys,
   componentSettings,
+  defaultClusterSpec,
+  defaultConfigPath,
+  deriveRoles,
   findWeakened,
-  guardProtections,
   type Layer,
   type Provenance,
-  protectingSettings,
+  pickSecuritySettings,
   type Resolution,
   resolveSpec,
-  rolesIn,
   SettingsRefused,
-  shippedCluster,
-  shippedPath,
 } from "../../cluster/settings/index.js";
 import { omitUndefined } from "../../lib/base/index.js";
 
@@ -30,8 +30,8 @@ export interface RecordedSettings {
 
 /** The cluster that the user requested: their own configuration file, or a built-in default with a given number of masters. */
 export interface RequestedCluster {
-  readonly wanted: ClusterSpec;
-  readonly isFile: boolean;
+  readonly requested: ClusterSpec;
+  readonly isFromFile: boolean;
   readonly origin: string;
 }
 
@@ -63,18 +63,26 @@ const MASTERS_BY_DEFAULT = 3;
  */
 export function planRestore(input: PlanInput): RestorePlan {
   const { directory, backup, cluster } = input;
-  const last = directory === undefined ? backup : withSettingsRequiredByData(directory, input);
-  const plan = resolveSettings(input, last);
-  if (last === undefined) return { ...plan, warnings: [] };
-  const weakened = guardProtections({ last: last.spec, next: plan.spec, file: cluster?.isFile ? cluster.wanted : undefined });
-  const lostKeys = changedKeys(last.spec, plan.spec).flatMap(({ key, isDefault }) => (isDefault ? [key] : []));
+  const previous = directory === undefined ? backup : withSettingsRequiredByData(directory, input);
+  const plan = resolveSettings(input, previous);
+  if (previous === undefined) return { ...plan, warnings: [] };
+  const weakened = assertNotWeakened({
+    previous: previous.spec,
+    next: plan.spec,
+    file: cluster?.isFromFile ? cluster.requested : undefined,
+  });
+  const droppedKeys = changedKeys(previous.spec, plan.spec).flatMap(({ key, isDefault }) => (isDefault ? [key] : []));
   const settingsSource = directory === undefined ? "backup" : "directory";
   const gainsEncryption =
-    directory !== undefined && directory.spec.encryptionConfig !== last.spec.encryptionConfig && plan.spec.encryptionConfig !== undefined;
+    directory !== undefined &&
+    directory.spec.encryptionConfig !== previous.spec.encryptionConfig &&
+    plan.spec.encryptionConfig !== undefined;
   const warnings = [
-    ...(lostKeys.length === 0 ? [] : [`settings of the ${settingsSource}'s cluster that are not carried over: ${lostKeys.join(", ")}`]),
+    ...(droppedKeys.length === 0
+      ? []
+      : [`settings of the ${settingsSource}'s cluster that are not carried over: ${droppedKeys.join(", ")}`]),
     ...weakened
-      .filter((key) => !lostKeys.includes(key))
+      .filter((key) => !droppedKeys.includes(key))
       .map((key) => `the file changes ${key}: the cluster is less restricted than before`),
     ...(gainsEncryption ? [`the backup's data is encrypted, so the cluster gets an encryptionConfig: ${plan.spec.encryptionConfig}`] : []),
   ];
@@ -88,8 +96,8 @@ export function planRestore(input: PlanInput): RestorePlan {
  */
 function compareWithBackup({ directory, backup, cluster, mayBeOtherCluster }: PlanInput, next: ClusterSpec): readonly string[] {
   if (directory === undefined || backup === undefined) return [];
-  const file = cluster?.isFile ? cluster.wanted : undefined;
-  const weakened = findWeakened({ last: backup.spec, next, file }).join(", ");
+  const file = cluster?.isFromFile ? cluster.requested : undefined;
+  const weakened = findWeakened({ previous: backup.spec, next, file }).join(", ");
   if (weakened === "") return [];
   if (mayBeOtherCluster && file === undefined)
     throw new SettingsRefused(
@@ -97,7 +105,7 @@ function compareWithBackup({ directory, backup, cluster, mayBeOtherCluster }: Pl
       `the directory's cluster may be unrelated to the backup's, and its settings would weaken the backup's ${weakened}`,
       "restore into a new --data-dir, which gets the backup's settings; or choose the settings with --config FILE",
     );
-  if (mayBeOtherCluster) guardProtections({ last: backup.spec, next, file });
+  if (mayBeOtherCluster) assertNotWeakened({ previous: backup.spec, next, file });
   return [`the backup's cluster was more restricted than this one, in ${weakened}`];
 }
 
@@ -108,7 +116,8 @@ function compareWithBackup({ directory, backup, cluster, mayBeOtherCluster }: Pl
 function withSettingsRequiredByData(directory: RecordedSettings, { backup, cluster }: PlanInput): RecordedSettings {
   const directoryEncryption = directory.spec.encryptionConfig;
   const backupEncryption = backup?.spec.encryptionConfig;
-  const isChosenByUser = cluster?.wanted.encryptionConfig !== undefined || cluster?.wanted.unset?.includes("encryptionConfig") === true;
+  const isChosenByUser =
+    cluster?.requested.encryptionConfig !== undefined || cluster?.requested.unset?.includes("encryptionConfig") === true;
   if (directoryEncryption !== undefined && backupEncryption !== undefined && directoryEncryption !== backupEncryption && !isChosenByUser)
     throw new SettingsRefused(
       "file",
@@ -123,23 +132,34 @@ function withSettingsRequiredByData(directory: RecordedSettings, { backup, clust
 }
 
 function resolveSettings(
-  { directory, cluster, isOneMember, wantsAuto = false }: PlanInput,
-  last: RecordedSettings | undefined,
+  { directory, cluster, isOneMember, wantsAuto: autoPorts = false }: PlanInput,
+  previous: RecordedSettings | undefined,
 ): RestorePlan {
-  const shipped: RequestedCluster = { wanted: shippedCluster(MASTERS_BY_DEFAULT), isFile: false, origin: shippedPath(MASTERS_BY_DEFAULT) };
-  const { wanted, isFile, origin } = cluster ?? shipped;
+  const builtInDefault: RequestedCluster = {
+    requested: defaultClusterSpec(MASTERS_BY_DEFAULT),
+    isFromFile: false,
+    origin: defaultConfigPath(MASTERS_BY_DEFAULT),
+  };
+  const { requested: requestedSpec, isFromFile, origin } = cluster ?? builtInDefault;
   if (isOneMember) {
     const stored = cluster === undefined ? directory : undefined;
     if (stored !== undefined)
-      return { ...resolveSpec({ command: "master", wanted: stored.spec, isFile: false, stored }), origin: stored.origin };
-    return { ...resolveSpec({ command: "master", wanted, isFile: true }), origin };
+      return { ...resolveSpec({ command: "master", requested: stored.spec, isFromFile: false, stored }), origin: stored.origin };
+    return { ...resolveSpec({ command: "master", requested: requestedSpec, isFromFile: true }), origin };
   }
-  if (last === undefined) return { ...resolveSpec({ command: "up", wanted, isFile, wantsAuto, inherited: {} }), origin };
+  if (previous === undefined)
+    return { ...resolveSpec({ command: "up", requested: requestedSpec, isFromFile, wantsAuto: autoPorts, inherited: {} }), origin };
   if (cluster === undefined)
-    return { ...resolveSpec({ command: "up", wanted: last.spec, isFile: false, wantsAuto, stored: last }), origin: last.origin };
+    return {
+      ...resolveSpec({ command: "up", requested: previous.spec, isFromFile: false, wantsAuto: autoPorts, stored: previous }),
+      origin: previous.origin,
+    };
   // Do not pass `stored`, because unlike a restart, a restore may change the masters, their addresses and their TLS.
-  const masters = isFile ? wanted : withInheritedTls(last.spec, wanted);
-  return { ...resolveSpec({ command: "up", wanted: masters, isFile, wantsAuto, inherited: inheritedSettings(last.spec) }), origin };
+  const targetSpec = isFromFile ? requestedSpec : withInheritedTls(previous.spec, requestedSpec);
+  return {
+    ...resolveSpec({ command: "up", requested: targetSpec, isFromFile, wantsAuto: autoPorts, inherited: inheritedSettings(previous.spec) }),
+    origin,
+  };
 }
 
 /**
@@ -147,10 +167,10 @@ function resolveSettings(
  * `unset`.
  */
 const inheritedSettings = (spec: ClusterSpec): Layer => ({
-  roles: rolesIn(spec),
+  roles: deriveRoles(spec),
   nodes: 0,
   ...componentSettings(spec),
-  ...protectingSettings(spec),
+  ...pickSecuritySettings(spec),
   ...omitUndefined({ dualStack: spec.dualStack }),
 });
 
@@ -158,18 +178,18 @@ const inheritedSettings = (spec: ClusterSpec): Layer => ({
  * Copies TLS settings with generated certificates to the default spec's masters. User-supplied certificates may not be
  * valid for other masters, so they are not copied, and the restore is then rejected for dropping TLS.
  */
-function withInheritedTls(last: ClusterSpec, shipped: ClusterSpec): ClusterSpec {
-  const tls = last.masters[0]?.tls;
-  if (tls === undefined || tls.client?.kind === "files" || tls.peer?.kind === "files") return shipped;
-  const secure = (urls: readonly string[], side: "client" | "peer"): readonly string[] =>
+function withInheritedTls(previous: ClusterSpec, defaultSpec: ClusterSpec): ClusterSpec {
+  const tls = previous.masters[0]?.tls;
+  if (tls === undefined || tls.client?.kind === "files" || tls.peer?.kind === "files") return defaultSpec;
+  const withTlsScheme = (urls: readonly string[], side: "client" | "peer"): readonly string[] =>
     tls[side] === undefined ? urls : urls.map((url) => url.replace(/^http:/, "https:"));
-  const masters = shipped.masters.map((master) => ({
+  const masters = defaultSpec.masters.map((master) => ({
     ...master,
     tls,
-    clientUrls: secure(master.clientUrls, "client"),
-    advertiseClientUrls: secure(master.advertiseClientUrls, "client"),
-    peerUrls: secure(master.peerUrls, "peer"),
-    advertisePeerUrls: secure(master.advertisePeerUrls, "peer"),
+    clientUrls: withTlsScheme(master.clientUrls, "client"),
+    advertiseClientUrls: withTlsScheme(master.advertiseClientUrls, "client"),
+    peerUrls: withTlsScheme(master.peerUrls, "peer"),
+    advertisePeerUrls: withTlsScheme(master.advertisePeerUrls, "peer"),
   }));
-  return { ...shipped, masters };
+  return { ...defaultSpec, masters };
 }

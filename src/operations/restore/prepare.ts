@@ -3,11 +3,11 @@ import { join } from "node:path";
 import {
   type ClusterFile,
   detectClusterKind,
-  isElsewhere,
   isMachineDirectory,
-  livingMasters,
+  isRemoteMaster,
+  listLiveMasters,
   readClusterFile,
-  readMark,
+  readMarker,
 } from "../../cluster/directory/index.js";
 import { withFreePorts } from "../../cluster/processes/index.js";
 import { advise, buildProvenance, type ClusterSpec, type Provenance, shellQuote } from "../../cluster/settings/index.js";
@@ -22,14 +22,14 @@ import {
 } from "../../master/backups/index.js";
 import { OperationError } from "../base/index.js";
 import { requireMasterName } from "../observe/index.js";
-import { checkNewSettings, refuseForeignFiles } from "../start/index.js";
+import { checkNewSettings, throwIfUnrelatedFiles } from "../start/index.js";
 import { planRestore, type RequestedCluster } from "./plan.js";
 
 // This is the read-only first step of `trimast snapshot restore` and of an import from etcd. It finds the cluster's
 // keys and settings, and checks the target directory.
 
 /** The target directory and the requested shape of the restored cluster. */
-export interface Destination {
+export interface RestoreDestination {
   readonly dataDir: string;
   /**
    * A `.cluster` file or data directory from which to take the keys and settings, instead of the `.cluster` file next
@@ -57,52 +57,53 @@ export interface PreparedRestore {
   readonly provenance: Provenance;
   readonly warnings: readonly string[];
   /** The names of the members to restore into this directory. */
-  readonly names: readonly string[];
+  readonly memberNames: readonly string[];
   readonly source: KeysSource | undefined;
   /** The existing cluster in the directory, if the restore is in place. */
-  readonly before: ClusterFile | undefined;
+  readonly existingCluster: ClusterFile | undefined;
 }
 
 /** Reads the backup's and the directory's settings, and runs all checks without writing anything. */
-export async function prepareRestore(file: string, destination: Destination): Promise<PreparedRestore> {
-  const { dataDir, cluster, member, wantsAuto } = destination;
+export async function prepareRestore(file: string, destination: RestoreDestination): Promise<PreparedRestore> {
+  const { dataDir, cluster, member, wantsAuto: autoPorts } = destination;
   if (isMachineDirectory(dataDir))
     throw new OperationError("wrongMachineState", `${dataDir} belongs to the service of trimast init or join`, {
       fix: `${advise("allDataLost", detectClusterKind(dataDir))}; for a second cluster, name another --data-dir`,
     });
-  const source = readSource(file, destination);
-  const before = readClusterFile(dataDir);
-  if (before && livingMasters(before).length > 0) throw new OperationError("clusterRunning", `masters run in ${dataDir}`);
+  const source = readKeysSource(file, destination);
+  const existingCluster = readClusterFile(dataDir);
+  if (existingCluster && listLiveMasters(existingCluster).length > 0)
+    throw new OperationError("clusterRunning", `masters run in ${dataDir}`);
   const backup = source && { ...source.backup, origin: source.path };
   const isOneMember = member !== undefined;
   const caFile = ["ca.crt", "etcd-ca.crt"].find((name) => backup?.keys[name] !== undefined);
   const mayBeOtherCluster = caFile !== undefined && !existsSync(join(dataDir, "pki", caFile));
-  const plan = planRestore({ directory: before, mayBeOtherCluster, backup, cluster, isOneMember, wantsAuto });
-  const spec = wantsAuto && !isOneMember ? await withFreePorts(plan.spec) : plan.spec;
-  const names = isOneMember ? [requireMasterName(spec, member)] : spec.masters.map(({ name }) => name);
-  const provenance = buildProvenance(spec, { ...plan, ...(wantsAuto && { ports: "auto" }) });
-  const prepared = { spec, origin: plan.origin, provenance, warnings: plan.warnings, names, source, before };
+  const plan = planRestore({ directory: existingCluster, mayBeOtherCluster, backup, cluster, isOneMember, wantsAuto: autoPorts });
+  const spec = autoPorts && !isOneMember ? await withFreePorts(plan.spec) : plan.spec;
+  const memberNames = isOneMember ? [requireMasterName(spec, member)] : spec.masters.map(({ name }) => name);
+  const provenance = buildProvenance(spec, { ...plan, ...(autoPorts && { ports: "auto" }) });
+  const prepared = { spec, origin: plan.origin, provenance, warnings: plan.warnings, memberNames, source, existingCluster };
   validateTargetDirectory(dataDir, prepared);
   // A single member's settings are not recorded, and its certificates are copied after the restore.
   if (isOneMember) return prepared;
-  const localSpec = { ...spec, masters: spec.masters.filter((m) => !isElsewhere(dataDir, m)) };
-  await checkNewSettings(localSpec, (before ?? backup)?.spec);
-  return { ...prepared, warnings: [...plan.warnings, ...(await checkInheritedFiles(localSpec, before?.spec))] };
+  const localSpec = { ...spec, masters: spec.masters.filter((m) => !isRemoteMaster(dataDir, m)) };
+  await checkNewSettings(localSpec, (existingCluster ?? backup)?.spec);
+  return { ...prepared, warnings: [...plan.warnings, ...(await checkInheritedFiles(localSpec, existingCluster?.spec))] };
 }
 
 /**
  * Checks the files that the backup's settings refer to. A missing one is only a warning, because it can be copied here
  * after the restore.
  */
-function checkInheritedFiles(spec: ClusterSpec, last: ClusterSpec | undefined): Promise<readonly string[]> {
+function checkInheritedFiles(spec: ClusterSpec, previous: ClusterSpec | undefined): Promise<readonly string[]> {
   const fix = "copy the file here before the start, or start with a --config that lists its key in spec.unset";
-  return checkNewSettings(spec, last).then(
+  return checkNewSettings(spec, previous).then(
     () => [],
     (error: Error) => [`the cluster keeps the backup's settings, and cannot start yet: ${error.message}   fix: ${fix}`],
   );
 }
 
-function readSource(file: string, { from, dataDir }: Destination): KeysSource | undefined {
+function readKeysSource(file: string, { from, dataDir }: RestoreDestination): KeysSource | undefined {
   try {
     if (from !== undefined) return { path: from, backup: clusterBackupFrom(from) };
     const companion = readClusterBackup(file);
@@ -116,18 +117,18 @@ function readSource(file: string, { from, dataDir }: Destination): KeysSource | 
   }
 }
 
-function validateTargetDirectory(dataDir: string, { spec, names, source }: PreparedRestore): void {
-  const mark = readMark(dataDir);
-  if (typeof mark !== "object") refuseForeignFiles(dataDir, spec);
+function validateTargetDirectory(dataDir: string, { spec, memberNames, source }: PreparedRestore): void {
+  const marker = readMarker(dataDir);
+  if (typeof marker !== "object") throwIfUnrelatedFiles(dataDir, spec);
   else {
     // An interrupted restore left a marker file. If it covered a master that this restore does not, finishing would
     // remove the marker and let that master start without data.
-    const unfinished = spec.masters.find(({ name }) => mark.members.includes(name) && !names.includes(name));
+    const unfinished = spec.masters.find(({ name }) => marker.members.includes(name) && !memberNames.includes(name));
     if (unfinished !== undefined)
       throw new OperationError(
         "unfinishedRestore",
         `the restore of ${unfinished.name} into ${dataDir} did not finish`,
-        omitUndefined({ fix: mark.command }),
+        omitUndefined({ fix: marker.command }),
       );
   }
   if (source && hasOtherKeys(dataDir, source.backup))

@@ -1,8 +1,8 @@
 import { existsSync, readdirSync, statSync } from "node:fs";
 import { join, resolve } from "node:path";
-import { isIgnoredFile, readClusterFile, readMark, updateClusterFile, writeStartRecord } from "../../cluster/directory/index.js";
+import { isIgnoredFile, readClusterFile, readMarker, updateClusterFile, writeStartRecord } from "../../cluster/directory/index.js";
 import { withFreePorts } from "../../cluster/processes/index.js";
-import { type ClusterSpec, shippedCluster } from "../../cluster/settings/index.js";
+import { type ClusterSpec, defaultClusterSpec } from "../../cluster/settings/index.js";
 import { SILENT } from "../../lib/host/index.js";
 import { BackupUnreadable } from "../../master/backups/index.js";
 import { OperationError } from "../base/index.js";
@@ -30,14 +30,14 @@ export async function restoreRecording({ file, dataDir, toRevision, command }: R
     throw new OperationError("recordingUnreadable", `there is no file ${file}`, { fix: "trimast record FILE makes one" });
   if (!isUnused(dataDir))
     throw new OperationError("directoryNotEmpty", `${dataDir} exists, and a recording is replayed into a new directory`);
-  const spec = await passiveCluster();
+  const spec = await buildReplaySpec();
   const [master] = spec.masters;
   const name = master?.name ?? "";
-  return restoreInto(dataDir, { command, members: [name] }, async (restoration) => {
+  return restoreInto(dataDir, { command, members: [name] }, async (transaction) => {
     const { replayRecording } = await import("../member-data/index.js");
     const member = { cluster: spec, name, dataDir: join(dataDir, name), log: SILENT, stageOnly: true };
     const replayed = await replayRecording({ ...member, file, toRevision }).catch(throwReplayError);
-    restoration.publish();
+    transaction.publish();
     writeStartRecord(member.dataDir, { id: replayed.memberId, clusterId: replayed.clusterId });
     updateClusterFile(dataDir, () => ({ formatVersion: 1, spec, origin: file, recording: resolve(file), masters: [], addedNodes: [] }));
     return replayed;
@@ -48,7 +48,7 @@ export async function restoreRecording({ file, dataDir, toRevision, command }: R
 function isUnused(dataDir: string): boolean {
   if (!existsSync(dataDir)) return true;
   if (!statSync(dataDir).isDirectory()) return false;
-  if (typeof readMark(dataDir) !== "object") return readdirSync(dataDir).every(isIgnoredFile);
+  if (typeof readMarker(dataDir) !== "object") return readdirSync(dataDir).every(isIgnoredFile);
   // The marker may belong to an interrupted restore of a real cluster, which must not be overwritten.
   const file = readClusterFile(dataDir);
   return file === undefined || file.recording !== undefined;
@@ -63,7 +63,7 @@ function throwReplayError(error: unknown): never {
  * Returns the spec of a single master on free ports. It has no controllers, scheduler or nodes, so the recorded objects
  * stay unchanged.
  */
-async function passiveCluster(): Promise<ClusterSpec> {
-  const spec = await withFreePorts(shippedCluster(1));
+async function buildReplaySpec(): Promise<ClusterSpec> {
+  const spec = await withFreePorts(defaultClusterSpec(1));
   return { ...spec, loops: [], nodes: 0, historyMs: HISTORY_MS };
 }

@@ -1,7 +1,7 @@
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import {
-  isSpread,
+  hasRemoteMasters,
   type NodeGroup,
   pkiDirectory,
   readStartRecord,
@@ -14,11 +14,11 @@ import { withoutApi } from "../../cluster/processes/index.js";
 import type { ClusterSpec } from "../../cluster/settings/index.js";
 import { omitUndefined } from "../../lib/base/index.js";
 import { SILENT } from "../../lib/host/index.js";
-import { BackupUnreadable, placeKeys } from "../../master/backups/index.js";
+import { BackupUnreadable, installBackupKeys } from "../../master/backups/index.js";
 import { OperationError } from "../base/index.js";
 import type { Imported, NewMember, Restored } from "../member-data/index.js";
 import { writeSchedulerConfigCopy } from "../start/index.js";
-import { type Destination, type PreparedRestore, prepareRestore } from "./prepare.js";
+import { type PreparedRestore, prepareRestore, type RestoreDestination } from "./prepare.js";
 import { NO_VOLUMES, type RestoredVolumes, type StagedVolumes, stageVolumes } from "./staged-volumes.js";
 import { restoreInto } from "./target.js";
 
@@ -41,7 +41,7 @@ export interface RestoredCluster<Member extends Restored = Restored> {
   readonly warnings: readonly string[];
 }
 
-export interface SnapshotOptions extends Destination {
+export interface SnapshotOptions extends RestoreDestination {
   readonly file: string;
   /**
    * How far the revision is raised, as with etcdutl's --bump-revision. The default is KUBERNETES_BUMP if the snapshot
@@ -68,7 +68,7 @@ export async function restoreSnapshot(options: SnapshotOptions): Promise<Restore
   return { ...restored, bumpRevision: bumpRevision ?? 0 };
 }
 
-export interface EtcdOptions extends Destination {
+export interface EtcdOptions extends RestoreDestination {
   readonly etcdDirectory: string;
   readonly etcdWalDirectory?: string | undefined;
 }
@@ -82,11 +82,11 @@ export async function importEtcdDirectory(options: EtcdOptions): Promise<Restore
   const prepared = await prepareRestore(etcdDirectory, options);
   const spec = prepared.source === undefined ? { ...withoutApi(prepared.spec), nodes: 0 } : prepared.spec;
   const { importEtcd } = await import("../member-data/index.js");
-  const stages: StagingSteps<Imported> = {
+  const steps: StagingSteps<Imported> = {
     stageVolumes: async () => NO_VOLUMES,
     stageMember: (member) => importEtcd({ ...member, bumpRevision: 0, etcdDirectory, etcdWalDirectory }).catch(throwImportError),
   };
-  return writeCluster(options, { ...prepared, spec }, stages);
+  return writeCluster(options, { ...prepared, spec }, steps);
 }
 
 function throwImportError(error: unknown): never {
@@ -105,20 +105,20 @@ interface StagingSteps<Member> {
  * before everything is staged.
  */
 function writeCluster<Member extends Restored>(
-  destination: Destination,
+  destination: RestoreDestination,
   prepared: PreparedRestore,
-  stages: StagingSteps<Member>,
+  steps: StagingSteps<Member>,
 ): Promise<RestoredCluster<Member>> {
   const { dataDir, command } = destination;
-  const { spec, names, source, warnings } = prepared;
-  return restoreInto(dataDir, { command, members: names }, async (restoration) => {
-    const stagedVolumes = await stages.stageVolumes();
+  const { spec, memberNames, source, warnings } = prepared;
+  return restoreInto(dataDir, { command, members: memberNames }, async (transaction) => {
+    const stagedVolumes = await steps.stageVolumes();
     const common = { cluster: spec, log: SILENT, stageOnly: true, ...omitUndefined({ replaces: replacedClusterId(spec, destination) }) };
     const members = new Map<string, Member>();
-    for (const name of names) members.set(name, await stages.stageMember({ ...common, name, dataDir: join(dataDir, name) }));
-    restoration.publish();
-    const volumes = await stagedVolumes.publish(restoration);
-    if (source) placeKeys(dataDir, source.backup);
+    for (const name of memberNames) members.set(name, await steps.stageMember({ ...common, name, dataDir: join(dataDir, name) }));
+    transaction.publish();
+    const volumes = await stagedVolumes.publish(transaction);
+    if (source) installBackupKeys(dataDir, source.backup);
     // Do not write cluster.json for a single member, or `trimast up` would create empty local copies of the members on
     // other machines.
     if (destination.member === undefined) recordSettings(dataDir, prepared);
@@ -132,26 +132,32 @@ function writeCluster<Member extends Restored>(
  * Returns the ID of the cluster being replaced, from which the new ID is derived. It is used only if all members are
  * restored here, because other machines may not know it and must derive the same ID.
  */
-function replacedClusterId(spec: ClusterSpec, { dataDir, member }: Destination): string | undefined {
-  if (member !== undefined || spec.masters.some((m) => isSpread(spec, m))) return undefined;
+function replacedClusterId(spec: ClusterSpec, { dataDir, member }: RestoreDestination): string | undefined {
+  if (member !== undefined || spec.masters.some((m) => hasRemoteMasters(spec, m))) return undefined;
   return spec.masters.map((m) => readStartRecord(join(dataDir, m.name))?.clusterId).find((id) => id !== undefined);
 }
 
-const addedNodeGroups = ({ before, source }: PreparedRestore): readonly NodeGroup[] => (before ?? source?.backup)?.addedNodes ?? [];
+const addedNodeGroups = ({ existingCluster, source }: PreparedRestore): readonly NodeGroup[] =>
+  (existingCluster ?? source?.backup)?.addedNodes ?? [];
 
 const hasKeys = (dataDir: string): boolean => ["ca.crt", "ca.key", "sa.key"].every((name) => existsSync(join(pkiDirectory(dataDir), name)));
 
 function recordSettings(dataDir: string, prepared: PreparedRestore): void {
-  const { origin, provenance, before } = prepared;
+  const { origin, provenance, existingCluster } = prepared;
   const spec = withSchedulerConfig(dataDir, prepared);
-  const metadata = { origin, provenance, addedNodes: addedNodeGroups(prepared), ...omitUndefined({ startedBy: before?.startedBy }) };
+  const metadata = {
+    origin,
+    provenance,
+    addedNodes: addedNodeGroups(prepared),
+    ...omitUndefined({ startedBy: existingCluster?.startedBy }),
+  };
   updateClusterFile(dataDir, () => ({ formatVersion: 1, spec, ...metadata, masters: [] }));
 }
 
 /** If the scheduler's configuration file is missing, uses the copy in the backup, unless the directory already has a copy. */
-function withSchedulerConfig(dataDir: string, { spec, source, before }: PreparedRestore): ClusterSpec {
+function withSchedulerConfig(dataDir: string, { spec, source, existingCluster }: PreparedRestore): ClusterSpec {
   const text = source?.backup.schedulerConfig;
   if (spec.schedulerConfig === undefined || text === undefined || existsSync(spec.schedulerConfig)) return spec;
-  if (before !== undefined && existsSync(schedulerCopyPath(dataDir))) return spec;
+  if (existingCluster !== undefined && existsSync(schedulerCopyPath(dataDir))) return spec;
   return { ...spec, schedulerConfig: writeSchedulerConfigCopy(dataDir, text) };
 }

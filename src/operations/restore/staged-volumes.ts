@@ -1,6 +1,6 @@
 import { existsSync, lstatSync, mkdirSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
-import { type LocalVolume, localVolumes, type Restoration, STAGING_FOLDER } from "../../cluster/directory/index.js";
+import { type LocalVolume, localVolumes, type RestoreTransaction, STAGING_FOLDER } from "../../cluster/directory/index.js";
 import * as CLUSTER_LIMITS from "../../cluster/limits/index.js";
 import { shellQuote } from "../../cluster/settings/index.js";
 import { checksumOf, volumesBackupPath } from "../../master/backups/index.js";
@@ -23,7 +23,7 @@ export type RestoredVolumes =
 
 export interface StagedVolumes {
   /** Moves the volumes into the data directory, durably. */
-  publish(restoration: Restoration): Promise<RestoredVolumes>;
+  publish(transaction: RestoreTransaction): Promise<RestoredVolumes>;
 }
 export const NO_VOLUMES: StagedVolumes = { publish: async () => ({ kind: "none" }) };
 
@@ -52,14 +52,14 @@ export async function stageVolumes(snapshot: string, dataDir: string, recordedVo
   if (staged !== undefined) throw new OperationError("volumesFailed", `${join(staging, staged)} already exists`);
   mkdirSync(staging, { recursive: true, mode: CLUSTER_LIMITS.DIRECTORY_MODE });
   await unpackVolumes(archive, { base: staging, paths: index.paths }).catch(throwVolumesError);
-  return { publish: (restoration) => publish(dataDir, paths, restoration) };
+  return { publish: (transaction) => publish(dataDir, paths, transaction) };
 }
 
-async function publish(dataDir: string, paths: readonly string[], restoration: Restoration): Promise<RestoredVolumes> {
+async function publish(dataDir: string, paths: readonly string[], transaction: RestoreTransaction): Promise<RestoredVolumes> {
   const { moveVolumes, removeVolumes, syncVolumeFolders } = await importContainersModule();
   const staging = resolve(dataDir, STAGING_FOLDER);
   await syncVolumeFolders([staging]);
-  restoration.recordVolumes(Object.fromEntries(paths.map((path) => [path, volumeFingerprint(join(staging, path))])));
+  transaction.recordVolumes(Object.fromEntries(paths.map((path) => [path, volumeFingerprint(join(staging, path))])));
   const folders = [...new Set(paths.map((path) => dirname(path)))];
   for (const folder of folders) {
     mkdirSync(join(dataDir, folder), { recursive: true, mode: CLUSTER_LIMITS.DIRECTORY_MODE });
@@ -78,7 +78,7 @@ function volumeFingerprint(path: string): string {
 }
 
 /** Removes the staging folder, and the volumes that an unfinished restore has moved out of it. */
-export async function discardVolumes(dataDir: string, published: Restoration["volumes"]): Promise<void> {
+export async function discardVolumes(dataDir: string, published: RestoreTransaction["volumes"]): Promise<void> {
   const staging = resolve(dataDir, STAGING_FOLDER);
   const wasPublishedByRestore = (path: string): boolean =>
     VOLUME_PATH.test(path) && volumeFingerprint(join(dataDir, path)) === published[path];

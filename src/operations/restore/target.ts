@@ -1,4 +1,4 @@
-import { Restoration } from "../../cluster/directory/index.js";
+import { RestoreTransaction } from "../../cluster/directory/index.js";
 import { discardVolumes } from "./staged-volumes.js";
 
 /**
@@ -7,24 +7,24 @@ import { discardVolumes } from "./staged-volumes.js";
  */
 export async function restoreInto<T>(
   dataDir: string,
-  mark: { readonly command: string; readonly members: readonly string[] },
-  write: (restoration: Restoration) => Promise<T>,
+  marker: { readonly command: string; readonly members: readonly string[] },
+  write: (transaction: RestoreTransaction) => Promise<T>,
 ): Promise<T> {
-  const restoration = Restoration.begin(dataDir, mark);
+  const transaction = RestoreTransaction.begin(dataDir, marker);
   try {
-    await discardRestoredVolumes(dataDir, restoration);
-    const result = await write(restoration);
-    restoration.finish();
+    await discardRestoredVolumes(dataDir, transaction);
+    const result = await write(transaction);
+    transaction.finish();
     return result;
   } catch (error) {
     // If this cleanup fails, the marker file still lists the volumes for the next attempt.
-    await discardRestoredVolumes(dataDir, restoration).catch(() => {});
-    restoration.abandon();
+    await discardRestoredVolumes(dataDir, transaction).catch(() => {});
+    transaction.rollBack();
     throw error;
   }
 }
 
-async function discardRestoredVolumes(dataDir: string, restoration: Restoration): Promise<void> {
-  await discardVolumes(dataDir, restoration.volumes);
-  restoration.recordVolumes({});
+async function discardRestoredVolumes(dataDir: string, transaction: RestoreTransaction): Promise<void> {
+  await discardVolumes(dataDir, transaction.volumes);
+  transaction.recordVolumes({});
 }

@@ -8,16 +8,16 @@ import { hexId } from "../../lib/base/index.js";
 import type { Clock } from "../../lib/host/index.js";
 import { publicKeyHash, writeBundle } from "../../lib/pki/index.js";
 import {
-  type Decision,
   decideNextAction,
   KEYS_BY_ROTATION_KIND,
   ROTATION_LIMITS as LIMITS,
   type NewKeys,
+  type NextAction,
   type PendingTarget,
   type Phase,
-  type Progress,
   type Rotation,
   type RotationKind,
+  type RotationProgress,
   type RotationState,
   RotationStore,
   seal,
@@ -25,7 +25,7 @@ import {
 import { GRPC, type Member, RemoteError } from "../../store/etcd/api/index.js";
 import { RemoteAdmin, RemoteEtcd, type RemoteOptions } from "../../store/etcd/rpc/client/index.js";
 import { OperationError, type Report } from "../base/index.js";
-import { explainStoreError } from "../observe/remote/index.js";
+import { toStoreOperationError } from "../observe/remote/index.js";
 import { clearNodeRotationRequest, type NodeRotationStatus, requestNodeRotation } from "./nodes.js";
 import { deleteJoinTokens, publishBundles, renewTokenSecrets } from "./objects.js";
 
@@ -34,13 +34,13 @@ import { deleteJoinTokens, publishBundles, renewTokenSecrets } from "./objects.j
 // masters, API objects and nodes have confirmed it. An interrupted rotation is resumed by running the command again.
 
 /** A permanent error. All other errors in the polling loop are retried. */
-class RotationRefused extends OperationError {
+class RotationRejectedError extends OperationError {
   constructor(message: string, fix: string) {
     super("rotationRefused", message, { fix });
   }
 }
 
-export type WaitReason = Extract<Decision, { readonly kind: "wait" }> | { readonly kind: "error"; readonly message: string };
+export type WaitReason = Extract<NextAction, { readonly kind: "wait" }> | { readonly kind: "error"; readonly message: string };
 export type RotationEvent =
   | { readonly kind: "resumed" | "confirmed"; readonly phase: Phase }
   | { readonly kind: "waiting"; readonly phase: Phase; readonly wait: WaitReason }
@@ -63,7 +63,7 @@ export interface DriverOptions {
   readonly timeoutMs: number;
   readonly endpoints: readonly string[];
   /** Builds the store client's options. It rereads the credentials on each call, because the rotation changes them. */
-  readonly remote: (endpoints: readonly string[]) => RemoteOptions;
+  readonly buildClientOptions: (endpoints: readonly string[]) => RemoteOptions;
   readonly clock: Clock;
   readonly report: Report<RotationEvent>;
 }
@@ -73,11 +73,11 @@ const ID_BYTES = 6;
 /** Begins a rotation, or resumes the one that the store records. */
 export const rotateKeys = (options: DriverOptions): Promise<RotationOutcome> =>
   new RotationDriver(options).run().catch((error: unknown) => {
-    throw explainStoreError(error, options.endpoints, LIMITS.CALL_MS_MAX);
+    throw toStoreOperationError(error, options.endpoints, LIMITS.CALL_MS_MAX);
   });
 
 interface StoreSession {
-  readonly record: RotationStore;
+  readonly rotationStore: RotationStore;
   readonly state: RotationState;
   readonly members: readonly Member[];
 }
@@ -88,7 +88,7 @@ class RotationDriver {
   #endpoints: readonly string[];
   #nodes: NodeRotationStatus | undefined;
   /** When the current phase was confirmed. */
-  #confirmedMs: number | undefined;
+  #confirmedAtMs: number | undefined;
   constructor(options: DriverOptions) {
     this.#options = options;
     this.#endpoints = options.endpoints;
@@ -101,7 +101,7 @@ class RotationDriver {
     let lastReported = "";
     for (;;) {
       const result = await this.#withStore((store) => this.#advance(store, rotation)).catch((error: Error): WaitReason => {
-        if (error instanceof RotationRefused) throw error;
+        if (error instanceof RotationRejectedError) throw error;
         return { kind: "error", message: error.message };
       });
       if (result.kind === "finished" || result.kind === "paused") return result;
@@ -125,12 +125,12 @@ class RotationDriver {
     return { deadlineMonotonicMs: this.#options.clock.monotonicMs() + LIMITS.CALL_MS_MAX };
   }
   async #withStore<T>(work: (store: StoreSession) => Promise<T>): Promise<T> {
-    const etcd = new RemoteEtcd(this.#options.remote(this.#endpoints));
+    const etcd = new RemoteEtcd(this.#options.buildClientOptions(this.#endpoints));
     try {
-      const record = new RotationStore(etcd, () => this.#context());
-      const state = await record.read();
+      const rotationStore = new RotationStore(etcd, () => this.#context());
+      const state = await rotationStore.read();
       const { members } = await etcd.memberList(this.#context(), { linearizable: true });
-      return await work({ record, state, members });
+      return await work({ rotationStore, state, members });
     } catch (error) {
       // Rotate the endpoints, so that the next attempt uses another member. This one may be hung, or a learner.
       this.#endpoints = [...this.#endpoints.slice(1), ...this.#endpoints.slice(0, 1)];
@@ -142,52 +142,59 @@ class RotationDriver {
   /** Resolves with undefined in a cluster without an API. `work` may run twice, so it must be idempotent. */
   async #withApi<T>(work: (client: RestClient) => Promise<T>): Promise<T | undefined> {
     const { dataDir, clock } = this.#options;
-    if (!new KeyRing(dataDir, "ca").isUsed) return undefined;
+    if (!new KeyRing(dataDir, "ca").exists) return undefined;
     const client = new RestClient({ transport: httpsTransport(readKubeconfig(kubeconfigPath(dataDir))), clock, userAgent: "trimast" });
     return retryOnUnknownOutcome(() => work(client)).finally(() => client.close());
   }
 
-  async #beginOrResume({ record, state, members }: StoreSession): Promise<Rotation> {
+  async #beginOrResume({ rotationStore, state, members }: StoreSession): Promise<Rotation> {
     const { dataDir, kind, report } = this.#options;
-    const rings = KEYS_BY_ROTATION_KIND[kind].map((name) => new KeyRing(dataDir, name)).filter((ring) => ring.isUsed);
-    this.#checkDirectory(rings, members);
-    await this.#checkReleases(members);
+    const keyRings = KEYS_BY_ROTATION_KIND[kind].map((name) => new KeyRing(dataDir, name)).filter((ring) => ring.exists);
+    this.#checkDirectory(keyRings, members);
+    await this.#checkMasterVersions(members);
     const existing = state.rotation;
     if (existing !== undefined && existing.kind !== kind)
-      throw new RotationRefused(`a rotation of the ${existing.kind} is in phase ${existing.phase}`, `trimast rotate ${existing.kind}`);
+      throw new RotationRejectedError(
+        `a rotation of the ${existing.kind} is in phase ${existing.phase}`,
+        `trimast rotate ${existing.kind}`,
+      );
     if (existing !== undefined) {
-      const holders = members.filter(({ id }) => state.reports.get(hexId(id))?.kind === "confirmed").map(memberLabel);
+      const mastersWithKeys = members.filter(({ id }) => state.reports.get(hexId(id))?.kind === "confirmed").map(memberLabel);
       if (this.#readKeys(existing) !== undefined) {
         report({ kind: "resumed", phase: existing.phase });
         return existing;
       }
-      if (holders.length > 0)
-        throw new RotationRefused("this master does not have the new keys yet", `repeat the command on ${holders.join(" or ")}`);
+      if (mastersWithKeys.length > 0)
+        throw new RotationRejectedError(
+          "this master does not have the new keys yet",
+          `repeat the command on ${mastersWithKeys.join(" or ")}`,
+        );
       // No current master has confirmed the lost keys, so nothing has been signed with them, and the rotation can start
       // over.
     }
-    const keys = rings.map((ring) => ({ ring, key: ring.generate() }));
+    const keys = keyRings.map((ring) => ({ ring, key: ring.generate() }));
     // Save the keys to disk first, because a rotation whose keys were lost could not be resumed.
     for (const { ring, key } of keys) ring.trust(key);
     const next = Object.fromEntries(keys.map(({ ring, key }) => [ring.name, publicKeyHash(key.keyPem)]));
     const rotation: Rotation = { id: randomBytes(ID_BYTES).toString("hex"), cluster: state.cluster, kind, phase: "trust", next };
-    if (!(await record.begin(state, rotation))) throw new RotationRefused("another rotation has just begun", "repeat the command");
+    if (!(await rotationStore.begin(state, rotation)))
+      throw new RotationRejectedError("another rotation has just begun", "repeat the command");
     return rotation;
   }
-  #checkDirectory(rings: readonly KeyRing[], members: readonly Member[]): void {
+  #checkDirectory(keyRings: readonly KeyRing[], members: readonly Member[]): void {
     const { dataDir, kind } = this.#options;
     const hasLocalData = ({ name }: Member): boolean =>
       name !== "" && existsSync(masterDirectory(dataDir, name)) && !existsSync(join(masterDirectory(dataDir, name), REMOVED_FILE));
     if (!members.some(hasLocalData))
-      throw new RotationRefused(`no member of the cluster has its data in ${dataDir}`, "run the command on a master");
-    if (rings.length === 0)
-      throw new RotationRefused(
+      throw new RotationRejectedError(`no member of the cluster has its data in ${dataDir}`, "run the command on a master");
+    if (keyRings.length === 0)
+      throw new RotationRejectedError(
         `the cluster has no ${kind === "tokens" ? "API, and so no tokens" : "CA of its own"}`,
         "trimast config print",
       );
-    const ringWithoutKey = rings.find((ring) => !ring.canSign);
+    const ringWithoutKey = keyRings.find((ring) => !ring.canSign);
     if (ringWithoutKey !== undefined)
-      throw new RotationRefused(
+      throw new RotationRejectedError(
         `${ringWithoutKey.keyFile} is missing, and a rotation would leave the new key there`,
         "copy it to every master first",
       );
@@ -196,19 +203,19 @@ class RotationDriver {
    * Throws if a master runs a version without rotation support. An unresponsive master is not an error; it only delays
    * the first phase.
    */
-  async #checkReleases(members: readonly Member[]): Promise<void> {
-    const runsEarlierRelease = async ({ clientUrls }: Member): Promise<boolean> => {
+  async #checkMasterVersions(members: readonly Member[]): Promise<void> {
+    const runsOlderVersion = async ({ clientUrls }: Member): Promise<boolean> => {
       if (clientUrls.length === 0) return false;
-      const admin = new RemoteAdmin(this.#options.remote(clientUrls));
+      const admin = new RemoteAdmin(this.#options.buildClientOptions(clientUrls));
       const failure: unknown = await admin.status(this.#context()).catch((error: unknown) => error);
       admin.close();
       return failure instanceof RemoteError && failure.code === GRPC.unimplemented;
     };
     const outdatedMasters = (
-      await Promise.all(members.map(async (member) => ((await runsEarlierRelease(member)) ? [memberLabel(member)] : [])))
+      await Promise.all(members.map(async (member) => ((await runsOlderVersion(member)) ? [memberLabel(member)] : [])))
     ).flat();
     if (outdatedMasters.length > 0)
-      throw new RotationRefused(
+      throw new RotationRejectedError(
         `an older version without key rotation is running on ${outdatedMasters.join(", ")}`,
         "install this version there, then: trimast restart --rolling",
       );
@@ -224,7 +231,7 @@ class RotationDriver {
     store: StoreSession,
     expected: Rotation,
   ): Promise<WaitReason | Exclude<RotationOutcome, { kind: "timedOut" }> | InProgress> {
-    const { record, state } = store;
+    const { rotationStore, state } = store;
     const { rotation } = state;
     const finished = {
       kind: "finished",
@@ -232,15 +239,15 @@ class RotationDriver {
     } as const;
     // Another command, or a write whose response was lost, may have advanced the rotation.
     if (rotation === undefined) return finished;
-    if (rotation.id !== expected.id) throw new RotationRefused("another command has begun a new rotation", "let that one finish");
+    if (rotation.id !== expected.id) throw new RotationRejectedError("another command has begun a new rotation", "let that one finish");
     if (rotation.phase !== expected.phase) {
-      this.#confirmedMs = undefined;
+      this.#confirmedAtMs = undefined;
       this.#nodes = undefined;
       return { kind: "inProgress", rotation };
     }
     const decision = await this.#evaluatePhase(store, rotation);
     if (decision.kind === "wait") {
-      this.#confirmedMs = undefined;
+      this.#confirmedAtMs = undefined;
       return decision;
     }
     this.#recordConfirmation(rotation.phase, decision);
@@ -248,21 +255,21 @@ class RotationDriver {
     // The kind "authority" is a CA rotation.
     if (decision.kind === "begin" && this.#hasWaited(rotation.kind === "authority" ? LIMITS.PHASE_PAUSE_MS : 0)) {
       if (rotation.kind === "authority" && decision.phase === "sign") await this.#withApi(deleteJoinTokens);
-      await record.advance(state, { ...rotation, phase: decision.phase });
+      await rotationStore.advance(state, { ...rotation, phase: decision.phase });
     }
     if (decision.kind !== "finish") return { kind: "inProgress", rotation };
     if (rotation.kind === "authority") await this.#withApi(deleteJoinTokens);
     await this.#withApi(clearNodeRotationRequest);
-    return (await record.finish(state)) ? finished : { kind: "inProgress", rotation };
+    return (await rotationStore.finish(state)) ? finished : { kind: "inProgress", rotation };
   }
-  #recordConfirmation(phase: Phase, decision: Decision): void {
-    if (this.#confirmedMs !== undefined) return;
-    this.#confirmedMs = this.#options.clock.monotonicMs();
+  #recordConfirmation(phase: Phase, decision: NextAction): void {
+    if (this.#confirmedAtMs !== undefined) return;
+    this.#confirmedAtMs = this.#options.clock.monotonicMs();
     this.#options.report({ kind: "confirmed", phase });
     if (decision.kind === "grace" && this.#graceMs() > 0) this.#options.report({ kind: "grace", phase, ms: this.#graceMs() });
   }
   #hasWaited(ms: number): boolean {
-    return this.#confirmedMs !== undefined && this.#options.clock.monotonicMs() - this.#confirmedMs >= ms;
+    return this.#confirmedAtMs !== undefined && this.#options.clock.monotonicMs() - this.#confirmedAtMs >= ms;
   }
   #graceMs(): number {
     const { count = 0, hasReal = false } = this.#nodes ?? {};
@@ -274,11 +281,11 @@ class RotationDriver {
   /**
    * Performs the steps that `decideNextAction` requests and collects their results, until it returns a final decision.
    */
-  async #evaluatePhase(store: StoreSession, rotation: Rotation): Promise<Exclude<Decision, { readonly kind: "rewrite" | "ask" }>> {
+  async #evaluatePhase(store: StoreSession, rotation: Rotation): Promise<Exclude<NextAction, { readonly kind: "rewrite" | "ask" }>> {
     const { dataDir, until, skippedNodes: skipped } = this.#options;
     const bundle = (name: RingName): string => writeBundle(new KeyRing(dataDir, name).certificates());
     const masters = await this.#deliverKeys(store, rotation);
-    let progress: Progress = { ...rotation, until, masters, isGraceOver: this.#hasWaited(this.#graceMs()) };
+    let progress: RotationProgress = { ...rotation, until, masters, isGraceOver: this.#hasWaited(this.#graceMs()) };
     for (;;) {
       const decision = decideNextAction(progress);
       if (decision.kind === "rewrite") {
@@ -300,18 +307,18 @@ class RotationDriver {
    * Encrypts the new keys for each master that has requested them, and returns the masters that have not confirmed the
    * phase.
    */
-  async #deliverKeys({ record, state, members }: StoreSession, rotation: Rotation): Promise<readonly PendingTarget[]> {
+  async #deliverKeys({ rotationStore, state, members }: StoreSession, rotation: Rotation): Promise<readonly PendingTarget[]> {
     const pending: PendingTarget[] = [];
     for (const member of members) {
       const id = hexId(member.id);
-      const last = state.reports.get(id);
-      const report = last?.phase === rotation.phase ? last : undefined;
+      const lastReport = state.reports.get(id);
+      const report = lastReport?.phase === rotation.phase ? lastReport : undefined;
       if (report?.kind === "confirmed") continue;
       pending.push({ name: memberLabel(member), problem: report?.kind === "failed" ? report.problem : undefined });
       if (report?.kind !== "needsKeys" || state.deliveries.get(id)?.to === report.publicKey) continue;
       const keys = this.#readKeys(rotation);
       if (keys === undefined) throw new Error(`the new keys are no longer in ${this.#options.dataDir}`);
-      await record.deliver(state, id, seal(JSON.stringify(keys), report.publicKey));
+      await rotationStore.deliver(state, id, seal(JSON.stringify(keys), report.publicKey));
     }
     return pending;
   }

@@ -38,9 +38,9 @@ export async function renewTokenSecrets(client: RestClient, { next }: Rotation):
     const token = fromBase64(secret.data?.["token"]);
     if (readJwt(token, { spelling: "canonical" })?.header["kid"] === keyId) continue;
     pending.push(secret.immutable ? immutableSecretProblem(secret) : { name: `Secret ${namespace}/${name}` });
-    const mark = tokenFingerprint(token);
-    if (secret.immutable || annotations?.[FORMER_TOKEN_ANNOTATION] === mark) continue;
-    const patch = { metadata: { annotations: { [FORMER_TOKEN_ANNOTATION]: mark } } };
+    const fingerprint = tokenFingerprint(token);
+    if (secret.immutable || annotations?.[FORMER_TOKEN_ANNOTATION] === fingerprint) continue;
+    const patch = { metadata: { annotations: { [FORMER_TOKEN_ANNOTATION]: fingerprint } } };
     await secretsIn(client, namespace).patch(name, "merge", patch).catch(ignoreNotFound);
   }
   return pending;
@@ -88,9 +88,9 @@ export async function publishBundles(client: RestClient, { phase, next }: Rotati
       .patch(metadata.name, "merge", { data: { [CA_KEY]: toBase64(bundles.ca) } })
       .catch(ignoreNotFound);
   // A Secret that was recreated during the rotation contains both CAs, which is sufficient.
-  const lacksNewCa = ({ data }: Secret): boolean =>
+  const isMissingNewCa = ({ data }: Secret): boolean =>
     !readBundle(fromBase64(data?.[CA_KEY])).some((entry) => publicKeyHash(entry) === next.ca);
-  return outdated.filter((secret) => secret.immutable && lacksNewCa(secret)).map(immutableSecretProblem);
+  return outdated.filter((secret) => secret.immutable && isMissingNewCa(secret)).map(immutableSecretProblem);
 }
 
 /** Deletes all bootstrap tokens, because a removed machine could use one to obtain a node certificate from the new CA. */

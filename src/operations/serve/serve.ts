@@ -11,7 +11,7 @@ import {
   withMaster,
   writeMachineFile,
 } from "../../cluster/directory/index.js";
-import { missingShared, prepareCertificates, waitForClock } from "../../cluster/pki/index.js";
+import { findMissingSharedKeyFile, prepareCertificates, waitForClock } from "../../cluster/pki/index.js";
 import { advise } from "../../cluster/settings/index.js";
 import { writeFailureOf } from "../../lib/host/folders/index.js";
 import type { Log } from "../../lib/host/index.js";
@@ -20,16 +20,16 @@ import { refOf } from "../../lib/host/process/index.js";
 import { buildClusterSpec, MACHINE_LIMITS, MembershipReconciler } from "../../master/machine/index.js";
 import { OperationError } from "../base/index.js";
 import {
-  checkNextStart,
+  checkCanRestart,
   checkSettings,
   type LocalMaster,
-  MasterNotStarted,
+  MasterStartError,
   readLocalMaster,
   recordSpec,
   withCurrentAddress,
 } from "../machine/index.js";
 import { requireClusterFile } from "../observe/index.js";
-import { isDiskFull, nodeArguments, readServiceProcesses, recordProcess, superviseNode, waitForDiskSpace } from "../service/index.js";
+import { buildNodeArguments, isDiskFull, readServiceProcesses, recordProcess, superviseNode, waitForDiskSpace } from "../service/index.js";
 
 /**
  * Implements `trimast serve`, the long-running service of a machine that `trimast init` or `join` has set up. The
@@ -51,12 +51,12 @@ export async function serveMachine(dataDir: string, log: Log): Promise<never> {
         log.error("the master cannot start", { why: (error as Error).message });
         await runNodeUntilDiskHasSpace(dataDir, machine, log, MACHINE_LIMITS.FULL_DISK_RETRY_MS);
       }
-      throw new MasterNotStarted(machine.name, error);
+      throw new MasterStartError(machine.name, error);
     });
   else {
-    const currentMachine = followAddress(dataDir, machine, log);
+    const currentMachine = watchMachineAddress(dataDir, machine, log);
     for (const name of ["SIGTERM", "SIGINT"]) process.on(name, () => process.exit(0));
-    await superviseNode(dataDir, () => nodeArguments(dataDir, currentMachine), log);
+    await superviseNode(dataDir, () => buildNodeArguments(dataDir, currentMachine), log);
   }
   return new Promise(() => {});
 }
@@ -80,7 +80,7 @@ async function isMasterNeeded(dataDir: string, machine: MachineFile): Promise<bo
  * there is space, the process exits and is restarted normally, because the node could not probe its file system's
  * features on a full disk. Returns immediately if running the node would not help.
  */
-async function runNodeUntilDiskHasSpace(dataDir: string, storedMachine: MachineFile, log: Log, atLeastMs: number): Promise<void> {
+async function runNodeUntilDiskHasSpace(dataDir: string, storedMachine: MachineFile, log: Log, minWaitMs: number): Promise<void> {
   const spec = storedMachine.role === "master" ? (await readLocalMaster(dataDir, storedMachine)).spec : undefined;
   if (storedMachine.node === undefined || spec?.masters.length === 1 || isRemovedMaster(dataDir, storedMachine.name)) return;
   log.warn("the disk is full: only the node runs until there is room", {
@@ -88,8 +88,8 @@ async function runNodeUntilDiskHasSpace(dataDir: string, storedMachine: MachineF
     fix: "delete the pod and the PVC that filled it, or other files",
   });
   for (const name of ["SIGTERM", "SIGINT"]) process.on(name, () => process.exit(0));
-  void superviseNode(dataDir, () => nodeArguments(dataDir, withCurrentAddress(storedMachine, spec?.front), spec), log);
-  await waitForDiskSpace(dataDir, atLeastMs);
+  void superviseNode(dataDir, () => buildNodeArguments(dataDir, withCurrentAddress(storedMachine, spec?.front), spec), log);
+  await waitForDiskSpace(dataDir, minWaitMs);
   log.info("disk space is available again, exiting to restart", { dataDir });
   process.exit(0);
 }
@@ -108,7 +108,7 @@ function readReadyMachine(dataDir: string): MachineFile {
  * Saves and returns the machine's current IP address. If the address changes later, the process exits so that it
  * restarts with the new one.
  */
-function followAddress(dataDir: string, storedMachine: MachineFile, log: Log, front?: string): MachineFile {
+function watchMachineAddress(dataDir: string, storedMachine: MachineFile, log: Log, front?: string): MachineFile {
   const machine = withCurrentAddress(storedMachine, front);
   if (machine !== storedMachine) {
     writeMachineFile(dataDir, machine);
@@ -125,14 +125,14 @@ function followAddress(dataDir: string, storedMachine: MachineFile, log: Log, fr
 
 async function serveMaster(dataDir: string, storedMachine: MachineFile, log: Log): Promise<void> {
   const { front } = (await readLocalMaster(dataDir, storedMachine)).spec;
-  const machine = followAddress(dataDir, storedMachine, log, front);
+  const machine = watchMachineAddress(dataDir, storedMachine, log, front);
   const localMaster = await readLocalMaster(dataDir, machine);
   const { spec, master, settings } = localMaster;
   const { name } = master;
   const { runMaster } = await import("../../master/process/index.js");
   const { storedIds } = await import("../member-data/index.js");
   const directory = masterDirectory(dataDir, name);
-  checkMembership(dataDir, localMaster);
+  throwIfCannotServe(dataDir, localMaster);
   if (!hasMemberData(directory) && (await storedIds(directory)) === undefined) throw lostDataError(dataDir, spec, name);
   await waitForClock({ dataDir, clock: createNodeClock(), log });
   for (const warning of await checkSettings(dataDir, machine)) log.warn(warning);
@@ -141,7 +141,7 @@ async function serveMaster(dataDir: string, storedMachine: MachineFile, log: Log
   const socket = controlSocketPath(dataDir, name);
   const onControlSocketReady = (): void => {
     updateClusterFile(dataDir, (file) => file && withMaster(file, { ...refOf(process.pid), name, socket }));
-    if (machine.node !== undefined) void superviseNode(dataDir, () => nodeArguments(dataDir, machine, spec), log);
+    if (machine.node !== undefined) void superviseNode(dataDir, () => buildNodeArguments(dataDir, machine, spec), log);
   };
   const paths = { dataDir: directory, clusterDir: dataDir, controlSocket: socket };
   const { member } = await runMaster(
@@ -153,7 +153,7 @@ async function serveMaster(dataDir: string, storedMachine: MachineFile, log: Log
       // The member's identity comes from its data, not from the configuration.
       dataDecides: true,
       service: "serve",
-      checkNextStart: () => checkNextStart(dataDir, machine),
+      checkNextStart: () => checkCanRestart(dataDir, machine),
     },
     log,
     onControlSocketReady,
@@ -167,13 +167,13 @@ async function serveMaster(dataDir: string, storedMachine: MachineFile, log: Log
   });
 }
 
-function checkMembership(dataDir: string, { master }: LocalMaster): void {
+function throwIfCannotServe(dataDir: string, { master }: LocalMaster): void {
   if (isRemovedMaster(dataDir, master.name))
     throw new OperationError("wrongMachineState", `${master.name} was removed from its cluster`, {
       fix: `trimast uninstall; or, to bring it back: ${advise("memberLost", "init")}`,
     });
   // Without the shared keys, startup would generate new CAs, which the other masters would reject.
-  const missing = missingShared(dataDir, master);
+  const missing = findMissingSharedKeyFile(dataDir, master);
   if (missing !== undefined)
     throw new OperationError("certificatesMissing", `${master.name} needs ${missing}, which all masters share`, {
       fix: advise("memberLost", "init"),

@@ -15,7 +15,7 @@ export function isDiskFull(dataDir: string): boolean {
 }
 
 /** Waits until the disk has space. There is no timeout, because exiting would also stop the node that is freeing space. */
-export async function waitForDiskSpace(dataDir: string, atLeastMs: number): Promise<void> {
-  await sleep(atLeastMs);
+export async function waitForDiskSpace(dataDir: string, minWaitMs: number): Promise<void> {
+  await sleep(minWaitMs);
   while (isDiskFull(dataDir)) await sleep(FREE_SPACE_POLL_MS);
 }

@@ -20,7 +20,7 @@ export const joinKubeconfigPath = (dataDir: string): string => join(dataDir, "jo
  * Returns the `trimast` arguments that start the node. `cluster` is passed only on a master, and overrides the node's
  * own settings.
  */
-export function nodeArguments(dataDir: string, { role, name, address, node }: MachineFile, cluster?: ClusterSpec): readonly string[] {
+export function buildNodeArguments(dataDir: string, { role, name, address, node }: MachineFile, cluster?: ClusterSpec): readonly string[] {
   const kubeconfig = role === "master" ? kubeconfigPath(dataDir) : joinKubeconfigPath(dataDir);
   const images = [...(node?.images ?? []), ...(cluster?.images ?? [])];
   const { podLogsDir, containerLogsDir, seccompDefault } = cluster ?? node ?? {};
@@ -44,22 +44,25 @@ let supervisionLoop: Promise<never> | undefined;
  * Keeps the node process running for the lifetime of this process. The node exits when its IPC channel to this process
  * closes.
  */
-export function superviseNode(dataDir: string, args: () => readonly string[], log: Log): Promise<never> {
+export function superviseNode(dataDir: string, getArgs: () => readonly string[], log: Log): Promise<never> {
   // This may be called twice if a master's startup fails on a full disk after it has started the node. Start only one
   // loop.
-  supervisionLoop ??= runNodeWithRestarts(dataDir, args, log);
+  supervisionLoop ??= runNodeWithRestarts(dataDir, getArgs, log);
   return supervisionLoop;
 }
 
-async function runNodeWithRestarts(dataDir: string, args: () => readonly string[], log: Log): Promise<never> {
+async function runNodeWithRestarts(dataDir: string, getArgs: () => readonly string[], log: Log): Promise<never> {
   // Wait for the node process of the previous service instance to exit.
   while (readServiceProcesses(dataDir).node !== undefined) await sleep(NODE_RESTART_MS_MIN / 10);
   // Only a worker's node may request a restart of the service. Otherwise permission to patch Nodes would allow
   // restarting masters, and so breaking the quorum.
   const env = { ...process.env, [WORKER_VARIABLE]: readMachineFile(dataDir)?.role === "worker" ? "1" : undefined };
   for (let backoffMs = NODE_RESTART_MS_MIN; ; ) {
-    const beganMs = performance.now();
-    const child = startChild(process.execPath, [bundled("trimast.js"), ...args()], { env, stdio: ["ignore", "inherit", "inherit", "ipc"] });
+    const startedAtMs = performance.now();
+    const child = startChild(process.execPath, [bundled("trimast.js"), ...getArgs()], {
+      env,
+      stdio: ["ignore", "inherit", "inherit", "ipc"],
+    });
     // The only message that the node sends is a restart request from `trimast restart`.
     child.once("message", () => {
       log.info("exiting to restart; the service manager will start the installed version", {});
@@ -67,7 +70,7 @@ async function runNodeWithRestarts(dataDir: string, args: () => readonly string[
     });
     if (child.pid !== undefined) recordProcess(dataDir, "node", child.pid);
     await waitForEnd(child);
-    const wasStable = performance.now() - beganMs > NODE_RESTART_MS_MAX;
+    const wasStable = performance.now() - startedAtMs > NODE_RESTART_MS_MAX;
     backoffMs = wasStable ? NODE_RESTART_MS_MIN : Math.min(2 * backoffMs, NODE_RESTART_MS_MAX);
     log.warn("the node process exited, restarting it", { code: child.exitCode ?? child.signalCode ?? "", afterMs: backoffMs });
     await sleep(backoffMs);

@@ -1,4 +1,4 @@
-import { configuredProxy, type Variables } from "../../lib/host/proxy/index.js";
+import { configuredProxy, type Environment } from "../../lib/host/proxy/index.js";
 
 /** Version managers and snap install Node.js in a versioned directory, which an update removes. */
 const VERSIONED_FOLDER = /\/(\.nvm|\.?fnm|\.volta|\.asdf|mise|\.nodenv|snap|Cellar)\//;
@@ -7,7 +7,7 @@ const VERSIONED_FOLDER = /\/(\.nvm|\.?fnm|\.volta|\.asdf|mise|\.nodenv|snap|Cell
  * Returns warnings about ways in which the systemd service's environment will differ from the shell that ran `trimast
  * init` or `join`.
  */
-export function unitWarnings(nodeJsPath: string, environment: Variables): readonly string[] {
+export function unitWarnings(nodeJsPath: string, environment: Environment): readonly string[] {
   const hasProxy = (["http", "https"] as const).some((protocol) => configuredProxy(protocol, environment) !== undefined);
   return [
     VERSIONED_FOLDER.test(nodeJsPath) &&

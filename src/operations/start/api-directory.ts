@@ -3,14 +3,14 @@ import { join } from "node:path";
 import { masterDirectory } from "../../cluster/directory/index.js";
 import { apiNames, ensurePki, type Pki } from "../../cluster/pki/index.js";
 import type { ClusterSpec } from "../../cluster/settings/index.js";
-import { refuseForeignFiles } from "./data-directory.js";
+import { throwIfUnrelatedFiles } from "./data-directory.js";
 
 // `trimast apiserver` runs a standalone API server against an external store. These functions check its data directory
 // and provide its certificates.
 
 /** Throws if the directory contains unrelated files. The check is skipped if it already has a CA. */
 export function validateApiDirectory(dataDir: string): void {
-  if (!existsSync(join(dataDir, "pki", "ca.crt"))) refuseForeignFiles(dataDir, { masters: [] });
+  if (!existsSync(join(dataDir, "pki", "ca.crt"))) throwIfUnrelatedFiles(dataDir, { masters: [] });
 }
 
 /** Returns a function that creates or renews the certificates of a standalone API server. */

@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from "node:util";
-import { type ClusterSpec, namedSettingFiles } from "../../cluster/settings/index.js";
+import { type ClusterSpec, listReferencedFiles } from "../../cluster/settings/index.js";
 import { OperationError } from "../base/index.js";
 
 /**
@@ -7,7 +7,7 @@ import { OperationError } from "../base/index.js";
  * stand in for it.
  */
 function referencedFiles(spec: ClusterSpec): readonly unknown[] {
-  const apiFiles = spec.loops === undefined ? [] : namedSettingFiles(spec).filter((file) => file !== spec.schedulerConfig);
+  const apiFiles = spec.loops === undefined ? [] : listReferencedFiles(spec).filter((file) => file !== spec.schedulerConfig);
   return [...apiFiles, ...spec.masters.flatMap(({ tls }) => [tls?.client, tls?.peer]).filter((side) => side?.kind === "files")];
 }
 
@@ -16,8 +16,8 @@ function referencedFiles(spec: ClusterSpec): readonly unknown[] {
  * settings: a saved security setting cannot simply be removed again, so a broken file would block every later startup.
  * `next` must list only the masters of this machine.
  */
-export async function checkNewSettings(next: ClusterSpec, last: ClusterSpec | undefined): Promise<void> {
-  const previousFiles = last === undefined ? [] : referencedFiles(last);
+export async function checkNewSettings(next: ClusterSpec, previous: ClusterSpec | undefined): Promise<void> {
+  const previousFiles = previous === undefined ? [] : referencedFiles(previous);
   if (referencedFiles(next).every((file) => previousFiles.some((other) => isDeepStrictEqual(file, other)))) return;
   const { checkSettingFiles } = await import("../../master/process/index.js");
   await checkSettingFiles(next).catch((error: Error) => {

@@ -9,15 +9,15 @@ import {
   clusterFolder,
   DEFAULT_DATA_DIR,
   findMasters,
-  foreignFiles,
   hasTrimastWal,
   holdsEtcdData,
   isForeignClusterFile,
+  listUnrelatedFiles,
   MEMBER_FOLDER,
   masterDirectory,
   type OwnedFolder,
   readClusterFile,
-  removeOwned,
+  removeTrimastFiles,
   startRecordPath,
 } from "../../cluster/directory/index.js";
 import { kubeconfigPath } from "../../cluster/pki/index.js";
@@ -34,7 +34,7 @@ const NAMED_MAX = 5;
 
 /** The cluster of the directory. If cluster.json is lost and cannot be restored, the configuration that the cluster was created with can
  *  replace it: the masters refuse a wrong one. */
-export function rememberedCluster(dataDir: string, isNamed: boolean): ClusterFile | undefined {
+export function readStoredCluster(dataDir: string, isNamed: boolean): ClusterFile | undefined {
   try {
     return readClusterFile(dataDir);
   } catch (error) {
@@ -50,16 +50,16 @@ export function prepareUndo(dataDir: string, { masters }: ClusterSpec): () => vo
   const fresh = masters.map((m) => masterDirectory(dataDir, m.name)).filter((directory) => !existsSync(directory));
   const records = fresh.map(startRecordPath).filter((record) => !existsSync(record));
   return () => {
-    for (const directory of fresh) removeOwned(directory, MEMBER_FOLDER, "LOCK");
+    for (const directory of fresh) removeTrimastFiles(directory, MEMBER_FOLDER, "LOCK");
     for (const record of records) rmSync(record, { force: true });
-    removeOwned(join(dataDir, "run"), { files: /\.json$/ }, "control.sock");
+    removeTrimastFiles(join(dataDir, "run"), { files: /\.json$/ }, "control.sock");
     rmSync(clusterFilePath(dataDir), { force: true });
   };
 }
 
 /** Before anything is written: a new cluster begins in a directory of its own. An existing cluster starts even if other files were put
  *  beside it since. */
-export function refuseForeignFiles(dataDir: string, spec: Pick<ClusterSpec, "masters">): void {
+export function throwIfUnrelatedFiles(dataDir: string, spec: Pick<ClusterSpec, "masters">): void {
   if (readClusterFile(dataDir) !== undefined) return;
   const masters = spec.masters.map((m) => m.name);
   if (masters.some((name) => hasTrimastWal(join(dataDir, name)))) return;
@@ -68,7 +68,7 @@ export function refuseForeignFiles(dataDir: string, spec: Pick<ClusterSpec, "mas
 
 const MEGABYTE = 1024 * 1024;
 /** A start on a full disk would fail half way. */
-export function refuseFullDisk(dataDir: string): void {
+export function throwIfDiskFull(dataDir: string): void {
   const free = freeBytesAt(dataDir) ?? Number.POSITIVE_INFINITY;
   if (free < START_BYTES_MIN)
     throw new OperationError("diskFull", `the disk of ${dataDir} is full: ${Math.floor(free / MEGABYTE)} MB free`);
@@ -124,7 +124,7 @@ function refuse(directory: string, folder: OwnedFolder, known: KnownFiles): void
   }
   if (statSync(directory, { throwIfNoEntry: false })?.isDirectory() === false)
     throw new OperationError("foreignFiles", `${directory} is a file, not a directory`, { fix: "name a directory: --data-dir DIR" });
-  const foreign = [...known.foreign, ...foreignFiles(directory, folder, known.named)];
+  const foreign = [...known.foreign, ...listUnrelatedFiles(directory, folder, known.named)];
   if (foreign.length === 0) return;
   const more = foreign.length > NAMED_MAX ? ` and ${foreign.length - NAMED_MAX} more` : "";
   throw new OperationError(

@@ -9,7 +9,7 @@ import { OperationError } from "../base/index.js";
  * Saves a copy of the scheduler's configuration in the data directory. If the original file is missing, returns a spec
  * that uses the copy.
  */
-export async function keepSchedulerConfig(dataDir: string, spec: ClusterSpec): Promise<ClusterSpec> {
+export async function syncSchedulerConfigCopy(dataDir: string, spec: ClusterSpec): Promise<ClusterSpec> {
   const { schedulerConfig: file } = spec;
   const copy = schedulerCopyPath(dataDir);
   if (file === undefined || file === copy) return spec;

@@ -1,4 +1,4 @@
-import { type ClusterFile, isSchedulerCopy, rangeText, requestLimitWarning } from "../../cluster/directory/index.js";
+import { type ClusterFile, formatNodeRange, isSchedulerCopy, requestLimitWarning } from "../../cluster/directory/index.js";
 import { readSchedulerWarnings } from "./scheduler-config.js";
 
 type Cluster = Pick<ClusterFile, "spec" | "addedNodes">;
@@ -27,7 +27,7 @@ async function stagesWarnings({ addedNodes = [] }: Cluster): Promise<readonly st
   const { stagesOf } = await import("../../node/process/index.js");
   return groups.flatMap((group) => {
     try {
-      return stagesOf(group).warnings.map((warning) => `${rangeText(group)}: ${warning}`);
+      return stagesOf(group).warnings.map((warning) => `${formatNodeRange(group)}: ${warning}`);
     } catch {
       // The node process will fail with the same error, which the command then reports.
       return [];

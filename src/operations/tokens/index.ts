@@ -1,1 +1,1 @@
-export { createInvitation, createNodeToken, createToken, deleteToken, type Invitation, listTokens, removeTokens } from "./tokens.js";
+export { createJoinCommand, createNodeToken, createToken, deleteToken, type JoinCommand, listTokens, removeTokens } from "./tokens.js";

@@ -11,16 +11,16 @@ import {
   type TokenSecret,
   tokenField,
 } from "../../master/machine/index.js";
-import { createBootstrapToken, kubeconfigText, pinOf, withClient } from "../../node/process/index.js";
+import { computeCaPin, createBootstrapToken, kubeconfigText, withClient } from "../../node/process/index.js";
 import { OperationError, type Report } from "../base/index.js";
-import { findAdminAccess, readAdminAccess } from "../observe/api/index.js";
+import { findAdminClientOptions, readAdminClientOptions } from "../observe/api/index.js";
 import { requireClusterFile } from "../observe/index.js";
 
 // This module implements `trimast token`, which manages the bootstrap tokens with which machines join the cluster, like
 // `kubeadm token`.
 
 /** A join token, with the command that uses it on the new machine. */
-export interface Invitation {
+export interface JoinCommand {
   readonly address: string;
   readonly token: string;
   readonly role: "master" | "worker";
@@ -29,20 +29,20 @@ export interface Invitation {
 }
 
 /** Creates a token with which a machine can join through the server in `clientOptions`. */
-export async function createInvitation(
+export async function createJoinCommand(
   dataDir: string,
-  access: HttpsOptions,
-  role: Invitation["role"],
+  clientOptions: HttpsOptions,
+  role: JoinCommand["role"],
   ttlMs?: number,
-): Promise<Invitation> {
-  const { MASTER_TOKEN_MS, WORKER_TOKEN_MS, PORTS } = MACHINE_LIMITS;
-  const defaultTtlMs = role === "master" ? MASTER_TOKEN_MS : WORKER_TOKEN_MS;
+): Promise<JoinCommand> {
+  const { MASTER_TOKEN_TTL_MS, WORKER_TOKEN_TTL_MS, PORTS } = MACHINE_LIMITS;
+  const defaultTtlMs = role === "master" ? MASTER_TOKEN_TTL_MS : WORKER_TOKEN_TTL_MS;
   const expiration = new Date(Date.now() + (ttlMs ?? defaultTtlMs)).toISOString();
-  const bearer = await createBootstrapToken(access, { expiration, [TOKEN_KEYS.role]: role });
+  const bearer = await createBootstrapToken(clientOptions, { expiration, [TOKEN_KEYS.role]: role });
   // A master token also carries an HMAC that proves that it was created on a master.
   const proof = role === "master" ? [computeMasterProof(dataDir, { bearer, expiration })] : [];
-  const token = [bearer, pinOf(access.ca ?? ""), ...proof].join(":");
-  const { host, hostname, port } = new URL(access.server);
+  const token = [bearer, computeCaPin(clientOptions.ca ?? ""), ...proof].join(":");
+  const { host, hostname, port } = new URL(clientOptions.server);
   const address = Number(port) === PORTS.api && !hostname.startsWith("[") ? hostname : host;
   const quotedAddress = address.startsWith("[") ? `'${address}'` : address;
   return {
@@ -63,14 +63,14 @@ export interface TokenOptions {
 /** Creates a token for `trimast join`, and returns it with the URL of the API that it is for. */
 export async function createToken(
   { dataDir, ttlMs }: TokenOptions,
-  role: Invitation["role"],
-): Promise<{ readonly invitation: Invitation; readonly server: string }> {
+  role: JoinCommand["role"],
+): Promise<{ readonly invitation: JoinCommand; readonly server: string }> {
   const { spec } = requireClusterFile(dataDir);
   if (role === "master") checkMastersCanJoin(dataDir, deriveMasterSettings(spec));
-  const access = await findAdminAccess(dataDir);
+  const clientOptions = await findAdminClientOptions(dataDir);
   // If the API server listens on loopback, other machines must use the cluster's shared address (`spec.front`).
-  const server = (isLoopback(hostOf(access.server)) ? spec.front : undefined) ?? access.server;
-  return { invitation: await createInvitation(dataDir, { ...access, server }, role, ttlMs), server };
+  const server = (isLoopback(hostOf(clientOptions.server)) ? spec.front : undefined) ?? clientOptions.server;
+  return { invitation: await createJoinCommand(dataDir, { ...clientOptions, server }, role, ttlMs), server };
 }
 
 export interface NodeToken {
@@ -83,9 +83,9 @@ export interface NodeToken {
 
 /** Creates a token for a kubelet. A kubelet uses a single address, so it gets the one in the administrator's kubeconfig. */
 export async function createNodeToken({ dataDir, ttlMs }: TokenOptions): Promise<NodeToken> {
-  const access = readAdminAccess(dataDir);
-  const { server, ca = "" } = access;
-  const { token } = await createInvitation(dataDir, access, "worker", ttlMs).catch((error: Error) => {
+  const clientOptions = readAdminClientOptions(dataDir);
+  const { server, ca = "" } = clientOptions;
+  const { token } = await createJoinCommand(dataDir, clientOptions, "worker", ttlMs).catch((error: Error) => {
     throw new OperationError("apiUnreachable", `the API does not answer at ${server}: ${error.message}`, { fix: "trimast status" });
   });
   const [bearer = ""] = token.split(":");
@@ -119,7 +119,7 @@ export interface ListedToken {
 
 export async function listTokens(dataDir: string): Promise<readonly ListedToken[]> {
   const query = { fieldSelector: `type=${TOKEN_SECRETS.type}` };
-  const { items } = await withClient(await findAdminAccess(dataDir), "trimast", (client) =>
+  const { items } = await withClient(await findAdminClientOptions(dataDir), "trimast", (client) =>
     client.json<{ readonly items: readonly TokenSecret[] }>({ method: "GET", path: SECRETS_PATH, query }),
   );
   return items.map((secret) => ({
@@ -131,8 +131,8 @@ export async function listTokens(dataDir: string): Promise<readonly ListedToken[
 }
 
 /** Returns false if there is no such token. */
-export function deleteToken(access: HttpsOptions, id: string): Promise<boolean> {
-  return withClient(access, "trimast", (client) =>
+export function deleteToken(clientOptions: HttpsOptions, id: string): Promise<boolean> {
+  return withClient(clientOptions, "trimast", (client) =>
     deleteByName(client.resource(RESOURCES.secrets, TOKEN_SECRETS.namespace), `${TOKEN_SECRETS.prefix}${id}`),
   );
 }
@@ -143,10 +143,10 @@ export async function removeTokens(
   ids: readonly string[],
   report: Report<{ readonly kind: "removed"; readonly id: string }>,
 ): Promise<void> {
-  const access = await findAdminAccess(dataDir);
+  const clientOptions = await findAdminClientOptions(dataDir);
   const unknownIds: string[] = [];
   for (const id of ids) {
-    if (await deleteToken(access, id)) report({ kind: "removed", id });
+    if (await deleteToken(clientOptions, id)) report({ kind: "removed", id });
     else unknownIds.push(id);
   }
   if (unknownIds.length > 0)

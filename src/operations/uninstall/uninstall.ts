@@ -13,7 +13,7 @@ import {
 } from "../../cluster/directory/index.js";
 import { type ClusterView, clusterMembers, hasQuorum } from "../../cluster/members/index.js";
 import { OperationError, type Report } from "../base/index.js";
-import { observeEverywhere } from "../observe/index.js";
+import { observeWholeCluster } from "../observe/index.js";
 import { nodeRoot, removeUnit, stopService } from "../service/index.js";
 
 export interface UninstallOptions {
@@ -54,7 +54,7 @@ export async function uninstallMachine(options: UninstallOptions, report: Report
   const machine = readMachineFile(dataDir);
   if (machine === undefined) return { kind: "noMachine", hadUnit: await removeUnit(dataDir) };
   const { name } = machine;
-  const view = readClusterFile(dataDir) && (await observeEverywhere(dataDir));
+  const view = readClusterFile(dataDir) && (await observeWholeCluster(dataDir));
   if (view !== undefined) throwIfQuorumWouldBeLost(view, machine);
   if (!(await options.confirm({ machine, data: keepData ? [] : listData(dataDir, machine) }))) return { kind: "declined" };
 
@@ -69,7 +69,7 @@ export async function uninstallMachine(options: UninstallOptions, report: Report
   }
   // Delete machine.json last, so that a rerun after an interruption still recognizes the directory.
   await options.deleteFiles({ names: [name], lastFile: "machine.json" });
-  return { kind: "deleted", name, mayBeListed: isListedElsewhere(view, machine) };
+  return { kind: "deleted", name, mayBeListed: mayStillBeListed(view, machine) };
 }
 
 async function removePods(dataDir: string): Promise<void> {
@@ -80,14 +80,14 @@ function throwIfQuorumWouldBeLost({ members, quorum }: ClusterView, { name }: Ma
   const localStatus = members.find((m) => m.name === name)?.status;
   const hasOthers = members.some((m) => m.name !== name && m.status !== undefined);
   const isHealthyVoter = isHealthy(localStatus) && localStatus.role !== "learner";
-  const hasBareQuorum = hasQuorum(quorum) && quorum.canLose === 0;
-  if (isHealthyVoter && hasOthers && hasBareQuorum)
+  const cannotLoseVoter = hasQuorum(quorum) && quorum.canLose === 0;
+  if (isHealthyVoter && hasOthers && cannotLoseVoter)
     throw new OperationError("machineNeeded", `the other masters would have no quorum without ${name}`, {
       fix: `trimast remove ${name}, then repeat the command`,
     });
 }
 
-function isListedElsewhere(view: ClusterView | undefined, { name, role }: MachineFile): boolean {
+function mayStillBeListed(view: ClusterView | undefined, { name, role }: MachineFile): boolean {
   const memberList = view && clusterMembers(view.members);
   return role === "worker" || (memberList !== undefined && memberList.length > 1 && memberList.some((m) => m.name === name));
 }

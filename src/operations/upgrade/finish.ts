@@ -1,7 +1,7 @@
 import { EtcdError, GRPC, isUnavailable } from "../../store/etcd/api/index.js";
 import { RemoteAdmin, RemoteError, type RemoteOptions } from "../../store/etcd/rpc/client/index.js";
 import { OperationError, type Report, type Warning } from "../base/index.js";
-import { explainStoreError } from "../observe/remote/index.js";
+import { toStoreOperationError } from "../observe/remote/index.js";
 
 const REQUEST_TIMEOUT_MS = 5_000;
 /** The timeout for raising the version, which first makes every member hash its whole store. */
@@ -37,7 +37,7 @@ export async function raiseClusterVersion({ members, timeoutMs, confirm, report 
   const raiseTimeoutMs = timeoutMs ?? RAISE_TIMEOUT_MS;
   return callFinishUpgrade(member, { dryRun: false, timeoutMs: raiseTimeoutMs }).catch((error: unknown) => {
     if (error instanceof RemoteError && error.code === GRPC.failedPrecondition) throw upgradeBlockedError(error.message);
-    throw explainStoreError(error, member.endpoints, raiseTimeoutMs);
+    throw toStoreOperationError(error, member.endpoints, raiseTimeoutMs);
   });
 }
 
@@ -71,7 +71,7 @@ async function backUpAll(
       await admin.status(deadlineIn(Math.min(timeoutMs, REQUEST_TIMEOUT_MS)));
       return [await admin.backUpForUpgrade(deadlineIn(timeoutMs))];
     } catch (error) {
-      if (member === required) throw explainStoreError(error, member.endpoints, timeoutMs);
+      if (member === required) throw toStoreOperationError(error, member.endpoints, timeoutMs);
       report({ kind: "warning", text: `no backup at ${member.endpoints.join()}: ${(error as Error).message}` });
       return [];
     } finally {
@@ -99,11 +99,11 @@ async function findRespondingMember(
     const endpoints = members.flatMap((member) => member.endpoints);
     const isUnimplemented = (error: unknown): boolean => error instanceof RemoteError && error.code === GRPC.unimplemented;
     const outdatedEndpoints = endpoints.filter((_, index) => isUnimplemented(errors[index]));
-    const refusal = errors.find((error) => error instanceof EtcdError && !isUnavailable(error));
-    if (refusal === undefined && outdatedEndpoints.length > 0)
+    const rejection = errors.find((error) => error instanceof EtcdError && !isUnavailable(error));
+    if (rejection === undefined && outdatedEndpoints.length > 0)
       throw upgradeBlockedError(`not running this release: ${outdatedEndpoints.join(", ")}`);
     const isUnreachable = (error: unknown): boolean => error instanceof RemoteError && error.code === GRPC.unavailable;
-    throw explainStoreError(refusal ?? errors.find((error) => !isUnreachable(error)) ?? errors[0], endpoints, timeoutMs);
+    throw toStoreOperationError(rejection ?? errors.find((error) => !isUnreachable(error)) ?? errors[0], endpoints, timeoutMs);
   }
 }
 

@@ -24,8 +24,8 @@ export type Finding = Omit<Check, "subject">;
 
 export const CLUSTER_SUBJECT = "cluster";
 
-export const soundFinding = (part: Check["part"], detail: string): Finding => ({ part, verdict: "sound", detail });
-export const unsoundFinding = (part: Check["part"], detail: string, fix?: string): Finding => ({
+export const okFinding = (part: Check["part"], detail: string): Finding => ({ part, verdict: "sound", detail });
+export const damagedFinding = (part: Check["part"], detail: string, fix?: string): Finding => ({
   part,
   verdict: "unsound",
   detail,
@@ -42,8 +42,8 @@ export function overallVerdict(checks: readonly Check[]): Verdict {
   return checks.length > 0 && checks.every((check) => check.verdict === "sound") ? "sound" : "unknown";
 }
 
-export const messageOf = (error: unknown): string => (error instanceof Error ? error.message : String(error));
+export const errorMessage = (error: unknown): string => (error instanceof Error ? error.message : String(error));
 
 /** An I/O error proves nothing about the data, so the verdict is unknown. */
 export const unreadableFinding = (part: Check["part"], error: unknown): Finding =>
-  unknownFinding(part, `cannot be read: ${messageOf(error)}`, "remove the cause, or run as the directory's owner; then verify again");
+  unknownFinding(part, `cannot be read: ${errorMessage(error)}`, "remove the cause, or run as the directory's owner; then verify again");

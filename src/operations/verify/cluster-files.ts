@@ -11,7 +11,7 @@ import {
   withoutOriginalProcesses,
 } from "../../cluster/directory/index.js";
 import { advise } from "../../cluster/settings/index.js";
-import { type Finding, messageOf, soundFinding, unknownFinding, unreadableFinding, unsoundFinding } from "./checks.js";
+import { damagedFinding, errorMessage, type Finding, okFinding, unknownFinding, unreadableFinding } from "./checks.js";
 
 // This is the part of `trimast verify` that checks a data directory's cluster.json, keys and certificates.
 
@@ -29,10 +29,10 @@ export function inspectClusterFile(dataDir: string): { readonly file?: ClusterFi
     const file = readClusterFile(dataDir);
     if (file === undefined) return {};
     // `readClusterFile` rebuilds a damaged or missing file in memory, so compare its result with the text on disk.
-    if (matchesStoredText(file, text, dataDir)) return { file, finding: soundFinding("configuration", `${path} is intact`) };
+    if (matchesStoredText(file, text, dataDir)) return { file, finding: okFinding("configuration", `${path} is intact`) };
     return {
       file,
-      finding: unsoundFinding(
+      finding: damagedFinding(
         "configuration",
         `${path} is missing or damaged`,
         `${advise("stopped", detectClusterKind(dataDir))}; it is rewritten at startup`,
@@ -42,7 +42,7 @@ export function inspectClusterFile(dataDir: string): { readonly file?: ClusterFi
     if (error instanceof ClusterFileTooNew)
       return { finding: unknownFinding("configuration", error.message, "use the Trimast version that wrote it") };
     if ((error as NodeJS.ErrnoException).code !== undefined) return { finding: unreadableFinding("configuration", error) };
-    return { finding: unsoundFinding("configuration", messageOf(error), advise("clusterFileLost", detectClusterKind(dataDir))) };
+    return { finding: damagedFinding("configuration", errorMessage(error), advise("clusterFileLost", detectClusterKind(dataDir))) };
   }
 }
 
@@ -60,9 +60,9 @@ function tryParse<T>(parse: () => T): T | undefined {
 }
 
 /** These keys cannot be regenerated, because that would invalidate everything that they have signed. */
-const IRREPLACEABLE = /^(ca|etcd-ca|front-proxy-ca|sa)\.key$/;
+const IRREPLACEABLE_KEY_FILES = /^(ca|etcd-ca|front-proxy-ca|sa)\.key$/;
 const adviceForKeyFile = (name: string): string =>
-  IRREPLACEABLE.test(name)
+  IRREPLACEABLE_KEY_FILES.test(name)
     ? "put it back from a backup: snapshot save writes the keys to FILE.cluster"
     : "it is regenerated at startup if the CA's key is here; otherwise copy it from the machine that has that key";
 
@@ -74,9 +74,9 @@ export function inspectKeys(dataDir: string): readonly Finding[] {
     const names = readdirSync(directory).filter((name) => /\.(key|crt)$/.test(name));
     const problems = names.flatMap((name) => {
       const problem = findPemProblem(join(directory, name));
-      return problem === undefined ? [] : [unsoundFinding("keys", `${join(directory, name)} ${problem}`, adviceForKeyFile(name))];
+      return problem === undefined ? [] : [damagedFinding("keys", `${join(directory, name)} ${problem}`, adviceForKeyFile(name))];
     });
-    return problems.length > 0 ? problems : [soundFinding("keys", `the ${names.length} keys and certificates in ${directory} are intact`)];
+    return problems.length > 0 ? problems : [okFinding("keys", `the ${names.length} keys and certificates in ${directory} are intact`)];
   } catch (error) {
     return [unreadableFinding("keys", error)];
   }

@@ -1,5 +1,5 @@
 import type { HashKvResult } from "../../store/etcd/api/index.js";
-import { type Check, CLUSTER_SUBJECT, checksFor, type Finding, messageOf, soundFinding, unknownFinding, unsoundFinding } from "./checks.js";
+import { type Check, CLUSTER_SUBJECT, checksFor, damagedFinding, errorMessage, type Finding, okFinding, unknownFinding } from "./checks.js";
 
 // This is the part of `trimast verify` that compares the members' data by their MVCC hashes, like etcd's corruption
 // check. If members differ, the majority is taken to be right.
@@ -22,14 +22,14 @@ export type Outcome =
   | { readonly kind: "different"; readonly why: string }
   | { readonly kind: "unknown"; readonly why: string };
 
-export interface Pair {
+export interface ComparedPair {
   readonly a: Replica;
   readonly b: Replica;
   readonly outcome: Outcome;
 }
 
 /** Compares every two replicas at the newest revision that both have. Each hash is computed once. */
-export function comparePairs(replicas: readonly Replica[]): Promise<readonly Pair[]> {
+export function comparePairs(replicas: readonly Replica[]): Promise<readonly ComparedPair[]> {
   const cached = replicas.map(withCache);
   return Promise.all(cached.flatMap((a, index) => cached.slice(index + 1).map(async (b) => ({ a, b, outcome: await comparePair(a, b) }))));
 }
@@ -44,16 +44,16 @@ function withCache(replica: Replica): Replica {
   return { ...replica, hashAt };
 }
 const hashError = ({ name }: Replica, revision: number, cause: unknown): Error =>
-  new Error(`${name} returned no hash for revision ${revision}: ${messageOf(cause)}`, { cause });
+  new Error(`${name} returned no hash for revision ${revision}: ${errorMessage(cause)}`, { cause });
 
 /**
  * Returns true if `a` has applied as many entries as `b` but has a lower revision. Hashes would not show that, because
  * they match at every revision that `a` has.
  */
-const lacksWrites = (a: Replica, b: Replica): boolean => a.appliedIndex >= b.appliedIndex && a.revision < b.revision;
+const isMissingWrites = (a: Replica, b: Replica): boolean => a.appliedIndex >= b.appliedIndex && a.revision < b.revision;
 
 async function comparePair(a: Replica, b: Replica): Promise<Outcome> {
-  if (lacksWrites(a, b) || lacksWrites(b, a)) {
+  if (isMissingWrites(a, b) || isMissingWrites(b, a)) {
     const describePosition = ({ name, revision, appliedIndex }: Replica): string =>
       `${name} has revision ${revision} at index ${appliedIndex}`;
     return { kind: "different", why: `${describePosition(a)}, ${describePosition(b)}` };
@@ -67,23 +67,23 @@ async function comparePair(a: Replica, b: Replica): Promise<Outcome> {
     if (hashA.hash === hashB.hash) return { kind: "same", revision };
     return { kind: "different", why: `at revision ${revision} ${a.name} has the hash ${hashA.hash}, ${b.name} ${hashB.hash}` };
   } catch (error) {
-    return { kind: "unknown", why: messageOf(error) };
+    return { kind: "unknown", why: errorMessage(error) };
   }
 }
 
-const includesMember = ({ a, b }: Pair, name: string): boolean => a.name === name || b.name === name;
-const peersWithOutcome = (pairs: readonly Pair[], name: string, kind: Outcome["kind"]): readonly string[] =>
+const includesMember = ({ a, b }: ComparedPair, name: string): boolean => a.name === name || b.name === name;
+const peersWithOutcome = (pairs: readonly ComparedPair[], name: string, kind: Outcome["kind"]): readonly string[] =>
   pairs
     .filter((pair) => includesMember(pair, name) && pair.outcome.kind === kind)
     .map(({ a, b }) => (a.name === name ? b.name : a.name))
     .sort();
 
 /** Returns a majority of members that agree with each other and differ from this member, or undefined if there is none. */
-function majorityAgainst(pairs: readonly Pair[], name: string, voters: number): readonly string[] | undefined {
+function findDisagreeingMajority(pairs: readonly ComparedPair[], name: string, voterCount: number): readonly string[] | undefined {
   const differingPeers = peersWithOutcome(pairs, name, "different");
   return differingPeers
     .map((candidate) => differingPeers.filter((other) => other === candidate || peersWithOutcome(pairs, candidate, "same").includes(other)))
-    .find((group) => group.length * 2 > voters);
+    .find((group) => group.length * 2 > voterCount);
 }
 
 const rebuildFix = ({ name, directory = "DATA-DIR" }: Replica): string =>
@@ -93,20 +93,22 @@ const NO_MAJORITY_FIX =
 const COMPARE_FIX = "verify again while all members run";
 
 /**
- * Turns the comparisons into checks for the report. `voters` counts all voters of the cluster, including those that
+ * Turns the comparisons into checks for the report. `voterCount` counts all voters of the cluster, including those that
  * were not compared.
  */
-export function evaluateComparisons(replicas: readonly Replica[], pairs: readonly Pair[], voters: number): readonly Check[] {
-  const outvoted = new Set(replicas.map(({ name }) => name).filter((name) => majorityAgainst(pairs, name, voters) !== undefined));
+export function evaluateComparisons(replicas: readonly Replica[], pairs: readonly ComparedPair[], voterCount: number): readonly Check[] {
+  const outvoted = new Set(
+    replicas.map(({ name }) => name).filter((name) => findDisagreeingMajority(pairs, name, voterCount) !== undefined),
+  );
   const remainingPairs = pairs.filter(({ a, b }) => !outvoted.has(a.name) && !outvoted.has(b.name));
-  const undecided = reasonsFor(remainingPairs, "different");
-  if (undecided.length > 0)
+  const unresolvedDifferences = reasonsFor(remainingPairs, "different");
+  if (unresolvedDifferences.length > 0)
     return checksFor(
       CLUSTER_SUBJECT,
-      unsoundFinding("data", `the members' data differ, and no majority agrees: ${undecided.join("; ")}`, NO_MAJORITY_FIX),
+      damagedFinding("data", `the members' data differ, and no majority agrees: ${unresolvedDifferences.join("; ")}`, NO_MAJORITY_FIX),
     );
   return replicas.flatMap((replica) => {
-    const majority = majorityAgainst(pairs, replica.name, voters);
+    const majority = findDisagreeingMajority(pairs, replica.name, voterCount);
     if (majority === undefined) return checksFor(replica.name, agreementFinding(replica.name, remainingPairs));
     const [why] = reasonsFor(
       pairs.filter((pair) => includesMember(pair, replica.name)),
@@ -114,22 +116,22 @@ export function evaluateComparisons(replicas: readonly Replica[], pairs: readonl
     );
     return checksFor(
       replica.name,
-      unsoundFinding("data", `differs from the majority (${majority.join(", ")}): ${why}`, rebuildFix(replica)),
+      damagedFinding("data", `differs from the majority (${majority.join(", ")}): ${why}`, rebuildFix(replica)),
     );
   });
 }
 
-const reasonsFor = (pairs: readonly Pair[], kind: "different" | "unknown"): readonly string[] =>
+const reasonsFor = (pairs: readonly ComparedPair[], kind: "different" | "unknown"): readonly string[] =>
   pairs.flatMap(({ outcome }) => (outcome.kind === kind ? [outcome.why] : []));
 
-function agreementFinding(name: string, pairs: readonly Pair[]): Finding {
+function agreementFinding(name: string, pairs: readonly ComparedPair[]): Finding {
   const memberPairs = pairs.filter((pair) => includesMember(pair, name));
   const revisions = memberPairs.flatMap(({ outcome }) => (outcome.kind === "same" ? [outcome.revision] : []));
   const [why = "no other member's data is available"] = reasonsFor(memberPairs, "unknown");
   if (revisions.length === 0) return unknownFinding("data", `not compared: ${why}`, COMPARE_FIX);
   const upTo = Math.max(...revisions);
   const newest = memberPairs.filter(({ outcome }) => outcome.kind === "same" && outcome.revision === upTo);
-  return soundFinding("data", `the same as on ${peersWithOutcome(newest, name, "same").join(", ")}, up to revision ${upTo}`);
+  return okFinding("data", `the same as on ${peersWithOutcome(newest, name, "same").join(", ")}, up to revision ${upTo}`);
 }
 
 /** A single member has no peer to compare with, but hashing it still reads every record. */
@@ -137,11 +139,11 @@ export async function checkSingleReplica(replica: Replica): Promise<readonly Che
   try {
     // Revision 0 means the current revision.
     await replica.hashAt(0);
-    return checksFor(replica.name, soundFinding("data", "all records are readable; there is no other member to compare with"));
+    return checksFor(replica.name, okFinding("data", "all records are readable; there is no other member to compare with"));
   } catch (error) {
     return checksFor(
       replica.name,
-      unknownFinding("data", messageOf(hashError(replica, replica.compareRevision, error)), "remove the cause, and verify again"),
+      unknownFinding("data", errorMessage(hashError(replica, replica.compareRevision, error)), "remove the cause, and verify again"),
     );
   }
 }

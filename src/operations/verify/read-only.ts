@@ -8,18 +8,18 @@ import { type Backend, withBackendCopy } from "../../store/backend/index.js";
 
 /** Wraps a disk so that all writes fail, because the startup code may try to repair what it reads. */
 export function readOnlyDisk(disk: Disk): Disk {
-  const refuse = (path: string): Promise<never> => Promise.reject(new DiskError("EROFS", path, "verify does not write to"));
+  const rejectWrite = (path: string): Promise<never> => Promise.reject(new DiskError("EROFS", path, "verify does not write to"));
   return {
-    open: (path, mode) => (mode === "read" ? disk.open(path, mode) : refuse(path)),
+    open: (path, mode) => (mode === "read" ? disk.open(path, mode) : rejectWrite(path)),
     readFile: (path) => disk.readFile(path),
     list: (directory) => disk.list(directory),
     freeBytes: () => disk.freeBytes(),
-    replaceFile: refuse,
-    makeDirectory: refuse,
-    remove: refuse,
-    rename: refuse,
-    syncDirectory: refuse,
-    lock: refuse,
+    replaceFile: rejectWrite,
+    makeDirectory: rejectWrite,
+    remove: rejectWrite,
+    rename: rejectWrite,
+    syncDirectory: rejectWrite,
+    lock: rejectWrite,
   };
 }
 
@@ -28,22 +28,22 @@ export function readOnlyDisk(disk: Disk): Disk {
  * so that members can be compared with each other.
  */
 export class BackendCopies {
-  readonly #releases: (() => void)[] = [];
-  readonly #uses: Promise<void>[] = [];
+  readonly #releaseCallbacks: (() => void)[] = [];
+  readonly #pendingCleanups: Promise<void>[] = [];
 
   open(directory: string): Promise<Backend> {
     return new Promise((resolve, reject) => {
       const use = withBackendCopy(directory, (backend) => {
         resolve(backend);
-        return new Promise<void>((release) => this.#releases.push(release));
+        return new Promise<void>((release) => this.#releaseCallbacks.push(release));
       });
-      this.#uses.push(use.catch(reject));
+      this.#pendingCleanups.push(use.catch(reject));
     });
   }
 
   async close(): Promise<void> {
-    for (const release of this.#releases) release();
-    await Promise.all(this.#uses);
+    for (const release of this.#releaseCallbacks) release();
+    await Promise.all(this.#pendingCleanups);
   }
 }
 

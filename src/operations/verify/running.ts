@@ -9,7 +9,7 @@ import {
   type WithHeader,
 } from "../../store/etcd/api/index.js";
 import type { RemoteEtcd } from "../../store/etcd/rpc/client/index.js";
-import { type Check, CLUSTER_SUBJECT, checksFor, type Finding, messageOf, soundFinding, unknownFinding, unsoundFinding } from "./checks.js";
+import { type Check, CLUSTER_SUBJECT, checksFor, damagedFinding, errorMessage, type Finding, okFinding, unknownFinding } from "./checks.js";
 import type { Replica } from "./compare.js";
 import { alarmFinding } from "./findings.js";
 import { memberNameById } from "./stopped.js";
@@ -25,15 +25,15 @@ export interface ConnectOptions {
 }
 
 type Status = WithHeader<StatusResult>;
-interface RespondingContact {
+interface SuccessfulProbe {
   readonly kind: "answering";
   readonly urls: readonly string[];
   readonly api: RemoteEtcd;
   readonly status: Status;
 }
 /** The result of requesting the status from an endpoint. */
-type Contact = RespondingContact | { readonly kind: "silent"; readonly urls: readonly string[]; readonly error: unknown };
-export interface RunningMember extends RespondingContact {
+type ProbeResult = SuccessfulProbe | { readonly kind: "silent"; readonly urls: readonly string[]; readonly error: unknown };
+export interface RunningMember extends SuccessfulProbe {
   readonly name: string;
 }
 
@@ -47,13 +47,13 @@ export interface RunningCluster {
 }
 
 /** The minimum timeout for a hash request, which reads the whole store. */
-const HASH_MS_MIN = 120_000;
+const HASH_TIMEOUT_MS_MIN = 120_000;
 const CATCH_UP_POLL_MS = 50;
 const deadlineIn = (ms: number): CallContext => ({ deadlineMonotonicMs: performance.now() + ms });
 const byName = (a: Member, b: Member): number => a.name.localeCompare(b.name);
-const isResponding = (contact: Contact): contact is RespondingContact => contact.kind === "answering";
+const isResponding = (contact: ProbeResult): contact is SuccessfulProbe => contact.kind === "answering";
 
-async function contact(urls: readonly string[], connectOptions: ConnectOptions): Promise<Contact> {
+async function contact(urls: readonly string[], connectOptions: ConnectOptions): Promise<ProbeResult> {
   try {
     const api = connectOptions.connect(urls);
     return { kind: "answering", urls, api, status: await api.status(deadlineIn(connectOptions.timeoutMs)) };
@@ -68,10 +68,10 @@ export async function inspectRunning(
   connectOptions: ConnectOptions,
   isStopped: (member: Member) => boolean,
 ): Promise<RunningCluster> {
-  const initialContacts = await Promise.all(endpoints.map(async ({ name, url }) => ({ ...(await contact([url], connectOptions)), name })));
-  const responding = initialContacts.flatMap((entry) => (entry.kind === "answering" ? [entry] : []));
+  const initialProbes = await Promise.all(endpoints.map(async ({ name, url }) => ({ ...(await contact([url], connectOptions)), name })));
+  const responding = initialProbes.flatMap((entry) => (entry.kind === "answering" ? [entry] : []));
   const unreachableChecks = (isListed: (url: string) => boolean): readonly Check[] =>
-    initialContacts.flatMap((entry) =>
+    initialProbes.flatMap((entry) =>
       entry.kind === "silent" && !entry.urls.some(isListed) ? checksFor(entry.name, noResponseFinding(entry.urls, entry.error)) : [],
     );
   const withoutMemberList = (...checks: readonly Check[]): RunningCluster => ({
@@ -93,7 +93,7 @@ export async function inspectRunning(
     members
       .filter((m) => !isStopped(m))
       .sort(byName)
-      .map((m) => inspectMember(m, { initialContacts, connectOptions })),
+      .map((m) => inspectMember(m, { initialContacts: initialProbes, connectOptions })),
   );
   const comparable = inspected.flatMap(({ running }) => running ?? []);
   const checks = [
@@ -107,34 +107,34 @@ export async function inspectRunning(
   return { checks, members, clusterId, comparable };
 }
 
-const NOT_A_MEMBER_FINDING = unsoundFinding(
+const NOT_A_MEMBER_FINDING = damagedFinding(
   "status",
   "responds, but is not in the cluster's member list",
   "stop it; add it again if it should be one",
 );
 const isSameUrl = (url: string, endpoint: string): boolean => url === endpoint || url.replace(/^\w+:\/\//, "") === endpoint;
 
-function severalClustersFinding(responding: readonly (RespondingContact & { readonly name: string })[]): Finding {
+function severalClustersFinding(responding: readonly (SuccessfulProbe & { readonly name: string })[]): Finding {
   const ids = responding.map(({ name, status }) => `${name} belongs to ${hexId(status.header.clusterId)}`);
-  return unsoundFinding(
+  return damagedFinding(
     "status",
     `these are members of different clusters: ${ids.join(", ")}`,
     "stop those that do not belong, or leave them out",
   );
 }
 
-const NEEDS_ROOT: ReadonlySet<string> = new Set(["userEmpty", "permissionDenied", "authFailed", "invalidAuthToken"]);
+const AUTH_ERROR_CODES: ReadonlySet<string> = new Set(["userEmpty", "permissionDenied", "authFailed", "invalidAuthToken"]);
 const adviceForError = (error: unknown): string =>
-  error instanceof EtcdError && NEEDS_ROOT.has(error.code)
+  error instanceof EtcdError && AUTH_ERROR_CODES.has(error.code)
     ? "verify as root of the store: --user root --password-file FILE"
     : "start it, or see its log; then verify again. A member that waits for its state opens no client port";
 /** grpc-js appends this empty note to its messages. */
 const withoutEmptyNote = (message: string): string => message.replace(/\. Resolution note: $/, "");
 const noResponseFinding = (urls: readonly string[], error: unknown): Finding =>
-  unknownFinding("status", `no status from ${urls.join(", ")}: ${withoutEmptyNote(messageOf(error))}`, adviceForError(error));
+  unknownFinding("status", `no status from ${urls.join(", ")}: ${withoutEmptyNote(errorMessage(error))}`, adviceForError(error));
 
 /** Reads the list from the most up-to-date member. The read is not linearizable, so it works without a quorum. */
-async function listMembers(responding: readonly RespondingContact[], { timeoutMs }: ConnectOptions): Promise<readonly Member[] | Error> {
+async function listMembers(responding: readonly SuccessfulProbe[], { timeoutMs }: ConnectOptions): Promise<readonly Member[] | Error> {
   let failure = new Error("no member has a state");
   for (const { api } of responding.toSorted((a, b) => b.status.raftAppliedIndex - a.status.raftAppliedIndex)) {
     try {
@@ -149,25 +149,28 @@ async function listMembers(responding: readonly RespondingContact[], { timeoutMs
 
 async function inspectMember(
   member: Member,
-  { initialContacts, connectOptions }: { readonly initialContacts: readonly Contact[]; readonly connectOptions: ConnectOptions },
+  {
+    initialContacts: initialProbes,
+    connectOptions,
+  }: { readonly initialContacts: readonly ProbeResult[]; readonly connectOptions: ConnectOptions },
 ): Promise<{ readonly checks: readonly Check[]; readonly running?: RunningMember }> {
   const name = member.name || hexId(member.id);
   const withSingleFinding = (finding: Finding) => ({ checks: checksFor(name, finding) });
   // Prefer the endpoints that the user specified, because the advertised URLs may not be reachable from here.
-  const contactById = initialContacts.find((entry) => isResponding(entry) && entry.status.header.memberId === member.id);
-  if (contactById === undefined && member.clientUrls.length === 0)
+  const probeById = initialProbes.find((entry) => isResponding(entry) && entry.status.header.memberId === member.id);
+  if (probeById === undefined && member.clientUrls.length === 0)
     return withSingleFinding(unknownFinding("status", "has published no client address", "start it, or remove it from the cluster"));
-  const contactByUrl = initialContacts.find((entry) =>
+  const probeByUrl = initialProbes.find((entry) =>
     member.clientUrls.every((clientUrl) => entry.urls.some((url) => isSameUrl(clientUrl, url))),
   );
-  const memberContact = contactById ?? contactByUrl ?? (await contact(member.clientUrls, connectOptions));
-  if (memberContact.kind === "silent") return withSingleFinding(noResponseFinding(memberContact.urls, memberContact.error));
-  if (memberContact.status.header.memberId !== member.id)
-    return withSingleFinding(wrongMemberFinding(memberContact.urls, memberContact.status.header.memberId));
-  const problems = memberContact.status.errors.filter((error) => !error.includes("alarm:"));
-  const checks = checksFor(name, statusFinding(memberContact.status, problems));
+  const memberProbe = probeById ?? probeByUrl ?? (await contact(member.clientUrls, connectOptions));
+  if (memberProbe.kind === "silent") return withSingleFinding(noResponseFinding(memberProbe.urls, memberProbe.error));
+  if (memberProbe.status.header.memberId !== member.id)
+    return withSingleFinding(wrongMemberFinding(memberProbe.urls, memberProbe.status.header.memberId));
+  const problems = memberProbe.status.errors.filter((error) => !error.includes("alarm:"));
+  const checks = checksFor(name, statusFinding(memberProbe.status, problems));
   const isRepairing = problems.some((error) => error.includes("repairing"));
-  return isRepairing ? { checks } : { checks, running: { ...memberContact, name } };
+  return isRepairing ? { checks } : { checks, running: { ...memberProbe, name } };
 }
 
 const wrongMemberFinding = (urls: readonly string[], id: MemberId): Finding =>
@@ -178,10 +181,10 @@ const wrongMemberFinding = (urls: readonly string[], id: MemberId): Finding =>
   );
 
 function statusFinding({ header, leader, isLearner, raftAppliedIndex }: Status, problems: readonly string[]): Finding {
-  if (problems.length > 0) return unsoundFinding("status", problems.join("; "), "bring all members up, wait for them, and verify again");
+  if (problems.length > 0) return damagedFinding("status", problems.join("; "), "bring all members up, wait for them, and verify again");
   const voterRole = leader === header.memberId ? "leader" : "follower";
   const role = isLearner ? "learner" : voterRole;
-  return soundFinding("status", `runs as ${role}: revision ${header.revision}, index ${raftAppliedIndex}`);
+  return okFinding("status", `runs as ${role}: revision ${header.revision}, index ${raftAppliedIndex}`);
 }
 
 async function alarmChecks(
@@ -194,7 +197,7 @@ async function alarmChecks(
     api.alarm(deadlineIn(connectOptions.timeoutMs), request).then(
       ({ alarms }) =>
         alarms.flatMap(({ alarm, memberId }) => checksFor(CLUSTER_SUBJECT, alarmFinding(alarm, memberNameById(members, memberId)))),
-      (error: unknown) => checksFor(name, unknownFinding("alarm", `no list of alarms: ${messageOf(error)}`, adviceForError(error))),
+      (error: unknown) => checksFor(name, unknownFinding("alarm", `no list of alarms: ${errorMessage(error)}`, adviceForError(error))),
     );
   const all = (await Promise.all(running.filter(({ status }) => !status.isLearner).map(fetchAlarms))).flat();
   return all.filter((check, index) => all.findIndex((other) => other.subject === check.subject && other.detail === check.detail) === index);
@@ -215,7 +218,7 @@ export async function prepareReplicas(
     appliedIndex: raftAppliedIndex,
     revision: header.revision,
     compareRevision: Math.min(common, header.revision),
-    hashAt: (revision) => fetchHash(api, revision, Math.max(connectOptions.timeoutMs, HASH_MS_MIN)),
+    hashAt: (revision) => fetchHash(api, revision, Math.max(connectOptions.timeoutMs, HASH_TIMEOUT_MS_MIN)),
   }));
 }
 

@@ -2,9 +2,9 @@ import { existsSync, statSync } from "node:fs";
 import { dirname, join } from "node:path";
 import {
   detectClusterKind,
+  hasRemoteMasters,
   hasSeparateWalDir,
   IDENTITY_FILE,
-  isSpread,
   StartRefused,
   throwIfDataLost,
   throwIfRestoreUnfinished,
@@ -15,12 +15,12 @@ import { type Disk, SILENT } from "../../lib/host/index.js";
 import { createNodeDisk } from "../../lib/host/node/index.js";
 import { clusterIdOf, memberIdOf } from "../../master/process/index.js";
 import { BackendTooNew } from "../../store/backend/index.js";
-import { listSetAside } from "../../store/disposal/index.js";
+import { listQuarantined } from "../../store/disposal/index.js";
 import type { HashKvResult, Member } from "../../store/etcd/api/index.js";
-import { MEMBER_LIMITS, readMemberIdentity, type Survey, surveyMember, WrongDirectory } from "../../store/etcd/member/index.js";
+import { MEMBER_LIMITS, type MemberScan, readMemberIdentity, scanMemberStorage, WrongDirectory } from "../../store/etcd/member/index.js";
 import { beginLoad, MVCC_FROM, MVCC_TO } from "../../store/mvcc/index.js";
 import { openWal, WalCorrupt, WalTooNew } from "../../store/wal/index.js";
-import { type Finding, unknownFinding, unreadableFinding, unsoundFinding } from "./checks.js";
+import { damagedFinding, type Finding, unknownFinding, unreadableFinding } from "./checks.js";
 import type { Replica } from "./compare.js";
 import { type AdviceTarget, alarmFinding, describeSurvey, noDataFinding } from "./findings.js";
 import { type BackendCopies, modificationStamp, readOnlyDisk } from "./read-only.js";
@@ -49,7 +49,7 @@ export interface StoppedMember {
 }
 
 const WAL_DIRECTORY = "wal";
-type LoadedState = NonNullable<Survey["state"]>;
+type LoadedState = NonNullable<MemberScan["state"]>;
 
 /** Inspects a member's directory without modifying it. The resulting replica can be hashed until `copies` is closed. */
 export async function inspectStopped(memberDir: MemberDirectory, copies: BackendCopies): Promise<StoppedMember> {
@@ -62,8 +62,8 @@ export async function inspectStopped(memberDir: MemberDirectory, copies: Backend
 }
 
 function failureFinding(error: unknown): Finding {
-  if (error instanceof StartRefused) return unsoundFinding("start", `the next startup will fail: ${error.refusal.what}`, error.refusal.fix);
-  if (error instanceof WrongDirectory) return unsoundFinding("start", `the next startup will fail: ${error.message}`);
+  if (error instanceof StartRefused) return damagedFinding("start", `the next startup will fail: ${error.refusal.what}`, error.refusal.fix);
+  if (error instanceof WrongDirectory) return damagedFinding("start", `the next startup will fail: ${error.message}`);
   if (error instanceof WalTooNew || error instanceof BackendTooNew)
     return unknownFinding("directory", error.message, "verify it with the Trimast version that wrote it");
   return unreadableFinding("directory", error);
@@ -78,14 +78,14 @@ async function inspect(memberDir: MemberDirectory, copies: BackendCopies): Promi
     return { name, findings: [noDataFinding(toAdviceTarget(memberDir, configuredIds(memberDir)?.id ?? memberId(0n)))] };
   const disk = readOnlyDisk(await createNodeDisk(directory));
   const ids = await resolveIds(memberDir, disk);
-  if (ids === undefined) return { name, findings: [unsoundFinding("directory", UNKNOWN_MEMBER_DETAIL, UNKNOWN_MEMBER_FIX)] };
-  const survey = await surveyDirectory(memberDir, { disk, ids, copies });
+  if (ids === undefined) return { name, findings: [damagedFinding("directory", UNKNOWN_MEMBER_DETAIL, UNKNOWN_MEMBER_FIX)] };
+  const survey = await readMemberDirectory(memberDir, { disk, ids, copies });
   await survey.wal?.close();
   const { state } = survey;
   const member = toAdviceTarget(memberDir, ids.id, state?.members.get(ids.id));
   const findings = [
     ...describeSurvey(survey, { member, isConfigured: configured !== undefined, hasLogDisk: hasSeparateWalDir(directory) }),
-    ...(await setAsideFindings(disk)),
+    ...(await unfinishedRepairFindings(disk)),
     ...(state === undefined ? [] : alarmFindings(state)),
   ];
   const loaded = state && { replica: toReplica({ ...memberDir, name: member.name }, state), members: state.members.list() };
@@ -103,7 +103,7 @@ function toAdviceTarget({ name, directory, configured }: MemberDirectory, id: Me
   return { id, name, advertisePeerUrls, rejoinFix: fixFor("memberLost"), forceFix: fixFor("majorityLost") };
 }
 
-const configuredFounders = ({ masters, store }: ClusterSpec): readonly Member[] =>
+const bootstrapMembers = ({ masters, store }: ClusterSpec): readonly Member[] =>
   masters.map(({ name, advertisePeerUrls: peerUrls }) => ({
     id: memberIdOf(peerUrls, store.token),
     name,
@@ -117,7 +117,7 @@ function configuredIds({ configured }: MemberDirectory): Ids | undefined {
   const { cluster, master } = configured;
   return {
     id: memberIdOf(master.advertisePeerUrls, cluster.store.token),
-    clusterId: clusterIdOf(configuredFounders(cluster).map((m) => m.id)),
+    clusterId: clusterIdOf(bootstrapMembers(cluster).map((m) => m.id)),
   };
 }
 
@@ -126,32 +126,32 @@ function configuredIds({ configured }: MemberDirectory): Ids | undefined {
  * configuration, and otherwise they are read from the WAL.
  */
 async function resolveIds(memberDir: MemberDirectory, disk: Disk): Promise<Ids | undefined> {
-  const hasOwnIds = (await disk.readFile(IDENTITY_FILE)) !== undefined;
+  const hasIdentityFile = (await disk.readFile(IDENTITY_FILE)) !== undefined;
   const identityFromData =
-    memberDir.configured === undefined || isSpread(memberDir.configured.cluster, memberDir.configured.master) || hasOwnIds;
-  const expected = hasOwnIds ? undefined : configuredIds(memberDir);
+    memberDir.configured === undefined || hasRemoteMasters(memberDir.configured.cluster, memberDir.configured.master) || hasIdentityFile;
+  const expected = hasIdentityFile ? undefined : configuredIds(memberDir);
   if (!identityFromData) return expected;
-  const owner = await readMemberIdentity(disk, WAL_DIRECTORY).catch((error: unknown) => {
+  const walIdentity = await readMemberIdentity(disk, WAL_DIRECTORY).catch((error: unknown) => {
     if (error instanceof WalCorrupt) return undefined;
     throw error;
   });
-  return owner === undefined ? expected : { id: memberId(owner.memberId), clusterId: clusterId(owner.clusterId) };
+  return walIdentity === undefined ? expected : { id: memberId(walIdentity.memberId), clusterId: clusterId(walIdentity.clusterId) };
 }
 
-function surveyDirectory(
+function readMemberDirectory(
   memberDir: MemberDirectory,
   from: { readonly disk: Disk; readonly ids: Ids; readonly copies: BackendCopies },
-): Promise<Survey> {
+): Promise<MemberScan> {
   const { disk, ids, copies } = from;
   const expectedIds = configuredIds(memberDir);
-  const founders = memberDir.configured === undefined ? [] : configuredFounders(memberDir.configured.cluster);
-  const isFounder = expectedIds?.id === ids.id && expectedIds.clusterId === ids.clusterId;
-  const seeds = founders.filter((m) => m.id !== expectedIds?.id);
+  const initialMembers = memberDir.configured === undefined ? [] : bootstrapMembers(memberDir.configured.cluster);
+  const isBootstrapMember = expectedIds?.id === ids.id && expectedIds.clusterId === ids.clusterId;
+  const seeds = initialMembers.filter((m) => m.id !== expectedIds?.id);
   const store = memberDir.configured?.cluster.store ?? DEFAULT_STORE;
-  return surveyMember(
+  return scanMemberStorage(
     {
       host: { disk, log: SILENT },
-      config: { ...store, ...ids, initialMembers: isFounder ? founders : [], seeds, forceNewCluster: false },
+      config: { ...store, ...ids, initialMembers: isBootstrapMember ? initialMembers : [], seeds, forceNewCluster: false },
       walDirectory: WAL_DIRECTORY,
       openWal,
       openBackend: () => copies.open(join(memberDir.directory, "backend")),
@@ -163,11 +163,11 @@ function surveyDirectory(
   );
 }
 
-async function setAsideFindings(disk: Disk): Promise<readonly Finding[]> {
-  const paths = [...(await listSetAside(disk, ".")), ...(await listSetAside(disk, WAL_DIRECTORY))];
+async function unfinishedRepairFindings(disk: Disk): Promise<readonly Finding[]> {
+  const paths = [...(await listQuarantined(disk, ".")), ...(await listQuarantined(disk, WAL_DIRECTORY))];
   if (paths.length === 0) return [];
   const fix = "start the member: it removes these files when it has verified what replaces them";
-  return [unsoundFinding("repair", `an earlier repair has not finished, and keeps the damaged files: ${paths.join(", ")}`, fix)];
+  return [damagedFinding("repair", `an earlier repair has not finished, and keeps the damaged files: ${paths.join(", ")}`, fix)];
 }
 
 const alarmFindings = ({ mvcc, members }: LoadedState): readonly Finding[] =>

@@ -1,6 +1,6 @@
 import { existsSync, readdirSync } from "node:fs";
 import { basename, resolve } from "node:path";
-import { detectClusterKind, isElsewhere, isRemovedMaster, masterDirectory, readMark } from "../../cluster/directory/index.js";
+import { detectClusterKind, isRemoteMaster, isRemovedMaster, masterDirectory, readMarker } from "../../cluster/directory/index.js";
 import { advise, type ClusterSpec } from "../../cluster/settings/index.js";
 import { hexId } from "../../lib/base/index.js";
 import { isDirectoryLocked } from "../../lib/host/node/index.js";
@@ -9,11 +9,11 @@ import {
   type Check,
   CLUSTER_SUBJECT,
   checksFor,
+  damagedFinding,
+  okFinding,
   overallVerdict,
-  soundFinding,
   unknownFinding,
   unreadableFinding,
-  unsoundFinding,
   type Verdict,
 } from "./checks.js";
 import { inspectClusterFile, inspectKeys } from "./cluster-files.js";
@@ -53,7 +53,7 @@ const EMPTY_LAYOUT: Layout = { checks: [], directories: [], remoteEndpoints: [],
  * The maximum number of comparison attempts. A concurrent compaction can invalidate one, and a member's status may
  * report a revision that lags behind its applied index.
  */
-const COMPARISONS_MAX = 3;
+const COMPARISON_ATTEMPTS_MAX = 3;
 
 /**
  * Implements `trimast verify`, an integrity check of the store. It checks stopped members on disk and running ones over
@@ -93,10 +93,10 @@ function discoverLayout(dataDir: string): Layout {
     if (!existsSync(dataDir)) return { ...EMPTY_LAYOUT, checks };
     const subdirectories = readdirSync(dataDir).map((name) => ({ name, directory: masterDirectory(dataDir, name) }));
     const directories = subdirectories.filter(({ directory }) => looksLikeMember(directory));
-    const isOneMember = looksLikeMember(dataDir) || (directories.length === 0 && readMark(dataDir) !== "absent");
+    const isOneMember = looksLikeMember(dataDir) || (directories.length === 0 && readMarker(dataDir) !== "absent");
     if (isOneMember) return { ...EMPTY_LAYOUT, isOneMember, directories: [{ name: basename(resolve(dataDir)), directory: dataDir }] };
     if (finding !== undefined || directories.length === 0) return { ...EMPTY_LAYOUT, checks, directories };
-    const missing = unsoundFinding(
+    const missing = damagedFinding(
       "configuration",
       `${dataDir} has no cluster.json`,
       advise("clusterFileLost", detectClusterKind(dataDir, "unknown")),
@@ -112,11 +112,11 @@ function clusterLayout(dataDir: string, cluster: ClusterSpec, checks: readonly C
   const all = cluster.masters
     .filter((master) => !removed.includes(master))
     .map((master) => ({ name: master.name, directory: masterDirectory(dataDir, master.name), configured: { cluster, master } }));
-  const remote = all.filter(({ configured }) => isElsewhere(dataDir, configured.master));
+  const remote = all.filter(({ configured }) => isRemoteMaster(dataDir, configured.master));
   return {
     checks: [
       ...checks,
-      ...removed.flatMap(({ name }) => checksFor(name, soundFinding("directory", "not read: it was removed from the cluster"))),
+      ...removed.flatMap(({ name }) => checksFor(name, okFinding("directory", "not read: it was removed from the cluster"))),
     ],
     directories: all.filter((memberDir) => !remote.includes(memberDir)),
     remoteEndpoints: remote.flatMap(configuredEndpoints),
@@ -167,7 +167,7 @@ async function compareMembers({ layout, stopped, running }: Inspected, connectOp
     const detail = `the members belong to different clusters: ${[...clusterIds].map(hexId).join(", ")}`;
     return checksFor(
       CLUSTER_SUBJECT,
-      unsoundFinding("data", detail, "replace the members that belong to the wrong cluster, and keep their directories"),
+      damagedFinding("data", detail, "replace the members that belong to the wrong cluster, and keep their directories"),
     );
   }
   const members = running.members ?? loaded[0]?.members ?? [];
@@ -185,6 +185,6 @@ async function compareMembers({ layout, stopped, running }: Inspected, connectOp
     if (layout.isOneMember && live.length === 0) return [];
     const pairs = await comparePairs(replicas);
     const isSettled = live.length === 0 || pairs.every(({ outcome }) => outcome.kind === "same");
-    if (isSettled || attempt === COMPARISONS_MAX) return evaluateComparisons(replicas, pairs, voters);
+    if (isSettled || attempt === COMPARISON_ATTEMPTS_MAX) return evaluateComparisons(replicas, pairs, voters);
   }
 }

@@ -77,9 +77,11 @@ const ERRNO_TEXTS = [
 
 /** Parses "IO error: FILE: TEXT" or "IO error: lock FILE: TEXT". */
 function parseIoError(message: string): { readonly path: string | undefined; readonly text: string } {
-  const rest = message.replace(/^IO error: (lock |LockFile )?/, "");
-  const colon = rest.lastIndexOf(": ");
-  return colon < 0 || rest === message ? { path: undefined, text: rest } : { path: rest.slice(0, colon), text: rest.slice(colon + 2) };
+  const withoutPrefix = message.replace(/^IO error: (lock |LockFile )?/, "");
+  const colon = withoutPrefix.lastIndexOf(": ");
+  return colon < 0 || withoutPrefix === message
+    ? { path: undefined, text: withoutPrefix }
+    : { path: withoutPrefix.slice(0, colon), text: withoutPrefix.slice(colon + 2) };
 }
 
 /**

@@ -70,7 +70,7 @@ export async function setAside(disk: Disk, path: string): Promise<string> {
 }
 
 /** Returns the paths that `setAside` created in a directory. */
-export async function listSetAside(disk: Disk, directory: string): Promise<readonly string[]> {
+export async function listQuarantined(disk: Disk, directory: string): Promise<readonly string[]> {
   const names = (await disk.list(directory)).filter((name) => SET_ASIDE.test(name));
   return names.map((name) => (directory === "." ? name : `${directory}/${name}`));
 }
@@ -90,7 +90,7 @@ export interface SourceProof {
 export async function removeFailedRepairs(disk: Disk, directory: string, proof: SourceProof): Promise<readonly string[]> {
   check(proof.readableUpTo >= proof.logStartsAfter, "a damaged state stays while it may hold the only copy of a write");
   const numberOf = (path: string): number => Number(path.slice(path.lastIndexOf("-") + 1));
-  const [, ...later] = (await listSetAside(disk, directory)).toSorted((a, b) => numberOf(a) - numberOf(b));
+  const [, ...later] = (await listQuarantined(disk, directory)).toSorted((a, b) => numberOf(a) - numberOf(b));
   for (const path of later) await disk.remove(path);
   return later;
 }
@@ -104,10 +104,10 @@ export interface RepairProof {
 }
 
 /** Removes damaged data that a repair has replaced. Returns the paths. */
-export async function removeSetAside(disk: Disk, directory: string, proof: RepairProof): Promise<readonly string[]> {
+export async function removeQuarantined(disk: Disk, directory: string, proof: RepairProof): Promise<readonly string[]> {
   check(proof.isStateVerified, "damaged data stays until the new state is verified");
   check(proof.isLogComplete, "damaged data stays until the log is complete");
-  const paths = await listSetAside(disk, directory);
+  const paths = await listQuarantined(disk, directory);
   for (const path of paths) await disk.remove(path);
   return paths;
 }

@@ -11,17 +11,23 @@ import { hasRevisionFilters, isDefaultOrder, isSorted, keySpan } from "./validat
 // member. In the in-memory index, a "slot" identifies a key, and a position (`pos`) identifies one record of the
 // revision log. As in etcd, a revision has a main number, and a sub number for each write of its transaction.
 
-const ALL_SUBS = Number.POSITIVE_INFINITY;
+const ALL_SUB_REVISIONS = Number.POSITIVE_INFINITY;
 
 /**
  * Reads a range at `revision`, seeing only the first `visibleSubRevisions` writes of that revision. Commands may be
  * applied between its steps, and it throws EtcdError "compacted" if one of them compacts that revision.
  */
-export function* longRange(store: Store, request: RangeRequest, revision: number, meter: WorkMeter, subs = ALL_SUBS): Steps<RangeResult> {
+export function* longRange(
+  store: Store,
+  request: RangeRequest,
+  revision: number,
+  meter: WorkMeter,
+  visibleSubRevisions = ALL_SUB_REVISIONS,
+): Steps<RangeResult> {
   const span = keySpan(request);
   if (span.kind === "point") return pointRange(store, request, revision);
-  const steps = new RangeReader(store, request, { at: revision, subs }, meter).result(span.from, span.to);
-  const oldestNeeded = subs === ALL_SUBS ? revision : revision - 1;
+  const steps = new RangeReader(store, request, { at: revision, subs: visibleSubRevisions }, meter).result(span.from, span.to);
+  const oldestNeeded = visibleSubRevisions === ALL_SUB_REVISIONS ? revision : revision - 1;
   for (;;) {
     if (oldestNeeded < store.compactRevision) throw new EtcdError("compacted");
     const next = steps.next();
@@ -41,14 +47,14 @@ class RangeReader {
   readonly #store: Store;
   readonly #request: RangeRequest;
   readonly #revision: number;
-  readonly #subs: number;
+  readonly #visibleSubRevisions: number;
   readonly #meter: WorkMeter;
 
   constructor(store: Store, request: RangeRequest, view: { readonly at: number; readonly subs: number }, meter: WorkMeter) {
     this.#store = store;
     this.#request = request;
     this.#revision = view.at;
-    this.#subs = view.subs;
+    this.#visibleSubRevisions = view.subs;
     this.#meter = meter;
   }
 
@@ -75,7 +81,10 @@ class RangeReader {
   #visiblePosition(slot: number): number {
     const { table, log } = this.#store;
     let pos = table.head[slot] as number;
-    while (pos !== NONE && (log.main(pos) > this.#revision || (log.main(pos) === this.#revision && log.sub(pos) >= this.#subs)))
+    while (
+      pos !== NONE &&
+      (log.main(pos) > this.#revision || (log.main(pos) === this.#revision && log.sub(pos) >= this.#visibleSubRevisions))
+    )
       pos = log.older(pos);
     return pos === NONE || log.isTombstone(pos) ? NONE : pos;
   }
@@ -97,7 +106,7 @@ class RangeReader {
   }
 
   *#count(from: string, to: string | undefined): Steps<number> {
-    const loggedCount = this.#subs === ALL_SUBS ? countFromLog(this.#store, from, to, this.#revision) : undefined;
+    const loggedCount = this.#visibleSubRevisions === ALL_SUB_REVISIONS ? countFromLog(this.#store, from, to, this.#revision) : undefined;
     if (loggedCount !== undefined) return loggedCount;
     let count = 0;
     yield* this.#scan(from, to, () => {

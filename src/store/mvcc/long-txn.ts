@@ -14,7 +14,7 @@ import { BYTES_PER_WORK, RECORD_WORK } from "./limits.js";
 import { longRange } from "./long-range.js";
 import { checkRangeRevision, revisionToRead } from "./range.js";
 import type { Store } from "./store.js";
-import { decide, missingOrder } from "./txn.js";
+import { compareMissingKey, satisfiesComparison } from "./txn.js";
 
 /**
  * Executes a read-only transaction as a generator that yields whenever its WorkMeter runs out, so that it does not
@@ -56,10 +56,10 @@ export class ReadOnlyTxn {
     const { key, rangeEnd, target, result } = compare;
     const { kvs } = yield* this.#range(rangeRequest({ key, rangeEnd, keysOnly: target.kind !== "value" && target.kind !== "lease" }));
     // As in etcd, a missing key fails any value comparison, and has zero for all other targets.
-    if (kvs.length === 0) return target.kind !== "value" && decide(result, missingOrder(compare));
+    if (kvs.length === 0) return target.kind !== "value" && satisfiesComparison(result, compareMissingKey(compare));
     const work = target.kind === "value" ? RECORD_WORK + target.value.length / BYTES_PER_WORK : RECORD_WORK;
     for (const kv of kvs) {
-      if (!decide(result, compareWithTarget(kv, compare))) return false;
+      if (!satisfiesComparison(result, compareWithTarget(kv, compare))) return false;
       if (this.#meter.spend(work)) yield;
     }
     return true;

@@ -11,17 +11,17 @@ export interface Ordering {
 
 /** Returns the indexes 0 .. length - 1 in stable sorted order. It is a merge sort, because the built-in sort cannot pause. */
 export function* sortedIndexes(length: number, ordering: Ordering, meter: WorkMeter): Steps<Uint32Array> {
-  const merge = new Merge(length, ordering);
-  const batch = Math.ceil(BATCH_WORK / ordering.work);
-  while (!merge.isDone) if (meter.spend(merge.advance(batch) * ordering.work)) yield;
-  return merge.from;
+  const merge = new MergeSortState(length, ordering);
+  const batchSize = Math.ceil(BATCH_WORK / ordering.work);
+  while (!merge.isDone) if (meter.spend(merge.advance(batchSize) * ordering.work)) yield;
+  return merge.source;
 }
 const BATCH_WORK = 1_024;
 
 /** The state of a bottom-up merge sort. The loop is outside the generator, where V8 optimizes it better. */
-class Merge {
-  from: Uint32Array;
-  #to: Uint32Array;
+class MergeSortState {
+  source: Uint32Array;
+  #target: Uint32Array;
   readonly #ordering: Ordering;
   /** The length of the sorted runs in `source`. */
   #width = 1;
@@ -33,28 +33,28 @@ class Merge {
   #out = 0;
 
   constructor(length: number, ordering: Ordering) {
-    this.from = new Uint32Array(length);
-    for (let i = 0; i < length; i++) this.from[i] = i;
-    this.#to = new Uint32Array(length);
+    this.source = new Uint32Array(length);
+    for (let i = 0; i < length; i++) this.source[i] = i;
+    this.#target = new Uint32Array(length);
     this.#ordering = ordering;
   }
   get isDone(): boolean {
-    return this.#width >= this.from.length;
+    return this.#width >= this.source.length;
   }
 
   /** Merges up to `count` elements of the current pass, and returns how many it merged. */
   advance(count: number): number {
-    const { from } = this;
-    const placed = Math.min(count, from.length - this.#out);
+    const { source } = this;
+    const placed = Math.min(count, source.length - this.#out);
     for (let i = 0; i < placed; i++) {
       if (this.#out === this.#end) this.#nextRuns();
       const takesLeft =
         this.#right === this.#end ||
-        (this.#left < this.#middle && this.#ordering.compare(from[this.#left] as number, from[this.#right] as number) <= 0);
-      this.#to[this.#out++] = from[takesLeft ? this.#left++ : this.#right++] as number;
+        (this.#left < this.#middle && this.#ordering.compare(source[this.#left] as number, source[this.#right] as number) <= 0);
+      this.#target[this.#out++] = source[takesLeft ? this.#left++ : this.#right++] as number;
     }
-    if (this.#out === from.length) {
-      [this.from, this.#to] = [this.#to, from];
+    if (this.#out === source.length) {
+      [this.source, this.#target] = [this.#target, source];
       this.#width *= 2;
       this.#out = 0;
       this.#end = 0;
@@ -63,8 +63,8 @@ class Merge {
   }
   #nextRuns(): void {
     this.#left = this.#out;
-    this.#middle = Math.min(this.#left + this.#width, this.from.length);
+    this.#middle = Math.min(this.#left + this.#width, this.source.length);
     this.#right = this.#middle;
-    this.#end = Math.min(this.#middle + this.#width, this.from.length);
+    this.#end = Math.min(this.#middle + this.#width, this.source.length);
   }
 }

@@ -129,17 +129,17 @@ function holds(store: Store, compare: Compare): boolean {
   const { target, result } = compare;
   if (compare.rangeEnd.length === 0) {
     const slot = store.table.find(compare.key);
-    if (store.isLive(slot)) return decide(result, orderOf(store, slot, compare));
-    return target.kind !== "value" && decide(result, missingOrder(compare));
+    if (store.isLive(slot)) return satisfiesComparison(result, orderOf(store, slot, compare));
+    return target.kind !== "value" && satisfiesComparison(result, compareMissingKey(compare));
   }
   const slots = store.liveSlots(compare);
-  if (slots.length === 0) return target.kind !== "value" && decide(result, missingOrder(compare));
-  const passes = (slot: number): boolean => decide(result, orderOf(store, slot, compare));
+  if (slots.length === 0) return target.kind !== "value" && satisfiesComparison(result, compareMissingKey(compare));
+  const passes = (slot: number): boolean => satisfiesComparison(result, orderOf(store, slot, compare));
   return target.kind === "value" ? writeOrder(store, slots).every((index) => passes(slots[index] as number)) : slots.every(passes);
 }
 
 /** A missing key compares as zero everywhere, except by value. */
-export function missingOrder({ target }: Compare): number {
+export function compareMissingKey({ target }: Compare): number {
   if (target.kind === "lease") return target.lease > 0n ? -1 : target.lease < 0n ? 1 : 0;
   return target.kind === "value" || target.kind === "mismatch" ? 0 : Math.sign(0 - target.number);
 }
@@ -166,7 +166,7 @@ function orderOf(store: Store, slot: number, { target }: Compare): number {
   }
 }
 
-export function decide(result: CompareResult, order: number): boolean {
+export function satisfiesComparison(result: CompareResult, order: number): boolean {
   switch (result) {
     case "equal":
       return order === 0;

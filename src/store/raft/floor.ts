@@ -24,15 +24,18 @@ export function raiseFloor(existing: Floor | undefined, loss: Floor): Floor {
 }
 
 /** Returns this member's objection to a candidate whose log ends at `candidate`, or undefined if it has none. */
-export function floorObjection(s: State, candidate: LogPosition & { readonly hasWholeTerm?: boolean | undefined }): Objection | undefined {
-  if (s.floor === undefined || reaches(candidate, s.floor)) return undefined;
+export function floorObjection(
+  state: State,
+  candidate: LogPosition & { readonly hasWholeTerm?: boolean | undefined },
+): Objection | undefined {
+  if (state.floor === undefined || reaches(candidate, state.floor)) return undefined;
   // A candidate that was the leader of the floor's term created all entries of that term, so it cannot be missing any.
-  if (candidate.hasWholeTerm === true && candidate.term === s.floor.term) {
-    s.config.onRule?.("formerLeaderTrusted");
+  if (candidate.hasWholeTerm === true && candidate.term === state.floor.term) {
+    state.config.onRule?.("formerLeaderTrusted");
     return undefined;
   }
-  s.config.onRule?.(s.floor.isProven ? "objectionAfterLoss" : "objectionInDoubt");
-  return s.floor.isProven ? "loss" : "doubt";
+  state.config.onRule?.(state.floor.isProven ? "objectionAfterLoss" : "objectionInDoubt");
+  return state.floor.isProven ? "loss" : "doubt";
 }
 
 /** True if this process led the last term of its log, and the log still ends where it did then. */
@@ -42,26 +45,26 @@ export function hasWholeTerm({ ledUpTo, log, floor, faults }: State): boolean {
 }
 
 /** Runs at the end of each step. Entries that are not durable yet do not count: a crash would lose them again. */
-export function clearReachedFloor(s: State): void {
-  if (s.floor === undefined || s.installing !== null) return;
-  const { persisted } = s.log;
-  if (!reaches({ index: persisted, term: s.log.termAt(persisted) as Term }, s.floor)) return;
-  s.config.onRule?.("floorReached");
-  s.floor = undefined;
+export function clearReachedFloor(state: State): void {
+  if (state.floor === undefined || state.installing !== null) return;
+  const { persisted } = state.log;
+  if (!reaches({ index: persisted, term: state.log.termAt(persisted) as Term }, state.floor)) return;
+  state.config.onRule?.("floorReached");
+  state.floor = undefined;
   // Request that the change be persisted.
-  s.floorWriteDue = true;
+  state.floorWriteDue = true;
 }
 
 /**
  * Detects silent data loss. `acknowledged` is the index that the leader has on record for this member, so the log must
  * not end before it.
  */
-export function checkAcknowledged(s: State, acknowledged: Index): void {
-  if (acknowledged <= s.log.last || s.installing !== null || s.faults.revealedLossIgnored === true) return;
-  if (s.floor?.isProven === true && reaches(s.floor, { term: s.term, index: acknowledged })) return;
-  s.config.onRule?.("lossRevealed");
-  s.floor = raiseFloor(s.floor, { term: s.term, index: UNKNOWN_INDEX, isProven: true });
-  s.floorWriteDue = true;
+export function checkAcknowledged(state: State, acknowledged: Index): void {
+  if (acknowledged <= state.log.last || state.installing !== null || state.faults.revealedLossIgnored === true) return;
+  if (state.floor?.isProven === true && reaches(state.floor, { term: state.term, index: acknowledged })) return;
+  state.config.onRule?.("lossRevealed");
+  state.floor = raiseFloor(state.floor, { term: state.term, index: UNKNOWN_INDEX, isProven: true });
+  state.floorWriteDue = true;
 }
 
 /**
@@ -69,20 +72,20 @@ export function checkAcknowledged(s: State, acknowledged: Index): void {
  * reach the floor. This member cannot have acknowledged anything beyond that index. The request is a ReadIndex with a
  * random context, so that a response from before a restart is not mistaken for the answer.
  */
-export function requestFloorIndex(s: State): void {
-  if (s.floor?.index !== UNKNOWN_INDEX || s.floor.term !== s.term || s.now < s.floorRequest.notBefore) return;
-  const context = s.floorRequest.context || FLOOR_CONTEXT_MIN + s.config.random.below(2 ** 32);
-  s.floorRequest = { context, notBefore: s.now + s.config.heartbeatTicks };
-  s.out.send({ kind: "readIndex", from: s.id, to: s.leader, term: s.term, context });
+export function requestFloorIndex(state: State): void {
+  if (state.floor?.index !== UNKNOWN_INDEX || state.floor.term !== state.term || state.now < state.floorRequest.notBefore) return;
+  const context = state.floorRequest.context || FLOOR_CONTEXT_MIN + state.config.random.below(2 ** 32);
+  state.floorRequest = { context, notBefore: state.now + state.config.heartbeatTicks };
+  state.out.send({ kind: "readIndex", from: state.id, to: state.leader, term: state.term, context });
 }
 
 /**
  * Lowers the floor to the leader's last index. That is not persisted: after a restart the leader is asked again.
  * Leaders on older versions report only their commit index.
  */
-export function onFloorIndexResponse(s: State, m: Extract<Message, { kind: "readIndexAnswer" }>): void {
-  if (s.floor?.index !== UNKNOWN_INDEX || s.floor.term !== s.term) return;
-  s.config.onRule?.("floorLowered");
-  s.floor = { ...s.floor, index: m.lastIndex ?? m.index };
-  s.floorRequest = { context: 0, notBefore: 0 };
+export function onFloorIndexResponse(state: State, message: Extract<Message, { kind: "readIndexAnswer" }>): void {
+  if (state.floor?.index !== UNKNOWN_INDEX || state.floor.term !== state.term) return;
+  state.config.onRule?.("floorLowered");
+  state.floor = { ...state.floor, index: message.lastIndex ?? message.index };
+  state.floorRequest = { context: 0, notBefore: 0 };
 }

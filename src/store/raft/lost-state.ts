@@ -1,5 +1,5 @@
 import { type Index, index, NO_MEMBER, term } from "../../lib/base/index.js";
-import { bestHeir } from "./replication.js";
+import { bestTransferee } from "./replication.js";
 import { becomeFollower } from "./roles.js";
 import type { State } from "./state.js";
 
@@ -10,12 +10,12 @@ import type { State } from "./state.js";
  */
 
 /** A leader transfers its leadership if it can. Otherwise the member becomes a follower. */
-export function onStateLost(s: State): void {
-  s.isStateLost = true;
-  if (s.role.kind === "follower") return;
-  const heir = s.role.kind === "leader" ? bestHeir(s, s.role) : undefined;
-  if (s.role.kind !== "leader" || heir === undefined) return becomeFollower(s, { term: s.term, leader: NO_MEMBER });
-  s.role.transfer = { to: heir.id, endsAt: s.now + s.config.electionTicks, sent: false };
+export function onStateLost(state: State): void {
+  state.isStateLost = true;
+  if (state.role.kind === "follower") return;
+  const transferee = state.role.kind === "leader" ? bestTransferee(state, state.role) : undefined;
+  if (state.role.kind !== "leader" || transferee === undefined) return becomeFollower(state, { term: state.term, leader: NO_MEMBER });
+  state.role.transfer = { to: transferee.id, endsAt: state.now + state.config.electionTicks, sent: false };
 }
 
 /**
@@ -23,9 +23,17 @@ export function onStateLost(s: State): void {
  * (`delivered`). A new leader may need this member's acknowledgements to commit that far, so the member replicates as
  * usual until then.
  */
-export const wantsSnapshot = (s: State, leaderCommit: Index): boolean => s.isStateLost && leaderCommit >= s.log.delivered;
+export const wantsSnapshot = (state: State, leaderCommit: Index): boolean => state.isStateLost && leaderCommit >= state.log.delivered;
 
 /** Rejects an append as a member with an empty log would. Leaders of all versions respond to that with a snapshot. */
-export function requestSnapshot(s: State, rejected: Index): void {
-  s.out.send({ kind: "appendRejected", from: s.id, to: s.leader, term: s.term, rejected, hintIndex: index(0), hintTerm: term(0) });
+export function requestSnapshot(state: State, rejected: Index): void {
+  state.out.send({
+    kind: "appendRejected",
+    from: state.id,
+    to: state.leader,
+    term: state.term,
+    rejected,
+    hintIndex: index(0),
+    hintTerm: term(0),
+  });
 }

@@ -2,7 +2,7 @@ import { type Index, index, type MemberId, NO_MEMBER } from "../../lib/base/inde
 import { newPeer } from "./progress.js";
 import { majority } from "./quorum.js";
 import { confirmRounds } from "./reads.js";
-import { advanceCommit, bestHeir, sendTimeoutNow } from "./replication.js";
+import { advanceCommit, bestTransferee, sendTimeoutNow } from "./replication.js";
 import { becomeFollower } from "./roles.js";
 import { isVoter, type Leading, type State } from "./state.js";
 import type { Membership, MembershipChange } from "./types.js";
@@ -71,7 +71,7 @@ export function tryLeave(s: State, leading: Leading): void {
 
 /** Steps down. The member with the most complete log is asked to campaign at once, without an election timeout. */
 function resign(s: State, leading: Leading): void {
-  const heir = bestHeir(s, leading);
+  const heir = bestTransferee(s, leading);
   if (heir !== undefined && heir.progress.match >= s.log.committed) sendTimeoutNow(s, heir.id);
   becomeFollower(s, { term: s.term, leader: NO_MEMBER });
 }

@@ -1,5 +1,5 @@
 /** On a high-latency link, the window is divided into this many messages. */
-const MESSAGES_ON_A_LONG_LINK = 8;
+const MESSAGES_PER_WINDOW = 8;
 
 /**
  * Up to this multiple of the smallest window, the link counts as having no queue. The margin allows for the last
@@ -15,7 +15,7 @@ export interface PaceLimits {
   readonly queueingMax: number;
 }
 
-export interface Acknowledged {
+export interface AcknowledgedMessage {
   readonly bytes: number;
   /** The bytes that were in flight before this acknowledgement. */
   readonly bytesInFlight: number;
@@ -46,11 +46,11 @@ export class Pace {
   /** The size limit of one message. A high-latency link is only kept full by several messages in flight. */
   get messageBytes(): number {
     const isHighLatency = Number.isFinite(this.#baselineDelay) && this.#baselineDelay > this.#limits.queueingMax / 2;
-    return isHighLatency ? this.#bytes / MESSAGES_ON_A_LONG_LINK : this.#bytes;
+    return isHighLatency ? this.#bytes / MESSAGES_PER_WINDOW : this.#bytes;
   }
 
   /** Adjusts the window when the peer has acknowledged a message. */
-  acknowledged({ bytes, bytesInFlight, sentAt }: Acknowledged, now: number): void {
+  acknowledged({ bytes, bytesInFlight, sentAt }: AcknowledgedMessage, now: number): void {
     const { bytesMin, bytesMax, queueingMax } = this.#limits;
     const delay = now - sentAt;
     // With so little in flight, the delay is pure latency. Let the baseline rise then, or a link that has become slower

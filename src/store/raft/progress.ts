@@ -1,6 +1,6 @@
 import { type Index, index, type MemberId } from "../../lib/base/index.js";
 import { QUEUEING_SHARE } from "./limits.js";
-import { type Acknowledged, Pace } from "./pace.js";
+import { type AcknowledgedMessage, Pace } from "./pace.js";
 import type { Progress, RaftConfig, RaftLimits } from "./types.js";
 
 /** Appends sent to one follower and not acknowledged: the last index of each, oldest first, and their bytes. */
@@ -27,7 +27,7 @@ export class Window {
   }
 
   /** Acknowledging `match` acknowledges all earlier appends too. */
-  freeTo(match: Index): Acknowledged | undefined {
+  freeTo(match: Index): AcknowledgedMessage | undefined {
     const bytesInFlight = this.#bytes;
     let sentAt: number | undefined;
     while (this.#head < this.#lasts.length && (this.#lasts[this.#head] as number) <= match) {

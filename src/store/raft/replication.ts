@@ -221,7 +221,7 @@ export function tryHandOver(s: State, leading: Leading): void {
 }
 
 /** Returns the responsive voter with the most complete log. */
-export function bestHeir(s: State, leading: Leading): Peer | undefined {
+export function bestTransferee(s: State, leading: Leading): Peer | undefined {
   let heir: Peer | undefined;
   for (const id of s.membership.voters) {
     const peer = leading.peers.get(id);

@@ -8,9 +8,9 @@ import { WalCorrupt, type WalIdentity, WalTooNew } from "./types.js";
  * log. Opens nothing for writing. Throws WalCorrupt if every header is damaged, because a log does exist then.
  */
 export async function readIdentity(disk: Disk, directory: string): Promise<WalIdentity | undefined> {
-  const names = (await disk.list(directory)).filter((name) => segmentSequence(name) !== undefined);
+  const segmentNames = (await disk.list(directory)).filter((name) => segmentSequence(name) !== undefined);
   let failure: WalCorrupt | undefined;
-  for (const name of names.toReversed()) {
+  for (const name of segmentNames.toReversed()) {
     const path = `${directory}/${name}`;
     const file = await disk.open(path, "read");
     const outcome = decodeSegmentHeader(await file.read(0, SECTOR_BYTES).finally(() => file.close()));

@@ -10,7 +10,7 @@ import {
 } from "./format.js";
 import { SECTOR_BYTES } from "./limits.js";
 import { Replay } from "./replay.js";
-import { type Awaited, type ReadBatch, type SegmentFile, SegmentReader } from "./segment-reader.js";
+import { type ExpectedBatch, type ReadBatch, type SegmentFile, SegmentReader } from "./segment-reader.js";
 import { judgeBehindHint, judgeTail, type Torn } from "./tail.js";
 import { WalCorrupt, type WalEntry, type WalHardState, type WalIdentity, type WalStart, WalTooNew } from "./types.js";
 
@@ -34,7 +34,7 @@ export interface Recovered {
   readonly activeMaxIndex: number;
   /** Offset of the next batch, and the sequence number and checksum that it must carry. */
   readonly tail: number;
-  readonly awaited: Awaited;
+  readonly awaited: ExpectedBatch;
   readonly torn: Torn;
   readonly hinted: boolean;
   /** The newest batch of the active segment, which is written again. */
@@ -44,7 +44,7 @@ export interface Recovered {
 }
 
 interface SegmentEnd {
-  readonly awaited: Awaited;
+  readonly awaited: ExpectedBatch;
   readonly tail: number;
   readonly brokenBytes: number;
   readonly hint: ReadBatch | undefined;
@@ -157,7 +157,7 @@ async function readSealed(segment: SegmentFile, next: SegmentFile, replay: Repla
 
 async function readBatches(reader: SegmentReader, replay: Replay): Promise<SegmentEnd> {
   const { header } = reader.segment;
-  let awaited: Awaited = { sequence: header.firstBatch, previousCrc: header.previousCrc };
+  let awaited: ExpectedBatch = { sequence: header.firstBatch, previousCrc: header.previousCrc };
   let lastBatch: ReadBatch | undefined;
   let maxIndex = 0;
   for (;;) {

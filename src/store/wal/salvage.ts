@@ -15,7 +15,7 @@ import {
 } from "./format.js";
 import { SECTOR_BYTES, SEGMENT_HEADER_BYTES, wholeSectors } from "./limits.js";
 import { Replay } from "./replay.js";
-import type { Awaited, ReadBatch } from "./segment-reader.js";
+import type { ExpectedBatch, ReadBatch } from "./segment-reader.js";
 import type { SalvagedWal, WalIdentity, WalOptions, WalRun, WalStart } from "./types.js";
 
 // Recovers the readable entries of a corrupt write-ahead log (see FORMAT.md). The log consists of segment files, which
@@ -68,9 +68,9 @@ function scanSegment({ sequence, bytes, header }: Segment, identity: WalIdentity
     endsWithHint = batch.header.hint;
     lastBatchEnd = offset;
   }
-  const rest = bytes.subarray(lastBatchEnd);
-  runs.isEndKnown = bytes.length === (header?.sizeBytes ?? bytes.length) && !hasBatchHeader(rest, seed, runs.nextBatch);
-  if (!endsWithHint) runs.isEndKnown &&= header !== undefined && isUnwritten(rest, header, runs.expectedBatch);
+  const trailingBytes = bytes.subarray(lastBatchEnd);
+  runs.isEndKnown = bytes.length === (header?.sizeBytes ?? bytes.length) && !hasBatchHeader(trailingBytes, seed, runs.nextBatch);
+  if (!endsWithHint) runs.isEndKnown &&= header !== undefined && isUnwritten(trailingBytes, header, runs.expectedBatch);
 }
 
 function readCompleteBatch(bytes: Bytes, offset: number, seed: number, segment: SegmentHeader | undefined): ReadBatch | undefined {
@@ -93,9 +93,9 @@ function hasBatchHeader(bytes: Bytes, seed: number, sequence: number): boolean {
  * Whether the rest of a segment holds no further batch. A fresh segment must be all zeros there, whereas a recycled one
  * contains old data.
  */
-function isUnwritten(rest: Bytes, { fresh }: SegmentHeader, awaited: Awaited | undefined): boolean {
-  if (awaited === undefined || rest.length < SECTOR_BYTES) return false;
-  return fresh ? isZero(rest) : !resemblesBatch(rest, awaited);
+function isUnwritten(trailingBytes: Bytes, { fresh }: SegmentHeader, expected: ExpectedBatch | undefined): boolean {
+  if (expected === undefined || trailingBytes.length < SECTOR_BYTES) return false;
+  return fresh ? isZero(trailingBytes) : !resemblesBatch(trailingBytes, expected);
 }
 
 /** Sorts batches into runs: a run ends where the next readable batch is not the successor of the last one. */
@@ -103,7 +103,7 @@ class RunCollector {
   readonly #finished: WalRun[] = [];
   #current: { readonly replay: Replay; readonly before: WalStart | undefined } | undefined;
   #start: WalStart | undefined;
-  expectedBatch: Awaited | undefined;
+  expectedBatch: ExpectedBatch | undefined;
   /** One more than the highest number of a complete batch. */
   nextBatch = 0;
   isEndKnown = false;
@@ -136,11 +136,11 @@ class RunCollector {
     return { start: this.#start, runs: this.#finished, isEndKnown: this.isEndKnown };
   }
 
-  #isExpected({ sequence, previousCrc }: Awaited): boolean {
+  #isExpected({ sequence, previousCrc }: ExpectedBatch): boolean {
     return this.expectedBatch?.sequence === sequence && this.expectedBatch.previousCrc === previousCrc;
   }
 
-  #expectNext({ sequence, previousCrc }: Awaited): void {
+  #expectNext({ sequence, previousCrc }: ExpectedBatch): void {
     this.expectedBatch = { sequence, previousCrc };
     this.nextBatch = Math.max(this.nextBatch, sequence);
   }

@@ -23,7 +23,7 @@ export interface SegmentFile {
 }
 
 /** Sequence number and checksum that identify the next batch. */
-export interface Awaited {
+export interface ExpectedBatch {
   readonly sequence: number;
   readonly previousCrc: number;
 }
@@ -71,7 +71,7 @@ export class SegmentReader {
   }
 
   /** Returns the expected batch at the present offset, without moving on. Synchronous, because a log has thousands of small batches. */
-  next(awaited: Awaited): Step {
+  next(awaited: ExpectedBatch): Step {
     const { offset } = this;
     if (offset + SECTOR_BYTES > this.sizeBytes) return { kind: "none" };
     const sector = this.#loaded(offset, SECTOR_BYTES);
@@ -146,7 +146,7 @@ export class SegmentReader {
     return false;
   }
 
-  async resembles(awaited: Awaited): Promise<boolean> {
+  async resembles(awaited: ExpectedBatch): Promise<boolean> {
     if (this.offset + SECTOR_BYTES > this.sizeBytes) return false;
     return resemblesBatch(await this.at(this.offset, SECTOR_BYTES), awaited);
   }

@@ -1,6 +1,6 @@
 import { BATCH_HEADER_BYTES } from "./format.js";
 import { SECTOR_BYTES } from "./limits.js";
-import type { Awaited, SegmentReader } from "./segment-reader.js";
+import type { ExpectedBatch, SegmentReader } from "./segment-reader.js";
 
 /** Bytes [from, to) of the last segment belong to a batch that was never acknowledged. Empty when the tail is clean. */
 export interface Torn {
@@ -14,7 +14,7 @@ export interface Torn {
  * A batch is written only after the one before it was acknowledged. So a crash interrupts at most one batch, and each of its sectors is old
  * or new. Anything else is corruption. FORMAT.md, "Torn or corrupt", has the argument and names the cases that cannot be decided.
  */
-export async function judgeTail(reader: SegmentReader, awaited: Awaited, brokenBytes: number): Promise<Torn> {
+export async function judgeTail(reader: SegmentReader, awaited: ExpectedBatch, brokenBytes: number): Promise<Torn> {
   const { offset } = reader;
   if (offset >= reader.sizeBytes) return { from: offset, to: offset };
   if (brokenBytes === 0 && (await isUntouched(reader, offset))) return { from: offset, to: offset };
@@ -47,7 +47,7 @@ async function judgeBroken(reader: SegmentReader, bytes: number): Promise<Torn> 
   return { from: offset, to: fresh ? await reader.endOfWritten(offset) : offset + bytes };
 }
 
-async function judgeMissing(reader: SegmentReader, awaited: Awaited): Promise<Torn> {
+async function judgeMissing(reader: SegmentReader, awaited: ExpectedBatch): Promise<Torn> {
   const { offset } = reader;
   if (await reader.resembles(awaited)) throw reader.corrupt(`header of batch ${awaited.sequence} is damaged`);
   if (!reader.segment.header.fresh) return { from: offset, to: offset };

@@ -5,7 +5,7 @@ import { BatchEncoder, batchBytes } from "./batch-encoder.js";
 import { encodeSegmentHeader, FORMAT_VERSION, type FormatVersion, saltSeed, segmentName } from "./format.js";
 import { PREPARE_AT_FRACTION, SECTOR_BYTES, SEGMENT_HEADER_BYTES, type WalLimits } from "./limits.js";
 import type { Sealed } from "./recover.js";
-import type { Awaited, SegmentFile } from "./segment-reader.js";
+import type { ExpectedBatch, SegmentFile } from "./segment-reader.js";
 import { SegmentSupply } from "./supply.js";
 import type { Wal, WalBatch, WalEntry, WalHardState, WalIdentity, WalOptions, WalPosition, WalStart } from "./types.js";
 
@@ -39,7 +39,7 @@ export interface WalState {
   readonly start: WalStart;
   readonly hardState: WalHardState;
   readonly last: WalStart;
-  readonly awaited: Awaited;
+  readonly awaited: ExpectedBatch;
   readonly sealed: readonly Sealed[];
   /** Number of the newest segment; 0 before the first. */
   readonly segment: number;
@@ -54,7 +54,7 @@ export class SegmentedWal implements Wal {
   #start: WalStart;
   #hardState: WalHardState;
   #last: WalStart;
-  #awaited: Awaited;
+  #awaited: ExpectedBatch;
   #segment: number;
   /** Set until a log that was read back is first written. */
   #resume: (() => Promise<void>) | undefined;

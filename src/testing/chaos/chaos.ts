@@ -2,7 +2,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { type AuditResult, type FaultRecord, MINORITY_ATTACKS, Nemesis, WriteAudit } from "../../faults/chaos/index.js";
 import { JournalReader } from "../../faults/journal/index.js";
 import { seededRandom } from "../../lib/base/index.js";
-import { type ClientSummary, ClientTally } from "./client.js";
+import { ClientStats, type ClientSummary } from "./client.js";
 import { ClusterMasters } from "./masters.js";
 
 // Implements `trimast run --chaos`, which kills, pauses and partitions a minority of the masters while the user's
@@ -49,7 +49,7 @@ export async function runChaos({ dataDir, journals, seed, commandExited, interru
   const readJournals = (beforeMs: number): void => {
     readUntilMs = beforeMs;
     for (const entry of reader.read(beforeMs)) {
-      tally.add(entry);
+      clientStats.add(entry);
       if (entry.kind === "write") audit.add(entry.changed.map((change) => ({ ...change, side: entry.side, resource: entry.resource })));
     }
   };
@@ -65,14 +65,14 @@ export async function runChaos({ dataDir, journals, seed, commandExited, interru
     beforeFault: async () => {
       await masters.heal();
       await audit.check();
-      if (!stopping.signal.aborted) await tally.judgeWatches(readUntilMs);
+      if (!stopping.signal.aborted) await clientStats.evaluateWatches(readUntilMs);
     },
   });
-  const tally: ClientTally = new ClientTally(nemesis.done, (queries) => masters.matchingEvents(queries));
-  const troubles: string[] = [];
+  const clientStats: ClientStats = new ClientStats(nemesis.faults, (queries) => masters.matchingEvents(queries));
+  const masterProblems: string[] = [];
   readJournals(startMs);
   const readTimer = setInterval(() => readJournals(Date.now() - READ_EVERY_MS), READ_EVERY_MS);
-  const nemesisRun = nemesis.run().catch((error: Error) => troubles.push(`the faults ended early: ${error.message}`));
+  const nemesisRun = nemesis.run().catch((error: Error) => masterProblems.push(`the faults ended early: ${error.message}`));
   await commandExited;
   const endMs = Date.now();
   clearInterval(readTimer);
@@ -81,22 +81,23 @@ export async function runChaos({ dataDir, journals, seed, commandExited, interru
   readJournals(Number.POSITIVE_INFINITY);
   const runFinalCheck = async (): Promise<readonly string[]> => {
     await nemesisRun;
-    if (troubles.length === 0) await masters.heal().catch((error: Error) => troubles.push(error.message));
+    if (masterProblems.length === 0) await masters.heal().catch((error: Error) => masterProblems.push(error.message));
     await audit.check();
-    await tally.judgeLastWatches(endMs);
+    await clientStats.evaluateRemainingWatches(endMs);
     return [];
   };
   const unchecked = await Promise.race([runFinalCheck(), interrupted.then(() => ["the last check was interrupted"])]);
-  masters.release();
-  if (masters.exitedUnexpectedly.size > 0) troubles.push(`${[...masters.exitedUnexpectedly].join(",")} ended without a fault of --chaos`);
+  masters.stopHealing();
+  if (masters.exitedUnexpectedly.size > 0)
+    masterProblems.push(`${[...masters.exitedUnexpectedly].join(",")} ended without a fault of --chaos`);
   return {
     seed,
     startMs,
     endMs,
-    faults: nemesis.done,
-    troubles,
+    faults: nemesis.faults,
+    troubles: masterProblems,
     journalProblem: reader.problem,
-    client: tally.summary,
+    client: clientStats.summary,
     audit: { ...audit.result, unknown: [...audit.result.unknown, ...unchecked] },
   };
 }

@@ -1,11 +1,11 @@
 import { adminAccess, kubeconfigText, readPki } from "../../cluster/pki/index.js";
 import type { ClusterSpec } from "../../cluster/settings/index.js";
 import { type FaultRecord, faultsDuring, type Gap } from "../../faults/chaos/index.js";
-import { ConductJudge, latestViolations, type Misconduct } from "../../faults/conduct/index.js";
+import { latestViolations, type Misconduct, MisuseDetector } from "../../faults/conduct/index.js";
 import type { JournalEntry } from "../../faults/journal/index.js";
 import type { ClientEvent, Response } from "../../faults/table/index.js";
 import { issue } from "../../lib/pki/index.js";
-import { type CountEvents, type WatchSummary, WatchTally } from "./watches.js";
+import { type CountEvents, WatchStats, type WatchSummary } from "./watches.js";
 
 // Summarizes what the user's command experienced during `trimast run --chaos`: its errors and its longest waits during
 // each fault. It also collects the command's API misuse (`conduct`), such as retrying without backoff. The input is the
@@ -13,7 +13,7 @@ import { type CountEvents, type WatchSummary, WatchTally } from "./watches.js";
 
 /** The command authenticates as a separate user, so that faults which it injects for itself do not affect the cluster's nodes. */
 const COMMAND_USER = "trimast-run";
-const MISCONDUCT_MAX = 10_000;
+const VIOLATIONS_MAX = 10_000;
 
 /** Returns a kubeconfig with the administrator's permissions under another user name, or undefined if the cluster has no API. */
 export function commandKubeconfig(dataDir: string, spec: ClusterSpec): string | undefined {
@@ -45,11 +45,11 @@ export interface ClientSummary {
 export const gapDurationMs = ({ startMs, endMs }: Gap): number => endMs - startMs;
 
 /** Summarizes the command's requests, which are all requests except those of masters and nodes. */
-export class ClientTally {
+export class ClientStats {
   readonly #faults: readonly FaultRecord[];
-  readonly #judge = new ConductJudge();
-  readonly #watches: WatchTally;
-  readonly #misconduct: Misconduct[] = [];
+  readonly #misuseDetector = new MisuseDetector();
+  readonly #watches: WatchStats;
+  readonly #violations: Misconduct[] = [];
   readonly #counts = { requests: 0, serverErrors: 0, failedWrites: 0, writes: 0, lastServedMs: 0 };
   readonly #requestGaps = new Map<FaultRecord, Gap>();
   #respondedMs: number | undefined;
@@ -57,39 +57,39 @@ export class ClientTally {
   /** `faults` grows while the command runs. */
   constructor(faults: readonly FaultRecord[], countEvents: CountEvents) {
     this.#faults = faults;
-    this.#watches = new WatchTally(faults, countEvents);
+    this.#watches = new WatchStats(faults, countEvents);
   }
 
   get summary(): ClientSummary {
-    return { ...this.#counts, requestGaps: this.#requestGaps, watches: this.#watches.summary, conduct: latestViolations(this.#misconduct) };
+    return { ...this.#counts, requestGaps: this.#requestGaps, watches: this.#watches.summary, conduct: latestViolations(this.#violations) };
   }
   add(entry: JournalEntry): void {
-    const { ledger } = this.#watches;
+    const { tracker } = this.#watches;
     if (entry.kind === "response") return this.#addResponse(entry);
     if (entry.kind === "journal ended") {
       // End these watches, or the misuse detector would attribute their resumptions to other watches.
-      for (const watch of ledger.endSource(entry)) this.#judgeConduct({ ...watch, kind: "watch ended", how: "reset" });
+      for (const watch of tracker.endSource(entry)) this.#checkMisuse({ ...watch, kind: "watch ended", how: "reset" });
       return;
     }
-    if (entry.kind === "write") ledger.recordCommit(entry.changed.at(-1)?.revision ?? 0, entry.atMs);
+    if (entry.kind === "write") tracker.recordCommit(entry.changed.at(-1)?.revision ?? 0, entry.atMs);
     // Skip the requests of the cluster's own masters and nodes.
     if (entry.isOwn) return;
     if (entry.kind === "write") this.#counts.writes += entry.changed.length;
     if (entry.kind === "sent") this.#counts.lastServedMs = entry.atMs;
-    this.#judgeConduct(entry);
-    ledger.add(entry, entry.source);
+    this.#checkMisuse(entry);
+    tracker.add(entry, entry.source);
   }
   /** Evaluates the watch resumptions that are complete by `nowMs`, before a compaction can remove their history. */
-  judgeWatches(nowMs: number): Promise<void> {
-    return this.#watches.judge((ledger) => ledger.settle(nowMs));
+  evaluateWatches(nowMs: number): Promise<void> {
+    return this.#watches.evaluate((tracker) => tracker.settle(nowMs));
   }
-  judgeLastWatches(endMs: number): Promise<void> {
+  evaluateRemainingWatches(endMs: number): Promise<void> {
     return this.#watches.finish(endMs);
   }
 
-  #judgeConduct(event: ClientEvent): void {
-    const misconduct = this.#judge.judge(event);
-    if (misconduct !== undefined && this.#misconduct.length < MISCONDUCT_MAX) this.#misconduct.push(misconduct);
+  #checkMisuse(event: ClientEvent): void {
+    const violation = this.#misuseDetector.check(event);
+    if (violation !== undefined && this.#violations.length < VIOLATIONS_MAX) this.#violations.push(violation);
   }
   #addResponse({ isError, isWrite, atMs }: Response & { readonly atMs: number }): void {
     this.#counts.requests++;

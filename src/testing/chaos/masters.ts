@@ -1,5 +1,5 @@
 import { controlPost, type FaultRequest } from "../../cluster/control/index.js";
-import { type ClusterFile, isAlive, livingMasters, type MasterProcess, readClusterFile, signal } from "../../cluster/directory/index.js";
+import { type ClusterFile, isAlive, listLiveMasters, type MasterProcess, readClusterFile, signal } from "../../cluster/directory/index.js";
 import { EXIT_TIMEOUT_MS, observeMembers, pollUntil, startMasters } from "../../cluster/members/index.js";
 import { adminAccess } from "../../cluster/pki/index.js";
 import type { ChangesPage, Masters, RevisionRange } from "../../faults/chaos/index.js";
@@ -10,7 +10,7 @@ const RESPONSE_MS_MAX = 30_000;
 const HEAL_MS_MAX = 60_000;
 const HEAL_RETRY_MS = 200;
 /** Clears only the network faults between masters. Clearing all faults would also remove those that the user's command injected. */
-const END_LINK_FAULTS: FaultRequest = { peers: "all", drop: false, delayMs: 0, forMs: 0 };
+const CLEAR_NETWORK_FAULTS: FaultRequest = { peers: "all", drop: false, delayMs: 0, forMs: 0 };
 
 /**
  * Kills, pauses and partitions the master processes of a local cluster for `trimast run --chaos`. `heal` undoes all of
@@ -22,7 +22,7 @@ export class ClusterMasters implements Masters {
   readonly exitedUnexpectedly = new Set<string>();
   readonly #dataDir: string;
   readonly #killed = new Set<string>();
-  #isReleased = false;
+  #isHealingStopped = false;
 
   constructor(dataDir: string) {
     this.#dataDir = dataDir;
@@ -43,8 +43,8 @@ export class ClusterMasters implements Masters {
   }
   /** Partitions the masters in `side` from the others. */
   async cut(side: readonly string[]): Promise<void> {
-    const rest = this.names.filter((name) => !side.includes(name));
-    for (const name of this.names) await this.#setLinks(name, { peers: side.includes(name) ? rest : side, drop: true });
+    const others = this.names.filter((name) => !side.includes(name));
+    for (const name of this.names) await this.#setLinks(name, { peers: side.includes(name) ? others : side, drop: true });
   }
   slow(name: string, delayMs: number): Promise<void> {
     return this.#setLinks(name, { peers: "all", delayMs });
@@ -57,7 +57,7 @@ export class ClusterMasters implements Masters {
    * up with the leader.
    */
   async matchingEvents(queries: readonly EventsQuery[]): Promise<readonly MatchingEvents[]> {
-    return this.#post(livingMasters(this.#readClusterFile())[0]?.name ?? "every master", "/matching-events", { queries });
+    return this.#post(listLiveMasters(this.#readClusterFile())[0]?.name ?? "every master", "/matching-events", { queries });
   }
 
   async heal(): Promise<void> {
@@ -74,20 +74,20 @@ export class ClusterMasters implements Masters {
     this.#killed.clear();
   }
   /** Prevents a `heal` that is still in progress from starting more masters. */
-  release(): void {
-    this.#isReleased = true;
+  stopHealing(): void {
+    this.#isHealingStopped = true;
   }
 
   /** If the supervisor is gone, the cluster was stopped on purpose, and masters started now would outlive the run. */
   #requireRunning(): ClusterFile {
     const file = this.#readClusterFile();
-    if (this.#isReleased || file.supervisor === undefined || !isAlive(file.supervisor)) throw new Error("the cluster was stopped");
+    if (this.#isHealingStopped || file.supervisor === undefined || !isAlive(file.supervisor)) throw new Error("the cluster was stopped");
     return file;
   }
   async #healOnce(file: ClusterFile): Promise<void> {
-    const running = livingMasters(file);
+    const running = listLiveMasters(file);
     for (const master of running) signal(master, "SIGCONT");
-    await Promise.all(running.map(({ name }) => this.#setLinks(name, END_LINK_FAULTS)));
+    await Promise.all(running.map(({ name }) => this.#setLinks(name, CLEAR_NETWORK_FAULTS)));
     const down = this.names.filter((name) => !running.some((master) => master.name === name));
     for (const name of down) if (!this.#killed.has(name)) this.exitedUnexpectedly.add(name);
     this.#requireRunning();
@@ -104,7 +104,7 @@ export class ClusterMasters implements Masters {
     return file;
   }
   #findProcess(name: string): MasterProcess {
-    const master = livingMasters(this.#readClusterFile()).find((candidate) => candidate.name === name);
+    const master = listLiveMasters(this.#readClusterFile()).find((candidate) => candidate.name === name);
     if (master === undefined) throw new Error(`${name} is down`);
     return master;
   }

@@ -6,7 +6,7 @@ import {
   type PendingResumption,
   type Resumption,
   type Verdict,
-  WatchLedger,
+  WatchResumptionTracker,
 } from "../../faults/resumption/index.js";
 
 // Summarizes how the user's command resumed its watches during `trimast run --chaos`. The tracker pairs each watch that
@@ -59,8 +59,8 @@ const toFaultSpan = (fault: FaultRecord): FaultSpan => ({
 });
 
 /** Resolves the tracker's queries against the masters' history, and summarizes its verdicts. */
-export class WatchTally {
-  readonly ledger: WatchLedger;
+export class WatchStats {
+  readonly tracker: WatchResumptionTracker;
   readonly #countEvents: CountEvents;
   readonly #verdicts = { fine: 0, repeated: 0, "would skip": 0, skipped: 0, deaf: 0, "not judged": 0 };
   readonly #findings = new Map<string, WatchFinding>();
@@ -70,22 +70,22 @@ export class WatchTally {
   constructor(faults: readonly FaultRecord[], countEvents: CountEvents) {
     const spans: FaultSpan[] = [];
     this.#countEvents = countEvents;
-    this.ledger = new WatchLedger(() => {
+    this.tracker = new WatchResumptionTracker(() => {
       spans.push(...faults.slice(spans.length).map(toFaultSpan));
       return spans;
     });
   }
 
   get summary(): WatchSummary {
-    const { openedCount: opened, gapsMs } = this.ledger;
+    const { openedCount: opened, gapsMs } = this.tracker;
     const findings = [...this.#findings.values()];
     return { opened, verdicts: this.#verdicts, findings, byFault: this.#byFault, gapsMs, isComplete: this.#isComplete };
   }
 
-  async judge(collectCases: (ledger: WatchLedger) => readonly PendingResumption[]): Promise<void> {
-    const cases = collectCases(this.ledger);
+  async evaluate(collectResumptions: (tracker: WatchResumptionTracker) => readonly PendingResumption[]): Promise<void> {
+    const resumptions = collectResumptions(this.tracker);
     // Deduplicate the queries: identical watches that ended at the same time have the same query.
-    const queries = [...new Map(cases.flatMap(({ query }) => (query ? [[JSON.stringify(query), query] as const] : []))).values()];
+    const queries = [...new Map(resumptions.flatMap(({ query }) => (query ? [[JSON.stringify(query), query] as const] : []))).values()];
     const responses = new Map<string, MatchingEvents | undefined>();
     const deadlineMs = performance.now() + ROUND_MS_MAX;
     let unknownReason = "there was no time to read its history";
@@ -98,10 +98,10 @@ export class WatchTally {
       unknownReason = `the history could not be read: ${(error as Error).message}`;
     }
     const unknownResult: MatchingEvents = { all: { count: 0 }, deletions: { count: 0 }, unknown: unknownReason };
-    for (const { query, conclude } of cases) this.#add(conclude(query && (responses.get(JSON.stringify(query)) ?? unknownResult)));
+    for (const { query, conclude } of resumptions) this.#add(conclude(query && (responses.get(JSON.stringify(query)) ?? unknownResult)));
   }
   async finish(endMs: number): Promise<void> {
-    await this.judge((ledger) => ledger.finish(endMs));
+    await this.evaluate((tracker) => tracker.finish(endMs));
     this.#isComplete = true;
   }
 

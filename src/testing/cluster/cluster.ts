@@ -30,7 +30,7 @@ const ADMIN = loopbackUser("kubernetes-admin", ["system:masters"]);
 const NODES_USER = loopbackUser("system:hollow-nodes", ["system:masters"]);
 
 /** The state from which a clone starts. The store includes its member list, so the clone needs the same number of masters. */
-export interface Image {
+export interface ClusterSnapshot {
   readonly store: MemoryStore;
   readonly masters: number;
 }
@@ -39,14 +39,18 @@ export interface StartedCluster {
   readonly cluster: Omit<TestCluster, "clone" | "until" | "eventually" | typeof Symbol.asyncDispose>;
   readonly masters: Masters;
   readonly injector: Injector;
-  image(): Promise<Image>;
+  image(): Promise<ClusterSnapshot>;
 }
 
 /** Starts a cluster that runs on the system clock. */
-export async function startInRealTime(options: ClusterOptions, keys = temporaryPki(), sourceImage?: Image): Promise<TestCluster> {
+export async function startInRealTime(
+  options: ClusterOptions,
+  keys = temporaryPki(),
+  sourceSnapshot?: ClusterSnapshot,
+): Promise<TestCluster> {
   checkOptions(options);
   const world = realWorld(keys);
-  const { cluster, image } = await startIn(world, options, sourceImage);
+  const { cluster, image } = await startInEnvironment(world, options, sourceSnapshot);
   return {
     ...cluster,
     ...waitingMethods(realWaiting(world.clock)),
@@ -59,13 +63,16 @@ export async function startInRealTime(options: ClusterOptions, keys = temporaryP
  * Starts a cluster with the given clock and randomness. If the start fails, everything that was started is stopped
  * again.
  */
-export const startIn = (world: World, options: ClusterOptions, sourceImage: Image | undefined): Promise<StartedCluster> =>
-  startOrUnwind((disposers) => assemble(world, options, sourceImage, disposers));
+export const startInEnvironment = (
+  world: World,
+  options: ClusterOptions,
+  sourceSnapshot: ClusterSnapshot | undefined,
+): Promise<StartedCluster> => startOrUnwind((disposers) => assemble(world, options, sourceSnapshot, disposers));
 
 async function assemble(
   world: World,
   options: ClusterOptions,
-  sourceImage: Image | undefined,
+  sourceSnapshot: ClusterSnapshot | undefined,
   disposers: Disposers,
 ): Promise<StartedCluster> {
   const { clock, during } = world;
@@ -73,7 +80,7 @@ async function assemble(
   const injector = new Injector(clock);
   let nodes: RunningNodes | undefined;
   const loops = options.loops === true ? LOOPS : options.loops || [];
-  const masters = await Masters.start(resolveMasterCount(options, sourceImage), sourceImage?.store, {
+  const masters = await Masters.start(resolveMasterCount(options, sourceSnapshot), sourceSnapshot?.store, {
     world,
     loops,
     injector,
@@ -96,7 +103,7 @@ async function assemble(
   });
   disposers.use(injector);
   const nodesClient = createClient(loopbackTransport({ handle, identity: NODES_USER }), nodesClock);
-  nodes = await startOrUnwind((own) => startNodes(options, { ...world, clock: nodesClock }, nodesClient, own));
+  nodes = await startOrUnwind((nodeDisposers) => startNodes(options, { ...world, clock: nodesClock }, nodesClient, nodeDisposers));
   for (const { file, text } of manifests) await client.apply(text).catch((error: Error) => Promise.reject(prefixWithFile(error, file)));
   const cluster: StartedCluster["cluster"] = {
     client,
@@ -112,7 +119,7 @@ async function assemble(
       return stopping;
     },
   };
-  return { cluster, masters, injector, image: () => during(captureImage(masters)) };
+  return { cluster, masters, injector, image: () => during(captureSnapshot(masters)) };
 }
 
 const faultMethods = ({ during }: World, masters: Masters, injector: Injector, ports: Ports) =>
@@ -129,16 +136,16 @@ const faultMethods = ({ during }: World, masters: Masters, injector: Injector, p
     clients: () => reportClients(injector, masters.serving?.name ?? ""),
   }) satisfies Partial<TestCluster>;
 
-async function captureImage(masters: Masters): Promise<Image> {
+async function captureSnapshot(masters: Masters): Promise<ClusterSnapshot> {
   const source = masters.leader ?? masters.serving;
   if (source === undefined) throw new Error("no master is running");
   return { store: await source.store.image(), masters: masters.count };
 }
 
-function resolveMasterCount({ masters }: ClusterOptions, sourceImage: Image | undefined): number {
-  if (sourceImage !== undefined && masters !== undefined && masters !== sourceImage.masters)
-    throw new RangeError(`a clone must have the ${sourceImage.masters} masters of its original`);
-  return sourceImage?.masters ?? masters ?? 1;
+function resolveMasterCount({ masters }: ClusterOptions, sourceSnapshot: ClusterSnapshot | undefined): number {
+  if (sourceSnapshot !== undefined && masters !== undefined && masters !== sourceSnapshot.masters)
+    throw new RangeError(`a clone must have the ${sourceSnapshot.masters} masters of its original`);
+  return sourceSnapshot?.masters ?? masters ?? 1;
 }
 
 /** Wraps a transport so that virtual time advances while the test waits for a response. */

@@ -1,4 +1,4 @@
-import { type Armed, FaultRefused, type Injector } from "../../faults/injector/index.js";
+import { type ActiveFault, FaultRefused, type Injector } from "../../faults/injector/index.js";
 import { type ClientFault, type FaultKind, getFaultDefinition, isFaultKind, killsClient, targetsPath } from "../../faults/table/index.js";
 import { omitUndefined } from "../../lib/base/index.js";
 import type { Masters } from "./masters.js";
@@ -33,7 +33,7 @@ const FIELDS = ["kind", "user", "target", "verb", "subresource", "skip", "times"
 export async function setFault(options: FaultOptions, injector: Injector, masters: Masters, ports: Ports): Promise<FaultHandle> {
   const unknownField = Object.keys(options).find((field) => !FIELDS.includes(field));
   if (unknownField !== undefined) throw new TypeError(`a fault has no field "${unknownField}": its fields are ${FIELDS.join(", ")}`);
-  const { store, object: name, delay, for: duration, kill, ...rest } = options;
+  const { store, object: name, delay, for: duration, kill, ...fields } = options;
   if (killsClient(options.kind) !== (kill !== undefined))
     throw new TypeError(
       'the fault "kill" or "kill-before" needs a function `kill` that terminates the client; other faults do not accept one',
@@ -42,39 +42,39 @@ export async function setFault(options: FaultOptions, injector: Injector, master
   // injection point.
   const { api, needs, at } = isFaultKind(options.kind) ? getFaultDefinition(options.kind) : { api: "", needs: undefined, at: undefined };
   const side = store || api === undefined ? "store" : "api";
-  const [relaysNeeded, option] = rest.kind === "endpoint-down" ? [3, "endpoints: 3"] : [1, "outages: true"];
-  if (at === "connection" && ports.countRelays(side, rest.user) < relaysNeeded)
-    throw new FaultRefused(`${rest.kind} needs ports for this client alone: first call env, https or grpc with { user, ${option} }`);
+  const [relaysNeeded, option] = fields.kind === "endpoint-down" ? [3, "endpoints: 3"] : [1, "outages: true"];
+  if (at === "connection" && ports.countRelays(side, fields.user) < relaysNeeded)
+    throw new FaultRefused(`${fields.kind} needs ports for this client alone: first call env, https or grpc with { user, ${option} }`);
   const { serving } = masters;
   if (serving === undefined) throw new Error("no master is running");
   const target =
-    side === "api" && rest.target !== undefined && !targetsPath(rest.kind)
-      ? await (await serving.ready()).resourceNamed(rest.target, name)
-      : rest.target;
+    side === "api" && fields.target !== undefined && !targetsPath(fields.kind)
+      ? await (await serving.ready()).resourceNamed(fields.target, name)
+      : fields.target;
   const currentRevision = serving.store.member.mvcc.revision();
-  if ((rest.revision ?? 0) > currentRevision) throw new FaultRefused(`the store is only at revision ${currentRevision}`);
-  const revision = rest.revision ?? (needs === "revision" ? currentRevision : undefined);
+  if ((fields.revision ?? 0) > currentRevision) throw new FaultRefused(`the store is only at revision ${currentRevision}`);
+  const revision = fields.revision ?? (needs === "revision" ? currentRevision : undefined);
   const [delayMs, forMs] = [delay, duration].map((time) => (time === undefined ? undefined : toMilliseconds(time)));
-  const armed = injector.set({ ...rest, side, ...omitUndefined({ target, revision, name, delayMs, forMs }) });
-  if (kill !== undefined) onFirstHit(injector, armed, kill);
-  if (options.kind === "kill-leader") onFirstHit(injector, armed, () => masters.kill("leader"));
+  const activeFault = injector.set({ ...fields, side, ...omitUndefined({ target, revision, name, delayMs, forMs }) });
+  if (kill !== undefined) onFirstHit(injector, activeFault, kill);
+  if (options.kind === "kill-leader") onFirstHit(injector, activeFault, () => masters.kill("leader"));
   return {
     get hits() {
-      return armed.hits;
+      return activeFault.hits;
     },
-    end: () => injector.end(armed.id),
+    end: () => injector.end(activeFault.id),
   };
 }
 
 /** Runs `action` at the fault's first hit, and then ends the fault. */
-export function onFirstHit(injector: Injector, armed: Armed, action: () => unknown): void {
+export function onFirstHit(injector: Injector, activeFault: ActiveFault, action: () => unknown): void {
   const subscription = injector.listen((event) => {
-    if (event.kind !== "fault" || event.fault !== armed.id) return;
+    if (event.kind !== "fault" || event.fault !== activeFault.id) return;
     subscription.stop();
     // Defer the work until the request has begun to wait. A rejection is left unhandled, so that the test sees it.
     void Promise.resolve()
       .then(action)
-      .finally(() => injector.end(armed.id));
+      .finally(() => injector.end(activeFault.id));
   });
-  armed.whenEnded(() => subscription.stop());
+  activeFault.whenEnded(() => subscription.stop());
 }

@@ -35,7 +35,7 @@ const LOAD_MS_MAX = 10_000;
  * The timeout for a loaded API server to become ready. An unavailable webhook can block the server's startup repair
  * loops until they time out.
  */
-const FINISH_MS_MAX = REPAIR_MS_MAX + LOAD_MS_MAX;
+const READY_MS_MAX = REPAIR_MS_MAX + LOAD_MS_MAX;
 /** The API advertises an address reserved for documentation (RFC 5737), because endpoints must not be loopback addresses. */
 const ADVERTISED = { ip: "192.0.2.1", port: 6443, scope: "none" } as const;
 
@@ -92,7 +92,7 @@ export class MasterInstance {
   /** Calls `fail` if the API server takes too long to start. Cancel the returned timer when it is ready. */
   onStartTimeout(fail: () => void): Timer {
     let timer = this.#clock.after(LOAD_MS_MAX, () => {
-      if (this.#assembled?.isAnswering()) timer = this.#clock.after(FINISH_MS_MAX, fail);
+      if (this.#assembled?.isAnswering()) timer = this.#clock.after(READY_MS_MAX, fail);
       else fail();
     });
     return { cancel: () => timer.cancel() };

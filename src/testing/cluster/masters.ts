@@ -34,13 +34,13 @@ export class Masters {
   #hasStarted = false;
   #isStopped = false;
 
-  private constructor(count: number, image: MemoryStore | undefined, shared: Omit<SharedDependencies, "serving" | "isFailover">) {
+  private constructor(count: number, snapshot: MemoryStore | undefined, shared: Omit<SharedDependencies, "serving" | "isFailover">) {
     const { clock, random } = shared.world;
     this.#shared = { ...shared, serving: () => this.#serving?.name, isFailover: () => count > 1 && this.#hasStarted };
     this.#slots = Array.from({ length: count }, (_, i) => ({
       name: `m${i + 1}`,
       number: i + 1,
-      files: new MemoryFiles(image, i + 1),
+      files: new MemoryFiles(snapshot, i + 1),
       instance: undefined,
       startCount: 0,
     }));
@@ -50,10 +50,10 @@ export class Masters {
   }
   static async start(
     count: number,
-    image: MemoryStore | undefined,
+    snapshot: MemoryStore | undefined,
     shared: Omit<SharedDependencies, "serving" | "isFailover">,
   ): Promise<Masters> {
-    const masters = new Masters(count, image, shared);
+    const masters = new Masters(count, snapshot, shared);
     try {
       await Promise.all(masters.#slots.map((slot) => masters.#open(slot)));
       await masters.#waitUntilServing();
@@ -218,8 +218,9 @@ export class Masters {
     this.#applyPartitions();
   }
   #applyPartitions(): void {
-    const isCut = (name: string): boolean => this.#partitions.has(name);
+    const isPartitioned = (name: string): boolean => this.#partitions.has(name);
     for (const from of this.#slots)
-      for (const to of this.#slots) this.#net.setHole(from.name, to.name, from !== to && (isCut(from.name) || isCut(to.name)));
+      for (const to of this.#slots)
+        this.#net.setHole(from.name, to.name, from !== to && (isPartitioned(from.name) || isPartitioned(to.name)));
   }
 }

@@ -1,5 +1,5 @@
-import type { Armed, Injector } from "../../faults/injector/index.js";
-import { getFaultDefinition, isAimedAt, type Subject } from "../../faults/table/index.js";
+import type { ActiveFault, Injector } from "../../faults/injector/index.js";
+import { getFaultDefinition, matchesRequest, type RequestAttributes } from "../../faults/table/index.js";
 import { type Disposers, startOrUnwind } from "../../lib/host/index.js";
 import { admitOwner } from "../../lib/host/node/index.js";
 import { Relay } from "./relay.js";
@@ -19,7 +19,7 @@ export interface Endpoints {
   readonly ports: readonly number[];
   close(): Promise<void>;
 }
-interface Client extends Pick<Subject, "side" | "user"> {
+interface Client extends Pick<RequestAttributes, "side" | "user"> {
   readonly injector: Injector;
   readonly endpoints: number;
 }
@@ -29,28 +29,28 @@ export const openEndpoints = (server: Port, client: Client): Promise<Endpoints> 
   startOrUnwind((disposers) => assemble(server, client, disposers));
 
 async function assemble(server: Port, { injector, side, user, endpoints }: Client, disposers: Disposers): Promise<Endpoints> {
-  const subject: Subject = { side, user, verb: "connect", resource: "", subresource: "", name: "" };
+  const subject: RequestAttributes = { side, user, verb: "connect", resource: "", subresource: "", name: "" };
   const relays: Relay[] = [];
   /**
    * A refused connection cannot be observed, so a fault for a client that is not connected is kept here and injected
    * when the client connects.
    */
-  const pendingFaults = new Set<Armed>();
+  const pendingFaults = new Set<ActiveFault>();
   let lastUsedRelay: Relay | undefined;
-  const inject = (armed: Armed): void => {
-    const { kind } = armed.fault;
-    pendingFaults.delete(armed);
+  const inject = (activeFault: ActiveFault): void => {
+    const { kind } = activeFault.fault;
+    pendingFaults.delete(activeFault);
     if (kind === "goaway") server.sendAway();
     for (const relay of relays) {
-      if (kind === "connection-dead") armed.whenEnded(relay.silence());
-      if (kind === "server-away" || (kind === "endpoint-down" && relay === lastUsedRelay)) armed.whenEnded(relay.refuse());
+      if (kind === "connection-dead") activeFault.whenEnded(relay.silence());
+      if (kind === "server-away" || (kind === "endpoint-down" && relay === lastUsedRelay)) activeFault.whenEnded(relay.refuse());
       if (kind === "server-away" || kind === "endpoint-down") relay.reset();
     }
-    injector.hit(armed, subject);
+    injector.hit(activeFault, subject);
   };
   const onActivity = (relay: Relay): void => {
     lastUsedRelay = relay;
-    for (const armed of pendingFaults) inject(armed);
+    for (const activeFault of pendingFaults) inject(activeFault);
   };
   disposers.defer(() => server.close());
   const admit = side === "store" ? admitOwner([]) : undefined;
@@ -59,12 +59,12 @@ async function assemble(server: Port, { injector, side, user, endpoints }: Clien
     relays.push(relay);
     disposers.defer(() => relay.close());
   }
-  const stopListening = injector.onSet((armed) => {
-    if (getFaultDefinition(armed.fault.kind).at !== "connection" || !isAimedAt(armed.fault, subject)) return;
-    if (lastUsedRelay !== undefined && relays.some(({ hasClients }) => hasClients)) return inject(armed);
-    if (armed.fault.kind === "goaway") return injector.end(armed.id);
-    pendingFaults.add(armed);
-    armed.whenEnded(() => pendingFaults.delete(armed));
+  const stopListening = injector.onSet((activeFault) => {
+    if (getFaultDefinition(activeFault.fault.kind).at !== "connection" || !matchesRequest(activeFault.fault, subject)) return;
+    if (lastUsedRelay !== undefined && relays.some(({ hasClients }) => hasClients)) return inject(activeFault);
+    if (activeFault.fault.kind === "goaway") return injector.end(activeFault.id);
+    pendingFaults.add(activeFault);
+    activeFault.whenEnded(() => pendingFaults.delete(activeFault));
   });
   disposers.defer(stopListening);
   return { ports: relays.map(({ port }) => port), close: () => disposers.dispose() };

@@ -79,7 +79,7 @@ export class Ports {
     this.#directory ??= mkdtempSync(join(this.#options.world.tempDir ?? tmpdir(), "trimast-testing-"));
     const file = join(this.#directory, `kubeconfig-${++this.#fileCount}`);
     writeFileSync(file, kubeconfig, { mode: OWNER_ONLY });
-    return clientEnvironment({ kubeconfig: file, endpoints: [endpoint], temporary: this.#directory });
+    return clientEnvironment({ kubeconfig: file, endpoints: [endpoint], tempDir: this.#directory });
   }
 
   async close(): Promise<void> {

@@ -2,7 +2,7 @@ import { temporaryPki } from "../../cluster/pki/index.js";
 import type { FaultKind } from "../../faults/table/index.js";
 import { type Random, seededRandom } from "../../lib/base/index.js";
 import type { Identifiers } from "../../lib/host/index.js";
-import { type Image, startIn } from "./cluster.js";
+import { type ClusterSnapshot, startInEnvironment } from "./cluster.js";
 import { followStore } from "./front.js";
 import { checkOptions } from "./options.js";
 import { Trace } from "./trace.js";
@@ -54,7 +54,7 @@ export async function startVirtual({ time, seed = 1, startsAt, ...options }: Vir
 interface Beginning {
   readonly seed: number;
   readonly startMs: number;
-  readonly from: Image | undefined;
+  readonly from: ClusterSnapshot | undefined;
 }
 async function startAt({ seed, startMs, from }: Beginning, options: ClusterOptions): Promise<VirtualCluster> {
   checkOptions(options);
@@ -69,7 +69,7 @@ async function startAt({ seed, startMs, from }: Beginning, options: ClusterOptio
     election: ELECTION,
     during,
   };
-  const { cluster, masters, image } = await time.during(startIn(world, options, from));
+  const { cluster, masters, image } = await time.during(startInEnvironment(world, options, from));
   time.watchElsewhere(() => masters.serving?.api?.requestsElsewhere() ?? 0);
   const member = () => masters.serving?.store.member;
   const trace = new Trace();

@@ -22,7 +22,7 @@ export class CommandNotStarted extends Error {
 export interface CommandOptions {
   readonly command: readonly string[];
   readonly env: NodeJS.ProcessEnv;
-  readonly keeper: { guard(child: Child, isGroup: boolean): void };
+  readonly cleanup: { guard(child: Child, isGroup: boolean): void };
   /** Signals that this emitter receives are passed on to the command. It is `process`, except in tests. */
   readonly signals: Pick<EventEmitter, "on">;
   readonly hasTerminal: boolean;
@@ -36,7 +36,7 @@ export interface RunningCommand {
  * Starts a user's command with this process's standard streams. From now on a signal goes to the command, and does not
  * terminate this process.
  */
-export async function startCommand({ command, env, keeper, signals, hasTerminal }: CommandOptions): Promise<RunningCommand> {
+export async function startCommand({ command, env, cleanup, signals, hasTerminal }: CommandOptions): Promise<RunningCommand> {
   const [program = "", ...args] = command;
   let wasInterrupted = false;
   // The handlers must exist before the command does. Otherwise an early signal would terminate this process, and the
@@ -53,7 +53,7 @@ export async function startCommand({ command, env, keeper, signals, hasTerminal 
     throw error instanceof ProgramError ? new CommandNotStarted(error) : error;
   });
   // On Windows, kill the whole process tree, because a batch file such as npm runs its programs as children of cmd.exe.
-  keeper.guard(child, process.platform === "win32");
+  cleanup.guard(child, process.platform === "win32");
   const exitCode = (): number => child.exitCode ?? SIGNAL_BASE + constants.signals[child.signalCode ?? "SIGKILL"];
   return { ended: waitForEnd(child).then(() => ({ code: exitCode(), wasInterrupted })) };
 }

@@ -37,7 +37,7 @@ export function abandonedDirectories(): readonly string[] {
       const file = lstatSync(join(directory, OWNER_FILE));
       // A container that shares this directory has its own PIDs, so check the mtime too: a live cleanup process keeps
       // renewing it.
-      if (!file.isFile() || Date.now() - file.mtimeMs <= IDLE_MS) return false;
+      if (!file.isFile() || Date.now() - file.mtimeMs <= HEARTBEAT_TIMEOUT_MS) return false;
       const owner = parseRef(readFileSync(join(directory, OWNER_FILE), "utf8"));
       return owner !== undefined && stateOf(owner) === "gone";
     } catch {
@@ -49,7 +49,7 @@ export function abandonedDirectories(): readonly string[] {
 }
 
 const HEARTBEAT_MS = 10_000;
-const IDLE_MS = 6 * HEARTBEAT_MS;
+const HEARTBEAT_TIMEOUT_MS = 6 * HEARTBEAT_MS;
 
 /** Keeps renewing the owner file's mtime, which shows other runs that the directory is still in use. */
 export function startHeartbeat(directory: string): void {

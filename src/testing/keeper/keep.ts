@@ -1,7 +1,7 @@
 import { join, sep } from "node:path";
 import { descendantsOf, isAlive, signal, signalGroup, startedWith } from "../../lib/host/process/index.js";
 import { abandonedDirectories, makeDirectory, removeDirectory, startHeartbeat } from "./directory.js";
-import { CLUSTER_FOLDER, type CleanupEvent, type CleanupRequest, type Guarded } from "./messages.js";
+import { CLUSTER_FOLDER, type CleanupEvent, type CleanupRequest, type ProcessToKill } from "./messages.js";
 
 // The main code of the cleanup process, a child process of `trimast run` and `trimast try`. It owns their temporary
 // directory and cluster. When its parent exits, even by SIGKILL, it kills the processes that the parent registered and
@@ -26,13 +26,13 @@ export function runCleanupProcess<Flags>({ up, reset }: ClusterCommands<Flags>):
   for (const name of ["SIGINT", "SIGTERM", "SIGHUP"]) process.on(name, ignore);
   const directory = makeDirectory();
   const shutdown = new AbortController();
-  let guarded: readonly Guarded[] = [];
+  let processesToKill: readonly ProcessToKill[] = [];
   let isParentDone = false;
   let cluster: Promise<unknown> = Promise.resolve();
 
   const cleanUp = async (): Promise<void> => {
     shutdown.abort();
-    killAll(isParentDone ? guarded : [...guarded, ...findUnreported(directory)]);
+    killAll(isParentDone ? processesToKill : [...processesToKill, ...findUnreported(directory)]);
     await cluster;
     await removeDirectory(directory, reset);
     for (const abandoned of abandonedDirectories()) await removeDirectory(abandoned, reset).catch(ignore);
@@ -46,7 +46,7 @@ export function runCleanupProcess<Flags>({ up, reset }: ClusterCommands<Flags>):
   };
 
   process.on("message", (request: CleanupRequest<Flags>) => {
-    if (request.kind === "guard") guarded = request.processes;
+    if (request.kind === "guard") processesToKill = request.processes;
     else if (request.kind === "done") isParentDone = true;
     else {
       Object.assign(process.env, request.env);
@@ -60,10 +60,10 @@ export function runCleanupProcess<Flags>({ up, reset }: ClusterCommands<Flags>):
 }
 
 /** Finds programs that the parent started but was killed before reporting. Each of them has its KUBECACHEDIR in the directory. */
-const findUnreported = (directory: string): readonly Guarded[] =>
+const findUnreported = (directory: string): readonly ProcessToKill[] =>
   startedWith(`KUBECACHEDIR=${directory}${sep}`).map((ref) => ({ ...ref, isGroup: false }));
 
-function killAll(processes: readonly Guarded[]): void {
+function killAll(processes: readonly ProcessToKill[]): void {
   for (const target of processes.filter((ref) => isAlive(ref))) {
     const descendants = descendantsOf(target.pid);
     if (target.isGroup) signalGroup(target.pid, "SIGKILL");

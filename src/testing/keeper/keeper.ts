@@ -3,7 +3,7 @@ import { bundled } from "../../cluster/processes/index.js";
 import { refOf } from "../../lib/host/process/index.js";
 import { type Child, startChild, waitForEnd } from "../../lib/host/programs/index.js";
 import { OperationError, type Report, type Warning } from "../../operations/base/index.js";
-import { CLUSTER_FOLDER, type CleanupEvent, type CleanupRequest, type Guarded, type StartFailure } from "./messages.js";
+import { CLUSTER_FOLDER, type CleanupEvent, type CleanupRequest, type ProcessToKill, type StartFailure } from "./messages.js";
 
 export interface CleanupOptions<Code> {
   /** An "output" event is a line that was written to standard error while the cluster started. */
@@ -18,7 +18,7 @@ export interface CleanupOptions<Code> {
 export class CleanupProcess<Flags, Code> {
   readonly #child: Child;
   readonly #options: CleanupOptions<Code>;
-  readonly #guarded = new Set<Guarded>();
+  readonly #processesToKill = new Set<ProcessToKill>();
   #directory = "";
 
   private constructor(options: CleanupOptions<Code>) {
@@ -49,12 +49,12 @@ export class CleanupProcess<Flags, Code> {
   /** Ensures that the child is killed if this process exits first. */
   guard(child: Child, isGroup: boolean): void {
     if (child.pid === undefined) return;
-    const guarded = { ...refOf(child.pid), isGroup };
-    const sendGuardedList = (): void => this.#send({ kind: "guard", processes: [...this.#guarded] });
-    this.#guarded.add(guarded);
-    sendGuardedList();
+    const target = { ...refOf(child.pid), isGroup };
+    const sendProcessList = (): void => this.#send({ kind: "guard", processes: [...this.#processesToKill] });
+    this.#processesToKill.add(target);
+    sendProcessList();
     child.once("exit", () => {
-      if (this.#guarded.delete(guarded)) sendGuardedList();
+      if (this.#processesToKill.delete(target)) sendProcessList();
     });
   }
   /** Resolves when the cleanup is complete. */

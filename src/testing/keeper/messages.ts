@@ -4,7 +4,7 @@ import type { ProcessRef } from "../../lib/host/process/index.js";
 // cluster and removes it when its parent exits. Requests go to the cleanup process, and events come from it.
 
 /** A process that must not outlive the command. If `isGroup` is set, it leads a process group, which is killed with it. */
-export interface Guarded extends ProcessRef {
+export interface ProcessToKill extends ProcessRef {
   readonly isGroup: boolean;
 }
 
@@ -19,7 +19,7 @@ export type CleanupRequest<Flags> =
   /** `env` holds additional variables for the cluster's processes, including restarted ones. */
   | { readonly kind: "up"; readonly flags: Flags; readonly env: NodeJS.ProcessEnv }
   /** Replaces the previous list of processes to kill when the parent exits. */
-  | { readonly kind: "guard"; readonly processes: readonly Guarded[] }
+  | { readonly kind: "guard"; readonly processes: readonly ProcessToKill[] }
   /** The parent is exiting normally, so processes that its command left running on purpose are not killed. */
   | { readonly kind: "done" };
 

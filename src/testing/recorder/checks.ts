@@ -6,7 +6,7 @@ import { observeLocalCluster } from "../../operations/observe/index.js";
 
 // These checks run before `trimast record` writes a cluster's history to a file.
 
-export function refuseExistingFile(path: string): void {
+export function assertFileDoesNotExist(path: string): void {
   if (existsSync(path)) throw new OperationError("wrongValue", `${path} exists`, { fix: "name another file" });
 }
 
@@ -15,6 +15,6 @@ export async function checkRecordable(dataDir: string, file: string, { needsQuor
   const { quorum } = await observeLocalCluster(dataDir);
   if (!needsQuorum && quorum.up === 0)
     throw new OperationError("notRunning", `no master runs in ${dataDir}`, { fix: fixFor("mastersDown") });
-  refuseExistingFile(file);
+  assertFileDoesNotExist(file);
   if (needsQuorum && !hasQuorum(quorum)) throw new OperationError("noQuorum", "the cluster has no quorum");
 }

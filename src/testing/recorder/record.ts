@@ -1,6 +1,6 @@
 import { closeSync, openSync, rmSync, writeSync } from "node:fs";
 import { controlGet } from "../../cluster/control/index.js";
-import { controlSocketPath, livingMasters, readClusterFile } from "../../cluster/directory/index.js";
+import { controlSocketPath, listLiveMasters, readClusterFile } from "../../cluster/directory/index.js";
 import * as CLUSTER_LIMITS from "../../cluster/limits/index.js";
 import { kubeconfigPath } from "../../cluster/pki/index.js";
 import { VERSION } from "../../cluster/settings/index.js";
@@ -123,7 +123,7 @@ function followStates(dataDir: string, { write, flush, pause, nowMs }: Looks): {
 async function storeFrame(dataDir: string): Promise<StoreFrame> {
   const file = readClusterFile(dataDir);
   let why: unknown = new Error("no master runs");
-  for (const { name } of file === undefined ? [] : livingMasters(file)) {
+  for (const { name } of file === undefined ? [] : listLiveMasters(file)) {
     try {
       return await controlGet<StoreFrame>(controlSocketPath(dataDir, name), "/store");
     } catch (error) {

@@ -1,24 +1,31 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import { findGrantedLeases, folderOf, type GrantedLease, LEADER_ANNOTATION, leasedKeysIn, mayExpire } from "../../faults/search/index.js";
+import {
+  findGrantedLeases,
+  type GrantedLease,
+  keyPrefixOf,
+  LEADER_ANNOTATION,
+  leasedKeysIn,
+  mayExpire,
+} from "../../faults/search/index.js";
 import { type ClientEvent, isRequest, LEASES } from "../../faults/table/index.js";
 import { RESOURCES } from "../../kube/api/index.js";
 import { leaseId, utf8Text } from "../../lib/base/index.js";
 import { BACKOFF_MS, RECOVERY_WAIT_FACTOR, RESTARTS_MAX, START_MS_MAX } from "./limits.js";
 import type { GroupProcess } from "./process.js";
-import { createUserSubject, PROGRAM, type Stage } from "./stage.js";
+import { createUserSubject, PROGRAM, type Testbed } from "./stage.js";
 
 // Starts, kills and restarts the controller that `trimast try` tests under injected faults. A run has one replica of the
 // controller, or two if it tests leader election.
 
 /** One replica of the controller under test in one run, across all restarts of its process. */
-export class ProgramCopy {
+export class ProgramReplica {
   readonly user: string;
   process: GroupProcess | undefined;
   /** This is true between a kill and the next start. */
   isRestarting = false;
   isDown = false;
   restarts = 0;
-  readonly #stage: Stage;
+  readonly #testbed: Testbed;
   /** The index in the testbed's events at which the current process started. */
   #firstEventIndex = 0;
   /** The index of the first event whose locks have not been released. */
@@ -27,16 +34,16 @@ export class ProgramCopy {
   readonly #revokedLeases = new Map<string, readonly string[]>();
   /** Holds the long leases of this replica's dead processes, which have not been revoked. */
   #lingeringLeases: GrantedLease[] = [];
-  readonly #eventsWithoutFaults: readonly ClientEvent[];
+  readonly #baselineEvents: readonly ClientEvent[];
   #exits = 0;
   #startedMs = 0;
   #hasMadeRequest = false;
   #requestsBefore = 0;
   #firstContactMs: number | undefined;
 
-  constructor(stage: Stage, user = PROGRAM, eventsWithoutFaults: readonly ClientEvent[] = []) {
-    this.#eventsWithoutFaults = eventsWithoutFaults;
-    this.#stage = stage;
+  constructor(testbed: Testbed, user = PROGRAM, baselineEvents: readonly ClientEvent[] = []) {
+    this.#baselineEvents = baselineEvents;
+    this.#testbed = testbed;
     this.user = user;
   }
 
@@ -44,13 +51,13 @@ export class ProgramCopy {
   poll(): void {
     if (this.isRestarting || this.#hasMadeRequest) return;
     // A request count above the count at startup means that the new process has reached the API server.
-    const { requests, nowMs, base } = this.#stage;
-    if (requests > this.#requestsBefore) this.#firstContactMs ??= nowMs;
+    const { requestCount, nowMs, config } = this.#testbed;
+    if (requestCount > this.#requestsBefore) this.#firstContactMs ??= nowMs;
     // A controller that reached the API a while ago but has requested no resource may be waiting for a CRD that a step
     // creates.
-    const waitsForCrd = this.#firstContactMs !== undefined && nowMs - this.#firstContactMs > RECOVERY_WAIT_FACTOR * base.scenario.quietMs;
+    const waitsForCrd = this.#firstContactMs !== undefined && nowMs - this.#firstContactMs > RECOVERY_WAIT_FACTOR * config.scenario.quietMs;
     this.#hasMadeRequest = waitsForCrd || this.events.some(isRequest);
-    if (this.#hasMadeRequest) this.#stage.resetPauseTracking();
+    if (this.#hasMadeRequest) this.#testbed.resetPauseTracking();
   }
   /** The controller is running but had made no request at the last poll. */
   get isStarting(): boolean {
@@ -73,18 +80,18 @@ export class ProgramCopy {
   }
 
   async start(): Promise<void> {
-    this.#firstEventIndex = this.#stage.events.length;
+    this.#firstEventIndex = this.#testbed.events.length;
     this.#startedMs = performance.now();
     this.#hasMadeRequest = false;
-    this.#requestsBefore = this.#stage.requests;
+    this.#requestsBefore = this.#testbed.requestCount;
     this.#firstContactMs = undefined;
-    this.process = await this.#stage.startCopy(this.user);
+    this.process = await this.#testbed.startCopy(this.user);
   }
   /** Kills the process, which stays down until the next `restart`. */
   async stop(reason: string, { keepsLocks = false } = {}): Promise<void> {
     this.isDown = true;
     await this.process?.kill();
-    this.#stage.disturb(`${this.user} ${reason}`);
+    this.#testbed.recordDisruption(`${this.user} ${reason}`);
     if (!keepsLocks) await this.#releaseLocks();
   }
   /** The `between` callback runs after the old process has died and before the new one starts. */
@@ -93,9 +100,9 @@ export class ProgramCopy {
     this.restarts++;
     try {
       await this.stop(`${reason}, and starts again`, { keepsLocks });
-      if (delayMs > 0) await sleep(delayMs, undefined, { signal: this.#stage.base.signal });
+      if (delayMs > 0) await sleep(delayMs, undefined, { signal: this.#testbed.config.signal });
       between();
-      this.#stage.injector.record(createUserSubject(this.user), { kind: "restarted" });
+      this.#testbed.injector.record(createUserSubject(this.user), { kind: "restarted" });
       await this.start();
     } finally {
       this.isRestarting = false;
@@ -105,12 +112,12 @@ export class ProgramCopy {
 
   /** Revokes a store lease as if it had expired. Returns false if it was already gone. */
   async expireLease({ id: hex }: GrantedLease): Promise<boolean> {
-    const { etcd } = this.#stage.cluster;
+    const { etcd } = this.#testbed.cluster;
     const id = leaseId(BigInt.asIntN(64, BigInt(`0x${hex}`)));
     try {
       const { keys } = await etcd.leaseTimeToLive({}, { id, keys: true });
       await etcd.leaseRevoke({}, id);
-      this.#revokedLeases.set(hex, keys.map(utf8Text).map(folderOf).map(leasedKeysIn));
+      this.#revokedLeases.set(hex, keys.map(utf8Text).map(keyPrefixOf).map(leasedKeysIn));
       return true;
     } catch {
       return false;
@@ -121,22 +128,22 @@ export class ProgramCopy {
    * be meant to expire.
    */
   get unrenewedKeys(): readonly string[] {
-    return this.#findLeases(this.#stage.events).flatMap(({ id, isRenewed }) => (isRenewed ? [] : (this.#revokedLeases.get(id) ?? [])));
+    return this.#findLeases(this.#testbed.events).flatMap(({ id, isRenewed }) => (isRenewed ? [] : (this.#revokedLeases.get(id) ?? [])));
   }
   /** Revokes the leases that dead processes left, as a longer wait would. Returns undefined if there are none. */
   expireLingeringLeases(): Promise<unknown> | undefined {
     const leases = this.#lingeringLeases.splice(0);
     if (leases.length === 0) return undefined;
-    this.#stage.disturb(`the leases of ${this.user}'s earlier processes expire`);
+    this.#testbed.recordDisruption(`the leases of ${this.user}'s earlier processes expire`);
     return Promise.all(leases.map((lease) => this.expireLease(lease)));
   }
   #findLeases(events: readonly ClientEvent[]): readonly GrantedLease[] {
-    return findGrantedLeases(events, [...this.#eventsWithoutFaults, ...this.#stage.events]);
+    return findGrantedLeases(events, [...this.#baselineEvents, ...this.#testbed.events]);
   }
 
   /** Returns the events of the current process. */
   get events() {
-    return this.#stage.events.slice(this.#firstEventIndex).filter(({ user }) => user === this.user);
+    return this.#testbed.events.slice(this.#firstEventIndex).filter(({ user }) => user === this.user);
   }
 
   /**
@@ -144,9 +151,9 @@ export class ProgramCopy {
    * acquires a Lease without a holder immediately.
    */
   async #releaseLocks(): Promise<void> {
-    const { cluster, history } = this.#stage;
-    const events = this.#stage.events.slice(this.#firstLockEventIndex).filter(({ user }) => user === this.user);
-    this.#firstLockEventIndex = this.#stage.events.length;
+    const { cluster, history } = this.#testbed;
+    const events = this.#testbed.events.slice(this.#firstLockEventIndex).filter(({ user }) => user === this.user);
+    this.#firstLockEventIndex = this.#testbed.events.length;
     const written = events.flatMap((event) =>
       event.kind === "write" && event.side === "api" ? event.changed.map(({ name }) => `${event.resource}/${name}`) : [],
     );

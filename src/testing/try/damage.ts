@@ -1,13 +1,13 @@
 import { type Action, findRunningPods, type Item, idOf, parseBody, type Snapshot } from "../../faults/search/index.js";
 import { RESOURCES } from "../../kube/api/index.js";
-import type { Stage } from "./stage.js";
+import type { Testbed } from "./stage.js";
 
 // Injects the `trimast try` faults that delete or modify a child object, which is an object or pod that the controller
 // under test created and is expected to repair.
 
 export type DamageAction = Extract<Action, { readonly do: "delete child" | "edit child" | "fail pod" | "evict pod" }>;
 /** Records what a plan did to one of the controller's child objects. */
-export interface Damage {
+export interface ChildDamage {
   readonly action: DamageAction;
   readonly victim: Item;
 }
@@ -23,8 +23,8 @@ function toApiPath(item: Item): string {
 }
 
 /** Deletes or edits the child, or fails or evicts the pod. Returns undefined if this run has no such child. */
-export async function damageChild(stage: Stage, action: DamageAction): Promise<Damage | undefined> {
-  const { history, events, cluster } = stage;
+export async function damageChild(testbed: Testbed, action: DamageAction): Promise<ChildDamage | undefined> {
+  const { history, events, cluster } = testbed;
   const victim = "id" in action ? history.currentState.get(action.id) : findRunningPods(events, history.currentState)[0];
   if (victim === undefined) return undefined;
   const path = toApiPath(victim);
@@ -33,20 +33,20 @@ export async function damageChild(stage: Stage, action: DamageAction): Promise<D
   else if (action.do === "edit child")
     await cluster.client.json({ ...patch, path, body: { [action.path[0]]: { [action.path[1]]: action.value } } });
   else await cluster.client.json({ method: "DELETE", path });
-  stage.disturb(`${action.do}: ${idOf(victim)}`);
+  testbed.recordDisruption(`${action.do}: ${idOf(victim)}`);
   return { action, victim };
 }
 
 /** Omits the damaged child: a failed or terminating object may linger, and must not count as its own replacement. */
-export function withoutVictim(state: Snapshot, { action, victim }: Damage): Snapshot {
+export function withoutVictim(state: Snapshot, { action, victim }: ChildDamage): Snapshot {
   const remaining = state.get(idOf(victim));
   if (action.do === "edit child" || remaining === undefined || parseBody(remaining).metadata?.uid !== parseBody(victim).metadata?.uid)
     return state;
   return new Map([...state].filter(([, item]) => item !== remaining));
 }
 
-export async function cordonNodes(stage: Stage, unschedulable: boolean): Promise<void> {
-  for (const { name } of [...stage.history.currentState.values()].filter(({ resource }) => resource === "nodes"))
-    await stage.cluster.client.resource(RESOURCES.nodes).patch(name, "merge", { spec: { unschedulable } });
-  stage.disturb(unschedulable ? "all nodes are cordoned" : "all nodes are uncordoned");
+export async function cordonNodes(testbed: Testbed, unschedulable: boolean): Promise<void> {
+  for (const { name } of [...testbed.history.currentState.values()].filter(({ resource }) => resource === "nodes"))
+    await testbed.cluster.client.resource(RESOURCES.nodes).patch(name, "merge", { spec: { unschedulable } });
+  testbed.recordDisruption(unschedulable ? "all nodes are cordoned" : "all nodes are uncordoned");
 }

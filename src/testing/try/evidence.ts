@@ -1,7 +1,7 @@
 import { mkdirSync, writeFileSync } from "node:fs";
 import { dirname } from "node:path";
 import * as CLUSTER_LIMITS from "../../cluster/limits/index.js";
-import type { Stage } from "./stage.js";
+import type { Testbed } from "./stage.js";
 
 // Saves the evidence of a failed `trimast try` run (a fault injection test of a controller): its log, which ends with
 // the verdict, and a recording of the cluster's history that `trimast replay` can show.
@@ -13,14 +13,14 @@ export const evidenceFilePaths = (basePath: string) => ({
   log: `${basePath}.log`,
 });
 
-export function saveLog(stage: Stage, basePath: string, verdict: string): void {
-  stage.log.add("verdict", verdict);
+export function saveLog(testbed: Testbed, basePath: string, verdict: string): void {
+  testbed.log.add("verdict", verdict);
   mkdirSync(dirname(basePath), { recursive: true });
-  writeFileSync(evidenceFilePaths(basePath).log, stage.log.text, { mode: CLUSTER_LIMITS.FILE_MODE });
+  writeFileSync(evidenceFilePaths(basePath).log, testbed.log.text, { mode: CLUSTER_LIMITS.FILE_MODE });
 }
 
 /** Saves the run's log and recording. */
-export async function saveEvidence(stage: Stage, basePath: string, verdict: string): Promise<void> {
-  saveLog(stage, basePath, verdict);
-  await stage.cluster.record(evidenceFilePaths(basePath).recording);
+export async function saveEvidence(testbed: Testbed, basePath: string, verdict: string): Promise<void> {
+  saveLog(testbed, basePath, verdict);
+  await testbed.cluster.record(evidenceFilePaths(basePath).recording);
 }

@@ -46,7 +46,7 @@ export class History {
    * records.
    */
   add(events: readonly WatchEvent[]): boolean {
-    let isWork = false;
+    let hasRelevantChange = false;
     for (const { type, kv } of events) {
       this.revision = kv.modRevision;
       const current = this.#toItem(kv);
@@ -58,9 +58,9 @@ export class History {
       else this.#items.set(id, item);
       this.changes.push({ revision: kv.modRevision, item, isGone });
       const hasChanged = isGone || previous?.text !== item.text;
-      if (hasChanged && !isBookkeeping(item)) isWork = true;
+      if (hasChanged && !isBookkeeping(item)) hasRelevantChange = true;
     }
-    return isWork;
+    return hasRelevantChange;
   }
 
   #toItem({ key: bytes, value, lease }: KeyValue): Item | undefined {

@@ -1,7 +1,7 @@
 import type { Finding } from "../../faults/search/index.js";
-import type { Stage } from "./stage.js";
+import type { Testbed } from "./stage.js";
 import { formatStepTitle, resolveStepLimitMs } from "./steps.js";
-import { NoVerdict } from "./types.js";
+import { SearchAbortedError } from "./types.js";
 
 // Runs the user's `--before-each` and `--check` shell commands during a run of `trimast try`, which tests a controller
 // by injecting faults.
@@ -9,10 +9,10 @@ import { NoVerdict } from "./types.js";
 type WaitUntil = (isDone: () => boolean) => Promise<void>;
 
 /** Returns undefined on success, and otherwise a description of the failure with the hook's last output. */
-async function runHook(stage: Stage, name: string, text: string, waitUntil: WaitUntil): Promise<string | undefined> {
-  const deadlineMs = stage.nowMs + resolveStepLimitMs(stage.base.scenario);
-  const command = await stage.startCommand(text, name);
-  await waitUntil(() => command.hasEnded || stage.nowMs > deadlineMs);
+async function runHook(testbed: Testbed, name: string, text: string, waitUntil: WaitUntil): Promise<string | undefined> {
+  const deadlineMs = testbed.nowMs + resolveStepLimitMs(testbed.config.scenario);
+  const command = await testbed.startCommand(text, name);
+  await waitUntil(() => command.hasEnded || testbed.nowMs > deadlineMs);
   if (command.hasSucceeded) return undefined;
   const summary = `--${name} ${command.hasEnded ? command.exitDescription : "does not end"}: ${formatStepTitle(text)}`;
   await command.kill();
@@ -20,14 +20,14 @@ async function runHook(stage: Stage, name: string, text: string, waitUntil: Wait
 }
 
 /** Runs before the controller starts. A failure is therefore not the controller's fault, and aborts the whole test without a result. */
-export async function runBeforeEach(stage: Stage): Promise<void> {
-  const { beforeEach } = stage.base.scenario;
+export async function runBeforeEach(testbed: Testbed): Promise<void> {
+  const { beforeEach } = testbed.config.scenario;
   if (beforeEach === undefined) return;
-  const failure = await runHook(stage, "before-each", beforeEach, async (isDone) => {
-    while (!isDone()) await stage.tick();
+  const failure = await runHook(testbed, "before-each", beforeEach, async (isDone) => {
+    while (!isDone()) await testbed.tick();
   });
   if (failure !== undefined)
-    throw new NoVerdict("input", failure, "the command must succeed both on a clean machine and after a previous run");
+    throw new SearchAbortedError("input", failure, "the command must succeed both on a clean machine and after a previous run");
 }
 
 /**
@@ -35,15 +35,15 @@ export async function runBeforeEach(stage: Stage): Promise<void> {
  * idle. Once the recovery timeout (`patienceMs`) has passed, each failure is passed to `reportFailure`, which throws to
  * stop the retries.
  */
-export async function runCheck(stage: Stage, waitUntil: WaitUntil, raise: (finding: Finding) => void): Promise<void> {
-  const { check, quietMs, patienceMs } = stage.base.scenario;
+export async function runCheck(testbed: Testbed, waitUntil: WaitUntil, reportFailure: (finding: Finding) => void): Promise<void> {
+  const { check, quietMs, patienceMs } = testbed.config.scenario;
   if (check === undefined) return;
-  const deadlineMs = stage.nowMs + patienceMs;
+  const deadlineMs = testbed.nowMs + patienceMs;
   for (;;) {
-    const text = await runHook(stage, "check", check, waitUntil);
+    const text = await runHook(testbed, "check", check, waitUntil);
     if (text === undefined) return;
-    if (stage.nowMs >= deadlineMs) raise({ kind: "check", text, differences: [] });
-    const retryAtMs = stage.nowMs < deadlineMs ? Math.min(deadlineMs, stage.nowMs + quietMs) : stage.nowMs + quietMs;
-    await waitUntil(() => stage.nowMs >= retryAtMs);
+    if (testbed.nowMs >= deadlineMs) reportFailure({ kind: "check", text, differences: [] });
+    const retryAtMs = testbed.nowMs < deadlineMs ? Math.min(deadlineMs, testbed.nowMs + quietMs) : testbed.nowMs + quietMs;
+    await waitUntil(() => testbed.nowMs >= retryAtMs);
   }
 }

@@ -1,10 +1,10 @@
-export { AcceptedAlarms } from "./ci/alarms.js";
+export { AcceptedFindings } from "./ci/alarms.js";
 export { isIgnoreRule } from "./ci/ignore.js";
-export { saveAlarms, saveJunitReport } from "./ci/report-files.js";
+export { saveFindings, saveJunitReport } from "./ci/report-files.js";
 export { assignShard } from "./ci/shards.js";
-export { LONG_WAIT_MS, REFERENCE_RUNS } from "./limits.js";
+export { BASELINE_RUNS, EXTENDED_WAIT_MS } from "./limits.js";
 export { type PlanFile, parsePlanFile } from "./plan-file.js";
-export { type PreparedSearch, prepare } from "./prepare.js";
-export { playPlans, playWithCachedReference, type SearchOptions } from "./search.js";
+export { type PreparedSearch, prepareSearch } from "./prepare.js";
+export { runPlans, runWithCachedBaseline, type SearchOptions } from "./search.js";
 export { findUnsupportedInterpreter, formatStepTitle, parseSteps, shellFor } from "./steps.js";
-export { NoVerdict, type PlanResult, type Scenario, type StoppedPlan } from "./types.js";
+export { type PlanResult, type Scenario, SearchAbortedError, type StoppedPlan } from "./types.js";

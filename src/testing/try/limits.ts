@@ -4,14 +4,14 @@
 // timeout).
 
 /** With only two runs, a random field would too often have the same value in both. */
-export const REFERENCE_RUNS = 3;
+export const BASELINE_RUNS = 3;
 /** A failure is confirmed if it recurs within this many replays. */
 export const CONFIRMATIONS_MAX = 2;
 /**
  * The extra wait after the recovery timeout, which distinguishes a slow recovery from none. It exceeds the retry delays
  * of common frameworks: kopf retries after 60 s.
  */
-export const LONG_WAIT_MS = 70_000;
+export const EXTENDED_WAIT_MS = 70_000;
 /** The time from the controller's start to its first request. It allows for a JVM, or for a compiler that runs first. */
 export const START_MS_MAX = 60_000;
 /** By default a step may run this long without any change in the cluster. It exceeds the 30 s after which `kubectl wait` reports its own timeout. */
@@ -20,7 +20,7 @@ export const STEP_LIMIT_MS = 60_000;
  * Watch events that a fault withholds are delivered after this multiple of the quiet period if a test step appears to be
  * blocked by them.
  */
-export const STEP_WAITS_FACTOR = 2;
+export const BLOCKED_STEP_FACTOR = 2;
 /** The steps' EXIT traps get this long at the end of a run. */
 export const SHELL_EXIT_MS_MAX = 2_000;
 export const POLL_MS = 20;
@@ -50,7 +50,7 @@ export const AFTER_FAULT_FACTOR = 1.25;
  */
 export const RECOVERY_WAIT_FACTOR = 3;
 /** The first run waits this multiple of the quiet period, to learn whether the controller pauses in its work. */
-export const FIRST_REST_FACTOR = 6;
+export const FIRST_RUN_IDLE_FACTOR = 6;
 /** Later baseline runs wait this multiple of the longest pause seen so far. */
 export const PAUSE_FACTOR = 1.5;
 /** A controller that exits by itself is restarted at most this often in one run. */
@@ -76,7 +76,7 @@ export const DIFFERENCES_MAX = 20;
  * Only the first few requests that a fault affects reset the recovery timeout. Otherwise a client that keeps retrying
  * would reset it forever.
  */
-export const PATIENCE_RENEWING_HITS_MAX = 3;
+export const TIMEOUT_RESETS_MAX = 3;
 /**
  * With a fault, a step and the following wait for idleness may take this multiple of their usual time, on top of the
  * limits of all their waits.
@@ -85,5 +85,5 @@ export const DEADLINE_FACTOR = 3;
 /** The delay from a watch's reopening to the second fault. The client has read the response headers by then. */
 export const SECOND_FAULT_MS = 200;
 /** These limit the size of the baseline in a plan file, as written and before compression. A larger baseline is omitted. */
-export const PACKED_REFERENCE_BYTES_MAX = 256 * 1024;
-export const REFERENCE_JSON_BYTES_MAX = 16 * 1024 * 1024;
+export const PACKED_BASELINE_BYTES_MAX = 256 * 1024;
+export const BASELINE_JSON_BYTES_MAX = 16 * 1024 * 1024;

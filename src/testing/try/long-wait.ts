@@ -1,6 +1,6 @@
 import type { Finding } from "../../faults/search/index.js";
-import { LONG_WAIT_MS } from "./limits.js";
-import type { Stage } from "./stage.js";
+import { EXTENDED_WAIT_MS } from "./limits.js";
+import type { Testbed } from "./stage.js";
 import type { LateOutcome } from "./types.js";
 
 // In `trimast try`, the controller under test must reach the expected state within a recovery timeout after each
@@ -8,26 +8,26 @@ import type { LateOutcome } from "./types.js";
 // is reported as late rather than broken.
 
 /** Distinguishes a controller that is slow to recover from one that never does, by waiting beyond the recovery timeout. */
-export class LongWait {
+export class ExtendedWait {
   /** The first failure in this run from which the controller recovered during an extended wait. */
   late: LateOutcome | undefined;
   /** The run's deadlines are extended by this much. */
-  grantedMs = 0;
-  readonly #stage: Stage;
+  totalExtensionMs = 0;
+  readonly #testbed: Testbed;
   readonly #isWorthWaiting: (finding: Finding) => boolean;
   #currentWait: { readonly finding: Finding; readonly untilMs: number } | undefined;
 
-  constructor(stage: Stage, isWorthWaiting: (finding: Finding) => boolean) {
-    this.#stage = stage;
+  constructor(testbed: Testbed, isWorthWaiting: (finding: Finding) => boolean) {
+    this.#testbed = testbed;
     this.#isWorthWaiting = isWorthWaiting;
   }
 
   get isRunning(): boolean {
-    return this.#currentWait !== undefined && this.#stage.nowMs <= this.#currentWait.untilMs;
+    return this.#currentWait !== undefined && this.#testbed.nowMs <= this.#currentWait.untilMs;
   }
   /** Returns the extra time that the current failure has had beyond the recovery timeout. It is valid once the wait is over. */
-  get spentMs(): number {
-    return this.#currentWait === undefined ? 0 : LONG_WAIT_MS;
+  get currentExtensionMs(): number {
+    return this.#currentWait === undefined ? 0 : EXTENDED_WAIT_MS;
   }
 
   /**
@@ -35,24 +35,24 @@ export class LongWait {
    * aborts the run. Returns whether the caller should keep waiting.
    */
   startOrContinue(finding: Finding): boolean {
-    if (this.#currentWait !== undefined && !this.isRunning) this.#stage.lastingAlarm = this.#currentWait.finding;
+    if (this.#currentWait !== undefined && !this.isRunning) this.#testbed.persistentFinding = this.#currentWait.finding;
     if (this.#currentWait !== undefined || !this.#isWorthWaiting(finding)) return this.isRunning;
-    this.#currentWait = { finding, untilMs: this.#stage.nowMs + LONG_WAIT_MS };
-    this.grantedMs += LONG_WAIT_MS;
-    this.#stage.isStoppable = false;
-    this.#stage.log.add("alarm", `${finding.text}\nwaiting for it to heal`);
+    this.#currentWait = { finding, untilMs: this.#testbed.nowMs + EXTENDED_WAIT_MS };
+    this.totalExtensionMs += EXTENDED_WAIT_MS;
+    this.#testbed.isStoppable = false;
+    this.#testbed.log.add("alarm", `${finding.text}\nwaiting for it to heal`);
     return true;
   }
   /**
    * Call this when the expected state has been reached. `delay` gives the test step and the real time at which the fault
    * occurred. If it is undefined, the recovery is not reported as late.
    */
-  recordHealed(delay: { readonly step: number; readonly sinceMs: number } | undefined): void {
+  recordRecovery(delay: { readonly step: number; readonly sinceMs: number } | undefined): void {
     if (this.#currentWait === undefined) return;
     const { finding } = this.#currentWait;
     if (delay !== undefined)
       this.late ??= { kind: "late", finding, step: delay.step, healedMs: Math.round(performance.now() - delay.sinceMs) };
     this.#currentWait = undefined;
-    this.#stage.log.add("alarm", "it has healed");
+    this.#testbed.log.add("alarm", "it has healed");
   }
 }

@@ -1,14 +1,14 @@
 import { connect, type Server, type Socket } from "node:net";
 import { type Child, signalChild, startChild, waitForEnd, whyNotStarted } from "../../lib/host/programs/index.js";
 import { START_MS_MAX } from "./limits.js";
-import { NoVerdict } from "./types.js";
+import { SearchAbortedError } from "./types.js";
 
 // Implements `trimast try --isolate`, which gives each run its own network namespace so that parallel runs can use the
 // same fixed ports. A helper process keeps the namespace alive, and creates sockets in it on request.
 
 const HOST = "127.0.0.1";
 /** This script runs in the namespace and passes out sockets, which stay in the namespace that created them. It exits when its IPC channel closes. */
-const HOLDER_SCRIPT = `const net = require("node:net");
+const HELPER_SCRIPT = `const net = require("node:net");
 process.on("disconnect", () => process.exit()).on("message", ({ id, verb, port }) => {
   const send = () => process.send({ id }, handle, () => verb === "listen" && handle.close());
   const handle = verb === "listen" ? net.createServer().listen(port, "${HOST}", send) : net.connect(port, "${HOST}", send);
@@ -23,7 +23,7 @@ const isRoot = (): boolean => process.getuid?.() === 0;
 
 /** A network namespace with only a loopback interface, to which selected ports of this process are forwarded. */
 export class NetworkNamespace {
-  readonly #holder: Child;
+  readonly #helper: Child;
   readonly #pendingRequests = new Map<number, (result: Error | Server | Socket) => void>();
   readonly #servers = new Map<number, Promise<Server>>();
   readonly #sockets = new Set<Socket>();
@@ -32,15 +32,15 @@ export class NetworkNamespace {
 
   constructor() {
     const user = isRoot() ? [] : ["--user", "--map-root-user"];
-    const args = [...user, "--net", "sh", "-c", 'ip link set lo up && exec "$0" -e "$1"', process.execPath, HOLDER_SCRIPT];
-    this.#holder = startChild("unshare", args, { stdio: ["ignore", "ignore", "pipe", "ipc"], detached: true });
+    const args = [...user, "--net", "sh", "-c", 'ip link set lo up && exec "$0" -e "$1"', process.execPath, HELPER_SCRIPT];
+    this.#helper = startChild("unshare", args, { stdio: ["ignore", "ignore", "pipe", "ipc"], detached: true });
     let exitReason = "the namespace's helper process exited";
-    this.#holder.stderr?.setEncoding("utf8").once("data", (text: string) => {
+    this.#helper.stderr?.setEncoding("utf8").once("data", (text: string) => {
       exitReason = text.trim();
     });
-    this.#holder.once("error", (error) => this.#fail(whyNotStarted("unshare", error)));
-    this.#holder.once("close", () => this.#fail(exitReason));
-    this.#holder.on("message", ({ id, error }: Reply, handle) =>
+    this.#helper.once("error", (error) => this.#fail(whyNotStarted("unshare", error)));
+    this.#helper.once("close", () => this.#fail(exitReason));
+    this.#helper.on("message", ({ id, error }: Reply, handle) =>
       this.#pendingRequests.get(id)?.(
         error === undefined && handle ? (handle as Server | Socket) : Object.assign(new Error("connection closed"), error),
       ),
@@ -56,17 +56,17 @@ export class NetworkNamespace {
       this.#servers.set(port, server);
       await server;
     }
-    return ["nsenter", `--target=${this.#holder.pid}`, "--net", ...(isRoot() ? [] : ["--user", "--preserve-credentials"]), "--"];
+    return ["nsenter", `--target=${this.#helper.pid}`, "--net", ...(isRoot() ? [] : ["--user", "--preserve-credentials"]), "--"];
   }
   /** Connects to a port in the namespace. */
   async dial(port: number): Promise<Socket> {
     return this.#track(await this.#requestHandle<Socket>("connect", port));
   }
   async close(): Promise<void> {
-    signalChild(this.#holder, "SIGKILL");
+    signalChild(this.#helper, "SIGKILL");
     for (const server of await Promise.allSettled(this.#servers.values())) if (server.status === "fulfilled") server.value.close();
     for (const socket of this.#sockets) socket.destroy();
-    await waitForEnd(this.#holder);
+    await waitForEnd(this.#helper);
   }
 
   #requestHandle<Handle extends Server | Socket>(verb: "listen" | "connect", port: number): Promise<Handle> {
@@ -80,13 +80,13 @@ export class NetworkNamespace {
         if (result instanceof Error) reject(result);
         else resolve(result as Handle);
       });
-      if (this.#holder.connected) this.#holder.send({ id, verb, port }, () => {});
+      if (this.#helper.connected) this.#helper.send({ id, verb, port }, () => {});
     });
   }
   #fail(reason: string): void {
     const fix =
       "it needs unshare, nsenter and ip, and root or user namespaces. Otherwise omit --isolate, and let the program choose free ports";
-    this.#failure ??= new NoVerdict("input", `--isolate has no network namespace: ${reason}`, fix);
+    this.#failure ??= new SearchAbortedError("input", `--isolate has no network namespace: ${reason}`, fix);
     for (const settle of this.#pendingRequests.values()) settle(this.#failure);
   }
   #track(socket: Socket): Socket {

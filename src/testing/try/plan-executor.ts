@@ -1,4 +1,4 @@
-import type { Armed } from "../../faults/injector/index.js";
+import type { ActiveFault } from "../../faults/injector/index.js";
 import {
   type Action,
   type ActionTiming,
@@ -11,11 +11,11 @@ import {
 } from "../../faults/search/index.js";
 import { getFaultDefinition, killsClient, LEASES } from "../../faults/table/index.js";
 import { onFirstHit } from "../cluster/inside/index.js";
-import { ProgramCopy } from "./copies.js";
-import { cordonNodes, type Damage, damageChild } from "./damage.js";
+import { ProgramReplica } from "./copies.js";
+import { type ChildDamage, cordonNodes, damageChild } from "./damage.js";
 import { SECOND_FAULT_MS, STALE_MS, TAKEOVER_MS_MAX } from "./limits.js";
 import { LostUpdateCheck } from "./rival.js";
-import { PROGRAM, SECOND_COPY, type Stage } from "./stage.js";
+import { PROGRAM, SECOND_REPLICA, type Testbed } from "./stage.js";
 
 // Injects the faults of one plan during a run of `trimast try`, which tests a controller with the user's shell steps. A
 // plan is a list of actions, each scheduled before or after a step. A fault "hits" when it affects a request.
@@ -25,51 +25,53 @@ const isOutage = (action: Action): boolean => action.do === "set" && getFaultDef
 /** Carries out each action of a plan before or after the test step at which it is scheduled. */
 export class PlanExecutor {
   /** The plan may start a second replica while the first is still running. */
-  secondCopy: ProgramCopy | undefined;
+  secondReplica: ProgramReplica | undefined;
   /** This is set if the plan removed something that the controller depends on, so that exiting is correct. */
   excusesExit: boolean;
   /** The run ends when the controller has repaired this damage. */
-  damage: Damage | undefined;
+  damage: ChildDamage | undefined;
   /** Holds a finding from a check that is specific to this plan. */
   finding: Finding | undefined;
   /**
    * This is set once a simulated competing writer has added an annotation. The controller may copy or hash it, so states
    * are no longer compared, and the run ends when the controller is next idle.
    */
-  rival: LostUpdateCheck | undefined;
+  lostUpdateCheck: LostUpdateCheck | undefined;
   isPaused = false;
   /** The plan may keep the controller down or the nodes cordoned past the end of a step. */
   withheld: "program" | "nodes" | undefined;
   /** If set, this explains why the run is inconclusive. */
   inconclusiveReason: string | undefined;
-  readonly #stage: Stage;
-  readonly #copy: ProgramCopy;
+  readonly #testbed: Testbed;
+  readonly #replica: ProgramReplica;
   readonly #plan: Plan | undefined;
-  readonly #armedFaults: Armed[] = [];
+  readonly #activeFaults: ActiveFault[] = [];
   /** Lists the faults that end after a duration. */
-  readonly #timedFaults: Armed[] = [];
+  readonly #timedFaults: ActiveFault[] = [];
   readonly #pendingTasks = new Set<Promise<unknown>>();
-  #holdFault: Armed | undefined;
+  #holdFault: ActiveFault | undefined;
   /** The timer of this fault starts only when the step begins. */
-  #deferredTimer: { readonly armed: Armed; readonly forMs: number } | undefined;
+  #deferredTimer: { readonly activeFault: ActiveFault; readonly forMs: number } | undefined;
   /**
    * A fault to inject once the controller has reopened its watch. Events are withheld until then, so that the new watch
    * fails before it receives any.
    */
-  #secondFault: { readonly held: Armed; readonly fault: PlannedFault; readonly atMs: number; readonly hasReopened: boolean } | undefined;
-  #hasActed = false;
+  #secondFault:
+    | { readonly held: ActiveFault; readonly fault: PlannedFault; readonly atMs: number; readonly hasReopened: boolean }
+    | undefined;
+  #hasIntervened = false;
   #takeoverDeadlineMs: number | undefined;
 
-  constructor(stage: Stage, copy: ProgramCopy, plan: Plan | undefined) {
-    this.#stage = stage;
-    this.#copy = copy;
+  constructor(testbed: Testbed, replica: ProgramReplica, plan: Plan | undefined) {
+    this.#testbed = testbed;
+    this.#replica = replica;
     this.#plan = plan;
     this.excusesExit = plan?.excusesExit === true;
-    stage.hasOutages = plan?.actions.some(isOutage) === true;
+    testbed.hasOutages = plan?.actions.some(isOutage) === true;
   }
 
-  get hasHit(): boolean {
-    return this.#hasActed || this.damage !== undefined || this.#armedFaults.some(({ hits }) => hits > 0);
+  get hasInjectedFault(): boolean {
+    return this.#hasIntervened || this.damage !== undefined || this.#activeFaults.some(({ hits }) => hits > 0);
   }
   /** Returns whether events, the controller or its pods are held back past the end of a step. */
   get isHolding(): boolean {
@@ -79,7 +81,7 @@ export class PlanExecutor {
   get isBusy(): boolean {
     return (
       this.#pendingTasks.size > 0 ||
-      this.rival?.isPending === true ||
+      this.lostUpdateCheck?.isPending === true ||
       this.#takeoverDeadlineMs !== undefined ||
       this.#secondFault !== undefined ||
       this.#hasRunningTimer
@@ -89,21 +91,21 @@ export class PlanExecutor {
     return this.#deferredTimer !== undefined || this.#hasRunningTimer;
   }
   get #hasRunningTimer(): boolean {
-    return this.#stage.injector.faults().some(({ leftMs }) => leftMs !== undefined);
+    return this.#testbed.injector.faults().some(({ leftMs }) => leftMs !== undefined);
   }
   /** Returns the progress of the `kill-leader` fault. While it is under way, a test step may lose its own connection too. */
   get leaderKill(): "none" | "under way" | "over" {
-    if (this.#plan?.kind !== "kill-leader" || !this.hasHit) return "none";
-    return this.#pendingTasks.size > 0 || this.#stage.injector.faults().length > 0 ? "under way" : "over";
+    if (this.#plan?.kind !== "kill-leader" || !this.hasInjectedFault) return "none";
+    return this.#pendingTasks.size > 0 || this.#testbed.injector.faults().length > 0 ? "under way" : "over";
   }
 
   /** Returns whether the controller loses its connections just before that step. It may take long to notice. */
-  isCutOffAt(step: number): boolean {
+  isDisconnectedAt(step: number): boolean {
     return this.#plan?.actions.some((action) => isOutage(action) && "before" in action && action.before === step) === true;
   }
   /** Counts the controller's failed reads, because its webhook is right to reject a step if it cannot read. */
   get failedReads(): number {
-    const readFaults = this.#armedFaults.filter(({ fault }) => ["read", "page", "discovery"].includes(getFaultDefinition(fault.kind).at));
+    const readFaults = this.#activeFaults.filter(({ fault }) => ["read", "page", "discovery"].includes(getFaultDefinition(fault.kind).at));
     return readFaults.reduce((sum, { hits }) => sum + hits, 0);
   }
   /**
@@ -112,7 +114,7 @@ export class PlanExecutor {
    */
   onProgramExit(): void {
     if (this.#plan?.graceMs === undefined) return;
-    for (const { id, hits } of this.#timedFaults) if (hits > 0) this.#stage.injector.end(id);
+    for (const { id, hits } of this.#timedFaults) if (hits > 0) this.#testbed.injector.end(id);
   }
 
   /** Carries out the plan's actions that are due at this point, and returns whether there were any. */
@@ -126,9 +128,9 @@ export class PlanExecutor {
   /** Call this once the step has reached the cluster, or is no longer expected to. */
   onStepBegun(): void {
     if (this.#deferredTimer === undefined) return;
-    const { armed, forMs } = this.#deferredTimer;
+    const { activeFault, forMs } = this.#deferredTimer;
     this.#deferredTimer = undefined;
-    void this.#track(this.#endAfter(armed, forMs));
+    void this.#track(this.#endAfter(activeFault, forMs));
   }
   /**
    * Stops withholding events, the controller or its nodes ahead of schedule, because a step is waiting for the
@@ -139,14 +141,14 @@ export class PlanExecutor {
     if (release !== undefined) await this.#execute(release);
   }
   async finish(): Promise<void> {
-    this.#stage.injector.heal();
+    this.#testbed.injector.heal();
     await Promise.allSettled(this.#pendingTasks);
   }
 
   async #execute(action: ActionTiming & Action): Promise<void> {
     switch (action.do) {
       case "set":
-        if (isOutage(action)) await this.#stage.openPorts();
+        if (isOutage(action)) await this.#testbed.openPorts();
         if (this.#delaysStep(action)) return this.#setFaultWithDeferredTimer(action.fault);
         return this.#setFaultWithHandlers(action.fault, action.lastsMs);
       case "hold":
@@ -156,18 +158,18 @@ export class PlanExecutor {
         return this.#release(action);
       case "stop":
       case "cordon":
-        this.#hasActed = true;
+        this.#hasIntervened = true;
         this.withheld = action.do === "stop" ? "program" : "nodes";
-        await this.#track(action.do === "stop" ? this.#copy.stop("is killed") : cordonNodes(this.#stage, true));
+        await this.#track(action.do === "stop" ? this.#replica.stop("is killed") : cordonNodes(this.#testbed, true));
         return;
       case "start":
       case "uncordon":
         return this.#endWithholding(action.do === "uncordon" ? action : { owners: [] });
       case "restart":
-        this.#hasActed = true;
-        return this.#copy.restart("is killed", { keepsLocks: action.keepsLocks === true });
+        this.#hasIntervened = true;
+        return this.#replica.restart("is killed", { keepsLocks: action.keepsLocks === true });
       case "pause":
-        return onFirstHit(this.#stage.injector, this.#setFault(action.fault), () => this.#track(this.#pause()));
+        return onFirstHit(this.#testbed.injector, this.#setFault(action.fault), () => this.#track(this.#pause()));
       case "resume":
         return this.#setPaused(false);
       case "delete child":
@@ -175,7 +177,7 @@ export class PlanExecutor {
       case "fail pod":
       case "evict pod":
         await this.#track(
-          damageChild(this.#stage, action).then((damage) => {
+          damageChild(this.#testbed, action).then((damage) => {
             this.damage = damage;
           }),
         );
@@ -183,7 +185,7 @@ export class PlanExecutor {
       case "time travel":
         return this.#restartWithStaleList(action.resource, action.nth);
       case "second copy":
-        return this.#startSecondCopy();
+        return this.#startSecondReplica();
       case "end lease":
         return this.#endLease(action.nth);
     }
@@ -194,14 +196,14 @@ export class PlanExecutor {
     if (held === undefined) return;
     this.#holdFault = undefined;
     this.#setFault(fault);
-    const { nowMs, base, injector } = this.#stage;
+    const { nowMs, config, injector } = this.#testbed;
     if (again === undefined) injector.end(held.id);
-    else this.#secondFault = { held, fault: again, atMs: nowMs + base.scenario.patienceMs, hasReopened: false };
+    else this.#secondFault = { held, fault: again, atMs: nowMs + config.scenario.patienceMs, hasReopened: false };
   }
   #pollSecondFault(): void {
     if (this.#secondFault === undefined) return;
     const { held, fault, atMs, hasReopened } = this.#secondFault;
-    const { nowMs, watches, injector } = this.#stage;
+    const { nowMs, watches, injector } = this.#testbed;
     if (!hasReopened && watches.some((watch) => isSameWatch(watch, { side: fault.side, resource: fault.target ?? "*" })))
       this.#secondFault = { held, fault, atMs: nowMs + SECOND_FAULT_MS, hasReopened: true };
     else if (nowMs >= atMs) {
@@ -213,51 +215,51 @@ export class PlanExecutor {
   async #endWithholding(readiness: Parameters<typeof checkEarlyReadiness>[0]): Promise<void> {
     const { withheld } = this;
     this.withheld = undefined;
-    if (withheld === "program") await this.#copy.restart("was down");
+    if (withheld === "program") await this.#replica.restart("was down");
     if (withheld !== "nodes") return;
-    this.finding = checkEarlyReadiness(readiness, this.#stage.events, this.#stage.history.currentState);
-    await this.#track(cordonNodes(this.#stage, false));
+    this.finding = checkEarlyReadiness(readiness, this.#testbed.events, this.#testbed.history.currentState);
+    await this.#track(cordonNodes(this.#testbed, false));
   }
   /**
    * A process cannot know that it was paused between checking its Lease and writing. The write is therefore not reported
    * as a violation; only the resulting state is checked.
    */
   async #pause(): Promise<void> {
-    this.#stage.excusedRule = "wrote without its Lease";
+    this.#testbed.waivedRule = "wrote without its Lease";
     this.#setPaused(true);
-    await this.#startSecondCopy();
+    await this.#startSecondReplica();
   }
   #setPaused(isPaused: boolean): void {
     if (this.isPaused === isPaused) return;
-    this.#copy.process?.setPaused(isPaused);
+    this.#replica.process?.setPaused(isPaused);
     this.isPaused = isPaused;
-    this.#stage.disturb(`${PROGRAM} is ${isPaused ? "paused" : "resumed"}`);
+    this.#testbed.recordDisruption(`${PROGRAM} is ${isPaused ? "paused" : "resumed"}`);
   }
 
-  #setFault(fault: PlannedFault, revision = this.#stage.history.revision): Armed {
-    const armed = this.#stage.injector.set({
+  #setFault(fault: PlannedFault, revision = this.#testbed.history.revision): ActiveFault {
+    const activeFault = this.#testbed.injector.set({
       ...fault,
       user: PROGRAM,
       ...(getFaultDefinition(fault.kind).needs === "revision" && { revision }),
     });
-    this.#armedFaults.push(armed);
-    if (fault.forMs !== undefined) this.#trackTimedFault(armed);
-    if (fault.kind === "endpoint-down" && this.#stage.base.scenario.endpoints !== 3)
+    this.#activeFaults.push(activeFault);
+    if (fault.forMs !== undefined) this.#trackTimedFault(activeFault);
+    if (fault.kind === "endpoint-down" && this.#testbed.config.scenario.endpoints !== 3)
       this.inconclusiveReason = "endpoint-down needs --endpoints 3";
-    return armed;
+    return activeFault;
   }
   /** The grace period covers a client's backoff, so it counts from the end of the fault. */
-  #trackTimedFault(armed: Armed): void {
-    this.#timedFaults.push(armed);
-    if (this.#plan?.graceMs !== undefined) armed.whenEnded(() => this.#stage.disturb(`${armed.fault.kind} is over`));
+  #trackTimedFault(activeFault: ActiveFault): void {
+    this.#timedFaults.push(activeFault);
+    if (this.#plan?.graceMs !== undefined) activeFault.whenEnded(() => this.#testbed.recordDisruption(`${activeFault.fault.kind} is over`));
   }
-  async #endAfter(armed: Armed, ms: number): Promise<void> {
-    const timer = setTimeout(() => this.#stage.injector.end(armed.id), ms);
-    await armed.ended();
+  async #endAfter(activeFault: ActiveFault, ms: number): Promise<void> {
+    const timer = setTimeout(() => this.#testbed.injector.end(activeFault.id), ms);
+    await activeFault.ended();
     clearTimeout(timer);
   }
   #delaysStep(action: ActionTiming & Extract<Action, { readonly do: "set" }>): boolean {
-    const isBeforeStep = "before" in action && this.#stage.base.scenario.steps[action.before - 1] !== undefined;
+    const isBeforeStep = "before" in action && this.#testbed.config.scenario.steps[action.before - 1] !== undefined;
     const { kind, forMs } = action.fault;
     return (
       isBeforeStep &&
@@ -269,20 +271,20 @@ export class PlanExecutor {
   }
   /** Defers the fault's timer. Otherwise the fault could end before a slow step has changed anything, and the plan would pass untested. */
   #setFaultWithDeferredTimer({ forMs = 0, ...fault }: PlannedFault): void {
-    this.#deferredTimer = { armed: this.#setFault(fault), forMs };
-    this.#trackTimedFault(this.#deferredTimer.armed);
+    this.#deferredTimer = { activeFault: this.#setFault(fault), forMs };
+    this.#trackTimedFault(this.#deferredTimer.activeFault);
   }
   #setFaultWithHandlers(fault: PlannedFault, lastsMs: number | undefined): void {
-    const { injector, cluster } = this.#stage;
-    const armed = this.#setFault(fault);
-    const whenHit = (work: () => Promise<unknown>): void => onFirstHit(injector, armed, () => this.#track(work()));
+    const { injector, cluster } = this.#testbed;
+    const activeFault = this.#setFault(fault);
+    const whenHit = (work: () => Promise<unknown>): void => onFirstHit(injector, activeFault, () => this.#track(work()));
     // Release the response once the controller is dead, so that the next replica's writes do not queue behind it.
-    if (killsClient(fault.kind)) whenHit(() => this.#copy.restart("is killed", { between: () => injector.end(armed.id) }));
+    if (killsClient(fault.kind)) whenHit(() => this.#replica.restart("is killed", { between: () => injector.end(activeFault.id) }));
     if (fault.kind === "kill-leader") whenHit(() => cluster.kill("leader"));
     if (lastsMs === undefined) return;
-    this.#trackTimedFault(armed);
-    if (armed.hits > 0 && getFaultDefinition(fault.kind).at === "connection") void this.#track(this.#endAfter(armed, lastsMs));
-    else whenHit(() => this.#endAfter(armed, lastsMs));
+    this.#trackTimedFault(activeFault);
+    if (activeFault.hits > 0 && getFaultDefinition(fault.kind).at === "connection") void this.#track(this.#endAfter(activeFault, lastsMs));
+    else whenHit(() => this.#endAfter(activeFault, lastsMs));
   }
   #track(work: Promise<unknown>): Promise<unknown> {
     const tracked = work
@@ -291,53 +293,53 @@ export class PlanExecutor {
       })
       .finally(() => {
         this.#pendingTasks.delete(tracked);
-        this.#stage.recordActivity();
+        this.#testbed.recordActivity();
       });
     this.#pendingTasks.add(tracked);
     return tracked;
   }
 
   async #restartWithStaleList(resource: string, nth: number): Promise<void> {
-    const deletions = this.#stage.events
+    const deletions = this.#testbed.events
       .filter((event) => event.kind === "write")
       .filter((write) => write.verb === "delete" && write.resource === resource && write.outcome === "stored");
     const revision = deletions[nth]?.changed[0]?.revision;
     if (revision === undefined) return;
     // The fault counts as injected even if the controller only makes consistent lists: it was restarted, and saw the
     // current state.
-    this.#hasActed = true;
+    this.#hasIntervened = true;
     const between = (): void => {
       const stale = this.#setFault({ kind: "stale-list", side: "api" }, revision - 1);
-      const watchDelay = this.#stage.injector.set({ kind: "watch-late", side: "api", user: PROGRAM, delayMs: STALE_MS });
+      const watchDelay = this.#testbed.injector.set({ kind: "watch-late", side: "api", user: PROGRAM, delayMs: STALE_MS });
       // The stale master catches up a fixed time after the first list, however long the controller takes to start.
       const catchUp = (): Promise<unknown> =>
-        new Promise((resolve) => setTimeout(resolve, STALE_MS)).then(() => this.#stage.injector.end(watchDelay.id));
-      onFirstHit(this.#stage.injector, stale, () => this.#track(catchUp()));
+        new Promise((resolve) => setTimeout(resolve, STALE_MS)).then(() => this.#testbed.injector.end(watchDelay.id));
+      onFirstHit(this.#testbed.injector, stale, () => this.#track(catchUp()));
     };
-    await this.#copy.restart("is killed", { between });
+    await this.#replica.restart("is killed", { between });
   }
 
-  async #startSecondCopy(): Promise<void> {
+  async #startSecondReplica(): Promise<void> {
     this.#setFault({ kind: "renewals-withheld", side: "api" });
     this.excusesExit = true;
     this.#takeoverDeadlineMs = performance.now() + TAKEOVER_MS_MAX;
-    this.secondCopy = new ProgramCopy(this.#stage, SECOND_COPY);
-    await this.secondCopy.start();
+    this.secondReplica = new ProgramReplica(this.#testbed, SECOND_REPLICA);
+    await this.secondReplica.start();
   }
   /** Advances the pending faults, and detects that the second replica has taken over or never will. */
   poll(): void {
-    if (this.#armedFaults.some(({ fault, hits }) => fault.kind === "write-rival" && hits > 0))
-      this.rival ??= new LostUpdateCheck(this.#stage);
-    this.finding ??= this.rival?.poll();
+    if (this.#activeFaults.some(({ fault, hits }) => fault.kind === "write-rival" && hits > 0))
+      this.lostUpdateCheck ??= new LostUpdateCheck(this.#testbed);
+    this.finding ??= this.lostUpdateCheck?.poll();
     this.#pollSecondFault();
-    this.secondCopy?.poll();
+    this.secondReplica?.poll();
     if (this.#takeoverDeadlineMs === undefined) return;
-    const hasTakenOver = this.#stage.events.some(
-      (event) => event.user === SECOND_COPY && event.kind === "write" && event.resource === LEASES && event.holder,
+    const hasTakenOver = this.#testbed.events.some(
+      (event) => event.user === SECOND_REPLICA && event.kind === "write" && event.resource === LEASES && event.holder,
     );
-    const ended = this.secondCopy?.process?.hasEnded ? this.secondCopy.process.exitDescription : undefined;
+    const ended = this.secondReplica?.process?.hasEnded ? this.secondReplica.process.exitDescription : undefined;
     if (!hasTakenOver && ended === undefined && performance.now() < this.#takeoverDeadlineMs) return;
-    if (hasTakenOver) this.#stage.disturb("the second copy leads");
+    if (hasTakenOver) this.#testbed.recordDisruption("the second copy leads");
     else
       this.inconclusiveReason ??=
         ended === undefined ? "the second copy did not take the Lease" : `the second copy ${ended}: can two run side by side?`;
@@ -345,10 +347,10 @@ export class PlanExecutor {
   }
 
   async #endLease(nth: number): Promise<void> {
-    const lease = findGrantedLeases(this.#copy.events)[nth];
-    if (lease === undefined || !(await this.#copy.expireLease(lease))) return;
-    this.#hasActed = true;
+    const lease = findGrantedLeases(this.#replica.events)[nth];
+    if (lease === undefined || !(await this.#replica.expireLease(lease))) return;
+    this.#hasIntervened = true;
     this.excusesExit = true;
-    this.#stage.disturb(`lease ${nth + 1} is revoked`);
+    this.#testbed.recordDisruption(`lease ${nth + 1} is revoked`);
   }
 }

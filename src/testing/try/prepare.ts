@@ -1,29 +1,29 @@
 import { join } from "node:path";
 import { temporaryPki } from "../../cluster/pki/index.js";
 import {
+  type Baseline,
+  buildBaseline,
   compileInvariants,
   type Difference,
   type Finding,
   InvariantChecker,
   type Invariants,
   idOf,
-  learnReference,
   type Phase,
-  type Reference,
   type Snapshot,
 } from "../../faults/search/index.js";
 import { assertDefined } from "../../lib/base/index.js";
 import type { SetupState } from "./ci/cached-reference.js";
-import { isIgnoredBy, namesObject } from "./ci/ignore.js";
+import { isIgnoredBy, ruleMatchesObject } from "./ci/ignore.js";
 import { evidenceFilePaths, saveEvidence, saveLog } from "./evidence.js";
-import { DIFFERENCES_MAX, FIRST_REST_FACTOR, PAUSE_FACTOR, REFERENCE_RUNS } from "./limits.js";
+import { BASELINE_RUNS, DIFFERENCES_MAX, FIRST_RUN_IDLE_FACTOR, PAUSE_FACTOR } from "./limits.js";
 import { createMissingCertificates, withAccount } from "./project/credentials.js";
 import { findInstalled, type Workload } from "./project/installed.js";
 import { findMountProblem } from "./project/mounts.js";
 import { Run } from "./run.js";
-import { type SearchInputs, Stage } from "./stage.js";
+import { type SearchConfig, Testbed } from "./stage.js";
 import { formatStepTitle, resolveStepLimitMs } from "./steps.js";
-import { NoVerdict, type RunEnvironment, type Scenario } from "./types.js";
+import { type RunEnvironment, type Scenario, SearchAbortedError } from "./types.js";
 
 // Prepares `trimast try`, which searches for bugs in a controller by injecting faults. It runs the user's setup commands
 // once and takes a snapshot of the store, from which every later run starts. It then runs the test steps several times
@@ -31,7 +31,7 @@ import { NoVerdict, type RunEnvironment, type Scenario } from "./types.js";
 
 /** Holds what every run with faults needs: the snapshot to start from, and the baseline to compare with. */
 export class PreparedSearch {
-  readonly base: SearchInputs;
+  readonly config: SearchConfig;
   readonly setupState: SetupState;
   invariants: Invariants | undefined;
   /** Includes the resources that the steps or the controller define. */
@@ -39,102 +39,102 @@ export class PreparedSearch {
   /** Holds the container's environment from each baseline run. */
   readonly containerEnvs: NodeJS.ProcessEnv[] = [];
   readonly #runs: (readonly Phase[])[] = [];
-  #reference: Reference | undefined;
+  #baseline: Baseline | undefined;
   /** How long the next baseline run waits without a change before it considers the controller idle. */
-  #restMs: number;
+  #idleThresholdMs: number;
   /** Whether the controller writes periodically, such as a heartbeat. The gaps between such writes are not pauses in its work. */
   #isPeriodic = false;
-  #rechecked: Promise<void> | undefined;
+  #extraBaselineRuns: Promise<void> | undefined;
 
-  constructor(base: SearchInputs, start: Snapshot) {
-    this.setupState = { scenario: base.scenario, start, ca: base.keys.ca };
-    this.base = base;
-    this.#restMs = this.#longestRestMs;
+  constructor(config: SearchConfig, initialState: Snapshot) {
+    this.setupState = { scenario: config.scenario, initialState, ca: config.keys.ca };
+    this.config = config;
+    this.#idleThresholdMs = this.#maxIdleThresholdMs;
   }
-  get reference(): Reference {
-    return assertDefined(this.#reference, "a recorded reference");
+  get baseline(): Baseline {
+    return assertDefined(this.#baseline, "a recorded reference");
   }
 
   /** Adds runs without faults to the baseline, and calls `onRunFinished` after each. Throws SearchAbortedError. */
-  async recordReference(onRunFinished: (runs: number) => void = () => {}): Promise<void> {
-    const { scenario, isParallel } = this.base;
+  async recordBaseline(onRunFinished: (runs: number) => void = () => {}): Promise<void> {
+    const { scenario, isParallel } = this.config;
     const addRun = (): Promise<void> => this.#addRun().then(() => onRunFinished(this.#runs.length));
     await addRun();
-    if (isParallel) await awaitParallelRuns(Array.from({ length: REFERENCE_RUNS - 1 }, addRun));
-    else for (let count = 1; count < REFERENCE_RUNS; count++) await addRun();
-    const learned = learnReference([...this.#runs], (difference) => isIgnoredBy(scenario.ignore ?? [], difference));
+    if (isParallel) await awaitParallelRuns(Array.from({ length: BASELINE_RUNS - 1 }, addRun));
+    else for (let count = 1; count < BASELINE_RUNS; count++) await addRun();
+    const learned = buildBaseline([...this.#runs], (difference) => isIgnoredBy(scenario.ignore ?? [], difference));
     if (learned.kind === "differ") {
       const message = `the runs without faults differ ${learned.phase === 0 ? "after the program's start" : `after step ${learned.phase}`}`;
-      const fix = "if the program pauses in its work, raise --quiet; otherwise make the steps lead to one result";
-      throw new NoVerdict(
+      const hint = "if the program pauses in its work, raise --quiet; otherwise make the steps lead to one result";
+      throw new SearchAbortedError(
         "reference",
         message,
-        isParallel ? `${fix}. ${PARALLEL_FIX}` : fix,
+        isParallel ? `${hint}. ${PARALLEL_HINT}` : hint,
         learned.differences.slice(0, DIFFERENCES_MAX).map(formatDifference),
       );
     }
-    this.#reference = learned.reference;
+    this.#baseline = learned.baseline;
   }
   /**
    * A field with few possible values may have matched by chance, so the first failure about fields doubles the number of
    * baseline runs.
    */
-  recheck(): Promise<void> {
-    this.#rechecked ??= this.recordReference();
-    return this.#rechecked;
+  recordMoreBaselineRuns(): Promise<void> {
+    this.#extraBaselineRuns ??= this.recordBaseline();
+    return this.#extraBaselineRuns;
   }
 
   /** The upper bound of that wait. `quietMs` is the user's idle threshold, and `patienceMs` the time allowed for reaching a state. */
-  get #longestRestMs(): number {
-    const { quietMs, patienceMs } = this.base.scenario;
-    return Math.min(FIRST_REST_FACTOR * quietMs, patienceMs / 2);
+  get #maxIdleThresholdMs(): number {
+    const { quietMs, patienceMs } = this.config.scenario;
+    return Math.min(FIRST_RUN_IDLE_FACTOR * quietMs, patienceMs / 2);
   }
   async #addRun(): Promise<void> {
-    const stage = await Stage.open(this.base, this.invariants);
+    const testbed = await Testbed.open(this.config, this.invariants);
     try {
-      const { phases, isPeriodic } = await playWithoutFaults(stage, this.#restMs);
+      const { phases, isPeriodic } = await runWithoutFaults(testbed, this.#idleThresholdMs);
       this.#runs.push(phases);
-      this.containerEnvs.push(stage.containerEnv);
+      this.containerEnvs.push(testbed.containerEnv);
       if (isPeriodic) this.#isPeriodic = true;
       const pauseMs = this.#isPeriodic ? 0 : Math.max(...this.#runs.flat().map((phase) => phase.longestPauseMs));
-      this.#restMs = Math.min(this.#longestRestMs, Math.max(this.base.scenario.quietMs, PAUSE_FACTOR * pauseMs));
+      this.#idleThresholdMs = Math.min(this.#maxIdleThresholdMs, Math.max(this.config.scenario.quietMs, PAUSE_FACTOR * pauseMs));
       // The resources that the steps or the controller define are known only after a run.
-      this.resources = stage.history.resources;
-      checkIgnoreRules(stage);
-      this.invariants ??= await compileAndCheckInvariants(stage);
+      this.resources = testbed.history.resources;
+      checkIgnoreRules(testbed);
+      this.invariants ??= await compileAndCheckInvariants(testbed);
     } catch (error) {
-      saveLogIfStopped(stage);
+      saveLogIfStopped(testbed);
       throw error;
     } finally {
-      await stage.close();
+      await testbed.close();
     }
   }
 }
 
-function saveLogIfStopped(stage: Stage): void {
-  const { signal, referenceFiles } = stage.base;
-  if (signal.aborted && referenceFiles !== undefined) saveLog(stage, referenceFiles, "none: the run was stopped");
+function saveLogIfStopped(testbed: Testbed): void {
+  const { signal, referenceFiles } = testbed.config;
+  if (signal.aborted && referenceFiles !== undefined) saveLog(testbed, referenceFiles, "none: the run was stopped");
 }
 
-const PARALLEL_FIX =
+const PARALLEL_HINT =
   "--jobs requires that instances of the program share nothing: add --isolate for fixed ports, and keep files in $TRIMAST_TRY_DIR";
 
 /** Awaits parallel baseline runs. Controller instances that interfere with each other fail here, where no fault can be the cause. */
 async function awaitParallelRuns(runs: readonly Promise<void>[]): Promise<void> {
   const failed = (await Promise.allSettled(runs)).find((run) => run.status === "rejected");
-  if (failed?.reason instanceof NoVerdict)
-    throw new NoVerdict("reference", `in parallel with another run, ${failed.reason.message}`, PARALLEL_FIX);
+  if (failed?.reason instanceof SearchAbortedError)
+    throw new SearchAbortedError("reference", `in parallel with another run, ${failed.reason.message}`, PARALLEL_HINT);
   if (failed !== undefined) throw failed.reason;
 }
 
-function checkIgnoreRules({ base, history, start }: Stage): void {
-  const objects = [...history.resources, ...start.keys(), ...history.changes.map(({ item }) => idOf(item))];
+function checkIgnoreRules({ config, history, initialState }: Testbed): void {
+  const objects = [...history.resources, ...initialState.keys(), ...history.changes.map(({ item }) => idOf(item))];
   // An object may exist only after a fault, so it is enough that the rule's resource exists.
-  const unmatchedRule = base.scenario.ignore?.find(
-    (rule) => !objects.some((object) => namesObject(`${rule.split(/[/:]/)[0]}:*`, object) || namesObject(rule, object)),
+  const unmatchedRule = config.scenario.ignore?.find(
+    (rule) => !objects.some((object) => ruleMatchesObject(`${rule.split(/[/:]/)[0]}:*`, object) || ruleMatchesObject(rule, object)),
   );
   if (unmatchedRule !== undefined)
-    throw new NoVerdict(
+    throw new SearchAbortedError(
       "input",
       `--ignore ${unmatchedRule} matches no resource or key`,
       "use the plural, as reports do: deployments:status.replicas",
@@ -142,52 +142,55 @@ function checkIgnoreRules({ base, history, start }: Stage): void {
 }
 
 /** Runs the setup. Throws SearchAbortedError. */
-export const prepare = (scenario: Scenario, environment: RunEnvironment): Promise<PreparedSearch> =>
-  setUp({ ...environment, scenario, keys: temporaryPki(), image: undefined });
+export const prepareSearch = (scenario: Scenario, environment: RunEnvironment): Promise<PreparedSearch> =>
+  setUp({ ...environment, scenario, keys: temporaryPki(), setupSnapshot: undefined });
 
 const formatDifference = ({ object, expected, actual }: Difference): string => `${object}: ${expected} in one run, ${actual} in another`;
 
 /** Sets up the cluster that every run clones. */
-async function setUp(base: SearchInputs): Promise<PreparedSearch> {
-  const { setup, quietMs, patienceMs } = base.scenario;
-  const stage = await Stage.open(base);
+async function setUp(config: SearchConfig): Promise<PreparedSearch> {
+  const { setup, quietMs, patienceMs } = config.scenario;
+  const testbed = await Testbed.open(config);
   const waitUntil = async (isDone: () => boolean): Promise<void> => {
-    while (!isDone()) await stage.tick();
+    while (!isDone()) await testbed.tick();
   };
-  const waitForRest = (): Promise<void> => {
-    const deadlineMs = stage.nowMs + patienceMs;
-    return waitUntil(() => stage.isQuietFor(quietMs) || stage.nowMs > deadlineMs);
+  const waitUntilIdle = (): Promise<void> => {
+    const deadlineMs = testbed.nowMs + patienceMs;
+    return waitUntil(() => testbed.isQuietFor(quietMs) || testbed.nowMs > deadlineMs);
   };
   try {
     for (const [i, step] of setup.entries()) {
-      stage.recordActivity();
-      const command = await stage.startStep(step, `setup ${i + 1}`);
-      await waitUntil(() => command.hasEnded || stage.isQuietFor(resolveStepLimitMs(base.scenario)));
+      testbed.recordActivity();
+      const command = await testbed.startStep(step, `setup ${i + 1}`);
+      await waitUntil(() => command.hasEnded || testbed.isQuietFor(resolveStepLimitMs(config.scenario)));
       if (command.hasSucceeded) continue;
       const message = `step ${i + 1} of the setup ${command.hasEnded ? command.exitDescription : "does not end"}: ${formatStepTitle(step)}`;
-      throw new NoVerdict(
+      throw new SearchAbortedError(
         "input",
         message,
         `try it by hand: trimast run -- sh${command.hasEnded ? "" : ". Raise --step-limit for a step that runs long without changing the cluster"}`,
         command.lastLines.map((line) => `| ${line}`),
       );
     }
-    await waitForRest();
-    const { currentState: objects } = stage.history;
-    const { account, workload } = findInstalled(base.scenario, objects);
-    for (const secret of workload === undefined ? [] : createMissingCertificates(workload, objects, base.keys)) {
-      await stage.cluster.client.apply(JSON.stringify(secret));
-      stage.recordActivity();
+    await waitUntilIdle();
+    const { currentState: objects } = testbed.history;
+    const { account, workload } = findInstalled(config.scenario, objects);
+    for (const secret of workload === undefined ? [] : createMissingCertificates(workload, objects, config.keys)) {
+      await testbed.cluster.client.apply(JSON.stringify(secret));
+      testbed.recordActivity();
     }
-    await waitForRest();
-    const keys = account === undefined ? base.keys : withAccount(base.keys, account);
-    const hasMounts = workload !== undefined && (await checkWorkload(base, workload));
-    return new PreparedSearch({ ...base, keys, workload, account, hasMounts, image: await stage.image() }, new Map(objects));
+    await waitUntilIdle();
+    const keys = account === undefined ? config.keys : withAccount(config.keys, account);
+    const hasMounts = workload !== undefined && (await checkWorkload(config, workload));
+    return new PreparedSearch(
+      { ...config, keys, workload, account, hasMounts, setupSnapshot: await testbed.takeSnapshot() },
+      new Map(objects),
+    );
   } catch (error) {
-    saveLogIfStopped(stage);
+    saveLogIfStopped(testbed);
     throw error;
   } finally {
-    await stage.close();
+    await testbed.close();
   }
 }
 
@@ -195,13 +198,13 @@ async function setUp(base: SearchInputs): Promise<PreparedSearch> {
  * Warns about pod settings that cannot be applied to the local process. Returns whether the volumes can be mounted at
  * their real paths.
  */
-async function checkWorkload({ scenario, temporary, warn }: SearchInputs, { container }: Workload): Promise<boolean> {
+async function checkWorkload({ scenario, tempDir, warn }: SearchConfig, { container }: Workload): Promise<boolean> {
   const [, ...commandArgs] = container.command ?? [];
   if (scenario.asPod && commandArgs.length > 0)
     warn?.(`--as-pod: the words after -- replace the container's command, which also has: ${commandArgs.join(" ")}`);
   // Volumes can only be mounted with `--isolate`, which gives each run its own namespaces.
   if (!scenario.isolates) return false;
-  const mountProblem = await findMountProblem(join(temporary, "mounts"));
+  const mountProblem = await findMountProblem(join(tempDir, "mounts"));
   if (mountProblem !== undefined) warn?.(`--isolate cannot mount the pod's volumes and token at their paths: ${mountProblem}`);
   return mountProblem === undefined;
 }
@@ -210,7 +213,7 @@ async function checkWorkload({ scenario, temporary, warn }: SearchInputs, { cont
  * Advice for each kind of failure in a run without faults. `restless` means that the controller never became idle, and
  * `conduct` that it misused the API.
  */
-const FIXES: Partial<Record<Finding["kind"], string>> = {
+const HINTS: Partial<Record<Finding["kind"], string>> = {
   step: "try the steps by hand: trimast run -- sh. Raise --step-limit for a step that runs long without changing the cluster. Put prerequisites of the program, such as CRDs, in --setup",
   restless:
     "the program is idle after --quiet without a change. Lower --quiet below the interval of its periodic writes, or raise --patience for long work",
@@ -219,39 +222,39 @@ const FIXES: Partial<Record<Finding["kind"], string>> = {
   invariant: "correct the invariant, or the program: it is violated even without faults",
 };
 
-async function playWithoutFaults(stage: Stage, restMs: number): Promise<Run> {
-  const run = new Run(stage, { restMs });
+async function runWithoutFaults(testbed: Testbed, idleThresholdMs: number): Promise<Run> {
+  const run = new Run(testbed, { idleThresholdMs });
   const outcome = await run.play();
   if (outcome.kind !== "failed") return run;
   const { kind, text } = outcome.finding;
-  const fix = "try it by itself: trimast run -- PROGRAM. It must read KUBECONFIG or ETCD_ENDPOINTS; CRDs that it needs belong in --setup";
-  if (kind === "died" && !run.hasStarted) throw new NoVerdict("start", `the program does not start: ${text}`, fix);
-  const webhookFix =
+  const hint = "try it by itself: trimast run -- PROGRAM. It must read KUBECONFIG or ETCD_ENDPOINTS; CRDs that it needs belong in --setup";
+  if (kind === "died" && !run.hasStarted) throw new SearchAbortedError("start", `the program does not start: ${text}`, hint);
+  const webhookHint =
     "check the program's output to see why its webhook is not listening. With --for and --isolate, its certificate is at the same path as in its pod";
-  return failWithoutFaults(stage, text, stage.closedPorts.size > 0 ? webhookFix : (FIXES[kind] ?? fix));
+  return failWithoutFaults(testbed, text, testbed.closedPorts.size > 0 ? webhookHint : (HINTS[kind] ?? hint));
 }
 
-async function failWithoutFaults(stage: Stage, text: string, fix: string): Promise<never> {
-  const basePath = stage.base.referenceFiles;
-  if (basePath !== undefined) await saveEvidence(stage, basePath, text);
+async function failWithoutFaults(testbed: Testbed, text: string, hint: string): Promise<never> {
+  const basePath = testbed.config.referenceFiles;
+  if (basePath !== undefined) await saveEvidence(testbed, basePath, text);
   const details =
     basePath === undefined
       ? []
       : [`look: trimast replay ${evidenceFilePaths(basePath).recording}      output: ${evidenceFilePaths(basePath).log}`];
-  throw new NoVerdict("reference", `without any fault: ${text}`, fix, details);
+  throw new SearchAbortedError("reference", `without any fault: ${text}`, hint, details);
 }
 
-async function compileAndCheckInvariants(stage: Stage): Promise<Invariants | undefined> {
-  const { base, history, start } = stage;
-  if (base.scenario.invariants.length === 0) return undefined;
-  const invariants = compileInvariants(base.scenario.invariants, history.resources);
+async function compileAndCheckInvariants(testbed: Testbed): Promise<Invariants | undefined> {
+  const { config, history, initialState } = testbed;
+  if (config.scenario.invariants.length === 0) return undefined;
+  const invariants = compileInvariants(config.scenario.invariants, history.resources);
   if (typeof invariants === "string")
-    throw new NoVerdict(
+    throw new SearchAbortedError(
       "input",
       `an invariant is not valid CEL: ${invariants}`,
       "each resource is a list under its plural: pods.size() <= 3",
     );
-  const violation = new InvariantChecker(invariants, start).check(history.changes);
-  if (violation !== undefined) return failWithoutFaults(stage, violation.text, FIXES.invariant ?? "");
+  const violation = new InvariantChecker(invariants, initialState).check(history.changes);
+  if (violation !== undefined) return failWithoutFaults(testbed, violation.text, HINTS.invariant ?? "");
   return invariants;
 }

@@ -1,5 +1,5 @@
-import { type Finding, judgeRival } from "../../faults/search/index.js";
-import type { Stage } from "./stage.js";
+import { checkLostUpdate, type Finding } from "../../faults/search/index.js";
+import type { Testbed } from "./stage.js";
 
 /**
  * Detects a lost update during a run of `trimast try`. The `write-rival` fault annotates an object just before the
@@ -9,22 +9,22 @@ import type { Stage } from "./stage.js";
 export class LostUpdateCheck {
   /** This is true while the controller may still retry the write that lost the conflict. */
   isPending = true;
-  readonly #stage: Stage;
+  readonly #testbed: Testbed;
   readonly #deadlineMs: number;
-  #lastJudgedCount = 0;
+  #lastCheckedCount = 0;
 
-  constructor(stage: Stage) {
-    this.#stage = stage;
-    this.#deadlineMs = stage.nowMs + stage.base.scenario.patienceMs;
+  constructor(testbed: Testbed) {
+    this.#testbed = testbed;
+    this.#deadlineMs = testbed.nowMs + testbed.config.scenario.patienceMs;
   }
 
   /** Returns a finding if the annotation was overwritten. */
   poll(): Finding | undefined {
-    const { history, events, nowMs } = this.#stage;
+    const { history, events, nowMs } = this.#testbed;
     if (nowMs >= this.#deadlineMs) this.isPending = false;
-    if (this.#lastJudgedCount === history.changes.length + events.length) return undefined;
-    this.#lastJudgedCount = history.changes.length + events.length;
-    const verdict = judgeRival(history.changes, events);
+    if (this.#lastCheckedCount === history.changes.length + events.length) return undefined;
+    this.#lastCheckedCount = history.changes.length + events.length;
+    const verdict = checkLostUpdate(history.changes, events);
     if (verdict.kind !== "open") this.isPending = false;
     return verdict.kind === "lost" ? verdict.finding : undefined;
   }

@@ -1,52 +1,52 @@
 import {
+  type Baseline,
   type Checkpoint,
   createOmissionCheck,
   type Difference,
   type Finding,
   type FindingKind,
-  findAcceptedFailures,
   findAllDifferences,
   findBrokenRelations,
   findDifferences,
+  findExpectedFailures,
   findExtraDeletions,
-  isAboutValues,
+  isExtraLeasedKey,
   isSameWatch,
-  isSecondHolder,
   isUnrepaired,
+  mayBeRace,
   type Phase,
   type Plan,
-  type Reference,
   requiredWatches,
   type Snapshot,
-  selectWorkWrites,
+  selectReconcileWrites,
 } from "../../faults/search/index.js";
 import { formatShortDuration } from "../../faults/table/index.js";
-import { ProgramCopy } from "./copies.js";
+import { ProgramReplica } from "./copies.js";
 import { withoutVictim } from "./damage.js";
 import { runBeforeEach, runCheck } from "./hooks.js";
 import {
   AFTER_FAULT_FACTOR,
+  BLOCKED_STEP_FACTOR,
   DEADLINE_FACTOR,
   RECOVERY_WAIT_FACTOR,
   SETTLE_MS_MIN,
   START_MS_MAX,
-  STEP_WAITS_FACTOR,
   TAKEOVER_MS_MAX,
 } from "./limits.js";
-import { LongWait } from "./long-wait.js";
+import { ExtendedWait } from "./long-wait.js";
 import { PlanExecutor } from "./plan-executor.js";
 import type { Command } from "./process.js";
-import { PROGRAM, type Stage } from "./stage.js";
+import { PROGRAM, type Testbed } from "./stage.js";
 import { formatStepTitle, resolveStepLimitMs } from "./steps.js";
 import type { Outcome } from "./types.js";
 
 // Performs one run of `trimast try`, which tests a controller with the user's shell steps. A baseline run has no faults,
 // and records the state once the controller is idle after each step. Every other run injects the faults of one plan, and
-// must reach the same states within the recovery timeout (`patienceMs`). The controller is idle when it has changed
+// must reach the same states within the recovery timeout (`recoveryTimeoutMs`). The controller is idle when it has changed
 // nothing for `quietMs`. Failure messages refer to the controller as "it".
 
 /** This is thrown to end a run from inside any wait. */
-class Ended extends Error {
+class RunEnded extends Error {
   override readonly name = "RunEnded";
   readonly outcome: Outcome;
   constructor(outcome: Outcome) {
@@ -62,10 +62,10 @@ const createFinding = (kind: FindingKind, text: string, process: Command | undef
 });
 
 /** A run either executes a fault plan, or records the baseline and waits for the given time before it considers the controller idle. */
-export type RunMode = PlanRun | { readonly restMs: number };
+export type RunMode = PlanRun | { readonly idleThresholdMs: number };
 interface PlanRun {
   readonly plan: Plan;
-  readonly reference: Reference;
+  readonly baseline: Baseline;
   /**
    * Decides whether a failure that may still be corrected gets an extended wait. If this is absent, the recovery timeout
    * is a hard deadline.
@@ -81,73 +81,73 @@ export class Run {
   readonly phases: Phase[] = [];
   /** This is set if the controller was never quiet for longer than the usual quiet period. */
   isPeriodic = false;
-  readonly #stage: Stage;
-  readonly #reference: Reference | undefined;
-  readonly #copy: ProgramCopy;
+  readonly #testbed: Testbed;
+  readonly #baseline: Baseline | undefined;
+  readonly #replica: ProgramReplica;
   readonly #executor: PlanExecutor;
-  readonly #isOmission: (difference: Difference) => boolean;
-  readonly #longWait: LongWait;
+  readonly #isExpectedOmission: (difference: Difference) => boolean;
+  readonly #extendedWait: ExtendedWait;
   /** Holds the first differences that affected only the history, not the state. */
-  #traceOutcome: Outcome | undefined;
-  #restMs: number;
+  #historyOnlyOutcome: Outcome | undefined;
+  #idleThresholdMs: number;
   #step = 0;
   /** Marks the start of the current phase. */
   #phaseStart = { events: 0, changes: 0, ms: 0, realMs: 0 };
   /** The cluster's state when the controller was last idle. */
-  #lastRestState: Snapshot | undefined;
+  #lastIdleState: Snapshot | undefined;
   readonly #plan: Plan | undefined;
 
-  constructor(stage: Stage, mode: RunMode) {
+  constructor(testbed: Testbed, mode: RunMode) {
     const planRun = "plan" in mode ? mode : undefined;
-    this.#stage = stage;
+    this.#testbed = testbed;
     this.#plan = planRun?.plan;
-    this.#reference = planRun?.reference;
-    this.#restMs = "plan" in mode ? stage.base.scenario.quietMs : mode.restMs;
-    this.#isOmission = planRun === undefined ? () => false : createOmissionCheck(planRun.reference, planRun.plan);
-    this.#longWait = new LongWait(stage, (finding) => planRun?.isWorthWaiting?.(finding) === true);
-    this.#copy = new ProgramCopy(
-      stage,
+    this.#baseline = planRun?.baseline;
+    this.#idleThresholdMs = "plan" in mode ? testbed.config.scenario.quietMs : mode.idleThresholdMs;
+    this.#isExpectedOmission = planRun === undefined ? () => false : createOmissionCheck(planRun.baseline, planRun.plan);
+    this.#extendedWait = new ExtendedWait(testbed, (finding) => planRun?.isWorthWaiting?.(finding) === true);
+    this.#replica = new ProgramReplica(
+      testbed,
       PROGRAM,
-      planRun?.reference.runs.flat().flatMap(({ events }) => events),
+      planRun?.baseline.runs.flat().flatMap(({ events }) => events),
     );
-    this.#executor = new PlanExecutor(stage, this.#copy, planRun?.plan);
+    this.#executor = new PlanExecutor(testbed, this.#replica, planRun?.plan);
   }
 
   /** Returns whether the controller made a request before the run ended. */
   get hasStarted(): boolean {
-    return this.#copy.hasMadeRequest || this.#copy.restarts > 0;
+    return this.#replica.hasMadeRequest || this.#replica.restarts > 0;
   }
 
   async play(): Promise<Outcome> {
     try {
-      await runBeforeEach(this.#stage);
-      await this.#playSteps();
+      await runBeforeEach(this.#testbed);
+      await this.#runSteps();
       await runCheck(
-        this.#stage,
+        this.#testbed,
         (isDone) => this.#waitUntil(isDone),
-        (finding) => this.#raiseAlarm(finding),
+        (finding) => this.#reportOrKeepWaiting(finding),
       );
-      this.#recordHealed();
-      return this.#reference === undefined || this.#executor.hasHit ? this.#passingOutcome : { kind: "not reached" };
+      this.#recordRecovery();
+      return this.#baseline === undefined || this.#executor.hasInjectedFault ? this.#passingOutcome : { kind: "not reached" };
     } catch (error) {
-      if (error instanceof Ended) return error.outcome;
+      if (error instanceof RunEnded) return error.outcome;
       throw error;
     } finally {
       // Stop the controller first, or it would react to whatever is released when the faults end.
-      await this.#stage.stopProcesses();
+      await this.#testbed.stopProcesses();
       await this.#executor.finish();
     }
   }
 
   get #passingOutcome(): Outcome {
-    return this.#longWait.late ?? this.#traceOutcome ?? { kind: "passed" };
+    return this.#extendedWait.late ?? this.#historyOnlyOutcome ?? { kind: "passed" };
   }
 
-  async #playSteps(): Promise<void> {
-    const { steps } = this.#stage.base.scenario;
+  async #runSteps(): Promise<void> {
+    const { steps } = this.#testbed.config.scenario;
     this.#beginPhase(0);
     await this.#executor.runActionsAt({ before: 0 });
-    await this.#copy.start();
+    await this.#replica.start();
     await this.#endPhase();
     for (const [i, step] of steps.entries()) {
       await this.#injectBeforeStep(i + 1);
@@ -157,7 +157,7 @@ export class Run {
       await this.#executor.runActionsAt({ after: i + 1 });
       if (!this.#executor.isHolding) await this.#endPhase();
     }
-    if (await this.#executor.runActionsAt({ before: steps.length + 1 })) await this.#waitForRest();
+    if (await this.#executor.runActionsAt({ before: steps.length + 1 })) await this.#waitUntilIdle();
     await this.#expectWatches();
   }
 
@@ -166,40 +166,45 @@ export class Run {
    * collector removes.
    */
   async #settleWhileHeld(): Promise<void> {
-    const deadlineMs = this.#stage.nowMs + this.#referenceDurationMs + this.#settleMs;
-    await this.#waitUntil(() => this.#isQuietFor(this.#settleMs) || this.#stage.nowMs > deadlineMs);
+    const deadlineMs = this.#testbed.nowMs + this.#baselineDurationMs + this.#settleMs;
+    await this.#waitUntil(() => this.#isQuietFor(this.#settleMs) || this.#testbed.nowMs > deadlineMs);
   }
   /** Returns how long this step took to settle in the last baseline run. The first run waits longer than the others. */
-  get #referenceDurationMs(): number {
-    return this.#reference?.runs.at(-1)?.[this.#step]?.tookMs ?? 0;
+  get #baselineDurationMs(): number {
+    return this.#baseline?.runs.at(-1)?.[this.#step]?.tookMs ?? 0;
   }
 
   /** Delays the step until the controller is back or has a successor, except for lasting faults, which are meant to overlap the step. */
   async #injectBeforeStep(step: number): Promise<void> {
     const executor = this.#executor;
     const hasActed = await executor.runActionsAt({ before: step });
-    const overlapsStep = executor.isHolding || executor.hasTimedFault || executor.isCutOffAt(step);
-    if (hasActed && !overlapsStep) await this.#waitForRest();
+    const overlapsStep = executor.isHolding || executor.hasTimedFault || executor.isDisconnectedAt(step);
+    if (hasActed && !overlapsStep) await this.#waitUntilIdle();
   }
 
   #beginPhase(step: number): void {
-    const stage = this.#stage;
+    const testbed = this.#testbed;
     this.#step = step;
-    this.#phaseStart = { events: stage.events.length, changes: stage.history.changes.length, ms: stage.nowMs, realMs: performance.now() };
-    stage.resetPauseTracking();
+    this.#phaseStart = {
+      events: testbed.events.length,
+      changes: testbed.history.changes.length,
+      ms: testbed.nowMs,
+      realMs: performance.now(),
+    };
+    testbed.resetPauseTracking();
   }
   async #endPhase(): Promise<void> {
-    await this.#waitForRest();
-    if (this.#reference !== undefined) return;
-    const { history, events, watches, longestPauseMs } = this.#stage;
+    await this.#waitUntilIdle();
+    if (this.#baseline !== undefined) return;
+    const { history, events, watches, longestPauseMs } = this.#testbed;
     const phaseRecord = { events: events.slice(this.#phaseStart.events), changes: history.changes.slice(this.#phaseStart.changes) };
     this.phases.push({
       ...phaseRecord,
       snapshot: new Map(history.currentState),
       watches,
       longestPauseMs,
-      tookMs: this.#stage.nowMs - this.#phaseStart.ms,
-      hasExited: this.#copy.process?.hasSucceeded === true,
+      tookMs: this.#testbed.nowMs - this.#phaseStart.ms,
+      hasExited: this.#replica.process?.hasSucceeded === true,
     });
   }
 
@@ -209,61 +214,61 @@ export class Run {
    */
   async #runStep(step: string): Promise<void> {
     const executor = this.#executor;
-    const [wasHolding, restarts] = [executor.isHolding, this.#copy.restarts];
+    const [wasHolding, restarts] = [executor.isHolding, this.#replica.restarts];
     const { failedReads, leaderKill } = executor;
-    const first = await this.#runCommand(step);
-    if (first.hasSucceeded) return;
-    const text = `step ${this.#step} ${first.exitDescription}: ${formatStepTitle(step)}`;
+    const firstAttempt = await this.#runCommand(step);
+    if (firstAttempt.hasSucceeded) return;
+    const text = `step ${this.#step} ${firstAttempt.exitDescription}: ${formatStepTitle(step)}`;
     const hasLostMaster = leaderKill !== "over" && executor.leaderKill !== "none";
     const hasFailedReads = executor.failedReads > failedReads;
-    let mayBeCausedByPlan = wasHolding || hasLostMaster || hasFailedReads || executor.isPaused || executor.isCutOffAt(this.#step);
-    if (this.#copy.isDown || this.#copy.restarts > restarts || executor.isPaused) {
+    let mayBeCausedByPlan = wasHolding || hasLostMaster || hasFailedReads || executor.isPaused || executor.isDisconnectedAt(this.#step);
+    if (this.#replica.isDown || this.#replica.restarts > restarts || executor.isPaused) {
       await executor.releaseEarly();
-      const waitMs = RECOVERY_WAIT_FACTOR * this.#stage.base.scenario.quietMs;
-      await this.#waitUntil(() => !this.#copy.isStarting && !(executor.isPaused && executor.isBusy));
-      const deadlineMs = this.#stage.nowMs + this.#patienceMs;
-      await this.#waitUntil(() => this.#isQuietFor(waitMs) || this.#stage.nowMs > deadlineMs);
-      const secondCopy = await this.#runCommand(step);
-      if (secondCopy.hasSucceeded) return;
+      const waitMs = RECOVERY_WAIT_FACTOR * this.#testbed.config.scenario.quietMs;
+      await this.#waitUntil(() => !this.#replica.isStarting && !(executor.isPaused && executor.isBusy));
+      const deadlineMs = this.#testbed.nowMs + this.#recoveryTimeoutMs;
+      await this.#waitUntil(() => this.#isQuietFor(waitMs) || this.#testbed.nowMs > deadlineMs);
+      const retry = await this.#runCommand(step);
+      if (retry.hasSucceeded) return;
       // A different error may be caused by the partial effects of the first attempt.
-      if (secondCopy.lastLines.join() !== first.lastLines.join()) mayBeCausedByPlan = true;
+      if (retry.lastLines.join() !== firstAttempt.lastLines.join()) mayBeCausedByPlan = true;
     }
-    if (mayBeCausedByPlan) throw new Ended({ kind: "inconclusive", why: text });
-    this.#fail("step", text, first);
+    if (mayBeCausedByPlan) throw new RunEnded({ kind: "inconclusive", why: text });
+    this.#fail("step", text, firstAttempt);
   }
-  async #runCommand(step: string): ReturnType<Stage["startStep"]> {
-    const stage = this.#stage;
-    const limitMs = resolveStepLimitMs(stage.base.scenario);
-    stage.stepFirstRequestMs = undefined;
-    const command = await stage.startStep(step, `step ${this.#step}`);
+  async #runCommand(step: string): ReturnType<Testbed["startStep"]> {
+    const testbed = this.#testbed;
+    const limitMs = resolveStepLimitMs(testbed.config.scenario);
+    testbed.stepFirstRequestMs = undefined;
+    const command = await testbed.startStep(step, `step ${this.#step}`);
     await this.#waitUntil(async () => {
       // A step may also wait for the controller without any request, such as by polling its port.
-      const isOverdue = this.#isQuietFor(limitMs / 2) || stage.nowMs - this.#phaseStart.ms > this.#referenceDurationMs + limitMs / 2;
-      if (command.hasEnded || isOverdue || stage.stepFirstRequestMs !== undefined) this.#executor.onStepBegun();
+      const isOverdue = this.#isQuietFor(limitMs / 2) || testbed.nowMs - this.#phaseStart.ms > this.#baselineDurationMs + limitMs / 2;
+      if (command.hasEnded || isOverdue || testbed.stepFirstRequestMs !== undefined) this.#executor.onStepBegun();
       if (command.hasEnded) return true;
       if (this.#executor.isHolding && (isOverdue || this.#isStepWaiting)) await this.#executor.releaseEarly();
       if (!this.#isQuietFor(limitMs + (this.#plan?.graceMs ?? 0)) || this.#executor.isBusy) return false;
       const finding = createFinding("step", `step ${this.#step} does not end: ${formatStepTitle(step)}`, command);
       // A step limit that the user has set is a hard deadline, like an explicit recovery timeout.
-      if (stage.base.scenario.stepLimitMs === undefined) this.#raiseAlarm(finding);
+      if (testbed.config.scenario.stepLimitMs === undefined) this.#reportOrKeepWaiting(finding);
       else this.#endWithFinding(finding);
       return false;
     });
-    if (command.hasSucceeded) this.#recordHealed();
-    stage.resetPauseTracking();
+    if (command.hasSucceeded) this.#recordRecovery();
+    testbed.resetPauseTracking();
     return command;
   }
   /** A step that is only slow to start does not count as waiting: releasing before its change would let the plan pass untested. */
   get #isStepWaiting(): boolean {
-    const { nowMs, stepFirstRequestMs = nowMs, base } = this.#stage;
-    const waitMs = STEP_WAITS_FACTOR * base.scenario.quietMs;
+    const { nowMs, stepFirstRequestMs = nowMs, config } = this.#testbed;
+    const waitMs = BLOCKED_STEP_FACTOR * config.scenario.quietMs;
     return nowMs - stepFirstRequestMs >= waitMs && this.#isQuietFor(waitMs);
   }
 
   // ---------------------------------------------------------------- Waiting until idle
 
-  get #patienceMs(): number {
-    return this.#stage.base.scenario.patienceMs + (this.#plan?.graceMs ?? 0);
+  get #recoveryTimeoutMs(): number {
+    return this.#testbed.config.scenario.patienceMs + (this.#plan?.graceMs ?? 0);
   }
   /**
    * Returns the fixed deadline for a step to finish and settle. Most other waits count from the last change, so a
@@ -272,98 +277,103 @@ export class Run {
   get #phaseMsMax(): number {
     if (this.#plan === undefined) return Number.POSITIVE_INFINITY;
     const faults = this.#plan.actions.map((action) => (action.do === "set" ? (action.lastsMs ?? action.fault.forMs ?? 0) : 0));
-    const usualMs = this.#reference?.runs[0]?.[this.#step]?.tookMs ?? 0;
-    const waitsMs = resolveStepLimitMs(this.#stage.base.scenario) + START_MS_MAX + TAKEOVER_MS_MAX;
-    return waitsMs + this.#longWait.grantedMs + DEADLINE_FACTOR * (usualMs + this.#patienceMs) + faults.reduce((sum, ms) => sum + ms, 0);
+    const usualMs = this.#baseline?.runs[0]?.[this.#step]?.tookMs ?? 0;
+    const waitsMs = resolveStepLimitMs(this.#testbed.config.scenario) + START_MS_MAX + TAKEOVER_MS_MAX;
+    return (
+      waitsMs +
+      this.#extendedWait.totalExtensionMs +
+      DEADLINE_FACTOR * (usualMs + this.#recoveryTimeoutMs) +
+      faults.reduce((sum, ms) => sum + ms, 0)
+    );
   }
   get #checkpoint(): Checkpoint | undefined {
-    return this.#reference?.checkpoints[this.#step];
+    return this.#baseline?.checkpoints[this.#step];
   }
   /** If the state is right, it is enough to wait a little longer than the controller ever paused without faults. */
   get #settleMs(): number {
-    const { quietMs } = this.#stage.base.scenario;
+    const { quietMs } = this.#testbed.config.scenario;
     // Those pauses were measured with a single replica. With two, the faster one reaches the state before the other has
     // acted.
-    if (this.#executor.secondCopy !== undefined && this.#copy.process?.hasEnded === false) return quietMs;
+    if (this.#executor.secondReplica !== undefined && this.#replica.process?.hasEnded === false) return quietMs;
     if (this.#executor.withheld === "nodes") return quietMs;
     const pauseMs = this.#checkpoint?.longestPauseMs;
-    return pauseMs === undefined ? this.#restMs : Math.min(quietMs, SETTLE_MS_MIN + 2 * pauseMs);
+    return pauseMs === undefined ? this.#idleThresholdMs : Math.min(quietMs, SETTLE_MS_MIN + 2 * pauseMs);
   }
   #isQuietFor(ms: number): boolean {
-    return !this.#copy.isStarting && this.#stage.isQuietFor(ms);
+    return !this.#replica.isStarting && this.#testbed.isQuietFor(ms);
   }
 
   /** Waits until the controller is idle and, with a plan, for the state that the baseline runs had at this step. */
-  async #waitForRest(): Promise<void> {
-    const stage = this.#stage;
-    const { quietMs } = stage.base.scenario;
-    const patienceMs = this.#patienceMs;
-    let sinceMs = stage.nowMs;
-    let restedMs = 0;
+  async #waitUntilIdle(): Promise<void> {
+    const testbed = this.#testbed;
+    const { quietMs } = testbed.config.scenario;
+    const recoveryTimeoutMs = this.#recoveryTimeoutMs;
+    let sinceMs = testbed.nowMs;
+    let lastIdleMs = 0;
     let reachedMs: number | undefined;
-    const accepted = this.#reference === undefined ? [] : findAcceptedFailures(this.#reference, this.#step);
+    const expectedFailures = this.#baseline === undefined ? [] : findExpectedFailures(this.#baseline, this.#step);
     let compared: { readonly revision: number; readonly isSame: boolean } | undefined;
     await this.#waitUntil(() => {
-      const { nowMs } = stage;
-      if (this.#copy.isStarting || this.#executor.isBusy) sinceMs = nowMs;
-      const isPastPatience = nowMs - Math.max(sinceMs, stage.disturbedMs ?? 0) > patienceMs;
-      const isRecovering = nowMs - (stage.disturbedMs ?? Number.NEGATIVE_INFINITY) < quietMs * AFTER_FAULT_FACTOR;
-      const isAtRest = sinceMs !== nowMs && !isRecovering && this.#isQuietFor(this.#settleMs);
-      if (isAtRest && compared?.revision !== stage.history.revision)
-        compared = { revision: stage.history.revision, isSame: this.#findStateDifferences().length === 0 };
-      if (isAtRest && compared?.isSame) {
+      const { nowMs } = testbed;
+      if (this.#replica.isStarting || this.#executor.isBusy) sinceMs = nowMs;
+      const isTimedOut = nowMs - Math.max(sinceMs, testbed.lastDisruptionMs ?? 0) > recoveryTimeoutMs;
+      const isRecovering = nowMs - (testbed.lastDisruptionMs ?? Number.NEGATIVE_INFINITY) < quietMs * AFTER_FAULT_FACTOR;
+      const isIdle = sinceMs !== nowMs && !isRecovering && this.#isQuietFor(this.#settleMs);
+      if (isIdle && compared?.revision !== testbed.history.revision)
+        compared = { revision: testbed.history.revision, isSame: this.#findStateDifferences().length === 0 };
+      if (isIdle && compared?.isSame) {
         reachedMs ??= nowMs;
-        if (isPastPatience || (this.#hasRecovered && !this.#mayRetry(reachedMs, accepted))) return true;
+        if (isTimedOut || (this.#hasRecovered && !this.#mayRetry(reachedMs, expectedFailures))) return true;
       }
-      if (isAtRest) restedMs = nowMs;
-      const hasRested = restedMs > sinceMs + patienceMs / 2 + this.#longWait.spentMs;
-      if (isPastPatience && this.#restMs > quietMs) {
+      if (isIdle) lastIdleMs = nowMs;
+      const wasRecentlyIdle = lastIdleMs > sinceMs + recoveryTimeoutMs / 2 + this.#extendedWait.currentExtensionMs;
+      if (isTimedOut && this.#idleThresholdMs > quietMs) {
         // The controller writes periodically, for example a heartbeat. The gaps between those writes are not pauses in
         // its work.
-        this.#restMs = quietMs;
+        this.#idleThresholdMs = quietMs;
         sinceMs = nowMs;
         this.isPeriodic = true;
         return false;
       }
-      if (!isPastPatience || this.#longWait.isRunning) return false;
+      if (!isTimedOut || this.#extendedWait.isRunning) return false;
       // A heartbeat may arrive at this very moment. That is not a failure if the controller was recently idle and the
       // state is right.
-      if (hasRested && this.#findStateDifferences().length === 0) return true;
-      this.#raiseAlarm(this.#findingAtRest(hasRested));
+      if (wasRecentlyIdle && this.#findStateDifferences().length === 0) return true;
+      this.#reportOrKeepWaiting(this.#describeTimeout(wasRecentlyIdle));
       return false;
     });
-    this.#recordHealed();
+    this.#recordRecovery();
     // Later steps would show the traces of the repair, which may also need deletions.
-    if (this.#executor.damage !== undefined || this.#executor.rival !== undefined) throw new Ended(this.#passingOutcome);
-    this.#lastRestState = new Map(stage.history.currentState);
-    this.#judgeHistory();
+    if (this.#executor.damage !== undefined || this.#executor.lostUpdateCheck !== undefined) throw new RunEnded(this.#passingOutcome);
+    this.#lastIdleState = new Map(testbed.history.currentState);
+    this.#checkHistory();
   }
   /** Checks the history, because the controller may have lost data or left traces on its way to the right state. */
-  #judgeHistory(): void {
-    const [reference, { events, history }] = [this.#reference, this.#stage];
-    if (reference === undefined) return;
-    const { alarm, trace } = findExtraDeletions(reference, events, history.changes);
-    if (alarm !== undefined) this.#endWithFinding(alarm);
+  #checkHistory(): void {
+    const [baseline, { events, history }] = [this.#baseline, this.#testbed];
+    if (baseline === undefined) return;
+    const { alarm: reportedFinding, trace } = findExtraDeletions(baseline, events, history.changes);
+    if (reportedFinding !== undefined) this.#endWithFinding(reportedFinding);
     const expected = this.#checkpoint?.snapshot ?? history.currentState;
     const stateDifferences = [
       ...trace,
-      ...findAllDifferences(expected, history.currentState, reference.rules).filter((difference) => this.#isRelevant(difference)),
+      ...findAllDifferences(expected, history.currentState, baseline.rules).filter((difference) => this.#isRelevant(difference)),
     ];
     // Without a fault, such a difference says nothing about the plan.
-    if (stateDifferences.length === 0 || this.#isBeforeFirstHit) return;
+    if (stateDifferences.length === 0 || this.#isBeforeFirstFault) return;
     const finding: Finding = {
       kind: "state",
       text: `${this.#stepDescription}, the state is right, and only its history differs`,
       differences: stateDifferences,
     };
-    this.#traceOutcome ??= { kind: "another trace", finding, step: this.#step };
+    this.#historyOnlyOutcome ??= { kind: "another trace", finding, step: this.#step };
   }
   /** A controller whose write has just failed is not idle. The wait is bounded, because it may repeat such a write forever. */
-  #mayRetry(reachedMs: number, accepted: readonly string[]): boolean {
-    const { nowMs, failures, base } = this.#stage;
-    const { quietMs } = base.scenario;
+  #mayRetry(reachedMs: number, expectedFailures: readonly string[]): boolean {
+    const { nowMs, failures, config } = this.#testbed;
+    const { quietMs } = config.scenario;
     if (nowMs - reachedMs >= RECOVERY_WAIT_FACTOR * quietMs) return false;
-    return failures.since(nowMs - AFTER_FAULT_FACTOR * quietMs).some((request) => !accepted.includes(request));
+    return failures.since(nowMs - AFTER_FAULT_FACTOR * quietMs).some((request) => !expectedFailures.includes(request));
   }
   /**
    * Returns whether the controller has reopened its usual watches, or has exited as in the baseline. A missing watch
@@ -371,18 +381,18 @@ export class Run {
    */
   get #hasRecovered(): boolean {
     const { watches = [], hasExited = false } = this.#checkpoint ?? {};
-    const open = this.#stage.watches;
-    if (hasExited && this.#copy.process?.hasEnded !== true) return false;
+    const open = this.#testbed.watches;
+    if (hasExited && this.#replica.process?.hasEnded !== true) return false;
     const isWatching = watches.every((watch) => open.some((other) => isSameWatch(watch, other)));
-    const { nowMs, disturbedMs = Number.NEGATIVE_INFINITY, base } = this.#stage;
-    const mayBackOff = nowMs - disturbedMs < (this.#plan?.graceMs ?? 0);
-    return isWatching || (!mayBackOff && this.#stage.isQuietFor(RECOVERY_WAIT_FACTOR * base.scenario.quietMs));
+    const { nowMs, lastDisruptionMs = Number.NEGATIVE_INFINITY, config } = this.#testbed;
+    const mayBackOff = nowMs - lastDisruptionMs < (this.#plan?.graceMs ?? 0);
+    return isWatching || (!mayBackOff && this.#testbed.isQuietFor(RECOVERY_WAIT_FACTOR * config.scenario.quietMs));
   }
   #findStateDifferences(): Finding["differences"] {
     const expected = this.#checkpoint?.snapshot;
-    if (expected === undefined || this.#reference === undefined || this.#executor.rival !== undefined) return [];
-    const { rules, relations, isIgnored } = this.#reference;
-    const { currentState } = this.#stage.history;
+    if (expected === undefined || this.#baseline === undefined || this.#executor.lostUpdateCheck !== undefined) return [];
+    const { rules, relations, isIgnored } = this.#baseline;
+    const { currentState } = this.#testbed.history;
     const { damage } = this.#executor;
     if (damage !== undefined)
       return findDifferences(expected, withoutVictim(currentState, damage), rules).filter(
@@ -390,26 +400,28 @@ export class Run {
       );
     const stateDifferences = [
       ...findDifferences(expected, currentState, rules),
-      ...findBrokenRelations(relations, this.#step, currentState, this.#lastRestState),
+      ...findBrokenRelations(relations, this.#step, currentState, this.#lastIdleState),
     ];
     return stateDifferences.filter((difference) => this.#isRelevant(difference));
   }
   #isRelevant(difference: Difference): boolean {
-    return !this.#isOmission(difference) && !this.#reference?.isIgnored(difference);
+    return !this.#isExpectedOmission(difference) && !this.#baseline?.isIgnored(difference);
   }
   /** Checks the watches after the last step, because no later step would reveal one that was never reopened. */
   async #expectWatches(): Promise<void> {
-    const stage = this.#stage;
-    const sinceMs = stage.nowMs;
+    const testbed = this.#testbed;
+    const sinceMs = testbed.nowMs;
     await this.#waitUntil(() => {
       const required =
-        this.#reference === undefined ? [] : requiredWatches(this.#reference, (this.#executor.secondCopy ?? this.#copy).events);
-      const missing = required.find((watch) => !stage.watches.some((open) => isSameWatch(watch, open)));
-      if (missing !== undefined && stage.nowMs > Math.max(sinceMs, stage.disturbedMs ?? 0) + this.#patienceMs)
-        this.#raiseAlarm(createFinding("deaf", `it is deaf: its watch of ${missing.resource} stays away after the last step`, undefined));
+        this.#baseline === undefined ? [] : requiredWatches(this.#baseline, (this.#executor.secondReplica ?? this.#replica).events);
+      const missing = required.find((watch) => !testbed.watches.some((open) => isSameWatch(watch, open)));
+      if (missing !== undefined && testbed.nowMs > Math.max(sinceMs, testbed.lastDisruptionMs ?? 0) + this.#recoveryTimeoutMs)
+        this.#reportOrKeepWaiting(
+          createFinding("deaf", `it is deaf: its watch of ${missing.resource} stays away after the last step`, undefined),
+        );
       return missing === undefined;
     });
-    this.#recordHealed();
+    this.#recordRecovery();
   }
 
   get #stepDescription(): string {
@@ -420,21 +432,23 @@ export class Run {
    * state). `wasRecentlyIdle` covers the second half of the timeout, or an equally long period at the end of the
    * extended wait.
    */
-  #findingAtRest(hasRested: boolean): Finding {
-    const { history, events } = this.#stage;
+  #describeTimeout(wasRecentlyIdle: boolean): Finding {
+    const { history, events } = this.#testbed;
     const [stateDifferences, after] = [this.#findStateDifferences(), this.#stepDescription];
-    const waited = formatShortDuration(this.#patienceMs + this.#longWait.spentMs);
-    if (!hasRested) {
+    const waited = formatShortDuration(this.#recoveryTimeoutMs + this.#extendedWait.currentExtensionMs);
+    if (!wasRecentlyIdle) {
       const { resource = "", name = "" } = history.changes.at(-1)?.item ?? {};
       const text = `it does not come to rest within ${waited} ${after}; the last change was to ${[resource, name].filter(Boolean).join("/")}`;
       return { kind: "restless", text, differences: stateDifferences };
     }
-    const isDeaf =
-      this.#checkpoint?.hasReacted &&
+    const hasNoReaction =
+      this.#checkpoint?.hasWritten &&
       this.#step > 0 &&
-      selectWorkWrites(events.slice(this.#phaseStart.events), this.#reference?.locks ?? new Set()).length === 0;
-    const hasFailed = events.slice(this.#phaseStart.events).some((event) => event.kind === "write" && event.outcome !== "unchanged");
-    if (isDeaf && !hasFailed)
+      selectReconcileWrites(events.slice(this.#phaseStart.events), this.#baseline?.locks ?? new Set()).length === 0;
+    const hasAttemptedWrites = events
+      .slice(this.#phaseStart.events)
+      .some((event) => event.kind === "write" && event.outcome !== "unchanged");
+    if (hasNoReaction && !hasAttemptedWrites)
       return { kind: "deaf", text: `it is deaf: step ${this.#step} gets no reaction within ${waited}`, differences: stateDifferences };
     return { kind: "state", text: `${after}, the state still differs ${waited} later`, differences: stateDifferences };
   }
@@ -442,83 +456,87 @@ export class Run {
   // ---------------------------------------------------------------- Checks during every wait
 
   async #waitUntil(isDone: () => boolean | Promise<boolean>): Promise<void> {
-    for (; ; await this.#stage.tick()) {
-      this.#copy.poll();
+    for (; ; await this.#testbed.tick()) {
+      this.#replica.poll();
       this.#executor.poll();
-      const { finding = this.#executor.finding, nowMs } = this.#stage;
+      const { finding = this.#executor.finding, nowMs } = this.#testbed;
       if (finding !== undefined && !this.#isIgnored(finding)) this.#endWithFinding(finding);
       if (nowMs - this.#phaseStart.ms > this.#phaseMsMax)
         this.#fail("restless", `step ${this.#step} and its rest do not end by the plan's deadline`, undefined);
       await this.#superviseProgram();
       const isReached = await isDone();
       if (this.#executor.inconclusiveReason !== undefined)
-        throw new Ended({ kind: "inconclusive", why: this.#executor.inconclusiveReason });
+        throw new RunEnded({ kind: "inconclusive", why: this.#executor.inconclusiveReason });
       if (isReached) return;
     }
   }
 
   #isIgnored({ kind, differences }: Finding): boolean {
-    return kind === "state" && differences.length > 0 && differences.every((difference) => this.#reference?.isIgnored(difference));
+    return kind === "state" && differences.length > 0 && differences.every((difference) => this.#baseline?.isIgnored(difference));
   }
 
   async #superviseProgram(): Promise<void> {
-    const copy = this.#copy;
-    const { process, isRestarting } = copy;
-    if (copy.isStartOverdue) this.#fail("died", `it made no request within ${formatShortDuration(START_MS_MAX)} of its start`, process);
-    const { secondCopy, excusesExit } = this.#executor;
-    if (secondCopy?.hasMadeRequest && secondCopy.process?.hasEnded)
-      this.#fail("died", `its second copy ${secondCopy.process.exitDescription}`, secondCopy.process);
-    if (process === undefined || isRestarting || copy.isDown || !process.hasEnded || secondCopy !== undefined) return;
-    const { asPod = false, restarts } = this.#stage.base.scenario;
-    const isJob = !asPod && (this.#reference?.isJob ?? copy.hasMadeRequest);
+    const replica = this.#replica;
+    const { process, isRestarting } = replica;
+    if (replica.isStartOverdue) this.#fail("died", `it made no request within ${formatShortDuration(START_MS_MAX)} of its start`, process);
+    const { secondReplica, excusesExit } = this.#executor;
+    if (secondReplica?.hasMadeRequest && secondReplica.process?.hasEnded)
+      this.#fail("died", `its second copy ${secondReplica.process.exitDescription}`, secondReplica.process);
+    if (process === undefined || isRestarting || replica.isDown || !process.hasEnded || secondReplica !== undefined) return;
+    const { asPod = false, restarts } = this.#testbed.config.scenario;
+    const isJob = !asPod && (this.#baseline?.isJob ?? replica.hasMadeRequest);
     if (process.hasSucceeded && isJob) return;
     // A controller may exit on purpose to be restarted, for example with the certificate that it has just made.
     const isRestarted =
-      this.#reference === undefined ? asPod && (copy.hasMadeRequest || copy.restarts > 0) : isJob || excusesExit || restarts || asPod;
+      this.#baseline === undefined ? asPod && (replica.hasMadeRequest || replica.restarts > 0) : isJob || excusesExit || restarts || asPod;
     this.#executor.onProgramExit();
-    if (isRestarted && copy.mayRestart) return copy.restart(process.exitDescription, { delayMs: asPod ? copy.nextBackoffMs() : 0 });
+    if (isRestarted && replica.mayRestart)
+      return replica.restart(process.exitDescription, { delayMs: asPod ? replica.nextBackoffMs() : 0 });
     this.#fail(
       "died",
-      `it ${process.exitDescription}${copy.restarts > 0 && isRestarted ? `, after ${copy.restarts} restarts` : ""}`,
+      `it ${process.exitDescription}${replica.restarts > 0 && isRestarted ? `, after ${replica.restarts} restarts` : ""}`,
       process,
     );
   }
 
   /** Ends the run with this finding, unless the controller is given more time to recover. */
-  #raiseAlarm(finding: Finding): void {
+  #reportOrKeepWaiting(finding: Finding): void {
     // The only problem may be a lock that a dead process holds. Revoking it resets the recovery timeout.
-    if (this.#copy.expireLingeringLeases() !== undefined) return;
-    const { unrenewedKeys } = this.#copy;
+    if (this.#replica.expireLingeringLeases() !== undefined) return;
+    const { unrenewedKeys } = this.#replica;
     const differences = finding.differences.filter(({ object, isMissing }) => !isMissing || !unrenewedKeys.includes(object));
     if (differences.length === 0 && finding.differences.length > 0)
-      throw new Ended({ kind: "inconclusive", why: `only keys are missing whose lease it was never seen to renew: ${unrenewedKeys[0]}` });
-    const alarm = { ...finding, differences };
-    if (differences.some(isSecondHolder) || !this.#longWait.startOrContinue(alarm)) this.#endWithFinding(alarm);
+      throw new RunEnded({
+        kind: "inconclusive",
+        why: `only keys are missing whose lease it was never seen to renew: ${unrenewedKeys[0]}`,
+      });
+    const reportedFinding = { ...finding, differences };
+    if (differences.some(isExtraLeasedKey) || !this.#extendedWait.startOrContinue(reportedFinding)) this.#endWithFinding(reportedFinding);
   }
-  #recordHealed(): void {
+  #recordRecovery(): void {
     // Before the fault has hit, a slow run says nothing about the plan.
-    const sinceMs = Math.max(this.#phaseStart.realMs, this.#stage.disturbedRealMs);
-    this.#longWait.recordHealed(this.#isBeforeFirstHit ? undefined : { step: this.#step, sinceMs });
+    const sinceMs = Math.max(this.#phaseStart.realMs, this.#testbed.lastDisruptionRealMs);
+    this.#extendedWait.recordRecovery(this.#isBeforeFirstFault ? undefined : { step: this.#step, sinceMs });
   }
   #fail(kind: FindingKind, text: string, process: Command | undefined): never {
     return this.#endWithFinding(createFinding(kind, text, process));
   }
   #endWithFinding(finding: Finding): never {
-    const { denied, closedPorts } = this.#stage;
+    const { deniedRequests, closedPorts } = this.#testbed;
     const text = [
       finding.text,
-      ...[...denied].map((request) => `RBAC denied it: ${request}`),
+      ...[...deniedRequests].map((request) => `RBAC denied it: ${request}`),
       ...(finding.kind === "step" ? [...closedPorts] : []).map((port) => `a webhook was called, but the program did not open port ${port}`),
     ].join("\n");
     // Until its fault hits, a plan is just another run without faults.
-    if (this.#isBeforeFirstHit && finding.kind === "state" && isAboutValues(finding))
-      throw new Ended({ kind: "race", finding, step: this.#step });
+    if (this.#isBeforeFirstFault && finding.kind === "state" && mayBeRace(finding))
+      throw new RunEnded({ kind: "race", finding, step: this.#step });
     // API misuse ("conduct") and violated invariants need no comparison, and count with or without a fault.
-    if (this.#isBeforeFirstHit && finding.kind !== "conduct" && finding.kind !== "invariant")
-      throw new Ended({ kind: "inconclusive", why: `before the fault hit, ${text}` });
-    throw new Ended({ kind: "failed", finding: { ...finding, text }, step: this.#step });
+    if (this.#isBeforeFirstFault && finding.kind !== "conduct" && finding.kind !== "invariant")
+      throw new RunEnded({ kind: "inconclusive", why: `before the fault hit, ${text}` });
+    throw new RunEnded({ kind: "failed", finding: { ...finding, text }, step: this.#step });
   }
-  get #isBeforeFirstHit(): boolean {
-    return (this.#plan?.actions.length ?? 0) > 0 && !this.#executor.hasHit && this.#stage.disturbedMs === undefined;
+  get #isBeforeFirstFault(): boolean {
+    return (this.#plan?.actions.length ?? 0) > 0 && !this.#executor.hasInjectedFault && this.#testbed.lastDisruptionMs === undefined;
   }
 }

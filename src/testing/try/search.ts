@@ -1,22 +1,22 @@
 import { writeFileSync } from "node:fs";
 import {
+  type Baseline,
   compileInvariants,
   type Difference,
   type Finding,
-  isAboutFields,
-  isAboutValues,
+  hasOnlyFieldDifferences,
+  mayBeRace,
   type Plan,
-  type Reference,
 } from "../../faults/search/index.js";
-import { type AcceptedAlarms, listSymptoms, toCauseKey } from "./ci/alarms.js";
-import { type CachedReference, fingerprintFinding, packReference, unpackReference } from "./ci/cached-reference.js";
-import { describeFailedCall, type Evidence, listClues } from "./ci/causes.js";
+import { type AcceptedFindings, listSymptoms, toCauseKey } from "./ci/alarms.js";
+import { type CachedBaseline, fingerprintFinding, packBaseline, unpackBaseline } from "./ci/cached-reference.js";
+import { describeFailedCall, type Evidence, listGroupingKeys } from "./ci/causes.js";
 import { evidenceFilePaths, saveEvidence, saveLog } from "./evidence.js";
 import { CONFIRMATIONS_MAX } from "./limits.js";
 import { type PlanFile, serializePlanFile } from "./plan-file.js";
-import { type PlayInputs, type PlayOptions, playOnce } from "./play.js";
+import { type PlanRunInputs, type PlanRunOptions, runPlanOnce } from "./play.js";
 import type { PreparedSearch } from "./prepare.js";
-import type { Stage } from "./stage.js";
+import type { Testbed } from "./stage.js";
 import type { PlanResult, StoppedPlan } from "./types.js";
 
 // Runs the fault plans of `trimast try` against the controller under test, and decides each plan's verdict. A failure (a
@@ -34,16 +34,16 @@ export interface SearchOptions {
   readonly stop: AbortSignal;
   /** Returns the path of a plan's files, without an extension. */
   readonly basePathFor: (number: number) => string;
-  readonly accepted: AcceptedAlarms;
+  readonly accepted: AcceptedFindings;
   readonly onStopped: (plan: StoppedPlan) => void;
   readonly onFinished: (result: PlanResult) => void;
 }
 
 /** Runs the plans in order, within the limits. An interruption also stops the plans in progress, and the results so far are returned. */
-export async function playPlans(prepared: PreparedSearch, plans: readonly Plan[], options: SearchOptions): Promise<readonly PlanResult[]> {
-  const { signal } = prepared.base;
+export async function runPlans(prepared: PreparedSearch, plans: readonly Plan[], options: SearchOptions): Promise<readonly PlanResult[]> {
+  const { signal } = prepared.config;
   const results: PlanResult[] = [];
-  const judge = new Judge(prepared, options);
+  const judge = new PlanJudge(prepared, options);
   const queue = [...plans.entries()];
   const mayContinue = (): boolean =>
     !signal.aborted && !options.stop.aborted && results.filter(({ verdict }) => verdict === "failed").length < options.failuresMax;
@@ -52,7 +52,7 @@ export async function playPlans(prepared: PreparedSearch, plans: readonly Plan[]
       const result = await judge.judge({ number: next[0] + 1, plan: next[1] });
       results.push(result);
       options.onFinished(result);
-      await judge.confirmations();
+      await judge.waitForConfirmations();
     }
   };
   // After an error in one job, the others finish their plans, so that no cluster or process is leaked.
@@ -68,36 +68,36 @@ export async function playPlans(prepared: PreparedSearch, plans: readonly Plan[]
 
 type NumberedPlan = Pick<PlanResult, "number" | "plan">;
 type Failure = { readonly finding: Finding; readonly step: number };
-interface FirstPlay extends Pick<PlayOptions, "isWorthWaiting" | "stop"> {
+interface FirstAttemptOptions extends Pick<PlanRunOptions, "isWorthWaiting" | "stop"> {
   /** If this returns false, the failure is left unconfirmed. */
-  readonly isReportable?: (stage: Stage, failure: Failure) => boolean;
+  readonly isReportable?: (testbed: Testbed, failure: Failure) => boolean;
 }
 
 /** Runs a plan for the first time, and keeps its log and recording if it fails or is late. */
-async function playFirst(
-  setting: PlayInputs,
+async function runFirstAttempt(
+  inputs: PlanRunInputs,
   { number, plan }: NumberedPlan,
   { basePathFor, onStopped, accepted }: SearchOptions,
-  { isReportable = () => true, ...playOptions }: FirstPlay,
+  { isReportable = () => true, ...runOptions }: FirstAttemptOptions,
 ): Promise<{ readonly result: PlanResult; readonly evidence: Evidence }> {
   const basePath = basePathFor(number);
   const startMs = performance.now();
   let judged: Pick<PlanResult, "verdict" | "files"> | undefined;
   let evidence: Evidence = { failedCall: undefined, log: "" };
-  const outcome = await playOnce(setting, plan, {
-    ...playOptions,
-    onEnded: async (stage, end) => {
-      evidence = { failedCall: stage.failedCall, log: stage.log.text, lastingAlarm: stage.lastingAlarm };
+  const outcome = await runPlanOnce(inputs, plan, {
+    ...runOptions,
+    onEnded: async (testbed, end) => {
+      evidence = { failedCall: testbed.failedCall, log: testbed.log.text, persistentFinding: testbed.persistentFinding };
       if (end.kind !== "failed" && end.kind !== "late") return;
-      if (!isReportable(stage, end)) judged = { verdict: "unconfirmed" };
+      if (!isReportable(testbed, end)) judged = { verdict: "unconfirmed" };
       else if (accepted.accept(plan, end.finding)) judged = { verdict: "accepted" };
       else {
-        await saveEvidence(stage, basePath, end.kind === "late" ? `late: ${end.finding.text}` : end.finding.text);
+        await saveEvidence(testbed, basePath, end.kind === "late" ? `late: ${end.finding.text}` : end.finding.text);
         judged = { verdict: end.kind, files: evidenceFilePaths(basePath) };
       }
     },
-    onStopped: (stage) => {
-      saveLog(stage, basePath, "none: the plan was stopped");
+    onStopped: (testbed) => {
+      saveLog(testbed, basePath, "none: the plan was stopped");
       onStopped({ number, plan, log: evidenceFilePaths(basePath).log });
     },
   });
@@ -107,13 +107,13 @@ async function playFirst(
 const toValueKey = ({ object, path, actual }: Difference): string => `${object} ${path} ${actual}`;
 
 /** Assigns verdicts to the plans of one search, using the results of earlier plans. */
-class Judge {
+class PlanJudge {
   readonly #prepared: PreparedSearch;
   readonly #options: SearchOptions;
   /** Maps each cause to whether a replay reproduced it. The promise settles when all such replays have ended. */
   readonly #confirmed = new Map<string, Promise<boolean>>();
   /** Holds the pairs of cause and failed call that outlasted the extended wait. The same symptom after another call may only be late. */
-  readonly #persistentAlarms = new Set<string>();
+  readonly #persistentFindings = new Set<string>();
   /** Holds the field values that were seen in a plan before its fault hit. */
   readonly #racingValues = new Set<string>();
   /** Maps each verdict and grouping key to the number of the plan whose report covers it. */
@@ -125,36 +125,39 @@ class Judge {
   }
 
   /** Resolves when the running confirmations have ended. A job awaits this before its next plan, so that they get the CPU. */
-  async confirmations(): Promise<void> {
+  async waitForConfirmations(): Promise<void> {
     await Promise.allSettled(this.#confirmed.values());
   }
 
   async judge(numbered: NumberedPlan): Promise<PlanResult> {
     const { plan } = numbered;
     const { hasDeadline, accepted, stop } = this.#options;
-    const toAlarmKey = (finding: Finding, failedCall: string | undefined): string =>
+    const toFindingKey = (finding: Finding, failedCall: string | undefined): string =>
       `${describeFailedCall(plan, failedCall)}\n${toCauseKey(finding)}`;
-    const isWorthWaiting = ({ failedCall }: Stage, finding: Finding): boolean =>
+    const isWorthWaiting = ({ failedCall }: Testbed, finding: Finding): boolean =>
       !hasDeadline &&
-      !this.#persistentAlarms.has(toAlarmKey(finding, failedCall)) &&
+      !this.#persistentFindings.has(toFindingKey(finding, failedCall)) &&
       !this.#isRace(finding) &&
       !accepted.accept(plan, finding);
-    const { result: first, evidence } = await playFirst(this.#prepared, numbered, this.#options, { stop, isWorthWaiting });
+    const { result: first, evidence } = await runFirstAttempt(this.#prepared, numbered, this.#options, { stop, isWorthWaiting });
     const { outcome } = first;
     if (!("finding" in outcome) || first.verdict === "accepted") return first;
     if (outcome.kind === "race") for (const difference of outcome.finding.differences) this.#racingValues.add(toValueKey(difference));
     const result = outcome.kind === "failed" ? await this.#confirm(first, outcome.finding) : first;
-    if (result.verdict === "failed" && evidence.lastingAlarm)
-      this.#persistentAlarms.add(toAlarmKey(evidence.lastingAlarm, evidence.failedCall));
+    if (result.verdict === "failed" && evidence.persistentFinding)
+      this.#persistentFindings.add(toFindingKey(evidence.persistentFinding, evidence.failedCall));
     this.#savePlan(result, outcome);
-    return this.#withEarlierReport(result, listClues(plan, result.verdict === "race" ? { ...outcome, kind: "race" } : outcome, evidence));
+    return this.#withEarlierReport(
+      result,
+      listGroupingKeys(plan, result.verdict === "race" ? { ...outcome, kind: "race" } : outcome, evidence),
+    );
   }
 
   #isRace(finding: Finding): boolean {
-    const { rules } = this.#prepared.reference;
+    const { rules } = this.#prepared.baseline;
     const isRacing = (difference: Difference): boolean =>
       rules.isMasked(difference.object, difference.path, difference.actual) || this.#racingValues.has(toValueKey(difference));
-    return isAboutValues(finding) && finding.differences.every(isRacing);
+    return mayBeRace(finding) && finding.differences.every(isRacing);
   }
 
   /** A failure is reported only if this plan, or another one, fails again in the same way. */
@@ -169,30 +172,31 @@ class Judge {
       if (this.#isRace(finding)) return { ...result, verdict: "race" };
       return { ...result, verdict: isConfirmed ? "failed" : "unconfirmed" };
     } catch (error) {
-      if (!this.#prepared.base.signal.aborted) throw error;
+      if (!this.#prepared.config.signal.aborted) throw error;
       return { ...result, verdict: "unconfirmed", isCutShort: true };
     }
   }
   async #failsAgain(plan: Plan, finding: Finding): Promise<boolean> {
-    if (isAboutFields(finding)) await this.#prepared.recheck();
-    for (let plays = 0; plays < CONFIRMATIONS_MAX && !this.#isRace(finding); plays++) {
+    if (hasOnlyFieldDifferences(finding)) await this.#prepared.recordMoreBaselineRuns();
+    for (let attempts = 0; attempts < CONFIRMATIONS_MAX && !this.#isRace(finding); attempts++) {
       // Another failure may come first and be corrected, as in the first attempt.
-      const isWorthWaiting = (_: Stage, alarm: Finding): boolean => !this.#options.hasDeadline && !isSameAlarm(finding, alarm);
-      const replay = await playOnce(this.#prepared, plan, { isWorthWaiting });
-      if (replay.kind === "failed" && isSameAlarm(finding, replay.finding)) return true;
+      const isWorthWaiting = (_: Testbed, otherFinding: Finding): boolean =>
+        !this.#options.hasDeadline && !isSameFinding(finding, otherFinding);
+      const replay = await runPlanOnce(this.#prepared, plan, { isWorthWaiting });
+      if (replay.kind === "failed" && isSameFinding(finding, replay.finding)) return true;
     }
     return false;
   }
 
   #savePlan({ plan, verdict, files }: PlanResult, { finding, step }: Failure): void {
     if (files === undefined) return;
-    const { base, reference: learned, resources, setupState, containerEnvs } = this.#prepared;
-    const cached: CachedReference = { reference: learned, resources, alarm: fingerprintFinding(finding, step) };
-    const reference = verdict === "failed" || verdict === "late" ? packReference(cached, setupState, containerEnvs) : undefined;
-    writeFileSync(files.plan, serializePlanFile({ scenario: base.scenario, plan, reference }));
+    const { config, baseline: learnedBaseline, resources, setupState, containerEnvs } = this.#prepared;
+    const cached: CachedBaseline = { baseline: learnedBaseline, resources, alarm: fingerprintFinding(finding, step) };
+    const packedBaseline = verdict === "failed" || verdict === "late" ? packBaseline(cached, setupState, containerEnvs) : undefined;
+    writeFileSync(files.plan, serializePlanFile({ scenario: config.scenario, plan, reference: packedBaseline }));
   }
-  #withEarlierReport(result: PlanResult, clues: readonly string[]): PlanResult {
-    const keys = clues.map((clue) => `${result.verdict} ${clue}`);
+  #withEarlierReport(result: PlanResult, groupingKeys: readonly string[]): PlanResult {
+    const keys = groupingKeys.map((groupingKey) => `${result.verdict} ${groupingKey}`);
     const sameAs = keys.map((key) => this.#reported.get(key)).find((number) => number !== undefined);
     for (const key of keys) if (!this.#reported.has(key)) this.#reported.set(key, sameAs ?? result.number);
     return sameAs === undefined ? result : { ...result, sameAs };
@@ -204,32 +208,32 @@ class Judge {
  * another state. So only a pass counts, or the exact failure that the file was written for. Returns undefined if the
  * baseline has to be learned again.
  */
-export async function playWithCachedReference(
-  { base, setupState }: PreparedSearch,
+export async function runWithCachedBaseline(
+  { config, setupState }: PreparedSearch,
   file: PlanFile,
   options: SearchOptions,
-): Promise<{ readonly reference: Reference; readonly results: readonly PlanResult[] } | undefined> {
-  const cached = file.reference === undefined ? undefined : unpackReference(file.reference, setupState);
+): Promise<{ readonly reference: Baseline; readonly results: readonly PlanResult[] } | undefined> {
+  const cached = file.reference === undefined ? undefined : unpackBaseline(file.reference, setupState);
   if (cached === undefined) return undefined;
-  const { reference, resources, alarm } = cached;
-  const invariants = base.scenario.invariants.length === 0 ? undefined : compileInvariants(base.scenario.invariants, resources);
+  const { baseline, resources, alarm: fingerprint } = cached;
+  const invariants = config.scenario.invariants.length === 0 ? undefined : compileInvariants(config.scenario.invariants, resources);
   if (typeof invariants === "string") return undefined;
-  const isRecordedAlarm = (stage: Stage, { finding, step }: Failure): boolean =>
-    stage.disturbedMs !== undefined && fingerprintFinding(finding, step) === alarm;
+  const isRecordedFinding = (testbed: Testbed, { finding, step }: Failure): boolean =>
+    testbed.lastDisruptionMs !== undefined && fingerprintFinding(finding, step) === fingerprint;
   try {
-    const { result } = await playFirst({ base, reference, invariants }, { number: 1, plan: file.plan }, options, {
-      isReportable: isRecordedAlarm,
+    const { result } = await runFirstAttempt({ config, baseline, invariants }, { number: 1, plan: file.plan }, options, {
+      isReportable: isRecordedFinding,
     });
     if (!["passed", "another trace", "failed", "accepted"].includes(result.verdict)) return undefined;
-    if (result.files !== undefined) writeFileSync(result.files.plan, serializePlanFile({ ...file, scenario: base.scenario }));
-    return { reference, results: [result] };
+    if (result.files !== undefined) writeFileSync(result.files.plan, serializePlanFile({ ...file, scenario: config.scenario }));
+    return { reference: baseline, results: [result] };
   } catch (error) {
-    if (!base.signal.aborted) throw error;
-    return { reference, results: [] };
+    if (!config.signal.aborted) throw error;
+    return { reference: baseline, results: [] };
   }
 }
 
-function isSameAlarm(first: Finding, second: Finding): boolean {
+function isSameFinding(first: Finding, second: Finding): boolean {
   if (first.differences.length === 0) return first.kind === second.kind;
   return listSymptoms(first).some((symptom) => listSymptoms(second).includes(symptom));
 }

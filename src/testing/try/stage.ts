@@ -2,7 +2,7 @@ import { mkdirSync, mkdtempSync } from "node:fs";
 import { rm } from "node:fs/promises";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import { ConductJudge, type Misconduct } from "../../faults/conduct/index.js";
+import { type Misconduct, MisuseDetector } from "../../faults/conduct/index.js";
 import type { Injector } from "../../faults/injector/index.js";
 import {
   type Finding,
@@ -17,25 +17,33 @@ import {
 import {
   type ClientEvent,
   formatFault,
-  isHousekeeping,
+  isLeaseOrEvent,
   isOwnComponent,
   isRequest,
-  type Shown,
-  type Subject,
+  type ObjectVersion,
+  type RequestAttributes,
 } from "../../faults/table/index.js";
 import { omitUndefined } from "../../lib/base/index.js";
 import { type Dial, dialTcp } from "../../lib/http/index.js";
-import { followStore, type Image, type Keys, realWorld, type StartedCluster, startIn, type World } from "../cluster/inside/index.js";
+import {
+  type ClusterSnapshot,
+  followStore,
+  type Keys,
+  realWorld,
+  type StartedCluster,
+  startInEnvironment,
+  type World,
+} from "../cluster/inside/index.js";
 import { History } from "./history.js";
 import {
   BUSY_TIME_FACTOR,
   DENIALS_MAX,
   EVENTS_MAX,
   IDLE_MS_MIN,
-  PATIENCE_RENEWING_HITS_MAX,
   POLL_ELAPSED_MS_MAX,
   POLL_MS,
   POLLS_PER_BUSY_CHECK,
+  TIMEOUT_RESETS_MAX,
 } from "./limits.js";
 import { NetworkNamespaces, readServerUrl } from "./networks.js";
 import { type Command, GroupProcess, RunLog } from "./process.js";
@@ -53,9 +61,16 @@ import type { RunEnvironment, Scenario } from "./types.js";
 
 /** The controller's replicas authenticate as these users. */
 export const PROGRAM = "program";
-export const SECOND_COPY = "program-2";
-const isProgram = (user: string): boolean => user === PROGRAM || user === SECOND_COPY;
-export const createUserSubject = (user: string): Subject => ({ side: "api", user, verb: "", resource: "", subresource: "", name: "" });
+export const SECOND_REPLICA = "program-2";
+const isProgram = (user: string): boolean => user === PROGRAM || user === SECOND_REPLICA;
+export const createUserSubject = (user: string): RequestAttributes => ({
+  side: "api",
+  user,
+  verb: "",
+  resource: "",
+  subresource: "",
+  name: "",
+});
 
 /** Converts a poll interval to the run's time. During `busyMs` the controller needed a CPU, or this process did, possibly to serve it. */
 function toRunTimeMs({ idleMs, busyMs }: { readonly idleMs: number; readonly busyMs: number }): number {
@@ -63,11 +78,11 @@ function toRunTimeMs({ idleMs, busyMs }: { readonly idleMs: number; readonly bus
 }
 
 /** All runs of a search share these inputs. */
-export interface SearchInputs extends RunEnvironment {
+export interface SearchConfig extends RunEnvironment {
   readonly scenario: Scenario;
   readonly keys: Keys;
   /** The store's content after the setup. It is undefined while the setup itself runs. */
-  readonly image: Image | undefined;
+  readonly setupSnapshot: ClusterSnapshot | undefined;
   readonly workload?: Workload | undefined;
   readonly account?: Account | undefined;
   /** This is true if the workload's volumes can be mounted at their real paths. */
@@ -75,17 +90,17 @@ export interface SearchInputs extends RunEnvironment {
 }
 
 /** Holds the cluster of one run, and everything that is observed in it. */
-export class Stage {
-  readonly base: SearchInputs;
+export class Testbed {
+  readonly config: SearchConfig;
   readonly cluster: StartedCluster["cluster"];
   readonly injector: Injector;
   readonly history: History;
-  readonly start: Snapshot;
+  readonly initialState: Snapshot;
   readonly log = new RunLog();
   /** Holds the events of the controller's replicas. */
   readonly events: ClientEvent[] = [];
   /** Holds the controller's requests that RBAC denied. */
-  readonly denied = new Set<string>();
+  readonly deniedRequests = new Set<string>();
   /** The ports of webhooks that a step has called, and on which the running controller has not listened since. */
   readonly closedPorts = new Set<number>();
   readonly failures = new UnresolvedFailures();
@@ -96,30 +111,30 @@ export class Stage {
   /** The run's own time, in which idleness and timeouts are measured. On a busy machine it is slower than the real one. */
   nowMs = 0;
   /** The time of the last activity other than leader election and Events. */
-  activeMs = 0;
+  lastActivityMs = 0;
   /** The time at which a fault last hit or the controller was last restarted. */
-  disturbedMs: number | undefined;
-  /** The same instant as `disturbedMs`, in real time. */
-  disturbedRealMs = 0;
+  lastDisruptionMs: number | undefined;
+  /** The same instant as `lastDisruptionMs`, in real time. */
+  lastDisruptionRealMs = 0;
   /** The search's time limit. It ends the run unless `isStoppable` has been cleared. */
   stop: AbortSignal | undefined;
   isStoppable = true;
   /** The failure that has outlasted the extended wait, as it was when the wait began. */
-  lastingAlarm: Finding | undefined;
+  persistentFinding: Finding | undefined;
   /** The verb and resource of the controller's first request that a fault hit. */
   failedCall: string | undefined;
   longestPauseMs = 0;
   /** This is set before the controller starts if the plan has connection faults. */
   hasOutages = false;
   /** This rule for client behavior is not enforced, because the plan makes it impossible to follow. */
-  excusedRule: Misconduct["rule"] | undefined;
+  waivedRule: Misconduct["rule"] | undefined;
   /** Counts all requests on the API server's socket, from any user. */
-  requests = 0;
-  readonly #started: StartedCluster & { readonly clock: SteadyClock };
+  requestCount = 0;
+  readonly #startedCluster: StartedCluster & { readonly clock: SteadyClock };
   readonly #networks = new NetworkNamespaces();
-  readonly #judge = new ConductJudge();
+  readonly #misuseDetector = new MisuseDetector();
   /** Holds the watches whose last attempt hit a fault that no longer resets the recovery timeout. */
-  readonly #futileWatches = new Set<string>();
+  readonly #repeatedlyFailingWatches = new Set<string>();
   readonly #checker: InvariantChecker | undefined;
   readonly #processes: (GroupProcess | StepShell)[] = [];
   readonly #envs = new Map<string | undefined, Promise<NodeJS.ProcessEnv>>();
@@ -127,7 +142,7 @@ export class Stage {
   #shell: StepShell | undefined;
   #directory: string | undefined;
   readonly #podEmulator: PodEmulator | undefined;
-  readonly #copies: GroupProcess[] = [];
+  readonly #replicas: GroupProcess[] = [];
   #checkedChangeCount = 0;
   #polls = 0;
   #shortPages = 0;
@@ -136,24 +151,24 @@ export class Stage {
   #finding: Finding | undefined;
 
   private constructor(
-    base: SearchInputs,
+    config: SearchConfig,
     started: StartedCluster & { readonly clock: SteadyClock },
     history: History,
     invariants: Invariants | undefined,
   ) {
-    this.base = base;
-    this.#started = started;
+    this.config = config;
+    this.#startedCluster = started;
     this.cluster = started.cluster;
     this.injector = started.injector;
     this.history = history;
-    this.start = new Map(history.currentState);
-    this.#podEmulator = base.workload && base.account && new PodEmulator(base.workload, base.account, history, started.cluster);
+    this.initialState = new Map(history.currentState);
+    this.#podEmulator = config.workload && config.account && new PodEmulator(config.workload, config.account, history, started.cluster);
     this.injector.clientNameOf = (user) => this.#podEmulator?.tokens.findCopy(user) ?? clientNameOf(user);
     this.injector.onDenied = (user, request) => {
       if (isProgram(user)) this.#recordDenial(request);
     };
-    this.#checker = invariants && new InvariantChecker(invariants, this.start);
-    const world = { ...realWorld(base.keys), clock: started.clock };
+    this.#checker = invariants && new InvariantChecker(invariants, this.initialState);
+    const world = { ...realWorld(config.keys), clock: started.clock };
     const storeWatch = followStore(this.cluster.etcd, world, history.revision, (events) => {
       const isActivity = history.add(events);
       if (isActivity) this.recordActivity();
@@ -164,44 +179,44 @@ export class Stage {
    * Always starts three masters, because a cluster restored from a snapshot must have as many as the original, and some
    * plans kill the leader.
    */
-  static async open(base: SearchInputs, invariants?: Invariants): Promise<Stage> {
-    const { scenario, keys, image, temporary } = base;
+  static async open(config: SearchConfig, invariants?: Invariants): Promise<Testbed> {
+    const { scenario, keys, setupSnapshot, tempDir } = config;
     const options = { masters: 3, loops: scenario.controllers, nodes: scenario.nodes };
-    let stage: Stage | undefined;
+    let testbed: Testbed | undefined;
     const onApiRequest = (): void => {
-      if (stage !== undefined) stage.requests++;
+      if (testbed !== undefined) testbed.requestCount++;
     };
-    const dial: Dial = (target, signal) => (stage === undefined ? dialTcp : stage.#dialWebhook)(target, signal);
+    const dial: Dial = (target, signal) => (testbed === undefined ? dialTcp : testbed.#dialWebhook)(target, signal);
     const localWebhook: NonNullable<World["localWebhook"]> = (service) => {
-      const port = stage === undefined ? undefined : stage.#podEmulator?.targetPortFor(service);
+      const port = testbed === undefined ? undefined : testbed.#podEmulator?.targetPortFor(service);
       return port === undefined ? undefined : { port, caPem: keys.ca };
     };
     const real = realWorld(keys);
-    const world = { ...real, clock: new SteadyClock(real.clock), tempDir: temporary, dial, localWebhook, onApiRequest, ownsStore: true };
+    const world = { ...real, clock: new SteadyClock(real.clock), tempDir, dial, localWebhook, onApiRequest, ownsStore: true };
     try {
-      const started = await startIn(world, options, image);
+      const started = await startInEnvironment(world, options, setupSnapshot);
       const history = await History.read(started.cluster.etcd, () => started.masters.serving?.api?.storedResources() ?? new Map());
-      stage = new Stage(base, { ...started, clock: world.clock }, history, invariants);
-      return stage;
+      testbed = new Testbed(config, { ...started, clock: world.clock }, history, invariants);
+      return testbed;
     } catch (error) {
       world.clock.stop();
       throw error;
     }
   }
 
-  image(): Promise<Image> {
-    return this.#started.image();
+  takeSnapshot(): Promise<ClusterSnapshot> {
+    return this.#startedCluster.image();
   }
   /** Waits for one poll interval and advances the run's time. Rejects if the command was interrupted. */
   async tick(): Promise<void> {
-    const before = { load: performance.eventLoopUtilization(), traffic: this.requests + this.events.length };
+    const before = { load: performance.eventLoopUtilization(), traffic: this.requestCount + this.events.length };
     await sleep(POLL_MS);
-    this.base.signal.throwIfAborted();
+    this.config.signal.throwIfAborted();
     if (this.isStoppable) this.stop?.throwIfAborted();
     this.#podEmulator?.refreshFiles();
     const { idle, active } = performance.eventLoopUtilization(before.load);
     // A response or an event wakes the controller, which invalidates the last busy check.
-    const isDue = this.#polls % POLLS_PER_BUSY_CHECK === 0 || this.requests + this.events.length > before.traffic;
+    const isDue = this.#polls % POLLS_PER_BUSY_CHECK === 0 || this.requestCount + this.events.length > before.traffic;
     this.#polls++;
     if (isDue) this.#isBusy = undefined;
     // The check only decides how idle time counts, so skip it if many jobs leave this process no idle time.
@@ -209,23 +224,23 @@ export class Stage {
     this.nowMs += toRunTimeMs(this.#isBusy !== false ? { idleMs: 0, busyMs: idle + active } : { idleMs: idle, busyMs: active });
   }
   isQuietFor(ms: number): boolean {
-    return this.nowMs - this.activeMs >= ms;
+    return this.nowMs - this.lastActivityMs >= ms;
   }
   recordActivity(): void {
-    this.longestPauseMs = Math.max(this.longestPauseMs, this.nowMs - this.activeMs);
-    this.activeMs = this.nowMs;
+    this.longestPauseMs = Math.max(this.longestPauseMs, this.nowMs - this.lastActivityMs);
+    this.lastActivityMs = this.nowMs;
   }
   /** Restarts the measurement of pauses. The time so far does not count, because the controller was starting or a step was running. */
   resetPauseTracking(): void {
-    this.activeMs = this.nowMs;
+    this.lastActivityMs = this.nowMs;
     this.longestPauseMs = 0;
   }
   /** Logs a fault or another intervention, which restarts the quiet period and the recovery timeout. */
-  disturb(description: string): void {
+  recordDisruption(description: string): void {
     this.log.add("fault", description);
     this.recordActivity();
-    this.disturbedMs = this.activeMs;
-    this.disturbedRealMs = performance.now();
+    this.lastDisruptionMs = this.lastActivityMs;
+    this.lastDisruptionRealMs = performance.now();
   }
 
   /** Returns a finding that needs no comparison of states, such as a misuse of the API ("conduct") or a violated invariant. */
@@ -252,7 +267,7 @@ export class Stage {
   }
   /** Starts a replica of the controller with its own credentials and its own store port. */
   async startCopy(user: string): Promise<GroupProcess> {
-    const { command, scenario, keys, hasMounts } = this.base;
+    const { command, scenario, keys, hasMounts } = this.config;
     const env = await this.#buildEnv(user);
     const container = await this.#podEmulator?.ensureContainer(
       user,
@@ -261,19 +276,19 @@ export class Stage {
     );
     this.containerEnv = container?.env ?? {};
     const argv = container?.buildCommand(command, { takesArgs: scenario.asPod === true }) ?? command;
-    const copy = await this.#spawn(user, argv, { ...env, ...this.containerEnv });
-    this.#copies.push(copy);
-    return copy;
+    const replica = await this.#spawn(user, argv, { ...env, ...this.containerEnv });
+    this.#replicas.push(replica);
+    return replica;
   }
   /** A failed step can be started again, because the shell returns to its state before the step. */
   async startStep(step: string, name: string): Promise<Command> {
-    const { scenario, image, guard } = this.base;
-    const shell = image === undefined ? scenario.setupShell : scenario.stepsShell;
+    const { scenario, setupSnapshot, guard } = this.config;
+    const shell = setupSnapshot === undefined ? scenario.setupShell : scenario.stepsShell;
     if (shell === undefined) return this.startCommand(step, name);
     const options = { env: await this.#buildEnv(undefined), log: this.log, guard };
     if (this.#shell === undefined) {
       const prefix = await this.#namespacePrefix(shell, options.env);
-      const file = image === undefined ? scenario.setupFile : scenario.stepsFile;
+      const file = setupSnapshot === undefined ? scenario.setupFile : scenario.stepsFile;
       this.#shell = new StepShell(
         { name: shell, file, directory: this.#ensureRunDirectory() },
         this.log,
@@ -300,14 +315,14 @@ export class Stage {
     await this.stopProcesses();
     await this.#networks.close();
     for (const { stop } of this.#subscriptions) stop();
-    await this.cluster.stop().finally(() => this.#started.clock.stop());
+    await this.cluster.stop().finally(() => this.#startedCluster.clock.stop());
     // Files that cannot be removed now are left to the cleanup process, which reports them.
     if (this.#directory !== undefined) await rm(this.#directory, { recursive: true, force: true }).catch(() => {});
   }
 
   async #buildEnv(user: string | undefined): Promise<NodeJS.ProcessEnv> {
     const credentials =
-      user === undefined ? {} : omitUndefined({ user, outages: this.hasOutages, endpoints: this.base.scenario.endpoints });
+      user === undefined ? {} : omitUndefined({ user, outages: this.hasOutages, endpoints: this.config.scenario.endpoints });
     const env = this.#envs.get(user) ?? this.cluster.env(credentials);
     this.#envs.set(user, env);
     // The cluster removes its own directory synchronously, which with kubectl's many files would stall the other jobs.
@@ -315,7 +330,7 @@ export class Stage {
     return { ...(await env), KUBECACHEDIR: join(directory, "kubectl"), TRIMAST_TRY_DIR: join(directory, "files") };
   }
   #ensureRunDirectory(): string {
-    this.#directory ??= mkdtempSync(join(this.base.temporary, "run-"));
+    this.#directory ??= mkdtempSync(join(this.config.tempDir, "run-"));
     mkdirSync(join(this.#directory, "files"), { recursive: true });
     return this.#directory;
   }
@@ -330,36 +345,36 @@ export class Stage {
         this.closedPorts.delete(target.port);
         return socket;
       } catch (error) {
-        const mayOpen = this.#shell?.isInStep && this.#copies.some((copy) => !copy.hasEnded);
+        const mayOpen = this.#shell?.isInStep && this.#replicas.some((replica) => !replica.hasEnded);
         if (mayOpen) this.closedPorts.add(target.port);
         if (!mayOpen || (error as NodeJS.ErrnoException).code !== "ECONNREFUSED") throw error;
       }
     }
   };
   #recordDenial(request: string): void {
-    if (this.denied.has(request) || this.denied.size >= DENIALS_MAX) return;
-    this.denied.add(request);
+    if (this.deniedRequests.has(request) || this.deniedRequests.size >= DENIALS_MAX) return;
+    this.deniedRequests.add(request);
     this.log.add("rbac", `denied: ${request}`);
-    this.base.onDenied?.(request);
+    this.config.onDenied?.(request);
   }
   /** The setup is never isolated: it may have to download a chart. */
   async #namespacePrefix(name: string, env: NodeJS.ProcessEnv): Promise<readonly string[]> {
-    const { scenario, image } = this.base;
-    return scenario.isolates && image !== undefined ? this.#networks.enter(name === SECOND_COPY ? "second" : "first", env) : [];
+    const { scenario, setupSnapshot } = this.config;
+    return scenario.isolates && setupSnapshot !== undefined ? this.#networks.enter(name === SECOND_REPLICA ? "second" : "first", env) : [];
   }
   async #spawn(name: string, command: readonly string[], env: NodeJS.ProcessEnv, { isVerbatim = false } = {}): Promise<GroupProcess> {
-    const options = { env, log: this.log, guard: this.base.guard, isVerbatim };
+    const options = { env, log: this.log, guard: this.config.guard, isVerbatim };
     const started = new GroupProcess(name, [...(await this.#namespacePrefix(name, env)), ...command], options);
     this.#processes.push(started);
     return started;
   }
 
-  #isAboutLocks(event: ClientEvent): boolean {
-    const isLock = ({ name }: Shown): boolean => {
+  #isLeaderElectionEvent(event: ClientEvent): boolean {
+    const isLock = ({ name }: ObjectVersion): boolean => {
       const item = this.history.currentState.get(`${event.resource}/${name}`);
       return item !== undefined && isBookkeeping(item);
     };
-    return isHousekeeping(event) || (event.kind === "sent" && event.shown.every(isLock));
+    return isLeaseOrEvent(event) || (event.kind === "sent" && event.shown.every(isLock));
   }
 
   #onNonProgramEvent(event: ClientEvent): void {
@@ -369,27 +384,28 @@ export class Stage {
     if (!isProgram(event.user)) return this.#onNonProgramEvent(event);
     this.events.push(event);
     this.failures.add(event, this.nowMs);
-    const misconduct = this.#judge.judge(event);
-    if (misconduct !== undefined && misconduct.rule !== this.excusedRule)
-      this.#finding ??= { kind: "conduct", text: `it ${misconduct.text}`, differences: [] };
+    const misuse = this.#misuseDetector.check(event);
+    if (misuse !== undefined && misuse.rule !== this.waivedRule)
+      this.#finding ??= { kind: "conduct", text: `it ${misuse.text}`, differences: [] };
     // Reads and no-op writes are not activity, since a controller may poll. Nor are endless watch retries, whose pace
     // would decide the failure.
-    const isActivity = event.kind === "sent" || (event.kind === "watch opened" && !this.#futileWatches.delete(toWatchKey(event)));
-    if (isActivity && !this.#isAboutLocks(event)) this.recordActivity();
+    const isActivity =
+      event.kind === "sent" || (event.kind === "watch opened" && !this.#repeatedlyFailingWatches.delete(toWatchKey(event)));
+    if (isActivity && !this.#isLeaderElectionEvent(event)) this.recordActivity();
     if (event.kind === "fault") this.#onFaultHit(event);
     // A controller that mistakes this page for the whole list never hits the fault itself.
     if (event.kind !== "read" || !event.isShortened) return;
     this.#shortPages++;
-    if (this.#shortPages <= PATIENCE_RENEWING_HITS_MAX) this.disturb(`"list ${event.resource}" gets a short page`);
+    if (this.#shortPages <= TIMEOUT_RESETS_MAX) this.recordDisruption(`"list ${event.resource}" gets a short page`);
   }
   #onFaultHit(event: Extract<ClientEvent, { readonly kind: "fault" }>): void {
     const fault = this.injector.faults().find(({ id }) => id === event.fault);
     const request = [event.verb, event.resource, event.name].filter(Boolean).join(" ");
     this.failedCall ??= [event.verb, event.resource, event.subresource].filter(Boolean).join(" ");
-    if ((fault?.hits ?? 0) <= PATIENCE_RENEWING_HITS_MAX)
-      this.disturb(`${fault === undefined ? event.fault : formatFault(fault)} hits "${request}"`);
-    else if (event.verb === "watch") this.#futileWatches.add(toWatchKey(event));
+    if ((fault?.hits ?? 0) <= TIMEOUT_RESETS_MAX)
+      this.recordDisruption(`${fault === undefined ? event.fault : formatFault(fault)} hits "${request}"`);
+    else if (event.verb === "watch") this.#repeatedlyFailingWatches.add(toWatchKey(event));
   }
 }
 
-const toWatchKey = ({ user, side, resource }: Subject): string => [user, side, resource].join(" ");
+const toWatchKey = ({ user, side, resource }: RequestAttributes): string => [user, side, resource].join(" ");

@@ -58,7 +58,7 @@ export interface RunEnvironment {
   /** The controller's command line. */
   readonly command: readonly string[];
   /** The directory for the runs' temporary files. */
-  readonly temporary: string;
+  readonly tempDir: string;
   /** Ensures that the child's process group is killed if this process is killed. */
   readonly guard: (child: Child) => void;
   readonly signal: AbortSignal;
@@ -116,13 +116,13 @@ export interface StoppedPlan extends Pick<PlanResult, "number" | "plan"> {
  * Aborts the search before any plan is judged, because the controller did not start, the baseline runs failed, or the
  * input is invalid. `details` holds lines of output.
  */
-export class NoVerdict extends Error {
+export class SearchAbortedError extends Error {
   override readonly name = "SearchAbortedError";
   readonly category: "start" | "reference" | "input";
   readonly fix: string;
-  constructor(about: NoVerdict["category"], message: string, fix: string, details: readonly string[] = []) {
+  constructor(category: SearchAbortedError["category"], message: string, fix: string, details: readonly string[] = []) {
     super([message, ...details].join("\n"));
-    this.category = about;
+    this.category = category;
     this.fix = fix;
   }
 }

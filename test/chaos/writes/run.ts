@@ -56,7 +56,7 @@ export async function runWritesChaos(options: WritesChaosOptions): Promise<Write
     const attacking = attack(clients, api, options, random.fork("faults")).finally(() => workload.stop());
     const ends = await Promise.allSettled([attacking, workload.run(random.fork("workload"), CALL_PAUSE_MS)]);
     await catchUp(api, truth);
-    const wrong = findingLines(judge({ ...workload.record, changes: changesOf(truth.record.heard), reviewLagMs: REVIEW_LAG_MS }));
+    const wrong = findingLines(judge({ ...workload.record, changes: changesOf(truth.record.receivedEvents), reviewLagMs: REVIEW_LAG_MS }));
     // The history is judged after a missed time limit too: a violation may be its cause, and must not get a second try.
     for (const end of ends) if (end.status === "rejected") throw withFindings(end.reason, wrong.map(violation));
     return { counts: clients.counts, wrong };

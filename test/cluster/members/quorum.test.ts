@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import type { ClusterMember, MasterStatus } from "../../../src/cluster/control/index.js";
 import type { MemberView } from "../../../src/cluster/members/index.js";
-import { quorumOf } from "../../../src/cluster/members/index.js";
+import { computeQuorum } from "../../../src/cluster/members/index.js";
 
 const member = (name: string, isLearner = false): ClusterMember => ({ name, peerUrls: [`http://${name}`], isLearner });
 interface Row {
@@ -91,5 +91,5 @@ const CASES: readonly { name: string; rows: Record<string, Row>; members?: reado
 ];
 for (const { name, rows, members, expected } of CASES)
   test(`quorum: ${name}`, () => {
-    expect(quorumOf(views(rows, members))).toMatchObject(expected);
+    expect(computeQuorum(views(rows, members))).toMatchObject(expected);
   });

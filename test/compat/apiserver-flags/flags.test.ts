@@ -1,12 +1,12 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
-import { FLAGS, type FlagRow, helpText, parseFlags, RESTRICTING_GATES, splitCsv } from "../../../src/compat/apiserver-flags/index.js";
+import { FLAGS, type FlagDefinition, helpText, parseFlags, SECURITY_GATES, splitCsv } from "../../../src/compat/apiserver-flags/index.js";
 import { checkGatesAndApis, readNodePortRange, readServiceCidrs } from "../../../src/compat/kube-apiserver/serving.js";
 
 const SAMPLES = { bool: "true", string: "x", int: "7", float: "0.5", duration: "1m30s", ip: "127.0.0.1", strings: "a,b", stringArray: "a" };
-const ROWS = Object.entries<FlagRow>(FLAGS);
-const rowsThat = (fate: FlagRow["fate"]) => ROWS.filter(([, row]) => row.fate === fate);
+const ROWS = Object.entries<FlagDefinition>(FLAGS);
+const rowsThat = (fate: FlagDefinition["fate"]) => ROWS.filter(([, row]) => row.fate === fate);
 
 function warningsOf(flags: ReturnType<typeof parseFlags>): readonly unknown[] {
   const warnings: unknown[] = [];
@@ -84,7 +84,7 @@ test.each([
   ["--feature-gates=WatchList=false", "WatchList is on"],
   ["--feature-gates=kube:AllowServiceExternalIPs=false", "AllowServiceExternalIPs is on"],
   ["--feature-gates=AllBeta=false", "most beta gates are on"],
-  ...[...RESTRICTING_GATES].map(([gate, why]) => [`--feature-gates=HPAScaleToZero=true,${gate}=true`, why]),
+  ...[...SECURITY_GATES].map(([gate, why]) => [`--feature-gates=HPAScaleToZero=true,${gate}=true`, why]),
   ["--feature-gates=Nothing=true", "unrecognized feature gate: Nothing"],
   ["--feature-gates=WatchList", "write WatchList=true"],
   ["--runtime-config=api/all=false", "is not supported"],

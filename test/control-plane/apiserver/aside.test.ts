@@ -11,7 +11,7 @@ import { seededRandom } from "../../../src/lib/base/index.js";
 import { SILENT } from "../../../src/lib/host/index.js";
 import { createNodeClock } from "../../../src/lib/host/node/index.js";
 import { type MemoryMember, openInMemory } from "../../../src/master/memory/index.js";
-import { FrontListener } from "../../../src/master/process/api/front.js";
+import { SharedAddressListener } from "../../../src/master/process/api/front.js";
 import type { EtcdApi } from "../../../src/store/etcd/api/index.js";
 import { IS_WINDOWS } from "../../kit/systems.js";
 import { until } from "../../kit/until.js";
@@ -177,9 +177,9 @@ test.skipIf(IS_WINDOWS)("a shared address that was not inherited goes to the oth
   const free = await wire({ port: 0 });
   free.close();
   const holders = new Set<RunningApiServer>();
-  const frontOf = (api: RunningApiServer): FrontListener => {
+  const frontOf = (api: RunningApiServer): SharedAddressListener => {
     const held = (fd: number | undefined): void => void (fd === undefined ? holders.delete(api) : holders.add(api));
-    const front = new FrontListener({
+    const front = new SharedAddressListener({
       api,
       host: { clock, log: SILENT },
       address: { host: "127.0.0.1", port: free.port },
@@ -194,10 +194,10 @@ test.skipIf(IS_WINDOWS)("a shared address that was not inherited goes to the oth
   const one = frontOf(first);
   await holds(first);
   const other = frontOf(second);
-  one.setAside(true);
+  one.setSuspended(true);
   await holds(second);
-  one.setAside(false);
-  other.setAside(true);
+  one.setSuspended(false);
+  other.setSuspended(true);
   await holds(first);
   await clientOf(free.port).client.json({ method: "GET", path: NAMESPACE });
 });

@@ -54,9 +54,9 @@ describe("a load balancer's addresses", () => {
     const nodes = [node(2, second), node(1)];
     const service = { metadata: { uid: "uid" }, spec: { type: "LoadBalancer", ports: [{ port: 80 }], ...spec } } as unknown as Service;
     const slices = [{ endpoints: pods.map((nodeName) => ({ nodeName })) }] as unknown as readonly EndpointSlice[];
-    expect(balancerAddresses(service, { balancerNodes: findBalancerNodes(nodes), nodes, slices, api }).map(({ ip }) => ip)).toEqual(
-      expected,
-    );
+    expect(
+      balancerAddresses(service, { balancerNodes: findBalancerNodes(nodes), nodes, slices, apiServerSlice: api }).map(({ ip }) => ip),
+    ).toEqual(expected);
   });
 });
 

@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { isBackend, isHeld, nodeNames, statusPatch, wantsBalancer } from "../../../src/control-plane/cloud/balancing/index.js";
+import { isHeld, isLoadBalancerNode, nodeNames, statusPatch, wantsLoadBalancer } from "../../../src/control-plane/cloud/balancing/index.js";
 import { shutdownPatch } from "../../../src/control-plane/cloud/lifecycle/plan.js";
 import { isLocalNode, localInstance } from "../../../src/control-plane/cloud/local/instances.js";
 import { addressPlan, followingLabels, initialPatch, isNew } from "../../../src/control-plane/cloud/nodes/plan.js";
@@ -77,7 +77,7 @@ describe("services", () => {
     ["another type", service({ type: "NodePort" }), false],
     ["one that is being deleted", service({}, {}, { deletionTimestamp: "now" }), false],
   ])("%s wants a balancer here: %s", (_, one, wants) => {
-    expect(wantsBalancer(one)).toBe(wants);
+    expect(wantsLoadBalancer(one)).toBe(wants);
   });
   test("lose an address that was given here, and no other", () => {
     expect(statusPatch(service({}, ours), [{ ip: "192.0.2.1" }], "later")).toBeUndefined();
@@ -95,9 +95,9 @@ describe("services", () => {
   test("have the nodes behind them that are not excluded", () => {
     const labelled = (value: string): Node =>
       node({ metadata: { labels: { "node.kubernetes.io/exclude-from-external-load-balancers": value } } });
-    expect([labelled("false"), node()].map(isBackend)).toEqual([true, true]);
+    expect([labelled("false"), node()].map(isLoadBalancerNode)).toEqual([true, true]);
     const leaving = node({ spec: { taints: [taint("ToBeDeletedByClusterAutoscaler")] } });
-    expect([labelled(""), labelled("true"), labelled("no"), leaving].map(isBackend)).toEqual([false, false, false, false]);
+    expect([labelled(""), labelled("true"), labelled("no"), leaving].map(isLoadBalancerNode)).toEqual([false, false, false, false]);
     const many = Array.from({ length: 22 }, (_, i) => node({ metadata: { name: `n${i + 10}` } }));
     expect(nodeNames(many)).toMatch(/^\[n10 .* n29 <2 more>\]$/);
   });

@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { endpointsRow } from "../../../src/control-plane/controllers/endpoints/reconcile.js";
 import { resourceClaimRow } from "../../../src/control-plane/controllers/resourceclaim/reconcile.js";
-import { claimProtectionRow } from "../../../src/control-plane/controllers/volumeprotection/claims.js";
+import { pvcProtectionController } from "../../../src/control-plane/controllers/volumeprotection/claims.js";
 import type { PersistentVolumeClaim, ResourceClaim } from "../../../src/kube/api/index.js";
 import type { RestClient } from "../../../src/kube/client/index.js";
 import { RESOURCES, startCluster, type TestCluster } from "../../../src/testing/cluster/index.js";
@@ -29,7 +29,7 @@ test("a claim whose pod is not in the cache keeps its protection until that pod 
   for (const name of ["used", "unused"]) await claims.create({ metadata: { name }, spec } as never);
   await makePod("p", { volumes: [{ name: "v", persistentVolumeClaim: { claimName: "used" } }] });
   for (const name of ["used", "unused"]) await claims.delete(name);
-  const loop = await OneLoop.start(client, claimProtectionRow, [RESOURCES.pods]);
+  const loop = await OneLoop.start(client, pvcProtectionController, [RESOURCES.pods]);
   loop.lookAgain("default/used", "default/unused");
   await loop.turn();
   expect((await claims.list()).items.map(({ metadata }) => metadata.name)).toEqual(["used"]);

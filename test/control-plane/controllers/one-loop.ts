@@ -1,6 +1,6 @@
 import type {
   ControllerContext,
-  ControllerRow,
+  ControllerDefinition,
   Enqueue,
   RunningController,
 } from "../../../src/control-plane/controllers/framework/types.js";
@@ -19,7 +19,7 @@ export class OneLoop {
   readonly #informers = new Map<Resource, Informer<ApiObject>>();
   readonly #running: RunningController;
   readonly #ends: readonly (() => void)[];
-  private constructor(client: RestClient, row: ControllerRow) {
+  private constructor(client: RestClient, row: ControllerDefinition) {
     const { clock } = this;
     const random = createNodeRandom();
     const of = (resource: Resource): Informer<ApiObject> => {
@@ -37,7 +37,7 @@ export class OneLoop {
     this.#ends = this.#running.watches.map((watch) => watch.start(enqueue));
   }
   /** `late`: collections whose caches show nothing yet. */
-  static async start(client: RestClient, row: ControllerRow, late: readonly Resource[] = []): Promise<OneLoop> {
+  static async start(client: RestClient, row: ControllerDefinition, late: readonly Resource[] = []): Promise<OneLoop> {
     const loop = new OneLoop(client, row);
     for (const [resource, informer] of loop.#informers) {
       if (late.includes(resource)) continue;

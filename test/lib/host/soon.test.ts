@@ -1,10 +1,10 @@
 import { describe, expect, test } from "vitest";
-import { inTurn, onceThere } from "../../../src/lib/host/index.js";
+import { inTurn, whenAvailable } from "../../../src/lib/host/index.js";
 
 describe("what may be at hand", () => {
   test("is gone on with at once, and else when it comes", async () => {
-    expect(onceThere(1, (n) => n + 1)).toBe(2);
-    expect(await onceThere(Promise.resolve(1), (n) => n + 1)).toBe(2);
+    expect(whenAvailable(1, (n) => n + 1)).toBe(2);
+    expect(await whenAvailable(Promise.resolve(1), (n) => n + 1)).toBe(2);
   });
 });
 

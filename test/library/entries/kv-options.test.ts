@@ -1,5 +1,5 @@
 import { expect, onTestFinished, test, vi } from "vitest";
-import { planOpen } from "../../../src/library/entries/kv-options.js";
+import { parseOpenOptions } from "../../../src/library/entries/kv-options.js";
 
 const tls = { certFile: import.meta.filename, keyFile: import.meta.filename, trustedCaFile: import.meta.filename };
 
@@ -11,6 +11,6 @@ test.each([
 ])("a store without peers and with %o gives %i warnings", (options, count) => {
   const warn = vi.spyOn(process, "emitWarning").mockImplementation(() => {});
   onTestFinished(() => warn.mockRestore());
-  planOpen({ dataDir: "unused", ...options });
+  parseOpenOptions({ dataDir: "unused", ...options });
   expect(warn.mock.calls).toEqual(Array(count).fill([expect.stringContaining("is not a loopback address"), "TrimastWarning"]));
 });

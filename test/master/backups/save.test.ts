@@ -2,7 +2,7 @@ import { createHash, randomBytes } from "node:crypto";
 import { existsSync, mkdtempSync, readdirSync, statSync, writeFileSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import { expect, test } from "vitest";
-import { clusterFolder, foreignFiles } from "../../../src/cluster/directory/index.js";
+import { clusterFolder, listUnrelatedFiles } from "../../../src/cluster/directory/index.js";
 import { DEFAULT_BACKUPS, VERSION } from "../../../src/cluster/settings/index.js";
 import { parseClusterConfig } from "../../../src/cluster/settings/parse.js";
 import { createNodeClock, createNodeLog } from "../../../src/lib/host/node/index.js";
@@ -49,7 +49,7 @@ test("the last few are kept with their .cluster files, and nothing else is delet
   expect(existsSync(`${first.path}.cluster`)).toBe(false);
   expect(readClusterBackup(third.path)?.spec.backups?.keep).toBe(2);
   if (HAS_MODES) expect(statSync(third.path).mode & 0o777).toBe(0o600);
-  expect(foreignFiles(dataDir, clusterFolder(["m1"]))).toEqual([join("backups", `${basename(first.path)}.gz`)]);
+  expect(listUnrelatedFiles(dataDir, clusterFolder(["m1"]))).toEqual([join("backups", `${basename(first.path)}.gz`)]);
 });
 
 test("a backup that breaks off, or that the disk changed, leaves nothing and replaces nothing", async () => {
@@ -81,7 +81,7 @@ test("two clusters with the same names share a folder without deleting each othe
   const [ofA, ofB] = [await save(a, settings), await save(b, settings)];
   expect(ofA.path.startsWith(join(ROOT, "shared", "m1-"))).toBe(true);
   expect([listBackups(a, specOf(settings)), listBackups(b, specOf(settings))]).toMatchObject([[ofA], [ofB]]);
-  expect(foreignFiles(a, clusterFolder(["m1"]))).toEqual([]);
+  expect(listUnrelatedFiles(a, clusterFolder(["m1"]))).toEqual([]);
 });
 
 test("an interval of zero is refused with the way to turn backups off", () => {

@@ -1,8 +1,8 @@
 import { expect, test } from "vitest";
-import { shippedCluster } from "../../../src/cluster/settings/index.js";
+import { defaultClusterSpec } from "../../../src/cluster/settings/index.js";
 import { assertDefined } from "../../../src/lib/base/index.js";
 import { parseCidr } from "../../../src/lib/base/ip/index.js";
-import { checkFrontOn, type Link, type Machine } from "../../../src/master/held-front/check.js";
+import { checkVipOnMachine, type MachineInfo, type NetworkInterface } from "../../../src/master/held-front/check.js";
 import {
   addressLifetimeSeconds,
   INITIAL_LEASE_STATE,
@@ -87,13 +87,17 @@ test.each([100, 1_000, 1_700, 5_000])(
   },
 );
 
-const link = (name: string, cidr: string): Link => ({ name, mac: "02:00:00:00:00:01", cidr: assertDefined(parseCidr(cidr), "a subnet") });
+const link = (name: string, cidr: string): NetworkInterface => ({
+  name,
+  mac: "02:00:00:00:00:01",
+  cidr: assertDefined(parseCidr(cidr), "a subnet"),
+});
 const LINKS = [link("wide", "10.0.9.9/8"), link("eth0", "10.0.0.1/24"), link("eth0", "10.0.0.100/32"), link("eth1", "fd00::1/64")];
-const MACHINE: Machine = { platform: "linux", links: LINKS, capabilities: 3n << 12n, hasPerl: true };
+const MACHINE: MachineInfo = { platform: "linux", links: LINKS, capabilities: 3n << 12n, hasPerl: true };
 const urls = ["https://10.0.0.2:2380"];
 const masters = [{ name: "m2", clientUrls: urls, advertiseClientUrls: urls, peerUrls: urls, advertisePeerUrls: urls }];
-const check = (host: string, machine: Partial<Machine> = {}) =>
-  checkFrontOn({ ...MACHINE, ...machine }, { front: `https://${host}:6443`, masters });
+const check = (host: string, machine: Partial<MachineInfo> = {}) =>
+  checkVipOnMachine({ ...MACHINE, ...machine }, { front: `https://${host}:6443`, masters });
 
 test("the front goes to the narrowest subnet, also if an earlier process left it there", () => {
   expect(["10.0.0.100", "10.1.0.0", "[fd00::100]"].map((host) => check(host).link.name)).toEqual(["eth0", "wide", "eth1"]);
@@ -114,6 +118,8 @@ test.each([
 });
 
 test("masters of one machine, and a cluster without a front, are refused", () => {
-  expect(() => checkFrontOn(MACHINE, { ...shippedCluster(3), front: "https://10.0.0.100:6443" })).toThrow("run on the same machine");
-  expect(() => checkFrontOn(MACHINE, { masters })).toThrow("needs spec.front");
+  expect(() => checkVipOnMachine(MACHINE, { ...defaultClusterSpec(3), front: "https://10.0.0.100:6443" })).toThrow(
+    "run on the same machine",
+  );
+  expect(() => checkVipOnMachine(MACHINE, { masters })).toThrow("needs spec.front");
 });

@@ -1,9 +1,9 @@
 import { describe, expect, test } from "vitest";
 import { memberId } from "../../../src/lib/base/index.js";
 import { chooseDefaultAddress, findReplacementAddress } from "../../../src/master/machine/address.js";
-import { decideAdmission } from "../../../src/master/machine/join/admission.js";
+import { decideJoin } from "../../../src/master/machine/join/admission.js";
 import { parseJoinRequest, validateMachineName } from "../../../src/master/machine/join/protocol.js";
-import { findRecoveryObjection } from "../../../src/master/machine/recovery.js";
+import { checkRecoveryIsSafe } from "../../../src/master/machine/recovery.js";
 import { isVoteChangePossible, nextVoteChange, type VoterState } from "../../../src/master/machine/votes.js";
 import { renderUnit } from "../../../src/operations/service/systemd.js";
 import { IS_WINDOWS } from "../../kit/systems.js";
@@ -16,7 +16,7 @@ describe("votes", () => {
       isLearner: role === "l",
       isLeader: role === "L",
       state: mark === "-" ? "silent" : mark === "~" ? "behind" : "ready",
-      followsRule: mark !== "x" && mark !== "-",
+      isSelfManaging: mark !== "x" && mark !== "-",
     }));
 
   test.each([
@@ -80,12 +80,12 @@ describe("admission", () => {
     ["the address of an interrupted join", { name: "n", peerUrl: "at3" }, "add 3"],
     ["both", { name: "silent", peerUrl: "at3" }, "add 2 3"],
   ])("%s", (_, candidate, expected) => {
-    const admission = decideAdmission({ ...candidate, peerUrls: [candidate.peerUrl] }, MEMBERS, (name) => name === "silent");
+    const admission = decideJoin({ ...candidate, peerUrls: [candidate.peerUrl] }, MEMBERS, (name) => name === "silent");
     expect([admission.kind, ...(admission.kind === "add" ? admission.replaced.map(({ id }) => id) : [])].join(" ")).toBe(expected);
   });
   test("a full cluster takes only replacements", () => {
     const nine = Array.from({ length: 9 }, (_, at) => member(at + 1, `m${at + 1}`));
-    expect(["new", "m9"].map((name) => decideAdmission({ name, peerUrls: ["at0"] }, nine, () => true).kind)).toEqual(["refuse", "add"]);
+    expect(["new", "m9"].map((name) => decideJoin({ name, peerUrls: ["at0"] }, nine, () => true).kind)).toEqual(["refuse", "add"]);
   });
   test.each(["", "A", "a/b", "..", "a..b", "-a", "pki", "node", "localhost", "x".repeat(64)])("%j is no name", (name) => {
     expect(validateMachineName(name)).toBeDefined();
@@ -139,7 +139,7 @@ describe("a recovery on a", () => {
     ["a is the learner of a lost voter", true, [answer("a", { members: members("b", "a") })], undefined],
     ["a is the only master, and runs", false, [answer("a", { members: members("a") })], "a majority"],
   ])("%s", (_, usesOwnData, answers, why) => {
-    expect(findRecoveryObjection({ name: "a", usesOwnData, statuses: answers })?.why).toEqual(why && expect.stringContaining(why));
+    expect(checkRecoveryIsSafe({ name: "a", usesOwnData, statuses: answers })?.why).toEqual(why && expect.stringContaining(why));
   });
 });
 

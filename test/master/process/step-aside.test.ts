@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { ownEndpoint } from "../../../src/master/process/api/api.js";
+import { getOwnEndpoint } from "../../../src/master/process/api/api.js";
 import {
   DISK_GRACE_MS,
   EQUALLY_SLOW_MS,
@@ -101,5 +101,5 @@ test.each([
   { name: "not if ports differ", url: "https://192.0.2.1:6443", other: "https://192.0.2.2:6444", ip: undefined },
   { name: "not on loopback", url: "https://127.0.0.1:6443", other: "https://127.0.0.2:6443", ip: undefined },
 ])("the endpoints have a master's own address: $name", ({ url, other, ip }) => {
-  expect(ownEndpoint({ url, front: "https://192.0.2.100:6443", others: [other] })?.ip).toBe(ip);
+  expect(getOwnEndpoint({ url, front: "https://192.0.2.100:6443", others: [other] })?.ip).toBe(ip);
 });

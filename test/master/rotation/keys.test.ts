@@ -3,7 +3,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
-import { ensurePki, KeyRing, placeSharedKeys, sharedKeys } from "../../../src/cluster/pki/index.js";
+import { ensurePki, installSharedKeys, KeyRing, sharedKeys } from "../../../src/cluster/pki/index.js";
 import { findIssuer, publicKeyHash, readBundle } from "../../../src/lib/pki/index.js";
 import { RotationStore } from "../../../src/master/rotation/record.js";
 import { syncRenewedCas } from "../../../src/master/rotation/renewed.js";
@@ -45,7 +45,7 @@ test("a master starts in each phase, after a crash between a phase's two files, 
     expect(started(a)).toEqual({ trusted: crashed, signer: after.signer });
     apply();
     expect(started(a)).toEqual(after);
-    placeSharedKeys(b, sharedKeys(a));
+    installSharedKeys(b, sharedKeys(a));
     expect(started(b)).toEqual(after);
     expect(new KeyRing(b, "ca").find(id)).toEqual(key);
     // An earlier phase undoes nothing.
@@ -59,7 +59,7 @@ test("masters that renew their CAs at the same time keep the keys, and end with 
   vi.useFakeTimers({ toFake: ["Date"], now: Date.now() - 3_640 * DAY_MS });
   const old = ensurePki(a, WANTS);
   vi.useRealTimers();
-  placeSharedKeys(b, sharedKeys(a));
+  installSharedKeys(b, sharedKeys(a));
   const renewed = [a, b].map((directory) => ensurePki(directory, WANTS));
   expect(renewed[0]?.ca).not.toBe(renewed[1]?.ca);
   const cluster = await startCluster({ loops: [] });

@@ -1,9 +1,9 @@
 import { expect, test } from "vitest";
-import { type Decision, decideNextAction, type Progress } from "../../../src/master/rotation/index.js";
+import { decideNextAction, type NextAction, type RotationProgress } from "../../../src/master/rotation/index.js";
 
 const LATE = [{ name: "late" }];
 const DONE = { objects: [], nodes: [] };
-type Row = readonly [name: string, progress: Pick<Progress, "kind" | "phase"> & Partial<Progress>, decision: Decision];
+type Row = readonly [name: string, progress: Pick<RotationProgress, "kind" | "phase"> & Partial<RotationProgress>, decision: NextAction];
 const ROWS: readonly Row[] = [
   ["masters come first", { kind: "authority", phase: "trust", masters: LATE, ...DONE }, { kind: "wait", on: "masters", pending: LATE }],
   ["trusting a key of tokens concerns masters only", { kind: "tokens", phase: "trust" }, { kind: "begin", phase: "sign" }],

@@ -119,7 +119,7 @@ describe.each([
   async function startProxy() {
     const { services, setEndpoint } = webService({}, appProtocol);
     const front = new HttpFront({ clock: createNodeClock(), network: machineNetwork() });
-    services.onEndpointsLeft((addresses) => front.retire(addresses));
+    services.onEndpointsRemoved((addresses) => front.retire(addresses));
     const ports = await opened(front, {
       certificate: () => undefined,
       route: (request) => {

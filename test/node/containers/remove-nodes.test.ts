@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { openStoppedImages, removeNodes } from "../../../src/node/containers/index.js";
-import { takeNodeFolder } from "../../../src/node/process/node-folder.js";
+import { claimNodeDirectory } from "../../../src/node/process/node-folder.js";
 import { missingRoot } from "../../kit/missing.js";
 import { lacks } from "../../kit/needs.js";
 
@@ -30,7 +30,7 @@ describe.skipIf(lacks(missingRoot()))("the directories of nodes", () => {
 
   test("go also if the node never started", async () => {
     const failed = join(root, "b");
-    takeNodeFolder(failed);
+    claimNodeDirectory(failed);
     expect(await removeNodes(root)).toBe(true);
     expect(existsSync(failed)).toBe(false);
   });

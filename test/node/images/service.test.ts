@@ -6,7 +6,7 @@ import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { ImageStore } from "../../../src/node/images/index.js";
 import {
   type ImageService,
-  isServed,
+  isSocketListening,
   type NodeImages,
   nodeImages,
   remoteImages,
@@ -82,6 +82,6 @@ describe.skipIf(lacks(missingRoot()))("a node's images through its socket", () =
     const next = await serveImages(socket, open);
     expect(await images.list()).toEqual([]);
     next.close();
-    expect(await isServed(socket)).toBe(false);
+    expect(await isSocketListening(socket)).toBe(false);
   });
 });

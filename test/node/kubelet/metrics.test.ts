@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
 import type { Pod } from "../../../src/kube/api/index.js";
-import { asksForUsage, metricsDocument } from "../../../src/node/kubelet/metrics/documents.js";
+import { buildMetricsResponse, isUsageRequest } from "../../../src/node/kubelet/metrics/documents.js";
 import { usageOf, usageTexts } from "../../../src/node/kubelet/metrics/usage.js";
 import { stored } from "../../kit/stored.js";
 
@@ -61,7 +61,7 @@ describe("metrics.k8s.io", () => {
     ],
   };
   const names = (url: string) =>
-    (metricsDocument(url, facts).body as { items: { metadata: { name: string } }[] }).items.map((i) => i.metadata.name);
+    (buildMetricsResponse(url, facts).body as { items: { metadata: { name: string } }[] }).items.map((i) => i.metadata.name);
   const ROOT = "/apis/metrics.k8s.io/v1beta1";
   test("knows pods of hollow nodes, and those that kubelets have measured", () => {
     expect(names(`${ROOT}/pods`)).toEqual(["a", "b", "real"]);
@@ -70,25 +70,25 @@ describe("metrics.k8s.io", () => {
     expect(names(`${ROOT}/pods?fieldSelector=metadata.name%3Db`)).toEqual(["b"]);
   });
   test("a node uses what its pods use, and a little itself", () => {
-    expect(metricsDocument(`${ROOT}/nodes/node-2`, facts).body).toMatchObject({ usage: { cpu: "51m", memory: "136Mi" } });
+    expect(buildMetricsResponse(`${ROOT}/nodes/node-2`, facts).body).toMatchObject({ usage: { cpu: "51m", memory: "136Mi" } });
   });
   test("says of other nodes and their pods what their kubelets say", () => {
     const timestamp = "2026-01-01T00:00:05Z";
-    expect(metricsDocument(`${ROOT}/nodes/machine`, facts).body).toMatchObject({ timestamp, usage: { cpu: "1500m", memory: "1Gi" } });
+    expect(buildMetricsResponse(`${ROOT}/nodes/machine`, facts).body).toMatchObject({ timestamp, usage: { cpu: "1500m", memory: "1Gi" } });
     const containers = [{ name: "c0", usage: { cpu: "2500u", memory: "4Ki" } }];
-    expect(metricsDocument(`${ROOT}/namespaces/ns/pods/real`, facts).body).toMatchObject({ timestamp, containers });
+    expect(buildMetricsResponse(`${ROOT}/namespaces/ns/pods/real`, facts).body).toMatchObject({ timestamp, containers });
   });
   test("discovery responds without listing nodes or pods", () => {
-    expect([ROOT, `${ROOT}?timeout=32s`, "/apis/metrics.k8s.io"].some(asksForUsage)).toBe(false);
-    expect([`${ROOT}/nodes`, `${ROOT}/pods?limit=500`, `${ROOT}/namespaces/ns/pods/a`].every(asksForUsage)).toBe(true);
+    expect([ROOT, `${ROOT}?timeout=32s`, "/apis/metrics.k8s.io"].some(isUsageRequest)).toBe(false);
+    expect([`${ROOT}/nodes`, `${ROOT}/pods?limit=500`, `${ROOT}/namespaces/ns/pods/a`].every(isUsageRequest)).toBe(true);
   });
   test("says what there is not", () => {
-    expect(metricsDocument(`${ROOT}/nodes/node-9`, facts)).toMatchObject({
+    expect(buildMetricsResponse(`${ROOT}/nodes/node-9`, facts)).toMatchObject({
       code: 404,
       body: { message: 'nodes.metrics.k8s.io "node-9" not found' },
     });
-    expect(metricsDocument(`${ROOT}/namespaces/ns/pods/zz`, facts).code).toBe(404);
-    expect(metricsDocument(`${ROOT}/pods?labelSelector=!!`, facts).code).toBe(400);
-    expect(metricsDocument("/healthz", facts).code).toBe(404);
+    expect(buildMetricsResponse(`${ROOT}/namespaces/ns/pods/zz`, facts).code).toBe(404);
+    expect(buildMetricsResponse(`${ROOT}/pods?labelSelector=!!`, facts).code).toBe(400);
+    expect(buildMetricsResponse("/healthz", facts).code).toBe(404);
   });
 });

@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { FOLDER_MARK } from "../../../src/lib/host/folders/index.js";
-import { takeNodeFolder } from "../../../src/node/process/node-folder.js";
+import { claimNodeDirectory } from "../../../src/node/process/node-folder.js";
 import { HAS_MODES } from "../../kit/systems.js";
 
 let root: string;
@@ -37,8 +37,8 @@ describe("a node's folder", () => {
   test.each(cases)("$name", ({ holds, isTaken }) => {
     write(...holds);
     const folder = join(root, "n1");
-    if (!isTaken) expect(() => takeNodeFolder(folder)).toThrow(/holds files that are not a node's: /);
-    else takeNodeFolder(folder);
+    if (!isTaken) expect(() => claimNodeDirectory(folder)).toThrow(/holds files that are not a node's: /);
+    else claimNodeDirectory(folder);
     expect(existsSync(join(folder, FOLDER_MARK))).toBe(isTaken);
     expect(holds.every((path) => existsSync(join(root, path)))).toBe(true);
   });
@@ -47,15 +47,15 @@ describe("a node's folder", () => {
     const folder = join(root, "n1");
     for (const before of [undefined, 0o755]) {
       if (before !== undefined) chmodSync(folder, before);
-      takeNodeFolder(folder);
+      claimNodeDirectory(folder);
       if (HAS_MODES) expect(statSync(folder).mode & 0o777).toBe(0o700);
     }
   });
 
   test("stays the node's when people put files there later", () => {
-    takeNodeFolder(join(root, "n1"));
+    claimNodeDirectory(join(root, "n1"));
     write("n1/notes.txt");
-    expect(() => takeNodeFolder(join(root, "n1"))).not.toThrow();
+    expect(() => claimNodeDirectory(join(root, "n1"))).not.toThrow();
     expect([FOLDER_MARK, "notes.txt"].map((name) => existsSync(join(root, "n1", name)))).toEqual([true, true]);
   });
 });

@@ -5,9 +5,9 @@ import { afterEach, beforeEach, expect, test } from "vitest";
 import { MACHINE_FORMAT, type MachineFile, type MasterSettings } from "../../../src/cluster/directory/index.js";
 import { type ClusterSpec, DEFAULT_STORE, LOOPS } from "../../../src/cluster/settings/index.js";
 import { buildMasterSpec, MACHINE_LIMITS, settingsPath } from "../../../src/master/machine/index.js";
-import { checkJoinedProtections } from "../../../src/operations/join/protections.js";
-import { checkNextStart, recordSpec } from "../../../src/operations/machine/index.js";
-import { checkBackupProtections } from "../../../src/operations/recover/prepare.js";
+import { checkSecuritySettingsForJoin } from "../../../src/operations/join/protections.js";
+import { checkCanRestart, recordSpec } from "../../../src/operations/machine/index.js";
+import { compareSecurityWithBackup } from "../../../src/operations/recover/prepare.js";
 
 const settings: MasterSettings = {
   cluster: { name: "trimast", loops: LOOPS, store: DEFAULT_STORE },
@@ -31,23 +31,23 @@ afterEach(() => rmSync(dataDir, { recursive: true, force: true }));
 test.each(["encryptionConfig", "admissionConfig", "auditPolicy"])("a master that joins does not lose %s", async (key) => {
   const strict = { [key]: join(dataDir, "file.yaml") };
   const offer = { settings, settingsFile: fileOf(strict) };
-  expect(await checkJoinedProtections(dataDir, offer, undefined)).toEqual([]);
+  expect(await checkSecuritySettingsForJoin(dataDir, offer, undefined)).toEqual([]);
   const edited = { settings, settingsFile: fileOf({}), specInForce: specWith(strict) };
-  await expect(checkJoinedProtections(dataDir, edited, undefined)).rejects.toThrow(`weaken the cluster's ${key}`);
-  await expect(checkJoinedProtections(dataDir, { settings }, specWith(strict))).rejects.toThrow(`weaken this machine's ${key}`);
+  await expect(checkSecuritySettingsForJoin(dataDir, edited, undefined)).rejects.toThrow(`weaken the cluster's ${key}`);
+  await expect(checkSecuritySettingsForJoin(dataDir, { settings }, specWith(strict))).rejects.toThrow(`weaken this machine's ${key}`);
   writeSettings({});
-  await expect(checkJoinedProtections(dataDir, offer, undefined)).rejects.toThrow(`weaken the cluster's ${key}`);
+  await expect(checkSecuritySettingsForJoin(dataDir, offer, undefined)).rejects.toThrow(`weaken the cluster's ${key}`);
   writeSettings({ unset: [key] });
-  expect(await checkJoinedProtections(dataDir, offer, specWith(strict))).toEqual([]);
+  expect(await checkSecuritySettingsForJoin(dataDir, offer, specWith(strict))).toEqual([]);
 });
 
 test("a recovery needs the backup's encryption, and names other protections that the machine lacks", async () => {
   const [encrypted, audited] = [specWith({ encryptionConfig: "/e.yaml" }), specWith({ auditPolicy: "/a.yaml" })];
-  expect(await checkBackupProtections(dataDir, encrypted, specWith())).toEqual([]);
-  expect(await checkBackupProtections(dataDir, specWith(), audited)).toEqual([expect.stringContaining("auditPolicy")]);
-  await expect(checkBackupProtections(dataDir, specWith(), encrypted)).rejects.toThrow("weaker than the backup's");
+  expect(await compareSecurityWithBackup(dataDir, encrypted, specWith())).toEqual([]);
+  expect(await compareSecurityWithBackup(dataDir, specWith(), audited)).toEqual([expect.stringContaining("auditPolicy")]);
+  await expect(compareSecurityWithBackup(dataDir, specWith(), encrypted)).rejects.toThrow("weaker than the backup's");
   writeSettings({ unset: ["encryptionConfig"] });
-  expect(await checkBackupProtections(dataDir, specWith(), encrypted)).toEqual([]);
+  expect(await compareSecurityWithBackup(dataDir, specWith(), encrypted)).toEqual([]);
 });
 
 test("the check before a restart reads files that are in use already", async () => {
@@ -63,9 +63,9 @@ test("the check before a restart reads files that are in use already", async () 
   };
   writeSettings({ auditPolicy });
   recordSpec(dataDir, specWith({ auditPolicy }));
-  await expect(checkNextStart(dataDir, machine)).rejects.toThrow("which is missing on this machine");
+  await expect(checkCanRestart(dataDir, machine)).rejects.toThrow("which is missing on this machine");
   writeFileSync(auditPolicy, "kind: Other\n");
-  await expect(checkNextStart(dataDir, machine)).rejects.toMatchObject({ reason: "startFailed" });
+  await expect(checkCanRestart(dataDir, machine)).rejects.toMatchObject({ reason: "startFailed" });
   writeFileSync(auditPolicy, "apiVersion: audit.k8s.io/v1\nkind: Policy\nrules: [{ level: Metadata }]\n");
-  await checkNextStart(dataDir, machine);
+  await checkCanRestart(dataDir, machine);
 });

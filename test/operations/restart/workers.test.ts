@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import type { Node, PersistentVolume } from "../../../src/kube/api/index.js";
 import { findStrandedClaims } from "../../../src/node/process/drain.js";
-import { nodeRelease } from "../../../src/operations/observe/api/node-releases.js";
+import { getNodeVersion } from "../../../src/operations/observe/api/node-releases.js";
 import { whyNotRestartable } from "../../../src/operations/restart/workers.js";
 
 const RUN = { "trimast.dev/run": "1" };
@@ -14,7 +14,7 @@ test.each([
 ])("release and restart of %s", (_, containerRuntimeVersion, annotations, release, why) => {
   const status = { nodeInfo: { containerRuntimeVersion }, conditions: [{ type: "Ready", status: "True" }] };
   const node = { metadata: { annotations }, status } as unknown as Node;
-  expect([nodeRelease(node), whyNotRestartable(node)]).toEqual([release, why && expect.stringContaining(why)]);
+  expect([getNodeVersion(node), whyNotRestartable(node)]).toEqual([release, why && expect.stringContaining(why)]);
 });
 
 test.each([

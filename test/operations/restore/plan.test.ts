@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { buildProvenance, type ClusterSpec, resolveSpec, shippedCluster } from "../../../src/cluster/settings/index.js";
+import { buildProvenance, type ClusterSpec, defaultClusterSpec, resolveSpec } from "../../../src/cluster/settings/index.js";
 import { parseClusterConfig } from "../../../src/cluster/settings/parse.js";
 import { type PlanInput, planRestore } from "../../../src/operations/restore/plan.js";
 
@@ -11,13 +11,13 @@ function file(keys: object) {
     metadata: { name: "c" },
     spec: { masters: MASTERS, ...keys },
   });
-  return { wanted: parseClusterConfig(text, "/c.yaml"), isFile: true, origin: "c.yaml" };
+  return { requested: parseClusterConfig(text, "/c.yaml"), isFromFile: true, origin: "c.yaml" };
 }
 function recorded(keys: object) {
   const resolved = resolveSpec({ command: "up", ...file(keys) });
   return { spec: resolved.spec, provenance: buildProvenance(resolved.spec, resolved), origin: "c.yaml" };
 }
-const THREE = { wanted: shippedCluster(3), isFile: false, origin: "three-masters.yaml" };
+const THREE = { requested: defaultClusterSpec(3), isFromFile: false, origin: "three-masters.yaml" };
 const FILES = { encryptionConfig: "/enc.yaml", admissionConfig: "/admission.yaml", auditPolicy: "/audit.yaml" };
 const TLS = { tls: { cluster: true } };
 const OPEN = recorded({ allowedUsers: "*" });

@@ -6,7 +6,7 @@ import { PLAIN } from "../../../src/cli/style.js";
 import { printStoredWarnings } from "../../../src/cli/warnings.js";
 import { schedulerCopyPath } from "../../../src/cluster/directory/index.js";
 import type { ClusterSpec } from "../../../src/cluster/settings/index.js";
-import { keepSchedulerConfig } from "../../../src/operations/start/scheduler-config.js";
+import { syncSchedulerConfigCopy } from "../../../src/operations/start/scheduler-config.js";
 import { folderFor } from "../../kit/folder.js";
 
 const GOOD = "apiVersion: kubescheduler.config.k8s.io/v1\nkind: KubeSchedulerConfiguration\nprofiles: [{ schedulerName: own }]\n";
@@ -18,7 +18,7 @@ test("a file with a mistake does not replace the copy, where it would be read le
   const file = join(dataDir, "mine.yaml");
   for (const text of [GOOD, `${GOOD}profiles: []\n`]) {
     writeFileSync(file, text);
-    await keepSchedulerConfig(dataDir, specWith(file));
+    await syncSchedulerConfigCopy(dataDir, specWith(file));
     expect(readFileSync(copy, "utf8")).toBe(GOOD);
   }
 });

@@ -82,7 +82,7 @@ class Clients {
     await Promise.all(this.#working);
     const names = this.#lives.names[0] ?? [];
     const stored = await puts.stored();
-    const heard = (): readonly string[] => this.#watcher.record.heard.map(({ key }) => key);
+    const heard = (): readonly string[] => this.#watcher.record.receivedEvents.map(({ key }) => key);
     const isAll = (): boolean => heard().length >= stored.length && follower.listener.open(names).length === 0;
     await until("watchers know the end", isAll).catch(() => {});
     this.#watcher.stop();

@@ -1,13 +1,18 @@
 import type { Link } from "../../../src/lib/host/index.js";
 import { Frame, type Hello } from "../../../src/lib/wire/gen/trimast-peer.js";
 import { type Decision, decideStart, type Evidence } from "../../../src/store/etcd/decision/index.js";
-import type { MemberParts } from "../../../src/store/etcd/member/index.js";
-import { PROMISE_FILES, PromiseFile, type PromiseRecord, readPromise } from "../../../src/store/etcd/member/start/promise.js";
+import type { MemberDeps } from "../../../src/store/etcd/member/index.js";
+import {
+  HARD_STATE_FILES,
+  HardStateFile,
+  type HardStateRecord,
+  readHardStateRecord,
+} from "../../../src/store/etcd/member/start/promise.js";
 import { createRaft } from "../../../src/store/raft/index.js";
 import { type BugHooks, delegate } from "../bug-hooks.js";
 
 /** Changes the hellos with which the member dials. */
-export function rewritingHellos(parts: MemberParts, change: Partial<Hello>): MemberParts {
+export function rewritingHellos(parts: MemberDeps, change: Partial<Hello>): MemberDeps {
   const { net } = parts.host;
   const rewriting = (link: Link): Link =>
     delegate(link, {
@@ -21,19 +26,19 @@ export function rewritingHellos(parts: MemberParts, change: Partial<Hello>): Mem
 
 /** Changes the promise record before each start. */
 const forgetting =
-  (change: Partial<PromiseRecord>): NonNullable<BugHooks["guard"]> =>
+  (change: Partial<HardStateRecord>): NonNullable<BugHooks["guard"]> =>
   (parts) => {
     const { disk } = parts.host;
     let changed: Promise<void> | undefined;
     const rewrite = async (): Promise<void> => {
-      const copies = await readPromise(disk);
+      const copies = await readHardStateRecord(disk);
       if (typeof copies.record === "string") return;
-      const file = new PromiseFile(disk, copies, copies.record);
+      const file = new HardStateFile(disk, copies, copies.record);
       await file.update(change);
       await file.close();
     };
     const readFile: typeof disk.readFile = async (path) => {
-      if (PROMISE_FILES.some((name) => name === path)) changed ??= rewrite();
+      if (HARD_STATE_FILES.some((name) => name === path)) changed ??= rewrite();
       await changed;
       return disk.readFile(path);
     };
@@ -96,8 +101,8 @@ const TABLE = {
     seed: 13,
     caughtAs: /though a member has refused it/,
     member: ({ denials }) => {
-      const hear = denials.handleDenial.bind(denials);
-      denials.handleDenial = (from, witness) => hear(from, { ...witness, seenTag: undefined });
+      const hear = denials.handleRejection.bind(denials);
+      denials.handleRejection = (from, witness) => hear(from, { ...witness, seenTag: undefined });
     },
   },
   joinNeedsQuorum: {
@@ -109,7 +114,7 @@ const TABLE = {
       const { members, quorum } = evidence.replies;
       const isOnlyOtherVoter = [...members.values()].some((list) => list?.members.filter(({ isLearner }) => !isLearner).length === 2);
       if (decision.kind !== "join" || isOnlyOtherVoter || [...quorum.values()].some(Boolean)) return decision;
-      if (quorum.size === 0) return { kind: "ask", questions: [...members.keys()].map((url) => ({ topic: "quorum", url })) };
+      if (quorum.size === 0) return { kind: "ask", queries: [...members.keys()].map((url) => ({ topic: "quorum", url })) };
       return { kind: "refuse", refusal: { rule: "notAdded", lists: "none" }, effects: [] };
     }),
   },
@@ -135,7 +140,7 @@ const TABLE = {
     says: "force acts beside a quorum",
     seed: 9,
     caughtAs: /forced beside a quorum|two leaders|two different entries/,
-    guard: deafTo((_, { flags, directory }) => flags.forceNewCluster && directory.hasLog),
+    guard: deafTo((_, { flags, directory }) => flags.forceNewCluster && directory.hasWal),
   },
   forceHasItsOwnTally: {
     says: "force counts the votes as if no change of members were under way",
@@ -165,12 +170,12 @@ const TABLE = {
     seed: 15,
     caughtAs: /the sound m\d is refused/,
     guard: (parts) => {
-      const ask: typeof parts.calls.request = async (url, call) => {
-        const answer = await parts.calls.request(url, call);
+      const ask: typeof parts.peerRequests.request = async (url, call) => {
+        const answer = await parts.peerRequests.request(url, call);
         if (!(answer instanceof Uint8Array) || !call.path.endsWith("Standing")) return answer;
         return Buffer.from(Buffer.from(answer).toString().replace('"isRestored":false', '"isRestored":true'));
       };
-      return { ...parts, calls: { ...parts.calls, request: ask } };
+      return { ...parts, peerRequests: { ...parts.peerRequests, request: ask } };
     },
   },
 } as const satisfies Record<string, BugHooks>;

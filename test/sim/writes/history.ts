@@ -36,7 +36,7 @@ export interface Change {
 export type Outcome =
   /** `objects`: those that the response names as written or deleted. */
   | { readonly kind: "stored"; readonly objects: readonly State[] }
-  /** `isRepeatable`: with Retry-After, or declared unprocessed by HTTP/2. */
+  /** `isIdempotent`: with Retry-After, or declared unprocessed by HTTP/2. */
   | { readonly kind: "notStored"; readonly why: string; readonly isRepeatable: boolean }
   | { readonly kind: "unknown"; readonly why: string };
 

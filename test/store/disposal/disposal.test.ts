@@ -5,8 +5,8 @@ import { SimDisk } from "../../../src/lib/host/sim/index.js";
 import {
   eraseTornTail,
   removeGeneration,
+  removeQuarantined,
   removeScratch,
-  removeSetAside,
   retireSegment,
   setAside,
 } from "../../../src/store/disposal/index.js";
@@ -26,8 +26,8 @@ const WITHOUT_PROOF: Readonly<Record<string, (disk: Disk) => Promise<unknown>>> 
   "the segment that begins the log": (disk) => retireSegment(disk, SEGMENT, { kind: "superseded", firstSequence: 1 }),
   "bytes of a complete batch": async (disk) => eraseTornTail(await disk.open("wal/1.wal", "write"), { from: 0, to: 3 }, { wholeUpTo: 1 }),
   "the current database": (disk) => removeGeneration(disk, { path: "backend/gen-2", number: 2 }, { current: 2 }),
-  "damaged data before the state is verified": (disk) => removeSetAside(disk, "wal", { isStateVerified: false, isLogComplete: true }),
-  "damaged data before the log is complete": (disk) => removeSetAside(disk, "wal", { isStateVerified: true, isLogComplete: false }),
+  "damaged data before the state is verified": (disk) => removeQuarantined(disk, "wal", { isStateVerified: false, isLogComplete: true }),
+  "damaged data before the log is complete": (disk) => removeQuarantined(disk, "wal", { isStateVerified: true, isLogComplete: false }),
 };
 
 test.each(Object.entries(WITHOUT_PROOF))("refuses to delete %s", async (_, remove) => {
@@ -42,7 +42,7 @@ test("what is set aside overwrites nothing, survives a power cut, and alone is r
   sim.crash();
   sim.place("wal/2.wal", Uint8Array.of(1));
   sim.place("wal/0.wal.damaged-1.kept-17", Uint8Array.of(1));
-  const removed = await removeSetAside(sim.disk, "wal", { isStateVerified: true, isLogComplete: true });
+  const removed = await removeQuarantined(sim.disk, "wal", { isStateVerified: true, isLogComplete: true });
   expect(removed).toEqual(["wal/1.wal.damaged-1", "wal/1.wal.damaged-2"]);
   expect(sim.paths()).toEqual(["backend/gen-2/CURRENT", "wal/0.wal.damaged-1.kept-17", "wal/2.wal"]);
 });

@@ -4,11 +4,11 @@ import { describe, expect, onTestFinished, test, vi } from "vitest";
 import { TRY_LEARNING_GRACE_MS } from "../../../src/cli/limits.js";
 import { parseTryFlags } from "../../../src/cli/try/flags.js";
 import { TimeLimit } from "../../../src/cli/try/time-limit.js";
-import { type Finding, findDifferences, type Item, idOf, learnReference, type Plan } from "../../../src/faults/search/index.js";
+import { buildBaseline, type Finding, findDifferences, type Item, idOf, type Plan } from "../../../src/faults/search/index.js";
 import { assertDefined } from "../../../src/lib/base/index.js";
-import { AcceptedAlarms, alarmLines, listSymptoms, toCauseKey } from "../../../src/testing/try/ci/alarms.js";
-import { packReference, type SetupState, unpackReference } from "../../../src/testing/try/ci/cached-reference.js";
-import { listClues } from "../../../src/testing/try/ci/causes.js";
+import { AcceptedFindings, listSymptoms, toAcceptanceLines, toCauseKey } from "../../../src/testing/try/ci/alarms.js";
+import { packBaseline, type SetupState, unpackBaseline } from "../../../src/testing/try/ci/cached-reference.js";
+import { listGroupingKeys } from "../../../src/testing/try/ci/causes.js";
 import { isIgnoredBy } from "../../../src/testing/try/ci/ignore.js";
 
 test.each([
@@ -79,8 +79,8 @@ describe("alarms", () => {
     differences: paths.map((path) => ({ object: "pods/a/b", path, expected: "1", actual: "2" })),
   });
   test("are accepted only under their fault, and without a new symptom", () => {
-    const accepted = new AcceptedAlarms(
-      ["# why", ...alarmLines({ kind: "kill", actions: [] }, about("x", "w")), "* state pods/a/b y\r", ""].join("\n"),
+    const accepted = new AcceptedFindings(
+      ["# why", ...toAcceptanceLines({ kind: "kill", actions: [] }, about("x", "w")), "* state pods/a/b y\r", ""].join("\n"),
     );
     expect([about("x"), about("x", "y"), about("x", "z")].map((one) => accepted.accept({ kind: "kill", actions: [] }, one))).toEqual([
       true,
@@ -89,12 +89,12 @@ describe("alarms", () => {
     ]);
     expect([about("x"), about("y")].map((one) => accepted.accept({ kind: "down", actions: [] }, one))).toEqual([false, true]);
     expect(accepted.unused).toEqual(["kill state pods/a/b w"]);
-    expect(() => new AcceptedAlarms("\nkil state x")).toThrow("line 2");
+    expect(() => new AcceptedFindings("\nkil state x")).toThrow("line 2");
   });
   test("with different symptoms have one cause if the same call failed, or the program logged the same line", () => {
     const logOf = (line: string): string => `   1.500 program   12:00:0${line.length % 10} ${line}: injected by the fault read-error\n`;
     const clues = (path: string, failedCall: string, line: string) =>
-      listClues(
+      listGroupingKeys(
         { kind: "read-error", text: "", actions: [] },
         { kind: "failed", finding: about(path), step: 1 },
         { failedCall, log: logOf(line) },
@@ -111,7 +111,7 @@ describe("alarms", () => {
       text: "",
       actions: [{ before: 0, do: "set", fault: { kind: "kill", side: "api", target } }],
     });
-    const accepted = new AcceptedAlarms(alarmLines(at("pods"), crash("a")).join("\n"));
+    const accepted = new AcceptedFindings(toAcceptanceLines(at("pods"), crash("a")).join("\n"));
     expect(["pods", "secrets"].map((target) => accepted.accept(at(target), crash("b")))).toEqual([true, false]);
   });
   test.each([
@@ -134,19 +134,19 @@ describe("the reference in a plan's file", async () => {
     const owner = item("dbs", { metadata: { uid }, spec: { drawn: n } });
     const data = { password: btoa(password) };
     const secret = item("secrets", { metadata: { ownerReferences: [{ uid }], annotations: { applied: JSON.stringify(data) } }, data });
-    const ground: SetupState = { scenario, ca, start: snapshotOf(owner) };
+    const ground: SetupState = { scenario, ca, initialState: snapshotOf(owner) };
     return { ground, snapshot: snapshotOf(owner, secret, item("configmaps", { data: { ca } })) };
   }
   const { ground, snapshot } = worldOf(1);
-  const learned = learnReference([[{ snapshot, events: [], changes: [], watches: [], longestPauseMs: 0, hasExited: false }]]);
-  const packed = (learned.kind === "agreed" && packReference({ reference: learned.reference, resources: [], alarm: "" }, ground, [])) || "";
+  const learned = buildBaseline([[{ snapshot, events: [], changes: [], watches: [], longestPauseMs: 0, hasExited: false }]]);
+  const packed = (learned.kind === "agreed" && packBaseline({ baseline: learned.baseline, resources: [], alarm: "" }, ground, [])) || "";
 
   test.each([
     ["hunter22", []],
     ["other", ["metadata.annotations.applied", "data.password"]],
   ])("judges a run after another setup: %s", (password, paths) => {
     const later = worldOf(2, password);
-    const { checkpoints, rules: lens, isIgnored } = assertDefined(unpackReference(packed, later.ground), "it fits").reference;
+    const { checkpoints, rules: lens, isIgnored } = assertDefined(unpackBaseline(packed, later.ground), "it fits").baseline;
     const found = findDifferences(checkpoints[0]?.snapshot ?? new Map(), later.snapshot, lens);
     expect(found.filter((one) => !isIgnored(one)).map(({ path }) => path)).toEqual(paths);
   });
@@ -158,12 +158,12 @@ describe("the reference in a plan's file", async () => {
     vi.stubEnv("DB_PASSWORD", 'from "outside"');
     onTestFinished(() => void vi.unstubAllEnvs());
     const leaky = snapshotOf(...snapshot.values(), item("configmaps", { data: { url: `pg://u:${password}@db` } }));
-    const seen = learnReference([[{ snapshot: leaky, events: [], changes: [], watches: [], longestPauseMs: 0, hasExited: false }]]);
+    const seen = buildBaseline([[{ snapshot: leaky, events: [], changes: [], watches: [], longestPauseMs: 0, hasExited: false }]]);
     const envs = [{ API_TOKEN: "of the Deployment" }];
-    expect(seen.kind === "agreed" && packReference({ reference: seen.reference, resources: [], alarm: "" }, ground, envs)).toBeUndefined();
+    expect(seen.kind === "agreed" && packBaseline({ baseline: seen.baseline, resources: [], alarm: "" }, ground, envs)).toBeUndefined();
   });
   test("is not used if it is damaged, or the steps have changed", () => {
-    expect(unpackReference(packed.slice(0, -4), ground)).toBeUndefined();
-    expect(unpackReference(packed, { ...ground, scenario: { ...scenario, steps: ["new"] } })).toBeUndefined();
+    expect(unpackBaseline(packed.slice(0, -4), ground)).toBeUndefined();
+    expect(unpackBaseline(packed, { ...ground, scenario: { ...scenario, steps: ["new"] } })).toBeUndefined();
   });
 });

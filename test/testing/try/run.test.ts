@@ -2,14 +2,14 @@
 import { setImmediate as turn } from "node:timers/promises";
 import { afterEach, beforeAll, describe, expect, test, vi } from "vitest";
 import { temporaryPki } from "../../../src/cluster/pki/index.js";
-import { generatePlans, learnReference, type Plan, type Reference } from "../../../src/faults/search/index.js";
-import { type Happening, LEASES, type Outcome, type Subject } from "../../../src/faults/table/index.js";
+import { type Baseline, buildBaseline, generatePlans, type Plan } from "../../../src/faults/search/index.js";
+import { type EventDetails, LEASES, type Outcome, type RequestAttributes } from "../../../src/faults/table/index.js";
 import { RESOURCES } from "../../../src/kube/api/index.js";
-import { LONG_WAIT_MS, POLL_MS, STEP_LIMIT_MS } from "../../../src/testing/try/limits.js";
-import { prepare } from "../../../src/testing/try/prepare.js";
+import { EXTENDED_WAIT_MS, POLL_MS, STEP_LIMIT_MS } from "../../../src/testing/try/limits.js";
+import { prepareSearch } from "../../../src/testing/try/prepare.js";
 import type { GroupProcess } from "../../../src/testing/try/process.js";
 import { Run } from "../../../src/testing/try/run.js";
-import { createUserSubject, PROGRAM, SECOND_COPY, type SearchInputs, Stage } from "../../../src/testing/try/stage.js";
+import { createUserSubject, PROGRAM, SECOND_REPLICA, type SearchConfig, Testbed } from "../../../src/testing/try/stage.js";
 import type { RunEnvironment, Scenario } from "../../../src/testing/try/types.js";
 
 const QUIET_MS = 1_000;
@@ -24,13 +24,13 @@ const SCENARIO: Scenario = {
   quietMs: QUIET_MS,
   patienceMs: PATIENCE_MS,
 };
-const surroundings: RunEnvironment = { command: [], temporary: "", guard: () => {}, signal: new AbortController().signal };
+const surroundings: RunEnvironment = { command: [], tempDir: "", guard: () => {}, signal: new AbortController().signal };
 const keys = temporaryPki();
-let image: SearchInputs["image"];
+let image: SearchConfig["setupSnapshot"];
 
 /** What a script can do. Times count from the start of the step. */
 interface Scene {
-  readonly stage: Stage;
+  readonly stage: Testbed;
   at(ms: number, act: () => void): void;
   every(ms: number, act: () => void): void;
   /** With an error it fails. */
@@ -39,34 +39,34 @@ interface Scene {
 interface Script {
   readonly scenario?: Partial<Scenario>;
   /** Default: the program reads once. */
-  readonly start?: (stage: Stage, user: string) => void;
+  readonly start?: (stage: Testbed, user: string) => void;
   /** Default: it ends at once. */
   readonly step?: (scene: Scene) => void;
 }
 
-const record = (stage: Stage, subject: Partial<Subject>, happening: Happening): void =>
+const record = (stage: Testbed, subject: Partial<RequestAttributes>, happening: EventDetails): void =>
   stage.injector.record({ ...createUserSubject(PROGRAM), resource: "secrets", ...subject }, happening);
-const read = (stage: Stage, user: string): void => record(stage, { user, verb: "list" }, { kind: "read", shown: [] });
-const write = (stage: Stage, outcome: Outcome, subject: Partial<Subject> = {}): void =>
+const read = (stage: Testbed, user: string): void => record(stage, { user, verb: "list" }, { kind: "read", shown: [] });
+const write = (stage: Testbed, outcome: Outcome, subject: Partial<RequestAttributes> = {}): void =>
   record(stage, { verb: "create", ...subject }, { kind: "write", outcome, changed: [] });
-const lead = (stage: Stage, user: string): void =>
+const lead = (stage: Testbed, user: string): void =>
   record(stage, { user, verb: "update", resource: LEASES, name: "lock" }, { kind: "write", outcome: "stored", changed: [], holder: user });
 
 const scriptedProcess = () => ({ hasEnded: false, hasSucceeded: false, lastLines: [], endText: "", kill: async () => {} });
 
 /** For all stages that open from now on. */
 function follow({ start = read, step = ({ endStep }) => endStep() }: Script): void {
-  const due = new Set<{ readonly stage: Stage; readonly atMs: number; readonly act: () => void }>();
-  vi.spyOn(Stage.prototype, "tick").mockImplementation(async function (this: Stage) {
+  const due = new Set<{ readonly stage: Testbed; readonly atMs: number; readonly act: () => void }>();
+  vi.spyOn(Testbed.prototype, "tick").mockImplementation(async function (this: Testbed) {
     await turn();
     this.nowMs += POLL_MS;
     for (const one of due) if (one.stage === this && one.atMs <= this.nowMs && due.delete(one)) one.act();
   });
-  vi.spyOn(Stage.prototype, "startCopy").mockImplementation(async function (this: Stage, user) {
+  vi.spyOn(Testbed.prototype, "startCopy").mockImplementation(async function (this: Testbed, user) {
     start(this, user);
     return scriptedProcess() as unknown as GroupProcess;
   });
-  vi.spyOn(Stage.prototype, "startStep").mockImplementation(async function (this: Stage) {
+  vi.spyOn(Testbed.prototype, "startStep").mockImplementation(async function (this: Testbed) {
     const process = scriptedProcess();
     const at: Scene["at"] = (ms, act) => due.add({ stage: this, atMs: this.nowMs + ms, act });
     const every: Scene["every"] = (ms, act) =>
@@ -85,38 +85,38 @@ function follow({ start = read, step = ({ endStep }) => endStep() }: Script): vo
 }
 afterEach(() => void vi.restoreAllMocks());
 
-async function onStage<T>(script: Script, use: (stage: Stage) => Promise<T>): Promise<T> {
+async function onStage<T>(script: Script, use: (stage: Testbed) => Promise<T>): Promise<T> {
   follow(script);
-  const stage = await Stage.open({ ...surroundings, scenario: { ...SCENARIO, ...script.scenario }, keys, image });
+  const stage = await Testbed.open({ ...surroundings, scenario: { ...SCENARIO, ...script.scenario }, keys, setupSnapshot: image });
   try {
     return await use(stage);
   } finally {
     await stage.close();
   }
 }
-const playAlone = (script: Script) => onStage(script, (stage) => new Run(stage, { restMs: QUIET_MS }).play());
+const playAlone = (script: Script) => onStage(script, (stage) => new Run(stage, { idleThresholdMs: QUIET_MS }).play());
 
 /** Of one run without faults. The scripts store nothing, so states are not compared. */
-const referenceOf = (script: Script): Promise<Reference> =>
+const referenceOf = (script: Script): Promise<Baseline> =>
   onStage(script, async (stage) => {
-    const run = new Run(stage, { restMs: QUIET_MS });
+    const run = new Run(stage, { idleThresholdMs: QUIET_MS });
     expect(await run.play()).toEqual({ kind: "passed" });
-    const learned = learnReference([run.phases]);
+    const learned = buildBaseline([run.phases]);
     if (learned.kind !== "agreed") throw new Error("one run differs from itself");
-    return { ...learned.reference, lens: { isFixed: () => true, isMasked: () => true } };
+    return { ...learned.baseline, lens: { isFixed: () => true, isMasked: () => true } };
   });
 
 /** Of a program that does nothing. */
-let idle: Reference;
+let idle: Baseline;
 beforeAll(async () => {
-  image = await onStage({}, (stage) => stage.image());
+  image = await onStage({}, (stage) => stage.takeSnapshot());
   idle = await referenceOf({});
 });
 
-async function play(actions: Plan["actions"], script: Script, withoutFaults: Script | Reference = idle) {
+async function play(actions: Plan["actions"], script: Script, withoutFaults: Script | Baseline = idle) {
   const reference = "runs" in withoutFaults ? withoutFaults : await referenceOf(withoutFaults);
   return onStage(script, async (stage) => {
-    const outcome = await new Run(stage, { plan: { kind: "kill", text: "", actions }, reference }).play();
+    const outcome = await new Run(stage, { plan: { kind: "kill", text: "", actions }, baseline: reference }).play();
     return { outcome, endMs: stage.nowMs };
   });
 }
@@ -128,7 +128,7 @@ describe("a former leader", () => {
     ["acts well after its successor", QUIET_MS / 2, "stored"],
   ] as const)("is found if it %s", async (_, ms, outcome) => {
     const step = ({ stage, at, endStep }: Scene): void => {
-      write(stage, "stored", { user: SECOND_COPY });
+      write(stage, "stored", { user: SECOND_REPLICA });
       at(ms, () => write(stage, outcome));
       endStep();
     };
@@ -204,10 +204,10 @@ describe("a step", () => {
   test("of the setup has the same limit", async () => {
     follow(taking(2 * PATIENCE_MS));
     const scenario = { ...SCENARIO, setup: ["slow"], steps: [] };
-    const prepared = await prepare(scenario, surroundings);
-    await prepared.recordReference();
-    expect(prepared.reference.runs).toHaveLength(3);
-    await expect(prepare({ ...scenario, stepLimitMs: PATIENCE_MS }, surroundings)).rejects.toThrow("does not end");
+    const prepared = await prepareSearch(scenario, surroundings);
+    await prepared.recordBaseline();
+    expect(prepared.baseline.runs).toHaveLength(3);
+    await expect(prepareSearch({ ...scenario, stepLimitMs: PATIENCE_MS }, surroundings)).rejects.toThrow("does not end");
   });
 });
 
@@ -218,7 +218,7 @@ describe("a fault that is meant for a step", () => {
     { after: 1, do: "release", fault: { kind: "watch-end", side: "api" } },
   ];
   const LATE: Plan["actions"] = [{ before: 1, do: "set", fault: { kind: "watch-late", side: "api", delayMs: 1, forMs: 1 } }];
-  const kindsSet = (stage: Stage) => stage.injector.faults().map(({ kind }) => kind);
+  const kindsSet = (stage: Testbed) => stage.injector.faults().map(({ kind }) => kind);
 
   test.each([
     ["watch-silent", HOLD],
@@ -235,7 +235,7 @@ describe("a fault that is meant for a step", () => {
   });
 
   test.each([
-    ["through the cluster", (stage: Stage) => read(stage, "admin"), 5 * QUIET_MS],
+    ["through the cluster", (stage: Testbed) => read(stage, "admin"), 5 * QUIET_MS],
     ["without any request", () => {}, STEP_LIMIT_MS],
   ])("ends if the step waits for the program %s", async (_, begin, withinMs) => {
     const step = ({ stage, every, endStep }: Scene): void => {
@@ -299,7 +299,7 @@ test("a failure before the plan's fault has hit is not blamed on the plan", asyn
 
 describe("an alarm that could heal", () => {
   const SECRET = { metadata: { name: "a" } };
-  const secrets = (stage: Stage) => stage.cluster.client.resource(RESOURCES.secrets, "default");
+  const secrets = (stage: Testbed) => stage.cluster.client.resource(RESOURCES.secrets, "default");
   const actions: Plan["actions"] = [{ before: 1, do: "restart" }];
   const creating = (ms: number | undefined): Script => ({
     step: ({ stage, at, endStep }) => {
@@ -311,14 +311,14 @@ describe("an alarm that could heal", () => {
       if (ms) at(ms, () => void secrets(stage).create(SECRET));
     },
   });
-  async function playWaiting(script: Script, reference: Reference, isWorthWaiting = true) {
+  async function playWaiting(script: Script, reference: Baseline, isWorthWaiting = true) {
     return onStage(script, (stage) =>
-      new Run(stage, { plan: { kind: "restart", text: "", actions }, reference, isWorthWaiting: () => isWorthWaiting }).play(),
+      new Run(stage, { plan: { kind: "restart", text: "", actions }, baseline: reference, isWorthWaiting: () => isWorthWaiting }).play(),
     );
   }
 
   test.each([
-    ["is late if it heals in the long wait", LONG_WAIT_MS - 10_000, true, "late", "4 s later"],
+    ["is late if it heals in the long wait", EXTENDED_WAIT_MS - 10_000, true, "late", "4 s later"],
     ["is wrong if it does not", undefined, true, "failed", "74 s later"],
     ["fails at the patience if that is a deadline", 2 * PATIENCE_MS, false, "failed", "4 s later"],
   ])("%s", async (_, ms, waits, kind, words) => {
@@ -329,8 +329,8 @@ describe("an alarm that could heal", () => {
     const reference = await referenceOf(creating(0));
     const healingAfter = (ms: number | undefined) =>
       onStage(creating(ms), async (opened) => {
-        await new Run(opened, { plan: { kind: "restart", text: "", actions }, reference, isWorthWaiting: () => true }).play();
-        return [opened.isStoppable, opened.lastingAlarm !== undefined];
+        await new Run(opened, { plan: { kind: "restart", text: "", actions }, baseline: reference, isWorthWaiting: () => true }).play();
+        return [opened.isStoppable, opened.persistentFinding !== undefined];
       });
     expect([await healingAfter(2 * PATIENCE_MS), await healingAfter(undefined)]).toEqual([
       [false, false],
@@ -377,7 +377,7 @@ test.each([
     for (let i = 0; i < count; i++) await maps.create({ metadata: { name: `map-${i}` } });
     stage.injector.set({ kind: "page-error", side: "api", user: PROGRAM });
     await maps.list({ limit });
-    return stage.disturbedMs;
+    return stage.lastDisruptionMs;
   });
   expect(disturbedMs !== undefined).toBe(disturbs);
 });
@@ -410,7 +410,7 @@ test("a stall of this process is no time for the cluster, whose masters would el
 });
 
 test("a member has no leader from the program's first call on, however late that is", async () => {
-  const start = (stage: Stage): void => record(stage, { side: "store", verb: "range" }, { kind: "read", shown: [] });
+  const start = (stage: Testbed): void => record(stage, { side: "store", verb: "range" }, { kind: "read", shown: [] });
   const [plan] = generatePlans(await referenceOf({ start })).filter(({ kind }) => kind === "no-leader");
   expect(plan?.actions).toEqual([{ before: 0, do: "set", fault: { kind: "no-leader", side: "store" }, lastsMs: 1_500 }]);
 });

@@ -4,10 +4,10 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test, vi } from "vitest";
 import type { Finding } from "../../../src/faults/search/index.js";
-import { AcceptedAlarms, type PreparedSearch, playPlans, prepare } from "../../../src/testing/try/index.js";
-import { playOnce } from "../../../src/testing/try/play.js";
+import { AcceptedFindings, type PreparedSearch, prepareSearch, runPlans } from "../../../src/testing/try/index.js";
+import { runPlanOnce } from "../../../src/testing/try/play.js";
 import { Run } from "../../../src/testing/try/run.js";
-import type { Stage } from "../../../src/testing/try/stage.js";
+import type { Testbed } from "../../../src/testing/try/stage.js";
 import type { Outcome } from "../../../src/testing/try/types.js";
 
 vi.mock("../../../src/testing/try/play.js");
@@ -16,10 +16,10 @@ const temporary = mkdtempSync(join(tmpdir(), "trimast-search-"));
 let prepared: PreparedSearch;
 beforeAll(async () => {
   const scenario = { setup: [], steps: [], invariants: [], nodes: 0, controllers: false, restarts: false, quietMs: 1, patienceMs: 2 };
-  prepared = await prepare(scenario, { command: [], temporary, guard: () => {}, signal: new AbortController().signal });
+  prepared = await prepareSearch(scenario, { command: [], tempDir: temporary, guard: () => {}, signal: new AbortController().signal });
   vi.spyOn(Run.prototype, "play").mockResolvedValue({ kind: "passed" });
-  await prepared.recordReference();
-  await prepared.recheck();
+  await prepared.recordBaseline();
+  await prepared.recordMoreBaselineRuns();
 });
 afterAll(() => rmSync(temporary, { recursive: true, force: true }));
 
@@ -41,9 +41,9 @@ interface Script {
 
 async function search(scripts: readonly Script[], stop = new AbortController().signal) {
   const waits: number[] = [];
-  vi.mocked(playOnce).mockImplementation(async (_, plan, options = {}) => {
+  vi.mocked(runPlanOnce).mockImplementation(async (_, plan, options = {}) => {
     const { call = "create pods", heals, lasts, beforeFault, during } = scripts[Number(plan.text)] ?? {};
-    const stage = { failedCall: call, log: { text: "", add: () => {} }, cluster: { record: async () => {} } } as unknown as Stage;
+    const stage = { failedCall: call, log: { text: "", add: () => {} }, cluster: { record: async () => {} } } as unknown as Testbed;
     const waitsFor = (finding: Finding): boolean => options.isWorthWaiting?.(stage, finding) === true && waits.push(Number(plan.text)) > 0;
     options.stop?.throwIfAborted();
     during?.();
@@ -51,7 +51,7 @@ async function search(scripts: readonly Script[], stop = new AbortController().s
     if (heals)
       outcome = waitsFor(heals) ? { kind: "late", finding: heals, step: 1, healedMs: 60_000 } : { kind: "failed", finding: heals, step: 1 };
     if (lasts && outcome.kind !== "failed") {
-      if (lasts.kind === "state" && waitsFor(lasts)) stage.lastingAlarm = lasts;
+      if (lasts.kind === "state" && waitsFor(lasts)) stage.persistentFinding = lasts;
       outcome = { kind: "failed", finding: lasts, step: 2 };
     }
     await options.onEnded?.(stage, outcome);
@@ -59,13 +59,13 @@ async function search(scripts: readonly Script[], stop = new AbortController().s
   });
   const plans = scripts.map((_, i) => ({ kind: "write-error", text: `${i}`, actions: [] }) as const);
   const quiet = { onStopped: () => {}, onFinished: () => {}, basePathFor: (number: number) => join(temporary, `${number}`) };
-  const results = await playPlans(prepared, plans, {
+  const results = await runPlans(prepared, plans, {
     ...quiet,
     jobs: 1,
     failuresMax: 9,
     hasDeadline: false,
     stop,
-    accepted: new AcceptedAlarms(),
+    accepted: new AcceptedFindings(),
   });
   return { verdicts: results.map(({ verdict, sameAs }) => (sameAs ? `${verdict} as ${sameAs}` : verdict)), waits };
 }

@@ -19,7 +19,7 @@ interface Writes {
  * Builds a plugin's `concerns`: resources as "group/resource", and their operations and subresources. The default is the creation of
  * objects.
  */
-export const among =
+export const matchResources =
   (resources: readonly string[], { operations = ["CREATE"], subresources = [""] }: Writes = {}) =>
   ({ row: { group, resource }, subresource, operation }: WriteKind): boolean =>
     resources.includes(`${group}/${resource}`) && subresources.includes(subresource) && operations.includes(operation);

@@ -1,5 +1,5 @@
 import { internalError, isObject, type Json, type JsonObject, type KubeObject } from "../../../kube/meta/index.js";
-import { onceThere, type Soon } from "../../../lib/host/index.js";
+import { type Soon, whenAvailable } from "../../../lib/host/index.js";
 import {
   type ApiRequest,
   type ApiResponse,
@@ -53,7 +53,7 @@ export class Trail {
   static begin(parts: AuditParts, asked: Asked): Soon<Trail | undefined> {
     const trail = Trail.#of(parts, asked);
     if (trail === undefined) return undefined;
-    return onceThere(trail.#write("RequestReceived"), (isRecorded) => {
+    return whenAvailable(trail.#write("RequestReceived"), (isRecorded) => {
       if (isRecorded) return trail;
       parts.rejected?.();
       throw internalError("failed to store audit event");
@@ -132,10 +132,10 @@ export class Trail {
     this.#event["responseStatus"] = { metadata: {}, ...(response.code >= FAILURE_MIN ? { status: "Failure" } : {}), code: response.code };
     if (response.kind === "stream") {
       const ending = whenEnded(response, () => void this.#write("ResponseComplete"));
-      return onceThere(this.#write("ResponseStarted"), () => ending);
+      return whenAvailable(this.#write("ResponseStarted"), () => ending);
     }
     this.#addBody(response);
-    return onceThere(this.#write("ResponseComplete"), () => response);
+    return whenAvailable(this.#write("ResponseComplete"), () => response);
   }
   #addBody(response: Extract<ApiResponse, { kind: "bytes" }>): void {
     const isKept = this.#keepsBodies && this.#verdict.level === "RequestResponse";

@@ -1,5 +1,5 @@
 import { failure, type StatusError } from "../../../kube/meta/index.js";
-import { onceThere, type Soon } from "../../../lib/host/index.js";
+import { type Soon, whenAvailable } from "../../../lib/host/index.js";
 import type { User } from "../resources/index.js";
 import type { Attributes, Authorizer, Decision, RequestInfo } from "./types.js";
 import { MASTERS } from "./users.js";
@@ -39,7 +39,7 @@ const SELECTING: ReadonlySet<string> = new Set(["list", "watch", "deletecollecti
 export function decide(authorizers: readonly Authorizer[], attributes: Attributes, from = 0, reasons = ""): Soon<Decision> {
   const authorizer = authorizers[from];
   if (authorizer === undefined) return { kind: "none", reason: reasons };
-  return onceThere(authorizer.authorize(attributes), (decision) => {
+  return whenAvailable(authorizer.authorize(attributes), (decision) => {
     if (decision.kind !== "none") return decision;
     const said = reasons === "" || decision.reason === "" ? reasons + decision.reason : `${reasons}\n${decision.reason}`;
     return decide(authorizers, attributes, from + 1, said);

@@ -34,5 +34,5 @@ export type {
   Upgrade,
 } from "./types.js";
 export { ANONYMOUS, AUTHENTICATED, authenticate, certificates, loopback, MASTERS, UNAUTHENTICATED, userOf } from "./users.js";
-export { Work } from "./work.js";
+export { RequestContext } from "./work.js";
 export { EndingSink, requestWith, whenEnded } from "./wrapped.js";

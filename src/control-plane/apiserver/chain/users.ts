@@ -1,4 +1,4 @@
-import { onceThere, type Soon } from "../../../lib/host/index.js";
+import { type Soon, whenAvailable } from "../../../lib/host/index.js";
 import type { User } from "../resources/index.js";
 import type { ApiRequest, Authenticated, Authenticator } from "./types.js";
 
@@ -53,5 +53,5 @@ export function authenticate(
   if (authenticator === undefined) return refused ?? { kind: "user", user: ANONYMOUS };
   const next = (found: Authenticated) =>
     found.kind === "user" ? found : authenticate(authenticators, request, from + 1, found.kind === "refused" ? found : refused);
-  return onceThere(authenticator.authenticate(request), next);
+  return whenAvailable(authenticator.authenticate(request), next);
 }

@@ -15,7 +15,7 @@ const clientGoneError = (): StatusError => timeout("the client went away before 
  * disconnects. It also counts the request's writes to the store, so that an error can report whether anything may have
  * been stored. To save allocations, the AbortSignal is only created on first use.
  */
-export class Work implements RequestWork {
+export class RequestContext implements RequestWork {
   /** The deadline, on the monotonic clock. */
   dueMs = Number.POSITIVE_INFINITY;
   readonly #client: Client;

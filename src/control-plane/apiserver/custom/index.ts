@@ -2,4 +2,4 @@ export { webhookConverters } from "./conversion/converter.js";
 export { definitionRow } from "./definition-row.js";
 export { DEFINITIONS, Definitions } from "./follower.js";
 export { customRules } from "./rules.js";
-export { terminatingKinds } from "./terminating.js";
+export { createTerminatingCrdPlugin } from "./terminating.js";

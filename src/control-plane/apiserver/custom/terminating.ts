@@ -3,7 +3,7 @@ import type { AdmissionPlugin } from "../admission/index.js";
 import { DEFINITIONS, type Definitions } from "./follower.js";
 
 /** An admission plugin that rejects new custom resources while their CRD is terminating or deleted, because nothing would clean them up. */
-export const terminatingKinds = (definitions: Definitions): AdmissionPlugin => ({
+export const createTerminatingCrdPlugin = (crds: Definitions): AdmissionPlugin => ({
   name: "CustomResourceTerminating",
   // `row` describes the requested resource. The plugin applies to custom resources only.
   concerns: ({ row }) => row.custom !== undefined,
@@ -13,7 +13,7 @@ export const terminatingKinds = (definitions: Definitions): AdmissionPlugin => (
     const notFoundError = () => notFound(DEFINITIONS, `${resource}.${group}`);
     const terminatingError = () =>
       forbidden({ group, resource }, request.name, "create not allowed while custom resource definition is terminating");
-    const crd = definitions.stateOf(group, resource);
+    const crd = crds.stateOf(group, resource);
     if (crd === undefined) throw notFoundError();
     if (crd.isTerminating) throw terminatingError();
     // The cached CRD may be stale, so the write is made conditional on its revision. `check` runs if the CRD has

@@ -1,5 +1,5 @@
-import { type Armed, type Injector, OBJECTS_PER_EVENT_MAX } from "../../../faults/injector/index.js";
-import { type FaultKind, isDiscoveryPath, LEASES, type Shown, type Subject } from "../../../faults/table/index.js";
+import { type ActiveFault, type Injector, OBJECTS_PER_EVENT_MAX } from "../../../faults/injector/index.js";
+import { type FaultKind, isDiscoveryPath, LEASES, type ObjectVersion, type RequestAttributes } from "../../../faults/table/index.js";
 import { failure, internalError, type KubeObject, StatusError, timeout, tooManyRequests } from "../../../kube/meta/index.js";
 import { omitUndefined } from "../../../lib/base/index.js";
 import { type ApiRequest, type ApiResponse, isLongRunning, requestInfo, requestWith } from "../chain/index.js";
@@ -8,7 +8,7 @@ import { RevisionCompacted, type StoredWrite } from "../storage/index.js";
 import type { Exchange, Interceptor } from "../verbs/index.js";
 import { acceptsPages, injectDiscoveryFaults, injectReadFaults, SHORT_PAGE_ITEMS, withShortPage } from "./reads.js";
 import { findReplacedVersion } from "./replaced.js";
-import { addRivalAnnotation, includesRivalWrite, touchObject, touchOwner } from "./rival.js";
+import { includesConcurrentWrite, injectConcurrentWrite, touchObject, touchOwner } from "./rival.js";
 import { describeRequiredRule, isFromCluster, objectNameFromKey, toScope, toSubject, toWatchSubject } from "./subjects.js";
 import { FaultInjectingSink, tooOldMessage } from "./watch.js";
 
@@ -78,7 +78,7 @@ export class FaultInterceptor implements Interceptor {
     throw failure("Expired", tooOldMessage(subject, activeFault.fault.revision ?? 0));
   }
 
-  async #get(exchange: Exchange, subject: Subject, serve: Serve): Promise<ApiResponse> {
+  async #get(exchange: Exchange, subject: RequestAttributes, serve: Serve): Promise<ApiResponse> {
     let wasDelivered = true;
     try {
       return await serve(exchange);
@@ -88,30 +88,30 @@ export class FaultInterceptor implements Interceptor {
     } finally {
       // The cache's version is at least as new as the one that the client received.
       const { cacher } = exchange.api;
-      const found = cacher.get(`${prefixOf({ row: exchange.found.row, namespace: exchange.info.namespace })}${exchange.info.name}`);
-      const shown: Shown = found
-        ? { name: subject.name, revision: found.revision }
+      const cached = cacher.get(`${prefixOf({ row: exchange.found.row, namespace: exchange.info.namespace })}${exchange.info.name}`);
+      const receivedVersion: ObjectVersion = cached
+        ? { name: subject.name, revision: cached.revision }
         : { name: subject.name, revision: cacher.revision, isGone: true };
-      const covers = { scope: toScope(exchange), revision: cacher.revision };
-      this.#injector.record(subject, { kind: "read", shown: [shown], ...(wasDelivered && { covers }) });
+      const coveredRange = { scope: toScope(exchange), revision: cacher.revision };
+      this.#injector.record(subject, { kind: "read", shown: [receivedVersion], ...(wasDelivered && { covers: coveredRange }) });
     }
   }
 
-  async #list(exchange: Exchange, subject: Subject, serve: Serve): Promise<ApiResponse> {
+  async #list(exchange: Exchange, subject: RequestAttributes, serve: Serve): Promise<ApiResponse> {
     const acceptsStale = exchange.info.query.get("resourceVersion") === "0";
     const isPaged = acceptsPages(exchange.info);
     const shouldShortenPage =
       isPaged && Number(exchange.info.query.get("limit")) > SHORT_PAGE_ITEMS && this.#injector.awaits("page", subject);
-    const observed: Exchange = {
+    const observedExchange: Exchange = {
       ...exchange,
       info: shouldShortenPage ? withShortPage(exchange.info) : exchange.info,
       listed: (items, revision, hasMore) => {
-        const shown = items
+        const receivedVersions = items
           .slice(0, OBJECTS_PER_EVENT_MAX)
           .map((item) => ({ name: objectNameFromKey(exchange, item.key), revision: item.revision }));
         this.#injector.record(subject, {
           kind: "read",
-          shown,
+          shown: receivedVersions,
           revision,
           covers: { scope: toScope(exchange), revision, ...(hasMore && { isPartial: true }) },
           ...(acceptsStale && { acceptsStale }),
@@ -121,39 +121,40 @@ export class FaultInterceptor implements Interceptor {
       },
     };
     const revision = acceptsStale ? this.#injector.take("list", subject)?.fault.revision : undefined;
-    if (revision === undefined) return serve(observed);
+    if (revision === undefined) return serve(observedExchange);
     const query = new URLSearchParams(exchange.info.query);
     query.set("resourceVersion", String(Math.min(revision, exchange.api.cacher.revision)));
     query.set("resourceVersionMatch", "Exact");
     // A list from the cache has no pages.
     query.delete("limit");
-    return serve({ ...observed, info: { ...exchange.info, query } }).catch((error: unknown) => {
-      if (error instanceof RevisionCompacted || (error instanceof StatusError && error.status.reason === "Expired")) return serve(observed);
+    return serve({ ...observedExchange, info: { ...exchange.info, query } }).catch((error: unknown) => {
+      if (error instanceof RevisionCompacted || (error instanceof StatusError && error.status.reason === "Expired"))
+        return serve(observedExchange);
       throw error;
     });
   }
 
-  async #write(exchange: Exchange, subject: Subject, serve: Serve): Promise<ApiResponse> {
+  async #write(exchange: Exchange, subject: RequestAttributes, serve: Serve): Promise<ApiResponse> {
     const writes: StoredWrite[] = [];
     const resourcePrefix = prefixOf({ row: exchange.found.row, namespace: "" });
-    let faultBeforeWrite: Armed | undefined;
+    let faultBeforeWrite: ActiveFault | undefined;
     let isUnconditional = subject.verb === "delete";
-    let knowsRival: boolean | undefined;
-    const noteObject = (object: KubeObject): void => {
+    let includesInjectedWrite: boolean | undefined;
+    const onRequestObject = (object: KubeObject): void => {
       // Record whether the update is based on a concurrent write that an earlier fault injected.
-      if (subject.verb === "update") knowsRival = includesRivalWrite(object);
+      if (subject.verb === "update") includesInjectedWrite = includesConcurrentWrite(object);
       isUnconditional = subject.verb === "update" && subject.subresource === "" && !object.metadata?.resourceVersion;
       exchange.request.noteObject?.(object);
     };
     let isDryRun = exchange.info.query.has("dryRun");
-    const beganMs = exchange.api.clock.monotonicMs();
-    const describeAttempt = () => ({ tookMs: exchange.api.clock.monotonicMs() - beganMs, ...(isDryRun && { isDryRun }) });
+    const startMs = exchange.api.clock.monotonicMs();
+    const describeAttempt = () => ({ tookMs: exchange.api.clock.monotonicMs() - startMs, ...(isDryRun && { isDryRun }) });
     let response: ApiResponse;
     try {
-      faultBeforeWrite = await this.#beforeWrite(exchange, subject);
+      faultBeforeWrite = await this.#injectBeforeWrite(exchange, subject);
       response = await serve({
         ...exchange,
-        request: requestWith(exchange.request, { noteObject }),
+        request: requestWith(exchange.request, { noteObject: onRequestObject }),
         wrote: (write) => {
           if (write.key.startsWith(resourcePrefix)) writes.push(write);
         },
@@ -167,7 +168,7 @@ export class FaultInterceptor implements Interceptor {
       throw error;
     }
     const changed = writes.slice(-OBJECTS_PER_EVENT_MAX).map(
-      ({ key, revision, value }): Shown => ({
+      ({ key, revision, value }): ObjectVersion => ({
         name: objectNameFromKey(exchange, key),
         revision,
         ...(value === undefined && { isGone: true }),
@@ -177,24 +178,24 @@ export class FaultInterceptor implements Interceptor {
     const holder = subject.resource === LEASES && lastValue !== undefined ? readLeaseHolder(exchange, lastValue) : undefined;
     const details = omitUndefined({
       holder,
-      knowsRival,
+      knowsRival: includesInjectedWrite,
       replaced: isUnconditional && writes[0] !== undefined ? await findReplacedVersion(exchange, writes[0]) : undefined,
     });
     const result = writes.length > 0 ? ({ outcome: "stored" } as const) : ({ outcome: "unchanged", ...describeAttempt() } as const);
     this.#injector.record(subject, { kind: "write", ...result, changed, ...details });
     if (faultBeforeWrite?.fault.kind === "echo-late" && lastValue !== undefined) await touchOwner(exchange, lastValue);
-    if (writes.length > 0) await this.#afterStored(exchange, subject);
+    if (writes.length > 0) await this.#injectAfterWrite(exchange, subject);
     return response;
   }
 
   /** Throws if a fault rejects the write. */
-  async #beforeWrite(exchange: Exchange, subject: Subject): Promise<Armed | undefined> {
+  async #injectBeforeWrite(exchange: Exchange, subject: RequestAttributes): Promise<ActiveFault | undefined> {
     const { verb, resource, user, name } = subject;
     const isUpdateOrPatch = verb === "update" || verb === "patch";
-    const withholdingFault = resource === LEASES && isUpdateOrPatch ? this.#injector.take("renewal", subject) : undefined;
-    if (withholdingFault !== undefined) {
+    const renewalFault = resource === LEASES && isUpdateOrPatch ? this.#injector.take("renewal", subject) : undefined;
+    if (renewalFault !== undefined) {
       // Block the Lease renewal until the fault is healed or the client gives up.
-      await withholdingFault.ended(exchange.request.signal);
+      await renewalFault.ended(exchange.request.signal);
       throw timeout("injected by the fault renewals-withheld");
     }
     const targetsExistingObject = name !== "" && verb !== "create";
@@ -206,7 +207,7 @@ export class FaultInterceptor implements Interceptor {
     const createError = kind && INJECTED_ERRORS[kind];
     if (createError !== undefined) throw createError();
     // Simulate another client that changes the object just before this write.
-    if (kind === "write-rival") await addRivalAnnotation(exchange);
+    if (kind === "write-rival") await injectConcurrentWrite(exchange);
     // `echo-late` delays the watch event for the client's own write. Only a patch also gets a concurrent write: an
     // update would be rejected with a conflict, leaving no event to delay.
     if (kind === "write-conflict" || (kind === "echo-late" && verb === "patch")) await touchObject(exchange);
@@ -220,7 +221,7 @@ export class FaultInterceptor implements Interceptor {
   }
 
   /** Injects faults that strike after the write is stored, so that the client gets a timeout, a reset or no response at all. */
-  async #afterStored({ request }: Exchange, subject: Subject): Promise<void> {
+  async #injectAfterWrite({ request }: Exchange, subject: RequestAttributes): Promise<void> {
     const activeFault = this.#injector.takeStored(subject);
     if (activeFault?.fault.kind === "write-timeout") throw timeout("injected by the fault write-timeout");
     if (activeFault?.fault.kind === "write-cut") request.reset?.();

@@ -1,5 +1,5 @@
 import type { Injector } from "../../../faults/injector/index.js";
-import { isDiscoveryPath, type Subject } from "../../../faults/table/index.js";
+import { isDiscoveryPath, type RequestAttributes } from "../../../faults/table/index.js";
 import { expired, failure, internalError } from "../../../kube/meta/index.js";
 import type { RequestInfo } from "../chain/index.js";
 
@@ -7,7 +7,7 @@ import type { RequestInfo } from "../chain/index.js";
 // a test has set, and returns one if it matches the request's user, verb, resource and name (the `subject`).
 
 /** Throws if a fault rejects the read. */
-export function injectReadFaults(injector: Injector, subject: Subject, { query }: RequestInfo): void {
+export function injectReadFaults(injector: Injector, subject: RequestAttributes, { query }: RequestInfo): void {
   const isLaterPage = subject.verb === "list" && Boolean(query.get("continue"));
   const kind = (injector.take("read", subject) ?? (isLaterPage ? injector.take("page", subject) : undefined))?.fault.kind;
   if (kind === "page-expire") throw expired("The provided continue parameter is too old, injected by the fault page-expire");
@@ -32,7 +32,7 @@ export function withShortPage(info: RequestInfo): RequestInfo {
 export function injectDiscoveryFaults(injector: Injector, path: string, user: string): void {
   const resource = path.endsWith("/") ? path.slice(0, -1) : path;
   if (!isDiscoveryPath(resource) || !injector.observes(user)) return;
-  const subject: Subject = { side: "api", user, verb: "get", resource, subresource: "", name: "" };
+  const subject: RequestAttributes = { side: "api", user, verb: "get", resource, subresource: "", name: "" };
   if (injector.take("discovery", subject)) throw failure("ServiceUnavailable", "injected by the fault discovery-error");
   injector.record(subject, { kind: "discovered" });
 }

@@ -16,7 +16,7 @@ const VERSIONS_MAX = 16;
  */
 export async function findReplacedVersion(
   exchange: Exchange,
-  { key, from }: StoredWrite,
+  { key, from: previousRevision }: StoredWrite,
 ): Promise<{ readonly revision: number; readonly createdAt: number } | undefined> {
   const readVersionAt = (revision: number): Promise<KeyValue | undefined> =>
     exchange.api.registry.store.etcd.range({}, rangeRequest({ key: utf8(key), revision })).then(
@@ -27,7 +27,7 @@ export async function findReplacedVersion(
     const { metadata: _metadata, status: _status, ...content } = storedObjects(exchange.found.row).decode(value);
     return content as Json;
   };
-  let version = from === 0 ? undefined : await readVersionAt(from);
+  let version = previousRevision === 0 ? undefined : await readVersionAt(previousRevision);
   for (let count = 0; version !== undefined && count < VERSIONS_MAX; count++) {
     const revisions = { revision: version.modRevision, createdAt: version.createRevision };
     if (exchange.info.verb !== "update" || revisions.revision === revisions.createdAt) return revisions;

@@ -1,4 +1,4 @@
-import { RIVAL } from "../../../faults/table/index.js";
+import { COMPETING_WRITER } from "../../../faults/table/index.js";
 import { type KubeObject, parseApiVersion } from "../../../kube/meta/index.js";
 import { type Bytes, NO_BYTES, utf8 } from "../../../lib/base/index.js";
 import { EtcdError, putRequest } from "../../../store/etcd/api/index.js";
@@ -6,7 +6,7 @@ import { keyOf, prefixOf, readSoon, storedObjects } from "../registry/index.js";
 import { type Api, type Exchange, targetOf } from "../verbs/index.js";
 
 // Fault injection that simulates a concurrent writer, which changes an object just before the client under test does.
-// This provokes conflicts, and reveals clients that overwrite the changes of others. `RIVAL` holds the annotation key
+// This provokes conflicts, and reveals clients that overwrite the changes of others. `COMPETING_WRITER` holds the annotation key
 // and the field manager of the simulated writer.
 
 /** Gives the request's object a new resourceVersion without changing its content. */
@@ -16,32 +16,38 @@ export const touchObject = (exchange: Exchange): Promise<void> => bumpResourceVe
  * Like `touchObject`, but also adds an annotation. It bypasses admission, because the blocked client may itself be the
  * admission webhook. If a real writer gets there first, there is no retry, because that write has the same effect.
  */
-export async function addRivalAnnotation(exchange: Exchange): Promise<void> {
+export async function injectConcurrentWrite(exchange: Exchange): Promise<void> {
   const [{ row }, { registry, cacher }] = [exchange.found, exchange.api];
-  const { found } = await registry.store.get(keyOf(targetOf(exchange)));
-  if (found === undefined) return;
-  const object = await readSoon(row, found);
+  const { found: stored } = await registry.store.get(keyOf(targetOf(exchange)));
+  if (stored === undefined) return;
+  const object = await readSoon(row, stored);
   const { annotations, uid = "", managedFields = [] } = object.metadata;
-  if (annotations?.[RIVAL.annotation] === uid) return touchObject(exchange);
-  const fieldsV1 = { "f:metadata": { "f:annotations": { [`f:${RIVAL.annotation}`]: {} } } };
-  const entry = { manager: RIVAL.manager, operation: "Update", apiVersion: object.apiVersion, fieldsType: "FieldsV1", fieldsV1 } as const;
+  if (annotations?.[COMPETING_WRITER.annotation] === uid) return touchObject(exchange);
+  const fieldsV1 = { "f:metadata": { "f:annotations": { [`f:${COMPETING_WRITER.annotation}`]: {} } } };
+  const entry = {
+    manager: COMPETING_WRITER.manager,
+    operation: "Update",
+    apiVersion: object.apiVersion,
+    fieldsType: "FieldsV1",
+    fieldsV1,
+  } as const;
   const metadata = {
     ...object.metadata,
-    annotations: { ...annotations, [RIVAL.annotation]: uid },
+    annotations: { ...annotations, [COMPETING_WRITER.annotation]: uid },
     managedFields: [...managedFields, entry],
   };
   const { value } = await storedObjects(row).encode({ ...object, metadata }, exchange.work);
-  const written = await registry.store.update(found.key, found.revision, value, { ttlSeconds: row.stored?.ttlSeconds });
-  if (written.kind === "ok") await cacher.waitFor(written.revision);
+  const result = await registry.store.update(stored.key, stored.revision, value, { ttlSeconds: row.stored?.ttlSeconds });
+  if (result.kind === "ok") await cacher.waitFor(result.revision);
 }
 
 /**
  * Whether an update is based on a version that includes the injected write, judging by its managedFields. Returns
  * undefined if the object has no managedFields. The request body has not been validated yet.
  */
-export function includesRivalWrite({ metadata }: KubeObject): boolean | undefined {
+export function includesConcurrentWrite({ metadata }: KubeObject): boolean | undefined {
   const entries = metadata?.managedFields;
-  return Array.isArray(entries) && entries.length > 0 ? entries.some((entry) => entry?.manager === RIVAL.manager) : undefined;
+  return Array.isArray(entries) && entries.length > 0 ? entries.some((entry) => entry?.manager === COMPETING_WRITER.manager) : undefined;
 }
 
 /** Gives the owner of the stored object `value` a new resourceVersion, which makes its controller reconcile again. */

@@ -1,4 +1,4 @@
-import { type Scope, type Subject, singleKeyScope, type WatchStart, type WatchSubject } from "../../../faults/table/index.js";
+import { type RequestAttributes, type Scope, singleKeyScope, type WatchStart, type WatchSubject } from "../../../faults/table/index.js";
 import { COMPONENT_HEADER, groupResourceText } from "../../../kube/meta/index.js";
 import { latin1, nearest, utf8 } from "../../../lib/base/index.js";
 import type { ApiRequest } from "../chain/index.js";
@@ -7,11 +7,11 @@ import type { ResourceRow, ResourceTable } from "../resources/index.js";
 import type { Exchange } from "../verbs/index.js";
 
 // Describes API requests for the fault injector, which matches faults against a request's user, verb, resource and name
-// (its `Subject`) and tracks the key range and selectors that a read covers (its `Scope`).
+// (its `RequestAttributes`) and tracks the key range and selectors that a read covers (its `Scope`).
 
 /** Extracts "namespace/name" or "name" from a key of the request's resource. */
-export const objectNameFromKey = ({ found }: Exchange, key: string): string =>
-  key.slice(prefixOf({ row: found.row, namespace: "" }).length);
+export const objectNameFromKey = ({ found: resolved }: Exchange, key: string): string =>
+  key.slice(prefixOf({ row: resolved.row, namespace: "" }).length);
 
 /**
  * True for requests from the cluster's own components. In-process calls carry an identity. Over the network, components
@@ -20,7 +20,7 @@ export const objectNameFromKey = ({ found }: Exchange, key: string): string =>
 export const isFromCluster = (request: ApiRequest): boolean =>
   request.identity !== undefined || request.header(COMPONENT_HEADER) !== undefined;
 
-export function toSubject({ api, info, found, user, request }: Exchange): Subject {
+export function toSubject({ api, info, found: resolved, user, request }: Exchange): RequestAttributes {
   const { verb, subresource, namespace, name } = info;
   const isCollection = name === "" || verb === "list" || verb === "watch";
   const qualifiedName = namespace === "" ? name : `${namespace}/${name}`;
@@ -29,7 +29,7 @@ export function toSubject({ api, info, found, user, request }: Exchange): Subjec
     side: "api",
     user: api.interceptor?.clientNameOf(user) ?? user.name,
     verb,
-    resource: groupResourceText(found.row),
+    resource: groupResourceText(resolved.row),
     subresource,
     name: objectName,
     ...(isFromCluster(request) && { isOwn: true }),
@@ -57,14 +57,14 @@ export function toScope({ found: { row }, info: { namespace, name, query } }: Ex
   // A prefix ends with "/", and "0" is the next character.
   const keys = isSingle ? singleKeyScope(latin1(utf8(`${prefix}${name}`))) : { start: prefix, end: `${prefix.slice(0, -1)}0` };
   const [labels, fields] = [query.get("labelSelector"), query.get("fieldSelector")];
-  const isImplied = isSingle && fields === `metadata.name=${name}`;
-  return { ...keys, ...(labels && { labels }), ...(fields && !isImplied && { fields }) };
+  const isSelectorRedundant = isSingle && fields === `metadata.name=${name}`;
+  return { ...keys, ...(labels && { labels }), ...(fields && !isSelectorRedundant && { fields }) };
 }
 
-const CLIENT_CHARS_MAX = 200;
+const CLIENT_ID_CHARS_MAX = 200;
 /** kubectl identifies each of its processes in a header. */
 const identifyClient = ({ request }: Exchange): string =>
-  [request.header("kubectl-session"), request.header("user-agent")].filter(Boolean).join(" ").slice(0, CLIENT_CHARS_MAX);
+  [request.header("kubectl-session"), request.header("user-agent")].filter(Boolean).join(" ").slice(0, CLIENT_ID_CHARS_MAX);
 
 export function describeWatchStart(exchange: Exchange): WatchStart {
   const { query } = exchange.info;
@@ -86,14 +86,14 @@ const listAliases = (row: ResourceRow): readonly string[] =>
  * if `object` has a namespace although the resource is cluster-scoped, or the reverse.
  */
 export function resolveResourceName({ rows }: ResourceTable, name: string, object?: string): string {
-  const stored = rows.filter((row) => row.stored !== undefined);
-  const row = stored.find((candidate) => listAliases(candidate).includes(name.toLowerCase()));
+  const persistedResources = rows.filter((row) => row.stored !== undefined);
+  const row = persistedResources.find((candidate) => listAliases(candidate).includes(name.toLowerCase()));
   if (row !== undefined && object !== undefined && object.includes("/") !== row.namespaced)
     throw new Error(`an object of ${row.resource} must be given as ${row.namespaced ? "NAMESPACE/NAME" : "NAME"}, not as ${object}`);
   if (row !== undefined) return groupResourceText(row);
   const suggestion = nearest(
     name,
-    stored.map(({ resource }) => resource),
+    persistedResources.map(({ resource }) => resource),
   );
   throw new Error(`the cluster has no resource named ${name}${suggestion === undefined ? "" : `. Did you mean ${suggestion}?`}`);
 }

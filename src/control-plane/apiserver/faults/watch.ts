@@ -1,9 +1,9 @@
 import type { Injector, WatchGate } from "../../../faults/injector/index.js";
-import type { Shown, WatchSubject } from "../../../faults/table/index.js";
+import type { ObjectVersion, WatchSubject } from "../../../faults/table/index.js";
 import { expired } from "../../../kube/meta/index.js";
 import type { Bytes } from "../../../lib/base/index.js";
 import type { ByteSink } from "../chain/index.js";
-import type { Exchange, InterceptedWatch, WatchOutlet } from "../verbs/index.js";
+import type { Exchange, InterceptedWatch, InterceptedWatchSink } from "../verbs/index.js";
 import { describeWatchStart, objectNameFromKey, toWatchSubject } from "./subjects.js";
 
 export const tooOldMessage = ({ after = 0 }: WatchSubject, revision: number): string => `too old resource version: ${after} (${revision})`;
@@ -13,14 +13,14 @@ export const tooOldMessage = ({ after = 0 }: WatchSubject, revision: number): st
  * event before it writes the bytes, and the injector's `WatchGate` decides when they are sent. While the injector is
  * inactive, everything passes straight through.
  */
-export class FaultInjectingSink implements WatchOutlet {
+export class FaultInjectingSink implements InterceptedWatchSink {
   readonly share?: NonNullable<ByteSink["share"]>;
   readonly #injector: Injector;
   readonly #exchange: Exchange;
   readonly #sink: ByteSink;
   readonly #gate: WatchGate;
   /** The events that the next write will contain. */
-  #pendingEvents: Shown[] = [];
+  #pendingEvents: ObjectVersion[] = [];
   #isInitial = false;
   #isTimeout = false;
   #bookmarkRevision: number | undefined;

@@ -32,9 +32,9 @@ export function withWatchSockets(handle: Handle): Handle {
 }
 
 interface HandshakeCheck {
-  readonly applies: (request: ApiRequest) => boolean;
+  readonly fails: (request: ApiRequest) => boolean;
   readonly code: number;
-  readonly why: string;
+  readonly message: string;
   readonly headers?: readonly (readonly [string, string])[];
 }
 /**
@@ -42,22 +42,22 @@ interface HandshakeCheck {
  * those are Trimast's own.
  */
 const HANDSHAKE_CHECKS: readonly HandshakeCheck[] = [
-  { applies: (request) => !request.header("sec-websocket-key"), code: 400, why: "mismatch challenge/response" },
+  { fails: (request) => !request.header("sec-websocket-key"), code: 400, message: "mismatch challenge/response" },
   {
-    applies: (request) => request.header("sec-websocket-version") !== "13",
+    fails: (request) => request.header("sec-websocket-version") !== "13",
     code: 400,
-    why: "missing or bad WebSocket Version",
+    message: "missing or bad WebSocket Version",
     headers: [["sec-websocket-version", "13"]],
   },
   {
-    applies: (request) => !URL.canParse(request.header("origin") ?? ""),
+    fails: (request) => !URL.canParse(request.header("origin") ?? ""),
     code: 403,
-    why: "a watch over a WebSocket needs an Origin header with a URL, such as the server's own",
+    message: "a watch over a WebSocket needs an Origin header with a URL, such as the server's own",
   },
   {
-    applies: (request) => requestedProtocols(request).includes(","),
+    fails: (request) => requestedProtocols(request).includes(","),
     code: 400,
-    why: "a watch over a WebSocket takes at most one subprotocol besides a bearer token",
+    message: "a watch over a WebSocket takes at most one subprotocol besides a bearer token",
   },
 ];
 const requestedProtocols = (request: ApiRequest): string => withoutToken(request.header("sec-websocket-protocol") ?? "").trim();
@@ -65,11 +65,11 @@ const requestedProtocols = (request: ApiRequest): string => withoutToken(request
 const DISCARDING_SINK: ByteSink = { write: () => true, end: () => {}, queuedBytes: 0 };
 
 function upgradeToWebSocket(request: ApiRequest, upgrade: Upgrade, watch: Stream): ApiResponse {
-  const failedCheck = HANDSHAKE_CHECKS.find(({ applies }) => applies(request));
+  const failedCheck = HANDSHAKE_CHECKS.find(({ fails }) => fails(request));
   if (failedCheck !== undefined) {
     // A stream releases its resources only when it is closed, so start it and close it at once.
     watch.start(DISCARDING_SINK).closed();
-    return textResponse(failedCheck.code, `${failedCheck.why}\n`, new Map(failedCheck.headers));
+    return textResponse(failedCheck.code, `${failedCheck.message}\n`, new Map(failedCheck.headers));
   }
   const upgradeHeaders = Object.entries({ Connection: "Upgrade", ...acceptance(request, requestedProtocols(request)) });
   const watchHeaders = [...watch.headers].filter(([name]) => name !== "content-type" && name !== "content-length");

@@ -1,5 +1,5 @@
 import type { Pod } from "../../../kube/api/index.js";
-import { type Cacher, type DecodeStored, nodeTerm } from "../storage/index.js";
+import { type Cacher, type DecodeStored, matchNodeName } from "../storage/index.js";
 
 const PODS_PREFIX = "/registry/pods/";
 
@@ -13,7 +13,7 @@ export type BoundPodsLookup = (node: string) => Promise<readonly Pod[]>;
 export const createBoundPodsLookup =
   (cacher: Pick<Cacher, "loading" | "indexing" | "now">, decode: DecodeStored): BoundPodsLookup =>
   async (node) => {
-    const indexTerm = nodeTerm(node);
+    const indexTerm = matchNodeName(node);
     await cacher.loading(PODS_PREFIX);
     await cacher.indexing(PODS_PREFIX, indexTerm);
     // `now` returns the cache's current contents. Objects that cannot be decrypted are skipped.

@@ -1,5 +1,5 @@
 import { bindingName, NODE_BINDINGS, readBinding } from "../../../kube/meta/index.js";
-import { onceThere, type Soon } from "../../../lib/host/index.js";
+import { type Soon, whenAvailable } from "../../../lib/host/index.js";
 import type { Authenticated, Authenticator, Ending } from "../chain/index.js";
 import type { ObjectReader } from "../resources/index.js";
 import type { Cacher } from "../storage/index.js";
@@ -39,7 +39,7 @@ export function rejectRemovedNodes(certificates: Authenticator, reader: ObjectRe
     const [{ namespace }, name] = [NODE_BINDINGS, bindingName(node)];
     // Check the cache first. Otherwise every request from a node without a binding would cause a read from the store.
     if (cacher.get(bindingStorageKey(node)) === undefined) return false;
-    return onceThere(reader.get("", "configmaps", namespace, name), (object) => {
+    return whenAvailable(reader.get("", "configmaps", namespace, name), (object) => {
       const { wasRemoved, keys } = readBinding(object);
       return wasRemoved && !keys.includes(keyHash);
     });
@@ -47,14 +47,14 @@ export function rejectRemovedNodes(certificates: Authenticator, reader: ObjectRe
   const subscribe = subscribeToBindings(cacher);
   const onRevoked =
     (node: string, keyHash: string): Ending =>
-    (end) => {
+    (closeStream) => {
       // Also end the stream if the binding cannot be read. The node's next request is authenticated again.
       const endIfRevoked = (): void => {
         try {
-          const ended = onceThere(isRevoked(node, keyHash), (revoked) => (revoked ? end() : undefined));
-          if (ended instanceof Promise) ended.catch(end);
+          const result = whenAvailable(isRevoked(node, keyHash), (revoked) => (revoked ? closeStream() : undefined));
+          if (result instanceof Promise) result.catch(closeStream);
         } catch {
-          end();
+          closeStream();
         }
       };
       const unsubscribe = subscribe(node, endIfRevoked);
@@ -62,7 +62,7 @@ export function rejectRemovedNodes(certificates: Authenticator, reader: ObjectRe
       queueMicrotask(endIfRevoked);
       return unsubscribe;
     };
-  const check = (authenticated: Authenticated, keyHash: string): Soon<Authenticated> => {
+  const rejectIfRevoked = (authenticated: Authenticated, keyHash: string): Soon<Authenticated> => {
     const node = authenticated.kind === "user" ? nodeOf(authenticated.user) : undefined;
     if (authenticated.kind !== "user" || node === undefined) return authenticated;
     const outcome = { ...authenticated, onRevoked: onRevoked(node, keyHash) };
@@ -71,10 +71,10 @@ export function rejectRemovedNodes(certificates: Authenticator, reader: ObjectRe
       await cacher.current();
       return (await isRevoked(node, keyHash)) ? { kind: "refused", why: `the node ${node} was removed` } : outcome;
     };
-    return onceThere(isRevoked(node, keyHash), (seemsRevoked) => (seemsRevoked ? checkAgain() : outcome));
+    return whenAvailable(isRevoked(node, keyHash), (seemsRevoked) => (seemsRevoked ? checkAgain() : outcome));
   };
   return {
     authenticate: (request) =>
-      onceThere(certificates.authenticate(request), (outcome) => check(outcome, request.certificate?.keyHash ?? "")),
+      whenAvailable(certificates.authenticate(request), (outcome) => rejectIfRevoked(outcome, request.certificate?.keyHash ?? "")),
   };
 }

@@ -9,7 +9,7 @@ import {
 } from "../../../kube/meta/index.js";
 import { decodeStoredJson, encodeJson, type FieldSchema, type KindSchema, mirrorAliases, zeroOf } from "../../../kube/schema/index.js";
 import { asBuffer, type Bytes, utf8 } from "../../../lib/base/index.js";
-import { onceThere, type Soon } from "../../../lib/host/index.js";
+import { type Soon, whenAvailable } from "../../../lib/host/index.js";
 import type { Abortable, ResourceRow, ServedVersion, StoredAs } from "../resources/index.js";
 import {
   CachedObject,
@@ -86,7 +86,7 @@ class StoredObjects {
     if (this.#convert === undefined) return this.#encoded(object);
     const { asked, write } = this.#convert;
     const own = withoutRevision(object);
-    return asked === undefined ? this.#encoded(write(own)) : onceThere(asked.toStorage(own, work), (stored) => this.#encoded(stored));
+    return asked === undefined ? this.#encoded(write(own)) : whenAvailable(asked.toStorage(own, work), (stored) => this.#encoded(stored));
   }
   #encoded(from: KubeObject): Encoded {
     // Kind, version and metadata come first: items of a list start after the first two, and the revision is inserted into the third.
@@ -207,8 +207,8 @@ export function fromStored(
 /** To the stored version; of a custom kind, to that of the row. */
 export function toStored(row: ResourceRow, version: ServedVersion, object: KubeObject, work?: Abortable): Soon<KubeObject> {
   const asked = row.stored?.convert?.asked;
-  if (asked !== undefined) return onceThere(asked.toShown([object], work), ([shown]) => shown as KubeObject);
-  if (version.conversion) return onceThere(version.conversion.toStored([object]), ([stored]) => stored as KubeObject);
+  if (asked !== undefined) return whenAvailable(asked.toShown([object], work), ([shown]) => shown as KubeObject);
+  if (version.conversion) return whenAvailable(version.conversion.toStored([object]), ([stored]) => stored as KubeObject);
   if (isStored(row, version)) return object;
   return renamed(object, apiVersionOf((row.stored as NonNullable<typeof row.stored>).schema().gvk));
 }

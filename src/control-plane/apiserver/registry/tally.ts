@@ -5,11 +5,11 @@ import type { Writer } from "./types.js";
  * Counts the store transactions for one object that were sent and are not known to have failed. After an error, that
  * shows whether the object may have been written. The counts are also passed on to the tally of the whole request.
  */
-export class Tally implements WriteTally {
+export class ObjectWriteTally implements WriteTally {
   readonly #requestTally: WriteTally | undefined;
   #possiblyStored = 0;
-  constructor(request: WriteTally | undefined) {
-    this.#requestTally = request;
+  constructor(requestTally: WriteTally | undefined) {
+    this.#requestTally = requestTally;
   }
   get mayBeStored(): boolean {
     return this.#possiblyStored > 0;
@@ -27,6 +27,6 @@ export class Tally implements WriteTally {
 }
 
 export interface TalliedWriter extends Writer {
-  readonly tally: Tally;
+  readonly tally: ObjectWriteTally;
 }
-export const withWriteTally = (writer: Writer): TalliedWriter => ({ ...writer, tally: new Tally(writer.tally) });
+export const withWriteTally = (writer: Writer): TalliedWriter => ({ ...writer, tally: new ObjectWriteTally(writer.tally) });

@@ -1,5 +1,5 @@
 import { copyFields, copyJson, equalJson, internalError, type Json, type KubeObject, notFound } from "../../../kube/meta/index.js";
-import { onceThere, type Soon, stage } from "../../../lib/host/index.js";
+import { type Soon, stage, whenAvailable } from "../../../lib/host/index.js";
 import type { AdmissionRequest } from "../admission/types.js";
 import { atRevision, CachedObject, type Encoded, type ObjectStore, type Parent, type Stored, withoutRevision } from "../storage/index.js";
 import { checkChanged, checkNew } from "./checks.js";
@@ -61,7 +61,7 @@ export class Write {
 /** Ends the write, or returns undefined for the next stage. Throws a StatusError to refuse. */
 type Stage = (write: Write, parts: WriteParts) => Soon<Saved | Lost | undefined>;
 
-const live: Stage = (write) => onceThere(write.found && readSoon(write.target.row, write.found), (object) => show(write, object));
+const live: Stage = (write) => whenAvailable(write.found && readSoon(write.target.row, write.found), (object) => show(write, object));
 const show = (write: Write, object: KubeObject | undefined): Soon<undefined> => {
   const { target, change } = write;
   write.live = object;
@@ -71,16 +71,16 @@ const show = (write: Write, object: KubeObject | undefined): Soon<undefined> => 
     return undefined;
   }
   const own = change.keepsLive ? object : (copyJson(object as Json) as KubeObject);
-  return onceThere(fromStored(target.row, target.version, [own], write.writer.work), ([shown]) => {
+  return whenAvailable(fromStored(target.row, target.version, [own], write.writer.work), ([shown]) => {
     write.shown = shown;
     return undefined;
   });
 };
 
-const merge: Stage = (write) => onceThere(write.change.merge(write.shown), (object) => wants(write, object));
+const merge: Stage = (write) => whenAvailable(write.change.merge(write.shown), (object) => wants(write, object));
 
 const convert: Stage = (write) =>
-  onceThere(toStored(write.target.row, write.target.version, write.wanted as KubeObject, write.writer.work), (object) =>
+  whenAvailable(toStored(write.target.row, write.target.version, write.wanted as KubeObject, write.writer.work), (object) =>
     wants(write, object),
   );
 

@@ -17,7 +17,7 @@ import { before, EMPTY, type Snapshot } from "./snapshot.js";
 import { SortedObjects } from "./sorted-objects.js";
 import type { ObjectStore } from "./store.js";
 import { type Subscriber, Subscribers } from "./subscribers.js";
-import { KEY_FACET, type Term } from "./terms.js";
+import { type FieldMatch, KEY_FIELD } from "./terms.js";
 import type { Stored } from "./types.js";
 
 const ignore = (): void => {};
@@ -177,9 +177,9 @@ export class Cacher {
     return this.#amounts.has(resourceOf(prefix)) ? this.#sorted.below(prefix, from) : NONE;
   }
   /** Returns a promise while the term's index is being built. Await it before calling `now` or `snapshot` with this term. */
-  indexing(prefix: string, term: Term | undefined): Promise<void> | undefined {
+  indexing(prefix: string, term: FieldMatch | undefined): Promise<void> | undefined {
     const resource = resourceOf(prefix);
-    if (term === undefined || term.facet === KEY_FACET || this.#packed.has(resource)) return undefined;
+    if (term === undefined || term.facet === KEY_FIELD || this.#packed.has(resource)) return undefined;
     const count = prefix === resource ? this.amount(prefix).objects : this.#sorted.count(prefix);
     return count < INDEXED_OBJECTS_MIN ? undefined : this.#indexesOf(prefix).prepare(prefix, term.facet);
   }
@@ -187,15 +187,15 @@ export class Cacher {
     return prefix === resourceOf(prefix) ? this.#indexes : this.#namespaceIndexes;
   }
   /** Returns the current objects, starting at a key. With a term, objects that do not have its value may be left out. */
-  now(prefix: string, from: string, term?: Term): Snapshot {
-    if (term?.facet === KEY_FACET) {
+  now(prefix: string, from: string, term?: FieldMatch): Snapshot {
+    if (term?.facet === KEY_FIELD) {
       const object = term.value >= from ? this.#objects.get(term.value) : undefined;
       return object === undefined ? EMPTY : { objects: [object], count: 1 };
     }
     return (term && this.#indexesOf(prefix).snapshot(prefix, term, { prefix, from })) ?? this.#sorted.snapshot(prefix, from);
   }
   /** Returns the objects at an earlier revision, or undefined if the changes since are gone. With a term, the count is not valid. */
-  snapshot(revision: number, prefix: string, from: string, term?: Term): Snapshot | undefined {
+  snapshot(revision: number, prefix: string, from: string, term?: FieldMatch): Snapshot | undefined {
     const changes = revision <= this.#revision ? this.changesAfter(revision, prefix) : undefined;
     if (changes === undefined) return undefined;
     return before(
@@ -212,7 +212,7 @@ export class Cacher {
   }
 
   /** `prefix` names a resource, or a namespace in it. With a term, changes of objects that neither had nor have its value may be left out. */
-  subscribe(prefix: string, subscriber: Subscriber, term?: Term): () => void {
+  subscribe(prefix: string, subscriber: Subscriber, term?: FieldMatch): () => void {
     return this.#subscribers.add(prefix, subscriber, term);
   }
 

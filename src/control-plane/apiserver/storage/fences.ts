@@ -11,7 +11,7 @@ type ReadLease = () => Promise<{ readonly found: Stored | undefined }>;
  * which the writer was last known to hold its Lease. It therefore fails if the Lease has changed since, through any API
  * server. Lease renewals that pass through this server update the cached revision, so they do not cause such failures.
  */
-export class Fences {
+export class LeaseFences {
   readonly #leases = new Map<string, CachedObject>();
   /** Holds the update of each Lease that is in flight. These promises never reject. */
   readonly #updates = new Map<string, Promise<void>>();
@@ -25,7 +25,7 @@ export class Fences {
   #heldRevision(fence: WriteFence, read: ReadLease): Soon<number> {
     const cached = this.#leases.get(fence.key);
     if (cached !== undefined && fence.holds(cached)) return cached.revision;
-    return read().then(({ found }) => this.check(fence, found));
+    return read().then(({ found: stored }) => this.check(fence, stored));
   }
 
   /** Records the Lease as the store has reported it, and returns its revision. Throws Conflict if the writer no longer holds it. */
@@ -47,8 +47,8 @@ export class Fences {
   /** Call this with each update that this server sends. If its key fences other writes, they wait for it and use its revision. */
   observeUpdate(key: string, value: Bytes, update: Promise<Written>): void {
     if (!this.#leases.has(key)) return;
-    const finish = (written?: Written): void => {
-      if (written?.kind === "ok") this.#remember(new CachedObject({ key, value, revision: written.revision }));
+    const finish = (result?: Written): void => {
+      if (result?.kind === "ok") this.#remember(new CachedObject({ key, value, revision: result.revision }));
       if (this.#updates.get(key) === finished) this.#updates.delete(key);
     };
     const finished = update.then(finish, () => finish());

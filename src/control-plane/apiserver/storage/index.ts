@@ -13,5 +13,5 @@ export { readPages } from "./pages.js";
 export { prefixedStore } from "./prefixed.js";
 export type { Snapshot } from "./snapshot.js";
 export { type Made, ObjectStore, type WriteOptions } from "./store.js";
-export { keyTerm, labelTerm, nodeTerm, type Term } from "./terms.js";
+export { type FieldMatch, matchKey, matchLabel, matchNodeName } from "./terms.js";
 export type { Parent, StoreCalls, Stored, StoredKeyValue, StoredWrite, WriteFence, WriteTally, WriteWork } from "./types.js";

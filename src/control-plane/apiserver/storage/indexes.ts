@@ -4,7 +4,7 @@ import type { CachedObject } from "./cached-object.js";
 import { INDEXED_AT_ONCE, INDEXES_MAX } from "./limits.js";
 import { EMPTY, type Snapshot, union } from "./snapshot.js";
 import { SortedObjects } from "./sorted-objects.js";
-import { type Facet, type Term, UNKNOWN } from "./terms.js";
+import { type FieldMatch, type IndexedField, UNKNOWN } from "./terms.js";
 
 // Secondary indexes of the watch cache, which speed up lists with selectors. Each index covers one field (its `facet`),
 // such as one label or `spec.nodeName`, which can usually be read without decoding the object. If it cannot, the value
@@ -13,13 +13,13 @@ import { type Facet, type Term, UNKNOWN } from "./terms.js";
 /** Indexes the objects of one resource, or of one of its namespaces, by the value of one field. */
 class Index {
   readonly prefix: string;
-  readonly #facet: Facet;
+  readonly #facet: IndexedField;
   readonly #byValue = new Map<string, SortedObjects>();
   readonly #unknown = new SortedObjects();
   /** This is set until the index contains all objects. */
   building: Promise<void> | undefined;
 
-  constructor(prefix: string, facet: Facet) {
+  constructor(prefix: string, facet: IndexedField) {
     this.prefix = prefix;
     this.#facet = facet;
   }
@@ -68,7 +68,7 @@ export class Indexes {
    * Builds the index if necessary, and returns a promise while it is incomplete. `prefix` is the key prefix of a
    * resource or of a namespace in it.
    */
-  prepare(prefix: string, facet: Facet): Promise<void> | undefined {
+  prepare(prefix: string, facet: IndexedField): Promise<void> | undefined {
     const id = prefix + facet.id;
     const index = this.#byId.get(id) ?? this.#startBuild(prefix, facet);
     this.#byId.delete(id);
@@ -77,7 +77,7 @@ export class Indexes {
     if (this.#byId.size > INDEXES_MAX && oldest !== undefined) this.#byId.delete(oldest);
     return index.building;
   }
-  #startBuild(prefix: string, facet: Facet): Index {
+  #startBuild(prefix: string, facet: IndexedField): Index {
     const index = new Index(prefix, facet);
     index.building = this.#build(index).then(() => {
       index.building = undefined;
@@ -105,7 +105,7 @@ export class Indexes {
   }
 
   /** Returns the objects that may have the given value, or undefined if no complete index was prepared for the prefix `scope`. */
-  snapshot(scope: string, { facet, value }: Term, { prefix, from }: { prefix: string; from: string }): Snapshot | undefined {
+  snapshot(scope: string, { facet, value }: FieldMatch, { prefix, from }: { prefix: string; from: string }): Snapshot | undefined {
     const index = this.#byId.get(scope + facet.id);
     return index === undefined || index.building !== undefined ? undefined : index.snapshot(value, prefix, from);
   }

@@ -24,9 +24,10 @@ class PageSize {
   #bytes = PAGE_BYTES_MAX;
   #keys = PAGE_KEYS_FIRST;
 
-  constructor({ keysMax = PAGE_KEYS_MAX, like }: PagingOptions) {
+  constructor({ keysMax = PAGE_KEYS_MAX, like: similarObjects }: PagingOptions) {
     this.#keysMax = Math.min(keysMax, PAGE_KEYS_MAX);
-    if (like !== undefined && like.objects > 0) this.#keys = this.#keysThatFit(like.bytes / like.objects);
+    if (similarObjects !== undefined && similarObjects.objects > 0)
+      this.#keys = this.#keysThatFit(similarObjects.bytes / similarObjects.objects);
   }
   get keys(): number {
     return Math.min(this.#keys, this.#keysMax);

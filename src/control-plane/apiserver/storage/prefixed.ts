@@ -8,8 +8,8 @@ const DEFAULT_PREFIX = "/registry";
 export function prefixedStore(etcd: StoreCalls, prefix: string): StoreCalls {
   // Keys are UTF-8, but a range end may not be, so the rest of a key is copied as bytes.
   const prefixReplacer = (from: string, to: string) => {
-    const [length, head] = [utf8(from).length, utf8(to)];
-    return (key: Bytes): Bytes => (utf8Text(key.subarray(0, length)) === from ? Buffer.concat([head, key.subarray(length)]) : key);
+    const [length, newPrefix] = [utf8(from).length, utf8(to)];
+    return (key: Bytes): Bytes => (utf8Text(key.subarray(0, length)) === from ? Buffer.concat([newPrefix, key.subarray(length)]) : key);
   };
   const [toStoredKey, toApiKey] = [prefixReplacer(DEFAULT_PREFIX, prefix), prefixReplacer(`${prefix}/`, `${DEFAULT_PREFIX}/`)];
   const mapRange = <T extends { readonly key: Bytes; readonly rangeEnd: Bytes }>(range: T): T => ({
@@ -29,7 +29,7 @@ export function prefixedStore(etcd: StoreCalls, prefix: string): StoreCalls {
     failure: txn.failure.map(mapOp),
   });
   // Copy field by field, because a key-value may also carry its encoded form, which contains the stored key.
-  const restore = ({ key, value, createRevision, modRevision, version, lease }: KeyValue): KeyValue => ({
+  const toApiKeyValue = ({ key, value, createRevision, modRevision, version, lease }: KeyValue): KeyValue => ({
     key: toApiKey(key),
     value,
     createRevision,
@@ -38,23 +38,28 @@ export function prefixedStore(etcd: StoreCalls, prefix: string): StoreCalls {
     lease,
   });
   // Only range results need mapping, because the API never requests previous values.
-  const restoreResult = (result: OpResult): OpResult => (result.kind === "range" ? { ...result, kvs: result.kvs.map(restore) } : result);
-  const restoreEvents = (response: WatchResponse): WatchResponse => ({
+  const toApiResult = (result: OpResult): OpResult =>
+    result.kind === "range" ? { ...result, kvs: result.kvs.map(toApiKeyValue) } : result;
+  const toApiEvents = (response: WatchResponse): WatchResponse => ({
     ...response,
-    events: response.events.map((event) => ({ ...event, kv: restore(event.kv), prevKv: event.prevKv && restore(event.prevKv) })),
+    events: response.events.map((event) => ({
+      ...event,
+      kv: toApiKeyValue(event.kv),
+      prevKv: event.prevKv && toApiKeyValue(event.prevKv),
+    })),
   });
   return {
     range: async (context, request) => {
       const response = await etcd.range(context, mapRange(request));
-      return { ...response, kvs: response.kvs.map(restore) };
+      return { ...response, kvs: response.kvs.map(toApiKeyValue) };
     },
     put: (context, request) => etcd.put(context, { ...request, key: toStoredKey(request.key) }),
     txn: async (context, request) => {
       const response = await etcd.txn(context, mapTxn(request));
-      return { ...response, responses: response.responses.map(restoreResult) };
+      return { ...response, responses: response.responses.map(toApiResult) };
     },
     watch: (context, sink) => {
-      const stream = etcd.watch(context, { deliver: (response) => sink.deliver(restoreEvents(response)), closed: (e) => sink.closed(e) });
+      const stream = etcd.watch(context, { deliver: (response) => sink.deliver(toApiEvents(response)), closed: (e) => sink.closed(e) });
       return {
         create: (request) => stream.create(mapRange(request)),
         cancel: (id) => stream.cancel(id),

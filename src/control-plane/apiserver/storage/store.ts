@@ -15,7 +15,7 @@ import {
   type WithHeader,
 } from "../../../store/etcd/api/index.js";
 import { RevisionCompacted, RevisionInFuture } from "./errors.js";
-import { Fences } from "./fences.js";
+import { LeaseFences } from "./fences.js";
 import { type Encoded, Handover } from "./handover.js";
 import { LeasePool } from "./leases.js";
 import { FENCE_TRIES_MAX, PARENT_CHANGES_MS_MAX, storeCallMs } from "./limits.js";
@@ -45,7 +45,7 @@ export class ObjectStore {
   /** The timeout of one call to the store. */
   readonly callMs: number;
   readonly #leases: LeasePool;
-  readonly #fences = new Fences();
+  readonly #fences = new LeaseFences();
 
   constructor(etcd: StoreCalls, clock: Clock, electionMs?: number) {
     this.etcd = etcd;

@@ -1,5 +1,5 @@
 import type { CacheChange } from "./history.js";
-import { type Facet, type Term, UNKNOWN } from "./terms.js";
+import { type FieldMatch, type IndexedField, UNKNOWN } from "./terms.js";
 
 /** Receives the changes of a resource in revision order. The methods are called from the store's watch, and must not throw. */
 export interface Subscriber {
@@ -8,12 +8,12 @@ export interface Subscriber {
   broken(): void;
 }
 
-interface FacetGroup {
-  readonly facet: Facet;
+interface FieldSubscribers {
+  readonly facet: IndexedField;
   readonly byValue: Map<string, Set<Subscriber>>;
 }
 /** Subscribers that want every change are registered under this constant field. */
-const MATCH_ALL: Term = { facet: { id: "any", read: () => "" }, value: "" };
+const MATCH_ALL: FieldMatch = { facet: { id: "any", read: () => "" }, value: "" };
 
 /**
  * Routes each change in the watch cache to the watches that it concerns: among the watches of 5,000 nodes, a pod's
@@ -22,11 +22,11 @@ const MATCH_ALL: Term = { facet: { id: "any", read: () => "" }, value: "" };
  */
 export class Subscribers {
   /** Groups subscribers by the prefix of a resource or namespace, and then by field. */
-  readonly #groups = new Map<string, Map<string, FacetGroup>>();
+  readonly #groups = new Map<string, Map<string, FieldSubscribers>>();
 
   /** Returns a function that unsubscribes. */
   add(prefix: string, subscriber: Subscriber, { facet, value } = MATCH_ALL): () => void {
-    const groups = this.#groups.get(prefix) ?? new Map<string, FacetGroup>();
+    const groups = this.#groups.get(prefix) ?? new Map<string, FieldSubscribers>();
     const group = groups.get(facet.id) ?? { facet, byValue: new Map<string, Set<Subscriber>>() };
     const subscribers = group.byValue.get(value) ?? new Set();
     group.byValue.set(value, subscribers.add(subscriber));

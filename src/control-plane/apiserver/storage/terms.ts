@@ -7,29 +7,32 @@ import { decodeHead, extractLabelsJson } from "./head.js";
 /** The value cannot be determined without decoding the object, so it may be anything. */
 export const UNKNOWN = Symbol("unknown");
 /** The value of an indexed field in one object. Undefined means that the object does not have the field. */
-export type Found = string | undefined | typeof UNKNOWN;
+export type FieldValue = string | undefined | typeof UNKNOWN;
 
 /** A property that can be read without decoding the object. If an object has a value, `read` returns that value or UNKNOWN. */
-export interface Facet {
+export interface IndexedField {
   readonly id: string;
-  read(object: CachedObject): Found;
+  read(object: CachedObject): FieldValue;
 }
 /** A field value that a selector requires. An index lookup may return false positives, so the selector must still be evaluated. */
-export interface Term {
+export interface FieldMatch {
   /** The field to compare. */
-  readonly facet: Facet;
+  readonly facet: IndexedField;
   readonly value: string;
 }
 
-export const KEY_FACET: Facet = { id: "key", read: ({ key }) => key };
-const NODE_FACET: Facet = { id: "node", read: ({ searchable: json }) => (json === undefined ? UNKNOWN : findNodeName(json)) };
+export const KEY_FIELD: IndexedField = { id: "key", read: ({ key }) => key };
+const NODE_NAME_FIELD: IndexedField = { id: "node", read: ({ searchable: json }) => (json === undefined ? UNKNOWN : findNodeName(json)) };
 
-export const keyTerm = (key: string): Term => ({ facet: KEY_FACET, value: key });
+export const matchKey = (key: string): FieldMatch => ({ facet: KEY_FIELD, value: key });
 /** Selects by `spec.nodeName`, which must not be empty. */
-export const nodeTerm = (node: string): Term => ({ facet: NODE_FACET, value: node });
-export function labelTerm(key: string, value: string): Term {
-  const field = `"${key}":"`;
-  return { facet: { id: field, read: ({ searchable: json }) => (json === undefined ? UNKNOWN : findLabelValue(json, field)) }, value };
+export const matchNodeName = (node: string): FieldMatch => ({ facet: NODE_NAME_FIELD, value: node });
+export function matchLabel(key: string, value: string): FieldMatch {
+  const jsonPrefix = `"${key}":"`;
+  return {
+    facet: { id: jsonPrefix, read: ({ searchable: json }) => (json === undefined ? UNKNOWN : findLabelValue(json, jsonPrefix)) },
+    value,
+  };
 }
 
 type RawJson = string | Buffer;
@@ -37,17 +40,17 @@ const LABELS = '"labels":{';
 const NODE_NAME = '"nodeName":"';
 
 /** A substring search can only prove that there are no labels. A match may belong to a template, or to any field of a custom object. */
-function findLabelValue(json: RawJson, field: string): Found {
+function findLabelValue(json: RawJson, jsonPrefix: string): FieldValue {
   const labels = extractLabelsJson(typeof json === "string" ? json : decodeHead(json));
   if (labels === undefined) return json.includes(LABELS) ? UNKNOWN : undefined;
-  const offset = labels.indexOf(field);
-  return offset < 0 ? undefined : sliceUpTo('"', labels, offset + field.length);
+  const offset = labels.indexOf(jsonPrefix);
+  return offset < 0 ? undefined : sliceUpTo('"', labels, offset + jsonPrefix.length);
 }
 /**
  * Searches for `nodeName` anywhere in the JSON, because parsing up to `spec` would mean reading all of managedFields. A
  * single match outside `spec` is only a false positive. With several matches, the value is unknown.
  */
-function findNodeName(json: RawJson): Found {
+function findNodeName(json: RawJson): FieldValue {
   const offset = json.indexOf(NODE_NAME);
   if (offset < 0) return undefined;
   return json.includes(NODE_NAME, offset + 1) ? UNKNOWN : sliceUpTo('"', json, offset + NODE_NAME.length);

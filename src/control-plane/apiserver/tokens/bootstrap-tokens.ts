@@ -3,7 +3,7 @@ import { timingSafeEqual } from "node:crypto";
 import { parseTimeMs } from "../../../kube/meta/index.js";
 import { userOf } from "../chain/index.js";
 import type { ObjectReader } from "../resources/index.js";
-import { forApiAlone, type TokenSource } from "./sources.js";
+import { forApiServerAudience, type TokenSource } from "./sources.js";
 
 const TOKEN = /^([a-z0-9]{6})\.([a-z0-9]{16})$/;
 const NAMESPACE = "kube-system";
@@ -27,7 +27,7 @@ function groupsOf(extra: string | undefined): readonly string[] | undefined {
 
 /** Tokens with which machines join: a secret in kube-system each. They may ask for a certificate, and that is a kubelet's credential. */
 export const bootstrapTokens = (reader: ObjectReader, nowMs: () => number): TokenSource =>
-  forApiAlone(async (token) => {
+  forApiServerAudience(async (token) => {
     const [, id, secret] = TOKEN.exec(token) ?? [];
     if (id === undefined || secret === undefined) return undefined;
     const kept = await reader.get("", "secrets", NAMESPACE, `bootstrap-token-${id}`);

@@ -1,6 +1,6 @@
 export { accountUser, bearerToken, ISSUER, ServiceAccountTokens, type TokenAnswer, type TokenTerms, USUAL_TERMS } from "./authenticator.js";
 export { bootstrapTokens } from "./bootstrap-tokens.js";
 export { type TokenClaims, TokenKey, tokenAlgorithmOf } from "./jwt.js";
-export { forApiAlone, type Identified, type TokenSource, TokenSources } from "./sources.js";
+export { forApiServerAudience, type Identified, type TokenSource, TokenSources } from "./sources.js";
 export { type StaticToken, staticTokens } from "./static-tokens.js";
 export { TokenTracking, usesMarker } from "./tracking.js";

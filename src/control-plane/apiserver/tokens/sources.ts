@@ -12,7 +12,7 @@ export type Identified =
   | { readonly kind: "refused"; readonly why: string };
 
 /** Tokens that were made for this API and say nothing of other servers. They are worth nothing where another audience is asked for. */
-export const forApiAlone = (identify: (token: string) => Promise<Identified | undefined>): TokenSource => ({
+export const forApiServerAudience = (identify: (token: string) => Promise<Identified | undefined>): TokenSource => ({
   check: async (token, audiences, own = [ISSUER]) => {
     const common = audiences.filter((audience) => own.includes(audience));
     const found = common.length === 0 ? undefined : await identify(token);

@@ -1,6 +1,6 @@
 import { createHash } from "node:crypto";
 import { userOf } from "../chain/index.js";
-import { forApiAlone, type TokenSource } from "./sources.js";
+import { forApiServerAudience, type TokenSource } from "./sources.js";
 
 /** A line of kube-apiserver's --token-auth-file. */
 export interface StaticToken {
@@ -16,7 +16,7 @@ const hashToken = (token: string): string => createHash("sha256").update(token).
 /** Authenticates the bearer tokens of --token-auth-file. If a token is listed twice, the last line counts, as in Kubernetes. */
 export function staticTokens(lines: readonly StaticToken[]): TokenSource {
   const users = new Map(lines.map(({ token, name, uid, groups }) => [hashToken(token), userOf(name, groups, { uid })]));
-  return forApiAlone(async (token) => {
+  return forApiServerAudience(async (token) => {
     const user = users.get(hashToken(token));
     return user && { kind: "user", user };
   });

@@ -1,5 +1,5 @@
 import type { GroupVersionKind, JsonObject, KubeObject } from "../../../kube/meta/index.js";
-import { inTurn, onceThere, type Soon } from "../../../lib/host/index.js";
+import { inTurn, type Soon, whenAvailable } from "../../../lib/host/index.js";
 import type { AdmissionRequest, MutationRounds, ParentObject } from "../admission/types.js";
 import type { Admit } from "../registry/index.js";
 import type { DeleteOptions } from "../resources/index.js";
@@ -103,7 +103,7 @@ export function admitMutating(x: Exchange, about: About): Soon<void> {
   const request = new Asked(x, about, rounds);
   const { admitting } = x.api.admission.about(request);
   const ask = (plugin: (typeof admitting)[number]): Soon<void> => plugin.admit(request);
-  return onceThere(inTurn(admitting, ask), () => {
+  return whenAvailable(inTurn(admitting, ask), () => {
     if (!rounds.isWanted) return;
     rounds.isSecond = true;
     return inTurn(admitting, ask);

@@ -1,13 +1,13 @@
 import { unlessAborted } from "../../../lib/host/index.js";
 import { convertedAhead, storedObjects } from "../registry/index.js";
-import { type CachedObject, decodeAhead, type Term } from "../storage/index.js";
+import { type CachedObject, decodeAhead, type FieldMatch } from "../storage/index.js";
 import { type Exchange, hasSelectedName } from "./exchange.js";
 
 /** A webhook converts the objects of this kind. */
 export const isConverted = ({ found }: Exchange): boolean => found.row.stored?.convert?.asked !== undefined;
 
 /** Prepares the objects below a prefix for a selector, by decoding them in small steps or converting them with the kind's webhook. */
-export async function readAhead(x: Exchange, prefix: string, term: Term | undefined): Promise<void> {
+export async function readAhead(x: Exchange, prefix: string, term: FieldMatch | undefined): Promise<void> {
   if (isConverted(x)) return convertAhead(x, prefix, false);
   const { cacher, clock } = x.api;
   await cacher.indexing(prefix, term);

@@ -28,7 +28,7 @@ import {
   withoutExact,
 } from "../../../kube/schema/index.js";
 import { utf8Text } from "../../../lib/base/index.js";
-import { onceThere, type Soon } from "../../../lib/host/index.js";
+import { type Soon, whenAvailable } from "../../../lib/host/index.js";
 import type { ApiResponse } from "../chain/index.js";
 import { groupResource } from "../registry/index.js";
 import { type Exchange, targetOf } from "./exchange.js";
@@ -94,7 +94,7 @@ function parsedAsJson(text: string): ParsedYaml | undefined {
 function applied(x: Exchange, live: KubeObject | undefined, given: Given, options: WriteOptions): Soon<KubeObject> {
   checkType(x.found.version.schema(), given.value);
   const merging = withOwnersOf(x, () => merged(live, given, writeOf(x, options.fieldManager), options));
-  return onceThere(merging, ({ object }) => checkApplied(x, live, object, given, options));
+  return whenAvailable(merging, ({ object }) => checkApplied(x, live, object, given, options));
 }
 function checkApplied(
   x: Exchange,

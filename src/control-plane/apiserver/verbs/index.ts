@@ -1,7 +1,7 @@
 export { admitMutating, admitValidating, validating } from "./admit.js";
 export { bodyObject } from "./body.js";
 export { type Api, type Exchange, targetOf, writerOf } from "./exchange.js";
-export type { InterceptedWatch, Interceptor, WatchOutlet } from "./interceptor.js";
+export type { InterceptedWatch, InterceptedWatchSink, Interceptor } from "./interceptor.js";
 export { BODY_BYTES_MAX, GZIP_BYTES_MIN } from "./limits.js";
 export { asExpired, listVerb } from "./list.js";
 export { type Clause, clauses, MEDIA_TYPES, negotiate } from "./negotiation.js";

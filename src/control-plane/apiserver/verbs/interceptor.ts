@@ -22,7 +22,7 @@ export interface Interceptor {
   /** While the interceptor is active, this is called with the response to each request from a socket, even one that was rejected early. */
   responded(request: ApiRequest, response: ApiResponse): void;
   /** Called for every watch, because the interceptor may become active while it is open. */
-  watch(exchange: Exchange, watch: InterceptedWatch): WatchOutlet;
+  watch(exchange: Exchange, watch: InterceptedWatch): InterceptedWatchSink;
 }
 
 export interface InterceptedWatch {
@@ -35,7 +35,7 @@ export interface InterceptedWatch {
 }
 
 /** A watch writes to this sink. Each write contains only whole events. */
-export interface WatchOutlet extends ByteSink {
+export interface InterceptedWatchSink extends ByteSink {
   /** Called before the first event. It may stop the watch. */
   begin(): void;
   /** Announces an event that the next write contains. `isInitial` marks an event of the initial state. */

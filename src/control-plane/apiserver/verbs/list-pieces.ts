@@ -13,7 +13,7 @@ import { jsonOf, kindOf } from "./respond.js";
 /** A list or table whose elements are built only when they are encoded. */
 export interface LazyList {
   /** The list without its elements. Its last field, `items` or `rows`, is an empty array. */
-  readonly frame: KubeObject;
+  readonly envelope: KubeObject;
   readonly length: number;
   element(index: number): Json;
   /** Returns the element's JSON if the cache has it. */
@@ -23,16 +23,16 @@ export interface LazyList {
 }
 
 /** Yields the same bytes as `encodeValue` for the whole list. Throws immediately if the list cannot be encoded in this format. */
-export function encodeListInPieces(exchange: Exchange, list: LazyList, { format }: Output): Iterable<Bytes> {
+export function encodeListInChunks(exchange: Exchange, list: LazyList, { format }: Output): Iterable<Bytes> {
   if (format === "protobuf") {
-    const kind = kindOf(list.frame);
-    return { [Symbol.iterator]: () => protobufPieces(list, kind) };
+    const kind = kindOf(list.envelope);
+    return { [Symbol.iterator]: () => protobufChunks(list, kind) };
   }
-  return { [Symbol.iterator]: () => (format === "json" ? jsonPieces(exchange, list) : yamlPieces(list)) };
+  return { [Symbol.iterator]: () => (format === "json" ? jsonChunks(exchange, list) : yamlChunks(list)) };
 }
 
 /** Collects small parts into a chunk. Strings are joined first: converting each one to bytes takes four times as long. */
-class PieceBuffer {
+class ChunkBuffer {
   #parts: Bytes[] = [];
   #text = "";
   size = 0;
@@ -57,31 +57,31 @@ class PieceBuffer {
 
 const ELEMENT_INDENT = "\n    ";
 
-function* jsonPieces(exchange: Exchange, list: LazyList): Generator<Bytes> {
+function* jsonChunks(exchange: Exchange, list: LazyList): Generator<Bytes> {
   const isPretty = wantsPretty(exchange.request.header("user-agent"), exchange.info.query);
-  const frame = jsonOf(exchange, list.frame);
-  const itemsOffset = frame.lastIndexOf("[]") + 1;
-  const piece = new PieceBuffer();
-  piece.add(frame.slice(0, itemsOffset));
+  const envelope = jsonOf(exchange, list.envelope);
+  const itemsOffset = envelope.lastIndexOf("[]") + 1;
+  const chunk = new ChunkBuffer();
+  chunk.add(envelope.slice(0, itemsOffset));
   for (let i = 0; i < list.length; i++) {
-    if (i > 0) piece.add(",");
+    if (i > 0) chunk.add(",");
     const json = list.encoded?.(i) ?? jsonOf(exchange, list.element(i)).trimEnd();
-    if (typeof json !== "string") for (const part of json) piece.add(part);
-    else piece.add(isPretty ? ELEMENT_INDENT + json.replaceAll("\n", ELEMENT_INDENT) : json);
-    if (piece.size >= LIST_PIECE_BYTES) yield piece.take();
+    if (typeof json !== "string") for (const part of json) chunk.add(part);
+    else chunk.add(isPretty ? ELEMENT_INDENT + json.replaceAll("\n", ELEMENT_INDENT) : json);
+    if (chunk.size >= LIST_PIECE_BYTES) yield chunk.take();
   }
-  piece.add(`${isPretty && list.length > 0 ? "\n  " : ""}${frame.slice(itemsOffset)}`);
-  yield piece.take();
+  chunk.add(`${isPretty && list.length > 0 ? "\n  " : ""}${envelope.slice(itemsOffset)}`);
+  yield chunk.take();
 }
 
 /** The YAML library is slow, so each element is its own chunk. Sequences are not indented, so an element encodes the same on its own. */
-function* yamlPieces(list: LazyList): Generator<Bytes> {
-  const frame = encodeYaml(list.frame);
+function* yamlChunks(list: LazyList): Generator<Bytes> {
+  const envelope = encodeYaml(list.envelope);
   const empty = " []\n";
-  const itemsOffset = frame.lastIndexOf(empty);
-  yield utf8(`${frame.slice(0, itemsOffset)}${list.length === 0 ? empty : "\n"}`);
+  const itemsOffset = envelope.lastIndexOf(empty);
+  yield utf8(`${envelope.slice(0, itemsOffset)}${list.length === 0 ? empty : "\n"}`);
   for (let i = 0; i < list.length; i++) yield utf8(encodeYaml([list.element(i)]));
-  yield utf8(frame.slice(itemsOffset + empty.length));
+  yield utf8(envelope.slice(itemsOffset + empty.length));
 }
 
 /** Caches the sizes of encoded items for each kind of list, so that only the first list encodes them twice. */
@@ -90,7 +90,7 @@ const ITEM_SIZES = new WeakMap<KindSchema, WeakMap<object, number>>();
 const LOOKUP_BYTES = 16;
 
 /** The protobuf envelope begins with the total size of the items, so they are measured first, as kube-apiserver does. */
-function* protobufPieces(list: LazyList, kind: KindSchema): Generator<Bytes> {
+function* protobufChunks(list: LazyList, kind: KindSchema): Generator<Bytes> {
   const sizes = ITEM_SIZES.get(kind) ?? new WeakMap<object, number>();
   ITEM_SIZES.set(kind, sizes);
   let declaredBytes = 0;
@@ -105,18 +105,18 @@ function* protobufPieces(list: LazyList, kind: KindSchema): Generator<Bytes> {
     // An empty chunk lets the caller yield to the event loop.
     yield NO_BYTES;
   }
-  const [head, tail] = encodeListFrame(list.frame, kind, declaredBytes);
-  const piece = new PieceBuffer();
-  piece.add(head);
+  const [head, tail] = encodeListFrame(list.envelope, kind, declaredBytes);
+  const chunk = new ChunkBuffer();
+  chunk.add(head);
   for (let i = 0; i < list.length; i++) {
     const item = encodeListItem(list.element(i), kind);
     sizes.set(list.identity(i), item.length);
     declaredBytes -= item.length;
-    piece.add(item);
-    if (piece.size >= LIST_PIECE_BYTES) yield piece.take();
+    chunk.add(item);
+    if (chunk.size >= LIST_PIECE_BYTES) yield chunk.take();
   }
   // An object's encoding may have changed since its size was cached, if its schema changed. The cache is now updated, so a retry succeeds.
   if (declaredBytes !== 0) throw new Error("the items of a list changed their size");
-  piece.add(tail);
-  yield piece.take();
+  chunk.add(tail);
+  yield chunk.take();
 }

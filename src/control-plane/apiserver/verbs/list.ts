@@ -17,7 +17,7 @@ import { convertAhead, isConverted } from "./ahead.js";
 import { decodeContinue, encodeContinue } from "./continue-token.js";
 import { type Exchange, targetOf } from "./exchange.js";
 import { LARGE_BODY_BYTES, SELECTED_AT_ONCE, WHOLE_LIST_BYTES_MAX } from "./limits.js";
-import { encodeListInPieces, type LazyList } from "./list-pieces.js";
+import { encodeListInChunks, type LazyList } from "./list-pieces.js";
 import { MEDIA_TYPES, type Output } from "./negotiation.js";
 import { type ListOptions, listOptions } from "./options.js";
 import { encodeValue, type ListMeta, outputOf, partial, shaped, tableRow, warningHeaders } from "./respond.js";
@@ -66,16 +66,16 @@ export async function listResponse(x: Exchange, listed: Listed, output: Output):
   if (isLarge) {
     // Only converted objects are held by this list. All others belong to the cache.
     const heldBytes = showsStored(row, version) ? items.length * ITEM_REFERENCE_BYTES : bytes;
-    return { kind: "bytes", code: 200, headers, body: [], pieces: { ...encodeListInPieces(x, shown, output), heldBytes } };
+    return { kind: "bytes", code: 200, headers, body: [], pieces: { ...encodeListInChunks(x, shown, output), heldBytes } };
   }
-  const body = isJoined ? [...encodeListInPieces(x, shown, output)] : [await encodeValue(x, wholeOf(shown, output), output)];
+  const body = isJoined ? [...encodeListInChunks(x, shown, output)] : [await encodeValue(x, wholeOf(shown, output), output)];
   return { kind: "bytes", code: 200, headers, body };
 }
 
 const ITEM_REFERENCE_BYTES = 16;
 
-const wholeOf = ({ frame, length, element }: LazyList, output: Output): KubeObject => ({
-  ...frame,
+const wholeOf = ({ envelope, length, element }: LazyList, output: Output): KubeObject => ({
+  ...envelope,
   [output.as === "Table" ? "rows" : "items"]: Array.from({ length }, (_, i) => element(i)),
 });
 
@@ -95,7 +95,7 @@ function joinedList(x: Exchange, items: readonly CachedObject[], meta: ListMeta)
   const { decode } = storedObjects(x.found.row);
   const at = (i: number) => items[i] as CachedObject;
   return {
-    frame: listFrame(x, meta),
+    envelope: listFrame(x, meta),
     length: items.length,
     identity: at,
     element: (i) => asItem(x, at(i).object(decode)),
@@ -119,10 +119,10 @@ async function shownList(x: Exchange, items: readonly CachedObject[], output: Ou
   }
   const object = (i: number): KubeObject => objects?.[i] ?? (items[i] as CachedObject).object(decode);
   const shared = { length: items.length, identity: (i: number): object => objects?.[i] ?? (items[i] as CachedObject) };
-  if (output.as === "object") return { ...shared, frame: listFrame(x, meta), element: (i) => asItem(x, object(i)) };
-  const frame = shaped(x, [], output, meta, true);
-  const element = output.as === "Table" ? tableRow(x, frame.apiVersion) : (o: KubeObject) => partial(o, frame.apiVersion) as Json;
-  return { ...shared, frame, element: (i) => element(object(i)) };
+  if (output.as === "object") return { ...shared, envelope: listFrame(x, meta), element: (i) => asItem(x, object(i)) };
+  const envelope = shaped(x, [], output, meta, true);
+  const element = output.as === "Table" ? tableRow(x, envelope.apiVersion) : (o: KubeObject) => partial(o, envelope.apiVersion) as Json;
+  return { ...shared, envelope, element: (i) => element(object(i)) };
 }
 
 export async function list(x: Exchange, options: ListOptions): Promise<Listed> {

@@ -1,5 +1,5 @@
 import { conflict, failure, type KubeObject } from "../../../kube/meta/index.js";
-import { onceThere, type Soon } from "../../../lib/host/index.js";
+import { type Soon, whenAvailable } from "../../../lib/host/index.js";
 import type { ApiResponse } from "../chain/index.js";
 import { groupResource } from "../registry/index.js";
 import { applyVerb } from "./apply.js";
@@ -44,8 +44,8 @@ export function patchFormOf(x: Exchange): PatchForm | "apply" {
 
 /** The object after the patch, with its field owners. */
 const patched = (x: Exchange, live: KubeObject, patch: GivenPatch): Soon<KubeObject> =>
-  onceThere(
-    onceThere(patchedObject(x, live, patch), (object) => owners(x, live, object, patch.options)),
+  whenAvailable(
+    whenAvailable(patchedObject(x, live, patch), (object) => owners(x, live, object, patch.options)),
     (owned) => {
       if (!live.metadata.uid && owned.metadata.uid) throw conflict(groupResource(targetOf(x)), x.info.name, "uid mismatch");
       checkNamespace(x, owned);

@@ -9,7 +9,7 @@ import {
   SelectorError,
 } from "../../../kube/meta/index.js";
 import { prefixOf, storedObjects } from "../registry/index.js";
-import { type CachedObject, keyTerm, labelTerm, nodeTerm, type Sought, sought, type Term } from "../storage/index.js";
+import { type CachedObject, type FieldMatch, matchKey, matchLabel, matchNodeName, type Sought, sought } from "../storage/index.js";
 import { isConverted } from "./ahead.js";
 import { type Exchange, hasSelectedName, targetOf } from "./exchange.js";
 
@@ -25,7 +25,7 @@ export interface Filter {
   /** No selector: nothing is decoded to find out. */
   readonly all: boolean;
   /** The cache uses this term to find the objects that may match. */
-  readonly term: Term | undefined;
+  readonly term: FieldMatch | undefined;
   matches(item: CachedObject): boolean;
 }
 
@@ -51,14 +51,14 @@ export function filterOf(x: Exchange, options: { readonly labelSelector: string;
  * Returns the narrowest term that the selectors require. A conversion webhook may change labels, and a custom kind's defaults may change
  * any field.
  */
-function termOf(x: Exchange, labels: LabelSelector, fields: FieldSelector): Term | undefined {
+function termOf(x: Exchange, labels: LabelSelector, fields: FieldSelector): FieldMatch | undefined {
   const { row } = x.found;
   if (row.stored === undefined || isConverted(x)) return undefined;
-  if (x.info.name !== "" && (x.info.namespace !== "" || !row.namespaced)) return keyTerm(prefixOf(targetOf(x)) + x.info.name);
+  if (x.info.name !== "" && (x.info.namespace !== "" || !row.namespaced)) return matchKey(prefixOf(targetOf(x)) + x.info.name);
   const node = fields.find(({ label, equal, value }) => label === "spec.nodeName" && equal && NEEDS_NO_ESCAPE.test(value));
-  if (node !== undefined && row.custom === undefined) return nodeTerm(node.value);
+  if (node !== undefined && row.custom === undefined) return matchNodeName(node.value);
   const label = labels.find(({ operator, values }) => ["=", "==", "in"].includes(operator) && values.length === 1);
-  return label && labelTerm(label.key, label.values[0] ?? "");
+  return label && matchLabel(label.key, label.values[0] ?? "");
 }
 
 /** Of events. The cache keeps them packed, and each field that selects them is a text as it is stored. */

@@ -100,7 +100,7 @@ export class WatchView {
   }
 
   /** Encodes a change once for all watches that receive it. */
-  sharedBytes(event: ViewEvent): Bytes {
+  encodeShared(event: ViewEvent): Bytes {
     event.bytes ??= event.object.memo(`${event.type} ${this.#encodingKey} ${event.revision}`, () => this.encodeEvent(event));
     return event.bytes;
   }
@@ -109,7 +109,7 @@ export class WatchView {
     if (text !== undefined) return utf8(text);
     const stored = this.#canSendStoredJson(event) ? event.object.storedJson(storedObjects(this.#exchange.found.row).decode) : undefined;
     if (stored) return concatBytes([utf8(`{"type":"${event.type}","object":`), stored, utf8("}\n")]);
-    return this.#output.as === "Table" ? this.tableBytes(event, false) : this.encodeFrame(event.type, this.toClientObject(event));
+    return this.#output.as === "Table" ? this.encodeTableEvent(event, false) : this.encodeFrame(event.type, this.toClientObject(event));
   }
   /** Returns the encoded event as a string if the cache holds the object as one. */
   storedText(event: ViewEvent): string | undefined {
@@ -120,10 +120,10 @@ export class WatchView {
     const { row, version } = this.#exchange.found;
     return this.#output.as === "object" && this.#output.format === "json" && showsStored(row, version) && revision === object.revision;
   }
-  tableBytes(event: ViewEvent, hasColumns: boolean): Bytes {
+  encodeTableEvent(event: ViewEvent, hasColumns: boolean): Bytes {
     return this.encodeFrame(event.type, this.#table(this.#decodeForClient(event), hasColumns));
   }
-  bookmark(metadata: KubeObject["metadata"], hasColumns: boolean): Bytes {
+  encodeBookmark(metadata: KubeObject["metadata"], hasColumns: boolean): Bytes {
     const { row, version } = this.#exchange.found;
     const object: KubeObject = { kind: row.kind, apiVersion: apiVersionOf({ group: row.group, version: version.name }), metadata };
     return this.encodeFrame("BOOKMARK", this.#output.as === "Table" ? this.#table(object, hasColumns) : this.#inRequestedForm(object));

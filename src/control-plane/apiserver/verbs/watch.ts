@@ -6,7 +6,7 @@ import { prefixOf, showsStored, storedObjects } from "../registry/index.js";
 import type { CacheChange, CachedObject } from "../storage/index.js";
 import { ConversionGate, isConverted, readAhead, type Steps } from "./ahead.js";
 import { type Exchange, targetOf } from "./exchange.js";
-import type { WatchOutlet } from "./interceptor.js";
+import type { InterceptedWatchSink } from "./interceptor.js";
 import {
   BOOKMARK_MS,
   LAST_BOOKMARK_SECONDS,
@@ -70,7 +70,7 @@ class Watch {
   readonly #plan: Plan;
   readonly #sink: ByteSink;
   /** If there is an interceptor, this is the same object as `#sink`. */
-  readonly #outlet: WatchOutlet | undefined;
+  readonly #outlet: InterceptedWatchSink | undefined;
   readonly #view: WatchView;
   /** The key prefix of all objects of the resource. */
   readonly #resource: string;
@@ -269,9 +269,9 @@ class Watch {
     if (this.#share !== undefined && object.isJson) return this.#sent(this.#share(this.#toShare(event)));
     if (this.#needsColumns) {
       this.#needsColumns = false;
-      return this.#write(this.#view.tableBytes(event, true));
+      return this.#write(this.#view.encodeTableEvent(event, true));
     }
-    if (!isInitial) return this.#write(this.#view.sharedBytes(event));
+    if (!isInitial) return this.#write(this.#view.encodeShared(event));
     const text = this.#view.storedText(event);
     if (text === undefined) this.#write(this.#view.encodeEvent(event));
     else this.#writeText(text);
@@ -286,7 +286,7 @@ class Watch {
     const isWrong = this.#behind !== undefined || revision < Math.max(this.#sentRevision, this.#newestRevision);
     if (isWrong && metadata.annotations === undefined) return;
     this.#outlet?.announceBookmark(revision);
-    this.#write(this.#view.bookmark({ resourceVersion: String(revision), ...metadata }, this.#needsColumns));
+    this.#write(this.#view.encodeBookmark({ resourceVersion: String(revision), ...metadata }, this.#needsColumns));
   }
 
   /** The object cannot be decrypted: ends the watch with the error of its decoding. */

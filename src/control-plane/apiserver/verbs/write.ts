@@ -1,6 +1,6 @@
 import { badRequest, conflict, copyFields, copyJson, type Json, type KubeObject, type StatusError } from "../../../kube/meta/index.js";
 import { ownersProblem } from "../../../kube/patch/index.js";
-import { onceThere, type Soon } from "../../../lib/host/index.js";
+import { type Soon, whenAvailable } from "../../../lib/host/index.js";
 import type { ParentObject } from "../admission/types.js";
 import type { ApiResponse } from "../chain/index.js";
 import { type Change, fromStored, groupResource, prefixOf, readSoon, type Saved, type Target } from "../registry/index.js";
@@ -61,7 +61,7 @@ export function write(x: Exchange, options: WriteOptions, change: Pick<Change, "
     const operation = old ? "UPDATE" : "CREATE";
     const about = { operation, name: name || (object.metadata.name ?? ""), object, old, dryRun, createWithin } as const;
     const { managedFields } = object.metadata;
-    return onceThere(admitMutating(x, about), () => {
+    return whenAvailable(admitMutating(x, about), () => {
       if (object.metadata.managedFields !== managedFields) keepReadableOwners(x, object, managedFields);
       checkNamespace(x, object);
       dropRepeatedOwners(x, object, " after mutating admission happens");
@@ -78,7 +78,7 @@ export function write(x: Exchange, options: WriteOptions, change: Pick<Change, "
 function storedParent(x: Exchange, { group, resource, name, revision, check }: ParentObject): Parent {
   const row = x.api.table.row(group, resource) as ResourceRow;
   const key = `${prefixOf({ row, namespace: "" })}${name}`;
-  return { key, revision, check: (current) => onceThere(current && readSoon(row, current), check) };
+  return { key, revision, check: (current) => whenAvailable(current && readSoon(row, current), check) };
 }
 
 export function saved(x: Exchange, result: Saved, output: ReturnType<typeof outputOf>): Soon<ApiResponse> {
@@ -86,8 +86,8 @@ export function saved(x: Exchange, result: Saved, output: ReturnType<typeof outp
   const asStored = result.stored && storedResponse(x, result.stored, output, code);
   if (asStored) return asStored;
   const { row, version } = x.found;
-  return onceThere(asReadBack(x, result), (read) =>
-    onceThere(fromStored(row, version, [read], x.work), ([object]) => objectResponse(x, object as KubeObject, output, code)),
+  return whenAvailable(asReadBack(x, result), (read) =>
+    whenAvailable(fromStored(row, version, [read], x.work), ([object]) => objectResponse(x, object as KubeObject, output, code)),
   );
 }
 
@@ -113,7 +113,7 @@ export function owners(x: Exchange, live: KubeObject | undefined, object: KubeOb
   if (ownership) {
     const shown = asSent(x, settled);
     const owned = keepingOwners(x, { live, object: shown }, () => ownership.updated({ live, object: shown, exchange: x, manager }));
-    return shown === settled ? owned : onceThere(owned, ({ metadata }) => ({ ...settled, metadata }));
+    return shown === settled ? owned : whenAvailable(owned, ({ metadata }) => ({ ...settled, metadata }));
   }
   const { managedFields: _, ...metadata } = settled.metadata;
   return { ...settled, metadata };

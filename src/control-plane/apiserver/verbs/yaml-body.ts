@@ -8,7 +8,7 @@ import { LARGE_BODY_BYTES, LARGE_YAML_LIMITS, STEPPED_YAML_BYTES } from "./limit
 /**
  * Each server, identified by its clock, has two schedulers, so that ordinary manifests do not queue behind large ones.
  */
-const PARSERS = new WeakMap<Clock, { readonly ordinary: RoundRobin; readonly large: JobQueue }>();
+const SCHEDULERS = new WeakMap<Clock, { readonly ordinary: RoundRobin; readonly large: JobQueue }>();
 
 /**
  * Parses a YAML request body. A long one is parsed in steps, between which other requests are served. Throws or rejects
@@ -17,17 +17,17 @@ const PARSERS = new WeakMap<Clock, { readonly ordinary: RoundRobin; readonly lar
 export function parseYamlWithoutBlocking(exchange: Exchange, body: Bytes | string): Soon<ParsedYaml> {
   if (body.length < STEPPED_YAML_BYTES) return parseYaml(body);
   const { clock } = exchange.api;
-  const parsers = PARSERS.get(clock) ?? { ordinary: new RoundRobin(clock), large: new JobQueue(clock, LARGE_YAML_LIMITS) };
-  PARSERS.set(clock, parsers);
-  const steps = untilRequestEnds(parseYamlSteps(body), exchange.work);
-  if (body.length < LARGE_BODY_BYTES) return parsers.ordinary.finish(steps);
-  if (parsers.large.isFull) throw tooManyRequests("Too many requests, please try again later.", 1);
-  return parsers.large.finish(steps);
+  const schedulers = SCHEDULERS.get(clock) ?? { ordinary: new RoundRobin(clock), large: new JobQueue(clock, LARGE_YAML_LIMITS) };
+  SCHEDULERS.set(clock, schedulers);
+  const steps = abortWhenCancelled(parseYamlSteps(body), exchange.work);
+  if (body.length < LARGE_BODY_BYTES) return schedulers.ordinary.runToCompletion(steps);
+  if (schedulers.large.isFull) throw tooManyRequests("Too many requests, please try again later.", 1);
+  return schedulers.large.runToCompletion(steps);
 }
 
-function* untilRequestEnds<T>(steps: Steps<T>, work: Exchange["work"]): Steps<T> {
+function* abortWhenCancelled<T>(steps: Steps<T>, requestContext: Exchange["work"]): Steps<T> {
   for (;;) {
-    work.check();
+    requestContext.check();
     const next = steps.next();
     if (next.done) return next.value;
     yield;

@@ -1,6 +1,6 @@
 import type { EndpointSlice, Ingress, LoadBalancerIngress, Node, Service } from "../../../kube/api/index.js";
 import { isNodeReady, type PortReport, portKey, readPortReport, reportsAddons } from "../../../kube/meta/index.js";
-import { isBackend, relayedPorts } from "../balancing/index.js";
+import { isLoadBalancerNode, relayedPorts } from "../balancing/index.js";
 
 // Computes the addresses for the status of LoadBalancer Services and Ingresses. There is no external load balancer:
 // nodes open the ports themselves and report them on their Node object (`PortReport`), and the addresses of those nodes
@@ -12,7 +12,7 @@ export interface BalancerNode {
   readonly report: PortReport;
 }
 export const findBalancerNodes = (nodes: readonly Node[]): readonly BalancerNode[] =>
-  nodes.filter(isBackend).flatMap((node) => {
+  nodes.filter(isLoadBalancerNode).flatMap((node) => {
     const report = readPortReport(node, "load-balancer");
     return report === undefined ? [] : [{ addresses: report.addresses.map((ip) => addressForPods(ip, node)), report }];
   });
@@ -25,16 +25,19 @@ function addressForPods(ip: string, { spec }: Node): string {
   return ip.startsWith("127.") && octets.length === 4 ? octets.with(3, String(Number(octets[3]) + 1)).join(".") : ip;
 }
 
-export interface BalancerFacts {
+export interface BalancerInputs {
   readonly balancerNodes: readonly BalancerNode[];
   readonly nodes: readonly Node[];
   /** The Service's own EndpointSlices. */
   readonly slices: readonly EndpointSlice[];
   /** The EndpointSlice default/kubernetes. */
-  readonly api: EndpointSlice | undefined;
+  readonly apiServerSlice: EndpointSlice | undefined;
 }
 /** Returns the addresses of the machines that have all ports of the Service open, IPv4 first. */
-export function balancerAddresses(service: Service, { balancerNodes, nodes, slices, api }: BalancerFacts): readonly LoadBalancerIngress[] {
+export function balancerAddresses(
+  service: Service,
+  { balancerNodes, nodes, slices, apiServerSlice }: BalancerInputs,
+): readonly LoadBalancerIngress[] {
   const servicePorts = relayedPorts(service);
   const hasIpv6 = service.spec.clusterIPs?.some(isIpv6) === true;
   const candidates = balancerNodes.flatMap(({ addresses, report }) => {
@@ -47,8 +50,10 @@ export function balancerAddresses(service: Service, { balancerNodes, nodes, slic
   });
   // Never publish an API server's address and port. Every node would route it to this Service, and lose its connection
   // to the control plane.
-  const usesApiPort = servicePorts.some(({ port, protocol }) => protocol !== "UDP" && api?.ports?.some((entry) => entry.port === port));
-  const apiServerAddresses = usesApiPort ? (api?.endpoints ?? []).flatMap(({ addresses }) => addresses) : [];
+  const usesApiPort = servicePorts.some(
+    ({ port, protocol }) => protocol !== "UDP" && apiServerSlice?.ports?.some((entry) => entry.port === port),
+  );
+  const apiServerAddresses = usesApiPort ? (apiServerSlice?.endpoints ?? []).flatMap(({ addresses }) => addresses) : [];
   const published = sortByAddress(candidates.filter(({ ip }) => !apiServerAddresses.includes(ip)));
   if (service.spec.externalTrafficPolicy !== "Local") return published;
   // Machines without a pod drop the traffic. If there is no pod at all, keep all addresses, because installers wait for one.

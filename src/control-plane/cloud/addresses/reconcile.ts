@@ -3,13 +3,13 @@ import { type Informer, isNotFound, keyOf, timeText } from "../../../kube/client
 import { addonFingerprint, equalJson, hasTrimastIngressClass, type Json, reportsAddons } from "../../../kube/meta/index.js";
 import {
   type ControllerContext,
-  type ControllerRow,
+  type ControllerDefinition,
   type RunningController,
   type Watch,
   watching,
 } from "../../controllers/framework/types.js";
-import { isBackend, isConcerned, markReason, statusPatch, wantsBalancer } from "../balancing/index.js";
-import { type BalancerFacts, type BalancerNode, balancerAddresses, findBalancerNodes, ingressAddresses } from "./plan.js";
+import { balancerConditionReason, isLoadBalancerNode, needsBalancerReconcile, statusPatch, wantsLoadBalancer } from "../balancing/index.js";
+import { type BalancerInputs, type BalancerNode, balancerAddresses, findBalancerNodes, ingressAddresses } from "./plan.js";
 
 // Two controllers that publish the addresses of nodes in the status of LoadBalancer Services and Ingresses. The nodes
 // run the load balancer and the ingress proxy as built-in add-ons, and report their open ports in annotations.
@@ -21,7 +21,7 @@ const CONDITION_REASON = "NodePortsOpen";
 const WORKERS = 2;
 
 /** Writes the addresses of live nodes into the status of LoadBalancer Services, as k3s' ServiceLB does. */
-export const balancerAddressRow: ControllerRow = {
+export const balancerAddressController: ControllerDefinition = {
   name: "node-load-balancer",
   account: "service-controller",
   workers: WORKERS,
@@ -29,7 +29,7 @@ export const balancerAddressRow: ControllerRow = {
   create: createBalancerController,
 };
 /** Writes the addresses of live nodes into the status of Ingresses of the class `trimast`. */
-export const ingressAddressRow: ControllerRow = {
+export const ingressAddressController: ControllerDefinition = {
   name: "node-ingress",
   account: "trimast-ingress",
   workers: WORKERS,
@@ -38,8 +38,8 @@ export const ingressAddressRow: ControllerRow = {
 };
 
 /** Enqueues `keys` when a node is added or removed, changes its readiness, or reports other ports. */
-export function watchingAddons(nodes: Informer<Node>, keys: () => Iterable<string>): Watch {
-  const nodeFingerprint = (node: Node): string => `${isBackend(node)} ${addonFingerprint(node)}`;
+export function watchNodeAddons(nodes: Informer<Node>, keys: () => Iterable<string>): Watch {
+  const nodeFingerprint = (node: Node): string => `${isLoadBalancerNode(node)} ${addonFingerprint(node)}`;
   return watching(nodes, (node, { kind, old = node }) => {
     const isChanged = kind === "update" ? nodeFingerprint(old) !== nodeFingerprint(node) : reportsAddons(node);
     return isChanged ? keys() : undefined;
@@ -57,28 +57,28 @@ function createBalancerController({ client, informers, clock, events }: Controll
   let balancerNodes: readonly BalancerNode[] | undefined;
   const nodesChanged = (): readonly string[] => {
     balancerNodes = undefined;
-    return services.lister.list().filter(isConcerned).map(keyOf);
+    return services.lister.list().filter(needsBalancerReconcile).map(keyOf);
   };
   return {
     watches: [
-      watching(services, (service) => (isConcerned(service) ? [keyOf(service)] : undefined)),
+      watching(services, (service) => (needsBalancerReconcile(service) ? [keyOf(service)] : undefined)),
       watching(slices, (slice) => [serviceKey(slice)].filter(hasLocalTrafficPolicy)),
-      watchingAddons(nodes, nodesChanged),
+      watchNodeAddons(nodes, nodesChanged),
     ],
     reconcile: async (key) => {
       const service = services.lister.get(key);
       if (service === undefined) return undefined;
       const allNodes = nodes.lister.list();
       // If no node reports add-ons, as in a cluster of simulated nodes, leave alone any status that this controller did not write.
-      if (markReason(service) !== CONDITION_REASON && !allNodes.some(reportsAddons)) return undefined;
+      if (balancerConditionReason(service) !== CONDITION_REASON && !allNodes.some(reportsAddons)) return undefined;
       balancerNodes ??= findBalancerNodes(allNodes);
-      const facts: BalancerFacts = {
+      const inputs: BalancerInputs = {
         balancerNodes,
         nodes: allNodes,
         slices: slices.lister.by(BY_SERVICE, key),
-        api: slices.lister.get("default/kubernetes"),
+        apiServerSlice: slices.lister.get("default/kubernetes"),
       };
-      const addresses = wantsBalancer(service) ? balancerAddresses(service, facts) : [];
+      const addresses = wantsLoadBalancer(service) ? balancerAddresses(service, inputs) : [];
       const status = statusPatch(service, addresses, timeText(clock.wallMs()), CONDITION_REASON);
       if (status === undefined) return undefined;
       const { name, namespace, resourceVersion } = service.metadata;
@@ -97,7 +97,7 @@ function createIngressController({ client, informers }: ControllerContext): Runn
   return {
     watches: [
       watching(ingresses, (ingress) => (hasTrimastIngressClass(ingress) ? [keyOf(ingress)] : undefined)),
-      watchingAddons(nodes, () => ingresses.lister.list().filter(hasTrimastIngressClass).map(keyOf)),
+      watchNodeAddons(nodes, () => ingresses.lister.list().filter(hasTrimastIngressClass).map(keyOf)),
     ],
     reconcile: async (key) => {
       const ingress = ingresses.lister.get(key);

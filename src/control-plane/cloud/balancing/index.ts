@@ -10,7 +10,8 @@ const NODE_NAMES_MAX = 20;
 const TO_BE_DELETED = "ToBeDeletedByClusterAutoscaler";
 
 const markOf = ({ status }: Service): string | undefined => status?.conditions?.find(({ type }) => type === MARK)?.message;
-export const markReason = ({ status }: Service): string | undefined => status?.conditions?.find(({ type }) => type === MARK)?.reason;
+export const balancerConditionReason = ({ status }: Service): string | undefined =>
+  status?.conditions?.find(({ type }) => type === MARK)?.reason;
 const nameOf = ({ ip, hostname }: LoadBalancerIngress): string => ip ?? hostname ?? "";
 const ingressOf = ({ status }: Service): readonly LoadBalancerIngress[] => status?.loadBalancer?.ingress ?? [];
 /** Whether it still has the address that it got here: another controller, or a user, may have written another one. */
@@ -26,14 +27,15 @@ export const isHeld = (service: Service): boolean =>
   (markOf(service) !== undefined || ingressOf(service).length === 0);
 
 /** A class names another controller; so does an address that is there already. */
-export const wantsBalancer = (service: Service): boolean =>
+export const wantsLoadBalancer = (service: Service): boolean =>
   service.spec.type === "LoadBalancer" &&
   service.spec.loadBalancerClass === undefined &&
   service.metadata.deletionTimestamp === undefined &&
   (hasOwnAddress(service) || ingressOf(service).length === 0);
 
 /** Whether a change of the service can concern these loops at all. */
-export const isConcerned = (service: Service): boolean => wantsBalancer(service) || markOf(service) !== undefined || hasFinalizer(service);
+export const needsBalancerReconcile = (service: Service): boolean =>
+  wantsLoadBalancer(service) || markOf(service) !== undefined || hasFinalizer(service);
 
 /** All that a balancer depends on. */
 export function balancerFacts({ metadata, spec }: Service): string {
@@ -56,7 +58,7 @@ export function statusPatch(service: Service, ingress: readonly LoadBalancerIngr
 }
 
 /** Nodes that balancers may send clients to. Whether one is ready is asked by the balancer's own probes. */
-export const isBackend = ({ metadata, spec }: Node): boolean =>
+export const isLoadBalancerNode = ({ metadata, spec }: Node): boolean =>
   metadata.deletionTimestamp === undefined &&
   isFalse(metadata.labels?.[EXCLUDED]) &&
   !(spec?.taints ?? []).some(({ key }) => key === TO_BE_DELETED);

@@ -1,6 +1,6 @@
 import type { Ingress, LoadBalancerIngress, Node, Service } from "../../../kube/api/index.js";
 import { isHollowNode } from "../../../kube/meta/index.js";
-import { statusPatch, wantsBalancer } from "../balancing/index.js";
+import { statusPatch, wantsLoadBalancer } from "../balancing/index.js";
 
 /** Addresses for documentation (RFC 5737): they lead nowhere, on no network. */
 const BLOCKS = ["192.0.2", "198.51.100", "203.0.113"];
@@ -22,7 +22,7 @@ export function serviceStatus(service: Service, isAlone: boolean, now: string): 
   const [first] = service.status?.loadBalancer?.ingress ?? [];
   const ip = service.spec.loadBalancerIP || addressFor(service.metadata.uid);
   if (first !== undefined && first.ip !== ip && !isOurs(first.ip)) return undefined;
-  const ingress: readonly LoadBalancerIngress[] = isAlone && wantsBalancer(service) ? [{ ip, ipMode: "VIP" }] : [];
+  const ingress: readonly LoadBalancerIngress[] = isAlone && wantsLoadBalancer(service) ? [{ ip, ipMode: "VIP" }] : [];
   return statusPatch(service, ingress, now);
 }
 

@@ -1,11 +1,11 @@
 import { type Node, RESOURCES } from "../../../kube/api/index.js";
 import { isNotFound } from "../../../kube/client/index.js";
-import { type ControllerContext, type ControllerRow, type RunningController, watching } from "../../controllers/framework/types.js";
+import { type ControllerContext, type ControllerDefinition, type RunningController, watching } from "../../controllers/framework/types.js";
 import { MONITOR_MS } from "../limits.js";
 import type { CloudProvider, Instances } from "../types.js";
 import { isReady, shutdownPatch } from "./plan.js";
 
-export const cloudLifecycleRow = (provider: CloudProvider, instances: Instances): ControllerRow => ({
+export const cloudLifecycleRow = (provider: CloudProvider, instances: Instances): ControllerDefinition => ({
   name: "cloud-node-lifecycle",
   account: "node-controller",
   component: "cloud-node-lifecycle-controller",

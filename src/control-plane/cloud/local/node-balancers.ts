@@ -1,9 +1,9 @@
 import { type Node, RESOURCES, type Service } from "../../../kube/api/index.js";
 import { type EventRecorder, type InformerFactory, referenceTo } from "../../../kube/client/index.js";
-import { isSwitchedOff, type PortReport } from "../../../kube/meta/index.js";
+import { isAddonDisabled, type PortReport } from "../../../kube/meta/index.js";
 import { type Clock, DelayedTask, type Log } from "../../../lib/host/index.js";
 import type { NodeNetwork } from "../../../networking/network/index.js";
-import { byAge, isBackend, relayedPorts, wantsBalancer } from "../balancing/index.js";
+import { byAge, isLoadBalancerNode, relayedPorts, wantsLoadBalancer } from "../balancing/index.js";
 import { type Balancer, openBalancer } from "./balancers.js";
 
 export interface NodeBalancersOptions {
@@ -32,14 +32,14 @@ export class NodeBalancers {
   /** Holds the open balancers by Service UID. */
   readonly #openBalancers = new Map<string, { readonly fingerprint: string; readonly balancer: Balancer }>();
   /** Records why a Service has no ports on this machine, so that each reason is reported only once. */
-  #problems = new Map<string, string>();
+  #errorsByService = new Map<string, string>();
   readonly #stopListening: (() => void)[] = [];
   #isClosed = false;
 
   constructor(options: NodeBalancersOptions) {
     this.#options = options;
-    const failed = ({ message }: Error): void => options.log.warn("cannot open the ports of load balancers", { why: message });
-    this.#task = new DelayedTask({ clock: options.clock, failed, againMs: RETRY_MS, run: () => this.#reconcile() });
+    const logFailure = ({ message }: Error): void => options.log.warn("cannot open the ports of load balancers", { why: message });
+    this.#task = new DelayedTask({ clock: options.clock, failed: logFailure, againMs: RETRY_MS, run: () => this.#reconcile() });
   }
   /** Resolves when the ports of all current Services are open or have failed to open. */
   async start(): Promise<void> {
@@ -76,19 +76,19 @@ export class NodeBalancers {
       balancer.close();
       this.#openBalancers.delete(uid);
     }
-    const problems = new Map<string, string>();
+    const errors = new Map<string, string>();
     for (const service of services) {
       const { uid } = service.metadata;
       if (this.#openBalancers.has(uid) || this.#isClosed) continue;
       await this.#openPorts(service).catch(({ message }: Error) => {
-        problems.set(uid, message);
-        if (this.#problems.get(uid) !== message) this.#recordProblem(service, message);
+        errors.set(uid, message);
+        if (this.#errorsByService.get(uid) !== message) this.#recordFailureEvent(service, message);
       });
     }
-    this.#problems = problems;
+    this.#errorsByService = errors;
     if (!this.#isClosed)
       this.#options.report(Object.fromEntries([...this.#openBalancers].map(([uid, { balancer }]) => [uid, balancer.ports])));
-    return problems.size === 0;
+    return errors.size === 0;
   }
   /**
    * Returns the Services in order of their priority for a port: first those that already have this machine's address, as after a restart,
@@ -100,7 +100,7 @@ export class NodeBalancers {
     if (node === undefined || !servesLoadBalancers(node)) return [];
     const hasLocalAddress = ({ status }: Service): number =>
       Number(status?.loadBalancer?.ingress?.some(({ ip }) => ip === address) ?? false);
-    const services = informers.of<Service>(RESOURCES.services).lister.list().filter(wantsBalancer);
+    const services = informers.of<Service>(RESOURCES.services).lister.list().filter(wantsLoadBalancer);
     return services
       .filter((service) => relayedPorts(service).length > 0)
       .sort((a, b) => hasLocalAddress(b) - hasLocalAddress(a) || byAge(a, b));
@@ -113,12 +113,12 @@ export class NodeBalancers {
     if (this.#isClosed) balancer.close();
     else this.#openBalancers.set(service.metadata.uid, { fingerprint: listenerFingerprint(service), balancer });
   }
-  #recordProblem(service: Service, why: string): void {
+  #recordFailureEvent(service: Service, why: string): void {
     const { events, nodeName } = this.#options;
     const reference = referenceTo({ ...service, apiVersion: "v1", kind: "Service" });
     events.event(reference, "Warning", "SyncLoadBalancerFailed", `Error syncing load balancer on node ${nodeName}: ${why}`);
   }
 }
-const servesLoadBalancers = (node: Node): boolean => isBackend(node) && !isSwitchedOff(node, "load-balancer");
+const servesLoadBalancers = (node: Node): boolean => isLoadBalancerNode(node) && !isAddonDisabled(node, "load-balancer");
 /** Serializes all fields that a Service's listeners depend on. */
 const listenerFingerprint = ({ spec }: Service): string => JSON.stringify([spec.ports, spec.clusterIP, spec.loadBalancerSourceRanges]);

@@ -1,10 +1,10 @@
 import { type Node, RESOURCES } from "../../../kube/api/index.js";
-import { type ControllerContext, type ControllerRow, type RunningController, watching } from "../../controllers/framework/types.js";
+import { type ControllerContext, type ControllerDefinition, type RunningController, watching } from "../../controllers/framework/types.js";
 import { ADDRESSES_MS } from "../limits.js";
 import type { CloudProvider, Instances } from "../types.js";
 import { addressPlan, followingLabels, initialPatch, isNew } from "./plan.js";
 
-export const cloudNodeRow = (provider: CloudProvider, instances: Instances): ControllerRow => ({
+export const cloudNodeRow = (provider: CloudProvider, instances: Instances): ControllerDefinition => ({
   name: "cloud-node",
   account: "node-controller",
   component: "cloud-node-controller",

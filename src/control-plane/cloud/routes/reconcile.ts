@@ -1,11 +1,11 @@
 import { type Node, RESOURCES } from "../../../kube/api/index.js";
 import { timeText } from "../../../kube/client/index.js";
-import { type ControllerContext, type ControllerRow, type RunningController, watching } from "../../controllers/framework/types.js";
+import { type ControllerContext, type ControllerDefinition, type RunningController, watching } from "../../controllers/framework/types.js";
 import { ROUTES_MS } from "../limits.js";
 import type { CloudProvider, Route, Routes } from "../types.js";
 import { networkCondition, routePlan } from "./plan.js";
 
-export const cloudRouteRow = (provider: CloudProvider, routes: Routes): ControllerRow => ({
+export const cloudRouteRow = (provider: CloudProvider, routes: Routes): ControllerDefinition => ({
   name: "cloud-node-route",
   account: "route-controller",
   component: "route_controller",

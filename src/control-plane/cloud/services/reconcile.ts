@@ -2,7 +2,7 @@ import { type LoadBalancerIngress, type Node, RESOURCES, type Service } from "..
 import { type Informer, isNotFound, keyOf, timeText } from "../../../kube/client/index.js";
 import {
   type ControllerContext,
-  type ControllerRow,
+  type ControllerDefinition,
   type Enqueue,
   type RunningController,
   watching,
@@ -13,16 +13,16 @@ import {
   byAge,
   FINALIZER,
   hasFinalizer,
-  isBackend,
-  isConcerned,
   isHeld,
+  isLoadBalancerNode,
+  needsBalancerReconcile,
   nodeNames,
   statusPatch,
-  wantsBalancer,
+  wantsLoadBalancer,
 } from "../balancing/index.js";
 import { type Balancers, type CloudProvider, RetryLater } from "../types.js";
 
-export const cloudServiceRow = (provider: CloudProvider, balancers: Balancers): ControllerRow => ({
+export const cloudServiceRow = (provider: CloudProvider, balancers: Balancers): ControllerDefinition => ({
   name: "service",
   account: "service-controller",
   // Services that want the same address or port get it one after the other.
@@ -62,15 +62,16 @@ class CloudServices implements RunningController {
     this.#nodes = context.informers.of<Node>(RESOURCES.nodes);
     const services = watching(this.#services, (service) => {
       const key = keyOf(service);
-      return isConcerned(service) || this.#made.has(key) ? [key] : undefined;
+      return needsBalancerReconcile(service) || this.#made.has(key) ? [key] : undefined;
     });
-    const isMoved = (old: Node, now: Node): boolean => backendFacts([old]) !== backendFacts([now]) || isBackend(old) !== isBackend(now);
+    const isMoved = (old: Node, now: Node): boolean =>
+      backendFacts([old]) !== backendFacts([now]) || isLoadBalancerNode(old) !== isLoadBalancerNode(now);
     const nodes = watching(this.#nodes, (node, { kind, old = node }) => (kind !== "update" || isMoved(old, node) ? [BACKENDS] : undefined));
     this.watches = balancers.update === undefined ? [services] : [services, nodes];
   }
   begin(enqueue: Enqueue): void {
     this.#enqueue = enqueue;
-    for (const service of [...this.#services.lister.list()].filter(wantsBalancer).sort(byAge)) enqueue(keyOf(service));
+    for (const service of [...this.#services.lister.list()].filter(wantsLoadBalancer).sort(byAge)) enqueue(keyOf(service));
   }
 
   async reconcile(key: string): Promise<number | undefined> {
@@ -79,7 +80,7 @@ class CloudServices implements RunningController {
     const made = this.#made.get(key);
     if (made !== undefined && made.service.metadata.uid !== service?.metadata.uid) await this.#remove(key, made.service);
     if (service === undefined) this.#waiting.delete(key);
-    else if (wantsBalancer(service) && this.#balancers.canServe(service)) return this.#ensureBalancer(key, service);
+    else if (wantsLoadBalancer(service) && this.#balancers.canServe(service)) return this.#ensureBalancer(key, service);
     else await this.#releaseBalancer(key, service);
     return undefined;
   }
@@ -165,7 +166,7 @@ class CloudServices implements RunningController {
     }
   }
   #backends(): readonly Node[] {
-    return this.#nodes.lister.list().filter((node) => this.#provider.owns(node) && isBackend(node));
+    return this.#nodes.lister.list().filter((node) => this.#provider.owns(node) && isLoadBalancerNode(node));
   }
 
   #event(service: Service, reason: string, message: string): void {

@@ -1,7 +1,7 @@
 import { type Node, type PersistentVolume, RESOURCES, type VolumeAttachment } from "../../../kube/api/index.js";
 import { type Informer, type InformerFactory, isAlreadyExists, type RestClient } from "../../../kube/client/index.js";
 import { attachmentName, uniqueName } from "../../../kube/csi/names/index.js";
-import { ifGone } from "../shared/gone.js";
+import { ignoreNotFoundError } from "../shared/gone.js";
 import { type AttachedVolume, fromSpec, fromVolume } from "./needs.js";
 import { type AttachmentState, stateOf } from "./plan.js";
 
@@ -102,14 +102,17 @@ export class Attachments {
     this.#awaited.add(name);
   }
   async delete({ metadata: { name, uid } }: VolumeAttachment): Promise<void> {
-    await this.#client.resource<VolumeAttachment>(RESOURCES.volumeAttachments).delete(name, { preconditions: { uid } }).catch(ifGone);
+    await this.#client
+      .resource<VolumeAttachment>(RESOURCES.volumeAttachments)
+      .delete(name, { preconditions: { uid } })
+      .catch(ignoreNotFoundError);
     if (this.get(name)?.metadata.uid === uid) this.#deleted.add(uid);
   }
   /** Forgets what was created, and removed before the cache saw it. */
   async checkUnseen(nowMs: number): Promise<void> {
     const target = this.#client.resource<VolumeAttachment>(RESOURCES.volumeAttachments);
     for (const [name, { attachment, atMs }] of [...this.#created]) {
-      if (nowMs - atMs > UNSEEN_MS_MAX && (await target.get(name).catch(ifGone)) === undefined) this.seen(attachment, true);
+      if (nowMs - atMs > UNSEEN_MS_MAX && (await target.get(name).catch(ignoreNotFoundError)) === undefined) this.seen(attachment, true);
     }
   }
 

@@ -1,8 +1,8 @@
 import { type Node, type Pod, RESOURCES, type VolumeAttachment } from "../../../kube/api/index.js";
 import { type Informer, keyOf } from "../../../kube/client/index.js";
 import { attachmentName } from "../../../kube/csi/names/index.js";
-import { type ControllerContext, type ControllerRow, type RunningController, type Watch, watching } from "../framework/types.js";
-import { ifGone } from "../shared/gone.js";
+import { type ControllerContext, type ControllerDefinition, type RunningController, type Watch, watching } from "../framework/types.js";
+import { ignoreNotFoundError } from "../shared/gone.js";
 import { Attachments } from "./attachments.js";
 import { type AttachedVolume, mayNeedAttachment, VolumeNeeds } from "./needs.js";
 import { healthOf, multiAttachText, planAttach, planDetach } from "./plan.js";
@@ -11,7 +11,7 @@ import { healthOf, multiAttachText, planAttach, planDetach } from "./plan.js";
  * Asks for volumes of drivers to be attached to the nodes of their pods, and to be detached after the last one. The driver's attacher does it. One worker
  * alone decides, as in Kubernetes: two could attach a volume to two nodes at once.
  */
-export const attachDetachRow: ControllerRow = {
+export const attachDetachRow: ControllerDefinition = {
   name: "attachdetach",
   account: "attachdetach-controller",
   workers: 1,
@@ -178,7 +178,7 @@ class AttachDetach implements RunningController {
   }
   /** According to the server: the cache may be late. */
   async #inUseNow(nodeName: string): Promise<readonly string[]> {
-    const node = await this.#x.client.resource<Node>(RESOURCES.nodes).get(nodeName).catch(ifGone);
+    const node = await this.#x.client.resource<Node>(RESOURCES.nodes).get(nodeName).catch(ignoreNotFoundError);
     return node?.status.volumesInUse ?? [];
   }
 
@@ -195,7 +195,7 @@ class AttachDetach implements RunningController {
     if (said.join() === attached.join()) return;
     const status = { volumesAttached: attached.map((name) => ({ name, devicePath: "" })) };
     const nodes = this.#x.client.resource<Node>(RESOURCES.nodes);
-    const written = await nodes.patch(nodeName, "merge", { status }, { subresource: "status" }).catch(ifGone);
+    const written = await nodes.patch(nodeName, "merge", { status }, { subresource: "status" }).catch(ignoreNotFoundError);
     if (written !== undefined) this.#written.set(nodeName, written);
   }
   /** As this process wrote it, until the cache shows that. */

@@ -1,6 +1,6 @@
 import { type ConfigMap, RESOURCES, type Secret } from "../../../kube/api/index.js";
-import { type ControllerContext, type ControllerRow, type RunningController, watching } from "../framework/types.js";
-import { ifGoneOrChanged } from "../shared/gone.js";
+import { type ControllerContext, type ControllerDefinition, type RunningController, watching } from "../framework/types.js";
+import { ignoreNotFoundOrConflict } from "../shared/gone.js";
 import { TOKEN_NAMESPACE } from "../tokencleaner/plan.js";
 import { signedData, signingToken } from "./plan.js";
 
@@ -10,7 +10,7 @@ const CLUSTER_INFO = { namespace: NAMESPACE, fieldSelector: `metadata.name=${NAM
 const TOKEN_TYPE = "bootstrap.kubernetes.io/token";
 
 /** Signs the ConfigMap cluster-info with each bootstrap token, so that machines that join can trust what anybody may read. */
-export const bootstrapSignerRow: ControllerRow = {
+export const bootstrapSignerRow: ControllerDefinition = {
   name: "bootstrap-signer",
   account: "bootstrap-signer",
   workers: 1,
@@ -35,7 +35,7 @@ function create({ informers, client, clock, options }: ControllerContext): Runni
       await client
         .resource<ConfigMap>(RESOURCES.configMaps, NAMESPACE)
         .update({ ...map, data })
-        .catch(ifGoneOrChanged);
+        .catch(ignoreNotFoundOrConflict);
       return undefined;
     },
   };

@@ -28,7 +28,7 @@ export interface NodeCertRequest {
   /** The hash of the key that the node uses now. Kubernetes' kubelet and older Trimast nodes do not report it. */
   readonly currentKey?: string | undefined;
 }
-export interface NodeNameFacts {
+export interface NodeNameStatus {
   /**
    * A name is "in use" if it belongs to a control-plane host, or if a kubelet has reported status on its Node. It is
    * "prepared" if the Node exists but has no status yet.
@@ -51,7 +51,7 @@ export function parseNodeCertRequest(
 export function decideBinding(
   { node, keyHash, requester, currentKey }: NodeCertRequest,
   binding: NodeBinding,
-  facts: NodeNameFacts,
+  nameStatus: NodeNameStatus,
 ): BindingDecision {
   const keys = [...new Set([keyHash, ...(currentKey === undefined ? binding.keys : [currentKey])])].slice(0, KEYS_MAX);
   const approve: BindingDecision = { kind: "bind", binding: { ...binding, keys } };
@@ -62,12 +62,12 @@ export function decideBinding(
   if (binding.revokedKeys.includes(keyHash)) return denyAsRemoved;
   // Accept only the newest key, because an older one may have been replaced after a leak.
   if (requester === "token") {
-    const mayUseName = isUnbound ? facts.state !== "in use" : binding.keys[0] === keyHash;
+    const mayUseName = isUnbound ? nameStatus.state !== "in use" : binding.keys[0] === keyHash;
     return mayUseName ? approve : denyAsTaken;
   }
   if (isUnbound && binding.wasRemoved) return denyAsRemoved;
   // A CA rotation tracks its progress by Node objects, so it would overlook a certificate that is issued without one.
-  if (facts.isCaRotating && facts.state === "no node") return deny(`there is no Node ${node}, and the CA is being replaced`);
+  if (nameStatus.isCaRotating && nameStatus.state === "no node") return deny(`there is no Node ${node}, and the CA is being replaced`);
   return isUnbound || currentKey === undefined || binding.keys.includes(currentKey) ? approve : denyAsTaken;
 }
 const deny = (why: string): BindingDecision => ({ kind: "deny", why });
@@ -86,9 +86,9 @@ export async function bindName(
   if (!canBind(node)) return deny("a node's name is a lower-case DNS name of at most 240 characters");
   const bindings = client.resource<ConfigMap>(RESOURCES.configMaps, NODE_BINDINGS.namespace);
   const existing = await bindings.get(bindingName(node)).catch(ignoreNotFound);
-  const registered = await client.resource<Node>(RESOURCES.nodes).get(node).catch(ignoreNotFound);
-  const isInUse = masters?.().nodes.includes(node) || hasReported(registered);
-  const unusedState = registered === undefined ? "no node" : "prepared";
+  const nodeObject = await client.resource<Node>(RESOURCES.nodes).get(node).catch(ignoreNotFound);
+  const isInUse = masters?.().nodes.includes(node) || hasReported(nodeObject);
+  const unusedState = nodeObject === undefined ? "no node" : "prepared";
   const state = isInUse ? "in use" : unusedState;
   const decision = decideBinding(certRequest, readBinding(existing), { state, isCaRotating: certificatePems(rootCa).length > 1 });
   if (decision.kind === "deny") return decision;

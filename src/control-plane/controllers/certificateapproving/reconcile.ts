@@ -7,7 +7,13 @@ import {
   type ServiceCIDR,
 } from "../../../kube/api/index.js";
 import { isForbidden } from "../../../kube/client/index.js";
-import { type CertificateAsk, type ControllerContext, type ControllerRow, type RunningController, watching } from "../framework/types.js";
+import {
+  type CertificateAsk,
+  type ControllerContext,
+  type ControllerDefinition,
+  type RunningController,
+  watching,
+} from "../framework/types.js";
 import { bindName, parseNodeCertRequest } from "./binding.js";
 import { isOpen, isServing, type Permission, permissionsOf, servingApproval } from "./plan.js";
 
@@ -22,7 +28,7 @@ const approval = (message: string): Decision => ({ type: "Approved", reason: "Au
 const denial = (message: string): Decision => ({ type: "Denied", reason: "NodeNameNotOwned", message });
 
 /** Approves kubelets' CSRs: client certificates if the user is authorized and owns the name, and serving certificates for a node's own addresses. */
-export const certificateApprovingRow: ControllerRow = {
+export const certificateApprovingRow: ControllerDefinition = {
   name: "certificatesigningrequest-approving",
   account: "certificate-controller",
   workers: 5,

@@ -1,10 +1,10 @@
 import { type CertificateSigningRequest, RESOURCES } from "../../../kube/api/index.js";
 import { isNotFound, timeText } from "../../../kube/client/index.js";
-import { type ControllerContext, type ControllerRow, type RunningController, watching } from "../framework/types.js";
+import { type ControllerContext, type ControllerDefinition, type RunningController, watching } from "../framework/types.js";
 import { leftMs, plan, waits } from "./plan.js";
 
 /** Signs approved certificate requests, and deletes old ones. */
-export const certificateSigningRow: ControllerRow = {
+export const certificateSigningRow: ControllerDefinition = {
   name: "certificatesigningrequest-signing",
   account: "certificate-controller",
   workers: 5,

@@ -1,10 +1,10 @@
 import { type ClusterRole, RESOURCES } from "../../../kube/api/index.js";
-import { type ControllerContext, type ControllerRow, type RunningController, watching } from "../framework/types.js";
-import { ifGone } from "../shared/gone.js";
+import { type ControllerContext, type ControllerDefinition, type RunningController, watching } from "../framework/types.js";
+import { ignoreNotFoundError } from "../shared/gone.js";
 import { plan } from "./plan.js";
 
 /** Writes into roles that gather others what those allow. */
-export const clusterRoleAggregationRow: ControllerRow = {
+export const clusterRoleAggregationRow: ControllerDefinition = {
   name: "clusterrole-aggregation",
   account: "clusterrole-aggregation-controller",
   workers: 5,
@@ -28,7 +28,7 @@ function create({ informers, client }: ControllerContext): RunningController {
       if (rules === undefined) return undefined;
       const applied = { apiVersion: "rbac.authorization.k8s.io/v1", kind: "ClusterRole", metadata: { name: key }, rules };
       const options = { fieldManager: "clusterrole-aggregation-controller", force: true };
-      await client.resource<ClusterRole>(RESOURCES.clusterRoles).patch(key, "apply", applied, options).catch(ifGone);
+      await client.resource<ClusterRole>(RESOURCES.clusterRoles).patch(key, "apply", applied, options).catch(ignoreNotFoundError);
       return undefined;
     },
   };

@@ -1,13 +1,13 @@
 import { type CronJob, type Job, RESOURCES } from "../../../kube/api/index.js";
 import { controllerOf, isAlreadyExists, isConflict, isNamespaceTerminating, isNotFound, keyOf } from "../../../kube/client/index.js";
-import { type ControllerContext, type ControllerRow, type RunningController, watching } from "../framework/types.js";
+import { type ControllerContext, type ControllerDefinition, type RunningController, watching } from "../framework/types.js";
 import { createNamed } from "../shared/create.js";
-import { ifGone } from "../shared/gone.js";
+import { ignoreNotFoundError } from "../shared/gone.js";
 import { indexOwners } from "../shared/indexes.js";
 import { isJsonEqual } from "../shared/same.js";
 import { isOwnedBy, type Plan, plan, started } from "./plan.js";
 
-export const cronJobRow: ControllerRow = {
+export const cronJobRow: ControllerDefinition = {
   name: "cronjob",
   account: "cronjob-controller",
   workers: 5,
@@ -63,7 +63,7 @@ function create({ informers, client, clock, events }: ControllerContext): Runnin
     const uids = new Set(seen.map((j) => j.metadata.uid));
     const missing = (cron.status?.active ?? []).filter((a) => !uids.has(a.uid ?? ""));
     const asked = missing.map((a) => client.resource<Job>(RESOURCES.jobs, cron.metadata.namespace).get(a.name ?? ""));
-    const answers = await Promise.all(asked.map((a) => a.catch(ifGone)));
+    const answers = await Promise.all(asked.map((a) => a.catch(ignoreNotFoundError)));
     return [...seen, ...answers.filter((j): j is Job => j !== undefined && missing.some((a) => a.uid === j.metadata.uid))];
   };
 
@@ -95,7 +95,7 @@ function create({ informers, client, clock, events }: ControllerContext): Runnin
       const status = job === undefined || planned.create === undefined ? kept : started(kept, job, planned.create.scheduledMs);
       if (!isJsonEqual(status, cron.status ?? {})) {
         const target = client.resource<CronJob>(RESOURCES.cronJobs, cron.metadata.namespace);
-        await target.updateStatus({ ...cron, status }).catch(ifGone);
+        await target.updateStatus({ ...cron, status }).catch(ignoreNotFoundError);
       }
       return planned.requeueAfterMs;
     },

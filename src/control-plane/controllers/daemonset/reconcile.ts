@@ -2,9 +2,16 @@ import { type ControllerRevision, type DaemonSet, type Node, type Pod, RESOURCES
 import { controllerOf, type Informer, keyOf } from "../../../kube/client/index.js";
 import { Expectations } from "../framework/expectations.js";
 import { BURST_REPLICAS_MAX } from "../framework/limits.js";
-import { type ControllerContext, type ControllerRow, OVER, type RunningController, type Watch, watching } from "../framework/types.js";
+import {
+  type ControllerContext,
+  type ControllerDefinition,
+  OVER,
+  type RunningController,
+  type Watch,
+  watching,
+} from "../framework/types.js";
 import { claimSelected } from "../shared/claim-selected.js";
-import { ifGone, ifGoneOrChanged } from "../shared/gone.js";
+import { ignoreNotFoundError, ignoreNotFoundOrConflict } from "../shared/gone.js";
 import { indexOwners } from "../shared/indexes.js";
 import { type KeptRevision, keepRevision } from "../shared/keep-revision.js";
 import { PodControl, type PodDraft } from "../shared/pod-control.js";
@@ -15,7 +22,7 @@ import { TakeoverGuard } from "../shared/takeover.js";
 import { placementOf, templateFor } from "./placement.js";
 import { labelsFor, nextLookMs, type Observed, type Plan, plan, planUpdate, statusOf } from "./plan.js";
 
-export const daemonSetRow: ControllerRow = {
+export const daemonSetRow: ControllerDefinition = {
   name: "daemonset",
   account: "daemon-set-controller",
   component: "daemonset-controller",
@@ -137,7 +144,7 @@ class DaemonSetController implements RunningController {
     const surplus = idle.slice(0, Math.max(0, old.length - (set.spec.revisionHistoryLimit ?? 10)));
     const client = this.#x.client.resource(RESOURCES.controllerRevisions, set.metadata.namespace);
     for (const revision of surplus) {
-      await client.delete(revision.metadata.name, { preconditions: { uid: revision.metadata.uid } }).catch(ifGoneOrChanged);
+      await client.delete(revision.metadata.name, { preconditions: { uid: revision.metadata.uid } }).catch(ignoreNotFoundOrConflict);
     }
   }
 
@@ -175,7 +182,7 @@ class DaemonSetController implements RunningController {
     const status = statusOf(observed);
     if (isJsonEqual(status, set.status ?? {})) return;
     const client = this.#x.client.resource<DaemonSet>(RESOURCES.daemonSets, set.metadata.namespace);
-    await client.updateStatus({ ...set, status }).catch(ifGone);
+    await client.updateStatus({ ...set, status }).catch(ignoreNotFoundError);
   }
 }
 const EMPTY = { currentNumberScheduled: 0, numberMisscheduled: 0, desiredNumberScheduled: 0, numberReady: 0 };

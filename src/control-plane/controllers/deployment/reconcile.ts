@@ -7,9 +7,16 @@ import {
   keyOf,
   type ResourceClient,
 } from "../../../kube/client/index.js";
-import { type ControllerContext, type ControllerRow, OVER, type RunningController, type Watch, watching } from "../framework/types.js";
+import {
+  type ControllerContext,
+  type ControllerDefinition,
+  OVER,
+  type RunningController,
+  type Watch,
+  watching,
+} from "../framework/types.js";
 import { claim } from "../shared/claim.js";
-import { ifGone, ifGoneOrChanged } from "../shared/gone.js";
+import { ignoreNotFoundError, ignoreNotFoundOrConflict } from "../shared/gone.js";
 import { candidatesOf, indexOwners, ownerIn } from "../shared/indexes.js";
 import { selects } from "../shared/pods.js";
 import { isJsonEqual } from "../shared/same.js";
@@ -18,7 +25,7 @@ import { hasDeadline } from "./arithmetic.js";
 import { withCondition } from "./conditions.js";
 import { type Action, isSelectingAll, type NewSet, type Plan, plan, sameTemplate } from "./plan.js";
 
-export const deploymentRow: ControllerRow = {
+export const deploymentRow: ControllerDefinition = {
   name: "deployment",
   account: "deployment-controller",
   workers: 5,
@@ -92,7 +99,7 @@ class DeploymentController implements RunningController {
   async #write(d: Deployment, planned: Plan, client: ResourceClient<Deployment>): Promise<void> {
     const isSame = planned.revision === undefined && isJsonEqual(planned.status, d.status ?? {});
     if (isSame) return;
-    await client.updateStatus(withRevision(d, planned.status, planned.revision)).catch(ifGone);
+    await client.updateStatus(withRevision(d, planned.status, planned.revision)).catch(ignoreNotFoundError);
   }
 
   /** Returns false if the remaining actions must wait for the next reconcile. */
@@ -102,7 +109,7 @@ class DeploymentController implements RunningController {
     const set = latest.get(action.name);
     switch (action.kind) {
       case "delete":
-        await client.delete(action.name, set && { preconditions: { uid: set.metadata.uid } }).catch(ifGoneOrChanged);
+        await client.delete(action.name, set && { preconditions: { uid: set.metadata.uid } }).catch(ignoreNotFoundOrConflict);
         return true;
       case "annotate": {
         if (set === undefined) return true;

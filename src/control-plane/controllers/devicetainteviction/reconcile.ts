@@ -1,6 +1,6 @@
 import { type Pod, RESOURCES, type ResourceClaim, type ResourceSlice } from "../../../kube/api/index.js";
 import { keyOf, timeText } from "../../../kube/client/index.js";
-import { type ControllerContext, type ControllerRow, type RunningController, watching } from "../framework/types.js";
+import { type ControllerContext, type ControllerDefinition, type RunningController, watching } from "../framework/types.js";
 import { disrupt } from "../shared/disrupt.js";
 import { isActive } from "../shared/pods.js";
 import { claimsOf, evictingText, leavesAtMs, poolOf, poolsOf } from "./plan.js";
@@ -8,7 +8,7 @@ import { claimsOf, evictingText, leavesAtMs, poolOf, poolsOf } from "./plan.js";
 const EVENT = "DeviceTaintManagerEviction";
 
 /** Evicts pods that do not tolerate a NoExecute taint of a device that they use, at once or when their toleration ends. */
-export const deviceTaintEvictionRow: ControllerRow = {
+export const deviceTaintEvictionRow: ControllerDefinition = {
   name: "device-taint-eviction-controller",
   account: "device-taint-eviction-controller",
   workers: 8,

@@ -1,14 +1,14 @@
 import { type Pod, type PodDisruptionBudget, RESOURCES } from "../../../kube/api/index.js";
 import { type ApiObject, type Informer, isConflict, keyOf, splitKey, timeText } from "../../../kube/client/index.js";
 import { labelSelectorText } from "../../../kube/meta/index.js";
-import { type ControllerContext, type ControllerRow, type RunningController, type Watch, watching } from "../framework/types.js";
-import { ifGoneOrChanged } from "../shared/gone.js";
+import { type ControllerContext, type ControllerDefinition, type RunningController, type Watch, watching } from "../framework/types.js";
+import { ignoreNotFoundOrConflict } from "../shared/gone.js";
 import { selectorOf, selects } from "../shared/pods.js";
 import { failedStatus, needsScale, plan } from "./plan.js";
 import { Scales } from "./scales.js";
 import { staleInMs, TARGET } from "./stale.js";
 
-export const disruptionRow: ControllerRow = {
+export const disruptionRow: ControllerDefinition = {
   name: "disruption",
   account: "disruption-controller",
   component: "controllermanager",
@@ -123,7 +123,7 @@ class Disruption implements RunningController {
     await this.#x.client
       .resource<Pod>(RESOURCES.pods, pod.metadata.namespace)
       .patch(pod.metadata.name, "strategic", patch, { subresource: "status" })
-      .catch(ifGoneOrChanged);
+      .catch(ignoreNotFoundOrConflict);
     return undefined;
   }
   #warnOfSeveral(key: string): undefined {

@@ -1,12 +1,12 @@
 import { type Endpoints, type Pod, RESOURCES, type Service } from "../../../kube/api/index.js";
 import { isNamespaceTerminating, keyOf, splitKey, timeText } from "../../../kube/client/index.js";
-import { type ControllerContext, type ControllerRow, type RunningController, watching } from "../framework/types.js";
+import { type ControllerContext, type ControllerDefinition, type RunningController, watching } from "../framework/types.js";
 import { hasEndpoints, podsOf, TriggerTimes, watchServices } from "../shared/endpoints.js";
-import { ifGoneOrChanged } from "../shared/gone.js";
+import { ignoreNotFoundOrConflict } from "../shared/gone.js";
 import { isJsonEqual } from "../shared/same.js";
 import { isMarked, overCapacityAnnotations, plan } from "./plan.js";
 
-export const endpointsRow: ControllerRow = {
+export const endpointsRow: ControllerDefinition = {
   name: "endpoints",
   account: "endpoint-controller",
   workers: 5,
@@ -30,7 +30,7 @@ function create({ informers, client, events }: ControllerContext): RunningContro
     await client
       .resource(RESOURCES.endpoints, namespace)
       .delete(name, { preconditions: { uid: there.metadata.uid } })
-      .catch(ifGoneOrChanged);
+      .catch(ignoreNotFoundOrConflict);
     return undefined;
   };
   const write = async (service: Service, there: Endpoints | undefined): Promise<undefined> => {

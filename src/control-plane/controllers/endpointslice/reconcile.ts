@@ -1,17 +1,17 @@
 import { type EndpointSlice, type Node, type Pod, RESOURCES, type Service } from "../../../kube/api/index.js";
 import { isNamespaceTerminating, timeText } from "../../../kube/client/index.js";
 import { TRIGGER_TIME } from "../../../kube/meta/index.js";
-import { type ControllerContext, type ControllerRow, type RunningController, watching } from "../framework/types.js";
+import { type ControllerContext, type ControllerDefinition, type RunningController, watching } from "../framework/types.js";
 import { readyOf } from "../nodelifecycle/plan.js";
 import { ownerReference } from "../shared/claim.js";
 import { createNamed, generatedName } from "../shared/create.js";
 import { hasEndpoints, podsOf, TriggerTimes, watchServices } from "../shared/endpoints.js";
-import { ifGone } from "../shared/gone.js";
+import { ignoreNotFoundError } from "../shared/gone.js";
 import { indexNodes } from "../shared/indexes.js";
 import { type Action, labelsOf, MANAGED_BY, MANAGER, type Observed, plan, SERVICE_NAME, topologyOf } from "./plan.js";
 import { followsTopology, sharesOf, ZONE } from "./topology.js";
 
-export const endpointSliceRow: ControllerRow = {
+export const endpointSliceRow: ControllerDefinition = {
   name: "endpointslice",
   account: "endpointslice-controller",
   component: "endpoint-slice-controller",
@@ -138,7 +138,7 @@ class EndpointSliceController implements RunningController {
     const target = this.#x.client.resource<EndpointSlice>(RESOURCES.endpointSlices, namespace);
     const labels = labelsOf(service);
     if (action.kind === "delete") {
-      await target.delete(action.slice.metadata.name).catch(ifGone);
+      await target.delete(action.slice.metadata.name).catch(ignoreNotFoundError);
       return;
     }
     if (action.kind === "update") {

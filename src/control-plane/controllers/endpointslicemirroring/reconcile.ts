@@ -1,14 +1,14 @@
 import { type EndpointSlice, type Endpoints, RESOURCES, type Service } from "../../../kube/api/index.js";
 import { isNamespaceTerminating, keyOf } from "../../../kube/client/index.js";
 import { MANAGED_BY, SERVICE_NAME } from "../endpointslice/plan.js";
-import { type ControllerContext, type ControllerRow, type RunningController, watching } from "../framework/types.js";
+import { type ControllerContext, type ControllerDefinition, type RunningController, watching } from "../framework/types.js";
 import { ownerReference } from "../shared/claim.js";
 import { createNamed, generatedName } from "../shared/create.js";
-import { ifGone } from "../shared/gone.js";
+import { ignoreNotFoundError } from "../shared/gone.js";
 import { annotationsOf, isMirrored, labelsOf, MIRROR, plan } from "./plan.js";
 
 /** Copies endpoints that people wrote themselves into slices, which is where proxies look. */
-export const endpointSliceMirroringRow: ControllerRow = {
+export const endpointSliceMirroringRow: ControllerDefinition = {
   name: "endpointslicemirroring",
   account: "endpointslicemirroring-controller",
   component: "endpoint-slice-mirroring-controller",
@@ -37,8 +37,8 @@ function create({ informers, client, random }: ControllerContext): RunningContro
       const isWanted = written !== undefined && isMirrored(written, services.lister.get(key));
       const actions = isWanted ? plan(written, there) : { create: [], update: [], remove: there };
       const target = client.resource<EndpointSlice>(RESOURCES.endpointSlices, namespace);
-      for (const slice of actions.remove) await target.delete(slice.metadata.name).catch(ifGone);
-      for (const slice of actions.update) await target.update(slice).catch(ifGone);
+      for (const slice of actions.remove) await target.delete(slice.metadata.name).catch(ignoreNotFoundError);
+      for (const slice of actions.update) await target.update(slice).catch(ignoreNotFoundError);
       for (const slice of actions.create) {
         if (written === undefined || written.metadata.deletionTimestamp) continue;
         const generateName = `${written.metadata.name}-`;

@@ -1,11 +1,11 @@
 import { type PersistentVolumeClaim, type Pod, RESOURCES } from "../../../kube/api/index.js";
 import { isAlreadyExists, isNamespaceTerminating, keyOf } from "../../../kube/client/index.js";
-import { type ControllerContext, type ControllerRow, type RunningController, watching } from "../framework/types.js";
+import { type ControllerContext, type ControllerDefinition, type RunningController, watching } from "../framework/types.js";
 import { isBeingDeleted } from "../shared/pods.js";
 import { hasOwnClaim, plan, podNamesOf } from "./plan.js";
 
 /** Makes the claims of volumes that live and die with their pod. */
-export const ephemeralVolumeRow: ControllerRow = {
+export const ephemeralVolumeRow: ControllerDefinition = {
   name: "ephemeral-volume",
   account: "ephemeral-volume-controller",
   component: "ephemeral_volume",

@@ -14,7 +14,7 @@ import {
 import type { Random } from "../../../lib/base/index.js";
 import { type Clock, type Log, TimeSlicer } from "../../../lib/host/index.js";
 import { RETRY_MS_MAX } from "./limits.js";
-import { type ControllerContext, type ControllerOptions, type ControllerRow, type Enqueue, OVER } from "./types.js";
+import { type ControllerContext, type ControllerDefinition, type ControllerOptions, type Enqueue, OVER } from "./types.js";
 
 export interface ControllersOptions {
   /** A client with this identity: a service account's name in kube-system, or "" for the manager itself. */
@@ -37,7 +37,7 @@ export interface RunningControllers {
 }
 
 /** Runs all controllers of a table under one Lease. While another process leads, the informers are on standby. */
-export function runControllers(table: readonly ControllerRow[], options: ControllersOptions): RunningControllers {
+export function runControllers(table: readonly ControllerDefinition[], options: ControllersOptions): RunningControllers {
   const { clock, random, log } = options;
   const own = options.client("");
   const informers = new InformerFactory({ client: own, clock, random: random.fork("informers"), log });
@@ -89,13 +89,13 @@ export function runControllers(table: readonly ControllerRow[], options: Control
 
 /** The running controllers between acquiring the Lease and losing it. */
 class Reign {
-  readonly #table: readonly ControllerRow[];
+  readonly #table: readonly ControllerDefinition[];
   readonly #o: ControllersOptions;
   readonly #informers: InformerFactory;
   readonly #ends: (() => void)[] = [];
   readonly #workers: Promise<void>[] = [];
   readonly #events: CoreEventRecorder[] = [];
-  constructor(table: readonly ControllerRow[], options: ControllersOptions, informers: InformerFactory) {
+  constructor(table: readonly ControllerDefinition[], options: ControllersOptions, informers: InformerFactory) {
     this.#table = table;
     this.#o = options;
     this.#informers = informers;
@@ -109,7 +109,7 @@ class Reign {
       await turns.next();
     }
   }
-  #start(row: ControllerRow, fence: Fence): void {
+  #start(row: ControllerDefinition, fence: Fence): void {
     const { clock, random, log } = this.#o;
     const client = this.#o.client(row.account).withFence(fence);
     const recorders = new Map<string, CoreEventRecorder>();

@@ -105,7 +105,7 @@ export interface PlannedEvent {
 }
 
 /** A row of the table of controllers. */
-export interface ControllerRow {
+export interface ControllerDefinition {
   /** As Kubernetes' --controllers names it. */
   readonly name: string;
   /** The service account in kube-system that it acts as. */

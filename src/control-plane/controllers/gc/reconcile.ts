@@ -1,13 +1,13 @@
 import { RESOURCES } from "../../../kube/api/index.js";
 import { type ApiObject, Informer, isNotFound, pause, type Resource, type ResourceClient } from "../../../kube/client/index.js";
 import { apiVersionOf, type OwnerReference, StatusError } from "../../../kube/meta/index.js";
-import type { ControllerContext, ControllerRow, Enqueue, RunningController } from "../framework/types.js";
+import type { ControllerContext, ControllerDefinition, Enqueue, RunningController } from "../framework/types.js";
 import { type Discovered, discover } from "../shared/discovery.js";
 import { blocks, FOREGROUND, isForeground, isOrphaning, type Node, nodeOf, ORPHAN, OwnerGraph, type Wanted } from "./graph.js";
 import { OwnerKinds } from "./kinds.js";
 import { type OwnerState, plan } from "./plan.js";
 
-export const garbageCollectorRow: ControllerRow = {
+export const garbageCollectorController: ControllerDefinition = {
   name: "garbage-collector",
   account: "generic-garbage-collector",
   component: "garbage-collector-controller",

@@ -7,7 +7,7 @@ import {
 } from "../../../kube/api/index.js";
 import { type Informer, isConflict, keyOf, type Resource, splitKey, timeText } from "../../../kube/client/index.js";
 import { type LabelSelector, labelSelectorText, matchesLabels, parseLabelSelector } from "../../../kube/meta/index.js";
-import type { ControllerContext, ControllerRow, RunningController, Watch } from "../framework/types.js";
+import type { ControllerContext, ControllerDefinition, RunningController, Watch } from "../framework/types.js";
 import { isJsonEqual } from "../shared/same.js";
 import { Kinds } from "./kinds.js";
 import { SCALE_WRITES_MAX, SYNC_MS } from "./limits.js";
@@ -15,7 +15,7 @@ import { type Draft, first, type Measured, type Plan, plan, rescaled, scaleFaile
 import { groupOf, observe } from "./samples.js";
 import { type History, NO_HISTORY } from "./types.js";
 
-export const horizontalPodAutoscalerRow: ControllerRow = {
+export const horizontalPodAutoscalerRow: ControllerDefinition = {
   name: "horizontal-pod-autoscaler-controller",
   account: "horizontal-pod-autoscaler",
   workers: 5,

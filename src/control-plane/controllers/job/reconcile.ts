@@ -1,9 +1,16 @@
 import { type Container, type Job, type JobStatus, type Pod, type PodTemplateSpec, RESOURCES } from "../../../kube/api/index.js";
 import { controllerOf, type Informer, keyOf, splitKey } from "../../../kube/client/index.js";
 import { Expectations } from "../framework/expectations.js";
-import { type ControllerContext, type ControllerRow, OVER, type RunningController, type Watch, watching } from "../framework/types.js";
+import {
+  type ControllerContext,
+  type ControllerDefinition,
+  OVER,
+  type RunningController,
+  type Watch,
+  watching,
+} from "../framework/types.js";
 import { claim } from "../shared/claim.js";
-import { ifGone, ifGoneOrChanged } from "../shared/gone.js";
+import { ignoreNotFoundError, ignoreNotFoundOrConflict } from "../shared/gone.js";
 import { candidatesOf, indexOwners, ownerIn } from "../shared/indexes.js";
 import { PodControl } from "../shared/pod-control.js";
 import { isBeingDeleted, selects } from "../shared/pods.js";
@@ -13,7 +20,7 @@ import type { End } from "./ends.js";
 import { type Create, isTracked, plan } from "./plan.js";
 import { finishedCondition, INDEX, INDEX_FAILURES, INDEX_IGNORED, MANAGER, TRACKING } from "./tracking.js";
 
-export const jobRow: ControllerRow = {
+export const jobRow: ControllerDefinition = {
   name: "job",
   account: "job-controller",
   workers: 5,
@@ -153,7 +160,7 @@ class JobController implements RunningController {
       await this.#x.client
         .resource<Pod>(RESOURCES.pods, pod.metadata.namespace)
         .patch(pod.metadata.name, "strategic", patch)
-        .catch(ifGoneOrChanged);
+        .catch(ignoreNotFoundOrConflict);
     } catch (error) {
       this.#released.delete(uid);
       throw error;
@@ -169,7 +176,7 @@ class JobController implements RunningController {
     const reference = controllerOf(pod);
     if (reference?.kind === "Job") {
       const { namespace } = splitKey(key);
-      const job = await this.#x.client.resource<Job>(RESOURCES.jobs, namespace).get(reference.name).catch(ifGone);
+      const job = await this.#x.client.resource<Job>(RESOURCES.jobs, namespace).get(reference.name).catch(ignoreNotFoundError);
       if (job?.metadata.uid === reference.uid && (finishedCondition(job) === undefined || isForeign(job))) return undefined;
     } else if (reference !== undefined || this.#selecting(pod).length > 0) return undefined;
     await this.#release(pod);

@@ -1,6 +1,6 @@
 import { type ConfigMap, type Pod, RESOURCES, type Secret, type ServiceAccount } from "../../../kube/api/index.js";
-import type { ControllerContext, ControllerRow, RunningController } from "../framework/types.js";
-import { ifGoneOrChanged } from "../shared/gone.js";
+import type { ControllerContext, ControllerDefinition, RunningController } from "../framework/types.js";
+import { ignoreNotFoundOrConflict } from "../shared/gone.js";
 import { dateText, INVALID_SINCE, plan, recordedSinceMs, type TokenStep } from "./plan.js";
 
 const NAMESPACE = "kube-system";
@@ -12,7 +12,7 @@ const PERIOD_MS = 86_400_000;
 const ALL = "tokens";
 
 /** Makes service account tokens invalid that were not used for a year, and deletes them a year later. */
-export const legacyTokenCleanerRow: ControllerRow = {
+export const legacyTokenCleanerRow: ControllerDefinition = {
   name: "legacy-serviceaccount-token-cleaner",
   account: "legacy-service-account-token-cleaner",
   workers: 1,
@@ -32,7 +32,7 @@ function create({ informers, client, clock }: ControllerContext): RunningControl
         ? // A use since the cache was updated has changed it.
           of.delete(name, { preconditions: { uid, resourceVersion } })
         : of.patch(name, "merge", { metadata: { uid, labels: { [INVALID_SINCE]: dateText(nowMs) } } });
-    await done.catch(ifGoneOrChanged);
+    await done.catch(ignoreNotFoundOrConflict);
   }
   return {
     watches: [],

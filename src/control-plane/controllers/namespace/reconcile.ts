@@ -1,13 +1,13 @@
 import { type Namespace, type Pod, RESOURCES } from "../../../kube/api/index.js";
 import { type ApiObject, isConflict, isNotFound, msOf, type Resource, type ResourceClient, reasonOf } from "../../../kube/client/index.js";
-import type { ControllerContext, ControllerRow, RunningController, Watch } from "../framework/types.js";
+import type { ControllerContext, ControllerDefinition, RunningController, Watch } from "../framework/types.js";
 import { type Discovered, discover } from "../shared/discovery.js";
-import { ifGone } from "../shared/gone.js";
+import { ignoreNotFoundError } from "../shared/gone.js";
 import { isOver } from "../shared/pods.js";
 import { isJsonEqual } from "../shared/same.js";
 import { conditions, type Found, type Remains } from "./plan.js";
 
-export const namespaceRow: ControllerRow = {
+export const namespaceController: ControllerDefinition = {
   name: "namespace",
   account: "namespace-controller",
   workers: 10,
@@ -49,7 +49,7 @@ class NamespaceController implements RunningController {
   }
 
   async reconcile(key: string): Promise<number | undefined> {
-    const found = await this.#client.get(key).catch(ifGone);
+    const found = await this.#client.get(key).catch(ignoreNotFoundError);
     if (found?.metadata.deletionTimestamp === undefined) return undefined;
     const namespace = await this.#terminating(found);
     if ((namespace.spec?.finalizers ?? []).length === 0) return undefined;

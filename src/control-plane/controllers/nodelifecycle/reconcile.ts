@@ -1,8 +1,8 @@
 import { type Lease, type Node, type Pod, RESOURCES, type ServiceCIDR } from "../../../kube/api/index.js";
 import { type Informer, timeText } from "../../../kube/client/index.js";
-import { type ControllerContext, type ControllerRow, type RunningController, type Watch, watching } from "../framework/types.js";
+import { type ControllerContext, type ControllerDefinition, type RunningController, type Watch, watching } from "../framework/types.js";
 import { PodRanges, secondRangeOf } from "../nodeipam/plan.js";
-import { ifGone } from "../shared/gone.js";
+import { ignoreNotFoundError } from "../shared/gone.js";
 import { indexNodes } from "../shared/indexes.js";
 import { conditionOf } from "../shared/pods.js";
 import { ttlPlan } from "../ttl/plan.js";
@@ -21,7 +21,7 @@ import {
   zoneOf,
 } from "./plan.js";
 
-export const nodeLifecycleRow: ControllerRow = {
+export const nodeLifecycleRow: ControllerDefinition = {
   name: "nodelifecycle",
   account: "node-controller",
   workers: NODE_WRITES,
@@ -199,7 +199,7 @@ class NodeLifecycle implements RunningController {
     await this.#x.client
       .resource<Pod>(RESOURCES.pods, namespace)
       .unread.patch(name, "strategic", { metadata: { uid }, status: { conditions: [condition] } }, { subresource: "status" })
-      .catch(ifGone);
+      .catch(ignoreNotFoundError);
     this.#x.events.event(pod, "Warning", "NodeNotReady", "Node is not ready");
   }
 

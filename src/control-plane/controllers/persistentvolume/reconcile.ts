@@ -10,7 +10,7 @@ import { type Informer, isConflict, isNotFound, keyOf } from "../../../kube/clie
 import { boundVolume, unboundVolume } from "../../../kube/volumes/index.js";
 import {
   type ControllerContext,
-  type ControllerRow,
+  type ControllerDefinition,
   type PlannedEvent,
   type RunningController,
   type Watch,
@@ -19,7 +19,7 @@ import {
 import { type Around, boundClaim, type ClaimAction, claimStatus, planClaim, planVolume, provisioning } from "./plan.js";
 
 /** Binds claims to volumes, and writes the status of both. */
-export const persistentVolumeRow: ControllerRow = {
+export const persistentVolumeRow: ControllerDefinition = {
   name: "persistentvolume-binder",
   account: "persistent-volume-binder",
   component: "persistentvolume-controller",

@@ -1,10 +1,10 @@
 import { type PersistentVolumeClaim, RESOURCES } from "../../../kube/api/index.js";
 import { keyOf } from "../../../kube/client/index.js";
 import { asWhole, parseQuantity } from "../../../kube/meta/index.js";
-import { type ControllerContext, type ControllerRow, type RunningController, watching } from "../framework/types.js";
+import { type ControllerContext, type ControllerDefinition, type RunningController, watching } from "../framework/types.js";
 
 /** Writes an event for each claim that grows: only the volume's driver can enlarge it. */
-export const persistentVolumeExpanderRow: ControllerRow = {
+export const persistentVolumeExpanderRow: ControllerDefinition = {
   name: "persistentvolume-expander",
   account: "expand-controller",
   component: "volume_expand",

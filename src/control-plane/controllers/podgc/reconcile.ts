@@ -1,6 +1,6 @@
 import { type Node, type Pod, RESOURCES } from "../../../kube/api/index.js";
 import { isNotFound, timeText } from "../../../kube/client/index.js";
-import type { ControllerContext, ControllerRow, RunningController } from "../framework/types.js";
+import type { ControllerContext, ControllerDefinition, RunningController } from "../framework/types.js";
 import { indexNodes } from "../shared/indexes.js";
 import { isBeingDeleted, isOver } from "../shared/pods.js";
 import { type Garbage, plan } from "./plan.js";
@@ -15,7 +15,7 @@ const ALL = "pods";
 const ENDING = "ending";
 
 /** Deletes leftover pods: those of deleted nodes, terminating ones that were never scheduled, and excess finished ones. */
-export const podGcRow: ControllerRow = {
+export const podGcRow: ControllerDefinition = {
   name: "podgc",
   account: "pod-garbage-collector",
   workers: 1,

@@ -1,7 +1,14 @@
 import { type Pod, RESOURCES, type ReplicaSet } from "../../../kube/api/index.js";
 import { type ApiObject, controllerOf, type Informer, isConflict, isNotFound, keyOf, type Resource } from "../../../kube/client/index.js";
 import { Expectations } from "../framework/expectations.js";
-import { type ControllerContext, type ControllerRow, OVER, type RunningController, type Watch, watching } from "../framework/types.js";
+import {
+  type ControllerContext,
+  type ControllerDefinition,
+  OVER,
+  type RunningController,
+  type Watch,
+  watching,
+} from "../framework/types.js";
 import { claim, claimOf } from "../shared/claim.js";
 import { candidatesOf, indexOwners, ownerIn } from "../shared/indexes.js";
 import { PodControl } from "../shared/pod-control.js";
@@ -17,7 +24,7 @@ interface SetKind<S extends ApiObject> {
   view(object: S): ReplicaSet;
 }
 
-export const replicaSetRow: ControllerRow = {
+export const replicaSetRow: ControllerDefinition = {
   name: "replicaset",
   account: "replicaset-controller",
   workers: 5,

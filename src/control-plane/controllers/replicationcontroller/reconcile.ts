@@ -1,5 +1,5 @@
 import { RESOURCES, type ReplicaSet, type ReplicationController } from "../../../kube/api/index.js";
-import type { ControllerRow } from "../framework/types.js";
+import type { ControllerDefinition } from "../framework/types.js";
 import { SetController } from "../replicaset/reconcile.js";
 
 const VIEWS = new WeakMap<ReplicationController, ReplicaSet>();
@@ -13,7 +13,7 @@ function asReplicaSet(rc: ReplicationController): ReplicaSet {
   return view;
 }
 
-export const replicationControllerRow: ControllerRow = {
+export const replicationControllerRow: ControllerDefinition = {
   name: "replicationcontroller",
   account: "replication-controller",
   workers: 5,

@@ -1,14 +1,14 @@
 import { type Pod, RESOURCES, type ResourceClaim, type ResourceClaimTemplate } from "../../../kube/api/index.js";
 import { controllerOf, type Informer, keyOf } from "../../../kube/client/index.js";
 import { CLAIM_IN_USE } from "../../../kube/meta/index.js";
-import { type ControllerContext, type ControllerRow, type RunningController, type Watch, watching } from "../framework/types.js";
+import { type ControllerContext, type ControllerDefinition, type RunningController, type Watch, watching } from "../framework/types.js";
 import { createNamed, generatedName } from "../shared/create.js";
-import { ifGone, ifGoneOrChanged } from "../shared/gone.js";
+import { ignoreNotFoundError, ignoreNotFoundOrConflict } from "../shared/gone.js";
 import { isBeingDeleted, isOver } from "../shared/pods.js";
 import { claimFor, claimNames, isUnreserved, planClaim, planPod } from "./plan.js";
 
 /** Makes the claims of pods from their templates, and gives devices back when the last pod that used them is over. */
-export const resourceClaimRow: ControllerRow = {
+export const resourceClaimRow: ControllerDefinition = {
   name: "resourceclaim",
   account: "resource-claim-controller",
   component: "resource_claim",
@@ -106,7 +106,7 @@ class ResourceClaims implements RunningController {
     await this.#x.client
       .resource<Pod>(RESOURCES.pods, namespace)
       .patch(name, "strategic", patch, { subresource: "status" })
-      .catch(ifGoneOrChanged);
+      .catch(ignoreNotFoundOrConflict);
   }
   /** The scheduler reserves devices for the pods that it places; others may have their node from the start. */
   async #reserve(pod: Pod): Promise<void> {
@@ -118,7 +118,7 @@ class ResourceClaims implements RunningController {
       await this.#x.client
         .resource<ResourceClaim>(RESOURCES.resourceClaims, namespace)
         .updateStatus({ ...claim, status: { ...claim.status, reservedFor } })
-        .catch(ifGoneOrChanged);
+        .catch(ignoreNotFoundOrConflict);
     }
   }
 
@@ -129,7 +129,7 @@ class ResourceClaims implements RunningController {
         resource === "pods" && apiGroup === "" && !this.#gone.has(uid) && this.#pods.lister.get(`${namespace}/${name}`) === undefined,
     );
     const client = this.#x.client.resource<Pod>(RESOURCES.pods, namespace);
-    const pods = await Promise.all(unseen.map(({ name }) => client.get(name).catch(ifGone)));
+    const pods = await Promise.all(unseen.map(({ name }) => client.get(name).catch(ignoreNotFoundError)));
     return new Map(pods.flatMap((pod) => (pod === undefined ? [] : [[pod.metadata.name, pod] as const])));
   }
 
@@ -150,7 +150,7 @@ class ResourceClaims implements RunningController {
       if (dropsFinalizer) await claims.update({ ...now, metadata: { ...now.metadata, finalizers } });
       if (deletes) await claims.delete(name, { preconditions: { uid } });
     } catch (error) {
-      ifGoneOrChanged(error);
+      ignoreNotFoundOrConflict(error);
     }
   }
 }

@@ -2,18 +2,18 @@ import { type PersistentVolumeClaim, type Pod, RESOURCES, type ResourceQuota, ty
 import { type ApiObject, type Informer, keyOf, type Resource } from "../../../kube/client/index.js";
 import {
   type ControllerContext,
-  type ControllerRow,
+  type ControllerDefinition,
   type Enqueue,
   type RunningController,
   type Watch,
   watching,
 } from "../framework/types.js";
 import { discover } from "../shared/discovery.js";
-import { ifGone } from "../shared/gone.js";
+import { ignoreNotFoundError } from "../shared/gone.js";
 import { isOver } from "../shared/pods.js";
 import { type Counted, nextHangingMs, plan, resourcesOf } from "./plan.js";
 
-export const resourceQuotaRow: ControllerRow = {
+export const resourceQuotaRow: ControllerDefinition = {
   name: "resourcequota",
   account: "resourcequota-controller",
   workers: 5,
@@ -136,7 +136,7 @@ class ResourceQuotas implements RunningController {
   async #write(quota: ResourceQuota, status: NonNullable<ResourceQuota["status"]>): Promise<void> {
     const of = this.#x.client.resource<ResourceQuota>(RESOURCES.resourceQuotas, quota.metadata.namespace);
     // If admission charged the quota meanwhile, the write conflicts: the key is retried with the new state.
-    await of.updateStatus({ ...quota, status }).catch(ifGone);
+    await of.updateStatus({ ...quota, status }).catch(ignoreNotFoundError);
   }
 }
 

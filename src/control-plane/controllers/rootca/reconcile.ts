@@ -1,12 +1,12 @@
 import { type ConfigMap, type Namespace, RESOURCES } from "../../../kube/api/index.js";
 import { isAlreadyExists, isNamespaceTerminating, isNotFound } from "../../../kube/client/index.js";
-import { type ControllerContext, type ControllerRow, type RunningController, watching, watchingRootCa } from "../framework/types.js";
+import { type ControllerContext, type ControllerDefinition, type RunningController, watching, watchingRootCa } from "../framework/types.js";
 import { NAME, plan } from "./plan.js";
 
 const OWN_MAPS = { fieldSelector: `metadata.name=${NAME}` };
 
 /** Publishes the cluster's CA to every namespace, where pods find it. */
-export const rootCaRow: ControllerRow = {
+export const rootCaRow: ControllerDefinition = {
   name: "root-ca-certificate-publisher",
   account: "root-ca-cert-publisher",
   workers: 1,

@@ -1,10 +1,10 @@
 import { type Namespace, RESOURCES } from "../../../kube/api/index.js";
 import { type ApiObject, isAlreadyExists, isNamespaceTerminating, isNotFound } from "../../../kube/client/index.js";
-import { type ControllerContext, type ControllerRow, type RunningController, watching } from "../framework/types.js";
+import { type ControllerContext, type ControllerDefinition, type RunningController, watching } from "../framework/types.js";
 import { plan } from "./plan.js";
 
 /** Each active namespace has its default service account. */
-export const serviceAccountRow: ControllerRow = {
+export const serviceAccountRow: ControllerDefinition = {
   name: "serviceaccount",
   account: "service-account-controller",
   workers: 5,

@@ -1,10 +1,10 @@
 import { RESOURCES, type Secret, type ServiceAccount } from "../../../kube/api/index.js";
-import { type ControllerContext, type ControllerRow, type RunningController, watching, watchingRootCa } from "../framework/types.js";
-import { ifGoneOrChanged } from "../shared/gone.js";
+import { type ControllerContext, type ControllerDefinition, type RunningController, watching, watchingRootCa } from "../framework/types.js";
+import { ignoreNotFoundOrConflict } from "../shared/gone.js";
 import { accountOf, filled, isMeant, TOKEN_TYPE } from "./plan.js";
 
 /** Fills token secrets of service accounts, and deletes those whose account no longer exists. */
-export const serviceAccountTokenRow: ControllerRow = {
+export const serviceAccountTokenRow: ControllerDefinition = {
   name: "serviceaccount-token",
   // The one controller that Kubernetes runs as the manager itself.
   account: "",
@@ -25,14 +25,17 @@ function create({ informers, client, options }: ControllerContext): RunningContr
     if (wanted === undefined || wanted.name === "") return undefined;
     const known = accounts.lister.named(namespace, wanted.name);
     if (known !== undefined && isMeant(known, wanted)) return known;
-    const live = await client.resource<ServiceAccount>(RESOURCES.serviceAccounts, namespace).get(wanted.name).catch(ifGoneOrChanged);
+    const live = await client
+      .resource<ServiceAccount>(RESOURCES.serviceAccounts, namespace)
+      .get(wanted.name)
+      .catch(ignoreNotFoundOrConflict);
     return live !== undefined && isMeant(live, wanted) ? live : undefined;
   }
   async function forget(namespace: string, name: string): Promise<void> {
     const of = client.resource<ServiceAccount>(RESOURCES.serviceAccounts, namespace);
     for (const account of accounts.lister.inNamespace(namespace)) {
       if (!account.secrets?.some((s) => s.name === name)) continue;
-      await of.update({ ...account, secrets: account.secrets.filter((s) => s.name !== name) }).catch(ifGoneOrChanged);
+      await of.update({ ...account, secrets: account.secrets.filter((s) => s.name !== name) }).catch(ignoreNotFoundOrConflict);
     }
   }
   return {
@@ -57,12 +60,12 @@ function create({ informers, client, options }: ControllerContext): RunningContr
       const of = client.resource<Secret>(RESOURCES.secrets, namespace);
       const account = await accountFor(namespace, secret);
       if (account === undefined) {
-        await of.delete(name, { preconditions: { uid: secret.metadata.uid } }).catch(ifGoneOrChanged);
+        await of.delete(name, { preconditions: { uid: secret.metadata.uid } }).catch(ignoreNotFoundOrConflict);
         return undefined;
       }
       const whole = filled(secret, account, { rootCa, sign: signToken });
       // If another writer was faster, its change triggers the next reconcile.
-      if (whole !== undefined) await of.update(whole).catch(ifGoneOrChanged);
+      if (whole !== undefined) await of.update(whole).catch(ignoreNotFoundOrConflict);
       return undefined;
     },
   };

@@ -1,11 +1,11 @@
 import { RESOURCES, type ServiceCIDR } from "../../../kube/api/index.js";
 import { type ApiObject, timeText } from "../../../kube/client/index.js";
-import { type ControllerContext, type ControllerRow, type RunningController, watching } from "../framework/types.js";
-import { ifGone } from "../shared/gone.js";
+import { type ControllerContext, type ControllerDefinition, type RunningController, watching } from "../framework/types.js";
+import { ignoreNotFoundError } from "../shared/gone.js";
 import { type Condition, FINALIZER, IN_USE, isAlone, isCovered, missing, READY } from "./plan.js";
 
 /** Makes ranges of service addresses ready, and keeps those that are deleted until no service needs them. */
-export const serviceCidrRow: ControllerRow = {
+export const serviceCidrRow: ControllerDefinition = {
   name: "service-cidr",
   account: "service-cidrs-controller",
   component: "service-cidr-controller",
@@ -57,7 +57,7 @@ class ServiceCidrController implements RunningController {
     return items.map(({ metadata }) => metadata.name);
   }
   async #patch(name: string, patch: object): Promise<void> {
-    await this.#x.client.resource<ServiceCIDR>(RESOURCES.serviceCidrs).patch(name, "strategic", patch).catch(ifGone);
+    await this.#x.client.resource<ServiceCIDR>(RESOURCES.serviceCidrs).patch(name, "strategic", patch).catch(ignoreNotFoundError);
   }
   async #setCondition(range: ServiceCIDR, wanted: Condition): Promise<void> {
     const condition = missing(range, wanted);
@@ -66,6 +66,6 @@ class ServiceCidrController implements RunningController {
     const conditions = [{ ...condition, lastTransitionTime: timeText(this.#x.clock.wallMs()) }];
     const applied = { apiVersion: "networking.k8s.io/v1", kind: "ServiceCIDR", metadata: { name }, status: { conditions } };
     const options = { subresource: "status", force: true, fieldManager: "service-cidr-controller" };
-    await this.#x.client.resource<ServiceCIDR>(RESOURCES.serviceCidrs).patch(name, "apply", applied, options).catch(ifGone);
+    await this.#x.client.resource<ServiceCIDR>(RESOURCES.serviceCidrs).patch(name, "apply", applied, options).catch(ignoreNotFoundError);
   }
 }

@@ -16,15 +16,15 @@ interface SelectingOwner {
  * true.
  */
 export function claimSelected<T extends ApiObject>(
-  set: SelectingOwner,
+  ownerContext: SelectingOwner,
   resource: "pods" | "controllerRevisions",
   informer: Informer<T>,
   accepts: (object: T) => boolean = () => true,
 ): Promise<readonly T[]> {
   return claim<T>({
-    ...set,
+    ...ownerContext,
     resource: RESOURCES[resource],
-    candidates: candidatesOf(informer, set.owner),
-    matches: (object) => selects(set.owner.spec.selector, object.metadata.labels) && accepts(object),
+    candidates: candidatesOf(informer, ownerContext.owner),
+    matches: (object) => selects(ownerContext.owner.spec.selector, object.metadata.labels) && accepts(object),
   });
 }

@@ -1,5 +1,5 @@
 import { type ApiObject, controllerOf, isInvalid, isNotFound, type Resource, type RestClient } from "../../../kube/client/index.js";
-import { ifGone } from "./gone.js";
+import { ignoreNotFoundError } from "./gone.js";
 import { isBeingDeleted } from "./pods.js";
 
 /** What to do about an object that an owner might own. */
@@ -48,7 +48,7 @@ export async function claim<T extends ApiObject>(options: ClaimOptions<T>): Prom
       alive ??= stillThere(options);
       await alive;
       const patch = { metadata: { uid: object.metadata.uid, ownerReferences: [ownerReference(owner)], ...finalizers(options, "adopt") } };
-      const adopted = await objects.patch(object.metadata.name, "strategic", patch).catch(ifGone);
+      const adopted = await objects.patch(object.metadata.name, "strategic", patch).catch(ignoreNotFoundError);
       if (adopted !== undefined) mine.push(adopted);
     }
   }

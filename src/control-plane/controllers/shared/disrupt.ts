@@ -1,6 +1,6 @@
 import { type Pod, RESOURCES } from "../../../kube/api/index.js";
 import type { RestClient } from "../../../kube/client/index.js";
-import { ifGone } from "./gone.js";
+import { ignoreNotFoundError } from "./gone.js";
 
 interface Disruption {
   readonly reason: string;
@@ -18,6 +18,6 @@ export async function disrupt(client: RestClient, pod: Pod, why: Disruption): Pr
     await of.patch(name, "strategic", { metadata: { uid }, status: { conditions: [condition] } }, { subresource: "status" });
     await of.delete(name, { preconditions: { uid } });
   } catch (error) {
-    ifGone(error);
+    ignoreNotFoundError(error);
   }
 }

@@ -12,13 +12,13 @@ type Owner = ApiObject & { readonly spec: { readonly template: PodTemplateSpec }
 export class TakeoverGuard {
   readonly #context: ControllerContext;
   readonly #resource: Resource;
-  readonly #beganWallMs: number;
-  readonly #endMs: number;
+  readonly #electedAtWallMs: number;
+  readonly #guardUntilMs: number;
   constructor(context: ControllerContext, ownerResource: Resource) {
     this.#context = context;
     this.#resource = ownerResource;
-    this.#beganWallMs = context.clock.wallMs();
-    this.#endMs = context.clock.monotonicMs() + TAKEOVER_MS;
+    this.#electedAtWallMs = context.clock.wallMs();
+    this.#guardUntilMs = context.clock.monotonicMs() + TAKEOVER_MS;
   }
 
   /**
@@ -28,7 +28,7 @@ export class TakeoverGuard {
   async assertCacheIsCurrent(owner: Owner, cachedPods: readonly Pod[]): Promise<void> {
     const { client, clock } = this.#context;
     const { namespace, name, uid, resourceVersion, creationTimestamp } = owner.metadata;
-    if (clock.monotonicMs() > this.#endMs || Date.parse(creationTimestamp) > this.#beganWallMs) return;
+    if (clock.monotonicMs() > this.#guardUntilMs || Date.parse(creationTimestamp) > this.#electedAtWallMs) return;
     const labels = Object.entries(owner.spec.template.metadata?.labels ?? {});
     const labelSelector = labels.map(([key, value]) => `${key}=${value}`).join();
     const [current, pods] = await Promise.all([
@@ -36,8 +36,8 @@ export class TakeoverGuard {
       client.metadata(RESOURCES.pods, namespace).listAll({ labelSelector }),
     ]);
     const cachedUids = new Set(cachedPods.map((pod) => pod.metadata.uid));
-    const lacksPod = pods.items.some((pod) => controllerOf(pod)?.uid === uid && !cachedUids.has(pod.metadata.uid));
-    if (lacksPod || current.metadata.resourceVersion !== resourceVersion)
+    const isPodMissingFromCache = pods.items.some((pod) => controllerOf(pod)?.uid === uid && !cachedUids.has(pod.metadata.uid));
+    if (isPodMissingFromCache || current.metadata.resourceVersion !== resourceVersion)
       throw new Error("the cache is behind the server after a takeover");
   }
 }

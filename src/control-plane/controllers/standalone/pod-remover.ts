@@ -1,12 +1,12 @@
 import { type Namespace, type Pod, RESOURCES } from "../../../kube/api/index.js";
-import type { ControllerRow, Watch } from "../framework/types.js";
-import { ifGone } from "../shared/gone.js";
+import type { ControllerDefinition, Watch } from "../framework/types.js";
+import { ignoreNotFoundError } from "../shared/gone.js";
 
 /**
  * A controller for API servers that run without kubelets, as in envtest. It deletes the pods of a terminating namespace
  * without a grace period, because a scheduled pod would otherwise wait forever for its kubelet.
  */
-export const podRemoverRow: ControllerRow = {
+export const podRemoverController: ControllerDefinition = {
   name: "namespace-pod-remover",
   account: "namespace-controller",
   workers: 5,
@@ -25,11 +25,11 @@ export const podRemoverRow: ControllerRow = {
     const reconcile = async (name: string): Promise<undefined> => {
       const { items } = await client.resource<Pod>(RESOURCES.pods, name).listAll();
       // Read the namespace after listing, and delete by UID, so that a new namespace with the same name keeps its pods.
-      const namespace = await client.resource<Namespace>(RESOURCES.namespaces).get(name).catch(ifGone);
+      const namespace = await client.resource<Namespace>(RESOURCES.namespaces).get(name).catch(ignoreNotFoundError);
       if (namespace?.metadata.deletionTimestamp === undefined) return;
       for (const { metadata } of items) {
         const options = { gracePeriodSeconds: 0, preconditions: { uid: metadata.uid as string } };
-        await client.resource<Pod>(RESOURCES.pods, name).delete(metadata.name, options).catch(ifGone);
+        await client.resource<Pod>(RESOURCES.pods, name).delete(metadata.name, options).catch(ignoreNotFoundError);
       }
     };
     return { watches: [terminatingNamespaces], reconcile };

@@ -7,10 +7,10 @@ import {
   type StatefulSet,
 } from "../../../kube/api/index.js";
 import { controllerOf, type Informer, isAlreadyExists, keyOf } from "../../../kube/client/index.js";
-import { type ControllerContext, type ControllerRow, type RunningController, type Watch, watching } from "../framework/types.js";
+import { type ControllerContext, type ControllerDefinition, type RunningController, type Watch, watching } from "../framework/types.js";
 import { claimSelected } from "../shared/claim-selected.js";
 import { createNamed, podFrom } from "../shared/create.js";
-import { ifGone, ifGoneOrChanged } from "../shared/gone.js";
+import { ignoreNotFoundError, ignoreNotFoundOrConflict } from "../shared/gone.js";
 import { indexOwners } from "../shared/indexes.js";
 import { keepRevision } from "../shared/keep-revision.js";
 import { isBeingDeleted, selects } from "../shared/pods.js";
@@ -19,7 +19,7 @@ import { isJsonEqual } from "../shared/same.js";
 import { claimName, claimOwners, claimsOf, isWanted, ordinalOf, podName, templateOf } from "./identity.js";
 import { type Action, type Observed, plan, statusOf } from "./plan.js";
 
-export const statefulSetRow: ControllerRow = {
+export const statefulSetRow: ControllerDefinition = {
   name: "statefulset",
   account: "statefulset-controller",
   workers: 5,
@@ -124,7 +124,7 @@ class StatefulSetController implements RunningController {
       case "delete": {
         const { name, uid } = action.pod.metadata;
         await this.#said(set, "Delete", `Delete Pod ${name} in StatefulSet ${set.metadata.name}`, () =>
-          pods.delete(name, { preconditions: { uid } }).catch(ifGone),
+          pods.delete(name, { preconditions: { uid } }).catch(ignoreNotFoundError),
         );
         return;
       }
@@ -167,7 +167,7 @@ class StatefulSetController implements RunningController {
       return true;
     } catch (error) {
       if (isAlreadyExists(error)) {
-        const there = await pods.get(name).catch(ifGone);
+        const there = await pods.get(name).catch(ignoreNotFoundError);
         // The pod exists, but the cache does not show it yet. A pod of another owner under this name is an error, though.
         if (there !== undefined && controllerOf(there)?.uid === set.metadata.uid) return false;
       }
@@ -207,7 +207,10 @@ class StatefulSetController implements RunningController {
       const owners = there === undefined ? undefined : claimOwners(set, pod, there);
       if (there === undefined || owners === undefined || (isWanted(set, ordinal) && isBeingDeleted(there))) continue;
       const owned = { ...there, metadata: { ...there.metadata, ownerReferences: [...owners] } };
-      await this.#x.client.resource<PersistentVolumeClaim>(RESOURCES.persistentVolumeClaims, namespace).update(owned).catch(ifGone);
+      await this.#x.client
+        .resource<PersistentVolumeClaim>(RESOURCES.persistentVolumeClaims, namespace)
+        .update(owned)
+        .catch(ignoreNotFoundError);
     }
   }
 
@@ -216,7 +219,7 @@ class StatefulSetController implements RunningController {
     await this.#x.client
       .resource<StatefulSet>(RESOURCES.statefulSets, set.metadata.namespace)
       .updateStatus({ ...set, status })
-      .catch(ifGone);
+      .catch(ignoreNotFoundError);
   }
   /** Revisions beyond the history go, but for those that are in use. */
   async #cleanUp(set: StatefulSet, { current, update, old }: Revisions, pods: readonly Pod[]): Promise<void> {
@@ -224,6 +227,6 @@ class StatefulSetController implements RunningController {
     const idle = old.filter((r) => !used.has(r.metadata.name));
     const client = this.#x.client.resource(RESOURCES.controllerRevisions, set.metadata.namespace);
     for (const revision of idle.slice(0, Math.max(0, idle.length - (set.spec.revisionHistoryLimit ?? 10))))
-      await client.delete(revision.metadata.name, { preconditions: { uid: revision.metadata.uid } }).catch(ifGoneOrChanged);
+      await client.delete(revision.metadata.name, { preconditions: { uid: revision.metadata.uid } }).catch(ignoreNotFoundOrConflict);
   }
 }

@@ -1,6 +1,6 @@
 import { type Node, type Pod, RESOURCES } from "../../../kube/api/index.js";
 import { keyOf, timeText } from "../../../kube/client/index.js";
-import { type ControllerContext, type ControllerRow, type RunningController, watching } from "../framework/types.js";
+import { type ControllerContext, type ControllerDefinition, type RunningController, watching } from "../framework/types.js";
 import { disrupt } from "../shared/disrupt.js";
 import { indexNodes } from "../shared/indexes.js";
 import { isBeingDeleted } from "../shared/pods.js";
@@ -8,7 +8,7 @@ import { isJsonEqual } from "../shared/same.js";
 import { type Leaving, leaving, staysMs } from "./plan.js";
 
 /** Evicts pods that do not tolerate their node's NoExecute taints, at once or when their toleration ends. */
-export const taintEvictionRow: ControllerRow = {
+export const taintEvictionRow: ControllerDefinition = {
   name: "taint-eviction-controller",
   account: "node-controller",
   component: "taint-eviction-controller",

@@ -1,10 +1,10 @@
 import { RESOURCES, type Secret } from "../../../kube/api/index.js";
-import { type ControllerContext, type ControllerRow, type RunningController, watching } from "../framework/types.js";
-import { ifGoneOrChanged } from "../shared/gone.js";
+import { type ControllerContext, type ControllerDefinition, type RunningController, watching } from "../framework/types.js";
+import { ignoreNotFoundOrConflict } from "../shared/gone.js";
 import { leftMs, TOKEN_NAMESPACE } from "./plan.js";
 
 /** Deletes tokens for joining machines once they have expired. The apiserver refuses them from that moment on. */
-export const tokenCleanerRow: ControllerRow = {
+export const tokenCleanerRow: ControllerDefinition = {
   name: "token-cleaner",
   account: "token-cleaner",
   workers: 1,
@@ -29,7 +29,7 @@ function create({ informers, client, clock }: ControllerContext): RunningControl
       await client
         .resource<Secret>(RESOURCES.secrets, TOKEN_NAMESPACE)
         .delete(name, { preconditions: { uid, resourceVersion } })
-        .catch(ifGoneOrChanged);
+        .catch(ignoreNotFoundOrConflict);
       return undefined;
     },
   };

@@ -1,10 +1,10 @@
 import { type Job, RESOURCES } from "../../../kube/api/index.js";
 import { isNotFound, keyOf } from "../../../kube/client/index.js";
-import { type ControllerContext, type ControllerRow, type RunningController, watching } from "../framework/types.js";
+import { type ControllerContext, type ControllerDefinition, type RunningController, watching } from "../framework/types.js";
 import { leftMs } from "./plan.js";
 
 /** Throws finished jobs away when their time has come. */
-export const ttlAfterFinishedRow: ControllerRow = {
+export const ttlAfterFinishedRow: ControllerDefinition = {
   name: "ttl-after-finished",
   account: "ttl-after-finished-controller",
   workers: 5,

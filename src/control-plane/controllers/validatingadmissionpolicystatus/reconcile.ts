@@ -3,12 +3,12 @@ import type { RestClient } from "../../../kube/client/index.js";
 import { type CheckedKind, declaredKind, declaredSchema, typeWarnings } from "../../../kube/expressions/index.js";
 import { type GroupVersionKind, isObject, type Json, type JsonObject, parseApiVersion } from "../../../kube/meta/index.js";
 import { kindSchema } from "../../../kube/schema/index.js";
-import { type ControllerContext, type ControllerRow, type RunningController, watching } from "../framework/types.js";
+import { type ControllerContext, type ControllerDefinition, type RunningController, watching } from "../framework/types.js";
 import { discover } from "../shared/discovery.js";
 import { CHECKED_KINDS_MAX, type Gvr, isDue, resourcesOf } from "./plan.js";
 
 /** Checks policies' expressions against the types of their objects, and writes warnings to the status. */
-export const policyStatusRow: ControllerRow = {
+export const policyStatusRow: ControllerDefinition = {
   name: "validatingadmissionpolicy-status",
   account: "validatingadmissionpolicy-status-controller",
   workers: 5,

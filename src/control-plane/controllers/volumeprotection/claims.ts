@@ -1,12 +1,12 @@
 import { type PersistentVolumeClaim, type Pod, RESOURCES } from "../../../kube/api/index.js";
 import { controllerOf, type Informer, keyOf, type RestClient } from "../../../kube/client/index.js";
-import { type ControllerContext, type ControllerRow, type RunningController, type Watch, watching } from "../framework/types.js";
+import { type ControllerContext, type ControllerDefinition, type RunningController, type Watch, watching } from "../framework/types.js";
 import { claimOf, indexClaims } from "../shared/indexes.js";
 import { writeFinalizers } from "./finalizers.js";
 import { CLAIM_FINALIZER, plan } from "./plan.js";
 
 /** Claims stay as long as a pod that was given a node uses them. */
-export const claimProtectionRow: ControllerRow = {
+export const pvcProtectionController: ControllerDefinition = {
   name: "persistentvolumeclaim-protection",
   account: "pvc-protection-controller",
   workers: 1,

@@ -1,11 +1,11 @@
 import { type PersistentVolume, RESOURCES } from "../../../kube/api/index.js";
 import type { ApiObject } from "../../../kube/client/index.js";
-import { type ControllerContext, type ControllerRow, type RunningController, watching } from "../framework/types.js";
+import { type ControllerContext, type ControllerDefinition, type RunningController, watching } from "../framework/types.js";
 import { writeFinalizers } from "./finalizers.js";
 import { CLASS_FINALIZER, plan, VOLUME_FINALIZER } from "./plan.js";
 
 /** Volumes stay as long as they are bound. */
-export const volumeProtectionRow: ControllerRow = {
+export const volumeProtectionRow: ControllerDefinition = {
   name: "persistentvolume-protection",
   account: "pv-protection-controller",
   workers: 1,
@@ -14,7 +14,7 @@ export const volumeProtectionRow: ControllerRow = {
 };
 
 /** Classes of volume attributes stay as long as a claim or a volume names them. */
-export const classProtectionRow: ControllerRow = {
+export const classProtectionRow: ControllerDefinition = {
   name: "volumeattributesclass-protection",
   account: "volumeattributesclass-protection-controller",
   workers: 1,

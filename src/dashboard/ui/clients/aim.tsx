@@ -13,9 +13,9 @@ import { toFaultCliArguments } from "../../server/feed/index.js";
 import { Command } from "../parts/copy.jsx";
 import { showNotice } from "../parts/notices.jsx";
 import { sendFaultCommand } from "../parts/orders.js";
-import { quoted } from "../parts/text.js";
+import { shellQuote } from "../parts/text.js";
 import { clusterInfo } from "../shell/about.js";
-import { SIDE_NAMES } from "./client.jsx";
+import { API_NAMES } from "./client.jsx";
 import { availableFaults, type FormValues } from "./offers.js";
 
 // The dashboard's form for injecting a fault into one client's requests. A fault's `side` selects the API that it
@@ -23,32 +23,32 @@ import { availableFaults, type FormValues } from "./offers.js";
 
 const DELAYS_MS = [100, 500, 1_000, 3_000, 10_000, 30_000, 120_000];
 const DURATIONS_MS = [0, 5_000, 10_000, 30_000, 60_000, 600_000];
-const ADMIN = "kubernetes-admin";
-const BOTH_SIDES: readonly Side[] = ["api", "store"];
+const ADMIN_USER = "kubernetes-admin";
+const ALL_APIS: readonly Side[] = ["api", "store"];
 
 /** Shows the fault parameters, and a button for each fault that can be injected into this client. */
 export function FaultForm({ client }: { readonly client: ClientView }) {
-  const sides = client.sides.length > 0 ? client.sides : BOTH_SIDES;
+  const apis = client.sides.length > 0 ? client.sides : ALL_APIS;
   const [storedValues, setValues] = useState<FormValues>({ user: client.user, side: "api", target: "", delayMs: 3_000, forMs: 0 });
-  const values = { ...storedValues, side: sides.includes(storedValues.side) ? storedValues.side : (sides[0] ?? "api") };
-  const updateValues = (part: Partial<FormValues>): void => setValues({ ...values, ...part });
+  const values = { ...storedValues, side: apis.includes(storedValues.side) ? storedValues.side : (apis[0] ?? "api") };
+  const updateValues = (changes: Partial<FormValues>): void => setValues({ ...values, ...changes });
   const watchedResources = new Set(client.watches.filter(({ side }) => side === values.side).map(({ resource }) => resource));
   return (
     <section class="aim" aria-label="Aim a fault">
       <h2>Aim a fault at {client.user}</h2>
-      {client.user === ADMIN && (
+      {client.user === ADMIN_USER && (
         <p class="warn">
           The dashboard and simulated nodes also run as this user, so its faults affect them. Give your program its own user.
         </p>
       )}
       <div class="choice">
-        {sides.length > 1 && (
+        {apis.length > 1 && (
           <label>
             In the
             <select value={values.side} onChange={({ currentTarget }) => updateValues({ side: currentTarget.value as Side, target: "" })}>
-              {sides.map((side) => (
+              {apis.map((side) => (
                 <option key={side} value={side}>
-                  {SIDE_NAMES[side]}
+                  {API_NAMES[side]}
                 </option>
               ))}
             </select>
@@ -141,7 +141,7 @@ function KillCommand({ fault }: { readonly fault: ClientFault }) {
   return (
     <div>
       <p>Only the command line may signal a process. Put your program's process ID in place of PID:</p>
-      <Command text={["trimast", "fault", ...toFaultCliArguments(fault, [...dataDirFlags, "--pid=PID"])].map(quoted).join(" ")} />
+      <Command text={["trimast", "fault", ...toFaultCliArguments(fault, [...dataDirFlags, "--pid=PID"])].map(shellQuote).join(" ")} />
     </div>
   );
 }

@@ -4,11 +4,11 @@ import type { ClientsFrame } from "../../server/feed/index.js";
 import { Icon } from "../parts/icon.jsx";
 import { showNotice } from "../parts/notices.jsx";
 import { sendFaultCommand } from "../parts/orders.js";
-import { age, count, counted } from "../parts/text.js";
+import { age, count, pluralize } from "../parts/text.js";
 
 // The dashboard's detail view of one client, which is identified by its user name. `frame` is the server's latest update.
 
-export const SIDE_NAMES: Readonly<Record<Side, string>> = { api: "Kubernetes API", store: "store" };
+export const API_NAMES: Readonly<Record<Side, string>> = { api: "Kubernetes API", store: "store" };
 const VISIBLE_WATCHES_MAX = 100;
 
 export const maxWatchLagMs = ({ watches }: ClientView): number => Math.max(0, ...watches.map(({ lagMs }) => lagMs));
@@ -21,9 +21,9 @@ interface ClientProps {
 
 /** Shows one user's counts, active faults, conduct violations and watches. */
 export function Client({ client, frame, mayHealFaults }: ClientProps) {
-  const { user, sides, watches, faults, failedWrites, lastSeenMs } = client;
+  const { user, sides: apis, watches, faults, failedWrites, lastSeenMs } = client;
   const lagMs = maxWatchLagMs(client);
-  const figures = [
+  const stats = [
     ["Watches", count(watches.length), ""],
     ["Lag", lagMs === 0 ? "none" : formatShortDuration(lagMs), lagMs === 0 ? "" : "warn"],
     ["Reads", count(client.reads), ""],
@@ -35,12 +35,12 @@ export function Client({ client, frame, mayHealFaults }: ClientProps) {
       <header>
         <h2>{user}</h2>
         <p class="faint">
-          {sides.length === 0 ? "not seen since counting began" : sides.map((side) => SIDE_NAMES[side]).join(" and ")}
+          {apis.length === 0 ? "not seen since counting began" : apis.map((side) => API_NAMES[side]).join(" and ")}
           {lastSeenMs !== undefined && `, last active ${age(frame.atMs - lastSeenMs)} ago`}
         </p>
       </header>
       <dl class="figures">
-        {figures.map(([name, value, tone]) => (
+        {stats.map(([name, value, tone]) => (
           <div key={name}>
             <dt>{name}</dt>
             <dd class={tone}>{value}</dd>
@@ -50,17 +50,17 @@ export function Client({ client, frame, mayHealFaults }: ClientProps) {
       {faults.length > 0 && (
         <ul class="rows set" aria-label="Faults that are set">
           {faults.map((fault) => (
-            <Fault key={fault.id} fault={fault} mayHeal={mayHealFaults} />
+            <ActiveFault key={fault.id} fault={fault} mayHeal={mayHealFaults} />
           ))}
         </ul>
       )}
-      <Conduct client={client} frame={frame} />
+      <Violations client={client} frame={frame} />
       {watches.length > 0 && <Watches watches={watches} />}
     </section>
   );
 }
 
-function Fault({ fault, mayHeal }: { readonly fault: FaultView; readonly mayHeal: boolean }) {
+function ActiveFault({ fault, mayHeal }: { readonly fault: FaultView; readonly mayHeal: boolean }) {
   const { id, kind, side, hits, leftMs } = fault;
   const heal = (): void => void sendFaultCommand({ act: "end", id }).catch((error: Error) => showNotice(error.message, "bad"));
   return (
@@ -72,7 +72,7 @@ function Fault({ fault, mayHeal }: { readonly fault: FaultView; readonly mayHeal
         : {getFaultDefinition(kind)[side]}
       </span>
       <span class="faint">
-        {counted(hits, "hit")}, {leftMs === undefined ? "until healed" : `${age(leftMs)} left`}
+        {pluralize(hits, "hit")}, {leftMs === undefined ? "until healed" : `${age(leftMs)} left`}
       </span>
       {mayHeal && (
         <button type="button" aria-label={`Heal ${formatFault(fault)}`} onClick={heal}>
@@ -87,17 +87,17 @@ function Fault({ fault, mayHeal }: { readonly fault: FaultView; readonly mayHeal
  * Lists the client's incorrect uses of the API, such as overwriting a change that it never saw. `frame.unknown` lists
  * the servers that did not report.
  */
-function Conduct({ client: { conduct }, frame }: Omit<ClientProps, "mayHealFaults">) {
+function Violations({ client: { conduct: violations }, frame }: Omit<ClientProps, "mayHealFaults">) {
   return (
     <>
       <h3>Conduct</h3>
       {frame.unknown.length > 0 ? (
         <p class="warn">Unknown: {frame.unknown.join(", ")} did not report.</p>
       ) : (
-        conduct.length === 0 && <p class="good">No rule was broken since counting began.</p>
+        violations.length === 0 && <p class="good">No rule was broken since counting began.</p>
       )}
       <ul class="rows" aria-label="Conduct">
-        {conduct.map(({ rule, resource, text, count: times, atMs }) => (
+        {violations.map(({ rule, resource, text, count: times, atMs }) => (
           <li key={`${rule} ${resource}`}>
             <span>
               <b class="tag bad">{rule}</b> It {text}.

@@ -1,4 +1,11 @@
-import { type ClientFault, FAULT_KINDS, getFaultDefinition, type Moment, type Side, validateFault } from "../../../faults/table/index.js";
+import {
+  type ClientFault,
+  FAULT_KINDS,
+  getFaultDefinition,
+  type InjectionPoint,
+  type Side,
+  validateFault,
+} from "../../../faults/table/index.js";
 
 // Determines which faults the dashboard's form offers for a client. Each fault's definition specifies the APIs that
 // support it, the parameter that it needs, and the point in a request at which it triggers.
@@ -16,7 +23,7 @@ export interface FormValues {
 }
 
 /** The heading under which faults are listed. Connection faults are not offered, because they need a dedicated port for the client. */
-const GROUPS: Readonly<Record<Moment, string | undefined>> = {
+const GROUP_BY_TRIGGER: Readonly<Record<InjectionPoint, string | undefined>> = {
   watch: "Watches and lists",
   list: "Watches and lists",
   read: "Reads",
@@ -39,14 +46,14 @@ export function availableFaults({
   forMs,
 }: FormValues): readonly (readonly [string, readonly ClientFault[]])[] {
   const faults = FAULT_KINDS.filter((kind) => getFaultDefinition(kind)[side] !== undefined).map((kind): ClientFault => {
-    const { needs } = getFaultDefinition(kind);
-    const fault = { kind, side, user, ...(needs === "delay" && { delayMs }), ...(forMs > 0 && { forMs }) };
+    const { needs: requiredParameter } = getFaultDefinition(kind);
+    const fault = { kind, side, user, ...(requiredParameter === "delay" && { delayMs }), ...(forMs > 0 && { forMs }) };
     // The revision is only a placeholder for validation. The server fills in the real one.
-    const acceptsTarget = validateFault({ ...fault, target, ...(needs === "revision" && { revision: 1 }) }) === undefined;
+    const acceptsTarget = validateFault({ ...fault, target, ...(requiredParameter === "revision" && { revision: 1 }) }) === undefined;
     return target !== "" && acceptsTarget ? { ...fault, target } : fault;
   });
-  return [...new Set(Object.values(GROUPS))]
+  return [...new Set(Object.values(GROUP_BY_TRIGGER))]
     .filter((group) => group !== undefined)
-    .map((group) => [group, faults.filter(({ kind }) => GROUPS[getFaultDefinition(kind).at] === group)] as const)
+    .map((group) => [group, faults.filter(({ kind }) => GROUP_BY_TRIGGER[getFaultDefinition(kind).at] === group)] as const)
     .filter(([, groupFaults]) => groupFaults.length > 0);
 }

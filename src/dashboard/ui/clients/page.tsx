@@ -5,7 +5,7 @@ import { CLIENT_FAULTS_PATH, type ClientsFrame } from "../../server/feed/index.j
 import { Command } from "../parts/copy.jsx";
 import { useFrame } from "../parts/follow.js";
 import { useRights } from "../parts/rights.js";
-import { age, counted } from "../parts/text.js";
+import { age, pluralize } from "../parts/text.js";
 import { linkToClient, query, setQuery } from "../route.js";
 import { FaultForm } from "./aim.jsx";
 import { Client, maxWatchLagMs } from "./client.jsx";
@@ -28,38 +28,38 @@ const emptyClientView = (user: string): ClientView => ({
  * open.
  */
 export function Page() {
-  const { frame, why } = useFrame("clients");
-  const rights = useRights({ injectFaults: { verb: "post", path: CLIENT_FAULTS_PATH } });
+  const { frame: update, why: errorMessage } = useFrame("clients");
+  const permissions = useRights({ injectFaults: { verb: "post", path: CLIENT_FAULTS_PATH } });
   const user = query.value.get("user") ?? "";
-  const firstUser = frame?.clients[0]?.user;
+  const firstUser = update?.clients[0]?.user;
   // Pin the selection in the URL, so that a client that appears later does not become the target of the buttons.
   useEffect(() => {
     if (user === "" && firstUser !== undefined) setQuery({ user: firstUser });
   }, [user, firstUser]);
-  if (frame === undefined || why !== "") return <p role="status">{why || "Asking the masters …"}</p>;
-  const client = user === "" ? undefined : (frame.clients.find((candidate) => candidate.user === user) ?? emptyClientView(user));
-  const maySetFaults = rights.has("injectFaults") && !frame.isReplay;
+  if (update === undefined || errorMessage !== "") return <p role="status">{errorMessage || "Asking the masters …"}</p>;
+  const client = user === "" ? undefined : (update.clients.find((candidate) => candidate.user === user) ?? emptyClientView(user));
+  const maySetFaults = permissions.has("injectFaults") && !update.isReplay;
   return (
     <div class="clients">
       <header>
         <h1>Clients</h1>
         <p class="faint">
-          {frame.sinceMs === undefined ? "Not counted yet" : `Counted for ${age(frame.atMs - frame.sinceMs)}`}
-          {frame.watchesLeftOut > 0 && `; ${frame.watchesLeftOut} more watches are not shown`}
+          {update.sinceMs === undefined ? "Not counted yet" : `Counted for ${age(update.atMs - update.sinceMs)}`}
+          {update.watchesLeftOut > 0 && `; ${update.watchesLeftOut} more watches are not shown`}
         </p>
       </header>
-      {frame.unknown.length > 0 && (
+      {update.unknown.length > 0 && (
         <p class="notice warn">
-          No report from {frame.unknown.join(", ")}: their watches and counts are unknown, and client behavior is not checked.
+          No report from {update.unknown.join(", ")}: their watches and counts are unknown, and client behavior is not checked.
         </p>
       )}
-      <Users frame={frame} selectedUser={user} />
+      <Users frame={update} selectedUser={user} />
       <div class="stack">
-        {client === undefined ? <NoClients /> : <Client client={client} frame={frame} mayHealFaults={maySetFaults} />}
+        {client === undefined ? <NoClients /> : <Client client={client} frame={update} mayHealFaults={maySetFaults} />}
         {client && maySetFaults && <FaultForm key={user} client={client} />}
         {client && !maySetFaults && (
           <p class="faint">
-            {frame.isReplay ? "Faults cannot be injected during a replay." : "Only a user who may kill masters can set faults."}
+            {update.isReplay ? "Faults cannot be injected during a replay." : "Only a user who may kill masters can set faults."}
           </p>
         )}
       </div>
@@ -67,19 +67,19 @@ export function Page() {
   );
 }
 
-function Users({ frame, selectedUser }: { readonly frame: ClientsFrame; readonly selectedUser: string }) {
+function Users({ frame: update, selectedUser }: { readonly frame: ClientsFrame; readonly selectedUser: string }) {
   return (
     <section class="users" aria-label="Users">
       <ul>
-        {frame.clients.map((client) => (
+        {update.clients.map((client) => (
           <li key={client.user}>
             <a href={linkToClient(client.user)} aria-current={client.user === selectedUser ? "true" : undefined}>
               <b>{client.user}</b>
               <span class="faint">
-                {client.watches.length} {client.watches.length === 1 ? "watch" : "watches"}, {counted(client.writes, "write")}
+                {client.watches.length} {client.watches.length === 1 ? "watch" : "watches"}, {pluralize(client.writes, "write")}
               </span>
               <span class="tags">
-                {client.faults.length > 0 && <span class="tag warn">{counted(client.faults.length, "fault")}</span>}
+                {client.faults.length > 0 && <span class="tag warn">{pluralize(client.faults.length, "fault")}</span>}
                 {maxWatchLagMs(client) > 0 && <span class="tag warn">{formatShortDuration(maxWatchLagMs(client))} behind</span>}
                 {client.conduct.length > 0 && <span class="tag bad">misconduct</span>}
               </span>

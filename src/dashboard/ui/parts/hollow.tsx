@@ -8,7 +8,7 @@ export const HOLLOW_LABEL = "trimast.dev/hollow";
 const FIRST_HOLLOW_NODE_PATH = `/api/v1/nodes?labelSelector=${HOLLOW_LABEL}%3Dtrue&limit=1`;
 
 /** Marks simulated state so that it is not mistaken for real: on a hollow node, a pod whose command would fail is shown as ready. */
-export const Hollow = ({ children }: { readonly children: string }) => (
+export const HollowNotice = ({ children }: { readonly children: string }) => (
   <p class="hollow">
     <b class="tag">hollow</b> {children}
   </p>
@@ -18,5 +18,5 @@ export const Hollow = ({ children }: { readonly children: string }) => (
 export function HollowClusterNotice() {
   const { value } = useFetchedJson<{ readonly items?: readonly unknown[] }>(FIRST_HOLLOW_NODE_PATH);
   if ((value?.items?.length ?? 0) === 0) return null;
-  return <Hollow>This cluster has hollow nodes. Pods on them run nothing, and their status is simulated.</Hollow>;
+  return <HollowNotice>This cluster has hollow nodes. Pods on them run nothing, and their status is simulated.</HollowNotice>;
 }

@@ -53,7 +53,7 @@ const actionsWhileRunning = (peers: readonly string[]): ActionGroups => ({
     { act: "jumpClock", text: "Clock +5 min", tooltip: "its wall clock jumps ahead", successText: "is 5 minutes ahead" },
   ],
 });
-const QUORUM_BREAKING_ACTS: readonly Act[] = ["kill", "pause", "cut", "cutLink", "cutOneWay", "hangDisk"];
+const QUORUM_BREAKING_COMMANDS: readonly Act[] = ["kill", "pause", "cut", "cutLink", "cutOneWay", "hangDisk"];
 const BUTTON_CLASSES: Readonly<Partial<Record<Act, string>>> = { kill: "danger", start: "main", resume: "main" };
 
 interface ActionResult {
@@ -81,7 +81,7 @@ interface MasterActionsProps {
 
 /** Shows the actions for the selected master. An action that would stop all writes needs a second click to confirm. */
 export function MasterActions({ frame, member, pinSelection }: MasterActionsProps) {
-  const { name, state, isElsewhere } = member;
+  const { name, state, isElsewhere: isRemote } = member;
   const stoppedActions = ACTIONS_WHILE_STOPPED[state];
   const peers = frame.members.filter((m) => m.name !== name && m.state !== "removed").map((m) => m.name);
   const [awaitingConfirmation, setAwaitingConfirmation] = useState<string>();
@@ -91,7 +91,7 @@ export function MasterActions({ frame, member, pinSelection }: MasterActionsProp
   const runAction = async (action: Action): Promise<void> => {
     pinSelection();
     // `canLose` is the number of further master failures that the quorum can tolerate.
-    const wouldLoseQuorum = frame.canLose === 0 && frame.leader !== null && QUORUM_BREAKING_ACTS.includes(action.act);
+    const wouldLoseQuorum = frame.canLose === 0 && frame.leader !== null && QUORUM_BREAKING_COMMANDS.includes(action.act);
     if (wouldLoseQuorum && awaitingConfirmation !== action.text) {
       setAwaitingConfirmation(action.text);
       return setResult({ text: `No other master may fail: this stops all writes. Press "${action.text}" again to do it.`, tone: "warn" });
@@ -118,7 +118,7 @@ export function MasterActions({ frame, member, pinSelection }: MasterActionsProp
           {result.text}
         </p>
       </header>
-      {isElsewhere ? (
+      {isRemote ? (
         <p>
           It runs on another machine. <code>trimast status</code> asks it for its state.
         </p>

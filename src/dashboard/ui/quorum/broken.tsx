@@ -8,16 +8,16 @@ import { speedUpWriteProbe } from "./pulse.js";
  * The dashboard's list of everything that is broken now, such as stopped masters and injected faults. Each entry has a
  * button if the page can repair it (`remedy`), and otherwise shows the command or the advice in `fix`.
  */
-export function ActiveFaults({ broken }: Pick<QuorumFrame, "broken">) {
-  if (broken.length === 0) return null;
+export function ActiveFaults({ broken: problems }: Pick<QuorumFrame, "broken">) {
+  if (problems.length === 0) return null;
   return (
     <section class="alarm" aria-label="What is broken now">
       <h2>Broken now</h2>
       <ul class="rows">
-        {broken.map(({ what, fix, remedy }) => (
+        {problems.map(({ what: description, fix, remedy }) => (
           // Use the ID as the key for a client fault, because its text changes whenever it triggers, and the button would lose focus.
-          <li key={remedy?.kind === "client" ? remedy.id : what}>
-            {remedy?.kind === "client" ? <a href={linkToClient(remedy.user)}>{what}</a> : <span>{what}</span>}
+          <li key={remedy?.kind === "client" ? remedy.id : description}>
+            {remedy?.kind === "client" ? <a href={linkToClient(remedy.user)}>{description}</a> : <span>{description}</span>}
             {remedy ? <ActionButton remedy={remedy} /> : <ManualFix fix={fix} />}
           </li>
         ))}

@@ -2,7 +2,7 @@ import { useState } from "preact/hooks";
 import type { KeyHistory, KeyLevel, LeaseFrame, StoreFrame } from "../../server/feed/index.js";
 import { useFetchedJson } from "../parts/asked.js";
 import { useFrame } from "../parts/follow.js";
-import { age, count, counted, megabytes } from "../parts/text.js";
+import { age, count, megabytes, pluralize } from "../parts/text.js";
 import { query, setQuery } from "../route.js";
 import "./store.css";
 
@@ -37,13 +37,13 @@ function Numbers({ frame }: { readonly frame: StoreFrame }) {
       count(frame.revision),
       frame.compactedRevision > 1 ? `history back to ${count(frame.compactedRevision)}` : "with all history",
     ],
-    ["Keys", count(frame.keys), counted(frame.leases, "lease")],
+    ["Keys", count(frame.keys), pluralize(frame.leases, "lease")],
     ["Size", megabytes(frame.bytes), `${megabytes(frame.liveBytes)} without history, of ${megabytes(frame.quotaBytes)}`],
     ["Log", megabytes(frame.walBytes), "on disk"],
     [
       "Watchers",
       count(watches.watchers),
-      watches.late === 0 ? "none is behind" : `${watches.late} behind by ${counted(watches.pendingEvents, "change")}`,
+      watches.late === 0 ? "none is behind" : `${watches.late} behind by ${pluralize(watches.pendingEvents, "change")}`,
     ],
   ];
   return (
@@ -150,7 +150,7 @@ function Leases() {
           <li key={id}>
             <span class="mono">{id}</span>{" "}
             <meter min={0} max={grantedSeconds} value={Math.max(0, ttlSeconds)} aria-label={`Time left of ${id}`} /> expires in{" "}
-            {age(ttlSeconds * 1_000)}, {counted(keys.length, "key")}
+            {age(ttlSeconds * 1_000)}, {pluralize(keys.length, "key")}
           </li>
         ))}
       </ul>

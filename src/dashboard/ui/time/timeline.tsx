@@ -20,7 +20,7 @@ interface TimelineProps {
  * the revision to view. Selecting `undefined` returns to the present.
  */
 export function Timeline({ loadedHistory, visibleChanges, selectedRevision, onSelect }: TimelineProps) {
-  const { oldest, newest, isWhole } = loadedHistory;
+  const { oldest, newest, isWhole: isFullyLoaded } = loadedHistory;
   const isNow = selectedRevision >= newest;
   const atMs = timeOf(selectedRevision);
   return (
@@ -36,17 +36,17 @@ export function Timeline({ loadedHistory, visibleChanges, selectedRevision, onSe
         onInput={(event) => onSelect(Number(event.currentTarget.value) >= newest ? undefined : Number(event.currentTarget.value))}
       />
       <p>
-        {!isWhole && (
+        {!isFullyLoaded && (
           <span role="status">
             <progress aria-label="Loading" /> Reading the history, so far up to revision {count(newest)} …
           </span>
         )}
-        {isWhole && isNow && (
+        {isFullyLoaded && isNow && (
           <>
             <b>Now</b>, revision {count(newest)}. Move the slider to see the cluster as it was, back to revision {count(oldest)}.
           </>
         )}
-        {isWhole && !isNow && (
+        {isFullyLoaded && !isNow && (
           <>
             <b>{atMs > 0 ? new Date(atMs).toLocaleTimeString() : "Before"}</b>, revision {count(selectedRevision)}{" "}
             <button type="button" onClick={() => onSelect(undefined)}>

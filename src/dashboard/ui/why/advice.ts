@@ -41,24 +41,26 @@ const REMEDIES: Readonly<Record<string, (node: string) => string>> = {
   NodeName: () => "the pod is pinned to a node: remove spec.nodeName",
 };
 
-function adviseOnShortage({ resource, asked, free, missing, allocatable, share, exceedsNode }: Shortage): string {
+function adviseOnShortage({ resource, asked: requested, free, missing, allocatable, share: freeFraction, exceedsNode }: Shortage): string {
   if (resource === "pods") return `the node takes ${allocatable} pods and is full: delete one of them, or add a node`;
-  const lowerRequestAdvice = share > 0 ? `lower the pod's request of ${resource} from ${asked} to ${free} or less, or ` : "";
+  const lowerRequestAdvice = freeFraction > 0 ? `lower the pod's request of ${resource} from ${requested} to ${free} or less, or ` : "";
   if (exceedsNode)
-    return `${lowerRequestAdvice}add a node with at least ${asked} of ${resource}; even empty, this one has only ${allocatable}`;
+    return `${lowerRequestAdvice}add a node with at least ${requested} of ${resource}; even empty, this one has only ${allocatable}`;
   return `${lowerRequestAdvice}free ${missing} of ${resource} by deleting other pods there, or add a node`;
 }
 
 /** Lists everything that must change for one node, or for every node, to accept the pod. */
-export const listRemedies = (refusals: readonly PluginRejection[], node: string): readonly string[] =>
-  refusals.flatMap(({ plugin, reasons, shortages = [] }) =>
+export const listRemedies = (rejections: readonly PluginRejection[], node: string): readonly string[] =>
+  rejections.flatMap(({ plugin, reasons, shortages = [] }) =>
     shortages.length > 0 ? shortages.map(adviseOnShortage) : [REMEDIES[plugin]?.(node) ?? `${plugin} says: ${reasons.join(", ")}`],
   );
 
 /** Returns the node with the fewest rejection reasons and, among those, the smallest shortage. */
 export function closestFittingNode(nodes: readonly NodeResult[]): NodeResult | undefined {
-  const countReasons = ({ refusals }: NodeResult): number => refusals.flatMap(({ reasons }) => reasons).length;
-  const shortageScore = ({ refusals }: NodeResult): number =>
-    refusals.flatMap(({ shortages = [] }) => shortages).reduce((sum, { share, exceedsNode }) => sum + (exceedsNode ? 2 : 1) - share, 0);
+  const countReasons = ({ refusals: rejections }: NodeResult): number => rejections.flatMap(({ reasons }) => reasons).length;
+  const shortageScore = ({ refusals: rejections }: NodeResult): number =>
+    rejections
+      .flatMap(({ shortages = [] }) => shortages)
+      .reduce((sum, { share: freeFraction, exceedsNode }) => sum + (exceedsNode ? 2 : 1) - freeFraction, 0);
   return [...nodes].sort((a, b) => countReasons(a) - countReasons(b) || shortageScore(a) - shortageScore(b))[0];
 }

@@ -28,12 +28,12 @@ export function expectMapping(file: YamlFile, node: unknown, name: string): YAML
 }
 
 /** Throws at the first key that is not in `allowedKeys`, and suggests the most similar one. */
-export function expectKeys(file: YamlFile, map: YAMLMap, names: readonly string[]): void {
+export function expectKeys(file: YamlFile, map: YAMLMap, allowedKeys: readonly string[]): void {
   for (const { key } of map.items) {
     const name = isScalar(key) ? String(key.value) : "";
-    if (names.includes(name)) continue;
-    const suggestion = nearest(name, names);
-    const hint = suggestion === undefined ? `known are ${names.join(", ") || "none"}` : `did you mean \`${suggestion}\`?`;
+    if (allowedKeys.includes(name)) continue;
+    const suggestion = nearest(name, allowedKeys);
+    const hint = suggestion === undefined ? `known are ${allowedKeys.join(", ") || "none"}` : `did you mean \`${suggestion}\`?`;
     throw errorAt(file, key, `unknown key \`${name}\`: ${hint}`);
   }
 }

@@ -9,7 +9,7 @@ export function isSpecialFile(path: string): boolean {
   // Windows has its null device in every folder, and cannot stat it.
   if (process.platform === "win32" && /(^|[\\/])nul$/i.test(path)) return true;
   // /dev/stdout resolves to a regular file if the output is redirected, but a rename would still replace the link itself.
-  if (leadsToDescriptor(path)) return true;
+  if (isFileDescriptorPath(path)) return true;
   try {
     const stats = statSync(path);
     return !stats.isFile() && !stats.isDirectory();
@@ -19,7 +19,7 @@ export function isSpecialFile(path: string): boolean {
   }
 }
 
-function leadsToDescriptor(path: string): boolean {
+function isFileDescriptorPath(path: string): boolean {
   const isDescriptor = (candidate: string): boolean => /^\/(dev|proc\/\w+)\/fd\/\d+$/.test(candidate);
   try {
     return isDescriptor(resolve(path)) || isDescriptor(resolve(dirname(path), readlinkSync(path)));

@@ -38,7 +38,10 @@ async function listen(endpoint: Endpoint, options: PeerPortOptions): Promise<Pee
     socket.on("close", () => sockets.delete(socket));
     socket.on("error", () => socket.destroy());
     if (admit === undefined) options.serve(socket);
-    else void admit(socket).then((refusal) => (refusal === undefined && !socket.destroyed ? options.serve(socket) : socket.destroy()));
+    else
+      void admit(socket).then((rejectionReason) =>
+        rejectionReason === undefined && !socket.destroyed ? options.serve(socket) : socket.destroy(),
+      );
   });
   // Limit the connections that unknown clients can open. Above the limit new ones are closed, and idle ones time out.
   server.maxConnections = PEER_CONNECTIONS_MAX;

@@ -14,16 +14,16 @@ export type ReadTable = (path: string) => AsyncIterable<string>;
 /** Uses `readv`, which fetches thousands of rows in one call. With `readFile`, every 4 KiB page would take one event loop iteration. */
 export async function* readSocketTable(path: string): AsyncIterable<string> {
   const buffer = Buffer.allocUnsafeSlow(TABLE_READ_BYTES);
-  const pieceAt = (_: unknown, i: number): Buffer => buffer.subarray(i * TABLE_PIECE_BYTES, (i + 1) * TABLE_PIECE_BYTES);
-  const pieces = Array.from({ length: TABLE_READ_BYTES / TABLE_PIECE_BYTES }, pieceAt);
+  const sliceAt = (_: unknown, i: number): Buffer => buffer.subarray(i * TABLE_PIECE_BYTES, (i + 1) * TABLE_PIECE_BYTES);
+  const slices = Array.from({ length: TABLE_READ_BYTES / TABLE_PIECE_BYTES }, sliceAt);
   const file = await open(path);
   try {
-    for (let rest = ""; ; ) {
-      const { bytesRead } = await file.readv(pieces);
+    for (let partialRow = ""; ; ) {
+      const { bytesRead } = await file.readv(slices);
       if (bytesRead === 0) return;
-      const text = rest + buffer.toString("latin1", 0, bytesRead);
+      const text = partialRow + buffer.toString("latin1", 0, bytesRead);
       const end = text.lastIndexOf("\n") + 1;
-      rest = text.slice(end);
+      partialRow = text.slice(end);
       yield text.slice(0, end);
     }
   } finally {

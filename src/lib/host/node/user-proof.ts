@@ -16,7 +16,7 @@ const TIME_BYTES = 8;
 const HMAC_BYTES = 32;
 const PROOF_BYTES = TIME_BYTES + HMAC_BYTES;
 /** The proof is sent at the end of the client's first write, as an HTTP/2 frame of an unassigned type, which older versions ignore. */
-const FRAME_HEAD = Buffer.from([0, 0, PROOF_BYTES, 0xf7, 0, 0, 0, 0, 0]);
+const FRAME_HEADER = Buffer.from([0, 0, PROOF_BYTES, 0xf7, 0, 0, 0, 0, 0]);
 
 const formatEndpoint = (address = "", port = 0): string => `${address.replace("::ffff:", "")} ${port}`;
 const localEnd = (socket: Socket): string => formatEndpoint(socket.localAddress, socket.localPort);
@@ -32,7 +32,7 @@ function buildProofFrame(from: string, to: string, dialledNs: bigint): Buffer | 
   const time = Buffer.alloc(TIME_BYTES);
   time.writeBigUInt64BE(dialledNs);
   const signed = [...namespaces(), from, to, dialledNs].join("\n");
-  return Buffer.concat([FRAME_HEAD, time, createHmac("sha256", key).update(signed).digest()]);
+  return Buffer.concat([FRAME_HEADER, time, createHmac("sha256", key).update(signed).digest()]);
 }
 
 /** Connects, and appends the proof to the first write. The caller must write the HTTP/2 preface in the same event loop iteration. */
@@ -48,10 +48,10 @@ export function connectWithProof(options: NetConnectOpts): Socket {
 }
 
 function hasProof(socket: Socket, firstChunk: Buffer, boundNs: bigint): boolean {
-  const frameOffset = firstChunk.indexOf(FRAME_HEAD);
-  const end = frameOffset + FRAME_HEAD.length + PROOF_BYTES;
+  const frameOffset = firstChunk.indexOf(FRAME_HEADER);
+  const end = frameOffset + FRAME_HEADER.length + PROOF_BYTES;
   if (frameOffset < 0 || end > firstChunk.length) return false;
-  const dialledNs = firstChunk.readBigUInt64BE(frameOffset + FRAME_HEAD.length);
+  const dialledNs = firstChunk.readBigUInt64BE(frameOffset + FRAME_HEADER.length);
   if (dialledNs <= boundNs || dialledNs > process.hrtime.bigint()) return false;
   const expected = buildProofFrame(remoteEnd(socket), localEnd(socket), dialledNs);
   return expected !== undefined && timingSafeEqual(expected, firstChunk.subarray(frameOffset, end));
@@ -66,20 +66,20 @@ export function admitByProof(admit: AdmitSocket): AdmitSocket {
   return (socket) =>
     new Promise((resolve) => {
       let hasFallenBack = false;
-      const decide = (rejectionReason: string | undefined): void => {
+      const finish = (rejectionReason: string | undefined): void => {
         clearTimeout(timer);
         socket.off("readable", peek);
         resolve(rejectionReason);
       };
       const fallBackToAdmit = (): void => {
-        if (!hasFallenBack) void admit(socket).then(decide);
+        if (!hasFallenBack) void admit(socket).then(finish);
         hasFallenBack = true;
       };
       const peek = (): void => {
         const firstChunk = socket.read() as Buffer | null;
-        if (firstChunk === null) return decide("the connection is gone");
+        if (firstChunk === null) return finish("the connection is gone");
         socket.unshift(firstChunk);
-        if (hasProof(socket, firstChunk, boundNs)) decide(undefined);
+        if (hasProof(socket, firstChunk, boundNs)) finish(undefined);
         else fallBackToAdmit();
       };
       const timer = setTimeout(fallBackToAdmit, PROOF_WAIT_MS).unref();

@@ -3,7 +3,7 @@ import { contains, formatIp, type Ip, parseCidr, parseIp, plainBytes } from "../
 
 // Interprets the environment variables HTTP_PROXY, HTTPS_PROXY and NO_PROXY, mostly as Go's net/http does.
 
-export type Variables = Readonly<Record<string, string | undefined>>;
+export type Environment = Readonly<Record<string, string | undefined>>;
 
 /** The first variable that is set wins, as in Go. Go's gRPC uses the HTTPS proxy for plaintext too, and grpc-js has its own variable. */
 const PROXY_VARIABLES = {
@@ -20,24 +20,24 @@ export interface Server {
 }
 
 /** Returns the URL of the proxy that is configured for a protocol, ignoring NO_PROXY. */
-export function configuredProxy(protocol: Protocol, variables: Variables): string | undefined {
-  const proxy = PROXY_VARIABLES[protocol].map((name) => variables[name]).find(Boolean);
+export function configuredProxy(protocol: Protocol, env: Environment): string | undefined {
+  const proxy = PROXY_VARIABLES[protocol].map((name) => env[name]).find(Boolean);
   return proxy === undefined || proxy.includes("://") ? proxy : `http://${proxy}`;
 }
 
 /** Returns the URL of the proxy to use for a server, or undefined for a direct connection. */
-export function proxyFor({ protocol, host, port }: Server, variables: Variables): string | undefined {
-  const proxy = configuredProxy(protocol, variables);
+export function proxyFor({ protocol, host, port }: Server, env: Environment): string | undefined {
+  const proxy = configuredProxy(protocol, env);
   if (proxy === undefined) return undefined;
   const name = host.toLowerCase();
-  const noProxyList = (protocol === "grpc" && variables["no_grpc_proxy"]) || variables["NO_PROXY"] || variables["no_proxy"] || "";
+  const noProxyList = (protocol === "grpc" && env["no_grpc_proxy"]) || env["NO_PROXY"] || env["no_proxy"] || "";
   return isThisMachine(name) || matchesNoProxy(name, port, noProxyList) ? undefined : proxy;
 }
 
 /** Returns the variables that make other programs, such as kubectl, curl and gRPC libraries, bypass the proxy for these hosts. */
-export function buildNoProxyVariables(hosts: readonly string[], variables: Variables): Variables {
-  if (!Object.values(PROXY_VARIABLES).some((names) => names.some((name) => variables[name]))) return {};
-  const { NO_PROXY, no_proxy, no_grpc_proxy } = variables;
+export function buildNoProxyVariables(hosts: readonly string[], env: Environment): Environment {
+  if (!Object.values(PROXY_VARIABLES).some((names) => names.some((name) => env[name]))) return {};
+  const { NO_PROXY, no_proxy, no_grpc_proxy } = env;
   const withHosts = (list: string | undefined): string => [...new Set([list ?? "", ...hosts])].filter(Boolean).join(",");
   // curl understands the asterisk only if it stands alone, and grpc-js does not understand it at all.
   const withHostsUnlessWildcard = (list: string | undefined): string => (list === "*" ? list : withHosts(list));

@@ -1,7 +1,7 @@
 import type { IncomingMessage, Server, ServerResponse } from "node:http";
 import type { Socket } from "node:net";
 import type { Duplex } from "node:stream";
-import { ParserSlots, scrubLastParser } from "./http1-parser.js";
+import { clearLastParser, ParserSlots } from "./http1-parser.js";
 import { COUNTED_BYTES_MIN, ITEM_OVERHEAD_BYTES, PARSER_BYTES_MAX, REQUEST_OVERHEAD_BYTES, TRAILER_BYTES_MAX } from "./limits.js";
 import { type ConnectionMemoryBudget, type MemoryAccount, UNCOUNTED } from "./memory.js";
 
@@ -9,7 +9,7 @@ import { type ConnectionMemoryBudget, type MemoryAccount, UNCOUNTED } from "./me
 // clients cannot exhaust the server's memory. As in Node, a request's head is its request line and headers.
 
 /** The parser is cleared only if the client sent at least this much. Less input cannot leave much memory in it. */
-const SCRUBBED_BYTES_MIN = 1024;
+const CLEAR_PARSER_BYTES_MIN = 1024;
 
 /** Tracks the memory of an HTTP/1.1 connection: request heads, bodies that are being read or not sent yet, and its socket's write buffer. */
 class Http1MemoryAccount implements MemoryAccount {
@@ -53,8 +53,8 @@ class Http1MemoryAccount implements MemoryAccount {
     this.#lastChunkBytes = length;
     if (this.#partialHeadBytes >= COUNTED_BYTES_MIN) this.memory.updateUsage(this);
   };
-  readonly scrubParser = (): void => {
-    if (this.#socket.bytesRead >= SCRUBBED_BYTES_MIN) scrubLastParser();
+  readonly clearParser = (): void => {
+    if (this.#socket.bytesRead >= CLEAR_PARSER_BYTES_MIN) clearLastParser();
   };
 
   beginRequest(request: IncomingMessage, response: ServerResponse): void {
@@ -125,7 +125,7 @@ export function trackRequestMemory(server: Server): void {
   server.on("connection", (socket: Duplex) => {
     const account = ACCOUNTS.get(socket);
     // Chunks are counted before Node parses them. Node's pooled parser retains request heads, so it is cleared after Node has released it.
-    if (account !== undefined) socket.prependListener("data", account.countChunk).on("close", account.scrubParser);
+    if (account !== undefined) socket.prependListener("data", account.countChunk).on("close", account.clearParser);
   });
   server.prependListener("request", (request, response) => ACCOUNTS.get(request.socket)?.beginRequest(request, response));
   // Without a listener, Node serves an upgrade as an ordinary request.
@@ -133,8 +133,8 @@ export function trackRequestMemory(server: Server): void {
   server.prependListener("upgrade", (request, socket) => {
     const account = ACCOUNTS.get(socket);
     if (account === undefined) return;
-    socket.off("data", account.countChunk).off("close", account.scrubParser);
-    account.scrubParser();
+    socket.off("data", account.countChunk).off("close", account.clearParser);
+    account.clearParser();
     account.beginUpgrade(request);
   });
 }

@@ -22,16 +22,16 @@ export class ParserSlots {
 }
 
 const INCOMPLETE_HEAD = Buffer.from(`GET / HTTP/1.1\r\n${"a: b\r\n".repeat(SLOTS)}`);
-let scrubber: Server | undefined;
+let dummyServer: Server | undefined;
 
 /**
  * Frees the memory of the parser that Node has just returned to its pool. A dummy connection gets that parser next, and
  * overwrites its slots.
  */
-export function scrubLastParser(): void {
-  scrubber ??= createServer();
+export function clearLastParser(): void {
+  dummyServer ??= createServer();
   const connection = new Duplex({ read: () => {}, write: (_chunk, _encoding, done) => done() });
-  scrubber.emit("connection", connection);
+  dummyServer.emit("connection", connection);
   connection.emit("data", INCOMPLETE_HEAD);
   connection.destroy();
 }

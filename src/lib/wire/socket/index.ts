@@ -14,6 +14,6 @@ export { OpenSockets } from "./open-sockets.js";
 export { ResponseQueue } from "./response-queue.js";
 export { type Drained, Http2Socket, Http2Sockets, type Http2SocketsOptions, type Session, type SessionEvents } from "./sockets.js";
 export { ThreadTotals } from "./thread-totals.js";
-export { connectThrough, refuseProxy } from "./tunnel.js";
+export { connectThrough, validateProxyUrl } from "./tunnel.js";
 export { declineUpgradesWithBody, hasBody, hasUnanswered, headBytes, linesOf, serveAsOrdinary, type Upgrade } from "./upgrade.js";
 export { acceptance, isWebSocket, protocolOf, WebSocketStream } from "./websocket.js";

@@ -4,7 +4,7 @@ import type { Socket } from "node:net";
 import { placeOfUrl } from "../../base/index.js";
 
 /** Why a proxy with this URL cannot be used; undefined: it can. */
-export function refuseProxy(url: string): string | undefined {
+export function validateProxyUrl(url: string): string | undefined {
   if (!URL.canParse(url)) return `${url} is not a URL`;
   const { protocol } = new URL(url);
   return protocol === "http:" || protocol === "https:"

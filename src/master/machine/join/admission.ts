@@ -6,14 +6,14 @@ import { MASTERS_MAX } from "../limits.js";
  * A machine that requests to join as a master (control-plane member). `memberId` is set if it still has data from an
  * earlier membership.
  */
-export interface Candidate {
+export interface JoinCandidate {
   readonly name: string;
   readonly peerUrls: readonly string[];
   readonly memberId?: string;
 }
 
 /** The decision on a join request: the machine is already a member, is to be added, or is rejected. */
-export type Admission =
+export type JoinDecision =
   | { readonly kind: "member"; readonly member: Member }
   /** The members in `replaced` are removed first. */
   | { readonly kind: "add"; readonly replaced: readonly Member[] }
@@ -25,7 +25,7 @@ export const hasPeerUrl = (member: Member, peerUrls: readonly string[]): boolean
  * Decides on a machine's request to join as a master. `isDisconnected` returns true if the deciding master has no
  * connection to the master of that name, in which case the candidate may replace it.
  */
-export function decideAdmission(candidate: Candidate, members: readonly Member[], isDisconnected: (name: string) => boolean): Admission {
+export function decideJoin(candidate: JoinCandidate, members: readonly Member[], isDisconnected: (name: string) => boolean): JoinDecision {
   const { name, peerUrls, memberId } = candidate;
   const sameId = members.find((m) => hexId(m.id) === memberId);
   if (sameId !== undefined) return { kind: "member", member: sameId };

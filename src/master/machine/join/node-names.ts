@@ -22,11 +22,11 @@ export async function releaseNodeName(client: RestClient, node: string): Promise
   if (!canBind(node)) return;
   const initialBinding = await fetchBinding(client, node);
   // The write is retried if its outcome is unknown, for example after a timeout.
-  await retryOnUnknownOutcome(async (mayBeStored) => {
-    const { keys, wasRemoved, revokedKeys } = mayBeStored ? await fetchBinding(client, node) : initialBinding;
+  await retryOnUnknownOutcome(async (isRetry) => {
+    const { keys, wasRemoved, revokedKeys } = isRetry ? await fetchBinding(client, node) : initialBinding;
     // The earlier attempt succeeded. Any key that is bound now belongs to a new machine with this name, and must be
     // kept.
-    if (mayBeStored && wasRemoved && initialBinding.keys.every((key) => revokedKeys.includes(key))) return;
+    if (isRetry && wasRemoved && initialBinding.keys.every((key) => revokedKeys.includes(key))) return;
     const releasedBinding = toBindingConfigMap(node, {
       keys: [],
       wasRemoved: true,

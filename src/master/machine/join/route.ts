@@ -10,7 +10,7 @@ import { hexId, omitUndefined, utf8Text } from "../../../lib/base/index.js";
 import type { Log } from "../../../lib/host/index.js";
 import { type EtcdApi, EtcdError } from "../../../store/etcd/api/index.js";
 import { httpsUrl } from "../address.js";
-import { AdmissionRefused, admitMember } from "../changes.js";
+import { addJoiningMember, JoinRejectedError } from "../changes.js";
 import { deriveMasterSettings, readSettingsText } from "../settings.js";
 import { ignoreNotFound, isNameBound } from "./node-names.js";
 import {
@@ -46,10 +46,10 @@ export async function handleJoin(deps: JoinDependencies, user: string, body: Uin
   if (!user.startsWith(BOOTSTRAP_USER)) throw failure("Forbidden", `a machine joins with a token: ${NEW_TOKEN_ADVICE}`);
   if (request.role === "worker") return admitWorker(deps, request);
   const secret = await verifyMasterToken(deps, user.slice(BOOTSTRAP_USER.length), request);
-  const settings = readMachineFile(deps.dataDir)?.settings ?? configuredSettings(deps.dataDir);
-  const entry = await admitMaster(deps, { request, secret, peerUrl: httpsUrl(request.address, settings.ports.peer) });
+  const settings = readMachineFile(deps.dataDir)?.settings ?? settingsFromClusterFile(deps.dataDir);
+  const membership = await admitMaster(deps, { request, secret, peerUrl: httpsUrl(request.address, settings.ports.peer) });
   const [settingsFile, specInForce] = [readSettingsText(deps.dataDir), readClusterFile(deps.dataDir)?.spec];
-  return { ...entry, settings, ...omitUndefined({ settingsFile, specInForce }), keys: sharedKeys(deps.dataDir) };
+  return { ...membership, settings, ...omitUndefined({ settingsFile, specInForce }), keys: sharedKeys(deps.dataDir) };
 }
 
 function parseJson(body: Uint8Array): unknown {
@@ -61,7 +61,7 @@ function parseJson(body: Uint8Array): unknown {
 }
 
 /** Derives the settings from cluster.json, for a cluster that was not set up with `trimast init`. */
-function configuredSettings(dataDir: string): MasterSettings {
+function settingsFromClusterFile(dataDir: string): MasterSettings {
   const spec = readClusterFile(dataDir)?.spec;
   const settings = spec === undefined ? "its cluster.json is missing" : deriveMasterSettings(spec);
   if (typeof settings === "string") throw failure("Conflict", `this cluster does not accept more masters: ${settings}`);
@@ -127,11 +127,11 @@ async function consumeToken({ client }: JoinDependencies, secret: TokenSecret, r
   const { name, resourceVersion } = secret.metadata;
   const stringData = { [TOKEN_KEYS.usedBy]: request.name, [TOKEN_KEYS.claim]: hashClaim(request) };
   const body = { metadata: { resourceVersion }, stringData };
-  await retryOnUnknownOutcome(async (mayBeStored) => {
+  await retryOnUnknownOutcome(async (isRetry) => {
     try {
       await client.json({ method: "PATCH", path: secretPath(name), contentType: "application/merge-patch+json", body });
     } catch (error) {
-      if (!mayBeStored || !isConflict(error)) throw error;
+      if (!isRetry || !isConflict(error)) throw error;
       // The conflict may have been caused by this machine's own earlier attempt.
       const current = await client.json<TokenSecret>({ method: "GET", path: secretPath(name) });
       if (tokenField(current, TOKEN_KEYS.claim) !== hashClaim(request)) throw error;
@@ -154,9 +154,9 @@ async function admitMaster(deps: JoinDependencies, { request, secret, peerUrl }:
     if (!isTokenConsumed) await consumeToken(deps, secret, request);
     isTokenConsumed = true;
   };
-  const admitting = admitMember({ ...request, peerUrls: [peerUrl] }, { etcd, approve, isDisconnected: (name) => links.isDown(name) });
-  const { id, clusterId, members, replaced } = await admitting.catch((error: unknown) => {
-    if (error instanceof AdmissionRefused) throw failure("Conflict", error.message);
+  const addition = addJoiningMember({ ...request, peerUrls: [peerUrl] }, { etcd, approve, isDisconnected: (name) => links.isDown(name) });
+  const { id, clusterId, members, replaced } = await addition.catch((error: unknown) => {
+    if (error instanceof JoinRejectedError) throw failure("Conflict", error.message);
     if (!(error instanceof EtcdError)) throw error;
     const why = error.code === "unhealthy" ? "a voting master is down: start it, or trimast remove NAME first" : error.message;
     throw failure("Conflict", `the cluster cannot add a master now: ${why}`);

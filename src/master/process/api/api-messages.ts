@@ -1,5 +1,5 @@
 import type { MasterArguments } from "../../../cluster/settings/index.js";
-import type { InjectorAnswer, InjectorRequest } from "../../../faults/injector/index.js";
+import type { InjectorRequest, InjectorResponse } from "../../../faults/injector/index.js";
 import type { FaultView } from "../../../faults/table/index.js";
 import type { LogFields, LogLevel } from "../../../lib/host/index.js";
 import type { Sickness } from "../../../store/etcd/member/index.js";
@@ -62,7 +62,7 @@ export type ApiThreadEvent =
   | { readonly kind: "failed"; readonly message: string }
   /** The thread has bound the shared URL's socket, or has closed it if `fd` is undefined. */
   | { readonly kind: "front"; readonly fd: number | undefined }
-  | { readonly kind: "clients"; readonly serial: number; readonly answer: InjectorAnswer | { readonly refused: string } }
+  | { readonly kind: "clients"; readonly serial: number; readonly answer: InjectorResponse | { readonly refused: string } }
   | { readonly kind: "keys"; readonly serial: number; readonly problem?: string }
   | { readonly kind: "faults"; readonly faults: readonly FaultView[] }
   | { readonly kind: "log"; readonly level: LogLevel; readonly message: string; readonly fields: LogFields | undefined };

@@ -1,7 +1,7 @@
 import { totalmem } from "node:os";
 import { MessageChannel, type MessagePort, Worker } from "node:worker_threads";
 import { bundled, connectedMajority, mastersDown } from "../../../cluster/processes/index.js";
-import type { InjectorAnswer } from "../../../faults/injector/index.js";
+import type { InjectorResponse } from "../../../faults/injector/index.js";
 import type { FaultView } from "../../../faults/table/index.js";
 import type { Log } from "../../../lib/host/index.js";
 import { getMemoryBudget, ThreadTotals } from "../../../lib/wire/socket/index.js";
@@ -34,7 +34,7 @@ export interface RunningApi {
   readonly ready: Promise<void>;
 }
 /** How long shutdown waits for requests, watches and controllers to finish. */
-const STOP_MS_MAX = 500;
+const STOP_TIMEOUT_MS = 500;
 
 /** The main thread's handle on the API thread, which loads its code while the store opens. */
 export interface ApiThread {
@@ -44,7 +44,7 @@ export interface ApiThread {
    * `startSignal` is given, this resolves immediately, the API server starts once that promise resolves, and a failure
    * is reported to `onFatal`.
    */
-  begin(store: StoreServices, mayServe?: Promise<void>): Promise<RunningApi>;
+  begin(store: StoreServices, startSignal?: Promise<void>): Promise<RunningApi>;
   /** Resolves when the API uses the keys and certificates that are currently in the data directory. */
   reloadKeys(): Promise<void>;
   /** Returns the file descriptor of the front (the API address that all masters share), if this master has bound it. */
@@ -52,14 +52,14 @@ export interface ApiThread {
   stop(): Promise<void>;
 }
 
-function startWorker(args: ApiArguments, store: MessagePort): Worker {
+function startWorker(args: ApiArguments, storePort: MessagePort): Worker {
   // The watch cache lives on this heap, which V8 would otherwise limit to 2 or 4 GB regardless of the machine's memory.
   const resourceLimits = { maxOldGenerationSizeMb: Math.floor(totalmem() / 1024 ** 2) };
   // Both threads count their connection buffers in shared memory, so that they share one memory budget.
   const totals = new ThreadTotals("store");
   getMemoryBudget().shareWith(totals);
-  const workerData = { args, store, totals: totals.buffer };
-  return new Worker(bundled("api-thread.js"), { workerData, transferList: [store], resourceLimits });
+  const workerData = { args, store: storePort, totals: totals.buffer };
+  return new Worker(bundled("api-thread.js"), { workerData, transferList: [storePort], resourceLimits });
 }
 
 export function startApiThread({ args, log, onLoaded, onFatal }: ApiThreadOptions): ApiThread {
@@ -80,8 +80,8 @@ export function startApiThread({ args, log, onLoaded, onFatal }: ApiThreadOption
     front: ({ fd }) => {
       frontFd = fd;
     },
-    clients: (answer) => injector.handleResponse(answer),
-    keys: (answer) => reloads.handleResponse(answer),
+    clients: (response) => injector.handleResponse(response),
+    keys: (response) => reloads.handleResponse(response),
     faults: ({ faults }) => injector.updateFaults(faults),
     log: ({ level, message, fields }) => log[level](message, fields),
   };
@@ -103,9 +103,9 @@ export function startApiThread({ args, log, onLoaded, onFatal }: ApiThreadOption
   };
   return {
     injector,
-    begin: async (services, mayServe) => {
-      if (mayServe === undefined) await listen(services);
-      else mayServe.then(() => (isStopping ? undefined : listen(services))).catch(onFatal);
+    begin: async (services, startSignal) => {
+      if (startSignal === undefined) await listen(services);
+      else startSignal.then(() => (isStopping ? undefined : listen(services))).catch(onFatal);
       return { ready: ready.promise };
     },
     reloadKeys: () => reloads.request(),
@@ -115,7 +115,7 @@ export function startApiThread({ args, log, onLoaded, onFatal }: ApiThreadOption
       for (const watch of watches.splice(0)) watch.stop();
       sendCommand({ kind: "stop" });
       // Requests that are still pending after the timeout are cut off, so that the store can be closed in time.
-      const stopTimer = setTimeout(stopped.resolve, STOP_MS_MAX);
+      const stopTimer = setTimeout(stopped.resolve, STOP_TIMEOUT_MS);
       await stopped.promise;
       clearTimeout(stopTimer);
       mainPort.close();
@@ -151,54 +151,56 @@ function forwardMemberState(member: StoreMember, sendCommand: (message: ApiThrea
 /** Forwards requests to the API thread's fault injector, and caches the faults that the thread reports. */
 class InjectorProxy implements ApiInjector {
   readonly #sendCommand: (message: ApiThreadCommand) => void;
-  readonly #waiting = new Map<number, (answer: InjectorAnswer | { readonly refused: string }) => void>();
-  #serial = 0;
+  readonly #pending = new Map<number, (response: InjectorResponse | { readonly refused: string }) => void>();
+  #lastRequestId = 0;
   #faults: readonly FaultView[] = [];
-  #reportedMs = 0;
+  #reportedAtMs = 0;
 
   constructor(sendCommand: (message: ApiThreadCommand) => void) {
     this.#sendCommand = sendCommand;
   }
   ask: ApiInjector["ask"] = (request) =>
     new Promise((resolve, reject) => {
-      this.#serial++;
-      this.#waiting.set(this.#serial, (answer) => ("refused" in answer ? reject(new Error(answer.refused)) : resolve(answer)));
-      this.#sendCommand({ kind: "clients", serial: this.#serial, request });
+      this.#lastRequestId++;
+      this.#pending.set(this.#lastRequestId, (response) =>
+        "refused" in response ? reject(new Error(response.refused)) : resolve(response),
+      );
+      this.#sendCommand({ kind: "clients", serial: this.#lastRequestId, request });
     });
   faults(): readonly FaultView[] {
-    const ageMs = Math.round(performance.now() - this.#reportedMs);
+    const ageMs = Math.round(performance.now() - this.#reportedAtMs);
     return this.#faults.map((fault) => (fault.leftMs === undefined ? fault : { ...fault, leftMs: Math.max(0, fault.leftMs - ageMs) }));
   }
-  handleResponse({ serial, answer }: Extract<ApiThreadEvent, { readonly kind: "clients" }>): void {
-    this.#waiting.get(serial)?.(answer);
-    this.#waiting.delete(serial);
+  handleResponse({ serial, answer: response }: Extract<ApiThreadEvent, { readonly kind: "clients" }>): void {
+    this.#pending.get(serial)?.(response);
+    this.#pending.delete(serial);
   }
   updateFaults(faults: readonly FaultView[]): void {
     this.#faults = faults;
-    this.#reportedMs = performance.now();
+    this.#reportedAtMs = performance.now();
   }
 }
 
 /** Makes the API thread reload its keys, and matches its responses to the pending requests. */
 class KeyReloads {
   readonly #sendCommand: (message: ApiThreadCommand) => void;
-  readonly #waiting = new Map<number, Deferred>();
-  #serial = 0;
+  readonly #pending = new Map<number, Deferred>();
+  #lastRequestId = 0;
 
   constructor(sendCommand: (message: ApiThreadCommand) => void) {
     this.#sendCommand = sendCommand;
   }
   request(): Promise<void> {
-    const answer = deferred();
-    this.#serial++;
-    this.#waiting.set(this.#serial, answer);
-    this.#sendCommand({ kind: "keys", serial: this.#serial });
-    return answer.promise;
+    const response = deferred();
+    this.#lastRequestId++;
+    this.#pending.set(this.#lastRequestId, response);
+    this.#sendCommand({ kind: "keys", serial: this.#lastRequestId });
+    return response.promise;
   }
   handleResponse({ serial, problem }: Extract<ApiThreadEvent, { readonly kind: "keys" }>): void {
-    if (problem === undefined) this.#waiting.get(serial)?.resolve();
-    else this.#waiting.get(serial)?.reject(new Error(problem));
-    this.#waiting.delete(serial);
+    if (problem === undefined) this.#pending.get(serial)?.resolve();
+    else this.#pending.get(serial)?.reject(new Error(problem));
+    this.#pending.delete(serial);
   }
 }
 

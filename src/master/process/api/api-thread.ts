@@ -1,6 +1,6 @@
 import { type MessagePort, parentPort, workerData } from "node:worker_threads";
 import type { Links } from "../../../cluster/processes/index.js";
-import { handleInjectorRequest, Injector, type InjectorAnswer, type InjectorRequest } from "../../../faults/injector/index.js";
+import { handleInjectorRequest, Injector, type InjectorRequest, type InjectorResponse } from "../../../faults/injector/index.js";
 import { startJournalFile } from "../../../faults/journal/index.js";
 import { targetsPath } from "../../../faults/table/index.js";
 import { type Log, type LogFields, type LogLevel, startOrUnwind } from "../../../lib/host/index.js";
@@ -18,7 +18,7 @@ import type { ApiArguments, ApiThreadCommand, ApiThreadEvent, LinkState } from "
  * keeps the main thread to itself, because decoding a large object can take a second and must not delay Raft heartbeats
  * or other clients. The two threads communicate through the messages in api-messages.ts.
  */
-interface Given {
+interface WorkerData {
   readonly args: ApiArguments;
   /** The channel for RPCs to the store. */
   readonly store: MessagePort;
@@ -26,28 +26,28 @@ interface Given {
   readonly totals: SharedArrayBuffer;
 }
 
-const { args, store, totals } = workerData as Given;
+const { args, store, totals } = workerData as WorkerData;
 getMemoryBudget().shareWith(new ThreadTotals("api", totals));
-const orders = parentPort as MessagePort;
-const tell = (news: ApiThreadEvent): void => orders.postMessage(news);
+const mainThread = parentPort as MessagePort;
+const postEvent = (event: ApiThreadEvent): void => mainThread.postMessage(event);
 
 /** Returns a logger that forwards its lines to the main thread, which writes the master's log. */
-function forwardedLog(context: LogFields = {}): Log {
-  const at = (level: LogLevel) => (message: string, fields?: LogFields) =>
-    tell({ kind: "log", level, message, fields: { ...context, ...fields } });
+function createForwardingLog(context: LogFields = {}): Log {
+  const logAt = (level: LogLevel) => (message: string, fields?: LogFields) =>
+    postEvent({ kind: "log", level, message, fields: { ...context, ...fields } });
   return {
-    debug: at("debug"),
-    info: at("info"),
-    warn: at("warn"),
-    error: at("error"),
-    with: (fields) => forwardedLog({ ...context, ...fields }),
+    debug: logAt("debug"),
+    info: logAt("info"),
+    warn: logAt("warn"),
+    error: logAt("error"),
+    with: (fields) => createForwardingLog({ ...context, ...fields }),
   };
 }
 
 /** The store member's peer connections, as last reported by the main thread. */
 class MirroredLinks implements Links {
   #state: LinkState;
-  readonly #lost = new Set<() => void>();
+  readonly #lossListeners = new Set<() => void>();
 
   constructor(state: LinkState) {
     this.#state = state;
@@ -61,13 +61,13 @@ class MirroredLinks implements Links {
   connectedMajority(): readonly string[] {
     return this.#state.connected;
   }
-  onLost(run: () => void): { stop(): void } {
-    this.#lost.add(run);
-    return { stop: () => this.#lost.delete(run) };
+  onLost(listener: () => void): { stop(): void } {
+    this.#lossListeners.add(listener);
+    return { stop: () => this.#lossListeners.delete(listener) };
   }
-  changed({ lost, ...state }: Extract<ApiThreadCommand, { readonly kind: "links" }>): void {
+  update({ lost, ...state }: Extract<ApiThreadCommand, { readonly kind: "links" }>): void {
     this.#state = state;
-    if (lost) for (const run of this.#lost) run();
+    if (lost) for (const listener of this.#lossListeners) listener();
   }
 }
 
@@ -95,37 +95,37 @@ const health = new MirroredHealth();
  * are batched for this long.
  */
 const FAULTS_REPORT_MS = 20;
-let faultsReport: NodeJS.Timeout | undefined;
+let faultsReportTimer: NodeJS.Timeout | undefined;
 const injector = new Injector(createNodeClock(), () => {
-  faultsReport ??= setTimeout(reportFaults, FAULTS_REPORT_MS);
+  faultsReportTimer ??= setTimeout(reportFaults, FAULTS_REPORT_MS);
 });
 startJournalFile(injector, "api");
 function reportFaults(): void {
-  clearTimeout(faultsReport);
-  faultsReport = undefined;
-  tell({ kind: "faults", faults: injector.faults() });
+  clearTimeout(faultsReportTimer);
+  faultsReportTimer = undefined;
+  postEvent({ kind: "faults", faults: injector.faults() });
 }
 
-async function askInjector(request: InjectorRequest): Promise<InjectorAnswer> {
+async function dispatchToInjector(request: InjectorRequest): Promise<InjectorResponse> {
   if (request.kind !== "set" || request.fault.target === undefined || targetsPath(request.fault.kind))
     return handleInjectorRequest(injector, request, openTally);
   // Only the API server can resolve a resource name, so wait for it if it has not started yet.
-  const api = await (running ?? new Promise<ServedApi>((resolve) => waitingForBegin.push(resolve)));
+  const api = await (apiPromise ?? new Promise<ServedApi>((resolve) => waitingForBegin.push(resolve)));
   await api.ready;
   const target = await api.resourceNamed(request.fault.target, request.fault.name);
   return handleInjectorRequest(injector, { ...request, fault: { ...request.fault, target } }, openTally);
 }
-async function answerClients({ serial, request }: Extract<ApiThreadCommand, { readonly kind: "clients" }>): Promise<void> {
-  const answer = await askInjector(request).catch((error: Error) => ({ refused: error.message }));
+async function respondToInjectorRequest({ serial, request }: Extract<ApiThreadCommand, { readonly kind: "clients" }>): Promise<void> {
+  const answer = await dispatchToInjector(request).catch((error: Error) => ({ refused: error.message }));
   reportFaults();
-  tell({ kind: "clients", serial, answer });
+  postEvent({ kind: "clients", serial, answer });
 }
 
 let links: MirroredLinks | undefined;
-let running: Promise<ServedApi> | undefined;
+let apiPromise: Promise<ServedApi> | undefined;
 const waitingForBegin: ((api: Promise<ServedApi>) => void)[] = [];
 
-function begin({ paths, ...state }: Extract<ApiThreadCommand, { readonly kind: "begin" }>): Promise<ServedApi> {
+function startApi({ paths, ...state }: Extract<ApiThreadCommand, { readonly kind: "begin" }>): Promise<ServedApi> {
   const clock = offsetClock(createNodeClock(), args.clockOffsetMs ?? new Float64Array(1));
   links = new MirroredLinks(state);
   const options: ServeApiOptions = {
@@ -134,50 +134,51 @@ function begin({ paths, ...state }: Extract<ApiThreadCommand, { readonly kind: "
     injector,
     links,
     etcd: new EtcdStub(new ThreadCalls({ port: store, paths, nowMs: () => clock.monotonicMs() })),
-    host: { clock, log: forwardedLog(), random: createNodeRandom() },
-    onFrontSocketChanged: (fd) => tell({ kind: "front", fd }),
+    host: { clock, log: createForwardingLog(), random: createNodeRandom() },
+    onFrontSocketChanged: (fd) => postEvent({ kind: "front", fd }),
   };
   return startOrUnwind((disposers) => serveApi(options, disposers));
 }
 
-const failed = (error: unknown): void => tell({ kind: "failed", message: error instanceof Error ? error.message : String(error) });
+const reportFailure = (error: unknown): void =>
+  postEvent({ kind: "failed", message: error instanceof Error ? error.message : String(error) });
 
 async function reloadKeys(serial: number): Promise<void> {
   try {
-    (await running)?.reloadKeys();
-    tell({ kind: "keys", serial });
+    (await apiPromise)?.reloadKeys();
+    postEvent({ kind: "keys", serial });
   } catch (error) {
-    tell({ kind: "keys", serial, problem: (error as Error).message });
+    postEvent({ kind: "keys", serial, problem: (error as Error).message });
   }
 }
 
 async function stop(): Promise<void> {
   // If the API server failed to start, the failure was already reported and there is nothing to stop.
-  const api = await running?.catch(() => undefined);
+  const api = await apiPromise?.catch(() => undefined);
   await api?.stop();
-  tell({ kind: "stopped" });
+  postEvent({ kind: "stopped" });
 }
 
-orders.on("message", (order: ApiThreadCommand) => {
-  switch (order.kind) {
+mainThread.on("message", (command: ApiThreadCommand) => {
+  switch (command.kind) {
     case "begin":
-      running = begin(order);
-      for (const resolve of waitingForBegin.splice(0)) resolve(running);
-      running.then((api) => {
-        tell({ kind: "listening" });
-        return api.ready.then(() => tell({ kind: "ready" }));
-      }, failed);
+      apiPromise = startApi(command);
+      for (const resolve of waitingForBegin.splice(0)) resolve(apiPromise);
+      apiPromise.then((api) => {
+        postEvent({ kind: "listening" });
+        return api.ready.then(() => postEvent({ kind: "ready" }));
+      }, reportFailure);
       return;
     case "links":
-      return links?.changed(order);
+      return links?.update(command);
     case "health":
-      return health.changed(order);
+      return health.changed(command);
     case "clients":
-      return void answerClients(order);
+      return void respondToInjectorRequest(command);
     case "keys":
-      return void reloadKeys(order.serial);
+      return void reloadKeys(command.serial);
     case "stop":
       return void stop();
   }
 });
-tell({ kind: "loaded" });
+postEvent({ kind: "loaded" });

@@ -19,7 +19,7 @@ import { type RunningLoops, releaseLeases, startLoops } from "../../loops/index.
 import { type ApiConfig, assembleApi } from "../api-assembly/index.js";
 import type { ApiAddresses, ApiArguments } from "./api-messages.js";
 import { type ApiHost, type ApiSettings, readApiSettings } from "./api-settings.js";
-import { FrontListener } from "./front.js";
+import { SharedAddressListener } from "./front.js";
 import { serveJoin } from "./join-page.js";
 import { listReservedMasterNames } from "./master-names.js";
 import { OtherMasters } from "./other-masters.js";
@@ -43,7 +43,7 @@ export interface ServeApiOptions extends ApiArguments {
 }
 
 /** A cluster that replays a recording must not contact the webhooks, nodes and servers of the recorded cluster. */
-const refuseDial = (): Promise<never> => Promise.reject(new Error("this cluster replays a recording and calls no other servers"));
+const rejectDial = (): Promise<never> => Promise.reject(new Error("this cluster replays a recording and calls no other servers"));
 
 export interface ServedApi extends RunningApiServer {
   /** Reloads the keys and certificates from the data directory. */
@@ -60,14 +60,14 @@ interface ClusterApiOptions {
 
 /** Builds an API server's configuration from a cluster's settings and keys. The store may be in this process or remote. */
 export function configureClusterApi({ settings, spec, host, clusterDir, auditLog }: ClusterApiOptions, pki: ActiveKeys) {
-  const advertise = { ...chooseAdvertisedAddress(addressOf(spec.url), spec.front), own: ownEndpoint(spec) };
+  const advertise = { ...chooseAdvertisedAddress(addressOf(spec.url), spec.front), own: getOwnEndpoint(spec) };
   const { allowedHosts = [], allowedOrigins = [] } = settings.serving ?? {};
   const isReplay = clusterDir !== undefined && readClusterFile(clusterDir)?.recording !== undefined;
   return {
     ...readApiSettings(settings, host, auditLog),
     ...(clusterDir !== undefined && { dial: dialPods(clusterDir) }),
     // A replayed recording has the RBAC bindings of another cluster, so only administrators are authorized.
-    ...(isReplay && { dial: refuseDial, authorization: [] }),
+    ...(isReplay && { dial: rejectDial, authorization: [] }),
     clock: host.clock,
     log: host.log,
     tokenKey: pki.serviceAccountKey,
@@ -101,7 +101,7 @@ export async function serveApi(options: ServeApiOptions, disposers: Disposers): 
   const loops = disposers.use(startMasterLoops(options, api, pki));
   const frontAddress = spec.front === undefined ? undefined : addressOf(spec.front);
   const front = disposers.use(
-    new FrontListener({
+    new SharedAddressListener({
       api,
       host,
       address: frontAddress,
@@ -111,10 +111,12 @@ export async function serveApi(options: ServeApiOptions, disposers: Disposers): 
     }),
   );
   const retryMs = CLUSTER_LIMITS.FRONT_NAME_RETRY_MS;
-  const extraListeners = extraListenAddresses(options).map((address) => disposers.use(new FrontListener({ api, host, address, retryMs })));
-  const ownEndpointUrl = listedUrl(config.advertise);
+  const extraListeners = extraListenAddresses(options).map((address) =>
+    disposers.use(new SharedAddressListener({ api, host, address, retryMs })),
+  );
+  const ownEndpointUrl = ownEndpointUrlOf(config.advertise);
   const others = new OtherMasters({ api, clock: host.clock, configuredUrls: spec.others ?? [], ownEndpointUrl, tls: pki.nodeClient });
-  disposers.use(stepAsideWhenSick(options, { api, fronts: [front, ...extraListeners], others, loops }));
+  disposers.use(stepAsideWhenUnhealthy(options, { api, fronts: [front, ...extraListeners], others, loops }));
   return { ...api, reloadKeys: () => pki.apply(readPki(clusterDir), api) };
 }
 
@@ -155,11 +157,11 @@ function startMasterLoops(
 
 interface StepAsideTargets {
   readonly api: RunningApiServer;
-  readonly fronts: readonly FrontListener[];
+  readonly fronts: readonly SharedAddressListener[];
   readonly others: OtherMasters;
   readonly loops: RunningLoops;
 }
-function stepAsideWhenSick({ name, health, host }: ServeApiOptions, { api, fronts, others, loops }: StepAsideTargets): StepAside {
+function stepAsideWhenUnhealthy({ name, health, host }: ServeApiOptions, { api, fronts, others, loops }: StepAsideTargets): StepAside {
   const logReleaseFailure = ({ message }: Error): void => host.log.warn("cannot hand over the scheduler and controllers", { why: message });
   return new StepAside({
     health,
@@ -168,14 +170,14 @@ function stepAsideWhenSick({ name, health, host }: ServeApiOptions, { api, front
     promptReconnect: api.sendAway,
     stepAside: (why) => {
       // Stop accepting first, so that clients that receive GOAWAY do not reconnect to this master.
-      for (const front of fronts) front.setAside(true);
+      for (const front of fronts) front.setSuspended(true);
       api.stepAside(why);
       loops.setAside(true);
       others.withReadyClient((client) => releaseLeases(client, name)).catch(logReleaseFailure);
     },
     resumeServing: () => {
       api.comeBack();
-      for (const front of fronts) front.setAside(false);
+      for (const front of fronts) front.setSuspended(false);
       loops.setAside(false);
     },
   });
@@ -195,21 +197,21 @@ const urlHost = (url: string): string => addressOf(url).host;
 /** Returns the API address for pods: the shared address if pods can reach it, and otherwise this master's own. */
 export function chooseAdvertisedAddress(ownAddress: Address, front: string | undefined): Advertised {
   const shared = front === undefined ? undefined : addressOf(front);
-  if (shared !== undefined && isReachable(shared.host)) return { ip: shared.host, port: shared.port, scope: "shared" };
-  return { ip: advertisedIp(ownAddress.host), port: ownAddress.port, scope: isReachable(ownAddress.host) ? "own" : "none" };
+  if (shared !== undefined && isRoutableIp(shared.host)) return { ip: shared.host, port: shared.port, scope: "shared" };
+  return { ip: advertisedIp(ownAddress.host), port: ownAddress.port, scope: isRoutableIp(ownAddress.host) ? "own" : "none" };
 }
 /**
  * Returns this master's entry for the Endpoints of the `kubernetes` Service in a multi-master cluster. Returns
  * undefined unless all masters are routable on the same port, because the Endpoints have a single port.
  */
-export function ownEndpoint({ url, reachedAt = url, others = [], mayGrow = false }: ApiAddresses): Advertised["own"] {
+export function getOwnEndpoint({ url, reachedAt = url, others = [], mayGrow = false }: ApiAddresses): Advertised["own"] {
   const { host, port } = addressOf(reachedAt);
-  const isReachableOnSamePort = (other: Address): boolean => isReachable(other.host) && other.port === port;
+  const isReachableOnSamePort = (other: Address): boolean => isRoutableIp(other.host) && other.port === port;
   return (mayGrow || others.length > 0) && [reachedAt, ...others].map(addressOf).every(isReachableOnSamePort)
     ? { ip: host, port }
     : undefined;
 }
-function listedUrl(advertise: Advertised): string | undefined {
+function ownEndpointUrlOf(advertise: Advertised): string | undefined {
   const ownAddress = advertise.own ?? (advertise.scope === "own" ? advertise : undefined);
   return ownAddress && `https://${hostPort({ host: ownAddress.ip, port: ownAddress.port })}`;
 }
@@ -221,7 +223,7 @@ export const apiServerIdentity = ({ scope, ip, port }: Advertised, url: string):
   hostname: hostname(),
   ...(scope === "own" ? { address: hostPort({ host: ip, port }) } : { among: url, address: hostPort(addressOf(url)) }),
 });
-const isReachable = (host: string): boolean => isIP(host) !== 0 && advertisedIp(host) === host;
+const isRoutableIp = (host: string): boolean => isIP(host) !== 0 && advertisedIp(host) === host;
 
 /** Endpoints must not be loopback addresses. Falls back to another address of this machine, and then to a documentation address. */
 function advertisedIp(host: string): string {

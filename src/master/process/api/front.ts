@@ -7,7 +7,7 @@ import type { Listener } from "../../../lib/http/index.js";
 /** How long in-flight responses may take before the socket is closed. */
 const RELEASE_GRACE_MS = 100;
 
-export interface FrontOptions {
+export interface SharedAddressOptions {
   readonly api: Pick<RunningApiServer, "listen" | "ready" | "listeners">;
   readonly host: Pick<Host, "clock" | "log">;
   /** The shared address, or undefined if the cluster has none. */
@@ -27,17 +27,17 @@ export interface FrontOptions {
  * machine, they inherit the same listening socket and all accept on it. Otherwise only one master at a time can bind
  * the address. An unhealthy master suspends its listener, so that clients reach a healthy one.
  */
-export class FrontListener {
-  readonly #options: FrontOptions;
+export class SharedAddressListener {
+  readonly #options: SharedAddressOptions;
   #listener: Listener | undefined;
-  #isAside = false;
+  #isSuspended = false;
   #isStopped = false;
   #isBinding = false;
 
-  constructor(options: FrontOptions) {
+  constructor(options: SharedAddressOptions) {
     this.#options = options;
     const { api, fd, listensWhenReady } = options;
-    if (fd === undefined) this.#bind();
+    if (fd === undefined) this.#bindWithRetry();
     else if (listensWhenReady) void this.#listenOnInherited(fd);
     else this.#listener = api.listeners.find((listener) => listener.fd === fd);
   }
@@ -45,16 +45,16 @@ export class FrontListener {
     this.#isStopped = true;
   }
 
-  setAside(isAside: boolean): void {
+  setSuspended(isSuspended: boolean): void {
     const { fd, host } = this.#options;
-    this.#isAside = isAside;
+    this.#isSuspended = isSuspended;
     if (fd === undefined) {
-      if (isAside) host.clock.after(RELEASE_GRACE_MS, () => this.#releaseIfAside());
-      else this.#bind();
+      if (isSuspended) host.clock.after(RELEASE_GRACE_MS, () => this.#closeIfSuspended());
+      else this.#bindWithRetry();
       return;
     }
-    const hasFailed = this.#listener?.setAccepting(!isAside) === false;
-    if (hasFailed) host.log.error(`cannot ${isAside ? "stop" : "resume"} accepting at the front address`);
+    const hasFailed = this.#listener?.setAccepting(!isSuspended) === false;
+    if (hasFailed) host.log.error(`cannot ${isSuspended ? "stop" : "resume"} accepting at the front address`);
   }
 
   async #listenOnInherited(fd: number): Promise<void> {
@@ -63,7 +63,7 @@ export class FrontListener {
     if (this.#isStopped) return;
     try {
       this.#listener = await api.listen({ fd });
-      if (this.#isAside) this.setAside(true);
+      if (this.#isSuspended) this.setSuspended(true);
     } catch (error) {
       host.log.error("cannot listen at the front address", { why: (error as Error).message });
     }
@@ -73,9 +73,9 @@ export class FrontListener {
    * Retries binding the shared address until it succeeds, which happens when the previous holder exits or suspends its
    * listener, or when a virtual IP moves to this machine. This is used only without an inherited socket.
    */
-  #bind(): void {
+  #bindWithRetry(): void {
     const { api, address, host, onSocketChanged } = this.#options;
-    if (address === undefined || this.#isStopped || this.#isAside || this.#isBinding || this.#listener !== undefined) return;
+    if (address === undefined || this.#isStopped || this.#isSuspended || this.#isBinding || this.#listener !== undefined) return;
     this.#isBinding = true;
     const needsDnsLookup = isIP(address.host) === 0 && address.host !== "localhost";
     const retryMs = needsDnsLookup ? CLUSTER_LIMITS.FRONT_NAME_RETRY_MS : CLUSTER_LIMITS.FRONT_RETRY_MS;
@@ -85,18 +85,18 @@ export class FrontListener {
         this.#listener = listener;
         host.log.debug("holds the front address", { ...address });
         onSocketChanged?.(listener.fd);
-        this.#releaseIfAside();
+        this.#closeIfSuspended();
       },
       () =>
         host.clock.after(this.#options.retryMs ?? retryMs, () => {
           this.#isBinding = false;
-          this.#bind();
+          this.#bindWithRetry();
         }),
     );
   }
   /** Closes a socket that this master bound itself, because no other master can bind the address while it is open. */
-  #releaseIfAside(): void {
-    if (!this.#isAside || this.#listener === undefined) return;
+  #closeIfSuspended(): void {
+    if (!this.#isSuspended || this.#listener === undefined) return;
     this.#options.onSocketChanged?.(undefined);
     void this.#listener.close();
     this.#listener = undefined;

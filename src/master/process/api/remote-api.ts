@@ -32,7 +32,7 @@ export function serveRemote({ endpoints, tls, url, pki, cluster, ...callbacks }:
   return startOrUnwind(async (disposers) => {
     const host = { clock: createNodeClock(), log: createNodeLog({ level: "warn" }), random: createNodeRandom() };
     const keys = new ActiveKeys(pki);
-    const config = configureOrRefuse({ settings: {}, ...cluster, spec: { url }, host }, keys);
+    const config = configureOrThrowSettingsError({ settings: {}, ...cluster, spec: { url }, host }, keys);
     const etcd = await connectStore({ endpoints, ...omitUndefined({ tls }) }, { clock: host.clock, waits: onWaitingForStore }, disposers);
     const api = await assembleApi({ ...config, etcd, listen: [addressOf(url)] }, disposers);
     disposers.use(readPki && reloadCertificatesPeriodically({ readPki, keys, api, host }));
@@ -41,7 +41,7 @@ export function serveRemote({ endpoints, tls, url, pki, cluster, ...callbacks }:
 }
 
 /** Wraps configuration errors in SettingsRefused, which the CLI prints with a suggested fix. */
-const configureOrRefuse: typeof configureClusterApi = (api, keys) => {
+const configureOrThrowSettingsError: typeof configureClusterApi = (api, keys) => {
   try {
     return configureClusterApi(api, keys);
   } catch (error) {

@@ -71,7 +71,7 @@ export interface CertificateReloadOptions {
 
 /** Applies certificates that were renewed on disk to new connections. Open connections are not affected. */
 export function reloadCertificatesPeriodically(options: CertificateReloadOptions): { stop(): void } {
-  const { readPki, keys, api, host, intervalMs = CLUSTER_LIMITS.CERTIFICATE_LOOK_MS } = options;
+  const { readPki, keys, api, host, intervalMs = CLUSTER_LIMITS.CERTIFICATE_CHECK_INTERVAL_MS } = options;
   const reloadTask = new DelayedTask({
     clock: host.clock,
     failed: ({ message }) => host.log.warn("cannot reload the API's certificates", { why: message }),

@@ -1,2 +1,2 @@
 export { openLoopbackPort } from "./loopback.js";
-export { openClientPorts, servingOf } from "./ports.js";
+export { openClientPorts, toServerOptions } from "./ports.js";

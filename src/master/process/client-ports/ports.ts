@@ -119,7 +119,7 @@ const pagePolicy = (spec: Addresses): PagePolicy => ({
 const hostsOf = (urls: readonly string[]): readonly string[] =>
   urls.map(endpointOf).flatMap((endpoint) => (endpoint.kind === "tcp" ? [endpoint.host.toLowerCase()] : []));
 
-export function servingOf(set: ServingSettings = {}): { readonly streamsMax?: number; readonly keepAlive: KeepAlive } {
+export function toServerOptions(set: ServingSettings = {}): { readonly streamsMax?: number; readonly keepAlive: KeepAlive } {
   return {
     ...(set.streamsMax === undefined ? {} : { streamsMax: set.streamsMax }),
     keepAlive: {

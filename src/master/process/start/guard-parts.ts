@@ -4,23 +4,23 @@ import { shellQuote } from "../../../cluster/settings/index.js";
 import type { Host } from "../../../lib/host/index.js";
 import { askEtcdVersion, callPeerPort, type PeerSecurity } from "../../../lib/host/node/index.js";
 import { openLevelBackend } from "../../../store/backend/index.js";
-import { type Flags, type StartRefused, WAL_DIRECTORY } from "../../../store/etcd/decision/index.js";
-import type { GuardParts, MessageContext } from "../../../store/etcd/guard/index.js";
+import { type StartRefused, type StartupFlags, WAL_DIRECTORY } from "../../../store/etcd/decision/index.js";
+import type { GuardDeps, MessageContext } from "../../../store/etcd/guard/index.js";
 import { deriveTimeouts } from "../../../store/etcd/member/index.js";
 import { beginLoad, MVCC_FROM, MVCC_TO } from "../../../store/mvcc/index.js";
 import { openWal } from "../../../store/wal/index.js";
-import { clusterIdOf, foundersOf, memberIdOf } from "./ids.js";
+import { clusterIdOf, listBootstrapMembers, memberIdOf } from "./ids.js";
 import { createMachineRecords } from "./machine.js";
-import type { StartKind } from "./start-kind.js";
-import { adviseMaster, enclosingClusterDir, type MasterStartContext } from "./start-place.js";
+import type { LaunchMode } from "./start-kind.js";
+import { enclosingClusterDir, type MasterStartContext, suggestFixForMaster } from "./start-place.js";
 
 // The start guard checks a member's data directory against its configuration and its peers before the member may serve,
 // so that lost data or another cluster's data cannot cause a split brain. The guard does no I/O itself, so that it can
 // run in simulation. This module builds its production dependencies: disk, network and error messages.
 
-export interface GuardOptions extends Pick<GuardParts, "fatal" | "removed"> {
+export interface GuardOptions extends Pick<GuardDeps, "fatal" | "removed"> {
   readonly initialState: "new" | "existing";
-  readonly start: StartKind;
+  readonly start: LaunchMode;
   readonly forceNewCluster?: boolean;
 }
 
@@ -29,24 +29,24 @@ export interface GuardHost extends Pick<Host, "clock" | "disk" | "log"> {
 }
 
 /** Builds the start guard's dependencies for a real machine. */
-export function buildGuardDependencies(context: MasterStartContext, options: GuardOptions, host: GuardHost): GuardParts {
+export function buildGuardDependencies(context: MasterStartContext, options: GuardOptions, host: GuardHost): GuardDeps {
   const { cluster, dataDir } = context;
   const { disk, log, security } = host;
   return {
     host,
     flags: buildGuardFlags(context, options),
     times: deriveTimeouts(cluster.store),
-    calls: {
+    peerRequests: {
       request: (url, call) => callPeerPort(url, { ...call, security }),
       fetchEtcdVersion: (url, timeoutMs) => askEtcdVersion(url, { security, timeoutMs }),
     },
     machine: createMachineRecords(context),
-    wording: buildGuardMessages(context),
+    messageContext: buildGuardMessages(context),
     // The guard uses these dependencies to inspect the member's WAL and backend without starting the member.
-    surveyParts: ({ id, clusterId, members: seeds, founder }) => ({
+    createScanDeps: ({ id, clusterId, members: seeds, isInitialMember }) => ({
       host,
-      // `founder` is true for a member of the initial bootstrap, as opposed to one that joined later.
-      config: { ...cluster.store, id, clusterId, seeds, initialMembers: founder ? seeds : [], forceNewCluster: false },
+      // `isInitialMember` is true for a member of the initial bootstrap, as opposed to one that joined later.
+      config: { ...cluster.store, id, clusterId, seeds, initialMembers: isInitialMember ? seeds : [], forceNewCluster: false },
       walDirectory: WAL_DIRECTORY,
       openWal,
       openBackend: () => openLevelBackend({ log, disk, directory: "backend", nativeDirectory: join(dataDir, "backend") }),
@@ -59,9 +59,9 @@ export function buildGuardDependencies(context: MasterStartContext, options: Gua
   };
 }
 
-function buildGuardFlags(context: MasterStartContext, { initialState, start, forceNewCluster = false }: GuardOptions): Flags {
+function buildGuardFlags(context: MasterStartContext, { initialState, start, forceNewCluster = false }: GuardOptions): StartupFlags {
   // These are the members of the initial bootstrap, as in etcd's --initial-cluster.
-  const members = foundersOf(context.cluster);
+  const members = listBootstrapMembers(context.cluster);
   const peerUrls = context.spec.advertisePeerUrls;
   return {
     id: memberIdOf(peerUrls, context.cluster.store.token),
@@ -72,7 +72,7 @@ function buildGuardFlags(context: MasterStartContext, { initialState, start, for
     identityFromData: start.identityFromData,
     forceNewCluster,
     // Reject a leftover --force-new-cluster flag that an earlier startup has already applied.
-    refusesSpentForce: enclosingClusterDir(context) !== undefined,
+    rejectsRepeatedForce: enclosingClusterDir(context) !== undefined,
   };
 }
 
@@ -83,9 +83,9 @@ function buildGuardMessages(context: MasterStartContext): MessageContext {
     name: spec.name,
     dataDir,
     pathOf: (file) => shellQuote(join(dataDir, file)),
-    rejoinFix: adviseMaster("memberLost", context),
-    forceFix: adviseMaster("majorityLost", context),
-    ranBefore: () => ranBeforeError(context),
+    rejoinFix: suggestFixForMaster("memberLost", context),
+    forceFix: suggestFixForMaster("majorityLost", context),
+    ranBefore: () => missingDataError(context),
   };
 }
 
@@ -93,7 +93,7 @@ function buildGuardMessages(context: MasterStartContext): MessageContext {
  * Builds the error for a member that has run before but has no data now. `trimast etcd` and the library API know only
  * the member's own directory, so in those cases the cluster spec is read from the parent directory.
  */
-function ranBeforeError({ dataDir, clusterDir, cluster, advice }: MasterStartContext): StartRefused {
+function missingDataError({ dataDir, clusterDir, cluster, advice }: MasterStartContext): StartRefused {
   const parent = dirname(resolve(dataDir));
   const enclosingSpec = clusterDir === undefined ? readClusterFile(parent)?.spec : undefined;
   return lostDataError(parent, enclosingSpec ?? cluster, basename(resolve(dataDir)), advice?.config);

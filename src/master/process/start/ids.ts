@@ -37,7 +37,7 @@ export const successorClusterId = (old: ClusterId): ClusterId =>
 export const isSuccessor = (id: ClusterId, old: ClusterId): boolean => Number(id >> 32n) === lineageOf(old).readUInt32BE(0);
 
 /** The members that a cluster is born with, the same list on each of them. */
-export function foundersOf({ masters, store }: ClusterSpec): readonly Member[] {
+export function listBootstrapMembers({ masters, store }: ClusterSpec): readonly Member[] {
   return masters.map((m) => ({
     id: memberIdOf(m.advertisePeerUrls, store.token),
     name: m.name,

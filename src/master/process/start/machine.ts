@@ -15,7 +15,7 @@ import { hexId } from "../../../lib/base/index.js";
 import { isSecure } from "../../../lib/host/index.js";
 import { createNodeDisk } from "../../../lib/host/node/index.js";
 import { IDENTITY_FILE, REMOVED_FILE, type Sibling, WAL_DIRECTORY } from "../../../store/etcd/decision/index.js";
-import type { Machine } from "../../../store/etcd/guard/index.js";
+import type { HostRecords } from "../../../store/etcd/guard/index.js";
 import { MemberApi, readMemberIdentity, type StoreMember } from "../../../store/etcd/member/index.js";
 import { type RecoveryRecord, readRecovery } from "../../machine/index.js";
 import { isSuccessor } from "./ids.js";
@@ -26,7 +26,7 @@ import { enclosingClusterDir, type MasterStartContext } from "./start-place.js";
  * serve. It needs the record that this master has run before, and the identities of its siblings (other masters whose
  * data is in the same cluster directory). The caller must hold the lock on the master's directory.
  */
-export function createMachineRecords(context: MasterStartContext): Machine {
+export function createMachineRecords(context: MasterStartContext): HostRecords {
   const { dataDir, clusterDir } = context;
   const record = findStartRecord(context);
   return {

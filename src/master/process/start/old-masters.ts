@@ -9,7 +9,7 @@ import { readOwnRecovery, usesClusterKeys } from "./machine.js";
 import type { MasterStartContext } from "./start-place.js";
 
 /** The interval is short because old masters that come back keep serving until they are notified. */
-const NOTIFY_EVERY_MS = 1_000;
+const NOTIFY_INTERVAL_MS = 1_000;
 
 /**
  * Prevents a split brain after `trimast recover` has replaced a cluster. Masters of the old cluster may come back and
@@ -22,28 +22,28 @@ export class OldMasterNotifier {
   readonly #member: StoreMember;
   readonly #guard: StartGuard;
   /** Addresses with a request in flight. They are skipped, so that an unresponsive one does not delay the others. */
-  readonly #pending = new Set<string>();
+  readonly #inFlightUrls = new Set<string>();
   /**
    * The addresses from the first round that have not been contacted yet. Addresses discovered later are not added,
    * because that would make this cluster give up its virtual IP again.
    */
-  #untried: Set<string> | undefined;
+  #uncontactedUrls: Set<string> | undefined;
   /** The old masters, or undefined until the recovery record has been read. */
-  #masters: readonly OldMaster[] | undefined;
+  #oldMasters: readonly OldMaster[] | undefined;
   #lastErrorMessage = "";
 
   constructor(context: MasterStartContext, member: StoreMember, guard: StartGuard) {
     this.#context = context;
     this.#member = member;
     this.#guard = guard;
-    if (!usesClusterKeys(context)) this.#masters = [];
+    if (!usesClusterKeys(context)) this.#oldMasters = [];
   }
 
   /** The masters of other clusters with the same origin. Old masters with the override count even if they are unreachable now. */
   get rivals(): readonly RivalStatus[] {
-    const serving = (this.#masters ?? []).filter((m) => m.goesOn);
+    const serving = (this.#oldMasters ?? []).filter((m) => m.goesOn);
     const predecessors = serving.map((m) => ({ kind: "predecessor", at: m.name, address: hostOf(m.peerUrl) }) as const);
-    const others = this.#guard.succession.rivals.map(
+    const others = this.#guard.replacementDetector.rivals.map(
       // The kind "founding" means that the same cluster was bootstrapped a second time.
       ({ kind, at }): RivalStatus => (kind === "founding" ? { kind: "successor", at, isSecondFounding: true } : { kind, at }),
     );
@@ -55,57 +55,57 @@ export class OldMasterNotifier {
    * it, because otherwise a recovery test could take over production's address during an outage.
    */
   get isContested(): boolean {
-    const areAllTried = this.#masters?.length === 0 || this.#untried?.size === 0;
-    return this.#guard.succession.hasPendingDecision || !areAllTried || this.rivals.some(({ kind }) => kind === "predecessor");
+    const areAllContacted = this.#oldMasters?.length === 0 || this.#uncontactedUrls?.size === 0;
+    return this.#guard.replacementDetector.hasPendingDecision || !areAllContacted || this.rivals.some(({ kind }) => kind === "predecessor");
   }
 
   /** Notifies the old masters periodically, until the member stops or none is left. */
-  async keepNotifying(): Promise<void> {
-    while (!this.#member.stopped && this.#masters?.length !== 0) {
-      if (this.#member.hasState) await this.#beginRound().catch((error: unknown) => this.#logFailure(error));
-      await sleep(NOTIFY_EVERY_MS, undefined, { ref: false });
+  async runUntilStopped(): Promise<void> {
+    while (!this.#member.stopped && this.#oldMasters?.length !== 0) {
+      if (this.#member.hasState) await this.#notifyAll().catch((error: unknown) => this.#logFailure(error));
+      await sleep(NOTIFY_INTERVAL_MS, undefined, { ref: false });
     }
   }
 
-  async #beginRound(): Promise<void> {
+  async #notifyAll(): Promise<void> {
     const record = await readOwnRecovery(this.#context, this.#member);
-    this.#masters = record?.oldMasters ?? [];
+    this.#oldMasters = record?.oldMasters ?? [];
     if (record === undefined) return;
-    this.#untried ??= new Set(record.oldMasters.map(({ peerUrl }) => peerUrl));
-    for (const master of record.oldMasters.filter(({ peerUrl }) => !this.#pending.has(peerUrl))) {
-      this.#pending.add(master.peerUrl);
+    this.#uncontactedUrls ??= new Set(record.oldMasters.map(({ peerUrl }) => peerUrl));
+    for (const master of record.oldMasters.filter(({ peerUrl }) => !this.#inFlightUrls.has(peerUrl))) {
+      this.#inFlightUrls.add(master.peerUrl);
       void this.#notify(master, record)
         .catch((error: unknown) => this.#logFailure(error))
         .finally(() => {
-          this.#pending.delete(master.peerUrl);
-          this.#untried?.delete(master.peerUrl);
+          this.#inFlightUrls.delete(master.peerUrl);
+          this.#uncontactedUrls?.delete(master.peerUrl);
         });
     }
   }
 
   async #notify({ name, peerUrl }: OldMaster, record: RecoveryRecord): Promise<void> {
-    const { asker, identity, succession } = this.#guard;
+    const { peerClient, identity, replacementDetector } = this.#guard;
     // If the address has rejoined this cluster, a no-op update removes it from the record.
-    if (this.#memberUrls().includes(peerUrl)) return this.#update(record, (masters) => masters);
-    const memberList = await asker.fetchMemberList(peerUrl, "members");
+    if (this.#memberUrls().includes(peerUrl)) return this.#updateRecord(record, (masters) => masters);
+    const memberList = await peerClient.fetchMemberList(peerUrl, "members");
     if (memberList === undefined || memberList.clusterId === identity.clusterId) return;
     // Exchange ancestry with the peer (the IDs of the clusters that each side replaced), to determine which cluster is
     // the newer one.
-    const peerStanding = await succession.exchangeStandings({ ...memberList, name, url: peerUrl });
-    if (peerStanding === undefined) {
+    const peerAncestry = await replacementDetector.exchangeStatus({ ...memberList, name, url: peerUrl });
+    if (peerAncestry === undefined) {
       // The peer runs an older version, which cannot be stopped from here. Report it if its cluster still has a quorum.
-      const hasQuorum = (await asker.fetchMemberList(peerUrl, "quorum")) !== undefined;
-      if (hasQuorum) succession.report({ kind: "predecessor", at: name });
-    } else if (peerStanding.overruled.includes(record.clusterId))
-      await this.#update(record, (masters) => masters.map((m) => (m.peerUrl === peerUrl ? { ...m, goesOn: true } : m)));
+      const hasQuorum = (await peerClient.fetchMemberList(peerUrl, "quorum")) !== undefined;
+      if (hasQuorum) replacementDetector.report({ kind: "predecessor", at: name });
+    } else if (peerAncestry.overruled.includes(record.clusterId))
+      await this.#updateRecord(record, (masters) => masters.map((m) => (m.peerUrl === peerUrl ? { ...m, goesOn: true } : m)));
     // The peer has accepted the recovery. Add its members, because some may have joined or moved after the backup was
     // taken.
-    else if (isSuccessorOf(await succession.buildStanding(), peerStanding))
-      await this.#update(record, (masters) => [...masters, ...toOldMasters(memberList.members)]);
+    else if (isSuccessorOf(await replacementDetector.buildStatus(), peerAncestry))
+      await this.#updateRecord(record, (masters) => [...masters, ...toOldMasters(memberList.members)]);
   }
 
   /** Updates the record, and drops the addresses that have rejoined this cluster. */
-  async #update(cachedRecord: RecoveryRecord, change: (masters: readonly OldMaster[]) => readonly OldMaster[]): Promise<void> {
+  async #updateRecord(cachedRecord: RecoveryRecord, change: (masters: readonly OldMaster[]) => readonly OldMaster[]): Promise<void> {
     const apply = (record: RecoveryRecord | undefined): RecoveryRecord | undefined =>
       record && { ...record, oldMasters: withoutMembers(change(record.oldMasters), this.#memberUrls()) };
     if (this.#member.isLearner || JSON.stringify(apply(cachedRecord)) === JSON.stringify(cachedRecord)) return;

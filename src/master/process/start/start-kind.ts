@@ -15,14 +15,14 @@ type StartedBy =
   | { readonly kind: "service"; readonly command: ServiceCommand; readonly clusterDir: string | undefined };
 
 /** If `identityFromData` is true, the member's ID is taken from its existing data rather than from the configuration. */
-export type StartKind = StartedBy & { readonly identityFromData: boolean };
+export type LaunchMode = StartedBy & { readonly identityFromData: boolean };
 
 /** The same information in its public form, which the library API and the on-disk argument files use. */
-export type StartFields = Pick<MasterArguments, "dataDecides" | "service" | "clusterDir">;
+export type LaunchFields = Pick<MasterArguments, "dataDecides" | "service" | "clusterDir">;
 
-export function toStartKind({ dataDecides: identityFromData = false, service, clusterDir }: StartFields): StartKind {
+export function toLaunchMode({ dataDecides: identityFromData = false, service, clusterDir }: LaunchFields): LaunchMode {
   if (service !== undefined) return { kind: "service", command: service, clusterDir, identityFromData };
   return clusterDir === undefined ? { kind: "standalone", identityFromData } : { kind: "command", clusterDir, identityFromData };
 }
 
-export const serviceCommandOf = (start: StartKind): ServiceCommand | undefined => (start.kind === "service" ? start.command : undefined);
+export const getServiceCommand = (start: LaunchMode): ServiceCommand | undefined => (start.kind === "service" ? start.command : undefined);

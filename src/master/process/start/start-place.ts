@@ -19,7 +19,7 @@ export const enclosingClusterDir = ({ dataDir, clusterDir }: MasterStartContext)
   clusterDir !== undefined && resolve(clusterDir) === dirname(resolve(dataDir)) ? clusterDir : undefined;
 
 /** Returns the suggested fix for a problem, using the commands that match how this master was started. */
-export function adviseMaster(problem: Problem, context: MasterStartContext): string {
+export function suggestFixForMaster(problem: Problem, context: MasterStartContext): string {
   const { spec, dataDir, advice } = context;
   const clusterDir = enclosingClusterDir(context);
   const kind = advice?.kind ?? (clusterDir === undefined ? "etcd" : detectClusterKind(clusterDir, "master"));

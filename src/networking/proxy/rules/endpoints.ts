@@ -1,5 +1,5 @@
 import type { Endpoint, EndpointSlice, ServicePort } from "../../../kube/api/index.js";
-import type { Backend, Family, NodePlace, Target } from "./types.js";
+import type { Backend, Family, NodeTopology, Target } from "./types.js";
 
 /** An endpoint of one port of a service. */
 export interface PortEndpoint extends Backend {
@@ -17,7 +17,7 @@ export interface PortEndpoint extends Backend {
 export function endpointsOf(
   { name = "", protocol }: ServicePort,
   slices: readonly EndpointSlice[],
-  here: NodePlace,
+  here: NodeTopology,
   family: Family,
 ): readonly PortEndpoint[] {
   const endpoints = new Map<string, PortEndpoint>();
@@ -34,7 +34,7 @@ export function endpointsOf(
   return [...endpoints.values()].sort((a, b) => (a.address === b.address ? a.port - b.port : a.address < b.address ? -1 : 1));
 }
 
-function toPortEndpoint({ conditions, nodeName, hints }: Endpoint, backend: Backend, here: NodePlace): PortEndpoint {
+function toPortEndpoint({ conditions, nodeName, hints }: Endpoint, backend: Backend, here: NodeTopology): PortEndpoint {
   const { ready = true, serving = ready, terminating = false } = conditions ?? {};
   return {
     ...backend,
@@ -57,7 +57,7 @@ export const servingOf = (endpoints: readonly PortEndpoint[]): readonly Backend[
   endpoints.filter(({ isReady, isLastResort }) => isReady || isLastResort).map(({ address, port }) => ({ address, port }));
 
 /** Hints are followed only if every ready endpoint has one, and one of them is for this place: otherwise some endpoint would get no traffic. */
-function nearest(endpoints: readonly PortEndpoint[], here: NodePlace): readonly PortEndpoint[] {
+function nearest(endpoints: readonly PortEndpoint[], here: NodeTopology): readonly PortEndpoint[] {
   if (!endpoints.some(({ isReady }) => isReady)) return endpoints;
   for (const [hints, place] of [
     [({ nodes }: PortEndpoint) => nodes, here.name],
@@ -70,7 +70,7 @@ function nearest(endpoints: readonly PortEndpoint[], here: NodePlace): readonly 
 }
 
 /** Where connections go under the policy `Cluster`. */
-export function clusterTarget(endpoints: readonly PortEndpoint[], here: NodePlace): Target {
+export function clusterTarget(endpoints: readonly PortEndpoint[], here: NodeTopology): Target {
   return toTarget(nearest(usable(endpoints), here), "refuse");
 }
 /** Where they go under the policy `Local`: a node without an endpoint of its own is silent, so that balancers leave it out. */

@@ -1,7 +1,7 @@
 import type { EndpointSlice, Service } from "../../../kube/api/index.js";
 import { endpointsOf } from "./endpoints.js";
 import { keyOf, slicesByService } from "./rules.js";
-import { familyOf, type NodePlace } from "./types.js";
+import { familyOf, type NodeTopology } from "./types.js";
 
 /** What balancers are told of a service that only nodes with endpoints serve. */
 export interface ServiceHealth {
@@ -10,7 +10,7 @@ export interface ServiceHealth {
   readonly localEndpoints: number;
 }
 
-export function healthOf(services: readonly Service[], slices: readonly EndpointSlice[], here: NodePlace): readonly ServiceHealth[] {
+export function healthOf(services: readonly Service[], slices: readonly EndpointSlice[], here: NodeTopology): readonly ServiceHealth[] {
   const byService = slicesByService(slices);
   return services.flatMap((service) => {
     const { healthCheckNodePort = 0, ports = [], externalTrafficPolicy } = service.spec;

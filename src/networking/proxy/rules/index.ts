@@ -5,7 +5,7 @@ export {
   type Backend,
   type Family,
   familyOf,
-  type NodePlace,
+  type NodeTopology,
   type OwnServices,
   type Protocol,
   type ServiceRule,

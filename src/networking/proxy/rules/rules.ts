@@ -1,6 +1,6 @@
 import type { EndpointSlice, Service, ServicePort } from "../../../kube/api/index.js";
 import { clusterTarget, endpointsOf, localTarget, machineTarget, servingOf } from "./endpoints.js";
-import { type Family, familyOf, type NodePlace, type OwnServices, type Protocol, type ServiceRule, type Target } from "./types.js";
+import { type Family, familyOf, type NodeTopology, type OwnServices, type Protocol, type ServiceRule, type Target } from "./types.js";
 
 const SERVICE_LABEL = "kubernetes.io/service-name";
 /** Another proxy carries out services with this label. */
@@ -12,7 +12,7 @@ const AFFINITY_SECONDS = 10_800;
 export interface RulesInput {
   readonly services: readonly Service[];
   readonly slices: readonly EndpointSlice[];
-  readonly here: NodePlace;
+  readonly here: NodeTopology;
   /** They have addresses of IPv4 alone. */
   readonly own: OwnServices;
   /** Default: IPv4. One book has the rules of one family. */
@@ -39,7 +39,7 @@ interface Entry {
  */
 export class RuleBook {
   #entries: ReadonlyMap<string, Entry> = new Map();
-  #here: NodePlace | undefined;
+  #here: NodeTopology | undefined;
 
   rulesFor({ services, slices, here, own, family = "IPv4" }: RulesInput): readonly ServiceRule[] {
     const before = here === this.#here ? this.#entries : new Map<string, Entry>();

@@ -42,7 +42,7 @@ export interface ServiceRule {
 }
 
 /** What a node knows of itself. */
-export interface NodePlace {
+export interface NodeTopology {
   readonly name: string;
   readonly zone: string;
   /** Nodes that run nothing: the addresses of their pods are made up. */

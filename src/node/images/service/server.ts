@@ -47,7 +47,8 @@ export async function serveImages(socketPath: string, open: () => Promise<NodeIm
 async function takeSocket(server: Server, path: string): Promise<void> {
   const isTaken = await listen(server, path);
   if (isTaken) {
-    if (await isServed(path)) throw new ImageServiceError("another process has the images of this node open: end it, or wait for it");
+    if (await isSocketListening(path))
+      throw new ImageServiceError("another process has the images of this node open: end it, or wait for it");
     rmSync(path, { force: true });
     if (await listen(server, path)) return;
   }
@@ -64,7 +65,7 @@ function listen(server: Server, path: string): Promise<boolean> {
   });
 }
 /** Whether a process has the images open. */
-export async function isServed(socketPath: string): Promise<boolean> {
+export async function isSocketListening(socketPath: string): Promise<boolean> {
   if (!existsSync(socketPath)) return false;
   const place = shortSocketPath(socketPath);
   const answer = await new Promise<boolean>((resolve) => {

@@ -2,7 +2,7 @@ import { type PersistentVolume, type PersistentVolumeClaim, RESOURCES } from "..
 import { type CoreEventRecorder, isConflict, type RestClient, referenceTo } from "../../../kube/client/index.js";
 import { secondsText } from "../../../kube/meta/index.js";
 import type { Clock } from "../../../lib/host/index.js";
-import { bytesOf, grownStatus } from "./objects.js";
+import { bytesOf, resizedStatusPatch } from "./objects.js";
 import type { VolumeBackend } from "./places.js";
 
 // This module expands the local volumes that Trimast provisions, when a PVC's storage request is raised.
@@ -10,7 +10,7 @@ import type { VolumeBackend } from "./places.js";
 export interface ResizeContext {
   readonly client: RestClient;
   readonly clock: Clock;
-  readonly places: VolumeBackend;
+  readonly backend: VolumeBackend;
   readonly events: CoreEventRecorder;
 }
 const RESIZE_IN_PROGRESS = "ControllerResizeInProgress";
@@ -29,26 +29,26 @@ export async function expandVolume(context: ResizeContext, claim: PersistentVolu
   const volumes = context.client.resource<PersistentVolume>(RESOURCES.persistentVolumes);
   // Bypass the cache, because an outdated capacity could end up in the PVC.
   const volume = await volumes.get(claim.spec.volumeName ?? "");
-  if (!context.places.ownsVolume(volume) || volume.spec.claimRef?.uid !== claim.metadata.uid) return;
+  if (!context.backend.ownsVolume(volume) || volume.spec.claimRef?.uid !== claim.metadata.uid) return;
   // The request may have been lowered after the volume grew, and volumes never shrink.
   const isVolumeTooSmall = bytesOf(volume.spec.capacity) < bytesOf(claim.spec.resources?.requests);
   const storage = (isVolumeTooSmall ? claim.spec.resources?.requests : volume.spec.capacity)?.["storage"] ?? "0";
   const resizingClaim = await markResizing(context, claim, storage);
   if (resizingClaim === undefined) return;
   try {
-    await context.places.grow(volume, bytesOf({ storage }));
+    await context.backend.grow(volume, bytesOf({ storage }));
   } catch (error) {
     const why = error instanceof Error ? error.message : String(error);
     await markFailed(
       context,
       resizingClaim,
-      `Cannot grow volume ${volume.metadata.name} to ${storage} on ${context.places.hostName(volume)}: ${why}`,
+      `Cannot grow volume ${volume.metadata.name} to ${storage} on ${context.backend.hostName(volume)}: ${why}`,
     );
     throw error;
   }
   const { name, resourceVersion } = volume.metadata;
   if (isVolumeTooSmall) await volumes.patch(name, "merge", { metadata: { resourceVersion }, spec: { capacity: { storage } } });
-  if ((await patchStatus(context, resizingClaim, grownStatus(storage))) === undefined) return;
+  if ((await patchStatus(context, resizingClaim, resizedStatusPatch(storage))) === undefined) return;
   context.events.event(claimReference(claim), "Normal", "VolumeResizeSuccessful", "Resize volume succeeded");
 }
 

@@ -1,4 +1,4 @@
-export { grownStatus, isFolderVolume, isHollowClass } from "./objects.js";
+export { isFolderVolume, isHollowClass, resizedStatusPatch } from "./objects.js";
 export { hollowNodeBackend, nodeDiskBackend, type VolumeBackend } from "./places.js";
 export { type Provisioner, startProvisioner } from "./provisioner.js";
 export { remoteVolumeFolder } from "./remote.js";

@@ -25,7 +25,7 @@ export const isHollowClass = (found: StorageClass): boolean => isOwnClass(found)
 export const bytesOf = (amounts: Readonly<Record<string, string>> | undefined): bigint =>
   asWhole(parseQuantity(amounts?.["storage"] ?? "0"));
 /** Returns the strategic merge patch for the status of a resized PVC, like MarkFSResizeFinished in Kubernetes' pkg/volume/util. */
-export const grownStatus = (storage: string | undefined): object => ({
+export const resizedStatusPatch = (storage: string | undefined): object => ({
   capacity: { storage },
   allocatedResourceStatuses: { storage: null },
   conditions: ["Resizing", "FileSystemResizePending", "ControllerResizeError", "NodeResizeError"].map((type) => ({
@@ -35,7 +35,7 @@ export const grownStatus = (storage: string | undefined): object => ({
 });
 
 /** For which node a claim needs a volume from here; "": its class does not wait for the pod's. Undefined: it needs none. */
-export function wantedNode({ metadata, spec }: PersistentVolumeClaim): string | undefined {
+export function getSelectedNode({ metadata, spec }: PersistentVolumeClaim): string | undefined {
   const { annotations = {}, deletionTimestamp } = metadata;
   if (annotations[WANTED_FROM] !== PROVISIONER || deletionTimestamp !== undefined || spec.volumeName) return undefined;
   return annotations[SELECTED_NODE] ?? "";

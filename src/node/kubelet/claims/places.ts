@@ -1,5 +1,5 @@
 import type { PersistentVolume, PersistentVolumeClaim } from "../../../kube/api/index.js";
-import { bytesOf, isFolderVolume, type Place, volumeNameOf, wantedNode } from "./objects.js";
+import { bytesOf, getSelectedNode, isFolderVolume, type Place, volumeNameOf } from "./objects.js";
 import type { VolumeFolder } from "./volume-folder.js";
 
 // Trimast's built-in provisioner creates a local PersistentVolume for each PVC, like Rancher's local-path provisioner.
@@ -44,7 +44,7 @@ export function nodeDiskBackend(findFolder: (nodeName: string) => VolumeFolder |
     servesNode: (name) => findFolder(name) !== undefined,
     create: async (claim) => {
       const { metadata, spec } = claim;
-      const nodeName = wantedNode(claim) ?? "";
+      const nodeName = getSelectedNode(claim) ?? "";
       const request = {
         claim: `${metadata.namespace}/${metadata.name}`,
         bytes: bytesOf(spec.resources?.requests),

@@ -14,7 +14,16 @@ import {
 import type { Random } from "../../../lib/base/index.js";
 import type { Clock, Log } from "../../../lib/host/index.js";
 import { expandVolume, needsExpansion } from "./growth.js";
-import { HOLLOW_CLASS, isHollowClass, isOwnClass, isReleased, STANDARD_CLASS, volumeFor, volumeNameOf, wantedNode } from "./objects.js";
+import {
+  getSelectedNode,
+  HOLLOW_CLASS,
+  isHollowClass,
+  isOwnClass,
+  isReleased,
+  STANDARD_CLASS,
+  volumeFor,
+  volumeNameOf,
+} from "./objects.js";
 import type { VolumeBackend } from "./places.js";
 
 export interface ProvisionerOptions {
@@ -28,7 +37,7 @@ export interface ProvisionerOptions {
   readonly hollow: boolean;
 }
 export interface Provisioner {
-  /** Call this when `places` has gained or lost a node. */
+  /** Call this when `backend` has gained or lost a node. */
   recheck(): void;
   stop(): Promise<void>;
 }
@@ -42,7 +51,7 @@ const QUIET_TRIES = 10;
  * gets one.
  */
 export async function startProvisioner(options: ProvisionerOptions): Promise<Provisioner> {
-  const { client, clock, log, places } = options;
+  const { client, clock, log, places: backend } = options;
   await retryOnUnknownOutcome(() => ensureClass(client, options.hollow));
   const informers = new InformerFactory(options);
   const claims = informers.of<PersistentVolumeClaim>(RESOURCES.persistentVolumeClaims);
@@ -50,20 +59,20 @@ export async function startProvisioner(options: ProvisionerOptions): Promise<Pro
   const events = new CoreEventRecorder({ ...options, component: "node-folder" });
   const queue = new WorkQueue({ clock, maxMs: RETRY_MS_MAX });
   const isWaiting = (claim: PersistentVolumeClaim): boolean => {
-    const node = wantedNode(claim);
-    return node !== undefined && places.servesNode(node);
+    const node = getSelectedNode(claim);
+    return node !== undefined && backend.servesNode(node);
   };
   const noteClaim = (claim: PersistentVolumeClaim): void => {
     if (isWaiting(claim) || needsExpansion(claim)) queue.add(`claim ${claim.metadata.namespace}/${claim.metadata.name}`);
   };
   const noteVolume = (volume: PersistentVolume): void => {
-    if (isReleased(volume) && places.ownsVolume(volume)) queue.add(`volume ${volume.metadata.name}`);
+    if (isReleased(volume) && backend.ownsVolume(volume)) queue.add(`volume ${volume.metadata.name}`);
   };
   claims.addHandlers({ add: noteClaim, update: (_old, claim) => noteClaim(claim), delete: () => {} });
   const noted = new Set<string>();
   const learnVolume = (volume: PersistentVolume): void => {
     noteVolume(volume);
-    if (places.ownsVolume(volume) && !noted.has(volume.metadata.name)) queue.add(`note ${volume.metadata.name}`);
+    if (backend.ownsVolume(volume) && !noted.has(volume.metadata.name)) queue.add(`note ${volume.metadata.name}`);
   };
   volumes.addHandlers({
     add: learnVolume,
@@ -77,10 +86,10 @@ export async function startProvisioner(options: ProvisionerOptions): Promise<Pro
     const volume = kind === "claim" ? undefined : volumes.lister.get(name);
     if (claim !== undefined && isWaiting(claim)) await provision(options, claim, events);
     if (claim !== undefined && needsExpansion(claim))
-      await expandVolume({ client, clock, places, events }, claim).catch(unless(isNotFound));
-    if (volume === undefined || !places.ownsVolume(volume)) return;
+      await expandVolume({ client, clock, backend, events }, claim).catch(unless(isNotFound));
+    if (volume === undefined || !backend.ownsVolume(volume)) return;
     if (kind === "volume" && isReleased(volume)) await remove(options, volume);
-    if (kind === "note") await places.recordClaim(volume).then(() => noted.add(name));
+    if (kind === "note") await backend.recordClaim(volume).then(() => noted.add(name));
   };
   const failed = (key: string, error: unknown, tries: number): void =>
     log[tries < QUIET_TRIES ? "debug" : "warn"]("cannot create, grow or delete a volume", { key, why: String(error) });
@@ -128,10 +137,14 @@ const unless =
     if (!expected(error)) throw error;
   };
 
-async function provision({ client, places }: ProvisionerOptions, claim: PersistentVolumeClaim, events: CoreEventRecorder): Promise<void> {
+async function provision(
+  { client, places: backend }: ProvisionerOptions,
+  claim: PersistentVolumeClaim,
+  events: CoreEventRecorder,
+): Promise<void> {
   const about = referenceTo({ ...claim, apiVersion: "v1", kind: "PersistentVolumeClaim" });
   const storageClass = await client.resource<StorageClass>(RESOURCES.storageClasses).get(claim.spec.storageClassName ?? "");
-  const place = await places.create(claim).catch((error: Error) => {
+  const place = await backend.create(claim).catch((error: Error) => {
     events.event(about, "Warning", "ProvisioningFailed", error.message);
     throw error;
   });
@@ -141,8 +154,8 @@ async function provision({ client, places }: ProvisionerOptions, claim: Persiste
   events.event(about, "Normal", "ProvisioningSucceeded", `Successfully provisioned volume ${volumeNameOf(claim)}`);
 }
 
-async function remove({ client, places }: ProvisionerOptions, volume: PersistentVolume): Promise<void> {
-  await places.remove(volume);
+async function remove({ client, places: backend }: ProvisionerOptions, volume: PersistentVolume): Promise<void> {
+  await backend.remove(volume);
   const { name, uid } = volume.metadata;
   await client.resource(RESOURCES.persistentVolumes).delete(name, { preconditions: { uid } }).catch(unless(isNotFound));
 }

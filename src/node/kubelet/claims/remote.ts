@@ -8,7 +8,7 @@ import type { CreateVolumeResult, VolumeFolder } from "./volume-folder.js";
 // of the HTTP calls between them, which go through the API server's node proxy.
 
 /** Deleting a large volume may exceed this timeout. The node keeps deleting, so a retry has less to do. */
-const CALL_MS_MAX = 30_000;
+const CALL_TIMEOUT_MS = 30_000;
 const BYTES_DIGITS_MAX = 30;
 
 /**
@@ -19,7 +19,7 @@ const BYTES_DIGITS_MAX = 30;
 export function remoteVolumeFolder(client: RestClient, nodeName: string): VolumeFolder {
   const call = async (name: string, action: string, query: Readonly<Record<string, string>> = {}): Promise<string> => {
     const path = `/api/v1/nodes/${nodeName}/proxy/volumes/${name}/${action}`;
-    return client.text({ method: "POST", path, query, signal: AbortSignal.timeout(CALL_MS_MAX) }).catch((error: Error) => {
+    return client.text({ method: "POST", path, query, signal: AbortSignal.timeout(CALL_TIMEOUT_MS) }).catch((error: Error) => {
       // Strip the API status from the error, because callers would mistake NotFound for a deleted object and not retry.
       throw reasonOf(error) === undefined ? error : new Error(error.message, { cause: error });
     });

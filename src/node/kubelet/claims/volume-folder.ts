@@ -1,8 +1,8 @@
 import { constants } from "node:fs";
 import { access, chmod, lstat, mkdir, open, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
-import { refreshLoops } from "../volumes/block.js";
-import { noteOf, noteText } from "./folder/index.js";
+import { refreshLoopDeviceSizes } from "../volumes/block.js";
+import { formatVolumeMetadata, volumeMetadataPath } from "./folder/index.js";
 
 /** The new volume's path or, in `impossible`, the reason why this node can never provide it. */
 export type CreateVolumeResult = { readonly path: string } | { readonly impossible: string };
@@ -29,7 +29,7 @@ export const volumeFolder = (root: string): VolumeFolder => ({
     const path = join(root, name);
     if (isDisk && !(await hasLoopDevices())) return { impossible: NO_LOOP_DEVICES };
     await mkdir(root, { recursive: true });
-    await writeFile(noteOf(path), noteText(claim), { mode: 0o600 });
+    await writeFile(volumeMetadataPath(path), formatVolumeMetadata(claim), { mode: 0o600 });
     if (isDisk) await createSparseFile(path, bytes);
     else {
       await mkdir(path, { recursive: true });
@@ -41,12 +41,13 @@ export const volumeFolder = (root: string): VolumeFolder => ({
   grow: (name, bytes) => growSparseFile(join(root, name), bytes),
   recordClaim: async (name, claim) => {
     const path = join(root, name);
-    if ((await exists(path)) && !(await exists(noteOf(path)))) await writeFile(noteOf(path), noteText(claim), { mode: 0o600 });
+    if ((await exists(path)) && !(await exists(volumeMetadataPath(path))))
+      await writeFile(volumeMetadataPath(path), formatVolumeMetadata(claim), { mode: 0o600 });
   },
   remove: async (name) => {
     const path = join(root, name);
     await rm(path, { recursive: true, force: true });
-    await rm(noteOf(path), { force: true });
+    await rm(volumeMetadataPath(path), { force: true });
   },
 });
 const exists = (path: string): Promise<boolean> =>
@@ -76,5 +77,5 @@ async function growSparseFile(path: string, bytes: bigint): Promise<void> {
   } finally {
     await file.close();
   }
-  await refreshLoops(path);
+  await refreshLoopDeviceSizes(path);
 }

@@ -46,7 +46,7 @@ function segmentsOf(path: string): readonly string[] | undefined {
 }
 
 /** What a request means to the API's authorizers. */
-export function metricsQuestion(method: string, url: string): Question {
+export function parseMetricsRequest(method: string, url: string): Question {
   const [path = "", query = ""] = url.split("?");
   const read = method === "GET" || method === "HEAD";
   const segments = segmentsOf(path);
@@ -60,10 +60,10 @@ export function metricsQuestion(method: string, url: string): Question {
 }
 
 /** Whether the answer needs nodes and pods. Masters also send requests that only check whether the server is available. */
-export const asksForUsage = (url: string): boolean => url.startsWith(`${ROOT}/`);
+export const isUsageRequest = (url: string): boolean => url.startsWith(`${ROOT}/`);
 
 /** What is answered to a path and query of metrics.k8s.io. */
-export function metricsDocument(url: string, facts: MetricsFacts): Document {
+export function buildMetricsResponse(url: string, facts: MetricsFacts): Document {
   const [path = "", query = ""] = url.split("?");
   const asked = new URLSearchParams(query);
   const parts = segmentsOf(path) ?? ["?"];

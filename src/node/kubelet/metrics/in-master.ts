@@ -1,8 +1,8 @@
 import { type Node, type Pod, RESOURCES } from "../../../kube/api/index.js";
 import { type RestClient, timeText } from "../../../kube/client/index.js";
-import { hasAddon, isHollowNode, isNodeReady, isSwitchedOff, reportsAddons } from "../../../kube/meta/index.js";
+import { hasAddon, isAddonDisabled, isHollowNode, isNodeReady, reportsAddons } from "../../../kube/meta/index.js";
 import type { Clock, Log } from "../../../lib/host/index.js";
-import { asksForUsage, type Document, metricsDocument, metricsQuestion } from "./documents.js";
+import { buildMetricsResponse, type Document, isUsageRequest, parseMetricsRequest } from "./documents.js";
 import { Kubelets } from "./kubelets.js";
 
 /** These lists are served from the API server's cache. */
@@ -22,16 +22,16 @@ export function createMetricsHandler(deps: {
   const kubelets = new Kubelets(deps);
   const now = (): string => timeText(clock.wallMs());
   return async (url) => {
-    const request = metricsQuestion("GET", url);
+    const request = parseMetricsRequest("GET", url);
     // Discovery requests need no usage data.
-    if (!asksForUsage(url) || "path" in request) return metricsDocument(url, { nodes: () => [], pods: () => [], measured: [], now });
+    if (!isUsageRequest(url) || "path" in request) return buildMetricsResponse(url, { nodes: () => [], pods: () => [], measured: [], now });
     const { items: nodes } = await client.resource<Node>(RESOURCES.nodes).list(CACHED);
     const hollowNodes = nodes.filter(isHollowNode);
     // A hollow node's usage is that of its pods.
     const needsPods = request.resource === "pods" || hollowNodes.length > 0;
     const pods = needsPods ? (await client.resource<Pod>(RESOURCES.pods, request.namespace).list(CACHED)).items : [];
     const measured = await kubelets.read(nodes.filter(shouldScrape));
-    return metricsDocument(url, { nodes: () => hollowNodes, pods: () => pods, measured, now });
+    return buildMetricsResponse(url, { nodes: () => hollowNodes, pods: () => pods, measured, now });
   };
 }
 /**
@@ -39,4 +39,4 @@ export function createMetricsHandler(deps: {
  * too. Nodes that are not ready are skipped, because every response would wait for their timeout.
  */
 const shouldScrape = (node: Node): boolean =>
-  !isHollowNode(node) && isNodeReady(node) && (reportsAddons(node) ? hasAddon(node, "metrics") : !isSwitchedOff(node, "metrics"));
+  !isHollowNode(node) && isNodeReady(node) && (reportsAddons(node) ? hasAddon(node, "metrics") : !isAddonDisabled(node, "metrics"));

@@ -6,7 +6,7 @@ import type { IncomingRequest } from "../../../lib/http/types.js";
 import { ApiAccess } from "../access/reviews.js";
 import type { Access } from "../access/types.js";
 import { listenForClients } from "../listener.js";
-import { asksForUsage, type Document, metricsDocument, metricsQuestion, refusal } from "./documents.js";
+import { buildMetricsResponse, type Document, isUsageRequest, parseMetricsRequest, refusal } from "./documents.js";
 import { Kubelets } from "./kubelets.js";
 import { Registration } from "./registration.js";
 import { Trust } from "./trust.js";
@@ -38,12 +38,12 @@ export async function serveMetrics(options: MetricsOptions): Promise<MetricsServ
   const kubelets = new Kubelets(options);
   const documentOf = async (url: string): Promise<Document> => {
     const facts = { nodes: () => nodes.lister.list().filter(isHollow), pods, now: () => timeText(clock.wallMs()) };
-    if (!asksForUsage(url)) return metricsDocument(url, { ...facts, measured: [] });
+    if (!isUsageRequest(url)) return buildMetricsResponse(url, { ...facts, measured: [] });
     // Only one process gets requests, so the others need not watch every node.
     informers.start();
     await informers.synced();
     const real = nodes.lister.list().filter((node) => !isHollow(node));
-    return metricsDocument(url, { ...facts, measured: await kubelets.read(real) });
+    return buildMetricsResponse(url, { ...facts, measured: await kubelets.read(real) });
   };
   let { ca } = options.tls;
   const useAuthorities = (): void => listener.setTls({ ...options.tls, ca: [ca, ...trust.authorities] });
@@ -81,7 +81,7 @@ const isHollow = ({ metadata }: ApiObject): boolean => metadata.labels?.["trimas
 async function refuseCaller(access: Access, request: IncomingRequest): Promise<Document | undefined> {
   const caller = await access.identify(request).catch(() => undefined);
   if (caller === undefined) return refusal(401, "Unauthorized", "Unauthorized");
-  const question = metricsQuestion(request.method, request.url);
+  const question = parseMetricsRequest(request.method, request.url);
   const isAllowed = await access.allows(caller, question).catch(() => undefined);
   if (isAllowed === undefined) return refusal(500, "InternalError", "the API does not say who may");
   if (isAllowed) return undefined;

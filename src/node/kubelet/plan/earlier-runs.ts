@@ -36,18 +36,18 @@ export function restoreRunsFromStatus(pod: Pod, observed: Observed): Observed {
  * latest run.
  */
 function mergeRuns(runtimeRuns: readonly ContainerRun[], reported: readonly ContainerRun[]): readonly ContainerRun[] {
-  const isLost = ({ id, attempt }: ContainerRun): boolean =>
+  const isMissingFromRuntime = ({ id, attempt }: ContainerRun): boolean =>
     runtimeRuns.every((run) => run.id !== id && run.attempt !== attempt && (run.state === "exited" || run.attempt > attempt));
-  const mergedRuns = [...runtimeRuns, ...reported.filter(isLost)].sort((a, b) => b.attempt - a.attempt);
+  const mergedRuns = [...runtimeRuns, ...reported.filter(isMissingFromRuntime)].sort((a, b) => b.attempt - a.attempt);
   // A stale status may list old runs that the kubelet has since garbage-collected, so drop those.
   return mergedRuns.filter((run, i) => i < REPORTED_RUNS || runtimeRuns.includes(run));
 }
 
 function reportedRuns(status: ContainerStatus, requestedImage: string): readonly ContainerRun[] {
-  const ends = [status.state, status.lastState].flatMap((state) => readRunEnd(state, status) ?? []);
+  const terminations = [status.state, status.lastState].flatMap((state) => readTermination(state, status) ?? []);
   const user = status.user?.linux;
-  return ends.map((end, i) => ({
-    ...end,
+  return terminations.map((termination, i) => ({
+    ...termination,
     sandboxId: "",
     attempt: status.restartCount - i,
     crashes: 0,
@@ -63,9 +63,9 @@ function reportedRuns(status: ContainerStatus, requestedImage: string): readonly
   }));
 }
 
-type RunEnd = Pick<ContainerRun, "id" | "startedMs" | "finishedMs" | "exitCode" | "reason" | "message">;
+type Termination = Pick<ContainerRun, "id" | "startedMs" | "finishedMs" | "exitCode" | "reason" | "message">;
 /** Returns the termination details from a container state. A state of "running" is treated as a lost container. */
-function readRunEnd({ running, terminated }: ContainerState = {}, status: ContainerStatus): RunEnd | undefined {
+function readTermination({ running, terminated }: ContainerState = {}, status: ContainerStatus): Termination | undefined {
   const id = (running === undefined ? terminated?.containerID : status.containerID)?.split("://")[1];
   if (id === undefined) return undefined;
   const startedMs = Date.parse((running ?? terminated)?.startedAt ?? "") || 0;

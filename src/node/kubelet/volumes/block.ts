@@ -10,14 +10,15 @@ const LOOPS = "loops";
 
 let busy: Promise<unknown> = Promise.resolve();
 /** Serializes device operations, so that a pod never finds a device that another pod is detaching or formatting. */
-export function inTurn<T>(work: () => Promise<T>): Promise<T> {
+export function withDeviceLock<T>(work: () => Promise<T>): Promise<T> {
   const next = busy.then(work);
   busy = next.catch(() => {});
   return next;
 }
 
 /** The device of a local volume: itself, or a loop device for a file. */
-export const blockDevice = (podFolder: string, name: string, path: string): Promise<string> => inTurn(() => attach(podFolder, name, path));
+export const blockDevice = (podFolder: string, name: string, path: string): Promise<string> =>
+  withDeviceLock(() => attach(podFolder, name, path));
 async function attach(podFolder: string, name: string, path: string): Promise<string> {
   const found = await stat(path);
   if (found.isBlockDevice()) return path;
@@ -27,8 +28,8 @@ async function attach(podFolder: string, name: string, path: string): Promise<st
   return (await loopsOf(path))[0] ?? (await run("losetup", ["--find", "--show", path])).stdout.trim();
 }
 /** A loop device keeps the size that its file had when it was attached, until its capacity is refreshed. */
-export const refreshLoops = (path: string): Promise<void> =>
-  inTurn(async () => {
+export const refreshLoopDeviceSizes = (path: string): Promise<void> =>
+  withDeviceLock(async () => {
     for (const device of await loopsOf(path)) await run("losetup", ["--set-capacity", device]);
   });
 async function loopsOf(...paths: readonly string[]): Promise<readonly string[]> {
@@ -38,7 +39,7 @@ async function loopsOf(...paths: readonly string[]): Promise<readonly string[]> 
 }
 
 /** After the pod's containers have ended. Other pods of the node may use the same file. */
-export const releaseLoops = (podFolder: string): Promise<void> => inTurn(() => detach(podFolder));
+export const releaseLoops = (podFolder: string): Promise<void> => withDeviceLock(() => detach(podFolder));
 async function detach(podFolder: string): Promise<void> {
   for (const path of await filesOf(podFolder)) {
     const pods = dirname(podFolder);

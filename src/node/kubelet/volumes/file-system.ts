@@ -1,7 +1,7 @@
 import { mkdir, open } from "node:fs/promises";
 import { findProgram, runProgram, tryProgram } from "../../../lib/host/programs/index.js";
 import { ConfigError } from "../config/index.js";
-import { inTurn } from "./block.js";
+import { withDeviceLock } from "./block.js";
 import { FILE_SYSTEM_MS_MAX } from "./limits.js";
 import { isMounted } from "./mounts.js";
 import { findBackupSuperblock } from "./superblocks.js";
@@ -37,7 +37,7 @@ const DEFAULT_TYPE = "ext4";
 /** The type is validated because it becomes part of a program's name. */
 const TYPE_NAME = /^[a-z0-9]+$/;
 const BLKID_FOUND_NOTHING = 2;
-const FSCK_LEFT_ERRORS = 4;
+const FSCK_ERRORS_UNCORRECTED = 4;
 const PROBED_BYTES = 64 * 1024;
 const LONG_TIMEOUT = { timeoutMs: FILE_SYSTEM_MS_MAX };
 
@@ -45,7 +45,7 @@ const LONG_TIMEOUT = { timeoutMs: FILE_SYSTEM_MS_MAX };
  * Mounts a device's file system, and formats the device first if it is empty. Pod
  * cleanup unmounts it.
  */
-export const mountDisk = (disk: Disk, options: DiskOptions): Promise<void> => inTurn(() => mount(disk, options));
+export const mountDisk = (disk: Disk, options: DiskOptions): Promise<void> => withDeviceLock(() => mount(disk, options));
 async function mount({ device, folder }: Disk, { fsType, isReadOnly, flags }: DiskOptions): Promise<void> {
   if (await isMounted(folder)) return;
   const type = fsType || DEFAULT_TYPE;
@@ -107,11 +107,11 @@ async function detectContentType(device: string): Promise<string | undefined> {
 async function repair(device: string): Promise<void> {
   if (findProgram("fsck") === undefined) return;
   const { exitCode, stdout } = await tryProgram("fsck", ["-a", device], LONG_TIMEOUT);
-  if (exitCode === FSCK_LEFT_ERRORS) throw new ConfigError(`${device} has errors that require a manual fsck: ${stdout.trim()}`);
+  if (exitCode === FSCK_ERRORS_UNCORRECTED) throw new ConfigError(`${device} has errors that require a manual fsck: ${stdout.trim()}`);
 }
 
 /** Grows the file system after its device has been enlarged. */
-export const growFileSystem = (disk: Disk): Promise<void> => inTurn(() => grow(disk));
+export const growFileSystem = (disk: Disk): Promise<void> => withDeviceLock(() => grow(disk));
 async function grow(disk: Disk): Promise<void> {
   const type = (await detectContentType(disk.device)) ?? "nothing";
   const command = FILE_SYSTEMS.get(type)?.resizeCommand(disk);

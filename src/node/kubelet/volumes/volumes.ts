@@ -5,7 +5,7 @@ import { type PersistentVolume, type PersistentVolumeClaim, type Pod, RESOURCES,
 import type { RestClient } from "../../../kube/client/index.js";
 import type { Clock } from "../../../lib/host/index.js";
 import { type DriverVolume, type DriverVolumes, inlineVolume, volumeOfClaim } from "../../csi/index.js";
-import { grownStatus, isFolderVolume } from "../claims/index.js";
+import { isFolderVolume, resizedStatusPatch } from "../claims/index.js";
 import { ConfigError, containersOf, filesOf, type NodeView, type VolumeFile, wholeOf } from "../config/index.js";
 import type { MountedClaim, NodeMetrics, VolumeCounts } from "../telemetry/index.js";
 import { fingerprintOf, writeAtomically } from "./atomic-writer.js";
@@ -279,7 +279,7 @@ export class PodVolumes {
     if (now === undefined || then === undefined || then === 0 || now <= then || !(await follow(now))) return;
     await this.#o.client
       .resource(RESOURCES.persistentVolumeClaims, claim.metadata.namespace)
-      .patch(claim.metadata.name, "strategic", { status: grownStatus(bound.spec.capacity?.["storage"]) }, { subresource: "status" });
+      .patch(claim.metadata.name, "strategic", { status: resizedStatusPatch(bound.spec.capacity?.["storage"]) }, { subresource: "status" });
   }
 }
 

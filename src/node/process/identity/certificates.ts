@@ -16,14 +16,14 @@ export interface Pair {
 export const nodeSubject = (name: string) => ({ commonName: `system:node:${name}`, organizations: ["system:nodes"] });
 
 /** From 1, when it was issued, to 0, when it ended. */
-export function shareLeft(cert: string): number {
+export function remainingLifetimeFraction(cert: string): number {
   const { validFrom, validTo } = new X509Certificate(cert);
   const [from, to] = [Date.parse(validFrom), Date.parse(validTo)];
   return Math.max(0, (to - Date.now()) / (to - from));
 }
 
 /** A node's certificate in two files of its directory. */
-export function keptPair(file: string) {
+export function certificateFiles(file: string) {
   const filesIn = (directory: string) => ({ cert: join(directory, "pki", `${file}.crt`), key: join(directory, "pki", `${file}.key`) });
   return {
     /** undefined: there is none, it is another node's, or the process ended between writing the two files. */

@@ -4,12 +4,12 @@ import type { HttpsOptions } from "../../../kube/client/index.js";
 import { CURRENT_KEY_ANNOTATION } from "../../../kube/meta/index.js";
 import { publicKeyHash } from "../../../lib/pki/index.js";
 import { withClient } from "../with-client.js";
-import { CertificateRefused, keptPair, nodeSubject, type Pair, requestCertificate } from "./certificates.js";
+import { CertificateRefused, certificateFiles, nodeSubject, type Pair, requestCertificate } from "./certificates.js";
 
 /** Reads and writes the files with the node's current key and certificate. */
-export const CLIENT_PAIR = keptPair("node");
+export const CLIENT_CERT_FILES = certificateFiles("node");
 /** Stores a new key until its certificate has been issued or denied. */
-const PENDING_PAIR = keptPair("node-next");
+const PENDING_CERT_FILES = certificateFiles("node-next");
 /** Automatic approval is fast. If manual approval takes longer than this, the node repeats the request when it restarts. */
 const ISSUE_TIMEOUT_MS = 120_000;
 
@@ -24,21 +24,21 @@ export async function requestClientCertificate(
   { name, directory }: NodeIdentity,
   keyChoice: "current" | "new",
 ): Promise<Pair> {
-  const currentKey = keyChoice === "current" ? CLIENT_PAIR.readKey(directory) : undefined;
+  const currentKey = keyChoice === "current" ? CLIENT_CERT_FILES.readKey(directory) : undefined;
   const request = {
     signerName: "kubernetes.io/kube-apiserver-client-kubelet",
     names: nodeSubject(name),
     purpose: "client auth",
-    key: currentKey ?? PENDING_PAIR.readKey(directory) ?? PENDING_PAIR.createKey(directory),
+    key: currentKey ?? PENDING_CERT_FILES.readKey(directory) ?? PENDING_CERT_FILES.createKey(directory),
     annotations: credentials.key === undefined ? {} : { [CURRENT_KEY_ANNOTATION]: publicKeyHash(credentials.key) },
     waitMs: ISSUE_TIMEOUT_MS,
   } as const;
   const pair = await withClient(credentials, "kubelet", (client) => requestCertificate(client, request)).catch((error: unknown) => {
-    if (error instanceof CertificateRefused && currentKey === undefined) PENDING_PAIR.removeKey(directory);
+    if (error instanceof CertificateRefused && currentKey === undefined) PENDING_CERT_FILES.removeKey(directory);
     throw error;
   });
-  CLIENT_PAIR.write(directory, pair);
-  PENDING_PAIR.removeKey(directory);
+  CLIENT_CERT_FILES.write(directory, pair);
+  PENDING_CERT_FILES.removeKey(directory);
   return pair;
 }
 
@@ -49,9 +49,9 @@ export async function requestClientCertificate(
  */
 export async function requestWithToken(credentials: HttpsOptions, node: NodeIdentity & { readonly isJoining?: boolean }): Promise<Pair> {
   const { directory, isJoining } = node;
-  if (!isJoining && PENDING_PAIR.readKey(directory) === undefined) return requestClientCertificate(credentials, node, "current");
+  if (!isJoining && PENDING_CERT_FILES.readKey(directory) === undefined) return requestClientCertificate(credentials, node, "current");
   return requestClientCertificate(credentials, node, "new").catch((error: unknown) => {
-    if (!(error instanceof CertificateRefused) || CLIENT_PAIR.readKey(directory) === undefined) throw error;
+    if (!(error instanceof CertificateRefused) || CLIENT_CERT_FILES.readKey(directory) === undefined) throw error;
     return requestClientCertificate(credentials, node, "current").catch((retryError: unknown) =>
       Promise.reject(retryError instanceof CertificateRefused ? error : retryError),
     );

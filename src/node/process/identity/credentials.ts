@@ -7,8 +7,8 @@ import { type ApiServers, type HttpsOptions, readKubeconfig, StatusError } from 
 import { type Clock, DelayedTask, type Log } from "../../../lib/host/index.js";
 import { findIssuer, readBundle } from "../../../lib/pki/index.js";
 import { withClient } from "../with-client.js";
-import { shareLeft } from "./certificates.js";
-import { CLIENT_PAIR, type NodeIdentity, requestClientCertificate, requestWithToken } from "./client-certificate.js";
+import { remainingLifetimeFraction } from "./certificates.js";
+import { CLIENT_CERT_FILES, type NodeIdentity, requestClientCertificate, requestWithToken } from "./client-certificate.js";
 import { kubeconfigText } from "./token.js";
 
 // This module manages the credentials with which a node's kubelet calls the API: it bootstraps a client certificate
@@ -36,37 +36,37 @@ export interface NodeCredentialsOptions {
 }
 
 /** Returns the node's API credentials: the kubeconfig's or, if that has a bootstrap token, a client certificate requested with it. */
-export async function nodeCredentials(options: NodeCredentialsOptions): Promise<HttpsOptions> {
+export async function loadNodeCredentials(options: NodeCredentialsOptions): Promise<HttpsOptions> {
   const { kubeconfig, name, directory, servers } = options;
   const configured = Object.assign(readKubeconfig(kubeconfig), servers && { servers }, readSavedCaBundle({ kubeconfig, directory }));
   if (!BOOTSTRAP_TOKEN_PATTERN.test(configured.token?.() ?? "")) return configured;
   const { token: _token, ...server } = configured;
-  const savedPair = CLIENT_PAIR.read(directory, name);
-  const lifetimeLeft = savedPair === undefined ? 0 : shareLeft(savedPair.cert);
+  const savedCert = CLIENT_CERT_FILES.read(directory, name);
+  const remainingFraction = savedCert === undefined ? 0 : remainingLifetimeFraction(savedCert.cert);
   const isSignedByOtherCa =
-    savedPair !== undefined && findIssuer(new X509Certificate(savedPair.cert), readBundle(configured.ca ?? "")) === undefined;
+    savedCert !== undefined && findIssuer(new X509Certificate(savedCert.cert), readBundle(configured.ca ?? "")) === undefined;
   // Either the node missed a CA rotation and was given a new token, or the cluster has a separate client CA. In the
   // second case the token may have expired, so ignore a failure.
-  const newPair = isSignedByOtherCa ? await requestWithToken(configured, options).catch(() => undefined) : undefined;
-  if (newPair !== undefined) return { ...server, ...newPair };
-  const certCredentials = savedPair !== undefined && lifetimeLeft > 0 ? { ...server, ...savedPair } : undefined;
+  const newCert = isSignedByOtherCa ? await requestWithToken(configured, options).catch(() => undefined) : undefined;
+  if (newCert !== undefined) return { ...server, ...newCert };
+  const certCredentials = savedCert !== undefined && remainingFraction > 0 ? { ...server, ...savedCert } : undefined;
   // The token is needed if there is no valid certificate, or if a joining node's certificate was revoked.
-  if (certCredentials === undefined || (options.isJoining && (await isRefused(certCredentials))))
+  if (certCredentials === undefined || (options.isJoining && (await isRejectedByApi(certCredentials))))
     return { ...server, ...(await requestWithToken(configured, options)) };
   // A renewal authenticates with the current certificate, because the token may have expired.
-  return lifetimeLeft > RENEW_FRACTION
+  return remainingFraction > RENEW_FRACTION
     ? certCredentials
     : { ...server, ...(await requestClientCertificate(certCredentials, options, "current")) };
 }
 
 /** Returns whether the API rejects the node's saved certificate, as after `trimast remove`. Returns false if the API does not respond. */
 export async function isSavedCertificateRefused({ kubeconfig, name, directory }: NodeCredentialsOptions): Promise<boolean> {
-  const savedPair = CLIENT_PAIR.read(directory, name);
-  if (savedPair === undefined) return false;
+  const savedCert = CLIENT_CERT_FILES.read(directory, name);
+  if (savedCert === undefined) return false;
   const { token: _token, ...server } = { ...readKubeconfig(kubeconfig), ...readSavedCaBundle({ kubeconfig, directory }) };
-  return isRefused({ ...server, ...savedPair });
+  return isRejectedByApi({ ...server, ...savedCert });
 }
-const isRefused = (credentials: HttpsOptions): Promise<boolean> =>
+const isRejectedByApi = (credentials: HttpsOptions): Promise<boolean> =>
   withClient(credentials, "kubelet", (client) => client.json({ method: "GET", path: "/version" })).then(() => false, isUnauthorized);
 const isUnauthorized = (error: unknown): boolean => error instanceof StatusError && error.status.code === 401;
 
@@ -74,16 +74,16 @@ const isUnauthorized = (error: unknown): boolean => error instanceof StatusError
  * Points a bootstrap kubeconfig at another API server, after verifying that the server has the cluster's CA and accepts
  * the node's certificate.
  */
-export async function moveToServer(
+export async function switchApiServer(
   { kubeconfig, name, directory }: NodeCredentialsOptions,
   server: string,
   signal: AbortSignal,
 ): Promise<void> {
-  const savedPair = CLIENT_PAIR.read(directory, name);
-  if (savedPair === undefined) throw new Error("the node has no certificate");
+  const savedCert = CLIENT_CERT_FILES.read(directory, name);
+  if (savedCert === undefined) throw new Error("the node has no certificate");
   const { token, ...stored } = readKubeconfig(kubeconfig);
-  const access = { ...stored, ...readSavedCaBundle({ kubeconfig, directory }), ...savedPair, server };
-  await withClient(access, "kubelet", (client) => client.json({ method: "GET", path: "/version", signal }));
+  const clientOptions = { ...stored, ...readSavedCaBundle({ kubeconfig, directory }), ...savedCert, server };
+  await withClient(clientOptions, "kubelet", (client) => client.json({ method: "GET", path: "/version", signal }));
   replaceFile(kubeconfig, kubeconfigText(server, stored.ca ?? "", token?.() ?? ""));
 }
 
@@ -124,7 +124,7 @@ export interface RenewalOptions extends NodeCredentialsOptions {
  * there instead.
  */
 export function startCredentialRenewal(credentials: HttpsOptions, options: RenewalOptions): { stop(): void } {
-  if (!hasOwnCertificate(credentials, options)) return followKubeconfig(credentials, options);
+  if (!usesBootstrappedCertificate(credentials, options)) return watchKubeconfig(credentials, options);
   const failed = ({ message }: Error): void => {
     options.failed?.();
     options.log.warn("cannot renew the node's certificate", { why: message });
@@ -142,12 +142,12 @@ export function startCredentialRenewal(credentials: HttpsOptions, options: Renew
  * Polls the kubeconfig, and copies its certificate and any changed CA bundle into `clientOptions`. The file is renewed
  * externally: by the masters for an administrator's certificate, and by the user for a node's.
  */
-export function followKubeconfig(
-  access: HttpsOptions,
+export function watchKubeconfig(
+  clientOptions: HttpsOptions,
   { kubeconfig, clock, log }: Pick<RenewalOptions, "kubeconfig" | "clock" | "log">,
   pollMs = KUBECONFIG_POLL_MS,
 ): { stop(): void } {
-  let lastRead = { text: "", ca: access.cert === undefined ? undefined : readKubeconfig(kubeconfig).ca };
+  let lastRead = { text: "", ca: clientOptions.cert === undefined ? undefined : readKubeconfig(kubeconfig).ca };
   let lastFailure = "";
   const pollTask = new DelayedTask({
     clock,
@@ -160,15 +160,15 @@ export function followKubeconfig(
       const text = readFileSync(kubeconfig, "utf8");
       // If `credentials` is set, the kubeconfig refers to separate certificate files, which may have changed even if it
       // has not.
-      if (text === lastRead.text && access.credentials === undefined) return false;
+      if (text === lastRead.text && clientOptions.credentials === undefined) return false;
       const { cert, key, ca } = readKubeconfig(kubeconfig);
-      if (cert !== undefined && key !== undefined) Object.assign(access, { cert, key });
-      if (ca !== undefined && ca !== lastRead.ca) Object.assign(access, { ca });
+      if (cert !== undefined && key !== undefined) Object.assign(clientOptions, { cert, key });
+      if (ca !== undefined && ca !== lastRead.ca) Object.assign(clientOptions, { ca });
       lastRead = { text, ca };
       return false;
     },
   });
-  if (access.cert !== undefined) pollTask.after(pollMs);
+  if (clientOptions.cert !== undefined) pollTask.after(pollMs);
   return pollTask;
 }
 /** Renews the certificate unless more than the fraction `fraction` of its lifetime is left. */
@@ -177,7 +177,7 @@ export async function renewIfDue(
   { name, directory }: Pick<NodeCredentialsOptions, "name" | "directory">,
   fraction: number,
 ): Promise<void> {
-  if (credentials.cert === undefined || shareLeft(credentials.cert) > fraction) return;
+  if (credentials.cert === undefined || remainingLifetimeFraction(credentials.cert) > fraction) return;
   Object.assign(credentials, await requestClientCertificate(credentials, { name, directory }, "current"));
 }
 /** Requests a certificate for a new key. This is done during a CA rotation, so that a leaked key becomes useless. */
@@ -185,14 +185,14 @@ export async function replaceKey(credentials: HttpsOptions, node: NodeIdentity):
   Object.assign(credentials, await requestClientCertificate(credentials, node, "new"));
 }
 /** Returns true if the certificate was issued to this node through a CSR, rather than read from a kubeconfig. */
-export const hasOwnCertificate = (
+export const usesBootstrappedCertificate = (
   { cert }: HttpsOptions,
   { directory, name }: Pick<NodeCredentialsOptions, "name" | "directory">,
-): boolean => cert !== undefined && CLIENT_PAIR.read(directory, name)?.cert === cert;
+): boolean => cert !== undefined && CLIENT_CERT_FILES.read(directory, name)?.cert === cert;
 
 /** Adds an explanation and a suggested fix to the 401 that a removed node gets at startup. */
-export function explainUnauthorized(error: unknown, { name, directory }: Pick<NodeCredentialsOptions, "name" | "directory">): unknown {
-  if (!isUnauthorized(error) || CLIENT_PAIR.read(directory, name) === undefined) return error;
+export function wrapUnauthorizedError(error: unknown, { name, directory }: Pick<NodeCredentialsOptions, "name" | "directory">): unknown {
+  if (!isUnauthorized(error) || CLIENT_CERT_FILES.read(directory, name) === undefined) return error;
   const fix = `repeat trimast join with a new token; for trimast node, delete ${join(directory, "pki", "node.key")} and start it with one`;
   return new Error(`Unauthorized: the node ${name} was removed, or its certificate is no longer valid. To come back, ${fix}`, {
     cause: error,

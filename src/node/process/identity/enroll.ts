@@ -1,7 +1,7 @@
 import { resolve } from "node:path";
 import type { HttpsOptions } from "../../../kube/client/index.js";
-import { takeNodeFolder } from "../node-folder.js";
-import { nodeCredentials } from "./credentials.js";
+import { claimNodeDirectory } from "../node-folder.js";
+import { loadNodeCredentials } from "./credentials.js";
 
 /**
  * Exchanges a bootstrap token for a node's client certificate during `trimast join`, and saves it in the node's
@@ -9,6 +9,6 @@ import { nodeCredentials } from "./credentials.js";
  */
 export function enrollNode({ kubeconfig, root, name }: Readonly<Record<"kubeconfig" | "root" | "name", string>>): Promise<HttpsOptions> {
   const directory = resolve(root, name);
-  takeNodeFolder(directory);
-  return nodeCredentials({ kubeconfig, name, directory, isJoining: true });
+  claimNodeDirectory(directory);
+  return loadNodeCredentials({ kubeconfig, name, directory, isJoining: true });
 }

@@ -12,7 +12,7 @@ const CONNECT_MS_MAX = 10_000;
 const SHORT = /^([a-z0-9]{6}\.[a-z0-9]{16}):([0-9a-f]{64})$/;
 
 /** Identifies a bundle's signing CA by its key, which stays the same in a renewal. */
-export const pinOf = (bundle: string): string => publicKeyHash(new X509Certificate(bundle));
+export const computeCaPin = (bundle: string): string => publicKeyHash(new X509Certificate(bundle));
 /** Earlier releases pinned the whole certificate. */
 export const isPinned = (authority: X509Certificate, pin: string): boolean =>
   publicKeyHash(authority) === pin || createHash("sha256").update(authority.raw).digest("hex") === pin;

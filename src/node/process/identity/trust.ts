@@ -6,7 +6,7 @@ import { DelayedTask } from "../../../lib/host/index.js";
 import { findIssuer, publicKeyHash, readBundle } from "../../../lib/pki/index.js";
 import type { ServingCertificate } from "../serving.js";
 import { withClient } from "../with-client.js";
-import { hasOwnCertificate, replaceKey, saveCaBundle } from "./credentials.js";
+import { replaceKey, saveCaBundle, usesBootstrappedCertificate } from "./credentials.js";
 
 /** The delay between attempts doubles from `RETRY_MS` up to `RETRY_MS_MAX`. */
 const RETRY_MS = 500;
@@ -15,7 +15,7 @@ const RETRY_MS_MAX = 15_000;
 const QUIET_ATTEMPTS = 3;
 const CONCURRENT_PATCHES = 20;
 
-export interface NodeTrustOptions extends InformerFactoryOptions {
+export interface NodeKeyRotatorOptions extends InformerFactoryOptions {
   /** The options that `client` uses. Their CA bundle and certificate are replaced in place. */
   readonly access: HttpsOptions;
   readonly kubeconfig: string;
@@ -38,23 +38,23 @@ export interface NodeTrustOptions extends InformerFactoryOptions {
  * ConfigMap that has the CA bundle and, in an annotation, the requested phase. The node adopts the bundle, replaces its
  * certificates, and confirms the phase in an annotation on its Node.
  */
-export class NodeTrust {
-  readonly #options: NodeTrustOptions;
+export class NodeKeyRotator {
+  readonly #options: NodeKeyRotatorOptions;
   readonly #informers: InformerFactory;
   readonly #task: DelayedTask;
-  #published: ConfigMap | undefined;
+  #configMap: ConfigMap | undefined;
   /** The last bundle taken from the ConfigMap, and the last one passed to `onCaChanged`. */
   #adoptedBundle: string | undefined;
   #announcedBundle: string | undefined;
   #confirmedRequest: string | undefined;
   #failures = 0;
 
-  constructor(options: NodeTrustOptions) {
+  constructor(options: NodeKeyRotatorOptions) {
     this.#options = options;
-    const failed = ({ message }: Error): void => options.log.debug("cannot report a problem with the cluster's keys", { why: message });
-    this.#task = new DelayedTask({ clock: options.clock, failed, againMs: RETRY_MS_MAX, run: () => this.#reconcile() });
+    const logFailure = ({ message }: Error): void => options.log.debug("cannot report a problem with the cluster's keys", { why: message });
+    this.#task = new DelayedTask({ clock: options.clock, failed: logFailure, againMs: RETRY_MS_MAX, run: () => this.#reconcile() });
     const onConfigMap = (map: ConfigMap): void => {
-      this.#published = map;
+      this.#configMap = map;
       this.#failures = 0;
       this.#task.after(0);
     };
@@ -71,10 +71,11 @@ export class NodeTrust {
 
   async #reconcile(): Promise<boolean> {
     const { log, names } = this.#options;
-    const requested = this.#published?.metadata.annotations?.[ROTATION_ANNOTATION];
+    const requested = this.#configMap?.metadata.annotations?.[ROTATION_ANNOTATION];
     try {
-      await this.#followBundle();
-      if (requested !== undefined && requested !== this.#confirmedRequest) await this.#confirm(JSON.parse(requested) as RotationRequest);
+      await this.#syncCaBundle();
+      if (requested !== undefined && requested !== this.#confirmedRequest)
+        await this.#applyAndConfirmPhase(JSON.parse(requested) as RotationRequest);
       this.#confirmedRequest = requested;
     } catch (error) {
       const { message } = error as Error;
@@ -87,9 +88,9 @@ export class NodeTrust {
     return true;
   }
 
-  async #followBundle(): Promise<void> {
+  async #syncCaBundle(): Promise<void> {
     const { access, kubeconfig, realNode, onCaChanged } = this.#options;
-    const ca = this.#published?.data?.["ca.crt"];
+    const ca = this.#configMap?.data?.["ca.crt"];
     if (access.ca === undefined) return;
     if (ca && ca !== this.#adoptedBundle && ca !== access.ca) {
       // Test the bundle first: one from a restored backup or a lagging master would lock this node out permanently.
@@ -106,12 +107,12 @@ export class NodeTrust {
     this.#announcedBundle = access.ca;
   }
 
-  async #confirm({ step, phase, authority }: RotationRequest): Promise<void> {
+  async #applyAndConfirmPhase({ step, phase, authority: newCaKeyHash }: RotationRequest): Promise<void> {
     // The errors below are printed by `trimast rotate` after this node's name, so "it" means this node.
     const { access, names, realNode } = this.#options;
-    if (authority !== undefined) {
+    if (newCaKeyHash !== undefined) {
       const bundle = readBundle(access.ca ?? "");
-      const newCas = bundle.filter((cert) => publicKeyHash(cert) === authority);
+      const newCas = bundle.filter((cert) => publicKeyHash(cert) === newCaKeyHash);
       if (newCas.length === 0) throw new Error("it does not trust the new CA yet");
       if (access.cert === undefined) throw new Error("its kubeconfig has no client certificate: join it again with a token");
       if (phase !== "trust") await this.#replaceCertificates(newCas);
@@ -125,7 +126,8 @@ export class NodeTrust {
     const isSignedByOldCa = (cert: string | undefined): boolean =>
       cert !== undefined && findIssuer(new X509Certificate(cert), newCas) === undefined;
     if (isSignedByOldCa(realNode?.serving.issued)) realNode?.serving.replace();
-    if (isSignedByOldCa(access.cert) && realNode !== undefined && hasOwnCertificate(access, realNode)) await replaceKey(access, realNode);
+    if (isSignedByOldCa(access.cert) && realNode !== undefined && usesBootstrappedCertificate(access, realNode))
+      await replaceKey(access, realNode);
     if (isSignedByOldCa(access.cert))
       throw new Error(`its certificate is signed by the old CA: replace ${kubeconfig} with a master's kubeconfig`);
     if (isSignedByOldCa(realNode?.serving.issued)) throw new Error("it waits for a serving certificate: kubectl get csr");

@@ -11,31 +11,31 @@ export interface IngressAndBalancerContext extends Pick<IngressOptions, "ownServ
   /** The machine's address as pods can reach it. */
   readonly address: string;
   /** Returns the machine's IPv6 address, or undefined if it has none or the packet filter does not handle it. */
-  secondAddress(): string | undefined;
+  ipv6Address(): string | undefined;
   /** True if the node can use the kernel's packet filter (nftables). */
   readonly hasFilter: boolean;
   /** The node's address in its pod CIDR. */
   readonly gateway: string;
   /** Registers a server to be closed with the node. */
-  serve<T extends { close(): void }>(server: T): T;
+  closeWithNode<T extends { close(): void }>(server: T): T;
 }
 
 /** The timeout is long because the control plane may be in the middle of a failover. */
-const ACCESS_REVIEW_MS_MAX = 5 * 60_000;
+const ACCESS_REVIEW_TIMEOUT_MS = 5 * 60_000;
 
 /** Opens the machine's ports for Ingresses and load balancers, and reports them on the Node object. */
 export async function openIngressAndBalancers(options: TrafficOptions, context: IngressAndBalancerContext): Promise<void> {
   const { addons, nodeName, runtime } = options;
-  const { address, secondAddress, hasFilter, serve } = context;
-  const addresses = (): readonly string[] => [options.address, secondAddress()].filter((ip) => ip !== undefined);
+  const { address, ipv6Address, hasFilter, closeWithNode } = context;
+  const addresses = (): readonly string[] => [options.address, ipv6Address()].filter((ip) => ip !== undefined);
   addons.report({ addresses: addresses(), hasFilter });
   // Start the Ingress controller first. Otherwise new load balancers could take the ports that it had before a restart.
   if (addons.has("ingress")) await openIngress(options, context);
   if (addons.has("load-balancer")) {
     const events = new CoreEventRecorder({ ...options, component: "trimast-proxy", host: nodeName });
-    serve({ close: () => void events.stop() });
+    closeWithNode({ close: () => void events.stop() });
     const balancerOptions = { ...options, events, network: runtime.network, address };
-    await serve(
+    await closeWithNode(
       new NodeBalancers({ ...balancerOptions, report: (balancers) => addons.report({ balancers, addresses: addresses() }) }),
     ).start();
   }
@@ -44,10 +44,10 @@ export async function openIngressAndBalancers(options: TrafficOptions, context: 
 
 async function openIngress(
   options: TrafficOptions,
-  { gateway, serve, ownServices, nodeTopology }: IngressAndBalancerContext,
+  { gateway, closeWithNode, ownServices, nodeTopology }: IngressAndBalancerContext,
 ): Promise<void> {
   const { client, log, addons, runtime } = options;
-  const wait = { clock: options.clock, server: options.servers.current, timeoutMs: ACCESS_REVIEW_MS_MAX };
+  const wait = { clock: options.clock, server: options.servers.current, timeoutMs: ACCESS_REVIEW_TIMEOUT_MS };
   const [readsIngresses, readsSecrets, readsGateways] = await retryUntilReachable(wait, () =>
     Promise.all([
       canWatch(client, "networking.k8s.io", "ingresses"),
@@ -60,7 +60,7 @@ async function openIngress(
       "this node may not read Ingresses, and serves none: run trimast node token once, which updates the nodes' role, and restart the node",
     );
   const permissions = { readsSecrets, readsGateways: readsGateways && readsSecrets };
-  const ingress = serve(
+  const ingress = closeWithNode(
     new IngressController({
       ...options,
       ...permissions,

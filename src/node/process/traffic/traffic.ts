@@ -149,8 +149,8 @@ export class Traffic {
     await this.#publish(own, names);
     if (network.isMachine) await this.#addRoutes(own);
     // Without a packet filter of the machine's own, balancers have listeners, and those are of IPv4.
-    const secondAddress = (): string | undefined => (secondPlane !== undefined && network.isMachine ? secondMachineAddress() : undefined);
-    const openPorts = (): Promise<void> => this.#openPorts(proxy, own, { address, secondAddress, hasFilter, ownServices: places });
+    const ipv6Address = (): string | undefined => (secondPlane !== undefined && network.isMachine ? secondMachineAddress() : undefined);
+    const openPorts = (): Promise<void> => this.#openPorts(proxy, own, { address, ipv6Address, hasFilter, ownServices: places });
     const { cloud } = this.#options;
     const turn = cloud && (await takeTurn(cloud.key));
     if (turn !== undefined) this.#serve({ close: () => turn.end() });
@@ -170,7 +170,7 @@ export class Traffic {
   async #openPorts(
     proxy: ServiceProxy,
     own: NodeRange,
-    place: Omit<IngressAndBalancerContext, "gateway" | "serve" | "nodeTopology">,
+    place: Omit<IngressAndBalancerContext, "gateway" | "closeWithNode" | "nodeTopology">,
   ): Promise<void> {
     const { podDialSocket, cloud } = this.#options;
     const { network } = this.#options.runtime;
@@ -183,7 +183,7 @@ export class Traffic {
       ...place,
       nodeTopology: () => proxy.place(),
       gateway: own.gateway,
-      serve: (server) => this.#serve(server),
+      closeWithNode: (server) => this.#serve(server),
     });
     if (cloud !== undefined && !this.#isClosed) await this.#runCloud(cloud);
   }

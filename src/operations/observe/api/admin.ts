@@ -5,7 +5,7 @@ import { fixFor } from "../../../cluster/settings/index.js";
 import { findReady, type HttpsOptions, readKubeconfig } from "../../../kube/client/index.js";
 import { placeOfUrl } from "../../../lib/base/index.js";
 import { OperationError } from "../../base/index.js";
-import { observeEverywhere, requireClusterFile, throwIfOriginalIsRunning } from "../index.js";
+import { observeWholeCluster, requireClusterFile, throwIfOriginalIsRunning } from "../index.js";
 
 // These functions find an API server, and the administrator's credentials for it, for commands that call the Kubernetes
 // API.
@@ -14,7 +14,7 @@ import { observeEverywhere, requireClusterFile, throwIfOriginalIsRunning } from 
  * Returns a master's API URL, or undefined if the cluster serves no API. A master that joined later is not in the spec,
  * so its URL is derived from its client URL and the common API port.
  */
-export function apiUrlOf({ masters }: ClusterSpec, { name, clientUrl }: MemberView): string | undefined {
+export function getApiUrl({ masters }: ClusterSpec, { name, clientUrl }: MemberView): string | undefined {
   const configuredMaster = masters.find((m) => m.name === name && m.advertiseClientUrls.includes(clientUrl));
   if (configuredMaster !== undefined) return apiAddress({}, configuredMaster);
   const firstApiUrl = masters[0]?.apiUrl;
@@ -23,7 +23,7 @@ export function apiUrlOf({ masters }: ClusterSpec, { name, clientUrl }: MemberVi
     : `https://${new URL(clientUrl).hostname}:${placeOfUrl(firstApiUrl).port}`;
 }
 
-export function readAdminAccess(dataDir: string): HttpsOptions {
+export function readAdminClientOptions(dataDir: string): HttpsOptions {
   if (requireClusterFile(dataDir).spec.masters.every((m) => m.apiUrl === undefined))
     throw new OperationError("usage", `no API is served in ${dataDir}`, { fix: fixFor("noApi") });
   throwIfOriginalIsRunning(dataDir);
@@ -34,18 +34,18 @@ export function readAdminAccess(dataDir: string): HttpsOptions {
  * Returns admin client options for a ready API server, preferably one on this machine. `candidates` restricts the
  * choice of masters.
  */
-export async function findAdminAccess(dataDir: string, candidates?: readonly MemberView[]): Promise<HttpsOptions> {
+export async function findAdminClientOptions(dataDir: string, candidates?: readonly MemberView[]): Promise<HttpsOptions> {
   const { spec } = requireClusterFile(dataDir);
-  const access = readAdminAccess(dataDir);
-  const members = (candidates ?? (await observeEverywhere(dataDir)).members).filter((m) => m.state !== "removed");
+  const clientOptions = readAdminClientOptions(dataDir);
+  const members = (candidates ?? (await observeWholeCluster(dataDir)).members).filter((m) => m.state !== "removed");
   const findReadyUrl = async (masters: readonly MemberView[]): Promise<string | undefined> => {
-    const urls = masters.flatMap((m) => apiUrlOf(spec, m) ?? []);
-    return (await findReady(urls, access)).ready;
+    const urls = masters.flatMap((m) => getApiUrl(spec, m) ?? []);
+    return (await findReady(urls, clientOptions)).ready;
   };
   // Only members on this machine have the state "running".
   const localMembers = members.filter((m) => m.state === "running");
   const otherMembers = members.filter((m) => m.state !== "running");
   const server = (await findReadyUrl(localMembers)) ?? (await findReadyUrl(otherMembers));
-  if (server !== undefined) return { ...access, server };
+  if (server !== undefined) return { ...clientOptions, server };
   throw new OperationError("notServed", `no master's API is ready (tried: ${members.map((m) => m.name).join(", ")})`);
 }

@@ -1,2 +1,2 @@
-export { apiUrlOf, findAdminAccess, readAdminAccess } from "./admin.js";
-export { isReady, listNodeReleases, type NodeReleases, nodeRelease, REAL_NODES_SELECTOR } from "./node-releases.js";
+export { findAdminClientOptions, getApiUrl, readAdminClientOptions } from "./admin.js";
+export { getNodeVersion, isReady, listNodeVersions, type NodeReleases, REAL_NODES_SELECTOR } from "./node-releases.js";

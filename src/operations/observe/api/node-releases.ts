@@ -4,7 +4,7 @@ import { NODE_ANNOTATIONS } from "../../../cluster/processes/index.js";
 import type { Node } from "../../../kube/api/index.js";
 import { httpsTransport, RestClient } from "../../../kube/client/index.js";
 import { createNodeClock } from "../../../lib/host/node/index.js";
-import { apiUrlOf, readAdminAccess } from "./admin.js";
+import { getApiUrl, readAdminClientOptions } from "./admin.js";
 
 /**
  * The Trimast version of each node, for `trimast status`. Simulated (hollow) nodes are only counted. Null means
@@ -15,32 +15,32 @@ export interface NodeReleases {
   readonly hollow: readonly { readonly count: number; readonly release: string | null }[];
 }
 
-const LIST_MS_MAX = 2_000;
+const LIST_TIMEOUT_MS = 2_000;
 export const REAL_NODES_SELECTOR = "trimast.dev/hollow!=true";
 /** All versions before 0.5.0 report one of these fixed runtime versions, so the actual version cannot be derived from them. */
 const LEGACY_RUNTIME_VERSIONS = ["trimast://0.1.0", "hollow://1"];
 
 /** Derives the Trimast version from the container runtime version. With an external runtime, it uses the Node's annotation. */
-function releaseOfRuntime(runtime: string, annotated?: string): string | null {
+function parseTrimastVersion(runtime: string, annotatedVersion?: string): string | null {
   const [name, version] = runtime.split("://");
   if (LEGACY_RUNTIME_VERSIONS.includes(runtime)) return null;
-  return (name === "trimast" || name === "hollow" ? version : annotated) ?? null;
+  return (name === "trimast" || name === "hollow" ? version : annotatedVersion) ?? null;
 }
-export const nodeRelease = ({ metadata, status }: Node): string | null =>
-  releaseOfRuntime(status?.nodeInfo?.containerRuntimeVersion ?? "", metadata.annotations?.[NODE_ANNOTATIONS.release]);
+export const getNodeVersion = ({ metadata, status }: Node): string | null =>
+  parseTrimastVersion(status?.nodeInfo?.containerRuntimeVersion ?? "", metadata.annotations?.[NODE_ANNOTATIONS.release]);
 export const isReady = ({ status }: Node): boolean => status?.conditions?.some((c) => c.type === "Ready" && c.status === "True") === true;
 
 /**
  * Lists the nodes from one master's watch cache, which needs no quorum. It prefers a healthy master, and then a local
  * one. Rejects after a timeout.
  */
-export async function listNodeReleases(dataDir: string, { file, members }: ClusterView): Promise<NodeReleases> {
+export async function listNodeVersions(dataDir: string, { file, members }: ClusterView): Promise<NodeReleases> {
   const rank = ({ state, status }: MemberView): number => (isHealthy(status) ? 0 : 2) + (state === "running" ? 0 : 1);
-  const [master] = members.filter((m) => m.status !== undefined && apiUrlOf(file.spec, m) !== undefined).sort((a, b) => rank(a) - rank(b));
+  const [master] = members.filter((m) => m.status !== undefined && getApiUrl(file.spec, m) !== undefined).sort((a, b) => rank(a) - rank(b));
   if (master === undefined) throw new Error("no master with an API responds");
-  const transport = httpsTransport({ ...readAdminAccess(dataDir), server: apiUrlOf(file.spec, master) ?? "" });
+  const transport = httpsTransport({ ...readAdminClientOptions(dataDir), server: getApiUrl(file.spec, master) ?? "" });
   const client = new RestClient({ transport, clock: createNodeClock(), userAgent: "trimast" });
-  const list = { method: "GET", path: "/api/v1/nodes", signal: AbortSignal.timeout(LIST_MS_MAX) } as const;
+  const list = { method: "GET", path: "/api/v1/nodes", signal: AbortSignal.timeout(LIST_TIMEOUT_MS) } as const;
   const [{ items }, { rows }] = await Promise.all([
     client.json<{ readonly items: readonly Node[] }>({ ...list, query: { resourceVersion: "0", labelSelector: REAL_NODES_SELECTOR } }),
     // There may be thousands of hollow nodes, and a table row is much smaller than a Node. Its last cell is the runtime
@@ -51,10 +51,10 @@ export async function listNodeReleases(dataDir: string, { file, members }: Clust
       query: { resourceVersion: "0", labelSelector: "trimast.dev/hollow=true", includeObject: "None" },
     }),
   ]).finally(() => client.close());
-  const releases = (rows ?? []).map(({ cells }) => releaseOfRuntime(String(cells.at(-1))));
-  const isCurrent = isHealthy(master.status);
+  const versions = (rows ?? []).map(({ cells }) => parseTrimastVersion(String(cells.at(-1))));
+  const isUpToDate = isHealthy(master.status);
   return {
-    real: items.map((node) => ({ name: node.metadata.name, ready: isCurrent ? isReady(node) : null, release: nodeRelease(node) })),
-    hollow: [...new Set(releases)].map((release) => ({ release, count: releases.filter((candidate) => candidate === release).length })),
+    real: items.map((node) => ({ name: node.metadata.name, ready: isUpToDate ? isReady(node) : null, release: getNodeVersion(node) })),
+    hollow: [...new Set(versions)].map((release) => ({ release, count: versions.filter((candidate) => candidate === release).length })),
   };
 }

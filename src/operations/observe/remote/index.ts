@@ -1,3 +1,3 @@
 export { createStatusFetcher } from "./ask-member.js";
 export { isQuorumLost } from "./quorum-lost.js";
-export { explainStoreError } from "./store-error.js";
+export { toStoreOperationError } from "./store-error.js";

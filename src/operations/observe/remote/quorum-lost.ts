@@ -7,7 +7,7 @@ const DIAGNOSIS_TIMEOUT_MS = 1_000;
 
 type BuildClientOptions = (endpoints: readonly string[]) => RemoteOptions;
 interface ProbeOptions {
-  readonly remotes: BuildClientOptions;
+  readonly buildClientOptions: BuildClientOptions;
   readonly timeoutMs: number;
 }
 type ProbeResult = "hasLeader" | "noLeader" | "down" | "unknown";
@@ -22,7 +22,7 @@ export async function isQuorumLost(
   buildClientOptions: BuildClientOptions,
   timeoutMs = DIAGNOSIS_TIMEOUT_MS,
 ): Promise<boolean> {
-  const probeOptions = { remotes: buildClientOptions, timeoutMs: Math.max(timeoutMs, DIAGNOSIS_TIMEOUT_MS) };
+  const probeOptions = { buildClientOptions, timeoutMs: Math.max(timeoutMs, DIAGNOSIS_TIMEOUT_MS) };
   const lists = endpoints.map((url) => callMember([url], probeOptions, (api, context) => api.memberList(context, { linearizable: false })));
   const list = await Promise.any(lists).catch(() => undefined);
   if (list === undefined) return false;
@@ -44,7 +44,7 @@ async function probeMember({ id, clientUrls }: Member, probeOptions: ProbeOption
 
 async function callMember<T>(
   urls: readonly string[],
-  { remotes: buildClientOptions, timeoutMs }: ProbeOptions,
+  { buildClientOptions, timeoutMs }: ProbeOptions,
   call: (api: RemoteEtcd, context: CallContext) => Promise<T>,
 ): Promise<T> {
   const api = new RemoteEtcd(buildClientOptions(urls));

@@ -7,7 +7,7 @@ const UNAVAILABLE = 14;
 const DEADLINE_EXCEEDED = 4;
 
 /** Turns the failure of a call to the store into an OperationError. Any other error is returned unchanged. */
-export function explainStoreError(error: unknown, endpoints: readonly string[], timeoutMs: number): unknown {
+export function toStoreOperationError(error: unknown, endpoints: readonly string[], timeoutMs: number): unknown {
   if (error instanceof EtcdError && NO_QUORUM_CODES.has(error.code))
     return new OperationError("notServed", error.message, { cause: error });
   if (!(error instanceof RemoteError)) return error;

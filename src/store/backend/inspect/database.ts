@@ -50,7 +50,7 @@ async function inspectOnce(location: string, options: InspectOptions): Promise<D
   return { tables: manifest.tables.map((table) => fileName(table.number, "ldb")), others: ["CURRENT", manifestName, ...logs] };
 }
 
-const fileName = (number: number, ending: "ldb" | "log"): string => `${String(number).padStart(6, "0")}.${ending}`;
+const fileName = (number: number, extension: "ldb" | "log"): string => `${String(number).padStart(6, "0")}.${extension}`;
 const readRequiredFile = (path: string): Promise<Buffer> => requireFile(path, "read", () => readFile(path));
 
 /** LevelDB writes its CURRENT file before any data. If that file is lost, it would create a new database and delete the existing data. */

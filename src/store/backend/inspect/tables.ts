@@ -63,8 +63,8 @@ const sliceBlock = (bytes: Buffer, { offset, size }: BlockHandle): Buffer => byt
 
 /** Verifies and returns `block`, which includes its trailer. */
 function verifyBlock(block: Buffer, path: string, handle: BlockHandle): Buffer {
-  const isWhole = block.length === handle.size + TRAILER_BYTES;
-  if (isWhole && block.readUInt32LE(handle.size + 1) === maskCrc(crc32c(block, 0, 0, handle.size + 1))) return block;
+  const isComplete = block.length === handle.size + TRAILER_BYTES;
+  if (isComplete && block.readUInt32LE(handle.size + 1) === maskCrc(crc32c(block, 0, 0, handle.size + 1))) return block;
   throw new BackendDamaged(`${path} at byte ${handle.offset}: block checksum does not match`);
 }
 
@@ -72,10 +72,12 @@ async function readRange(file: FileHandle, { path, bytes }: Table, { offset, siz
   if (!(offset >= 0 && offset + size <= bytes)) throw new BackendDamaged(`${path}: a block lies outside the file`);
   const buffer = Buffer.allocUnsafe(size);
   // A read that meets a bad sector returns the bytes before it; only the next one reports the errno.
-  for (let done = 0; done < size; ) {
-    const { bytesRead } = await withDiskErrors(path, "read", () => file.read(buffer, done, size - done, offset + done));
-    if (bytesRead === 0) throw new BackendDamaged(`${path} ends at byte ${offset + done}`);
-    done += bytesRead;
+  for (let filledBytes = 0; filledBytes < size; ) {
+    const { bytesRead } = await withDiskErrors(path, "read", () =>
+      file.read(buffer, filledBytes, size - filledBytes, offset + filledBytes),
+    );
+    if (bytesRead === 0) throw new BackendDamaged(`${path} ends at byte ${offset + filledBytes}`);
+    filledBytes += bytesRead;
   }
   return buffer;
 }

@@ -25,8 +25,8 @@ export function outcomeOf(error: unknown): FailedOutcome {
   if (error instanceof RemoteError) return error.isUnsent || REJECTION_CODES.has(error.code) ? "notStored" : "unknown";
   if (!(error instanceof EtcdError)) return "unknown";
   // Trimast and etcd both return these two errors before they propose.
-  const isRefused = REJECTION_CODES.has(error.grpc) || error.code === "noLeader" || error.code === "tooManyRequests";
-  return isRefused || error.isUnsent ? "notStored" : "unknown";
+  const isRejected = REJECTION_CODES.has(error.grpc) || error.code === "noLeader" || error.code === "tooManyRequests";
+  return isRejected || error.isUnsent ? "notStored" : "unknown";
 }
 
 /** True if the caller has cancelled the request or disconnected. The deadline is not checked, because that needs a clock. */

@@ -1,6 +1,6 @@
 import type { AuthApi, CallContext, EtcdApi } from "../api/index.js";
 import type { Lifetime } from "./lifetime.js";
-import { integer, lease, member, type Read, text } from "./readers.js";
+import { integer, lease, member, text, type Validator } from "./readers.js";
 import * as requests from "./requests.js";
 import type { KvApi, KvAuthApi } from "./types.js";
 import { checkedWatch } from "./watch.js";
@@ -8,14 +8,16 @@ import { checkedWatch } from "./watch.js";
 // Wraps the store's etcd API for programs that embed the store. Their calls bypass protobuf decoding, so the arguments
 // are validated here.
 
-const noArgument: Read<undefined> = () => undefined;
+const noArgument: Validator<undefined> = () => undefined;
 
 /** Returns a function that wraps a method of `target`. The wrapper validates both arguments, and reports every failure as a rejection. */
 function createMethodWrapper<T extends object>(target: T, lifetime: Lifetime) {
-  return <K extends keyof T & string>(name: K, read: Read<ArgumentOf<T[K]>>, argumentName = "request") => {
+  return <K extends keyof T & string>(name: K, validate: Validator<ArgumentOf<T[K]>>, argumentName = "request") => {
     const method = target[name] as (context: CallContext, argument: ArgumentOf<T[K]>) => Promise<ResultOf<T[K]>>;
     return (context: unknown, argument?: unknown) =>
-      lifetime.run(() => method.call(target, requests.context(context, `${name}: context`), read(argument, `${name}: ${argumentName}`)));
+      lifetime.run(() =>
+        method.call(target, requests.context(context, `${name}: context`), validate(argument, `${name}: ${argumentName}`)),
+      );
   };
 }
 type ArgumentOf<M> = M extends (...args: infer A) => unknown ? A[1] : never;
@@ -89,9 +91,9 @@ async function* streamWhileAlive<T>(lifetime: Lifetime, open: () => AsyncIterabl
       yield next.value;
     }
   } finally {
-    const released = chunks.return?.();
+    const closing = chunks.return?.();
     // After a failure the source may block forever, and its `return` would block with it.
-    if (lifetime.error === undefined) await released;
-    else released?.catch(() => {});
+    if (lifetime.error === undefined) await closing;
+    else closing?.catch(() => {});
   }
 }

@@ -4,7 +4,7 @@ import { type Bytes, isRecord, type LeaseId, leaseId, type MemberId, memberId, u
 // it accepts, and they combine into validators for whole requests.
 
 /** Validates an argument and converts it to the store's internal type. Throws a TypeError whose message includes `path`. */
-export type Read<T> = (value: unknown, path: string) => T;
+export type Validator<T> = (value: unknown, path: string) => T;
 
 function describeValue(value: unknown): string {
   if (typeof value === "string") return value.length > 40 ? "a long string" : JSON.stringify(value);
@@ -18,79 +18,82 @@ export function throwTypeError(path: string, expected: string, value: unknown): 
 }
 
 /** Rejects lone surrogates, which have no UTF-8 encoding and would be stored as a different string. */
-export const text: Read<string> = (value, path) =>
+export const text: Validator<string> = (value, path) =>
   typeof value === "string" && value.isWellFormed() ? value : throwTypeError(path, "a well-formed string", value);
 
 /** Checks the tag instead of using `instanceof`, because test runners and `node:vm` have their own Uint8Array class. */
 const isBytes = (value: unknown): value is Bytes => ArrayBuffer.isView(value) && Reflect.get(value, Symbol.toStringTag) === "Uint8Array";
-export const bytes: Read<Bytes> = (value, path) => {
+export const bytes: Validator<Bytes> = (value, path) => {
   if (typeof value === "string") return utf8(text(value, path));
   return isBytes(value) ? Buffer.from(value) : throwTypeError(path, "a string or a Uint8Array", value);
 };
 
-export const flag: Read<boolean> = (value, path) => (typeof value === "boolean" ? value : throwTypeError(path, "true or false", value));
+export const flag: Validator<boolean> = (value, path) =>
+  typeof value === "boolean" ? value : throwTypeError(path, "true or false", value);
 
-export const number: Read<number> = (value, path) =>
+export const number: Validator<number> = (value, path) =>
   typeof value === "number" && !Number.isNaN(value) ? value : throwTypeError(path, "a number", value);
 
 /** Infinity and other numbers beyond 2^53 mean "unlimited", and are clamped to the largest number that the log can hold exactly. */
-export const integer: Read<number> = (value, path) => {
+export const integer: Validator<number> = (value, path) => {
   if (typeof value !== "number" || Math.trunc(value) !== value) return throwTypeError(path, "a whole number", value);
   return Math.min(Math.max(value, -Number.MAX_SAFE_INTEGER), Number.MAX_SAFE_INTEGER);
 };
 
 /** Accepts signed and unsigned IDs, because both are the same 64 bits on the wire. */
-export const id: Read<bigint> = (value, path) =>
+export const id: Validator<bigint> = (value, path) =>
   typeof value === "bigint" && value >= -(2n ** 63n) && value < 2n ** 64n
     ? BigInt.asIntN(64, value)
     : throwTypeError(path, "a bigint of 64 bits, such as 1n", value);
-export const lease: Read<LeaseId> = (value, path) => leaseId(id(value, path));
-export const member: Read<MemberId> = (value, path) => memberId(id(value, path));
+export const lease: Validator<LeaseId> = (value, path) => leaseId(id(value, path));
+export const member: Validator<MemberId> = (value, path) => memberId(id(value, path));
 
 export const callback = <F>(value: unknown, path: string): F =>
   typeof value === "function" ? (value as F) : throwTypeError(path, "a function", value);
 
 export const oneOf =
-  <const T extends string>(...choices: readonly T[]): Read<T> =>
+  <const T extends string>(...choices: readonly T[]): Validator<T> =>
   (value, path) =>
     choices.find((choice) => choice === value) ?? throwTypeError(path, choices.map((choice) => `"${choice}"`).join(" or "), value);
 
 export const listOf =
-  <T>(read: Read<T>): Read<readonly T[]> =>
+  <T>(validate: Validator<T>): Validator<readonly T[]> =>
   (value, path) =>
-    Array.isArray(value) ? Array.from(value, (item, at) => read(item, `${path}[${at}]`)) : throwTypeError(path, "an array", value);
+    Array.isArray(value)
+      ? Array.from(value, (item, index) => validate(item, `${path}[${index}]`))
+      : throwTypeError(path, "an array", value);
 
 export const withDefault =
-  <T, const D>(read: Read<T>, fallback: D): Read<T | D> =>
+  <T, const D>(validate: Validator<T>, fallback: D): Validator<T | D> =>
   (value, path) =>
-    value === undefined ? fallback : read(value, path);
+    value === undefined ? fallback : validate(value, path);
 
 export function requireObject(value: unknown, path: string): Readonly<Record<string, unknown>> {
   return isRecord(value) && !ArrayBuffer.isView(value) ? value : throwTypeError(path, "an object", value);
 }
 
-export type Shape<T> = { readonly [K in keyof T]-?: Read<T[K]> };
+export type FieldValidators<T> = { readonly [K in keyof T]-?: Validator<T[K]> };
 
 /**
  * Returns a validator for an object with the given fields. An unknown field is an error if another field fell back to
  * its default, because it may be a misspelling of that field. Otherwise it only causes a warning.
  */
-export function record<T>(shape: Shape<T>): Read<T> {
-  const fields = Object.entries<Read<unknown>>(shape);
+export function record<T>(shape: FieldValidators<T>): Validator<T> {
+  const fields = Object.entries<Validator<unknown>>(shape);
   return (value, path) => {
     const input = requireObject(value, path);
     const output: Record<string, unknown> = {};
-    let usedNoDefault = true;
-    for (const [name, read] of fields) {
-      const field = read(input[name], `${path}.${name}`);
+    let hasAllFields = true;
+    for (const [name, validate] of fields) {
+      const field = validate(input[name], `${path}.${name}`);
       if (field === undefined) continue;
       output[name] = field;
-      usedNoDefault &&= input[name] !== undefined;
+      hasAllFields &&= input[name] !== undefined;
     }
     for (const name of Object.keys(input)) {
       if (Object.hasOwn(shape, name) || input[name] === undefined) continue;
       const message = `${path} has no field "${name}": its fields are ${Object.keys(shape).join(", ")}`;
-      if (!usedNoDefault) throw new TypeError(message);
+      if (!hasAllFields) throw new TypeError(message);
       warnOnce(name, message);
     }
     return output as T;
@@ -101,12 +104,12 @@ export function record<T>(shape: Shape<T>): Read<T> {
  * Returns a validator for an options object, which may be omitted. An unknown option is rejected, because a misspelt
  * condition would make a write unconditional.
  */
-export function optionsObject<T>(shape: Shape<T>): Read<T> {
+export function optionsObject<T>(shape: FieldValidators<T>): Validator<T> {
   return (value, path) => {
     const input = requireObject(value === undefined ? {} : value, path);
     const unknown = Object.keys(input).find((name) => !Object.hasOwn(shape, name));
     if (unknown !== undefined) throw new TypeError(`${path} has no field "${unknown}": its fields are ${Object.keys(shape).join(", ")}`);
-    const fields = Object.entries<Read<unknown>>(shape).map(([name, read]) => [name, read(input[name], `${path}.${name}`)]);
+    const fields = Object.entries<Validator<unknown>>(shape).map(([name, validate]) => [name, validate(input[name], `${path}.${name}`)]);
     return Object.fromEntries(fields) as T;
   };
 }

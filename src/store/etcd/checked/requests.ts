@@ -33,11 +33,11 @@ import {
   member,
   number,
   oneOf,
-  type Read,
   record,
   requireObject,
   text,
   throwTypeError,
+  type Validator,
   withDefault,
 } from "./readers.js";
 
@@ -46,21 +46,21 @@ import {
 
 const falseByDefault = withDefault(flag, false);
 const zeroByDefault = withDefault(integer, 0);
-const optional = <T>(read: Read<T>): Read<T | undefined> => withDefault(read, undefined);
-const kind = <const K extends string>(name: K): Read<K> => withDefault(oneOf(name), name);
+const optional = <T>(read: Validator<T>): Validator<T | undefined> => withDefault(read, undefined);
+const kind = <const K extends string>(name: K): Validator<K> => withDefault(oneOf(name), name);
 const KEY_RANGE_FIELDS = { key: bytes, rangeEnd: withDefault(bytes, NO_BYTES) } as const;
 
-const signal: Read<AbortSignal> = (value, path) => {
+const signal: Validator<AbortSignal> = (value, path) => {
   const { aborted, addEventListener } = requireObject(value, path);
   return typeof aborted === "boolean" && typeof addEventListener === "function"
     ? (value as AbortSignal)
     : throwTypeError(path, "an AbortSignal", value);
 };
-const caller: Read<Caller> = (value, path) =>
+const caller: Validator<Caller> = (value, path) =>
   typeof requireObject(value, path)["hasEnded"] === "boolean"
     ? (value as Caller)
     : throwTypeError(path, "an object with the flag hasEnded", value);
-const nonNegativeInteger: Read<number> = (value, path) =>
+const nonNegativeInteger: Validator<number> = (value, path) =>
   integer(value, path) >= 0 ? integer(value, path) : throwTypeError(path, "0 or more", value);
 
 export const context = record({
@@ -75,7 +75,7 @@ export const context = record({
   requireLeader: optional(flag),
   // Ignore a pre-encoded request from the caller, which would enter the Raft log unvalidated. The validated request is encoded instead.
   encoded: (): CallContext["encoded"] => undefined,
-}) as Read<CallContext>;
+}) as Validator<CallContext>;
 
 export const range = record<RangeRequest>({
   kind: kind("range"),
@@ -103,7 +103,7 @@ const putFields = record<PutRequest>({
   ignoreLease: falseByDefault,
 });
 /** The value is required unless `ignoreValue` is set. An omitted value is probably a mistake, so it does not default to empty. */
-export const put: Read<PutRequest> = (value, path) => {
+export const put: Validator<PutRequest> = (value, path) => {
   const input = requireObject(value, path);
   return putFields(input["ignoreValue"] === true && input["value"] === undefined ? { ...input, value: NO_BYTES } : input, path);
 };
@@ -112,7 +112,7 @@ export const deleteRange = record<DeleteRangeRequest>({ kind: kind("deleteRange"
 
 const numericTargetKind = oneOf("version", "create", "mod");
 const numericTarget = record({ kind: numericTargetKind, number: integer });
-const TARGETS: Readonly<Record<CompareTarget["kind"], Read<CompareTarget>>> = {
+const TARGETS: Readonly<Record<CompareTarget["kind"], Validator<CompareTarget>>> = {
   version: numericTarget,
   create: numericTarget,
   mod: numericTarget,
@@ -129,7 +129,7 @@ const compare = record<Compare>({
 
 const opKind = oneOf("range", "put", "deleteRange", "txn", "empty");
 const NON_TXN_OPS = { range, put, deleteRange, empty: record({ kind: oneOf("empty") }) } as const;
-const unvalidated: Read<unknown> = (value) => value;
+const unvalidated: Validator<unknown> = (value) => value;
 const txnFields = record({
   kind: kind("txn"),
   compare: withDefault(listOf(compare), []),
@@ -137,15 +137,15 @@ const txnFields = record({
   failure: withDefault(listOf(unvalidated), []),
 });
 
-export const txn: Read<TxnRequest> = (value, path) => readTxn(value, path, 1);
+export const txn: Validator<TxnRequest> = (value, path) => readTxn(value, path, 1);
 /** The depth limit also stops the recursion for a transaction that contains itself. */
 function readTxn(value: unknown, path: string, depth: number): TxnRequest {
   if (depth > TXN_DEPTH_MAX) throw new EtcdError("tooManyOps", { more: `transactions nest at most ${TXN_DEPTH_MAX} levels deep` });
   const fields = txnFields(value, path);
   const branches = { success: [] as RequestOp[], failure: [] as RequestOp[] };
   for (const branch of ["success", "failure"] as const) {
-    for (const [at, op] of fields[branch].entries()) {
-      const opPath = `${path}.${branch}[${at}]`;
+    for (const [index, op] of fields[branch].entries()) {
+      const opPath = `${path}.${branch}[${index}]`;
       const name = opKind(requireObject(op, opPath)["kind"], `${opPath}.kind`);
       branches[branch].push(name === "txn" ? readTxn(op, opPath, depth + 1) : NON_TXN_OPS[name](op, opPath));
     }

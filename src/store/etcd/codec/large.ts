@@ -9,7 +9,7 @@ import { hasWritten } from "./responses.js";
 // and a second copies the bytes. The output is identical to that of the generated codecs.
 
 /** Results up to this size are encoded in one piece. */
-const WHOLE_BYTES_MAX = 4 * 1024 * 1024;
+const SINGLE_STEP_BYTES_MAX = 4 * 1024 * 1024;
 
 /** The encoder yields after about this many bytes. */
 const STEP_BYTES = 1024 * 1024;
@@ -22,7 +22,7 @@ const TAG = { kvs: 0x12, prevKv: 0x12, prevKvs: 0x1a, responses: 0x1a } as const
 const OP_TAG = { range: 0x0a, put: 0x12, deleteRange: 0x1a, txn: 0x22 } as const;
 
 /** True if a result is too large to encode in one piece. */
-export const isLargeResult = (result: OpResult): boolean => estimateResultBytes(result) > WHOLE_BYTES_MAX;
+export const isLargeResult = (result: OpResult): boolean => estimateResultBytes(result) > SINGLE_STEP_BYTES_MAX;
 
 /** Estimates the encoded size of a result. It stops counting above WHOLE_BYTES_MAX. */
 function estimateResultBytes(result: OpResult): number {
@@ -33,7 +33,7 @@ function estimateResultBytes(result: OpResult): number {
     return bytes;
   }
   const kvs = result.kind === "range" ? result.kvs : result.prevKvs;
-  for (let i = 0; i < kvs.length && bytes <= WHOLE_BYTES_MAX; i++) bytes += KEY_OVERHEAD_BYTES + (kvs[i]?.encoded?.length ?? 0);
+  for (let i = 0; i < kvs.length && bytes <= SINGLE_STEP_BYTES_MAX; i++) bytes += KEY_OVERHEAD_BYTES + (kvs[i]?.encoded?.length ?? 0);
   return bytes;
 }
 

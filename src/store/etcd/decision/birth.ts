@@ -1,6 +1,6 @@
 import { hexId } from "../../../lib/base/index.js";
 import type { Evidence, Identity, MemberList } from "./evidence.js";
-import { type CheckResult, refuse } from "./outcome.js";
+import { type CheckResult, rejectStart } from "./outcome.js";
 import {
   collectMemberLists,
   collectPeerUrls,
@@ -32,17 +32,18 @@ export function checkFirstStart(identity: Identity, evidence: Evidence): CheckRe
  * Rejects an empty data directory if local files show that the member once had data. The host keeps a record of its
  * members outside their data directories. In the result, `says` is the source of the evidence.
  */
-export function checkNotStartedBefore({ id, founder, isRestored }: Identity, { record }: Evidence): CheckResult {
-  if (record !== undefined && (founder || record.id === hexId(id))) return refuse({ rule: "ranBefore", id, says: "machine" });
-  return isRestored ? refuse({ rule: "ranBefore", id, says: "restore" }) : undefined;
+export function checkNotStartedBefore({ id, isInitialMember, isRestored }: Identity, { machineRecord }: Evidence): CheckResult {
+  if (machineRecord !== undefined && (isInitialMember || machineRecord.id === hexId(id)))
+    return rejectStart({ rule: "ranBefore", id, says: "machine" });
+  return isRestored ? rejectStart({ rule: "ranBefore", id, says: "restore" }) : undefined;
 }
 
 /** Rejects a bootstrap if the data directory of another member on this host (a sibling) belongs to a different cluster. */
-function checkSiblingDirectories({ founder, clusterId }: Identity, { siblings }: Evidence): CheckResult {
-  if (!founder) return undefined;
+function checkSiblingDirectories({ isInitialMember, clusterId }: Identity, { siblings }: Evidence): CheckResult {
+  if (!isInitialMember) return undefined;
   if (siblings === undefined) return { kind: "readSiblings" };
-  const other = siblings.find((sibling) => sibling.clusterId !== clusterId);
-  return other && refuse({ rule: "otherClusterExists", at: other, clusterId: other.clusterId });
+  const otherCluster = siblings.find((sibling) => sibling.clusterId !== clusterId);
+  return otherCluster && rejectStart({ rule: "otherClusterExists", at: otherCluster, clusterId: otherCluster.clusterId });
 }
 
 /**
@@ -55,21 +56,24 @@ export function checkNoEtcdPeers(evidence: Evidence): CheckResult {
   for (const { name, peerUrls } of peers)
     for (const url of peerUrls) {
       const version = replies.etcd.get(url);
-      if (version !== undefined) return refuse({ rule: "etcdAmongMembers", at: { name, url }, version });
+      if (version !== undefined) return rejectStart({ rule: "etcdAmongMembers", at: { name, url }, version });
     }
   return requestMissingReplies(replies, queriesForUrls(collectPeerUrls(peers), "members"), queriesForUrls(collectPeerUrls(peers), "etcd"));
 }
 
-function checkPeerMemberLists({ id, clusterId, founder }: Identity, evidence: Evidence): CheckResult {
+function checkPeerMemberLists({ id, clusterId, isInitialMember }: Identity, evidence: Evidence): CheckResult {
   const peers = knownPeers(evidence);
   // "members" selects the peers' local member lists, and "quorum" the lists from linearizable reads.
   const lists = [...collectMemberLists(evidence.replies, "members", peers), ...collectMemberLists(evidence.replies, "quorum", peers)];
   // A lagging peer may still list the member as unstarted, so one peer that lists it as started is enough.
   if (lists.some((list) => list.clusterId === clusterId && hasStarted(list.members.find((m) => m.id === id))))
-    return refuse({ rule: "ranBefore", id, says: "peer" });
+    return rejectStart({ rule: "ranBefore", id, says: "peer" });
   // A peer that has no applied state returns an empty list, which is no evidence about this member.
   const isOtherCluster = (list: MemberList): boolean =>
     list.clusterId !== clusterId || (list.members.length > 0 && !includesMember(list, id));
-  const other = founder ? lists.find(isOtherCluster) : undefined;
-  return other && refuse({ rule: "otherClusterExists", at: { name: other.name, url: other.url }, clusterId: other.clusterId });
+  const otherCluster = isInitialMember ? lists.find(isOtherCluster) : undefined;
+  return (
+    otherCluster &&
+    rejectStart({ rule: "otherClusterExists", at: { name: otherCluster.name, url: otherCluster.url }, clusterId: otherCluster.clusterId })
+  );
 }

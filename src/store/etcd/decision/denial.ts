@@ -3,12 +3,12 @@
 // them. A peer rejects the handshake if they contradict its record.
 
 /** Identifies one boot of a member. The nonce distinguishes two boots with the same count, such as those of a directory and its copy. */
-export interface RecordedStart {
+export interface RecordedBoot {
   readonly count: number;
   readonly nonce: number;
 }
 /** A boot as it is sent in the handshake, with the nonces of the preceding boots, newest first. */
-export interface AnnouncedStart extends RecordedStart {
+export interface AnnouncedBoot extends RecordedBoot {
   readonly earlierNonces: readonly number[];
   /** True if the nonces of all boots so far have the same directory tag (see `directoryTag`). */
   readonly hasOneTag?: boolean;
@@ -29,12 +29,12 @@ export const nextNonce = (last: number | undefined, random: number): number =>
  * "contradicts": one of the two sides was wiped or replaced by a copy. "unknown": there is no record, or the recorded
  * boot is older than the nonces that were sent.
  */
-export type StartContinuity = "continues" | "contradicts" | "unknown";
+export type BootContinuity = "continues" | "contradicts" | "unknown";
 
-export function compareWithRecordedStart(
-  recorded: RecordedStart | undefined,
-  { count, nonce, earlierNonces, hasOneTag }: AnnouncedStart,
-): StartContinuity {
+export function compareWithRecordedBoot(
+  recorded: RecordedBoot | undefined,
+  { count, nonce, earlierNonces, hasOneTag }: AnnouncedBoot,
+): BootContinuity {
   if (recorded === undefined) return "unknown";
   // Check the tag first. Otherwise a wiped directory would be classified as "unknown" once it had been booted often enough.
   if (hasOneTag === true && directoryTag(nonce) !== directoryTag(recorded.nonce)) return "contradicts";
@@ -45,18 +45,18 @@ export function compareWithRecordedStart(
 }
 
 /** A peer has rejected this member's handshake, because it has recorded a conflicting boot of the same member. */
-export interface Denial {
+export interface HandshakeRejection {
   /** How the peer's own boot relates to this member's record of it. "continues" proves that both come from the same bootstrap. */
-  readonly witness: StartContinuity;
+  readonly peerContinuity: BootContinuity;
   /** True if the boot that the peer has recorded had this directory's tag, which also proves a common bootstrap. */
   readonly hasSeenThisDirectory: boolean;
   /** True if the peer is in this member's member list. */
-  readonly isListed: boolean;
+  readonly isPeerAMember: boolean;
   /** True if this member has never acknowledged a client's write. */
-  readonly holdsNothing: boolean;
+  readonly hasNoClientWrites: boolean;
 }
 
-export type DenialDecision =
+export type RejectionDecision =
   /**
    * If `isFinal` is set, the decision is persisted, and the member does not start again even if the peer is down.
    * "ranBefore" means that the directory was wiped, and "oldCopy" that it is a stale copy.
@@ -70,11 +70,16 @@ export type DenialDecision =
  * that have lost their disks can bootstrap a second cluster with the same IDs, and the two clusters then reject each
  * other. Only a peer from the same bootstrap proves that this directory is out of date.
  */
-export function decideAfterDenial({ witness, hasSeenThisDirectory, isListed, holdsNothing }: Denial): DenialDecision {
+export function decideAfterRejection({
+  peerContinuity,
+  hasSeenThisDirectory,
+  isPeerAMember,
+  hasNoClientWrites,
+}: HandshakeRejection): RejectionDecision {
   // Persist the decision, so that a wiped member cannot restart while its peers are down. The exception is when both
   // sides contradict each other, because either may then be the original.
-  if (holdsNothing) return { kind: "stop", rule: "ranBefore", isFinal: witness !== "contradicts" };
-  if (witness === "continues" || hasSeenThisDirectory) return { kind: "stop", rule: "oldCopy", isFinal: true };
-  if (witness === "unknown" && isListed) return { kind: "stop", rule: "oldCopy", isFinal: false };
+  if (hasNoClientWrites) return { kind: "stop", rule: "ranBefore", isFinal: peerContinuity !== "contradicts" };
+  if (peerContinuity === "continues" || hasSeenThisDirectory) return { kind: "stop", rule: "oldCopy", isFinal: true };
+  if (peerContinuity === "unknown" && isPeerAMember) return { kind: "stop", rule: "oldCopy", isFinal: false };
   return { kind: "goOn", rule: "otherFounding" };
 }

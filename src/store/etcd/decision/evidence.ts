@@ -1,6 +1,6 @@
 import type { ClusterId, MemberId } from "../../../lib/base/index.js";
 import type { Member } from "../api/index.js";
-import type { Loss, Standing } from "./standing.js";
+import type { DataLoss, PeerStatus } from "./standing.js";
 
 // The inputs from which `decideStart` determines whether a member can start without losing data or splitting its
 // cluster: the flags, the contents of the data directory and the replies of peers.
@@ -25,12 +25,12 @@ export interface StoredIds extends MemberAndClusterId {
 export interface Identity extends MemberAndClusterId {
   readonly members: readonly Member[];
   /** True for the cluster's initial members. */
-  readonly founder: boolean;
+  readonly isInitialMember: boolean;
   readonly isRestored: boolean;
 }
 
 /** The member's flags or configuration, which may be long out of date. The IDs are derived from them, as for a new cluster. */
-export interface Flags extends MemberAndClusterId {
+export interface StartupFlags extends MemberAndClusterId {
   readonly members: readonly Member[];
   readonly peerUrls: readonly string[];
   readonly initialState: "new" | "existing";
@@ -38,11 +38,11 @@ export interface Flags extends MemberAndClusterId {
   readonly identityFromData: boolean;
   readonly forceNewCluster: boolean;
   /** If true, it is an error to pass --force-new-cluster again after it has taken effect. The etcd-compatible command line only warns. */
-  readonly refusesSpentForce: boolean;
+  readonly rejectsRepeatedForce: boolean;
 }
 
 /** A persisted record that this member's cluster was replaced by a new one, through --force-new-cluster or `trimast recover`. */
-export interface ReplacedMark {
+export interface ReplacedMarker {
   /** The ID of the new cluster, in hexadecimal. */
   readonly id: string;
   /** The reason, as it appears in the error message. */
@@ -58,20 +58,20 @@ export interface DirectoryFacts {
   readonly identityFile: StoredIds | "absent" | "damaged";
   /** True if any part of a log or a state exists, even a damaged one. */
   readonly hasData: boolean;
-  readonly hasLog: boolean;
+  readonly hasWal: boolean;
   /** True if the log is configured to be on a separate disk, which may not be mounted. */
-  readonly hasLogDisk: boolean;
+  readonly hasSeparateWalDisk: boolean;
   readonly isRemoved: boolean;
   /** True if a peer has reported that this member had another data directory before this one. */
-  readonly wasEmptied: boolean;
+  readonly wasWiped: boolean;
   /** True if --force-new-cluster has already taken effect in this directory. */
-  readonly hasForceActed: boolean;
+  readonly wasForceNewClusterApplied: boolean;
   /** Excludes replacements that the operator or another member has overridden. */
-  readonly replacedBy: readonly ReplacedMark[];
+  readonly replacedBy: readonly ReplacedMarker[];
 }
 
 /** The result of loading the WAL and the applied state. "blank" means that there are only leftovers of an interrupted first startup. */
-export type SurveyResult =
+export type DirectoryScan =
   | { readonly kind: "blank" }
   | {
       readonly kind: "used";
@@ -85,11 +85,11 @@ export type SurveyResult =
       /** The members whose removal is committed in the WAL. They are left out of the data loss warning of --force-new-cluster. */
       readonly gone?: readonly MemberId[];
       /** Whether the member has lost entries that it acknowledged. Undefined if the directory cannot be opened at all. */
-      readonly loss: Loss | undefined;
+      readonly loss: DataLoss | undefined;
       /** True if the log has a membership change that is not known to be committed. */
-      readonly isChanging: boolean;
+      readonly hasUncommittedConfChange: boolean;
       /** True if the log may have lost entries. */
-      readonly lacksEntries: boolean;
+      readonly mayHaveLostEntries: boolean;
     };
 
 /** The machine's record that this member has had a log, kept outside the data directory. IDs are hexadecimal, and absent if the record is damaged. */
@@ -118,7 +118,7 @@ export interface PeerResponses {
   /** The member list after a linearizable read, which is therefore current. Only a peer whose cluster has a quorum responds. */
   readonly quorum: MemberList;
   /** The peer's status report. */
-  readonly standing: Standing;
+  readonly standing: PeerStatus;
   /** The etcd version, if etcd listens at the address. */
   readonly etcd: string;
 }
@@ -134,11 +134,11 @@ export interface PeerQuery {
 export type Replies = { readonly [T in QueryTopic]: ReadonlyMap<string, PeerResponses[T] | undefined> };
 
 export interface Evidence {
-  readonly flags: Flags;
+  readonly flags: StartupFlags;
   readonly directory: DirectoryFacts;
-  readonly record: MachineRecord | undefined;
+  readonly machineRecord: MachineRecord | undefined;
   /** These two are costly, so they are absent until a decision needs them. */
-  readonly survey?: SurveyResult;
+  readonly survey?: DirectoryScan;
   readonly siblings?: readonly Sibling[];
   readonly replies: Replies;
   /** False once the timeout for waiting for peers has expired. */

@@ -1,6 +1,6 @@
 import type { Member } from "../api/index.js";
-import type { Evidence, Identity, SurveyResult } from "./evidence.js";
-import { type CheckResult, type Decision, refuse } from "./outcome.js";
+import type { DirectoryScan, Evidence, Identity } from "./evidence.js";
+import { type CheckResult, type Decision, rejectStart } from "./outcome.js";
 import {
   canElectWith,
   collectMemberLists,
@@ -17,14 +17,14 @@ import {
 // Decides whether a member may start with --force-new-cluster. The functions do no I/O: if they need a reply from a
 // peer or a scan of the data directory, they return a request for it and are called again with the result.
 
-const listOtherMembers = (survey: SurveyResult, { id }: Identity): readonly Member[] =>
+const listOtherMembers = (survey: DirectoryScan, { id }: Identity): readonly Member[] =>
   survey.kind === "used" ? (survey.members ?? []).filter((m) => m.id !== id) : [];
 
 const uniqueById = (members: readonly Member[]): readonly Member[] =>
   members.filter((member) => members.find(({ id }) => id === member.id) === member);
 
 /** --force-new-cluster removes all other members. It is rejected if that would split a cluster that has a quorum or can regain one. */
-export function decideForce(identity: Identity, evidence: Evidence): Decision {
+export function decideForceNewCluster(identity: Identity, evidence: Evidence): Decision {
   const { survey, replies } = evidence;
   if (survey?.kind !== "used") return { kind: "survey", identity };
   // `survey` is the directory scan. Its `logged` field lists the members that appear only in unapplied WAL entries.
@@ -48,17 +48,21 @@ export function decideForce(identity: Identity, evidence: Evidence): Decision {
   // Another member has already formed a cluster without this one. The flag may be in every member's systemd unit, so
   // record it as used ("spendForce"). Otherwise a restart while that cluster is down would create a second one.
   if (quorumListsWithoutSelf.length > 0)
-    return refuse(
+    return rejectStart(
       { rule: "quorumNotLost", finding: "goesOnWithout", names: formatPeerNames(quorumListsWithoutSelf) },
       { kind: "spendForce" },
     );
   // Without a WAL this member might not vote, so it is not counted. Starting it to find out is unsafe: if this
   // directory is a copy, peers would then reject the original.
-  const self: LocalVoter = { id: identity.id, loss: evidence.directory.hasLog ? survey.loss : undefined, isChanging: survey.isChanging };
-  if (canElectWith(replies, lists, self)) return refuse({ rule: "quorumNotLost", finding: "canElect", names: formatPeerNames(lists) });
+  const self: LocalVoter = {
+    id: identity.id,
+    loss: evidence.directory.hasWal ? survey.loss : undefined,
+    hasUncommittedConfChange: survey.hasUncommittedConfChange,
+  };
+  if (canElectWith(replies, lists, self)) return rejectStart({ rule: "quorumNotLost", finding: "canElect", names: formatPeerNames(lists) });
   const pendingLeaderQueries = requestMissingReplies(replies, followUpQueries(lists, "quorum"));
   if (pendingLeaderQueries !== undefined) return pendingLeaderQueries;
-  if (quorumLists.length > 0) return refuse({ rule: "quorumNotLost", finding: "hasLeader", names: formatPeerNames(quorumLists) });
+  if (quorumLists.length > 0) return rejectStart({ rule: "quorumNotLost", finding: "hasLeader", names: formatPeerNames(quorumLists) });
   // Warn that writes may be lost with the members being removed. Members whose removal was already committed (`gone`) are left out.
   const removed = uniqueById(storedMembers).filter(({ id }) => id !== identity.id && !survey.gone?.includes(id));
   const silent = removed.filter(({ id }) => !lists.some(({ memberId }) => memberId === id));
@@ -70,7 +74,7 @@ export function decideForce(identity: Identity, evidence: Evidence): Decision {
  * would be ignored with a warning.
  */
 export function checkForceNotRepeated(identity: Identity, { flags, survey }: Evidence): CheckResult {
-  if (!flags.forceNewCluster || !flags.refusesSpentForce) return undefined;
+  if (!flags.forceNewCluster || !flags.rejectsRepeatedForce) return undefined;
   if (survey === undefined) return { kind: "survey", identity };
-  return listOtherMembers(survey, identity).length > 0 ? refuse({ rule: "forceSpent" }) : undefined;
+  return listOtherMembers(survey, identity).length > 0 ? rejectStart({ rule: "forceSpent" }) : undefined;
 }

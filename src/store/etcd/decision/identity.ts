@@ -1,7 +1,7 @@
 import type { Member } from "../api/index.js";
 import { checkNoEtcdPeers } from "./birth.js";
-import type { Evidence, Flags, Identity, MemberAndClusterId } from "./evidence.js";
-import { type Effect, type EvidenceRequest, type RefuseDecision, refuse } from "./outcome.js";
+import type { Evidence, Identity, MemberAndClusterId, StartupFlags } from "./evidence.js";
+import { type Effect, type EvidenceRequest, type RejectDecision, rejectStart } from "./outcome.js";
 import { collectMemberLists, followUpQueries, hasStarted, knownPeers, type PeerMemberList, requestMissingReplies } from "./peers.js";
 
 interface ResolvedIdentity {
@@ -11,14 +11,20 @@ interface ResolvedIdentity {
 }
 
 const resolved = (identity: Identity, ...effects: readonly Effect[]): ResolvedIdentity => ({ kind: "identified", identity, effects });
-const asFounder = ({ id, clusterId, members }: Flags): Identity => ({ id, clusterId, members, founder: true, isRestored: false });
+const asInitialMember = ({ id, clusterId, members }: StartupFlags): Identity => ({
+  id,
+  clusterId,
+  members,
+  isInitialMember: true,
+  isRestored: false,
+});
 
 /**
  * Determines the member ID and cluster ID with which a member starts. The IDs of an initial member are derived from the
  * flags. A member that was added later requests its ID from the cluster once, and stores it in the identity file. The
  * result may also be a rejection, or a request for more information from peers.
  */
-export function resolveIdentity(evidence: Evidence): ResolvedIdentity | EvidenceRequest | RefuseDecision {
+export function resolveIdentity(evidence: Evidence): ResolvedIdentity | EvidenceRequest | RejectDecision {
   const { flags, directory } = evidence;
   // `owner` holds the IDs in the existing Raft data. `file.founders` is set only after a restore, and is the cluster ID
   // that the flags produced at that time.
@@ -27,18 +33,18 @@ export function resolveIdentity(evidence: Evidence): ResolvedIdentity | Evidence
     id,
     clusterId,
     members: flags.members.map((m) => (m.id === flags.id ? { ...m, id } : m)),
-    founder: false,
+    isInitialMember: false,
     isRestored: typeof file === "object" && file.founders !== undefined,
   });
   const prefersStoredIds = flags.initialState === "existing" || flags.identityFromData;
   if (prefersStoredIds && owner !== undefined)
-    return resolved(owner.id === flags.id && owner.clusterId === flags.clusterId ? asFounder(flags) : withIds(owner));
+    return resolved(owner.id === flags.id && owner.clusterId === flags.clusterId ? asInitialMember(flags) : withIds(owner));
   if (file === "damaged")
-    return owner === undefined ? refuse({ rule: "identityUnknown" }) : resolved(withIds(owner), { kind: "storeIdentity", ids: owner });
-  if (file === "absent") return flags.initialState === "existing" ? findAddedMember(evidence) : resolved(asFounder(flags));
+    return owner === undefined ? rejectStart({ rule: "identityUnknown" }) : resolved(withIds(owner), { kind: "storeIdentity", ids: owner });
+  if (file === "absent") return flags.initialState === "existing" ? findAddedMember(evidence) : resolved(asInitialMember(flags));
   const mustMatchFlags = !prefersStoredIds && file.founders !== undefined;
   if (mustMatchFlags && (file.founders !== flags.clusterId || file.id !== flags.id))
-    return refuse({ rule: "otherConfiguration", stored: file });
+    return rejectStart({ rule: "otherConfiguration", stored: file });
   return resolved(withIds(file));
 }
 
@@ -46,11 +52,11 @@ export function resolveIdentity(evidence: Evidence): ResolvedIdentity | Evidence
  * Finds the entry that `member add` has created for this address. That must work without a quorum, because the quorum may need this
  * member. The peers' local lists are therefore enough if they agree; a linearizable list is used only if they are inconclusive.
  */
-function findAddedMember(evidence: Evidence): ResolvedIdentity | EvidenceRequest | RefuseDecision {
+function findAddedMember(evidence: Evidence): ResolvedIdentity | EvidenceRequest | RejectDecision {
   const { flags, replies, mayWait } = evidence;
   const peers = knownPeers(evidence);
   // If the flags list no peers, the member starts with the IDs derived from its flags, and waits until the others dial it.
-  if (peers.length === 0) return resolved({ ...asFounder(flags), founder: false });
+  if (peers.length === 0) return resolved({ ...asInitialMember(flags), isInitialMember: false });
   const etcdCheck = checkNoEtcdPeers(evidence);
   if (etcdCheck !== undefined) return etcdCheck;
   const findOwnEntry = ({ members }: PeerMemberList): Member | undefined =>
@@ -71,10 +77,10 @@ function findAddedMember(evidence: Evidence): ResolvedIdentity | EvidenceRequest
   const [candidate, ...others] = unstarted.length > 0 ? unstarted : entries;
   if (candidate !== undefined && others.every(({ entry }) => entry.id === candidate.entry.id)) {
     const ids = { id: candidate.entry.id, clusterId: candidate.list.clusterId };
-    return resolved({ ...ids, members: candidate.list.members, founder: false, isRestored: false }, { kind: "storeIdentity", ids });
+    return resolved({ ...ids, members: candidate.list.members, isInitialMember: false, isRestored: false }, { kind: "storeIdentity", ids });
   }
-  if (linearizableLists.length > 0) return refuse({ rule: "notAdded", lists: "current" });
-  return mayWait ? { kind: "wait", rule: "notAdded" } : refuse({ rule: "notAdded", lists: lists.length > 0 ? "stale" : "none" });
+  if (linearizableLists.length > 0) return rejectStart({ rule: "notAdded", lists: "current" });
+  return mayWait ? { kind: "wait", rule: "notAdded" } : rejectStart({ rule: "notAdded", lists: lists.length > 0 ? "stale" : "none" });
 }
 
 const isUnstarted = (entry: Member | undefined): boolean => entry !== undefined && !hasStarted(entry);

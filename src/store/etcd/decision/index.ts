@@ -1,16 +1,16 @@
 export {
-  compareWithRecordedStart,
-  type Denial,
-  decideAfterDenial,
+  type BootContinuity,
+  compareWithRecordedBoot,
+  decideAfterRejection,
   directoryTag,
+  type HandshakeRejection,
   nextNonce,
-  type RecordedStart,
-  type StartContinuity,
+  type RecordedBoot,
 } from "./denial.js";
 export type * from "./evidence.js";
 export { IDENTITY_FILE, REMOVED_FILE, WAL_DIRECTORY } from "./files.js";
 export { type DisconnectedVotersInput, decideOnDisconnectedVoters, isRemovalProven } from "./neighbours.js";
-export type { Decision, Effect, EvidenceRequest, Refusal, StartDecision } from "./outcome.js";
+export type { Decision, Effect, EvidenceRequest, StartDecision, StartRejection } from "./outcome.js";
 export {
   collectMemberLists,
   collectPeerUrls,
@@ -24,12 +24,12 @@ export {
 export { START_RULES, type StartRule } from "./rules.js";
 export {
   classifyLoss,
-  decodeStanding,
+  decodePeerStatus,
   encodeNextVoters,
-  encodeStanding,
+  encodePeerStatus,
   isFromOwnCluster,
-  STANDING_BYTES_MAX,
-  type Standing,
+  PEER_STATUS_BYTES_MAX,
+  type PeerStatus,
 } from "./standing.js";
 export { decideStart } from "./start.js";
 export { type StartRefusal, StartRefused } from "./start-refused.js";

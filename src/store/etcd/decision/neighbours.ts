@@ -15,7 +15,7 @@ export interface DisconnectedVotersInput {
   /** Voters that have applied this member's removal. Voters from another bootstrap are excluded. */
   readonly removedBy: readonly MemberId[];
   /** True if this member has no data beyond what it got at bootstrap or from a backup. */
-  readonly isDispensable: boolean;
+  readonly hasNoUniqueData: boolean;
   /** True if no client has been served yet and no peer has reported a --force-new-cluster. */
   readonly isStarting: boolean;
   /** The replies include the member lists of the disconnected voters. */
@@ -55,7 +55,7 @@ export function decideOnDisconnectedVoters(input: DisconnectedVotersInput): Disc
   const working = foreignMajority.find(hasLeader);
   // The other cluster may have been bootstrapped by members that lost their disks, in which case this member has the data.
   const isSuccessor = foreignMajority.some(({ url }) => replies.standing.get(url)?.isRestored !== false);
-  if (working !== undefined && (isSuccessor || input.isDispensable)) return { kind: "stop", rule: "missedRestore", foreign, working };
+  if (working !== undefined && (isSuccessor || input.hasNoUniqueData)) return { kind: "stop", rule: "missedRestore", foreign, working };
   const by = removingPeers.filter(hasLeader);
   return by.length > 0 ? { kind: "stop", rule: "leftBehind", by } : { kind: "goOn", foreign };
 }

@@ -1,5 +1,5 @@
 import type { Member } from "../api/index.js";
-import type { Identity, MemberAndClusterId, PeerQuery, ReplacedMark, Sibling } from "./evidence.js";
+import type { Identity, MemberAndClusterId, PeerQuery, ReplacedMarker, Sibling } from "./evidence.js";
 import type { StartRule } from "./rules.js";
 
 // The results of `decideStart`, which determines whether a member may start. It can allow startup, reject it, or
@@ -11,7 +11,7 @@ interface ReportingPeer {
   readonly url: string;
 }
 
-type RefusalDetails =
+type RejectionDetails =
   | { readonly rule: "removed" }
   /** The identity file is corrupt, and there is no Raft data to take the IDs from. */
   | { readonly rule: "identityUnknown" }
@@ -31,10 +31,10 @@ type RefusalDetails =
   /** --force-new-cluster was requested, but the peers in `names` have a quorum or can regain one. */
   | { readonly rule: "quorumNotLost"; readonly finding: "goesOnWithout" | "canElect" | "hasLeader"; readonly names: string }
   /** A forced or recovered cluster has replaced this member's cluster. */
-  | { readonly rule: "replaced"; readonly mark: ReplacedMark };
+  | { readonly rule: "replaced"; readonly mark: ReplacedMarker };
 
 /** The reason why a member does not start. `StartGuard` turns it into an error message. */
-export type Refusal = RefusalDetails & { readonly rule: StartRule };
+export type StartRejection = RejectionDetails & { readonly rule: StartRule };
 
 /** A side effect of the decision. The caller applies it before it opens the member or reports the rejection. */
 export type Effect =
@@ -50,7 +50,7 @@ export type Effect =
 
 export interface QueryPeers {
   readonly kind: "ask";
-  readonly questions: readonly PeerQuery[];
+  readonly queries: readonly PeerQuery[];
 }
 
 /** A request for more evidence. After "wait", the peers' replies are discarded and the peers are queried again. */
@@ -62,9 +62,9 @@ export type EvidenceRequest =
   | { readonly kind: "readSiblings" }
   | { readonly kind: "wait"; readonly rule: "notAdded" | "logAbsent" };
 
-export interface RefuseDecision {
+export interface RejectDecision {
   readonly kind: "refuse";
-  readonly refusal: Refusal;
+  readonly refusal: StartRejection;
   readonly effects: readonly Effect[];
 }
 
@@ -78,8 +78,12 @@ export interface StartDecision {
   readonly effects: readonly Effect[];
 }
 
-export type Decision = EvidenceRequest | RefuseDecision | StartDecision;
+export type Decision = EvidenceRequest | RejectDecision | StartDecision;
 /** The result of one check: a request for more evidence, a rejection, or undefined if the check has passed. */
-export type CheckResult = EvidenceRequest | RefuseDecision | undefined;
+export type CheckResult = EvidenceRequest | RejectDecision | undefined;
 
-export const refuse = (refusal: Refusal, ...effects: readonly Effect[]): RefuseDecision => ({ kind: "refuse", refusal, effects });
+export const rejectStart = (refusal: StartRejection, ...effects: readonly Effect[]): RejectDecision => ({
+  kind: "refuse",
+  refusal,
+  effects,
+});

@@ -2,7 +2,7 @@ import type { MemberId } from "../../../lib/base/index.js";
 import type { Member } from "../api/index.js";
 import type { Evidence, MemberList, PeerQuery, QueryTopic, Replies } from "./evidence.js";
 import type { QueryPeers } from "./outcome.js";
-import { canElect, decodeNextVoters, type Loss } from "./standing.js";
+import { canElect, type DataLoss, decodeNextVoters } from "./standing.js";
 
 // Helpers for the checks that decide whether a member may start. They build queries for peers and evaluate the replies,
 // without doing I/O. The topic "members" is a peer's local member list, "quorum" is that list after a linearizable
@@ -26,8 +26,8 @@ export const followUpQueries = (lists: readonly PeerMemberList[], topic: QueryTo
 
 /** Returns a request for the queries that have not been sent yet, or undefined if there are none. */
 export function requestMissingReplies(replies: Replies, ...queryLists: readonly (readonly PeerQuery[])[]): QueryPeers | undefined {
-  const questions = queryLists.flat().filter(({ topic, url }) => !replies[topic].has(url));
-  return questions.length === 0 ? undefined : { kind: "ask", questions };
+  const queries = queryLists.flat().filter(({ topic, url }) => !replies[topic].has(url));
+  return queries.length === 0 ? undefined : { kind: "ask", queries };
 }
 
 /** Returns one list for each peer that has responded. */
@@ -70,20 +70,20 @@ export const formatPeerNames = (lists: readonly PeerMemberList[]): string => lis
  */
 export interface LocalVoter {
   readonly id: MemberId;
-  readonly loss: Loss | undefined;
-  readonly isChanging: boolean;
+  readonly loss: DataLoss | undefined;
+  readonly hasUncommittedConfChange: boolean;
 }
 
 /**
  * Whether the responding peers and the local member could elect a leader. It uses the peers' member lists, which may be
  * newer than the local one. Peers on older versions do not report data loss, and are assumed to vote normally.
  */
-export function canElectWith(replies: Replies, lists: readonly PeerMemberList[], own: LocalVoter): boolean {
+export function canElectWith(replies: Replies, lists: readonly PeerMemberList[], localVoter: LocalVoter): boolean {
   const losses = new Map(lists.map(({ memberId, url }) => [memberId, replies.standing.get(url)?.loss ?? "none"]));
-  if (own.loss !== undefined) losses.set(own.id, own.loss);
+  if (localVoter.loss !== undefined) losses.set(localVoter.id, localVoter.loss);
   // A member that lost the tail of its log may have lost a membership change with it, so take a pending change from any
   // member that reports one.
   const reportedNextVoters = lists.flatMap(({ url }) => [replies.standing.get(url)?.nextVoters]).find((voters) => voters !== undefined);
-  const next = decodeNextVoters(reportedNextVoters ?? (own.isChanging ? "unknown" : undefined));
+  const next = decodeNextVoters(reportedNextVoters ?? (localVoter.hasUncommittedConfChange ? "unknown" : undefined));
   return lists.some(({ members }) => canElect({ voters: voterIds(members), next }, losses));
 }

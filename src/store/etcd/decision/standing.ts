@@ -3,22 +3,22 @@ import { type Ballot, decideElection, type Electorate } from "../../raft/index.j
 
 // The JSON status report that members request from each other when they decide whether to start or to keep running.
 
-export const STANDING_BYTES_MAX = 64 * 1024;
+export const PEER_STATUS_BYTES_MAX = 64 * 1024;
 
 /** Whether a member has lost log entries that it had acknowledged. */
-export type Loss = "none" | "possible" | "proven";
+export type DataLoss = "none" | "possible" | "proven";
 
 /**
  * The status that a member reports to a peer that has no Raft connection to it. IDs are hexadecimal. Versions before
  * 0.5.0 do not report it.
  */
-export interface Standing {
+export interface PeerStatus {
   readonly name: string;
   readonly clusterId: string;
   readonly memberIds: readonly string[];
   /** How long the member's cluster has had a quorum, or 0 if it has none. */
   readonly quorumAgeMs: number;
-  readonly loss: Loss;
+  readonly loss: DataLoss;
   /** The IDs of forced or recovered clusters that were meant to replace the member's cluster, and that the member ignores. */
   readonly overruled: readonly string[];
   /** Present if the member's cluster was created by `trimast recover`. `ancestors` are the IDs of the clusters that it replaces. */
@@ -29,40 +29,40 @@ export interface Standing {
   readonly isRestored?: boolean;
 }
 
-export const encodeStanding = (standing: Standing | undefined): Uint8Array => utf8(JSON.stringify(standing ?? null));
+export const encodePeerStatus = (status: PeerStatus | undefined): Uint8Array => utf8(JSON.stringify(status ?? null));
 
 const isId = (value: unknown): boolean => typeof value === "string" && /^[0-9a-f]{1,16}$/.test(value);
 const areIds = (value: unknown): boolean => Array.isArray(value) && value.every(isId);
 
 /** Returns undefined for an invalid report. IDs are validated because they become file names. */
-export function decodeStanding(bytes: Uint8Array): Standing | undefined {
-  if (bytes.length > STANDING_BYTES_MAX) return undefined;
+export function decodePeerStatus(bytes: Uint8Array): PeerStatus | undefined {
+  if (bytes.length > PEER_STATUS_BYTES_MAX) return undefined;
   try {
-    const standing = JSON.parse(utf8Text(bytes)) as Standing;
-    const { name, clusterId, memberIds, quorumAgeMs, overruled, nextVoters = [], recovery = { ageMs: 0, ancestors: [] } } = standing;
+    const status = JSON.parse(utf8Text(bytes)) as PeerStatus;
+    const { name, clusterId, memberIds, quorumAgeMs, overruled, nextVoters = [], recovery = { ageMs: 0, ancestors: [] } } = status;
     const hasIds = [[clusterId], memberIds, overruled, recovery.ancestors, nextVoters === "unknown" ? [] : nextVoters].every(areIds);
-    return hasIds && typeof name === "string" && [quorumAgeMs, recovery.ageMs].every(Number.isFinite) ? standing : undefined;
+    return hasIds && typeof name === "string" && [quorumAgeMs, recovery.ageMs].every(Number.isFinite) ? status : undefined;
   } catch {
     return undefined;
   }
 }
 
 /** Classifies a member's data loss. `logTruncation` is set if its log may have lost entries that it acknowledged. */
-export function classifyLoss(hasState: boolean, floor: { readonly isProven: boolean } | undefined): Loss {
-  if (!hasState || floor?.isProven) return "proven";
-  return floor === undefined ? "none" : "possible";
+export function classifyLoss(hasState: boolean, logTruncation: { readonly isProven: boolean } | undefined): DataLoss {
+  if (!hasState || logTruncation?.isProven) return "proven";
+  return logTruncation === undefined ? "none" : "possible";
 }
 
-export const encodeNextVoters = ({ next }: Electorate): Standing["nextVoters"] => (next === "unknown" ? next : next?.map(hexId));
-export const decodeNextVoters = (next: Standing["nextVoters"]): Electorate["next"] =>
+export const encodeNextVoters = ({ next }: Electorate): PeerStatus["nextVoters"] => (next === "unknown" ? next : next?.map(hexId));
+export const decodeNextVoters = (next: PeerStatus["nextVoters"]): Electorate["next"] =>
   next === "unknown" ? next : next?.map((id) => memberId(BigInt(`0x${id}`)));
 
 /** How a member votes for the candidate with the best log: it grants its vote, or objects because of a possible or a proven data loss. */
-const BALLOTS = { none: true, possible: "doubt", proven: "loss" } as const satisfies Record<Loss, Ballot>;
+const VOTE_BY_DATA_LOSS = { none: true, possible: "doubt", proven: "loss" } as const satisfies Record<DataLoss, Ballot>;
 
 /** Whether the member with the most up-to-date log would win an election in which only the members in `losses` vote. */
-export function canElect(electorate: Electorate, losses: ReadonlyMap<MemberId, Loss>): boolean {
-  return decideElection(electorate, new Map([...losses].map(([id, loss]) => [id, BALLOTS[loss]]))) === "won";
+export function canElect(electorate: Electorate, losses: ReadonlyMap<MemberId, DataLoss>): boolean {
+  return decideElection(electorate, new Map([...losses].map(([id, loss]) => [id, VOTE_BY_DATA_LOSS[loss]]))) === "won";
 }
 
 /**
@@ -71,5 +71,5 @@ export function canElect(electorate: Electorate, losses: ReadonlyMap<MemberId, L
  */
 export const isFromOwnCluster = (
   own: { readonly id: bigint; readonly clusterId: bigint },
-  standing: Standing | undefined,
-): standing is Standing => standing?.clusterId === hexId(own.clusterId) && standing.memberIds.includes(hexId(own.id));
+  status: PeerStatus | undefined,
+): status is PeerStatus => status?.clusterId === hexId(own.clusterId) && status.memberIds.includes(hexId(own.id));

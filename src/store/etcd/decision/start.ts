@@ -1,9 +1,9 @@
 import { hexId } from "../../../lib/base/index.js";
 import { checkFirstStart, checkNotStartedBefore } from "./birth.js";
-import type { Evidence, Identity, SurveyResult } from "./evidence.js";
-import { checkForceNotRepeated, decideForce } from "./force.js";
+import type { DirectoryScan, Evidence, Identity } from "./evidence.js";
+import { checkForceNotRepeated, decideForceNewCluster } from "./force.js";
 import { resolveIdentity } from "./identity.js";
-import { type CheckResult, type Decision, type Effect, refuse } from "./outcome.js";
+import { type CheckResult, type Decision, type Effect, rejectStart } from "./outcome.js";
 import {
   canElectWith,
   collectMemberLists,
@@ -23,8 +23,8 @@ import { isFromOwnCluster } from "./standing.js";
  */
 export function decideStart(evidence: Evidence): Decision {
   const { flags, directory } = evidence;
-  const mayForce = flags.forceNewCluster && !directory.hasForceActed;
-  if (directory.isRemoved && !mayForce) return refuse({ rule: "removed" });
+  const mayForce = flags.forceNewCluster && !directory.wasForceNewClusterApplied;
+  if (directory.isRemoved && !mayForce) return rejectStart({ rule: "removed" });
   const identified = resolveIdentity(evidence);
   if (identified.kind !== "identified") return identified;
   const decision = decideWithIdentity(identified.identity, evidence, mayForce);
@@ -37,15 +37,15 @@ function decideWithIdentity(identity: Identity, evidence: Evidence, mayForce: bo
   const wasUsedBefore = directory.hasData || directory.owner !== undefined;
   const lostDataCheck = directory.hasData ? undefined : checkNotStartedBefore(identity, evidence);
   if (lostDataCheck !== undefined) return lostDataCheck;
-  if (wasUsedBefore && !directory.hasLog && survey === undefined) return { kind: "survey", identity };
+  if (wasUsedBefore && !directory.hasWal && survey === undefined) return { kind: "survey", identity };
   if (!wasUsedBefore || survey?.kind === "blank") {
     const effects: readonly Effect[] = flags.forceNewCluster ? [{ kind: "warnOfIdleForce" }] : [];
-    return checkFirstStart(identity, evidence) ?? { kind: identity.founder ? "birth" : "join", identity, effects };
+    return checkFirstStart(identity, evidence) ?? { kind: identity.isInitialMember ? "birth" : "join", identity, effects };
   }
   const restoreCheck = checkNotFromBeforeRestore(identity, evidence);
   if (restoreCheck !== undefined) return restoreCheck;
-  if (mayForce) return decideForce(identity, evidence);
-  if (directory.wasEmptied) return refuse({ rule: "ranBefore", id: identity.id, says: "directory" });
+  if (mayForce) return decideForceNewCluster(identity, evidence);
+  if (directory.wasWiped) return rejectStart({ rule: "ranBefore", id: identity.id, says: "directory" });
   return checkForceNotRepeated(identity, evidence) ?? checkMissingLog(identity, evidence) ?? restartUnlessReplaced(identity, evidence);
 }
 
@@ -53,14 +53,18 @@ function decideWithIdentity(identity: Identity, evidence: Evidence, mayForce: bo
  * Rejects a data directory that predates a restore if another member's directory on this host (a sibling) is a restored
  * one. Rolling back all of the directories together is allowed.
  */
-function checkNotFromBeforeRestore(identity: Identity, { directory, record, siblings }: Evidence): CheckResult {
-  const recorded = record?.clusterId;
+function checkNotFromBeforeRestore(identity: Identity, { directory, machineRecord, siblings }: Evidence): CheckResult {
+  const recordedClusterId = machineRecord?.clusterId;
   // If the WAL belongs to another cluster than the flags specify, opening the member fails with a more specific error.
-  if (recorded === undefined || recorded === hexId(identity.clusterId) || directory.owner?.clusterId !== identity.clusterId)
+  if (
+    recordedClusterId === undefined ||
+    recordedClusterId === hexId(identity.clusterId) ||
+    directory.owner?.clusterId !== identity.clusterId
+  )
     return undefined;
   if (siblings === undefined) return { kind: "readSiblings" };
-  const sibling = siblings.find(({ clusterId }) => hexId(clusterId) === recorded);
-  return sibling && refuse({ rule: "olderDirectory", own: identity, sibling });
+  const sibling = siblings.find(({ clusterId }) => hexId(clusterId) === recordedClusterId);
+  return sibling && rejectStart({ rule: "olderDirectory", own: identity, sibling });
 }
 
 /**
@@ -70,12 +74,12 @@ function checkNotFromBeforeRestore(identity: Identity, { directory, record, sibl
 function checkMissingLog(identity: Identity, evidence: Evidence): CheckResult {
   const { directory, survey } = evidence;
   // If the directory cannot be opened at all, the member reports that more specific error itself.
-  if (directory.hasLog || survey?.kind !== "used" || survey.loss === undefined) return undefined;
-  const refusal = refuse({ rule: "logAbsent", id: identity.id });
+  if (directory.hasWal || survey?.kind !== "used" || survey.loss === undefined) return undefined;
+  const refusal = rejectStart({ rule: "logAbsent", id: identity.id });
   // If that disk is merely not mounted, the mount would hide the new log.
-  if (directory.hasLogDisk) return refusal;
+  if (directory.hasSeparateWalDisk) return refusal;
   const others = (survey.members ?? identity.members).filter(({ id }) => id !== identity.id);
-  if (others.every(({ isLearner }) => isLearner)) return survey.lacksEntries ? refusal : undefined;
+  if (others.every(({ isLearner }) => isLearner)) return survey.mayHaveLostEntries ? refusal : undefined;
   const leader = checkLeaderAvailable(identity, evidence, survey);
   if (leader !== "none") return leader;
   return evidence.mayWait ? { kind: "wait", rule: "logAbsent" } : refusal;
@@ -88,7 +92,7 @@ function checkMissingLog(identity: Identity, evidence: Evidence): CheckResult {
 function checkLeaderAvailable(
   identity: Identity,
   evidence: Evidence,
-  survey: Extract<SurveyResult, { kind: "used" }>,
+  survey: Extract<DirectoryScan, { kind: "used" }>,
 ): CheckResult | "none" {
   const { replies } = evidence;
   const peers = knownPeers(evidence, survey.members);
@@ -100,7 +104,7 @@ function checkLeaderAvailable(
     followUpQueries(lists, "standing"),
   );
   if (pendingQueries !== undefined) return pendingQueries;
-  if (canElectWith(replies, lists, { id: identity.id, loss: "proven", isChanging: false })) return undefined;
+  if (canElectWith(replies, lists, { id: identity.id, loss: "proven", hasUncommittedConfChange: false })) return undefined;
   // Even if no new leader could be elected, an existing leader can refill the log.
   return (
     requestMissingReplies(replies, followUpQueries(lists, "quorum")) ??
@@ -114,13 +118,13 @@ function checkLeaderAvailable(
  */
 function restartUnlessReplaced(identity: Identity, { directory, replies }: Evidence): Decision {
   const effects: Effect[] = [];
-  for (const mark of directory.replacedBy) {
-    const pendingQueries = requestMissingReplies(replies, queriesForUrls(mark.urls, "standing"));
+  for (const marker of directory.replacedBy) {
+    const pendingQueries = requestMissingReplies(replies, queriesForUrls(marker.urls, "standing"));
     if (pendingQueries !== undefined) return pendingQueries;
-    const standings = mark.urls.map((url) => replies.standing.get(url));
-    const witness = standings.find((standing) => isFromOwnCluster(identity, standing) && standing.overruled.includes(mark.id));
-    if (witness === undefined) return refuse({ rule: "replaced", mark });
-    effects.push({ kind: "overrule", id: mark.id, by: witness.name });
+    const statuses = marker.urls.map((url) => replies.standing.get(url));
+    const overridingPeer = statuses.find((status) => isFromOwnCluster(identity, status) && status.overruled.includes(marker.id));
+    if (overridingPeer === undefined) return rejectStart({ rule: "replaced", mark: marker });
+    effects.push({ kind: "overrule", id: marker.id, by: overridingPeer.name });
   }
   return { kind: "restart", identity, effects };
 }

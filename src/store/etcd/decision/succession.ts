@@ -1,10 +1,10 @@
-import type { Standing } from "./standing.js";
+import type { PeerStatus } from "./standing.js";
 
 // Decides which cluster must stop if an old one and its successor both run. A successor is a cluster that
 // --force-new-cluster or `trimast recover` created from the old one. The old cluster keeps running only if it had a
 // quorum before the successor existed, or if the operator overruled the successor.
 
-type ClusterOrigin = Pick<Standing, "clusterId" | "recovery">;
+type ClusterOrigin = Pick<PeerStatus, "clusterId" | "recovery">;
 
 /**
  * Whether `trimast recover` created `candidate` to replace `other`. The caller must know that both use the same

@@ -1,40 +1,40 @@
 import { clusterId, memberId } from "../../../lib/base/index.js";
 import { hasSegments, readIdentity, WalCorrupt, type WalIdentity } from "../../wal/index.js";
-import { classifyLoss, type DirectoryFacts, type Identity, REMOVED_FILE, type SurveyResult, WAL_DIRECTORY } from "../decision/index.js";
-import { FORCED_FILE, loggedMembers, planOpen, readPromise, removedBy, surveyMember } from "../member/index.js";
+import { classifyLoss, type DirectoryFacts, type DirectoryScan, type Identity, REMOVED_FILE, WAL_DIRECTORY } from "../decision/index.js";
+import { FORCED_FILE, loggedMembers, planStartup, readHardStateRecord, removedBy, scanMemberStorage } from "../member/index.js";
 import { readIdentityFile } from "./identity-file.js";
-import { readReplacedMarks } from "./marks.js";
-import type { GuardParts } from "./ports.js";
+import { readReplacedMarkers } from "./marks.js";
+import type { GuardDeps } from "./ports.js";
 
 // Reads a member's data directory for `decideStart`, which determines whether the member may start. `readDirectory` is
 // cheap and always runs. `scanDirectory` loads the WAL and the applied state, and runs only if the decision needs it.
 
 /** Reads a few small files, and changes nothing. */
-export async function readDirectory(parts: GuardParts): Promise<DirectoryFacts> {
-  const { disk } = parts.host;
-  const [names, { record }, identityFile, hasLog] = await Promise.all([
+export async function readDirectory(deps: GuardDeps): Promise<DirectoryFacts> {
+  const { disk } = deps.host;
+  const [fileNames, { record: termAndVote }, identityFile, hasWal] = await Promise.all([
     disk.list("."),
-    readPromise(disk),
+    readHardStateRecord(disk),
     readIdentityFile(disk),
     hasSegments(disk, WAL_DIRECTORY),
   ]);
   // The term-and-vote record is a string if its file is missing or corrupt. The WAL then has to identify the member.
-  const owner = typeof record === "string" ? await readLogOwner(parts, identityFile === "damaged") : record.identity;
+  const owner = typeof termAndVote === "string" ? await readWalOwner(deps, identityFile === "damaged") : termAndVote.identity;
   return {
     owner: owner && { id: memberId(owner.memberId), clusterId: clusterId(owner.clusterId) },
     identityFile,
-    hasData: parts.machine.hasData,
-    hasLog,
-    hasLogDisk: parts.machine.hasLogDisk,
-    isRemoved: names.includes(REMOVED_FILE),
-    wasEmptied: typeof record !== "string" && record.wasEmptied === true,
-    hasForceActed: names.includes(FORCED_FILE),
+    hasData: deps.machine.hasData,
+    hasWal,
+    hasSeparateWalDisk: deps.machine.hasLogDisk,
+    isRemoved: fileNames.includes(REMOVED_FILE),
+    wasWiped: typeof termAndVote !== "string" && termAndVote.wasEmptied === true,
+    wasForceNewClusterApplied: fileNames.includes(FORCED_FILE),
     // These marker files record that a forced or recovered cluster has replaced this member's cluster.
-    replacedBy: await readReplacedMarks(disk, names),
+    replacedBy: await readReplacedMarkers(disk, fileNames),
   };
 }
 
-async function readLogOwner({ host, flags }: GuardParts, isOwnerRequired: boolean): Promise<WalIdentity | undefined> {
+async function readWalOwner({ host, flags }: GuardDeps, isOwnerRequired: boolean): Promise<WalIdentity | undefined> {
   try {
     return await readIdentity(host.disk, WAL_DIRECTORY);
   } catch (error) {
@@ -45,30 +45,36 @@ async function readLogOwner({ host, flags }: GuardParts, isOwnerRequired: boolea
 }
 
 /** Loads the WAL and the applied state as a normal startup would, and summarizes the membership and any data loss. */
-export async function surveyDirectory(parts: GuardParts, identity: Identity): Promise<SurveyResult> {
-  const { findings, wal, store, state, founders } = await surveyMember(parts.surveyParts(identity), {
+export async function scanDirectory(deps: GuardDeps, identity: Identity): Promise<DirectoryScan> {
+  const {
+    onDisk,
+    wal,
+    store,
+    state,
+    initialMembers: bootstrapMembership,
+  } = await scanMemberStorage(deps.createScanDeps(identity), {
     hooks: { onQuotaExceeded: () => {} },
   });
   await Promise.all([wal?.close(), store.close()]);
-  const plan = planOpen(findings);
+  const plan = planStartup(onDisk);
   if (plan.kind === "bootstrap") return { kind: "blank" };
   const members = state?.members.list();
   // A readable WAL consists of one or more contiguous runs of entries.
-  const entries = "runs" in findings.log ? findings.log.runs.flatMap((run) => run.entries) : [];
+  const entries = "runs" in onDisk.log ? onDisk.log.runs.flatMap((run) => run.entries) : [];
   const unappliedEntries = entries.filter(({ index }) => index > (state?.appliedIndex ?? 0));
   // With no applied state, the member replays the WAL, starting from the bootstrap membership.
-  const initialMembers = state === undefined ? (founders?.list() ?? []) : [];
+  const initialMembers = state === undefined ? (bootstrapMembership?.list() ?? []) : [];
   const usedDirectory = { kind: "used", members, logged: [...initialMembers, ...loggedMembers(unappliedEntries)] } as const;
-  if (plan.kind === "refuse") return { ...usedDirectory, loss: undefined, isChanging: false, lacksEntries: true };
-  const isChanging = plan.entries.some(({ kind, index }) => kind === "membership" && index > plan.hardState.commit);
-  const gone = removedBy(plan.entries.filter(({ index }) => index <= plan.hardState.commit));
+  if (plan.kind === "refuse") return { ...usedDirectory, loss: undefined, hasUncommittedConfChange: false, mayHaveLostEntries: true };
+  const hasUncommittedConfChange = plan.entries.some(({ kind, index }) => kind === "membership" && index > plan.hardState.commit);
+  const removedMembers = removedBy(plan.entries.filter(({ index }) => index <= plan.hardState.commit));
   // "snapshot" means that the state is lost and must come from the leader. `floor` is set if the WAL may have lost acknowledged entries.
   const hasState = plan.state !== "snapshot";
   return {
     ...usedDirectory,
-    gone,
+    gone: removedMembers,
     loss: classifyLoss(hasState, plan.floor),
-    isChanging,
-    lacksEntries: plan.floor !== undefined,
+    hasUncommittedConfChange,
+    mayHaveLostEntries: plan.floor !== undefined,
   };
 }

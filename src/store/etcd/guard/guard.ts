@@ -3,20 +3,20 @@ import { MemberListRequest, MemberListResponse } from "../../../lib/wire/gen/etc
 import { removeScratch } from "../../disposal/index.js";
 import { type Identity, REMOVED_FILE, type StartDecision } from "../decision/index.js";
 import { MemberApi, type StoreMember } from "../member/index.js";
-import { findMarkedIds, writeMark } from "./marks.js";
+import { findMarkedIds, writeMarker } from "./marks.js";
 import { StoppableTimers } from "./pauses.js";
-import { MEMBER_LIST_PATH, PeerQueryClient, STANDING_PATH } from "./peer-client.js";
-import { PeerWatch } from "./peer-watch.js";
-import type { GuardParts, IdentifiedGuardParts } from "./ports.js";
+import { MEMBER_LIST_PATH, PEER_STATUS_PATH, PeerQueryClient } from "./peer-client.js";
+import { PeerMonitor } from "./peer-watch.js";
+import type { GuardDeps, GuardDepsWithIdentity } from "./ports.js";
 import { prepareStart } from "./prepare.js";
 import { FORCE_FLAG } from "./refusals.js";
-import { Succession } from "./succession.js";
+import { ReplacementDetector } from "./succession.js";
 
 interface OpenedMember {
   readonly member: StoreMember;
   readonly api: MemberApi;
-  readonly succession: Succession;
-  readonly watch: PeerWatch;
+  readonly replacementDetector: ReplacementDetector;
+  readonly peerMonitor: PeerMonitor;
 }
 
 /**
@@ -26,32 +26,32 @@ interface OpenedMember {
  * order in which they are called at startup.
  */
 export class StartGuard {
-  readonly asker: PeerQueryClient;
-  readonly #parts: IdentifiedGuardParts;
-  readonly #kind: StartDecision["kind"];
-  readonly #pauses: StoppableTimers;
-  #open: OpenedMember | undefined;
+  readonly peerClient: PeerQueryClient;
+  readonly #deps: GuardDepsWithIdentity;
+  readonly #startKind: StartDecision["kind"];
+  readonly #timers: StoppableTimers;
+  #opened: OpenedMember | undefined;
   #isServingMemberList = false;
   #isRemovalPending = false;
 
-  private constructor(parts: GuardParts, { kind, identity }: StartDecision) {
-    this.asker = new PeerQueryClient(parts.calls);
-    this.#parts = { ...parts, identity };
-    this.#kind = kind;
-    this.#pauses = new StoppableTimers(parts.host.clock);
+  private constructor(deps: GuardDeps, { kind, identity }: StartDecision) {
+    this.peerClient = new PeerQueryClient(deps.peerRequests);
+    this.#deps = { ...deps, identity };
+    this.#startKind = kind;
+    this.#timers = new StoppableTimers(deps.host.clock);
   }
 
   /** Runs before the member opens, so that its data is untouched if startup is rejected. */
-  static async check(parts: GuardParts): Promise<StartGuard> {
-    return new StartGuard(parts, await prepareStart(parts));
+  static async check(deps: GuardDeps): Promise<StartGuard> {
+    return new StartGuard(deps, await prepareStart(deps));
   }
 
   get identity(): Identity {
-    return this.#parts.identity;
+    return this.#deps.identity;
   }
 
-  get succession(): Succession {
-    return assertDefined(this.#open, "an open member").succession;
+  get replacementDetector(): ReplacementDetector {
+    return assertDefined(this.#opened, "an open member").replacementDetector;
   }
 
   /**
@@ -59,23 +59,27 @@ export class StartGuard {
    * startup can be retried.
    */
   async onMemberOpened(member: StoreMember): Promise<void> {
-    const start = this.#parts;
-    start.machine.recordStart(start.identity);
-    if (this.#kind === "force") await this.#recordForce();
-    const { asker } = this;
-    const succession = new Succession(start, { member, asker, overruled: findMarkedIds(await start.host.disk.list("."), "overruled") });
-    const watch = new PeerWatch(start, { member, succession, asker, pauses: this.#pauses });
+    const deps = this.#deps;
+    deps.machine.recordStart(deps.identity);
+    if (this.#startKind === "force") await this.#recordForce();
+    const { peerClient } = this;
+    const replacementDetector = new ReplacementDetector(deps, {
+      member,
+      asker: peerClient,
+      overruled: findMarkedIds(await deps.host.disk.list("."), "overruled"),
+    });
+    const peerMonitor = new PeerMonitor(deps, { member, replacementDetector, peerClient, timers: this.#timers });
     // A learner also serves its peers' queries, because it may be the only member that has seen another one start.
-    this.#open = { member, api: new MemberApi(member, member.parts.config), succession, watch };
+    this.#opened = { member, api: new MemberApi(member, member.parts.config), replacementDetector, peerMonitor };
     if (this.#isRemovalPending) this.onMemberRemoved();
   }
 
   /** Serves a request on the peer port. Returns undefined if the path is unknown or not served yet. */
   handlePeerRequest(path: string, request: Bytes): Promise<Bytes> | undefined {
-    const open = this.#open;
-    if (open === undefined) return undefined;
-    if (path === STANDING_PATH) return open.succession.serveStanding(request);
-    return path === MEMBER_LIST_PATH && this.#isServingMemberList ? listMembers(open.api, request) : undefined;
+    const opened = this.#opened;
+    if (opened === undefined) return undefined;
+    if (path === PEER_STATUS_PATH) return opened.replacementDetector.serveStatus(request);
+    return path === MEMBER_LIST_PATH && this.#isServingMemberList ? listMembers(opened.api, request) : undefined;
   }
 
   /**
@@ -83,47 +87,47 @@ export class StartGuard {
    * continue in the background, and may still terminate the process.
    */
   async waitUntilSafeToServe(): Promise<void> {
-    const { member, succession, watch } = assertDefined(this.#open, "an open member");
+    const { member, replacementDetector, peerMonitor } = assertDefined(this.#opened, "an open member");
     this.#isServingMemberList = true;
     // A member that bootstraps a cluster ("birth") or joins one has just queried its peers.
-    const startCheck = this.#kind === "birth" || this.#kind === "join" ? Promise.resolve() : watch.checkAtStart();
+    const startCheck = this.#startKind === "birth" || this.#startKind === "join" ? Promise.resolve() : peerMonitor.checkAtStart();
     // Avoid an unhandled rejection if this method throws before the promise is awaited.
     startCheck.catch(() => {});
     await waitForWorkOrLeader(member, startCheck);
-    await succession.waitForDecisions();
-    Promise.race([startCheck.then(() => watch.keepChecking()), succession.replaced]).catch((error: unknown) => {
-      if (!member.stopped) this.#parts.fatal(error);
+    await replacementDetector.waitForDecisions();
+    Promise.race([startCheck.then(() => peerMonitor.keepChecking()), replacementDetector.replaced]).catch((error: unknown) => {
+      if (!member.stopped) this.#deps.fatal(error);
     });
   }
 
   /** Called when the member learns of its removal. A proven removal is stored, because the peers that report it may be down at the next start. */
   onMemberRemoved(): void {
-    const { host, machine, removed, onRule } = this.#parts;
-    const open = this.#open;
-    this.#isRemovalPending = open === undefined;
+    const { host, machine, removed, onRule } = this.#deps;
+    const opened = this.#opened;
+    this.#isRemovalPending = opened === undefined;
     const recordRemoval = async (isFinal: boolean): Promise<void> => {
       onRule?.("leftBehind");
       if (!isFinal) return;
       await host.disk.replaceFile(REMOVED_FILE, utf8("removed from its cluster\n"));
       machine.recordRemoval();
     };
-    open?.watch
+    opened?.peerMonitor
       .awaitRemoval()
       .then(recordRemoval)
       .catch((error: unknown) => host.log.error("cannot record the member's removal", { why: String(error) }))
-      .finally(() => (open.member.stopped ? undefined : removed?.()));
+      .finally(() => (opened.member.stopped ? undefined : removed?.()));
   }
 
   stop(): void {
-    this.#pauses.stop();
+    this.#timers.stop();
   }
 
   /** --force-new-cluster overrides any earlier record that this member was removed or that its cluster was replaced. */
   async #recordForce(): Promise<void> {
-    const { host, machine } = this.#parts;
+    const { host, machine } = this.#deps;
     await removeScratch(host.disk, REMOVED_FILE);
     for (const id of findMarkedIds(await host.disk.list("."), "replaced"))
-      await writeMark(host, `overruled-${id}`, [`${FORCE_FLAG} was used here`]);
+      await writeMarker(host, `overruled-${id}`, [`${FORCE_FLAG} was used here`]);
     machine.recordForce();
   }
 }

@@ -1,17 +1,17 @@
 import { type Bytes, clusterId, memberId } from "../../../lib/base/index.js";
 import { ClusterService, MemberListRequest, MemberListResponse } from "../../../lib/wire/gen/etcd-rpc.js";
 import {
-  decodeStanding,
-  encodeStanding,
+  decodePeerStatus,
+  encodePeerStatus,
   type MemberList,
+  PEER_STATUS_BYTES_MAX,
   type PeerQuery,
   type PeerResponses,
+  type PeerStatus,
   type QueryTopic,
   type Replies,
-  STANDING_BYTES_MAX,
-  type Standing,
 } from "../decision/index.js";
-import type { PeerCall, PeerCalls } from "./ports.js";
+import type { PeerRequest, PeerRequestSender } from "./ports.js";
 
 export const MEMBER_LIST_PATH = ClusterService.memberList.path;
 
@@ -19,11 +19,11 @@ export const MEMBER_LIST_PATH = ClusterService.memberList.path;
  * The path at which members exchange status reports. Request and response are each a `PeerStatus` as JSON, and the
  * request may be empty.
  */
-export const STANDING_PATH = "/trimast.Master/Standing";
+export const PEER_STATUS_PATH = "/trimast.Master/Standing";
 
 /** Allows for a TLS handshake on a busy machine. A closed port fails immediately, so only an unresponsive peer takes this long. */
 const LIST_TIMEOUT_MS = 5_000;
-export const STANDING_TIMEOUT_MS = 3_000;
+export const PEER_STATUS_TIMEOUT_MS = 3_000;
 const ETCD_PROBE_TIMEOUT_MS = 400;
 const LIST_BYTES_MAX = 1024 * 1024;
 
@@ -34,10 +34,10 @@ const LIST_BYTES_MAX = 1024 * 1024;
 export class PeerQueryClient {
   /** The error of the last failed request to any address, for use in a refusal's message. */
   lastFailure: string | undefined;
-  readonly #calls: PeerCalls;
+  readonly #transport: PeerRequestSender;
 
-  constructor(calls: PeerCalls) {
-    this.#calls = calls;
+  constructor(transport: PeerRequestSender) {
+    this.#transport = transport;
   }
 
   /** Fetches the peer's member list. With "quorum" the read is linearizable, so only a peer with a leader responds. */
@@ -47,17 +47,22 @@ export class PeerQueryClient {
     return bytes && decodeList(bytes);
   }
 
-  /** Fetches the peer's status report. If `own` is given, it is sent to the peer with the request. */
-  async fetchStanding(url: string, own?: Standing): Promise<Standing | undefined> {
-    const call = { path: STANDING_PATH, request: encodeStanding(own), timeoutMs: STANDING_TIMEOUT_MS, answerBytesMax: STANDING_BYTES_MAX };
+  /** Fetches the peer's status report. If `ownStatus` is given, it is sent to the peer with the request. */
+  async fetchStatus(url: string, ownStatus?: PeerStatus): Promise<PeerStatus | undefined> {
+    const call = {
+      path: PEER_STATUS_PATH,
+      request: encodePeerStatus(ownStatus),
+      timeoutMs: PEER_STATUS_TIMEOUT_MS,
+      answerBytesMax: PEER_STATUS_BYTES_MAX,
+    };
     const bytes = await this.#call(url, call);
-    return bytes && decodeStanding(bytes);
+    return bytes && decodePeerStatus(bytes);
   }
 
   /** Sends all queries concurrently, and returns `replies` with the new ones added. The topic "standing" is the peer's status report. */
-  async queryAll(replies: Replies, questions: readonly PeerQuery[], listTimeoutMs?: number): Promise<Replies> {
+  async queryAll(replies: Replies, queries: readonly PeerQuery[], listTimeoutMs?: number): Promise<Replies> {
     const queryTopic = async <T extends QueryTopic>(topic: T, query: (url: string) => Promise<PeerResponses[T] | undefined>) => {
-      const urls = new Set(questions.flatMap((question) => (question.topic === topic ? [question.url] : [])));
+      const urls = new Set(queries.flatMap((peerQuery) => (peerQuery.topic === topic ? [peerQuery.url] : [])));
       const responses = await Promise.all([...urls].map(async (url) => [url, await query(url)] as const));
       const existing: Replies[T] = replies[topic];
       return new Map([...existing, ...responses]);
@@ -65,14 +70,14 @@ export class PeerQueryClient {
     const [members, quorum, standing, etcd] = await Promise.all([
       queryTopic("members", (url) => this.fetchMemberList(url, "members", listTimeoutMs)),
       queryTopic("quorum", (url) => this.fetchMemberList(url, "quorum")),
-      queryTopic("standing", (url) => this.fetchStanding(url)),
-      queryTopic("etcd", (url) => this.#calls.fetchEtcdVersion(url, ETCD_PROBE_TIMEOUT_MS)),
+      queryTopic("standing", (url) => this.fetchStatus(url)),
+      queryTopic("etcd", (url) => this.#transport.fetchEtcdVersion(url, ETCD_PROBE_TIMEOUT_MS)),
     ]);
     return { members, quorum, standing, etcd };
   }
 
-  async #call(url: string, call: PeerCall): Promise<Bytes | undefined> {
-    const response = await this.#calls.request(url, call);
+  async #call(url: string, call: PeerRequest): Promise<Bytes | undefined> {
+    const response = await this.#transport.request(url, call);
     if (response instanceof Uint8Array) return response;
     this.lastFailure = `${url}: ${response.why}`;
     return undefined;

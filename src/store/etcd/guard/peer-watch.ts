@@ -17,8 +17,8 @@ import {
 import type { StoreMember } from "../member/index.js";
 import type { StoppableTimers } from "./pauses.js";
 import type { PeerQueryClient } from "./peer-client.js";
-import type { IdentifiedGuardParts } from "./ports.js";
-import type { Succession } from "./succession.js";
+import type { GuardDepsWithIdentity } from "./ports.js";
+import type { ReplacementDetector } from "./succession.js";
 
 /** How long unresponsive peers may delay a start. Later checks wait longer. */
 const START_CHECK_TIMEOUT_MS = 2_000;
@@ -28,11 +28,11 @@ const REMOVAL_CHECK_EVERY_MS = 1_000;
 /** A member whose removal a peer has reported stops after this many checks in a row without a leader. One election takes fewer. */
 const LEADERLESS_CHECKS_MAX = 5;
 
-export interface WatchParts {
+export interface PeerMonitorDeps {
   readonly member: StoreMember;
-  readonly succession: Succession;
-  readonly asker: PeerQueryClient;
-  readonly pauses: StoppableTimers;
+  readonly replacementDetector: ReplacementDetector;
+  readonly peerClient: PeerQueryClient;
+  readonly timers: StoppableTimers;
 }
 
 /**
@@ -40,33 +40,33 @@ export interface WatchParts {
  * cluster now, or may have removed this member. In both cases this member may have to stop. "Master" in messages means
  * a control-plane host.
  */
-export class PeerWatch {
-  readonly #guardParts: IdentifiedGuardParts;
-  readonly #deps: WatchParts;
+export class PeerMonitor {
+  readonly #guardDeps: GuardDepsWithIdentity;
+  readonly #deps: PeerMonitorDeps;
   /** Addresses and cluster IDs that have already been logged. */
   readonly #reported = new Set<string>();
   /** The peers that appeared to come from a second bootstrap of this cluster at the previous check. */
   #suspects: readonly MemberId[] = [];
 
-  constructor(start: IdentifiedGuardParts, parts: WatchParts) {
-    this.#guardParts = start;
-    this.#deps = parts;
+  constructor(guardDeps: GuardDepsWithIdentity, deps: PeerMonitorDeps) {
+    this.#guardDeps = guardDeps;
+    this.#deps = deps;
   }
 
   /** Runs before clients are served. Rejects with StartRefused. */
   async checkAtStart(): Promise<void> {
-    const { member, pauses } = this.#deps;
-    const endMs = member.nowMs() + START_CHECK_TIMEOUT_MS;
+    const { member, timers } = this.#deps;
+    const deadlineMs = member.nowMs() + START_CHECK_TIMEOUT_MS;
     // Wait for the first handshakes, in which peers report a --force-new-cluster or this member's removal.
     const isDialling = (): boolean => member.peers.views().some(({ state, dials }) => state === "dialling" && dials === 1);
-    while (isDialling() && member.nowMs() < endMs) await pauses.wait(FIRST_DIALS_POLL_MS);
-    await this.#check({ isStarting: true, listMs: Math.max(endMs - member.nowMs(), FIRST_DIALS_POLL_MS) });
+    while (isDialling() && member.nowMs() < deadlineMs) await timers.wait(FIRST_DIALS_POLL_MS);
+    await this.#check({ isStarting: true, listMs: Math.max(deadlineMs - member.nowMs(), FIRST_DIALS_POLL_MS) });
   }
 
   /** Resolves when the member has stopped. Rejects with StartRefused. */
   async keepChecking(): Promise<void> {
     for (;;) {
-      await this.#deps.pauses.wait(CHECK_EVERY_MS);
+      await this.#deps.timers.wait(CHECK_EVERY_MS);
       if (this.#deps.member.stopped) return;
       this.#reportSecondBootstrap();
       await this.#check({ isStarting: false });
@@ -78,12 +78,12 @@ export class PeerWatch {
    * removal is proven. A removal by --force-new-cluster is left to `ReplacementDetector`.
    */
   async awaitRemoval(): Promise<boolean> {
-    const { member, succession, pauses } = this.#deps;
-    const { host, wording } = this.#guardParts;
+    const { member, replacementDetector, timers } = this.#deps;
+    const { host, messageContext } = this.#guardDeps;
     let isReported = false;
-    for (let leaderlessChecks = 0; leaderlessChecks < LEADERLESS_CHECKS_MAX; await pauses.wait(REMOVAL_CHECK_EVERY_MS)) {
+    for (let leaderlessChecks = 0; leaderlessChecks < LEADERLESS_CHECKS_MAX; await timers.wait(REMOVAL_CHECK_EVERY_MS)) {
       if (member.stopped) return false;
-      const isForced = succession.pollForce();
+      const isForced = replacementDetector.detectForceNewCluster();
       if (member.state.members.wasRemoved(member.id) || isRemovalProven(this.#collectRemovalReports())) return true;
       if (isForced) continue;
       leaderlessChecks = member.status.leader === 0n ? leaderlessChecks + 1 : 0;
@@ -93,7 +93,7 @@ export class PeerWatch {
         fix: "stop the master that was started with --force-new-cluster, and add it to this cluster again",
       });
     }
-    const why = `a peer has removed ${wording.name}, and there is no leader`;
+    const why = `a peer has removed ${messageContext.name}, and there is no leader`;
     host.log.warn(`stopping: ${why}. No majority confirms the removal, so the next start checks again`, {});
     return false;
   }
@@ -109,76 +109,76 @@ export class PeerWatch {
   }
 
   async #check({ isStarting, listMs: listTimeoutMs }: { readonly isStarting: boolean; readonly listMs?: number }): Promise<void> {
-    const { member, succession, asker } = this.#deps;
-    const { identity } = this.#guardParts;
+    const { member, replacementDetector, peerClient } = this.#deps;
+    const { identity } = this.#guardDeps;
     const connected = new Set(member.peers.views().flatMap((view) => (view.up ? [view.id] : [])));
     const disconnected = this.#voters().filter(({ id }) => id !== member.id && !connected.has(id));
-    let replies = await asker.queryAll(NO_REPLIES, queriesForUrls(collectPeerUrls(disconnected), "members"), listTimeoutMs);
+    let replies = await peerClient.queryAll(NO_REPLIES, queriesForUrls(collectPeerUrls(disconnected), "members"), listTimeoutMs);
     // Old members that come back after --force-new-cluster or a recovery may form a majority, and must not continue as a second cluster.
-    succession.pollForce();
+    replacementDetector.detectForceNewCluster();
     const lists = collectMemberLists(replies, "members", disconnected);
     const listsWithoutSelf = lists.filter((list) => list.clusterId !== identity.clusterId || !includesMember(list, identity.id));
-    await Promise.all(listsWithoutSelf.map((list) => succession.exchangeStandings(list)));
+    await Promise.all(listsWithoutSelf.map((list) => replacementDetector.exchangeStatus(list)));
     for (;;) {
       // One handshake reports both the --force-new-cluster and the removal, and it can arrive during any await, so read the two together.
-      const [isForceKnown, removal] = [succession.pollForce(), this.#collectRemovalReports()];
-      await succession.waitForDecisions();
-      const isDispensable = member.denials.holdsNothing || this.#isFreshlyRestored();
+      const [isForceKnown, removal] = [replacementDetector.detectForceNewCluster(), this.#collectRemovalReports()];
+      await replacementDetector.waitForDecisions();
+      const hasNoUniqueData = member.denials.hasNoClientWrites || this.#isFreshlyRestored();
       const decision = decideOnDisconnectedVoters({
         ...removal,
         identity,
-        isDispensable,
+        hasNoUniqueData,
         isStarting: isStarting && !isForceKnown,
         replies,
       });
       if (decision.kind === "goOn") return this.#reportForeign(decision.foreign);
       if (decision.kind === "ask") {
-        replies = await asker.queryAll(replies, decision.questions);
+        replies = await peerClient.queryAll(replies, decision.queries);
         continue;
       }
-      this.#guardParts.onRule?.(decision.rule);
+      this.#guardDeps.onRule?.(decision.rule);
       throw decision.rule === "leftBehind"
-        ? this.#leftBehindError(decision.by)
+        ? this.#removedByPeersError(decision.by)
         : this.#otherClusterError(decision.foreign, decision.working);
     }
   }
 
   #isFreshlyRestored(): boolean {
-    const { identity } = this.#guardParts;
+    const { identity } = this.#guardDeps;
     return identity.isRestored && !hasStarted(this.#deps.member.state.members.get(identity.id));
   }
 
-  #leftBehindError(by: readonly PeerMemberList[]): StartRefused {
-    const { name, rejoinFix } = this.#guardParts.wording;
+  #removedByPeersError(removingPeers: readonly PeerMemberList[]): StartRefused {
+    const { name, rejoinFix } = this.#guardDeps.messageContext;
     return new StartRefused({
       reason: "otherCluster",
-      what: `${formatPeerNames(by)} went on without ${name}: it was removed, or --force-new-cluster was used there`,
-      fix: `${rejoinFix}. If the force was a mistake, stop ${formatPeerNames(by)} and start this master again`,
+      what: `${formatPeerNames(removingPeers)} went on without ${name}: it was removed, or --force-new-cluster was used there`,
+      fix: `${rejoinFix}. If the force was a mistake, stop ${formatPeerNames(removingPeers)} and start this master again`,
     });
   }
 
-  #otherClusterError(foreign: readonly PeerMemberList[], working: PeerMemberList): StartRefused {
-    const { identity, wording } = this.#guardParts;
-    const clusters = `${formatPeerNames(foreign)}: cluster ${hexId(working.clusterId)}; ${wording.dataDir}: cluster ${hexId(identity.clusterId)}`;
+  #otherClusterError(foreign: readonly PeerMemberList[], peerWithLeader: PeerMemberList): StartRefused {
+    const { identity, messageContext } = this.#guardDeps;
+    const clusters = `${formatPeerNames(foreign)}: cluster ${hexId(peerWithLeader.clusterId)}; ${messageContext.dataDir}: cluster ${hexId(identity.clusterId)}`;
     if (this.#isFreshlyRestored()) {
       const what = `this master was restored, and the others run another cluster (${clusters})`;
-      const fix = `stop them and restore the same backup there, with the same flags; or, to keep their data instead: ${wording.rejoinFix}`;
+      const fix = `stop them and restore the same backup there, with the same flags; or, to keep their data instead: ${messageContext.rejoinFix}`;
       return new StartRefused({ reason: "otherCluster", what, fix });
     }
     const what = `this master's data is from before a restore, or it bootstrapped a separate cluster by mistake (${clusters})`;
-    return new StartRefused({ reason: "otherCluster", what, fix: wording.rejoinFix });
+    return new StartRefused({ reason: "otherCluster", what, fix: messageContext.rejoinFix });
   }
 
   #reportForeign(foreign: readonly PeerMemberList[]): void {
-    const { identity, flags, wording, host } = this.#guardParts;
+    const { identity, flags, messageContext, host } = this.#guardDeps;
     for (const { name, url, clusterId, members } of foreign) {
       const key = `${url} ${clusterId}`;
       if (this.#reported.has(key)) continue;
       this.#reported.add(key);
-      const listsThisMember = members.some((m) => m.peerUrls.some((one) => flags.peerUrls.includes(one)) && hasStarted(m));
+      const listsThisMember = members.some((m) => m.peerUrls.some((peerUrl) => flags.peerUrls.includes(peerUrl)) && hasStarted(m));
       const isOtherClusterOlder = !identity.isRestored && !listsThisMember && members.some(hasStarted);
       const fix = isOtherClusterOlder
-        ? `if that cluster is the right one, ${wording.dataDir} holds a second one, or data from before a restore. Stop this master, then: ${wording.rejoinFix}`
+        ? `if that cluster is the right one, ${messageContext.dataDir} holds a second one, or data from before a restore. Stop this master, then: ${messageContext.rejoinFix}`
         : "if that peer has data from before a restore, or bootstrapped a cluster by mistake, stop it and add it to this cluster again";
       const clusters = { "its-cluster": hexId(clusterId), "our-cluster": hexId(identity.clusterId) };
       host.log.error("a peer belongs to another cluster", { peer: name, url, ...clusters, fix });
@@ -190,11 +190,11 @@ export class PeerWatch {
    * stops as soon as its handshake is rejected, so only a peer that is rejected at two consecutive checks is reported.
    */
   #reportSecondBootstrap(): void {
-    const { member, succession } = this.#deps;
+    const { member, replacementDetector } = this.#deps;
     const denied = member.peers.views().flatMap(({ id, isDenied }) => (isDenied ? [id] : []));
     const suspects = [...new Set([...denied, ...member.denials.peersFromOtherBootstrap])];
-    for (const id of suspects.filter((one) => this.#suspects.includes(one)))
-      succession.report({ kind: "founding", at: member.state.members.get(id)?.name || hexId(id) });
+    for (const id of suspects.filter((suspectId) => this.#suspects.includes(suspectId)))
+      replacementDetector.report({ kind: "founding", at: member.state.members.get(id)?.name || hexId(id) });
     this.#suspects = suspects;
   }
 }

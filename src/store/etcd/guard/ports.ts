@@ -1,12 +1,12 @@
 import type { Bytes, ClusterId } from "../../../lib/base/index.js";
 import type { Host } from "../../../lib/host/index.js";
-import type { Decision, Evidence, Flags, Identity, MachineRecord, Sibling, StartRefused } from "../decision/index.js";
-import type { MemberParts, StoreMember, SurveyParts, Times } from "../member/index.js";
+import type { Decision, Evidence, Identity, MachineRecord, Sibling, StartRefused, StartupFlags } from "../decision/index.js";
+import type { MemberDeps, MemberTimeouts, ScanDeps, StoreMember } from "../member/index.js";
 
 // The dependencies of `StartGuard`, which prevents a starting member from accidentally bootstrapping a second cluster
 // or splitting an existing one. The real process and the simulator each implement these interfaces.
 
-export interface PeerCall {
+export interface PeerRequest {
   readonly path: string;
   readonly request: Bytes;
   readonly timeoutMs: number;
@@ -14,8 +14,8 @@ export interface PeerCall {
 }
 
 /** Single requests to a peer's port, which need no established Raft connection. Neither method rejects. */
-export interface PeerCalls {
-  request(url: string, call: PeerCall): Promise<Bytes | { readonly why: string }>;
+export interface PeerRequestSender {
+  request(url: string, call: PeerRequest): Promise<Bytes | { readonly why: string }>;
   /** Resolves with undefined unless etcd listens at the URL. */
   fetchEtcdVersion(url: string, timeoutMs: number): Promise<string | undefined>;
 }
@@ -30,7 +30,7 @@ export interface Recovery {
 }
 
 /** Gives access to the records that the machine keeps outside the member's directory. */
-export interface Machine {
+export interface HostRecords {
   /** The record that this member has run on this host before, if there is one. */
   readonly record: MachineRecord | undefined;
   readonly hasData: boolean;
@@ -71,19 +71,19 @@ export interface MessageContext {
   ranBefore(): StartRefused;
 }
 
-export interface GuardParts {
+export interface GuardDeps {
   readonly host: Pick<Host, "clock" | "disk" | "log">;
-  readonly flags: Flags;
-  readonly times: Times;
-  readonly calls: PeerCalls;
-  readonly machine: Machine;
-  readonly wording: MessageContext;
+  readonly flags: StartupFlags;
+  readonly times: MemberTimeouts;
+  readonly peerRequests: PeerRequestSender;
+  readonly machine: HostRecords;
+  readonly messageContext: MessageContext;
   /** Returns the dependencies for scanning the data directory as the given member, ignoring --force-new-cluster. */
-  surveyParts(identity: Identity): SurveyParts;
+  createScanDeps(identity: Identity): ScanDeps;
   /** The simulator injects bugs here. Default: `decideStart`. */
   readonly decide?: (evidence: Evidence) => Decision;
   /** Tests use this to observe which start rules took effect. */
-  readonly onRule?: MemberParts["onRule"];
+  readonly onRule?: MemberDeps["onRule"];
   /** Called if the member must stop and the process must exit. */
   readonly fatal: (error: unknown) => void;
   /** Called when the member was removed from its cluster. The host should stop it. */
@@ -91,6 +91,6 @@ export interface GuardParts {
 }
 
 /** The guard's dependencies once the member's identity has been determined. */
-export interface IdentifiedGuardParts extends GuardParts {
+export interface GuardDepsWithIdentity extends GuardDeps {
   readonly identity: Identity;
 }

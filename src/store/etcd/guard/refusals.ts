@@ -1,7 +1,7 @@
 import { hexId, type MemberId, unreachable } from "../../../lib/base/index.js";
-import { IDENTITY_FILE, type Refusal, StartRefused } from "../decision/index.js";
-import { type Advised, CannotRecover, createEmptiedDirectoryError, FORCED_FILE, WrongDirectory } from "../member/index.js";
-import type { GuardParts, MessageContext } from "./ports.js";
+import { IDENTITY_FILE, StartRefused, type StartRejection } from "../decision/index.js";
+import { type AdviceContext, CannotRecover, createWipedDirectoryError, FORCED_FILE, WrongDirectory } from "../member/index.js";
+import type { GuardDeps, MessageContext } from "./ports.js";
 
 // Builds the errors that an operator sees when a member cannot start safely. Each describes the problem (`what`) and
 // how to fix it. In messages, a "master" is a control-plane process, which contains one store member.
@@ -23,16 +23,16 @@ export class CannotJoin extends Error {
 
 export const FORCE_FLAG = "--force-new-cluster";
 
-type RefusalByRule<R extends Refusal["rule"]> = Extract<Refusal, { readonly rule: R }>;
-interface Parts {
-  readonly flags: GuardParts["flags"];
-  readonly wording: MessageContext;
+type RejectionByRule<R extends StartRejection["rule"]> = Extract<StartRejection, { readonly rule: R }>;
+interface ErrorContext {
+  readonly flags: GuardDeps["flags"];
+  readonly messageContext: MessageContext;
 }
 
 /** Converts a rejected startup to an error. `lastPeerError` is the error of the last request to a peer that got no response. */
-export function createRefusalError(refusal: Refusal, parts: Parts, lastPeerError: string | undefined): Error {
-  const { name, dataDir, rejoinFix, pathOf } = parts.wording;
-  switch (refusal.rule) {
+export function createStartupError(rejection: StartRejection, context: ErrorContext, lastPeerError: string | undefined): Error {
+  const { name, dataDir, rejoinFix, pathOf } = context.messageContext;
+  switch (rejection.rule) {
     case "removed":
       return new MemberRemoved(`${name} has been permanently removed from the cluster. To bring it back: ${rejoinFix}`);
     case "identityUnknown":
@@ -41,22 +41,22 @@ export function createRefusalError(refusal: Refusal, parts: Parts, lastPeerError
       );
     case "otherConfiguration":
       return new WrongDirectory(
-        `the data directory belongs to member ${hexId(refusal.stored.id)} of cluster ${hexId(refusal.stored.clusterId)}, which was restored with other masters: use another data directory, or the configuration it was made with`,
+        `the data directory belongs to member ${hexId(rejection.stored.id)} of cluster ${hexId(rejection.stored.clusterId)}, which was restored with other masters: use another data directory, or the configuration it was made with`,
       );
     case "etcdAmongMembers":
       return new EtcdAmongMembers(
-        `${refusal.at.name} at ${refusal.at.url} is an etcd ${refusal.version}, and ${name} is a Trimast: they cannot be members of one cluster. Start all members with the same program`,
+        `${rejection.at.name} at ${rejection.at.url} is an etcd ${rejection.version}, and ${name} is a Trimast: they cannot be members of one cluster. Start all members with the same program`,
       );
     case "ranBefore":
-      return ranBeforeError(refusal, parts);
+      return lostDataError(rejection, context);
     case "otherClusterExists":
-      return otherClusterError(refusal, parts);
+      return otherClusterError(rejection, context);
     case "notAdded":
-      return notAddedError(refusal, parts, lastPeerError);
+      return cannotJoinError(rejection, context, lastPeerError);
     case "logAbsent":
-      return new CannotRecover("logAbsent", "the log is missing", adviceContext(refusal.id, parts));
+      return new CannotRecover("logAbsent", "the log is missing", adviceContext(rejection.id, context));
     case "olderDirectory": {
-      const { own, sibling } = refusal;
+      const { own, sibling } = rejection;
       const what = `${dataDir} holds data of cluster ${hexId(own.clusterId)}, from before a restore or from elsewhere; ${sibling.directory} belongs to cluster ${hexId(sibling.clusterId)}`;
       return new StartRefused({ reason: "otherCluster", what, fix: rejoinFix });
     }
@@ -69,35 +69,42 @@ export function createRefusalError(refusal: Refusal, parts: Parts, lastPeerError
       });
     }
     case "quorumNotLost":
-      return quorumNotLostError(refusal, parts.wording);
+      return quorumNotLostError(rejection, context.messageContext);
     case "replaced":
-      return replacedError(parts.wording, refusal.mark.id, refusal.mark.what || `the cluster went on without ${name}`);
+      return replacedError(context.messageContext, rejection.mark.id, rejection.mark.what || `the cluster went on without ${name}`);
     default:
-      return unreachable(refusal);
+      return unreachable(rejection);
   }
 }
 
-const adviceContext = (id: MemberId, { flags, wording }: Parts): Advised => ({ ...wording, id, advertisePeerUrls: flags.peerUrls });
+const adviceContext = (id: MemberId, { flags, messageContext }: ErrorContext): AdviceContext => ({
+  ...messageContext,
+  id,
+  advertisePeerUrls: flags.peerUrls,
+});
 
 /**
  * The member has run before, but its data is gone. The message depends on whether the host, the directory, a peer or a
  * restore shows that.
  */
-function ranBeforeError({ id, says }: RefusalByRule<"ranBefore">, parts: Parts): Error {
-  const { name, dataDir, rejoinFix } = parts.wording;
-  if (says === "machine") return parts.wording.ranBefore();
-  if (says === "directory") return createEmptiedDirectoryError(adviceContext(id, parts));
-  if (says === "peer") {
+function lostDataError({ id, says: evidenceSource }: RejectionByRule<"ranBefore">, context: ErrorContext): Error {
+  const { name, dataDir, rejoinFix } = context.messageContext;
+  if (evidenceSource === "machine") return context.messageContext.ranBefore();
+  if (evidenceSource === "directory") return createWipedDirectoryError(adviceContext(id, context));
+  if (evidenceSource === "peer") {
     // The message starts like etcd's.
     const what = `member ${hexId(id)} has already been bootstrapped, but ${dataDir} holds no data`;
     return new StartRefused({ reason: "lostData", what, fix: `mount its disk or put its directory back, or: ${rejoinFix}` });
   }
-  const fix = parts.flags.members.length > 1 ? rejoinFix : `move ${dataDir} away and restore the backup again`;
+  const fix = context.flags.members.length > 1 ? rejoinFix : `move ${dataDir} away and restore the backup again`;
   return new StartRefused({ reason: "lostData", what: `${name} was restored into ${dataDir}, but its log is gone`, fix });
 }
 
 /** The member would bootstrap a cluster, but a peer or another data directory on this host already belongs to a different one. */
-function otherClusterError({ at, clusterId }: RefusalByRule<"otherClusterExists">, { flags, wording: { name, rejoinFix } }: Parts): Error {
+function otherClusterError(
+  { at, clusterId }: RejectionByRule<"otherClusterExists">,
+  { flags, messageContext: { name, rejoinFix } }: ErrorContext,
+): Error {
   if ("url" in at) {
     const what = `${at.name} at ${at.url} is a member of cluster ${hexId(clusterId)} already: ${name} would bootstrap a second one`;
     return new StartRefused({ reason: "otherCluster", what, fix: rejoinFix });
@@ -109,22 +116,22 @@ function otherClusterError({ at, clusterId }: RefusalByRule<"otherClusterExists"
   return new StartRefused({ reason: "otherCluster", what, fix });
 }
 
-function notAddedError(
-  { lists }: RefusalByRule<"notAdded">,
-  { flags, wording: { name } }: Parts,
+function cannotJoinError(
+  { lists: memberListFreshness }: RejectionByRule<"notAdded">,
+  { flags, messageContext: { name } }: ErrorContext,
   lastPeerError: string | undefined,
 ): Error {
   const urls = flags.peerUrls.join();
   const add = `add it first (etcdctl member add ${name} --peer-urls=${urls})`;
-  if (lists === "current") return new CannotJoin(`the cluster has no member at ${urls}: ${add}`);
-  if (lists === "stale")
+  if (memberListFreshness === "current") return new CannotJoin(`the cluster has no member at ${urls}: ${add}`);
+  if (memberListFreshness === "stale")
     return new CannotJoin(`the reachable members have no quorum, and do not agree on a new member at ${urls}: start the others, or ${add}`);
   return new CannotJoin(
     `no member of the cluster answers, so ${name} cannot join (${lastPeerError}): start them, or correct their addresses`,
   );
 }
 
-function quorumNotLostError({ finding, names }: RefusalByRule<"quorumNotLost">, { name, rejoinFix, pathOf }: MessageContext): Error {
+function quorumNotLostError({ finding, names }: RejectionByRule<"quorumNotLost">, { name, rejoinFix, pathOf }: MessageContext): Error {
   if (finding === "goesOnWithout")
     return new StartRefused({
       reason: "force",

@@ -2,21 +2,21 @@ import { hexId } from "../../../lib/base/index.js";
 import type { Member } from "../api/index.js";
 import {
   classifyLoss,
-  decodeStanding,
+  decodePeerStatus,
   encodeNextVoters,
-  encodeStanding,
+  encodePeerStatus,
   formatPeerNames,
   includesMember,
   isFromOwnCluster,
   isSuccessorOf,
   type PeerMemberList,
+  type PeerStatus,
   provesOldClusterAlive,
-  type Standing,
 } from "../decision/index.js";
 import type { StoreMember } from "../member/index.js";
-import { writeMark } from "./marks.js";
-import { type PeerQueryClient, STANDING_TIMEOUT_MS } from "./peer-client.js";
-import type { IdentifiedGuardParts } from "./ports.js";
+import { writeMarker } from "./marks.js";
+import { PEER_STATUS_TIMEOUT_MS, type PeerQueryClient } from "./peer-client.js";
+import type { GuardDepsWithIdentity } from "./ports.js";
 import { replacedError } from "./refusals.js";
 
 /** A competing cluster is still reported for this long after the last contact with it. */
@@ -44,8 +44,8 @@ const SPLIT_MESSAGES = {
 interface SuccessorCluster {
   readonly id: string;
   /** The name of one of that cluster's members. */
-  readonly at: string;
-  readonly madeBy: "force" | "recover";
+  readonly memberName: string;
+  readonly createdBy: "force" | "recover";
   readonly ageMs: number | undefined;
 }
 
@@ -55,35 +55,37 @@ interface SuccessorCluster {
  * not stop production. Forced successors are detected in peer handshakes, and recovered ones from peers' status
  * reports.
  */
-export class Succession {
+export class ReplacementDetector {
   /** Rejects with StartRefused when this member must stop. */
   readonly replaced: Promise<never>;
-  readonly #guardParts: IdentifiedGuardParts;
+  readonly #guardDeps: GuardDepsWithIdentity;
   readonly #member: StoreMember;
-  readonly #asker: PeerQueryClient;
-  readonly #overruled: Set<string>;
+  readonly #peerClient: PeerQueryClient;
+  readonly #ignoredSuccessorIds: Set<string>;
   /** The decisions that are pending or have stopped this member, by the successor's ID. */
   readonly #decisions = new Map<string, Promise<void>>();
-  readonly #rivals = new Map<string, CompetingCluster & { readonly heardMs: number }>();
-  #stop: (error: unknown) => void = () => {};
+  readonly #competingClusters = new Map<string, CompetingCluster & { readonly heardMs: number }>();
+  #rejectReplaced: (error: unknown) => void = () => {};
   #hasSeenForcedSuccessor = false;
 
   constructor(
-    start: IdentifiedGuardParts,
-    parts: { readonly member: StoreMember; readonly asker: PeerQueryClient; readonly overruled: readonly string[] },
+    guardDeps: GuardDepsWithIdentity,
+    deps: { readonly member: StoreMember; readonly asker: PeerQueryClient; readonly overruled: readonly string[] },
   ) {
-    this.#guardParts = start;
-    this.#member = parts.member;
-    this.#asker = parts.asker;
-    this.#overruled = new Set(parts.overruled);
+    this.#guardDeps = guardDeps;
+    this.#member = deps.member;
+    this.#peerClient = deps.asker;
+    this.#ignoredSuccessorIds = new Set(deps.overruled);
     this.replaced = new Promise((_, reject) => {
-      this.#stop = reject;
+      this.#rejectReplaced = reject;
     });
     this.replaced.catch(() => {});
   }
 
   get rivals(): readonly CompetingCluster[] {
-    return [...this.#rivals.values()].filter((rival) => this.#isRecent(rival)).map(({ kind, at }) => ({ kind, at }));
+    return [...this.#competingClusters.values()]
+      .filter((competitor) => this.#isRecent(competitor))
+      .map(({ kind, at: memberName }) => ({ kind, at: memberName }));
   }
   get hasPendingDecision(): boolean {
     return this.#decisions.size > 0;
@@ -94,84 +96,92 @@ export class Succession {
   }
 
   /** Acts on a forced successor that was seen in a peer handshake. Returns true if this process has ever seen one. */
-  pollForce(): boolean {
+  detectForceNewCluster(): boolean {
     const { successor } = this.#member.incarnation;
     if (successor === undefined) return this.#hasSeenForcedSuccessor;
-    const at = this.#member.state.members.get(successor.member)?.name || hexId(successor.member);
+    const memberName = this.#member.state.members.get(successor.member)?.name || hexId(successor.member);
     this.#hasSeenForcedSuccessor = true;
-    this.#decideOnSuccessor({ id: hexId(successor.id), at, madeBy: "force", ageMs: successor.ageMs });
+    this.#decideOnSuccessor({ id: hexId(successor.id), memberName, createdBy: "force", ageMs: successor.ageMs });
     return true;
   }
 
   /** Serves a peer's request for this member's status report. */
-  async serveStanding(request: Uint8Array): Promise<Uint8Array> {
-    const [own, theirs] = [await this.buildStanding(), decodeStanding(request)];
-    if (theirs !== undefined) this.#processStanding(theirs, own);
-    return encodeStanding({ ...own, overruled: [...this.#overruled] });
+  async serveStatus(request: Uint8Array): Promise<Uint8Array> {
+    const [ownStatus, peerStatus] = [await this.buildStatus(), decodePeerStatus(request)];
+    if (peerStatus !== undefined) this.#processPeerStatus(peerStatus, ownStatus);
+    return encodePeerStatus({ ...ownStatus, overruled: [...this.#ignoredSuccessorIds] });
   }
 
   /** Exchanges status reports with a peer that does not belong to this cluster, or no longer does. */
-  async exchangeStandings(peer: PeerMemberList): Promise<Standing | undefined> {
-    const { machine, identity } = this.#guardParts;
-    const own = await this.buildStanding().catch(() => undefined);
-    const theirs = own && (await this.#asker.fetchStanding(peer.url, own));
-    if (own !== undefined && theirs !== undefined) this.#processStanding(theirs, own);
-    if (theirs?.recovery === undefined && machine.isRecoveredId(peer.clusterId, identity.clusterId))
-      this.#decideOnSuccessor({ id: hexId(peer.clusterId), at: formatPeerNames([peer]), madeBy: "recover", ageMs: undefined });
-    return theirs;
+  async exchangeStatus(peer: PeerMemberList): Promise<PeerStatus | undefined> {
+    const { machine, identity } = this.#guardDeps;
+    const ownStatus = await this.buildStatus().catch(() => undefined);
+    const peerStatus = ownStatus && (await this.#peerClient.fetchStatus(peer.url, ownStatus));
+    if (ownStatus !== undefined && peerStatus !== undefined) this.#processPeerStatus(peerStatus, ownStatus);
+    if (peerStatus?.recovery === undefined && machine.isRecoveredId(peer.clusterId, identity.clusterId))
+      this.#decideOnSuccessor({ id: hexId(peer.clusterId), memberName: formatPeerNames([peer]), createdBy: "recover", ageMs: undefined });
+    return peerStatus;
   }
 
-  async buildStanding(): Promise<Standing> {
+  async buildStatus(): Promise<PeerStatus> {
     const member = this.#member;
-    const { machine, identity, wording, host } = this.#guardParts;
-    const record = await machine.readRecovery(member);
+    const { machine, identity, messageContext, host } = this.#guardDeps;
+    const recoveryRecord = await machine.readRecovery(member);
     const quorumAgeMs = member.quorum.ageMs;
     return {
-      name: wording.name,
+      name: messageContext.name,
       clusterId: hexId(identity.clusterId),
       memberIds: member.state.members.list().map(({ id }) => hexId(id)),
       quorumAgeMs,
       loss: classifyLoss(member.hasState, member.raft.floor()),
-      overruled: [...this.#overruled],
+      overruled: [...this.#ignoredSuccessorIds],
       // A clock that was set back cannot make the cluster younger than its quorum.
-      recovery: record && { ancestors: record.ancestors, ageMs: Math.max(quorumAgeMs, host.clock.wallMs() - record.beganWallMs) },
+      recovery: recoveryRecord && {
+        ancestors: recoveryRecord.ancestors,
+        ageMs: Math.max(quorumAgeMs, host.clock.wallMs() - recoveryRecord.beganWallMs),
+      },
       nextVoters: encodeNextVoters(member.raft.electorate()),
       isRestored: identity.isRestored,
     };
   }
 
-  report(rival: CompetingCluster): void {
-    for (const [key, existing] of this.#rivals) if (!this.#isRecent(existing)) this.#rivals.delete(key);
-    const key = `${rival.kind} ${rival.at}`;
-    if (!this.#rivals.has(key)) {
-      if (this.#rivals.size >= COMPETITORS_MAX) return;
-      const { what, fix } = SPLIT_MESSAGES[rival.kind];
-      this.#guardParts.host.log.error(`the cluster may be split: ${what}`, { at: rival.at, fix });
+  report(competitor: CompetingCluster): void {
+    for (const [key, existing] of this.#competingClusters) if (!this.#isRecent(existing)) this.#competingClusters.delete(key);
+    const key = `${competitor.kind} ${competitor.at}`;
+    if (!this.#competingClusters.has(key)) {
+      if (this.#competingClusters.size >= COMPETITORS_MAX) return;
+      const { what, fix } = SPLIT_MESSAGES[competitor.kind];
+      this.#guardDeps.host.log.error(`the cluster may be split: ${what}`, { at: competitor.at, fix });
     }
-    this.#rivals.set(key, { ...rival, heardMs: this.#member.nowMs() });
+    this.#competingClusters.set(key, { ...competitor, heardMs: this.#member.nowMs() });
   }
 
-  #isRecent({ heardMs }: { readonly heardMs: number }): boolean {
-    return this.#member.nowMs() - heardMs <= COMPETITOR_EXPIRY_MS;
+  #isRecent({ heardMs: lastSeenMs }: { readonly heardMs: number }): boolean {
+    return this.#member.nowMs() - lastSeenMs <= COMPETITOR_EXPIRY_MS;
   }
 
-  #processStanding(theirs: Standing, own: Standing): void {
+  #processPeerStatus(peerStatus: PeerStatus, ownStatus: PeerStatus): void {
     const { incarnations = [] } = this.#member.incarnation.describeTo(this.#member.id);
     // Report the peer as a predecessor only if this cluster descends from it. A leftover cluster from a recovery drill
     // ignores this one too, but must not be given the load balancer's address.
-    const isAncestor = theirs.recovery === undefined || own.recovery?.ancestors.includes(theirs.clusterId) === true;
-    const ownIds = [...(isAncestor ? [own.clusterId] : []), ...incarnations.map(({ id = 0n }) => hexId(id))];
-    if (ownIds.some((id) => theirs.overruled.includes(id))) this.report({ kind: "predecessor", at: theirs.name });
+    const isAncestor = peerStatus.recovery === undefined || ownStatus.recovery?.ancestors.includes(peerStatus.clusterId) === true;
+    const ownIds = [...(isAncestor ? [ownStatus.clusterId] : []), ...incarnations.map(({ id = 0n }) => hexId(id))];
+    if (ownIds.some((id) => peerStatus.overruled.includes(id))) this.report({ kind: "predecessor", at: peerStatus.name });
     // Without an applied state this member cannot tell whether its own cluster was recovered, so it must not decide.
-    if (isSuccessorOf(theirs, own) && this.#member.hasState && this.#guardParts.machine.trustsRecoveries())
-      this.#decideOnSuccessor({ id: theirs.clusterId, at: theirs.name, madeBy: "recover", ageMs: theirs.recovery?.ageMs });
+    if (isSuccessorOf(peerStatus, ownStatus) && this.#member.hasState && this.#guardDeps.machine.trustsRecoveries())
+      this.#decideOnSuccessor({
+        id: peerStatus.clusterId,
+        memberName: peerStatus.name,
+        createdBy: "recover",
+        ageMs: peerStatus.recovery?.ageMs,
+      });
   }
 
   #decideOnSuccessor(successorCluster: SuccessorCluster): void {
     const { id, ageMs: successorAgeMs } = successorCluster;
     if (this.#decisions.has(id) || this.#member.stopped) return;
-    const own = { quorumAgeMs: this.#member.quorum.ageMs, successorAgeMs, hasOverruled: this.#overruled.has(id) };
-    if (provesOldClusterAlive(own)) {
+    const ownReport = { quorumAgeMs: this.#member.quorum.ageMs, successorAgeMs, hasOverruled: this.#ignoredSuccessorIds.has(id) };
+    if (provesOldClusterAlive(ownReport)) {
       void this.#keepRunningDespite(successorCluster);
       return;
     }
@@ -179,7 +189,7 @@ export class Succession {
       this.#decisions.delete(id);
     });
     this.#decisions.set(id, decision);
-    decision.catch(this.#stop);
+    decision.catch(this.#rejectReplaced);
   }
 
   /**
@@ -187,66 +197,66 @@ export class Succession {
    * kept its quorum. It uses one-off requests, because a member that has just started has no Raft connections yet.
    */
   async #consultOwnCluster(successorCluster: SuccessorCluster): Promise<void> {
-    const [start, member, heardMs] = [this.#guardParts, this.#member, this.#member.nowMs()];
+    const [guardDeps, member, lastSeenMs] = [this.#guardDeps, this.#member, this.#member.nowMs()];
     const { id, ageMs } = successorCluster;
     const urls = member.state.members.list().flatMap((m) => (m.id === member.id ? [] : m.peerUrls));
     const confirmsOldCluster = async (url: string): Promise<boolean> => {
-      const peer = await this.#asker.fetchStanding(url);
-      const successorAgeMs = ageMs === undefined ? undefined : ageMs + member.nowMs() - heardMs;
+      const peer = await this.#peerClient.fetchStatus(url);
+      const successorAgeMs = ageMs === undefined ? undefined : ageMs + member.nowMs() - lastSeenMs;
       return (
-        isFromOwnCluster(start.identity, peer) &&
+        isFromOwnCluster(guardDeps.identity, peer) &&
         provesOldClusterAlive({ ...peer, successorAgeMs, hasOverruled: peer.overruled.includes(id) })
       );
     };
     const mayKeepRunning = (
-      await Promise.all([...urls.map(confirmsOldCluster), ageMs !== undefined && this.#isLedByEarlierRelease()])
+      await Promise.all([...urls.map(confirmsOldCluster), ageMs !== undefined && this.#isRunByOlderVersion()])
     ).includes(true);
     if (member.stopped) return;
     if (mayKeepRunning) return this.#keepRunningDespite(successorCluster);
-    const what = describeReplacement(successorCluster, start.wording.name);
-    start.onRule?.("replaced");
-    if (ageMs !== undefined) await writeMark(start.host, `replaced-${id}`, [what, ...urls]);
-    throw replacedError(start.wording, id, what);
+    const what = describeReplacement(successorCluster, guardDeps.messageContext.name);
+    guardDeps.onRule?.("replaced");
+    if (ageMs !== undefined) await writeMarker(guardDeps.host, `replaced-${id}`, [what, ...urls]);
+    throw replacedError(guardDeps.messageContext, id, what);
   }
 
   /**
    * Whether a majority runs a version before 0.5.0 and has a leader. Those versions do not stop for a successor, so
    * stopping this member would only block their rolling upgrade.
    */
-  async #isLedByEarlierRelease(): Promise<boolean> {
-    const { identity } = this.#guardParts;
-    const asker = this.#asker;
+  async #isRunByOlderVersion(): Promise<boolean> {
+    const { identity } = this.#guardDeps;
+    const peerClient = this.#peerClient;
     const voters = this.#member.state.members.list().filter(({ isLearner }) => !isLearner);
-    const isEarlierReleaseWithLeader = async (url: string): Promise<boolean> => {
+    const isOlderVersionWithLeader = async (url: string): Promise<boolean> => {
       // Current versions serve the status report before the member list, so a peer that serves only the list runs an older version.
       if (
-        (await asker.fetchMemberList(url, "members", STANDING_TIMEOUT_MS)) === undefined ||
-        (await asker.fetchStanding(url)) !== undefined
+        (await peerClient.fetchMemberList(url, "members", PEER_STATUS_TIMEOUT_MS)) === undefined ||
+        (await peerClient.fetchStatus(url)) !== undefined
       )
         return false;
-      const quorumList = await asker.fetchMemberList(url, "quorum");
+      const quorumList = await peerClient.fetchMemberList(url, "quorum");
       return quorumList?.clusterId === identity.clusterId && includesMember(quorumList, identity.id);
     };
     const atAnyUrl = async ({ peerUrls }: Member): Promise<boolean> =>
-      (await Promise.all(peerUrls.map(isEarlierReleaseWithLeader))).includes(true);
-    const answers = await Promise.all(voters.filter(({ id }) => id !== identity.id).map(atAnyUrl));
-    return answers.filter(Boolean).length > voters.length / 2;
+      (await Promise.all(peerUrls.map(isOlderVersionWithLeader))).includes(true);
+    const results = await Promise.all(voters.filter(({ id }) => id !== identity.id).map(atAnyUrl));
+    return results.filter(Boolean).length > voters.length / 2;
   }
 
   /**
    * Keeps this member running in spite of the successor. If the successor's age is unknown, the decision is a guess and
    * is not persisted.
    */
-  async #keepRunningDespite({ id, at, ageMs }: SuccessorCluster): Promise<void> {
-    this.report({ kind: "successor", at });
-    if (ageMs === undefined || this.#overruled.has(id)) return;
-    this.#overruled.add(id);
-    this.#guardParts.onRule?.("keptQuorum");
-    await writeMark(this.#guardParts.host, `overruled-${id}`, [`this cluster keeps running alongside that of ${at}`]);
+  async #keepRunningDespite({ id, memberName, ageMs }: SuccessorCluster): Promise<void> {
+    this.report({ kind: "successor", at: memberName });
+    if (ageMs === undefined || this.#ignoredSuccessorIds.has(id)) return;
+    this.#ignoredSuccessorIds.add(id);
+    this.#guardDeps.onRule?.("keptQuorum");
+    await writeMarker(this.#guardDeps.host, `overruled-${id}`, [`this cluster keeps running alongside that of ${memberName}`]);
   }
 }
 
-const describeReplacement = ({ madeBy, at }: SuccessorCluster, name: string): string =>
-  madeBy === "force"
-    ? `${at} went on without ${name}: --force-new-cluster was used`
-    : `the cluster was recovered without ${name}, and goes on at ${at}`;
+const describeReplacement = ({ createdBy, memberName }: SuccessorCluster, name: string): string =>
+  createdBy === "force"
+    ? `${memberName} went on without ${name}: --force-new-cluster was used`
+    : `the cluster was recovered without ${name}, and goes on at ${memberName}`;

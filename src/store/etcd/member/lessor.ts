@@ -2,12 +2,12 @@ import type { LeaseId } from "../../../lib/base/index.js";
 import type { Clock } from "../../../lib/host/index.js";
 import type { LeaseView, Mvcc } from "../../mvcc/types.js";
 import { LEASE_CHECKPOINT_MS, LEASE_REVOKES_AT_ONCE } from "./limits.js";
-import type { Times } from "./times.js";
+import type { MemberTimeouts } from "./times.js";
 
 /** The clock side of leases: only the leader renews and expires. What is replicated (grants, attached keys, checkpoints) is mvcc's. */
 export class Lessor {
   readonly #clock: Clock;
-  readonly #times: Times;
+  readonly #times: MemberTimeouts;
   /** Monotonic times at which leases end, while leading. */
   readonly #expiry = new Map<LeaseId, number>();
   readonly #revoking = new Map<LeaseId, number>();
@@ -18,7 +18,7 @@ export class Lessor {
   #leading = false;
   #lastCheckpointMs = 0;
 
-  constructor(clock: Clock, times: Times, checkpointMs = LEASE_CHECKPOINT_MS) {
+  constructor(clock: Clock, times: MemberTimeouts, checkpointMs = LEASE_CHECKPOINT_MS) {
     this.#times = times;
     this.#checkpointMs = checkpointMs;
     this.#clock = clock;

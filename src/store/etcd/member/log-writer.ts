@@ -1,7 +1,7 @@
 import { check } from "../../../lib/base/index.js";
 import type { Effects, Entry, Floor, HardState, Message } from "../../raft/types.js";
 import type { Wal } from "../../wal/types.js";
-import type { PromiseFile } from "./start/promise.js";
+import type { HardStateFile } from "./start/promise.js";
 
 type Persist = NonNullable<Effects["persist"]>;
 
@@ -19,7 +19,7 @@ export interface LogWriterHandlers {
 /** Group commit: one write and sync at a time; what comes meanwhile is the next batch. Batches form by themselves under load. */
 export class LogWriter {
   readonly #wal: Wal;
-  readonly #promise: PromiseFile;
+  readonly #promise: HardStateFile;
   readonly #handlers: LogWriterHandlers;
   #entries: Entry[] = [];
   #hardState: HardState | null = null;
@@ -34,7 +34,7 @@ export class LogWriter {
   #failure: { readonly error: unknown } | undefined;
   syncs = 0;
 
-  constructor(wal: Wal, promise: PromiseFile, handlers: LogWriterHandlers) {
+  constructor(wal: Wal, promise: HardStateFile, handlers: LogWriterHandlers) {
     this.#promise = promise;
     this.#wal = wal;
     this.#handlers = handlers;

@@ -18,11 +18,11 @@ import { REPAIR_BACKOFF, ROUND_TRIP_EVERY_MS, SLOW_SYNC_MS, SWEEP_MS, TUNING } f
 import { LogWriter } from "./log-writer.js";
 import { Loop } from "./loop.js";
 import { promote } from "./membership/cluster.js";
-import { finishUpgrade, LimitsReplicator, ownLimits, upgradeBlockers } from "./membership/cluster-version.js";
-import { Incarnation } from "./membership/incarnation.js";
-import { QuorumWatch } from "./membership/quorum.js";
+import { finishUpgrade, LimitsReplicator, localLimits, upgradeBlockers } from "./membership/cluster-version.js";
+import { IncarnationTracker } from "./membership/incarnation.js";
+import { QuorumMonitor } from "./membership/quorum.js";
 import { Removal } from "./membership/removal.js";
-import type { MemberParts } from "./options.js";
+import type { MemberDeps } from "./options.js";
 import { answerCall } from "./peer-calls.js";
 import { Gate } from "./requests/gate.js";
 import { Proposals } from "./requests/proposals.js";
@@ -34,18 +34,18 @@ import { Checkpoints } from "./snapshots/checkpoints.js";
 import { Installation } from "./snapshots/installation.js";
 import { SnapshotReceiver } from "./snapshots/snapshot-receiver.js";
 import { SnapshotSender } from "./snapshots/snapshot-sender.js";
-import { Denials } from "./start/denials.js";
-import type { PromiseFile } from "./start/promise.js";
+import { HandshakeRejectionHandler } from "./start/denials.js";
+import type { HardStateFile } from "./start/promise.js";
 import { Repair } from "./start/repair.js";
-import { PeerStarts } from "./start/starts.js";
+import { PeerBootRecords } from "./start/starts.js";
 import { type OpenedStorage, openStorage } from "./start/startup.js";
 import type { StateStore } from "./state-store.js";
-import { deriveTimeouts, type Times } from "./times.js";
+import { deriveTimeouts, type MemberTimeouts } from "./times.js";
 import { Turn, type TurnParts } from "./turn.js";
 import { Chores } from "./upkeep/chores.js";
 import { Compaction } from "./upkeep/compaction.js";
 import { otherHistory, refuseOtherData } from "./upkeep/corruption.js";
-import { Handover } from "./upkeep/handover.js";
+import { LeaderTransferMonitor } from "./upkeep/handover.js";
 import { Health } from "./upkeep/health.js";
 import { QuotaAlarm } from "./upkeep/quota-alarm.js";
 import { RoundTripMonitor } from "./upkeep/round-trips.js";
@@ -62,7 +62,7 @@ const originOf = (random: Random): number => random.below(0x1_0000_0000) * 0x10_
 
 /** One store member: puts its parts together, starts and stops them, and is what callers hold of them. The work is done in `Turn`. */
 export class StoreMember {
-  readonly parts: MemberParts;
+  readonly parts: MemberDeps;
   readonly state: State;
   readonly raft: Raft;
   readonly backend: Backend;
@@ -71,16 +71,16 @@ export class StoreMember {
   readonly waiters: Waiters<Applied>;
   readonly lessor: Lessor;
   readonly gate: Gate;
-  readonly times: Times;
+  readonly times: MemberTimeouts;
   readonly health: Health;
-  readonly quorum: QuorumWatch;
-  readonly incarnation: Incarnation;
-  readonly denials: Denials;
+  readonly quorum: QuorumMonitor;
+  readonly incarnation: IncarnationTracker;
+  readonly denials: HandshakeRejectionHandler;
   readonly counters: MemberCounters = newCounters();
   readonly #store: StateStore;
   readonly #wal: Wal;
-  readonly #promise: PromiseFile;
-  readonly #starts: PeerStarts;
+  readonly #promise: HardStateFile;
+  readonly #starts: PeerBootRecords;
   readonly #loop: Loop;
   readonly #leadership: Leadership;
   readonly #proposals: Proposals;
@@ -91,7 +91,7 @@ export class StoreMember {
   readonly #compaction: Compaction;
   readonly #turn: Turn;
   readonly #repair: Repair;
-  readonly #handover: Handover;
+  readonly #handover: LeaderTransferMonitor;
   readonly #distance: RoundTripMonitor;
   readonly #limits: LimitsReplicator;
   readonly #spotCheck: SpotCheck;
@@ -105,10 +105,10 @@ export class StoreMember {
   #lastHeader: ResponseHeader | undefined;
   #listener: { close(): Promise<void> } | undefined;
 
-  private constructor(parts: MemberParts, opened: OpenedStorage) {
+  private constructor(parts: MemberDeps, opened: OpenedStorage) {
     const { host, config, tuning = TUNING } = parts;
     const { clock, log } = host;
-    const { state, raft, store, wal, promise, hooks } = opened;
+    const { state, raft, store, wal, hardStateFile, hooks } = opened;
     const { counters } = this;
     const fatal = (error: unknown): void => this.#fatal(error);
     const failed = (error: unknown): void => this.#repair.handleStateError(error);
@@ -121,8 +121,8 @@ export class StoreMember {
     this.backend = store;
     this.#store = store;
     this.#wal = wal;
-    this.#promise = promise;
-    this.#starts = new PeerStarts(promise, fatal);
+    this.#promise = hardStateFile;
+    this.#starts = new PeerBootRecords(hardStateFile, fatal);
     this.times = deriveTimeouts(config);
     this.reads = new Reads(this.times.readRetryMs, host.random.uint32());
     this.lessor = new Lessor(clock, this.times, tuning.leaseCheckpointMs);
@@ -136,14 +136,14 @@ export class StoreMember {
     this.waiters = this.#proposals.waiters;
     this.#writer = this.#createWriter(fatal);
     this.health = new Health(this, this.#writer, log);
-    this.#handover = new Handover(this, this.health, loop);
+    this.#handover = new LeaderTransferMonitor(this, this.health, loop);
     this.#distance = new RoundTripMonitor(this, loop);
-    this.quorum = new QuorumWatch(this);
-    this.incarnation = new Incarnation(this, opened.lineage, fatal);
-    this.denials = new Denials(this, { promise, isBirth: opened.isBirth, halt: () => this.#halt() });
+    this.quorum = new QuorumMonitor(this);
+    this.incarnation = new IncarnationTracker(this, opened.lineage, fatal);
+    this.denials = new HandshakeRejectionHandler(this, { hardStateFile, isFirstBoot: opened.isFirstBoot, halt: () => this.#halt() });
     this.peers = this.#createPeers();
     this.#watches = new WatchStreams(this, loop);
-    const base = { parts, raft, state, store, wal, promise, loop, counters, failed, fatal };
+    const base = { parts, raft, state, store, wal, promise: hardStateFile, loop, counters, failed, fatal };
     const checkpoints = new Checkpoints({ ...base, keepEntries: config.keepEntries, periodMs: tuning.checkpointMs });
     this.#checkpoints = checkpoints;
     this.#compaction = new Compaction({ ...base, clock, checkpoints, recordsMax: tuning.compactRecords });
@@ -153,10 +153,10 @@ export class StoreMember {
     const turn = this.#createTurn(shared, origin, opened.hardState);
     this.#turn = turn;
     const installation = new Installation({ ...shared, hooks, turn, waiters: this.waiters, stateReplaced: () => this.#stateReplaced() });
-    const offer = installation.offer.bind(installation);
+    const install = installation.offer.bind(installation);
     const backoff = new Backoff(clock, REPAIR_BACKOFF);
-    this.#receiver = new SnapshotReceiver({ backend: store, disk: host.disk, log, backoff, onRule: parts.onRule, offer, fatal });
-    this.#repair = new Repair({ ...base, backoff, stateLost: (error) => this.#stateLost(error) });
+    this.#receiver = new SnapshotReceiver({ backend: store, disk: host.disk, log, backoff, onRule: parts.onRule, install, fatal });
+    this.#repair = new Repair({ ...base, backoff, onStateLost: (error) => this.#stateLost(error) });
     this.#limits = new LimitsReplicator(this);
     this.#spotCheck = new SpotCheck(this, () => this.#stepAside());
   }
@@ -220,7 +220,7 @@ export class StoreMember {
       speaks: SUPPORTED_CLUSTER_VERSION,
       answerMs: this.times.answerMs,
       clusterVersion: () => this.state.members.clusterVersion,
-      limits: ownLimits(config),
+      limits: localLimits(config),
       starts: this.#starts,
       incarnation: this.incarnation,
       peerUrls: config.advertisePeerUrls,
@@ -243,10 +243,10 @@ export class StoreMember {
         },
         unreachable: (peer) => this.#loop.enqueue({ kind: "unreachable", peer }),
         removed: () => this.#removal.learn(),
-        denied: (by, witness) => this.denials.handleDenial(by, witness),
+        denied: (by, witness) => this.denials.handleRejection(by, witness),
         secondProcess: () => this.parts.onRule?.("secondProcessRefused"),
         call: (_from, call) => answerCall(this, call),
-        snapshotChunk: (_from, chunk) => this.#receiver.chunk(chunk),
+        snapshotChunk: (_from, chunk) => this.#receiver.receiveChunk(chunk),
         snapshotAnswer: (from, answer) => this.#sender.onAnswer(from, answer),
       },
     });
@@ -274,7 +274,7 @@ export class StoreMember {
   }
 
   /** Opens log and backend, rebuilds the state, listens, and starts the loop. Rejects if what is stored does not fit together. */
-  static async open(parts: MemberParts): Promise<StoreMember> {
+  static async open(parts: MemberDeps): Promise<StoreMember> {
     const opened = await openStorage(parts);
     const member = new StoreMember(parts, opened);
     try {
@@ -333,7 +333,7 @@ export class StoreMember {
   }
   /** The quota that apply enforces, or 0 for none. */
   get quotaBytes(): number {
-    return (this.state.members.limits ?? ownLimits(this.parts.config)).quotaBytes;
+    return (this.state.members.limits ?? localLimits(this.parts.config)).quotaBytes;
   }
   /** The cluster's version, the newest version that this release supports, and the members that block the upgrade. */
   get versions(): { readonly cluster: number; readonly newest: number; readonly blockers: readonly string[] } {

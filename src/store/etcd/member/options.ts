@@ -68,7 +68,7 @@ export type Tokens =
   | { readonly kind: "signed"; sign(claims: Identity): Promise<string>; verify(token: string): Identity | undefined };
 
 /** Everything a member is built from; the composition root chooses adapters. */
-export interface MemberParts {
+export interface MemberDeps {
   readonly host: Host;
   readonly config: MemberConfig;
   readonly walDirectory: string;

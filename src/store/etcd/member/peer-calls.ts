@@ -3,21 +3,21 @@ import { Answer, type AnswerInit, type Call, type CallInit, CallKind } from "../
 import { type CallContext, type EtcdCode, EtcdError, etcdCodeOf, type HashKvResult, hasEnded } from "../api/index.js";
 import type { CallOutcome, Peers } from "../peer/index.js";
 import { HASH_RECORDS } from "./limits.js";
-import type { MemberParts } from "./options.js";
+import type { MemberDeps } from "./options.js";
 import type { ClockPort, LeadershipPort, StatePort } from "./ports.js";
 import { type RenewalPort, renewHere } from "./requests/renewals.js";
 import { toClientError } from "./state-store.js";
 import type { Health } from "./upkeep/health.js";
-import { majorityRoundTripMs, type RoundTripPort } from "./upkeep/round-trips.js";
+import { majorityRoundTripMs, type RoundTripDeps } from "./upkeep/round-trips.js";
 
 /* Questions that only the leader, or only one member, can answer; asked over the peer link. */
 
 export interface HashPort extends Pick<StatePort, "mvcc"> {
   /** False while the state is lost or being replaced. */
   readonly hasState: boolean;
-  readonly parts: Pick<MemberParts, "host">;
+  readonly parts: Pick<MemberDeps, "host">;
 }
-export interface AnswerPort extends RenewalPort, HashPort, RoundTripPort {
+export interface AnswerPort extends RenewalPort, HashPort, RoundTripDeps {
   readonly health: Pick<Health, "sickness" | "hasSlowDisk">;
   readonly quorum: { readonly ageMs: number };
   readonly repairing: string | undefined;
@@ -87,7 +87,7 @@ export async function hashHere(member: HashPort, revision: number): Promise<Hash
 }
 
 export interface AskLeaderPort extends LeadershipPort, ClockPort {
-  readonly parts: Pick<MemberParts, "host">;
+  readonly parts: Pick<MemberDeps, "host">;
   readonly peers: Pick<Peers, "call">;
   readonly stopped: boolean;
   observe(run: () => void): { stop(): void };

@@ -4,16 +4,16 @@ import { BackendDamaged, createMemoryBackend } from "../../backend/index.js";
 import type { Backend, BackendSnapshot, CheckpointMeta, Replacement, Space, SpaceKey } from "../../backend/types.js";
 import { StoreContradiction } from "../../mvcc/index.js";
 import { EtcdError } from "../api/index.js";
-import type { MemberParts } from "./options.js";
+import type { MemberDeps } from "./options.js";
 
 /**
  * Whether an error shows that the stored state is corrupt. A missing LevelDB table fails no checksum, and shows up as
  * an inconsistent keyspace (`StoreContradiction`).
  */
-export const isDamage = (error: unknown): error is Error => error instanceof BackendDamaged || error instanceof StoreContradiction;
+export const isCorruptionError = (error: unknown): error is Error => error instanceof BackendDamaged || error instanceof StoreContradiction;
 
 /** Damage affects only this member, so clients get an error that makes them try another one. */
-export const toClientError = (error: unknown): unknown => (isDamage(error) ? new EtcdError("unhealthy", { cause: error }) : error);
+export const toClientError = (error: unknown): unknown => (isCorruptionError(error) ? new EtcdError("unhealthy", { cause: error }) : error);
 
 /** These read errors are transient, and do not indicate a problem with the disk. */
 const TRANSIENT_ERROR_CODES: ReadonlySet<string> = new Set(["EMFILE", "ENFILE", "ENOMEM"]);
@@ -32,26 +32,26 @@ type Pairs = readonly (readonly [SpaceKey, Bytes])[];
  * repair them. They are then quarantined by renaming them.
  */
 export class StateStore implements Backend {
-  readonly #parts: Pick<MemberParts, "openBackend" | "discardBackend">;
+  readonly #deps: Pick<MemberDeps, "openBackend" | "discardBackend">;
   #backend: Backend;
   #condition: StateCondition = "sound";
   #isDamaged = false;
   /** True if the damaged files were renamed, but opening an empty backend has not succeeded yet. */
-  #isSetAside = false;
+  #isQuarantined = false;
   #isClosed = false;
   /** Incremented whenever the contents are replaced or lost, so that an MVCC index that was built earlier cannot read the new contents. */
   #generation = 0;
   /** Called for damage and failed reads, before the caller sees the error. */
   onFailure: (error: Error) => void = () => {};
 
-  constructor(parts: Pick<MemberParts, "openBackend" | "discardBackend">, backend: Backend) {
-    this.#parts = parts;
+  constructor(deps: Pick<MemberDeps, "openBackend" | "discardBackend">, backend: Backend) {
+    this.#deps = deps;
     this.#backend = backend;
   }
 
   /** Creates a store in place of a backend that could not be opened or loaded. */
-  static damaged(parts: Pick<MemberParts, "openBackend" | "discardBackend">): StateStore {
-    const store = new StateStore(parts, createMemoryBackend());
+  static damaged(deps: Pick<MemberDeps, "openBackend" | "discardBackend">): StateStore {
+    const store = new StateStore(deps, createMemoryBackend());
     store.markDamaged();
     return store;
   }
@@ -81,15 +81,15 @@ export class StateStore implements Backend {
   }
 
   /** Renames damaged files, and continues with an empty backend. */
-  async setAsideIfDamaged(): Promise<void> {
+  async quarantineIfDamaged(): Promise<void> {
     if (!this.#isDamaged) return;
     await this.closeIfDamaged();
-    if (!this.#isSetAside) await this.#parts.discardBackend();
-    const empty = await this.#parts.openBackend().catch((error: unknown) => {
-      this.#isSetAside = !isDamage(error);
+    if (!this.#isQuarantined) await this.#deps.discardBackend();
+    const empty = await this.#deps.openBackend().catch((error: unknown) => {
+      this.#isQuarantined = !isCorruptionError(error);
       throw error;
     });
-    this.#isSetAside = false;
+    this.#isQuarantined = false;
     if (this.#isClosed) {
       await empty.close();
       throw new EtcdError("stopped");
@@ -152,7 +152,7 @@ export class StateStore implements Backend {
     };
   }
   async beginReplace(): Promise<Replacement> {
-    await this.setAsideIfDamaged();
+    await this.quarantineIfDamaged();
     return this.#backend.beginReplace();
   }
   sizeBytes(): Promise<number> {
@@ -186,7 +186,7 @@ export class StateStore implements Backend {
   /** An error from contents that have been replaced since is not reported as damage, and must not look like a bug to the caller. */
   #reportFailure(error: unknown, generation = this.#generation): unknown {
     if (generation !== this.#generation) return new EtcdError("unhealthy", { cause: error });
-    if (isDamage(error) || (error instanceof DiskError && !TRANSIENT_ERROR_CODES.has(error.code))) this.onFailure(error);
+    if (isCorruptionError(error) || (error instanceof DiskError && !TRANSIENT_ERROR_CODES.has(error.code))) this.onFailure(error);
     return error;
   }
 }

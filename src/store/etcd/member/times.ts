@@ -2,7 +2,7 @@
  * The timeouts of a store member that depend on the latency to its peers. The operator expresses that latency through
  * the election timeout.
  */
-export interface Times {
+export interface MemberTimeouts {
   /** Timeout for a client request. As in etcd, it is 5 s for queues and disk, plus two election timeouts. */
   readonly requestMs: number;
   /** After this long without a response to a ReadIndex request, another one is sent. etcd uses 500 ms. */
@@ -35,7 +35,7 @@ export interface Times {
   readonly diskStallMs: number;
 }
 
-export function deriveTimeouts({ electionMs }: { readonly electionMs: number }): Times {
+export function deriveTimeouts({ electionMs }: { readonly electionMs: number }): MemberTimeouts {
   return {
     requestMs: 5_000 + 2 * electionMs,
     readRetryMs: electionMs / 2,

@@ -12,7 +12,7 @@ import type { Reads } from "./requests/reads.js";
 import type { Waiter } from "./requests/waiters.js";
 import type { WatchStreams } from "./requests/watch-streams.js";
 import type { Checkpoints } from "./snapshots/checkpoints.js";
-import { isDamage, type StateStore } from "./state-store.js";
+import { isCorruptionError, type StateStore } from "./state-store.js";
 
 export interface TurnParts {
   readonly raft: Raft;
@@ -77,7 +77,7 @@ export class Turn {
 
   /** The store has reported the damage, and the rest of the turn must still be carried out. */
   #surviveDamage(error: unknown): void {
-    if (!isDamage(error) || this.#parts.store.condition === "sound") throw error;
+    if (!isCorruptionError(error) || this.#parts.store.condition === "sound") throw error;
   }
 
   /** In a step of its own, after the messages of this turn: they may say that another member leads. */

@@ -20,7 +20,7 @@ const TOO_OLD = "the cluster has been upgraded: run a newer release";
 const OTHER_INCARNATION = "one of the two members was removed from the other's cluster by --force-new-cluster";
 const NO_INCARNATION = "--force-new-cluster was used with a newer version: upgrade this member";
 
-export interface StartsPort {
+export interface BootRecords {
   /** Identifies this member's current boot. */
   readonly own: Readonly<Start>;
   /** False if the boot conflicts with the one that is recorded for that member. */
@@ -30,7 +30,7 @@ export interface StartsPort {
   seenTag(id: MemberId): number | undefined;
 }
 
-export interface IncarnationPort {
+export interface IncarnationChecker {
   describeTo(id: MemberId): LineageInit;
   /** False if that member belongs to another incarnation of the cluster. */
   admit(id: MemberId, lineage: Lineage | undefined): boolean;
@@ -46,8 +46,8 @@ export interface HelloOptions {
   /** This member's own settings. */
   readonly limits: Readonly<Limits>;
   /** This member's current boot, and the recorded boots of its peers. */
-  readonly starts: StartsPort;
-  readonly incarnation: IncarnationPort;
+  readonly starts: BootRecords;
+  readonly incarnation: IncarnationChecker;
   /**
    * True while this member knows no leader. Its member list may then be outdated, so it accepts unknown members of the
    * same cluster.
@@ -63,24 +63,24 @@ export interface HelloOptions {
 export function encodeHelloFrame(
   { self, clusterId, speaks, limits, starts, incarnation }: HelloOptions,
   toId: MemberId,
-  more: HelloInit,
+  extraFields: HelloInit,
 ): Bytes {
-  const own = { protocol: PEER_PROTOCOL, clusterId, memberId: self, speaks, limits, start: starts.own };
-  return Frame.bytes({ hello: { ...own, toId, lineage: incarnation.describeTo(toId), ...more } });
+  const ownFields = { protocol: PEER_PROTOCOL, clusterId, memberId: self, speaks, limits, start: starts.own };
+  return Frame.bytes({ hello: { ...ownFields, toId, lineage: incarnation.describeTo(toId), ...extraFields } });
 }
 
 /** Versions before 0.4.0 do not identify their boots, so a missing one never counts as different. */
-export const areTwoProcesses = (a: Start | undefined, b: Start | undefined): boolean =>
+export const areDifferentBoots = (a: Start | undefined, b: Start | undefined): boolean =>
   a !== undefined && b !== undefined && (a.count !== b.count || a.nonce !== b.nonce);
 
 export interface IncomingPeer {
   readonly isMember: boolean;
   /** The boot of the process that currently responds at the member's address. */
-  readonly connected: Start | undefined;
+  readonly connectedBoot: Start | undefined;
 }
 
 /** Checks the handshake of an incoming connection, and returns the reason for rejecting it. */
-export function checkIncomingHello(options: HelloOptions, hello: Hello, { isMember, connected }: IncomingPeer): string {
+export function checkIncomingHello(options: HelloOptions, hello: Hello, { isMember, connectedBoot }: IncomingPeer): string {
   if (hello.protocol !== PEER_PROTOCOL) return `peer protocol ${hello.protocol} is not ${PEER_PROTOCOL}`;
   if (hello.clusterId !== options.clusterId) return "cluster ID mismatch";
   if (hello.toId !== options.self) return "member ID mismatch";
@@ -88,21 +88,21 @@ export function checkIncomingHello(options: HelloOptions, hello: Hello, { isMemb
   if (!isMember && !(options.hearsStrangers() && hello.peerUrls.length > 0)) return "unknown member";
   return (
     checkIncarnation(options, hello) ||
-    checkVersionAndStart(options, hello) ||
-    (areTwoProcesses(connected, hello.start) ? SECOND_PROCESS : "")
+    checkVersionAndBoot(options, hello) ||
+    (areDifferentBoots(connectedBoot, hello.start) ? SECOND_PROCESS : "")
   );
 }
 
 /** True if the handshake rejects this member's current boot. */
-export const deniesOwnStart = ({ starts, clusterId, self, wasRemoved }: HelloOptions, hello: Hello): boolean =>
+export const rejectsOwnBoot = ({ starts, clusterId, self, wasRemoved }: HelloOptions, hello: Hello): boolean =>
   hello.denied !== undefined &&
-  !areTwoProcesses(hello.denied, starts.own) &&
+  !areDifferentBoots(hello.denied, starts.own) &&
   hello.clusterId === clusterId &&
   hello.toId === self &&
   !wasRemoved(memberId(hello.memberId));
 
 /** A peer that rejects this member's boot reports its own boot, and the directory tag that it has recorded for this member. */
-export interface DenialReport {
+export interface RejectionReport {
   readonly start: Start | undefined;
   /** Versions before 0.6.0 do not send it. */
   readonly seenTag: number | undefined;
@@ -112,7 +112,10 @@ export interface DenialReport {
 export function seenTagField({ starts }: HelloOptions, id: MemberId): Pick<HelloInit, "seenTag"> {
   return { seenTag: (starts.seenTag(id) ?? -1) + 1 };
 }
-export const readDenialReport = ({ start, seenTag }: Hello): DenialReport => ({ start, seenTag: seenTag === 0 ? undefined : seenTag - 1 });
+export const readRejectionReport = ({ start, seenTag }: Hello): RejectionReport => ({
+  start,
+  seenTag: seenTag === 0 ? undefined : seenTag - 1,
+});
 
 export interface HelloResponseCheck {
   readonly why: string;
@@ -127,7 +130,7 @@ export function checkHelloResponse(options: HelloOptions, hello: Hello, expected
   const otherIncarnation = checkIncarnation(options, hello);
   if (otherIncarnation !== "" || hello.memberId !== expected)
     return { why: hello.refused || otherIncarnation || "a different member responded at this address" };
-  const rejection = checkVersionAndStart(options, hello);
+  const rejection = checkVersionAndBoot(options, hello);
   return { why: hello.refused || rejection, denied: rejection === OLD_COPY ? hello.start : undefined };
 }
 
@@ -136,7 +139,7 @@ function checkIncarnation({ incarnation }: HelloOptions, { memberId: id, lineage
   return lineage === undefined ? NO_INCARNATION : OTHER_INCARNATION;
 }
 
-function checkVersionAndStart({ clusterVersion, starts }: HelloOptions, { speaks, start, memberId: id }: Hello): string {
+function checkVersionAndBoot({ clusterVersion, starts }: HelloOptions, { speaks, start, memberId: id }: Hello): string {
   if (speaks < clusterVersion()) return TOO_OLD;
   return start === undefined || starts.isCurrent(memberId(id), start) ? "" : OLD_COPY;
 }

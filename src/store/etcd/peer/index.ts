@@ -1,6 +1,6 @@
 export { batchFrame, EntryBlocks } from "./batch.js";
 export { fieldsOf, fromWire, kindNumber } from "./codec.js";
-export { type DenialReport, type IncarnationPort, PEER_PROTOCOL, type StartsPort } from "./hello.js";
+export { type BootRecords, type IncarnationChecker, PEER_PROTOCOL, type RejectionReport } from "./hello.js";
 export {
   FRAME_BYTES_MAX,
   LINK_QUEUE_BYTES_MAX,

@@ -20,11 +20,9 @@ import type { Message } from "../../raft/types.js";
 import { batchesOf, batchFrame, EntryBlocks } from "./batch.js";
 import { fromWire } from "./codec.js";
 import {
-  areTwoProcesses,
+  areDifferentBoots,
   checkHelloResponse,
   checkIncomingHello,
-  type DenialReport,
-  deniesOwnStart,
   encodeHelloFrame,
   type HelloOptions,
   type HelloResponseCheck,
@@ -32,7 +30,9 @@ import {
   OLD_COPY,
   OTHER_DIRECTORY,
   REMOVED,
-  readDenialReport,
+  type RejectionReport,
+  readRejectionReport,
+  rejectsOwnBoot,
   SECOND_PROCESS,
   seenTagField,
 } from "./hello.js";
@@ -51,7 +51,7 @@ export interface PeerHandlers {
   /** A member of this cluster says that this one was removed. */
   removed(): void;
   /** Called if a member with this cluster's ID has seen another start of this member. The handler may close all links. */
-  denied(by: MemberId, witness: DenialReport): void;
+  denied(by: MemberId, witness: RejectionReport): void;
   /** Called when a second process with a peer's ID was refused. */
   secondProcess(peer: MemberId): void;
   snapshotChunk(from: MemberId, chunk: SnapshotChunk): Promise<SnapshotAnswerInit>;
@@ -328,12 +328,12 @@ export class Peers {
     const existing = this.#peers.get(id);
     const caller: IncomingPeer = {
       isMember: existing !== undefined,
-      connected: existing?.state.kind === "up" ? existing.hello?.start : undefined,
+      connectedBoot: existing?.state.kind === "up" ? existing.hello?.start : undefined,
     };
-    const isDenied = hello !== undefined && deniesOwnStart(this.#options, hello);
+    const isDenied = hello !== undefined && rejectsOwnBoot(this.#options, hello);
     const why = hello === undefined ? "no hello" : checkIncomingHello(this.#options, hello, caller) || (isDenied ? OTHER_DIRECTORY : "");
     link.send(encodeHelloFrame(this.#options, id, { refused: why, ...(why === OLD_COPY && seenTagField(this.#options, id)) }));
-    if (isDenied) this.#options.handlers.denied(id, readDenialReport(hello));
+    if (isDenied) this.#options.handlers.denied(id, readRejectionReport(hello));
     if (why === SECOND_PROCESS) {
       this.#options.handlers.secondProcess(id);
       // If the earlier process has lost power, sending on its link reveals that the link is dead.
@@ -462,7 +462,7 @@ export class Peers {
       log.warn("peer refused the connection", { peer: hexId(peer.id), url: peer.urls.join(","), why: reason });
     peer.toldReason = reason;
     // An empty founder serves clients until it learns of the denial, so redial immediately to deliver it.
-    const isNewDenial = denied !== undefined && (peer.denied === undefined || areTwoProcesses(peer.denied, denied));
+    const isNewDenial = denied !== undefined && (peer.denied === undefined || areDifferentBoots(peer.denied, denied));
     peer.redialMs = isNewDenial ? REDIAL_MS_MIN : REDIAL_MS_MAX;
     const isOurs = hello?.clusterId === clusterId;
     peer.answeredLink = link;
@@ -471,13 +471,13 @@ export class Peers {
     peer.saysRemoved = isOurs && hello.refused === REMOVED && denied === undefined;
     link.close();
     if (peer.saysRemoved) handlers.removed();
-    if (isOurs && hello.refused === OLD_COPY) handlers.denied(peer.id, readDenialReport(hello));
+    if (isOurs && hello.refused === OLD_COPY) handlers.denied(peer.id, readRejectionReport(hello));
   }
 
   /** Records only the start of the process at the member's address. No other process receives Raft messages, so none can vote or acknowledge. */
   #confirmStart(peer: Peer, start: Start | undefined): void {
     if (start !== undefined) this.#options.starts.record(peer.id, start);
-    for (const [link, caller] of [...peer.incoming]) if (areTwoProcesses(start, caller)) link.close();
+    for (const [link, caller] of [...peer.incoming]) if (areDifferentBoots(start, caller)) link.close();
   }
 
   #outgoingClosed(peer: Peer, link: Link, reason: string): void {

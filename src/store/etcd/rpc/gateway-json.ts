@@ -43,7 +43,7 @@ export async function* streamAsJson(type: MessageType, bytes: Bytes): AsyncGener
     return piece;
   };
   for (;;) {
-    const piece = await ENCODING_SCHEDULER.once(nextPiece);
+    const piece = await ENCODING_SCHEDULER.runOnce(nextPiece);
     if (piece === "") return;
     yield piece;
   }

@@ -123,7 +123,7 @@ const txnResponseBytes = (a: WithHeader<TxnResult>): Bytes =>
   pb.TxnResponse.bytes({ ...fromTxnResult(a, a.header.revision), header: fromHeader(a.header) });
 
 const inStepsIfLarge = <A extends WithHeader<OpResult>>(encode: (result: A) => Bytes): { bytes(result: A): Bytes | Promise<Bytes> } => ({
-  bytes: (result) => (isLargeResult(result) ? ENCODING_SCHEDULER.finish(encodeLargeResult(result)) : encode(result)),
+  bytes: (result) => (isLargeResult(result) ? ENCODING_SCHEDULER.runToCompletion(encodeLargeResult(result)) : encode(result)),
 });
 
 const deleteResponseBytes = (a: WithHeader<DeleteRangeResult>): Bytes =>

@@ -11,9 +11,9 @@ const mayVary = (text: string): boolean => /\d|-[bcdfghj-np-tv-xz]{5}\b/.test(te
 
 /** Replaces revisions, times and random names with `*`. Resource names are kept, although many contain a digit (`k8s.io`). */
 export function maskVarying(line: string): string {
-  const masked = splitWords(line).map((word, at, words) => {
+  const masked = splitWords(line).map((word, index, words) => {
     // A resource name appears before a slash ("leases.k8s.io/lock") or after "of" ("its watch of leases.k8s.io").
-    const hasResource = /^[a-z]/.test(word) && (word.includes("/") || words[at - 1] === "of");
+    const hasResource = /^[a-z]/.test(word) && (word.includes("/") || words[index - 1] === "of");
     return word.split("/").map((part, i) => (mayVary(part) && !(hasResource && i === 0) ? "*" : part));
   });
   return masked.map((parts) => parts.join("/")).join(" ");
@@ -34,13 +34,13 @@ export function listSymptoms(finding: Finding): readonly string[] {
   const { kind, differences } = finding;
   // "deaf" means that the controller did not react at all, and "state" that it reached a wrong state. Timing can decide
   // which of the two occurs, so treat them as the same kind.
-  const alarm = kind === "deaf" ? "state" : kind;
+  const normalizedKind = kind === "deaf" ? "state" : kind;
   const symptoms = differences.map(({ object, path, isMissing }) => {
-    if (kind === "deleted") return `${alarm} ${object} ${path}`;
-    return `${alarm} ${object} ${path || (isMissing ? "(missing)" : "(surplus)")}`;
+    if (kind === "deleted") return `${normalizedKind} ${object} ${path}`;
+    return `${normalizedKind} ${object} ${path || (isMissing ? "(missing)" : "(surplus)")}`;
   });
   return [...new Set(symptoms.length > 0 ? symptoms : [`${kind} ${summarizeStably(finding)}`])]
-    .map((one) => splitWords(one).join(" "))
+    .map((symptom) => splitWords(symptom).join(" "))
     .sort();
 }
 
@@ -53,10 +53,10 @@ export function toCauseKey(finding: Finding): string {
   return [...listSymptoms(finding), ...output.map(maskVarying)].join("\n");
 }
 
-type PlayedPlan = Pick<Plan, "kind" | "actions">;
+type ExecutedPlan = Pick<Plan, "kind" | "actions">;
 
 /** Returns the target of the plan's last fault, or else the step of its first action. */
-function describeFaultTarget({ actions }: PlayedPlan): string {
+function describeFaultTarget({ actions }: ExecutedPlan): string {
   const { verb, target, name, subresource } = actions.findLast((action) => "fault" in action)?.fault ?? {};
   const targetText = splitWords(`${verb ?? ""} ${[target, name, subresource].filter(Boolean).join("/")}`).join(" ");
   const [first = { before: 0 }] = actions;
@@ -67,17 +67,17 @@ function describeFaultTarget({ actions }: PlayedPlan): string {
  * Appends the fault's target to the symptoms of a controller exit or a failed check. These symptoms mention no object,
  * so accepting one of them would otherwise accept them all.
  */
-const symptomsWithTarget = (plan: PlayedPlan, finding: Finding): readonly string[] =>
+const symptomsWithTarget = (plan: ExecutedPlan, finding: Finding): readonly string[] =>
   listSymptoms(finding).map((symptom) =>
     finding.kind === "died" || finding.kind === "check" ? `${symptom} (at ${describeFaultTarget(plan)})` : symptom,
   );
 
 /** Returns the lines that the user must add to the file of known failures to accept this finding. */
-export const alarmLines = (plan: PlayedPlan, finding: Finding): readonly string[] =>
+export const toAcceptanceLines = (plan: ExecutedPlan, finding: Finding): readonly string[] =>
   symptomsWithTarget(plan, finding).map((symptom) => `${plan.kind} ${symptom}`);
 
 /** The user's file of known failures, which do not fail the test. Each line is a fault kind (or `*` for any), followed by a symptom. */
-export class AcceptedAlarms {
+export class AcceptedFindings {
   readonly #lines = new Set<string>();
   readonly #used = new Set<string>();
 
@@ -94,7 +94,7 @@ export class AcceptedAlarms {
     }
   }
   /** Returns whether all symptoms of the failure are listed, and marks the matching lines as used. */
-  accept(plan: PlayedPlan, finding: Finding): boolean {
+  accept(plan: ExecutedPlan, finding: Finding): boolean {
     const matches = symptomsWithTarget(plan, finding).map((symptom) =>
       [`${plan.kind} ${symptom}`, `* ${symptom}`].filter((line) => this.#lines.has(line)),
     );

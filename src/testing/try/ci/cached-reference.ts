@@ -5,16 +5,16 @@ import { createHash } from "node:crypto";
 import { brotliCompressSync, brotliDecompressSync, constants } from "node:zlib";
 import { VERSION } from "../../../cluster/settings/index.js";
 import {
+  type Baseline,
+  buildBaseline,
   type Difference,
   type Finding,
   type Item,
   idOf,
-  learnReference,
   type Phase,
-  type Reference,
   type Snapshot,
 } from "../../../faults/search/index.js";
-import { PACKED_REFERENCE_BYTES_MAX, REFERENCE_JSON_BYTES_MAX } from "../limits.js";
+import { BASELINE_JSON_BYTES_MAX, PACKED_BASELINE_BYTES_MAX } from "../limits.js";
 import type { Scenario } from "../types.js";
 import { listSymptoms } from "./alarms.js";
 import { isIgnoredBy } from "./ignore.js";
@@ -26,11 +26,11 @@ import { isIgnoredBy } from "./ignore.js";
 export interface SetupState {
   readonly scenario: Scenario;
   /** The cluster's objects and keys at the start of each run. */
-  readonly start: Snapshot;
+  readonly initialState: Snapshot;
   readonly ca: string;
 }
-export interface CachedReference {
-  readonly reference: Reference;
+export interface CachedBaseline {
+  readonly baseline: Baseline;
   /** The user's CEL invariants are compiled against these API resources. */
   readonly resources: readonly string[];
   /** The fingerprint of the failure that the plan raised (see `fingerprintFinding`). */
@@ -43,9 +43,9 @@ type PackedPhase = Omit<Phase, "snapshot"> & { readonly items: readonly Item[]; 
  * The serialized form. `relations` (which random values equal each other) is stored too, because it cannot be recomputed
  * once Secret data is hashed.
  */
-type Packed = Pick<CachedReference, "resources" | "alarm"> &
-  Pick<Reference, "relations"> & { readonly runs: readonly (readonly PackedPhase[])[] };
-interface Body {
+type Packed = Pick<CachedBaseline, "resources" | "alarm"> &
+  Pick<Baseline, "relations"> & { readonly runs: readonly (readonly PackedPhase[])[] };
+interface ObjectBody {
   readonly metadata?: { readonly uid?: string; readonly annotations?: Record<string, string>; managedFields?: undefined };
   readonly data?: Record<string, string>;
 }
@@ -69,7 +69,7 @@ const computeChecksum = (scenario: Scenario, data: string): string =>
 function redactItem(item: Item): Item {
   // An item without a resource is a plain etcd key.
   if (item.resource === "") return item;
-  const body = JSON.parse(item.text) as Body;
+  const body = JSON.parse(item.text) as ObjectBody;
   const { metadata = {}, data = {} } = body;
   metadata.managedFields = undefined;
   if (item.resource === "secrets") {
@@ -84,9 +84,9 @@ function redactItem(item: Item): Item {
 const escapeJson = (text: string): string => JSON.stringify(text).slice(1, -1);
 
 /** Pairs each value that changes with every setup with a stable placeholder. Both are spelled as in the packed JSON. */
-function listPlaceholders({ start, ca }: SetupState): readonly (readonly [string, string])[] {
-  const uids = [...start].flatMap(([id, { resource, text }]) => {
-    const uid = resource === "" ? undefined : (JSON.parse(text) as Body).metadata?.uid;
+function listPlaceholders({ initialState, ca }: SetupState): readonly (readonly [string, string])[] {
+  const uids = [...initialState].flatMap(([id, { resource, text }]) => {
+    const uid = resource === "" ? undefined : (JSON.parse(text) as ObjectBody).metadata?.uid;
     return uid ? [[uid, `<uid ${computeDigest(id)}>`] as const] : [];
   });
   return [[escapeJson(escapeJson(ca)), "<the cluster's CA>"], ...uids];
@@ -97,10 +97,10 @@ const CREDENTIAL_NAME = /pass|secret|token|key|credential/i;
 const CREDENTIAL_CHARS_MIN = 8;
 
 /** A password from the environment or a Secret may be copied into any object. Once it is compressed, no reviewer or scanner would notice it. */
-function hasCredential(json: string, { runs }: Reference, envs: readonly NodeJS.ProcessEnv[]): boolean {
+function hasCredential(json: string, { runs }: Baseline, envs: readonly NodeJS.ProcessEnv[]): boolean {
   const items = runs.flat().flatMap(({ snapshot, changes }) => [...snapshot.values(), ...changes.map(({ item }) => item)]);
   const secretEntries = [...new Set(items.filter(({ resource }) => resource === "secrets").map(({ text }) => text))]
-    .flatMap((text) => Object.entries((JSON.parse(text) as Body).data ?? {}))
+    .flatMap((text) => Object.entries((JSON.parse(text) as ObjectBody).data ?? {}))
     .map(([key, value]) => [key, Buffer.from(value, "base64").toString()] as const);
   return [...envs.flatMap((env) => Object.entries(env)), ...secretEntries]
     .flatMap(([name, value = ""]) => (CREDENTIAL_NAME.test(name) && value.trim().length >= CREDENTIAL_CHARS_MIN ? [value.trim()] : []))
@@ -112,44 +112,46 @@ function hasCredential(json: string, { runs }: Reference, envs: readonly NodeJS.
  * Returns undefined if the result is unfit to be committed, because it is too large or contains a credential. `envs`
  * holds the variables that the controller received in addition to this process's environment.
  */
-export function packReference(
-  { reference, ...rest }: CachedReference,
+export function packBaseline(
+  { baseline, ...rest }: CachedBaseline,
   setup: SetupState,
   envs: readonly NodeJS.ProcessEnv[],
 ): string | undefined {
-  const { start, scenario } = setup;
+  const { initialState, scenario } = setup;
   const packPhase = ({ snapshot, changes, ...phase }: Phase): PackedPhase => ({
     ...phase,
     changes: changes.filter(({ item }) => item.resource !== "events").map((change) => ({ ...change, item: redactItem(change.item) })),
-    items: [...snapshot.values()].filter((item) => item.resource !== "events" && start.get(idOf(item))?.text !== item.text).map(redactItem),
-    gone: [...start.keys()].filter((id) => !snapshot.has(id)),
+    items: [...snapshot.values()]
+      .filter((item) => item.resource !== "events" && initialState.get(idOf(item))?.text !== item.text)
+      .map(redactItem),
+    gone: [...initialState.keys()].filter((id) => !snapshot.has(id)),
   });
-  const packed: Packed = { ...rest, relations: reference.relations, runs: reference.runs.map((run) => run.map(packPhase)) };
+  const packed: Packed = { ...rest, relations: baseline.relations, runs: baseline.runs.map((run) => run.map(packPhase)) };
   const json = JSON.stringify(packed);
-  if (Buffer.byteLength(json) > REFERENCE_JSON_BYTES_MAX || hasCredential(json, reference, [process.env, ...envs])) return undefined;
+  if (Buffer.byteLength(json) > BASELINE_JSON_BYTES_MAX || hasCredential(json, baseline, [process.env, ...envs])) return undefined;
   const text = listPlaceholders(setup).reduce((result, [value, name]) => result.replaceAll(value, name), json);
   // The default quality would stall the clusters of the other jobs for seconds.
   const data = brotliCompressSync(text, { params: { [constants.BROTLI_PARAM_QUALITY]: 5 } }).toString("base64");
   // The checksum comes first, so that an outdated baseline is rejected without decompressing it.
-  return data.length > PACKED_REFERENCE_BYTES_MAX ? undefined : `${computeChecksum(scenario, data)}:${data}`;
+  return data.length > PACKED_BASELINE_BYTES_MAX ? undefined : `${computeChecksum(scenario, data)}:${data}`;
 }
 
 /** Returns undefined if the data is corrupt, or belongs to another version or other test settings. */
-export function unpackReference(encoded: string, setup: SetupState): CachedReference | undefined {
-  const { start, scenario } = setup;
+export function unpackBaseline(encoded: string, setup: SetupState): CachedBaseline | undefined {
+  const { initialState, scenario } = setup;
   const [checksum, data = ""] = encoded.split(":");
   if (checksum !== computeChecksum(scenario, data)) return undefined;
-  const text = brotliDecompressSync(Buffer.from(data, "base64"), { maxOutputLength: 2 * REFERENCE_JSON_BYTES_MAX }).toString();
+  const text = brotliDecompressSync(Buffer.from(data, "base64"), { maxOutputLength: 2 * BASELINE_JSON_BYTES_MAX }).toString();
   const { runs, relations, ...rest } = JSON.parse(
     listPlaceholders(setup).reduce((result, [value, name]) => result.replaceAll(name, value), text),
   ) as Packed;
   const unpackPhase = ({ items, gone, ...phase }: PackedPhase): Phase => ({
     ...phase,
-    snapshot: new Map([...[...start].filter(([id]) => !gone.includes(id)), ...items.map((item) => [idOf(item), item] as const)]),
+    snapshot: new Map([...[...initialState].filter(([id]) => !gone.includes(id)), ...items.map((item) => [idOf(item), item] as const)]),
   });
-  const learned = learnReference(
+  const learned = buildBaseline(
     runs.map((run) => run.map(unpackPhase)),
-    (one) => matchesDigest(one) || isIgnoredBy(scenario.ignore ?? [], one),
+    (difference) => matchesDigest(difference) || isIgnoredBy(scenario.ignore ?? [], difference),
   );
-  return learned.kind === "agreed" ? { ...rest, reference: { ...learned.reference, relations } } : undefined;
+  return learned.kind === "agreed" ? { ...rest, baseline: { ...learned.baseline, relations } } : undefined;
 }

@@ -11,11 +11,11 @@ export interface Evidence {
   readonly failedCall: string | undefined;
   readonly log: string;
   /** The failure that persisted even after the extended wait for slow retries. */
-  readonly lastingAlarm?: Finding | undefined;
+  readonly persistentFinding?: Finding | undefined;
 }
 
 /** Every injected API error contains these words, so a log line with them is the controller's own report of the failed call. */
-const INJECTED = "injected by the fault";
+const INJECTED_ERROR_TEXT = "injected by the fault";
 /** Recoveries that take about the same time are assumed to depend on the same timer. */
 const TIMER_STEP_MS = 15_000;
 
@@ -29,19 +29,23 @@ export function describeFailedCall({ kind, actions }: Plan, failedCall: string |
 }
 
 function findLoggedError(log: string): string {
-  const line = log.split("\n").find((one) => one.includes(INJECTED) && /^ *[\d.]+ program/.test(one));
+  const line = log.split("\n").find((candidate) => candidate.includes(INJECTED_ERROR_TEXT) && /^ *[\d.]+ program/.test(candidate));
   return line === undefined ? "" : maskVarying(line);
 }
 
 /** Results with the same verdict are reported together if they share any of the returned keys. */
-export function listClues(plan: Plan, outcome: Outcome & { readonly finding: Finding }, { failedCall, log }: Evidence): readonly string[] {
+export function listGroupingKeys(
+  plan: Plan,
+  outcome: Outcome & { readonly finding: Finding },
+  { failedCall, log }: Evidence,
+): readonly string[] {
   const { finding } = outcome;
   // "late" means that the controller recovered, but only after the recovery timeout.
   if (outcome.kind === "late") return [`healed after ${Math.round(outcome.healedMs / TIMER_STEP_MS)}`];
   if (outcome.kind !== "failed") return finding.differences.map(({ object, path }) => `${object} ${path}`);
   // Timing can decide between "deaf" (no reaction) and "state" (wrong state), so treat them as one kind. Any other kind
   // indicates a different bug, even after the same failed request.
-  const alarm = finding.kind === "deaf" ? "state" : finding.kind;
-  const clues = [describeFailedCall(plan, failedCall), findLoggedError(log)].filter(Boolean);
-  return [toCauseKey(finding), ...clues.map((clue) => `${alarm} ${clue}`)];
+  const normalizedKind = finding.kind === "deaf" ? "state" : finding.kind;
+  const keys = [describeFailedCall(plan, failedCall), findLoggedError(log)].filter(Boolean);
+  return [toCauseKey(finding), ...keys.map((key) => `${normalizedKind} ${key}`)];
 }

@@ -11,8 +11,8 @@ const listRuleSplits = (rule: string): readonly { readonly objects: string; read
 export const isIgnoreRule = (rule: string): boolean =>
   listRuleSplits(rule).some(({ objects, path }) => objects !== "" && path !== "" && (path === "*" || !path.includes("*")));
 
-const hasPathPrefix = (text: string, start: string, separators: string): boolean =>
-  text === start || [...separators].some((separator) => text.startsWith(start + separator));
+const hasPathPrefix = (text: string, prefix: string, separators: string): boolean =>
+  text === prefix || [...separators].some((separator) => text.startsWith(prefix + separator));
 
 /** `objects` is a resource, with or without its group and optionally followed by a namespace and a name, or an etcd key or key prefix. */
 function matchesObjects(object: string, objects: string): boolean {
@@ -21,7 +21,7 @@ function matchesObjects(object: string, objects: string): boolean {
 }
 
 /** Returns whether the rule applies to this object, whatever its path is. */
-export const namesObject = (rule: string, object: string): boolean =>
+export const ruleMatchesObject = (rule: string, object: string): boolean =>
   listRuleSplits(rule).some(({ objects }) => matchesObjects(object, objects));
 
 /** Rules have the form RESOURCE:PATH. A path covers all fields below it, and `*` also covers whether the object exists. */

@@ -1,7 +1,7 @@
 import { mkdirSync, writeFileSync } from "node:fs";
 import { dirname } from "node:path";
 import type { PlanResult } from "../types.js";
-import { alarmLines } from "./alarms.js";
+import { toAcceptanceLines } from "./alarms.js";
 
 // Writes the result files that CI jobs collect from `trimast try`, which tests a controller by injecting faults.
 
@@ -14,9 +14,9 @@ export function saveJunitReport(file: string, text: string): void {
  * Writes one line for each failure, in the format of the user's file of known failures, so that the lines can be copied
  * there. Writes no file if nothing failed.
  */
-export function saveAlarms(alarmsFile: string, results: readonly PlanResult[]): void {
+export function saveFindings(findingsFile: string, results: readonly PlanResult[]): void {
   const lines = results.flatMap(({ plan, verdict, outcome }) =>
-    verdict === "failed" && outcome.kind === "failed" ? alarmLines(plan, outcome.finding) : [],
+    verdict === "failed" && outcome.kind === "failed" ? toAcceptanceLines(plan, outcome.finding) : [],
   );
-  if (lines.length > 0) writeFileSync(alarmsFile, `${[...new Set(lines)].sort().join("\n")}\n`);
+  if (lines.length > 0) writeFileSync(findingsFile, `${[...new Set(lines)].sort().join("\n")}\n`);
 }

@@ -5,7 +5,7 @@ import type { Snapshot } from "../../../faults/search/index.js";
 import type { ConfigMap, VolumeMount } from "../../../kube/api/index.js";
 import { type Bytes, utf8, utf8Text } from "../../../lib/base/index.js";
 import { ConfigError, type Data, environmentOf, expand, filesOf, type NodeView } from "../../../node/kubelet/config/index.js";
-import { NoVerdict } from "../types.js";
+import { SearchAbortedError } from "../types.js";
 import type { Workload } from "./installed.js";
 import { prepareMounts } from "./mounts.js";
 import { API_AUDIENCE } from "./tokens.js";
@@ -45,7 +45,7 @@ export class LocalContainer {
   /** Holds the mount paths whose content comes from the API. */
   readonly #apiBackedPaths = new Set<string>();
   /** Lists the mount paths that the controller sees at the same place as in its pod. */
-  readonly #mounted: readonly string[];
+  readonly #mountedPaths: readonly string[];
   /** This command prefix runs a command with those mounts in place. */
   readonly #commandPrefix: readonly string[];
   #files = new Map<string, Bytes>();
@@ -54,10 +54,10 @@ export class LocalContainer {
   constructor(workload: Workload, options: ContainerOptions) {
     this.#workload = workload;
     this.#options = options;
-    const texts = (data: Data | undefined) => data && Object.fromEntries([...data].map(([key, bytes]) => [key, utf8Text(bytes)]));
+    const asText = (data: Data | undefined) => data && Object.fromEntries([...data].map(([key, bytes]) => [key, utf8Text(bytes)]));
     const sources = {
-      configMap: (name: string) => texts(this.#readData("configmaps", name)),
-      secret: (name: string) => texts(this.#readData("secrets", name)),
+      configMap: (name: string) => asText(this.#readData("configmaps", name)),
+      secret: (name: string) => asText(this.#readData("secrets", name)),
       file: (_volume: string, path: string) => ({ path, text: undefined }),
     };
     try {
@@ -65,15 +65,19 @@ export class LocalContainer {
       this.#writeFiles();
     } catch (error) {
       if (!(error instanceof ConfigError)) throw error;
-      throw new NoVerdict("input", `--for: its pod could not start: ${error.message}`, "create what is missing in --setup, or use --as");
+      throw new SearchAbortedError(
+        "input",
+        `--for: its pod could not start: ${error.message}`,
+        "create what is missing in --setup, or use --as",
+      );
     }
     const paths = [...this.#mounts.map(({ mountPath }) => mountPath), ...(this.#hasAccountFiles ? [ACCOUNT_PATH] : [])];
-    for (const path of ["/tmp", ...paths].map((one) => this.#localPath(one)))
+    for (const path of ["/tmp", ...paths].map((entry) => this.#localPath(entry)))
       if (!this.#files.has(path)) mkdirSync(path, { recursive: true });
     // An emptyDir at /tmp must not hide a script on this machine.
-    const getsRealPath = (path: string): boolean => path === ACCOUNT_PATH || this.#apiBackedPaths.has(path) || !existsSync(path);
-    this.#mounted = options.pod === undefined ? [] : paths.filter(getsRealPath);
-    const mounts = this.#mounted.map((path) => ({ source: this.#localPath(path), target: posix.resolve("/", path) }));
+    const canMountAtPodPath = (path: string): boolean => path === ACCOUNT_PATH || this.#apiBackedPaths.has(path) || !existsSync(path);
+    this.#mountedPaths = options.pod === undefined ? [] : paths.filter(canMountAtPodPath);
+    const mounts = this.#mountedPaths.map((path) => ({ source: this.#localPath(path), target: posix.resolve("/", path) }));
     this.#commandPrefix = mounts.length === 0 ? [] : prepareMounts(`${options.root}.mounts`, mounts);
   }
 
@@ -118,12 +122,12 @@ export class LocalContainer {
     return this.#options.pod !== undefined && (pod.spec.automountServiceAccountToken ?? mountsToken ?? true) && !isPathOccupied;
   }
   #accountFiles(): readonly (readonly [string, Bytes])[] {
-    const texts = {
+    const asText = {
       namespace: this.#workload.pod.metadata.namespace,
       "ca.crt": this.#options.pod?.ca,
       token: this.#options.tokens.get(API_AUDIENCE),
     };
-    return Object.entries(this.#hasAccountFiles ? texts : {}).flatMap(([name, text]) =>
+    return Object.entries(this.#hasAccountFiles ? asText : {}).flatMap(([name, text]) =>
       typeof text === "string" ? [[this.#localPath(`${ACCOUNT_PATH}/${name}`), utf8(text)] as const] : [],
     );
   }
@@ -134,7 +138,7 @@ export class LocalContainer {
   #redirect(text: string, mountPaths: readonly string[]): string {
     const pathStart = text.startsWith("-") ? text.indexOf("=") + 1 : 0;
     const isBelow = (path: string): boolean => `${text.slice(pathStart)}/`.startsWith(posix.join(path, "/"));
-    const needsRedirect = mountPaths.some(isBelow) && !this.#mounted.some(isBelow);
+    const needsRedirect = mountPaths.some(isBelow) && !this.#mountedPaths.some(isBelow);
     return needsRedirect ? `${text.slice(0, pathStart)}${this.#options.root}${text.slice(pathStart)}` : text;
   }
   #readData(resource: "secrets" | "configmaps", name: string): Data | undefined {
@@ -148,7 +152,7 @@ export class LocalContainer {
   }
   #listVolumeFiles({ name, mountPath, subPath = "" }: VolumeMount): readonly (readonly [string, Bytes])[] {
     const { pod } = this.#workload;
-    const volume = pod.spec.volumes?.find((one) => one.name === name);
+    const volume = pod.spec.volumes?.find((entry) => entry.name === name);
     const sources = {
       configMap: (source: string) => this.#readData("configmaps", source),
       secret: (source: string) => this.#readData("secrets", source),

@@ -8,17 +8,17 @@ import { type Account, findServices, type Workload } from "./installed.js";
 // place of its Deployment.
 
 /** All replicas share one service account, so an additional group lets faults distinguish them. */
-const COPY_GROUP = "trimast:try:";
+const REPLICA_GROUP = "trimast:try:";
 
 /** Returns the name by which faults address a caller: the replica's name if it has such a group, and otherwise the user name. */
 export const clientNameOf = ({ name, groups }: { readonly name: string; readonly groups: readonly string[] }): string =>
-  groups.find((group) => group.startsWith(COPY_GROUP))?.slice(COPY_GROUP.length) ?? name;
+  groups.find((group) => group.startsWith(REPLICA_GROUP))?.slice(REPLICA_GROUP.length) ?? name;
 
 /** Returns a PKI whose kubeconfigs give the controller's replicas the service account's name, groups and namespace. */
 export function withAccount(keys: Keys, { namespace, name }: Account): Keys {
-  const kubeconfig: Keys["kubeconfig"] = (server, copy) => {
-    if (copy === undefined) return keys.kubeconfig(server);
-    const groups = ["system:serviceaccounts", `system:serviceaccounts:${namespace}`, `${COPY_GROUP}${copy}`];
+  const kubeconfig: Keys["kubeconfig"] = (server, replica) => {
+    if (replica === undefined) return keys.kubeconfig(server);
+    const groups = ["system:serviceaccounts", `system:serviceaccounts:${namespace}`, `${REPLICA_GROUP}${replica}`];
     const text = keys.kubeconfig(server, `system:serviceaccount:${namespace}:${name}`, groups);
     return text.replace("  context:\n", `  context:\n    namespace: ${JSON.stringify(namespace)}\n`);
   };

@@ -3,7 +3,7 @@
 import type { Snapshot } from "../../../faults/search/index.js";
 import type { Container, Deployment, Pod, Service, ServiceAccount } from "../../../kube/api/index.js";
 import { assertDefined } from "../../../lib/base/index.js";
-import { NoVerdict, type Scenario } from "../types.js";
+import { type Scenario, SearchAbortedError } from "../types.js";
 
 export interface Account {
   readonly namespace: string;
@@ -16,7 +16,7 @@ export interface Workload {
   /** The service account's own `automountServiceAccountToken`. */
   readonly mountsToken?: boolean | undefined;
 }
-export interface Installed {
+export interface InstalledObjects {
   readonly account?: Account | undefined;
   readonly workload?: Workload | undefined;
 }
@@ -32,32 +32,39 @@ function findOne<T extends Deployment | ServiceAccount>(snapshot: Snapshot, reso
   const qualifyName = ({ metadata }: T): string => `${metadata.namespace}/${metadata.name}`;
   const matches = all.filter((one) => one.metadata.name === name || qualifyName(one) === name);
   if (matches.length > 1)
-    throw new NoVerdict("input", `${flag}: several ${resource} are named ${name}`, `name one of ${matches.map(qualifyName).join(", ")}`);
+    throw new SearchAbortedError(
+      "input",
+      `${flag}: several ${resource} are named ${name}`,
+      `name one of ${matches.map(qualifyName).join(", ")}`,
+    );
   if (matches[0] !== undefined) return matches[0];
-  const others = all.map(qualifyName).filter((qualifiedName) => !qualifiedName.startsWith("kube-"));
-  const fix = `install it with --setup${others.length > 0 ? `, or name one of ${others.join(", ")}` : ""}`;
-  throw new NoVerdict("input", `${flag}: after the setup, ${name} is not among the ${resource}`, fix);
+  const candidates = all.map(qualifyName).filter((qualifiedName) => !qualifiedName.startsWith("kube-"));
+  const fix = `install it with --setup${candidates.length > 0 ? `, or name one of ${candidates.join(", ")}` : ""}`;
+  throw new SearchAbortedError("input", `${flag}: after the setup, ${name} is not among the ${resource}`, fix);
 }
 
-const selects = (selector: Readonly<Record<string, string>> | undefined, { metadata }: Pod): boolean =>
+const matchesSelector = (selector: Readonly<Record<string, string>> | undefined, { metadata }: Pod): boolean =>
   Object.keys(selector ?? {}).length > 0 && Object.entries(selector ?? {}).every(([key, value]) => metadata.labels?.[key] === value);
 
 function toWorkload({ metadata, spec: { template } }: Deployment, snapshot: Snapshot): Workload {
   const { name, namespace, uid } = metadata;
   // Controllers look up their own pod, so use the name of the Deployment's pod on a simulated node, if there is one.
-  const hollowPod = listObjects<Pod>(snapshot, "pods", namespace).find((one) => selects(template.metadata?.labels, one));
+  const simulatedPod = listObjects<Pod>(snapshot, "pods", namespace).find((one) => matchesSelector(template.metadata?.labels, one));
   const pod = {
     ...template,
-    metadata: hollowPod?.metadata ?? { ...template.metadata, name, namespace, uid },
-    spec: { ...template.spec, nodeName: hollowPod?.spec.nodeName },
+    metadata: simulatedPod?.metadata ?? { ...template.metadata, name, namespace, uid },
+    spec: { ...template.spec, nodeName: simulatedPod?.spec.nodeName },
   } as Pod;
   const { containers } = pod.spec;
-  const main = pod.metadata.annotations?.["kubectl.kubernetes.io/default-container"] ?? "manager";
-  return { pod, container: assertDefined(containers.find((one) => one.name === main) ?? containers[0], "a pod has a container") };
+  const mainContainerName = pod.metadata.annotations?.["kubectl.kubernetes.io/default-container"] ?? "manager";
+  return {
+    pod,
+    container: assertDefined(containers.find((one) => one.name === mainContainerName) ?? containers[0], "a pod has a container"),
+  };
 }
 
 /** Throws SearchAbortedError if the Deployment or the service account cannot be resolved. */
-export function findInstalled({ deployment, account }: Pick<Scenario, "deployment" | "account">, snapshot: Snapshot): Installed {
+export function findInstalled({ deployment, account }: Pick<Scenario, "deployment" | "account">, snapshot: Snapshot): InstalledObjects {
   const workload = deployment === undefined ? undefined : toWorkload(findOne(snapshot, "deployments.apps", deployment, "--for"), snapshot);
   const qualifiedName = account ?? (workload && `${workload.pod.metadata.namespace}/${workload.pod.spec.serviceAccountName || "default"}`);
   if (qualifiedName === undefined) return {};
@@ -70,7 +77,7 @@ export function findInstalled({ deployment, account }: Pick<Scenario, "deploymen
 }
 
 export const findServices = ({ pod }: Workload, snapshot: Snapshot): readonly Service[] =>
-  listObjects<Service>(snapshot, "services", pod.metadata.namespace).filter(({ spec }) => selects(spec.selector, pod));
+  listObjects<Service>(snapshot, "services", pod.metadata.namespace).filter(({ spec }) => matchesSelector(spec.selector, pod));
 
 /** Returns the controller's port that a Service port targets, or undefined if the Service routes elsewhere. */
 export function findTargetPort(

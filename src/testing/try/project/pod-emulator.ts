@@ -29,15 +29,15 @@ export class PodEmulator {
    * Returns the replica's container, and creates it on first use. A second replica gets a different pod name, because
    * that name is often its identity in leader election. Rejects if the pod could not start.
    */
-  async ensureContainer(copy: string, directory: string, podAccess: ContainerOptions["pod"]): Promise<LocalContainer> {
-    const existing = this.#containers.get(copy);
+  async ensureContainer(replica: string, directory: string, podAccess: ContainerOptions["pod"]): Promise<LocalContainer> {
+    const existing = this.#containers.get(replica);
     if (existing !== undefined) return existing;
     const { pod } = this.#workload;
     const metadata = { ...pod.metadata, name: this.#containers.size === 0 ? pod.metadata.name : `${pod.metadata.name}-2` };
-    const tokens = await this.tokens.issue(copy, this.#workload, this.#account);
-    const options = { clusterState: this.#history.currentState, root: join(directory, copy), tokens, pod: podAccess };
+    const tokens = await this.tokens.issue(replica, this.#workload, this.#account);
+    const options = { clusterState: this.#history.currentState, root: join(directory, replica), tokens, pod: podAccess };
     const local = new LocalContainer({ ...this.#workload, pod: { ...pod, metadata } }, options);
-    this.#containers.set(copy, local);
+    this.#containers.set(replica, local);
     return local;
   }
   /** Rewrites the volumes' files if the store has changed. */

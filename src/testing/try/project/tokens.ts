@@ -16,7 +16,7 @@ type User = { readonly extra?: ReadonlyMap<string, readonly string[]> };
  */
 export class PodTokens {
   readonly #client: StartedCluster["cluster"]["client"];
-  readonly #copyById = new Map<string, string>();
+  readonly #replicaById = new Map<string, string>();
 
   constructor(client: StartedCluster["cluster"]["client"]) {
     this.#client = client;
@@ -24,11 +24,11 @@ export class PodTokens {
 
   /** Returns the name of the replica whose token authenticated this user. */
   findCopy({ extra }: User): string | undefined {
-    return this.#copyById.get(extra?.get(CREDENTIAL_ID)?.[0] ?? "");
+    return this.#replicaById.get(extra?.get(CREDENTIAL_ID)?.[0] ?? "");
   }
 
   /** Returns the tokens by audience. Without controllers the default service account does not exist, so it gets no token. */
-  async issue(copy: string, { pod }: Workload, { namespace, name }: Account): Promise<ReadonlyMap<string, string>> {
+  async issue(replica: string, { pod }: Workload, { namespace, name }: Account): Promise<ReadonlyMap<string, string>> {
     const projections = (pod.spec.volumes ?? []).flatMap(({ projected }) => projected?.sources ?? []);
     const audiences = new Set([
       API_AUDIENCE,
@@ -43,7 +43,7 @@ export class PodTokens {
         body: { spec: { audiences: audience === API_AUDIENCE ? [] : [audience], expirationSeconds: TOKEN_SECONDS } },
       });
       const { jti } = JSON.parse(Buffer.from(status.token.split(".")[1] ?? "", "base64url").toString()) as { readonly jti: string };
-      this.#copyById.set(`JTI=${jti}`, copy);
+      this.#replicaById.set(`JTI=${jti}`, replica);
       tokens.set(audience, status.token);
     }
     return tokens;

@@ -4,7 +4,7 @@ import { afterAll, beforeAll, beforeEach, describe, expect, test } from "vitest"
 import { imagePolicy as imagePolicyPlugin } from "../../../../src/control-plane/apiserver/admission/optional/image-policy.js";
 import type { AdmissionRequest } from "../../../../src/control-plane/apiserver/admission/types.js";
 import { admissionParts } from "../../../../src/control-plane/apiserver/admission-parts.js";
-import { Work } from "../../../../src/control-plane/apiserver/chain/index.js";
+import { RequestContext } from "../../../../src/control-plane/apiserver/chain/index.js";
 import { admissionSettings, parseAdmission } from "../../../../src/control-plane/apiserver/index.js";
 import type { RestClient } from "../../../../src/kube/client/index.js";
 import type { JsonObject, KubeObject, StatusError } from "../../../../src/kube/meta/index.js";
@@ -195,7 +195,7 @@ test("a failing server of image policies is not asked again after the request's 
     object: { metadata: {}, spec: { containers: [{ image: "i" }] } },
     subresource: "",
     namespace: "default",
-    work: new Work(client),
+    work: new RequestContext(client),
   };
   try {
     await expect(plugin.validate?.(request as unknown as AdmissionRequest)).rejects.toThrow("the client went away");

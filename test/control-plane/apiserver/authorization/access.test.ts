@@ -2,7 +2,7 @@ import type { ServerResponse } from "node:http";
 import { afterAll, beforeAll, beforeEach, expect, test } from "vitest";
 import { stringify } from "yaml";
 import { WebhookAuthorizer, WebhookMeasures } from "../../../../src/control-plane/apiserver/authorization/index.js";
-import { type Attributes, userOf, Work } from "../../../../src/control-plane/apiserver/chain/index.js";
+import { type Attributes, RequestContext, userOf } from "../../../../src/control-plane/apiserver/chain/index.js";
 import { parseAuthorization } from "../../../../src/control-plane/apiserver/index.js";
 import type { Json } from "../../../../src/kube/meta/index.js";
 import { familiesText } from "../../../../src/lib/base/index.js";
@@ -150,7 +150,9 @@ test.each<[string, number, number]>([
   };
   const authorizer = authorizerWith({ failurePolicy: "Deny", timeout: "30s" });
   const running = setInterval(() => clock.advance(2_000), 5);
-  const ends = await Promise.allSettled(clients.map(({ signal }) => authorizer.authorize({ ...NODES, work: new Work({ signal }) })));
+  const ends = await Promise.allSettled(
+    clients.map(({ signal }) => authorizer.authorize({ ...NODES, work: new RequestContext({ signal }) })),
+  );
   clearInterval(running);
   expect([ends.filter(({ status }) => status === "rejected").length, webhook.asked.length]).toEqual([leaving, attempts]);
 });

@@ -1,11 +1,17 @@
 import { expect, test } from "vitest";
-import { type ApiResponse, Deadlines, requestInfo, textResponse, Work } from "../../../../src/control-plane/apiserver/chain/index.js";
+import {
+  type ApiResponse,
+  Deadlines,
+  RequestContext,
+  requestInfo,
+  textResponse,
+} from "../../../../src/control-plane/apiserver/chain/index.js";
 import type { StatusError } from "../../../../src/kube/meta/index.js";
 import { MovableClock } from "../../../kit/movable-clock.js";
 
 const clock = new MovableClock();
 const deadlines = new Deadlines(clock);
-const newWork = (): Work => new Work(new AbortController());
+const newWork = (): RequestContext => new RequestContext(new AbortController());
 const never = (): Promise<ApiResponse> => new Promise(() => {});
 /** The answer's code, or "waiting" when there is none after so many seconds. */
 async function after(seconds: number, url: string, answer = never): Promise<number | "waiting"> {

@@ -3,7 +3,7 @@ import { CachedObject } from "../../../../src/control-plane/apiserver/storage/ca
 import { Indexes } from "../../../../src/control-plane/apiserver/storage/indexes.js";
 import { INDEXED_AT_ONCE, INDEXES_MAX } from "../../../../src/control-plane/apiserver/storage/limits.js";
 import { Subscribers } from "../../../../src/control-plane/apiserver/storage/subscribers.js";
-import { labelTerm, nodeTerm, UNKNOWN } from "../../../../src/control-plane/apiserver/storage/terms.js";
+import { matchLabel, matchNodeName, UNKNOWN } from "../../../../src/control-plane/apiserver/storage/terms.js";
 import { utf8 } from "../../../../src/lib/base/index.js";
 
 const PODS = "/registry/pods/";
@@ -14,7 +14,7 @@ const onNode = (name: string, nodeName: string) => pod(name, {}, { nodeName });
 const FOREIGN = stored("foreign", '{ "spec": { "nodeName": "a" } }');
 
 describe("a facet is read without decoding", () => {
-  const [name, node] = [labelTerm("name", "").facet, nodeTerm("").facet];
+  const [name, node] = [matchLabel("name", "").facet, matchNodeName("").facet];
   test.each([
     ["a label", name, pod("p", { labels: { a: "name", name: "x" } }), "x"],
     ["an empty label", name, pod("p", { labels: { name: "" } }), ""],
@@ -42,7 +42,7 @@ describe("an index", () => {
       else current.set(object.key, object);
     };
     const namesOn = (node: string) =>
-      [...(indexes.snapshot(PODS, nodeTerm(node), ALL)?.objects ?? [])].map(({ key }) => key.slice(PODS.length));
+      [...(indexes.snapshot(PODS, matchNodeName(node), ALL)?.objects ?? [])].map(({ key }) => key.slice(PODS.length));
     return { indexes, change, namesOn };
   }
 
@@ -55,8 +55,8 @@ describe("an index", () => {
       ...many,
       ...["z1", "z2", "z3"].map((n) => onNode(n, "a")),
     ]);
-    const building = indexes.prepare(PODS, nodeTerm("a").facet);
-    expect(indexes.snapshot(PODS, nodeTerm("a"), ALL)).toBeUndefined();
+    const building = indexes.prepare(PODS, matchNodeName("a").facet);
+    expect(indexes.snapshot(PODS, matchNodeName("a"), ALL)).toBeUndefined();
     for (const name of ["a1", "z1"]) change(name);
     for (const name of ["a2", "z2"]) change(name, onNode(name, "b"));
     change("new", onNode("new", "a"));
@@ -69,7 +69,7 @@ describe("an index", () => {
 
   test("that was not used for the longest time gives way", async () => {
     const { indexes } = open([]);
-    const terms = Array.from({ length: INDEXES_MAX + 1 }, (_, i) => labelTerm(`l${i}`, "x"));
+    const terms = Array.from({ length: INDEXES_MAX + 1 }, (_, i) => matchLabel(`l${i}`, "x"));
     for (const { facet } of terms.flatMap((term) => [term, ...terms.slice(0, 1)])) await indexes.prepare(PODS, facet);
     expect(terms.filter((term) => indexes.snapshot(PODS, term, ALL) === undefined)).toEqual([terms[1]]);
   });
@@ -84,11 +84,11 @@ test.each([
 ])("the change of %s reaches only those that it may concern", (_name, previous, object, expected) => {
   const subscribers = new Subscribers();
   const reached: string[] = [];
-  const add = (name: string, term?: ReturnType<typeof nodeTerm>) =>
+  const add = (name: string, term?: ReturnType<typeof matchNodeName>) =>
     subscribers.add(PODS, { change: () => reached.push(name), broken: () => {} }, term);
   add("all");
-  for (const node of "abc") add(node, nodeTerm(node));
-  add("gone", nodeTerm("a"))();
+  for (const node of "abc") add(node, matchNodeName(node));
+  add("gone", matchNodeName("a"))();
   subscribers.dispatch(PODS, { key: `${PODS}p`, revision: 2, object, previous });
   expect(reached).toEqual(expected);
 });

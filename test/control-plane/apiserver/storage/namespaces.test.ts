@@ -1,5 +1,5 @@
 import { expect, onTestFinished, test } from "vitest";
-import { type CachedObject, Cacher, labelTerm, ObjectStore } from "../../../../src/control-plane/apiserver/storage/index.js";
+import { type CachedObject, Cacher, matchLabel, ObjectStore } from "../../../../src/control-plane/apiserver/storage/index.js";
 import { INDEXED_OBJECTS_MIN, INDEXES_MAX } from "../../../../src/control-plane/apiserver/storage/limits.js";
 import { utf8 } from "../../../../src/lib/base/index.js";
 import { SILENT } from "../../../../src/lib/host/index.js";
@@ -21,7 +21,7 @@ test("selectors of one namespace read no object of another, and push out no inde
   for (const namespace of ["own", "own-not"])
     await Promise.all(Array.from({ length: INDEXED_OBJECTS_MIN }, (_, i) => create(namespace, `n${i}`)));
   await cacher.start();
-  const term = labelTerm("name", "new");
+  const term = matchLabel("name", "new");
   await cacher.indexing(ALL, term);
 
   const [own, namespacesRead, changed] = [`${ALL}own/`, new Set(), new Set()];

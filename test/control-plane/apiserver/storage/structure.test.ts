@@ -4,7 +4,7 @@ import { unknownVersion } from "../../../../src/control-plane/apiserver/registry
 import { CachedObject } from "../../../../src/control-plane/apiserver/storage/cached-object.js";
 import { Indexes } from "../../../../src/control-plane/apiserver/storage/indexes.js";
 import { Subscribers } from "../../../../src/control-plane/apiserver/storage/subscribers.js";
-import { labelTerm, nodeTerm, type Term } from "../../../../src/control-plane/apiserver/storage/terms.js";
+import { type FieldMatch, matchLabel, matchNodeName } from "../../../../src/control-plane/apiserver/storage/terms.js";
 import { concatBytes, utf8, utf8Text } from "../../../../src/lib/base/index.js";
 import { createNodeClock } from "../../../../src/lib/host/node/index.js";
 import { property } from "../../../kit/property.js";
@@ -32,10 +32,10 @@ type Thing = typeof thing extends fc.Arbitrary<infer T> ? T : never;
 
 const cached = (object: Thing, i = 0): CachedObject =>
   CachedObject.toKeep({ key: `${PREFIX}${i}`, value: utf8(`${JSON.stringify(object)} `), revision: REVISION }, undefined, {});
-const SELECTORS: readonly (readonly [Term, (object: Thing) => boolean])[] = [
-  [labelTerm("app", "a"), (object) => object.metadata.labels?.["app"] === "a"],
-  [labelTerm("uid", ""), (object) => object.metadata.labels?.["uid"] === ""],
-  [nodeTerm("a"), (object) => object.spec.nodeName === "a"],
+const SELECTORS: readonly (readonly [FieldMatch, (object: Thing) => boolean])[] = [
+  [matchLabel("app", "a"), (object) => object.metadata.labels?.["app"] === "a"],
+  [matchLabel("uid", ""), (object) => object.metadata.labels?.["uid"] === ""],
+  [matchNodeName("a"), (object) => object.spec.nodeName === "a"],
 ];
 
 property([fc.array(thing, { minLength: 5, maxLength: 9 })])("indexes and subscriptions find all that a scan finds", async (things) => {

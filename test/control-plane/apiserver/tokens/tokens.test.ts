@@ -3,7 +3,7 @@ import fc from "fast-check";
 import { beforeEach, describe, expect, test } from "vitest";
 import {
   bootstrapTokens,
-  forApiAlone,
+  forApiServerAudience,
   ISSUER,
   ServiceAccountTokens,
   type TokenClaims,
@@ -319,8 +319,10 @@ describe("a service account's token", () => {
 });
 
 describe("tokens of several sources", () => {
-  const oidc = forApiAlone(async (token) => (token === "corp" ? { kind: "user", user: user("ann@corp.com") } : undefined));
-  const refusing = forApiAlone(async (token) => (token === "late" ? { kind: "refused", why: "oidc: token is expired" } : undefined));
+  const oidc = forApiServerAudience(async (token) => (token === "corp" ? { kind: "user", user: user("ann@corp.com") } : undefined));
+  const refusing = forApiServerAudience(async (token) =>
+    token === "late" ? { kind: "refused", why: "oidc: token is expired" } : undefined,
+  );
   const base64 = (text: string): string => Buffer.from(text).toString("base64");
   const data = { "token-id": "abcdef", "token-secret": "0123456789abcdef", "usage-bootstrap-authentication": "true" };
   const secret = {

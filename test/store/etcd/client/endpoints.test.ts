@@ -37,7 +37,7 @@ function world(...names: readonly string[]) {
       server.calls.push(what);
       return server.later(() => done({ answer: server.name }));
     };
-    new UnaryCall({ endpoints, clock, isRepeatable: what === "read", context: {}, leftMs, send }, (o) => outcomes.push(o));
+    new UnaryCall({ endpoints, clock, isIdempotent: what === "read", context: {}, remainingMs: leftMs, send }, (o) => outcomes.push(o));
     return outcomes;
   };
   return { servers: servers as [Server, Server, Server], call };

@@ -29,7 +29,7 @@ function watch() {
     );
   const stream = new ResumingWatch(
     { deliver, closed: (error) => seen.push(`closed: ${error?.message}`) },
-    { clock, open, triesMax: () => 2 },
+    { clock, open, maxAttempts: () => 2 },
   );
   /** The newest server responds at `revision`, with events of the revisions in `at`. */
   const respond = (watchId: bigint, revision: number, { at = [], ...more }: Partial<WatchResponse> & { at?: number[] } = {}): void =>

@@ -1,9 +1,9 @@
 // What a member that is open does about its peers' words.
 import { describe, expect, test } from "vitest";
 import {
-  compareWithRecordedStart,
+  compareWithRecordedBoot,
   type DisconnectedVotersInput,
-  decideAfterDenial,
+  decideAfterRejection,
   decideOnDisconnectedVoters,
   type Identity,
   isRemovalProven,
@@ -21,7 +21,7 @@ test.each([
   ["a later one with another past", { count: 7, nonce: 50, earlierNonces: [50, 51] }, "contradicts"],
   ["one whose past does not go back so far", { count: 7, nonce: 70, earlierNonces: [60] }, "unknown"],
 ])("a peer states %s", (_, stated, expected) => {
-  expect([compareWithRecordedStart({ count: 5, nonce: 50 }, stated), compareWithRecordedStart(undefined, stated)]).toEqual([
+  expect([compareWithRecordedBoot({ count: 5, nonce: 50 }, stated), compareWithRecordedBoot(undefined, stated)]).toEqual([
     expected,
     "unknown",
   ]);
@@ -37,11 +37,25 @@ test.each([
   { witness: "contradicts", isListed: true, holdsNothing: true, verdict: "stop ranBefore false" },
 ] as const)("a denial by a witness that $witness, listed $isListed, of a member that holds nothing $holdsNothing: $verdict", (row) => {
   const { witness, isListed, holdsNothing, verdict } = row;
-  expect(Object.values(decideAfterDenial({ witness, isListed, holdsNothing, hasSeenThisDirectory: false })).join(" ")).toBe(verdict);
+  expect(
+    Object.values(
+      decideAfterRejection({
+        peerContinuity: witness,
+        isPeerAMember: isListed,
+        hasNoClientWrites: holdsNothing,
+        hasSeenThisDirectory: false,
+      }),
+    ).join(" "),
+  ).toBe(verdict);
 });
 
 test("a witness that has seen this very directory proves an old copy, whoever it is", () => {
-  const decision = decideAfterDenial({ witness: "unknown", hasSeenThisDirectory: true, isListed: false, holdsNothing: false });
+  const decision = decideAfterRejection({
+    peerContinuity: "unknown",
+    hasSeenThisDirectory: true,
+    isPeerAMember: false,
+    hasNoClientWrites: false,
+  });
   expect(decision).toEqual({ kind: "stop", rule: "oldCopy", isFinal: true });
 });
 
@@ -49,7 +63,7 @@ test("a directory keeps its tag, and one that always had another is not believed
   const first = nextNonce(undefined, 0xfedc_ba98);
   expect([first, nextNonce(first, 0x1234_5678)]).toEqual([0xfedc_ba98, 0xfedc_5678]);
   const descent = (nonce: number, hasOneTag: boolean) =>
-    compareWithRecordedStart({ count: 1, nonce: first }, { count: 99, nonce, earlierNonces: [], hasOneTag });
+    compareWithRecordedBoot({ count: 1, nonce: first }, { count: 99, nonce, earlierNonces: [], hasOneTag });
   expect([descent(0xfedc_0001, true), descent(0xfedd_ba98, true), descent(0xfedd_ba98, false)]).toEqual([
     "unknown",
     "contradicts",
@@ -64,21 +78,21 @@ describe("a member without links", () => {
   const WITHOUT = { members: voters.slice(1), quorum: true } as const;
 
   function judge(peers: Peers, more: Partial<DisconnectedVotersInput>): string {
-    const identity: Identity = { id: id(1), clusterId: OURS, members: [], founder: true, isRestored: false };
+    const identity: Identity = { id: id(1), clusterId: OURS, members: [], isInitialMember: true, isRestored: false };
     let replies = withAnswers(NO_REPLIES, peers, queriesForUrls(["u2", "u3"], "members"));
     for (let round = 0; round < 3; round++) {
       const verdict = decideOnDisconnectedVoters({
         identity,
         voters,
         removedBy: [],
-        isDispensable: false,
+        hasNoUniqueData: false,
         isStarting: true,
         replies,
         ...more,
       });
       if (verdict.kind === "goOn") return `goOn beside ${verdict.foreign.length}`;
       if (verdict.kind === "stop") return verdict.rule;
-      replies = withAnswers(replies, peers, verdict.questions);
+      replies = withAnswers(replies, peers, verdict.queries);
     }
     return "no verdict";
   }
@@ -93,7 +107,7 @@ describe("a member without links", () => {
     [
       "the same, and this member holds nothing",
       { 2: foreign({ quorum: true, ...FOUNDED }), 3: foreign(FOUNDED) },
-      { isDispensable: true },
+      { hasNoUniqueData: true },
       "missedRestore",
     ],
     ["a peer with a quorum merely does not list it", { 2: WITHOUT }, {}, "goOn beside 0"],

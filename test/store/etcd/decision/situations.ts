@@ -9,8 +9,8 @@ import {
   NO_REPLIES,
   type PeerQuery,
   type PeerResponses,
+  type PeerStatus,
   type Replies,
-  type Standing,
 } from "../../../../src/store/etcd/decision/index.js";
 
 /* Builds evidence for the tables. The member that decides is m1, and mN listens at "uN". */
@@ -31,7 +31,7 @@ export interface Peer {
   /** Its cluster has a quorum. `true`: its own list is the current one. */
   readonly quorum?: true | readonly Member[];
   /** Absent for a release before 0.5.0. */
-  readonly standing?: Partial<Standing>;
+  readonly standing?: Partial<PeerStatus>;
   readonly etcd?: string;
 }
 export type Peers = Readonly<Record<number, Peer>>;
@@ -70,20 +70,20 @@ export function play({ peers = {}, survey, siblings = [], record, ...given }: Si
   let evidence: Evidence = {
     flags: {
       ...{ id: id(1), clusterId: OURS, members: [1, 2, 3].map((n) => unstarted(n)), peerUrls: ["u1"], initialState: "new" },
-      ...{ identityFromData: false, forceNewCluster: false, refusesSpentForce: false, ...given.flags },
+      ...{ identityFromData: false, forceNewCluster: false, rejectsRepeatedForce: false, ...given.flags },
     },
     directory: {
-      ...{ owner: undefined, identityFile: "absent", hasData: false, hasLog: false, hasLogDisk: false, isRemoved: false },
-      ...{ wasEmptied: false, hasForceActed: false, replacedBy: [], ...given.directory },
+      ...{ owner: undefined, identityFile: "absent", hasData: false, hasWal: false, hasSeparateWalDisk: false, isRemoved: false },
+      ...{ wasWiped: false, wasForceNewClusterApplied: false, replacedBy: [], ...given.directory },
     },
-    ...{ record, replies: NO_REPLIES, mayWait: true },
+    ...{ machineRecord: record, replies: NO_REPLIES, mayWait: true },
   };
   while (steps.length < ROUNDS_MAX) {
     const decision = decideStart(evidence);
     if ("effects" in decision) return { steps, decision };
     if (decision.kind === "ask") {
-      steps.push(...new Set(decision.questions.map(({ topic }) => topic)));
-      evidence = { ...evidence, replies: withAnswers(evidence.replies, peers, decision.questions) };
+      steps.push(...new Set(decision.queries.map(({ topic }) => topic)));
+      evidence = { ...evidence, replies: withAnswers(evidence.replies, peers, decision.queries) };
       continue;
     }
     steps.push(decision.kind === "wait" ? `wait for ${decision.rule}` : decision.kind);

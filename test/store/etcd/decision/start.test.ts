@@ -1,6 +1,6 @@
 // The table of starts: what the directory, the flags and the peers show, and what follows.
 import { describe, expect, test } from "vitest";
-import type { Decision, SurveyResult } from "../../../../src/store/etcd/decision/index.js";
+import type { Decision, DirectoryScan } from "../../../../src/store/etcd/decision/index.js";
 import { id, OTHER, OURS, type Peer, play, type Situation, started, unstarted } from "./situations.js";
 
 const ALL = [1, 2, 3].map((n) => started(n));
@@ -11,8 +11,8 @@ const USED = { owner: OWN, hasData: true, hasLog: true };
 const WITHOUT_LOG = { ...USED, hasLog: false };
 const RESTORED = { id: id(1), clusterId: OTHER, founders: OURS };
 const sibling = (clusterId: bigint) => ({ directory: "d/m2", clusterId, hasIdentityFile: false });
-const found = (more: Partial<SurveyResult> = {}): SurveyResult => ({
-  ...{ kind: "used", members: ALL, loss: "none", isChanging: false, lacksEntries: false },
+const found = (more: Partial<DirectoryScan> = {}): DirectoryScan => ({
+  ...{ kind: "used", members: ALL, loss: "none", hasUncommittedConfChange: false, mayHaveLostEntries: false },
   ...more,
 });
 const sound = (more: Peer = {}): Peer => ({ members: ALL, standing: {}, ...more });
@@ -26,7 +26,7 @@ function summaryOf(decision: Decision): string {
     return `refuse ${[rule, says ?? lists ?? finding].filter(Boolean).join(" ")}${effects}`;
   }
   const { identity } = decision;
-  const role = `${identity.founder ? " founder" : ""}${identity.isRestored ? " restored" : ""}`;
+  const role = `${identity.isInitialMember ? " founder" : ""}${identity.isRestored ? " restored" : ""}`;
   return `${decision.kind} ${identity.id}/${identity.clusterId.toString(16)}${role}${effects}`;
 }
 
@@ -127,10 +127,10 @@ table("a directory with data", { directory: USED }, [
   ["it was removed", { directory: { isRemoved: true } }, "refuse removed"],
   [
     "it was removed, and force has acted",
-    { flags: { forceNewCluster: true }, directory: { isRemoved: true, hasForceActed: true } },
+    { flags: { forceNewCluster: true }, directory: { isRemoved: true, wasForceNewClusterApplied: true } },
     "refuse removed",
   ],
-  ["it was begun in the place of another", { directory: { wasEmptied: true } }, "refuse ranBefore directory"],
+  ["it was begun in the place of another", { directory: { wasWiped: true } }, "refuse ranBefore directory"],
   [
     "it is older than a restored sibling",
     { record: { clusterId: "c2" }, siblings: [sibling(OURS), sibling(OTHER)] },
@@ -163,7 +163,7 @@ table("a directory with data", { directory: USED }, [
 ]);
 
 const ALONE = [started(1), started(2, { isLearner: true })];
-table("a directory whose log is absent", { directory: WITHOUT_LOG, survey: found({ loss: "proven", lacksEntries: true }) }, [
+table("a directory whose log is absent", { directory: WITHOUT_LOG, survey: found({ loss: "proven", mayHaveLostEntries: true }) }, [
   ["the others can elect a leader", { peers: { 2: sound(), 3: { members: ALL } } }, "restart 1/c1 founder"],
   ["they can with this member's vote", { peers: { 2: sound(), 3: lossy("possible") } }, "restart 1/c1 founder"],
   ["the only other voter can with this member's vote", { peers: { 2: sound({ members: ALL.slice(0, 2) }) } }, "restart 1/c1 founder"],
@@ -176,10 +176,10 @@ table("a directory whose log is absent", { directory: WITHOUT_LOG, survey: found
     { peers: { 2: sound({ clusterId: OTHER, quorum: true }), 3: sound({ clusterId: OTHER }) } },
     "refuse logAbsent",
   ],
-  ["the log has a disk of its own", { directory: { hasLogDisk: true }, peers: { 2: sound(), 3: sound() } }, "refuse logAbsent"],
+  ["the log has a disk of its own", { directory: { hasSeparateWalDisk: true }, peers: { 2: sound(), 3: sound() } }, "refuse logAbsent"],
   [
     "it is the only voter, and lacks entries",
-    { survey: found({ members: ALONE, lacksEntries: true }), peers: { 2: sound({ quorum: true }) } },
+    { survey: found({ members: ALONE, mayHaveLostEntries: true }), peers: { 2: sound({ quorum: true }) } },
     "refuse logAbsent",
   ],
   ["it is the only voter, and had stopped cleanly", { survey: found({ members: ALONE }) }, "restart 1/c1 founder"],
@@ -200,11 +200,15 @@ table("force", { flags: { forceNewCluster: true }, directory: USED, survey: foun
   ["a copy of itself answers at a peer's address", { peers: { 2: sound({ answersAs: 1, quorum: true }) } }, FORCED],
   [
     "it has acted, and the log is on a disk of its own",
-    { flags: { refusesSpentForce: true }, directory: { hasForceActed: true, hasLogDisk: true }, survey: found({ members: [started(1)] }) },
+    {
+      flags: { rejectsRepeatedForce: true },
+      directory: { wasForceNewClusterApplied: true, hasSeparateWalDisk: true },
+      survey: found({ members: [started(1)] }),
+    },
     "restart 1/c1 founder",
   ],
   ["it is alone already", { survey: found({ members: [started(1)] }) }, "force 1/c1 founder"],
-  ["it was removed, replaced and emptied", { directory: { isRemoved: true, replacedBy: [MARK], wasEmptied: true } }, FORCED],
+  ["it was removed, replaced and emptied", { directory: { isRemoved: true, replacedBy: [MARK], wasWiped: true } }, FORCED],
   ["the peers are another cluster", { peers: { 2: sound({ clusterId: OTHER, quorum: true }) } }, FORCED],
   ["one peer makes a majority with it", { peers: { 2: sound() } }, CAN_ELECT],
   ["that peer is of an earlier release", { peers: { 2: { members: ALL } } }, CAN_ELECT],
@@ -231,7 +235,7 @@ table("force", { flags: { forceNewCluster: true }, directory: USED, survey: foun
   ["one of two voters has lost entries", { peers: { 2: lossy("proven", { members: TWO }) } }, CAN_ELECT],
   [
     "the same during a change that only this member knows",
-    { survey: found({ isChanging: true }), peers: { 2: lossy("proven", { members: TWO }) } },
+    { survey: found({ hasUncommittedConfChange: true }), peers: { 2: lossy("proven", { members: TWO }) } },
     FORCED,
   ],
   [
@@ -245,22 +249,22 @@ table("force", { flags: { forceNewCluster: true }, directory: USED, survey: foun
     FORCED,
   ],
   ["the same during several changes", { peers: { 2: { members: TWO, standing: { loss: "proven", nextVoters: "unknown" } } } }, FORCED],
-  ["it has acted, with etcd's flags", { directory: { hasForceActed: true } }, "restart 1/c1 founder"],
+  ["it has acted, with etcd's flags", { directory: { wasForceNewClusterApplied: true } }, "restart 1/c1 founder"],
   [
     "it has acted, and there are others again",
-    { flags: { refusesSpentForce: true }, directory: { hasForceActed: true } },
+    { flags: { rejectsRepeatedForce: true }, directory: { wasForceNewClusterApplied: true } },
     "refuse forceSpent",
   ],
   [
     "it has acted, and the member is still alone",
-    { flags: { refusesSpentForce: true }, directory: { hasForceActed: true }, survey: found({ members: [started(1)] }) },
+    { flags: { rejectsRepeatedForce: true }, directory: { wasForceNewClusterApplied: true }, survey: found({ members: [started(1)] }) },
     "restart 1/c1 founder",
   ],
   [
     "it has acted, and the log names a member that may have left again",
     {
-      flags: { refusesSpentForce: true },
-      directory: { hasForceActed: true },
+      flags: { rejectsRepeatedForce: true },
+      directory: { wasForceNewClusterApplied: true },
       survey: found({ members: [started(1)], logged: [unstarted(2)] }),
     },
     "restart 1/c1 founder",
@@ -271,7 +275,7 @@ describe("what a start waits for", () => {
   test.each<[string, Situation, readonly string[]]>([
     [
       "a restart asks nobody, and reads nothing twice",
-      { directory: USED, flags: { refusesSpentForce: true }, record: { clusterId: "c1" } },
+      { directory: USED, flags: { rejectsRepeatedForce: true }, record: { clusterId: "c1" } },
       [],
     ],
     ["a single founder asks nobody", { flags: { members: [unstarted(1)] } }, ["readSiblings"]],

@@ -1,13 +1,13 @@
 import { expect, test } from "vitest";
 import {
   classifyLoss,
-  decodeStanding,
+  decodePeerStatus,
   encodeNextVoters,
-  encodeStanding,
+  encodePeerStatus,
   isSuccessorOf,
+  PEER_STATUS_BYTES_MAX,
+  type PeerStatus,
   provesOldClusterAlive,
-  STANDING_BYTES_MAX,
-  type Standing,
 } from "../../../../src/store/etcd/decision/index.js";
 import { id } from "./situations.js";
 
@@ -33,8 +33,8 @@ test.each([
 });
 
 test("a standing is dropped if it is empty, or its id could not be a file's name", () => {
-  const good: Standing = { ...recovered("a", 1), name: "m", memberIds: [], quorumAgeMs: 0, loss: "none", overruled: [] };
-  const roundTrip = (one: Standing | undefined) => decodeStanding(encodeStanding(one));
+  const good: PeerStatus = { ...recovered("a", 1), name: "m", memberIds: [], quorumAgeMs: 0, loss: "none", overruled: [] };
+  const roundTrip = (one: PeerStatus | undefined) => decodePeerStatus(encodePeerStatus(one));
   for (const one of [good, { ...good, nextVoters: "unknown" }, { ...good, nextVoters: ["1"] }] as const)
     expect(roundTrip(one)).toEqual(one);
   for (const one of [undefined, { ...good, clusterId: "a/b" }, { ...good, nextVoters: ["x"] }]) expect(roundTrip(one)).toBeUndefined();
@@ -48,9 +48,9 @@ test("a recovery succeeds neither another master of its own, nor one of the same
 });
 
 test("a standing is dropped if a field has the wrong type, or if it is too large", () => {
-  const good: Standing = { name: "", clusterId: "c1ffffffffffffff", memberIds: [], quorumAgeMs: 0, loss: "none", overruled: [] };
-  const isTaken = (change: object) => decodeStanding(encodeStanding({ ...good, ...change })) !== undefined;
-  const room = STANDING_BYTES_MAX - encodeStanding(good).length;
+  const good: PeerStatus = { name: "", clusterId: "c1ffffffffffffff", memberIds: [], quorumAgeMs: 0, loss: "none", overruled: [] };
+  const isTaken = (change: object) => decodePeerStatus(encodePeerStatus({ ...good, ...change })) !== undefined;
+  const room = PEER_STATUS_BYTES_MAX - encodePeerStatus(good).length;
   expect([{}, { name: "m".repeat(room) }].map(isTaken)).toEqual([true, true]);
   const bad = [{ name: "m".repeat(room + 1) }, { name: 1 }, { memberIds: [1] }, { quorumAgeMs: "1" }, { recovery: { ancestors: [] } }];
   expect(bad.filter(isTaken)).toEqual([]);

@@ -2,7 +2,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, test } from "vitest";
-import { shippedCluster } from "../../../../src/cluster/settings/index.js";
+import { defaultClusterSpec } from "../../../../src/cluster/settings/index.js";
 import { assertDefined, hexId, index, NO_MEMBER, term } from "../../../../src/lib/base/index.js";
 import { type Disk, SILENT as log } from "../../../../src/lib/host/index.js";
 import { createNodeClock, createNodeDisk } from "../../../../src/lib/host/node/index.js";
@@ -16,7 +16,7 @@ beforeEach(() => {
 });
 afterEach(() => rmSync(directory, { recursive: true, force: true }));
 
-const cluster = shippedCluster(3);
+const cluster = defaultClusterSpec(3);
 const spec = assertDefined(cluster.masters[0], "a first master");
 const JOINED = { clusterId: 0x1234n, memberId: 0xabcdef0123456789n };
 
@@ -33,7 +33,7 @@ test.each(["", "{", '{"id":"zz"}', "null"])("a member that joined knows itself f
   const wal = await createWal({ disk, directory: "wal", log, identity: JOINED, start: at, hardState });
   await wal.close();
   writeFileSync(join(directory, "identity.json"), text);
-  const { id, clusterId, founder } = await identityIn(disk);
+  const { id, clusterId, isInitialMember: founder } = await identityIn(disk);
   expect([id, clusterId, founder]).toEqual([JOINED.memberId, JOINED.clusterId, false]);
   expect(JSON.parse(readFileSync(join(directory, "identity.json"), "utf8"))).toEqual({
     id: hexId(JOINED.memberId),

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { Denials } from "../../../../src/store/etcd/member/start/denials.js";
+import { HandshakeRejectionHandler } from "../../../../src/store/etcd/member/start/denials.js";
 
 const FOUNDERS = [{ id: 1n }, { id: 2n }];
 /** A founder that has applied its first entries, none of which was a client's. */
@@ -28,7 +28,7 @@ function holdsNothing(change: object): boolean {
       members: { list: () => at.members, removed: () => at.removed },
     },
   };
-  return new Denials(member as never, { isBirth: at.isBirth } as never).holdsNothing;
+  return new HandshakeRejectionHandler(member as never, { isBirth: at.isBirth } as never).hasNoClientWrites;
 }
 
 // A member that holds nothing is stopped on any witness's word, so each doubt must count as data.

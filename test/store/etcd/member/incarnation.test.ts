@@ -2,7 +2,7 @@ import { describe, expect, test } from "vitest";
 import { memberId, seededRandom } from "../../../../src/lib/base/index.js";
 import { SimDisk } from "../../../../src/lib/host/sim/index.js";
 import { deriveTimeouts } from "../../../../src/store/etcd/member/index.js";
-import { Incarnation } from "../../../../src/store/etcd/member/membership/incarnation.js";
+import { IncarnationTracker } from "../../../../src/store/etcd/member/membership/incarnation.js";
 import { type Lineage, readLineage, writeLineage } from "../../../../src/store/etcd/member/membership/lineage.js";
 import { SILENT } from "../../../sim/world.js";
 
@@ -22,7 +22,7 @@ function memberOf(lineage: Lineage, hasState = true) {
     times: deriveTimeouts({ electionMs: 1_000 }),
     parts: { host: { disk, log: SILENT, clock: { wallMs: () => 0 } } },
   };
-  return { disk, time, incarnation: new Incarnation(port as never, lineage, (error) => expect.unreachable(String(error))) };
+  return { disk, time, incarnation: new IncarnationTracker(port as never, lineage, (error) => expect.unreachable(String(error))) };
 }
 
 describe("a member that is greeted", () => {

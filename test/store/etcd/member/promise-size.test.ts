@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { seededRandom } from "../../../../src/lib/base/index.js";
 import { SimDisk } from "../../../../src/lib/host/sim/index.js";
-import { NONCES_MAX, PEER_STARTS_MAX, PromiseFile, readPromise } from "../../../../src/store/etcd/member/start/promise.js";
+import { HardStateFile, NONCES_MAX, PEER_BOOTS_MAX, readHardStateRecord } from "../../../../src/store/etcd/member/start/promise.js";
 
 test("a promise record with every field at its largest fits its sector, and is read back", async () => {
   const [id, large] = [2n ** 64n - 1n, Number.MAX_SAFE_INTEGER];
@@ -17,9 +17,9 @@ test("a promise record with every field at its largest fits its sector, and is r
     },
     ...{ cleanEnd: position, floor: { ...position, isProven: true }, installing: position, nonces: Array(NONCES_MAX).fill(start.nonce) },
     ...{ hasOneTag: true, hasPeers: true, isRetired: true, wasEmptied: true, isStartDenied: true, raisedNoSpace: true },
-    peers: new Map(Array.from({ length: PEER_STARTS_MAX }, (_, i) => [id - BigInt(i), start])),
+    peers: new Map(Array.from({ length: PEER_BOOTS_MAX }, (_, i) => [id - BigInt(i), start])),
   };
   const { disk } = new SimDisk({ random: seededRandom(1) });
-  await new PromiseFile(disk, await readPromise(disk), record as never).update({});
-  expect((await readPromise(disk)).record).toEqual(record);
+  await new HardStateFile(disk, await readHardStateRecord(disk), record as never).update({});
+  expect((await readHardStateRecord(disk)).record).toEqual(record);
 });

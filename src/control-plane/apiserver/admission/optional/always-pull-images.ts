@@ -1,5 +1,5 @@
 import type { JsonObject, KubeObject } from "../../../../kube/meta/index.js";
-import { among } from "../chain.js";
+import { matchResources } from "../chain.js";
 import { listOf, podSpec } from "../pods.js";
 import { refuse } from "../requests.js";
 import type { AdmissionPlugin, AdmissionRequest } from "../types.js";
@@ -34,7 +34,7 @@ function podOf({ operation, object, old }: AdmissionRequest): KubeObject | undef
 /** Has each node ask the registry, so that a pod uses no private image that another one left on its node. */
 export const alwaysPullImages: AdmissionPlugin = {
   name: "AlwaysPullImages",
-  concerns: among(["/pods"], { operations: ["CREATE", "UPDATE"] }),
+  concerns: matchResources(["/pods"], { operations: ["CREATE", "UPDATE"] }),
   admit: (request) => {
     const pod = podOf(request);
     if (pod !== undefined) for (const { holder, field } of pulledBy(pod)) holder[field] = "Always";

@@ -1,5 +1,5 @@
 import { isObject, type Json, type JsonObject } from "../../../../kube/meta/index.js";
-import { among } from "../chain.js";
+import { matchResources } from "../chain.js";
 import { listOf, podSpec } from "../pods.js";
 import { refuse } from "../requests.js";
 import type { AdmissionPlugin } from "../types.js";
@@ -10,7 +10,7 @@ const child = (from: JsonObject, name: string): JsonObject => (isObject(from[nam
 /** A pod may keep others from its node, but not from a whole zone. */
 export const limitAntiAffinity: AdmissionPlugin = {
   name: "LimitPodHardAntiAffinityTopology",
-  concerns: among(["/pods"], { operations: ["CREATE", "UPDATE"] }),
+  concerns: matchResources(["/pods"], { operations: ["CREATE", "UPDATE"] }),
   validate: (request) => {
     if (request.object === undefined) return;
     const rules = child(child(podSpec(request.object), "affinity"), "podAntiAffinity");

@@ -1,5 +1,5 @@
 import { equalJson, type Json, type JsonObject, type KubeObject } from "../../../../kube/meta/index.js";
-import { among } from "../chain.js";
+import { matchResources } from "../chain.js";
 import { containersOf, listOf, podSpec } from "../pods.js";
 import type { AdmissionPlugin } from "../types.js";
 
@@ -9,7 +9,7 @@ const isExtended = (name: string): boolean => name.includes("/") && !name.includ
 /** Lets pods that ask for a device run on nodes that are kept for it by a taint of its name. */
 export const tolerateExtendedResources: AdmissionPlugin = {
   name: "ExtendedResourceToleration",
-  concerns: among(["/pods"], { operations: ["CREATE", "UPDATE"] }),
+  concerns: matchResources(["/pods"], { operations: ["CREATE", "UPDATE"] }),
   admit: ({ object }) => {
     const spec = podSpec(object as KubeObject);
     const asked = containersOf(spec).flatMap((container) => Object.keys(requestsOf(container)).filter(isExtended));

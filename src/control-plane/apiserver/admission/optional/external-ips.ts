@@ -1,11 +1,11 @@
-import { among } from "../chain.js";
+import { matchResources } from "../chain.js";
 import { refuse, specOf } from "../requests.js";
 import type { AdmissionPlugin } from "../types.js";
 
 /** Refuses new external addresses of services: with them, traffic that is meant for others can be taken. */
 export const denyServiceExternalIps: AdmissionPlugin = {
   name: "DenyServiceExternalIPs",
-  concerns: among(["/services"], { operations: ["CREATE", "UPDATE"] }),
+  concerns: matchResources(["/services"], { operations: ["CREATE", "UPDATE"] }),
   validate: (request) => {
     const [now, before] = [request.object, request.old].map((o) => (o === undefined ? [] : ((specOf(o)["externalIPs"] ?? []) as string[])));
     if (now?.some((ip) => !before?.includes(ip))) throw refuse(request, "Use of external IPs is denied by admission control");

@@ -1,5 +1,5 @@
 import type { JsonObject, KubeObject } from "../../../../kube/meta/index.js";
-import { among } from "../chain.js";
+import { matchResources } from "../chain.js";
 import { listOf, podSpec } from "../pods.js";
 import { refuse } from "../requests.js";
 import type { AdmissionPlugin, AdmissionRequest } from "../types.js";
@@ -36,7 +36,7 @@ export function imagePolicy(ask: AsksImages, settings: ImagePolicySettings, mono
   };
   return {
     name: "ImagePolicyWebhook",
-    concerns: among(["/pods"], { operations: ["CREATE", "UPDATE"], subresources: ["", "ephemeralcontainers"] }),
+    concerns: matchResources(["/pods"], { operations: ["CREATE", "UPDATE"], subresources: ["", "ephemeralcontainers"] }),
     validate: async (request) => {
       let status: JsonObject;
       try {

@@ -1,5 +1,5 @@
 import { type KubeObject, labelValueErrors, qualifiedNameErrors, type StatusError, withoutReason } from "../../../../kube/meta/index.js";
-import { among } from "../chain.js";
+import { matchResources } from "../chain.js";
 import { podSpec } from "../pods.js";
 import { refuse } from "../requests.js";
 import type { AdmissionPlugin, AdmissionReader, AdmissionRequest } from "../types.js";
@@ -47,7 +47,7 @@ export function podNodeSelector(reader: AdmissionReader, { usual, allowed }: Nod
   };
   return {
     name: "PodNodeSelector",
-    concerns: among(["/pods"]),
+    concerns: matchResources(["/pods"]),
     admit: async (request) => {
       const merged = await check(request);
       if (Object.keys(merged).length > 0) podSpec(request.object as KubeObject)["nodeSelector"] = merged;

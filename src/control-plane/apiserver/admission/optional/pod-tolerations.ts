@@ -7,7 +7,7 @@ import {
   withoutReason,
   ZERO_QUANTITY,
 } from "../../../../kube/meta/index.js";
-import { among } from "../chain.js";
+import { matchResources } from "../chain.js";
 import { containersOf, listOf, podSpec } from "../pods.js";
 import type { AdmissionPlugin, AdmissionReader, AdmissionRequest } from "../types.js";
 import { areAllowed, mergeTolerations, type Toleration } from "./tolerations.js";
@@ -37,7 +37,7 @@ export function podTolerations(reader: AdmissionReader, settings: TolerationSett
   };
   return {
     name: "PodTolerationRestriction",
-    concerns: among(["/pods"], { operations: ["CREATE", "UPDATE"] }),
+    concerns: matchResources(["/pods"], { operations: ["CREATE", "UPDATE"] }),
     admit: async (request) => {
       const spec = podSpec(request.object as KubeObject);
       const usual = request.operation === "CREATE" ? ((await said(request, "defaultTolerations")) ?? settings.default) : [];

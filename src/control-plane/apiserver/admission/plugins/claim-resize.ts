@@ -1,5 +1,5 @@
 import { compareQuantities, isObject, type JsonObject, type KubeObject, parseQuantity } from "../../../../kube/meta/index.js";
-import { among } from "../chain.js";
+import { matchResources } from "../chain.js";
 import { isFor, refuse, specOf } from "../requests.js";
 import type { AdmissionPlugin, AdmissionReader } from "../types.js";
 
@@ -11,7 +11,7 @@ const storageOf = (claim: KubeObject): string | undefined => {
 /** Claims grow only when they are bound and their class can. */
 export const claimResize = (reader: AdmissionReader): AdmissionPlugin => ({
   name: "PersistentVolumeClaimResize",
-  concerns: among(["/persistentvolumeclaims"], { operations: ["UPDATE"] }),
+  concerns: matchResources(["/persistentvolumeclaims"], { operations: ["UPDATE"] }),
   validate: async (request) => {
     const { object, old } = request;
     if (!object || !old || !isFor(request, "", "persistentvolumeclaims") || request.operation !== "UPDATE") return;

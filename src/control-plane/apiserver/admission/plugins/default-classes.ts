@@ -1,5 +1,5 @@
 import type { KubeObject } from "../../../../kube/meta/index.js";
-import { among } from "../chain.js";
+import { matchResources } from "../chain.js";
 import { isFor, specOf } from "../requests.js";
 import type { AdmissionPlugin, AdmissionReader } from "../types.js";
 
@@ -12,7 +12,7 @@ const newest = (a: KubeObject, b: KubeObject): number => {
 /** A claim without a class gets the default one. */
 export const defaultStorageClass = (reader: AdmissionReader): AdmissionPlugin => ({
   name: "DefaultStorageClass",
-  concerns: among(["/persistentvolumeclaims"]),
+  concerns: matchResources(["/persistentvolumeclaims"]),
   admit: async (request) => {
     const { object } = request;
     if (!object || !isFor(request, "", "persistentvolumeclaims") || request.operation !== "CREATE") return;
@@ -31,7 +31,7 @@ export const defaultStorageClass = (reader: AdmissionReader): AdmissionPlugin =>
 /** An ingress that names no class gets the default one. */
 export const defaultIngressClass = (reader: AdmissionReader): AdmissionPlugin => ({
   name: "DefaultIngressClass",
-  concerns: among(["networking.k8s.io/ingresses"]),
+  concerns: matchResources(["networking.k8s.io/ingresses"]),
   admit: async (request) => {
     const { object } = request;
     if (!object || !isFor(request, "networking.k8s.io", "ingresses") || request.operation !== "CREATE") return;

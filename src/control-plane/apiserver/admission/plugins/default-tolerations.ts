@@ -1,5 +1,5 @@
 import type { JsonObject } from "../../../../kube/meta/index.js";
-import { among } from "../chain.js";
+import { matchResources } from "../chain.js";
 import { isPods, listOf, podSpec } from "../pods.js";
 import type { AdmissionPlugin } from "../types.js";
 
@@ -11,7 +11,7 @@ const SECONDS = 300;
 /** Unless a pod says otherwise, it stays for five minutes on a node that is not ready or unreachable. */
 export const defaultTolerations = (seconds?: TolerationSeconds): AdmissionPlugin => ({
   name: "DefaultTolerationSeconds",
-  concerns: among(["/pods"], { operations: ["CREATE", "UPDATE"] }),
+  concerns: matchResources(["/pods"], { operations: ["CREATE", "UPDATE"] }),
   admit: ({ object, row, subresource, operation }) => {
     if (!object || !isPods({ row }) || subresource !== "" || (operation !== "CREATE" && operation !== "UPDATE")) return;
     const spec = podSpec(object);

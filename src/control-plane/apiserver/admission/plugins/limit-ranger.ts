@@ -13,7 +13,7 @@ import {
   scaledValue,
   signOf,
 } from "../../../../kube/meta/index.js";
-import { among } from "../chain.js";
+import { matchResources } from "../chain.js";
 import { isPods, listOf, podSpec } from "../pods.js";
 import { refuse } from "../requests.js";
 import type { AdmissionPlugin, AdmissionReader, AdmissionRequest } from "../types.js";
@@ -21,7 +21,7 @@ import type { AdmissionPlugin, AdmissionReader, AdmissionRequest } from "../type
 /** Applies a namespace's LimitRanges: default requests and limits for containers, and the allowed minimum and maximum. */
 export const limitRanger = (reader: AdmissionReader): AdmissionPlugin => ({
   name: "LimitRanger",
-  concerns: among(["/pods", "/persistentvolumeclaims"], { operations: ["CREATE", "UPDATE"], subresources: ["", "resize"] }),
+  concerns: matchResources(["/pods", "/persistentvolumeclaims"], { operations: ["CREATE", "UPDATE"], subresources: ["", "resize"] }),
   admit: async (request) => {
     if (!isPods(request) || request.subresource !== "" || request.operation !== "CREATE" || !request.object) return;
     for (const range of await rangesOf(reader, request)) setDefaults(request.object, range);

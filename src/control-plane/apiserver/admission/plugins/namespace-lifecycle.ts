@@ -1,5 +1,5 @@
 import { failure, type KubeObject, notFound, type StatusError } from "../../../../kube/meta/index.js";
-import { onceThere } from "../../../../lib/host/index.js";
+import { whenAvailable } from "../../../../lib/host/index.js";
 import { refuse } from "../requests.js";
 import type { AdmissionPlugin, AdmissionReader, AdmissionRequest, WriteKind } from "../types.js";
 
@@ -19,7 +19,7 @@ export function namespaceLifecycle(reader: AdmissionReader): AdmissionPlugin {
       }
       // An empty name is refused by the rules of metadata.
       if (request.namespace === "") return;
-      return onceThere(reader.get("", "namespaces", "", request.namespace), (namespace) => {
+      return whenAvailable(reader.get("", "namespaces", "", request.namespace), (namespace) => {
         checkNamespace(request, namespace);
         if (request.operation !== "CREATE") return;
         const revision = Number(namespace.metadata.resourceVersion);

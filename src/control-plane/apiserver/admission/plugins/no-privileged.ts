@@ -1,5 +1,5 @@
 import { forbiddenField, invalidObject, type JsonObject } from "../../../../kube/meta/index.js";
-import { among } from "../chain.js";
+import { matchResources } from "../chain.js";
 import { listOf } from "../pods.js";
 import type { AdmissionPlugin } from "../types.js";
 
@@ -27,13 +27,13 @@ const getNestedObject = (object: JsonObject, path: string): JsonObject =>
  */
 export const noPrivileged: AdmissionPlugin = {
   name: "NoPrivileged",
-  concerns: among(Object.keys(POD_SPEC_PATHS), { operations: ["CREATE", "UPDATE"], subresources: ["", "ephemeralcontainers"] }),
+  concerns: matchResources(Object.keys(POD_SPEC_PATHS), { operations: ["CREATE", "UPDATE"], subresources: ["", "ephemeralcontainers"] }),
   validate: ({ object, row }) => {
     const path = POD_SPEC_PATHS[`${row.group}/${row.resource}`];
     if (object === undefined || path === undefined) return;
     const spec = getNestedObject(object as JsonObject, path);
-    const containers = CONTAINER_FIELDS.flatMap((list) =>
-      listOf(spec, list).map((container, i) => ({ container, fieldPath: `${path}.${list}[${i}]` })),
+    const containers = CONTAINER_FIELDS.flatMap((field) =>
+      listOf(spec, field).map((container, i) => ({ container, fieldPath: `${path}.${field}[${i}]` })),
     );
     const errors = containers
       .filter(({ container }) => getNestedObject(container, "securityContext")["privileged"] === true)

@@ -1,5 +1,5 @@
 import { equalJson, isObject, type Json, type JsonObject, NODE_FEATURES } from "../../../../kube/meta/index.js";
-import { among } from "../chain.js";
+import { matchResources } from "../chain.js";
 import { podSpec } from "../pods.js";
 import { refuse } from "../requests.js";
 import type { AdmissionPlugin, AdmissionReader } from "../types.js";
@@ -7,7 +7,7 @@ import type { AdmissionPlugin, AdmissionReader } from "../types.js";
 /** Refuses to resize what the pod's node cannot: its kubelet would leave it as it is, and say nothing. */
 export const nodeDeclaredFeatureValidator = (reader: AdmissionReader): AdmissionPlugin => ({
   name: "NodeDeclaredFeatureValidator",
-  concerns: among(["/pods"], { operations: ["UPDATE"], subresources: ["resize"] }),
+  concerns: matchResources(["/pods"], { operations: ["UPDATE"], subresources: ["resize"] }),
   validate: async (request) => {
     const { object, old } = request;
     const [spec, before] = [object && podSpec(object), old && podSpec(old)];

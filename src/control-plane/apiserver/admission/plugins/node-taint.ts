@@ -1,4 +1,4 @@
-import { among } from "../chain.js";
+import { matchResources } from "../chain.js";
 import { listOf } from "../pods.js";
 import { isFor, specOf } from "../requests.js";
 import type { AdmissionPlugin } from "../types.js";
@@ -6,7 +6,7 @@ import type { AdmissionPlugin } from "../types.js";
 /** A new node gets the not-ready taint, so that no pods are scheduled to it until it is ready. */
 export const taintNodesByCondition: AdmissionPlugin = {
   name: "TaintNodesByCondition",
-  concerns: among(["/nodes"]),
+  concerns: matchResources(["/nodes"]),
   admit: (request) => {
     const { object } = request;
     if (!object || !isFor(request, "", "nodes") || request.operation !== "CREATE") return;

@@ -9,7 +9,7 @@ import {
   type Quantity,
   ZERO_QUANTITY,
 } from "../../../../kube/meta/index.js";
-import { among } from "../chain.js";
+import { matchResources } from "../chain.js";
 import { podSpec } from "../pods.js";
 import { refuse } from "../requests.js";
 import type { AdmissionPlugin, AdmissionReader } from "../types.js";
@@ -19,7 +19,7 @@ const SYSTEM = "kubernetes.io/os";
 /** Refuses to resize a pod beyond what its node could ever give, or where no kubelet can do it. What only lacks room now waits on the node. */
 export const podResizeValidator = (reader: AdmissionReader): AdmissionPlugin => ({
   name: "PodResizeValidator",
-  concerns: among(["/pods"], { operations: ["UPDATE"], subresources: ["resize"] }),
+  concerns: matchResources(["/pods"], { operations: ["UPDATE"], subresources: ["resize"] }),
   validate: async (request) => {
     const { object, old } = request;
     const spec = object && podSpec(object);

@@ -1,5 +1,5 @@
 import { invalidObject, isObject, type Json, type JsonObject, type KubeObject, sortedJson } from "../../../../kube/meta/index.js";
-import { among } from "../chain.js";
+import { matchResources } from "../chain.js";
 import type { PodParts } from "../pod-security/check.js";
 import {
   ALL_PRIVILEGED,
@@ -49,7 +49,7 @@ interface Judging {
 /** Enforces the Pod Security Standards in a namespace's labels: pods are refused, objects with pod templates only cause warnings. */
 export const podSecurity = (reader: AdmissionReader, settings = USUAL): AdmissionPlugin => ({
   name: "PodSecurity",
-  concerns: among(["/namespaces", "/pods", ...Object.keys(TEMPLATES)], {
+  concerns: matchResources(["/namespaces", "/pods", ...Object.keys(TEMPLATES)], {
     operations: ["CREATE", "UPDATE"],
     subresources: ["", "ephemeralcontainers", "resize"],
   }),

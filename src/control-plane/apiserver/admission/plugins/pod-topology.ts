@@ -1,5 +1,5 @@
 import type { JsonObject, KubeObject } from "../../../../kube/meta/index.js";
-import { among } from "../chain.js";
+import { matchResources } from "../chain.js";
 import { isPods, podSpec } from "../pods.js";
 import type { AdmissionPlugin, AdmissionReader, AdmissionRequest } from "../types.js";
 
@@ -7,7 +7,7 @@ const TOPOLOGY = ["topology.kubernetes.io/zone", "topology.kubernetes.io/region"
 /** A pod carries the zone and region of the node that it is given. */
 export const podTopologyLabels = (reader: AdmissionReader): AdmissionPlugin => ({
   name: "PodTopologyLabels",
-  concerns: among(["/pods", "/bindings"], { subresources: ["", "binding"] }),
+  concerns: matchResources(["/pods", "/bindings"], { subresources: ["", "binding"] }),
   admit: async (request) => {
     const { object } = request;
     if (!object || request.operation !== "CREATE") return;

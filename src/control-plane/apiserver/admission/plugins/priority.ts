@@ -1,5 +1,5 @@
 import type { Json, JsonObject, KubeObject } from "../../../../kube/meta/index.js";
-import { among } from "../chain.js";
+import { matchResources } from "../chain.js";
 import { isPods, podSpec } from "../pods.js";
 import { refuse } from "../requests.js";
 import type { AdmissionPlugin, AdmissionReader, AdmissionRequest } from "../types.js";
@@ -8,7 +8,7 @@ import type { AdmissionPlugin, AdmissionReader, AdmissionRequest } from "../type
 export function priority(reader: AdmissionReader): AdmissionPlugin {
   return {
     name: "Priority",
-    concerns: among(["/pods", "scheduling.k8s.io/priorityclasses"], { operations: ["CREATE", "UPDATE", "DELETE"] }),
+    concerns: matchResources(["/pods", "scheduling.k8s.io/priorityclasses"], { operations: ["CREATE", "UPDATE", "DELETE"] }),
     admit: async (request) => {
       const { object, old } = request;
       if (!object || !isPods(request) || request.subresource !== "") return;

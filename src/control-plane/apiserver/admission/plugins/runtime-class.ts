@@ -1,5 +1,5 @@
 import { equalJson, isObject, type Json, type JsonObject, type KubeObject } from "../../../../kube/meta/index.js";
-import { among } from "../chain.js";
+import { matchResources } from "../chain.js";
 import { isPods, listOf, podSpec } from "../pods.js";
 import { refuse } from "../requests.js";
 import type { AdmissionPlugin, AdmissionReader, AdmissionRequest } from "../types.js";
@@ -7,7 +7,7 @@ import type { AdmissionPlugin, AdmissionReader, AdmissionRequest } from "../type
 /** Overhead and scheduling of the runtime that a pod asks for. */
 export const runtimeClass = (reader: AdmissionReader): AdmissionPlugin => ({
   name: "RuntimeClass",
-  concerns: among(["/pods"]),
+  concerns: matchResources(["/pods"]),
   admit: async (request) => {
     const pod = podToCreate(request);
     if (!pod) return;

@@ -1,5 +1,5 @@
 import { isObject, type JsonObject, type KubeObject } from "../../../../kube/meta/index.js";
-import { among } from "../chain.js";
+import { matchResources } from "../chain.js";
 import { mirrorFault, secretFault } from "../pod-secrets.js";
 import { containersOf, isMirrorPod, isPods, listOf, podSpec } from "../pods.js";
 import { refuse } from "../requests.js";
@@ -15,7 +15,7 @@ const TOKEN_SECONDS = 3_607;
 export function serviceAccount(reader: AdmissionReader, randomSuffix: () => string, assumesDefault = false): AdmissionPlugin {
   return {
     name: "ServiceAccount",
-    concerns: (writes) => among(["/pods"])(writes) || among(["/pods"], EPHEMERAL)(writes),
+    concerns: (writes) => matchResources(["/pods"])(writes) || matchResources(["/pods"], EPHEMERAL)(writes),
     admit: async (request) => {
       const pod = request.object;
       if (!pod || !isPods(request) || request.subresource !== "" || request.operation !== "CREATE") return;

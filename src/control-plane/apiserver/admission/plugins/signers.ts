@@ -1,7 +1,7 @@
 import { equalJson, isObject, type Json, type JsonObject, type KubeObject } from "../../../../kube/meta/index.js";
 import type { Soon } from "../../../../lib/host/index.js";
 import { hasPlainSubject, parseRequest, requestedNames } from "../../../../lib/pki/codec/index.js";
-import { among } from "../chain.js";
+import { matchResources } from "../chain.js";
 import { refuse } from "../requests.js";
 import type { AdmissionPlugin, AdmissionRequest } from "../types.js";
 
@@ -25,14 +25,14 @@ async function checkSigner(request: AdmissionRequest, mayUse: AsksSigners, verb:
 /** Approving a request needs two permissions: to write its approval, and to approve for its signer. */
 export const certificateApproval = (mayUse: AsksSigners): AdmissionPlugin => ({
   name: "CertificateApproval",
-  concerns: among([`${GROUP}/${RESOURCE}`], { operations: ["UPDATE"], subresources: ["approval"] }),
+  concerns: matchResources([`${GROUP}/${RESOURCE}`], { operations: ["UPDATE"], subresources: ["approval"] }),
   validate: (request) => checkSigner(request, mayUse, "approve"),
 });
 
 /** The same for signing, if the certificate or its conditions changed. */
 export const certificateSigning = (mayUse: AsksSigners): AdmissionPlugin => ({
   name: "CertificateSigning",
-  concerns: among([`${GROUP}/${RESOURCE}`], { operations: ["UPDATE"], subresources: ["status"] }),
+  concerns: matchResources([`${GROUP}/${RESOURCE}`], { operations: ["UPDATE"], subresources: ["status"] }),
   validate: (request) => {
     const [old, status] = [part(request.old, "status"), part(request.object, "status")];
     const isSame = ["certificate", "conditions"].every((field) => equalJson(old[field] ?? [], status[field] ?? []));
@@ -44,7 +44,7 @@ const API_CLIENTS = "kubernetes.io/kube-apiserver-client";
 /** Refuses administrators' certificates from the signer for API clients. The request is read as the signer reads it. */
 export const certificateSubject: AdmissionPlugin = {
   name: "CertificateSubjectRestriction",
-  concerns: among([`${GROUP}/${RESOURCE}`], { operations: ["CREATE"] }),
+  concerns: matchResources([`${GROUP}/${RESOURCE}`], { operations: ["CREATE"] }),
   validate: (request) => {
     const spec = part(request.object, "spec");
     if (spec["signerName"] !== API_CLIENTS) return;

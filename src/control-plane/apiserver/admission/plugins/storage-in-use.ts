@@ -1,4 +1,4 @@
-import { among } from "../chain.js";
+import { matchResources } from "../chain.js";
 import type { AdmissionPlugin } from "../types.js";
 
 const PROTECTED: Readonly<Record<string, string>> = {
@@ -9,7 +9,7 @@ const PROTECTED: Readonly<Record<string, string>> = {
 /** Adds the finalizer that protects volumes and claims in use. */
 export const storageInUse: AdmissionPlugin = {
   name: "StorageObjectInUseProtection",
-  concerns: among(Object.keys(PROTECTED)),
+  concerns: matchResources(Object.keys(PROTECTED)),
   admit: (request) => {
     const { object, row } = request;
     const finalizer = PROTECTED[`${row.group}/${row.resource}`];

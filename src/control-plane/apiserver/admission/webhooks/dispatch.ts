@@ -1,4 +1,4 @@
-import { type Clock, onceThere, type Soon, TimeSlicer } from "../../../../lib/host/index.js";
+import { type Clock, type Soon, TimeSlicer, whenAvailable } from "../../../../lib/host/index.js";
 import type { Authorizer } from "../../chain/index.js";
 import { Decisions, GROUP, inVersion, matchParts, type Seen } from "../../policies/index.js";
 import type { ResourceRow, ResourceTable } from "../../resources/index.js";
@@ -31,7 +31,7 @@ export function dispatched(
   request: AdmissionRequest,
   dispatch: (found: readonly Fitting[], x: Applying) => Promise<void>,
 ): Soon<void> {
-  return onceThere(configurations.now(), (hooks) => {
+  return whenAvailable(configurations.now(), (hooks) => {
     const { table, reader, authorizers, clock } = parts;
     const match = matchParts(table, reader);
     const found = fitting(hooks, request, match);

@@ -1,4 +1,4 @@
-import { counted } from "../../parts/text.js";
+import { pluralize } from "../../parts/text.js";
 import type { ContainerStatus, Pod } from "../object.js";
 import { toneOf } from "../tone.js";
 
@@ -21,7 +21,7 @@ export function Containers({ pod: { spec, status } }: { readonly pod: Pod }) {
               <b>{name}</b>
               {isInit && " (before the others)"} <span class={toneOf("State", text)}>{text}</span> <code>{image}</code>
               {ports.length > 0 && <span class="faint"> ports {ports.map((p) => p.containerPort).join(", ")}</span>}
-              {(now?.restartCount ?? 0) > 0 && <span class="warn"> {counted(now?.restartCount ?? 0, "restart")}</span>}
+              {(now?.restartCount ?? 0) > 0 && <span class="warn"> {pluralize(now?.restartCount ?? 0, "restart")}</span>}
               {why !== "" && <span class="faint"> {why}</span>}
             </li>
           );

@@ -1,5 +1,5 @@
 import { fetchApi, fetchJson, Refused } from "../../api.js";
-import { counted } from "../../parts/text.js";
+import { pluralize } from "../../parts/text.js";
 import type { KubeObject } from "../object.js";
 
 const AGAIN_MS = 5_000;
@@ -55,5 +55,5 @@ export async function drain(node: string): Promise<string> {
 }
 const staying = (pods: readonly KubeObject[]): string => {
   const names = pods.map(({ metadata }) => metadata.name).join(", ");
-  return `${counted(pods.length, "pod")} that nothing would make again: ${names}`;
+  return `${pluralize(pods.length, "pod")} that nothing would make again: ${names}`;
 };

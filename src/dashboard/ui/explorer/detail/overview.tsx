@@ -1,6 +1,6 @@
 import { useEffect, useMemo } from "preact/hooks";
 import { Command } from "../../parts/copy.jsx";
-import { HOLLOW_LABEL, Hollow } from "../../parts/hollow.jsx";
+import { HOLLOW_LABEL, HollowNotice } from "../../parts/hollow.jsx";
 import { groupOf, type Kind, kindNamed, kinds, pathOf } from "../../parts/kinds.js";
 import { age } from "../../parts/text.js";
 import { linkTo } from "../../route.js";
@@ -25,7 +25,9 @@ export function Overview({ kind, object }: TabProps) {
   return (
     <div class="overview">
       {kind.id === "pods" && <PodNote pod={object as Pod} />}
-      {kind.id === "nodes" && metadata.labels?.[HOLLOW_LABEL] === "true" && <Hollow>This node is simulated: its pods run nothing.</Hollow>}
+      {kind.id === "nodes" && metadata.labels?.[HOLLOW_LABEL] === "true" && (
+        <HollowNotice>This node is simulated: its pods run nothing.</HollowNotice>
+      )}
       <Facts kind={kind} object={object} />
       <Conditions object={object} />
       {kind.id === "pods" && <Containers pod={object as Pod} />}
@@ -41,7 +43,7 @@ export function Overview({ kind, object }: TabProps) {
 /** Adds what the pod's status does not show: why it is pending, or that it is only simulated. */
 function PodNote({ pod: { metadata, spec, status } }: { readonly pod: Pod }) {
   if (status?.containerStatuses?.some(({ imageID }) => imageID?.startsWith("hollow://")))
-    return <Hollow>Its node is simulated: no container runs, and its status says nothing about its command.</Hollow>;
+    return <HollowNotice>Its node is simulated: no container runs, and its status says nothing about its command.</HollowNotice>;
   if (spec?.nodeName || status?.phase !== "Pending") return null;
   return (
     <p class="notice">

@@ -23,8 +23,8 @@ export const isVolumeName = (name: string): boolean => VOLUME.test(name);
 /** Whether a path, of whatever data directory, is that of a volume which a node made. */
 export const isVolumePath = (path: string, name: string): boolean => VOLUME.test(name) && path.endsWith(`/${CLAIMS_FOLDER}/${name}`);
 /** A small file beside each volume: it says whose it is, and that we made it. */
-export const noteOf = (volume: string): string => `${volume}.json`;
-export const noteText = (claim: string): string => `${JSON.stringify({ claim })}\n`;
+export const volumeMetadataPath = (volume: string): string => `${volume}.json`;
+export const formatVolumeMetadata = (claim: string): string => `${JSON.stringify({ claim })}\n`;
 
 /** All volumes of a data directory, whether its cluster runs or not. */
 export const volumesIn = (dataDir: string): readonly KeptVolume[] => volumesBelow(nodesFolder(dataDir));
@@ -45,7 +45,7 @@ function namesIn(folder: string): readonly string[] {
 }
 function claimOf(volume: string): string | undefined {
   try {
-    const { claim } = JSON.parse(readFileSync(noteOf(volume), "utf8")) as { readonly claim?: unknown };
+    const { claim } = JSON.parse(readFileSync(volumeMetadataPath(volume), "utf8")) as { readonly claim?: unknown };
     return typeof claim === "string" ? claim : undefined;
   } catch {
     return undefined;

@@ -3,9 +3,9 @@ import type { Raft } from "../../../raft/types.js";
 import { type CallContext, type EtcdCode, EtcdError, type Member } from "../../api/index.js";
 import type { Peers } from "../../peer/index.js";
 import { LEARNER_READY_RATIO } from "../limits.js";
-import type { MemberParts } from "../options.js";
+import type { MemberDeps } from "../options.js";
 import type { ClockPort, LeadershipPort, ProposePort, ReadPort, StatePort } from "../ports.js";
-import type { Times } from "../times.js";
+import type { MemberTimeouts } from "../times.js";
 import { DEMOTION_VERSION } from "../versions.js";
 import { UpgradeRefused } from "./cluster-version.js";
 import { checkPeerUrls, membershipCommand } from "./membership.js";
@@ -18,9 +18,9 @@ export type MemberChange =
   | { readonly kind: "promote" | "demote"; readonly id: MemberId };
 
 export interface MembershipPort extends ClockPort, ProposePort, ReadPort, Pick<StatePort, "state">, Pick<LeadershipPort, "id"> {
-  readonly parts: Pick<MemberParts, "host" | "config" | "sha1">;
+  readonly parts: Pick<MemberDeps, "host" | "config" | "sha1">;
   readonly peers: Pick<Peers, "views">;
-  readonly times: Times;
+  readonly times: MemberTimeouts;
 }
 
 /** Peer URLs are limited because every checkpoint and every hello carries them. A host name has at most 253 bytes. */

@@ -1,12 +1,12 @@
 import { utf8 } from "../../../../lib/base/index.js";
 import type { Disk } from "../../../../lib/host/index.js";
-import { listSetAside, removeScratch } from "../../../disposal/index.js";
+import { listQuarantined, removeScratch } from "../../../disposal/index.js";
 import type { HardState, LogPosition } from "../../../raft/types.js";
 import type { Wal } from "../../../wal/types.js";
 import type { State } from "../applier.js";
-import type { MemberParts } from "../options.js";
+import type { MemberDeps } from "../options.js";
 import type { ResumePlan } from "../start/open.js";
-import type { PromiseFile } from "../start/promise.js";
+import type { HardStateFile } from "../start/promise.js";
 import type { StateStore } from "../state-store.js";
 import { appendIncarnation, type Lineage, writeLineage } from "./lineage.js";
 import { beginIncarnation, type IncarnationSource } from "./new-incarnation.js";
@@ -28,7 +28,7 @@ export const hasForceTakenEffect = async (disk: Disk): Promise<boolean> => (awai
  * Creates the marker file if the flag is set (`isAsked`), and removes it if it is not, so that a later use takes effect
  * again. `hasActed` is true if the marker currently exists.
  */
-export async function recordForce(
+export async function updateForcedMarker(
   disk: Disk,
   { isAsked, hasActed }: { readonly isAsked: boolean; readonly hasActed: boolean },
 ): Promise<void> {
@@ -39,37 +39,40 @@ export async function recordForce(
 }
 
 /** The open storage of the surviving member. */
-export interface Survivor {
+export interface SurvivorStorage {
   readonly wal: Wal;
   readonly store: StateStore;
-  readonly promise: PromiseFile;
+  readonly hardStateFile: HardStateFile;
   readonly state: State;
   readonly lineage: Lineage;
 }
 
-export interface ForcedStart {
+export interface ForcedClusterState {
   readonly base: LogPosition;
   readonly hardState: HardState;
   readonly lineage: Lineage;
 }
 
 /** Makes the survivor the cluster's only member. It is safe to repeat an interrupted call. */
-export async function forceNewCluster(parts: MemberParts, survivor: Survivor, plan: ResumePlan): Promise<ForcedStart> {
-  const { host, config, walDirectory } = parts;
-  const { wal, store, promise, state } = survivor;
+export async function forceNewCluster(deps: MemberDeps, survivor: SurvivorStorage, plan: ResumePlan): Promise<ForcedClusterState> {
+  const { host, config, walDirectory } = deps;
+  const { wal, store, hardStateFile, state } = survivor;
   // Files that were quarantined as corrupt can no longer be restored from peers. Rename them, so that the clean-up does not delete them.
   for (const directory of [".", walDirectory]) {
-    for (const path of await listSetAside(host.disk, directory)) await host.disk.rename(path, `${path}.kept-${host.clock.wallMs()}`);
+    for (const path of await listQuarantined(host.disk, directory)) await host.disk.rename(path, `${path}.kept-${host.clock.wallMs()}`);
     await host.disk.syncDirectory(directory);
   }
   // Write the lineage before the membership. After a crash in between, the survivor still lists the others, and they adopt the new
   // incarnation.
   const lineage = appendIncarnation(survivor.lineage, config.id, host);
   await writeLineage(host.disk, lineage);
-  const source: IncarnationSource = { kind: "survivor", id: config.id, state, tail: plan.entries, promised: plan.hardState };
-  const { base, hardState } = await beginIncarnation(source, { backend: store, beginLog: (start, hard) => wal.reset(start, hard) });
+  const source: IncarnationSource = { kind: "survivor", id: config.id, state, unappliedEntries: plan.entries, termAndVote: plan.hardState };
+  const { base, hardState } = await beginIncarnation(source, {
+    backend: store,
+    beginLog: (start, initialHardState) => wal.reset(start, initialHardState),
+  });
   // The member is now alone, so clear its records of lost entries, of peers and of their rejections.
-  await promise.update({ floor: undefined, hasPeers: false, isRetired: false, wasEmptied: false, peers: new Map() });
-  parts.onRule?.("forced");
+  await hardStateFile.update({ floor: undefined, hasPeers: false, isRetired: false, wasEmptied: false, peers: new Map() });
+  deps.onRule?.("forced");
   return { base, hardState, lineage };
 }

@@ -1,14 +1,14 @@
 import type { MemberId } from "../../../../lib/base/index.js";
 import type { LineageInit, Lineage as StatedLineage } from "../../../../lib/wire/gen/trimast-peer.js";
-import type { IncarnationPort } from "../../peer/index.js";
-import type { MemberParts } from "../options.js";
+import type { IncarnationChecker } from "../../peer/index.js";
+import type { MemberDeps } from "../options.js";
 import type { ClockPort, LeadershipPort, StatePort } from "../ports.js";
-import type { Times } from "../times.js";
+import type { MemberTimeouts } from "../times.js";
 import { incarnationsSince, type Lineage, writeLineage } from "./lineage.js";
 
-export interface LineagePort extends ClockPort, Pick<StatePort, "state">, Pick<LeadershipPort, "id"> {
-  readonly parts: Pick<MemberParts, "host" | "onRule">;
-  readonly times: Times;
+export interface IncarnationDeps extends ClockPort, Pick<StatePort, "state">, Pick<LeadershipPort, "id"> {
+  readonly parts: Pick<MemberDeps, "host" | "onRule">;
+  readonly times: MemberTimeouts;
 }
 
 /** A later incarnation of the cluster that does not include this member. */
@@ -27,15 +27,15 @@ const wasSurvivor = (incarnations: Lineage, id: MemberId): boolean => incarnatio
  * except one, the survivor. Each use begins a new generation of the cluster, called an incarnation, and the lineage is
  * the list of incarnations. A member that joins afterwards copies the lineage from its first handshake.
  */
-export class Incarnation implements IncarnationPort {
-  readonly #member: LineagePort;
+export class IncarnationTracker implements IncarnationChecker {
+  readonly #member: IncarnationDeps;
   readonly #fatal: (error: unknown) => void;
   #lineage: Lineage;
   #knownSinceMs: number;
-  #adoption: Promise<void> | undefined;
+  #pendingLineageWrite: Promise<void> | undefined;
   #successor: (Successor & { readonly heardMs: number }) | undefined;
 
-  constructor(member: LineagePort, lineage: Lineage, fatal: (error: unknown) => void) {
+  constructor(member: IncarnationDeps, lineage: Lineage, fatal: (error: unknown) => void) {
     this.#member = member;
     this.#lineage = lineage;
     this.#knownSinceMs = member.nowMs();
@@ -48,10 +48,10 @@ export class Incarnation implements IncarnationPort {
    */
   get successor(): Successor | undefined {
     if (this.#successor === undefined) return undefined;
-    const { heardMs, ...successor } = this.#successor;
-    const silentMs = this.#member.nowMs() - heardMs;
+    const { heardMs: lastSeenMs, ...successor } = this.#successor;
+    const sinceLastSeenMs = this.#member.nowMs() - lastSeenMs;
     const timeoutMs = this.#member.times.answerMs;
-    return silentMs > timeoutMs ? undefined : { ...successor, ageMs: successor.ageMs + silentMs };
+    return sinceLastSeenMs > timeoutMs ? undefined : { ...successor, ageMs: successor.ageMs + sinceLastSeenMs };
   }
 
   /** Returns the lineage for the handshake with member `id`. */
@@ -59,8 +59,8 @@ export class Incarnation implements IncarnationPort {
     const member = this.#member;
     // Peers compute the incarnation's age from `wallMs`. If the clock was set back, report a later time, so that the
     // age is at least as long as this process has known the incarnation.
-    const earliestMs = Math.max(0, ...this.#lineage.map(({ beganWallMs }) => beganWallMs)) + member.nowMs() - this.#knownSinceMs;
-    const wallMs = Math.floor(Math.max(member.parts.host.clock.wallMs(), earliestMs));
+    const minWallMs = Math.max(0, ...this.#lineage.map(({ beganWallMs }) => beganWallMs)) + member.nowMs() - this.#knownSinceMs;
+    const wallMs = Math.floor(Math.max(member.parts.host.clock.wallMs(), minWallMs));
     return { incarnations: this.#lineage, wallMs, listsReceiver: this.#isListedMember(id) };
   }
 
@@ -78,14 +78,15 @@ export class Incarnation implements IncarnationPort {
 
   /** Resolves when no write of the lineage is pending. */
   async idle(): Promise<void> {
-    await this.#adoption;
+    await this.#pendingLineageWrite;
   }
 
   #onNewerIncarnation(from: MemberId, { incarnations, listsReceiver, wallMs }: StatedLineage, newerIncarnations: Lineage): void {
     const member = this.#member;
     const [first] = newerIncarnations;
     // If the newer incarnation lists this member although it was not the survivor, it must have joined since, and adopts the lineage.
-    if (listsReceiver && !wasSurvivor(newerIncarnations, member.id)) this.#adoption ??= this.#adopt(incarnations).catch(this.#fatal);
+    if (listsReceiver && !wasSurvivor(newerIncarnations, member.id))
+      this.#pendingLineageWrite ??= this.#adopt(incarnations).catch(this.#fatal);
     // Otherwise this member's cluster has been replaced, unless the member has no data yet and is simply unknown to that peer.
     else if (first !== undefined && this.#isListedMember(member.id))
       this.#successor = { id: first.id, member: from, ageMs: Math.max(0, wallMs - first.beganWallMs), heardMs: member.nowMs() };
@@ -100,7 +101,7 @@ export class Incarnation implements IncarnationPort {
     });
     this.#lineage = lineage;
     this.#knownSinceMs = this.#member.nowMs();
-    this.#adoption = undefined;
+    this.#pendingLineageWrite = undefined;
   }
 
   #isListedMember(id: MemberId): boolean {

@@ -14,8 +14,8 @@ type IncarnationOrigin =
 export type IncarnationSource = {
   readonly state: State;
   /** Entries that are logged but not applied. The lost members may have acknowledged any of them, so all are kept. */
-  readonly tail: Iterable<Entry> | AsyncIterable<Entry>;
-  readonly promised: Pick<HardState, "term" | "vote">;
+  readonly unappliedEntries: Iterable<Entry> | AsyncIterable<Entry>;
+  readonly termAndVote: Pick<HardState, "term" | "vote">;
 } & IncarnationOrigin;
 
 export interface IncarnationTarget {
@@ -33,13 +33,13 @@ export async function beginIncarnation(
   source: IncarnationSource,
   target: IncarnationTarget,
 ): Promise<{ readonly base: LogPosition; readonly hardState: HardState }> {
-  const { state, tail, promised } = source;
-  for await (const entry of tail) applySilently(state, [entry]);
+  const { state, unappliedEntries, termAndVote } = source;
+  for await (const entry of unappliedEntries) applySilently(state, [entry]);
   if (source.kind === "survivor") state.members.keepOnly(source.id);
   else for (const { memberId, alarm } of state.mvcc.alarms()) state.mvcc.apply({ kind: "alarm", action: "deactivate", memberId, alarm });
   await target.backend.checkpoint(checkpointMeta(state));
   const base = { index: state.appliedIndex, term: state.appliedTerm };
-  const hardState = { term: promised.term, vote: promised.vote, commit: base.index };
+  const hardState = { term: termAndVote.term, vote: termAndVote.vote, commit: base.index };
   await target.beginLog(base, hardState);
   return { base, hardState };
 }

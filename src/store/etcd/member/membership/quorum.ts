@@ -1,9 +1,9 @@
 import { hexId, type MemberId, NO_MEMBER } from "../../../../lib/base/index.js";
 import { type Answer, CallKind } from "../../../../lib/wire/gen/trimast-peer.js";
 import type { Peers } from "../../peer/index.js";
-import type { MemberParts } from "../options.js";
+import type { MemberDeps } from "../options.js";
 import type { ClockPort, LeadershipPort, StatePort } from "../ports.js";
-import type { Times } from "../times.js";
+import type { MemberTimeouts } from "../times.js";
 
 /** Explains why no leader is elected. Both lists hold names of voters, and at least one is not empty. */
 export interface Deadlock {
@@ -17,15 +17,15 @@ export interface Deadlock {
 }
 
 export function describeDeadlock({ silent, incomplete }: Deadlock): string {
-  const lacking = `data may be missing on ${incomplete.join(", ")}`;
-  if (silent.length === 0) return `all members answer, but ${lacking}`;
-  return `waiting for ${silent.join(", ")}${incomplete.length === 0 ? "" : `, because ${lacking}`}`;
+  const dataLossNote = `data may be missing on ${incomplete.join(", ")}`;
+  if (silent.length === 0) return `all members answer, but ${dataLossNote}`;
+  return `waiting for ${silent.join(", ")}${incomplete.length === 0 ? "" : `, because ${dataLossNote}`}`;
 }
 
-export interface QuorumPort extends ClockPort, LeadershipPort, Pick<StatePort, "state"> {
-  readonly parts: Pick<MemberParts, "host" | "config">;
+export interface QuorumMonitorDeps extends ClockPort, LeadershipPort, Pick<StatePort, "state"> {
+  readonly parts: Pick<MemberDeps, "host" | "config">;
   readonly peers: Pick<Peers, "call" | "views">;
-  readonly times: Times;
+  readonly times: MemberTimeouts;
   readonly repairing: string | undefined;
   readonly stopped: boolean;
 }
@@ -35,8 +35,8 @@ export interface QuorumPort extends ClockPort, LeadershipPort, Pick<StatePort, "
  * creates a second cluster from it. While there is no leader, this class also queries the voters and logs the reason.
  * Nothing is persisted.
  */
-export class QuorumWatch {
-  readonly #member: QuorumPort;
+export class QuorumMonitor {
+  readonly #member: QuorumMonitorDeps;
   /** When a leader was last known. Initially this is the member's start time. */
   #leaderSeenAtMs: number;
   #quorumSinceMs: number | undefined;
@@ -45,7 +45,7 @@ export class QuorumWatch {
   /** The last term in which the peers were queried for the quorum's age. */
   #ageQueriedInTerm = 0;
 
-  constructor(member: QuorumPort) {
+  constructor(member: QuorumMonitorDeps) {
     this.#member = member;
     this.#leaderSeenAtMs = member.nowMs();
   }
@@ -79,11 +79,11 @@ export class QuorumWatch {
     this.#quorumSinceMs ??= nowMs;
     this.#deadlock = undefined;
     this.#ageQueriedInTerm = status.term;
-    if (isNewQuorumOrTerm) for (const id of this.#otherVoters()) void this.#inheritAge(id);
+    if (isNewQuorumOrTerm) for (const id of this.#otherVoters()) void this.#adoptPeerQuorumAge(id);
   }
 
   /** Adopts a peer's quorum age, so that the age survives a rolling restart. */
-  async #inheritAge(from: MemberId): Promise<void> {
+  async #adoptPeerQuorumAge(from: MemberId): Promise<void> {
     const ageMs = (await this.#queryPeer(from))?.quorumAgeMs ?? 0;
     if (this.#quorumSinceMs !== undefined) this.#quorumSinceMs = Math.min(this.#quorumSinceMs, this.#member.nowMs() - ageMs);
   }

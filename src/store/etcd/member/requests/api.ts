@@ -55,8 +55,8 @@ import type { Applied } from "../applier.js";
 import type { LogCommand } from "../commands.js";
 import { LEASE_TTL_MAX_SECONDS } from "../limits.js";
 import { changeMembers, type MembershipPort } from "../membership/cluster.js";
-import { ownLimits } from "../membership/cluster-version.js";
-import type { MemberParts } from "../options.js";
+import { localLimits } from "../membership/cluster-version.js";
+import type { MemberDeps } from "../options.js";
 import { type AskLeaderPort, askLeader, hashHere, remainingHere } from "../peer-calls.js";
 import type { HeaderPort, StatePort } from "../ports.js";
 import { backupChunks } from "../snapshots/backup.js";
@@ -68,11 +68,11 @@ import { type Gate, refuse } from "./gate.js";
 import { LongReads } from "./long-reads.js";
 import { rangeChunks } from "./range-stream.js";
 import { type RenewalPort, renewHere, renewSoon } from "./renewals.js";
-import { type MethodPolicy, RequireLeaderInterceptor, type RequireLeaderPort } from "./require-leader.js";
+import { type InterceptorDeps, type MethodPolicy, RequireLeaderInterceptor } from "./require-leader.js";
 
 /** What the API needs of a member, beside what its parts need. */
-export interface ApiPort extends MembershipPort, AskLeaderPort, RenewalPort, AuthApiPort, RequireLeaderPort, HeaderPort, StatePort {
-  readonly parts: MemberParts;
+export interface ApiPort extends MembershipPort, AskLeaderPort, RenewalPort, AuthApiPort, InterceptorDeps, HeaderPort, StatePort {
+  readonly parts: MemberDeps;
   readonly gate: Gate;
   readonly peers: Pick<Peers, "call" | "views">;
   readonly raft: Pick<Raft, "status" | "floor">;
@@ -217,7 +217,7 @@ export class MemberApi implements EtcdApi {
     for (;;) {
       const id = request.id === 0n ? this.#randomLease() : request.id;
       const least = this.#member.state.members.limits?.leaseTtlMinSeconds ?? 0;
-      const ttl = Math.max(request.ttl, least, ownLimits(this.#member.parts.config).leaseTtlMinSeconds);
+      const ttl = Math.max(request.ttl, least, localLimits(this.#member.parts.config).leaseTtlMinSeconds);
       try {
         const { header } = await this.#write({ kind: "leaseGrant", id, ttl }, context);
         return { header, id, ttl };

@@ -17,12 +17,12 @@ import {
 } from "../../api/index.js";
 import { type AuthCommand, type AuthState, checkSizeLimits, grantedBytes, NOBODY } from "../../auth/index.js";
 import type { Applied } from "../applier.js";
-import type { MemberParts } from "../options.js";
+import type { MemberDeps } from "../options.js";
 import type { HeaderPort, ProposePort, ReadPort, StatePort } from "../ports.js";
 import { type Gate, refuse } from "./gate.js";
 
 export interface AuthApiPort extends HeaderPort, ProposePort, ReadPort, Pick<StatePort, "state"> {
-  readonly parts: Pick<MemberParts, "host" | "auth">;
+  readonly parts: Pick<MemberDeps, "host" | "auth">;
   readonly gate: Pick<Gate, "on" | "admin" | "identify" | "proposer">;
   readonly outOfService: EtcdCode | undefined;
 }

@@ -2,7 +2,7 @@ import type { Index } from "../../../../lib/base/index.js";
 import { type CallContext, type EtcdCode, EtcdError } from "../../api/index.js";
 import { type AuthFault, type AuthState, type Identity, indexOfToken, NOBODY, SimpleTokens } from "../../auth/index.js";
 import type { LogCommand } from "../commands.js";
-import type { MemberParts } from "../options.js";
+import type { MemberDeps } from "../options.js";
 import type { ClockPort, ReadPort, StatePort } from "../ports.js";
 import { commandFault } from "./auth-faults.js";
 
@@ -10,7 +10,7 @@ const BEARER = "Bearer ";
 const withoutScheme = (token: string): string => (token.startsWith(BEARER) ? token.slice(BEARER.length) : token);
 
 export interface GatePort extends ClockPort, ReadPort, Pick<StatePort, "state"> {
-  readonly parts: Pick<MemberParts, "auth">;
+  readonly parts: Pick<MemberDeps, "auth">;
   /** Resolves when this member has applied the log up to there; rejects at the request's deadline. */
   appliedAt(at: Index, context: CallContext): Promise<void>;
 }

@@ -2,7 +2,7 @@ import type { Steps } from "../../../../lib/base/index.js";
 import { JobQueue } from "../../../../lib/host/index.js";
 import type { Mvcc } from "../../../mvcc/types.js";
 import { type CallContext, EtcdError, hasEnded, type WithHeader } from "../../api/index.js";
-import type { MemberParts } from "../options.js";
+import type { MemberDeps } from "../options.js";
 import type { ClockPort, HeaderPort, StatePort } from "../ports.js";
 import { toClientError } from "../state-store.js";
 
@@ -15,8 +15,8 @@ const LIMITS = { runningMax: 4, waitingMax: 10_000 } as const;
  */
 const ATTEMPTS_MAX = 3;
 
-export interface LongReadsPort extends ClockPort, HeaderPort, Pick<StatePort, "mvcc"> {
-  readonly parts: Pick<MemberParts, "host">;
+export interface LongReadsDeps extends ClockPort, HeaderPort, Pick<StatePort, "mvcc"> {
+  readonly parts: Pick<MemberDeps, "host">;
   readonly hasState: boolean;
 }
 
@@ -25,10 +25,10 @@ export interface LongReadsPort extends ClockPort, HeaderPort, Pick<StatePort, "m
  * other clients.
  */
 export class LongReads {
-  readonly #member: LongReadsPort;
+  readonly #member: LongReadsDeps;
   #queue: JobQueue | undefined;
 
-  constructor(member: LongReadsPort) {
+  constructor(member: LongReadsDeps) {
     this.#member = member;
   }
 
@@ -40,7 +40,7 @@ export class LongReads {
     if (context.admitLongRead !== undefined) await context.admitLongRead();
     this.#queue ??= new JobQueue(this.#member.parts.host.clock, LIMITS);
     if (this.#queue.isFull) throw new EtcdError("tooManyRequests");
-    return this.#queue.finish(this.#runWithRetries(context, startRead));
+    return this.#queue.runToCompletion(this.#runWithRetries(context, startRead));
   }
 
   *#runWithRetries<T>(context: CallContext, startRead: (mvcc: Mvcc) => Steps<T>): Steps<WithHeader<T>> {

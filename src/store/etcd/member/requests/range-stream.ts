@@ -1,7 +1,7 @@
 import { NO_BYTES } from "../../../../lib/base/index.js";
 import type { Soon } from "../../../../lib/host/index.js";
 import type { KeyValue, RangeRequest, RangeResult, WithHeader } from "../../api/index.js";
-import type { MemberParts } from "../options.js";
+import type { MemberDeps } from "../options.js";
 import type { HeaderPort } from "../ports.js";
 
 /** etcd 3.7: the first chunk has 10 keys, later ones double or halve towards the request limit. */
@@ -10,7 +10,7 @@ const CHUNK_KEYS_MAX = 10_000;
 const KEY_COST = 64;
 
 export interface RangeStreamPort extends HeaderPort {
-  readonly parts: Pick<MemberParts, "host" | "config">;
+  readonly parts: Pick<MemberDeps, "host" | "config">;
 }
 
 /** A range in pieces at one revision: the first piece pins it. Only the last has header, more and count. */

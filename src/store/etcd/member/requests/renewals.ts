@@ -2,7 +2,7 @@ import type { LeaseId } from "../../../../lib/base/index.js";
 import { type CallContext, EtcdError, Later, type Listener } from "../../api/index.js";
 import type { Lessor } from "../lessor.js";
 import type { ClockPort, DecidePort, LeadershipPort, ReadPort, StatePort } from "../ports.js";
-import type { Times } from "../times.js";
+import type { MemberTimeouts } from "../times.js";
 import type { Gate } from "./gate.js";
 import type { Reads } from "./reads.js";
 
@@ -10,7 +10,7 @@ export interface RenewalPort extends ClockPort, ReadPort, DecidePort, Pick<Leade
   readonly lessor: Pick<Lessor, "renew" | "remaining" | "isCheckpointed" | "withdrawCheckpoint">;
   readonly gate: Pick<Gate, "on">;
   readonly reads: Pick<Reads, "confirmedMs">;
-  readonly times: Times;
+  readonly times: MemberTimeouts;
   /** A majority confirmed moments ago that this member leads. */
   readonly surelyLeads: boolean;
 }

@@ -1,7 +1,7 @@
 import { type CallContext, type Caller, type EtcdCode, EtcdError, hasEnded } from "../../api/index.js";
 import type { Health } from "../upkeep/health.js";
 
-export interface RequireLeaderPort {
+export interface InterceptorDeps {
   readonly health: Pick<Health, "isLeftBehind">;
   readonly isLearner: boolean;
   /** True if no leader has been known for an election timeout. */
@@ -43,18 +43,18 @@ class FailableCaller implements Caller {
  * watch streams are closed separately, by `WatchStreams`.
  */
 export class RequireLeaderInterceptor {
-  readonly #member: RequireLeaderPort;
+  readonly #member: InterceptorDeps;
   /** Each function fails one pending call. */
   readonly #pendingCalls = new Set<() => void>();
   readonly #servesAsLearner: boolean;
 
-  constructor(member: RequireLeaderPort, { servesAsLearner } = { servesAsLearner: false }) {
+  constructor(member: InterceptorDeps, { servesAsLearner } = { servesAsLearner: false }) {
     this.#member = member;
     this.#servesAsLearner = servesAsLearner;
     member.whileLeftBehind(() => {
-      const ends = [...this.#pendingCalls];
+      const failCalls = [...this.#pendingCalls];
       this.#pendingCalls.clear();
-      for (const end of ends) end();
+      for (const failCall of failCalls) failCall();
     });
   }
 
@@ -72,9 +72,9 @@ export class RequireLeaderInterceptor {
   }
 
   /** Calls `failCall` once when the member becomes unhealthy, unless `stop` was called first. */
-  monitor(end: () => void): { stop(): void } {
-    this.#pendingCalls.add(end);
-    return { stop: () => this.#pendingCalls.delete(end) };
+  monitor(failCall: () => void): { stop(): void } {
+    this.#pendingCalls.add(failCall);
+    return { stop: () => this.#pendingCalls.delete(failCall) };
   }
 
   #wrapMethod(method: Method, policy: MethodPolicy): Method {
@@ -92,8 +92,9 @@ export class RequireLeaderInterceptor {
 
   #assertCanServe({ learner }: MethodPolicy, context: CallContext, request: unknown): void {
     const { isLearner, leaderless, health } = this.#member;
-    const isServed = learner === "servesSerializable" ? (request as { readonly serializable: boolean }).serializable : learner === "serves";
-    if (isLearner && !isServed && !this.#servesAsLearner) throw new EtcdError("notForLearner");
+    const isAllowedOnLearner =
+      learner === "servesSerializable" ? (request as { readonly serializable: boolean }).serializable : learner === "serves";
+    if (isLearner && !isAllowedOnLearner && !this.#servesAsLearner) throw new EtcdError("notForLearner");
     if (context.requireLeader && (leaderless || health.isLeftBehind)) throw new EtcdError("noLeader");
   }
 

@@ -7,12 +7,12 @@ import type { MemberCounters } from "../counters.js";
 import type { Leadership } from "../leadership.js";
 import type { LogWriter } from "../log-writer.js";
 import type { Loop } from "../loop.js";
-import { ownLimits } from "../membership/cluster-version.js";
+import { localLimits } from "../membership/cluster-version.js";
 import { ClusterMembers } from "../membership/membership.js";
-import type { MemberParts } from "../options.js";
+import type { MemberDeps } from "../options.js";
 import type { Waiters } from "../requests/waiters.js";
 import { loadState, type StateHooks } from "../start/load.js";
-import type { PromiseFile } from "../start/promise.js";
+import type { HardStateFile } from "../start/promise.js";
 import type { StateStore } from "../state-store.js";
 import type { Turn } from "../turn.js";
 import { REPLICATED_LIMITS_VERSION } from "../versions.js";
@@ -20,9 +20,9 @@ import { type Checkpoints, checkpointMeta } from "./checkpoints.js";
 import type { ReceivedSnapshot } from "./snapshot-receiver.js";
 
 export interface InstallationParts {
-  readonly parts: MemberParts;
+  readonly parts: MemberDeps;
   readonly store: StateStore;
-  readonly promise: Pick<PromiseFile, "update">;
+  readonly promise: Pick<HardStateFile, "update">;
   readonly wal: Pick<Wal, "reset">;
   readonly raft: Pick<Raft, "status" | "stepAll" | "firstIndex" | "floor">;
   readonly state: State;
@@ -97,31 +97,31 @@ export class Installation {
    */
   async #install({ meta, replacement, state: encoded }: ReceivedSnapshot, keepsLog: boolean): Promise<void> {
     const { wal, turn, promise, waiters, loop, failed } = this.#with;
-    const at = { index: meta.index, term: meta.term };
+    const applied = { index: meta.index, term: meta.term };
     const members = this.#membersOf(encoded);
-    if (!keepsLog) await promise.update({ installing: at });
-    await replacement.commit(checkpointMeta({ appliedIndex: at.index, appliedTerm: at.term, members }));
-    if (!keepsLog) await wal.reset(at, { ...turn.hardState, commit: at.index });
+    if (!keepsLog) await promise.update({ installing: applied });
+    await replacement.commit(checkpointMeta({ appliedIndex: applied.index, appliedTerm: applied.term, members }));
+    if (!keepsLog) await wal.reset(applied, { ...turn.hardState, commit: applied.index });
     loop.add({ kind: "snapshotInstalled", snapshot: meta });
     waiters.unknownUpTo(meta.term, "timeoutLeaderFail");
-    await this.#load(members, at).catch(failed);
+    await this.#load(members, applied).catch(failed);
   }
 
   /** A snapshot from an earlier release has no limits. The current ones then stay in force until the log sets others. */
   #membersOf(encoded: Bytes): ClusterMembers {
     const { state, parts } = this.#with;
     const members = ClusterMembers.decode(encoded);
-    if (members.version < REPLICATED_LIMITS_VERSION) members.limits ??= state.members.limits ?? ownLimits(parts.config);
+    if (members.version < REPLICATED_LIMITS_VERSION) members.limits ??= state.members.limits ?? localLimits(parts.config);
     return members;
   }
 
-  async #load(members: ClusterMembers, at: LogPosition): Promise<void> {
+  async #load(members: ClusterMembers, applied: LogPosition): Promise<void> {
     const { parts, store, hooks, state, checkpoints, counters, stateReplaced } = this.#with;
-    Object.assign(state, await loadState(parts, { store, hooks, members, at }));
+    Object.assign(state, await loadState(parts, { store, hooks, members, applied }));
     store.setCondition("sound");
     checkpoints.stateReplaced();
     stateReplaced();
     counters.snapshotsInstalled++;
-    parts.host.log.info("installed a snapshot", { index: at.index, revision: state.mvcc.revision() });
+    parts.host.log.info("installed a snapshot", { index: applied.index, revision: state.mvcc.revision() });
   }
 }

@@ -17,14 +17,23 @@ export async function* splitIntoChunks(
   const { appliedIndex, appliedTerm, state } = snapshot.meta;
   const head = { index: appliedIndex, term: appliedTerm, state: MemberState.from(state), sizeBytes };
   let sequence = 0;
-  let total = 0;
+  let totalChecksum = 0;
   let key: Bytes[] = [];
   let value: Bytes[] = [];
   let bytes = 0;
   const finishChunk = (last: boolean): SnapshotChunkInit => {
     const checksum = computeChunkChecksum(key, value);
-    total = chainChecksum(total, checksum);
-    const chunk = { stream, sequence, head: sequence === 0 ? head : undefined, key, value, checksum, last, total: last ? total : 0 };
+    totalChecksum = chainChecksum(totalChecksum, checksum);
+    const chunk = {
+      stream,
+      sequence,
+      head: sequence === 0 ? head : undefined,
+      key,
+      value,
+      checksum,
+      last,
+      total: last ? totalChecksum : 0,
+    };
     sequence++;
     key = [];
     value = [];

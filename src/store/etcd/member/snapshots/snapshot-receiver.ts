@@ -17,14 +17,14 @@ export interface ReceivedSnapshot {
   readonly replacement: Replacement;
 }
 
-interface Receiving {
+interface IncomingSnapshot {
   readonly stream: number;
   readonly replacement: Replacement;
   readonly meta: SnapshotMeta;
   readonly state: Bytes;
-  expected: number;
-  total: number;
-  bytes: number;
+  nextSequence: number;
+  totalChecksum: number;
+  receivedBytes: number;
 }
 
 export interface ReceiverOptions {
@@ -35,13 +35,13 @@ export interface ReceiverOptions {
   readonly backoff: Backoff;
   readonly onRule: OnRule;
   /** Hands a complete snapshot to Raft. Resolves with false if it is no longer needed. */
-  readonly offer: (snapshot: ReceivedSnapshot) => Promise<boolean>;
+  readonly install: (snapshot: ReceivedSnapshot) => Promise<boolean>;
   readonly fatal: (error: unknown) => void;
 }
 
 /** The disk space that must stay free for the WAL while a snapshot is stored next to the old state. Small snapshots require less. */
-const reserveFor = (snapshotBytes: number): number => Math.min(snapshotBytes, FREE_DISK_BYTES_MIN);
-const megabytes = (bytes: number): number => Math.ceil(bytes / 1e6);
+const requiredHeadroomBytes = (snapshotBytes: number): number => Math.min(snapshotBytes, FREE_DISK_BYTES_MIN);
+const megabytes = (receivedBytes: number): number => Math.ceil(receivedBytes / 1e6);
 
 /**
  * Receives a snapshot from the leader, one chunk at a time and in order. An interrupted transfer can be resumed as long
@@ -50,8 +50,8 @@ const megabytes = (bytes: number): number => Math.ceil(bytes / 1e6);
  */
 export class SnapshotReceiver {
   readonly #options: ReceiverOptions;
-  #current: Receiving | undefined;
-  #lacksRoom = false;
+  #current: IncomingSnapshot | undefined;
+  #isOutOfSpace = false;
   #queue: Promise<unknown> = Promise.resolve();
 
   constructor(options: ReceiverOptions) {
@@ -62,8 +62,8 @@ export class SnapshotReceiver {
     return this.#current !== undefined;
   }
 
-  chunk(chunk: SnapshotChunk): Promise<SnapshotAnswerInit> {
-    const result = this.#queue.then(() => this.#take(chunk)).catch((error: unknown) => this.#refuse(chunk, error));
+  receiveChunk(chunk: SnapshotChunk): Promise<SnapshotAnswerInit> {
+    const result = this.#queue.then(() => this.#processChunk(chunk)).catch((error: unknown) => this.#failTransfer(chunk, error));
     this.#queue = result;
     return result;
   }
@@ -75,7 +75,7 @@ export class SnapshotReceiver {
   }
 
   /** Aborts the transfer after an error. The partly written backend is discarded, so the next transfer starts from the beginning. */
-  async #refuse({ stream, sequence }: SnapshotChunk, error: unknown): Promise<SnapshotAnswerInit> {
+  async #failTransfer({ stream, sequence }: SnapshotChunk, error: unknown): Promise<SnapshotAnswerInit> {
     if (error instanceof Bug) this.#options.fatal(error);
     this.#options.log.warn("cannot receive a snapshot", { why: String(error) });
     if (sequence > 0) this.#options.backoff.recordFailure();
@@ -91,29 +91,29 @@ export class SnapshotReceiver {
     });
   }
 
-  async #take(chunk: SnapshotChunk): Promise<SnapshotAnswerInit> {
+  async #processChunk(chunk: SnapshotChunk): Promise<SnapshotAnswerInit> {
     const { stream } = chunk;
     if (computeChunkChecksum(chunk.key, chunk.value) !== chunk.checksum)
-      return { stream, taken: this.#current?.expected ?? 0, refused: "checksum mismatch" };
+      return { stream, taken: this.#current?.nextSequence ?? 0, refused: "checksum mismatch" };
     if (this.#current?.stream !== stream) {
       if (chunk.sequence !== 0 || !chunk.head?.state) return { stream, taken: 0 };
       await this.#discard();
-      const refused = this.#whyPaused() ?? (await this.#whyNoRoom(chunk.head.sizeBytes));
+      const refused = this.#checkBackoff() ?? (await this.#checkSpaceForSnapshot(chunk.head.sizeBytes));
       if (refused !== undefined) return { stream, refused };
       await this.#begin(chunk);
     }
     const current = this.#current;
-    if (!current || chunk.sequence !== current.expected) return { stream, taken: current?.expected ?? 0 };
-    await this.#checkRoom(current);
-    current.bytes += chunk.value.reduce((sum, value) => sum + value.length, 0);
+    if (!current || chunk.sequence !== current.nextSequence) return { stream, taken: current?.nextSequence ?? 0 };
+    await this.#assertFreeSpace(current);
+    current.receivedBytes += chunk.value.reduce((sum, value) => sum + value.length, 0);
     await current.replacement.put(chunk.key.map((k, i) => [latin1(k), chunk.value[i] ?? new Uint8Array(0)] as const));
-    current.expected++;
-    current.total = chainChecksum(current.total, chunk.checksum);
-    return chunk.last ? this.#finish(current, chunk) : { stream, taken: current.expected };
+    current.nextSequence++;
+    current.totalChecksum = chainChecksum(current.totalChecksum, chunk.checksum);
+    return chunk.last ? this.#finish(current, chunk) : { stream, taken: current.nextSequence };
   }
 
   /** Returns the reason for rejecting a snapshot if earlier failures require a delay. */
-  #whyPaused(): string | undefined {
+  #checkBackoff(): string | undefined {
     const { backoff, onRule } = this.#options;
     if (backoff.remainingMs === 0) return undefined;
     onRule?.("repairDelayed");
@@ -121,14 +121,14 @@ export class SnapshotReceiver {
   }
 
   /** Returns the reason for rejecting a snapshot that would not fit on the disk. */
-  async #whyNoRoom(sizeBytes: number): Promise<string | undefined> {
+  async #checkSpaceForSnapshot(sizeBytes: number): Promise<string | undefined> {
     const { log, onRule } = this.#options;
-    const missing = sizeBytes + reserveFor(sizeBytes) - (await this.#freeBytes());
-    const isReported = this.#lacksRoom;
-    this.#lacksRoom = missing > 0;
-    if (!this.#lacksRoom) return undefined;
+    const missingBytes = sizeBytes + requiredHeadroomBytes(sizeBytes) - (await this.#freeBytes());
+    const isReported = this.#isOutOfSpace;
+    this.#isOutOfSpace = missingBytes > 0;
+    if (!this.#isOutOfSpace) return undefined;
     onRule?.("snapshotWithoutRoom");
-    const why = `the disk has no room for a snapshot of ${megabytes(sizeBytes)} MB: free ${megabytes(missing)} MB more`;
+    const why = `the disk has no room for a snapshot of ${megabytes(sizeBytes)} MB: free ${megabytes(missingBytes)} MB more`;
     if (!isReported) log.warn("cannot receive a snapshot", { why });
     return why;
   }
@@ -138,10 +138,10 @@ export class SnapshotReceiver {
   }
 
   /** Checks the free space again, because the announced size is an estimate and other programs write to the disk too. */
-  async #checkRoom({ bytes }: Receiving): Promise<void> {
+  async #assertFreeSpace({ receivedBytes }: IncomingSnapshot): Promise<void> {
     const free = await this.#freeBytes();
-    if (free >= reserveFor(bytes)) return;
-    throw new Error(`the disk has ${free} bytes left after ${bytes} of the snapshot: free at least the size of the store`);
+    if (free >= requiredHeadroomBytes(receivedBytes)) return;
+    throw new Error(`the disk has ${free} bytes left after ${receivedBytes} of the snapshot: free at least the size of the store`);
   }
 
   async #begin(chunk: SnapshotChunk): Promise<void> {
@@ -150,19 +150,19 @@ export class SnapshotReceiver {
     const state = MemberState.bytes(head.state);
     const meta = { index: index(head.index), term: term(head.term), membership: ClusterMembers.decode(state).raftMembership() };
     const replacement = await this.#options.backend.beginReplace();
-    this.#current = { stream: chunk.stream, replacement, meta, state, expected: 0, total: 0, bytes: 0 };
+    this.#current = { stream: chunk.stream, replacement, meta, state, nextSequence: 0, totalChecksum: 0, receivedBytes: 0 };
   }
 
-  async #finish(current: Receiving, chunk: SnapshotChunk): Promise<SnapshotAnswerInit> {
+  async #finish(current: IncomingSnapshot, chunk: SnapshotChunk): Promise<SnapshotAnswerInit> {
     this.#current = undefined;
     const { stream, replacement, meta, state } = current;
-    if (current.total !== chunk.total) {
+    if (current.totalChecksum !== chunk.total) {
       await replacement.abandon();
-      return { stream, taken: current.expected, refused: "total checksum mismatch" };
+      return { stream, taken: current.nextSequence, refused: "total checksum mismatch" };
     }
-    const isInstalled = await this.#options.offer({ meta, state, replacement });
+    const isInstalled = await this.#options.install({ meta, state, replacement });
     if (!isInstalled) await replacement.abandon();
     // Report success even if the snapshot was not installed: in that case the log has caught up in the meantime.
-    return { stream, taken: current.expected, done: true };
+    return { stream, taken: current.nextSequence, done: true };
   }
 }

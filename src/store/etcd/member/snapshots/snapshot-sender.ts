@@ -81,8 +81,8 @@ export class SnapshotSender {
     }
   }
 
-  onAnswer(from: MemberId, answer: SnapshotAnswer): void {
-    this.#transfers.get(from)?.onAnswer(answer);
+  onAnswer(from: MemberId, response: SnapshotAnswer): void {
+    this.#transfers.get(from)?.onAnswer(response);
   }
 }
 
@@ -101,11 +101,11 @@ class Transfer {
   readonly #to: MemberId;
   readonly #newStream: () => number;
   readonly #stream: number;
-  readonly #pace: Pace;
+  readonly #congestionWindow: Pace;
   readonly #unacknowledged: SentChunk[] = [];
   #bytesInFlight = 0;
   /** The echoes that were sent since the last progress. */
-  readonly #echoes = new Set<number>();
+  readonly #pendingEchoes = new Set<number>();
   #resends = 0;
   #lastProgressMs: number;
   #lastPingResponseMs: number;
@@ -120,29 +120,33 @@ class Transfer {
     this.#newStream = newStream;
     this.#stream = newStream();
     const bytesMax = SNAPSHOT_CHUNK_BYTES * SNAPSHOT_WINDOW_CHUNKS;
-    this.#pace = new Pace({ bytesMin: SNAPSHOT_WINDOW_BYTES_MIN, bytesMax, queueingMax: options.config.electionMs * QUEUEING_SHARE });
+    this.#congestionWindow = new Pace({
+      bytesMin: SNAPSHOT_WINDOW_BYTES_MIN,
+      bytesMax,
+      queueingMax: options.config.electionMs * QUEUEING_SHARE,
+    });
     this.#lastProgressMs = options.clock.monotonicMs();
     this.#lastPingResponseMs = this.#lastProgressMs;
   }
 
   async run(snapshot: BackendSnapshot, sizeBytes: number): Promise<void> {
     const { peers, clock, chunkBytes } = this.#options;
-    const nextBytes = (): number => Math.min(chunkBytes, this.#pace.bytes / SNAPSHOT_WINDOW_CHUNKS);
+    const nextBytes = (): number => Math.min(chunkBytes, this.#congestionWindow.bytes / SNAPSHOT_WINDOW_CHUNKS);
     for await (const chunk of splitIntoChunks(snapshot, { stream: this.#stream, sizeBytes }, nextBytes)) {
       const bytes = [...(chunk.key ?? []), ...(chunk.value ?? [])].reduce((sum, part) => sum + part.length, 0);
       this.#unacknowledged.push({ chunk, bytes, sentAt: clock.monotonicMs() });
       this.#bytesInFlight += bytes;
       peers.sendSnapshotChunk(this.#to, chunk);
-      while (this.#bytesInFlight >= this.#pace.bytes) await this.#wait();
+      while (this.#bytesInFlight >= this.#congestionWindow.bytes) await this.#wait();
     }
     while (!this.#isDone) await this.#wait();
   }
 
-  onAnswer(answer: SnapshotAnswer): void {
-    if (this.#echoes.has(answer.stream)) this.#resend();
-    else if (answer.stream !== this.#stream) return;
-    else if (answer.refused !== "") this.#onRefused(answer);
-    else this.#onAcknowledged(answer);
+  onAnswer(response: SnapshotAnswer): void {
+    if (this.#pendingEchoes.has(response.stream)) this.#resend();
+    else if (response.stream !== this.#stream) return;
+    else if (response.refused !== "") this.#onRefused(response);
+    else this.#onAcknowledged(response);
     this.#wake();
   }
 
@@ -151,14 +155,18 @@ class Transfer {
     this.isRefused = true;
   }
 
-  #onAcknowledged({ taken, done }: SnapshotAnswer): void {
+  #onAcknowledged({ taken: acceptedChunks, done }: SnapshotAnswer): void {
     const now = this.#options.clock.monotonicMs();
     this.#isDone ||= done;
-    for (let first = this.#unacknowledged[0]; first !== undefined && (first.chunk.sequence ?? 0) < taken; first = this.#unacknowledged[0]) {
+    for (
+      let first = this.#unacknowledged[0];
+      first !== undefined && (first.chunk.sequence ?? 0) < acceptedChunks;
+      first = this.#unacknowledged[0]
+    ) {
       this.#unacknowledged.shift();
-      this.#pace.acknowledged({ ...first, bytesInFlight: this.#bytesInFlight }, now);
+      this.#congestionWindow.acknowledged({ ...first, bytesInFlight: this.#bytesInFlight }, now);
       this.#bytesInFlight -= first.bytes;
-      this.#echoes.clear();
+      this.#pendingEchoes.clear();
       this.#resends = 0;
       this.#lastProgressMs = now;
     }
@@ -166,7 +174,7 @@ class Transfer {
 
   /** Resends are limited, because a restarted receiver responds to every echo but accepts no chunk. */
   #resend(): void {
-    this.#echoes.clear();
+    this.#pendingEchoes.clear();
     this.#resends++;
     if (this.#resends > SNAPSHOT_RESENDS_MAX) this.#failure = "the receiver has lost the stream";
     else for (const { chunk } of this.#unacknowledged) this.#options.peers.sendSnapshotChunk(this.#to, chunk);
@@ -178,7 +186,7 @@ class Transfer {
     const { clock, config } = this.#options;
     await new Promise<void>((resolve) => {
       const timer = clock.after(config.electionMs, () => {
-        this.#onSilence();
+        this.#onResponseTimeout();
         resolve();
       });
       this.#wake = () => {
@@ -188,18 +196,18 @@ class Transfer {
     });
   }
 
-  #onSilence(): void {
+  #onResponseTimeout(): void {
     const { peers, clock, config } = this.#options;
     const now = clock.monotonicMs();
     const stallMs = deriveTimeouts(config).snapshotStallMs + this.#bytesInFlight / SNAPSHOT_BYTES_PER_MS_MIN;
-    const isGone = now - Math.max(this.#lastPingResponseMs, this.#lastProgressMs) > stallMs;
-    if (isGone || now - this.#lastProgressMs > stallMs + SNAPSHOT_CHUNK_MS_MAX) this.#failure = "no answer";
+    const isUnresponsive = now - Math.max(this.#lastPingResponseMs, this.#lastProgressMs) > stallMs;
+    if (isUnresponsive || now - this.#lastProgressMs > stallMs + SNAPSHOT_CHUNK_MS_MAX) this.#failure = "no answer";
     const stream = this.#newStream();
-    this.#echoes.add(stream);
+    this.#pendingEchoes.add(stream);
     if (!peers.sendSnapshotChunk(this.#to, { stream, sequence: 1 })) this.#failure ??= this.#linkFailureReason(now);
     // Also ping the receiver. The echo has to wait while a snapshot is being installed, but a ping is answered immediately.
-    void peers.call(this.#to, { kind: CallKind.NONE }).then((answer) => {
-      if (answer !== "unreachable") this.#lastPingResponseMs = clock.monotonicMs();
+    void peers.call(this.#to, { kind: CallKind.NONE }).then((response) => {
+      if (response !== "unreachable") this.#lastPingResponseMs = clock.monotonicMs();
     });
   }
 

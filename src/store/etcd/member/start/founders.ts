@@ -5,14 +5,14 @@ import { readChecksummedFile, writeChecksummedFile } from "./checksummed-file.js
 // Stores the cluster's initial members in a file next to the WAL. Replaying the log from its first entry needs that
 // membership, and the flags cannot supply it because they may have changed.
 
-const foundersPath = (walDirectory: string): string => `${walDirectory}/founders`;
+const initialMembersPath = (walDirectory: string): string => `${walDirectory}/founders`;
 
-export async function writeFounders(disk: Disk, walDirectory: string, founders: ClusterMembers): Promise<void> {
-  await writeChecksummedFile(disk, foundersPath(walDirectory), founders.encode());
+export async function writeInitialMembers(disk: Disk, walDirectory: string, members: ClusterMembers): Promise<void> {
+  await writeChecksummedFile(disk, initialMembersPath(walDirectory), members.encode());
 }
 
 /** Returns undefined if the file is missing or damaged. A replay of the whole log then needs other evidence of the initial members. */
-export async function readFounders(disk: Disk, walDirectory: string): Promise<ClusterMembers | undefined> {
-  const encoded = await readChecksummedFile(disk, foundersPath(walDirectory));
+export async function readInitialMembers(disk: Disk, walDirectory: string): Promise<ClusterMembers | undefined> {
+  const encoded = await readChecksummedFile(disk, initialMembersPath(walDirectory));
   return typeof encoded === "string" ? undefined : ClusterMembers.decode(encoded);
 }

@@ -4,7 +4,7 @@ import type { LogPosition } from "../../../raft/types.js";
 import { AUTH_FROM, AUTH_TO, AuthState } from "../../auth/index.js";
 import type { State } from "../applier.js";
 import type { ClusterMembers } from "../membership/membership.js";
-import type { MemberParts } from "../options.js";
+import type { MemberDeps } from "../options.js";
 import type { StateStore } from "../state-store.js";
 
 // Builds a member's in-memory state (the MVCC index, users and roles) from its backend, at startup and after a snapshot is installed.
@@ -19,8 +19,8 @@ export interface StateHooks {
   onQuotaExceeded: () => void;
 }
 
-export interface LoadParts extends Pick<MemberParts, "beginLoad" | "mvccRange"> {
-  readonly config: Pick<MemberParts["config"], "requestBytesMax" | "txnOpsMax">;
+export interface LoadDeps extends Pick<MemberDeps, "beginLoad" | "mvccRange"> {
+  readonly config: Pick<MemberDeps["config"], "requestBytesMax" | "txnOpsMax">;
 }
 
 export interface LoadSource {
@@ -28,19 +28,19 @@ export interface LoadSource {
   readonly hooks: StateHooks;
   readonly members: ClusterMembers;
   /** The last log entry that the stored state includes. */
-  readonly at: LogPosition;
+  readonly applied: LogPosition;
 }
 
 /** Reads the whole stored state, which also verifies its checksums. Throws BackendDamaged or StoreContradiction if it is corrupt. */
-export async function loadState(parts: LoadParts, { store, hooks, members, at }: LoadSource): Promise<State> {
-  const mvcc = await loadMvcc(parts, store, store.recordSpace(), hooks);
+export async function loadState(deps: LoadDeps, { store, hooks, members, applied }: LoadSource): Promise<State> {
+  const mvcc = await loadMvcc(deps, store, store.recordSpace(), hooks);
   if (members.limits !== undefined) mvcc.setLimits(members.limits);
-  return { mvcc, auth: await loadAuth(store), members, appliedIndex: at.index, appliedTerm: at.term };
+  return { mvcc, auth: await loadAuth(store), members, appliedIndex: applied.index, appliedTerm: applied.term };
 }
 
-async function loadMvcc(parts: LoadParts, backend: Backend, space: Space, hooks: StateHooks): Promise<Mvcc> {
-  const { requestBytesMax, txnOpsMax } = parts.config;
-  const loader = parts.beginLoad({
+async function loadMvcc(deps: LoadDeps, backend: Backend, space: Space, hooks: StateHooks): Promise<Mvcc> {
+  const { requestBytesMax, txnOpsMax } = deps.config;
+  const loader = deps.beginLoad({
     space,
     // These limits affect how entries are applied, so they must not come from local flags. `loadState` sets the replicated values.
     quotaBytes: 0,
@@ -49,7 +49,7 @@ async function loadMvcc(parts: LoadParts, backend: Backend, space: Space, hooks:
     txnOpsMax,
     onQuotaExceeded: () => hooks.onQuotaExceeded(),
   });
-  for await (const pairs of backend.scan(parts.mvccRange)) loader.load(pairs);
+  for await (const pairs of backend.scan(deps.mvccRange)) loader.load(pairs);
   return loader.finish();
 }
 

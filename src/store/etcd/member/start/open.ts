@@ -2,7 +2,7 @@ import { type Index, index, memberId, NO_MEMBER, term } from "../../../../lib/ba
 import { raiseFloor, reaches, UNKNOWN_INDEX } from "../../../raft/index.js";
 import type { Entry, Floor, HardState, LogPosition } from "../../../raft/types.js";
 import type { SalvagedWal, WalPosition, WalRun } from "../../../wal/types.js";
-import type { PromiseRecord } from "./promise.js";
+import type { HardStateRecord } from "./promise.js";
 
 // Pure functions that plan a member's startup from the contents of its disk: the WAL, the applied state, and the hard
 // state record. That record is a separate file with the term, the vote and the WAL's last known end, so that a
@@ -15,26 +15,26 @@ import type { PromiseRecord } from "./promise.js";
 export const BOOTSTRAP_SNAPSHOT: LogPosition = { index: index(1), term: term(1) };
 export const EMPTY_LOG_POSITION: LogPosition = { index: index(0), term: term(0) };
 
-export type FoundLog =
+export type WalOnDisk =
   | { readonly kind: "absent" }
   /** An intact WAL is one contiguous run of entries. A damaged one may consist of several runs. */
   | ({ readonly kind: "sound"; readonly isTailInDoubt: boolean } & SalvagedWal)
   | ({ readonly kind: "damaged"; readonly why: string } & SalvagedWal);
 
-export type FoundState =
+export type StateOnDisk =
   /** There is no checkpoint. */
   | { readonly kind: "empty" }
   | { readonly kind: "damaged"; readonly why: string }
   | { readonly kind: "sound"; readonly checkpoint: LogPosition; readonly hasPeers: boolean };
 
-export interface Findings {
-  readonly record: PromiseRecord | "absent" | "damaged";
-  readonly log: FoundLog;
-  readonly state: FoundState;
+export interface DiskContents {
+  readonly hardStateRecord: HardStateRecord | "absent" | "damaged";
+  readonly log: WalOnDisk;
+  readonly state: StateOnDisk;
   /** The source of the cluster's initial members. "configured" means that the configured members' IDs yield the cluster's ID. */
-  readonly founders: "stored" | "configured" | "unknown";
+  readonly initialMembersSource: "stored" | "configured" | "unknown";
   /** If a version before 0.4.0 left a rebuild unfinished, this is the index that the rebuild had to reach. */
-  readonly oldRebuild: Index | undefined;
+  readonly legacyRebuildIndex: Index | undefined;
   readonly hasConfiguredPeers: boolean;
   /** Both copies of the lineage, the history of --force-new-cluster, are damaged. */
   readonly isLineageDamaged?: boolean;
@@ -76,66 +76,68 @@ export interface ResumePlan {
   readonly logDamage: string | undefined;
 }
 
-export type OpenPlan =
+export type StartupPlan =
   | { readonly kind: "bootstrap" }
   | { readonly kind: "refuse"; readonly refusal: Refusal; readonly why: string }
   | ResumePlan;
 
-export function planOpen(findings: Findings): OpenPlan {
-  const { record, log, isForced } = findings;
-  if (record === "absent" && log.kind === "absent" && findings.state.kind === "empty") return { kind: "bootstrap" };
-  const state = markDamagedIfGap(findings.state, log);
+export function planStartup(onDisk: DiskContents): StartupPlan {
+  const { hardStateRecord, log, isForced } = onDisk;
+  if (hardStateRecord === "absent" && log.kind === "absent" && onDisk.state.kind === "empty") return { kind: "bootstrap" };
+  const state = markDamagedIfGap(onDisk.state, log);
   const base = state.kind === "sound" ? state.checkpoint : ((log.kind === "absent" ? undefined : log.start) ?? EMPTY_LOG_POSITION);
-  const hasPeers = peersExist(findings, state);
-  const end = determineLogEnd(findings, base);
-  const usable = findUsableRun(findings, base, end);
-  const hardState = recoverHardState(findings, base, usable);
-  const last = usable?.entries.at(-1) ?? base;
-  const floor = computeFloor(findings, { end, last, hardState, hasPeers });
+  const hasPeers = peersExist(onDisk, state);
+  const end = determineLogEnd(onDisk, base);
+  const usableRun = findUsableRun(onDisk, base, end);
+  const hardState = recoverHardState(onDisk, base, usableRun);
+  const last = usableRun?.entries.at(-1) ?? base;
+  const floor = computeFloor(onDisk, { end, last, hardState, hasPeers });
   const stateDamage = state.kind === "damaged" ? state.why : undefined;
   const logDamage = log.kind === "damaged" ? log.why : end.why;
-  const source = chooseStateSource(findings, state, { base, hasPeers });
-  const refuse = (refusal: Refusal, why: string): OpenPlan => ({ kind: "refuse", refusal, why });
+  const source = chooseStateSource(onDisk, state, { base, hasPeers });
+  const refuse = (refusal: Refusal, why: string): StartupPlan => ({ kind: "refuse", refusal, why });
 
   if (source === undefined) return refuse("onlyStateLost", stateDamage ?? "the stored state is missing");
   if (!isForced) {
-    if (typeof record !== "string" && record.isRetired) return refuse("oldCopy", "another member has seen a later start of this directory");
-    if (findings.isLineageDamaged) return refuse("lineageUnknown", "both copies of the cluster's lineage are damaged");
-    if (hasPeers && record === "damaged") return refuse("votesUnknown", "both copies of the promise record are damaged");
-    if (hasPeers && !areVotesKnown(findings, base, end)) return refuse("votesUnknown", logDamage ?? "the log is missing");
+    if (typeof hardStateRecord !== "string" && hardStateRecord.isRetired)
+      return refuse("oldCopy", "another member has seen a later start of this directory");
+    if (onDisk.isLineageDamaged) return refuse("lineageUnknown", "both copies of the cluster's lineage are damaged");
+    if (hasPeers && hardStateRecord === "damaged") return refuse("votesUnknown", "both copies of the promise record are damaged");
+    if (hasPeers && !areVotesKnown(onDisk, base, end)) return refuse("votesUnknown", logDamage ?? "the log is missing");
     if (!hasPeers && floor?.isProven) return refuse("onlyLogLost", logDamage ?? "an earlier start found entries missing");
   }
-  const soundLogAction = usable === undefined ? "reset" : "keep";
+  const soundLogAction = usableRun === undefined ? "reset" : "keep";
   const logAction = log.kind === "sound" ? soundLogAction : "rewrite";
-  const entries = usable?.entries ?? [];
+  const entries = usableRun?.entries ?? [];
   return { kind: "resume", state: source, log: logAction, base, entries, hardState, floor, hasPeers, stateDamage, logDamage };
 }
 
 const isSamePosition = (a: LogPosition | undefined, b: LogPosition): boolean => a?.index === b.index && a.term === b.term;
-const readableRecord = ({ record }: Findings): PromiseRecord | undefined => (typeof record === "string" ? undefined : record);
+const intactRecord = ({ hardStateRecord }: DiskContents): HardStateRecord | undefined =>
+  typeof hardStateRecord === "string" ? undefined : hardStateRecord;
 
 /** After damage to its own journal, LevelDB silently falls back to an older checkpoint. The entries in between may be gone. */
-function markDamagedIfGap(state: FoundState, log: FoundLog): FoundState {
+function markDamagedIfGap(state: StateOnDisk, log: WalOnDisk): StateOnDisk {
   const start = log.kind === "absent" ? undefined : log.start;
   if (state.kind !== "sound" || start === undefined || state.checkpoint.index >= start.index) return state;
   return { kind: "damaged", why: `the stored state ends at index ${state.checkpoint.index}, and the log begins after ${start.index}` };
 }
 
 /** Whether the cluster has other voters. The flags may be out of date, so they are the last resort. */
-function peersExist(findings: Findings, state: FoundState): boolean {
-  return state.kind === "sound" ? state.hasPeers : (readableRecord(findings)?.hasPeers ?? findings.hasConfiguredPeers);
+function peersExist(onDisk: DiskContents, state: StateOnDisk): boolean {
+  return state.kind === "sound" ? state.hasPeers : (intactRecord(onDisk)?.hasPeers ?? onDisk.hasConfiguredPeers);
 }
 
 function chooseStateSource(
-  { founders, log, isForced }: Findings,
-  state: FoundState,
+  { initialMembersSource, log, isForced }: DiskContents,
+  state: StateOnDisk,
   { base, hasPeers }: { readonly base: LogPosition; readonly hasPeers: boolean },
 ): ResumePlan["state"] | undefined {
   if (state.kind === "sound") return "load";
   const canFetch = hasPeers && !isForced;
   // Older clusters applied their first entries under the settings of that time. A snapshot reflects those, but a replay may not.
-  const prefersSnapshot = canFetch && founders !== "stored" && state.kind === "damaged";
-  if (isSamePosition(base, BOOTSTRAP_SNAPSHOT) && founders !== "unknown" && !prefersSnapshot) return "replay";
+  const prefersSnapshot = canFetch && initialMembersSource !== "stored" && state.kind === "damaged";
+  if (isSamePosition(base, BOOTSTRAP_SNAPSHOT) && initialMembersSource !== "unknown" && !prefersSnapshot) return "replay";
   // A joining member starts with an empty log, regardless of which peers its flags list.
   const isJoining = log.kind === "sound" && base.index === 0 && state.kind === "empty" && !isForced;
   return canFetch || isJoining ? "snapshot" : undefined;
@@ -152,21 +154,23 @@ interface LogEnd {
   readonly why: string | undefined;
 }
 
-function determineLogEnd(findings: Findings, base: LogPosition): LogEnd {
-  const { log } = findings;
-  const record = readableRecord(findings);
+function determineLogEnd(onDisk: DiskContents, base: LogPosition): LogEnd {
+  const { log } = onDisk;
+  const hardStateRecord = intactRecord(onDisk);
   // `cleanEnd` is the last entry at a clean shutdown. Older versions do not update it, so ignore it if the log or the
   // state has advanced since.
-  const hasMovedOn =
-    (log.kind !== "absent" && log.position.batch > (record?.position.batch ?? 0)) || base.index > (record?.cleanEnd?.index ?? 0);
-  const cleanEnd = hasMovedOn ? undefined : record?.cleanEnd;
+  const isRecordStale =
+    (log.kind !== "absent" && log.position.batch > (hardStateRecord?.position.batch ?? 0)) ||
+    base.index > (hardStateRecord?.cleanEnd?.index ?? 0);
+  const cleanEnd = isRecordStale ? undefined : hardStateRecord?.cleanEnd;
   if (log.kind === "absent") return { lastEntry: cleanEnd, isIntact: false, isInDoubt: false, why: "the log is missing" };
   const lastRun = log.runs.at(-1);
   const last = log.isEndKnown ? (lastRun?.entries.at(-1) ?? lastRun?.before) : undefined;
   // An installed snapshot supersedes the log's contents.
   const isInstalling =
-    findings.state.kind === "sound" && isSamePosition(record?.installing, base) && !log.runs.some((run) => entriesAfter(run, base));
-  const why = describeTruncation(log.position, record?.position) ?? (isInstalling ? undefined : describeLogBehindState(last, base));
+    onDisk.state.kind === "sound" && isSamePosition(hardStateRecord?.installing, base) && !log.runs.some((run) => entriesAfter(run, base));
+  const why =
+    describeTruncation(log.position, hardStateRecord?.position) ?? (isInstalling ? undefined : describeLogBehindState(last, base));
   if (last === undefined || why !== undefined) return { lastEntry: cleanEnd, isIntact: false, isInDoubt: false, why };
   const isInDoubt = log.kind === "sound" && log.isTailInDoubt && cleanEnd === undefined;
   const isReplaced = isInstalling && log.kind === "sound";
@@ -191,12 +195,12 @@ function describeLogBehindState(last: LogPosition | undefined, base: LogPosition
 /** Returns the run's entries after `base`, if the run contains that entry. The term must match too: the index alone may be another leader's. */
 function entriesAfter(run: WalRun, base: LogPosition): readonly Entry[] | undefined {
   if (isSamePosition(run.before, base)) return run.entries;
-  const lastEntry = base.index - (run.entries[0]?.index ?? 0);
-  return isSamePosition(run.entries[lastEntry], base) ? run.entries.slice(lastEntry + 1) : undefined;
+  const baseOffset = base.index - (run.entries[0]?.index ?? 0);
+  return isSamePosition(run.entries[baseOffset], base) ? run.entries.slice(baseOffset + 1) : undefined;
 }
 
 /** Returns the newest run of entries that continues from `base`. Every run is a valid log that this member once had. */
-function findUsableRun({ log }: Findings, base: LogPosition, end: LogEnd): Pick<WalRun, "entries" | "hardState"> | undefined {
+function findUsableRun({ log }: DiskContents, base: LogPosition, end: LogEnd): Pick<WalRun, "entries" | "hardState"> | undefined {
   if (log.kind === "absent") return undefined;
   for (const run of log.runs.toReversed()) {
     const [first] = run.entries;
@@ -209,20 +213,24 @@ function findUsableRun({ log }: Findings, base: LogPosition, end: LogEnd): Pick<
 }
 
 /** Term and vote are written to the record and to the log at the same time, so either may be the newer one. */
-function recoverHardState(findings: Findings, base: LogPosition, usable: Pick<WalRun, "entries" | "hardState"> | undefined): HardState {
-  const record = readableRecord(findings);
-  const logged = findings.log.kind === "absent" ? [] : findings.log.runs.map((run) => run.hardState);
-  const all = [...logged, ...(record === undefined ? [] : [record])];
-  const newest = Math.max(base.term, ...all.map((each) => each.term));
-  const vote = all.find((each) => each.term === newest && each.vote !== NO_MEMBER)?.vote ?? NO_MEMBER;
-  const commit = Math.min(usable?.hardState.commit ?? 0, usable?.entries.at(-1)?.index ?? 0);
-  return { term: term(newest), vote: memberId(vote), commit: index(Math.max(commit, base.index)) };
+function recoverHardState(
+  onDisk: DiskContents,
+  base: LogPosition,
+  usableRun: Pick<WalRun, "entries" | "hardState"> | undefined,
+): HardState {
+  const hardStateRecord = intactRecord(onDisk);
+  const walHardStates = onDisk.log.kind === "absent" ? [] : onDisk.log.runs.map((run) => run.hardState);
+  const hardStates = [...walHardStates, ...(hardStateRecord === undefined ? [] : [hardStateRecord])];
+  const newestTerm = Math.max(base.term, ...hardStates.map((each) => each.term));
+  const vote = hardStates.find((each) => each.term === newestTerm && each.vote !== NO_MEMBER)?.vote ?? NO_MEMBER;
+  const commit = Math.min(usableRun?.hardState.commit ?? 0, usableRun?.entries.at(-1)?.index ?? 0);
+  return { term: term(newestTerm), vote: memberId(vote), commit: index(Math.max(commit, base.index)) };
 }
 
-function areVotesKnown(findings: Findings, base: LogPosition, end: LogEnd): boolean {
-  const record = readableRecord(findings);
-  const { log } = findings;
-  if (end.isIntact || (record !== undefined && record.term >= base.term)) return true;
+function areVotesKnown(onDisk: DiskContents, base: LogPosition, end: LogEnd): boolean {
+  const hardStateRecord = intactRecord(onDisk);
+  const { log } = onDisk;
+  if (end.isIntact || (hardStateRecord !== undefined && hardStateRecord.term >= base.term)) return true;
   // The record is missing or stale because an older version ran last, so only the WAL has the votes. It must not be
   // older than the state, as it can be after a crash during a snapshot installation.
   return log.kind === "sound" && log.runs.every((run) => run.hardState.term >= base.term);
@@ -237,11 +245,11 @@ interface FloorFacts {
 }
 
 /** Returns the highest log position that the member may have acknowledged but no longer has, or undefined if nothing is lost. */
-function computeFloor(findings: Findings, { end, last, hardState, hasPeers }: FloorFacts): Floor | undefined {
+function computeFloor(onDisk: DiskContents, { end, last, hardState, hasPeers }: FloorFacts): Floor | undefined {
   const unknown = { term: hardState.term, index: UNKNOWN_INDEX };
-  const isRebuilding = hasPeers && (findings.oldRebuild ?? 0) > hardState.commit;
+  const isRebuilding = hasPeers && (onDisk.legacyRebuildIndex ?? 0) > hardState.commit;
   const losses = [
-    readableRecord(findings)?.floor,
+    intactRecord(onDisk)?.floor,
     { ...(end.lastEntry ?? unknown), isProven: true },
     end.isInDoubt ? { ...unknown, isProven: false } : undefined,
     isRebuilding ? { ...unknown, isProven: true } : undefined,

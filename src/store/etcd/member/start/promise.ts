@@ -3,14 +3,14 @@ import type { Disk, DiskFile } from "../../../../lib/host/index.js";
 import { type Position, StoredPromise } from "../../../../lib/wire/gen/trimast-promise.js";
 import type { Floor, LogPosition } from "../../../raft/types.js";
 import type { WalIdentity, WalPosition } from "../../../wal/types.js";
-import type { RecordedStart } from "../../decision/index.js";
+import type { RecordedBoot } from "../../decision/index.js";
 
 // Persists a member's Raft term and vote, how far its WAL has reached, and its boot history. Each boot has a counter
 // and a random nonce, which peers remember so that they can detect a wiped or copied data directory. The record is kept
 // in two identical files outside the WAL.
 
 /** The facts that a member must not forget. They are stored outside the log, so that a truncated log can be detected. */
-export interface PromiseRecord {
+export interface HardStateRecord {
   readonly identity: WalIdentity;
   readonly term: Term;
   readonly vote: MemberId;
@@ -39,45 +39,46 @@ export interface PromiseRecord {
   /** True if this member raised the NOSPACE alarm for its own disk, and is therefore responsible for clearing it. */
   readonly raisedNoSpace: boolean;
   /** The latest known boot of each peer. */
-  readonly peers: ReadonlyMap<MemberId, RecordedStart>;
+  readonly peers: ReadonlyMap<MemberId, RecordedBoot>;
 }
 
-export const PROMISE_FILES = ["promise.1", "promise.2"] as const;
+export const HARD_STATE_FILES = ["promise.1", "promise.2"] as const;
 /** The file is one sector, which a disk writes atomically. Layout: u32 CRC-32C of the rest, u16 length, the message, zeroes. */
 const FILE_BYTES = 512;
 const CRC_BYTES = 4;
-const HEAD_BYTES = 6;
+const HEADER_BYTES = 6;
 /** This many peer boots and nonces fit in the sector with the other fields. */
-export const PEER_STARTS_MAX = 10;
+export const PEER_BOOTS_MAX = 10;
 export const NONCES_MAX = 16;
 
-function encode(record: PromiseRecord, writeCount: number): Bytes {
+function encode(record: HardStateRecord, writeCount: number): Bytes {
   const { identity, position, floor, peers } = record;
   const starts = [...peers].map(([id, start]) => ({ memberId: id, ...start }));
   const message = StoredPromise.bytes({ ...record, ...identity, ...position, writeCount, floorIsProven: floor?.isProven, peers: starts });
-  check(message.length <= FILE_BYTES - HEAD_BYTES, "the promise record must fit one sector");
+  check(message.length <= FILE_BYTES - HEADER_BYTES, "the promise record must fit one sector");
   const bytes = Buffer.alloc(FILE_BYTES);
   bytes.writeUInt16LE(message.length, CRC_BYTES);
-  bytes.set(message, HEAD_BYTES);
+  bytes.set(message, HEADER_BYTES);
   bytes.writeUInt32LE(crc32c(bytes.subarray(CRC_BYTES)), 0);
   return bytes;
 }
 
 interface RecordCopy {
-  readonly record: PromiseRecord;
+  readonly record: HardStateRecord;
   readonly writeCount: number;
 }
 
-const toLogPosition = (at: Position | undefined): LogPosition | undefined => at && { term: term(at.term), index: index(at.index) };
+const toLogPosition = (position: Position | undefined): LogPosition | undefined =>
+  position && { term: term(position.term), index: index(position.index) };
 
 function decode(stored: Bytes): RecordCopy | "damaged" {
   const bytes = asBuffer(stored);
   if (bytes.length !== FILE_BYTES || bytes.readUInt32LE(0) !== crc32c(bytes.subarray(CRC_BYTES))) return "damaged";
   const messageBytes = bytes.readUInt16LE(CRC_BYTES);
   if (messageBytes === 0) return "damaged";
-  const message = StoredPromise.from(bytes.subarray(HEAD_BYTES, HEAD_BYTES + messageBytes));
+  const message = StoredPromise.from(bytes.subarray(HEADER_BYTES, HEADER_BYTES + messageBytes));
   const floor = toLogPosition(message.floor);
-  const record: PromiseRecord = {
+  const record: HardStateRecord = {
     identity: { clusterId: message.clusterId, memberId: message.memberId },
     term: term(message.term),
     vote: memberId(message.vote),
@@ -101,16 +102,16 @@ function decode(stored: Bytes): RecordCopy | "damaged" {
 /** The result of reading both copies at startup. */
 export interface StoredCopies {
   /** The record is "absent" in a new or restored directory, and in one that was written by a version before 0.4.0. */
-  readonly record: PromiseRecord | "absent" | "damaged";
+  readonly record: HardStateRecord | "absent" | "damaged";
   readonly writeCount: number;
   /** Files that are missing or damaged. */
   readonly unsound: readonly string[];
 }
 
-export async function readPromise(disk: Disk): Promise<StoredCopies> {
-  const copies = await Promise.all(PROMISE_FILES.map((path) => readCopy(disk, path)));
+export async function readHardStateRecord(disk: Disk): Promise<StoredCopies> {
+  const copies = await Promise.all(HARD_STATE_FILES.map((path) => readCopy(disk, path)));
   const [newest] = copies.filter((copy) => typeof copy !== "string").sort((a, b) => b.writeCount - a.writeCount);
-  const unsound = PROMISE_FILES.filter((_, at) => typeof copies[at] === "string");
+  const unsound = HARD_STATE_FILES.filter((_, i) => typeof copies[i] === "string");
   return newest === undefined
     ? { record: copies.includes("damaged") ? "damaged" : "absent", writeCount: 0, unsound }
     : { ...newest, unsound };
@@ -127,10 +128,10 @@ async function readCopy(disk: Disk, path: string): Promise<RecordCopy | "absent"
 }
 
 /** Keeps the record durable. Both copies are overwritten in place and concurrently, which takes the time of one sync and needs no free space. */
-export class PromiseFile {
+export class HardStateFile {
   readonly #disk: Disk;
   readonly #invalidFiles: readonly string[];
-  #record: PromiseRecord;
+  #record: HardStateRecord;
   #writeCount: number;
   #files: readonly DiskFile[] | undefined;
   #lastWrite: Promise<void> = Promise.resolve();
@@ -138,7 +139,7 @@ export class PromiseFile {
   #isClosed = false;
 
   /** Writes nothing yet. */
-  constructor(disk: Disk, stored: StoredCopies, record: PromiseRecord) {
+  constructor(disk: Disk, stored: StoredCopies, record: HardStateRecord) {
     this.#disk = disk;
     this.#invalidFiles = stored.unsound;
     this.#writeCount = stored.writeCount;
@@ -146,12 +147,12 @@ export class PromiseFile {
   }
 
   /** The record with all updates so far, including those that are not durable yet. */
-  get record(): PromiseRecord {
+  get record(): HardStateRecord {
     return this.#record;
   }
 
   /** Resolves when the changes are durable. After a rejection every later call rejects too, and the process must stop. */
-  update(changes: Partial<PromiseRecord>): Promise<void> {
+  update(changes: Partial<HardStateRecord>): Promise<void> {
     this.#record = { ...this.#record, ...changes };
     if (this.#isQueued || this.#isClosed) return this.#lastWrite;
     this.#isQueued = true;
@@ -173,7 +174,7 @@ export class PromiseFile {
       await Promise.all(this.#files.map((file) => file.writeDurably(0, bytes)));
       return;
     }
-    this.#files = await Promise.all(PROMISE_FILES.map((path) => this.#openAndWrite(path, bytes)));
+    this.#files = await Promise.all(HARD_STATE_FILES.map((path) => this.#openAndWrite(path, bytes)));
     // The process that created the files may have been killed before it synced the directory.
     if (this.#invalidFiles.length === 0) await this.#disk.syncDirectory(".");
   }

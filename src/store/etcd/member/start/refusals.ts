@@ -7,7 +7,7 @@ import type { Refusal } from "./open.js";
 // includes advice for the operator.
 
 /** The settings that the advice is built from. `rejoinFix` and `forceFix` replace the default etcdctl instructions. */
-export type Advised = Pick<MemberConfig, "id" | "name" | "advertisePeerUrls" | "rejoinFix" | "forceFix">;
+export type AdviceContext = Pick<MemberConfig, "id" | "name" | "advertisePeerUrls" | "rejoinFix" | "forceFix">;
 
 /** Thrown if the data directory belongs to another member or cluster. The message names its owner and says what to do. */
 export class WrongDirectory extends Error {
@@ -15,7 +15,7 @@ export class WrongDirectory extends Error {
 }
 
 /** Programs written for version 0.4.0 handle only four reason codes, so each newer one is mapped to the closest of those. */
-const PUBLISHED = {
+const PUBLIC_REASON_CODES = {
   votesUnknown: "votesUnknown",
   lineageUnknown: "votesUnknown",
   oldCopy: "oldCopy",
@@ -27,21 +27,21 @@ const PUBLISHED = {
 /** The data directory is damaged in a way that the member cannot repair by itself. Nothing in it was deleted. */
 export class CannotRecover extends Error {
   override readonly name = "CannotRecover";
-  readonly refusal: (typeof PUBLISHED)[Refusal];
+  readonly refusal: (typeof PUBLIC_REASON_CODES)[Refusal];
 
-  constructor(refusal: Refusal, why: string, config: Advised) {
+  constructor(refusal: Refusal, why: string, config: AdviceContext) {
     super(`${why}. ${buildAdvice(refusal, config)}`);
-    this.refusal = PUBLISHED[refusal];
+    this.refusal = PUBLIC_REASON_CODES[refusal];
   }
 }
 
-function describeMemberReplacement({ id, name, advertisePeerUrls, rejoinFix }: Advised): string {
+function describeMemberReplacement({ id, name, advertisePeerUrls, rejoinFix }: AdviceContext): string {
   const commands = `etcdctl member remove ${hexId(id)}; etcdctl member add ${name} --peer-urls=${advertisePeerUrls.join()}`;
   return rejoinFix ?? `replace the member (${commands}), move its directory away, and start it with the state "existing"`;
 }
 
 /** Returns the error for a member that started with an empty directory, and then met a peer that knows its previous one. */
-export function createEmptiedDirectoryError(config: Advised): StartRefused {
+export function createWipedDirectoryError(config: AdviceContext): StartRefused {
   return new StartRefused({
     reason: "lostData",
     what: `${config.name} began with an empty directory, but another member has seen it run before`,
@@ -49,20 +49,20 @@ export function createEmptiedDirectoryError(config: Advised): StartRefused {
   });
 }
 
-export function buildAdvice(refusal: Refusal, config: Advised): string {
-  const replace = describeMemberReplacement(config);
-  const force = config.forceFix ?? "start it once with --force-new-cluster";
+export function buildAdvice(refusal: Refusal, config: AdviceContext): string {
+  const replaceAdvice = describeMemberReplacement(config);
+  const forceAdvice = config.forceFix ?? "start it once with --force-new-cluster";
   switch (refusal) {
     case "votesUnknown":
-      return `This member's votes are unknown: ${replace}`;
+      return `This member's votes are unknown: ${replaceAdvice}`;
     case "oldCopy":
-      return `The directory was emptied or put back from a copy, so this member has forgotten its votes and acknowledged entries: put the current directory back, or ${replace}`;
+      return `The directory was emptied or put back from a copy, so this member has forgotten its votes and acknowledged entries: put the current directory back, or ${replaceAdvice}`;
     case "lineageUnknown":
-      return `Nothing was changed: copy lineage.1 from another member, or ${replace}. If there is no other member, delete lineage.1 and lineage.2`;
+      return `Nothing was changed: copy lineage.1 from another member, or ${replaceAdvice}. If there is no other member, delete lineage.1 and lineage.2`;
     case "logAbsent":
-      return `Nothing was changed: mount its disk or put its files back, and start again. If it is lost for good, and the other members have a leader: ${replace}. Without them, restore a snapshot, or force a single-member cluster: ${force}`;
+      return `Nothing was changed: mount its disk or put its files back, and start again. If it is lost for good, and the other members have a leader: ${replaceAdvice}. Without them, restore a snapshot, or force a single-member cluster: ${forceAdvice}`;
     case "onlyLogLost":
-      return `Acknowledged writes may be missing, and no other member has them. Nothing was changed: repair the file, restore a snapshot, or continue with the readable entries: ${force}`;
+      return `Acknowledged writes may be missing, and no other member has them. Nothing was changed: repair the file, restore a snapshot, or continue with the readable entries: ${forceAdvice}`;
     case "onlyStateLost":
       return "There is no other member to rebuild the state from. Nothing was changed: repair the file, or restore a snapshot";
   }

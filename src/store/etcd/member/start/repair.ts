@@ -1,25 +1,25 @@
-import { listSetAside, removeSetAside } from "../../../disposal/index.js";
+import { listQuarantined, removeQuarantined } from "../../../disposal/index.js";
 import type { Raft } from "../../../raft/types.js";
 import { EtcdError } from "../../api/index.js";
 import type { Backoff } from "../backoff.js";
 import type { MemberCounters } from "../counters.js";
 import type { Loop } from "../loop.js";
-import type { MemberParts } from "../options.js";
-import { isDamage, type StateStore } from "../state-store.js";
-import type { PromiseFile } from "./promise.js";
+import type { MemberDeps } from "../options.js";
+import { isCorruptionError, type StateStore } from "../state-store.js";
+import type { HardStateFile } from "./promise.js";
 import { CannotRecover } from "./refusals.js";
 
-export interface RepairParts {
-  readonly parts: Pick<MemberParts, "host" | "config" | "walDirectory" | "onRule">;
+export interface RepairDeps {
+  readonly parts: Pick<MemberDeps, "host" | "config" | "walDirectory" | "onRule">;
   readonly store: StateStore;
   readonly raft: Pick<Raft, "floor" | "status">;
   /** The file with the Raft term and vote, which also records whether there are other members. */
-  readonly promise: Pick<PromiseFile, "record">;
+  readonly promise: Pick<HardStateFile, "record">;
   readonly loop: Pick<Loop, "enqueue" | "isStopped">;
   readonly counters: MemberCounters;
   readonly backoff: Backoff;
   /** Called when the state can no longer be read or updated. */
-  readonly stateLost: (error: EtcdError) => void;
+  readonly onStateLost: (error: EtcdError) => void;
   readonly fatal: (error: unknown) => void;
 }
 
@@ -28,23 +28,23 @@ const ALL_KEYS = { from: "", to: "\u0100" };
 
 /** Repairs a running member by discarding its damaged state and fetching a new one. Damaged files are removed once the new ones are verified. */
 export class Repair {
-  readonly #deps: RepairParts;
+  readonly #deps: RepairDeps;
   /** The commit index at startup. A replayed state must reach it before it can replace the damaged one. */
   readonly #commitAtStart: number;
   #mayHaveDamagedFiles = true;
   #isCleaning = false;
 
-  constructor(parts: RepairParts) {
+  constructor(parts: RepairDeps) {
     this.#deps = parts;
     this.#commitAtStart = parts.raft.status().commit;
   }
 
   /** Handles every error from the stored state. Corruption is repaired if there are other members. Any other error is fatal. */
   handleStateError(error: unknown): void {
-    const { parts, store, promise, loop, counters, backoff, stateLost, fatal } = this.#deps;
-    if (!isDamage(error)) return fatal(error);
+    const { parts, store, promise: hardStateFile, loop, counters, backoff, onStateLost, fatal } = this.#deps;
+    if (!isCorruptionError(error)) return fatal(error);
     if (store.isDamaged || loop.isStopped) return;
-    if (!promise.record.hasPeers)
+    if (!hardStateFile.record.hasPeers)
       return fatal(new CannotRecover("onlyStateLost", `the stored state is damaged: ${error.message}`, parts.config));
     parts.host.log.error("rebuilding the stored state from the other members", { why: `the stored state is damaged: ${error.message}` });
     counters.statesLost++;
@@ -54,7 +54,7 @@ export class Repair {
     store.markDamaged();
     loop.enqueue({ kind: "stateLost" });
     // Defer the call, which closes all watches, because the failed read may have come from one of them.
-    parts.host.clock.soon(() => stateLost(new EtcdError("unhealthy")));
+    parts.host.clock.soon(() => onStateLost(new EtcdError("unhealthy")));
   }
 
   /** Removes the quarantined copies of the damaged files once the repair is complete. It is called periodically. */
@@ -65,7 +65,7 @@ export class Repair {
     this.#isCleaning = true;
     this.#mayHaveDamagedFiles = false;
     try {
-      const paths = (await Promise.all(directories.map((directory) => listSetAside(host.disk, directory)))).flat();
+      const paths = (await Promise.all(directories.map((directory) => listQuarantined(host.disk, directory)))).flat();
       if (paths.length > 0) await this.#verifyAndRemove(directories);
     } catch (error) {
       this.#mayHaveDamagedFiles = true;
@@ -83,7 +83,7 @@ export class Repair {
     for (const directory of directories) {
       if (!this.#isFullyRepaired()) throw new EtcdError("unhealthy");
       const proof = { isStateVerified: store.condition === "sound", isLogComplete: raft.floor() === undefined };
-      const paths = await removeSetAside(parts.host.disk, directory, proof);
+      const paths = await removeQuarantined(parts.host.disk, directory, proof);
       if (paths.length === 0) continue;
       parts.onRule?.("repairVerified");
       parts.host.log.info("the repair is complete: removed the damaged files", { files: paths.join() });

@@ -42,7 +42,7 @@ export async function restoredSource(replay: Replay, { entries, alarms }: EtcdTa
       if (data) yield { index: index(state.appliedIndex + 1), term: state.appliedTerm, kind: "command", data };
     }
   }
-  return { kind: "restored", state, tail: tail(), promised: { term: state.appliedTerm, vote: NO_MEMBER } };
+  return { kind: "restored", state, unappliedEntries: tail(), termAndVote: { term: state.appliedTerm, vote: NO_MEMBER } };
 }
 
 async function loadWithoutLimits({ backend, beginLoad, mvccRange }: Replay): Promise<State["mvcc"]> {

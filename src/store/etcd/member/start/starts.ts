@@ -1,9 +1,9 @@
 import type { MemberId } from "../../../../lib/base/index.js";
 import type { Start } from "../../../../lib/wire/gen/trimast-peer.js";
-import { compareWithRecordedStart, directoryTag } from "../../decision/index.js";
-import type { StartsPort } from "../../peer/index.js";
+import { compareWithRecordedBoot, directoryTag } from "../../decision/index.js";
+import type { BootRecords } from "../../peer/index.js";
 import type { ClusterMembers } from "../membership/membership.js";
-import { PEER_STARTS_MAX, type PromiseFile } from "./promise.js";
+import { type HardStateFile, PEER_BOOTS_MAX } from "./promise.js";
 import { hasOtherVoters } from "./survey.js";
 
 /**
@@ -11,45 +11,45 @@ import { hasOtherVoters } from "./survey.js";
  * boot (`Start` in the protocol) is a counter and a random nonce, which the peer sends in its handshake. The records
  * are persisted next to the Raft term and vote.
  */
-export class PeerStarts implements StartsPort {
-  readonly #promise: PromiseFile;
+export class PeerBootRecords implements BootRecords {
+  readonly #hardStateFile: HardStateFile;
   readonly #fatal: (error: unknown) => void;
 
-  constructor(promise: PromiseFile, fatal: (error: unknown) => void) {
-    this.#promise = promise;
+  constructor(hardStateFile: HardStateFile, fatal: (error: unknown) => void) {
+    this.#hardStateFile = hardStateFile;
     this.#fatal = fatal;
   }
 
   /** This member's current boot, as it is sent to peers. */
   get own(): Start {
-    const { starts, nonces, hasOneTag = false } = this.#promise.record;
+    const { starts, nonces, hasOneTag = false } = this.#hardStateFile.record;
     return { count: starts, nonce: nonces[0] ?? 0, earlierNonces: nonces.slice(1), hasOneTag };
   }
 
   /** Returns the part of the peer's recorded nonce that identifies its data directory. */
   seenTag(id: MemberId): number | undefined {
-    const seen = this.#promise.record.peers.get(id);
-    return seen && directoryTag(seen.nonce);
+    const recordedBoot = this.#hardStateFile.record.peers.get(id);
+    return recordedBoot && directoryTag(recordedBoot.nonce);
   }
 
   /** False if `boot` contradicts the peer's recorded boot. If the recorded one is too old to compare, the peer is trusted. */
-  isCurrent(id: MemberId, start: Start): boolean {
-    return compareWithRecordedStart(this.#promise.record.peers.get(id), start) !== "contradicts";
+  isCurrent(id: MemberId, boot: Start): boolean {
+    return compareWithRecordedBoot(this.#hardStateFile.record.peers.get(id), boot) !== "contradicts";
   }
 
   record(id: MemberId, { count, nonce }: Start): void {
-    const { peers } = this.#promise.record;
+    const { peers } = this.#hardStateFile.record;
     const recorded = peers.get(id);
-    if (recorded === undefined && peers.size >= PEER_STARTS_MAX) return;
+    if (recorded === undefined && peers.size >= PEER_BOOTS_MAX) return;
     if (recorded !== undefined && count <= recorded.count) return;
-    this.#promise.update({ peers: new Map(peers).set(id, { count, nonce }) }).catch(this.#fatal);
+    this.#hardStateFile.update({ peers: new Map(peers).set(id, { count, nonce }) }).catch(this.#fatal);
   }
 
   /** Forgets removed peers, and records whether the cluster has other voters. */
   membersChanged(members: ClusterMembers, self: MemberId): void {
-    const { record } = this.#promise;
+    const { record } = this.#hardStateFile;
     const hasPeers = hasOtherVoters(members, self);
     const peers = new Map([...record.peers].filter(([id]) => !members.wasRemoved(id)));
-    if (hasPeers !== record.hasPeers || peers.size < record.peers.size) this.#promise.update({ hasPeers, peers }).catch(this.#fatal);
+    if (hasPeers !== record.hasPeers || peers.size < record.peers.size) this.#hardStateFile.update({ hasPeers, peers }).catch(this.#fatal);
   }
 }

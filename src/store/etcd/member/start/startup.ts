@@ -7,27 +7,27 @@ import type { Wal, WalOptions, WalPosition } from "../../../wal/types.js";
 import { nextNonce } from "../../decision/index.js";
 import type { State } from "../applier.js";
 import { JITTER_MS, KEEP_BYTES, LEADERLESS_RETRY_MS, PROPOSAL_BYTES_MAX, STAGGER_MS, TICK_MS } from "../limits.js";
-import { ownLimits } from "../membership/cluster-version.js";
-import { FORCED_FILE, forceNewCluster, recordForce, type Survivor } from "../membership/force.js";
+import { localLimits } from "../membership/cluster-version.js";
+import { FORCED_FILE, forceNewCluster, type SurvivorStorage, updateForcedMarker } from "../membership/force.js";
 import { type Lineage, writeLineage } from "../membership/lineage.js";
 import { ClusterMembers, decodeChange } from "../membership/membership.js";
-import type { MemberParts } from "../options.js";
+import type { MemberDeps } from "../options.js";
 import { checkpointMeta } from "../snapshots/checkpoints.js";
 import type { StateStore } from "../state-store.js";
 import { REPLICATED_LIMITS_VERSION, SUPPORTED_CLUSTER_VERSION } from "../versions.js";
-import { writeFounders } from "./founders.js";
+import { writeInitialMembers } from "./founders.js";
 import { loadState, type StateHooks } from "./load.js";
-import { BOOTSTRAP_SNAPSHOT, EMPTY_LOG_POSITION, type Findings, planOpen, type ResumePlan } from "./open.js";
-import { NONCES_MAX, PromiseFile, type PromiseRecord } from "./promise.js";
+import { BOOTSTRAP_SNAPSHOT, type DiskContents, EMPTY_LOG_POSITION, planStartup, type ResumePlan } from "./open.js";
+import { HardStateFile, type HardStateRecord, NONCES_MAX } from "./promise.js";
 import { CannotRecover } from "./refusals.js";
-import { hasOtherVoters, legacyRebuildMarkerPath, type Survey, surveyMember } from "./survey.js";
+import { hasOtherVoters, legacyRebuildMarkerPath, type MemberScan, scanMemberStorage } from "./survey.js";
 
 // Opens a member's storage, repairs it if necessary, and creates its Raft instance.
 
-interface Started {
+interface StartedStorage {
   readonly store: StateStore;
   readonly wal: Wal;
-  readonly promise: PromiseFile;
+  readonly hardStateFile: HardStateFile;
   readonly raft: Raft;
   readonly state: State;
   readonly hardState: HardState;
@@ -36,24 +36,24 @@ interface Started {
   readonly lineage: Lineage;
 }
 
-export interface OpenedStorage extends Started {
+export interface OpenedStorage extends StartedStorage {
   /** True if the WAL was created just now. */
-  readonly isBirth: boolean;
+  readonly isFirstBoot: boolean;
 }
 
 /** Scans the data directory, plans the startup, and executes the plan. It is safe to call again after a failure or a crash. */
-export async function openStorage(parts: MemberParts): Promise<OpenedStorage> {
+export async function openStorage(deps: MemberDeps): Promise<OpenedStorage> {
   const hooks: StateHooks = { onQuotaExceeded: () => {} };
   const deferred: { startup?: Startup } = {};
-  const survey = await surveyMember(parts, { hooks, onSegment: async (position) => deferred.startup?.onSegment(position) });
-  const startup = new Startup(parts, survey, hooks);
+  const scan = await scanMemberStorage(deps, { hooks, onSegment: async (position) => deferred.startup?.onSegment(position) });
+  const startup = new Startup(deps, scan, hooks);
   deferred.startup = startup;
   try {
-    const plan = planOpen(survey.findings);
-    if (plan.kind === "refuse") throw new CannotRecover(plan.refusal, plan.why, parts.config);
+    const plan = planStartup(scan.onDisk);
+    if (plan.kind === "refuse") throw new CannotRecover(plan.refusal, plan.why, deps.config);
     const opened = await (plan.kind === "bootstrap" ? startup.bootstrap() : startup.resume(plan));
-    await recordForceFlag(parts, survey);
-    return { ...opened, isBirth: plan.kind === "bootstrap" };
+    await recordForceFlag(deps, scan);
+    return { ...opened, isFirstBoot: plan.kind === "bootstrap" };
   } catch (error) {
     await startup.closeAfterFailure();
     throw error;
@@ -61,82 +61,86 @@ export async function openStorage(parts: MemberParts): Promise<OpenedStorage> {
 }
 
 /** This also runs at the first startup, because the flag may have been copied into the systemd unit of a joining member. */
-async function recordForceFlag({ host, config, onRule }: MemberParts, { hasForceActed }: Survey): Promise<void> {
-  await recordForce(host.disk, { isAsked: config.forceNewCluster, hasActed: hasForceActed });
-  if (!config.forceNewCluster || !hasForceActed) return;
+async function recordForceFlag({ host, config, onRule }: MemberDeps, { wasForceNewClusterApplied }: MemberScan): Promise<void> {
+  await updateForcedMarker(host.disk, { isAsked: config.forceNewCluster, hasActed: wasForceNewClusterApplied });
+  if (!config.forceNewCluster || !wasForceNewClusterApplied) return;
   onRule?.("forceSpent");
   const fix = `start without --force-new-cluster; to force a second time, delete the file ${FORCED_FILE} in this member's directory`;
   host.log.warn("--force-new-cluster has already taken effect", { fix });
 }
 
 class Startup {
-  readonly #parts: MemberParts;
+  readonly #deps: MemberDeps;
   readonly #hooks: StateHooks;
   readonly #store: StateStore;
-  readonly #promise: PromiseFile;
-  #survey: Survey | undefined;
+  readonly #hardStateFile: HardStateFile;
+  #scan: MemberScan | undefined;
   #wal: Wal | undefined;
   #lineage: Lineage;
 
-  constructor(parts: MemberParts, survey: Survey, hooks: StateHooks) {
-    this.#parts = parts;
+  constructor(deps: MemberDeps, scan: MemberScan, hooks: StateHooks) {
+    this.#deps = deps;
     this.#hooks = hooks;
-    this.#survey = survey;
-    this.#store = survey.store;
-    this.#wal = survey.wal;
-    this.#lineage = survey.lineage.lineage === "damaged" ? [] : survey.lineage.lineage;
-    const { record } = survey.copies;
-    this.#promise = new PromiseFile(parts.host.disk, survey.copies, typeof record === "string" ? createFirstRecord(parts, survey) : record);
+    this.#scan = scan;
+    this.#store = scan.store;
+    this.#wal = scan.wal;
+    this.#lineage = scan.lineage.lineage === "damaged" ? [] : scan.lineage.lineage;
+    const { record } = scan.hardStateCopies;
+    this.#hardStateFile = new HardStateFile(
+      deps.host.disk,
+      scan.hardStateCopies,
+      typeof record === "string" ? createFirstRecord(deps, scan) : record,
+    );
   }
 
   onSegment(position: WalPosition): Promise<void> {
-    return this.#promise.update({ position });
+    return this.#hardStateFile.update({ position });
   }
 
   /** Ignores errors while closing, so that they do not hide the original error. */
   async closeAfterFailure(): Promise<void> {
-    await Promise.allSettled([this.#wal?.close(), this.#store.close(), this.#promise.close()]);
+    await Promise.allSettled([this.#wal?.close(), this.#store.close(), this.#hardStateFile.close()]);
   }
 
-  async bootstrap(): Promise<Started> {
-    const { host, config, walDirectory, createWal } = this.#parts;
-    this.#survey = undefined;
-    const isFounder = config.initialMembers.length > 0;
-    const start = isFounder ? BOOTSTRAP_SNAPSHOT : EMPTY_LOG_POSITION;
+  async bootstrap(): Promise<StartedStorage> {
+    const { host, config, walDirectory, createWal } = this.#deps;
+    this.#scan = undefined;
+    const isInitialMember = config.initialMembers.length > 0;
+    const start = isInitialMember ? BOOTSTRAP_SNAPSHOT : EMPTY_LOG_POSITION;
     const hardState = { term: start.term, vote: NO_MEMBER, commit: start.index };
     const members = new ClusterMembers(config.clusterId, config.initialMembers);
-    if (isFounder) members.clusterVersion = SUPPORTED_CLUSTER_VERSION;
+    if (isInitialMember) members.clusterVersion = SUPPORTED_CLUSTER_VERSION;
     await host.disk.makeDirectory(walDirectory);
-    if (isFounder) await writeFounders(host.disk, walDirectory, members);
+    if (isInitialMember) await writeInitialMembers(host.disk, walDirectory, members);
     // Create the WAL before the hard state record, because a record without a WAL counts as data loss.
-    const wal = await createWal({ ...this.#walOptions(), identity: this.#promise.record.identity, start, hardState });
+    const wal = await createWal({ ...this.#walOptions(), identity: this.#hardStateFile.record.identity, start, hardState });
     this.#wal = wal;
-    if (!isFounder) this.#store.setCondition("lost");
+    if (!isInitialMember) this.#store.setCondition("lost");
     const state = await this.#emptyState(members, start);
-    await this.#recordStart(wal, hardState, { hasPeers: !isFounder || hasOtherVoters(members, config.id) });
-    return this.#startRaft(wal, state, { hardState, base: start, entries: [], firstStart: isFounder, isStateLost: !isFounder });
+    await this.#recordBoot(wal, hardState, { hasPeers: !isInitialMember || hasOtherVoters(members, config.id) });
+    return this.#startRaft(wal, state, { hardState, base: start, entries: [], firstStart: isInitialMember, isStateLost: !isInitialMember });
   }
 
-  async resume(plan: ResumePlan): Promise<Started> {
-    const { host, config, walDirectory } = this.#parts;
-    const survey = this.#survey;
-    check(survey !== undefined, "a start must run only once");
+  async resume(plan: ResumePlan): Promise<StartedStorage> {
+    const { host, config, walDirectory } = this.#deps;
+    const scan = this.#scan;
+    check(scan !== undefined, "a start must run only once");
     // Release the scan and its entries, because the WAL's callback keeps this object alive.
-    this.#survey = undefined;
+    this.#scan = undefined;
     const { hardState, floor, hasPeers, base, entries } = plan;
-    reportDamage(this.#parts, plan, survey.findings);
-    if (survey.lineage.needsRewrite) await writeLineage(host.disk, this.#lineage);
+    reportDamage(this.#deps, plan, scan.onDisk);
+    if (scan.lineage.needsRewrite) await writeLineage(host.disk, this.#lineage);
     // `floor` is the position up to which acknowledged entries may have been lost. Persist it first, because the repair
     // erases the evidence.
-    if (floor !== undefined) await this.#promise.update({ term: hardState.term, vote: hardState.vote, floor, hasPeers });
-    if (survey.findings.oldRebuild !== undefined) await removeScratch(host.disk, legacyRebuildMarkerPath(walDirectory));
-    const wal = await this.#repairLog(plan, survey);
-    const state = await this.#prepareState(plan, survey);
-    await this.#recordStart(wal, hardState, { floor, hasPeers });
-    if (survey.findings.isForced) return this.#forceNewCluster(wal, state, plan);
-    const { log } = survey.findings;
-    const logged = plan.log === "keep" && plan.state === "load" && log.kind === "sound" ? (log.runs[0]?.entries ?? []) : [];
-    const applied = entriesToRetain(base, logged, config.keepEntries);
+    if (floor !== undefined) await this.#hardStateFile.update({ term: hardState.term, vote: hardState.vote, floor, hasPeers });
+    if (scan.onDisk.legacyRebuildIndex !== undefined) await removeScratch(host.disk, legacyRebuildMarkerPath(walDirectory));
+    const wal = await this.#repairLog(plan, scan);
+    const state = await this.#prepareState(plan, scan);
+    await this.#recordBoot(wal, hardState, { floor, hasPeers });
+    if (scan.onDisk.isForced) return this.#forceNewCluster(wal, state, plan);
+    const { log } = scan.onDisk;
+    const walEntries = plan.log === "keep" && plan.state === "load" && log.kind === "sound" ? (log.runs[0]?.entries ?? []) : [];
+    const applied = entriesToRetain(base, walEntries, config.keepEntries);
     return this.#startRaft(wal, state, {
       hardState,
       base,
@@ -148,17 +152,17 @@ class Startup {
     });
   }
 
-  async #repairLog({ log: action, base, entries, hardState }: ResumePlan, { findings }: Survey): Promise<Wal> {
+  async #repairLog({ log: action, base, entries, hardState }: ResumePlan, { onDisk }: MemberScan): Promise<Wal> {
     if (action === "rewrite") {
-      this.#parts.onRule?.("logRewritten");
-      const recordedPosition = this.#promise.record.position;
-      const actualPosition = findings.log.kind === "absent" ? recordedPosition : findings.log.position;
+      this.#deps.onRule?.("logRewritten");
+      const recordedPosition = this.#hardStateFile.record.position;
+      const actualPosition = onDisk.log.kind === "absent" ? recordedPosition : onDisk.log.position;
       const after = {
         segment: Math.max(recordedPosition.segment, actualPosition.segment),
         batch: Math.max(recordedPosition.batch, actualPosition.batch),
       };
-      await rewriteWal(this.#walOptions(), { identity: this.#promise.record.identity, start: base, entries, hardState }, after);
-      const opened = await this.#parts.openWal(this.#walOptions());
+      await rewriteWal(this.#walOptions(), { identity: this.#hardStateFile.record.identity, start: base, entries, hardState }, after);
+      const opened = await this.#deps.openWal(this.#walOptions());
       this.#wal = opened === "absent" ? undefined : opened.wal;
     }
     const wal = this.#wal;
@@ -169,26 +173,26 @@ class Startup {
     return wal;
   }
 
-  async #prepareState(plan: ResumePlan, survey: Survey): Promise<State> {
+  async #prepareState(plan: ResumePlan, scan: MemberScan): Promise<State> {
     const store = this.#store;
-    const { config, host, onRule } = this.#parts;
-    if (plan.state === "load" && survey.state !== undefined) return this.#adoptLimitsFromFlags(survey.state);
+    const { config, host, onRule } = this.#deps;
+    if (plan.state === "load" && scan.state !== undefined) return this.#adoptLimitsFromFlags(scan.state);
     if (plan.stateDamage !== undefined) store.markDamaged();
-    if (plan.state === "replay" && survey.founders !== undefined) {
+    if (plan.state === "replay" && scan.initialMembers !== undefined) {
       if (plan.stateDamage !== undefined) onRule?.("stateReplayed");
       if (plan.stateDamage !== undefined && plan.floor === undefined)
         await removeFailedRepairs(host.disk, ".", { readableUpTo: BOOTSTRAP_SNAPSHOT.index, logStartsAfter: plan.base.index });
-      await store.setAsideIfDamaged();
+      await store.quarantineIfDamaged();
       store.setCondition("sound");
-      return this.#adoptLimitsFromFlags(await this.#emptyState(survey.founders, BOOTSTRAP_SNAPSHOT));
+      return this.#adoptLimitsFromFlags(await this.#emptyState(scan.initialMembers, BOOTSTRAP_SNAPSHOT));
     }
     store.setCondition("lost");
     await store.closeIfDamaged();
     return this.#emptyState(new ClusterMembers(config.clusterId, []), EMPTY_LOG_POSITION);
   }
 
-  #emptyState(members: ClusterMembers, at: LogPosition): Promise<State> {
-    return loadState(this.#parts, { store: this.#store, hooks: this.#hooks, members, at });
+  #emptyState(members: ClusterMembers, applied: LogPosition): Promise<State> {
+    return loadState(this.#deps, { store: this.#store, hooks: this.#hooks, members, applied });
   }
 
   /**
@@ -198,31 +202,31 @@ class Startup {
   async #adoptLimitsFromFlags(state: State): Promise<State> {
     const { members, mvcc } = state;
     if (members.limits !== undefined || members.clusterVersion >= REPLICATED_LIMITS_VERSION) return state;
-    members.limits = ownLimits(this.#parts.config);
+    members.limits = localLimits(this.#deps.config);
     mvcc.setLimits(members.limits);
     await this.#store.checkpoint(checkpointMeta(state));
     return state;
   }
 
-  #recordStart(wal: Wal, { term, vote }: HardState, more: Partial<PromiseRecord>): Promise<void> {
-    const { record } = this.#promise;
-    const nonces = [nextNonce(record.nonces[0], this.#parts.host.random.uint32()), ...record.nonces].slice(0, NONCES_MAX);
+  #recordBoot(wal: Wal, { term, vote }: HardState, extraFields: Partial<HardStateRecord>): Promise<void> {
+    const { record } = this.#hardStateFile;
+    const nonces = [nextNonce(record.nonces[0], this.#deps.host.random.uint32()), ...record.nonces].slice(0, NONCES_MAX);
     // Peers compare the boot counter and recent nonces to detect a stale directory. After a rejection, do not advance
     // them: a restart loop would otherwise push the conflicting nonce out of the history, and peers would accept the
     // member.
-    const start = record.isStartDenied ? { isStartDenied: false } : { starts: record.starts + 1, nonces };
-    return this.#promise.update({ term, vote, ...start, position: wal.position(), cleanEnd: undefined, ...more });
+    const bootFields = record.isStartDenied ? { isStartDenied: false } : { starts: record.starts + 1, nonces };
+    return this.#hardStateFile.update({ term, vote, ...bootFields, position: wal.position(), cleanEnd: undefined, ...extraFields });
   }
 
-  async #forceNewCluster(wal: Wal, state: State, plan: ResumePlan): Promise<Started> {
-    const survivor: Survivor = { wal, state, store: this.#store, promise: this.#promise, lineage: this.#lineage };
-    const { base, hardState, lineage } = await forceNewCluster(this.#parts, survivor, plan);
+  async #forceNewCluster(wal: Wal, state: State, plan: ResumePlan): Promise<StartedStorage> {
+    const survivor: SurvivorStorage = { wal, state, store: this.#store, hardStateFile: this.#hardStateFile, lineage: this.#lineage };
+    const { base, hardState, lineage } = await forceNewCluster(this.#deps, survivor, plan);
     this.#lineage = lineage;
     return this.#startRaft(wal, state, { hardState, base, entries: [], firstStart: false });
   }
 
   #walOptions(): WalOptions {
-    const { host, walDirectory, walLimits = {} } = this.#parts;
+    const { host, walDirectory, walLimits = {} } = this.#deps;
     return {
       disk: host.disk,
       directory: walDirectory,
@@ -232,16 +236,25 @@ class Startup {
     };
   }
 
-  #startRaft(wal: Wal, state: State, { base, ...start }: Omit<RaftStart, "snapshot"> & { readonly base: LogPosition }): Started {
+  #startRaft(wal: Wal, state: State, { base, ...start }: Omit<RaftStart, "snapshot"> & { readonly base: LogPosition }): StartedStorage {
     const snapshot = { ...base, membership: state.members.raftMembership() };
-    const raft = this.#parts.createRaft(raftConfig(this.#parts), { ...start, snapshot, returning: !start.firstStart });
+    const raft = this.#deps.createRaft(raftConfig(this.#deps), { ...start, snapshot, returning: !start.firstStart });
     const { hardState } = start;
-    return { store: this.#store, wal, promise: this.#promise, raft, state, hardState, hooks: this.#hooks, lineage: this.#lineage };
+    return {
+      store: this.#store,
+      wal,
+      hardStateFile: this.#hardStateFile,
+      raft,
+      state,
+      hardState,
+      hooks: this.#hooks,
+      lineage: this.#lineage,
+    };
   }
 }
 
 /** Creates the record for a directory that has none: a new or restored one, or one from an older version. */
-function createFirstRecord({ config }: MemberParts, { findings: { log } }: Survey): PromiseRecord {
+function createFirstRecord({ config }: MemberDeps, { onDisk: { log } }: MemberScan): HardStateRecord {
   return {
     identity: { clusterId: config.clusterId, memberId: config.id },
     term: EMPTY_LOG_POSITION.term,
@@ -260,7 +273,7 @@ function createFirstRecord({ config }: MemberParts, { findings: { log } }: Surve
   };
 }
 
-function reportDamage({ host: { log }, onRule }: MemberParts, plan: ResumePlan, { isForced }: Findings): void {
+function reportDamage({ host: { log }, onRule }: MemberDeps, plan: ResumePlan, { isForced }: DiskContents): void {
   const { stateDamage, logDamage, floor, state, base } = plan;
   if (floor !== undefined) onRule?.("floorAtStart");
   if (stateDamage !== undefined)
@@ -291,7 +304,7 @@ function entriesToRetain(checkpoint: LogPosition, entries: readonly Entry[], cou
   return entries.slice(from, end + 1);
 }
 
-function raftConfig({ config, host, onRule }: MemberParts): RaftConfig {
+function raftConfig({ config, host, onRule }: MemberDeps): RaftConfig {
   const { id, electionMs, heartbeatMs, leaseReads } = config;
   const ticks = (ms: number): number => Math.max(1, Math.round(ms / TICK_MS));
   return {

@@ -7,78 +7,78 @@ import type { State } from "../applier.js";
 import { hasForceTakenEffect } from "../membership/force.js";
 import { type LineageCopies, readLineage } from "../membership/lineage.js";
 import { ClusterMembers } from "../membership/membership.js";
-import type { MemberConfig, MemberParts } from "../options.js";
-import { isDamage, StateStore } from "../state-store.js";
-import { readFounders } from "./founders.js";
-import { type LoadParts, loadState, type StateHooks } from "./load.js";
-import type { Findings, FoundLog, FoundState } from "./open.js";
-import { readPromise, type StoredCopies } from "./promise.js";
+import type { MemberConfig, MemberDeps } from "../options.js";
+import { isCorruptionError, StateStore } from "../state-store.js";
+import { readInitialMembers } from "./founders.js";
+import { type LoadDeps, loadState, type StateHooks } from "./load.js";
+import type { DiskContents, StateOnDisk, WalOnDisk } from "./open.js";
+import { readHardStateRecord, type StoredCopies } from "./promise.js";
 import { WrongDirectory } from "./refusals.js";
 
 // Reads a member's data directory without repairing anything, so that its startup can be planned. It reads the WAL, the
 // applied state, the hard state record (term and vote), the initial members and the history of --force-new-cluster (the
 // lineage).
 
-export interface SurveyParts extends LoadParts, Pick<MemberParts, "walDirectory" | "openWal" | "openBackend" | "discardBackend"> {
-  readonly host: Pick<MemberParts["host"], "disk" | "log">;
-  readonly config: LoadParts["config"] & Pick<MemberConfig, "id" | "clusterId" | "initialMembers" | "seeds" | "forceNewCluster">;
+export interface ScanDeps extends LoadDeps, Pick<MemberDeps, "walDirectory" | "openWal" | "openBackend" | "discardBackend"> {
+  readonly host: Pick<MemberDeps["host"], "disk" | "log">;
+  readonly config: LoadDeps["config"] & Pick<MemberConfig, "id" | "clusterId" | "initialMembers" | "seeds" | "forceNewCluster">;
 }
 
 /** The contents of a data directory. The caller must close `wal` and `store`. */
-export interface Survey {
-  readonly findings: Findings;
-  readonly copies: StoredCopies;
+export interface MemberScan {
+  readonly onDisk: DiskContents;
+  readonly hardStateCopies: StoredCopies;
   /** The open WAL, if it is intact. Nothing has been written to it. */
   readonly wal: Wal | undefined;
   readonly store: StateStore;
   /** The loaded state, if it is intact. */
   readonly state: State | undefined;
-  readonly founders: ClusterMembers | undefined;
+  readonly initialMembers: ClusterMembers | undefined;
   readonly lineage: LineageCopies;
-  readonly hasForceActed: boolean;
+  readonly wasForceNewClusterApplied: boolean;
 }
 
-export interface SurveyOptions {
+export interface ScanOptions {
   readonly hooks: StateHooks;
   readonly onSegment?: WalOptions["onSegment"];
 }
 
 /** Returns the IDs of the member that a directory belongs to, or undefined if no file in it has them. */
 export async function readMemberIdentity(disk: Disk, walDirectory: string): Promise<WalIdentity | undefined> {
-  const { record } = await readPromise(disk);
+  const { record } = await readHardStateRecord(disk);
   return typeof record === "string" ? readIdentity(disk, walDirectory) : record.identity;
 }
 
 /** Reads the hard state record, the WAL and the state. I/O errors are thrown, whereas corruption is reported in the result. */
-export async function surveyMember(parts: SurveyParts, options: SurveyOptions): Promise<Survey> {
-  const { host, config, walDirectory } = parts;
-  const copies = await readPromise(host.disk);
-  if (typeof copies.record !== "string") checkIdentity(config, copies.record.identity);
-  const storedFounders = await readFounders(host.disk, walDirectory);
-  const oldRebuild = await readLegacyRebuildMarker(host.disk, walDirectory);
-  const [lineage, hasActed] = await Promise.all([readLineage(host.disk), hasForceTakenEffect(host.disk)]);
+export async function scanMemberStorage(deps: ScanDeps, options: ScanOptions): Promise<MemberScan> {
+  const { host, config, walDirectory } = deps;
+  const hardStateCopies = await readHardStateRecord(host.disk);
+  if (typeof hardStateCopies.record !== "string") checkIdentity(config, hardStateCopies.record.identity);
+  const storedInitialMembers = await readInitialMembers(host.disk, walDirectory);
+  const legacyRebuildIndex = await readLegacyRebuildMarker(host.disk, walDirectory);
+  const [lineage, wasForceNewClusterApplied] = await Promise.all([readLineage(host.disk), hasForceTakenEffect(host.disk)]);
   const { log, wal } = await retryOnceIfDamaged(
-    () => readLog(parts, options),
+    () => readLog(deps, options),
     ({ log }) => log.kind === "damaged",
   );
   const { finding, store, state } = await retryOnceIfDamaged(
-    () => readState(parts, options.hooks),
+    () => readState(deps, options.hooks),
     ({ finding }) => finding.kind === "damaged",
   );
   const configured = config.initialMembers.length > 0 ? new ClusterMembers(config.clusterId, config.initialMembers) : undefined;
-  const founders = storedFounders?.clusterId === config.clusterId ? storedFounders : configured;
-  const foundersSource = founders === storedFounders ? "stored" : "configured";
-  const findings: Findings = {
-    record: copies.record,
+  const initialMembers = storedInitialMembers?.clusterId === config.clusterId ? storedInitialMembers : configured;
+  const initialMembersSource = initialMembers === storedInitialMembers ? "stored" : "configured";
+  const onDisk: DiskContents = {
+    hardStateRecord: hardStateCopies.record,
     log,
     state: finding,
-    founders: founders === undefined ? "unknown" : foundersSource,
-    oldRebuild,
+    initialMembersSource: initialMembers === undefined ? "unknown" : initialMembersSource,
+    legacyRebuildIndex,
     hasConfiguredPeers: config.seeds.some((m) => m.id !== config.id),
     isLineageDamaged: lineage.lineage === "damaged",
-    isForced: config.forceNewCluster && !hasActed,
+    isForced: config.forceNewCluster && !wasForceNewClusterApplied,
   };
-  return { findings, copies, wal, store, state, founders, lineage, hasForceActed: hasActed };
+  return { onDisk, hardStateCopies, wal, store, state, initialMembers, lineage, wasForceNewClusterApplied };
 }
 
 /** Reads a second time after damage, because a checksum may also fail from a transient error between disk and memory. */
@@ -87,7 +87,7 @@ async function retryOnceIfDamaged<T>(read: () => Promise<T>, isDamaged: (result:
   return isDamaged(first) ? read() : first;
 }
 
-function checkIdentity(config: SurveyParts["config"], owner: Partial<WalIdentity> & Pick<WalIdentity, "clusterId">): void {
+function checkIdentity(config: ScanDeps["config"], owner: Partial<WalIdentity> & Pick<WalIdentity, "clusterId">): void {
   const fix = "use another data directory, or the configuration it was made with";
   if (owner.clusterId !== config.clusterId) {
     throw new WrongDirectory(`the data directory belongs to cluster ${hexId(owner.clusterId)}, not ${hexId(config.clusterId)}: ${fix}`);
@@ -97,10 +97,10 @@ function checkIdentity(config: SurveyParts["config"], owner: Partial<WalIdentity
   }
 }
 
-async function readLog(parts: SurveyParts, { onSegment }: SurveyOptions): Promise<{ readonly log: FoundLog; readonly wal?: Wal }> {
-  const { host, config, walDirectory: directory } = parts;
+async function readLog(deps: ScanDeps, { onSegment }: ScanOptions): Promise<{ readonly log: WalOnDisk; readonly wal?: Wal }> {
+  const { host, config, walDirectory: directory } = deps;
   try {
-    const opened = await parts.openWal({ disk: host.disk, directory, log: host.log, deferRepair: true, onSegment });
+    const opened = await deps.openWal({ disk: host.disk, directory, log: host.log, deferRepair: true, onSegment });
     if (opened === "absent") return { log: { kind: "absent" } };
     const { wal, contents } = opened;
     const { start, entries, hardState, isTailInDoubt = false } = contents;
@@ -109,13 +109,13 @@ async function readLog(parts: SurveyParts, { onSegment }: SurveyOptions): Promis
     return { wal, log: { kind: "sound", start, runs, isEndKnown: true, isTailInDoubt, position: wal.position() } };
   } catch (error) {
     if (!(error instanceof WalCorrupt)) throw error;
-    await checkOwnerOfDamagedLog(parts);
+    await checkOwnerOfDamagedLog(deps);
     const salvaged = await salvageWal({ disk: host.disk, directory }, { clusterId: config.clusterId, memberId: config.id });
     return { log: { kind: "damaged", why: `the log is damaged: ${error.message}`, ...salvaged } };
   }
 }
 
-async function checkOwnerOfDamagedLog({ host, config, walDirectory }: SurveyParts): Promise<void> {
+async function checkOwnerOfDamagedLog({ host, config, walDirectory }: ScanDeps): Promise<void> {
   try {
     const owner = await readIdentity(host.disk, walDirectory);
     if (owner !== undefined) checkIdentity(config, owner);
@@ -126,27 +126,27 @@ async function checkOwnerOfDamagedLog({ host, config, walDirectory }: SurveyPart
 }
 
 interface StateReadResult {
-  readonly finding: FoundState;
+  readonly finding: StateOnDisk;
   readonly store: StateStore;
   readonly state?: State;
 }
 
-async function readState(parts: SurveyParts, hooks: StateHooks): Promise<StateReadResult> {
+async function readState(deps: ScanDeps, hooks: StateHooks): Promise<StateReadResult> {
   let store: StateStore | undefined;
   try {
-    store = new StateStore(parts, await parts.openBackend());
+    store = new StateStore(deps, await deps.openBackend());
     const meta = store.checkpointed;
     if (meta === undefined) return { finding: { kind: "empty" }, store };
     const members = ClusterMembers.decode(meta.state);
-    checkIdentity(parts.config, members);
+    checkIdentity(deps.config, members);
     const checkpoint = { index: meta.appliedIndex, term: meta.appliedTerm };
-    const state = await loadState(parts, { store, hooks, members, at: checkpoint });
-    return { finding: { kind: "sound", checkpoint, hasPeers: hasOtherVoters(members, parts.config.id) }, store, state };
+    const state = await loadState(deps, { store, hooks, members, applied: checkpoint });
+    return { finding: { kind: "sound", checkpoint, hasPeers: hasOtherVoters(members, deps.config.id) }, store, state };
   } catch (error) {
     // Close the store, or this process could not open the directory again.
     await store?.close();
-    if (!isDamage(error)) throw error;
-    return { finding: { kind: "damaged", why: `the stored state is damaged: ${error.message}` }, store: StateStore.damaged(parts) };
+    if (!isCorruptionError(error)) throw error;
+    return { finding: { kind: "damaged", why: `the stored state is damaged: ${error.message}` }, store: StateStore.damaged(deps) };
   }
 }
 

@@ -3,15 +3,15 @@ import { type Answer, type CallInit, CallKind } from "../../../../lib/wire/gen/t
 import { EtcdError, type HashKvResult } from "../../api/index.js";
 import type { Peers } from "../../peer/index.js";
 import { HASH_ASK_MS } from "../limits.js";
-import type { MemberParts } from "../options.js";
+import type { MemberDeps } from "../options.js";
 import { type HashPort, hashHere } from "../peer-calls.js";
 import type { ClockPort, LeadershipPort, ProposePort, StatePort } from "../ports.js";
-import type { Times } from "../times.js";
+import type { MemberTimeouts } from "../times.js";
 
 export interface ComparePort extends HashPort, StatePort, ClockPort, Pick<LeadershipPort, "id"> {
   readonly peers: Pick<Peers, "call">;
-  readonly parts: Pick<MemberParts, "host" | "config">;
-  readonly times: Times;
+  readonly parts: Pick<MemberDeps, "host" | "config">;
+  readonly times: MemberTimeouts;
   readonly stopped: boolean;
 }
 export type CorruptionPort = ComparePort & ProposePort & Pick<LeadershipPort, "isLeader">;
@@ -45,18 +45,18 @@ async function compare(member: ComparePort): Promise<Compared> {
   const call = { kind: CallKind.HASH_KV, revision: hashRevision };
   const patience = { awayMs: member.parts.config.electionMs, behindMs: member.times.requestMs };
   const heard = await Promise.all(
-    ids.map((id) => askUntilCaughtUp(member, id, call, patience).then((answer) => answer && { ...answer, id })),
+    ids.map((id) => callUntilCaughtUp(member, id, call, patience).then((answer) => answer && { ...answer, id })),
   );
   const others = heard.flatMap((answer) => (answer?.compactRevision === compactRevision ? [answer] : []));
   return { own: { id: member.id, hash, compactRevision }, others };
 }
 
-export type Verdict = "same" | "different" | "unknown";
+export type ComparisonResult = "same" | "different" | "unknown";
 
 /** Compares all of this member's data with that of each other member. */
-export async function compareAll(member: ComparePort): Promise<ReadonlyMap<MemberId, Verdict>> {
+export async function compareAllData(member: ComparePort): Promise<ReadonlyMap<MemberId, ComparisonResult>> {
   const { own, others } = await compare(member);
-  const verdictOf = (id: MemberId): Verdict => {
+  const verdictOf = (id: MemberId): ComparisonResult => {
     const other = others.find((each) => each.id === id);
     if (other === undefined) return "unknown";
     return other.hash === own.hash ? "same" : "different";
@@ -68,7 +68,7 @@ export async function compareAll(member: ComparePort): Promise<ReadonlyMap<Membe
  * Resolves with undefined for a member that is unreachable, has compacted the revision, or is repairing itself. A lagging member is polled
  * until it has caught up.
  */
-export async function askUntilCaughtUp(
+export async function callUntilCaughtUp(
   member: ComparePort,
   id: MemberId,
   call: CallInit,
@@ -102,7 +102,7 @@ export async function refuseOtherData(member: ComparePort): Promise<void> {
 }
 
 /** The whole cluster, where no majority agrees. As etcd. */
-export const EVERYBODY = memberId(0n);
+export const ALL_MEMBERS = memberId(0n);
 
 /** The leader asks all members, and raises the alarm for those that differ from the majority: nothing is written any more until it is cleared. */
 export async function findOtherData(member: CorruptionPort): Promise<void> {
@@ -112,7 +112,7 @@ export async function findOtherData(member: CorruptionPort): Promise<void> {
   const all = [own, ...others];
   const isMajority = (hash: number): boolean => all.filter((o) => o.hash === hash).length * 2 > member.state.members.list().length;
   const good = all.find((o) => isMajority(o.hash));
-  const bad = good === undefined ? [EVERYBODY] : all.filter((o) => o.hash !== good.hash).map((o) => o.id);
+  const bad = good === undefined ? [ALL_MEMBERS] : all.filter((o) => o.hash !== good.hash).map((o) => o.id);
   const hashes = all.map((o) => `${hexId(o.id)}=${o.hash}`).join();
   member.parts.host.log.error("members' data differ", { hashes, corrupt: bad.map(hexId).join() });
   await Promise.all(bad.map((id) => member.propose({ kind: "alarm", action: "activate", memberId: id, alarm: "corrupt" }, {})));

@@ -4,13 +4,13 @@ import { removeScratch } from "../../../disposal/index.js";
 import { EtcdError } from "../../api/index.js";
 import type { Peers } from "../../peer/index.js";
 import { FREE_DISK_BYTES_ENOUGH, FREE_DISK_BYTES_MIN } from "../limits.js";
-import type { MemberParts } from "../options.js";
+import type { MemberDeps } from "../options.js";
 import type { LeadershipPort, ProposePort, ReadPort, StatePort } from "../ports.js";
-import type { PromiseFile } from "../start/promise.js";
+import type { HardStateFile } from "../start/promise.js";
 import { hasNoSpaceAlarm } from "./quota-alarm.js";
 
-export interface DiskSpacePort extends StatePort, Pick<LeadershipPort, "id" | "isLeader">, ProposePort, ReadPort {
-  readonly parts: Pick<MemberParts, "host" | "walDirectory" | "onRule">;
+export interface DiskSpaceDeps extends StatePort, Pick<LeadershipPort, "id" | "isLeader">, ProposePort, ReadPort {
+  readonly parts: Pick<MemberDeps, "host" | "walDirectory" | "onRule">;
   readonly peers: Pick<Peers, "call">;
   readonly stopped: boolean;
 }
@@ -21,12 +21,12 @@ export interface DiskSpacePort extends StatePort, Pick<LeadershipPort, "id" | "i
  * exit when a write fails, and the others continue. Unreachable members can neither cause an alarm nor clear it.
  */
 export class DiskSpaceMonitor {
-  readonly #member: DiskSpacePort;
+  readonly #member: DiskSpaceDeps;
   #isChecking = false;
   #lastWarning = "";
-  readonly #promise: Pick<PromiseFile, "record" | "update">;
-  constructor(member: DiskSpacePort, promise: Pick<PromiseFile, "record" | "update">) {
-    this.#promise = promise;
+  readonly #hardStateFile: Pick<HardStateFile, "record" | "update">;
+  constructor(member: DiskSpaceDeps, hardStateFile: Pick<HardStateFile, "record" | "update">) {
+    this.#hardStateFile = hardStateFile;
     this.#member = member;
   }
 
@@ -54,14 +54,14 @@ export class DiskSpaceMonitor {
     const free = await host.disk.freeBytes();
     if (free >= FREE_DISK_BYTES_ENOUGH) this.#lastWarning = "";
     if (free >= FREE_DISK_BYTES_MIN || hasNoSpaceAlarm(member) || member.state.members.get(member.id) === undefined) return;
-    const majorityMayHaveSpace = await this.#holdsForMajority((bytes) => bytes === undefined || bytes >= FREE_DISK_BYTES_MIN);
+    const majorityMayHaveSpace = await this.#isTrueForMajority((bytes) => bytes === undefined || bytes >= FREE_DISK_BYTES_MIN);
     if (member.stopped) return;
     const consequence = majorityMayHaveSpace ? "this member exits if it runs out of space" : "writes are refused until there is room";
     if (this.#lastWarning !== consequence) host.log.warn(`the disk is almost full: ${consequence}`);
     this.#lastWarning = consequence;
     if (majorityMayHaveSpace) return;
     // This file is overwritten in place, so the update works on a full disk.
-    await this.#promise.update({ raisedNoSpace: true });
+    await this.#hardStateFile.update({ raisedNoSpace: true });
     await member.propose({ kind: "alarm", action: "activate", memberId: member.id, alarm: "nospace", isForDiskRoom: true }, {});
     onRule?.("roomAlarmRaised");
   }
@@ -70,13 +70,15 @@ export class DiskSpaceMonitor {
   async #clearAlarms(): Promise<void> {
     const member = this.#member;
     const { host, onRule } = member.parts;
-    const own = (await this.#hasOwnAlarm()) ? [member.id] : [];
-    const alarms = (): ReadonlySet<bigint> => new Set([...own, ...(member.isLeader ? member.state.members.shortOfRoom : [])]);
-    if (alarms().size === 0 || !(await this.#holdsForMajority((bytes = 0) => bytes >= FREE_DISK_BYTES_ENOUGH))) return;
-    for (const id of alarms()) await member.propose({ kind: "alarm", action: "deactivate", memberId: memberId(id), alarm: "nospace" }, {});
+    const ownAlarmIds = (await this.#hasOwnAlarm()) ? [member.id] : [];
+    const alarmedMemberIds = (): ReadonlySet<bigint> =>
+      new Set([...ownAlarmIds, ...(member.isLeader ? member.state.members.shortOfRoom : [])]);
+    if (alarmedMemberIds().size === 0 || !(await this.#isTrueForMajority((bytes = 0) => bytes >= FREE_DISK_BYTES_ENOUGH))) return;
+    for (const id of alarmedMemberIds())
+      await member.propose({ kind: "alarm", action: "deactivate", memberId: memberId(id), alarm: "nospace" }, {});
     onRule?.("roomAlarmEnded");
     host.log.info("a majority of the disks has free space again: accepting writes");
-    if (own.length > 0) await this.#forgetOwnAlarm();
+    if (ownAlarmIds.length > 0) await this.#forgetOwnAlarm();
   }
 
   /**
@@ -85,7 +87,7 @@ export class DiskSpaceMonitor {
    */
   async #hasOwnAlarm(): Promise<boolean> {
     const member = this.#member;
-    const { raisedNoSpace } = this.#promise.record;
+    const { raisedNoSpace } = this.#hardStateFile.record;
     if (hasNoSpaceAlarm(member)) return raisedNoSpace || (await member.parts.host.disk.readFile(this.#legacyMarkerPath)) !== undefined;
     if (!raisedNoSpace) return false;
     // Confirm with a linearizable read that the alarm is gone, because this member may be lagging.
@@ -95,7 +97,7 @@ export class DiskSpaceMonitor {
   }
 
   async #forgetOwnAlarm(): Promise<void> {
-    await this.#promise.update({ raisedNoSpace: false });
+    await this.#hardStateFile.update({ raisedNoSpace: false });
     await removeScratch(this.#member.parts.host.disk, this.#legacyMarkerPath);
   }
 
@@ -104,7 +106,7 @@ export class DiskSpaceMonitor {
     return `${this.#member.parts.walDirectory}/disk-full`;
   }
 
-  async #holdsForMajority(predicate: (freeBytes: number | undefined) => boolean): Promise<boolean> {
+  async #isTrueForMajority(predicate: (freeBytes: number | undefined) => boolean): Promise<boolean> {
     const { voters } = this.#member.state.members.raftMembership();
     const free = await Promise.all(voters.map((id) => this.#fetchFreeBytes(id)));
     return free.filter(predicate).length > voters.length / 2;

@@ -4,13 +4,13 @@ import type { Raft } from "../../../raft/types.js";
 import { ETCD_ERRORS } from "../../api/index.js";
 import { HANGING_DISK_ELECTIONS, NEARER_FACTOR, NEARER_SEARCH_ELECTIONS, SLOW_CHECKS_MIN } from "../limits.js";
 import type { Loop } from "../loop.js";
-import type { MemberParts } from "../options.js";
+import type { MemberDeps } from "../options.js";
 import type { LeadershipPort, StatePort } from "../ports.js";
 import type { Health } from "./health.js";
-import { majorityRoundTripMs, type RoundTripPort } from "./round-trips.js";
+import { majorityRoundTripMs, type RoundTripDeps } from "./round-trips.js";
 
-export interface HandoverPort extends RoundTripPort, LeadershipPort, Pick<StatePort, "state"> {
-  readonly parts: Pick<MemberParts, "host" | "config">;
+export interface LeaderTransferDeps extends RoundTripDeps, LeadershipPort, Pick<StatePort, "state"> {
+  readonly parts: Pick<MemberDeps, "host" | "config">;
   readonly raft: Pick<Raft, "membership" | "progress" | "status">;
   transferLeadership(to: MemberId, how?: { readonly isEager: boolean }): void;
 }
@@ -19,8 +19,8 @@ export interface HandoverPort extends RoundTripPort, LeadershipPort, Pick<StateP
  * Transfers leadership away from a leader with a stalled disk or slow links. Such a leader still sends heartbeats, so no follower would
  * replace it.
  */
-export class Handover {
-  readonly #member: HandoverPort;
+export class LeaderTransferMonitor {
+  readonly #member: LeaderTransferDeps;
   readonly #health: Pick<Health, "isDiskStalled" | "slowProbeMs">;
   readonly #loop: Pick<Loop, "enqueue">;
   #isDiskStalled = false;
@@ -29,7 +29,7 @@ export class Handover {
   #slowChecks = 0;
   #nextSearchMs = 0;
 
-  constructor(member: HandoverPort, health: Pick<Health, "isDiskStalled" | "slowProbeMs">, loop: Pick<Loop, "enqueue">) {
+  constructor(member: LeaderTransferDeps, health: Pick<Health, "isDiskStalled" | "slowProbeMs">, loop: Pick<Loop, "enqueue">) {
     this.#member = member;
     this.#health = health;
     this.#loop = loop;

@@ -5,7 +5,7 @@ import type { EtcdCode } from "../../api/index.js";
 import { SWEEP_MS } from "../limits.js";
 import type { LogWriter } from "../log-writer.js";
 import type { ClockPort, LeadershipPort, ReadPort, StatePort } from "../ports.js";
-import type { Times } from "../times.js";
+import type { MemberTimeouts } from "../times.js";
 
 /** The reason why a running member may serve worse than its peers. */
 export type Sickness =
@@ -29,7 +29,7 @@ export interface MemberHealth {
 }
 
 export interface HealthPort extends ClockPort, LeadershipPort, ReadPort, Pick<StatePort, "state"> {
-  readonly times: Times;
+  readonly times: MemberTimeouts;
   readonly raft: Pick<Raft, "status" | "membership" | "floor">;
   readonly outOfService: EtcdCode | undefined;
   /** True while requests are pending or a snapshot is arriving. */

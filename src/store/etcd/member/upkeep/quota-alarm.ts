@@ -1,12 +1,12 @@
 import type { LeadershipPort, ProposePort, ReadPort, StatePort } from "../ports.js";
 
-export interface QuotaPort extends Pick<StatePort, "mvcc">, Pick<LeadershipPort, "id">, ProposePort, ReadPort {}
+export interface QuotaAlarmDeps extends Pick<StatePort, "mvcc">, Pick<LeadershipPort, "id">, ProposePort, ReadPort {}
 
-export const hasNoSpaceAlarm = ({ mvcc, id }: Pick<QuotaPort, "mvcc" | "id">): boolean =>
+export const hasNoSpaceAlarm = ({ mvcc, id }: Pick<QuotaAlarmDeps, "mvcc" | "id">): boolean =>
   mvcc.alarms().some(({ memberId, alarm }) => memberId === id && alarm === "nospace");
 
 /** Proposes the alarm through Raft, so that all members start to reject writes at the same log index. */
-function raiseNoSpace(member: Pick<QuotaPort, "id" | "mvcc" | "propose">): void {
+function raiseNoSpace(member: Pick<QuotaAlarmDeps, "id" | "mvcc" | "propose">): void {
   // A lost proposal is harmless: writes that exceed the quota are still rejected when they are applied.
   if (!hasNoSpaceAlarm(member))
     member.propose({ kind: "alarm", action: "activate", memberId: member.id, alarm: "nospace" }, {}).catch(() => {});
@@ -17,14 +17,14 @@ function raiseNoSpace(member: Pick<QuotaPort, "id" | "mvcc" | "propose">): void 
  * for example after a pause, and a later entry may have disarmed the alarm.
  */
 export class QuotaAlarm {
-  readonly #member: QuotaPort;
+  readonly #member: QuotaAlarmDeps;
   /**
    * The MVCC store in which the quota was exceeded. If a snapshot replaces it, no alarm is raised, because the snapshot
    * may include a disarm.
    */
-  #exceededInState: QuotaPort["mvcc"] | undefined;
+  #exceededInState: QuotaAlarmDeps["mvcc"] | undefined;
 
-  constructor(member: QuotaPort) {
+  constructor(member: QuotaAlarmDeps) {
     this.#member = member;
   }
 

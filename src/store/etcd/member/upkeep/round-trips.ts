@@ -9,7 +9,7 @@ import type { ClockPort, LeadershipPort } from "../ports.js";
 // Measures round-trip times between members. Raft uses them to adapt its timing to slow links, and a leader to find a
 // better-connected voter.
 
-export interface RoundTripPort extends ClockPort, Pick<LeadershipPort, "id"> {
+export interface RoundTripDeps extends ClockPort, Pick<LeadershipPort, "id"> {
   readonly raft: Pick<Raft, "membership">;
   readonly peers: Pick<Peers, "call">;
 }
@@ -21,19 +21,19 @@ export interface Ping {
 }
 
 /** Pings a peer with an empty call, which all versions support. Resolves with undefined if there is no response. */
-export async function pingPeer(member: Pick<RoundTripPort, "peers" | "nowMs">, to: MemberId): Promise<Ping | undefined> {
-  const beganMs = member.nowMs();
+export async function pingPeer(member: Pick<RoundTripDeps, "peers" | "nowMs">, to: MemberId): Promise<Ping | undefined> {
+  const startMs = member.nowMs();
   const response = await member.peers.call(to, { kind: CallKind.NONE });
-  return response === "unreachable" ? undefined : { roundTripMs: member.nowMs() - beganMs, wallMs: response.wallMs || undefined };
+  return response === "unreachable" ? undefined : { roundTripMs: member.nowMs() - startMs, wallMs: response.wallMs || undefined };
 }
 
 /** Resolves with Infinity if there is no response. */
-export async function roundTripMs(member: Pick<RoundTripPort, "peers" | "nowMs">, peer: MemberId): Promise<number> {
+export async function roundTripMs(member: Pick<RoundTripDeps, "peers" | "nowMs">, peer: MemberId): Promise<number> {
   return (await pingPeer(member, peer))?.roundTripMs ?? Number.POSITIVE_INFINITY;
 }
 
 /** Measures how long this member would wait for a majority if it were the leader. */
-export function majorityRoundTripMs(member: RoundTripPort): Promise<number> {
+export function majorityRoundTripMs(member: RoundTripDeps): Promise<number> {
   const { voters } = member.raft.membership();
   let responsesNeeded = Math.floor(voters.length / 2);
   if (responsesNeeded === 0) return Promise.resolve(0);
@@ -53,11 +53,11 @@ export function majorityRoundTripMs(member: RoundTripPort): Promise<number> {
  * failover.
  */
 export class RoundTripMonitor {
-  readonly #member: RoundTripPort;
+  readonly #member: RoundTripDeps;
   readonly #loop: Pick<Loop, "add">;
   #recentSamplesMs: readonly number[] = [];
 
-  constructor(member: RoundTripPort, loop: Pick<Loop, "add">) {
+  constructor(member: RoundTripDeps, loop: Pick<Loop, "add">) {
     this.#member = member;
     this.#loop = loop;
   }

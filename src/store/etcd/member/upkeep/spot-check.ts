@@ -3,7 +3,7 @@ import { type AnswerInit, type Call, CallKind } from "../../../../lib/wire/gen/t
 import { EtcdError } from "../../api/index.js";
 import type { State } from "../applier.js";
 import { SPOT_CHECK_BYTES, SPOT_CHECK_REVISIONS, SPOT_CHECK_UNDECIDED_MAX } from "../limits.js";
-import { askUntilCaughtUp, type CorruptionPort, compareAll, EVERYBODY, type Verdict } from "./corruption.js";
+import { ALL_MEMBERS, type ComparisonResult, type CorruptionPort, callUntilCaughtUp, compareAllData } from "./corruption.js";
 
 /** Summarizes counters that are equal on all members at the same index. Nearly any divergence in apply changes one of them permanently. */
 function hashCounters({ mvcc, auth, members }: State): number {
@@ -27,8 +27,8 @@ export function serveSpotCheck(state: State, { index, afterRevision, revision }:
  */
 export class SpotCheck {
   readonly #member: CorruptionPort;
-  readonly #onDiffers: () => void;
-  #differs: boolean;
+  readonly #onDiverged: () => void;
+  #hasDiverged: boolean;
   #isRunning = false;
   /** The applied index of the last round in which all members responded. */
   #lastCompleteIndex = -1;
@@ -36,15 +36,15 @@ export class SpotCheck {
   #undecidedRounds = 0;
 
   /** `onDiverged` is called in every round while this member's data differs from the majority's. */
-  constructor(member: CorruptionPort, onDiffers: () => void) {
+  constructor(member: CorruptionPort, onDiverged: () => void) {
     this.#member = member;
-    this.#onDiffers = onDiffers;
+    this.#onDiverged = onDiverged;
     // A member that has diverged must stay out of service after a restart.
-    this.#differs = this.#hasOwnCorruptAlarm() && member.state.members.list().length > 1;
+    this.#hasDiverged = this.#hasOwnCorruptAlarm() && member.state.members.list().length > 1;
   }
 
   get differs(): boolean {
-    return this.#differs;
+    return this.#hasDiverged;
   }
 
   /** Called when a peer connects. It may have been restarted with other data, so the comparison is repeated. */
@@ -55,13 +55,13 @@ export class SpotCheck {
   async run(): Promise<void> {
     const member = this.#member;
     const { appliedIndex, mvcc } = member.state;
-    if (this.#differs) this.#onDiffers();
+    if (this.#hasDiverged) this.#onDiverged();
     if (this.#isRunning || !member.hasState || appliedIndex === this.#lastCompleteIndex) return;
     this.#isRunning = true;
     try {
       const revision = mvcc.revision();
       // With an active alarm, compare all data, because the difference may be in an older record.
-      const results = [...(this.#hasOwnCorruptAlarm() ? await compareAll(member) : await this.#compareNewest()).values()];
+      const results = [...(this.#hasOwnCorruptAlarm() ? await compareAllData(member) : await this.#compareNewest()).values()];
       if (member.stopped || !member.hasState || member.mvcc !== mvcc) return;
       if (results.every((result) => result === "same")) this.#agreedRevision = revision;
       const hasMajority = await this.#actOnResults(results);
@@ -76,7 +76,7 @@ export class SpotCheck {
     return mvcc.alarms().some(({ memberId, alarm }) => memberId === id && alarm === "corrupt");
   }
 
-  async #compareNewest(): Promise<ReadonlyMap<MemberId, Verdict>> {
+  async #compareNewest(): Promise<ReadonlyMap<MemberId, ComparisonResult>> {
     const member = this.#member;
     const { state, mvcc } = member;
     const others = state.members.list().filter(({ id }) => id !== member.id);
@@ -84,40 +84,43 @@ export class SpotCheck {
     const revision = mvcc.revision();
     const afterRevision = Math.min(revision, Math.max(this.#agreedRevision, revision - SPOT_CHECK_REVISIONS, mvcc.compactRevision()));
     const call = { kind: CallKind.SPOT_CHECK, index: state.appliedIndex, afterRevision, revision };
-    const [hash, summary] = [mvcc.hashRevisions({ after: afterRevision, upTo: revision, bytesMax: SPOT_CHECK_BYTES }), hashCounters(state)];
-    const compareWith = async (id: MemberId): Promise<Verdict> => {
+    const [hash, countersHash] = [
+      mvcc.hashRevisions({ after: afterRevision, upTo: revision, bytesMax: SPOT_CHECK_BYTES }),
+      hashCounters(state),
+    ];
+    const compareWith = async (id: MemberId): Promise<ComparisonResult> => {
       // Retry for up to an election timeout while the peer is behind, but do not wait for a disconnected one.
-      const response = await askUntilCaughtUp(member, id, call, { awayMs: 0, behindMs: member.parts.config.electionMs });
+      const response = await callUntilCaughtUp(member, id, call, { awayMs: 0, behindMs: member.parts.config.electionMs });
       if (response === undefined) return "unknown";
       const isSame =
-        response.hash === hash && response.revision >= revision && (response.index !== call.index || response.summary === summary);
+        response.hash === hash && response.revision >= revision && (response.index !== call.index || response.summary === countersHash);
       return isSame ? "same" : "different";
     };
     return new Map(await Promise.all(others.map(async ({ id }) => [id, await compareWith(id)] as const)));
   }
 
   /** Raises the alarm if necessary. Returns false if neither the agreeing nor the disagreeing members are a majority. */
-  async #actOnResults(results: readonly Verdict[]): Promise<boolean> {
+  async #actOnResults(results: readonly ComparisonResult[]): Promise<boolean> {
     const member = this.#member;
-    const count = (result: Verdict): number => results.filter((each) => each === result).length;
+    const count = (result: ComparisonResult): number => results.filter((each) => each === result).length;
     const isMajority = (members: number): boolean => members * 2 > results.length + 1;
     const isUndecided = !isMajority(count("same") + 1) && !isMajority(count("different"));
     this.#undecidedRounds = isUndecided && count("different") > 0 ? this.#undecidedRounds + 1 : 0;
     if (isUndecided) {
       if (this.#undecidedRounds >= SPOT_CHECK_UNDECIDED_MAX)
-        await this.#raiseCorruptAlarm(EVERYBODY, "members' data differ, and no majority agrees");
+        await this.#raiseCorruptAlarm(ALL_MEMBERS, "members' data differ, and no majority agrees");
       return false;
     }
-    this.#differs = isMajority(count("different"));
-    if (!this.#differs) return true;
-    this.#onDiffers();
+    this.#hasDiverged = isMajority(count("different"));
+    if (!this.#hasDiverged) return true;
+    this.#onDiverged();
     await this.#raiseCorruptAlarm(member.id, "this member's data differs from the majority's: it stops serving");
     return true;
   }
 
   async #raiseCorruptAlarm(memberId: MemberId, message: string): Promise<void> {
     const member = this.#member;
-    if (member.mvcc.alarms().some((active) => active.alarm === "corrupt" && (memberId === EVERYBODY || active.memberId === memberId)))
+    if (member.mvcc.alarms().some((active) => active.alarm === "corrupt" && (memberId === ALL_MEMBERS || active.memberId === memberId)))
       return;
     member.parts.host.log.error(message, { id: hexId(member.id), revision: member.mvcc.revision(), fix: "trimast verify" });
     await member.propose({ kind: "alarm", action: "activate", memberId, alarm: "corrupt" }, {});

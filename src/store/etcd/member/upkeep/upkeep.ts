@@ -2,9 +2,9 @@ import type { MemberCounters } from "../counters.js";
 import type { Lessor } from "../lessor.js";
 import { CLUSTER_VERSION_CHECK_MS, FREE_DISK_CHECK_MS, LEASE_SCAN_MS, REPAIR_CHECK_MS, ROUND_TRIP_EVERY_MS, TUNING } from "../limits.js";
 import type { LimitsReplicator } from "../membership/cluster-version.js";
-import type { MemberParts } from "../options.js";
+import type { MemberDeps } from "../options.js";
 import type { DecidePort, LeadershipPort, ProposePort, ReadPort, StatePort } from "../ports.js";
-import type { PromiseFile } from "../start/promise.js";
+import type { HardStateFile } from "../start/promise.js";
 import type { Repair } from "../start/repair.js";
 import { AutoCompaction, type AutoCompactionPort } from "./auto-compaction.js";
 import type { Chores } from "./chores.js";
@@ -14,7 +14,7 @@ import { roundTripMs } from "./round-trips.js";
 import type { SpotCheck } from "./spot-check.js";
 
 export interface UpkeepPort extends AutoCompactionPort, CorruptionPort, StatePort, LeadershipPort, ProposePort, ReadPort, DecidePort {
-  readonly parts: Pick<MemberParts, "host" | "config" | "roundTrip" | "walDirectory" | "tuning" | "onRule">;
+  readonly parts: Pick<MemberDeps, "host" | "config" | "roundTrip" | "walDirectory" | "tuning" | "onRule">;
   readonly lessor: Lessor;
   readonly counters: MemberCounters;
   readonly stopped: boolean;
@@ -24,7 +24,7 @@ export interface Keepers {
   readonly limits: LimitsReplicator;
   readonly spotCheck: SpotCheck;
   readonly repair: Repair;
-  readonly promise: PromiseFile;
+  readonly promise: HardStateFile;
 }
 
 /** What a member checks now and then and changes through the log. */

@@ -38,11 +38,14 @@ function createCredentials(url: string, tls: RemoteTls | undefined): grpc.Channe
   const unverified = { rejectUnauthorized: false, checkServerIdentity: () => undefined };
   const host = endpointHost(url);
   const verified = { checkServerIdentity: (_name: string, certificate: PeerCertificate) => checkServerIdentity(host, certificate) };
-  const checks = insecureSkipVerify ? unverified : verified;
-  if (ca === undefined) return grpc.credentials.createSsl(null, pem(key), pem(cert), checks);
+  const verifyOptions = insecureSkipVerify ? unverified : verified;
+  if (ca === undefined) return grpc.credentials.createSsl(null, pem(key), pem(cert), verifyOptions);
   if ((cert === undefined) !== (key === undefined)) throw new Error("a client certificate and its key must be given together");
   const clientCertificate = cert === undefined || key === undefined ? {} : { cert: asBuffer(cert), key: asBuffer(key) };
-  return grpc.credentials.createFromSecureContext(createSecureContext({ ...tlsTrustOptions(asBuffer(ca)), ...clientCertificate }), checks);
+  return grpc.credentials.createFromSecureContext(
+    createSecureContext({ ...tlsTrustOptions(asBuffer(ca)), ...clientCertificate }),
+    verifyOptions,
+  );
 }
 
 function endpointHost(url: string): string {
@@ -65,8 +68,12 @@ function resolveProxyRoute(url: string, ignoreProxy: boolean): { readonly target
   // grpc-js supports only plain HTTP proxies. With any other kind of proxy, connect directly.
   if (proxy === undefined || !URL.canParse(proxy) || new URL(proxy).protocol !== "http:") return { target: toGrpcTarget(url), options: {} };
   const { hostname, port, username, password } = new URL(proxy);
-  const login = username === "" ? {} : { "grpc.http_connect_creds": unescapeUrl(`${username}:${password}`) };
-  const options = { "grpc.http_connect_target": `dns:${toGrpcTarget(url)}`, "grpc.default_authority": toGrpcTarget(url), ...login };
+  const proxyCredentials = username === "" ? {} : { "grpc.http_connect_creds": unescapeUrl(`${username}:${password}`) };
+  const options = {
+    "grpc.http_connect_target": `dns:${toGrpcTarget(url)}`,
+    "grpc.default_authority": toGrpcTarget(url),
+    ...proxyCredentials,
+  };
   return { target: `dns:${hostname}:${port || HTTP_PORT}`, options };
 }
 const HTTP_PORT = 80;

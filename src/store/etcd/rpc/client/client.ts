@@ -28,28 +28,30 @@ export interface RemoteOptions {
 /** An etcd client over gRPC, for remote Trimast members or a real etcd. It fails over between its endpoints. */
 export class RemoteEtcd extends EtcdStub {
   readonly #connection: Connection;
-  readonly #keepsWatches: boolean;
+  readonly #retriesWatchesForever: boolean;
   /** With `keepsWatches`, a watch reconnects indefinitely until the caller closes it. Otherwise it fails after a few attempts. */
   constructor(options: RemoteOptions, { keepsWatches } = { keepsWatches: false }) {
     const connection = new Connection({ ...options, nowMs: options.nowMs ?? (() => performance.now()) });
     super(connection);
     this.#connection = connection;
-    this.#keepsWatches = keepsWatches;
+    this.#retriesWatchesForever = keepsWatches;
   }
 
   /** With several endpoints, the stream resumes at another one if its endpoint is lost, unresponsive or unhealthy. */
   override watch(context: CallContext, sink: WatchSink): WatchStream {
-    if (this.#connection.resumesMax === 0 && !this.#keepsWatches) return super.watch(context, sink);
+    if (this.#connection.resumesMax === 0 && !this.#retriesWatchesForever) return super.watch(context, sink);
     return new ResumingWatch(sink, {
       clock: CLOCK,
       open: (streamSink) => super.watch(context, streamSink),
-      triesMax: (error) => this.#maxWatchAttempts(error),
+      maxAttempts: (error) => this.#maxWatchAttempts(error),
     });
   }
   #maxWatchAttempts(error: Error): number {
     // A watch with `require-leader` must end with an error when there is no leader.
     const isLeaderless = error instanceof EtcdError && error.code === "noLeader";
-    return this.#keepsWatches && !isLeaderless && !this.#connection.isClosed ? Number.POSITIVE_INFINITY : this.#connection.resumesMax;
+    return this.#retriesWatchesForever && !isLeaderless && !this.#connection.isClosed
+      ? Number.POSITIVE_INFINITY
+      : this.#connection.resumesMax;
   }
 
   /** Renewals are idempotent, so they can be retried. */

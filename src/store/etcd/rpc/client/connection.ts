@@ -7,7 +7,7 @@ import { asUnsent, type CallContext, type Credentials, EtcdError, GRPC, isUnavai
 import { type Calls, CancellationMonitor, type ClientMethod, type Duplex, errorOf, type StreamEnds } from "../stub/index.js";
 import { type ChannelOptions, createGrpcClient } from "./channel.js";
 import { Endpoints } from "./endpoints.js";
-import { PROBE_MS_MAX, STREAM_SILENCE_MS, TRIES_PER_ENDPOINT } from "./limits.js";
+import { ATTEMPTS_PER_ENDPOINT, PROBE_TIMEOUT_MS, STREAM_SILENCE_MS } from "./limits.js";
 import { deferred, isStaleLogin, Login } from "./login.js";
 import { type Outcome, UnaryCall, type UnaryOptions, wasNeverSent } from "./unary.js";
 
@@ -63,7 +63,7 @@ export class Connection implements Calls {
   /** How many times a broken stream is reopened. It is 0 if there is no other endpoint. */
   get resumesMax(): number {
     const { count, isClosed } = this.#endpoints;
-    return count === 1 || isClosed ? 0 : count * TRIES_PER_ENDPOINT;
+    return count === 1 || isClosed ? 0 : count * ATTEMPTS_PER_ENDPOINT;
   }
 
   /** Goes on with these endpoints; false: they are the same. Streams to one that is gone end when it ends them. */
@@ -98,15 +98,15 @@ export class Connection implements Calls {
     return context.token === undefined ? this.#login : undefined;
   }
 
-  #anywhere<Q, A>(method: ClientMethod<Q, A>, context: CallContext, request: Q, isRepeatable: boolean): Promise<A> {
+  #anywhere<Q, A>(method: ClientMethod<Q, A>, context: CallContext, request: Q, isIdempotent: boolean): Promise<A> {
     return new Promise((resolve, reject) => {
       const send = (client: grpc.Client, done: (outcome: Outcome<A>) => void) => this.#once(client, { method, context, request }, done);
       const options: UnaryOptions<grpc.Client, A> = {
         endpoints: this.#endpoints,
         clock: CLOCK,
-        isRepeatable,
+        isIdempotent,
         context,
-        leftMs: this.#leftMs(context),
+        remainingMs: this.#leftMs(context),
         send,
       };
       const unfollow = this.#ends.cancelWhenEnded(context, () => call.cancel());
@@ -134,7 +134,7 @@ export class Connection implements Calls {
 
   /** A linearizable read succeeds only on a member that has a quorum and applies entries. An unhealthy Trimast member refuses it immediately. */
   #probe(client: grpc.Client): Promise<boolean> {
-    const context = { requireLeader: true, deadlineMonotonicMs: this.#nowMs() + PROBE_MS_MAX };
+    const context = { requireLeader: true, deadlineMonotonicMs: this.#nowMs() + PROBE_TIMEOUT_MS };
     return new Promise((resolve) => {
       const call = this.#once(client, { method: KVService.range, context, request: PROBE }, (outcome) => {
         this.#probes.delete(call);
@@ -157,7 +157,7 @@ export class Connection implements Calls {
         }
         return;
       } catch (error) {
-        if (hasAnswered || attempt >= this.#endpoints.count * TRIES_PER_ENDPOINT || !isUnavailable(error)) throw error;
+        if (hasAnswered || attempt >= this.#endpoints.count * ATTEMPTS_PER_ENDPOINT || !isUnavailable(error)) throw error;
         this.#endpoints.reportUnavailable(endpoint);
       }
     }

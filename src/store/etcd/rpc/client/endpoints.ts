@@ -1,6 +1,6 @@
 import type { Clock, Timer } from "../../../../lib/host/index.js";
 import {
-  GRACE_MS,
+  FAILOVER_GRACE_MS,
   PROBE_EVERY_MS,
   PROBE_RESULT_TTL_MS,
   PROBE_RETRY_MS,
@@ -84,17 +84,17 @@ export class Endpoints<Channel extends { close(): void }> {
   /** Reports that a call found the endpoint unavailable, so that the next call goes to another one. */
   reportUnavailable(endpoint: Endpoint<Channel>): void {
     if (endpoint !== this.#current) return;
-    const at = this.#all.indexOf(this.#current);
-    const others = [...this.#all.slice(at + 1), ...this.#all.slice(0, at)];
+    const index = this.#all.indexOf(this.#current);
+    const others = [...this.#all.slice(index + 1), ...this.#all.slice(0, index)];
     this.#current = others.find((tracked) => this.#recentProbeResult(tracked) === true) ?? others[0] ?? this.#current;
   }
 
   /** True if the endpoint failed its last probe, or its pending probe is overdue. */
   isSuspect(endpoint: Endpoint<Channel>): boolean {
-    return (endpoint as TrackedEndpoint<Channel>).lastProbe?.isHealthy === false || this.silentMs(endpoint) >= SUSPECT_AFTER_MS;
+    return (endpoint as TrackedEndpoint<Channel>).lastProbe?.isHealthy === false || this.pendingProbeMs(endpoint) >= SUSPECT_AFTER_MS;
   }
   /** Returns how long the endpoint's probe has been pending. */
-  silentMs(endpoint: Endpoint<Channel>): number {
+  pendingProbeMs(endpoint: Endpoint<Channel>): number {
     const { probingSinceMs } = endpoint as TrackedEndpoint<Channel>;
     return probingSinceMs === undefined ? 0 : this.#nowMs() - probingSinceMs;
   }
@@ -154,10 +154,10 @@ export class Endpoints<Channel extends { close(): void }> {
   }
   #sendDueProbes(): void {
     const inUse = this.#inUse();
-    const isSearching = inUse.some((tracked) => this.isSuspect(tracked));
-    for (const tracked of isSearching ? this.#all : inUse) {
+    const isAnySuspect = inUse.some((tracked) => this.isSuspect(tracked));
+    for (const tracked of isAnySuspect ? this.#all : inUse) {
       const ageMs = this.#nowMs() - (tracked.lastProbe?.atMs ?? Number.NEGATIVE_INFINITY);
-      if (tracked.probingSinceMs === undefined && ageMs >= (isSearching ? PROBE_RETRY_MS : PROBE_EVERY_MS)) void this.#probe(tracked);
+      if (tracked.probingSinceMs === undefined && ageMs >= (isAnySuspect ? PROBE_RETRY_MS : PROBE_EVERY_MS)) void this.#probe(tracked);
     }
   }
 
@@ -170,14 +170,14 @@ export class Endpoints<Channel extends { close(): void }> {
     if (!isHealthy) this.#sendDueProbes();
     for (const suspect of isHealthy ? this.#inUse().filter((other) => this.isSuspect(other)) : []) {
       if (suspect.lastProbe?.isHealthy === false) this.#failOver(suspect, tracked);
-      else this.#options.clock.after(GRACE_MS, () => this.#failOver(suspect, tracked));
+      else this.#options.clock.after(FAILOVER_GRACE_MS, () => this.#failOver(suspect, tracked));
     }
     this.#releaseHeldWrites();
   }
 
-  #failOver(suspect: TrackedEndpoint<Channel>, better: TrackedEndpoint<Channel>): void {
-    if (this.#isClosed || !this.isSuspect(suspect) || this.isSuspect(better) || !this.#all.includes(better)) return;
-    if (this.#recentProbeResult(this.#current) !== true || this.#current === suspect) this.#current = better;
+  #failOver(suspect: TrackedEndpoint<Channel>, healthy: TrackedEndpoint<Channel>): void {
+    if (this.#isClosed || !this.isSuspect(suspect) || this.isSuspect(healthy) || !this.#all.includes(healthy)) return;
+    if (this.#recentProbeResult(this.#current) !== true || this.#current === suspect) this.#current = healthy;
     for (const onFailover of [...suspect.failoverCallbacks]) onFailover();
     this.#releaseHeldWrites();
   }

@@ -11,16 +11,16 @@ export const PROBE_TICK_MS = 100;
 /** An endpoint becomes suspect if a probe gets no response for this long. */
 export const SUSPECT_AFTER_MS = 750;
 /** Deadline of a probe. It must outlast a round trip over the slowest link that still works. */
-export const PROBE_MS_MAX = 10_000;
+export const PROBE_TIMEOUT_MS = 10_000;
 /**
  * Once another endpoint has passed a probe, the current one gets this much longer to respond. After an election all
  * members recover at about the same time, and a failover would be needless.
  */
-export const GRACE_MS = 200;
+export const FAILOVER_GRACE_MS = 200;
 /** After a failover, a write that was sent to the previous endpoint waits this long for its response. */
-export const LINGER_MS = 500;
+export const WRITE_LINGER_MS = 500;
 /** A write does not wait for its response after a failover if its endpoint has already been unresponsive for this long. */
-export const WRITE_SILENCE_MS_MAX = SUSPECT_AFTER_MS + GRACE_MS + LINGER_MS;
+export const WRITE_SILENCE_MS_MAX = SUSPECT_AFTER_MS + FAILOVER_GRACE_MS + WRITE_LINGER_MS;
 /** Probe results expire after this time. */
 export const PROBE_RESULT_TTL_MS = 1_000;
 /** A write waits at most this long for an endpoint that is known to be healthy, and is then sent anyway. */
@@ -28,12 +28,12 @@ export const WRITE_HOLD_MS_MAX = 3_000;
 /** A stream that has delivered a response within this time is not failed over, because its traffic may be what delays the probes. */
 export const STREAM_SILENCE_MS = 2_000;
 /** Attempts per endpoint, for one call or for a watch whose streams keep ending early. */
-export const TRIES_PER_ENDPOINT = 2;
+export const ATTEMPTS_PER_ENDPOINT = 2;
 
 /** Delay before a broken watch stream is reopened. */
 export const REWATCH_PAUSE_MS = 50;
 /** After this many consecutive attempts all members are probably down, and a watch that keeps waiting for them retries less often. */
-export const REWATCH_QUICK_TRIES = 10;
+export const REWATCH_FAST_ATTEMPTS = 10;
 export const REWATCH_SLOW_PAUSE_MS = 500;
 /** A watch stream that stays open for this long resets the count of attempts. */
 export const WATCH_STABLE_MS = 1_000;

@@ -1,6 +1,6 @@
 import type { Clock, Timer } from "../../../../lib/host/index.js";
 import { isUnavailable, type WatchCreateRequest, type WatchResponse, type WatchSink, type WatchStream } from "../../api/index.js";
-import { REWATCH_PAUSE_MS, REWATCH_QUICK_TRIES, REWATCH_SLOW_PAUSE_MS, WATCH_STABLE_MS } from "./limits.js";
+import { REWATCH_FAST_ATTEMPTS, REWATCH_PAUSE_MS, REWATCH_SLOW_PAUSE_MS, WATCH_STABLE_MS } from "./limits.js";
 
 /** The watch ID of responses that belong to no particular watcher. */
 const NO_WATCHER = -1n;
@@ -11,7 +11,7 @@ export interface ResumingWatchOptions {
   /** Opens a stream to the currently best endpoint. */
   readonly open: (sink: WatchSink) => WatchStream;
   /** Returns the maximum number of consecutive failed attempts, given the error of the last one. */
-  readonly triesMax: (error: Error) => number;
+  readonly maxAttempts: (error: Error) => number;
 }
 
 interface Watcher {
@@ -125,11 +125,11 @@ export class ResumingWatch implements WatchStream {
     this.#stream = undefined;
     if (!isUnavailable(error)) return this.#fail(error);
     this.#failedAttempts++;
-    if (this.#failedAttempts > this.#options.triesMax(error)) return this.#fail(error);
+    if (this.#failedAttempts > this.#options.maxAttempts(error)) return this.#fail(error);
     this.#creating = [...this.#created.values(), ...this.#creating];
     this.#created.clear();
     for (const watcher of this.#creating) watcher.fragments = [];
-    this.#timer = this.#options.clock.after(this.#failedAttempts > REWATCH_QUICK_TRIES ? REWATCH_SLOW_PAUSE_MS : REWATCH_PAUSE_MS, () => {
+    this.#timer = this.#options.clock.after(this.#failedAttempts > REWATCH_FAST_ATTEMPTS ? REWATCH_SLOW_PAUSE_MS : REWATCH_PAUSE_MS, () => {
       try {
         this.#open();
       } catch (thrown) {

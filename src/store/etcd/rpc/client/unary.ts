@@ -1,7 +1,7 @@
 import type { Clock, Timer } from "../../../../lib/host/index.js";
 import { asUnsent, type CallContext, EtcdError, GRPC, hasEnded, isUnavailable, RemoteError } from "../../api/index.js";
 import type { Endpoints } from "./endpoints.js";
-import { LINGER_MS, TRIES_PER_ENDPOINT, WRITE_HOLD_MS_MAX, WRITE_SILENCE_MS_MAX } from "./limits.js";
+import { ATTEMPTS_PER_ENDPOINT, WRITE_HOLD_MS_MAX, WRITE_LINGER_MS, WRITE_SILENCE_MS_MAX } from "./limits.js";
 
 export type Outcome<A> = { readonly answer: A } | { readonly error: unknown };
 
@@ -9,11 +9,11 @@ export interface UnaryOptions<Channel extends { close(): void }, A> {
   readonly endpoints: Endpoints<Channel>;
   readonly clock: Pick<Clock, "after">;
   /** True for reads. A write is retried only if it was certainly never sent. */
-  readonly isRepeatable: boolean;
+  readonly isIdempotent: boolean;
   /** Checked for cancellation before each attempt. A cancellation during an attempt is reported through `cancel`. */
   readonly context: Pick<CallContext, "signal" | "caller">;
   /** The time left until the call's deadline. */
-  readonly leftMs: number | undefined;
+  readonly remainingMs: number | undefined;
   /** Sends the request once. `done` is called later, once. */
   readonly send: (channel: Channel, done: (outcome: Outcome<A>) => void) => { cancel(): void };
 }
@@ -30,7 +30,7 @@ export class UnaryCall<Channel extends { close(): void }, A> {
   readonly #options: UnaryOptions<Channel, A>;
   readonly #settle: (outcome: Outcome<A>) => void;
   /** One cancel function for each running attempt. */
-  readonly #running = new Set<() => void>();
+  readonly #runningAttempts = new Set<() => void>();
   #deadline: Timer | undefined;
   #attempts = 0;
   /** The number of attempts that were never sent. */
@@ -48,16 +48,16 @@ export class UnaryCall<Channel extends { close(): void }, A> {
   }
 
   get #hasAttemptsLeft(): boolean {
-    return this.#attempts < this.#options.endpoints.count * TRIES_PER_ENDPOINT;
+    return this.#attempts < this.#options.endpoints.count * ATTEMPTS_PER_ENDPOINT;
   }
 
   #scheduleAttempt(): void {
-    const { endpoints, isRepeatable, leftMs, clock } = this.#options;
-    if (isRepeatable || hasEnded(this.#options.context)) return this.#send();
+    const { endpoints, isIdempotent, remainingMs, clock } = this.#options;
+    if (isIdempotent || hasEnded(this.#options.context)) return this.#send();
     endpoints.whenSafeToWrite(() => this.#send());
     // gRPC enforces the deadline only for a request that was sent, not for one that is held back.
-    if (this.#running.size > 0 || this.#isSettled || leftMs === undefined || leftMs > WRITE_HOLD_MS_MAX) return;
-    this.#deadline ??= clock.after(leftMs, () => this.#finish({ error: new RemoteError(GRPC.deadlineExceeded, "Deadline exceeded") }));
+    if (this.#runningAttempts.size > 0 || this.#isSettled || remainingMs === undefined || remainingMs > WRITE_HOLD_MS_MAX) return;
+    this.#deadline ??= clock.after(remainingMs, () => this.#finish({ error: new RemoteError(GRPC.deadlineExceeded, "Deadline exceeded") }));
   }
 
   #send(): void {
@@ -73,7 +73,7 @@ export class UnaryCall<Channel extends { close(): void }, A> {
   }
 
   #startAttempt(): void {
-    const { endpoints, isRepeatable, clock, send } = this.#options;
+    const { endpoints, isIdempotent, clock, send } = this.#options;
     const endpoint = endpoints.current;
     const attemptNumber = ++this.#attempts;
     let lingerTimer: Timer | undefined;
@@ -83,7 +83,7 @@ export class UnaryCall<Channel extends { close(): void }, A> {
       if (wasNeverSent(outcome.error)) this.#unsentAttempts++;
       // A later attempt determines the outcome.
       if (attemptNumber < this.#attempts) return;
-      const isSafeToRetry = isRepeatable || wasNeverSent(outcome.error);
+      const isSafeToRetry = isIdempotent || wasNeverSent(outcome.error);
       if (!this.#hasAttemptsLeft || !isUnavailable(outcome.error) || !isSafeToRetry) return this.#finish(outcome);
       endpoints.reportUnavailable(endpoint);
       this.#scheduleAttempt();
@@ -96,27 +96,31 @@ export class UnaryCall<Channel extends { close(): void }, A> {
     // fails.
     const unregister = endpoints.registerCall(() => {
       if (attemptNumber < this.#attempts) return;
-      if (isRepeatable && this.#hasAttemptsLeft) this.#scheduleAttempt();
-      else lingerTimer ??= clock.after(Math.max(0, Math.min(LINGER_MS, WRITE_SILENCE_MS_MAX - endpoints.silentMs(endpoint))), giveUp);
+      if (isIdempotent && this.#hasAttemptsLeft) this.#scheduleAttempt();
+      else
+        lingerTimer ??= clock.after(
+          Math.max(0, Math.min(WRITE_LINGER_MS, WRITE_SILENCE_MS_MAX - endpoints.pendingProbeMs(endpoint))),
+          giveUp,
+        );
     });
     const cleanUp = (): void => {
       unregister();
       lingerTimer?.cancel();
-      this.#running.delete(stop);
+      this.#runningAttempts.delete(stop);
     };
     const stop = (): void => {
       cleanUp();
       call.cancel();
     };
-    this.#running.add(stop);
+    this.#runningAttempts.add(stop);
   }
 
   #finish(outcome: Outcome<A>): void {
     if (this.#isSettled) return;
     this.#isSettled = true;
     this.#deadline?.cancel();
-    for (const stop of [...this.#running]) stop();
-    const isUnsent = "error" in outcome && !this.#options.isRepeatable && this.#unsentAttempts === this.#attempts;
+    for (const stop of [...this.#runningAttempts]) stop();
+    const isUnsent = "error" in outcome && !this.#options.isIdempotent && this.#unsentAttempts === this.#attempts;
     this.#settle(isUnsent ? { error: asUnsent(outcome.error) } : outcome);
   }
 }
