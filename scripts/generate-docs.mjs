@@ -251,18 +251,20 @@ function admitted(callers) {
   if (callers.length === Object.keys(CALLERS).length) return "everyone";
   return callers.includes("local user") ? "all local users" : callers.join(", ") || "none of them";
 }
-function rightsOf({ needs, orRuleFor, orGroup }) {
-  const rights = needs.map(({ verb, resource }) => `${code(verb)} on ${resource === "*" ? "all resources" : resource}`).join(" and ");
+function rightsOf({ requiredPermissions, orRuleFor, orGroup }) {
+  const rights = requiredPermissions
+    .map(({ verb, resource }) => `${code(verb)} on ${resource === "*" ? "all resources" : resource}`)
+    .join(" and ");
   return [rights || "Nothing", orRuleFor && `a rule that begins with ${code(orRuleFor)}`, orGroup && `the group ${code(orGroup)}`]
     .filter(Boolean)
     .join(", or ");
 }
-const listenerRow = ([name, { where, guard, admits }]) => [name, where, guard, admitted(admits)];
+const listenerRow = ([name, { address, accessControl, allowedCallers }]) => [name, address, accessControl, admitted(allowedCallers)];
 const routeRow = (route) => [
   `${route.methods.join(", ")} ${route.paths.map(code).join(", ")}`,
   route.purpose,
   rightsOf(route),
-  admitted(route.admits),
+  admitted(route.allowedCallers),
 ];
 const ACCESS_TITLE = "## Who may do what\n";
 const access = () => `${ACCESS_TITLE}

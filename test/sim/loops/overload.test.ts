@@ -2,7 +2,8 @@
 import { expect, test } from "vitest";
 import { RESOURCES } from "../../../src/kube/api/index.js";
 import type { Lease } from "../../../src/kube/client/index.js";
-import { assertDefined } from "../../../src/lib/base/index.js";
+import { assertDefined, utf8 } from "../../../src/lib/base/index.js";
+import { putRequest } from "../../../src/store/etcd/api/index.js";
 import { type Handle, Masters } from "../masters.js";
 import type { Stage } from "../stage.js";
 import type { Node } from "../world.js";
@@ -57,23 +58,18 @@ test("a holder that stays stuck is replaced, although its process runs", REAL, a
   expect((await play(2, stallHolders(70_000))).takeovers).toBeGreaterThan(0);
 });
 
-test.each([900, 1_200, 2_500])(
-  "no master steps aside or hands over while all disks need about %i ms for a sync",
-  REAL,
-  async (syncMs) => {
-    const outcome = await play(1, async (stage) => {
-      const random = stage.world.random.fork("overload");
-      const put = (node: Node) =>
-        stage.ask(node, (api) => api.put({}, { kind: "put", key: Buffer.from("k"), value: Buffer.from("v"), lease: 0n } as never));
-      for (let i = 0; i < 100; i++) {
-        for (const node of stage.nodes) {
-          node.latency.slow(syncMs * 0.75 + random.below(syncMs / 2));
-          void put(node);
-        }
-        await stage.sleep(250);
+test.each([900, 1_200, 2_500])("no master steps aside or hands over while all disks need about %i ms for a sync", REAL, async (syncMs) => {
+  const outcome = await play(1, async (stage) => {
+    const random = stage.world.random.fork("overload");
+    const put = (node: Node) => stage.ask(node, (api) => api.put({}, putRequest({ key: utf8("k"), value: utf8("v") })));
+    for (let i = 0; i < 100; i++) {
+      for (const node of stage.nodes) {
+        node.latency.slow(syncMs * 0.75 + random.below(syncMs / 2));
+        void put(node);
       }
-      for (const node of stage.nodes) node.latency.heal();
-    });
-    expect(outcome).toEqual({ takeovers: 0, steppedAside: 0, elections: 0 });
-  },
-);
+      await stage.sleep(250);
+    }
+    for (const node of stage.nodes) node.latency.heal();
+  });
+  expect(outcome).toEqual({ takeovers: 0, steppedAside: 0, elections: 0 });
+});
