@@ -31,7 +31,7 @@ export function readMachineSetupFlags(flags: MachineSetupFlags): MachineSetupOpt
   // The phases "founding" and "joining" mean that an earlier `init` or `join` has not finished.
   const isSetUp = phase !== undefined && phase !== "founding" && phase !== "joining";
   const images = isSetUp ? flags.images?.map((file) => resolve(file)) : readSettingFlags(flags, ["images"]).images;
-  // The systemd unit runs this same program, and is not restarted after an exit with `stayDownCode`.
+  // The systemd unit runs this same program. `stayDownCode` is the exit code after which systemd must not restart it.
   const unit = { node: process.execPath, program: assertDefined(process.argv[1], "the path of the program"), stayDownCode: EXIT.stayDown };
   return { dataDir, name: flags.name, address: flags.address, images, hasNode: flags.node, unit: flags.service ? unit : undefined };
 }

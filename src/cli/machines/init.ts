@@ -24,6 +24,7 @@ export async function init(flags: InitFlags, out: Out): Promise<ExitCode> {
   const { tlsSan } = readSettingFlags(flags, ["tlsSan"]);
   const options = { ...setup, config: flags.config, front: flags.front, ...(flags.tlsSan ? { tlsSan } : { defaultTlsSan: tlsSan }) };
   const joinCommands = await initMachine(options, (event) => printEvent(event, dataDir, out)).catch(rethrowStartError);
+  // There are no join commands if this machine had already been initialized.
   if (joinCommands === undefined) out.print(inDirectory("    next: trimast status, or trimast token create", dataDir));
   else printJoinCommands(dataDir, joinCommands, out);
   return EXIT.done;

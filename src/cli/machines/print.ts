@@ -48,7 +48,7 @@ export function printJoinCommands(dataDir: string, invitations: readonly JoinCom
   out.print(`  For kubectl here: ${kubeconfigExportCommand(kubeconfigPath(dataDir))}`);
 }
 
-/** Prints how many masters the cluster can lose, and which ones have no vote. */
+/** Prints how many master failures the cluster tolerates, and which masters are non-voting learners. */
 export function printVoters(view: ClusterView, out: Out): void {
   for (const line of quorumLines(out.style, view)) out.print(line);
   const learners = (clusterMembers(view.members) ?? []).filter((m) => m.isLearner && m.name !== "").map((m) => m.name);

@@ -30,7 +30,8 @@ export async function withEveryNode(flags: NodeImagesFlags, work: (nodes: readon
 
 async function runWithImages(nodes: readonly LocalNode[], work: (nodes: readonly NodeImages[]) => Promise<ExitCode>): Promise<ExitCode> {
   if (!needsUserNamespace(nodes) || process.env[IN_NAMESPACE_VARIABLE] !== undefined) return withImages(nodes, work);
-  // Like a node, the re-executed command gets a user namespace with all of the user's ids, and a mount namespace.
+  // Re-execute the command in the same kind of namespaces as a rootless node uses: a user namespace that maps the
+  // user's subordinate IDs, and a mount namespace.
   const code = await rerunInNamespaces([...(await ownUserNamespace()), "--mount"], { [IN_NAMESPACE_VARIABLE]: "1" });
   return (code ?? EXIT.failed) as ExitCode;
 }

@@ -7,7 +7,7 @@ type SetExitCode = (code: ExitCode) => void;
 
 /**
  * Registers `trimast kubeconfig`, which issues credentials, and `trimast rotate`, which replaces the token-signing key
- * or the CAs. Their descriptions are in `help.ts`. `choosesCluster` adds the flags that select a cluster.
+ * or the CAs. Their descriptions are in `help.ts`.
  */
 export function addKeyCommands(program: Command, out: Out, setExitCode: SetExitCode): void {
   choosesCluster(program.command("kubeconfig"))

@@ -19,7 +19,7 @@ const addMachineSetupFlags = (command: Command, address: string): Command =>
 
 /**
  * Registers the commands that create and manage a multi-machine cluster. Their descriptions are in `help.ts`, and their
- * code is loaded on demand. `choosesCluster` adds the flags that select a cluster.
+ * code is loaded on demand.
  */
 export function addMachineCommands(program: Command, out: Out, setExitCode: SetExitCode): void {
   addMachineSetupFlags(program.command("init"), "that of the default route")

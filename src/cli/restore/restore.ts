@@ -89,6 +89,10 @@ function printRestored(restored: RestoredCluster, flags: RestoreFlags, out: Out)
   return EXIT.done;
 }
 
+/**
+ * Describes the restored cluster's components (roles), its simulated (hollow) nodes, and whether it kept its CA and
+ * token-signing keys.
+ */
 function describeRolesAndKeys(style: Style, dataDir: string, restored: RestoredCluster): readonly string[] {
   const { spec, hollowNodes, sourcePath, hasKeys } = restored;
   const roles = deriveRoles(spec);

@@ -7,7 +7,7 @@ import type { UpFlags } from "../up/plan.js";
 export type Cleanup = CleanupProcess<UpFlags, ErrorCode>;
 
 /**
- * Starts the helper process (`keeper-process.ts`) that owns the temporary directory and cluster of `trimast run` and
+ * Starts the cleanup process, a child process that owns the temporary directory and cluster of `trimast run` and
  * `trimast try`, and removes them even if this process is killed. Its output is printed to standard error.
  */
 export const startCleanup = (out: Out): Promise<Cleanup> =>

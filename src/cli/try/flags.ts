@@ -59,10 +59,14 @@ export interface TryRequest {
   readonly dropOptInPlans: (plans: readonly Plan[]) => readonly Plan[];
   /** Applies `--only`, `--except` and `--shard`. */
   readonly selectPlans: (plans: readonly Plan[]) => readonly Plan[];
-  /** The user has limited how long a wrong state may last, with a flag or through a saved plan. */
+  /**
+   * True if the recovery timeout (`--patience`) is a hard deadline. That is the case if the user set it, or replays a
+   * saved plan.
+   */
   readonly hasDeadline: boolean;
   readonly warnings: readonly string[];
   readonly jobs: number;
+  /** The `--time-limit` for the whole search, or Infinity. */
   readonly limitMs: number;
   /** Returns the path of a plan's files, without an extension. */
   readonly basePathFor: (number: number) => string;
@@ -70,7 +74,9 @@ export interface TryRequest {
   readonly baselineBasePath: string;
   /** The detected failures are written to this file, in the format that `--accept` reads. */
   readonly findingsFile: string;
+  /** The known failures from `--accept`, which do not fail the test. */
   readonly accepted: AcceptedFindings;
+  /** The content of the `--plan` file, if one was given. */
   readonly saved: PlanFile | undefined;
 }
 

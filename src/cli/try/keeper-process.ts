@@ -1,5 +1,6 @@
-// The entry point of the cleanup process, a child process that owns the temporary cluster of `trimast run` and `trimast
-// try` and removes it when its parent exits. The file is in `cli` because it runs the commands `up` and `reset`.
+// This is the entry point of the cleanup process (bundled as keeper.js), a child process that owns the temporary
+// cluster of `trimast run` and `trimast try` and removes it when its parent exits. The file is in `cli` because it runs
+// the commands `up` and `reset`.
 
 import { resolveFix } from "../../cluster/settings/index.js";
 import { runCleanupProcess, sendToParent } from "../../testing/keeper/index.js";

@@ -13,7 +13,7 @@ import { bad, ok, warn } from "../style.js";
 import { checkFlags, type UpFlags } from "../up/plan.js";
 import { startCleanup } from "./cleanup.js";
 
-// Implements `trimast run`, which runs the user's command against a temporary cluster. A helper process (`cleanup`) owns
+// Implements `trimast run`, which runs the user's command against a temporary cluster. A separate cleanup process owns
 // the cluster and removes it afterwards. If the command fails, the cluster's history is saved as a recording for
 // `trimast replay`. As in Kubemark, hollow nodes simulate pods without running containers.
 

@@ -16,7 +16,7 @@ export class TimeLimit {
   readonly #deadlineMs: number;
   readonly #logPath: string;
 
-  /** `log` is the log file that the error message points to if a run without faults times out. */
+  /** `logPath` is the log file that the error message points to if a run without faults times out. */
   constructor(limitMs: number, log: string) {
     this.#deadlineMs = performance.now() + limitMs;
     this.#logPath = log;
@@ -49,6 +49,7 @@ export class TimeLimit {
     } catch (error) {
       if (!this.signal.aborted) throw error;
       const fix = `raise it, or look for a step that does not end in ${this.#logPath}`;
+      // The category "reference" means that the runs without faults could not be completed.
       throw new SearchAbortedError("reference", "the setup and the runs without faults did not end within --time-limit", fix);
     }
   }

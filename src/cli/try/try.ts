@@ -30,7 +30,8 @@ import {
 import { TimeLimit } from "./time-limit.js";
 
 // Implements `trimast try`, which searches for bugs in a controller by injecting faults. It runs the user's steps
-// without faults to record a baseline, derives fault plans from that, and runs the steps again with each plan.
+// without faults to record a baseline, derives fault plans from that, and runs the steps again with each plan. Reports
+// and error categories call the baseline the "reference".
 
 const ERROR_CODES = { start: "TE0901", reference: "TE0902", input: "TE0002" } as const satisfies Record<
   SearchAbortedError["category"],

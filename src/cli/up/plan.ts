@@ -47,6 +47,7 @@ export async function planUp(dataDir: string, previous: ClusterFile | undefined,
   const specWithPorts = needsFreePorts ? await (previous === undefined ? withFreePorts : withFreeApiPorts)(resolved.spec) : resolved.spec;
   const specWithListen = withListen(specWithPorts, flags);
   const spec = previous !== undefined && useAutoPorts ? await withoutTakenPorts(specWithListen) : specWithListen;
+  // Reject newly added addresses that would be reachable from the network without TLS.
   const nonLoopbackUrl = offLoopback(spec.masters).find((url) => !offLoopback(previous?.spec.masters ?? []).includes(url));
   if (nonLoopbackUrl !== undefined)
     throw new OperationError("notLoopback", `${bare(nonLoopbackUrl)} in ${resolved.origin} is not a loopback address`);
@@ -87,12 +88,14 @@ export async function findPendingSettings(running: ClusterFile, flags: UpFlags):
 }
 
 export async function assertPortsAvailable({ spec }: UpPlan, previous: ClusterFile | undefined): Promise<void> {
+  // Check the ports of the masters first, and then the port of the load balancer.
   const portInUse = (await findPortsInUse(spec.masters))[0] ?? (await frontTaken(spec));
   if (portInUse === undefined) return;
   const error = portError(portInUse, previous !== undefined);
   throw previous?.copiedFrom === undefined ? error : copiedDirectoryError(error.reason, error.message, previous.copiedFrom);
 }
 
+/** Throws for invalid or conflicting flags. The parsed values are not needed here. */
 export function checkFlags(flags: UpFlags): void {
   readSettingFlags(flags);
   isAutoPorts(readFlagOrEnv(flags.ports, "ports", process.env));

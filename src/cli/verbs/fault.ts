@@ -35,7 +35,7 @@ export interface ClientFaultFlags extends FaultFlags {
 }
 
 const FAULT_FLAGS = ["user", "store", "for", "times", "verb", "object", "skip", "revision", "pid"] as const;
-/** The user of the cluster's kubeconfig, with which `up` also starts its own nodes. */
+/** The user of the cluster's kubeconfig, which the simulated (hollow) nodes of `trimast up` use too. */
 const ADMINISTRATOR = "kubernetes-admin";
 
 /** Sets the fault on all running masters. Without arguments, it lists the faults. */

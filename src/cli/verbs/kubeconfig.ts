@@ -71,6 +71,7 @@ export async function kubeconfig(flags: KubeconfigFlags, out: Out): Promise<Exit
   return EXIT.done;
 }
 
+/** Throws unless the API's serving certificates are valid for the host in `--server`. */
 function checkServer(dataDir: string, server: string): void {
   const { host } = placeOfUrl(new URL(server).origin);
   const names = new Set(apiNames(dataDir, requireClusterFile(dataDir).spec));
@@ -143,6 +144,7 @@ async function createRoleBinding({ dataDir, role, namespace, group, binding, unt
           subjects: [{ apiGroup: RBAC, kind: "Group", name: group }],
         },
       });
+    // `createOnce` retries after a lost response without creating the binding twice.
     await createOnce(create, () => undefined);
   } catch (error) {
     if (error instanceof CliError || error instanceof OperationError) throw error;

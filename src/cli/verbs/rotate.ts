@@ -101,6 +101,7 @@ function describeWait(wait: WaitReason): { readonly what: string; readonly fix: 
   };
 }
 
+/** Lists the manual steps for each set of keys that was rotated. "sa" is the key that signs service account tokens. */
 function listFollowUps(rotated: readonly RingName[], dataDir: string): readonly string[] {
   const followUps: Readonly<Record<RingName, readonly string[]>> = {
     sa: [

@@ -15,7 +15,7 @@ import { withFeatureGates } from "./feature-gates.js";
 import { type EtcdSettings, isTrue, readFlags } from "./flags.js";
 import { checkCertificates, tlsOf } from "./tls.js";
 
-/** What etcd's flags and variables come to. */
+/** The configuration of one member, derived from etcd's flags and environment variables. */
 export interface EtcdMaster {
   readonly cluster: ClusterSpec;
   readonly name: string;

@@ -9,14 +9,15 @@ import { dataDirOf, type EtcdMaster, etcdMaster } from "./master.js";
 import { linkWalDirectory } from "./wal-directory.js";
 
 /**
- * Prepares the start of `trimast etcd`, which runs one store member with etcd's flags: finds the member's cluster and
- * checks its data directory. The link to `--wal-dir` is written only after all checks have passed.
+ * Prepares to start `trimast etcd`, which runs one store member with etcd's flags. Builds the member's configuration,
+ * checks its data directory, and returns the configuration. The link to `--wal-dir` is written only after all checks
+ * have passed.
  */
 export async function prepareMember(settings: EtcdSettings, log: Log): Promise<EtcdMaster> {
   throwIfRestoreUnfinished(dataDirOf(settings));
   // Like etcd, skip discovery and ignore the --initial-* flags if the member already has a WAL.
   const master = etcdMaster(existsSync(resolve(dataDirOf(settings), "wal")) ? settings : await discoverCluster(settings, log));
-  // Throw if the data directory belongs to a different member or cluster.
+  // Throw if the directory has no Trimast WAL yet, but contains a real etcd's data or unrelated files.
   refuseForeignMember(master.dataDir, master.cluster);
   const walDir = settings.get("wal-dir");
   // Link the data directory's WAL to the requested directory.

@@ -107,6 +107,7 @@ function configure(flags: Flags, host: ApiHost) {
     nodePorts: readNodePortRange(flags),
     historyMs: readNumberInRange(flags, "etcd-compaction-interval", 0),
     eventTtlMs: readNumberInRange(flags, "event-ttl", EVENT_TTL_MS_MIN, Number.MAX_SAFE_INTEGER),
+    // These are the hosts and origins from which browsers may call the API.
     pages: { hosts: [addresses.host], origins: [] },
   } satisfies Partial<ApiConfig>;
   const protocol = readTlsProtocol(flags);
@@ -137,6 +138,7 @@ function watchCertificate(read: () => KeyPair, tls: ApiServerOptions["tls"], api
       const pair = read();
       if (pair.cert !== cert) for (const listener of api.listeners) listener.setTls({ ...tls, ...pair });
       cert = pair.cert;
+      // Returning false makes the task run again after `againMs`.
       return false;
     },
   });
@@ -176,6 +178,7 @@ async function start(flags: Flags, controllers: readonly string[], disposers: Di
   const remote = await connectStore(store, { clock, waits: (why) => log.warn("waiting for the store", { why }) }, disposers);
   const etcd = prefix === undefined ? remote : prefixedStore(remote, prefix);
   let isStopping = false;
+  // `isSick` makes /readyz fail once the shutdown has begun.
   const api = await assembleApi({ ...options, etcd, clock, log, isSick: () => isStopping }, disposers);
   disposers.use(watchCertificate(readServingCert, options.tls, api, host));
   const running = startControllers(api, host);

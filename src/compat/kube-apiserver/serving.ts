@@ -44,6 +44,7 @@ export function readAddresses(flags: Flags) {
   };
 }
 
+/** Parses --service-cluster-ip-range: an IPv4 range, optionally followed by an IPv6 range. */
 export function readServiceCidrs(flags: Flags): readonly string[] {
   const text = flags.text("service-cluster-ip-range");
   const cidrs = text.split(",").map((cidr) => cidr.trim());
@@ -129,6 +130,7 @@ const API_KEY = /^[^/]*\/v\d+((alpha|beta)\d+)?(\/[a-z0-9]+)?$/;
  * be meant to restrict access.
  */
 function findUnsupportedApis(flags: Flags): readonly string[] {
+  // Collect every --runtime-config key that refers to a served API. `builtinRows` lists the built-in resources.
   const served = new Set(
     builtinRows.flatMap(({ group, resource, versions }) =>
       versions.flatMap(({ name }) =>

@@ -2,7 +2,7 @@ import type { ChangesPage, RevisionRange } from "./changes.js";
 import { CommittedLog } from "./checker.js";
 import type { AcknowledgedChange } from "./history.js";
 
-// Detects lost writes during a chaos run. Masters record each write that they acknowledge to a client , and the audit
+// Detects lost writes during a chaos run. Masters record each write that they acknowledge to a client, and the audit
 // looks these writes up in the watch history of every master.
 
 const PAGE_REVISIONS_MAX = 10_000;
@@ -22,7 +22,10 @@ export interface AuditResult {
 
 const toWriteKey = ({ side, resource, name, revision }: AuditedWrite): string => `${revision} ${side === "api" ? resource : ""} ${name}`;
 
-/** Finds lost writes whose revision was reused for the same name. In that case the history alone looks complete. */
+/**
+ * Finds writes that were acknowledged with the same revision and name as a later write. The earlier one was lost,
+ * although the history has an entry that matches it.
+ */
 function* findOverwrittenRevisions(writes: readonly AuditedWrite[]): Generator<AuditedWrite> {
   const latest = new Map<string, AuditedWrite>();
   for (const write of writes) {
@@ -32,7 +35,10 @@ function* findOverwrittenRevisions(writes: readonly AuditedWrite[]): Generator<A
   }
 }
 
-/** The result must reflect all writes that were acknowledged before the call. */
+/**
+ * Reads a range of revisions from one master's history. The result must include all writes that were acknowledged
+ * before the call.
+ */
 type ReadHistory = (master: string, range: RevisionRange) => Promise<ChangesPage>;
 
 /**

@@ -43,7 +43,7 @@ export class Nemesis {
     this.#options = options;
   }
 
-  /** Goes through every kind once, in a random order, then draws by weight. */
+  /** Injects each kind of fault (`Attack`) once in random order, and then picks further ones at random by their weights. */
   async run(): Promise<void> {
     const { attacks, random, calmMs, wait, beforeFault } = this.#options;
     const untried = shuffle(random, attacks);

@@ -24,8 +24,8 @@ export interface ClientsView {
   /** The counts and the violations cover the period since this time. It is absent if clients are not being observed. */
   readonly sinceMs?: number;
   /**
-   * Lists the masters that did not report. If there are any, no violations are reported, because the record of what each
-   * client has received is incomplete.
+   * The names of the masters that did not report. If there are any, no violations are reported, because the record of
+   * what each client has received is incomplete.
    */
   readonly unknown: readonly string[];
   /** Counts the open watches that exceeded the size limit of a report. */

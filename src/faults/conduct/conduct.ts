@@ -43,7 +43,10 @@ class ClientState {
   readonly failures = new Map<string, number[]>();
   /** Maps each Lease to the holder that the client last wrote into it. */
   readonly leases = new Map<string, string>();
-  /** Holds the writes that the client attempted before it held a Lease. Every candidate makes these, for example to create its namespace. */
+  /**
+   * Holds the writes that the client attempted before it held a Lease. Replicas make these without being the leader,
+   * for example to create their namespace.
+   */
   readonly candidateWrites = new Set<string>();
 }
 
@@ -73,8 +76,9 @@ export class MisuseDetector {
   }
 
   /**
-   * An attempted write counts too, because only a race with the new holder decides whether it is stored. A client with one Lease for each
-   * shard may continue as long as it holds any of them.
+   * Detects a write by a client whose leader-election Lease has been taken over. Failed attempts count too, because
+   * they could have succeeded. A client with several Leases, one for each shard, may write as long as it holds any of
+   * them.
    */
   #checkLeaseHolder({ leases, candidateWrites }: ClientState, event: EventOf<"write">): Violation {
     if (leases.size === 0 || isLeaseOrEvent(event) || event.isDryRun) return undefined;
@@ -130,7 +134,10 @@ type Violation = readonly [Rule, string] | undefined;
 const formatObjectPath = ({ resource, name, changed }: EventOf<"write">): string =>
   [resource, name || changed[0]?.name].filter(Boolean).join("/");
 
-/** Only a client that has seen an older version acts on stale data. One that has seen nothing writes blindly on purpose. */
+/**
+ * Detects an unconditional update or deletion that was based on an outdated version. A client that never read the
+ * object is not reported, because it overwrites on purpose.
+ */
 function checkStaleWrite({ seenVersions, listRevisions }: ClientState, event: EventOf<"write">): Violation {
   const { replaced, resource, name, verb } = event;
   const lastSeen = seenVersions.get(`${resource} ${name}`);
@@ -161,7 +168,10 @@ function checkRetryRate({ failures }: ClientState, event: EventOf<"write">): Vio
   ];
 }
 
-/** After a reset it is unknown which events arrived, so only a clean end proves that the client received an event. */
+/**
+ * Detects a watch that resumes at the wrong revision. Repeated events are reported only if the old watch ended cleanly,
+ * because after a reset it is unknown which events arrived.
+ */
 function checkResumption(client: ClientState, event: EventOf<"watch opened">): Violation {
   const { side, resource, selection, after } = event;
   // `after` is the revision from which the new watch starts. For an ended watch, `sent` is the last revision that was

@@ -9,7 +9,7 @@ import type { FaultCounters } from "./tally.js";
 export class ActiveFault {
   readonly id: string;
   readonly fault: ClientFault;
-  /** The fault's hit counters, which several masters may share. */
+  /** The fault's counters of hits and of skipped writes, which several masters may share. */
   readonly tally: FaultCounters;
   readonly #expiresAtMs: number | undefined;
   /** This is undefined once the fault has ended. */

@@ -43,6 +43,7 @@ interface BufferedBatch {
 /** Sits between one watch and its client. It can delay or hold events, always whole and in order, and can end the watch. */
 export class WatchGate {
   readonly id: number;
+  /** Identifies the watch's user and what it watches. */
   readonly subject: WatchSubject;
   readonly #controls: WatchControls;
   readonly #host: GateHost;

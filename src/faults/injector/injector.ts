@@ -24,7 +24,8 @@ import { type FaultCounters, LocalFaultCounters } from "./tally.js";
 
 // Injects faults into the requests of chosen clients, to test how controllers cope with them. The API server and the
 // etcd-compatible store each have one injector, which they consult at fixed points while they handle a request. A fault
-// "hits" a request when it affects it.
+// "hits" a request when it affects it. A `subject` describes a request: its user, verb and resource, and which of the
+// two servers (`side`) received it.
 
 interface ApiUser {
   readonly name: string;
@@ -78,7 +79,7 @@ export class Injector {
       throw new FaultRefused(problem ?? `${FAULTS_MAX} faults are set already: heal them first`);
     }
     this.end(id);
-    // A shared `tally` counts the fault's hits across masters, so it has to be polled for the others' hits.
+    // Counters that several masters share have to be polled, to notice hits on the other masters.
     const activeFault = new ActiveFault(id, fault, this.#clock.monotonicMs(), tally);
     if (tally.isShared) this.#pollSharedCounter(activeFault);
     this.#activeFaults.set(id, activeFault);
@@ -161,7 +162,7 @@ export class Injector {
   take(at: InjectionPoint, subject: RequestAttributes, isApplicable: (kind: FaultKind) => boolean = () => true): ActiveFault | undefined {
     return this.#dueFaults(at, subject).find((activeFault) => isApplicable(activeFault.fault.kind) && this.hit(activeFault, subject));
   }
-  /** Returns whether a fault would hit this call at the given moment. */
+  /** Returns whether a fault is waiting to hit this request at the given injection point. Unlike `take`, it counts no hit. */
   awaits(at: InjectionPoint, subject: RequestAttributes): boolean {
     return this.#dueFaults(at, subject).length > 0;
   }
@@ -179,8 +180,8 @@ export class Injector {
     return true;
   }
   /**
-   * Returns the fault that has expired the history which this watch requests. `currentRevision` is the current revision; later
-   * ones never count as expired.
+   * Returns the fault that simulates a compaction of the revision at which this watch starts, if there is one.
+   * Revisions from `currentRevision` on never count as compacted.
    */
   expiredFor(subject: WatchSubject, currentRevision = Number.POSITIVE_INFINITY): ActiveFault | undefined {
     const { after } = subject;

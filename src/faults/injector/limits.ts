@@ -5,7 +5,10 @@
 export const FAULTS_MAX = 100;
 /** A journal keeps this many events. When it is full, the older half is dropped. */
 export const JOURNAL_EVENTS_MAX = 10_000;
-/** One recorded event lists at most this many objects. For a longer list response, its revision still shows what the client has seen. */
+/**
+ * One journal entry lists at most this many objects. A longer list response is truncated, and only its revision shows
+ * what else the client has seen.
+ */
 export const OBJECTS_PER_EVENT_MAX = 500;
 /** Limits the total number of object names in a journal's events. */
 export const JOURNAL_NAMES_MAX = 100_000;

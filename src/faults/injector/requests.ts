@@ -3,8 +3,8 @@ import type { Injector } from "./injector.js";
 import type { FaultCounters, SharedCountersLocation } from "./tally.js";
 
 // Defines the messages that control a fault injector from another process or thread: setting a fault for a client,
-// ending one or all faults ("heal"), and fetching a report of client activity. `tally` locates the file in which masters
-// share the count of requests that the fault has affected.
+// ending one or all faults ("heal"), and fetching a report of client activity. In a "set" request, `tally` locates the
+// file in which masters share the count of requests that the fault has affected.
 
 /** A request from a test or command to an injector in another process or thread. */
 export type InjectorRequest =

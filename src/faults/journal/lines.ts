@@ -6,7 +6,7 @@ import type { ClientEvent, Response } from "../table/index.js";
 /** One line of a journal's file. */
 export type JournalLine = ClientEvent | (Response & { readonly atMs: number });
 
-/** The last entry of a dead master's file. The master died between these two times. */
+/** A marker that the reader adds after the last line of a dead master's file. The master died between `atMs` and `noticedMs`. */
 interface JournalEnd {
   readonly kind: "journal ended";
   readonly atMs: number;

@@ -18,6 +18,7 @@ export interface ResumptionPair {
   isAmbiguous: boolean;
 }
 
+/** The rank of a watch that was opened by different client software. It is worse than any other rank. */
 const OTHER_CLIENT_RANK = 6;
 
 /**
@@ -71,7 +72,7 @@ export class WatchGroup {
   #pairs: ResumptionPair[] = [];
   #openCount = 0;
   #openedMs = 0;
-  /** A read is only known to be a poll when no watch is opened right after it. */
+  /** The time of a read that may be polling. That is confirmed if no watch is opened right after it. */
   #possiblePollMs: number | undefined;
 
   constructor(subject: WatchOpening) {

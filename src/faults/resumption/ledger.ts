@@ -84,8 +84,12 @@ export class WatchResumptionTracker {
   readonly #users = new Map<string, UserGroups>();
   /** Indexes the open watches by journal and number. A watch has no group if there are too many groups. */
   readonly #open = new Map<string, Map<number, readonly [Watch, WatchGroup | undefined]>>();
-  /** The gaps of these watches are counted once it is known whether the client had left before they ended. */
+  /**
+   * Holds ended watches whose delivery gaps have not been counted yet. A gap counts only if the client was still
+   * connected, which is known once the successor has been matched.
+   */
   #ended: EndedWatch[] = [];
+  /** Holds the watches that a fault ended but that cannot be checked, because `GROUPS_MAX` was reached. */
   #untracked: EndedWatch[] = [];
 
   constructor(faults: () => readonly FaultSpan[]) {

@@ -2,25 +2,37 @@
 // resume their watches correctly after a fault. A watch's successor is the watch that resumes it, and its scope is the
 // set of watched keys.
 
-/** A read this soon after a watch was opened belongs to it: the client watches first, and then reads. */
+/**
+ * A read within this time after a watch was opened counts as part of the resumption, because some clients open the
+ * watch first and then read.
+ */
 export const READ_AFTER_OPEN_MS = 2_000;
 /** A watch that ended without a fault is assumed to be resumed within this time or never. */
 export const REOPEN_WITHOUT_FAULT_MS = 5_000;
-/** A master may notice that a client has closed a watch this much later than another master opens the next one. */
+/**
+ * When a client closes a watch and opens the next on another master, the close may be recorded up to this long after
+ * the opening.
+ */
 export const CLOSE_DELAY_MS = 200;
 /**
  * Peers and clients notice a fault's end up to this long after the masters accept writes again. It must be shorter than
  * the pause between two faults.
  */
 export const FAULT_AFTERMATH_MS = 500;
-/** A further watch of the same keys within this time of a resumption could be the real successor. */
+/**
+ * If the user opens yet another watch of the same keys within this time after a resumption, it is unclear which of the
+ * two is the successor.
+ */
 export const SUCCESSOR_AMBIGUITY_MS = 10_000;
 /**
  * A watch that is not reopened within this time counts as abandoned. client-go and gRPC libraries reconnect within
  * seconds after a single failure.
  */
 export const REOPEN_TIMEOUT_MS = 30_000;
-/** This replaces `REOPEN_TIMEOUT_MS` for a watch that resumed one that a fault ended. After several failures, client-go backs off for up to 60 s. */
+/**
+ * This replaces `REOPEN_TIMEOUT_MS` if the watch was itself opened after a fault, because client-go backs off for up to
+ * 60 s after repeated failures.
+ */
 export const REOPEN_TIMEOUT_AFTER_BACKOFF_MS = 90_000;
 /** A pause in a watch's deliveries of at least this length is remembered, because the client may have disconnected during it. */
 export const DELIVERY_PAUSE_MS = 200;

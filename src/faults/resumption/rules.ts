@@ -27,7 +27,10 @@ const FINE: Verdict = { kind: "fine" };
 export const notJudged = (why: string): Verdict => ({ kind: "not judged", why });
 export const AMBIGUOUS_CLIENT = notJudged("it cannot be distinguished from another client of that user");
 
-/** Proven events decide the verdict even if the count may be incomplete. */
+/**
+ * Returns a verdict of this kind if any event was found, even if the count is incomplete. Otherwise returns `fallback`,
+ * or "not judged" if events may have been overlooked.
+ */
 function decideVerdict(kind: "repeated" | "skipped" | "deaf", events: EventCount, { unknown }: MatchingEvents, fallback: Verdict): Verdict {
   if (events.count > 0) return { kind, ...events };
   return unknown === undefined ? fallback : notJudged(unknown);
@@ -35,7 +38,8 @@ function decideVerdict(kind: "repeated" | "skipped" | "deaf", events: EventCount
 
 /** Returns the reads that may belong to a resumption: from the end of one watch until shortly after the opening of the next. */
 export function findRelatedReads({ reads }: WatchGroup, { ended, next }: ResumptionPair): readonly Read[] {
-  // A watch opens without a leader, but a read waits for one. So the time for the read begins when the fault is over.
+  // Opening a watch needs no Raft leader, but a read waits for one. So the window for the read starts only when the
+  // fault is healed.
   const untilMs = Math.max(next.opening.atMs, ended.end.span?.healedMs ?? 0) + READ_AFTER_OPEN_MS;
   return reads.filter(({ atMs, revision }) => atMs <= untilMs && (atMs >= ended.end.fromMs || revision === next.opening.after));
 }

@@ -10,7 +10,10 @@ export type WatchOpening = Extract<ClientEvent, { readonly kind: "watch opened" 
 export interface FaultSpan {
   readonly startMs: number;
   readonly healedMs: number;
-  /** A paused master cannot tell whether a client was still there when it ended that client's watch. */
+  /**
+   * True if the fault paused a master. When that master later ends a watch, it is unknown whether the client was still
+   * connected.
+   */
   readonly isPause: boolean;
 }
 
@@ -79,8 +82,8 @@ export class Watch {
   }
 
   /**
-   * A paused master keeps sending to a client that has disconnected. Those events do not count for a successor that was
-   * opened earlier.
+   * Returns the watch's progress at the given time. A master that resumes after a pause may send events to a client
+   * that has already reconnected elsewhere, and those must not count as received.
    */
   progressAt(atMs: number): Progress {
     const { sent, position } = this.#deliveryPauses.find(({ fromMs, untilMs }) => fromMs <= atMs && atMs < untilMs) ?? this.#progress;

@@ -76,7 +76,10 @@ function chooseEdit(item: Item, { rules }: Baseline): Pick<Extract<Action, { rea
   return { path: ["data", keys[0]], value: "edit" };
 }
 
-/** A controller is expected to repair a child only if it watches the child's kind. One child is tested for each kind. */
+/**
+ * Returns plans that delete or edit one child of each kind. Only kinds that the controller watches are tested, because
+ * it cannot notice damage to others.
+ */
 function driftPlans(baseline: Baseline): readonly Plan[] {
   const {
     runs: [run = []],
@@ -101,7 +104,10 @@ function driftPlans(baseline: Baseline): readonly Plan[] {
     });
 }
 
-/** `Available` and `Running` do not count: they also hold with fewer pods than desired, as for a Deployment during a rollout. */
+/**
+ * Returns whether the object's status claims that all its pods are ready. `Available` and `Running` do not count,
+ * because they also hold with fewer pods, as for a Deployment during a rollout.
+ */
 const reportsAllPodsReady = (item: Item | undefined): boolean =>
   item !== undefined &&
   [...flattenFields(item, (uid) => uid)].some(

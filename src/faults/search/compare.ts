@@ -20,7 +20,7 @@ export interface ComparisonRules {
 export const ABSENT = "(absent)";
 const LEASED_SUFFIX = " with a lease";
 
-/** The name under which the leased keys with this prefix are counted. */
+/** Returns the label under which all leased keys with this prefix are counted together, such as "locks/* with a lease". */
 export const leasedKeysIn = (folder: string): string => `${folder}*${LEASED_SUFFIX}`;
 /** Returns whether a key prefix has more leased keys than in the runs without faults, which suggests that a lock has two holders. */
 export const isExtraLeasedKey = ({ object, path, expected, isMissing }: Difference): boolean =>

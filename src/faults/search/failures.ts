@@ -5,7 +5,10 @@ import type { Baseline, Write } from "./reference.js";
 // off before a retry, so it must not be considered idle yet. Baseline runs have no faults, and each phase of a run is
 // one test step.
 
-/** A failed creation has no name, so any later write of its resource may be the one that replaces it. */
+/**
+ * Returns whether a later write replaces the failed one, so that no retry is expected. A failed creation has no name,
+ * so any later write to the same resource counts.
+ */
 function supersedes(later: Write, failed: Write): boolean {
   if (later.user !== failed.user || later.resource !== failed.resource) return false;
   return failed.name === "" || failed.name === later.name || later.changed.some(({ name }) => name === failed.name);

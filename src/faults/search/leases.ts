@@ -30,5 +30,8 @@ export function findGrantedLeases(events: readonly ClientEvent[], allEvents: rea
   return findGrants(events).map((grant) => ({ ...grant, isRenewed: ttls.has(grant.ttlSeconds) }));
 }
 
-/** A fault can expire a lease by blocking its renewals. A long lease that is never renewed, such as for a cached result, outlasts every fault. */
+/**
+ * Returns whether the lease would expire while the controller is down: it depends on renewals, or its TTL is at most
+ * `DOWNTIME_SECONDS`. Other leases, such as for a cached result, outlast every fault.
+ */
 export const mayExpire = ({ ttlSeconds, isRenewed }: GrantedLease): boolean => isRenewed || ttlSeconds <= DOWNTIME_SECONDS;

@@ -53,8 +53,8 @@ const readLeaseDurationSeconds = (lease: Item): number =>
   (parseItem(lease) as { readonly spec?: { readonly leaseDurationSeconds?: number } }).spec?.leaseDurationSeconds ?? 0;
 
 /**
- * Other plans expire the controller's locks while it is down. Here it has to wait for them, which is slow, so there is
- * only one such plan.
+ * Returns a plan that restarts the controller while its old locks still exist. Other plans release those locks for it.
+ * Waiting for them to expire is slow, so there is at most one such plan.
  */
 function quickRestartPlans({ runs: [run = []], checkpoints }: Baseline): readonly Plan[] {
   const holdsLock = ({ events, snapshot }: Phase): boolean =>

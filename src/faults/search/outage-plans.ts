@@ -34,7 +34,8 @@ function plansForServer(side: Side, baseline: Baseline, endpointCount: number): 
     let when = `at step ${before}`;
     if (before === 0) when = "at its start";
     else if (before === run.length) when = "at the end";
-    // At the start the time counts from the first connection: a controller that starts slowly would miss the fault.
+    // During startup, count the duration from the controller's first connection (`lastsMs`) instead of from the
+    // injection (`forMs`). Otherwise a controller that starts slowly would miss the fault.
     const duration = forMs !== undefined && (before === 0 ? { lastsMs: forMs } : { fault: { kind, side, forMs } });
     return {
       kind,
@@ -64,6 +65,9 @@ function plansForServer(side: Side, baseline: Baseline, endpointCount: number): 
   ];
 }
 
-/** These plans wait for the client's timers, so each runs at only one step. */
+/**
+ * Returns the outage plans for both servers. They are slow, because they wait for the client's timeouts and backoff, so
+ * they are not repeated for every step.
+ */
 export const outagePlans = (baseline: Baseline, endpointCount: number): readonly Plan[] =>
   (["api", "store"] as const).flatMap((side) => plansForServer(side, baseline, endpointCount));

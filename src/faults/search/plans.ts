@@ -19,7 +19,10 @@ const NO_LEADER_MS = 1_500;
 /** If a controller takes a lease for each piece of work, only its first leases are tested. */
 const LEASES_MAX = 8;
 
-/** Only a list with `resourceVersion=0` may be stale: a client that reads consistently cannot be sent back in time. */
+/**
+ * Returns plans that restart the controller and serve it a list from before one of its deletions. They apply only if it
+ * lists with `resourceVersion=0`, because other lists are never stale.
+ */
 function staleListPlans({ runs: [run = []], locks }: Baseline): readonly Plan[] {
   const events = run.flatMap((phase) => phase.events);
   if (!events.some((event) => event.kind === "read" && event.acceptsStale)) return [];

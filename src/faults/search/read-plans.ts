@@ -118,7 +118,10 @@ function discoveryPlans({ runs: [run = []] }: Baseline): readonly Plan[] {
   return [...perDocumentPlans, failTemporarily(fault, all[0].step, "its discovery fails")];
 }
 
-/** Reads that find something come first, because only for them does an error differ from "not found". */
+/**
+ * Returns all plans that make reads fail. Reads that returned objects come first, because they expose a controller that
+ * treats an error as "not found".
+ */
 export function readPlans(baseline: Baseline): readonly Plan[] {
   const reads = findCommonReads(baseline);
   const readsWithResults = reads.filter(hasResults);

@@ -113,7 +113,10 @@ export function buildBaseline(runs: readonly (readonly Phase[])[], isIgnored: Ba
   };
 }
 
-/** A key with a random part, such as a lock's, is identified by its prefix up to the last slash. */
+/**
+ * Returns the key's prefix up to and including the last slash. It identifies keys that end in a random part, such as a
+ * lock's key.
+ */
 export const keyPrefixOf = (key: string): string => key.slice(0, key.lastIndexOf("/") + 1);
 const withStableResource = ({ side, resource }: WatchTarget, rules: ComparisonRules): WatchTarget => ({
   side,
@@ -135,8 +138,9 @@ const buildCheckpoint = ({ snapshot, watches }: Phase, all: readonly Phase[], lo
 });
 
 /**
- * A controller that is kept from seeing a step's state is right to omit that state's effects, such as the PVC of a
- * replica that is scaled away again. The returned function checks whether a difference is such an omission.
+ * Returns a function that checks whether a difference is only an object that the controller had no reason to create. If
+ * the plan hides a step from the controller, such as a scale-up that a later step reverts, that step's objects (a
+ * replica's PVC) may be missing.
  */
 export function createOmissionCheck({ runs: [run = []] }: Baseline, { actions }: Plan): (difference: Difference) => boolean {
   const [from = 0] = actions.flatMap((action) =>

@@ -51,7 +51,10 @@ const uidOf = (item: Item): string => parseObject(item).metadata?.uid ?? "";
 /** Numbers may be counters or epoch seconds, and other strings with a time of day are timestamps in a custom format. */
 const mayBeTime = (value: string): boolean => (Number.isFinite(Number(value)) && !value.startsWith("0.")) || /\d\d:\d\d:\d\d/.test(value);
 
-/** UIDs and Lease holders are excluded: UIDs are compared by their objects, and a holder's name is expected to change with the process. */
+/**
+ * Returns the fields that have a different, random-looking value in each snapshot. Values that contain a UID or a Lease
+ * holder are excluded: UIDs are compared separately, and the holder changes with every process.
+ */
 function randomFields(snapshots: readonly Snapshot[]): readonly (FieldRef & { readonly values: readonly string[] })[] {
   const [first = new Map<string, Item>(), second] = snapshots;
   const changed = [...first.values()].filter((item) => second?.get(idOf(item))?.text !== item.text);

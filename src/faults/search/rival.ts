@@ -36,8 +36,8 @@ export function checkLostUpdate(changes: readonly Change[], events: readonly Cli
   if (removal === undefined) return { kind: laterChanges.some((change) => findWrite(change)?.subresource === "") ? "passed" : "open" };
   const write = findWrite(removal);
   const isCreatedByProgram = writes.some(({ verb }) => verb === "create");
-  // `knowsRival` tells whether the update was based on a version with the annotation. It is undefined if the request
-  // does not show that.
+  // `knowsRival` is true if the update was based on a version with the annotation. It is undefined if the request does
+  // not show that.
   if (removal.isGone || write?.verb !== "update" || (write.knowsRival ?? isCreatedByProgram)) return { kind: "passed" };
   const difference = {
     object,

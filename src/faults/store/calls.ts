@@ -29,7 +29,8 @@ import {
 import type { ExpiredTokens } from "./tokens.js";
 
 // Injects faults into the store's unary etcd calls, and records these calls in the injector's request log.
-// `injector.take(point, call)` returns the fault that applies to a call at that point, if any, and counts it as used.
+// `injector.take(point, call)` returns the fault that applies to a call at that point, if any, and counts it as used. A
+// call's `subject` is its user, verb and keys, by which faults are matched.
 
 export interface StoreFaultDependencies {
   readonly api: EtcdApi;

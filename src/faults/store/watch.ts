@@ -67,6 +67,7 @@ export class FaultInjectingWatchStream implements WatchStream {
     if (context.requireLeader && injector.isActive && injector.take("call", subject)) throw new EtcdError("noLeader");
     this.#source = api.watch(context, {
       deliver: (response) => this.#deliver(response),
+      // `deliverAlike` is an optional fast path that sends one response to many watchers.
       ...(sink.deliverAlike && { deliverAlike: (response, ids) => this.#deliverToMany(response, ids) }),
       closed: (error) => {
         const wasOpen = this.#finish("reset");

@@ -69,7 +69,10 @@ export interface WatchSubject extends RequestAttributes {
   readonly after?: number;
 }
 
-/** Describes what occurred in an event.  */
+/**
+ * Describes what occurred in an event. `shown` lists the object versions that the client received, and `changed` those
+ * that it wrote.
+ */
 export type EventDetails =
   /** `revision` is set for a list, which shows all objects at that revision. `isPaged` is set if a fault on later pages could hit the read. */
   | {
@@ -95,7 +98,10 @@ export type EventDetails =
       readonly replaced?: { readonly revision: number; readonly createdAt: number };
       /** This is set for a transaction that a competing write would make fail. */
       readonly comparesVersion?: true;
-      /** For an update whose body has managed fields, this shows whether it was based on a version that included the write of `write-rival`. */
+      /**
+       * For an update whose body has managed fields, this shows whether it was based on a version that included the
+       * competing write that the `write-rival` fault injected.
+       */
       readonly knowsRival?: boolean;
       /** For a stored Lease, this is the new holder. */
       readonly holder?: string;

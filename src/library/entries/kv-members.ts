@@ -2,8 +2,8 @@ import type { Member } from "../../store/etcd/api/index.js";
 import { type ResolvedOpenOptions, SINGLE_MEMBER_NAME } from "./kv-options.js";
 
 // When a program embeds a store member with `open()` of `trimast/kv`, these checks compare its `name` and `peers`
-// options (the `ResolvedOpenOptions`) with the member list in the existing data directory. On a mismatch, `why` describes what the
-// directory holds, and how to open it.
+// options with the member list in the existing data directory. On a mismatch, `why` describes what the directory holds,
+// and how to open it. `cluster.masters` lists the members that `peers` configures.
 
 type ListedMember = Pick<Member, "name" | "peerUrls">;
 
@@ -26,7 +26,10 @@ export function checkWithoutPeers(members: readonly (ListedMember & Pick<Member,
   return { kind: "refused", why: `a store with the members ${members.map(({ name }) => name).join(", ")}: open it with name and peers` };
 }
 
-/** The member list in the data is authoritative. `name` and `peers` only show whether this is the directory that the caller means. */
+/**
+ * Checks that the data directory belongs to the member that the options describe. The stored member list is
+ * authoritative, so the options serve only to detect a wrong directory.
+ */
 export function checkPeers(
   plan: Pick<ResolvedOpenOptions, "cluster" | "name">,
   localMember: ListedMember,

@@ -148,6 +148,7 @@ async function start(
   disposers: Disposers,
 ): Promise<RunningMaster> {
   signal?.throwIfAborted();
+  // Selects the wording of suggested fixes in error messages.
   const advice = { kind: "kv" } as const;
   const peers = config.cluster.masters.flatMap((master) => master.peerUrls).join();
   if (peers === "")
@@ -175,6 +176,8 @@ async function start(
     else signal?.addEventListener("abort", abort);
   };
   try {
+    // A "master" is the process-level wrapper of a store member. With `dataDecides`, the stored member list takes
+    // precedence over `peers`.
     const master = await startMaster({ ...config, advice, log, fatal: onFatalError, waiting, removed, inspect, dataDecides: true });
     disposers.defer(() => master.stop({ transfer: false }));
     await awaitMajority(master, signal);

@@ -1,6 +1,6 @@
 // Version 0.4.0 exported the class `MasterFaults`, and with it the type of the whole fault injector. These types freeze
-// the members that were public then, so that later changes to the injector do not change the package's API. Nothing here
-// exists at run time.
+// the members that were public then, so that later changes to the injector do not change the package's API. Nothing
+// here exists at run time. "Released" means as published in that version.
 import type { ActiveFault, Injector, WatchControls, WatchGate } from "../../faults/injector/index.js";
 import type * as table from "../../faults/table/index.js";
 import type { MasterFaults } from "../../master/faults/index.js";

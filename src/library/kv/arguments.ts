@@ -3,8 +3,9 @@ import type { Bytes } from "../../lib/base/index.js";
 import { readers } from "../../store/etcd/checked/index.js";
 import { LOCK_TTL_SECONDS, TTL_SECONDS_MAX } from "./limits.js";
 
-// Validates the arguments of the `trimast/kv` handle's methods, which may come from untyped JavaScript. A `Read<T>`
-// takes a value and its path for error messages, and returns the parsed value or throws a TypeError (through `throwTypeError`).
+// Validates the arguments of the `trimast/kv` handle's methods, which may come from untyped JavaScript. A
+// `Validator<T>` takes a value and its path for error messages, and returns the parsed value or throws a TypeError
+// (through `throwTypeError`).
 
 const { bytes, requireObject, flag, optionsObject, withDefault, throwTypeError, text } = readers;
 type Read<T> = readers.Validator<T>;

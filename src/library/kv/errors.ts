@@ -61,6 +61,9 @@ export const hasCode = (error: unknown, code: EtcdError["code"]): boolean => err
 const TRANSIENT_CODES: readonly (number | undefined)[] = [GRPC.unavailable, GRPC.internal, GRPC.deadlineExceeded, GRPC.cancelled];
 /** Returns whether a retry may succeed. */
 export const isTransient = (error: unknown): boolean => TRANSIENT_CODES.includes(getGrpcCode(error)) || hasCode(error, "tooManyRequests");
-/** These statuses report a condition of the store or a limit that the caller has to fix, which matters more than the write's outcome. */
+/**
+ * These statuses report a problem that the caller has to fix: an exceeded quota or limit, corrupt data, or an
+ * unsupported call.
+ */
 const STORE_CONDITION_CODES: readonly (number | undefined)[] = [GRPC.resourceExhausted, GRPC.dataLoss, GRPC.unimplemented];
 export const isStoreCondition = (error: unknown): boolean => STORE_CONDITION_CODES.includes(getGrpcCode(error));

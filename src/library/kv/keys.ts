@@ -53,7 +53,9 @@ interface ReadOptions {
   /** Describes the call in error messages. */
   readonly what: string;
   readonly signal: AbortSignal | undefined;
+  /** The maximum number of keys to return. */
   readonly limit?: number | undefined;
+  /** The total timeout for reading one page, including retries. */
   readonly limitMs?: number;
 }
 export interface Snapshot {

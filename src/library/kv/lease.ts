@@ -18,10 +18,11 @@ interface Renewal {
 export interface GrantOptions {
   readonly ttl: number;
   readonly signal: AbortSignal | undefined;
+  /** The total timeout for the grant, including retries. */
   readonly limitMs?: number;
 }
 
-/** The client picks the ID, so that a grant whose response was lost can be repeated. */
+/** Grants a lease and starts renewing it. The client picks the ID, so that a grant whose response was lost can be retried. */
 export async function grantLease(session: Session, { ttl, ...call }: GrantOptions): Promise<RenewingLease> {
   // The ID must be a positive signed 64-bit integer.
   const id = leaseId(session.random.uint64() >> 1n || 1n);

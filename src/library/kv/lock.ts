@@ -78,7 +78,10 @@ async function enqueue(
   return { lockEntry, isFirst: oldest.createRevision === fence };
 }
 
-/** Watches only the next older key, so that a release wakes one waiter. The last read also proves that this key still exists. */
+/**
+ * Waits until this contender has the oldest key. It watches only the next older key, so that a release wakes a single
+ * waiter. Each read also verifies that its own key still exists.
+ */
 async function awaitTurn(session: Session, name: string, { key, fence }: LockEntry, signal: AbortSignal): Promise<void> {
   const older = rangeRequest({ ...oldestKeyRequest(name), sortOrder: "descend", maxCreateRevision: fence - 1 });
   const request = { kind: "txn", compare: [compareRevision(utf8(key), "create", fence)], success: [older], failure: [] } as const;

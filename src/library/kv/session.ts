@@ -18,9 +18,9 @@ interface Call {
   /** Describes the call in error messages, such as `put "a"`. */
   readonly what: string;
   readonly signal: AbortSignal | undefined;
-  /** The timeout for all attempts together. With Infinity, the call is retried until the signal aborts. */
+  /** The total timeout, across all attempts. With Infinity, the call is retried until the signal aborts. */
   readonly limitMs?: number;
-  /** The timeout for a single attempt. */
+  /** The timeout for each single attempt. Only `retry` uses it. */
   readonly tryMs?: number;
   /** A cleanup call keeps running while the handle closes. */
   readonly isCleanup?: boolean;
@@ -84,6 +84,8 @@ export class Session {
       try {
         return await this.#attempt(send, signal, leftMs, DEADLINE_MARGIN_MS);
       } catch (error) {
+        // Errors such as a full or corrupt store are passed on unchanged, even if the outcome is unknown, because the
+        // caller needs to see and fix their cause.
         throw isOutcomeUnknown(error, signal) && !isStoreCondition(error) ? new OutcomeUnknown(call.what, error) : error;
       }
     });
@@ -132,6 +134,10 @@ export class Session {
     keepWhilePending(this.#cleanups, cleanup);
   }
 
+  /**
+   * Closes gracefully: aborts ordinary calls, gives cleanup calls such as lease revocations up to `CLOSE_MS_MAX` to
+   * finish, and then aborts those too.
+   */
   async close(): Promise<void> {
     this.#closing.abort(new StoreClosed());
     const limit = new AbortScope(this.#ended.signal).abortAfter(this.clock, CLOSE_MS_MAX, () => new StoreClosed());
@@ -140,7 +146,7 @@ export class Session {
     this.end(new StoreClosed());
   }
 
-  /** Ends everything immediately. Leases are left to expire. */
+  /** Aborts all calls immediately, including cleanup calls. Leases are left to expire. */
   end(reason: Error): void {
     this.#ended.abort(reason);
   }

@@ -12,21 +12,29 @@ import {
   stopNodesKeepingPods,
 } from "../../cluster/processes/index.js";
 
+// Starts, stops, kills and restarts the container nodes of a cluster that `trimast up` runs on this machine. Each node is
+// one process, and its containers keep running if only that process dies. `file` is the content of cluster.json, which
+// records the cluster's processes. The supervisor is the `trimast up` process, which may restart processes that exit.
+
+/** Returns the launch settings of the node's process. */
 function planOf(file: ClusterFile, node: ContainerNode): ProcessPlan {
   const plan = processPlans(file).find(({ name }) => name === node.processName);
   if (plan === undefined) throw new Error(`${node.name} is no node of this cluster`);
   return plan;
 }
 
-/** Resolves when it is ready. It goes on until the cluster is stopped. */
+/** Starts the node's process in the background, and resolves when it is ready. The process outlives this command. */
 export async function startNode(dataDir: string, file: ClusterFile, node: ContainerNode): Promise<void> {
   const process = startProcess({ dataDir, plan: planOf(file, node), attached: false });
   await process.ready.finally(() => process.release());
 }
 
-/** With `down`, the node was already down and had left no pods. With `restarts`, `up` restarts its process, which finds its containers running. */
+/**
+ * "down" means that the node was already stopped and had no leftover pods. "restarts" means that the supervisor will
+ * restart its process, so its containers were left running.
+ */
 export type KillResult = "killed" | "restarts" | "down";
-/** Ends a node as when a machine loses power: its process is killed, and so are its containers, which would outlive that. */
+/** Simulates a power loss: kills the node's process, and then its containers unless the supervisor will restart the node. */
 export async function killNode(dataDir: string, file: ClusterFile, node: ContainerNode): Promise<KillResult> {
   const running = listLiveProcesses(file).filter(({ name }) => name === node.processName);
   if (running.length === 0 && !(await hasLeftPods(dataDir, node))) return "down";
@@ -36,21 +44,24 @@ export async function killNode(dataDir: string, file: ClusterFile, node: Contain
   return "killed";
 }
 
-/** Its pods end in order, as when a machine is shut down. */
+/**
+ * Stops the node gracefully, which lets it shut down its pods. If it had to be killed or left pods behind, those pods
+ * are removed afterwards.
+ */
 export async function stopNode(dataDir: string, file: ClusterFile, node: ContainerNode): Promise<void> {
   const killed = await endProcesses(listLiveProcesses(file).filter(({ name }) => name === node.processName));
   if (killed.length > 0 || (await hasLeftPods(dataDir, node))) await endPods(dataDir, planOf(file, node));
 }
 
-/** Its containers go on. */
+/** Restarts the node's process while its containers keep running. */
 export async function restartNode(dataDir: string, file: ClusterFile, node: ContainerNode): Promise<void> {
   await stopNodesKeepingPods({ nodes: listLiveProcesses(file).filter(({ name }) => name === node.processName) });
   if (findLiveSupervisor(file)?.restart !== true) await startNode(dataDir, file, node);
 }
 
 /**
- * Stops all processes of the cluster except the masters, and resolves when they have exited. A node shuts its pods down first. They start
- * again with the cluster.
+ * Stops all processes of the cluster except the masters, and resolves when they have exited. Each node shuts down its
+ * pods first. The pods start again when the cluster is next started.
  */
 export async function stopProcesses(dataDir: string): Promise<void> {
   let before: ClusterFile | undefined;
@@ -72,7 +83,10 @@ export async function stopProcesses(dataDir: string): Promise<void> {
   }
 }
 
-/** Containers outlive their node's process, and `cluster.json` forgets dead processes, so only the runtime's records show what is left. */
+/**
+ * Returns whether a stopped node has left pods behind. Only the container runtime's state shows that, because
+ * cluster.json does not list dead processes.
+ */
 export async function hasLeftPods(dataDir: string, { name }: ContainerNode): Promise<boolean> {
   // The runtime's code is loaded only for clusters that have such nodes.
   const { hasAbandonedPods } = await import("../containers/index.js");

@@ -38,6 +38,7 @@ export class NodeAddons {
   has(addon: Addon): boolean {
     return this.#options.addons.includes(addon);
   }
+  /** Records the ports or addresses that an add-on has opened, and schedules an update of the Node. */
   report(ports: Partial<PortReport>): void {
     this.#ports = { ...this.#ports, ...ports };
     this.#task.after(0);
@@ -76,6 +77,7 @@ export class NodeAddons {
     }
   }
 
+  /** Resolves to true, which tells the `DelayedTask` that no retry is needed. */
   async #syncAnnotations(): Promise<boolean> {
     const { client, nodeName, addons } = this.#options;
     const annotations = { [ADDONS_KEY]: addons.join(), ...(this.#isComplete && { [OPEN_PORTS_KEY]: JSON.stringify(this.#ports) }) };

@@ -17,10 +17,12 @@ export async function cleanUpStoppedNodes(root: string): Promise<void> {
     const folder = resolve(root, nodeName);
     const runtime = runtimeDirectory(folder);
     if (runtime === undefined) continue;
+    // A running node listens on the socket of its image service.
     if (await isSocketListening(imageSocket(runtime)))
       throw new Error(`the node ${nodeName} still runs in ${root}: stop its process first`);
     // Stop and remove all of the node's pods.
     await killNodePods(folder, undefined);
+    // `linkGroup` is the Linux interface group of the node's pods, which also identifies its nftables tables.
     await removeNodeNetworking(machineNetwork(), { folder, linkGroup: linkGroup(join(folder, "runtime")) });
     await removeMachineLeftovers({ nodeName, root: folder });
   }

@@ -14,9 +14,10 @@ interface AnnotatorOptions extends InformerFactoryOptions {
 }
 
 /**
- * Keeps two annotations on this process's Node up to date: its Trimast version, which `trimast status` shows, and a
- * random instance ID. To restart a remote worker, `trimast restart` copies the instance ID into a third annotation.
- * When this process sees its own ID there, it sends a restart request to its parent, the worker's service.
+ * Keeps two annotations on this process's Node up to date: `release` holds its Trimast version, which `trimast status`
+ * shows, and `run` holds a random instance ID. To restart a remote worker, `trimast restart` copies the instance ID
+ * into the `restart` annotation. When this process sees its own ID there, it sends a restart request to its parent, the
+ * worker's service.
  */
 export function startProcessAnnotations(
   { client, clock, log, informers, nodeName }: AnnotatorOptions,

@@ -9,7 +9,10 @@ import { ClusterMasters } from "./masters.js";
 // command runs. The masters record client activity in journal files. From these, the run checks that no acknowledged
 // write is lost, and reports the errors and watch gaps that the command saw.
 
-/** A pause or a partition lasts 2 to 4 s, which is longer than the default election timeout. */
+/**
+ * The base duration of a fault. A pause or a partition lasts one to two times as long, which exceeds the default
+ * election timeout.
+ */
 const FAULT_MS = 2_000;
 const BETWEEN_FAULTS_MS = 1_500;
 const READ_EVERY_MS = 250;
@@ -50,9 +53,11 @@ export async function runChaos({ dataDir, journals, seed, commandExited, interru
     readUntilMs = beforeMs;
     for (const entry of reader.read(beforeMs)) {
       clientStats.add(entry);
+      // `side` says whether the write came through the Kubernetes API or the etcd API.
       if (entry.kind === "write") audit.add(entry.changed.map((change) => ({ ...change, side: entry.side, resource: entry.resource })));
     }
   };
+  // As in Jepsen, the nemesis injects the faults, one at a time. `attacks` lists the kinds of fault that it may choose.
   const nemesis = new Nemesis({
     masters,
     attacks: MINORITY_ATTACKS,

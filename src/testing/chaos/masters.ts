@@ -13,8 +13,8 @@ const HEAL_RETRY_MS = 200;
 const CLEAR_NETWORK_FAULTS: FaultRequest = { peers: "all", drop: false, delayMs: 0, forMs: 0 };
 
 /**
- * Kills, pauses and partitions the master processes of a local cluster for `trimast run --chaos`. `heal` undoes all of
- * that.
+ * Kills, pauses and partitions the master processes of a local cluster for `trimast run --chaos`. A master is a
+ * control-plane process with one etcd-compatible store member. `heal` undoes all of that.
  */
 export class ClusterMasters implements Masters {
   readonly names: readonly string[];
@@ -78,7 +78,10 @@ export class ClusterMasters implements Masters {
     this.#isHealingStopped = true;
   }
 
-  /** If the supervisor is gone, the cluster was stopped on purpose, and masters started now would outlive the run. */
+  /**
+   * Returns the cluster file, or throws if the process that supervises the masters has exited. The cluster was then
+   * stopped on purpose, and masters started now would outlive the run.
+   */
   #requireRunning(): ClusterFile {
     const file = this.#readClusterFile();
     if (this.#isHealingStopped || file.supervisor === undefined || !isAlive(file.supervisor)) throw new Error("the cluster was stopped");
@@ -92,6 +95,7 @@ export class ClusterMasters implements Masters {
     for (const name of down) if (!this.#killed.has(name)) this.exitedUnexpectedly.add(name);
     this.#requireRunning();
     await startMasters(this.#dataDir, { file, spec: file.spec }, down);
+    // Check that each master can commit a write.
     for (const name of this.names) await this.#post(name, "/probe", {});
     // An API server starts later than its store. Wait for it, so that the next fault does not leave two of them down.
     const access = adminAccess(this.#dataDir, file.spec);

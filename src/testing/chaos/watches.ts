@@ -36,18 +36,19 @@ export interface WatchSummary {
   readonly verdicts: Readonly<Record<Verdict["kind"], number>>;
   /** Lists the resumptions with any verdict other than "fine". */
   readonly findings: readonly WatchFinding[];
-  /** The keys are indexes of faults. */
+  /** The watch statistics for each fault, keyed by the fault's index. */
   readonly byFault: ReadonlyMap<number, FaultWatches>;
+  /** Maps each fault's index to the longest time from an event's commit to its delivery. */
   readonly gapsMs: ReadonlyMap<number, number>;
   /** This is false if the final check was interrupted. */
   readonly isComplete: boolean;
 }
 
-/** Further findings of one verdict are only counted. */
+/** Once a verdict has occurred this often, no new findings are stored for it, and it is only counted. */
 const FINDINGS_MAX = 1_000;
 /** A master evaluates at most this many queries in one pass over its history. */
 const QUERIES_MAX = 200;
-/** After this time, the remaining resumptions of a round are reported as "not judged". */
+/** After this time, the remaining resumptions of an `evaluate` call are reported as "not judged". */
 const ROUND_MS_MAX = 30_000;
 
 const toFaultSpan = (fault: FaultRecord): FaultSpan => ({
@@ -62,6 +63,7 @@ const toFaultSpan = (fault: FaultRecord): FaultSpan => ({
 export class WatchStats {
   readonly tracker: WatchResumptionTracker;
   readonly #countEvents: CountEvents;
+  // "would skip" is an unsafe resumption that happened to miss no event, and "deaf" is a watch that was never reopened.
   readonly #verdicts = { fine: 0, repeated: 0, "would skip": 0, skipped: 0, deaf: 0, "not judged": 0 };
   readonly #findings = new Map<string, WatchFinding>();
   readonly #byFault = new Map<number, FaultWatches>();

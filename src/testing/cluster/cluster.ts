@@ -39,6 +39,7 @@ export interface StartedCluster {
   readonly cluster: Omit<TestCluster, "clone" | "until" | "eventually" | typeof Symbol.asyncDispose>;
   readonly masters: Masters;
   readonly injector: Injector;
+  /** Takes a snapshot of the store, from which a clone can start. */
   image(): Promise<ClusterSnapshot>;
 }
 
@@ -79,6 +80,7 @@ async function assemble(
   const manifests = readManifests(options.apply ?? []);
   const injector = new Injector(clock);
   let nodes: RunningNodes | undefined;
+  // "Loops" are the built-in controllers and the scheduler.
   const loops = options.loops === true ? LOOPS : options.loops || [];
   const masters = await Masters.start(resolveMasterCount(options, sourceSnapshot), sourceSnapshot?.store, {
     world,

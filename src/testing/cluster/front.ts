@@ -13,6 +13,7 @@ import type { World } from "./world.js";
 
 // These proxies play the part of the load balancer in an in-process test cluster. One master at a time serves all
 // clients, and the proxies forward each API or store call to it, so that clients keep one address across failovers.
+// `World` supplies the clock, which is either real or simulated.
 
 /** No client sees this response, because its request has already been reset. */
 const ABORTED_RESPONSE: ApiResponse = { kind: "bytes", code: 503, headers: new Map(), body: [] };
@@ -104,6 +105,7 @@ function openWatch(instance: MasterInstance, context: CallContext, sink: WatchSi
   };
 }
 
+/** Opens a lease keep-alive stream, and calls `end` if its master dies or stops serving. */
 function monitorKeepAlive(instance: MasterInstance, context: CallContext, end: (error: Error) => void): { stop(): void } {
   const monitor = instance.store.api.openKeepAlive(context, end);
   const untrack = instance.trackCall(() => end(new EtcdError("stopped")));

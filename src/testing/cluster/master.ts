@@ -16,6 +16,7 @@ import { toServerTls, type World } from "./world.js";
 
 /** The masters of one cluster share these dependencies. */
 export interface SharedDependencies {
+  /** The clock, randomness and keys, which are either real or simulated. */
   readonly world: World;
   readonly loops: readonly Loop[];
   readonly injector: Injector;

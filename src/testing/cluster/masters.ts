@@ -23,7 +23,8 @@ const STOP_MS_MAX = 5_000;
 
 /**
  * Runs the masters of an in-process test cluster as real Raft members on an in-memory network, and lets a test kill,
- * restart and partition them. One master serves all clients for as long as it is healthy.
+ * restart and partition them. One master serves all clients for as long as it is healthy. `shared.world` supplies the
+ * clock and the randomness, which are either real or simulated.
  */
 export class Masters {
   readonly #shared: SharedDependencies;
@@ -44,7 +45,7 @@ export class Masters {
       instance: undefined,
       startCount: 0,
     }));
-    // Frames are delivered in order and without latency.
+    // Network messages are delivered in order and without latency.
     const soon = (_ms: number, run: () => void): void => clock.soon(run);
     this.#net = new SimNet({ schedule: { nowMs: 0, at: soon, after: soon }, random: random.fork("net"), latencyMs: { min: 0, max: 0 } });
   }
@@ -219,6 +220,7 @@ export class Masters {
   }
   #applyPartitions(): void {
     const isPartitioned = (name: string): boolean => this.#partitions.has(name);
+    // `setHole` drops all traffic from one master to another, or restores it.
     for (const from of this.#slots)
       for (const to of this.#slots)
         this.#net.setHole(from.name, to.name, from !== to && (isPartitioned(from.name) || isPartitioned(to.name)));

@@ -16,7 +16,8 @@ import { normalizeNodeCount } from "./options.js";
 import type { World } from "./world.js";
 
 // Starts the hollow nodes of an in-process test cluster. As in Kubemark, a hollow node registers and reports pod
-// statuses like a kubelet, but runs no containers. All nodes share one kubelet endpoint.
+// statuses like a kubelet, but runs no containers. All nodes share one kubelet endpoint. `stages` are the rules by
+// which their pods change state, and `World` supplies the clock, randomness and keys.
 
 /** Every node reports the standard kubelet port in its status. The real port is random, and is kept out of the stored objects. */
 const NODE_PORT = 10_250;

@@ -32,8 +32,8 @@ async function assemble(server: Port, { injector, side, user, endpoints }: Clien
   const subject: RequestAttributes = { side, user, verb: "connect", resource: "", subresource: "", name: "" };
   const relays: Relay[] = [];
   /**
-   * A refused connection cannot be observed, so a fault for a client that is not connected is kept here and injected
-   * when the client connects.
+   * Holds the faults that were set while the client had no connection. They are injected when it connects, because an
+   * attempt that is refused would go unnoticed and could not be counted.
    */
   const pendingFaults = new Set<ActiveFault>();
   let lastUsedRelay: Relay | undefined;
@@ -53,6 +53,7 @@ async function assemble(server: Port, { injector, side, user, endpoints }: Clien
     for (const activeFault of pendingFaults) inject(activeFault);
   };
   disposers.defer(() => server.close());
+  // The store has no authentication, so accept only connections from this process's OS user.
   const admit = side === "store" ? admitOwner([]) : undefined;
   while (relays.length < endpoints) {
     const relay = await Relay.open({ serverPort: server.port, admit, onActivity });

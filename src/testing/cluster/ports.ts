@@ -31,6 +31,7 @@ export interface Credentials {
 }
 
 interface PortsOptions {
+  /** The cluster's clock, keys and settings. */
   readonly world: World;
   readonly masters: Masters;
   readonly injector: Injector;
@@ -44,7 +45,10 @@ const toEndpointsKey = (side: Side, user: string, relays: number): string => `${
 /** Holds a cluster's sockets and files. Each is created on first use. */
 export class Ports {
   readonly #options: PortsOptions;
-  /** The store does not identify users, so each gets its own port. In the API, all users without `outages` share one. */
+  /**
+   * Caches the open ports. Each user gets its own store port, because the port is what identifies an etcd client
+   * without credentials. API users share one port, unless they need connection faults (`outages`).
+   */
   readonly #opened = new Map<string, Promise<Endpoints>>();
   #directory: string | undefined;
   #fileCount = 0;
@@ -110,6 +114,7 @@ export class Ports {
       return this.#options.handle(request);
     });
     const [listener] = await listen({ handle, clock: world.clock, tls: toServerTls(world.keys) }, [{ host: HOST, port: 0 }]);
+    // `leaving.sendAway` sends GOAWAY on all open connections.
     const { port, leaving, close } = assertDefined(listener, "a listener");
     return { port, sendAway: () => leaving.sendAway(), close };
   }
@@ -119,6 +124,7 @@ export class Ports {
       if (masters.serving === undefined) throw new EtcdError("stopped");
       return masters.serving.store.member;
     };
+    // The gate resolves auth tokens to user names. While it is off, callers are identified by their port.
     const gate = {
       get on() {
         return !world.ownsStore && masters.serving?.store.member.gate.on === true;

@@ -8,8 +8,8 @@ import type { LoopsOptions } from "../../master/loops/index.js";
 export type Keys = ReturnType<typeof temporaryPki>;
 
 /**
- * Holds the external dependencies of an in-process test cluster, such as its clock and randomness, which are either
- * real or simulated.
+ * A `World` is the environment in which an in-process test cluster runs: its external dependencies, such as its clock
+ * and randomness, which are either real or simulated.
  */
 export interface World extends Pick<Host, "clock" | "random">, Pick<ApiServerOptions, "ids" | "dial" | "localWebhook"> {
   readonly keys: Keys;

@@ -27,7 +27,7 @@ export async function removeDirectory(directory: string, reset: (dataDir: string
   rmSync(directory, { recursive: true, force: true, maxRetries: REMOVE_RETRIES });
 }
 
-/** Lists this user's directories whose cleanup process was killed together with its command. */
+/** Lists this user's directories whose cleanup process was killed before it could remove them. */
 export function abandonedDirectories(): readonly string[] {
   const isAbandoned = (directory: string): boolean => {
     try {

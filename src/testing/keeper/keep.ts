@@ -59,7 +59,10 @@ export function runCleanupProcess<Flags>({ up, reset }: ClusterCommands<Flags>):
   if (!process.connected) exitAfterCleanup();
 }
 
-/** Finds programs that the parent started but was killed before reporting. Each of them has its KUBECACHEDIR in the directory. */
+/**
+ * Finds child processes that the parent had no time to register before it was killed. They are recognized by their
+ * KUBECACHEDIR variable, which points into the directory.
+ */
 const findUnreported = (directory: string): readonly ProcessToKill[] =>
   startedWith(`KUBECACHEDIR=${directory}${sep}`).map((ref) => ({ ...ref, isGroup: false }));
 

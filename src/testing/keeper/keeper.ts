@@ -13,7 +13,8 @@ export interface CleanupOptions<Code> {
 
 /**
  * Starts and controls the cleanup process of `trimast run` and `trimast try`. It owns their temporary directory and
- * cluster, and outlives this process just long enough to remove them, even after SIGKILL. Its code is in `keep.ts`.
+ * cluster, and outlives this process just long enough to remove them, even after SIGKILL. Its code is in
+ * `cleanup-main.ts`, and is bundled as keeper.js.
  */
 export class CleanupProcess<Flags, Code> {
   readonly #child: Child;

@@ -10,7 +10,10 @@ export function assertFileDoesNotExist(path: string): void {
   if (existsSync(path)) throw new OperationError("wrongValue", `${path} exists`, { fix: "name another file" });
 }
 
-/** Throws if a recording cannot begin. A live recording can wait for a quorum, but a recording of only the history needs one now. */
+/**
+ * Throws if a recording cannot begin. Set `needsQuorum` if only the existing history is recorded, which must be read
+ * immediately. A live recording can wait for a quorum.
+ */
 export async function checkRecordable(dataDir: string, file: string, { needsQuorum }: { readonly needsQuorum: boolean }): Promise<void> {
   const { quorum } = await observeLocalCluster(dataDir);
   if (!needsQuorum && quorum.up === 0)

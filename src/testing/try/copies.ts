@@ -14,8 +14,9 @@ import { BACKOFF_MS, RECOVERY_WAIT_FACTOR, RESTARTS_MAX, START_MS_MAX } from "./
 import type { GroupProcess } from "./process.js";
 import { createUserSubject, PROGRAM, type Testbed } from "./stage.js";
 
-// Starts, kills and restarts the controller that `trimast try` tests under injected faults. A run has one replica of the
-// controller, or two if it tests leader election.
+// Starts, kills and restarts the controller that `trimast try` tests under injected faults. A run has one replica of
+// the controller, or two if it tests leader election. The `Testbed` holds the run's cluster and its log of client
+// events (requests, and watch events that were sent).
 
 /** One replica of the controller under test in one run, across all restarts of its process. */
 export class ProgramReplica {
@@ -28,12 +29,19 @@ export class ProgramReplica {
   readonly #testbed: Testbed;
   /** The index in the testbed's events at which the current process started. */
   #firstEventIndex = 0;
-  /** The index of the first event whose locks have not been released. */
+  /** The index of the first client event that `#releaseLocks` has not yet searched for lock acquisitions. */
   #firstLockEventIndex = 0;
-  /** Maps the ID of each lease that `expireLease` revoked to the prefixes of its keys, in the form that state comparisons report. */
+  /**
+   * Maps the ID of each lease that `expireLease` revoked to labels for its keys, such as "locks/* with a lease". A
+   * failed state comparison uses the same label for missing keys.
+   */
   readonly #revokedLeases = new Map<string, readonly string[]>();
-  /** Holds the long leases of this replica's dead processes, which have not been revoked. */
+  /**
+   * Holds the etcd leases of this replica's dead processes that were not revoked at the kill, because their TTL is
+   * longer than a restart is assumed to take.
+   */
   #lingeringLeases: GrantedLease[] = [];
+  /** The controller's events from the runs without faults, which show which leases it normally renews. */
   readonly #baselineEvents: readonly ClientEvent[];
   #exits = 0;
   #startedMs = 0;
@@ -47,19 +55,24 @@ export class ProgramReplica {
     this.user = user;
   }
 
-  /** Detects the controller's first request. */
+  /**
+   * Detects that the controller has finished starting: it has made its first request for a resource or key, or it has
+   * used only API discovery for a long time.
+   */
   poll(): void {
     if (this.isRestarting || this.#hasMadeRequest) return;
-    // A request count above the count at startup means that the new process has reached the API server.
+    // `requestCount` counts all HTTP requests to the API server, including discovery. An increase means that the new
+    // process has connected.
     const { requestCount, nowMs, config } = this.#testbed;
     if (requestCount > this.#requestsBefore) this.#firstContactMs ??= nowMs;
     // A controller that reached the API a while ago but has requested no resource may be waiting for a CRD that a step
-    // creates.
+    // of the test scenario creates.
     const waitsForCrd = this.#firstContactMs !== undefined && nowMs - this.#firstContactMs > RECOVERY_WAIT_FACTOR * config.scenario.quietMs;
     this.#hasMadeRequest = waitsForCrd || this.events.some(isRequest);
+    // Startup time must not count as time in which the controller was idle.
     if (this.#hasMadeRequest) this.#testbed.resetPauseTracking();
   }
-  /** The controller is running but had made no request at the last poll. */
+  /** Returns whether the controller is being restarted, or is running but had not finished starting at the last poll. */
   get isStarting(): boolean {
     return this.isRestarting || (!this.#hasMadeRequest && this.process?.hasEnded === false);
   }
@@ -85,6 +98,7 @@ export class ProgramReplica {
     this.#hasMadeRequest = false;
     this.#requestsBefore = this.#testbed.requestCount;
     this.#firstContactMs = undefined;
+    // Spawn the controller's process, with this replica's credentials.
     this.process = await this.#testbed.startCopy(this.user);
   }
   /** Kills the process, which stays down until the next `restart`. */
@@ -124,13 +138,13 @@ export class ProgramReplica {
     }
   }
   /**
-   * Lists the keys whose lease `expireLease` revoked, unless the controller has renewed a similar lease. Such keys may
-   * be meant to expire.
+   * Returns the labels of the keys that `expireLease` removed and that the controller may have meant to expire. That is
+   * assumed if it never renewed any lease with the same TTL.
    */
   get unrenewedKeys(): readonly string[] {
     return this.#findLeases(this.#testbed.events).flatMap(({ id, isRenewed }) => (isRenewed ? [] : (this.#revokedLeases.get(id) ?? [])));
   }
-  /** Revokes the leases that dead processes left, as a longer wait would. Returns undefined if there are none. */
+  /** Revokes the leases in `#lingeringLeases`, to simulate waiting until they expire. Returns undefined if there are none. */
   expireLingeringLeases(): Promise<unknown> | undefined {
     const leases = this.#lingeringLeases.splice(0);
     if (leases.length === 0) return undefined;

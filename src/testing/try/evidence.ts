@@ -6,7 +6,7 @@ import type { Testbed } from "./stage.js";
 // Saves the evidence of a failed `trimast try` run (a fault injection test of a controller): its log, which ends with
 // the verdict, and a recording of the cluster's history that `trimast replay` can show.
 
-/** `basePath` is a path without an extension. */
+/** Returns the paths of the files that belong to one failed run. `basePath` has no extension. */
 export const evidenceFilePaths = (basePath: string) => ({
   plan: `${basePath}.json`,
   recording: `${basePath}.recording.gz`,

@@ -7,7 +7,7 @@ const REGISTRY_PREFIX = "/registry/";
 const COMPACTION_KEY = "compact_rev_key";
 const ALL_KEYS = { key: Uint8Array.of(0), rangeEnd: Uint8Array.of(0) };
 
-/** Maps each key prefix to its resource. CRDs add entries. */
+/** Returns the current map from storage key prefixes to API resource names. It grows as CRDs are created. */
 type Resources = () => ReadonlyMap<string, string>;
 
 /**

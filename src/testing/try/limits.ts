@@ -3,7 +3,7 @@
 // `--quiet` without a change (the quiet period), and must recover from a fault within `--patience` (the recovery
 // timeout).
 
-/** With only two runs, a random field would too often have the same value in both. */
+/** The number of baseline runs. With only two, a random field would too often have the same value in both. */
 export const BASELINE_RUNS = 3;
 /** A failure is confirmed if it recurs within this many replays. */
 export const CONFIRMATIONS_MAX = 2;
@@ -12,7 +12,10 @@ export const CONFIRMATIONS_MAX = 2;
  * of common frameworks: kopf retries after 60 s.
  */
 export const EXTENDED_WAIT_MS = 70_000;
-/** The time from the controller's start to its first request. It allows for a JVM, or for a compiler that runs first. */
+/**
+ * The timeout from the start of the controller to its first request. It is long enough to start a JVM, or to compile
+ * the controller first.
+ */
 export const START_MS_MAX = 60_000;
 /** By default a step may run this long without any change in the cluster. It exceeds the 30 s after which `kubectl wait` reports its own timeout. */
 export const STEP_LIMIT_MS = 60_000;
@@ -38,9 +41,12 @@ export const BUSY_TIME_FACTOR = 0.2;
  * because it reads two files for each thread.
  */
 export const POLLS_PER_BUSY_CHECK = 3;
-/** A poll with less idle time than this counts as busy without a busy check. */
+/**
+ * If the event loop was idle for less than this during a poll interval, the interval counts as busy, and the threads
+ * are not checked.
+ */
 export const IDLE_MS_MIN = 2;
-/** Even if the baseline runs show no pause at all, the controller gets this long to continue. */
+/** The minimum time without a change before the controller counts as idle, even if it never paused in the baseline runs. */
 export const SETTLE_MS_MIN = 100;
 /** After a fault or a failed write, the quiet period grows by this factor, because many clients retry after exactly one second. */
 export const AFTER_FAULT_FACTOR = 1.25;
@@ -55,7 +61,10 @@ export const FIRST_RUN_IDLE_FACTOR = 6;
 export const PAUSE_FACTOR = 1.5;
 /** A controller that exits by itself is restarted at most this often in one run. */
 export const RESTARTS_MAX = 5;
-/** The delay before the second restart with `--as-pod`. A kubelet starts at 10 s, or at this value with ReduceDefaultCrashLoopBackOffDecay. */
+/**
+ * With `--as-pod`, the crash-loop backoff starts at this delay. A kubelet starts at 10 s, or at this value with
+ * ReduceDefaultCrashLoopBackOffDecay.
+ */
 export const BACKOFF_MS = 1_000;
 /**
  * A second replica gets this long to take over, on top of the recovery timeout. client-go's Leases last 15 s, and others
@@ -78,11 +87,14 @@ export const DIFFERENCES_MAX = 20;
  */
 export const TIMEOUT_RESETS_MAX = 3;
 /**
- * With a fault, a step and the following wait for idleness may take this multiple of their usual time, on top of the
- * limits of all their waits.
+ * Sets the overall deadline of a test step in a run with faults: this multiple of its baseline duration and recovery
+ * timeout, plus the other timeouts.
  */
 export const DEADLINE_FACTOR = 3;
-/** The delay from a watch's reopening to the second fault. The client has read the response headers by then. */
+/**
+ * Some plans break a watch a second time just after the controller has reopened it. This delay lets the client read the
+ * response headers first.
+ */
 export const SECOND_FAULT_MS = 200;
 /** These limit the size of the baseline in a plan file, as written and before compression. A larger baseline is omitted. */
 export const PACKED_BASELINE_BYTES_MAX = 256 * 1024;

@@ -31,10 +31,11 @@ export class ExtendedWait {
   }
 
   /**
-   * Starts an extended wait for a new failure, if that is worthwhile. From then on, the overall time limit no longer
-   * aborts the run. Returns whether the caller should keep waiting.
+   * Starts an extended wait for a new failure (`finding`) if `isWorthWaiting` allows it. From then on, the overall time
+   * limit no longer aborts the run. Returns whether the caller should keep waiting.
    */
   startOrContinue(finding: Finding): boolean {
+    // The extended wait has expired, so record that this failure is permanent.
     if (this.#currentWait !== undefined && !this.isRunning) this.#testbed.persistentFinding = this.#currentWait.finding;
     if (this.#currentWait !== undefined || !this.#isWorthWaiting(finding)) return this.isRunning;
     this.#currentWait = { finding, untilMs: this.#testbed.nowMs + EXTENDED_WAIT_MS };

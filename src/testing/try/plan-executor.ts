@@ -26,7 +26,7 @@ const isOutage = (action: Action): boolean => action.do === "set" && getFaultDef
 export class PlanExecutor {
   /** The plan may start a second replica while the first is still running. */
   secondReplica: ProgramReplica | undefined;
-  /** This is set if the plan removed something that the controller depends on, so that exiting is correct. */
+  /** If true, an exit of the controller is not a failure, because the plan took away something that it depends on. */
   excusesExit: boolean;
   /** The run ends when the controller has repaired this damage. */
   damage: ChildDamage | undefined;
@@ -38,7 +38,10 @@ export class PlanExecutor {
    */
   lostUpdateCheck: LostUpdateCheck | undefined;
   isPaused = false;
-  /** The plan may keep the controller down or the nodes cordoned past the end of a step. */
+  /**
+   * Says what the plan is keeping unavailable past the end of a step: the controller ("program") is stopped, or the
+   * nodes are cordoned.
+   */
   withheld: "program" | "nodes" | undefined;
   /** If set, this explains why the run is inconclusive. */
   inconclusiveReason: string | undefined;
@@ -50,7 +53,7 @@ export class PlanExecutor {
   readonly #timedFaults: ActiveFault[] = [];
   readonly #pendingTasks = new Set<Promise<unknown>>();
   #holdFault: ActiveFault | undefined;
-  /** The timer of this fault starts only when the step begins. */
+  /** A fault that is already active, but whose duration is counted only from the start of the next test step. */
   #deferredTimer: { readonly activeFault: ActiveFault; readonly forMs: number } | undefined;
   /**
    * A fault to inject once the controller has reopened its watch. Events are withheld until then, so that the new watch
@@ -103,7 +106,7 @@ export class PlanExecutor {
   isDisconnectedAt(step: number): boolean {
     return this.#plan?.actions.some((action) => isOutage(action) && "before" in action && action.before === step) === true;
   }
-  /** Counts the controller's failed reads, because its webhook is right to reject a step if it cannot read. */
+  /** Counts the controller's reads that a fault made fail. Its webhook may then correctly reject a test step's request. */
   get failedReads(): number {
     const readFaults = this.#activeFaults.filter(({ fault }) => ["read", "page", "discovery"].includes(getFaultDefinition(fault.kind).at));
     return readFaults.reduce((sum, { hits }) => sum + hits, 0);
@@ -125,7 +128,7 @@ export class PlanExecutor {
     for (const action of actions) await this.#execute(action);
     return actions.length > 0;
   }
-  /** Call this once the step has reached the cluster, or is no longer expected to. */
+  /** Starts the deferred timer. Call it once the test step has sent its first request, or is no longer expected to send one. */
   onStepBegun(): void {
     if (this.#deferredTimer === undefined) return;
     const { activeFault, forMs } = this.#deferredTimer;

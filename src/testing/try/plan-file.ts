@@ -13,7 +13,7 @@ const FORMAT_VERSION = 1;
 export interface PlanFile {
   readonly scenario: Scenario;
   readonly plan: Plan;
-  /** Holds the compressed runs without faults, as a cache. See `packBaseline`. */
+  /** The cached baseline, which is the compressed record of the runs without faults (see `packBaseline`). */
   readonly reference?: string | undefined;
 }
 

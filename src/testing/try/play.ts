@@ -13,13 +13,15 @@ export interface PlanRunInputs {
   readonly invariants: Invariants | undefined;
 }
 
-/** The functions are called while the run's cluster still exists. */
+/** Optional controls for one run. The callbacks are called before the run's cluster (the `Testbed`) is closed. */
 export interface PlanRunOptions {
   /** Signals the search's time limit, which stops a run only before it has detected a failure. */
   readonly stop?: AbortSignal;
   /** Decides whether a wrong state gets extra time to be corrected. */
   readonly isWorthWaiting?: (testbed: Testbed, finding: Finding) => boolean;
+  /** Called when the run has produced an outcome. */
   readonly onEnded?: (testbed: Testbed, outcome: Outcome) => Promise<void>;
+  /** Called instead of `onEnded` if the run was interrupted or reached the time limit. */
   readonly onStopped?: (testbed: Testbed) => void;
 }
 

@@ -25,9 +25,10 @@ import { type SearchConfig, Testbed } from "./stage.js";
 import { formatStepTitle, resolveStepLimitMs } from "./steps.js";
 import { type RunEnvironment, type Scenario, SearchAbortedError } from "./types.js";
 
-// Prepares `trimast try`, which searches for bugs in a controller by injecting faults. It runs the user's setup commands
-// once and takes a snapshot of the store, from which every later run starts. It then runs the test steps several times
-// without faults, to record the baseline with which the faulty runs are compared.
+// Prepares `trimast try`, which searches for bugs in a controller by injecting faults. It runs the user's setup
+// commands once and takes a snapshot of the store, from which every later run starts. It then runs the test steps
+// several times without faults, to record the baseline with which the faulty runs are compared. Messages call the
+// controller "the program", and the error category "reference" means that the baseline could not be recorded.
 
 /** Holds what every run with faults needs: the snapshot to start from, and the baseline to compare with. */
 export class PreparedSearch {
@@ -76,15 +77,15 @@ export class PreparedSearch {
     this.#baseline = learned.baseline;
   }
   /**
-   * A field with few possible values may have matched by chance, so the first failure about fields doubles the number of
-   * baseline runs.
+   * Doubles the number of baseline runs, once. It is called when a plan first fails only on field values, because a
+   * field with few possible values may have been equal in all baseline runs by chance.
    */
   recordMoreBaselineRuns(): Promise<void> {
     this.#extraBaselineRuns ??= this.recordBaseline();
     return this.#extraBaselineRuns;
   }
 
-  /** The upper bound of that wait. `quietMs` is the user's idle threshold, and `patienceMs` the time allowed for reaching a state. */
+  /** The upper bound of `#idleThresholdMs`. `quietMs` is the user's idle threshold, and `patienceMs` is the recovery timeout. */
   get #maxIdleThresholdMs(): number {
     const { quietMs, patienceMs } = this.config.scenario;
     return Math.min(FIRST_RUN_IDLE_FACTOR * quietMs, patienceMs / 2);

@@ -79,7 +79,10 @@ interface PlanRun {
  */
 export class Run {
   readonly phases: Phase[] = [];
-  /** This is set if the controller was never quiet for longer than the usual quiet period. */
+  /**
+   * True if the controller writes periodically (a heartbeat, for example), so that the longer idle threshold of a
+   * baseline run was never reached.
+   */
   isPeriodic = false;
   readonly #testbed: Testbed;
   readonly #baseline: Baseline | undefined;
@@ -162,8 +165,9 @@ export class Run {
   }
 
   /**
-   * This wait is bounded, because a controller that has not seen a deletion is right to keep recreating what the garbage
-   * collector removes.
+   * Waits for the controller to become idle while the plan withholds its watch events, or keeps it or its pods from
+   * running. The wait is bounded, because a controller that has not seen a deletion may keep recreating what the
+   * garbage collector removes.
    */
   async #settleWhileHeld(): Promise<void> {
     const deadlineMs = this.#testbed.nowMs + this.#baselineDurationMs + this.#settleMs;
@@ -258,7 +262,10 @@ export class Run {
     testbed.resetPauseTracking();
     return command;
   }
-  /** A step that is only slow to start does not count as waiting: releasing before its change would let the plan pass untested. */
+  /**
+   * Returns whether the test step appears to be blocked on the controller. A step that has sent no request yet does not
+   * count: ending the fault before the step changes anything would let the plan pass untested.
+   */
   get #isStepWaiting(): boolean {
     const { nowMs, stepFirstRequestMs = nowMs, config } = this.#testbed;
     const waitMs = BLOCKED_STEP_FACTOR * config.scenario.quietMs;
@@ -289,7 +296,10 @@ export class Run {
   get #checkpoint(): Checkpoint | undefined {
     return this.#baseline?.checkpoints[this.#step];
   }
-  /** If the state is right, it is enough to wait a little longer than the controller ever paused without faults. */
+  /**
+   * Returns how long the controller must be quiet to count as idle. That is a little longer than its longest pause in
+   * the baseline runs.
+   */
   get #settleMs(): number {
     const { quietMs } = this.#testbed.config.scenario;
     // Those pauses were measured with a single replica. With two, the faster one reaches the state before the other has
@@ -343,12 +353,16 @@ export class Run {
       return false;
     });
     this.#recordRecovery();
-    // Later steps would show the traces of the repair, which may also need deletions.
+    // End the run after a child object was damaged or a competing write was injected. Both leave side effects, so the
+    // states after later steps would differ from the baseline.
     if (this.#executor.damage !== undefined || this.#executor.lostUpdateCheck !== undefined) throw new RunEnded(this.#passingOutcome);
     this.#lastIdleState = new Map(testbed.history.currentState);
     this.#checkHistory();
   }
-  /** Checks the history, because the controller may have lost data or left traces on its way to the right state. */
+  /**
+   * Checks how the controller reached the right state. Unexpected deletions fail the run, and harmless differences,
+   * such as rollout counters, are only reported.
+   */
   #checkHistory(): void {
     const [baseline, { events, history }] = [this.#baseline, this.#testbed];
     if (baseline === undefined) return;

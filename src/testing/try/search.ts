@@ -28,7 +28,7 @@ export interface SearchOptions {
   readonly jobs: number;
   /** No further plan starts after this many have failed. */
   readonly failuresMax: number;
-  /** A failure that outlasts the recovery timeout fails, without the extended wait. */
+  /** If true, the recovery timeout is a hard deadline, and there is no extended wait. */
   readonly hasDeadline: boolean;
   /** Signals the time limit. It stops the plans in progress, except those that have already detected a failure. */
   readonly stop: AbortSignal;
@@ -112,9 +112,12 @@ class PlanJudge {
   readonly #options: SearchOptions;
   /** Maps each cause to whether a replay reproduced it. The promise settles when all such replays have ended. */
   readonly #confirmed = new Map<string, Promise<boolean>>();
-  /** Holds the pairs of cause and failed call that outlasted the extended wait. The same symptom after another call may only be late. */
+  /**
+   * Holds the failures that persisted through an extended wait, so that later plans skip that wait. The key includes
+   * the failed request, because the same symptom after a different request may still heal.
+   */
   readonly #persistentFindings = new Set<string>();
-  /** Holds the field values that were seen in a plan before its fault hit. */
+  /** Holds the unexpected field values that appeared before any fault was injected, and so come from a race in the controller. */
   readonly #racingValues = new Set<string>();
   /** Maps each verdict and grouping key to the number of the plan whose report covers it. */
   readonly #reported = new Map<string, number>();
@@ -179,7 +182,8 @@ class PlanJudge {
   async #failsAgain(plan: Plan, finding: Finding): Promise<boolean> {
     if (hasOnlyFieldDifferences(finding)) await this.#prepared.recordMoreBaselineRuns();
     for (let attempts = 0; attempts < CONFIRMATIONS_MAX && !this.#isRace(finding); attempts++) {
-      // Another failure may come first and be corrected, as in the first attempt.
+      // Wait only for other failures, which may be temporary. The failure that is being confirmed needs no extended
+      // wait.
       const isWorthWaiting = (_: Testbed, otherFinding: Finding): boolean =>
         !this.#options.hasDeadline && !isSameFinding(finding, otherFinding);
       const replay = await runPlanOnce(this.#prepared, plan, { isWorthWaiting });
@@ -206,7 +210,7 @@ class PlanJudge {
 /**
  * Runs a plan once against the baseline in its file. The controller may have changed since, and may correctly reach
  * another state. So only a pass counts, or the exact failure that the file was written for. Returns undefined if the
- * baseline has to be learned again.
+ * baseline has to be recorded again.
  */
 export async function runWithCachedBaseline(
   { config, setupState }: PreparedSearch,

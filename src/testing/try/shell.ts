@@ -111,7 +111,7 @@ export class StepShell {
   /** Buffers an incomplete status mark until the remainder arrives. */
   #pending = "";
   #definesEndpoints = false;
-  /** These settings were lost with their subshell, and run again with the next step. */
+  /** Commands such as `cd` and `export` whose effect was lost when their subshell exited. They run again before the next step. */
   #lostSettings = "";
 
   constructor(options: ShellOptions, log: RunLog, spawn: (command: readonly string[], onOutput: (text: string) => void) => GroupProcess) {

@@ -72,7 +72,10 @@ export const createUserSubject = (user: string): RequestAttributes => ({
   name: "",
 });
 
-/** Converts a poll interval to the run's time. During `busyMs` the controller needed a CPU, or this process did, possibly to serve it. */
+/**
+ * Converts the real duration of one poll interval to the run's time (`nowMs`). `busyMs` is the part in which the
+ * controller or this process was using the CPU, and counts for less.
+ */
 function toRunTimeMs({ idleMs, busyMs }: { readonly idleMs: number; readonly busyMs: number }): number {
   return (idleMs + busyMs * BUSY_TIME_FACTOR) * Math.min(1, POLL_ELAPSED_MS_MAX / (idleMs + busyMs));
 }
@@ -101,7 +104,10 @@ export class Testbed {
   readonly events: ClientEvent[] = [];
   /** Holds the controller's requests that RBAC denied. */
   readonly deniedRequests = new Set<string>();
-  /** The ports of webhooks that a step has called, and on which the running controller has not listened since. */
+  /**
+   * Holds the ports on which a webhook call during a test step could not connect to the controller. A port is removed
+   * once a connection succeeds.
+   */
   readonly closedPorts = new Set<number>();
   readonly failures = new UnresolvedFailures();
   /** Holds the variables that `--for` added to the controller's environment. */
@@ -119,10 +125,11 @@ export class Testbed {
   /** The search's time limit. It ends the run unless `isStoppable` has been cleared. */
   stop: AbortSignal | undefined;
   isStoppable = true;
-  /** The failure that has outlasted the extended wait, as it was when the wait began. */
+  /** A failure that the controller did not correct even when it was given extra time (see `ExtendedWait`). */
   persistentFinding: Finding | undefined;
   /** The verb and resource of the controller's first request that a fault hit. */
   failedCall: string | undefined;
+  /** The longest time between two activities since `resetIdleTracking` was last called. */
   longestPauseMs = 0;
   /** This is set before the controller starts if the plan has connection faults. */
   hasOutages = false;
@@ -230,7 +237,10 @@ export class Testbed {
     this.longestPauseMs = Math.max(this.longestPauseMs, this.nowMs - this.lastActivityMs);
     this.lastActivityMs = this.nowMs;
   }
-  /** Restarts the measurement of pauses. The time so far does not count, because the controller was starting or a step was running. */
+  /**
+   * Restarts the idle timer and forgets the longest pause. Call it once the controller has started or a test step has
+   * ended, because the time before that is not idle time.
+   */
   resetPauseTracking(): void {
     this.lastActivityMs = this.nowMs;
     this.longestPauseMs = 0;
@@ -387,13 +397,15 @@ export class Testbed {
     const misuse = this.#misuseDetector.check(event);
     if (misuse !== undefined && misuse.rule !== this.waivedRule)
       this.#finding ??= { kind: "conduct", text: `it ${misuse.text}`, differences: [] };
-    // Reads and no-op writes are not activity, since a controller may poll. Nor are endless watch retries, whose pace
-    // would decide the failure.
+    // Only watch deliveries ("sent") and newly opened watches count as activity here. Reads and no-op writes do not,
+    // because a controller may poll. Endless retries of a failing watch do not count either, or the result would depend
+    // on their rate.
     const isActivity =
       event.kind === "sent" || (event.kind === "watch opened" && !this.#repeatedlyFailingWatches.delete(toWatchKey(event)));
     if (isActivity && !this.#isLeaderElectionEvent(event)) this.recordActivity();
     if (event.kind === "fault") this.#onFaultHit(event);
-    // A controller that mistakes this page for the whole list never hits the fault itself.
+    // A paging fault has shortened this list response. Count that as a disruption, because a controller that mistakes
+    // it for the whole list never requests the next page, which would fail.
     if (event.kind !== "read" || !event.isShortened) return;
     this.#shortPages++;
     if (this.#shortPages <= TIMEOUT_RESETS_MAX) this.recordDisruption(`"list ${event.resource}" gets a short page`);

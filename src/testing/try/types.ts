@@ -62,9 +62,9 @@ export interface RunEnvironment {
   /** Ensures that the child's process group is killed if this process is killed. */
   readonly guard: (child: Child) => void;
   readonly signal: AbortSignal;
-  /** A failed baseline run saves its files at this path, which has no extension. */
+  /** The base path (without an extension) at which a failed baseline run saves its log and recording. */
   readonly referenceFiles?: string;
-  /** This is true if runs run in parallel. */
+  /** True if several runs execute at the same time. */
   readonly isParallel?: boolean;
   /** Called once in a run for each request of the controller that RBAC denies. */
   readonly onDenied?: (request: string) => void;
@@ -81,8 +81,8 @@ export interface LateOutcome {
 
 /**
  * With `not reached`, the fault never hit. With `inconclusive`, the run could not continue, for a reason other than the
- * controller. With `another trace`, the states were right and only their history differs. With `race`, a field differed
- * that also varies without a fault.
+ * controller. With `another trace`, the controller reached the right states, but in a different way than in the
+ * baseline. With `race`, a field differed that also varies without a fault.
  */
 export type Outcome =
   | { readonly kind: "passed" | "not reached" }
@@ -113,8 +113,8 @@ export interface StoppedPlan extends Pick<PlanResult, "number" | "plan"> {
 }
 
 /**
- * Aborts the search before any plan is judged, because the controller did not start, the baseline runs failed, or the
- * input is invalid. `details` holds lines of output.
+ * Aborts the search before any plan is judged, because the controller did not start ("start"), the baseline runs failed
+ * ("reference"), or the input is invalid ("input"). `details` holds lines of output.
  */
 export class SearchAbortedError extends Error {
   override readonly name = "SearchAbortedError";

@@ -38,6 +38,7 @@ export function createExchange({ dial, tls = {}, signal, silenceMs }: Connection
     const credentials = authorization === undefined ? [] : ["authorization", authorization];
     try {
       const { response } = await http.send({
+        // `placeOfUrl` extracts the host and port.
         target: { ...placeOfUrl(url), ...(url.protocol === "https:" ? { tls } : {}) },
         method,
         path: `${url.pathname}${url.search}`,

@@ -13,7 +13,7 @@ export type CreateVolumeResult = { readonly path: string } | { readonly impossib
 export interface VolumeFolder {
   /** Creates the volume. `isDisk` is true for a PVC with `volumeMode: Block`. */
   create(name: string, request: { readonly claim: string; readonly bytes: bigint; readonly isDisk: boolean }): Promise<CreateVolumeResult>;
-  /** This affects only block devices, because a folder has no size of its own. */
+  /** Grows a block volume to at least `bytes`. It does not apply to directories, which have no size of their own. */
   grow(name: string, bytes: bigint): Promise<void>;
   /** Writes the metadata file that links a volume to its PVC, which older versions did not create. */
   recordClaim(name: string, claim: string): Promise<void>;
@@ -62,7 +62,7 @@ const hasLoopDevices = (): Promise<boolean> =>
     () => true,
     () => false,
   );
-/** Creates a sparse file. */
+/** Creates the sparse file that backs a block volume. */
 async function createSparseFile(path: string, bytes: bigint): Promise<void> {
   const file = await open(path, "a", 0o600);
   await file.truncate(Number(bytes)).finally(() => file.close());

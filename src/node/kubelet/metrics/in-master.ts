@@ -5,7 +5,7 @@ import type { Clock, Log } from "../../../lib/host/index.js";
 import { buildMetricsResponse, type Document, isUsageRequest, parseMetricsRequest } from "./documents.js";
 import { Kubelets } from "./kubelets.js";
 
-/** These lists are served from the API server's cache. */
+/** With these options, a list is served from the API server's watch cache. */
 const CACHED = { resourceVersion: "0" };
 
 /**

@@ -51,7 +51,7 @@ function reportedRuns(status: ContainerStatus, requestedImage: string): readonly
     sandboxId: "",
     attempt: status.restartCount - i,
     crashes: 0,
-    // These two fields track restarts of all containers together, which the status does not record.
+    // These two fields track the RestartAllContainers action, which the status does not record.
     isWithAll: false,
     knownAllMs: undefined,
     state: "exited",

@@ -41,10 +41,7 @@ const FSCK_ERRORS_UNCORRECTED = 4;
 const PROBED_BYTES = 64 * 1024;
 const LONG_TIMEOUT = { timeoutMs: FILE_SYSTEM_MS_MAX };
 
-/**
- * Mounts a device's file system, and formats the device first if it is empty. Pod
- * cleanup unmounts it.
- */
+/** Mounts a device's file system, and formats the device first if it is empty. Pod cleanup unmounts it. */
 export const mountDisk = (disk: Disk, options: DiskOptions): Promise<void> => withDeviceLock(() => mount(disk, options));
 async function mount({ device, folder }: Disk, { fsType, isReadOnly, flags }: DiskOptions): Promise<void> {
   if (await isMounted(folder)) return;

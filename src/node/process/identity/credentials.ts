@@ -129,6 +129,7 @@ export function startCredentialRenewal(credentials: HttpsOptions, options: Renew
     options.failed?.();
     options.log.warn("cannot renew the node's certificate", { why: message });
   };
+  // A `DelayedTask` runs again after `againMs` as long as `run` resolves to false or fails.
   const renewalTask = new DelayedTask({
     clock: options.clock,
     failed,
@@ -171,7 +172,7 @@ export function watchKubeconfig(
   if (clientOptions.cert !== undefined) pollTask.after(pollMs);
   return pollTask;
 }
-/** Renews the certificate unless more than the fraction `fraction` of its lifetime is left. */
+/** Renews the certificate unless more than the given fraction of its lifetime is left. */
 export async function renewIfDue(
   credentials: HttpsOptions,
   { name, directory }: Pick<NodeCredentialsOptions, "name" | "directory">,

@@ -69,6 +69,7 @@ export class NodeKeyRotator {
     return this.#informers.stop();
   }
 
+  /** Always resolves to true, so that the task does not repeat by itself. Retries are scheduled here, with backoff. */
   async #reconcile(): Promise<boolean> {
     const { log, names } = this.#options;
     const requested = this.#configMap?.metadata.annotations?.[ROTATION_ANNOTATION];
@@ -107,6 +108,10 @@ export class NodeKeyRotator {
     this.#announcedBundle = access.ca;
   }
 
+  /**
+   * The phases are "trust" (accept the new keys too), "sign" (use them) and "drop" (reject the old ones). `step` is the
+   * value with which the node confirms the phase.
+   */
   async #applyAndConfirmPhase({ step, phase, authority: newCaKeyHash }: RotationRequest): Promise<void> {
     // The errors below are printed by `trimast rotate` after this node's name, so "it" means this node.
     const { access, names, realNode } = this.#options;

@@ -11,7 +11,7 @@ export interface TrafficOptions {
   readonly clock: Clock;
   readonly random: Random;
   readonly log: Log;
-  /** The caller stops these informers before `close`. */
+  /** The caller must stop these informers before it shuts the networking down. */
   readonly informers: InformerFactory;
   readonly runtime: PodsNetwork;
   readonly nodeName: string;
@@ -30,8 +30,8 @@ export interface TrafficOptions {
   /** Returns the DNS search path of the local pod that has this address. */
   dnsSearchPath(address: string): readonly string[];
   /**
-   * Settings for the local substitute for a cloud provider, which exposes Service ports on the machine when nodes run
-   * on the same machine as the masters. Among the nodes with the same `key`, only one runs it.
+   * Settings for the built-in replacement for a cloud provider, which exposes Service ports on the host if the nodes
+   * run on the same machine as the masters. Nodes with the same `key` run only one instance between them.
    */
   readonly cloud: (Pick<LocalCloudOptions, "isFormer"> & { readonly key: string }) | undefined;
 }

@@ -33,7 +33,7 @@ export interface CachedBaseline {
   readonly baseline: Baseline;
   /** The user's CEL invariants are compiled against these API resources. */
   readonly resources: readonly string[];
-  /** The fingerprint of the failure that the plan raised (see `fingerprintFinding`). */
+  /** Identifies the failure that this plan caused when the file was written (see `fingerprintFinding`). */
   readonly alarm: string;
 }
 
@@ -96,7 +96,10 @@ const CREDENTIAL_NAME = /pass|secret|token|key|credential/i;
 /** Shorter values would match by chance. */
 const CREDENTIAL_CHARS_MIN = 8;
 
-/** A password from the environment or a Secret may be copied into any object. Once it is compressed, no reviewer or scanner would notice it. */
+/**
+ * Returns whether the JSON contains a password from the environment or from a Secret. The controller may have copied
+ * one into any object, and no reviewer or secret scanner would notice it after compression.
+ */
 function hasCredential(json: string, { runs }: Baseline, envs: readonly NodeJS.ProcessEnv[]): boolean {
   const items = runs.flat().flatMap(({ snapshot, changes }) => [...snapshot.values(), ...changes.map(({ item }) => item)]);
   const secretEntries = [...new Set(items.filter(({ resource }) => resource === "secrets").map(({ text }) => text))]

@@ -42,6 +42,7 @@ export function listGroupingKeys(
   const { finding } = outcome;
   // "late" means that the controller recovered, but only after the recovery timeout.
   if (outcome.kind === "late") return [`healed after ${Math.round(outcome.healedMs / TIMER_STEP_MS)}`];
+  // Races and harmless differences are grouped by the fields that differ.
   if (outcome.kind !== "failed") return finding.differences.map(({ object, path }) => `${object} ${path}`);
   // Timing can decide between "deaf" (no reaction) and "state" (wrong state), so treat them as one kind. Any other kind
   // indicates a different bug, even after the same failed request.

@@ -9,7 +9,8 @@ import type { Plan } from "../../../faults/search/index.js";
  * on its text, which numbers the writes.
  */
 export function assignShard({ kind, actions }: Plan, shardCount: number): number {
-  // Omit `owners` and `pods`, which are observed in those runs and may differ between jobs.
+  // Omit the action fields `owners` and `pods`. Their values are observed in each job's runs without faults, and may
+  // differ between jobs.
   const text = JSON.stringify([kind, actions], (key, value: unknown) => (key === "owners" || key === "pods" ? undefined : value));
   return (createHash("sha256").update(text).digest().readUInt32BE() % shardCount) + 1;
 }

@@ -30,7 +30,10 @@ export interface ContainerOptions {
   readonly root: string;
   /** Maps each audience to its token. */
   readonly tokens: ReadonlyMap<string, string>;
-  /** If this is absent, the volumes cannot be mounted, so paths in variables and arguments are redirected instead. */
+  /**
+   * The API server's CA and URL, for the pod's service account files. It is absent if volumes cannot be mounted at
+   * their pod paths. Paths in variables and arguments are then rewritten to point below `root`.
+   */
   readonly pod?: { readonly ca: string; readonly server: URL } | undefined;
 }
 
