@@ -6,9 +6,9 @@ import type { ClusterSpec, ServingSettings } from "../settings/index.js";
 import { ClusterFileBroken, ClusterFileTooNew } from "./cluster-file.js";
 import { replaceFile } from "./durable-file.js";
 
-// This module reads and writes machine.json, which describes a machine that was set up with `trimast init` or `trimast
-// join` (like kubeadm's commands): its role, its address, and how far the setup has come. A master is a control-plane
-// machine with a store member.
+// This module reads and writes machine.json, which describes a machine that was set up with `trimast init` or `trimast join`
+// (like kubeadm's commands): its role, its address, and the progress of the setup. A master is a control-plane machine with
+// a store member.
 
 /** The default data directory of `trimast init` and `trimast join`. */
 export const MACHINE_DIRECTORY = "/var/lib/trimast";

@@ -60,6 +60,8 @@ export class RestoreTransaction {
   }
 
   #markAsRestoring(attempt: Pick<RestoreMarker, "command" | "members">): void {
+    // The marker identifies this process by its pid and start time, so that others can detect a restore that is still
+    // running.
     const owner = refOf(process.pid);
     if (this.#isRetry) {
       this.#saveMarker({ ...this.#marker, owner });

@@ -20,7 +20,7 @@ import type { ClusterView, MemberView } from "./view.js";
 // watch, to test that client. These functions set, end and list such faults through the control socket of each master
 // (control-plane process) on this machine.
 
-/** After this error, the fault is not set on any master. */
+/** Thrown if a fault is invalid or cannot be set. The fault is then not active on any master. */
 export class ClientFaultError extends Error {
   override readonly name = "ClientFaultRefused";
 }

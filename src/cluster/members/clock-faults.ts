@@ -8,6 +8,8 @@ const COMPARE_CLOCKS_FIX = `compare the dates of both machines, and ${SET_CLOCK_
  * between two members. If two clocks differ, it is unknown which one is wrong.
  */
 export function findClockProblems({ members, certificatesBegin, untimelyUrls = [] }: ClusterView): readonly ClusterProblem[] {
+  // `certificatesBegin` is set only if a local certificate's notBefore time is in the future. `untimelyUrls` lists the
+  // members whose certificate has expired or is not valid yet.
   if (certificatesBegin !== undefined)
     return [{ what: `the clock of this machine is behind its certificates, which begin at ${certificatesBegin}`, fix: SET_CLOCK_ADVICE }];
   const certificateProblems = members

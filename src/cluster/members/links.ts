@@ -7,7 +7,7 @@ import type { MemberView } from "./view.js";
 export interface LinkProblem {
   readonly from: string;
   readonly to: string;
-  /** `noConnection`: `from` cannot connect; `silent`: nothing arrives at `to`; `slow` has no direction. */
+  /** "noConnection" means that `from` cannot connect, and "silent" that nothing arrives at `to`. "slow" applies to both directions. */
   readonly kind: "noConnection" | "silent" | "slow";
   readonly roundTripMs?: number;
 }

@@ -18,6 +18,7 @@ export function findSplitBrainProblems(
 ): readonly { readonly what: string; readonly fix: string }[] {
   if (members.find(({ status }) => status?.rivals?.length)?.name !== member.name) return [];
   const rivals = members.flatMap(({ status }) => status?.rivals ?? []);
+  // Returns the names (`at`) of the masters that belong to rivals of this kind.
   const listRivals = (kind: RivalStatus["kind"] | "founding"): string =>
     [...new Set(rivals.flatMap((r) => ((r.isSecondFounding ? "founding" : r.kind) === kind ? [r.at] : [])))].sort().join(", ");
   const [successors, predecessors, duplicateBootstraps] = [listRivals("successor"), listRivals("predecessor"), listRivals("founding")];

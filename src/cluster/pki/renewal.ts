@@ -38,7 +38,10 @@ function readCertificates(directory: string): readonly (X509Certificate | undefi
 const countDueForRenewal = (directory: string): number =>
   readCertificates(directory).filter((cert) => cert === undefined || !isValidForAtLeast(cert, RENEW_BEFORE_MS)).length;
 
-/** Returns undefined if there are no certificates, or if they cannot be read. */
+/**
+ * Returns the earliest expiry of this machine's certificates. Returns undefined if there are no certificates, or if they
+ * cannot be read.
+ */
 export function firstExpiry(dataDir: string): Date | undefined {
   try {
     const expiries = readCertificates(pkiDirectory(dataDir)).flatMap((cert) => (cert === undefined ? [] : [Date.parse(cert.validTo)]));

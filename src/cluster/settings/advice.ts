@@ -28,6 +28,7 @@ const forSystemdMachines = (advice: string) => ({ init: advice, worker: advice }
 const START_AGAIN = "start its service, or repeat the command that starts it";
 const ON_A_MASTER = "repeat the command on a master; for this machine: systemctl status trimast";
 
+/** Each key is a problem, such as "the cluster is stopped" or "the cluster is running, but must be stopped first". */
 const ADVICE = {
   stopped: () => ({ up: "trimast up", ...forSystemdMachines("systemctl start trimast"), other: START_AGAIN }),
   running: () => ({ up: "trimast down", ...forSystemdMachines("systemctl stop trimast"), other: "stop its service or process" }),

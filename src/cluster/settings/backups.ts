@@ -28,6 +28,7 @@ export const BACKUP_KEYS = {
 export type BackupSettings = Omit<Settings<typeof BACKUP_KEYS>, "folder"> & { readonly folder?: string };
 export const DEFAULT_BACKUPS: BackupSettings = defaultsOf(BACKUP_KEYS);
 
+/** `refuse` builds a validation error that points to the given key in the file. */
 export function parseBackupSettings({ values, refuse }: Part<typeof BACKUP_KEYS>): BackupSettings {
   const settings = { ...DEFAULT_BACKUPS, ...values };
   if (settings.intervalMs < INTERVAL_MS_MIN) throw refuse("interval: write at least 1s; `enabled: false` turns backups off", "intervalMs");

@@ -36,9 +36,9 @@ export function specToLayer({ name: _name, loops: _loops, unset: _unset, masters
 }
 
 /**
- * Converts a stored spec to a layer. A stored spec has no list of roles, so they are derived from its API addresses and
- * from `loops`, which lists whether the controllers and the scheduler run. Restoring with version 0.1.0 dropped
- * `loops`; the roles are then left unset.
+ * Converts a stored spec to a layer. A stored spec has no list of roles, so they are derived from its API addresses and from
+ * `loops`, which lists whether the controllers and the scheduler run. A restore by version 0.1.0 dropped `loops`; the roles
+ * are then left unset.
  */
 export function storedLayer(spec: ClusterSpec): Layer {
   const roles = deriveRoles(spec);

@@ -22,9 +22,9 @@ import { isLoopback } from "./loopback.js";
 import { assertNotWeakened } from "./protections.js";
 import type { ClusterSpec } from "./spec.js";
 
-// This module computes the settings with which a cluster starts, by merging layers (flat sets of settings): defaults,
-// the values stored by the last start, the configuration file, and flags. It also produces warnings about settings that
-// changed or have no effect.
+// This module computes the settings with which a cluster starts, by merging layers (flat sets of settings): defaults, the
+// values stored by the last start, the configuration file, and flags. A master is one control-plane process, and `front` is
+// the API address that all masters share. The module also produces warnings about settings that changed or have no effect.
 
 export interface SpecSources {
   /**

@@ -22,15 +22,17 @@ const DISCARDING_SINK: ByteSink = { write: () => true, end: () => {}, queuedByte
 type Stream = Extract<ApiResponse, { readonly kind: "stream" }>;
 interface PendingRequest {
   readonly request: ApiRequest;
+  /** The cancellation context of the request. Ending it cancels the request. */
   readonly work: RequestWork;
   readonly resolve: (response: ApiResponse) => void;
   isRejected: boolean;
 }
 
 /**
- * Drains an API server whose local store member is unhealthy while another API server is healthy. The gate then fails
- * pending and new resource requests and closes watches, so that clients move to the other server. Probes, metrics and
- * discovery are still served. In-process clients bypass the gate.
+ * Turns clients away from an API server that has stepped aside. A server steps aside (stops serving resources) while its
+ * local store member is unhealthy and another API server is healthy. The gate then fails pending and new resource requests
+ * and closes watches, so that clients move to the other server. Probes, metrics and discovery are still served. In-process
+ * clients bypass the gate.
  */
 export class DrainGate {
   readonly #pending = new Slots<PendingRequest>();
@@ -40,7 +42,7 @@ export class DrainGate {
   get isDraining(): boolean {
     return this.#drainReason !== undefined;
   }
-  /** Starts draining: fails the pending resource requests, and closes all watches. */
+  /** Fails the pending resource requests, ends all watches, and rejects new resource requests until `comeBack` is called. */
   stepAside(reason: string): void {
     this.#drainReason = reason;
     for (const pending of this.#pending) {
@@ -59,7 +61,7 @@ export class DrainGate {
     }
     this.endWatches();
   }
-  /** Stops draining. */
+  /** Accepts requests again after `stepAside`. */
   comeBack(): void {
     this.#drainReason = undefined;
   }

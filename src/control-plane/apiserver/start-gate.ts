@@ -24,9 +24,9 @@ export interface StartGateOptions {
 }
 
 /**
- * Holds requests while the API server starts, until the caches for authentication, authorization, admission and routing
- * are loaded. If the local store member is unhealthy, requests are rejected instead, because the caches may never fill.
- * A request that has waited too long is rejected too.
+ * Delays requests while the API server starts, until the caches for authentication, authorization, admission and routing are
+ * loaded. If the local store member is unhealthy, requests are rejected instead, because the caches may never fill. A
+ * request that has waited too long is rejected too.
  */
 export class StartGate {
   readonly #options: StartGateOptions;

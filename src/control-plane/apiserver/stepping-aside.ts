@@ -3,24 +3,22 @@ import type { ApiAddresses } from "./bootstrap/index.js";
 import type { Listener } from "./listener/index.js";
 
 /**
- * Drains an API server while its store member is unhealthy, so that its clients move to another API server. The process
- * that hosts the server decides when.
+ * Makes an API server step aside, which means that it stops serving so that its clients move to another API server. The
+ * process that hosts the server does this while its store member is unhealthy.
  */
 export interface DrainControl {
-  /**
-   * Starts draining: closes connections and watches, rejects requests, and removes this server from the `kubernetes`
-   * Service's endpoints.
-   */
+  /** Closes connections and watches, rejects requests, and removes this server from the `kubernetes` Service's endpoints. */
   stepAside(reason: string): void;
-  /** Stops draining, and serves clients again. */
+  /** Undoes `stepAside`, so that the server serves clients again. */
   comeBack(): void;
-  /** Asks clients to reconnect, but keeps serving. */
+  /** Asks clients to reconnect (with GOAWAY on HTTP/2), but keeps serving. */
   sendAway(options: { readonly endsWatches: boolean }): void;
 }
 
 /** Adds a listener that was opened later to `listeners`, until it is closed. */
 export function registerListener(listener: Listener, listeners: Listener[], gate: DrainGate): Listener {
-  // While the server is draining, every connection is closed after its next request.
+  // `leaving` is the listener's connection drainer. While its `isLasting` flag is set, it closes every connection after the
+  // next request.
   listener.leaving.isLasting = gate.isDraining;
   listeners.push(listener);
   const close = (): Promise<void> => {
@@ -33,6 +31,7 @@ export function registerListener(listener: Listener, listeners: Listener[], gate
 export function createDrainControl(gate: DrainGate, listeners: readonly Listener[], addresses: ApiAddresses): DrainControl {
   const setDraining = (isDraining: boolean): void => {
     for (const { leaving: connectionDrainer } of listeners) connectionDrainer.isLasting = isDraining;
+    // Remove this server's address from the `kubernetes` Service's endpoints, or add it again.
     addresses.setAside(isDraining);
   };
   // Send GOAWAY before ending a watch, or the client would resume on the same connection.

@@ -1,6 +1,6 @@
 import { ALL_CALLERS, AUTHENTICATED_LOCAL_CALLERS, type Caller, LOCAL_CALLERS } from "./callers.js";
 
-/** One row of the table of open ports in the security documentation. */
+/** One row of the table of open ports in the security documentation. The kinds of caller are described in callers.ts. */
 interface Listener {
   /** The port or socket path. "The same" refers to the row above. */
   readonly address: string;

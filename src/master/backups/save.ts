@@ -14,6 +14,7 @@ export interface SaveBackupOptions {
   readonly name: string;
   readonly reason: BackupReason;
   readonly chunks: SnapshotChunks;
+  /** The parts of cluster.json that are saved next to the snapshot. */
   readonly file: Pick<ClusterFile, "spec" | "addedNodes">;
   /** Default: now. */
   readonly time?: Date;

@@ -14,8 +14,8 @@ import { runDetachedCli } from "./command.js";
 import { COMMAND_START_MS_MAX } from "./limits.js";
 import { observeCluster } from "./quorum.js";
 
-// This is the server side of the dashboard's Clients page, which shows the requests of the cluster's clients and lets
-// the user inject faults into them.
+// This is the server side of the dashboard's Clients page, which shows the requests of the cluster's clients and lets the
+// user inject faults into them. `ActRefused` is the error that the page shows for a rejected action.
 
 /**
  * Returns the page's current data. Each call makes the masters record their clients' requests for a few more minutes.

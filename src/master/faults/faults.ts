@@ -11,7 +11,7 @@ type PeerLinks = Pick<Peers, "setFault" | "views">;
  * The expiry timers are here too, so that a partition heals even if the command that created it has been killed.
  */
 export class MasterFaults {
-  /** The injector that slows down or hangs the disk. */
+  /** The disk fault injector, which slows down ("brakes") or hangs the disk. */
   readonly brake = new DiskFaultInjector();
   readonly clients = new ClientFaults();
   /** The array has one element, and is shared with the API thread. */

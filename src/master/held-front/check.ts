@@ -6,9 +6,9 @@ import { placeOfUrl } from "../../lib/base/index.js";
 import { type Cidr, contains, formatCidr, formatIp, type Ip, masked, parseCidr, parseIp, plainBytes } from "../../lib/base/ip/index.js";
 import { findProgram } from "../../lib/host/programs/index.js";
 
-// `spec.front` is the shared address of the Kubernetes API. With `spec.holdFront`, it is a virtual IP (VIP) that moves
-// between the masters, as with kube-vip or keepalived. This module checks that the VIP is usable, and that this machine
-// can assign it. A check that fails throws FrontRefused, with the problem and a suggested fix.
+// The "front" (`spec.front`) is the shared address of the Kubernetes API. With `spec.holdFront`, it is a virtual IP (VIP)
+// that moves between the masters, as with kube-vip or keepalived. This module checks that the VIP is usable, and that this
+// machine can assign it. A check that fails throws FrontRefused, with the problem and a suggested fix.
 
 /** A network interface with one of its addresses. */
 export interface NetworkInterface {

@@ -1,6 +1,6 @@
-// At most one master at a time may have the cluster's virtual API address (VIP). These pure functions decide what a
-// master does next, and holder.ts carries it out. Normally the VIP belongs to the holder of a lease in the store. While
-// the NOSPACE alarm prevents writing the lease, it belongs to the Raft leader.
+// At most one master at a time may have the cluster's virtual API address (VIP). These pure functions decide what a master
+// does next, and `VipManager` carries it out. Normally the VIP belongs to the holder of a lease in the store. While the
+// NOSPACE alarm prevents writing the lease, it belongs to the Raft leader.
 
 /** The VIP's lease, as read from the store. */
 export interface Lease {
@@ -110,7 +110,10 @@ export function planStep(state: LeaseState, view: MemberLeaseView, { nowMs, rene
 export const addressLifetimeSeconds = ({ holdMs }: LeaseTimings, elapsedMs: number): number =>
   Math.max(0, Math.floor((holdMs - elapsedMs) / SECOND_MS));
 
-/** Announcements are repeated, because one may be lost, and because a master that was frozen may reply for the address once more. */
+/**
+ * ARP announcements are sent frequently during this initial period, because one may be lost, and because a master that was
+ * frozen may reply for the address once more.
+ */
 const FREQUENT_ANNOUNCE_PERIOD_MS = 3_000;
 const FREQUENT_ANNOUNCE_MS = 500;
 const ANNOUNCE_MS = 10_000;

@@ -34,7 +34,10 @@ export interface RecoveryCheckInput {
 /** A member that is under repair or out of service does not count toward a majority. */
 const hasIntactData = ({ repairing, outOfService }: SurvivorStatus): boolean => repairing === undefined && outOfService === undefined;
 
-/** A member with a truncated WAL still qualifies: its log is valid up to its end, and may be the longest. */
+/**
+ * A member that has lost its applied state (`repairing` is "state") cannot be recovered from. A member with a truncated WAL
+ * can: its log is valid up to its end, and may be the longest.
+ */
 const hasUsableLog = ({ repairing, outOfService }: SurvivorStatus): boolean => repairing !== "state" && outOfService === undefined;
 
 /**
@@ -59,6 +62,7 @@ export function checkRecoveryIsSafe({
       const voters = members.filter((m) => !m.isLearner);
       return voters.filter((m) => memberNames.includes(m.name)).length > voters.length / 2;
     });
+  // `sickness` is set if a member reports itself as unhealthy.
   const memberWithLeader = statuses.find(({ leader, sickness }) => leader !== "" && sickness === undefined);
   if (isMajority(names) || memberWithLeader !== undefined) {
     const why = isMajority(names)

@@ -44,6 +44,7 @@ export class MemoryLog {
     };
     return {
       append: ({ entries, hardState }) => write((header) => this.#append(header, entries, hardState)),
+      // `cut` discards the entries up to `start`, after a checkpoint.
       cut: (start) => write((header) => this.#dropPrefix(header, start)),
       reset: (start, hardState) =>
         write((header) => {

@@ -62,6 +62,7 @@ export class PeerProber {
     return this.#rounds >= BROKEN_ROUNDS;
   }
 
+  /** Returns the state of the link to a peer. `heardFrames` is the total number of frames received from that peer so far. */
   stateOf({ id, up, heardFrames }: { readonly id: MemberId; readonly up: boolean; readonly heardFrames: number }): LinkState {
     const link = this.#links.get(id);
     const fastestTripMs = link?.roundTripsMs.length === SLOW_PING_COUNT ? Math.round(Math.min(...link.roundTripsMs)) : undefined;

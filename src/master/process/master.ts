@@ -54,10 +54,10 @@ import { OldMasterNotifier } from "./start/old-masters.js";
 import { capRequestSize, checkPublishLimits, publishWhenPossible } from "./start/publish.js";
 import { getServiceCommand, type LaunchFields, type LaunchMode, toLaunchMode } from "./start/start-kind.js";
 
-// A master is one control-plane process: a Raft store member with its etcd client ports and, optionally, a Kubernetes
-// API server on a worker thread. This module starts a master and wires its components together. A `StartGuard` first
-// verifies that the data directory belongs to this cluster and is safe to start from. `front` is the API address that
-// all masters share.
+// A master is one control-plane process: a Raft store member with its etcd client ports and, optionally, a Kubernetes API
+// server on a worker thread. This module starts a master and wires its components together. A `StartGuard` first verifies
+// that the data directory belongs to this cluster and is safe to start from. The "front" is the API address that all masters
+// share.
 
 /**
  * Builds the error for a locked data directory. `heldBy` is the owner's pid (0 if unknown), and `doubtful` is set if
@@ -124,6 +124,7 @@ export async function startMaster(masterOptions: MasterOptions): Promise<Running
   throwIfRestoreUnfinished(options.dataDir);
   checkPublishLimits(spec, options.cluster.store);
   const frontAddress = options.cluster.holdFront ? checkVip(options.cluster) : undefined;
+  // `faults.brake` wraps the disk, so that fault injection can slow it down or hang it.
   const disk = options.faults.brake.disk(await createNodeDisk(options.dataDir));
   const lock = await disk.lock(".");
   if ("heldBy" in lock) throw directoryLockedError(options.dataDir, lock);

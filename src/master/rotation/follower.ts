@@ -30,9 +30,9 @@ export interface KeyRotationAgentOptions {
 }
 
 /**
- * Carries out a key rotation on one master. `trimast rotate` writes the current phase (trust the new key, sign with it,
- * drop the old one) to the store. Each master polls that record, updates its key files, reloads them, and reports back.
- * When idle, a poll costs one stat and one lookup.
+ * Carries out a key rotation on one master. `trimast rotate` writes the current phase (trust the new key, sign with it, drop
+ * the old one) to the store. Each master polls that record, updates its key files, reloads them, and reports back. A
+ * `KeyRing` manages the files of one CA or signing key. When idle, a poll costs one stat and one lookup.
  */
 export class KeyRotationAgent {
   readonly #options: KeyRotationAgentOptions;

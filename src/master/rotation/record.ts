@@ -17,7 +17,7 @@ export interface Rotation {
   /** Hashes of the new public keys. */
   readonly next: Readonly<Partial<Record<RingName, string>>>;
 }
-/** The new keys, which are sealed for each master. */
+/** The new keys by file name. They are encrypted separately for each master. */
 export type NewKeys = Readonly<Partial<Record<RingName, RingKey>>>;
 
 /** A master's response to a phase. */

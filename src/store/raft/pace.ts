@@ -23,9 +23,9 @@ export interface AcknowledgedMessage {
 }
 
 /**
- * A congestion window, which limits the bytes in flight to one peer. Heartbeats share the connection, so a queueing
- * delay above the election timeout would look like a dead leader. The window grows while acknowledgements are about as
- * fast as the fastest so far, and is halved when they are not.
+ * Paces the messages to one peer with a congestion window, which limits the bytes in flight. Heartbeats share the
+ * connection, so a queueing delay above the election timeout would look like a dead leader. The window grows while
+ * acknowledgements are about as fast as the fastest so far, and is halved when they are not.
  */
 export class Pace {
   readonly #limits: PaceLimits;

@@ -38,6 +38,7 @@ export async function salvageWal(options: Pick<WalOptions, "disk" | "directory">
     const bytes = (await disk.readFile(`${directory}/${segmentName(sequence)}`)) ?? new Uint8Array(0);
     const header = readValidHeader(bytes, sequence, identity);
     segments.unshift({ sequence, bytes, header });
+    // `chainStart` marks a segment that begins a new log, so all older segments are obsolete.
     if (header?.chainStart) break;
   }
   const runs = new RunCollector();

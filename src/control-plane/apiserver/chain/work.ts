@@ -51,6 +51,7 @@ export class RequestContext implements RequestWork {
     this.#endReason ??= reason;
     this.#controller?.abort(this.#endReason);
   }
+  /** True if the request was cancelled or its deadline has passed. */
   get hasEnded(): boolean {
     return this.#findEndReason() !== undefined;
   }

@@ -27,9 +27,10 @@ const isServerError = (code: number): boolean => code === HTTP_TOO_MANY_REQUESTS
 const httpStatusOf = (error: unknown): number => (error instanceof StatusError ? error.status.code : undefined) ?? HTTP_SERVER_ERROR;
 
 /**
- * The API server's side of fault injection, which tests how controllers cope with failures. For each request it fetches
- * a matching fault from the injector and applies it. It also records which object versions the client read or wrote, so
- * that incorrect client behavior can be detected.
+ * The API server's side of fault injection, which tests how controllers cope with failures. For each request it fetches a
+ * matching fault from the injector and applies it. It also records which object versions the client read or wrote, so that
+ * incorrect client behavior can be detected. An `Exchange` is an authorized request. `injector.take(point, subject)` returns
+ * the fault that applies at that point of the request, if any, and counts it as triggered.
  */
 export class FaultInterceptor implements Interceptor {
   readonly #injector: Injector;
@@ -72,6 +73,7 @@ export class FaultInterceptor implements Interceptor {
     // Informers use such a watch in place of a list.
     if (exchange.info.query.get("sendInitialEvents") === "true")
       injectReadFaults(this.#injector, { ...subject, verb: "list" }, exchange.info);
+    // The fault "watch-gone" simulates a compaction, so a watch from an older resourceVersion fails with 410 Expired.
     const activeFault = this.#injector.expiredFor(subject, exchange.api.cacher.revision);
     if (activeFault?.fault.kind !== "watch-gone") return serve(exchange);
     this.#injector.hit(activeFault, subject);
@@ -99,6 +101,7 @@ export class FaultInterceptor implements Interceptor {
 
   async #list(exchange: Exchange, subject: RequestAttributes, serve: Serve): Promise<ApiResponse> {
     const acceptsStale = exchange.info.query.get("resourceVersion") === "0";
+    // If a fault is waiting for a second page, lower the limit so that the list has one.
     const isPaged = acceptsPages(exchange.info);
     const shouldShortenPage =
       isPaged && Number(exchange.info.query.get("limit")) > SHORT_PAGE_ITEMS && this.#injector.awaits("page", subject);
@@ -120,6 +123,7 @@ export class FaultInterceptor implements Interceptor {
         });
       },
     };
+    // A fault on a list with resourceVersion=0 makes it return stale data, from the fault's revision.
     const revision = acceptsStale ? this.#injector.take("list", subject)?.fault.revision : undefined;
     if (revision === undefined) return serve(observedExchange);
     const query = new URLSearchParams(exchange.info.query);

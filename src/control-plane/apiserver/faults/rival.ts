@@ -17,6 +17,7 @@ export const touchObject = (exchange: Exchange): Promise<void> => bumpResourceVe
  * admission webhook. If a real writer gets there first, there is no retry, because that write has the same effect.
  */
 export async function injectConcurrentWrite(exchange: Exchange): Promise<void> {
+  // `row` describes the requested resource.
   const [{ row }, { registry, cacher }] = [exchange.found, exchange.api];
   const { found: stored } = await registry.store.get(keyOf(targetOf(exchange)));
   if (stored === undefined) return;

@@ -6,8 +6,9 @@ import { prefixOf } from "../registry/index.js";
 import type { ResourceRow, ResourceTable } from "../resources/index.js";
 import type { Exchange } from "../verbs/index.js";
 
-// Describes API requests for the fault injector, which matches faults against a request's user, verb, resource and name
-// (its `RequestAttributes`) and tracks the key range and selectors that a read covers (its `Scope`).
+// Describes API requests for the fault injector, which matches faults against a request's user, verb, resource and name (its
+// subject) and tracks the key range and selectors that a read covers (its `Scope`). An `Exchange` is an authorized request,
+// and its `found.row` describes the requested resource.
 
 /** Extracts "namespace/name" or "name" from a key of the request's resource. */
 export const objectNameFromKey = ({ found: resolved }: Exchange, key: string): string =>
@@ -73,7 +74,8 @@ export function describeWatchStart(exchange: Exchange): WatchStart {
     present: exchange.api.cacher.revision,
     ...(exchange.found.row.stored !== undefined && { scope: toScope(exchange) }),
   };
-  // `initial` is set if the watch begins with the current state. It is "marked" if a bookmark marks the end of those events.
+  // `present` is the current revision. `initial` is set if the watch begins with the current state. It is "marked" if a
+  // bookmark marks the end of those events.
   if (query.has("sendInitialEvents")) return query.get("sendInitialEvents") === "true" ? { ...start, initial: "marked" } : start;
   return Number(query.get("resourceVersion")) > 0 ? start : { ...start, initial: "unmarked" };
 }

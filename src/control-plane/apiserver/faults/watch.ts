@@ -88,6 +88,8 @@ export class FaultInjectingSink implements InterceptedWatchSink {
     const send = (): void => {
       isAccepted = write();
     };
+    // `shown` lists the object versions that this write delivers to the client, and `progress` is the revision of its
+    // bookmark.
     const delivery = { shown: this.#pendingEvents, isInitial: this.#isInitial, progress: this.#bookmarkRevision, bytes, send };
     [this.#pendingEvents, this.#isInitial, this.#bookmarkRevision] = [[], false, undefined];
     this.#gate.pass(delivery);

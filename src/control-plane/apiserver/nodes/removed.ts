@@ -45,6 +45,7 @@ export function rejectRemovedNodes(certificates: Authenticator, reader: ObjectRe
     });
   };
   const subscribe = subscribeToBindings(cacher);
+  // Returns a hook with which an open stream, such as a watch, registers to be closed when this key is revoked.
   const onRevoked =
     (node: string, keyHash: string): Ending =>
     (closeStream) => {

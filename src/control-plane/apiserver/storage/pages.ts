@@ -40,7 +40,7 @@ class PageSize {
     const bytes = items.reduce((sum, { value }) => sum + value.length, 0);
     this.#keys = Math.min(this.keys * PAGE_GROWTH, this.#keysThatFit(bytes / items.length));
   }
-  /** Resets the size, because the next page has other resources of unknown size. */
+  /** Resets the size, because the next page belongs to another resource, whose object sizes are unknown. */
   reset(): void {
     this.#keys = Math.min(this.#keys, PAGE_KEYS_FIRST);
   }

@@ -44,6 +44,6 @@ export interface InterceptedWatchSink extends ByteSink {
   announceBookmark(revision: number): void;
   /** Announces that the watch is about to end at the timeout that the client requested. */
   announceTimeout(): void;
-  /** Called when the client has disconnected, or the server has closed the watch to drain its clients. */
+  /** Called when the client has disconnected, or the server has closed the watch to make the client reconnect to another server. */
   closed(): void;
 }

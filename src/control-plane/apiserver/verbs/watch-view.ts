@@ -32,7 +32,10 @@ export interface WatchViewOptions {
 }
 const VIEWS = new WeakMap<Api, Map<string, WatchView>>();
 
-/** Selects and encodes the events of a watch. Identical watches share one view, so that each change is selected and encoded only once. */
+/**
+ * Selects and encodes the events of a watch. Identical watches share one view, so that each change is selected and encoded
+ * only once. An `Exchange` is an authorized request, and its `found` field holds the requested resource (`row`) and version.
+ */
 export class WatchView {
   /** The key prefix of the watched objects. */
   readonly prefix: string;

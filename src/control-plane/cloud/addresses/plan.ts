@@ -17,8 +17,8 @@ export const findBalancerNodes = (nodes: readonly Node[]): readonly BalancerNode
     return report === undefined ? [] : [{ addresses: report.addresses.map((ip) => addressForPods(ip, node)), report }];
   });
 /**
- * An offline machine has only its loopback address, which inside a pod would mean the pod itself. Use the node's
- * address in its pod CIDR instead.
+ * An offline machine has only its loopback address, which inside a pod would mean the pod itself. Use the node's own address
+ * in its pod CIDR instead, which is the first one (10.244.1.1 in 10.244.1.0/24).
  */
 function addressForPods(ip: string, { spec }: Node): string {
   const octets = spec?.podCIDR?.split("/")[0]?.split(".") ?? [];

@@ -89,8 +89,8 @@ async function throwIfNodeIsRunning(deps: JoinDependencies, { name, address }: J
 }
 
 /**
- * Returns true if the Node's Ready condition is merely restored state from `trimast recover`. A recovery raises the
- * revision by KUBERNETES_BUMP, so a Lease that is at least that far behind has not been renewed since.
+ * Returns true if the Node's Ready condition is merely restored state from `trimast recover`. A recovery raises the revision
+ * by RESTORE_REVISION_BUMP, so a Lease that is at least that far behind has not been renewed since.
  */
 async function isStaleAfterRecovery({ client, etcd }: JoinDependencies, node: Node): Promise<boolean> {
   const lease = await client.resource(RESOURCES.leases, "kube-node-lease").get(node.metadata.name).catch(ignoreNotFound);

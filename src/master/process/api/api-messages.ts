@@ -45,7 +45,10 @@ export interface LinkState {
 export type ApiThreadCommand =
   /** The store is ready for calls. `paths` lists its gRPC method paths, in the order by which calls refer to them. */
   | ({ readonly kind: "begin"; readonly paths: readonly string[] } & LinkState)
-  /** The store's health has changed. The store counts as healthy until it reports otherwise. */
+  /**
+   * The store's health has changed. `sickness` is the reason why it is unhealthy, if it is. The store counts as healthy
+   * until it reports otherwise.
+   */
   | { readonly kind: "health"; readonly sickness: Sickness | undefined; readonly isSlow: boolean }
   /** The peer connections changed. `lost` is true if a connection was just closed, or the member's role has changed. */
   | ({ readonly kind: "links"; readonly lost: boolean } & LinkState)

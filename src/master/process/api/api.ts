@@ -176,6 +176,7 @@ function stepAsideWhenUnhealthy({ name, health, host }: ServeApiOptions, { api, 
       others.withReadyClient((client) => releaseLeases(client, name)).catch(logReleaseFailure);
     },
     resumeServing: () => {
+      // `comeBack` undoes `stepAside`, and `setAside(false)` lets the control loops compete for leadership again.
       api.comeBack();
       for (const front of fronts) front.setSuspended(false);
       loops.setAside(false);

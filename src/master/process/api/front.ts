@@ -23,8 +23,8 @@ export interface SharedAddressOptions {
 }
 
 /**
- * Manages this master's listener on the API address that all masters share (`spec.front`). If the masters run on one
- * machine, they inherit the same listening socket and all accept on it. Otherwise only one master at a time can bind
+ * Manages this master's listener on the API address that all masters share (the "front", `spec.front`). If the masters run
+ * on one machine, they inherit the same listening socket and all accept on it. Otherwise only one master at a time can bind
  * the address. An unhealthy master suspends its listener, so that clients reach a healthy one.
  */
 export class SharedAddressListener {

@@ -39,7 +39,10 @@ export class OldMasterNotifier {
     if (!usesClusterKeys(context)) this.#oldMasters = [];
   }
 
-  /** The masters of other clusters with the same origin. Old masters with the override count even if they are unreachable now. */
+  /**
+   * The masters of other running clusters with the same origin, for `trimast status`. `at` is the name of a master. Old
+   * masters with the override count even if they are unreachable now.
+   */
   get rivals(): readonly RivalStatus[] {
     const serving = (this.#oldMasters ?? []).filter((m) => m.goesOn);
     const predecessors = serving.map((m) => ({ kind: "predecessor", at: m.name, address: hostOf(m.peerUrl) }) as const);
@@ -92,6 +95,7 @@ export class OldMasterNotifier {
     // Exchange ancestry with the peer (the IDs of the clusters that each side replaced), to determine which cluster is
     // the newer one.
     const peerAncestry = await replacementDetector.exchangeStatus({ ...memberList, name, url: peerUrl });
+    // `overruled` lists the successor clusters that the peer ignores, so that it keeps serving.
     if (peerAncestry === undefined) {
       // The peer runs an older version, which cannot be stopped from here. Report it if its cluster still has a quorum.
       const hasQuorum = (await peerClient.fetchMemberList(peerUrl, "quorum")) !== undefined;

@@ -24,7 +24,7 @@ const OP_TAG = { range: 0x0a, put: 0x12, deleteRange: 0x1a, txn: 0x22 } as const
 /** True if a result is too large to encode in one piece. */
 export const isLargeResult = (result: OpResult): boolean => estimateResultBytes(result) > SINGLE_STEP_BYTES_MAX;
 
-/** Estimates the encoded size of a result. It stops counting above WHOLE_BYTES_MAX. */
+/** Estimates the encoded size of a result. It stops counting above SINGLE_STEP_BYTES_MAX. */
 function estimateResultBytes(result: OpResult): number {
   if (result.kind === "put") return result.prevKv?.encoded?.length ?? 0;
   let bytes = 0;

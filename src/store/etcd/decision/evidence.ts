@@ -137,7 +137,7 @@ export interface Evidence {
   readonly flags: StartupFlags;
   readonly directory: DirectoryFacts;
   readonly machineRecord: MachineRecord | undefined;
-  /** These two are costly, so they are absent until a decision needs them. */
+  /** The directory scan (`survey`) and the siblings are costly to read, so they are absent until a decision requests them. */
   readonly survey?: DirectoryScan;
   readonly siblings?: readonly Sibling[];
   readonly replies: Replies;

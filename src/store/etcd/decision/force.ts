@@ -26,8 +26,9 @@ const uniqueById = (members: readonly Member[]): readonly Member[] =>
 /** --force-new-cluster removes all other members. It is rejected if that would split a cluster that has a quorum or can regain one. */
 export function decideForceNewCluster(identity: Identity, evidence: Evidence): Decision {
   const { survey, replies } = evidence;
+  // The decision "survey" requests a scan of the data directory, whose result arrives in `evidence.survey`.
   if (survey?.kind !== "used") return { kind: "survey", identity };
-  // `survey` is the directory scan. Its `logged` field lists the members that appear only in unapplied WAL entries.
+  // `survey.logged` lists the members that appear only in unapplied WAL entries.
   const storedMembers = [...listOtherMembers(survey, identity), ...(survey.logged ?? [])];
   const peers = knownPeers(evidence, storedMembers);
   const listsFromOwnCluster = (topic: "members" | "quorum") =>

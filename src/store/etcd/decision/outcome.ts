@@ -2,8 +2,8 @@ import type { Member } from "../api/index.js";
 import type { Identity, MemberAndClusterId, PeerQuery, ReplacedMarker, Sibling } from "./evidence.js";
 import type { StartRule } from "./rules.js";
 
-// The results of `decideStart`, which determines whether a member may start. It can allow startup, reject it, or
-// request more information first.
+// These types are the results of `decideStart`, which determines whether a member may start. It can allow startup, reject
+// it, or request more evidence first. In a rejection, `rule` identifies the safety rule that was violated.
 
 /** The peer whose reply caused the rejection. */
 interface ReportingPeer {
@@ -48,6 +48,7 @@ export type Effect =
   /** Warns that writes held only by the `removed` members are lost. `silent` lists those that did not respond. */
   | { readonly kind: "warnOfLoss"; readonly removed: readonly Member[]; readonly silent: readonly Member[] };
 
+/** Requests that the caller send these queries to peers, and call `decideStart` again with the replies. */
 export interface QueryPeers {
   readonly kind: "ask";
   readonly queries: readonly PeerQuery[];

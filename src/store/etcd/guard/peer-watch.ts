@@ -37,8 +37,8 @@ export interface PeerMonitorDeps {
 
 /**
  * Finds out why voters are not connected to this member, at startup and then periodically. They may belong to another
- * cluster now, or may have removed this member. In both cases this member may have to stop. "Master" in messages means
- * a control-plane host.
+ * cluster now, or may have removed this member. In both cases this member may have to stop. In messages, a "master" is a
+ * control-plane process, which contains one store member.
  */
 export class PeerMonitor {
   readonly #guardDeps: GuardDepsWithIdentity;
@@ -131,6 +131,8 @@ export class PeerMonitor {
         isStarting: isStarting && !isForceKnown,
         replies,
       });
+      // "goOn" means that the member keeps running, and "ask" that more replies from peers are needed. Any other decision
+      // stops the member.
       if (decision.kind === "goOn") return this.#reportForeign(decision.foreign);
       if (decision.kind === "ask") {
         replies = await peerClient.queryAll(replies, decision.queries);

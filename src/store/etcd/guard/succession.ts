@@ -82,6 +82,7 @@ export class ReplacementDetector {
     this.replaced.catch(() => {});
   }
 
+  /** The competing clusters that were seen recently, for `trimast status`. */
   get rivals(): readonly CompetingCluster[] {
     return [...this.#competingClusters.values()]
       .filter((competitor) => this.#isRecent(competitor))
@@ -145,6 +146,7 @@ export class ReplacementDetector {
     };
   }
 
+  /** Records a competing cluster, and logs an error unless it was already seen recently. */
   report(competitor: CompetingCluster): void {
     for (const [key, existing] of this.#competingClusters) if (!this.#isRecent(existing)) this.#competingClusters.delete(key);
     const key = `${competitor.kind} ${competitor.at}`;
@@ -161,9 +163,11 @@ export class ReplacementDetector {
   }
 
   #processPeerStatus(peerStatus: PeerStatus, ownStatus: PeerStatus): void {
+    // Each use of --force-new-cluster has begun an incarnation (a generation) of this cluster, with an ID of its own.
     const { incarnations = [] } = this.#member.incarnation.describeTo(this.#member.id);
-    // Report the peer as a predecessor only if this cluster descends from it. A leftover cluster from a recovery drill
-    // ignores this one too, but must not be given the load balancer's address.
+    // Report the peer as a predecessor only if this cluster descends from it. `peerStatus.overruled` lists the successors
+    // that the peer ignores. A leftover cluster from a recovery drill ignores this one too, but must not count as a
+    // predecessor, which would keep the API's virtual IP.
     const isAncestor = peerStatus.recovery === undefined || ownStatus.recovery?.ancestors.includes(peerStatus.clusterId) === true;
     const ownIds = [...(isAncestor ? [ownStatus.clusterId] : []), ...incarnations.map(({ id = 0n }) => hexId(id))];
     if (ownIds.some((id) => peerStatus.overruled.includes(id))) this.report({ kind: "predecessor", at: peerStatus.name });

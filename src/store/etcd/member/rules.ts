@@ -1,10 +1,10 @@
 import type { StartRule } from "../decision/index.js";
 
 /**
- * The special cases of election and repair that go beyond standard Raft. The member reports each one when it occurs, so
- * that the simulator can check that its runs cover them all. Most concern a voter that may have lost log entries which
- * it had acknowledged. Such a voter records the log position that it must regain, its "floor". Until it gets there, it
- * attaches an "objection" to its vote for any candidate whose log ends before that position.
+ * The special cases of election, repair and disk space handling that go beyond standard Raft. The member reports each one
+ * when it occurs, so that the simulator can check that its runs cover them all. Most concern a voter that may have lost log
+ * entries which it had acknowledged. Such a voter records the log position that it must regain, its "floor". Until it gets
+ * there, it attaches an "objection" to its vote for any candidate whose log ends before that position.
  */
 export const RULES = {
   objectionInDoubt: "a voter whose last write may be torn objects to a candidate",

@@ -28,6 +28,7 @@ const getNestedObject = (object: JsonObject, path: string): JsonObject =>
 export const noPrivileged: AdmissionPlugin = {
   name: "NoPrivileged",
   concerns: matchResources(Object.keys(POD_SPEC_PATHS), { operations: ["CREATE", "UPDATE"], subresources: ["", "ephemeralcontainers"] }),
+  // `row` describes the requested resource: its group, plural name and kind.
   validate: ({ object, row }) => {
     const path = POD_SPEC_PATHS[`${row.group}/${row.resource}`];
     if (object === undefined || path === undefined) return;

@@ -84,7 +84,8 @@ export class IncarnationTracker implements IncarnationChecker {
   #onNewerIncarnation(from: MemberId, { incarnations, listsReceiver, wallMs }: StatedLineage, newerIncarnations: Lineage): void {
     const member = this.#member;
     const [first] = newerIncarnations;
-    // If the newer incarnation lists this member although it was not the survivor, it must have joined since, and adopts the lineage.
+    // `listsReceiver` is true if the peer's member list includes this member. If it does although this member was not the
+    // survivor, it must have joined since, and adopts the lineage.
     if (listsReceiver && !wasSurvivor(newerIncarnations, member.id))
       this.#pendingLineageWrite ??= this.#adopt(incarnations).catch(this.#fatal);
     // Otherwise this member's cluster has been replaced, unless the member has no data yet and is simply unknown to that peer.

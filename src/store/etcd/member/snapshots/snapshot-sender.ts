@@ -93,8 +93,9 @@ interface SentChunk {
 }
 
 /**
- * One snapshot transfer. A missing response may only mean a slow link, so it never triggers a resend. An echo is sent instead: an empty
- * chunk of a stream that does not exist. Links preserve order, so any chunk that is still unacknowledged when the echo returns was lost.
+ * One snapshot transfer. A missing response may only mean a slow link, so it never triggers a resend. An "echo" is sent
+ * instead: an empty chunk with an unused stream ID, to which the receiver merely responds. Links preserve order, so any
+ * chunk that is still unacknowledged when the echo returns was lost.
  */
 class Transfer {
   readonly #options: SenderOptions;

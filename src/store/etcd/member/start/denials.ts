@@ -84,6 +84,7 @@ export class HandshakeRejectionHandler {
       hasNoClientWrites: this.hasNoClientWrites,
     });
     parts.onRule?.(decision.rule);
+    // The member keeps running if the peer comes from a second bootstrap of the cluster. Otherwise it must stop.
     if (decision.kind === "goOn") return this.#recordOtherBootstrap(from);
     const wasWiped = decision.rule === "ranBefore";
     const why = `member ${hexId(from)} has seen a later start of this directory`;
@@ -96,8 +97,8 @@ export class HandshakeRejectionHandler {
   }
 
   /**
-   * Once every peer has accepted this boot, the next one must increment the counter again. Otherwise a copy of the
-   * directory would go undetected.
+   * Called when a peer connects. Once every peer has accepted this boot, the next one must increment the counter again.
+   * Otherwise a copy of the directory would go undetected.
    */
   linkCameUp(): void {
     if (this.#deps.hardStateFile.record.isStartDenied && this.#member.peers.views().every(({ up }) => up)) this.#setBootRejected(false);

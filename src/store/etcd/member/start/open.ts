@@ -4,9 +4,9 @@ import type { Entry, Floor, HardState, LogPosition } from "../../../raft/types.j
 import type { SalvagedWal, WalPosition, WalRun } from "../../../wal/types.js";
 import type { HardStateRecord } from "./promise.js";
 
-// Pure functions that plan a member's startup from the contents of its disk: the WAL, the applied state, and the hard
-// state record. That record is a separate file with the term, the vote and the WAL's last known end, so that a
-// truncated WAL can be detected.
+// Pure functions that plan a member's startup from the contents of its disk: the WAL, the applied state, and the hard state
+// record. That record is a separate file with the term, the vote and the WAL's last known end, so that a truncated WAL can
+// be detected. Its files are named `promise.*`, and messages call it the promise record.
 
 /**
  * A cluster is bootstrapped as if from a snapshot at index 1 that contains its members. A member that joins later does
@@ -42,6 +42,7 @@ export interface DiskContents {
   readonly isForced: boolean;
 }
 
+/** The reasons why a member must not start from its data directory. */
 export type Refusal =
   /** Term and vote are unknown, so this member could vote twice in one term. */
   | "votesUnknown"

@@ -5,9 +5,10 @@ import type { Floor, LogPosition } from "../../../raft/types.js";
 import type { WalIdentity, WalPosition } from "../../../wal/types.js";
 import type { RecordedBoot } from "../../decision/index.js";
 
-// Persists a member's Raft term and vote, how far its WAL has reached, and its boot history. Each boot has a counter
-// and a random nonce, which peers remember so that they can detect a wiped or copied data directory. The record is kept
-// in two identical files outside the WAL.
+// Persists a member's Raft term and vote, how far its WAL has reached, and its boot history. Each boot has a counter and a
+// random nonce, which peers remember so that they can detect a wiped or copied data directory. The record is kept in two
+// identical files outside the WAL. The files and their protobuf message are named "promise", because a vote is a promise to
+// the other members.
 
 /** The facts that a member must not forget. They are stored outside the log, so that a truncated log can be detected. */
 export interface HardStateRecord {

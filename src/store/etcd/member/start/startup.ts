@@ -44,6 +44,7 @@ export interface OpenedStorage extends StartedStorage {
 /** Scans the data directory, plans the startup, and executes the plan. It is safe to call again after a failure or a crash. */
 export async function openStorage(deps: MemberDeps): Promise<OpenedStorage> {
   const hooks: StateHooks = { onQuotaExceeded: () => {} };
+  // The scan opens the WAL, whose callback for new segments needs the `Startup` object, which in turn needs the scan.
   const deferred: { startup?: Startup } = {};
   const scan = await scanMemberStorage(deps, { hooks, onSegment: async (position) => deferred.startup?.onSegment(position) });
   const startup = new Startup(deps, scan, hooks);
@@ -62,6 +63,7 @@ export async function openStorage(deps: MemberDeps): Promise<OpenedStorage> {
 
 /** This also runs at the first startup, because the flag may have been copied into the systemd unit of a joining member. */
 async function recordForceFlag({ host, config, onRule }: MemberDeps, { wasForceNewClusterApplied }: MemberScan): Promise<void> {
+  // Create the marker file if the flag is set, and remove it otherwise.
   await updateForcedMarker(host.disk, { isAsked: config.forceNewCluster, hasActed: wasForceNewClusterApplied });
   if (!config.forceNewCluster || !wasForceNewClusterApplied) return;
   onRule?.("forceSpent");

@@ -66,7 +66,10 @@ export class DiskSpaceMonitor {
     onRule?.("roomAlarmRaised");
   }
 
-  /** The leader clears these alarms, because the member that raised one may be dead. */
+  /**
+   * Clears the alarms for low disk space once a majority has enough again. The leader also clears those of other members
+   * (`shortOfRoom`), because the member that raised one may be dead.
+   */
   async #clearAlarms(): Promise<void> {
     const member = this.#member;
     const { host, onRule } = member.parts;

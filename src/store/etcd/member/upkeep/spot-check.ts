@@ -11,7 +11,10 @@ function hashCounters({ mvcc, auth, members }: State): number {
   return crc32c(utf8([...counters, auth.enabled, ...members.list().map((m) => m.id)].join()));
 }
 
-/** Serves a peer's `SpotCheck` with this member's hashes for the requested revisions. */
+/**
+ * Serves a peer's `SpotCheck` with this member's hashes: `hash` covers the requested revisions, and `summary` is the
+ * protocol's name for the hash of the counters.
+ */
 export function serveSpotCheck(state: State, { index, afterRevision, revision }: Call): AnswerInit {
   const { mvcc, appliedIndex } = state;
   if (appliedIndex < index) throw new EtcdError("futureRevision");
@@ -43,6 +46,7 @@ export class SpotCheck {
     this.#hasDiverged = this.#hasOwnCorruptAlarm() && member.state.members.list().length > 1;
   }
 
+  /** True if this member's data differs from that of the majority. */
   get differs(): boolean {
     return this.#hasDiverged;
   }
@@ -92,6 +96,7 @@ export class SpotCheck {
       // Retry for up to an election timeout while the peer is behind, but do not wait for a disconnected one.
       const response = await callUntilCaughtUp(member, id, call, { awayMs: 0, behindMs: member.parts.config.electionMs });
       if (response === undefined) return "unknown";
+      // The hashes of the counters (`summary` in the response) are comparable only if both members are at the same index.
       const isSame =
         response.hash === hash && response.revision >= revision && (response.index !== call.index || response.summary === countersHash);
       return isSame ? "same" : "different";

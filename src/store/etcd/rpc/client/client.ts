@@ -39,6 +39,7 @@ export class RemoteEtcd extends EtcdStub {
 
   /** With several endpoints, the stream resumes at another one if its endpoint is lost, unresponsive or unhealthy. */
   override watch(context: CallContext, sink: WatchSink): WatchStream {
+    // `resumesMax` is how often a broken stream may be reopened, which is 0 if there is only one endpoint.
     if (this.#connection.resumesMax === 0 && !this.#retriesWatchesForever) return super.watch(context, sink);
     return new ResumingWatch(sink, {
       clock: CLOCK,
