@@ -13,7 +13,7 @@ import {
 import { KeyDamaged } from "../cluster/pki/index.js";
 import type { Fix } from "../cluster/settings/index.js";
 import { advise, ConfigError, resolveFix, SettingsRefused } from "../cluster/settings/index.js";
-import { errnoName, writeFailureOf } from "../lib/host/folders/index.js";
+import { classifyWriteFailure, errnoName } from "../lib/host/folders/index.js";
 import { BackupUnreadable } from "../master/backups/index.js";
 import { OperationError, type Reason } from "../operations/base/index.js";
 import { EtcdError } from "../store/etcd/api/index.js";
@@ -161,7 +161,7 @@ export function toCliError(error: unknown, placeOf?: () => string): CliError {
       cause: error,
     });
   if (error instanceof EtcdError) return new CliError("TE0502", error.message, { cause: error });
-  const failure = writeFailureOf(error);
+  const failure = classifyWriteFailure(error);
   if (failure !== undefined) {
     const { message: told, path } = error as NodeJS.ErrnoException;
     // Node has only its number.

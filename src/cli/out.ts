@@ -1,6 +1,6 @@
 import { resolveFix } from "../cluster/settings/index.js";
 import { type CliError, ERRORS, EXIT, type ExitCode } from "./errors.js";
-import { asTyped, inDirectory, typedDataDir, typedKind } from "./hints.js";
+import { addDataDirToHint, toTypeableHint, typedDataDir, typedKind } from "./hints.js";
 import { bad, PLAIN, paint, printable, type Style, styleFor } from "./style.js";
 
 /** Where a verb's words go: data and results to standard output, errors to standard error. */
@@ -44,8 +44,8 @@ export function errorText(style: Style, error: CliError, args: readonly string[]
   const lines = [bad(style, `${paint(style, "bold", error.code)} ${what}`), ...rest.map((l) => `    ${l}`)];
   lines.push(
     `    why:  ${ERRORS[error.code].why}`,
-    `    fix:  ${inDirectory(resolveFix(error.fix, typedKind(args)), typedDataDir(args))}`,
-    asTyped(`    more: trimast explain ${error.code}`),
+    `    fix:  ${addDataDirToHint(resolveFix(error.fix, typedKind(args)), typedDataDir(args))}`,
+    toTypeableHint(`    more: trimast explain ${error.code}`),
   );
   return lines.join("\n");
 }

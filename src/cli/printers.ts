@@ -14,7 +14,7 @@ import {
 import { advise } from "../cluster/settings/index.js";
 import { omitUndefined } from "../lib/base/index.js";
 import type { NodeReleases } from "../operations/observe/api/index.js";
-import { inDirectory } from "./hints.js";
+import { addDataDirToHint } from "./hints.js";
 import { kubeconfigExportCommand } from "./platform.js";
 import { bad, fromHome, ok, paint, type Style, sign, table, warn } from "./style.js";
 
@@ -67,7 +67,7 @@ function versionsOf({ members }: ClusterView) {
 function upgradeLines(style: Style, view: ClusterView): readonly string[] {
   const versions = versionsOf(view);
   if (versions === undefined || versions.cluster >= versions.newest || versions.blockers.length > 0) return [];
-  const next = inDirectory("trimast finish-upgrade", view.dataDir);
+  const next = addDataDirToHint("trimast finish-upgrade", view.dataDir);
   return [ok(style, `all masters run this release, and can still go back to the one before. If they will not: ${next}`)];
 }
 
@@ -83,7 +83,7 @@ function frontLines(style: Style, { members }: ClusterView): readonly string[] {
 function backupLines(style: Style, { members }: ClusterView): readonly string[] {
   const all = members.flatMap(({ name, status }) => (status?.backups === undefined ? [] : [{ name, ...status.backups }]));
   if (all.length === 0) return [];
-  const ages = all.map(({ name, last }) => `${name} ${last === undefined ? "none yet" : `${age(last.ageMs)} ago`}`);
+  const ages = all.map(({ name, last }) => `${name} ${last === undefined ? "none yet" : `${formatAge(last.ageMs)} ago`}`);
   const isWell = all.every(({ isOverdue, failure }) => !isOverdue && failure === undefined);
   return [(isWell ? ok : warn)(style, `last backup: ${ages.join(", ")}`)];
 }
@@ -114,8 +114,8 @@ export function statusWide(style: Style, view: StatusView): string {
   const rows = view.members.map((m) => {
     const [name = "", state = "", role = "", term = "", index = "", applied = "", client = ""] = narrow(style, m);
     const lag = String(replicationLag(m, view) ?? "-");
-    const extra = [lag, megabytes(m.rssBytes), cpuShare(m), m.status?.upMs ? age(m.status.upMs) : "-", String(m.process?.pid ?? "-")];
-    return [name, state, role, term, index, applied, ...extra, client, bare(m.peerUrl), m.status?.version ?? "-"];
+    const extra = [lag, megabytes(m.rssBytes), cpuShare(m), m.status?.upMs ? formatAge(m.status.upMs) : "-", String(m.process?.pid ?? "-")];
+    return [name, state, role, term, index, applied, ...extra, client, stripHttpScheme(m.peerUrl), m.status?.version ?? "-"];
   });
   const day = view.certificatesExpire?.split("T")[0];
   const expiry = day === undefined ? [] : [`    the first certificate of this machine expires on ${day}; it is renewed in its last month`];
@@ -135,15 +135,15 @@ function narrow(style: Style, m: MemberView): string[] {
   const isHealthy = shown === "running" || shown === "connected";
   const state = paint(style, isHealthy ? "green" : shown === "paused" || shown === "repairing" ? "yellow" : "red", shown);
   const text = (n: number | undefined): string => (n === undefined ? "-" : String(n));
-  return [m.name, state, s?.role ?? "-", text(s?.term), text(s?.raftIndex), text(s?.appliedIndex), bare(m.clientUrl)];
+  return [m.name, state, s?.role ?? "-", text(s?.term), text(s?.raftIndex), text(s?.appliedIndex), stripHttpScheme(m.clientUrl)];
 }
 
 /** Clients take host:port for plain text; any other scheme must be named. */
-export const bare = (url: string): string => url.replace(/^http:\/\//, "");
+export const stripHttpScheme = (url: string): string => url.replace(/^http:\/\//, "");
 export const megabytes = (bytes: number): string => (bytes === 0 ? "-" : `${Math.round(bytes / 1024 / 1024)} MB`);
 const cpuShare = (m: MemberView): string =>
   m.status?.upMs ? `${(m.status.cpuMicros / 10 / Math.max(1, m.status.upMs)).toFixed(1)}%` : "-";
-export function age(ms: number): string {
+export function formatAge(ms: number): string {
   const s = Math.floor(ms / 1_000);
   if (s < 60) return `${s}s`;
   if (s < 3_600) return `${Math.floor(s / 60)}m`;
@@ -166,14 +166,14 @@ export function quorumLines(style: Style, view: ClusterView): string[] {
   const running = view.members.filter((m) => (m.state === "running" || m.state === "connected") && m.status?.role !== "learner").length;
   const are = running > up ? "reach each other" : "up";
   const verdict = verdictOf(view);
-  if (verdict === "stopped") lines.push(warn(style, `stopped   start: ${inDirectory(startFix(view), view.dataDir)}`));
+  if (verdict === "stopped") lines.push(warn(style, `stopped   start: ${addDataDirToHint(startFix(view), view.dataDir)}`));
   else if (verdict === "unknown")
     lines.push(bad(style, `${up} of ${members} known to be up: whether there is a quorum is unknown from here`));
   else if (verdict === "noQuorum")
     lines.push(bad(style, `${up} of ${members} ${are}: NO QUORUM. Writes wait; ${majority(members)} are needed.`));
   else if (leader === null) lines.push(warn(style, `${up} of ${members} ${are}, no leader yet`));
   else lines.push((canLose > 0 ? ok : warn)(style, `${up} of ${members} ${are}, ${leader} leads in term ${term}: ${margin(canLose)}`));
-  for (const b of problemsOf(view)) lines.push(warn(style, `${b.what}   fix: ${inDirectory(b.fix, view.dataDir)}`));
+  for (const b of problemsOf(view)) lines.push(warn(style, `${b.what}   fix: ${addDataDirToHint(b.fix, view.dataDir)}`));
   return lines;
 }
 export const margin = (canLose: number): string => (canLose > 0 ? `can lose ${canLose} more` : "losing one more stops writes");
@@ -204,8 +204,8 @@ export function readyBlock(style: Style, f: ReadyFacts): string {
   const dot = ` ${sign(style, "dot")} `;
   const arrow = paint(style, "green", sign(style, "arrow"));
   const title = paint(style, "bold", `trimast v${f.version}`);
-  const endpoints = f.clientUrls.map(bare).join(",");
-  const first = f.clientUrls[0] === undefined ? "" : bare(f.clientUrls[0]);
+  const endpoints = f.clientUrls.map(stripHttpScheme).join(",");
+  const first = f.clientUrls[0] === undefined ? "" : stripHttpScheme(f.clientUrls[0]);
   const api = f.api === undefined ? [] : [`  ${arrow}  API      ${f.api.url}`, `  ${arrow}  ${kubeconfigExportCommand(f.api.kubeconfig)}`];
   const { context } = f;
   const kubectl = context === undefined || context.isCurrent ? "kubectl" : `kubectl --context ${context.name}`;
@@ -227,7 +227,7 @@ export function readyBlock(style: Style, f: ReadyFacts): string {
     `  ${arrow}  etcd     ${endpoints}${f.isOpen ? "   open to every user of this machine: docs/security.md" : ""}`,
     `  ${arrow}  leader   ${f.leader} in term ${f.term}   ${margin(n - majority(n))}`,
     `  ${arrow}  pids     ${f.pids.map(([name, pid]) => `${name} ${pid}`).join(dot)}`,
-    `  try:  ${tries.map((t) => inDirectory(t, f.dataDir)).join(`  ${sign(style, "dot")}  `)}`,
+    `  try:  ${tries.map((t) => addDataDirToHint(t, f.dataDir)).join(`  ${sign(style, "dot")}  `)}`,
   ].join("\n");
 }
 
@@ -243,11 +243,11 @@ export function killText(style: Style, f: KillFacts, view: ClusterView, autoRest
   const kind = detectClusterKind(view.dataDir);
   const at = (ms: number): string => `t=+${Math.round(ms)} ms`;
   if (verdictOf(view) === "unknown")
-    return warn(style, inDirectory(`${f.name} killed (pid ${f.pid}, SIGKILL). For the other machines: trimast status`, view.dataDir));
+    return warn(style, addDataDirToHint(`${f.name} killed (pid ${f.pid}, SIGKILL). For the other machines: trimast status`, view.dataDir));
   if (!hasQuorum(view.quorum)) {
     return [
       bad(style, `${f.name} killed (pid ${f.pid}, SIGKILL). ${up} of ${members} up: NO QUORUM. Serializable reads go on; writes wait.`),
-      inDirectory(
+      addDataDirToHint(
         `    fix:  ${advise("down", kind, f)}      or      ${advise("mastersDown", kind)}        why: trimast explain TE0401`,
         view.dataDir,
       ),
@@ -264,5 +264,5 @@ export function killText(style: Style, f: KillFacts, view: ClusterView, autoRest
   const restart = autoRestart
     ? "it is started again by itself"
     : `heal: ${advise("down", kind, f)}${kind === "up" ? "   (auto-restart is off)" : ""}`;
-  return [table(steps, ""), warn(style, `${up} of ${members} masters up: ${next}   ${inDirectory(restart, view.dataDir)}`)].join("\n");
+  return [table(steps, ""), warn(style, `${up} of ${members} masters up: ${next}   ${addDataDirToHint(restart, view.dataDir)}`)].join("\n");
 }

@@ -8,7 +8,7 @@ type Env = Readonly<Record<string, string | undefined>>;
 export const dataDirOf = (flag: string | undefined, env: Env): string => chosenDataDir(flag, env) ?? defaultDataDir();
 
 /** Returns the data directory for a command that starts, stops or deletes a cluster itself. It refuses a directory that belongs to a service. */
-export function ownDataDirOf(flag: string | undefined, env: Env): string {
+export function resolveNonServiceDataDir(flag: string | undefined, env: Env): string {
   const dataDir = dataDirOf(flag, env);
   if (!isMachineDirectory(dataDir)) return dataDir;
   throw new CliError("TE1001", `${dataDir} belongs to the service of trimast init or join`, {

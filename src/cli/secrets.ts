@@ -15,7 +15,7 @@ export function readSecret(flag: string, file: string): string {
 }
 
 /** The flag with the secret itself, or the one that names its file; undefined: neither is there. */
-export function secretOf(flag: string, value: string | undefined, file: string | undefined): string | undefined {
+export function readSecretFlag(flag: string, value: string | undefined, file: string | undefined): string | undefined {
   if (value !== undefined && file !== undefined)
     throw new CliError("TE0002", `${flag} and ${flag}-file are both there`, { fix: `leave ${flag} out` });
   return file === undefined ? value : readSecret(`${flag}-file`, file);

@@ -3,7 +3,7 @@ import { hasQuorum } from "../cluster/members/index.js";
 import { advise } from "../cluster/settings/index.js";
 import type { Report } from "../operations/base/index.js";
 import type { StartEvent } from "../operations/lifecycle/index.js";
-import { inDirectory } from "./hints.js";
+import { addDataDirToHint } from "./hints.js";
 import type { Out } from "./out.js";
 import { quorumLines } from "./printers.js";
 import { ok, warn } from "./style.js";
@@ -34,7 +34,7 @@ export const printStartEvents =
         const { view } = event;
         for (const line of quorumLines(out.style, view)) out.print(line);
         const next = view.members.some((m) => m.state === "down") ? advise("mastersDown", detectClusterKind(dataDir)) : "trimast status";
-        if (!hasQuorum(view.quorum)) out.print(inDirectory(`    next: ${next}`, dataDir));
+        if (!hasQuorum(view.quorum)) out.print(addDataDirToHint(`    next: ${next}`, dataDir));
       }
     }
   };

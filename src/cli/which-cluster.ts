@@ -10,7 +10,7 @@ export const hasOtherName = (command: string): boolean => OTHER_NAME.test(comman
 
 export const CLUSTER_DIRECTORY = "the cluster's data directory (default: .trimast, or TRIMAST_DATA_DIR)";
 /** The options that choose a cluster. Verbs get a directory either way. */
-export function choosesCluster(command: Command, about = CLUSTER_DIRECTORY): Command {
+export function addClusterSelectionFlags(command: Command, about = CLUSTER_DIRECTORY): Command {
   return command
     .option("--data-dir <dir>", about)
     .option("--name <name>", "choose the cluster by its name in trimast ls (or TRIMAST_NAME)")

@@ -4,12 +4,12 @@ import { etcdVersion } from "../../src/cli/verbs/etcd.js";
 import { parseGoDuration } from "../../src/cluster/settings/index.js";
 import { ACCEPTED, REFUSED } from "../../src/compat/etcd/accepted.js";
 import { etcdSettings, flagKind, SUPPORTED } from "../../src/compat/etcd/flags.js";
-import { etcdMaster } from "../../src/compat/etcd/master.js";
+import { buildMemberConfig } from "../../src/compat/etcd/member-config.js";
 import { OperationError } from "../../src/operations/base/index.js";
 import { ETCD_VERSION } from "../../src/store/etcd/member/index.js";
 import { ETCD_FLAGS, EXPERIMENTAL_FLAGS } from "./etcd-flag-names.js";
 
-const master = (args: readonly string[], env: Record<string, string> = {}) => etcdMaster(etcdSettings(args, env).settings);
+const master = (args: readonly string[], env: Record<string, string> = {}) => buildMemberConfig(etcdSettings(args, env).settings);
 function refusal(args: readonly string[], env: Record<string, string> = {}): CliError {
   try {
     master(args, env);

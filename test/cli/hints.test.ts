@@ -2,7 +2,7 @@ import { execFileSync } from "node:child_process";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
 import { ERRORS } from "../../src/cli/errors.js";
-import { asTyped, inDirectory, shellQuote, typedDataDir } from "../../src/cli/hints.js";
+import { addDataDirToHint, shellQuote, toTypeableHint, typedDataDir } from "../../src/cli/hints.js";
 import { clustersFolder } from "../../src/cluster/directory/index.js";
 import { resolveFix } from "../../src/cluster/settings/advice.js";
 import { IS_WINDOWS } from "../kit/systems.js";
@@ -27,7 +27,7 @@ describe("commands in hints", () => {
     ["a script of a project", "vitest run", "trimast start m2 or npx trimast down"],
     ["trimast on the path", undefined, "trimast start m2 or npx trimast down"],
   ])("can be typed after %s", (_, script, says) => {
-    expect(asTyped("trimast start m2 or npx trimast down", { npm_lifecycle_script: script })).toBe(says);
+    expect(toTypeableHint("trimast start m2 or npx trimast down", { npm_lifecycle_script: script })).toBe(says);
   });
 
   test.each([
@@ -45,13 +45,13 @@ describe("commands in hints", () => {
     { hint: "trimast explain TE0401", says: "trimast explain TE0401" },
     { hint: "trimast snapshot status b.db", says: "trimast snapshot status b.db" },
   ])("$hint", ({ hint, says }) => {
-    expect(inDirectory(hint, "D", {})).toBe(says);
-    expect(inDirectory(hint, ".trimast", {})).toBe(hint);
-    expect(inDirectory(hint, "D", { TRIMAST_DATA_DIR: "D" })).toBe(hint);
+    expect(addDataDirToHint(hint, "D", {})).toBe(says);
+    expect(addDataDirToHint(hint, ".trimast", {})).toBe(hint);
+    expect(addDataDirToHint(hint, "D", { TRIMAST_DATA_DIR: "D" })).toBe(hint);
   });
 
   test("the usual directory is named where the environment says another", () => {
-    expect(inDirectory("trimast up", ".trimast", { TRIMAST_DATA_DIR: "D" })).toBe("trimast up --data-dir .trimast");
+    expect(addDataDirToHint("trimast up", ".trimast", { TRIMAST_DATA_DIR: "D" })).toBe("trimast up --data-dir .trimast");
   });
 
   test.each([
@@ -65,14 +65,14 @@ describe("commands in hints", () => {
     { hint: "trimast image import a.tar", says: `trimast image import --data-dir ${shellQuote(BLUE)} a.tar` },
     { hint: "trimast master --name m1", says: `trimast master --data-dir ${shellQuote(BLUE)} --name m1` },
   ])("$hint of a cluster with a name", ({ hint, says }) => {
-    expect(inDirectory(hint, BLUE, {})).toBe(says);
-    expect(inDirectory(hint, BLUE, { TRIMAST_NAME: "blue" })).toBe(hint);
+    expect(addDataDirToHint(hint, BLUE, {})).toBe(says);
+    expect(addDataDirToHint(hint, BLUE, { TRIMAST_NAME: "blue" })).toBe(hint);
   });
 
   test("every fix of the table can be given a directory once", () => {
     for (const { fix } of Object.values(ERRORS)) {
-      const given = inDirectory(resolveFix(fix, "up"), "a b", {});
-      expect(inDirectory(given, "a b", {})).toBe(given);
+      const given = addDataDirToHint(resolveFix(fix, "up"), "a b", {});
+      expect(addDataDirToHint(given, "a b", {})).toBe(given);
     }
   });
 

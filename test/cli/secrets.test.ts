@@ -3,7 +3,7 @@ import { readFileSync } from "node:fs";
 import { createServer } from "node:net";
 import { resolve } from "node:path";
 import { afterEach, expect, test } from "vitest";
-import { secretOf } from "../../src/cli/secrets.js";
+import { readSecretFlag } from "../../src/cli/secrets.js";
 import { withoutSecrets } from "../../src/cli/terminal/process-title.js";
 import { Workshop } from "../kit/command-line.js";
 
@@ -53,11 +53,11 @@ test("a secret comes from a file, once, and is something", () => {
   at = new Workshop();
   at.write("word", "hunter2\n");
   at.write("empty", "\n");
-  expect(secretOf("--password", undefined, at.path("word"))).toBe("hunter2");
-  expect(secretOf("--password", "typed", undefined)).toBe("typed");
-  expect(secretOf("--password", undefined, undefined)).toBeUndefined();
+  expect(readSecretFlag("--password", undefined, at.path("word"))).toBe("hunter2");
+  expect(readSecretFlag("--password", "typed", undefined)).toBe("typed");
+  expect(readSecretFlag("--password", undefined, undefined)).toBeUndefined();
   const directory = at.directory;
-  expect(() => secretOf("--password", "typed", directory)).toThrow("--password and --password-file are both there");
-  expect(() => secretOf("--password", undefined, `${directory}/empty`)).toThrow("there is nothing in it");
-  expect(() => secretOf("--password", undefined, `${directory}/none`)).toThrow(/--password-file .*ENOENT/);
+  expect(() => readSecretFlag("--password", "typed", directory)).toThrow("--password and --password-file are both there");
+  expect(() => readSecretFlag("--password", undefined, `${directory}/empty`)).toThrow("there is nothing in it");
+  expect(() => readSecretFlag("--password", undefined, `${directory}/none`)).toThrow(/--password-file .*ENOENT/);
 });

@@ -1,9 +1,9 @@
 import { Command } from "commander";
 import { expect, test } from "vitest";
-import { choosesCluster, choosesClusterByFlag, directoryOf } from "../../src/cli/which-cluster.js";
+import { addClusterSelectionFlags, choosesClusterByFlag, directoryOf } from "../../src/cli/which-cluster.js";
 
 function chosen(...args: readonly string[]): unknown {
-  const command = choosesClusterByFlag(choosesCluster(new Command())).option("--root-dir <dir>");
+  const command = choosesClusterByFlag(addClusterSelectionFlags(new Command())).option("--root-dir <dir>");
   return command
     .action(() => {})
     .parse(args, { from: "user" })

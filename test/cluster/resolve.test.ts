@@ -77,7 +77,7 @@ describe.each(["up", "master"] as const)("%s", (way) => {
   });
 
   test("settings of a role that is off are named", () =>
-    expect(start({ roles: "store", auditPolicy: "x" }, { command: way }).warnings).toContain("lack the role apiserver: auditPolicy"));
+    expect(start({ roles: "store", auditPolicy: "x" }, { command: way }).warnings).toContain("do not have the role apiserver: auditPolicy"));
 });
 
 test("a flag is remembered until a file sets or unsets its key", () => {
@@ -103,7 +103,7 @@ test("dualStack cannot be undone, and a file that tries gets a warning", () => {
 
 test("to unset an automatic address gets a warning", () => {
   const stored = start({}, { wantsAuto: true });
-  expect(start({ unset: "front" }, { stored }).warnings).toContain("spec.unset: front stays");
+  expect(start({ unset: "front" }, { stored }).warnings).toContain("spec.unset: front cannot be unset");
 });
 
 test("a key cannot be both set and unset, and a misspelt one is refused", () => {

@@ -369,7 +369,7 @@ describe("under the masks", () => {
   test("an ignored place is no partner of others", () => {
     const runs = [1, 2, 3].map((n) => [phase(pair(`random-${n}`))]);
     expect(buildBaseline(runs, ({ object }) => object.startsWith("secrets/"))).toMatchObject({
-      reference: { relations: { equal: [[]] } },
+      baseline: { relations: { equal: [[]] } },
     });
   });
 

@@ -3,10 +3,10 @@ import { clusterId, type LeaseId, latin1 } from "../../src/lib/base/index.js";
 import { createMemoryBackend } from "../../src/store/backend/index.js";
 import type { Member, WatchEvent } from "../../src/store/etcd/api/index.js";
 import { AuthState } from "../../src/store/etcd/auth/index.js";
-import { applySilently, type State } from "../../src/store/etcd/member/applier.js";
+import { applyEntriesOffline, type State } from "../../src/store/etcd/member/applier.js";
 import { ClusterMembers } from "../../src/store/etcd/member/index.js";
 import { localLimits } from "../../src/store/etcd/member/membership/cluster-version.js";
-import { BOOTSTRAP_SNAPSHOT } from "../../src/store/etcd/member/start/open.js";
+import { BOOTSTRAP_SNAPSHOT } from "../../src/store/etcd/member/start/startup-plan.js";
 import { createMvcc } from "../../src/store/mvcc/index.js";
 import type { Entry } from "../../src/store/raft/types.js";
 import { Violation } from "./record.js";
@@ -60,7 +60,7 @@ export class Truth {
     const all = { key: Uint8Array.of(0), rangeEnd: Uint8Array.of(0) };
     stream.create({ ...all, startRevision: 0, progressNotify: false, filters: [], prevKv: false, watchId: 0n, fragment: false });
     for (const entry of log) {
-      applySilently(this.#state, [entry]);
+      applyEntriesOffline(this.#state, [entry]);
       mvcc.watches.catchUp(10_000);
       if (!this.indexes.has(mvcc.revision())) this.indexes.set(mvcc.revision(), entry.index);
       for (const { kind, id } of mvcc.takeLeaseChanges()) if (kind === "revoked") this.revocations.set(id, entry.index);

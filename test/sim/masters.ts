@@ -1,8 +1,8 @@
 import { signerOf, temporaryPki } from "../../src/cluster/pki/index.js";
 import { linksOf } from "../../src/cluster/processes/index.js";
 import { LOOPS } from "../../src/cluster/settings/index.js";
-import { DrainGate } from "../../src/control-plane/apiserver/aside-gate.js";
 import { type ApiRequest, type ApiResponse, type RunningApiServer, startApiServer } from "../../src/control-plane/apiserver/index.js";
+import { StepAsideGate } from "../../src/control-plane/apiserver/step-aside-gate.js";
 import type { Webhooks } from "../../src/control-plane/apiserver/webhooks/index.js";
 import {
   ApiServers,
@@ -83,7 +83,7 @@ export class Masters {
       listen: [],
     });
     await api.ready;
-    const gate = new DrainGate();
+    const gate = new StepAsideGate();
     const handle: Handle = (request) => gate.handleRequest(request, (passed) => api.server.handle(passed));
     const door = loopbackTransport({ identity: ADMIN, handle: this.#options.door?.(handle) ?? handle });
     const master: Master = { life, api, door };

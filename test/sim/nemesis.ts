@@ -1,5 +1,5 @@
 import type { Random } from "../../src/lib/base/index.js";
-import { readHardStateRecord } from "../../src/store/etcd/member/start/promise.js";
+import { readHardStateRecord } from "../../src/store/etcd/member/start/hard-state-file.js";
 import type { Clients } from "./clients.js";
 import * as damage from "./damage.js";
 import { LAST_VERSION } from "./earlier-releases.js";

@@ -20,8 +20,8 @@ import { CliError, EXIT, type ExitCode } from "../errors.js";
 import { KV_TIMEOUT_MS } from "../limits.js";
 import type { Out } from "../out.js";
 import { dataDirOf } from "../resolve.js";
-import { secretOf } from "../secrets.js";
-import { durationOf } from "../verbs/faults.js";
+import { readSecretFlag } from "../secrets.js";
+import { parseDurationFlag } from "../verbs/faults.js";
 import {
   deleteRequest,
   eventJson,
@@ -59,7 +59,7 @@ export interface KvFlags extends RangeFlags, TlsFlags {
 }
 
 /** Where clients connect: --endpoints, TRIMAST_ENDPOINTS, the cluster of the data directory, etcd's default. */
-export function endpointsOf(flags: KvFlags): readonly string[] {
+export function resolveStoreEndpoints(flags: KvFlags): readonly string[] {
   const named = readFlagOrEnv(flags.endpoints, "endpoints", process.env)?.value;
   if (named !== undefined) return named.split(",").map((e) => e.trim());
   const dataDir = dataDirOf(flags.dataDir, process.env);
@@ -74,9 +74,9 @@ export function endpointsOf(flags: KvFlags): readonly string[] {
  * Returns a function that builds connection options with the flags' credentials. The password is read only once, because it may come from
  * standard input.
  */
-export function remotesFor(flags: KvFlags): (endpoints: readonly string[]) => RemoteOptions {
+export function createClientOptionsFactory(flags: KvFlags): (endpoints: readonly string[]) => RemoteOptions {
   const dataDir = dataDirOf(flags.dataDir, process.env);
-  const user = userOf(flags);
+  const user = readStoreCredentials(flags);
   // The masters of the directory's cluster reach each other without a proxy, so this machine does too.
   const ignoreProxy = readFlagOrEnv(flags.endpoints, "endpoints", process.env) === undefined;
   return (endpoints) => {
@@ -86,10 +86,10 @@ export function remotesFor(flags: KvFlags): (endpoints: readonly string[]) => Re
 }
 
 /** As etcdctl: `--user name:password`, or the password by itself; TRIMAST_USER and TRIMAST_PASSWORD keep it out of the shell's history. */
-export function userOf(flags: KvFlags): Credentials | undefined {
+export function readStoreCredentials(flags: KvFlags): Credentials | undefined {
   const user = readFlagOrEnv(flags.user, "user", process.env)?.value;
   if (user === undefined) return undefined;
-  const password = readFlagOrEnv(secretOf("--password", flags.password, flags.passwordFile), "password", process.env)?.value;
+  const password = readFlagOrEnv(readSecretFlag("--password", flags.password, flags.passwordFile), "password", process.env)?.value;
   if (password !== undefined) return { name: user, password };
   const at = user.indexOf(":");
   if (at < 0) throw new CliError("TE0002", "--user names nobody's password", { fix: `--user ${user}:PASSWORD, or --password-file FILE` });
@@ -102,10 +102,10 @@ interface Call {
 }
 
 export async function withStore(flags: KvFlags, run: (call: Call) => Promise<ExitCode>): Promise<ExitCode> {
-  const endpoints = endpointsOf(flags);
-  const remotes = remotesFor(flags);
+  const endpoints = resolveStoreEndpoints(flags);
+  const remotes = createClientOptionsFactory(flags);
   const api = new RemoteEtcd(remotes(endpoints));
-  const timeoutMs = durationOf(flags.timeout, "--timeout") ?? KV_TIMEOUT_MS;
+  const timeoutMs = parseDurationFlag(flags.timeout, "--timeout") ?? KV_TIMEOUT_MS;
   try {
     return await run({ api, context: { deadlineMonotonicMs: performance.now() + timeoutMs } });
   } catch (error) {
@@ -214,7 +214,7 @@ function opJson(result: OpResult): object {
 
 /** Prints events until Ctrl-C, or until the store ends the watch. */
 export async function watch(key: string, end: string | undefined, flags: KvFlags, out: Out): Promise<ExitCode> {
-  const api = new RemoteEtcd(remotesFor(flags)(endpointsOf(flags)));
+  const api = new RemoteEtcd(createClientOptionsFactory(flags)(resolveStoreEndpoints(flags)));
   try {
     return await new Promise<ExitCode>((resolve, reject) => {
       process.once("SIGINT", () => resolve(EXIT.interrupted));

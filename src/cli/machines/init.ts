@@ -1,6 +1,6 @@
 import { type InitEvent, initMachine } from "../../operations/init/index.js";
 import { EXIT, type ExitCode } from "../errors.js";
-import { inDirectory } from "../hints.js";
+import { addDataDirToHint } from "../hints.js";
 import type { Out } from "../out.js";
 import { readSettingFlags } from "../settings.js";
 import { ok } from "../style.js";
@@ -25,7 +25,7 @@ export async function init(flags: InitFlags, out: Out): Promise<ExitCode> {
   const options = { ...setup, config: flags.config, front: flags.front, ...(flags.tlsSan ? { tlsSan } : { defaultTlsSan: tlsSan }) };
   const joinCommands = await initMachine(options, (event) => printEvent(event, dataDir, out)).catch(rethrowStartError);
   // There are no join commands if this machine had already been initialized.
-  if (joinCommands === undefined) out.print(inDirectory("    next: trimast status, or trimast token create", dataDir));
+  if (joinCommands === undefined) out.print(addDataDirToHint("    next: trimast status, or trimast token create", dataDir));
   else printJoinCommands(dataDir, joinCommands, out);
   return EXIT.done;
 }

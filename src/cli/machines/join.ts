@@ -11,7 +11,7 @@ import {
 import { UNIT } from "../../operations/service/index.js";
 import { CliError, EXIT, type ExitCode } from "../errors.js";
 import type { Out } from "../out.js";
-import { secretOf } from "../secrets.js";
+import { readSecretFlag } from "../secrets.js";
 import { ok, warn } from "../style.js";
 import { type MachineSetupFlags, readMachineSetupFlags, resolveMachineDir } from "./flags.js";
 import { printSetupEvent, printVoters } from "./print.js";
@@ -48,7 +48,7 @@ const readOptions = (flags: JoinFlags): Omit<JoinOptions, "token"> => ({
 function readToken(flags: JoinFlags): JoinToken {
   if (flags.token !== undefined && flags.tokenFile !== undefined)
     throw new CliError("TE0002", "the token is given twice", { fix: "leave out the argument, or --token-file" });
-  const text = secretOf("--token", flags.token, flags.tokenFile);
+  const text = readSecretFlag("--token", flags.token, flags.tokenFile);
   const token = parseJoinToken(text ?? "");
   const fix = "trimast token create, on a master, prints the whole line";
   if (token === undefined) throw new CliError("TE0002", `the token is ${text === undefined ? "missing" : "incomplete"}`, { fix });

@@ -6,7 +6,7 @@ import type { Warning } from "../../operations/base/index.js";
 import { type LaunchEvent, MasterStartError } from "../../operations/machine/index.js";
 import { UNIT, unitWarnings } from "../../operations/service/index.js";
 import type { JoinCommand } from "../../operations/tokens/index.js";
-import { asTyped } from "../hints.js";
+import { toTypeableHint } from "../hints.js";
 import type { Out } from "../out.js";
 import { kubeconfigExportCommand } from "../platform.js";
 import { quorumLines } from "../printers.js";
@@ -31,7 +31,9 @@ export function printSetupEvent(event: Warning | LaunchEvent, dataDir: string, o
       return out.print(
         warn(
           out.style,
-          asTyped(`run this command under a service manager that restarts it whenever it exits: trimast serve${dataDirFlag(dataDir)}`),
+          toTypeableHint(
+            `run this command under a service manager that restarts it whenever it exits: trimast serve${dataDirFlag(dataDir)}`,
+          ),
         ),
       );
     case "ready":
@@ -39,12 +41,12 @@ export function printSetupEvent(event: Warning | LaunchEvent, dataDir: string, o
   }
 }
 
-export function printJoinCommands(dataDir: string, invitations: readonly JoinCommand[], out: Out): void {
+export function printJoinCommands(dataDir: string, joinCommands: readonly JoinCommand[], out: Out): void {
   const createTokenCommand = `trimast token create${dataDirFlag(dataDir)}`;
   out.print(
     `\n  Run one of these commands on each additional master. Each can be used once, within an hour; \`${createTokenCommand}\` prints another, also for --worker.\n`,
   );
-  for (const { command } of invitations) out.print(`    ${command}\n`);
+  for (const { command } of joinCommands) out.print(`    ${command}\n`);
   out.print(`  For kubectl here: ${kubeconfigExportCommand(kubeconfigPath(dataDir))}`);
 }
 

@@ -3,9 +3,9 @@ import { advise, isLoopback, parseDuration } from "../../cluster/settings/index.
 import { hostOf } from "../../master/machine/index.js";
 import { createNodeToken, createToken, listTokens, removeTokens } from "../../operations/tokens/index.js";
 import { CliError, EXIT, type ExitCode } from "../errors.js";
-import { inDirectory } from "../hints.js";
+import { addDataDirToHint } from "../hints.js";
 import type { Out } from "../out.js";
-import { age } from "../printers.js";
+import { formatAge } from "../printers.js";
 import { dataDirOf } from "../resolve.js";
 import { ok, table } from "../style.js";
 
@@ -47,7 +47,9 @@ function parseTtl({ ttl }: TokenFlags): number | undefined {
 
 function warnIfLocal(dataDir: string, server: string, out: Out): void {
   if (isLoopback(hostOf(server)))
-    out.complain(inDirectory(`other machines cannot reach this address: ${advise("loopbackOnly", detectClusterKind(dataDir))}`, dataDir));
+    out.complain(
+      addDataDirToHint(`other machines cannot reach this address: ${advise("loopbackOnly", detectClusterKind(dataDir))}`, dataDir),
+    );
 }
 
 export async function tokenList(flags: TokenFlags, out: Out): Promise<ExitCode> {
@@ -61,7 +63,7 @@ export async function tokenList(flags: TokenFlags, out: Out): Promise<ExitCode> 
 function expiryText(expires: string | null): string {
   if (expires === null) return "never";
   const leftMs = Date.parse(expires) - Date.now();
-  return leftMs > 0 ? `in ${age(leftMs)}` : "expired";
+  return leftMs > 0 ? `in ${formatAge(leftMs)}` : "expired";
 }
 
 /** Each argument is a token's id, or the whole token. */

@@ -7,7 +7,7 @@ import { killNode, stopNode } from "../../node/lifecycle/index.js";
 import { startNodes, wrapNodeError } from "../../operations/lifecycle/index.js";
 import { requireClusterFile } from "../../operations/observe/index.js";
 import { CliError, EXIT, type ExitCode } from "../errors.js";
-import { inDirectory } from "../hints.js";
+import { addDataDirToHint } from "../hints.js";
 import type { Out } from "../out.js";
 import { printStartEvents } from "../start-events.js";
 import { bad, ok, warn } from "../style.js";
@@ -24,7 +24,7 @@ export async function killOne(dataDir: string, node: ContainerNode, flags: { rea
   else if (result === "restarts") out.print(bad(out.style, `${what}; it is started again by itself, and its pods go on`));
   else {
     out.print(bad(out.style, `${what}, and its pods with it`));
-    out.print(warn(out.style, `it becomes NotReady within a minute   ${inDirectory(`heal: trimast start ${name}`, dataDir)}`));
+    out.print(warn(out.style, `it becomes NotReady within a minute   ${addDataDirToHint(`heal: trimast start ${name}`, dataDir)}`));
   }
   return EXIT.done;
 }

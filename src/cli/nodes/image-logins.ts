@@ -5,7 +5,7 @@ import { createNodeClock } from "../../lib/host/node/index.js";
 import { type RegistryCredentials, RegistryError } from "../../node/images/index.js";
 import { CliError } from "../errors.js";
 import type { Out } from "../out.js";
-import { secretOf } from "../secrets.js";
+import { readSecretFlag } from "../secrets.js";
 
 // Finds the registry credentials for `trimast image pull` and `trimast image push`, and tries them in turn.
 
@@ -21,7 +21,7 @@ export type Logins = readonly (RegistryCredentials | undefined)[];
  * because the flag may read standard input.
  */
 export async function findLogins(action: "pull" | "push", image: string, flags: LoginFlags, out: Pick<Out, "complain">): Promise<Logins> {
-  const creds = secretOf("--creds", flags.creds, flags.credsFile);
+  const creds = readSecretFlag("--creds", flags.creds, flags.credsFile);
   if (creds !== undefined) return [parseCreds(creds)];
   // This module is loaded lazily because it imports Kubernetes' schemas, which the other image commands do not need.
   const { DockerLogins } = await import("../../node/kubelet/logins/index.js");

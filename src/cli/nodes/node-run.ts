@@ -6,7 +6,7 @@ import { CliError, EXIT, type ExitCode } from "../errors.js";
 import { shellQuote } from "../hints.js";
 import type { Out } from "../out.js";
 import { assertContainersSupported } from "../platform.js";
-import { secretOf } from "../secrets.js";
+import { readSecretFlag } from "../secrets.js";
 import { ok } from "../style.js";
 import { userFileExists } from "../terminal/index.js";
 
@@ -97,7 +97,7 @@ async function startNode(flags: NodeRunFlags, signal: AbortSignal): Promise<Runn
 }
 
 async function kubeconfigOf({ kubeconfig, server, rootDir, ...secret }: NodeRunFlags, signal: AbortSignal): Promise<string> {
-  const token = secretOf("--token", secret.token, secret.tokenFile);
+  const token = readSecretFlag("--token", secret.token, secret.tokenFile);
   if (kubeconfig !== undefined && server === undefined && token === undefined) return kubeconfig;
   if (kubeconfig !== undefined || server === undefined || token === undefined)
     throw new CliError("TE0002", "trimast node: --kubeconfig names the cluster to join, or --server and --token do", {

@@ -5,7 +5,7 @@ import { addNodeGroup, forgetNodeGroups, nodesPlan, startProcess } from "../../c
 import { fixFor } from "../../cluster/settings/index.js";
 import { requireClusterFile } from "../../operations/observe/index.js";
 import { CliError, EXIT, type ExitCode } from "../errors.js";
-import { inDirectory, shellQuote } from "../hints.js";
+import { addDataDirToHint, shellQuote } from "../hints.js";
 import type { Out } from "../out.js";
 import { dataDirOf } from "../resolve.js";
 import { ok } from "../style.js";
@@ -48,7 +48,7 @@ export async function addNodes(flags: NodeFlags, out: Out): Promise<ExitCode> {
   }
   nodes.release();
   out.print(ok(out.style, `${formatNodeRange(group)} joined (pid ${nodes.pid})   ${Math.round(performance.now() - began)} ms`));
-  out.print(inDirectory("    next: trimast kubectl get nodes", dataDir));
+  out.print(addDataDirToHint("    next: trimast kubectl get nodes", dataDir));
   return EXIT.done;
 }
 

@@ -1,7 +1,7 @@
 import { type Command, Option } from "commander";
 import type { ExitCode } from "../errors.js";
 import type { Out } from "../out.js";
-import { choosesCluster } from "../which-cluster.js";
+import { addClusterSelectionFlags } from "../which-cluster.js";
 
 type SetExitCode = (code: ExitCode) => void;
 const output = (): Option => new Option("-o, --output <format>", "text or json").choices(["text", "json"]);
@@ -25,7 +25,7 @@ export function addTestingCommands(
     .passThroughOptions()
     .action(async (command, flags) => setExitCode(await (await import("../try/run.js")).run(command, flags, out)));
   addTryCommand(program, out, setExitCode);
-  choosesCluster(program.command("fault [args...]").usage("--user NAME [options] FAULT [RESOURCE or KEY] [DELAY]"))
+  addClusterSelectionFlags(program.command("fault [args...]").usage("--user NAME [options] FAULT [RESOURCE or KEY] [DELAY]"))
     .option("--user <name>", "the client, as trimast clients lists it; system:anonymous has no credentials")
     .option("--store", "target its etcd gRPC calls instead of its API requests; the target is then a key prefix")
     .option("--for <duration>", "heal after this time, such as 10s")
@@ -36,7 +36,7 @@ export function addTestingCommands(
     .option("--revision <n>", "for stale-list, watch-expire and watch-gone (default: the present one)")
     .option("--pid <pid>", "for kill: the client's process on this machine")
     .action(async (args, flags) => setExitCode(await (await import("../verbs/fault.js")).fault(args, flags, out)));
-  choosesCluster(program.command("clients"))
+  addClusterSelectionFlags(program.command("clients"))
     .addOption(output())
     .action(async (flags) => setExitCode(await (await import("../verbs/clients.js")).clients(flags, out)));
 }

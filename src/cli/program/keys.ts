@@ -1,7 +1,7 @@
 import { type Command, Option } from "commander";
 import type { ExitCode } from "../errors.js";
 import type { Out } from "../out.js";
-import { choosesCluster } from "../which-cluster.js";
+import { addClusterSelectionFlags } from "../which-cluster.js";
 
 type SetExitCode = (code: ExitCode) => void;
 
@@ -10,7 +10,7 @@ type SetExitCode = (code: ExitCode) => void;
  * or the CAs. Their descriptions are in `help.ts`.
  */
 export function addKeyCommands(program: Command, out: Out, setExitCode: SetExitCode): void {
-  choosesCluster(program.command("kubeconfig"))
+  addClusterSelectionFlags(program.command("kubeconfig"))
     .option("--for <user>", "the user's name, as RBAC and the audit log show it")
     .option("--ttl <duration>", "how long it is valid, such as 8h or 90d", "30d")
     .option("--role <name>", "the ClusterRole that it gets, such as view, edit or admin", "cluster-admin")
@@ -20,7 +20,7 @@ export function addKeyCommands(program: Command, out: Out, setExitCode: SetExitC
   const rotate = program.command("rotate");
   const collect = (value: string, before: readonly string[] = []): readonly string[] => [...before, value];
   for (const kind of ["tokens", "authority"] as const)
-    choosesCluster(rotate.command(kind))
+    addClusterSelectionFlags(rotate.command(kind))
       .addOption(new Option("--until <phase>", "pause after this phase; repeat the command to continue").choices(["trust", "sign"]))
       .option("--grace <duration>", "time for pods to read new tokens or CAs (default: 90s if there are real nodes)")
       .option("--timeout <duration>", "how long a phase waits for a master or node", "10m")

@@ -1,7 +1,7 @@
 import { type Command, Option } from "commander";
 import type { ExitCode } from "../errors.js";
 import type { Out } from "../out.js";
-import { choosesCluster } from "../which-cluster.js";
+import { addClusterSelectionFlags } from "../which-cluster.js";
 
 type Done = (code: ExitCode) => void;
 const kv = () => import("../kv/kv.js");
@@ -37,7 +37,7 @@ export function withConnection(
   command: Command,
   { dataDir = "cluster whose endpoints are used (default: .trimast)", timeout = "5s" } = {},
 ): Command {
-  return choosesCluster(command, dataDir)
+  return addClusterSelectionFlags(command, dataDir)
     .option("--endpoints <list>", "client addresses (default: those of the data directory, or TRIMAST_ENDPOINTS)")
     .option("--timeout <duration>", `request timeout (default: ${timeout})`)
     .option("--user <name[:password]>", "user, if authentication is on (or TRIMAST_USER)")

@@ -2,7 +2,7 @@ import { type Command, Option } from "commander";
 import { MACHINE_DIRECTORY } from "../../cluster/directory/index.js";
 import type { ExitCode } from "../errors.js";
 import type { Out } from "../out.js";
-import { choosesCluster } from "../which-cluster.js";
+import { addClusterSelectionFlags } from "../which-cluster.js";
 
 type SetExitCode = (code: ExitCode) => void;
 
@@ -35,7 +35,7 @@ export function addMachineCommands(program: Command, out: Out, setExitCode: SetE
     );
   addDataDirFlag(program.command("serve")).action(async (flags) => setExitCode(await (await import("../machines/serve.js")).serve(flags)));
   addTokenCommands(program.command("token"), out, setExitCode);
-  choosesCluster(program.command("remove <machine>"))
+  addClusterSelectionFlags(program.command("remove <machine>"))
     .option("--force", "remove it even if its pods or volumes cannot be moved")
     .action(async (name, flags) => setExitCode(await (await import("../machines/remove.js")).remove(name, flags, out)));
   addMachineSetupFlags(program.command("recover"), "that of the default route")
@@ -54,15 +54,15 @@ export function addMachineCommands(program: Command, out: Out, setExitCode: SetE
 function addTokenCommands(token: Command, out: Out, setExitCode: SetExitCode): void {
   const loadTokenCommands = () => import("../machines/token.js");
   const output = (): Option => new Option("-o, --output <format>", "text or json").choices(["text", "json"]);
-  choosesCluster(token.command("create"))
+  addClusterSelectionFlags(token.command("create"))
     .option("--worker", "for any number of workers, instead of one master")
     .option("--ttl <duration>", "how long the token is valid (default: 1h; for workers 24h)")
     .addOption(output())
     .action(async (flags) => setExitCode(await (await loadTokenCommands()).tokenCreate(flags, out)));
-  choosesCluster(token.command("ls"))
+  addClusterSelectionFlags(token.command("ls"))
     .addOption(output())
     .action(async (flags) => setExitCode(await (await loadTokenCommands()).tokenList(flags, out)));
-  choosesCluster(token.command("rm <ids...>")).action(async (ids, flags) =>
+  addClusterSelectionFlags(token.command("rm <ids...>")).action(async (ids, flags) =>
     setExitCode(await (await loadTokenCommands()).tokenRemove(ids, flags, out)),
   );
 }

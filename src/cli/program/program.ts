@@ -2,7 +2,7 @@ import { Command, CommanderError, Option } from "commander";
 import { ROLES, VERSION } from "../../cluster/settings/index.js";
 import { CliError, EXIT, type ExitCode } from "../errors.js";
 import type { Out } from "../out.js";
-import { CLUSTER_DIRECTORY, choosesCluster, choosesClusterByFlag } from "../which-cluster.js";
+import { addClusterSelectionFlags, CLUSTER_DIRECTORY, choosesClusterByFlag } from "../which-cluster.js";
 import { addTestingCommands } from "./clients.js";
 import { addHelp, COMMAND_SUGGESTIONS } from "./help.js";
 import { addKeyCommands } from "./keys.js";
@@ -86,7 +86,7 @@ const describesCluster = (command: Command): Command =>
     .option("--config <file>", "a cluster configuration (cluster-configs/*.yaml)");
 
 function addRunning(program: Command, out: Out, done: Done): void {
-  describesCluster(choosesCluster(program.command("up")))
+  describesCluster(addClusterSelectionFlags(program.command("up")))
     .option("--ports <auto>", "auto: free ports, remembered in the data directory")
     .option("--listen <address>", "address of this machine on which the API listens (default: 127.0.0.1)")
     .option("--grpc-server <adapter>", "gRPC server of the etcd API: wire (built in, the default) or grpc-js")
@@ -112,14 +112,14 @@ function addRunning(program: Command, out: Out, done: Done): void {
 }
 
 function addCertificates(program: Command, out: Out, done: Done): void {
-  choosesCluster(program.command("certs"))
+  addClusterSelectionFlags(program.command("certs"))
     .requiredOption("--config <file>", "the cluster configuration")
     .requiredOption("--out <dir>", "where the folders go; keep it: later machines get theirs from the same CAs")
     .action(async (flags) => done(await (await import("../verbs/certs.js")).certs(flags, out)));
 }
 
 function addApi(program: Command, out: Out, done: Done): void {
-  choosesCluster(program.command("apiserver"))
+  addClusterSelectionFlags(program.command("apiserver"))
     .requiredOption("--etcd-endpoints <urls>", "where the store is, separated by commas")
     .option("--etcd-cafile <file>", "CA certificate of the store")
     .option("--etcd-certfile <file>", "client certificate for the store")
@@ -132,29 +132,29 @@ function addApi(program: Command, out: Out, done: Done): void {
     .command("envtest")
     .option("--dir <dir>", "where the launchers go (default: a folder in ~/.cache/trimast/envtest)")
     .action(async (flags) => done((await import("../verbs/envtest.js")).envtest(flags, out)));
-  choosesCluster(program.command("kubectl [args...]"))
+  addClusterSelectionFlags(program.command("kubectl [args...]"))
     .allowUnknownOption()
     .passThroughOptions()
     .action(async (args, flags) => done(await (await import("../verbs/kubectl.js")).kubectl(args, flags)));
 }
 
 function addNodes(program: Command, out: Out, done: Done): void {
-  choosesCluster(program.command("why <pod>"))
+  addClusterSelectionFlags(program.command("why <pod>"))
     .option("-n, --namespace <namespace>", "namespace of the pod (default: default)")
     .option("--json", "as one JSON object")
     .action(async (pod, flags) => done(await (await import("../status/why.js")).why(pod, flags, out)));
-  choosesCluster(program.command("dashboard"))
+  addClusterSelectionFlags(program.command("dashboard"))
     .option("--open", "open it in the browser")
     .action(async (flags) => done(await (await import("../verbs/dashboard.js")).dashboard(flags, out)));
-  choosesCluster(program.command("record [file]"))
+  addClusterSelectionFlags(program.command("record [file]"))
     .option("--for <duration>", "stop after this time, such as 10m (default: when it is interrupted)")
     .option("--with-secrets", "the values of Secrets too")
     .action(async (file, flags) => done(await (await import("../restore/record.js")).record(file, flags, out)));
-  choosesCluster(program.command("replay <file>"), "where it is made; must be new (default: .trimast-replay)")
+  addClusterSelectionFlags(program.command("replay <file>"), "where it is made; must be new (default: .trimast-replay)")
     .option("--to-revision <revision>", "default: the last one")
     .option("--detach", "return when it is ready")
     .action(async (file, flags) => done(await (await import("../restore/replay.js")).replay(file, flags, out)));
-  choosesCluster(program.command("open <service>"))
+  addClusterSelectionFlags(program.command("open <service>"))
     .option("-n, --namespace <namespace>", "namespace of the Service (default: default)")
     .action(async (service, flags) => done(await (await import("../verbs/open.js")).open(service, flags, out)));
   const node = program
@@ -189,7 +189,7 @@ function addNodes(program: Command, out: Out, done: Done): void {
     .option("--cloud-provider <external>", "external: a cloud controller manager gives the node its addresses, id and labels")
     .option("--pod-manifest-path <dir>", "static pod manifests (default: manifests, below the root directory)")
     .action(async (flags) => done(await (await import("../nodes/node-run.js")).runNode(flags, out)));
-  choosesCluster(node.command("add"))
+  addClusterSelectionFlags(node.command("add"))
     .requiredOption("--hollow <n>", "number of nodes; they share one process")
     .option("--stages <files...>", "what becomes of pods (kind: Stage), before the default: they run and are ready")
     .option(
@@ -199,7 +199,7 @@ function addNodes(program: Command, out: Out, done: Done): void {
     .option("--kubeconfig <file>", "kubeconfig of a cluster on other machines: the nodes stay in the foreground")
     .option("--first <n>", "with --kubeconfig: number of the first node (default: after the cluster's last)")
     .action(async (flags) => done(await (await import("../nodes/node.js")).addNodes(flags, out)));
-  choosesCluster(node.command("token"))
+  addClusterSelectionFlags(node.command("token"))
     .option("--ttl <duration>", "how long machines may join with it", "24h")
     .option("--command", "the command for a machine without a kubelet, instead of a file")
     .action(async (flags) => done(await (await import("../machines/token.js")).nodeToken(flags, out)));
@@ -221,7 +221,7 @@ function addImages(program: Command, out: Out, done: Done): void {
   const verbs = () => import("../nodes/image.js");
   const image = program.command("image");
   const command = (usage: string): Command =>
-    choosesClusterByFlag((usage.startsWith("import ") ? dataDir : choosesCluster)(image.command(usage)))
+    choosesClusterByFlag((usage.startsWith("import ") ? dataDir : addClusterSelectionFlags)(image.command(usage)))
       .option("--root-dir <dir>", "root directory of a node that was started by trimast node (default: /var/lib/trimast)")
       .addOption(new Option("-o, --output <format>", "text or json").choices(["text", "json"]));
   const registry = (usage: string): Command =>
@@ -233,7 +233,7 @@ function addImages(program: Command, out: Out, done: Done): void {
     .option("--name <name>", "name of the image, instead of any in the archive")
     .action(async (files, flags) => done(await (await verbs()).imageImport(files, flags, out)));
   command("rm <names...>").action(async (names, flags) => done(await (await verbs()).imageRemove(names, flags, out)));
-  choosesClusterByFlag(choosesCluster(image.command("build [args...]")))
+  choosesClusterByFlag(addClusterSelectionFlags(image.command("build [args...]")))
     .usage("[options] -t NAME [options of docker build] FOLDER")
     .option("--root-dir <dir>", "root directory of a node that was started by trimast node (default: /var/lib/trimast)")
     .option("--engine <program>", "build program (default: the first that works)")
@@ -245,17 +245,17 @@ function addImages(program: Command, out: Out, done: Done): void {
 
 function addLife(program: Command, out: Out, done: Done): void {
   const life = () => import("../verbs/lifecycle.js");
-  choosesCluster(program.command("start [names...]"))
+  addClusterSelectionFlags(program.command("start [names...]"))
     .option("--all", "all that are down")
     .action(async (names, flags) => done(await (await life()).start(names, flags, out)));
-  choosesCluster(program.command("restart [names...]"))
+  addClusterSelectionFlags(program.command("restart [names...]"))
     .option("--rolling", "one at a time, the leader last: the quorum holds")
     .action(async (names, flags) => done(await (await import("../verbs/restart.js")).restart(names, flags, out)));
   withConnection(program.command("rejoin <master>"))
     .option("--config <file>", "the cluster configuration, if the data directory does not have it or has an older one")
     .action(async (name, flags) => done(await (await import("../verbs/rejoin.js")).rejoin(name, flags, out)));
-  choosesCluster(program.command("down")).action(async (flags) => done(await (await life()).down(flags, out)));
-  choosesCluster(program.command("reset"))
+  addClusterSelectionFlags(program.command("down")).action(async (flags) => done(await (await life()).down(flags, out)));
+  addClusterSelectionFlags(program.command("reset"))
     .option("-y, --yes", "do not ask")
     .action(async (flags) => done(await (await life()).reset(flags, out)));
 }
@@ -263,23 +263,23 @@ function addLife(program: Command, out: Out, done: Done): void {
 function addFaults(program: Command, out: Out, done: Done): void {
   const faults = () => import("../verbs/faults.js");
   const killing = () => import("../verbs/kill.js");
-  choosesCluster(program.command("kill <name|leader>"))
+  addClusterSelectionFlags(program.command("kill <name|leader>"))
     .addOption(new Option("-o, --output <format>", "text or json").choices(["text", "json"]))
     .action(async (who, flags) => done(await (await killing()).kill(who, flags, out)));
-  choosesCluster(program.command("pause <name|leader>")).action(async (who, flags) =>
+  addClusterSelectionFlags(program.command("pause <name|leader>")).action(async (who, flags) =>
     done(await (await killing()).pauseMaster(who, flags, out)),
   );
-  choosesCluster(program.command("resume <name>")).action(async (who, flags) =>
+  addClusterSelectionFlags(program.command("resume <name>")).action(async (who, flags) =>
     done(await (await killing()).resumeMaster(who, flags, out)),
   );
-  choosesCluster(program.command("partition <names...>"))
+  addClusterSelectionFlags(program.command("partition <names...>"))
     .option("--for <duration>", "heal after this time, such as 10s")
     .action(async (names, flags) => done(await (await faults()).partition(names, flags, out)));
-  choosesCluster(program.command("slow <name> <delay>"))
+  addClusterSelectionFlags(program.command("slow <name> <delay>"))
     .option("--for <duration>", "heal after this time, such as 10s")
     .action(async (name, delay, flags) => done(await (await faults()).slow([name], delay, flags, out)));
   const timed = (usage: string): Command =>
-    choosesCluster(program.command(usage)).option("--for <duration>", "heal after this time, such as 10s");
+    addClusterSelectionFlags(program.command(usage)).option("--for <duration>", "heal after this time, such as 10s");
   timed("cut <from> <to>")
     .option("--one-way", "only what the first sends to the second is lost")
     .action(async (from, to, flags) => done(await (await faults()).cut([from, to], flags, out)));
@@ -291,7 +291,7 @@ function addFaults(program: Command, out: Out, done: Done): void {
     // An offset such as -5m looks like an option. A real unknown option is still refused, as an extra argument.
     .allowUnknownOption()
     .action(async (name, offset, flags) => done(await (await faults()).clock(name, offset, flags, out)));
-  choosesCluster(program.command("heal")).action(async (flags) => done(await (await faults()).heal(flags, out)));
+  addClusterSelectionFlags(program.command("heal")).action(async (flags) => done(await (await faults()).heal(flags, out)));
 }
 
 function addLooking(program: Command, out: Out, done: Done): void {
@@ -300,22 +300,24 @@ function addLooking(program: Command, out: Out, done: Done): void {
     .addOption(new Option("-o, --output <format>", "output format").choices(["text", "json", "yaml", "name"]))
     .option("--json", "the same as -o json")
     .action(async (flags) => done(await (await import("../status/ls.js")).listClusters(flags, out)));
-  choosesCluster(program.command("status"))
+  addClusterSelectionFlags(program.command("status"))
     .addOption(new Option("-o, --output <format>", "output format").choices(["text", "json", "yaml", "wide", "name"]))
     .action(async (flags) => done(await (await import("../status/status.js")).status(flags, out)));
-  choosesCluster(program.command("wait"))
+  addClusterSelectionFlags(program.command("wait"))
     .addOption(new Option("--for <condition>", "condition to wait for").choices(["quorum", "leader", "ready"]).default("ready"))
     .option("--timeout <duration>", "exit with code 3 after this time (default: 30s)")
     .action(async (flags) => done(await (await import("../status/wait.js")).wait(flags, out)));
-  choosesCluster(program.command("top"))
+  addClusterSelectionFlags(program.command("top"))
     .option("--watch", "refresh every second")
     .action(async (flags) => done(await (await import("../status/top.js")).top(flags, out)));
-  choosesCluster(program.command("doctor")).action(async (flags) => done(await (await import("../status/doctor.js")).doctor(flags, out)));
+  addClusterSelectionFlags(program.command("doctor")).action(async (flags) =>
+    done(await (await import("../status/doctor.js")).doctor(flags, out)),
+  );
   program.command("explain [code]").action(async (code) => done((await import("../verbs/explain.js")).explain(code, out)));
 }
 
 function addOthers(program: Command, out: Out, done: Done): void {
-  choosesCluster(program.command("config").command("print"))
+  addClusterSelectionFlags(program.command("config").command("print"))
     .option("--masters <n>", "1, 3 or 5")
     .option("--config <file>", "a cluster configuration")
     .option("--show-origin", "show where each value comes from")

@@ -5,7 +5,7 @@ import { withStore } from "../kv/kv.js";
 import type { Out } from "../out.js";
 import { dataDirOf } from "../resolve.js";
 import { ok } from "../style.js";
-import { durationOf } from "../verbs/faults.js";
+import { parseDurationFlag } from "../verbs/faults.js";
 
 export interface RecordFlags {
   readonly dataDir?: string;
@@ -15,7 +15,7 @@ export interface RecordFlags {
 
 export async function record(file: string | undefined, flags: RecordFlags, out: Out): Promise<ExitCode> {
   const dataDir = dataDirOf(flags.dataDir, process.env);
-  const forMs = durationOf(flags.for, "--for");
+  const forMs = parseDurationFlag(flags.for, "--for");
   const path = file ?? recordingName(new Date());
   await checkRecordable(dataDir, path, { needsQuorum: false });
   return withStore({ dataDir }, async ({ api }) => {
@@ -38,7 +38,7 @@ export async function record(file: string | undefined, flags: RecordFlags, out: 
 }
 
 /** Records the history that the store has now. */
-export async function recordPast(dataDir: string, file: string): Promise<void> {
+export async function recordExistingHistory(dataDir: string, file: string): Promise<void> {
   await checkRecordable(dataDir, file, { needsQuorum: true });
   await withStore({ dataDir }, async ({ api }) => {
     await recordCluster({ dataDir, etcd: api, file, withSecrets: false, ended: Promise.resolve(), begun: () => {} });

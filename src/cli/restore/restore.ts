@@ -6,7 +6,7 @@ import { CliError, EXIT, type ExitCode } from "../errors.js";
 import { shellQuote } from "../hints.js";
 import { wholeNumber } from "../kv/values.js";
 import type { Out } from "../out.js";
-import { ownDataDirOf } from "../resolve.js";
+import { resolveNonServiceDataDir } from "../resolve.js";
 import { type ClusterFlags, isAutoPorts, readRequestedCluster, selectsCluster } from "../settings.js";
 import { ok, type Style, warn } from "../style.js";
 import { printWarnings } from "../warnings.js";
@@ -46,7 +46,7 @@ export async function importData(
   rawFlags: Partial<RestoreFlags> & { readonly walDir?: string },
   out: Out,
 ): Promise<ExitCode> {
-  const flags = { ...rawFlags, dataDir: ownDataDirOf(rawFlags.dataDir, {}) };
+  const flags = { ...rawFlags, dataDir: resolveNonServiceDataDir(rawFlags.dataDir, {}) };
   const imported = await importEtcdDirectory({ ...(await resolveDestination(flags)), etcdDirectory, etcdWalDirectory: flags.walDir });
   for (const [name, member] of imported.members) {
     const log = member.entries === 0 ? "" : `, ${member.entries} entries of its log`;

@@ -2,9 +2,9 @@ import { listVolumes, readClusterFile } from "../../cluster/directory/index.js";
 import { type SavedBackup, saveBackup } from "../../operations/backup/index.js";
 import { EXIT, type ExitCode } from "../errors.js";
 import { shellQuote } from "../hints.js";
-import { endpointsOf, type KvFlags, withStore } from "../kv/kv.js";
+import { type KvFlags, resolveStoreEndpoints, withStore } from "../kv/kv.js";
 import type { Out } from "../out.js";
-import { bare, megabytes } from "../printers.js";
+import { megabytes, stripHttpScheme } from "../printers.js";
 import { dataDirOf } from "../resolve.js";
 import { ok, table, warn } from "../style.js";
 
@@ -49,8 +49,10 @@ function printSaved(file: string, { bytes, tookMs, clusterFile, volumes, hasPush
 function dataDirOfCluster(flags: KvFlags): string | undefined {
   const dataDir = dataDirOf(flags.dataDir, process.env);
   const cluster = readClusterFile(dataDir);
-  const clusterUrls = cluster?.spec.masters.flatMap((m) => [...m.advertiseClientUrls, ...m.clientUrls]).map(bare) ?? [];
-  return cluster !== undefined && endpointsOf(flags).every((url) => clusterUrls.includes(bare(url))) ? dataDir : undefined;
+  const clusterUrls = cluster?.spec.masters.flatMap((m) => [...m.advertiseClientUrls, ...m.clientUrls]).map(stripHttpScheme) ?? [];
+  return cluster !== undefined && resolveStoreEndpoints(flags).every((url) => clusterUrls.includes(stripHttpScheme(url)))
+    ? dataDir
+    : undefined;
 }
 
 /** Implements `trimast snapshot status`, which verifies a backup and prints its revision and size. */

@@ -1,5 +1,5 @@
 import { type ClusterView, hasQuorum, verdictOf } from "../../cluster/members/index.js";
-import { firstExpiry, futureNotBefore } from "../../cluster/pki/index.js";
+import { findEarliestExpiry, futureNotBefore } from "../../cluster/pki/index.js";
 import { omitUndefined } from "../../lib/base/index.js";
 import { observeWholeCluster } from "../../operations/observe/index.js";
 import { EXIT, type ExitCode } from "../errors.js";
@@ -15,7 +15,10 @@ export interface StatusFlags {
 /** One screen: members, leader, faults, and how many more may fail. */
 export async function status(flags: StatusFlags, out: Out): Promise<ExitCode> {
   const dataDir = dataDirOf(flags.dataDir, process.env);
-  const dates = { certificatesExpire: firstExpiry(dataDir)?.toISOString(), certificatesBegin: futureNotBefore(dataDir)?.toISOString() };
+  const dates = {
+    certificatesExpire: findEarliestExpiry(dataDir)?.toISOString(),
+    certificatesBegin: futureNotBefore(dataDir)?.toISOString(),
+  };
   const view = { ...(await observeWholeCluster(dataDir)), ...omitUndefined(dates) };
   const clusterNodes = flags.output === "name" ? undefined : await listNodes(dataDir, view);
   out.print(await statusIn(flags.output ?? "text", { ...view, clusterNodes }, out));

@@ -3,7 +3,7 @@ import { observeLocalCluster } from "../../operations/observe/index.js";
 import { EXIT, type ExitCode } from "../errors.js";
 import { TOP_PERIOD_MS } from "../limits.js";
 import type { Out } from "../out.js";
-import { age, megabytes, quorumLines } from "../printers.js";
+import { formatAge, megabytes, quorumLines } from "../printers.js";
 import { dataDirOf } from "../resolve.js";
 import { type Style, table } from "../style.js";
 
@@ -44,7 +44,7 @@ export function topText(style: Style, before: ClusterView, now: ClusterView, sec
       megabytes(m.rssBytes),
       cpu,
       s ? megabytes(s.walBytes) : "-",
-      s ? age(s.upMs) : "-",
+      s ? formatAge(s.upMs) : "-",
     ];
   });
   return [

@@ -2,24 +2,24 @@ import { readFlagOrEnv } from "../../cluster/settings/index.js";
 import { type Check, type VerifyReport, verifyStore } from "../../operations/verify/index.js";
 import { RemoteEtcd } from "../../store/etcd/rpc/client/index.js";
 import { CliError, EXIT, type ExitCode } from "../errors.js";
-import { inDirectory } from "../hints.js";
-import { endpointsOf, type KvFlags, remotesFor } from "../kv/kv.js";
+import { addDataDirToHint } from "../hints.js";
+import { createClientOptionsFactory, type KvFlags, resolveStoreEndpoints } from "../kv/kv.js";
 import { KV_TIMEOUT_MS } from "../limits.js";
 import type { Out } from "../out.js";
 import { dataDirOf } from "../resolve.js";
 import { bad, ok, type Style, warn } from "../style.js";
-import { durationOf } from "../verbs/faults.js";
+import { parseDurationFlag } from "../verbs/faults.js";
 
 /**
  * Implements `trimast verify`, which checks the files of stopped store members and compares the data of running ones.
  * It reports which data is intact ("sound") and how to fix the rest, and changes nothing.
  */
 export async function verify(flags: KvFlags, out: Out): Promise<ExitCode> {
-  const endpoints = readFlagOrEnv(flags.endpoints, "endpoints", process.env) === undefined ? undefined : endpointsOf(flags);
+  const endpoints = readFlagOrEnv(flags.endpoints, "endpoints", process.env) === undefined ? undefined : resolveStoreEndpoints(flags);
   // Endpoints may belong to any cluster, so the default directory is not assumed to be theirs.
   const dataDir = endpoints !== undefined && flags.dataDir === undefined ? undefined : dataDirOf(flags.dataDir, process.env);
-  const timeoutMs = durationOf(flags.timeout, "--timeout") ?? KV_TIMEOUT_MS;
-  const optionsFor = remotesFor(flags);
+  const timeoutMs = parseDurationFlag(flags.timeout, "--timeout") ?? KV_TIMEOUT_MS;
+  const optionsFor = createClientOptionsFactory(flags);
   const clients: RemoteEtcd[] = [];
   const connect = (urls: readonly string[]): RemoteEtcd => {
     const client = new RemoteEtcd(optionsFor(urls));
@@ -44,7 +44,7 @@ function formatReport(style: Style, { verdict, checks }: VerifyReport, dataDir: 
   const partWidth = Math.max(...checks.map((check) => check.part.length));
   const formatCheck = ({ part, verdict: checkVerdict, detail, fix }: Check): readonly string[] => [
     FORMATTERS[checkVerdict](style, `${part.padEnd(partWidth)}  ${checkVerdict === "unknown" ? "unknown: " : ""}${detail}`),
-    ...(fix === undefined ? [] : [`    ${" ".repeat(partWidth)}  fix: ${inDirectory(fix, dataDir)}`]),
+    ...(fix === undefined ? [] : [`    ${" ".repeat(partWidth)}  fix: ${addDataDirToHint(fix, dataDir)}`]),
   ];
   const blocks = subjects.flatMap((subject) => [subject, ...checks.filter((check) => check.subject === subject).flatMap(formatCheck)]);
   const summaryFor = (kind: Check["verdict"], label: string): readonly string[] => {

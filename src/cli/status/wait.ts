@@ -6,7 +6,7 @@ import { WAIT_TIMEOUT_MS } from "../limits.js";
 import type { Out } from "../out.js";
 import { dataDirOf } from "../resolve.js";
 import { ok } from "../style.js";
-import { durationOf } from "../verbs/faults.js";
+import { parseDurationFlag } from "../verbs/faults.js";
 
 export const CONDITIONS = ["quorum", "leader", "ready"] as const;
 export type Condition = (typeof CONDITIONS)[number];
@@ -49,7 +49,7 @@ export function unknownNote(view: ClusterView | undefined): string {
 
 export async function wait(flags: WaitFlags, out: Out): Promise<ExitCode> {
   const dataDir = dataDirOf(flags.dataDir, process.env);
-  const timeoutMs = durationOf(flags.timeout, "--timeout") ?? WAIT_TIMEOUT_MS;
+  const timeoutMs = parseDurationFlag(flags.timeout, "--timeout") ?? WAIT_TIMEOUT_MS;
   const began = performance.now();
   let latest: ClusterView | undefined;
   const view = await pollUntil(timeoutMs, async () => {

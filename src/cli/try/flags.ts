@@ -16,7 +16,7 @@ import {
 import type { Scenario } from "../../testing/try/types.js";
 import { CliError } from "../errors.js";
 import { TRY_DEFAULTS, TRY_JOB_BYTES, TRY_JOBS_MAX, TRY_JOBS_PER_CPU, TRY_NODES_MAX, TRY_SHARDS_MAX } from "../limits.js";
-import { durationOf } from "../verbs/faults.js";
+import { parseDurationFlag } from "../verbs/faults.js";
 
 // Parses the flags of `trimast try`, which tests a controller by injecting faults. The `Scenario` is the user's test:
 // its setup, steps and timings. It runs once for each `Plan` of faults. With `--plan`, both come from a file that an
@@ -125,10 +125,10 @@ async function buildScenario(flags: TryFlags, savedScenario: Scenario | undefine
     nodes: wholeNumber(flags.nodes, "--nodes", [0, TRY_NODES_MAX]) ?? savedScenario?.nodes ?? TRY_DEFAULTS.nodes,
     controllers,
     restarts: flags.restart ?? savedScenario?.restarts ?? false,
-    quietMs: durationOf(flags.quiet, "--quiet") ?? savedScenario?.quietMs ?? TRY_DEFAULTS.quietMs,
-    patienceMs: durationOf(flags.patience, "--patience") ?? savedScenario?.patienceMs ?? TRY_DEFAULTS.patienceMs,
+    quietMs: parseDurationFlag(flags.quiet, "--quiet") ?? savedScenario?.quietMs ?? TRY_DEFAULTS.quietMs,
+    patienceMs: parseDurationFlag(flags.patience, "--patience") ?? savedScenario?.patienceMs ?? TRY_DEFAULTS.patienceMs,
     ...omitUndefined({
-      stepLimitMs: durationOf(flags.stepLimit, "--step-limit") ?? savedScenario?.stepLimitMs,
+      stepLimitMs: parseDurationFlag(flags.stepLimit, "--step-limit") ?? savedScenario?.stepLimitMs,
       endpoints: wholeNumber(flags.endpoints, "--endpoints", [1, 3]) ?? savedScenario?.endpoints,
       setupShell: setup?.shell ?? savedScenario?.setupShell,
       stepsShell: script?.shell ?? savedScenario?.stepsShell,
@@ -233,7 +233,7 @@ export async function parseTryFlags(flags: TryFlags): Promise<TryRequest> {
     accepted: (await parseFlagFile(flags.accept, "--accept", (text) => new AcceptedFindings(text))) ?? new AcceptedFindings(),
     findingsFile,
     jobs: parseJobs(flags.jobs),
-    limitMs: durationOf(flags.timeLimit, "--time-limit") ?? Number.POSITIVE_INFINITY,
+    limitMs: parseDurationFlag(flags.timeLimit, "--time-limit") ?? Number.POSITIVE_INFINITY,
     basePathFor: (number) => join(directory, replayName ?? String(number)),
     baselineBasePath: join(directory, "without-faults"),
   };

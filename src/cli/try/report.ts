@@ -3,7 +3,7 @@ import { formatShortDuration } from "../../faults/table/index.js";
 import { EXTENDED_WAIT_MS } from "../../testing/try/index.js";
 import type { PlanResult, Scenario, StoppedPlan } from "../../testing/try/types.js";
 import { shellQuote } from "../hints.js";
-import { age } from "../printers.js";
+import { formatAge } from "../printers.js";
 import { bad, ok, paint, type Style, warn } from "../style.js";
 
 // Formats the results of `trimast try` as text, JSON and JUnit XML. That command tests a controller by running it under
@@ -132,7 +132,7 @@ function estimateMs({ results, jobs }: Pick<TryReport, "results" | "jobs">, plan
 function partialLines(style: Style, report: TryReport): readonly string[] {
   const stopped = report.stopped.map(({ number, plan, log }) => `      plan ${number} was stopped: ${plan.text}      output: ${log}`);
   const allMs = estimateMs(report, report.allPlans);
-  const estimate = allMs === undefined ? "" : `; all would take about ${age(allMs)} with ${pluralize(report.jobs, "job")}`;
+  const estimate = allMs === undefined ? "" : `; all would take about ${formatAge(allMs)} with ${pluralize(report.jobs, "job")}`;
   return isPartial(report) ? [warn(style, `${partialRunText(report)}${estimate}`), ...stopped] : [];
 }
 
@@ -208,8 +208,8 @@ function medianMs(results: readonly PlanResult[]): number | undefined {
 /** `limitMs` is the remainder of the time limit. */
 export function progressText(report: Pick<TryReport, "results" | "plans" | "jobs">, limitMs: number): string {
   const leftMs = estimateMs(report, report.plans - report.results.length);
-  const limit = leftMs !== undefined && limitMs < leftMs ? `, but the time limit ends in ${age(Math.max(0, limitMs))}` : "";
-  const left = leftMs === undefined ? "" : `, about ${age(leftMs)} left${limit}`;
+  const limit = leftMs !== undefined && limitMs < leftMs ? `, but the time limit ends in ${formatAge(Math.max(0, limitMs))}` : "";
+  const left = leftMs === undefined ? "" : `, about ${formatAge(leftMs)} left${limit}`;
   return `  ${report.results.length} of ${pluralize(report.plans, "plan")} played, ${withVerdict(report, "failed").length} failed${left}`;
 }
 

@@ -8,7 +8,7 @@ import { assertFileDoesNotExist } from "../../testing/recorder/index.js";
 import { CliError, EXIT, type ExitCode, toCliError } from "../errors.js";
 import { shellQuote } from "../hints.js";
 import type { Out } from "../out.js";
-import { recordingName, recordPast } from "../restore/record.js";
+import { recordExistingHistory, recordingName } from "../restore/record.js";
 import { bad, ok, warn } from "../style.js";
 import { checkFlags, type UpFlags } from "../up/plan.js";
 import { startCleanup } from "./cleanup.js";
@@ -85,7 +85,7 @@ async function saveRecording(
   out: Out,
 ): Promise<void> {
   try {
-    await recordPast(dataDir, file);
+    await recordExistingHistory(dataDir, file);
     out.complain(bad(out.errorStyle, `${failureReason}. What the cluster did: trimast replay ${shellQuote(file)}`));
   } catch (error) {
     out.complain(warn(out.errorStyle, `${failureReason}, and there is no recording: ${toCliError(error).message}`));

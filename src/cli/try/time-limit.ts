@@ -17,9 +17,9 @@ export class TimeLimit {
   readonly #logPath: string;
 
   /** `logPath` is the log file that the error message points to if a run without faults times out. */
-  constructor(limitMs: number, log: string) {
+  constructor(limitMs: number, logPath: string) {
     this.#deadlineMs = performance.now() + limitMs;
-    this.#logPath = log;
+    this.#logPath = logPath;
   }
   get leftMs(): number {
     return this.#deadlineMs - performance.now();

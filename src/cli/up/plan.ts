@@ -17,7 +17,7 @@ import { OperationError } from "../../operations/base/index.js";
 import { copiedDirectoryError } from "../../operations/observe/index.js";
 import { checkNewSettings, readSchedulerWarnings } from "../../operations/start/index.js";
 import { validateContainerNodes } from "../nodes/count.js";
-import { bare } from "../printers.js";
+import { stripHttpScheme } from "../printers.js";
 import { flagName, isAutoPorts, type ResolvedSettings, readSettingFlags, resolveUpSettings, type SettingFlags } from "../settings.js";
 
 // Works out the cluster that `trimast up` will start, and checks its flags and ports before any process starts.
@@ -50,7 +50,7 @@ export async function planUp(dataDir: string, previous: ClusterFile | undefined,
   // Reject newly added addresses that would be reachable from the network without TLS.
   const nonLoopbackUrl = offLoopback(spec.masters).find((url) => !offLoopback(previous?.spec.masters ?? []).includes(url));
   if (nonLoopbackUrl !== undefined)
-    throw new OperationError("notLoopback", `${bare(nonLoopbackUrl)} in ${resolved.origin} is not a loopback address`);
+    throw new OperationError("notLoopback", `${stripHttpScheme(nonLoopbackUrl)} in ${resolved.origin} is not a loopback address`);
   // Throw if the requested number of container nodes is invalid for this data directory.
   if (spec.front !== undefined) validateContainerNodes(dataDir, spec);
   if (flags.images !== undefined && spec.runtime === undefined)
@@ -128,7 +128,7 @@ function portError(portInUse: PortTaken, hasStoredPorts: boolean): OperationErro
   if (portInUse.code !== "EADDRINUSE")
     return new OperationError(
       "cannotListen",
-      `${bare(portInUse.url)} (${portInUse.use} address of ${portInUse.member}): ${portInUse.code}`,
+      `${stripHttpScheme(portInUse.url)} (${portInUse.use} address of ${portInUse.member}): ${portInUse.code}`,
     );
   const owner = ownerOfPort(portInUse.port);
   const killHint = owner ? `end it (kill ${owner.pid})` : "end it";

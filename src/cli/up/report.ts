@@ -1,5 +1,5 @@
 import type { SupervisorEvent } from "../../cluster/processes/index.js";
-import { inDirectory } from "../hints.js";
+import { addDataDirToHint } from "../hints.js";
 import type { Out } from "../out.js";
 import type { ReadyFacts } from "../printers.js";
 import { bad, memberColour, ok, paint, type Style, sign, textWidth, warn } from "../style.js";
@@ -64,7 +64,7 @@ interface Phase {
 /** Before the ready block a terminal shows nothing but trouble; a pipe gets a line a step. */
 function textOf(out: Out, event: SupervisorEvent, phase: Phase): string | undefined {
   const { style } = out;
-  const start = inDirectory(`trimast start ${"name" in event ? event.name : ""}`, phase.dataDir);
+  const start = addDataDirToHint(`trimast start ${"name" in event ? event.name : ""}`, phase.dataDir);
   const took = `${Math.round(performance.now())} ms`;
   switch (event.kind) {
     case "spawned":

@@ -31,11 +31,11 @@ import {
   throwIfUnrelatedFiles,
 } from "../../operations/start/index.js";
 import { CliError, EXIT, type ExitCode, toCliError } from "../errors.js";
-import { inDirectory, shellQuote } from "../hints.js";
+import { addDataDirToHint, shellQuote } from "../hints.js";
 import { changeNumber, startMissing } from "../nodes/container-nodes.js";
 import type { Out } from "../out.js";
 import { readyBlock } from "../printers.js";
-import { ownDataDirOf } from "../resolve.js";
+import { resolveNonServiceDataDir } from "../resolve.js";
 import { readSettingFlags, selectsCluster } from "../settings.js";
 import { bad, ok, warn } from "../style.js";
 import { printStoredWarnings, printWarnings } from "../warnings.js";
@@ -54,7 +54,7 @@ export interface UpOwner {
 /** Starts every master and stays with them; with --detach it leaves when they are ready. */
 export async function up(typed: UpFlags, out: Out, owner?: UpOwner): Promise<ExitCode> {
   checkFlags(typed);
-  const dataDir = ownDataDirOf(typed.dataDir, process.env);
+  const dataDir = resolveNonServiceDataDir(typed.dataDir, process.env);
   // Clusters with names run side by side.
   const flags = getClusterNameOfDirectory(dataDir) === undefined ? typed : { ...typed, ports: "auto" };
   throwIfRestoreUnfinished(dataDir);
@@ -102,7 +102,10 @@ async function alreadyRuns(dataDir: string, file: ClusterFile, flags: UpFlags, o
     out.complain(
       warn(
         out.errorStyle,
-        inDirectory(`${waiting.join(", ")}: nothing changes while the cluster runs   fix: trimast down, then repeat the command`, dataDir),
+        addDataDirToHint(
+          `${waiting.join(", ")}: nothing changes while the cluster runs   fix: trimast down, then repeat the command`,
+          dataDir,
+        ),
       ),
     );
   const quiet = flags.json ? { ...out, print: () => {} } : out;
@@ -120,7 +123,7 @@ async function alreadyRuns(dataDir: string, file: ClusterFile, flags: UpFlags, o
       ),
     );
     out.print(
-      inDirectory(
+      addDataDirToHint(
         `    next: trimast status      ${running < members ? `${advise("mastersDown", detectClusterKind(dataDir))}      ` : ""}trimast down`,
         dataDir,
       ),

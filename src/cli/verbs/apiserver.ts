@@ -8,7 +8,7 @@ import { readTls } from "../../operations/store-tls/index.js";
 import { CliError, EXIT, type ExitCode } from "../errors.js";
 import type { Out } from "../out.js";
 import { kubeconfigExportCommand } from "../platform.js";
-import { ownDataDirOf } from "../resolve.js";
+import { resolveNonServiceDataDir } from "../resolve.js";
 import { listenForStop } from "../signals.js";
 import { ok } from "../style.js";
 import { printWarnings } from "../warnings.js";
@@ -35,7 +35,7 @@ async function readSpec(dataDir: string, out: Out): Promise<ClusterSpec | undefi
 
 /** An apiserver by itself in front of a store elsewhere: a quorum of ours, or a real etcd. Runs until a signal ends it. */
 export async function apiserver(flags: ApiserverFlags, out: Out): Promise<ExitCode> {
-  const dataDir = resolve(ownDataDirOf(flags.dataDir, process.env));
+  const dataDir = resolve(resolveNonServiceDataDir(flags.dataDir, process.env));
   if (!/^[^:]+:\d+$/.test(flags.listen))
     throw new CliError("TE0002", `--listen ${flags.listen}: it is host:port`, { fix: "--listen 127.0.0.1:6443" });
   const server = `https://${flags.listen}`;

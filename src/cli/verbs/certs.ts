@@ -5,7 +5,7 @@ import { issueCertificates } from "../../operations/certificates/index.js";
 import { CliError, EXIT, type ExitCode } from "../errors.js";
 import { shellQuote } from "../hints.js";
 import type { Out } from "../out.js";
-import { bare } from "../printers.js";
+import { stripHttpScheme } from "../printers.js";
 import { chosenDataDir } from "../resolve.js";
 import { resolveMasterSettings } from "../settings.js";
 import { ok, warn } from "../style.js";
@@ -19,7 +19,8 @@ export interface CertsFlags {
 export async function certs(flags: CertsFlags, out: Out): Promise<ExitCode> {
   const { spec, origin: from } = await resolveMasterSettings(flags);
   const open = offLoopback(spec.masters)[0];
-  if (open !== undefined) throw new CliError("TE0102", `${bare(open)} in ${from} is not a loopback address`, { fix: CLUSTER_TLS_FIX });
+  if (open !== undefined)
+    throw new CliError("TE0102", `${stripHttpScheme(open)} in ${from} is not a loopback address`, { fix: CLUSTER_TLS_FIX });
   const dataDir = chosenDataDir(flags.dataDir, process.env) ?? DEFAULT_DATA_DIR;
   const { source, added, kubeconfig, storeClient: client } = issueCertificates({ spec, folder: flags.out, dataDir });
   out.print(

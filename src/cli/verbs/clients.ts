@@ -3,9 +3,9 @@ import type { ClientsView, ClientView } from "../../faults/conduct/index.js";
 import { formatShortDuration } from "../../faults/table/index.js";
 import { EXIT, type ExitCode } from "../errors.js";
 import type { Out } from "../out.js";
-import { age } from "../printers.js";
+import { formatAge } from "../printers.js";
 import { bad, type Style, table, warn } from "../style.js";
-import { running } from "./faults.js";
+import { observeRunningCluster } from "./faults.js";
 
 export interface ClientsFlags {
   readonly dataDir?: string;
@@ -17,7 +17,7 @@ export interface ClientsFlags {
  * also shows their API misuse (`conduct`), such as retrying without backoff.
  */
 export async function clients(flags: ClientsFlags, out: Out): Promise<ExitCode> {
-  const view = await observeClients((await running(flags)).view);
+  const view = await observeClients((await observeRunningCluster(flags)).view);
   out.print(flags.output === "json" ? JSON.stringify(view, undefined, 2) : formatClients(out.style, view));
   return EXIT.done;
 }
@@ -33,7 +33,7 @@ function formatClients(style: Style, { clients: all, sinceMs = Date.now(), unkno
     all.length === 0 ? "  no client has an open watch, or has made a request since counting began" : table([head, ...all.map(toTableRow)]),
     "",
     ...notes,
-    `    counted for ${age(Math.max(0, Date.now() - sinceMs))}; counting stops 10 minutes after the last query or fault`,
+    `    counted for ${formatAge(Math.max(0, Date.now() - sinceMs))}; counting stops 10 minutes after the last query or fault`,
   ].join("\n");
 }
 

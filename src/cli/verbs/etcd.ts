@@ -4,7 +4,7 @@ import { isLoopback, VERSION } from "../../cluster/settings/index.js";
 import {
   ACCEPTED,
   COMMANDS,
-  type EtcdMaster,
+  type EtcdMemberConfig,
   etcdLog,
   etcdSettings,
   prepareMember,
@@ -20,7 +20,7 @@ import {
 import { endpointOf, isSecure, type Log } from "../../lib/host/index.js";
 import { CliError, EXIT, type ExitCode, OF_FAILURE, refusalOf } from "../errors.js";
 import type { Out } from "../out.js";
-import { bare } from "../printers.js";
+import { stripHttpScheme } from "../printers.js";
 
 /** One member that takes etcd's own flags and variables, so that a script made for etcd starts it unchanged. */
 export async function etcd(args: readonly string[], out: Out): Promise<ExitCode> {
@@ -56,7 +56,7 @@ interface Told {
   readonly log: Log;
   readonly manager: TellServiceManager | undefined;
 }
-async function serve(master: EtcdMaster, { log, manager }: Told): Promise<void> {
+async function serve(master: EtcdMemberConfig, { log, manager }: Told): Promise<void> {
   const { runMaster, startFailureOf } = await import("../../master/process/index.js");
   const { cluster, name, initialState, forceNewCluster } = master;
   try {
@@ -95,7 +95,7 @@ function whenLed(member: Led, run: () => void): void {
   });
 }
 
-function ready({ cluster, name }: EtcdMaster, log: Log): void {
+function ready({ cluster, name }: EtcdMemberConfig, log: Log): void {
   log.info("ready to serve client requests");
   const { clientUrls = [], httpUrls = [] } = cluster.masters.find((m) => m.name === name) ?? {};
   const grpc = httpUrls.length > 0 ? "grpc" : "grpc+http";
@@ -103,12 +103,12 @@ function ready({ cluster, name }: EtcdMaster, log: Log): void {
     ...clientUrls.map((u) => ({ url: u, traffic: grpc })),
     ...httpUrls.map((u) => ({ url: u, traffic: "http" })),
   ]) {
-    if (isSecure(url)) log.info("serving client traffic securely", { traffic, address: bare(url) });
-    else log.info("serving client traffic insecurely; this is strongly discouraged!", { traffic, address: bare(url) });
+    if (isSecure(url)) log.info("serving client traffic securely", { traffic, address: stripHttpScheme(url) });
+    else log.info("serving client traffic insecurely; this is strongly discouraged!", { traffic, address: stripHttpScheme(url) });
   }
 }
 
-const failed = (failure: MasterFailure, master: EtcdMaster): CliError =>
+const failed = (failure: MasterFailure, master: EtcdMemberConfig): CliError =>
   new CliError(
     OF_FAILURE[failure.code],
     `${failure.message}\ndata directory: ${master.dataDir}`,
@@ -116,12 +116,12 @@ const failed = (failure: MasterFailure, master: EtcdMaster): CliError =>
   );
 
 /** Here etcd's scripts decide: it is warned of and obeyed. */
-function warnOfPlainText({ cluster, name }: EtcdMaster, log: Log): void {
+function warnOfPlainText({ cluster, name }: EtcdMemberConfig, log: Log): void {
   const mine = cluster.masters.find((m) => m.name === name);
   for (const url of [...(mine?.clientUrls ?? []), ...(mine?.peerUrls ?? [])]) {
     const endpoint = endpointOf(url);
     if (endpoint.kind === "tcp" && !endpoint.secure && !isLoopback(endpoint.host))
-      log.warn("plain text off loopback: everybody on this network can read and write everything", { address: bare(url) });
+      log.warn("plain text off loopback: everybody on this network can read and write everything", { address: stripHttpScheme(url) });
   }
 }
 

@@ -12,11 +12,11 @@ import {
 import { nearest, omitUndefined } from "../../lib/base/index.js";
 import { findTargetProcess, killTargetProcess, runOnFaultHit, type TargetProcess } from "../../operations/client-fault/index.js";
 import { CliError, EXIT, type ExitCode } from "../errors.js";
-import { inDirectory } from "../hints.js";
+import { addDataDirToHint } from "../hints.js";
 import type { Out } from "../out.js";
 import { listenForInterrupt } from "../signals.js";
 import { bad, ok, table, warn } from "../style.js";
-import { durationOf, type FaultFlags, running } from "./faults.js";
+import { type FaultFlags, observeRunningCluster, parseDurationFlag } from "./faults.js";
 import { kill } from "./kill.js";
 
 // Implements `trimast fault`, which injects a failure into the requests of one client of a running cluster, to test how
@@ -43,7 +43,7 @@ export async function fault(args: readonly string[], flags: ClientFaultFlags, ou
   if (args.length === 0) return listFaults(flags, out);
   const requestedFault = parseFault(args, flags);
   const victim = findProcessToKill(requestedFault.kind, flags.pid);
-  const { view, dataDir } = await running(flags);
+  const { view, dataDir } = await observeRunningCluster(flags);
   // A fault that kills must be removed when this command is interrupted, so the handlers are installed before it is set.
   const signal = killsClient(requestedFault.kind) || requestedFault.kind === "kill-leader" ? listenForInterrupt() : undefined;
   const activeFault = await setClientFault(view, requestedFault).catch((error: unknown) => {
@@ -67,7 +67,9 @@ export async function fault(args: readonly string[], flags: ClientFaultFlags, ou
       ),
     );
   if (signal !== undefined) return killOnFirstHit({ view, dataDir, fault: activeFault, victim, signal }, out);
-  out.print(inDirectory(`    ${activeFault.hits > 0 ? "it has hit open watches. " : ""}next: trimast clients      trimast heal`, dataDir));
+  out.print(
+    addDataDirToHint(`    ${activeFault.hits > 0 ? "it has hit open watches. " : ""}next: trimast clients      trimast heal`, dataDir),
+  );
   return EXIT.done;
 }
 
@@ -96,7 +98,7 @@ function parseFault([kind = "", ...rest]: readonly string[], flags: ClientFaultF
   const { api, needs } = getFaultDefinition(kind);
   if (flags.user === undefined)
     throw new CliError("TE0001", "--user is required: the client to inject the fault for", { fix: "trimast clients" });
-  const delayMs = needs === "delay" ? durationOf(rest.pop(), "the delay") : undefined;
+  const delayMs = needs === "delay" ? parseDurationFlag(rest.pop(), "the delay") : undefined;
   const [target, extraArgument] = rest;
   if (extraArgument !== undefined)
     throw new CliError("TE0001", `${kind} takes one resource or key, and ${extraArgument} is a second`, { fix: "trimast fault --help" });
@@ -109,7 +111,7 @@ function parseFault([kind = "", ...rest]: readonly string[], flags: ClientFaultF
     kind,
     side: flags.store || api === undefined ? "store" : "api",
     user: flags.user,
-    ...omitUndefined({ target, delayMs, verb: flags.verb, name: flags.object, forMs: durationOf(flags.for, "--for"), ...counts }),
+    ...omitUndefined({ target, delayMs, verb: flags.verb, name: flags.object, forMs: parseDurationFlag(flags.for, "--for"), ...counts }),
   };
 }
 

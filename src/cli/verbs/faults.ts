@@ -17,12 +17,12 @@ export interface FaultFlags {
 
 /** A black hole between the named masters and the others: connections stay open, nothing passes. */
 export async function partition(names: readonly string[], flags: FaultFlags, out: Out): Promise<ExitCode> {
-  const { view, dataDir } = await running(flags);
+  const { view, dataDir } = await observeRunningCluster(flags);
   const cut = namesOrLeader(view, names);
   const rest = view.members.map((m) => m.name).filter((n) => !cut.includes(n));
   if (cut.length === 0 || rest.length === 0)
     throw new CliError("TE0002", "a partition has masters on both sides", { fix: "trimast partition m1" });
-  const forMs = durationOf(flags.for, "--for");
+  const forMs = parseDurationFlag(flags.for, "--for");
   const ends = forMs === undefined ? {} : { forMs };
   await Promise.all([...tell(view, cut, { peers: rest, drop: true, ...ends }), ...tell(view, rest, { peers: cut, drop: true, ...ends })]);
   const until = forMs === undefined ? "" : `, for ${flags.for}`;
@@ -36,10 +36,10 @@ export async function partition(names: readonly string[], flags: FaultFlags, out
 
 /** Everything to and from these masters' peers comes late. */
 export async function slow(names: readonly string[], delay: string, flags: FaultFlags, out: Out): Promise<ExitCode> {
-  const { view, dataDir } = await running(flags);
+  const { view, dataDir } = await observeRunningCluster(flags);
   const slowed = namesOrLeader(view, names);
-  const delayMs = durationOf(delay, "the delay");
-  const forMs = durationOf(flags.for, "--for");
+  const delayMs = parseDurationFlag(delay, "the delay");
+  const forMs = parseDurationFlag(flags.for, "--for");
   await Promise.all(
     tell(view, slowed, { peers: "all", ...(delayMs === undefined ? {} : { delayMs }), ...(forMs === undefined ? {} : { forMs }) }),
   );
@@ -53,7 +53,7 @@ export async function slow(names: readonly string[], delay: string, flags: Fault
 
 /** Cuts the link between two masters. Both still reach all others. */
 export async function cut(ends: readonly [string, string], flags: FaultFlags & { readonly oneWay?: boolean }, out: Out): Promise<ExitCode> {
-  const { view, dataDir } = await running(flags);
+  const { view, dataDir } = await observeRunningCluster(flags);
   const from = resolveName(view, ends[0], ends);
   const to = resolveName(view, ends[1], [from]);
   if (from === to) throw new CliError("TE0002", `a link joins two masters, and both are ${from}`, { fix: "trimast cut m1 m2" });
@@ -78,7 +78,7 @@ export async function disk(who: string, flags: DiskFlags, out: Out): Promise<Exi
   const delayMs = timerOf(flags.slow, "--slow");
   if ((delayMs !== undefined) === (flags.hang === true))
     throw new CliError("TE0002", "a disk is either slow or hangs", { fix: `trimast disk ${who} --slow 300ms, or --hang` });
-  const { view, dataDir } = await running(flags);
+  const { view, dataDir } = await observeRunningCluster(flags);
   const member = chosen(view, who);
   const fault: DiskFault = delayMs === undefined ? { kind: "hang" } : { kind: "slow", delayMs };
   await inject(member, "/faults/disk", { fault, ...endOf(flags) });
@@ -93,7 +93,7 @@ export async function clock(who: string, offset: string, flags: FaultFlags, out:
   if (ms === undefined || ms > Date.now())
     throw new CliError("TE0002", `${offset} is not a jump such as +5m or -90s`, { fix: `trimast clock ${who} +5m` });
   const isBack = offset.startsWith("-");
-  const { view, dataDir } = await running(flags);
+  const { view, dataDir } = await observeRunningCluster(flags);
   const member = chosen(view, who);
   await inject(member, "/faults/clock", { offsetMs: Math.round(isBack ? -ms : ms), ...endOf(flags) });
   const what = `the clock of ${member.name} is ${amount} ${isBack ? "behind" : "ahead"}${untilText(flags)}`;
@@ -104,7 +104,7 @@ const endOf = (flags: FaultFlags): { readonly forMs?: number } => omitUndefined(
 const untilText = (flags: FaultFlags): string => (flags.for === undefined ? "" : `, for ${flags.for}`);
 
 function timerOf(text: string | undefined, what: string): number | undefined {
-  const ms = durationOf(text, what);
+  const ms = parseDurationFlag(text, what);
   if (ms !== undefined && ms > FAULT_MS_MAX) throw new CliError("TE0002", `${what} ${text} is longer than 24 days`);
   return ms;
 }
@@ -120,7 +120,7 @@ async function inject<Path extends keyof FaultRequests>(member: MemberView, path
 
 /** Ends every injected fault. Paused masters are resumed by `resume`, dead ones by `start`. */
 export async function heal(flags: FaultFlags, out: Out): Promise<ExitCode> {
-  const { view, dataDir } = await running(flags);
+  const { view, dataDir } = await observeRunningCluster(flags);
   await Promise.all(
     tell(
       view,
@@ -135,7 +135,7 @@ export async function heal(flags: FaultFlags, out: Out): Promise<ExitCode> {
   return reportFault("no injected faults any more", "trimast status", recovered ?? (await observeLocalCluster(dataDir)), out);
 }
 
-export async function running(flags: FaultFlags): Promise<{ readonly view: ClusterView; readonly dataDir: string }> {
+export async function observeRunningCluster(flags: FaultFlags): Promise<{ readonly view: ClusterView; readonly dataDir: string }> {
   const dataDir = dataDirOf(flags.dataDir, process.env);
   const view = await observeLocalCluster(dataDir);
   if (!view.members.some((m) => m.state === "running"))
@@ -152,7 +152,7 @@ function tell(view: ClusterView, names: readonly string[], request: FaultRequest
   return view.members.filter(answering).map((m) => controlPost(m.process?.socket ?? "", "/faults", request));
 }
 
-export function durationOf(text: string | undefined, what: string): number | undefined {
+export function parseDurationFlag(text: string | undefined, what: string): number | undefined {
   if (text === undefined) return undefined;
   const ms = parseDuration(text);
   if (ms === undefined)

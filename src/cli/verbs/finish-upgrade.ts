@@ -3,11 +3,11 @@ import { requireClusterFile } from "../../operations/observe/index.js";
 import { raiseClusterVersion, type Versions } from "../../operations/upgrade/index.js";
 import { promptForConfirmation } from "../confirm.js";
 import { CliError, EXIT, type ExitCode } from "../errors.js";
-import { endpointsOf, type KvFlags, remotesFor } from "../kv/kv.js";
+import { createClientOptionsFactory, type KvFlags, resolveStoreEndpoints } from "../kv/kv.js";
 import type { Out } from "../out.js";
 import { dataDirOf } from "../resolve.js";
 import { ok, warn } from "../style.js";
-import { durationOf } from "./faults.js";
+import { parseDurationFlag } from "./faults.js";
 
 export interface FinishUpgradeFlags extends KvFlags {
   readonly yes?: boolean;
@@ -23,9 +23,9 @@ export async function finishUpgrade(flags: FinishUpgradeFlags, out: Out): Promis
   // Require explicit endpoints or a local cluster. The upgrade cannot be undone, and etcd's default address might belong
   // to another cluster.
   if (readFlagOrEnv(flags.endpoints, "endpoints", process.env) === undefined) requireClusterFile(dataDirOf(flags.dataDir, process.env));
-  const endpoints = endpointsOf(flags);
-  const timeoutMs = durationOf(flags.timeout, "--timeout");
-  const optionsFor = remotesFor(flags);
+  const endpoints = resolveStoreEndpoints(flags);
+  const timeoutMs = parseDurationFlag(flags.timeout, "--timeout");
+  const optionsFor = createClientOptionsFactory(flags);
   const members = endpoints.map((endpoint) => optionsFor([endpoint]));
   const result = await raiseClusterVersion({
     members,

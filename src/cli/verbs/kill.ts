@@ -5,7 +5,7 @@ import { fixFor } from "../../cluster/settings/index.js";
 import { splitNodeAndMasterNames } from "../../operations/lifecycle/index.js";
 import { observeLocalCluster, requireClusterFile, requireLocalProcess, requireMasterName } from "../../operations/observe/index.js";
 import { CliError, EXIT, type ExitCode } from "../errors.js";
-import { inDirectory } from "../hints.js";
+import { addDataDirToHint } from "../hints.js";
 import { FAILOVER_TIMEOUT_MS } from "../limits.js";
 import { killOne } from "../nodes/container-nodes.js";
 import type { Out } from "../out.js";
@@ -137,6 +137,6 @@ async function signalMaster(who: string, flags: KillFlags, out: Out, move: Move)
 export function reportFault(what: string, undo: string, view: ClusterView, out: Out): ExitCode {
   out.print(ok(out.style, what));
   for (const line of quorumLines(out.style, view)) out.print(line);
-  out.print(`    next: ${inDirectory(undo, view.dataDir)}`);
+  out.print(`    next: ${addDataDirToHint(undo, view.dataDir)}`);
   return EXIT.done;
 }

@@ -3,13 +3,13 @@ import { pkiDirectory } from "../../cluster/directory/index.js";
 import { adminAccess, apiNames, kubeconfigPath, kubeconfigText, namesHost, readPki } from "../../cluster/pki/index.js";
 import { fixFor, parseDuration } from "../../cluster/settings/index.js";
 import { createOnce, httpsTransport, isNotFound, RestClient, readKubeconfig } from "../../kube/client/index.js";
-import { placeOfUrl } from "../../lib/base/index.js";
+import { parseHostAndPort } from "../../lib/base/index.js";
 import { createNodeClock } from "../../lib/host/node/index.js";
 import { issue, privateKeyPems } from "../../lib/pki/index.js";
 import { OperationError } from "../../operations/base/index.js";
 import { requireClusterFile, runningKubeconfig } from "../../operations/observe/index.js";
 import { CliError, EXIT, type ExitCode } from "../errors.js";
-import { inDirectory } from "../hints.js";
+import { addDataDirToHint } from "../hints.js";
 import type { Out } from "../out.js";
 import { dataDirOf } from "../resolve.js";
 import { ok, warn } from "../style.js";
@@ -73,7 +73,7 @@ export async function kubeconfig(flags: KubeconfigFlags, out: Out): Promise<Exit
 
 /** Throws unless the API's serving certificates are valid for the host in `--server`. */
 function checkServer(dataDir: string, server: string): void {
-  const { host } = placeOfUrl(new URL(server).origin);
+  const { host } = parseHostAndPort(new URL(server).origin);
   const names = new Set(apiNames(dataDir, requireClusterFile(dataDir).spec));
   if (names.has(host) || namesHost(new X509Certificate(readPki(dataDir).serverCert), host)) return;
   throw new CliError("TE0002", `--server ${server}: the API's certificates are for ${[...names].join(", ")}`, {
@@ -149,7 +149,7 @@ async function createRoleBinding({ dataDir, role, namespace, group, binding, unt
   } catch (error) {
     if (error instanceof CliError || error instanceof OperationError) throw error;
     throw new CliError("TE0113", `cannot create the binding at ${access.server}: ${(error as Error).message}`, {
-      fix: inDirectory("trimast status", dataDir),
+      fix: addDataDirToHint("trimast status", dataDir),
     });
   } finally {
     client.close();

@@ -1,6 +1,6 @@
 import { readClusterFile } from "../../cluster/directory/index.js";
 import { apiAddress } from "../../cluster/pki/index.js";
-import { placeOfUrl } from "../../lib/base/index.js";
+import { parseHostAndPort } from "../../lib/base/index.js";
 import { buildNoProxyVariables } from "../../lib/host/proxy/index.js";
 import { existingKubeconfig, runningKubeconfig } from "../../operations/observe/index.js";
 import { CliError, EXIT, type ExitCode } from "../errors.js";
@@ -14,7 +14,7 @@ function apiHostsOf(dataDir: string): readonly string[] {
   try {
     const spec = readClusterFile(dataDir)?.spec;
     const urls = spec?.masters.flatMap((master) => [apiAddress(spec, master), apiAddress({}, master)]) ?? [];
-    return urls.flatMap((url) => (url === undefined ? [] : [placeOfUrl(url).host]));
+    return urls.flatMap((url) => (url === undefined ? [] : [parseHostAndPort(url).host]));
   } catch {
     // The commands that need no server also work with an unreadable cluster.json. The others have reported it by now.
     return [];

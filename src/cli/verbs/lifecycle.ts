@@ -5,9 +5,9 @@ import { escapeControls } from "../../lib/base/index.js";
 import { type DeleteOptions, deleteClusterFiles, resetCluster, startCluster, stopCluster } from "../../operations/lifecycle/index.js";
 import { promptForConfirmation } from "../confirm.js";
 import { CliError, EXIT, type ExitCode } from "../errors.js";
-import { inDirectory } from "../hints.js";
+import { addDataDirToHint } from "../hints.js";
 import type { Out } from "../out.js";
-import { ownDataDirOf } from "../resolve.js";
+import { resolveNonServiceDataDir } from "../resolve.js";
 import { printStartEvents } from "../start-events.js";
 import { ok, warn } from "../style.js";
 
@@ -18,7 +18,7 @@ export interface LifeFlags {
   readonly yes?: boolean;
 }
 
-const dataDirIn = (flags: LifeFlags): string => ownDataDirOf(flags.dataDir, process.env);
+const dataDirIn = (flags: LifeFlags): string => resolveNonServiceDataDir(flags.dataDir, process.env);
 
 export async function start(names: readonly string[], flags: LifeFlags, out: Out): Promise<ExitCode> {
   const dataDir = dataDirIn(flags);
@@ -31,7 +31,7 @@ export async function down(flags: LifeFlags, out: Out): Promise<ExitCode> {
   const stopped = await stopCluster(dataDir, printStartEvents(dataDir, out));
   if (stopped === 0) out.print(ok(out.style, `nothing runs in ${dataDir}`));
   else out.print(ok(out.style, `${stopped} master${stopped === 1 ? "" : "s"} stopped, data kept in ${dataDir}`));
-  out.print(inDirectory(`    next: ${advise("stopped", detectClusterKind(dataDir))}`, dataDir));
+  out.print(addDataDirToHint(`    next: ${advise("stopped", detectClusterKind(dataDir))}`, dataDir));
   return EXIT.done;
 }
 
@@ -54,7 +54,7 @@ export async function reset(flags: LifeFlags, out: Out): Promise<ExitCode> {
   const how = stopped > 0 ? ` (${stopped} master${stopped === 1 ? "" : "s"} stopped)` : "";
   out.print(ok(out.style, describeDeletion(`${dataDir}${how}`, kept)));
   if (volumes.length > 0) out.print(ok(out.style, `deleted ${listVolumes(volumes)}`));
-  out.print(inDirectory("    next: trimast up", dataDir));
+  out.print(addDataDirToHint("    next: trimast up", dataDir));
   return EXIT.done;
 }
 

@@ -27,8 +27,8 @@ import {
 import { CliError, type ExitCode, OF_FAILURE, toCliError } from "../errors.js";
 import { shellQuote } from "../hints.js";
 import type { Out } from "../out.js";
-import { bare } from "../printers.js";
-import { ownDataDirOf } from "../resolve.js";
+import { stripHttpScheme } from "../printers.js";
+import { resolveNonServiceDataDir } from "../resolve.js";
 import { type ResolvedSettings, resolveMasterSettings, type SettingFlags, withStartedBy } from "../settings.js";
 import { printWarnings } from "../warnings.js";
 import { CLUSTER_TLS_FIX } from "./certs.js";
@@ -48,7 +48,7 @@ interface Planned extends ResolvedSettings {
 
 /** One master in the foreground: how it runs under systemd, in a container, or across machines. */
 export async function master(flags: MasterFlags, out: Out): Promise<ExitCode> {
-  const dataDir = ownDataDirOf(flags.dataDir, process.env);
+  const dataDir = resolveNonServiceDataDir(flags.dataDir, process.env);
   throwIfRestoreUnfinished(dataDir);
   const planned = await plan(dataDir, flags);
   const { name } = planned.mine;
@@ -108,7 +108,7 @@ async function plan(dataDir: string, flags: MasterFlags): Promise<Planned> {
   );
   const outside = offLoopback([mine])[0];
   if (outside !== undefined)
-    throw new CliError("TE0102", `${bare(outside)} of ${name} in ${from} is not a loopback address`, { fix: CLUSTER_TLS_FIX });
+    throw new CliError("TE0102", `${stripHttpScheme(outside)} of ${name} in ${from} is not a loopback address`, { fix: CLUSTER_TLS_FIX });
   await checkNewSettings({ ...spec, masters: [mine] }, stored?.spec);
   return { ...settled, mine, spread: hasRemoteMasters(spec, mine) };
 }

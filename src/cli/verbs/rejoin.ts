@@ -3,14 +3,14 @@ import { readFlagOrEnv } from "../../cluster/settings/index.js";
 import { type RejoinEvent, rejoinMaster } from "../../operations/rejoin/index.js";
 import { EXIT, type ExitCode } from "../errors.js";
 import { shellQuote } from "../hints.js";
-import { type KvFlags, userOf } from "../kv/kv.js";
+import { type KvFlags, readStoreCredentials } from "../kv/kv.js";
 import { KV_TIMEOUT_MS } from "../limits.js";
 import type { Out } from "../out.js";
-import { ownDataDirOf } from "../resolve.js";
+import { resolveNonServiceDataDir } from "../resolve.js";
 import { resolveMasterSettings } from "../settings.js";
 import { printStartEvents } from "../start-events.js";
 import { ok } from "../style.js";
-import { durationOf } from "./faults.js";
+import { parseDurationFlag } from "./faults.js";
 
 export interface RejoinFlags extends KvFlags {
   readonly config?: string;
@@ -21,7 +21,7 @@ export interface RejoinFlags extends KvFlags {
  * member remove` followed by `member add`. The old data is moved aside.
  */
 export async function rejoin(name: string, flags: RejoinFlags, out: Out): Promise<ExitCode> {
-  const dataDir = ownDataDirOf(flags.dataDir, process.env);
+  const dataDir = resolveNonServiceDataDir(flags.dataDir, process.env);
   const isConfigured = readFlagOrEnv(flags.config, "config", process.env) !== undefined;
   const { isStarted } = await rejoinMaster({
     dataDir,
@@ -33,8 +33,8 @@ export async function rejoin(name: string, flags: RejoinFlags, out: Out): Promis
       ?.value.split(",")
       .map((url) => url.trim()),
     tls: flags,
-    user: userOf(flags),
-    timeoutMs: durationOf(flags.timeout, "--timeout") ?? KV_TIMEOUT_MS,
+    user: readStoreCredentials(flags),
+    timeoutMs: parseDurationFlag(flags.timeout, "--timeout") ?? KV_TIMEOUT_MS,
     report: (event) => printEvent(event, { name, dataDir }, out),
   });
   if (isStarted) return EXIT.done;

@@ -4,12 +4,12 @@ import type { Phase, RotationKind } from "../../master/rotation/index.js";
 import { requireClusterFile } from "../../operations/observe/index.js";
 import { type RotationEvent, rotateKeys, type WaitReason } from "../../operations/rotate/index.js";
 import { CliError, EXIT, type ExitCode } from "../errors.js";
-import { inDirectory } from "../hints.js";
-import { endpointsOf, type KvFlags, remotesFor } from "../kv/kv.js";
+import { addDataDirToHint } from "../hints.js";
+import { createClientOptionsFactory, type KvFlags, resolveStoreEndpoints } from "../kv/kv.js";
 import type { Out } from "../out.js";
 import { dataDirOf } from "../resolve.js";
 import { ok, warn } from "../style.js";
-import { durationOf } from "./faults.js";
+import { parseDurationFlag } from "./faults.js";
 
 // Implements `trimast rotate tokens` and `trimast rotate authority`, which replace the key that signs service account
 // tokens, or the CAs, while the cluster runs. A rotation has three phases: everything first trusts the new keys, then
@@ -43,15 +43,15 @@ const PHASE_RESULTS: Readonly<Record<RotationKind, Readonly<Record<Phase, string
  */
 export async function rotate(kind: RotationKind, flags: RotateFlags, out: Out): Promise<ExitCode> {
   const dataDir = dataDirOf(flags.dataDir, process.env);
-  const [graceMs, timeoutMs = 0] = [durationOf(flags.grace, "--grace"), durationOf(flags.timeout, "--timeout")];
+  const [graceMs, timeoutMs = 0] = [parseDurationFlag(flags.grace, "--grace"), parseDurationFlag(flags.timeout, "--timeout")];
   requireClusterFile(dataDir);
-  const endpoints = endpointsOf(flags);
-  const resumeCommand = inDirectory(`trimast rotate ${kind}`, flags.dataDir);
+  const endpoints = resolveStoreEndpoints(flags);
+  const resumeCommand = addDataDirToHint(`trimast rotate ${kind}`, flags.dataDir);
   const outcome = await rotateKeys({
     ...{ dataDir, kind, graceMs, timeoutMs, endpoints },
     until: flags.until ?? "drop",
     skippedNodes: flags.skipNode ?? [],
-    buildClientOptions: remotesFor(flags),
+    buildClientOptions: createClientOptionsFactory(flags),
     clock: createNodeClock(),
     report: (event) => out.print(describeEvent(event, kind, out)),
   });

@@ -18,7 +18,7 @@ import {
 import { homedir } from "node:os";
 import { delimiter, dirname, join, resolve } from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
-import { isSpecialFile, writeFailureOf } from "../../lib/host/folders/index.js";
+import { classifyWriteFailure, isSpecialFile } from "../../lib/host/folders/index.js";
 
 // The rules of client-go's ModifyConfig, so that kubectl, kind and this program can change the same files at once.
 
@@ -77,7 +77,7 @@ export async function whileLocked<T>(files: readonly string[], work: () => Promi
 const unlessReadOnly =
   (file: string, files: readonly string[]) =>
   (error: unknown): readonly string[] => {
-    if (file === fileForNew(files) || writeFailureOf(error) !== "notWritable") throw error;
+    if (file === fileForNew(files) || classifyWriteFailure(error) !== "notWritable") throw error;
     return [];
   };
 

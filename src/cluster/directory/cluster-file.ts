@@ -3,7 +3,7 @@ import { dirname } from "node:path";
 import { errnoName } from "../../lib/host/folders/index.js";
 import { formatRef, parseRef, refOf, stateOf } from "../../lib/host/process/index.js";
 import { DIRECTORY_MODE, FILE_LOCK_HELD_MS_MAX, FILE_LOCK_RETRY_MS, FILE_LOCK_WAIT_MS, FILE_MODE } from "../limits/index.js";
-import { withDirectory, withoutOriginalProcesses } from "./copies.js";
+import { withDirectory, withoutOriginalProcesses } from "./copied-directory.js";
 import { replaceFile } from "./durable-file.js";
 import { type ClusterFile, type ComponentProcess, formatFor, type MasterProcess, refuseLaterFormat } from "./formats.js";
 import type { NodeRange } from "./node-groups.js";

@@ -13,7 +13,7 @@ export {
   withMaster,
   withoutSupervisor,
 } from "./cluster-file.js";
-export { withoutOriginalProcesses } from "./copies.js";
+export { withoutOriginalProcesses } from "./copied-directory.js";
 export { watchForDirectoryRemoval } from "./directory-gone.js";
 export { replaceFile, syncDirectory } from "./durable-file.js";
 export { type ClusterFile, type ComponentProcess, type MasterProcess, requestLimitWarning } from "./formats.js";
@@ -34,7 +34,7 @@ export {
   readMachineFile,
   writeMachineFile,
 } from "./machine-file.js";
-export { hasRemoteMasters, hostsOf, isEverywhere, isNetworkedCluster, isRemoteMaster } from "./machines.js";
+export { hasRemoteMasters, isEverywhere, isNetworkedCluster, isRemoteMaster, listMasterHosts } from "./machines.js";
 export {
   ANY,
   claimName,
@@ -79,8 +79,8 @@ export {
 } from "./paths.js";
 export { isAlive, isPidAmbiguous, killGroup, ownProcess, processState, signal } from "./process-state.js";
 export { findMasters } from "./rebuild.js";
-export { DirectoryNotEmpty, RestoreTransaction } from "./restoration.js";
-export { readMarker, throwIfRestoreUnfinished } from "./restore-mark.js";
+export { readMarker, throwIfRestoreUnfinished } from "./restore-marker.js";
+export { DirectoryNotEmpty, RestoreTransaction } from "./restore-transaction.js";
 export { DirectoryLocked, FrontRefused, MasterFailed, MastersEnded, NotReadyInTime, StartRefused } from "./start-failures.js";
 export {
   hasLostData,
@@ -93,5 +93,5 @@ export {
   startRecordPath,
   throwIfDataLost,
   writeStartRecord,
-} from "./started.js";
+} from "./start-record.js";
 export { claimsFolder, type LocalVolume, listVolumes, localVolumes } from "./volumes.js";

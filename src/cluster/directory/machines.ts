@@ -9,7 +9,7 @@ import { masterDirectory } from "./paths.js";
 export const isEverywhere = (host: string): boolean => host === "0.0.0.0" || host === "::";
 
 /** Names and addresses by which a master is reached. */
-export function hostsOf(master: MasterSpec): readonly string[] {
+export function listMasterHosts(master: MasterSpec): readonly string[] {
   const { clientUrls, advertiseClientUrls, peerUrls, advertisePeerUrls, apiUrl } = master;
   const urls = [...clientUrls, ...advertiseClientUrls, ...peerUrls, ...advertisePeerUrls, ...(apiUrl === undefined ? [] : [apiUrl])];
   const hosts = urls.map(endpointOf).flatMap((at) => (at.kind === "tcp" ? [at.host] : []));
@@ -18,8 +18,8 @@ export function hostsOf(master: MasterSpec): readonly string[] {
 
 /** Whether masters of the cluster run on other machines than this one. */
 export function hasRemoteMasters({ masters }: ClusterSpec, mine: MasterSpec): boolean {
-  const own = new Set(hostsOf(mine));
-  return masters.some((m) => m.name !== mine.name && hostsOf(m).some((host) => !isLoopback(host) && !own.has(host)));
+  const own = new Set(listMasterHosts(mine));
+  return masters.some((m) => m.name !== mine.name && listMasterHosts(m).some((host) => !isLoopback(host) && !own.has(host)));
 }
 
 /** Whether other machines can be members. The configuration may name one master alone, which others have joined. */

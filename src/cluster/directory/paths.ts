@@ -14,7 +14,7 @@ export const isSchedulerCopy = (file: string): boolean =>
 export const masterDirectory = (dataDir: string, name: string): string => join(dataDir, name);
 export { IDENTITY_FILE, REMOVED_FILE } from "../../store/etcd/decision/index.js";
 /** This file exists in a cluster's or a member's directory while a restore is unfinished there. */
-export const RESTORE_MARK = "restoring";
+export const RESTORE_MARKER_FILE = "restoring";
 /** A restore writes to this folder of a member's directory before it moves the files into place. */
 export const STAGING_FOLDER = "restoring.new";
 export const logDirectory = (dataDir: string): string => join(dataDir, "logs");

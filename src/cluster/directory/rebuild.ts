@@ -2,7 +2,7 @@ import { readdirSync, readFileSync, statSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { parseRef } from "../../lib/host/process/index.js";
 import type { ClusterSpec, MasterArguments } from "../settings/index.js";
-import { isOtherDirectory } from "./copies.js";
+import { isOtherDirectory } from "./copied-directory.js";
 import type { ClusterFile, MasterProcess } from "./formats.js";
 import { hasTrimastWal } from "./owned.js";
 import { argumentsPath, clusterFilePath, controlSocketPath, masterDirectory } from "./paths.js";

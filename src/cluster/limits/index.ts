@@ -78,6 +78,6 @@ export const REQUEST_BYTES_SETTING_MAX = 64 * 1024 * 1024;
 export const DIRECTORY_POLL_MS = 1_000;
 
 /** A restore raises the revision by this much. Kubernetes' manual suggests the value, which exceeds what a cluster writes between two backups. */
-export const KUBERNETES_BUMP = 1_000_000_000;
+export const RESTORE_REVISION_BUMP = 1_000_000_000;
 /** A control socket in the temporary directory is recreated within this time after it was deleted. */
 export const SOCKET_LOOK_MS = 250;

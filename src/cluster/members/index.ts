@@ -6,12 +6,12 @@ export {
   observeClients,
   setClientFault,
 } from "./client-faults.js";
-export { addRemoteStatuses, type FetchMemberStatus } from "./everywhere.js";
 export { MasterEnded, MasterStuck, restartMasters, startHere, startMasters, stopMasterProcesses } from "./life.js";
 export { EXIT_TIMEOUT_MS, STATUS_TIMEOUT_MS } from "./limits.js";
-export { findLinkProblems } from "./links.js";
+export { findLinkProblems } from "./link-problems.js";
 export { brokenNow, type Fault, faultsIn, observeMembers, statusOf } from "./observe.js";
 export { pause, pollUntil } from "./poll.js";
 export { checkSafeToStop, clusterMembers, computeQuorum, hasQuorum, isUnreachableRemote, majority, verdictOf } from "./quorum.js";
-export { replicationLag } from "./store-faults.js";
+export { addRemoteStatuses, type FetchMemberStatus } from "./remote-statuses.js";
+export { replicationLag } from "./store-problems.js";
 export type { ClusterView, MemberState, MemberView, Quorum } from "./view.js";

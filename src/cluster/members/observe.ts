@@ -15,15 +15,15 @@ import {
 } from "../directory/index.js";
 import { containerNodes, getNodeView, type ProcessPlan, processPlans } from "../processes/index.js";
 import { advise, type ClusterKind, type ClusterSpec } from "../settings/index.js";
-import { findBackupProblems } from "./backup-faults.js";
+import { findBackupProblems } from "./backup-problems.js";
 import { describeClientFault, listClientFaults } from "./client-faults.js";
-import { findClockProblems } from "./clock-faults.js";
+import { findClockProblems } from "./clock-problems.js";
 import { findDeadlockProblems } from "./deadlock.js";
 import { FREE_DISK_BYTES_MIN, STATUS_TIMEOUT_MS } from "./limits.js";
-import { describeLinkProblems, findLinkProblems } from "./links.js";
+import { describeLinkProblems, findLinkProblems } from "./link-problems.js";
 import { clusterMembers, computeQuorum, hasQuorum, isSameMember, isUnreachableRemote } from "./quorum.js";
-import { findSplitBrainProblems } from "./rival-faults.js";
-import { findStoreProblems } from "./store-faults.js";
+import { findSplitBrainProblems } from "./split-brain.js";
+import { findStoreProblems } from "./store-problems.js";
 import type { ClusterProblem, ClusterView, MemberView } from "./view.js";
 
 /** Asks all masters of this machine how they are. */

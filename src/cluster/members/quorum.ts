@@ -1,5 +1,5 @@
 import type { ClusterMember } from "../control/index.js";
-import { diagnoseLink } from "./links.js";
+import { diagnoseLink } from "./link-problems.js";
 import type { MemberView, Quorum } from "./view.js";
 
 export const majority = (members: number): number => Math.floor(members / 2) + 1;

@@ -16,7 +16,7 @@ export {
 export { ensurePki, type Pki, readPki, signerOf, temporaryPki } from "./pki.js";
 export { isValidForAtLeast, KeyDamaged, namesHost } from "./pki-files.js";
 export {
-  firstExpiry,
+  findEarliestExpiry,
   futureNotBefore,
   prepareOwnCertificates,
   renewIfDue,

@@ -4,9 +4,9 @@ import { join } from "node:path";
 import { endpointOf } from "../../lib/host/index.js";
 import { type Issued, issue, type Lifetime } from "../../lib/pki/index.js";
 import {
-  hostsOf,
   isEverywhere,
   isMachineDirectory,
+  listMasterHosts,
   pkiDirectory,
   readClusterFile,
   replaceFile,
@@ -31,7 +31,7 @@ const usesClusterTls = ({ tls }: MasterSpec): boolean => tls?.client?.kind === "
 /** Names and addresses that the certificates of these masters must contain. */
 function namesOf({ front }: Pick<ClusterSpec, "front">, masters: readonly MasterSpec[]): readonly string[] {
   const shared = front === undefined ? undefined : endpointOf(front);
-  const names = [...masters.flatMap(hostsOf), ...(shared?.kind === "tcp" && !isEverywhere(shared.host) ? [shared.host] : [])];
+  const names = [...masters.flatMap(listMasterHosts), ...(shared?.kind === "tcp" && !isEverywhere(shared.host) ? [shared.host] : [])];
   return [...new Set(names)];
 }
 
@@ -45,7 +45,7 @@ export function apiAddress({ front }: Pick<ClusterSpec, "front">, master: Master
   const url = front ?? master.apiUrl;
   const at = url === undefined ? undefined : endpointOf(url);
   if (at?.kind !== "tcp" || !isEverywhere(at.host)) return url;
-  const host = hostsOf(master).find((h) => !isLoopback(h)) ?? "127.0.0.1";
+  const host = listMasterHosts(master).find((h) => !isLoopback(h)) ?? "127.0.0.1";
   return `https://${isIP(host) === 6 ? `[${host}]` : host}:${at.port}`;
 }
 

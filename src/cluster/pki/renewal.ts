@@ -42,7 +42,7 @@ const countDueForRenewal = (directory: string): number =>
  * Returns the earliest expiry of this machine's certificates. Returns undefined if there are no certificates, or if they
  * cannot be read.
  */
-export function firstExpiry(dataDir: string): Date | undefined {
+export function findEarliestExpiry(dataDir: string): Date | undefined {
   try {
     const expiries = readCertificates(pkiDirectory(dataDir)).flatMap((cert) => (cert === undefined ? [] : [Date.parse(cert.validTo)]));
     return expiries.length === 0 ? undefined : new Date(Math.min(...expiries));

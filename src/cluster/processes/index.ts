@@ -3,7 +3,7 @@ export type { ContainerNode, NodeView } from "./container-nodes.js";
 export { containerNodeNames, containerNodes, getNodeView, NODES_FOLDER } from "./container-nodes.js";
 export { DASHBOARD_URL, dashboardLink } from "./dashboard.js";
 export { connectedMajority, type Links, linksOf, mastersDown } from "./links.js";
-export { NODE_ANNOTATIONS, WORKER_VARIABLE } from "./node-reports.js";
+export { NODE_ANNOTATIONS, WORKER_VARIABLE } from "./node-annotations.js";
 export { addNodeGroup, forgetNodeGroups, type NodesArguments, nodeGroupsOf, nodesPlan } from "./nodes.js";
 export { keepOwnLogShort } from "./own-log.js";
 export {

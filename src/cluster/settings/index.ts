@@ -31,8 +31,8 @@ export {
   pickSecuritySettings,
   type SettingsChange,
 } from "./protections.js";
-export { kubeconfigExportCommand, shellQuote } from "./quoted.js";
 export { type Resolution, resolveSpec, type SpecSources } from "./resolve.js";
+export { kubeconfigExportCommand, shellQuote } from "./shell-quote.js";
 export {
   CLUSTER_NAMES,
   defaultClusterSpec,

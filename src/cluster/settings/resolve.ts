@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from "node:util";
-import { placeOfUrl } from "../../lib/base/index.js";
+import { parseHostAndPort } from "../../lib/base/index.js";
 import { type Addresses, hasSecurePeers, resolveRestartAddresses } from "./addresses.js";
 import { COMPONENTS, ROLES } from "./components.js";
 import { changedKeys } from "./effective.js";
@@ -207,7 +207,7 @@ const UP_ONLY_KEYS: readonly LayerKey[] = ["nodes", "runtime", "containerNodes"]
 function addressWarnings({ command, requested }: SpecSources, spec: ClusterSpec, ports: Provenance["ports"]): readonly string[] {
   const { front } = requested;
   const masterCount = requested.masters.length;
-  const hostOf = (url: string | undefined): string => (url === undefined ? "localhost" : placeOfUrl(url).host);
+  const hostOf = (url: string | undefined): string => (url === undefined ? "localhost" : parseHostAndPort(url).host);
   return [
     ports === undefined &&
       "the masters keep the data directory's addresses, which differ from the file's   fix: add --ports auto, if that is intended",

@@ -1,8 +1,8 @@
 import { isIP } from "node:net";
 import { homedir } from "node:os";
 import { dirname, join, resolve } from "node:path";
-import { placeOfUrl } from "../../lib/base/index.js";
-import { parseIp, plainBytes } from "../../lib/base/ip/index.js";
+import { parseHostAndPort } from "../../lib/base/index.js";
+import { parseIp, unmappedBytes } from "../../lib/base/ip/index.js";
 import { CIPHER_SUITES, type TlsVersion } from "../../lib/host/index.js";
 import { REQUEST_BYTES_SETTING_MAX } from "../limits/index.js";
 import { ROLES, type Role, refuseRoles } from "./components.js";
@@ -123,7 +123,7 @@ export const loopbackAddress = single({ type: "string", pattern: `^off$|${ADDRES
   const at = address.read(value, from);
   if (typeof at !== "string") return at ?? new Refusal("write host:port");
   const url = withScheme(at, "http");
-  return isLoopback(placeOfUrl(url).host) && url.startsWith("http:")
+  return isLoopback(parseHostAndPort(url).host) && url.startsWith("http:")
     ? url
     : new Refusal(`${value}: write a port of this machine, such as 127.0.0.1:6480, or off`);
 });
@@ -140,7 +140,7 @@ export const someOf = (choices: readonly string[]): ValueType<readonly string[]>
 function isHost(host: string): boolean {
   const ip = isIP(host) === 0 ? undefined : parseIp(host);
   // A listener on the unspecified address, however it is spelled, would accept connections on every interface.
-  if (ip !== undefined) return plainBytes(ip).some((byte) => byte !== 0);
+  if (ip !== undefined) return unmappedBytes(ip).some((byte) => byte !== 0);
   return host.length <= 253 && host.split(".").every((label) => DNS_LABEL.test(label)) && URL.canParse(`https://${host}`);
 }
 export const hosts = commaList<readonly string[]>(TEXTS, (written) => {

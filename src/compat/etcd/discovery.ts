@@ -5,7 +5,7 @@ import { endpointOf, type Log } from "../../lib/host/index.js";
 import { OperationError } from "../../operations/base/index.js";
 import { type EtcdApi, prefixEnd, putRequest, rangeRequest } from "../../store/etcd/api/index.js";
 import { type EtcdSettings, listOf } from "./flags.js";
-import { DEFAULT_PEER, nameOf } from "./master.js";
+import { DEFAULT_PEER, nameOf } from "./member-config.js";
 import { urlsOfRecords } from "./srv-records.js";
 import { remoteTlsOf } from "./tls.js";
 

@@ -6,7 +6,7 @@ import { clientEndpoints } from "./client-records.js";
 import { commandFlags } from "./command-flags.js";
 import { listOf } from "./flags.js";
 import { etcdLog } from "./log.js";
-import { servingOf } from "./master.js";
+import { servingOf } from "./member-config.js";
 import { serviceManager } from "./service-manager.js";
 import { remoteTlsOf, tlsOf } from "./tls.js";
 

@@ -5,7 +5,7 @@ import type { Log } from "../../lib/host/index.js";
 import { refuseForeignMember } from "../../operations/start/index.js";
 import { discoverCluster } from "./discovery.js";
 import type { EtcdSettings } from "./flags.js";
-import { dataDirOf, type EtcdMaster, etcdMaster } from "./master.js";
+import { buildMemberConfig, dataDirOf, type EtcdMemberConfig } from "./member-config.js";
 import { linkWalDirectory } from "./wal-directory.js";
 
 /**
@@ -13,14 +13,14 @@ import { linkWalDirectory } from "./wal-directory.js";
  * checks its data directory, and returns the configuration. The link to `--wal-dir` is written only after all checks
  * have passed.
  */
-export async function prepareMember(settings: EtcdSettings, log: Log): Promise<EtcdMaster> {
+export async function prepareMember(settings: EtcdSettings, log: Log): Promise<EtcdMemberConfig> {
   throwIfRestoreUnfinished(dataDirOf(settings));
   // Like etcd, skip discovery and ignore the --initial-* flags if the member already has a WAL.
-  const master = etcdMaster(existsSync(resolve(dataDirOf(settings), "wal")) ? settings : await discoverCluster(settings, log));
+  const memberConfig = buildMemberConfig(existsSync(resolve(dataDirOf(settings), "wal")) ? settings : await discoverCluster(settings, log));
   // Throw if the directory has no Trimast WAL yet, but contains a real etcd's data or unrelated files.
-  refuseForeignMember(master.dataDir, master.cluster);
+  refuseForeignMember(memberConfig.dataDir, memberConfig.cluster);
   const walDir = settings.get("wal-dir");
   // Link the data directory's WAL to the requested directory.
-  if (walDir) linkWalDirectory(master.dataDir, walDir);
-  return master;
+  if (walDir) linkWalDirectory(memberConfig.dataDir, walDir);
+  return memberConfig;
 }

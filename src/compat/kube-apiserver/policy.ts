@@ -11,7 +11,7 @@ import {
 import { readKubeconfig } from "../../kube/client/index.js";
 import type { Host } from "../../lib/host/index.js";
 import { readText } from "../../lib/host/text/index.js";
-import { admissionOf } from "../../master/process/index.js";
+import { readAdmissionConfig } from "../../master/process/index.js";
 import { FLAGS, FlagError, type FlagName, type Flags } from "../apiserver-flags/index.js";
 import { attributeToFlag, readChoice, readFileFlag, readNumberInRange } from "./values.js";
 
@@ -81,7 +81,7 @@ export function buildAdmission(flags: Flags): Admission {
   const config = flags.text("admission-control-config-file");
   const { enabled, disabled } = resolvePlugins(flags);
   const admission = attributeToFlag("admission-control-config-file", () =>
-    admissionOf({
+    readAdmissionConfig({
       enableAdmissionPlugins: enabled,
       disableAdmissionPlugins: disabled,
       ...(config === "" ? {} : { admissionConfig: config }),

@@ -3,7 +3,7 @@ import { encodeProtobuf, encodeYaml } from "../../kube/schema/index.js";
 import { utf8, utf8Text } from "../../lib/base/index.js";
 import { type ApiResponse, JSON_TYPE } from "./chain/index.js";
 import type { PathHandler } from "./server.js";
-import { kindOf, MEDIA_TYPES, negotiate } from "./verbs/index.js";
+import { findKindSchema, MEDIA_TYPES, negotiate } from "./verbs/index.js";
 
 /** Discovery documents are made as JSON. This returns them in the format that the client reads, or throws 406. */
 export const inClientsFormat =
@@ -19,6 +19,6 @@ function converted(answer: Extract<ApiResponse, { kind: "bytes" }>, format: "yam
   const document = JSON.parse(answer.body.map((bytes) => utf8Text(bytes)).join("")) as Json;
   // The list of core versions is the one document without a version of its own.
   const object = { apiVersion: "v1", ...(document as object) } as KubeObject;
-  const body = format === "yaml" ? utf8(encodeYaml(document)) : encodeProtobuf(object, kindOf(object));
+  const body = format === "yaml" ? utf8(encodeYaml(document)) : encodeProtobuf(object, findKindSchema(object));
   return { ...answer, headers: new Map([...answer.headers, ["content-type", MEDIA_TYPES[format]]]), body: [body] };
 }

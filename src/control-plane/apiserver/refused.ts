@@ -10,16 +10,16 @@ import {
   type RequestInfo,
   wantsPretty,
 } from "./chain/index.js";
-import { kindOf, MEDIA_TYPES, negotiate } from "./verbs/index.js";
+import { findKindSchema, MEDIA_TYPES, negotiate } from "./verbs/index.js";
 
 /** A refusal in the form that the client reads: programs that ask for YAML parse errors as YAML too. */
-export function refusedResponse(request: ApiRequest, info: RequestInfo, error: StatusError, headers: Headers = new Map()): ApiResponse {
+export function buildErrorResponse(request: ApiRequest, info: RequestInfo, error: StatusError, headers: Headers = new Map()): ApiResponse {
   const format = formatFor(request.header("accept"));
   // A client that reads none of the formats is a browser or a person.
   const json = errorResponse(error, format === undefined || wantsPretty(request.header("user-agent"), info.query), headers);
   if (format === undefined || format === "json") return json;
   const status = error.status as unknown as KubeObject;
-  const body = format === "yaml" ? utf8(encodeYaml(status as Json)) : encodeProtobuf(status, kindOf(status));
+  const body = format === "yaml" ? utf8(encodeYaml(status as Json)) : encodeProtobuf(status, findKindSchema(status));
   return bytesResponse(json.code, MEDIA_TYPES[format], body, new Map([...json.headers, ["content-type", MEDIA_TYPES[format]]]));
 }
 function formatFor(accept: string | undefined): keyof typeof MEDIA_TYPES | undefined {

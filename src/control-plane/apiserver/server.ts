@@ -20,7 +20,7 @@ import {
 import { Fairness, type SchemaFlows } from "./flowcontrol/index.js";
 import type { Answered } from "./metrics/index.js";
 import { allowsPath } from "./rbac/index.js";
-import { refusedResponse } from "./refused.js";
+import { buildErrorResponse } from "./refused.js";
 import type { User } from "./resources/index.js";
 import { RefusedWithWarnings } from "./route.js";
 import { Passage, STAGES, type StageParts } from "./stages.js";
@@ -154,7 +154,7 @@ export class ApiServer {
     passage.work.end(status);
     const known = passage.work.mayHaveStored ? withUnknownOutcome(status) : status;
     passage.why = known.message;
-    return refusedResponse(passage.request, passage.info, known, headers);
+    return buildErrorResponse(passage.request, passage.info, known, headers);
   }
   #statusOf(error: unknown): StatusError {
     const known = error instanceof StatusError ? error : translateStoreError(error);

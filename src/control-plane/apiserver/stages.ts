@@ -21,7 +21,7 @@ import {
   refusal,
 } from "./chain/index.js";
 import type { Fairness, SchemaFlows } from "./flowcontrol/index.js";
-import { refusedResponse } from "./refused.js";
+import { buildErrorResponse } from "./refused.js";
 import type { User } from "./resources/index.js";
 import { methodNotAllowed, type RouteParts, toResource } from "./route.js";
 
@@ -181,5 +181,5 @@ export const STAGES: readonly { readonly name: string; readonly run: Stage; read
 /** Prevents browsers from interpreting an authorization error as another content type. */
 function refused(passage: Passage, why: StatusError): ApiResponse {
   passage.why = why.message;
-  return refusedResponse(passage.request, passage.info, why, new Map([["x-content-type-options", "nosniff"]]));
+  return buildErrorResponse(passage.request, passage.info, why, new Map([["x-content-type-options", "nosniff"]]));
 }

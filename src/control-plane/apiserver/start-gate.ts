@@ -1,8 +1,16 @@
 import { failure } from "../../kube/meta/index.js";
 import type { Clock, Timer } from "../../lib/host/index.js";
-import { type ApiRequest, type ApiResponse, allowedMs, isImpersonating, isOpenProbe, MASTERS, type RequestInfo } from "./chain/index.js";
+import {
+  type ApiRequest,
+  type ApiResponse,
+  isImpersonating,
+  isPublicHealthPath,
+  parseRequestTimeoutMs,
+  type RequestInfo,
+  SYSTEM_MASTERS_GROUP,
+} from "./chain/index.js";
 import { isHealthPath } from "./health.js";
-import { refusedResponse } from "./refused.js";
+import { buildErrorResponse } from "./refused.js";
 
 /** A waiting request checks this often whether the local store member has become unhealthy. */
 const HEALTH_POLL_MS = 100;
@@ -55,13 +63,13 @@ export class StartGate {
   async wait(request: ApiRequest, info: RequestInfo): Promise<ApiResponse | undefined> {
     if (bypassesGate(request, info)) return undefined;
     if (this.#state === "loading" && !this.#options.isSick?.())
-      await this.#hold(request.signal, Math.min(allowedMs(info.query) ?? GATE_WAIT_MS_MAX, GATE_WAIT_MS_MAX));
+      await this.#waitForRelease(request.signal, Math.min(parseRequestTimeoutMs(info.query) ?? GATE_WAIT_MS_MAX, GATE_WAIT_MS_MAX));
     if (this.isOpen) return undefined;
-    return refusedResponse(request, info, failure("ServiceUnavailable", NOT_LOADED_MESSAGE, { details: { retryAfterSeconds: 1 } }));
+    return buildErrorResponse(request, info, failure("ServiceUnavailable", NOT_LOADED_MESSAGE, { details: { retryAfterSeconds: 1 } }));
   }
 
   /** Resolves when all requests are released, when `timeoutMs` has passed, or when the client disconnects. */
-  #hold(signal: AbortSignal, timeoutMs: number): Promise<void> {
+  #waitForRelease(signal: AbortSignal, timeoutMs: number): Promise<void> {
     if (signal.aborted) return Promise.resolve();
     return new Promise((resolve) => {
       const release = (): void => {
@@ -97,8 +105,8 @@ export class StartGate {
  * quorum. Neither needs RBAC data.
  */
 function bypassesGate(request: ApiRequest, { path }: RequestInfo): boolean {
-  if (isOpenProbe(path)) return true;
+  if (isPublicHealthPath(path)) return true;
   const { identity, certificate } = request;
   const groups = identity?.groups ?? (certificate?.isTrusted ? certificate.organizations : []);
-  return groups.includes(MASTERS) && !isImpersonating(request) && (isHealthPath(path) || path.startsWith(TRIMAST_ROUTES));
+  return groups.includes(SYSTEM_MASTERS_GROUP) && !isImpersonating(request) && (isHealthPath(path) || path.startsWith(TRIMAST_ROUTES));
 }

@@ -15,7 +15,6 @@ import {
   TrustKeeper,
   trustData,
 } from "./aggregation/index.js";
-import { DrainGate } from "./aside-gate.js";
 import type { AuditParts } from "./audit/index.js";
 import type { AuthenticationConfig } from "./authentication/index.js";
 import { type AuthenticationChoices, authenticating } from "./authenticators.js";
@@ -49,7 +48,8 @@ import { builtinRows, type ResourceRow, ResourceTable } from "./resources/index.
 import { ApiServer, type PathHandler } from "./server.js";
 import { AddressKeeper, Claims, clusterRanges, endpointsRemover, type PortRange, serviceHooks } from "./services/index.js";
 import { StartGate } from "./start-gate.js";
-import { createDrainControl, type DrainControl, registerListener } from "./stepping-aside.js";
+import { createStepAsideControl, registerListener, type StepAsideControl } from "./step-aside-control.js";
+import { StepAsideGate } from "./step-aside-gate.js";
 import { Cacher, Compactor, isDeadline, ObjectStore, RevisionCompacted, type StoreCalls } from "./storage/index.js";
 import { type NodeTls, Outgoings, streamAction } from "./streams/index.js";
 import { ISSUER, TokenTracking } from "./tokens/index.js";
@@ -123,7 +123,7 @@ export interface ApiServerOptions extends Omit<BootstrapFacts, "trust">, Authent
   readonly injector?: Injector | undefined;
 }
 export type ApiKeys = Pick<ApiServerOptions, "caPem" | "tokenKey" | "frontProxy">;
-export interface RunningApiServer extends DrainControl {
+export interface RunningApiServer extends StepAsideControl {
   /** Signs what a service account's token says. */
   readonly signToken: (claims: object) => string;
   /** The server's `handle` holds requests until the data for authorizing and admitting them is loaded. */
@@ -475,7 +475,7 @@ export async function startApiServer(options: ApiServerOptions): Promise<Running
   const parts = assemble(options, life, more);
   const { addresses, aggregator, exposed, api, followers, cacher, compactor, definitions, encryption, elsewhere, tracer } = parts;
   const handle = withPasswords((request) => exposed.server.handle(request));
-  const asideGate = new DrainGate();
+  const asideGate = new StepAsideGate();
   const serving: ListenerOptions = {
     clock: options.clock,
     tls: options.tls,
@@ -503,7 +503,7 @@ export async function startApiServer(options: ApiServerOptions): Promise<Running
       const [more] = await listen(serving, [at]);
       return registerListener(more as Listener, listeners, asideGate);
     },
-    ...createDrainControl(asideGate, listeners, addresses),
+    ...createStepAsideControl(asideGate, listeners, addresses),
     stop: async () => {
       life.isStopping = true;
       life.startGate.abandon();

@@ -1,5 +1,5 @@
 import { isObject, type Json, type JsonObject, type KubeObject } from "../../kube/meta/index.js";
-import { placeOfUrl } from "../../lib/base/index.js";
+import { parseHostAndPort } from "../../lib/base/index.js";
 import { answerText, type ClientTls, HttpClient, type Target } from "../../lib/http/index.js";
 import { type Candidate, candidateOf, type NodeInfo, type PodInfo, resourcesNamed } from "./cycle/index.js";
 import type { ExtenderSettings } from "./extender-settings.js";
@@ -120,7 +120,7 @@ function inLowerCase(answer: Json): Json {
 }
 /** One object: connections are reused between requests with the same TLS options. */
 const TLS: ClientTls = {};
-const targetOf = (url: URL, tls = TLS): Target => ({ ...placeOfUrl(url), ...(url.protocol === "https:" ? { tls } : {}) });
+const targetOf = (url: URL, tls = TLS): Target => ({ ...parseHostAndPort(url), ...(url.protocol === "https:" ? { tls } : {}) });
 interface NamedVictims {
   readonly pods?: readonly Json[] | null;
   readonly numpdbviolations?: number;

@@ -1,7 +1,7 @@
 import { omitUndefined } from "../../lib/base/index.js";
 import type { Clock, Timer } from "../../lib/host/index.js";
 import type { EventDetails, ObjectVersion, RequestAttributes, WatchEnd, WatchSubject, WatchView } from "../table/index.js";
-import type { ActiveFault } from "./armed.js";
+import type { ActiveFault } from "./active-fault.js";
 import { BUFFERED_BYTES_MAX, OBJECTS_PER_EVENT_MAX } from "./limits.js";
 
 // Applies injected faults to watches. Both the API server and the etcd-compatible store pass all events of a watch

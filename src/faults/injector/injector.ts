@@ -16,11 +16,11 @@ import {
   type WatchStart,
   type WatchSubject,
 } from "../table/index.js";
-import { ActiveFault } from "./armed.js";
+import { ActiveFault } from "./active-fault.js";
+import { type FaultCounters, LocalFaultCounters } from "./counters.js";
 import { type GateHost, type WatchControls, WatchGate } from "./gate.js";
 import { Journal } from "./journal.js";
-import { FAULTS_MAX, REPORTED_WATCHES_MAX, TALLY_POLL_MS } from "./limits.js";
-import { type FaultCounters, LocalFaultCounters } from "./tally.js";
+import { FAULTS_MAX, REPORTED_WATCHES_MAX, SHARED_COUNTERS_POLL_MS } from "./limits.js";
 
 // Injects faults into the requests of chosen clients, to test how controllers cope with them. The API server and the
 // etcd-compatible store each have one injector, which they consult at fixed points while they handle a request. A fault
@@ -71,17 +71,17 @@ export class Injector {
   // ---------------------------------------------------------------- for tests and commands
 
   /** Sets a fault, which hits open watches immediately. It replaces any fault with the same ID. */
-  set(fault: ClientFault, id = `fault-${++this.#lastFaultId}`, tally: FaultCounters = new LocalFaultCounters()): ActiveFault {
+  set(fault: ClientFault, id = `fault-${++this.#lastFaultId}`, counters: FaultCounters = new LocalFaultCounters()): ActiveFault {
     const isFull = this.#activeFaults.size >= FAULTS_MAX && !this.#activeFaults.has(id);
     const problem = this.#isStopped ? "the cluster is stopped" : validateFault(fault);
     if (problem !== undefined || isFull) {
-      tally.close();
+      counters.close();
       throw new FaultRefused(problem ?? `${FAULTS_MAX} faults are set already: heal them first`);
     }
     this.end(id);
     // Counters that several masters share have to be polled, to notice hits on the other masters.
-    const activeFault = new ActiveFault(id, fault, this.#clock.monotonicMs(), tally);
-    if (tally.isShared) this.#pollSharedCounter(activeFault);
+    const activeFault = new ActiveFault(id, fault, this.#clock.monotonicMs(), counters);
+    if (counters.isShared) this.#pollSharedCounter(activeFault);
     this.#activeFaults.set(id, activeFault);
     this.#journal.observe(fault.user);
     const timer = fault.forMs === undefined ? undefined : this.#clock.after(fault.forMs, () => this.end(id));
@@ -250,9 +250,9 @@ export class Injector {
       const { hits } = activeFault;
       if (hits !== reportedHits) this.#onChange();
       reportedHits = hits;
-      timer = this.#clock.after(TALLY_POLL_MS, poll);
+      timer = this.#clock.after(SHARED_COUNTERS_POLL_MS, poll);
     };
-    let timer = this.#clock.after(TALLY_POLL_MS, poll);
+    let timer = this.#clock.after(SHARED_COUNTERS_POLL_MS, poll);
     activeFault.whenEnded(() => timer.cancel());
   }
   #dueFaults(at: InjectionPoint, subject: RequestAttributes): readonly ActiveFault[] {

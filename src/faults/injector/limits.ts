@@ -22,4 +22,4 @@ export const OBSERVE_MS = 600_000;
  * A master polls this often for requests that a fault hit on other masters, to report them and to end a fault that has
  * reached its limit.
  */
-export const TALLY_POLL_MS = 50;
+export const SHARED_COUNTERS_POLL_MS = 50;

@@ -75,8 +75,8 @@ export class WatchGroup {
   /** The time of a read that may be polling. That is confirmed if no watch is opened right after it. */
   #possiblePollMs: number | undefined;
 
-  constructor(subject: WatchOpening) {
-    this.firstOpening = subject;
+  constructor(opening: WatchOpening) {
+    this.firstOpening = opening;
   }
 
   get isIdle(): boolean {

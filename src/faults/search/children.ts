@@ -1,6 +1,6 @@
 import type { ClientEvent } from "../table/index.js";
+import { type Baseline, selectReconcileWrites, toSnapshotId } from "./baseline.js";
 import { flattenFields, parseItem } from "./fields.js";
-import { type Baseline, selectReconcileWrites, writtenId } from "./reference.js";
 import { type Action, type Difference, type Finding, type Item, idOf, type Phase, type Plan, type Snapshot } from "./types.js";
 
 // Generates the fault plans with which `trimast try` checks that a controller repairs its children (the objects and pods
@@ -48,7 +48,7 @@ function idsCreatedBy(events: readonly ClientEvent[], snapshot: Snapshot): Reado
   return new Set(
     writes.flatMap((write) =>
       write.changed
-        .map(({ name }) => writtenId(write, name))
+        .map(({ name }) => toSnapshotId(write, name))
         .filter((id) => write.verb === "create" || (write.verb === "patch" && write.resource !== "pods" && hasOwner(snapshot.get(id)))),
     ),
   );
@@ -127,7 +127,7 @@ function pendingPodsPlan({ runs: [run = []], rules, locks }: Baseline, step: num
   const areFirstPods = podsAt(step - 1).length === 0;
   const isReady = (item: Item | undefined): boolean => item !== undefined && findReadyField(item) !== undefined;
   const createdIds = idsCreatedBy(events, snapshot);
-  const written = new Set(selectReconcileWrites(events, locks).map((write) => writtenId(write, write.name)));
+  const written = new Set(selectReconcileWrites(events, locks).map((write) => toSnapshotId(write, write.name)));
   const ownerIds = added.flatMap((pod) => findOwnerChain(pod, snapshot).map(idOf));
   const becameReady = (id: string): boolean => isReady(snapshot.get(id)) && !isReady(before.get(id));
   const candidates = [...written].filter(

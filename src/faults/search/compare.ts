@@ -1,5 +1,5 @@
 import { flattenFields, isBookkeeping, isGenerationUnchecked, parseItem } from "./fields.js";
-import { isRolloutCounter, withoutFormerTemplates } from "./traces.js";
+import { isRolloutCounter, withoutFormerTemplates } from "./rollout-history.js";
 import { type Difference, type Item, idOf, type Snapshot } from "./types.js";
 
 // Compares two snapshots of the cluster for `trimast try`, which tests a controller by injecting faults: the expected
@@ -21,7 +21,7 @@ export const ABSENT = "(absent)";
 const LEASED_SUFFIX = " with a lease";
 
 /** Returns the label under which all leased keys with this prefix are counted together, such as "locks/* with a lease". */
-export const leasedKeysIn = (folder: string): string => `${folder}*${LEASED_SUFFIX}`;
+export const formatLeasedKeysLabel = (keyPrefix: string): string => `${keyPrefix}*${LEASED_SUFFIX}`;
 /** Returns whether a key prefix has more leased keys than in the runs without faults, which suggests that a lock has two holders. */
 export const isExtraLeasedKey = ({ object, path, expected, isMissing }: Difference): boolean =>
   object.endsWith(LEASED_SUFFIX) && path === "" && expected !== ABSENT && !isMissing;

@@ -1,5 +1,5 @@
 import type { ClientEvent } from "../table/index.js";
-import { type Baseline, selectReconcileWrites, writtenId } from "./reference.js";
+import { type Baseline, selectReconcileWrites, toSnapshotId } from "./baseline.js";
 import type { Change, Difference, Finding } from "./types.js";
 
 // Detects data loss in `trimast try`, which tests a controller by injecting faults. A controller may delete an object by
@@ -13,7 +13,7 @@ function countDeletions(events: readonly ClientEvent[], locks: ReadonlySet<strin
   const counts = new Map<string, number>();
   for (const write of selectReconcileWrites(events, locks)) {
     const isDeletion = write.side === "api" ? write.verb.startsWith("delete") : write.changed.some(({ isGone }) => isGone);
-    for (const id of isDeletion ? new Set(write.changed.map(({ name }) => writtenId(write, name))) : [])
+    for (const id of isDeletion ? new Set(write.changed.map(({ name }) => toSnapshotId(write, name))) : [])
       counts.set(id, (counts.get(id) ?? 0) + 1);
   }
   return counts;

@@ -1,5 +1,5 @@
 import { type ClientEvent, isLeaseOrEvent, toRequestKey } from "../table/index.js";
-import type { Baseline, Write } from "./reference.js";
+import type { Baseline, Write } from "./baseline.js";
 
 // Tracks the failed writes of the controller that `trimast try` tests. A controller with a recent failure may be backing
 // off before a retry, so it must not be considered idle yet. Baseline runs have no faults, and each phase of a run is

@@ -1,13 +1,3 @@
-export { checkEarlyReadiness, findRunningPods, isUnrepaired, parseBody } from "./children.js";
-export { ABSENT, type ComparisonRules, findAllDifferences, findDifferences, isExtraLeasedKey, leasedKeysIn } from "./compare.js";
-export { findExtraDeletions } from "./deletions.js";
-export { findExpectedFailures, UnresolvedFailures } from "./failures.js";
-export { isBookkeeping, LEADER_ANNOTATION } from "./fields.js";
-export { compileInvariants, InvariantChecker, type Invariants } from "./invariants.js";
-export * from "./kinds.js";
-export { findGrantedLeases, type GrantedLease, mayExpire } from "./leases.js";
-export { generatePlans } from "./plans.js";
-export type { Race } from "./races.js";
 export {
   type Baseline,
   type BaselineResult,
@@ -18,9 +8,19 @@ export {
   keyPrefixOf,
   requiredWatches,
   selectReconcileWrites,
-} from "./reference.js";
+} from "./baseline.js";
+export { checkEarlyReadiness, findRunningPods, isUnrepaired, parseBody } from "./children.js";
+export { ABSENT, type ComparisonRules, findAllDifferences, findDifferences, formatLeasedKeysLabel, isExtraLeasedKey } from "./compare.js";
+export { findExtraDeletions } from "./deletions.js";
+export { findExpectedFailures, UnresolvedFailures } from "./failures.js";
+export { isBookkeeping, LEADER_ANNOTATION } from "./fields.js";
+export { compileInvariants, InvariantChecker, type Invariants } from "./invariants.js";
+export * from "./kinds.js";
+export { expiresDuringDowntime, findGrantedLeases, type GrantedLease } from "./leases.js";
+export { checkLostUpdate } from "./lost-update.js";
+export { generatePlans } from "./plans.js";
+export type { Race } from "./races.js";
 export { findBrokenRelations } from "./relations.js";
-export { checkLostUpdate } from "./rival.js";
 export * from "./types.js";
 export { listWatches } from "./watch-plans.js";
-export { ECHO_DELAY_MS } from "./write-plans.js";
+export { OWN_EVENT_DELAY_MS } from "./write-plans.js";

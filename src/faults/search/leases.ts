@@ -34,4 +34,4 @@ export function findGrantedLeases(events: readonly ClientEvent[], allEvents: rea
  * Returns whether the lease would expire while the controller is down: it depends on renewals, or its TTL is at most
  * `DOWNTIME_SECONDS`. Other leases, such as for a cached result, outlast every fault.
  */
-export const mayExpire = ({ ttlSeconds, isRenewed }: GrantedLease): boolean => isRenewed || ttlSeconds <= DOWNTIME_SECONDS;
+export const expiresDuringDowntime = ({ ttlSeconds, isRenewed }: GrantedLease): boolean => isRenewed || ttlSeconds <= DOWNTIME_SECONDS;

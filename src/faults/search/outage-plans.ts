@@ -1,5 +1,5 @@
 import { type FaultKind, formatShortDuration, type Side } from "../table/index.js";
-import type { Baseline } from "./reference.js";
+import type { Baseline } from "./baseline.js";
 import type { Plan } from "./types.js";
 
 // Generates the fault plans with which `trimast try` makes a server unreachable or breaks its connections. `side`

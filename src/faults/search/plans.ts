@@ -1,11 +1,11 @@
 import { formatShortDuration, LEASES } from "../table/index.js";
+import { type Baseline, selectReconcileWrites } from "./baseline.js";
 import { childPlans } from "./children.js";
 import { type Family, PLAN_KINDS, type PlanKind } from "./kinds.js";
-import { findGrantedLeases, mayExpire } from "./leases.js";
-import { lifecyclePlans, recoveryPlans } from "./life-plans.js";
+import { expiresDuringDowntime, findGrantedLeases } from "./leases.js";
+import { lifecyclePlans, recoveryPlans } from "./lifecycle-plans.js";
 import { outagePlans } from "./outage-plans.js";
 import { readPlans } from "./read-plans.js";
-import { type Baseline, selectReconcileWrites } from "./reference.js";
 import type { Plan } from "./types.js";
 import { watchPlans } from "./watch-plans.js";
 import { writePlans } from "./write-plans.js";
@@ -53,7 +53,7 @@ function storePlans({ runs: [run = []] }: Baseline): readonly Plan[] {
   const leases = findGrantedLeases(run.flatMap(({ events }) => events))
     .flatMap((lease, nth): readonly Plan[] => {
       const actions = [{ before: (grants[nth] ?? 0) + 1, do: "end lease", nth }] as const;
-      return mayExpire(lease) ? [{ kind: "lease-end", text: `its lease ${nth + 1} of ${grants.length} ends`, actions }] : [];
+      return expiresDuringDowntime(lease) ? [{ kind: "lease-end", text: `its lease ${nth + 1} of ${grants.length} ends`, actions }] : [];
     })
     .slice(0, LEASES_MAX);
   const activeSteps = [...run.keys()].filter((step) =>

@@ -1,6 +1,6 @@
 import { omitUndefined } from "../../lib/base/index.js";
 import { type ClientEvent, formatShortDuration, isLeaseOrEvent } from "../table/index.js";
-import { type Baseline, keyPrefixOf } from "./reference.js";
+import { type Baseline, keyPrefixOf } from "./baseline.js";
 import { idOf, type Plan, type PlannedFault } from "./types.js";
 
 // Generates the fault plans with which `trimast try` makes reads, list continuations and API discovery fail. Plans are

@@ -1,5 +1,5 @@
 import { type FaultKind, formatShortDuration, getFaultDefinition, type ObjectVersion } from "../table/index.js";
-import { type Baseline, isSameWatch } from "./reference.js";
+import { type Baseline, isSameWatch } from "./baseline.js";
 import type { Phase, Plan, PlannedFault, WatchTarget } from "./types.js";
 
 // Generates the fault plans with which `trimast try` breaks, silences or delays watches. Plans are derived from the

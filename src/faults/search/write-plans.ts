@@ -1,6 +1,6 @@
 import { omitUndefined } from "../../lib/base/index.js";
 import { type FaultKind, formatShortDuration, getFaultDefinition, matchesRequest } from "../table/index.js";
-import { type Baseline, isSameWatch, keyPrefixOf, selectReconcileWrites, type Write, writtenId } from "./reference.js";
+import { type Baseline, isSameWatch, keyPrefixOf, selectReconcileWrites, toSnapshotId, type Write } from "./baseline.js";
 import type { Plan, PlannedFault } from "./types.js";
 
 // Generates the fault plans with which `trimast try` injects a fault at one write of the controller under test. The
@@ -11,7 +11,7 @@ import type { Plan, PlannedFault } from "./types.js";
  * How long the watch event for the controller's own write is delayed. It is long enough that frameworks assume their
  * cache has caught up, but shorter than their cache timeouts.
  */
-export const ECHO_DELAY_MS = 3_000;
+export const OWN_EVENT_DELAY_MS = 3_000;
 /** This is long enough to distinguish a tight retry loop from one that backs off. */
 const OUTAGE_MS = 1_000;
 
@@ -34,7 +34,7 @@ const PLAN_TEXTS: Partial<Record<FaultKind, (write: string) => string>> = {
   "write-throttle": (write) => `its ${write}, is refused: too many requests`,
   "write-conflict": (write) => `a rival is faster than its ${write}`,
   "write-rival": (write) => `a rival annotates the object just before its ${write}`,
-  "echo-late": (write) => `its ${write}, comes back ${formatShortDuration(ECHO_DELAY_MS)} late while a rival writes`,
+  "echo-late": (write) => `its ${write}, comes back ${formatShortDuration(OWN_EVENT_DELAY_MS)} late while a rival writes`,
   "kill-leader": (write) => `the leader is killed at its ${write}`,
 };
 
@@ -46,7 +46,7 @@ function createTrigger(write: Write, { rules }: Baseline): Trigger {
       target: resource,
       verb,
       subresource,
-      ...omitUndefined({ name: rules.isStableId(writtenId(write, name)) ? name : undefined }),
+      ...omitUndefined({ name: rules.isStableId(toSnapshotId(write, name)) ? name : undefined }),
     };
   const target = rules.isStableId(resource) ? resource : keyPrefixOf(resource);
   return { side, verb, ...omitUndefined({ target: target || undefined }) };
@@ -97,7 +97,7 @@ export function writePlans(baseline: Baseline): readonly Plan[] {
   const writeTargets = findWriteTargets(baseline).toSorted((a, b) => rankWrite(b) - rankWrite(a));
   const singleFaultPlans = Object.entries(PLAN_TEXTS).flatMap(([name, describePlan]) => {
     const kind = name as FaultKind;
-    const delay = getFaultDefinition(kind).needs === "delay" && { delayMs: ECHO_DELAY_MS };
+    const delay = getFaultDefinition(kind).needs === "delay" && { delayMs: OWN_EVENT_DELAY_MS };
     return writeTargets
       .filter((writeTarget) => appliesToWrite(kind, writeTarget, baseline))
       .map(

@@ -182,7 +182,7 @@ export const toRequestKey = ({ verb, resource, name, subresource }: RequestAttri
   [verb, resource, name, subresource].join(" ");
 
 /** Returns whether the client requested objects or keys, or hit a fault. Discovery and logins are only preparation. */
-export const isRequest = ({ kind }: EventDetails): boolean =>
+export const isResourceRequest = ({ kind }: EventDetails): boolean =>
   !["sent", "progress", "lease renewal", "watch ended", "discovered", "new token"].includes(kind);
 
 export const LEASES = "leases.coordination.k8s.io";

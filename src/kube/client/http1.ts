@@ -1,6 +1,6 @@
 import { Agent as HttpAgent, request as httpRequest, type IncomingMessage, type OutgoingHttpHeaders } from "node:http";
 import { Agent as HttpsAgent, request as httpsRequest } from "node:https";
-import { type Bytes, concatBytes, placeOfUrl } from "../../lib/base/index.js";
+import { type Bytes, concatBytes, parseHostAndPort } from "../../lib/base/index.js";
 import { type HttpsOptions, headersOf, tlsOf } from "./https-options.js";
 import { ANSWER_BYTES_MAX, ANSWER_MS_MAX, SOCKETS_MAX } from "./limits.js";
 import { withProxy } from "./through-proxy.js";
@@ -26,7 +26,7 @@ export function http1Transport(options: HttpsOptions): Transport {
       const message = await new Promise<IncomingMessage>((resolve, reject) => {
         const out = send(
           {
-            ...placeOfUrl(base),
+            ...parseHostAndPort(base),
             method: request.method,
             path: `${prefix}${request.path}`,
             headers: headers as OutgoingHttpHeaders,

@@ -1,5 +1,5 @@
 import { connect, type TLSSocket } from "node:tls";
-import { type Bytes, concatBytes, placeOfUrl } from "../../lib/base/index.js";
+import { type Bytes, concatBytes, parseHostAndPort } from "../../lib/base/index.js";
 import { type AnswerHandlers, HttpClientSession, type HttpRequest } from "../../lib/wire/http/index.js";
 import type { HeaderList } from "../../lib/wire/http2/index.js";
 import { Http2Sockets } from "../../lib/wire/socket/index.js";
@@ -199,9 +199,9 @@ const isUnavailable = (response: TransportResponse): boolean =>
   response.status === UNAVAILABLE && response.header("retry-after") !== undefined;
 
 async function handshake(base: URL, options: HttpsOptions, monitor: ConnectionMonitor, closing: AbortSignal): Promise<TLSSocket> {
-  const tunnel = await tunnelTo(placeOfUrl(base), options);
+  const tunnel = await tunnelTo(parseHostAndPort(base), options);
   return new Promise((resolve, reject) => {
-    const socket = connect({ ...placeOfUrl(base), ...tlsOf(options), ...tunnel, ALPNProtocols: ["h2", "http/1.1"] });
+    const socket = connect({ ...parseHostAndPort(base), ...tlsOf(options), ...tunnel, ALPNProtocols: ["h2", "http/1.1"] });
     const timer = setTimeout(
       () => socket.destroy(new TransportError("ETIMEDOUT", `no connection in ${CONNECT_MS_MAX / 1000} s`)),
       CONNECT_MS_MAX,

@@ -37,4 +37,4 @@ export { runAll, runIfShort, type Steps, WorkMeter } from "./steps.js";
 export { escapeControls, NotText, textOf } from "./text.js";
 export { trimEndOf, trimOf } from "./trim.js";
 export { tlsTrustOptions, trustWholeBundle } from "./trust.js";
-export { placeOfUrl } from "./url.js";
+export { parseHostAndPort } from "./url.js";

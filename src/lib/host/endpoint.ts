@@ -1,4 +1,4 @@
-import { placeOfUrl } from "../base/index.js";
+import { parseHostAndPort } from "../base/index.js";
 
 /** Where something listens or connects to, parsed from a URL: http and https for a host and port, unix and unixs for a path. */
 export type Endpoint =
@@ -14,7 +14,7 @@ export function endpointOf(url: string): Endpoint {
   const secure = SECURE.has(scheme);
   // As in etcd, the part after the scheme is the socket's file name.
   if (scheme.startsWith("unix")) return { kind: "unix", path: match?.[2] ?? "", secure };
-  return { kind: "tcp", ...placeOfUrl(`http://${match?.[2] ?? url}`), secure };
+  return { kind: "tcp", ...parseHostAndPort(`http://${match?.[2] ?? url}`), secure };
 }
 
 /** The address in the form that net.connect and net.Server.listen accept. */

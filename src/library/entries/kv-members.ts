@@ -31,22 +31,22 @@ export function checkWithoutPeers(members: readonly (ListedMember & Pick<Member,
  * authoritative, so the options serve only to detect a wrong directory.
  */
 export function checkPeers(
-  plan: Pick<ResolvedOpenOptions, "cluster" | "name">,
+  options: Pick<ResolvedOpenOptions, "cluster" | "name">,
   localMember: ListedMember,
   members: readonly ListedMember[],
 ): PeersCheck {
-  const peerUrls = plan.cluster.masters.find((m) => m.name === plan.name)?.peerUrls ?? [];
+  const peerUrls = options.cluster.masters.find((m) => m.name === options.name)?.peerUrls ?? [];
   const mismatch = (why: string): PeersCheck => ({ kind: "refused", why });
   const isSingleMember = members.length === 1;
   // The other peers would bootstrap a second store next to this one.
-  if (isSingleMember && plan.cluster.masters.length > 1)
+  if (isSingleMember && options.cluster.masters.length > 1)
     return mismatch(
       "a store with one member: open it with only that one in peers, then add each other with api.memberAdd. Only their new, empty directories take join: true",
     );
   if (localMember.peerUrls.some((url) => peerUrls.includes(url))) return { kind: "fits" };
-  if (isSingleMember && [plan.name, SINGLE_MEMBER_NAME, ""].includes(localMember.name)) return { kind: "moved", peerUrls };
+  if (isSingleMember && [options.name, SINGLE_MEMBER_NAME, ""].includes(localMember.name)) return { kind: "moved", peerUrls };
   // The others may have recorded its new address while it was down.
-  if (localMember.name === plan.name && memberPeerUrls(members).some((url) => configuredPeerUrls(plan).includes(url)))
+  if (localMember.name === options.name && memberPeerUrls(members).some((url) => configuredPeerUrls(options).includes(url)))
     return { kind: "fits" };
   return mismatch(`the member ${localMember.name} at ${localMember.peerUrls.join()}: use another data directory, or that name and address`);
 }

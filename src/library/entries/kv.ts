@@ -133,7 +133,7 @@ export async function open(options?: OpenOptions): Promise<EmbeddedStore & Kv> {
 
 function createHandle(member: { readonly api: etcd.EtcdApi; stop(): Promise<void> }, lifetime: Lifetime): Kv {
   const session = createSession(member.api);
-  lifetime.onEnd((error) => session.end(error));
+  lifetime.onEnd((error) => session.abortAll(error));
   return createKv(session, () => {
     lifetime.end(new etcd.EtcdError("stopped"));
     return member.stop();
@@ -263,7 +263,7 @@ export function connect(options: RemoteOptions): RemoteStore {
   const moveTo = (endpoints: unknown): boolean => remote.moveTo(listOf(text)(endpoints, "moveTo: endpoints"));
   const session = createSession(remote, checked.nowMs);
   const close = (): void => {
-    session.end(new StoreClosed());
+    session.abortAll(new StoreClosed());
     remote.close();
   };
   const kv = createKv(session, close);

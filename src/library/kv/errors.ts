@@ -65,5 +65,5 @@ export const isTransient = (error: unknown): boolean => TRANSIENT_CODES.includes
  * These statuses report a problem that the caller has to fix: an exceeded quota or limit, corrupt data, or an
  * unsupported call.
  */
-const STORE_CONDITION_CODES: readonly (number | undefined)[] = [GRPC.resourceExhausted, GRPC.dataLoss, GRPC.unimplemented];
-export const isStoreCondition = (error: unknown): boolean => STORE_CONDITION_CODES.includes(getGrpcCode(error));
+const ACTIONABLE_CODES: readonly (number | undefined)[] = [GRPC.resourceExhausted, GRPC.dataLoss, GRPC.unimplemented];
+export const isActionableStoreError = (error: unknown): boolean => ACTIONABLE_CODES.includes(getGrpcCode(error));

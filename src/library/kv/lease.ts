@@ -69,8 +69,8 @@ export class RenewingLease {
       this.#expiry?.cancel();
       this.#expiry = clock.after(msUntil(TTL_TRUSTED_FRACTION), () => this.#markLost("could not be renewed in time"));
       await sleep(clock, msUntil(1 / RENEWALS_PER_TTL), this.signal);
-      const tryMs = Math.min(ttlMs / RENEWALS_PER_TTL, ATTEMPT_MS_MAX);
-      const call = { what: "renewing a lease", signal: this.signal, limitMs: Number.POSITIVE_INFINITY, tryMs };
+      const attemptTimeoutMs = Math.min(ttlMs / RENEWALS_PER_TTL, ATTEMPT_MS_MAX);
+      const call = { what: "renewing a lease", signal: this.signal, limitMs: Number.POSITIVE_INFINITY, tryMs: attemptTimeoutMs };
       lastRenewal = await this.#session.retry(call, async (context) => {
         const sentMs = clock.monotonicMs();
         return { sentMs, ttl: (await api.leaseKeepAlive(context, this.id)).ttl };

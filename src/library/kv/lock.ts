@@ -98,11 +98,11 @@ async function awaitTurn(session: Session, name: string, { key, fence }: LockEnt
 
 /** Resolves with undefined if the contender's key was lost while it waited, or if there is a holder and `shouldWait` is false. */
 async function acquireOnce(session: Session, lockRequest: LockRequest, shouldWait: boolean): Promise<LockEntry | undefined> {
-  const limitMs = shouldWait ? Number.POSITIVE_INFINITY : CALL_MS_MAX;
-  const lease = await grantLease(session, { ttl: lockRequest.ttl, signal: lockRequest.signal, limitMs });
+  const totalTimeoutMs = shouldWait ? Number.POSITIVE_INFINITY : CALL_MS_MAX;
+  const lease = await grantLease(session, { ttl: lockRequest.ttl, signal: lockRequest.signal, limitMs: totalTimeoutMs });
   const waiting = new AbortScope(lockRequest.signal, lease.signal);
   try {
-    const { lockEntry, isFirst } = await enqueue(session, lease, lockRequest, { signal: waiting.signal, limitMs });
+    const { lockEntry, isFirst } = await enqueue(session, lease, lockRequest, { signal: waiting.signal, limitMs: totalTimeoutMs });
     waiting.follow(lockEntry.signal);
     if (!isFirst && shouldWait) await awaitTurn(session, lockRequest.name, lockEntry, waiting.signal);
     waiting.signal.throwIfAborted();

@@ -1,7 +1,7 @@
 import type { Random } from "../../lib/base/index.js";
 import { type Clock, unlessAborted } from "../../lib/host/index.js";
 import { type CallContext, type EtcdApi, EtcdError, outcomeOf } from "../../store/etcd/api/index.js";
-import { hasCode, isStoreCondition, isTransient, OutcomeUnknown, StoreClosed, StoreUnavailable } from "./errors.js";
+import { hasCode, isActionableStoreError, isTransient, OutcomeUnknown, StoreClosed, StoreUnavailable } from "./errors.js";
 import { ATTEMPT_MS_MAX, CALL_MS_MAX, CLOSE_MS_MAX, DEADLINE_MARGIN_MS, RETRY_PAUSE_MS } from "./limits.js";
 import { AbortScope, sleep } from "./scope.js";
 
@@ -35,8 +35,8 @@ export class Session {
   readonly clock: Clock;
   readonly random: Random;
   readonly #nowMs: () => number;
-  readonly #ended = new AbortScope();
-  readonly #closing = new AbortScope(this.#ended.signal);
+  readonly #aborted = new AbortScope();
+  readonly #closing = new AbortScope(this.#aborted.signal);
   readonly #cleanups = new Set<Promise<unknown>>();
   readonly #startingWatches = new Set<Promise<unknown>>();
 
@@ -86,16 +86,19 @@ export class Session {
       } catch (error) {
         // Errors such as a full or corrupt store are passed on unchanged, even if the outcome is unknown, because the
         // caller needs to see and fix their cause.
-        throw isOutcomeUnknown(error, signal) && !isStoreCondition(error) ? new OutcomeUnknown(call.what, error) : error;
+        throw isOutcomeUnknown(error, signal) && !isActionableStoreError(error) ? new OutcomeUnknown(call.what, error) : error;
       }
     });
   }
 
-  async #retryLoop<T>({ what, signal, limitMs = CALL_MS_MAX, isCleanup }: Call, attempt: (signal: AbortSignal) => Promise<T>): Promise<T> {
-    const scope = new AbortScope(signal, isCleanup ? this.#ended.signal : this.closing);
+  async #retryLoop<T>(
+    { what, signal, limitMs: totalTimeoutMs = CALL_MS_MAX, isCleanup }: Call,
+    attempt: (signal: AbortSignal) => Promise<T>,
+  ): Promise<T> {
+    const scope = new AbortScope(signal, isCleanup ? this.#aborted.signal : this.closing);
     let lastError: unknown;
-    if (Number.isFinite(limitMs))
-      scope.abortAfter(this.clock, limitMs, () => new StoreUnavailable(what, lastError ?? new EtcdError("timeout")));
+    if (Number.isFinite(totalTimeoutMs))
+      scope.abortAfter(this.clock, totalTimeoutMs, () => new StoreUnavailable(what, lastError ?? new EtcdError("timeout")));
     try {
       for (;;) {
         scope.signal.throwIfAborted();
@@ -112,11 +115,11 @@ export class Session {
     }
   }
 
-  async #attempt<T>(send: Send<T>, signal: AbortSignal, limitMs: number, deadlineMarginMs = 0): Promise<T> {
-    const scope = new AbortScope(signal).abortAfter(this.clock, limitMs, () => new EtcdError("contextDeadline"));
+  async #attempt<T>(send: Send<T>, signal: AbortSignal, attemptTimeoutMs: number, deadlineMarginMs = 0): Promise<T> {
+    const scope = new AbortScope(signal).abortAfter(this.clock, attemptTimeoutMs, () => new EtcdError("contextDeadline"));
     try {
       return await unlessAborted(
-        send({ signal: scope.signal, deadlineMonotonicMs: this.#nowMs() + limitMs - deadlineMarginMs }),
+        send({ signal: scope.signal, deadlineMonotonicMs: this.#nowMs() + attemptTimeoutMs - deadlineMarginMs }),
         scope.signal,
       );
     } finally {
@@ -140,15 +143,15 @@ export class Session {
    */
   async close(): Promise<void> {
     this.#closing.abort(new StoreClosed());
-    const limit = new AbortScope(this.#ended.signal).abortAfter(this.clock, CLOSE_MS_MAX, () => new StoreClosed());
-    while (this.#cleanups.size > 0 && !limit.signal.aborted)
-      await unlessAborted(Promise.allSettled(this.#cleanups), limit.signal).catch(() => {});
-    this.end(new StoreClosed());
+    const closeTimeout = new AbortScope(this.#aborted.signal).abortAfter(this.clock, CLOSE_MS_MAX, () => new StoreClosed());
+    while (this.#cleanups.size > 0 && !closeTimeout.signal.aborted)
+      await unlessAborted(Promise.allSettled(this.#cleanups), closeTimeout.signal).catch(() => {});
+    this.abortAll(new StoreClosed());
   }
 
   /** Aborts all calls immediately, including cleanup calls. Leases are left to expire. */
-  end(reason: Error): void {
-    this.#ended.abort(reason);
+  abortAll(reason: Error): void {
+    this.#aborted.abort(reason);
   }
 }
 

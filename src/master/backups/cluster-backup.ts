@@ -42,7 +42,7 @@ export class ClusterBackupUnreadable extends Error {
   override readonly name = "ClusterBackupUnreadable";
 }
 
-export function clusterBackupOf(dataDir: string, file: Pick<ClusterFile, "spec" | "provenance" | "addedNodes">): ClusterBackup {
+export function buildClusterBackup(dataDir: string, file: Pick<ClusterFile, "spec" | "provenance" | "addedNodes">): ClusterBackup {
   const read = (path: string): string | undefined => (existsSync(path) ? readFileSync(path, "utf8") : undefined);
   const config = file.spec.schedulerConfig === undefined ? undefined : read(file.spec.schedulerConfig);
   const keys = KEPT_KEYS.flatMap((name) => {
@@ -81,7 +81,7 @@ export function clusterBackupFrom(path: string): ClusterBackup {
   if (!statSync(path).isDirectory()) return parse(path);
   const file = readClusterFile(path);
   if (file === undefined) throw new ClusterBackupUnreadable(`no cluster in ${path}`);
-  return checkNames(path, clusterBackupOf(path, file));
+  return checkNames(path, buildClusterBackup(path, file));
 }
 
 function parse(path: string): ClusterBackup {

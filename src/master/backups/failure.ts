@@ -1,4 +1,4 @@
-import { writeFailureOf } from "../../lib/host/folders/index.js";
+import { classifyWriteFailure } from "../../lib/host/folders/index.js";
 
 /** Thrown if a backup could not be saved, or an expired one could not be deleted. */
 export class BackupFailed extends Error {
@@ -15,6 +15,6 @@ export const DISK_SPACE_FIX = "free some space there, or set spec.backups.folder
 export function toBackupFailed(error: unknown): BackupFailed {
   if (error instanceof BackupFailed) return error;
   const fix =
-    writeFailureOf(error) === "noRoom" ? DISK_SPACE_FIX : "check that folder and its disk, or set spec.backups.folder to another one";
+    classifyWriteFailure(error) === "noRoom" ? DISK_SPACE_FIX : "check that folder and its disk, or set spec.backups.folder to another one";
   return new BackupFailed(error instanceof Error ? error.message : String(error), fix, { cause: error });
 }

@@ -1,10 +1,10 @@
 export {
   BackupUnreadable,
+  buildClusterBackup,
   type ClusterBackup,
   ClusterBackupUnreadable,
   checksumOf,
   clusterBackupFrom,
-  clusterBackupOf,
   clusterBackupPath,
   clusterBackupText,
   hasOtherKeys,
@@ -14,7 +14,7 @@ export {
 } from "./cluster-backup.js";
 export { BackupFailed } from "./failure.js";
 export { listBackups } from "./folder.js";
-export { BackupScheduler, type BackupSource } from "./keeper.js";
 export type { Backup, BackupReason } from "./plan.js";
 export { type SaveBackupOptions, saveBackup } from "./save.js";
+export { BackupScheduler, type BackupSource } from "./scheduler.js";
 export { SnapshotDamaged, writeBackup } from "./write.js";

@@ -1,7 +1,7 @@
 import { join } from "node:path";
 import type { ClusterFile } from "../../cluster/directory/index.js";
 import { DEFAULT_BACKUPS, VERSION } from "../../cluster/settings/index.js";
-import { clusterBackupOf } from "./cluster-backup.js";
+import { buildClusterBackup } from "./cluster-backup.js";
 import { toBackupFailed } from "./failure.js";
 import { backupFileName, createFolder, readBackups, readDiskSpace, removeBackup, removeUnfinished, resolveBackupFolder } from "./folder.js";
 import { type BackupReason, checkDiskSpace, selectExpired } from "./plan.js";
@@ -21,8 +21,8 @@ export interface SaveBackupOptions {
 }
 
 /** Saves and verifies one backup, then deletes expired ones. It ignores `spec.backups.enabled`. Rejects with BackupFailed. */
-export async function saveBackup(request: SaveBackupOptions): Promise<{ readonly path: string }> {
-  return saveAndPrune(request).catch((error: unknown) => Promise.reject(toBackupFailed(error)));
+export async function saveBackup(options: SaveBackupOptions): Promise<{ readonly path: string }> {
+  return saveAndPrune(options).catch((error: unknown) => Promise.reject(toBackupFailed(error)));
 }
 
 async function saveAndPrune({
@@ -43,7 +43,7 @@ async function saveAndPrune({
     const spaceError = checkDiskSpace({ ...size, folder, reason, diskPercent, disk: await readDiskSpace(folder) });
     if (spaceError !== undefined) throw spaceError;
   };
-  await writeBackup({ path, chunks, checkRoom, cluster: clusterBackupOf(dataDir, file) });
+  await writeBackup({ path, chunks, checkRoom, cluster: buildClusterBackup(dataDir, file) });
   const [backups, disk] = [await readBackups(folder, name), await readDiskSpace(folder)];
   for (const expired of selectExpired({ backups, disk, keep, diskPercent, saved: { ...metadata, path } })) await removeBackup(expired.path);
   return { path };

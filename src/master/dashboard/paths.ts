@@ -10,7 +10,7 @@ import type { EtcdApi } from "../../store/etcd/api/index.js";
 import { whyPod } from "../loops/index.js";
 import { aboutCluster } from "./about.js";
 import { ActRefused, actOn, actOnNode } from "./acts.js";
-import { applyFaultCommand, FAULT_COMMAND_USAGE, parseFaultCommand } from "./clients.js";
+import { applyFaultCommand, FAULT_COMMAND_USAGE, parseFaultCommand } from "./clients-page.js";
 import { historyFrom } from "./history.js";
 import { keyHistory, keyLevel, leasesIn } from "./keys.js";
 import { recordedStates } from "./recorded.js";

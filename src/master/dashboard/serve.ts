@@ -9,7 +9,7 @@ import { endpointOf, type Host } from "../../lib/host/index.js";
 import { type ListenAt, listenPlain, type PlainListener } from "../../lib/http/index.js";
 import type { EtcdApi } from "../../store/etcd/api/index.js";
 import { serveRoutes } from "../routes/index.js";
-import { buildClientsFrame } from "./clients.js";
+import { buildClientsFrame } from "./clients-page.js";
 import { CLIENTS_FRAME_MS, DASHBOARD_LIMITS } from "./limits.js";
 import { onceIn } from "./once.js";
 import { dashboardPaths } from "./paths.js";

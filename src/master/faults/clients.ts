@@ -2,7 +2,7 @@ import { handleInjectorRequest, Injector, type InjectorRequest, type InjectorRes
 import { startJournalFile } from "../../faults/journal/index.js";
 import type { FaultView } from "../../faults/table/index.js";
 import { createNodeClock } from "../../lib/host/node/index.js";
-import { openTally } from "./tally.js";
+import { openSharedCounters } from "./shared-counters.js";
 
 /** The interface to the injector in the API thread. */
 export interface ApiInjector {
@@ -35,12 +35,12 @@ export class ClientFaults {
 
   /** Routes a new fault to the store's or the API's injector, depending on `fault.side`. Other requests go to both. */
   async answer(request: InjectorRequest): Promise<InjectorResponse> {
-    if (request.kind === "set" && request.fault.side === "store") return handleInjectorRequest(this.store, request, openTally);
+    if (request.kind === "set" && request.fault.side === "store") return handleInjectorRequest(this.store, request, openSharedCounters);
     if (request.kind === "set") {
       if (this.api === undefined) throw new Error("this master has no API");
       return this.api.ask(request);
     }
-    const { reports } = handleInjectorRequest(this.store, request, openTally);
+    const { reports } = handleInjectorRequest(this.store, request, openSharedCounters);
     return { reports: [...reports, ...((await this.api?.ask(request))?.reports ?? [])] };
   }
 }

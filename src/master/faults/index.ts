@@ -2,4 +2,4 @@ export { countMatchingEvents, readChangedKeys } from "./changes.js";
 export type { ApiInjector } from "./clients.js";
 export { offsetClock } from "./clock.js";
 export { MasterFaults } from "./faults.js";
-export { openTally } from "./tally.js";
+export { openSharedCounters } from "./shared-counters.js";

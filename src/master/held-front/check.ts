@@ -1,9 +1,9 @@
 import { readFileSync } from "node:fs";
 import { networkInterfaces } from "node:os";
-import { FrontRefused, hostsOf } from "../../cluster/directory/index.js";
+import { FrontRefused, listMasterHosts } from "../../cluster/directory/index.js";
 import { type ClusterSpec, isLoopback } from "../../cluster/settings/index.js";
-import { placeOfUrl } from "../../lib/base/index.js";
-import { type Cidr, contains, formatCidr, formatIp, type Ip, masked, parseCidr, parseIp, plainBytes } from "../../lib/base/ip/index.js";
+import { parseHostAndPort } from "../../lib/base/index.js";
+import { type Cidr, contains, formatCidr, formatIp, type Ip, masked, parseCidr, parseIp, unmappedBytes } from "../../lib/base/ip/index.js";
 import { findProgram } from "../../lib/host/programs/index.js";
 
 // The "front" (`spec.front`) is the shared address of the Kubernetes API. With `spec.holdFront`, it is a virtual IP (VIP)
@@ -66,7 +66,7 @@ function isReserved(cidr: Cidr, { bytes }: Ip): boolean {
 export type FrontSpec = Pick<ClusterSpec, "front" | "masters">;
 
 function checkAddress({ front, masters }: FrontSpec): Ip {
-  const host = front === undefined ? undefined : placeOfUrl(front).host;
+  const host = front === undefined ? undefined : parseHostAndPort(front).host;
   const parsed = parseIp(host ?? "");
   // `sloppy` marks an ambiguous notation, such as leading zeros.
   if (parsed === undefined || parsed.sloppy)
@@ -74,8 +74,10 @@ function checkAddress({ front, masters }: FrontSpec): Ip {
       host === undefined ? "spec.holdFront needs spec.front and masters with an API" : `the front ${host} is not an IP address`,
       `specify an unused IP address of the masters' subnet, ${LOAD_BALANCER_ADVICE}`,
     );
-  const ip = { ...parsed, bytes: plainBytes(parsed) };
-  const owner = masters.find((master) => hostsOf(master).some((masterHost) => bytesEqual(parseIp(masterHost)?.bytes ?? [], ip.bytes)));
+  const ip = { ...parsed, bytes: unmappedBytes(parsed) };
+  const owner = masters.find((master) =>
+    listMasterHosts(master).some((masterHost) => bytesEqual(parseIp(masterHost)?.bytes ?? [], ip.bytes)),
+  );
   if (owner !== undefined)
     throw new FrontRefused(`the front ${host} is the address of ${owner.name}`, "specify an unused address in its subnet");
   if (masters.filter((master) => master.advertisePeerUrls.some(isLoopbackUrl)).length > 1)
@@ -85,7 +87,7 @@ function checkAddress({ front, masters }: FrontSpec): Ip {
     );
   return ip;
 }
-const isLoopbackUrl = (url: string): boolean => isLoopback(placeOfUrl(url).host);
+const isLoopbackUrl = (url: string): boolean => isLoopback(parseHostAndPort(url).host);
 
 export function checkVipOnMachine(machine: MachineInfo, spec: FrontSpec): VipAssignment {
   const ip = checkAddress(spec);

@@ -114,14 +114,14 @@ export const addressLifetimeSeconds = ({ holdMs }: LeaseTimings, elapsedMs: numb
  * ARP announcements are sent frequently during this initial period, because one may be lost, and because a master that was
  * frozen may reply for the address once more.
  */
-const FREQUENT_ANNOUNCE_PERIOD_MS = 3_000;
-const FREQUENT_ANNOUNCE_MS = 500;
-const ANNOUNCE_MS = 10_000;
+const INITIAL_ANNOUNCE_PHASE_MS = 3_000;
+const INITIAL_ANNOUNCE_INTERVAL_MS = 500;
+const ANNOUNCE_INTERVAL_MS = 10_000;
 /**
  * How long to wait for the API server to bind the VIP before announcing it anyway. A server on a wildcard address never
  * reports a bind.
  */
-const LISTEN_MS_MAX = 300;
+const LISTEN_WAIT_MS_MAX = 300;
 
 /** The period for which this master has the address, and when it last announced it by ARP. */
 export interface HeldAddress {
@@ -135,6 +135,6 @@ export function isAnnouncementDue(
   { sinceMs, announcedMs }: HeldAddress,
   { nowMs, isListening }: { readonly nowMs: number; readonly isListening: boolean },
 ): boolean {
-  if (announcedMs === undefined) return isListening || nowMs - sinceMs >= LISTEN_MS_MAX;
-  return nowMs - announcedMs >= (announcedMs - sinceMs < FREQUENT_ANNOUNCE_PERIOD_MS ? FREQUENT_ANNOUNCE_MS : ANNOUNCE_MS);
+  if (announcedMs === undefined) return isListening || nowMs - sinceMs >= LISTEN_WAIT_MS_MAX;
+  return nowMs - announcedMs >= (announcedMs - sinceMs < INITIAL_ANNOUNCE_PHASE_MS ? INITIAL_ANNOUNCE_INTERVAL_MS : ANNOUNCE_INTERVAL_MS);
 }

@@ -1,5 +1,4 @@
 export { chooseDefaultAddress, findReplacementAddress, httpsUrl, type LinkAddress, listLocalAddresses } from "./address.js";
-export { addJoiningMember, JoinRejectedError, retryMembershipChange } from "./changes.js";
 export { hasPeerUrl } from "./join/admission.js";
 export { isNameBound, releaseNodeName } from "./join/node-names.js";
 export { type JoinRequest, type MasterJoinResponse, validateMachineName, type WorkerJoinResponse } from "./join/protocol.js";
@@ -13,9 +12,10 @@ export {
   type TokenSecret,
   tokenField,
 } from "./join/token.js";
-export { MembershipReconciler } from "./keeper.js";
 export * as MACHINE_LIMITS from "./limits.js";
 export { FREE_SPACE_POLL_MS, NODE_RESTART_MS_MAX, NODE_RESTART_MS_MIN, SERVICE_STOP_MS_MAX, START_FREE_BYTES_MIN } from "./limits.js";
+export { addJoiningMember, JoinRejectedError, retryMembershipChange } from "./membership-changes.js";
+export { MembershipReconciler } from "./membership-reconciler.js";
 export { checkRecoveryIsSafe, fetchMemberStatuses } from "./recovery.js";
 export {
   forgetOldMaster,

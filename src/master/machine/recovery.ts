@@ -16,9 +16,9 @@ export async function fetchMemberStatuses(
 ): Promise<readonly MasterStatus[]> {
   const fetchAll = async (clientUrls: Iterable<string>) =>
     (await Promise.all([...clientUrls].map(fetchStatus))).filter((status) => status !== undefined);
-  const first = await fetchAll(urls);
-  const listedUrls = first.flatMap(({ members = [] }) => members.flatMap(({ clientUrls = [] }) => clientUrls.slice(0, 1)));
-  const all = [...first, ...(await fetchAll(new Set(listedUrls.filter((url) => !urls.includes(url)))))];
+  const initialStatuses = await fetchAll(urls);
+  const listedUrls = initialStatuses.flatMap(({ members = [] }) => members.flatMap(({ clientUrls = [] }) => clientUrls.slice(0, 1)));
+  const all = [...initialStatuses, ...(await fetchAll(new Set(listedUrls.filter((url) => !urls.includes(url)))))];
   return all.filter((status, index) => all.findIndex(({ name }) => name === status.name) === index);
 }
 

@@ -9,7 +9,7 @@ import {
   resolveSpec,
   storedLayer,
 } from "../../cluster/settings/index.js";
-import { omitUndefined, placeOfUrl } from "../../lib/base/index.js";
+import { omitUndefined, parseHostAndPort } from "../../lib/base/index.js";
 import { httpsUrl } from "./address.js";
 
 // A master set up by `trimast init` or `trimast join` has no configuration file that lists all masters. This module
@@ -58,8 +58,8 @@ export async function withSettingsFile(initialSettings: MasterSettings, file: st
   return { ...initialSettings, cluster, ...omitUndefined({ serving: masters[0]?.serving }) };
 }
 
-export const hostOf = (url: string): string => placeOfUrl(url).host;
-const portOf = (url: string): number => placeOfUrl(url).port;
+export const hostOf = (url: string): string => parseHostAndPort(url).host;
+const portOf = (url: string): number => parseHostAndPort(url).port;
 
 /** Builds the spec of a master that listens on `host`, with the cluster's shared ports. */
 export function buildMasterSpec({ ports, tls, serving }: MasterSettings, name: string, host: string): MasterSpec {

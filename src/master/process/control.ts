@@ -23,8 +23,8 @@ import { rangeRequest } from "../../store/etcd/api/index.js";
 import { describeDeadlock, PUBLISHED_CLUSTER_VERSION, type StoreMember } from "../../store/etcd/member/index.js";
 import { countMatchingEvents, type MasterFaults, readChangedKeys } from "../faults/index.js";
 import { peekRotation } from "../rotation/index.js";
-import type { PeerProber } from "./link-watch.js";
 import type { Metrics } from "./metrics.js";
+import type { PeerProber } from "./peer-prober.js";
 
 /** A member, and what its master knows about it. */
 export interface WatchedMember {

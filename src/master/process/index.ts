@@ -1,4 +1,4 @@
-export { admissionOf } from "./api/admission.js";
+export { readAdmissionConfig } from "./api/admission.js";
 export { apiServerIdentity, chooseAdvertisedAddress } from "./api/api.js";
 export { type Files, readFiles } from "./api/api-files.js";
 export type { ApiHost } from "./api/api-settings.js";

@@ -4,7 +4,7 @@ import { DirectoryLocked, StartRefused, watchForDirectoryRemoval } from "../../c
 import * as CLUSTER_LIMITS from "../../cluster/limits/index.js";
 import { keepOwnLogShort } from "../../cluster/processes/index.js";
 import type { MasterArguments } from "../../cluster/settings/index.js";
-import { writeFailureOf } from "../../lib/host/folders/index.js";
+import { classifyWriteFailure } from "../../lib/host/folders/index.js";
 import { type Disposers, type Log, startOrUnwind } from "../../lib/host/index.js";
 import { createNodeLog } from "../../lib/host/node/index.js";
 import { BackendTooNew } from "../../store/backend/index.js";
@@ -121,7 +121,7 @@ export function startFailureOf(error: unknown): MasterFailure {
   if (error instanceof WalTooNew || error instanceof BackendTooNew) return { code: "tooNew", message };
   if (error instanceof WalCorrupt || error instanceof CannotRecover) return { code: "corrupt", message };
   if (/EADDRINUSE|No address added out of total/.test(message)) return { code: "portInUse", message };
-  return { code: writeFailureOf(error) ?? "other", message };
+  return { code: classifyWriteFailure(error) ?? "other", message };
 }
 
 const FIRST_CODES = ["locked", "wrongDirectory", "portInUse", "tooNew", "corrupt"] as const;

@@ -10,7 +10,7 @@ import { withClientFaults } from "../../faults/store/index.js";
 import { type Bytes, check, omitUndefined } from "../../lib/base/index.js";
 import { type DiskLockHeld, type Disposers, type Host, type Log, type Net, startOrUnwind } from "../../lib/host/index.js";
 import {
-  admitOwner,
+  createLocalUserFilter,
   createNodeClock,
   createNodeDisk,
   createNodeRandom,
@@ -37,22 +37,22 @@ import { adminMethods } from "./admin-methods.js";
 import type { ApiArguments } from "./api/api-messages.js";
 import { type ApiThread, startApiThread } from "./api/api-thread-host.js";
 import { createAuth } from "./auth/index.js";
+import { createBackupScheduler } from "./backup-setup.js";
 import { openClientPorts, toServerOptions } from "./client-ports/ports.js";
 import { statusOf, type WatchedMember } from "./control.js";
-import { MasterApi } from "./former-api.js";
 import { handleHttp } from "./http.js";
-import { startKeyMaintenance } from "./keys.js";
-import { PeerProber } from "./link-watch.js";
-import { Metrics, sumOf } from "./metrics.js";
-import { createBackupScheduler } from "./own-backups.js";
+import { startKeyMaintenance } from "./key-maintenance.js";
+import { MasterApi } from "./master-api.js";
+import { Metrics, sumTraffic } from "./metrics.js";
+import { PeerProber } from "./peer-prober.js";
 import { loadTlsConfig } from "./security.js";
-import { slowRequests } from "./slow-requests.js";
-import { createEtcdPeerWarning } from "./start/foreign.js";
-import { buildGuardDependencies } from "./start/guard-parts.js";
+import { createSlowRequestLogger } from "./slow-requests.js";
+import { createEtcdPeerWarning } from "./start/etcd-peer-warning.js";
+import { buildGuardDependencies } from "./start/guard-dependencies.js";
 import { sha1 } from "./start/ids.js";
+import { getServiceCommand, type LaunchFields, type LaunchMode, toLaunchMode } from "./start/launch-mode.js";
 import { OldMasterNotifier } from "./start/old-masters.js";
 import { capRequestSize, checkPublishLimits, publishWhenPossible } from "./start/publish.js";
-import { getServiceCommand, type LaunchFields, type LaunchMode, toLaunchMode } from "./start/start-kind.js";
 
 // A master is one control-plane process: a Raft store member with its etcd client ports and, optionally, a Kubernetes API
 // server on a worker thread. This module starts a master and wires its components together. A `StartGuard` first verifies
@@ -186,7 +186,7 @@ async function prepareMember(options: StartOptions, spec: MasterSpec, disk: Host
   const log = options.log.with({ member: spec.name });
   const security = await loadTlsConfig(options.cluster, spec, { dataDir, clusterDir: start.clusterDir ?? dataDir, log });
   const handleGuardRequest = (path: string, request: Bytes): Promise<Bytes> | undefined => guard?.handlePeerRequest(path, request);
-  const admit = admitOwner(spec.serving?.allowedUsers ?? []);
+  const admit = createLocalUserFilter(spec.serving?.allowedUsers ?? []);
   const limits = { ...PEER_LIMITS, silenceMs: deriveTimeouts(options.cluster.store).linkSilenceMs };
   const net = await createPeerNetwork({
     limits,
@@ -218,21 +218,31 @@ async function runMaster(options: StartOptions, spec: MasterSpec, resources: Sta
   disposers.use(guard);
   await guard.onMemberOpened(member);
   // After a disaster recovery, this notifies the replaced cluster's masters, to prevent a split brain.
-  const oldMasters = new OldMasterNotifier(location, member, guard);
+  const oldMasterNotifier = new OldMasterNotifier(location, member, guard);
   await options.inspect?.(member);
   if (options.cluster.store.initialCorruptCheck && member.state.appliedIndex > 0) await member.compareData();
   const api = new MasterApi(member);
   const internalApi = new MasterApi(member, { learnersMax: MACHINE_LIMITS.MASTERS_MAX });
   const backups = createBackupScheduler(options, { member, api, metrics, host });
-  const isContested = (): boolean => oldMasters.isContested;
-  const front = createVipManager(resources, { member, store: api, host, electionMs: config.electionMs, isContested });
+  const isContested = (): boolean => oldMasterNotifier.isContested;
+  const vipManager = createVipManager(resources, { member, store: api, host, electionMs: config.electionMs, isContested });
   // Stop the API thread before the member, because it needs the store to release its Leases.
-  disposers.defer(() => Promise.all([thread?.stop().then(() => front?.stop()), backups?.stop()]));
+  disposers.defer(() => Promise.all([thread?.stop().then(() => vipManager?.stop()), backups?.stop()]));
   disposers.use(faults.clients.store);
   disposers.defer(() => faults.setDisk(undefined));
   const service = getServiceCommand(start);
-  const links = disposers.use(new PeerProber(member));
-  const statusSources = { name: spec.name, member, guard: oldMasters, metrics, backups, front, faults, links, service };
+  const peerProber = disposers.use(new PeerProber(member));
+  const statusSources = {
+    name: spec.name,
+    member,
+    guard: oldMasterNotifier,
+    metrics,
+    backups,
+    front: vipManager,
+    faults,
+    links: peerProber,
+    service,
+  };
   options.opened?.(statusSources);
   const admin = adminMethods(member, api, {
     status: () => statusOf(statusSources),
@@ -240,15 +250,15 @@ async function runMaster(options: StartOptions, spec: MasterSpec, resources: Sta
     checkNextStart: options.checkNextStart,
     backups,
   });
-  const serving = buildClientServing(spec, { member, api, metrics, faults, admin });
-  void oldMasters.runUntilStopped();
+  const clientServing = buildClientServing(spec, { member, api, metrics, faults, admin });
+  void oldMasterNotifier.runUntilStopped();
   await guard.waitUntilSafeToServe();
   const published = publishWhenPossible(member, spec);
   // A joining member has an empty store, and must not serve yet. Once its own published attributes are applied, it has
   // caught up.
   if (member.state.appliedIndex === 0) await Promise.all([options.waiting?.(member), published]);
-  clientPorts = await openClientPorts(spec, security, { admit, serving, handle: handleHttp({ member, api, metrics }) });
-  metrics.traffic = () => sumOf(clientPorts.map((p) => p.traffic()));
+  clientPorts = await openClientPorts(spec, security, { admit, serving: clientServing, handle: handleHttp({ member, api, metrics }) });
+  metrics.traffic = () => sumTraffic(clientPorts.map((p) => p.traffic()));
   const kubeApi = await thread?.begin(
     { member, methods: etcdMethods(internalApi), nowMs: () => host.clock.monotonicMs() },
     options.mayServe,
@@ -256,7 +266,7 @@ async function runMaster(options: StartOptions, spec: MasterSpec, resources: Sta
   if (start.clusterDir !== undefined)
     startKeyMaintenance({ thread, dataDir: start.clusterDir, cluster, member, api: internalApi, security, backups, host }, disposers);
   backups?.start();
-  if (kubeApi !== undefined) front?.start(kubeApi.ready);
+  if (kubeApi !== undefined) vipManager?.start(kubeApi.ready);
   return {
     member,
     api,
@@ -397,7 +407,7 @@ interface RequestMetricsOptions {
   readonly slowMs: number | undefined;
 }
 function withRequestMetrics(methods: readonly RpcMethod[], { metrics, log, slowMs }: RequestMetricsOptions) {
-  const slow = slowMs === undefined ? undefined : slowRequests(methods, { slowMs, log });
+  const slow = slowMs === undefined ? undefined : createSlowRequestLogger(methods, { slowMs, log });
   const observe = (path: string, code: number, tookMs?: number): void => {
     metrics.handled(path, code, tookMs);
     if (tookMs !== undefined) slow?.(path, tookMs);

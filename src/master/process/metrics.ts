@@ -10,7 +10,7 @@ export interface Traffic {
   readonly receivedBytes: number;
   readonly sentBytes: number;
 }
-export const sumOf = (all: readonly Traffic[]): Traffic => ({
+export const sumTraffic = (all: readonly Traffic[]): Traffic => ({
   receivedBytes: all.reduce((sum, t) => sum + t.receivedBytes, 0),
   sentBytes: all.reduce((sum, t) => sum + t.sentBytes, 0),
 });

@@ -71,7 +71,7 @@ function warnOfUnused(spec: MasterSpec, log: Log): void {
   if (peerUrl !== undefined) log.warn(said, { "peer-url": peerUrl });
 }
 
-export async function credentialsOf(files: TlsFiles, versions: TlsSettings | undefined, log: Log) {
+export async function loadTlsCredentials(files: TlsFiles, versions: TlsSettings | undefined, log: Log) {
   const [tls, { revokedSerials }] = await Promise.all([import("../../lib/host/node/tls/index.js"), import("../../lib/pki/codec/index.js")]);
   const credentials = new tls.Credentials({ files, versions: versions ?? {}, log, readRevoked: revokedSerials });
   return { tls, credentials };
@@ -79,7 +79,7 @@ export async function credentialsOf(files: TlsFiles, versions: TlsSettings | und
 
 /** Open connections are tracked in `clients`. */
 async function clientSecurity(files: TlsFiles, versions: TlsSettings | undefined, log: Log, clients?: Set<Socket>): Promise<Secure> {
-  const { tls, credentials } = await credentialsOf(files, versions, log);
+  const { tls, credentials } = await loadTlsCredentials(files, versions, log);
   return (secured) =>
     tls.secureAcceptor({ credentials, log, side: "client", protocols: CLIENT_PROTOCOLS }, (socket, commonName) => {
       if (clients?.add(socket)) socket.once("close", () => clients.delete(socket));
@@ -96,7 +96,7 @@ function closeUntrusted(clients: ReadonlySet<Socket>, trustedCaFile: string): vo
 }
 
 async function peerSecurity(files: TlsFiles, versions: TlsSettings | undefined, log: Log): Promise<PeerSecurity> {
-  const { tls, credentials } = await credentialsOf(files, versions, log);
+  const { tls, credentials } = await loadTlsCredentials(files, versions, log);
   const options = { credentials, log, side: "peer" as const, protocols: PEER_PROTOCOLS, checkAddress: true };
   return {
     connect: (endpoint) => tls.connectSecurely(endpoint, options),

@@ -6,7 +6,7 @@ const LINES_MAX = 10;
 const PERIOD_MS = 1_000;
 
 /** Warns of requests that took longer. Streams are meant to last. */
-export function slowRequests(methods: readonly RpcMethod[], { slowMs, log }: { readonly slowMs: number; readonly log: Log }) {
+export function createSlowRequestLogger(methods: readonly RpcMethod[], { slowMs, log }: { readonly slowMs: number; readonly log: Log }) {
   const unary = new Set(methods.flatMap(({ kind, path }) => (kind === "unary" ? [path] : [])));
   let began = 0;
   let lines = 0;

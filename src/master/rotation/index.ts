@@ -1,4 +1,4 @@
-export { KeyRotationAgent } from "./follower.js";
+export { KeyRotationAgent } from "./agent.js";
 export * as ROTATION_LIMITS from "./limits.js";
 export {
   decideNextAction,

@@ -4,14 +4,14 @@
 /** How often a master checks its keys and the store's record, and how often the command checks its progress. */
 export const POLL_MS = 500;
 /** Timeout for one request to the store. */
-export const CALL_MS_MAX = 5_000;
+export const STORE_REQUEST_TIMEOUT_MS = 5_000;
 /** Pods get this long to read a new token or CA bundle. client-go reads its token file once a minute. */
 export const PODS_GRACE_MS = 90_000;
 /**
  * The grace period if all nodes are simulated. It only has to cover the metrics.k8s.io server, which reloads the front
  * proxy CA every 15 s.
  */
-export const HOLLOW_GRACE_MS = 20_000;
+export const SIMULATED_NODES_GRACE_MS = 20_000;
 /**
  * Pause between two phases of a CA rotation. It lets local processes reload the master's kubeconfig, which they do
  * every second without reporting back.

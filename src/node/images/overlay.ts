@@ -1,6 +1,6 @@
 import { mkdir, rm } from "node:fs/promises";
 import { join, relative } from "node:path";
-import { freeBytesAt, writeFailureOf } from "../../lib/host/folders/index.js";
+import { classifyWriteFailure, freeBytesAt } from "../../lib/host/folders/index.js";
 import { runProgram, tryProgram } from "../../lib/host/programs/index.js";
 import type { UserIds } from "./user-ids.js";
 
@@ -30,7 +30,7 @@ export async function probeOverlay(directory: string, users: UserIds): Promise<O
     return overlay;
   } catch (error) {
     // A full disk says nothing about overlayfs, and the roots of running containers must still be unmounted.
-    return writeFailureOf(error) === "noRoom" || freeBytesAt(directory) === 0 ? overlay : undefined;
+    return classifyWriteFailure(error) === "noRoom" || freeBytesAt(directory) === 0 ? overlay : undefined;
   } finally {
     await rm(probe, { recursive: true, force: true });
   }

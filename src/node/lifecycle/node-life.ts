@@ -17,7 +17,7 @@ import {
 // records the cluster's processes. The supervisor is the `trimast up` process, which may restart processes that exit.
 
 /** Returns the launch settings of the node's process. */
-function planOf(file: ClusterFile, node: ContainerNode): ProcessPlan {
+function findProcessPlan(file: ClusterFile, node: ContainerNode): ProcessPlan {
   const plan = processPlans(file).find(({ name }) => name === node.processName);
   if (plan === undefined) throw new Error(`${node.name} is no node of this cluster`);
   return plan;
@@ -25,8 +25,8 @@ function planOf(file: ClusterFile, node: ContainerNode): ProcessPlan {
 
 /** Starts the node's process in the background, and resolves when it is ready. The process outlives this command. */
 export async function startNode(dataDir: string, file: ClusterFile, node: ContainerNode): Promise<void> {
-  const process = startProcess({ dataDir, plan: planOf(file, node), attached: false });
-  await process.ready.finally(() => process.release());
+  const nodeProcess = startProcess({ dataDir, plan: findProcessPlan(file, node), attached: false });
+  await nodeProcess.ready.finally(() => nodeProcess.release());
 }
 
 /**
@@ -37,10 +37,10 @@ export type KillResult = "killed" | "restarts" | "down";
 /** Simulates a power loss: kills the node's process, and then its containers unless the supervisor will restart the node. */
 export async function killNode(dataDir: string, file: ClusterFile, node: ContainerNode): Promise<KillResult> {
   const running = listLiveProcesses(file).filter(({ name }) => name === node.processName);
-  if (running.length === 0 && !(await hasLeftPods(dataDir, node))) return "down";
+  if (running.length === 0 && !(await hasLeftoverPods(dataDir, node))) return "down";
   await stopNodesKeepingPods({ nodes: running });
   if (findLiveSupervisor(file)?.restart === true) return "restarts";
-  await endPods(dataDir, planOf(file, node));
+  await endPods(dataDir, findProcessPlan(file, node));
   return "killed";
 }
 
@@ -49,8 +49,8 @@ export async function killNode(dataDir: string, file: ClusterFile, node: Contain
  * are removed afterwards.
  */
 export async function stopNode(dataDir: string, file: ClusterFile, node: ContainerNode): Promise<void> {
-  const killed = await endProcesses(listLiveProcesses(file).filter(({ name }) => name === node.processName));
-  if (killed.length > 0 || (await hasLeftPods(dataDir, node))) await endPods(dataDir, planOf(file, node));
+  const forceKilled = await endProcesses(listLiveProcesses(file).filter(({ name }) => name === node.processName));
+  if (forceKilled.length > 0 || (await hasLeftoverPods(dataDir, node))) await endPods(dataDir, findProcessPlan(file, node));
 }
 
 /** Restarts the node's process while its containers keep running. */
@@ -64,22 +64,22 @@ export async function restartNode(dataDir: string, file: ClusterFile, node: Cont
  * pods first. The pods start again when the cluster is next started.
  */
 export async function stopProcesses(dataDir: string): Promise<void> {
-  let before: ClusterFile | undefined;
+  let previousFile: ClusterFile | undefined;
   updateClusterFileUnlessDiskFull(dataDir, (file) => {
-    before = file;
+    previousFile = file;
     return file && { ...file, nodes: [] };
   });
-  if (before === undefined) return;
-  const { nodes = [] } = before;
-  const ending = listLiveProcesses(before);
-  const hadDied = nodes.filter((one) => !ending.includes(one));
-  const killed = await endProcesses(ending);
-  const plans = processPlans(before);
-  for (const node of containerNodes(dataDir, before.spec)) {
+  if (previousFile === undefined) return;
+  const { nodes = [] } = previousFile;
+  const liveProcesses = listLiveProcesses(previousFile);
+  const deadProcesses = nodes.filter((recorded) => !liveProcesses.includes(recorded));
+  const forceKilled = await endProcesses(liveProcesses);
+  const plans = processPlans(previousFile);
+  for (const node of containerNodes(dataDir, previousFile.spec)) {
     const plan = plans.find(({ name }) => name === node.processName);
     // A process that did not exit cleanly leaves packet filter rules behind, even if it had no pods.
-    const hasCrashed = [...hadDied, ...killed].some(({ name }) => name === node.processName);
-    if (plan !== undefined && (hasCrashed || (await hasLeftPods(dataDir, node)))) await endPods(dataDir, plan).catch(() => {});
+    const hasCrashed = [...deadProcesses, ...forceKilled].some(({ name }) => name === node.processName);
+    if (plan !== undefined && (hasCrashed || (await hasLeftoverPods(dataDir, node)))) await endPods(dataDir, plan).catch(() => {});
   }
 }
 
@@ -87,7 +87,7 @@ export async function stopProcesses(dataDir: string): Promise<void> {
  * Returns whether a stopped node has left pods behind. Only the container runtime's state shows that, because
  * cluster.json does not list dead processes.
  */
-export async function hasLeftPods(dataDir: string, { name }: ContainerNode): Promise<boolean> {
+export async function hasLeftoverPods(dataDir: string, { name }: ContainerNode): Promise<boolean> {
   // The runtime's code is loaded only for clusters that have such nodes.
   const { hasAbandonedPods } = await import("../containers/index.js");
   return hasAbandonedPods(resolve(dataDir, NODES_FOLDER, name));

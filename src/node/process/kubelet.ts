@@ -22,8 +22,8 @@ import { loadNodeCredentials, startCredentialRenewal, wrapUnauthorizedError } fr
 import { NodeKeyRotator } from "./identity/trust.js";
 import { ApiServerTracker } from "./masters.js";
 import { claimNodeDirectory } from "./node-folder.js";
+import { startProcessAnnotations } from "./process-annotations.js";
 import { reservedMasterPorts } from "./reserved-ports.js";
-import { startProcessAnnotations } from "./run-report.js";
 import { ServingCertificate } from "./serving.js";
 import type { TrafficOptions } from "./traffic/options.js";
 import type { Traffic } from "./traffic/traffic.js";

@@ -5,7 +5,7 @@ import { isLoopback } from "../../cluster/settings/index.js";
 import { type EndpointSlice, RESOURCES } from "../../kube/api/index.js";
 import { ApiServers, InformerFactory, type InformerFactoryOptions, serversOf } from "../../kube/client/index.js";
 import { FRONT_ANNOTATION } from "../../kube/meta/index.js";
-import { placeOfUrl } from "../../lib/base/index.js";
+import { parseHostAndPort } from "../../lib/base/index.js";
 
 const CACHE_FILE = "masters.json";
 
@@ -30,7 +30,7 @@ export class ApiServerTracker {
     const informers = new InformerFactory(options);
     // Do not watch if the masters are on loopback, where they publish only a placeholder, or if the URL has a path,
     // which indicates a proxy.
-    if (isLoopback(placeOfUrl(this.#server).host) || new URL(this.#server).pathname !== "/") return informers;
+    if (isLoopback(parseHostAndPort(this.#server).host) || new URL(this.#server).pathname !== "/") return informers;
     const onSlice = (slice: EndpointSlice): void => {
       try {
         this.#updateServers([...serversOf(slice), slice.metadata.annotations?.[FRONT_ANNOTATION]]);

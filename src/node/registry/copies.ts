@@ -1,7 +1,7 @@
 import type { IncomingMessage } from "node:http";
 import type { Readable } from "node:stream";
 import type { Bytes } from "../../lib/base/index.js";
-import { placeOfUrl } from "../../lib/base/index.js";
+import { parseHostAndPort } from "../../lib/base/index.js";
 import { type ClientTls, HttpClient } from "../../lib/http/index.js";
 import type { Digest } from "../images/format/index.js";
 import type { BlobStore } from "../images/index.js";
@@ -42,7 +42,7 @@ export class Copies {
     const url = (await this.#catalog.masters()).get(master);
     if (url === undefined) throw new Refusal("UNAVAILABLE", `there is no master ${master}`);
     const tls = url.protocol === "https:" ? { tls: this.#tls } : {};
-    const target = { ...placeOfUrl(url), ...tls };
+    const target = { ...parseHostAndPort(url), ...tls };
     const limits = { connectMs: CONNECT_MS, silenceMs: SILENCE_MS };
     return (await this.#http.send({ target, method, path, headers, body, signal, ...limits })).response;
   }

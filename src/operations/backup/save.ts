@@ -1,6 +1,6 @@
 import { readClusterFile } from "../../cluster/directory/index.js";
 import { isSpecialFile } from "../../lib/host/folders/index.js";
-import { clusterBackupOf, clusterBackupPath, SnapshotDamaged, writeBackup } from "../../master/backups/index.js";
+import { buildClusterBackup, clusterBackupPath, SnapshotDamaged, writeBackup } from "../../master/backups/index.js";
 import type { EtcdApi } from "../../store/etcd/api/index.js";
 import { OperationError } from "../base/index.js";
 import { hasPushedImages, type SavedVolumes, saveVolumes } from "./volumes.js";
@@ -44,7 +44,7 @@ export async function saveBackup({ store, file, dataDir, withVolumes }: SaveOpti
     );
   const beganMs = performance.now();
   const storedCluster = dataDir === undefined ? undefined : readClusterFile(dataDir);
-  const cluster = dataDir === undefined || storedCluster === undefined ? undefined : clusterBackupOf(dataDir, storedCluster);
+  const cluster = dataDir === undefined || storedCluster === undefined ? undefined : buildClusterBackup(dataDir, storedCluster);
   const bytes = await writeBackup({ path: file, chunks: store.snapshot({}), cluster }).catch((error: unknown) => {
     throw error instanceof SnapshotDamaged ? new OperationError("snapshotUnreadable", error.message) : error;
   });

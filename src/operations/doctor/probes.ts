@@ -7,7 +7,7 @@ import { detectClusterKind, isRemoteMaster, listLiveMasters, readClusterFile } f
 import { statusOf } from "../../cluster/members/index.js";
 import { describePortOwner, findPortsInUse, ownerOfPort } from "../../cluster/processes/index.js";
 import { advise, type ClusterSpec, defaultClusterSpec, VERSION } from "../../cluster/settings/index.js";
-import { existingFolder, writeFailureOf } from "../../lib/host/folders/index.js";
+import { classifyWriteFailure, existingFolder } from "../../lib/host/folders/index.js";
 import { configuredProxy, type Protocol } from "../../lib/host/proxy/index.js";
 import { observeWholeCluster } from "../observe/index.js";
 
@@ -81,7 +81,7 @@ function disk(dataDir: string): Finding {
   try {
     return diskSpeed(place);
   } catch (error) {
-    if (writeFailureOf(error) === undefined) throw error;
+    if (classifyWriteFailure(error) === undefined) throw error;
     return { level: "bad", text: `disk: nothing can be written in ${place}: ${(error as Error).message}` };
   }
 }

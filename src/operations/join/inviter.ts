@@ -2,7 +2,7 @@ import { readFileSync } from "node:fs";
 import { connect, isIP } from "node:net";
 import { JOIN_PATH } from "../../cluster/directory/index.js";
 import { fromKubeconfig, type HttpsOptions, StatusError } from "../../kube/client/index.js";
-import { placeOfUrl } from "../../lib/base/index.js";
+import { parseHostAndPort } from "../../lib/base/index.js";
 import { httpsUrl, type JoinRequest, type JoinToken, MACHINE_LIMITS } from "../../master/machine/index.js";
 import { kubeconfigFor, withClient } from "../../node/process/index.js";
 import { OperationError } from "../base/index.js";
@@ -36,7 +36,7 @@ export function parseServer(address: string): string {
 
 export async function connectToJoinEndpoint(server: string, token: JoinToken): Promise<JoinEndpoint> {
   const localAddress = await findLocalAddress(server).catch((error: Error) => {
-    const fix = `start that master's service, and open its port ${placeOfUrl(server).port} to this machine`;
+    const fix = `start that master's service, and open its port ${parseHostAndPort(server).port} to this machine`;
     throw new OperationError("cannotJoin", `${server} cannot be reached: ${error.message}`, { fix });
   });
   // Use a temporary directory, so that the data directory is untouched until the cluster has accepted the machine.
@@ -52,7 +52,7 @@ export async function connectToJoinEndpoint(server: string, token: JoinToken): P
 
 function findLocalAddress(server: string): Promise<string> {
   return new Promise((resolve, reject) => {
-    const socket = connect({ ...placeOfUrl(server), timeout: CONNECT_TIMEOUT_MS });
+    const socket = connect({ ...parseHostAndPort(server), timeout: CONNECT_TIMEOUT_MS });
     socket.once("timeout", () => socket.destroy(new Error("no response")));
     socket.once("error", reject);
     socket.once("connect", () => {

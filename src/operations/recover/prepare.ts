@@ -57,7 +57,7 @@ export interface RecoveryContext {
  * setting.
  */
 export async function prepareRecovery(options: RecoverOptions, report: Report<Warning>): Promise<RecoveryContext> {
-  const { dataDir, bump = CLUSTER_LIMITS.KUBERNETES_BUMP } = options;
+  const { dataDir, bump = CLUSTER_LIMITS.RESTORE_REVISION_BUMP } = options;
   const existing = readMachineFile(dataDir);
   const from = options.from ?? (existing?.phase.kind === "recovering" ? existing.phase.backup : undefined);
   const source = from === undefined ? undefined : await readSourceBackup(from);

@@ -61,7 +61,7 @@ export async function restoreSnapshot(options: SnapshotOptions): Promise<Restore
     stageMember: async (newMember) => {
       // Bump the revision for Kubernetes data. Otherwise running kubelets and controllers would watch from revisions
       // that the store has not reached, and miss changes.
-      bumpRevision ??= (await holdsKubernetes(file)) ? CLUSTER_LIMITS.KUBERNETES_BUMP : 0;
+      bumpRevision ??= (await holdsKubernetes(file)) ? CLUSTER_LIMITS.RESTORE_REVISION_BUMP : 0;
       return restoreBackup({ ...newMember, bumpRevision, file });
     },
   });

@@ -73,7 +73,7 @@ const ID_BYTES = 6;
 /** Begins a rotation, or resumes the one that the store records. */
 export const rotateKeys = (options: DriverOptions): Promise<RotationOutcome> =>
   new RotationDriver(options).run().catch((error: unknown) => {
-    throw toStoreOperationError(error, options.endpoints, LIMITS.CALL_MS_MAX);
+    throw toStoreOperationError(error, options.endpoints, LIMITS.STORE_REQUEST_TIMEOUT_MS);
   });
 
 interface StoreSession {
@@ -122,7 +122,7 @@ class RotationDriver {
   }
 
   #context() {
-    return { deadlineMonotonicMs: this.#options.clock.monotonicMs() + LIMITS.CALL_MS_MAX };
+    return { deadlineMonotonicMs: this.#options.clock.monotonicMs() + LIMITS.STORE_REQUEST_TIMEOUT_MS };
   }
   async #withStore<T>(work: (store: StoreSession) => Promise<T>): Promise<T> {
     const etcd = new RemoteEtcd(this.#options.buildClientOptions(this.#endpoints));
@@ -275,7 +275,7 @@ class RotationDriver {
     const { count = 0, hasReal = false } = this.#nodes ?? {};
     if (this.#options.graceMs !== undefined) return this.#options.graceMs;
     if (hasReal) return LIMITS.PODS_GRACE_MS;
-    return count > 0 ? LIMITS.HOLLOW_GRACE_MS : 0;
+    return count > 0 ? LIMITS.SIMULATED_NODES_GRACE_MS : 0;
   }
 
   /**

@@ -13,7 +13,7 @@ import {
 } from "../../cluster/directory/index.js";
 import { findMissingSharedKeyFile, prepareCertificates, waitForClock } from "../../cluster/pki/index.js";
 import { advise } from "../../cluster/settings/index.js";
-import { writeFailureOf } from "../../lib/host/folders/index.js";
+import { classifyWriteFailure } from "../../lib/host/folders/index.js";
 import type { Log } from "../../lib/host/index.js";
 import { createNodeClock } from "../../lib/host/node/index.js";
 import { refOf } from "../../lib/host/process/index.js";
@@ -46,7 +46,7 @@ export async function serveMachine(dataDir: string, log: Log): Promise<never> {
     await runNodeUntilDiskHasSpace(dataDir, machine, log, 0);
   if (machine.role === "master")
     await serveMaster(dataDir, machine, log).catch(async (error: unknown) => {
-      const isOutOfSpace = error instanceof OperationError ? error.reason === "diskFull" : writeFailureOf(error) === "noRoom";
+      const isOutOfSpace = error instanceof OperationError ? error.reason === "diskFull" : classifyWriteFailure(error) === "noRoom";
       if (isOutOfSpace) {
         log.error("the master cannot start", { why: (error as Error).message });
         await runNodeUntilDiskHasSpace(dataDir, machine, log, MACHINE_LIMITS.FULL_DISK_RETRY_MS);

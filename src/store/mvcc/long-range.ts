@@ -2,7 +2,7 @@ import type { Bytes, Steps, WorkMeter } from "../../lib/base/index.js";
 import { EtcdError, type KeyValue, type RangeRequest, type RangeResult } from "../etcd/api/index.js";
 import { NONE } from "./index/revision-log.js";
 import { BYTES_PER_WORK, RECORD_WORK } from "./limits.js";
-import { buildKeyValue, countFromLog, NO_KVS, passesRevisionFilters, pointRange, recordWork, revisionsOf } from "./range-items.js";
+import { buildKeyValue, countFromLog, NO_KVS, passesRevisionFilters, pointRange, recordReadCost, revisionsOf } from "./range-items.js";
 import { type Ordering, sortedIndexes } from "./sort.js";
 import type { Store } from "./store.js";
 import { hasRevisionFilters, isDefaultOrder, isSorted, keySpan } from "./validate.js";
@@ -178,7 +178,7 @@ class RangeReader {
       const slot = slots[index] as number;
       const pos = this.#visiblePosition(slot);
       results[index] = read(pos);
-      if (this.#meter.spend(readsRecords || store.table.head[slot] !== pos ? recordWork(store, pos) : INDEX_READ_WORK)) yield;
+      if (this.#meter.spend(readsRecords || store.table.head[slot] !== pos ? recordReadCost(store, pos) : INDEX_READ_WORK)) yield;
     }
     return results;
   }

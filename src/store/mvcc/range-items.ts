@@ -9,7 +9,7 @@ import { hasRevisionFilters } from "./validate.js";
 
 export const NO_KVS: readonly KeyValue[] = [];
 
-export const recordWork = (store: Store, pos: number): number => RECORD_WORK + store.log.bytes(pos) / BYTES_PER_WORK;
+export const recordReadCost = (store: Store, pos: number): number => RECORD_WORK + store.log.bytes(pos) / BYTES_PER_WORK;
 
 export function pointRange(store: Store, request: RangeRequest, at: number): RangeResult {
   const slot = store.table.find(request.key);

@@ -3,7 +3,7 @@ import { EtcdError, type KeyValue, type RangeRequest, type RangeResult } from ".
 import { NONE } from "./index/revision-log.js";
 import { READ_STEP_WORK, RECORD_WORK } from "./limits.js";
 import { longRange } from "./long-range.js";
-import { buildKeyValue, countFromLog, NO_KVS, pointRange, recordWork } from "./range-items.js";
+import { buildKeyValue, countFromLog, NO_KVS, pointRange, recordReadCost } from "./range-items.js";
 import type { Store } from "./store.js";
 import { hasRevisionFilters, isSorted, keySpan, validateRange } from "./validate.js";
 
@@ -56,7 +56,7 @@ function keyOrderRange(store: Store, request: RangeRequest, revision: number): R
     else if (length === limit) firstKeyAfterLimit = store.table.keys[slot];
     else {
       positions[length++] = pos;
-      work += request.keysOnly ? RECORD_WORK : recordWork(store, pos);
+      work += request.keysOnly ? RECORD_WORK : recordReadCost(store, pos);
     }
     return firstKeyAfterLimit === undefined && work < READ_STEP_WORK;
   });

@@ -10,12 +10,12 @@ import type { MemoryStore } from "../../store/backend/index.js";
 import { asRoot } from "./as-root.js";
 import { reportClients } from "./clients.js";
 import { setFault } from "./faults.js";
-import { createApiProxy, createStoreProxy } from "./front.js";
 import { KillableClock } from "./killable-clock.js";
 import { Masters } from "./masters.js";
 import { dialNodes, type RunningNodes, startNodes } from "./nodes.js";
 import { checkOptions } from "./options.js";
 import { Ports } from "./ports.js";
+import { createApiProxy, createStoreProxy } from "./proxies.js";
 import { recordStore } from "./recording.js";
 import type { ClusterOptions, TestCluster } from "./types.js";
 import { realWaiting, waitingMethods } from "./waiting.js";
@@ -51,7 +51,7 @@ export async function startInRealTime(
 ): Promise<TestCluster> {
   checkOptions(options);
   const world = realWorld(keys);
-  const { cluster, image } = await startInEnvironment(world, options, sourceSnapshot);
+  const { cluster, image } = await startInWorld(world, options, sourceSnapshot);
   return {
     ...cluster,
     ...waitingMethods(realWaiting(world.clock)),
@@ -64,11 +64,8 @@ export async function startInRealTime(
  * Starts a cluster with the given clock and randomness. If the start fails, everything that was started is stopped
  * again.
  */
-export const startInEnvironment = (
-  world: World,
-  options: ClusterOptions,
-  sourceSnapshot: ClusterSnapshot | undefined,
-): Promise<StartedCluster> => startOrUnwind((disposers) => assemble(world, options, sourceSnapshot, disposers));
+export const startInWorld = (world: World, options: ClusterOptions, sourceSnapshot: ClusterSnapshot | undefined): Promise<StartedCluster> =>
+  startOrUnwind((disposers) => assemble(world, options, sourceSnapshot, disposers));
 
 async function assemble(
   world: World,

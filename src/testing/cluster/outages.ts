@@ -1,7 +1,7 @@
 import type { ActiveFault, Injector } from "../../faults/injector/index.js";
 import { getFaultDefinition, matchesRequest, type RequestAttributes } from "../../faults/table/index.js";
 import { type Disposers, startOrUnwind } from "../../lib/host/index.js";
-import { admitOwner } from "../../lib/host/node/index.js";
+import { createLocalUserFilter } from "../../lib/host/node/index.js";
 import { Relay } from "./relay.js";
 
 // Injects connection faults, such as refused, reset or silent connections, for one client of an in-process test cluster.
@@ -54,7 +54,7 @@ async function assemble(server: Port, { injector, side, user, endpoints }: Clien
   };
   disposers.defer(() => server.close());
   // The store has no authentication, so accept only connections from this process's OS user.
-  const admit = side === "store" ? admitOwner([]) : undefined;
+  const admit = side === "store" ? createLocalUserFilter([]) : undefined;
   while (relays.length < endpoints) {
     const relay = await Relay.open({ serverPort: server.port, admit, onActivity });
     relays.push(relay);

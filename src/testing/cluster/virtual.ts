@@ -2,9 +2,9 @@ import { temporaryPki } from "../../cluster/pki/index.js";
 import type { FaultKind } from "../../faults/table/index.js";
 import { type Random, seededRandom } from "../../lib/base/index.js";
 import type { Identifiers } from "../../lib/host/index.js";
-import { type ClusterSnapshot, startInEnvironment } from "./cluster.js";
-import { followStore } from "./front.js";
+import { type ClusterSnapshot, startInWorld } from "./cluster.js";
 import { checkOptions } from "./options.js";
+import { followStore } from "./proxies.js";
 import { Trace } from "./trace.js";
 import type { ClusterOptions, TestCluster } from "./types.js";
 import { VirtualTime } from "./virtual-time.js";
@@ -69,7 +69,7 @@ async function startAt({ seed, startMs, from }: Beginning, options: ClusterOptio
     election: ELECTION,
     during,
   };
-  const { cluster, masters, image } = await time.during(startInEnvironment(world, options, from));
+  const { cluster, masters, image } = await time.during(startInWorld(world, options, from));
   time.watchElsewhere(() => masters.serving?.api?.requestsElsewhere() ?? 0);
   const member = () => masters.serving?.store.member;
   const trace = new Trace();

@@ -1,6 +1,6 @@
 import { type Action, findRunningPods, type Item, idOf, parseBody, type Snapshot } from "../../faults/search/index.js";
 import { RESOURCES } from "../../kube/api/index.js";
-import type { Testbed } from "./stage.js";
+import type { Testbed } from "./testbed.js";
 
 // Injects the `trimast try` faults that delete or modify a child object, which is an object or pod that the controller
 // under test created and is expected to repair.

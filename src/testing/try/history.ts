@@ -8,7 +8,7 @@ const COMPACTION_KEY = "compact_rev_key";
 const ALL_KEYS = { key: Uint8Array.of(0), rangeEnd: Uint8Array.of(0) };
 
 /** Returns the current map from storage key prefixes to API resource names. It grows as CRDs are created. */
-type Resources = () => ReadonlyMap<string, string>;
+type ReadResourcePrefixes = () => ReadonlyMap<string, string>;
 
 /**
  * Mirrors the store during one run of `trimast try`: its current content, and every change since the run began. An item
@@ -18,14 +18,14 @@ export class History {
   readonly changes: Change[] = [];
   revision = 0;
   readonly #items = new Map<string, Item>();
-  readonly #readResources: Resources;
+  readonly #readResources: ReadResourcePrefixes;
   /** Includes resources that have since been deleted. */
   readonly #resources = new Map<string, string>();
 
-  private constructor(resources: Resources) {
+  private constructor(resources: ReadResourcePrefixes) {
     this.#readResources = resources;
   }
-  static async read(etcd: EtcdApi, resources: Resources): Promise<History> {
+  static async read(etcd: EtcdApi, resources: ReadResourcePrefixes): Promise<History> {
     const history = new History(resources);
     const { kvs, header } = await etcd.range({}, rangeRequest(ALL_KEYS));
     for (const item of kvs.flatMap((kv) => history.#toItem(kv) ?? [])) history.#items.set(idOf(item), item);

@@ -1,6 +1,6 @@
 import type { Finding } from "../../faults/search/index.js";
-import type { Testbed } from "./stage.js";
 import { formatStepTitle, resolveStepLimitMs } from "./steps.js";
+import type { Testbed } from "./testbed.js";
 import { SearchAbortedError } from "./types.js";
 
 // Runs the user's `--before-each` and `--check` shell commands during a run of `trimast try`, which tests a controller

@@ -1,7 +1,7 @@
-export { AcceptedFindings } from "./ci/alarms.js";
 export { isIgnoreRule } from "./ci/ignore.js";
 export { saveFindings, saveJunitReport } from "./ci/report-files.js";
 export { assignShard } from "./ci/shards.js";
+export { AcceptedFindings } from "./ci/symptoms.js";
 export { BASELINE_RUNS, EXTENDED_WAIT_MS } from "./limits.js";
 export { type PlanFile, parsePlanFile } from "./plan-file.js";
 export { type PreparedSearch, prepareSearch } from "./prepare.js";

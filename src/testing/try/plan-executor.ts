@@ -11,11 +11,11 @@ import {
 } from "../../faults/search/index.js";
 import { getFaultDefinition, killsClient, LEASES } from "../../faults/table/index.js";
 import { onFirstHit } from "../cluster/inside/index.js";
-import { ProgramReplica } from "./copies.js";
 import { type ChildDamage, cordonNodes, damageChild } from "./damage.js";
 import { SECOND_FAULT_MS, STALE_MS, TAKEOVER_MS_MAX } from "./limits.js";
-import { LostUpdateCheck } from "./rival.js";
-import { PROGRAM, SECOND_REPLICA, type Testbed } from "./stage.js";
+import { LostUpdateCheck } from "./lost-update-check.js";
+import { ControllerReplica } from "./replica.js";
+import { FIRST_REPLICA_USER, SECOND_REPLICA_USER, type Testbed } from "./testbed.js";
 
 // Injects the faults of one plan during a run of `trimast try`, which tests a controller with the user's shell steps. A
 // plan is a list of actions, each scheduled before or after a step. A fault "hits" when it affects a request.
@@ -25,7 +25,7 @@ const isOutage = (action: Action): boolean => action.do === "set" && getFaultDef
 /** Carries out each action of a plan before or after the test step at which it is scheduled. */
 export class PlanExecutor {
   /** The plan may start a second replica while the first is still running. */
-  secondReplica: ProgramReplica | undefined;
+  secondReplica: ControllerReplica | undefined;
   /** If true, an exit of the controller is not a failure, because the plan took away something that it depends on. */
   excusesExit: boolean;
   /** The run ends when the controller has repaired this damage. */
@@ -46,7 +46,7 @@ export class PlanExecutor {
   /** If set, this explains why the run is inconclusive. */
   inconclusiveReason: string | undefined;
   readonly #testbed: Testbed;
-  readonly #replica: ProgramReplica;
+  readonly #replica: ControllerReplica;
   readonly #plan: Plan | undefined;
   readonly #activeFaults: ActiveFault[] = [];
   /** Lists the faults that end after a duration. */
@@ -65,7 +65,7 @@ export class PlanExecutor {
   #hasIntervened = false;
   #takeoverDeadlineMs: number | undefined;
 
-  constructor(testbed: Testbed, replica: ProgramReplica, plan: Plan | undefined) {
+  constructor(testbed: Testbed, replica: ControllerReplica, plan: Plan | undefined) {
     this.#testbed = testbed;
     this.#replica = replica;
     this.#plan = plan;
@@ -115,7 +115,7 @@ export class PlanExecutor {
    * Ends the timed faults when the controller exits. Otherwise it would crash-loop until the server is back, which tests
    * nothing new and exhausts the restart limit.
    */
-  onProgramExit(): void {
+  onControllerExit(): void {
     if (this.#plan?.graceMs === undefined) return;
     for (const { id, hits } of this.#timedFaults) if (hits > 0) this.#testbed.injector.end(id);
   }
@@ -236,13 +236,13 @@ export class PlanExecutor {
     if (this.isPaused === isPaused) return;
     this.#replica.process?.setPaused(isPaused);
     this.isPaused = isPaused;
-    this.#testbed.recordDisruption(`${PROGRAM} is ${isPaused ? "paused" : "resumed"}`);
+    this.#testbed.recordDisruption(`${FIRST_REPLICA_USER} is ${isPaused ? "paused" : "resumed"}`);
   }
 
   #setFault(fault: PlannedFault, revision = this.#testbed.history.revision): ActiveFault {
     const activeFault = this.#testbed.injector.set({
       ...fault,
-      user: PROGRAM,
+      user: FIRST_REPLICA_USER,
       ...(getFaultDefinition(fault.kind).needs === "revision" && { revision }),
     });
     this.#activeFaults.push(activeFault);
@@ -313,7 +313,7 @@ export class PlanExecutor {
     this.#hasIntervened = true;
     const between = (): void => {
       const stale = this.#setFault({ kind: "stale-list", side: "api" }, revision - 1);
-      const watchDelay = this.#testbed.injector.set({ kind: "watch-late", side: "api", user: PROGRAM, delayMs: STALE_MS });
+      const watchDelay = this.#testbed.injector.set({ kind: "watch-late", side: "api", user: FIRST_REPLICA_USER, delayMs: STALE_MS });
       // The stale master catches up a fixed time after the first list, however long the controller takes to start.
       const catchUp = (): Promise<unknown> =>
         new Promise((resolve) => setTimeout(resolve, STALE_MS)).then(() => this.#testbed.injector.end(watchDelay.id));
@@ -326,7 +326,7 @@ export class PlanExecutor {
     this.#setFault({ kind: "renewals-withheld", side: "api" });
     this.excusesExit = true;
     this.#takeoverDeadlineMs = performance.now() + TAKEOVER_MS_MAX;
-    this.secondReplica = new ProgramReplica(this.#testbed, SECOND_REPLICA);
+    this.secondReplica = new ControllerReplica(this.#testbed, SECOND_REPLICA_USER);
     await this.secondReplica.start();
   }
   /** Advances the pending faults, and detects that the second replica has taken over or never will. */
@@ -338,7 +338,7 @@ export class PlanExecutor {
     this.secondReplica?.poll();
     if (this.#takeoverDeadlineMs === undefined) return;
     const hasTakenOver = this.#testbed.events.some(
-      (event) => event.user === SECOND_REPLICA && event.kind === "write" && event.resource === LEASES && event.holder,
+      (event) => event.user === SECOND_REPLICA_USER && event.kind === "write" && event.resource === LEASES && event.holder,
     );
     const ended = this.secondReplica?.process?.hasEnded ? this.secondReplica.process.exitDescription : undefined;
     if (!hasTakenOver && ended === undefined && performance.now() < this.#takeoverDeadlineMs) return;

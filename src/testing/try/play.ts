@@ -1,6 +1,6 @@
 import type { Baseline, Finding, Invariants, Plan } from "../../faults/search/index.js";
 import { Run } from "./run.js";
-import { type SearchConfig, Testbed } from "./stage.js";
+import { type SearchConfig, Testbed } from "./testbed.js";
 import type { Outcome } from "./types.js";
 
 // Runs one fault plan of `trimast try` against the controller under test on a new cluster, and stops that cluster

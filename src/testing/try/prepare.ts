@@ -13,7 +13,7 @@ import {
   type Snapshot,
 } from "../../faults/search/index.js";
 import { assertDefined } from "../../lib/base/index.js";
-import type { SetupState } from "./ci/cached-reference.js";
+import type { SetupState } from "./ci/cached-baseline.js";
 import { isIgnoredBy, ruleMatchesObject } from "./ci/ignore.js";
 import { evidenceFilePaths, saveEvidence, saveLog } from "./evidence.js";
 import { BASELINE_RUNS, DIFFERENCES_MAX, FIRST_RUN_IDLE_FACTOR, PAUSE_FACTOR } from "./limits.js";
@@ -21,8 +21,8 @@ import { createMissingCertificates, withAccount } from "./project/credentials.js
 import { findInstalled, type Workload } from "./project/installed.js";
 import { findMountProblem } from "./project/mounts.js";
 import { Run } from "./run.js";
-import { type SearchConfig, Testbed } from "./stage.js";
 import { formatStepTitle, resolveStepLimitMs } from "./steps.js";
+import { type SearchConfig, Testbed } from "./testbed.js";
 import { type RunEnvironment, type Scenario, SearchAbortedError } from "./types.js";
 
 // Prepares `trimast try`, which searches for bugs in a controller by injecting faults. It runs the user's setup

@@ -21,8 +21,8 @@ import {
   selectReconcileWrites,
 } from "../../faults/search/index.js";
 import { formatShortDuration } from "../../faults/table/index.js";
-import { ProgramReplica } from "./copies.js";
 import { withoutVictim } from "./damage.js";
+import { ExtendedWait } from "./extended-wait.js";
 import { runBeforeEach, runCheck } from "./hooks.js";
 import {
   AFTER_FAULT_FACTOR,
@@ -33,11 +33,11 @@ import {
   START_MS_MAX,
   TAKEOVER_MS_MAX,
 } from "./limits.js";
-import { ExtendedWait } from "./long-wait.js";
 import { PlanExecutor } from "./plan-executor.js";
 import type { Command } from "./process.js";
-import { PROGRAM, type Testbed } from "./stage.js";
+import { ControllerReplica } from "./replica.js";
 import { formatStepTitle, resolveStepLimitMs } from "./steps.js";
+import { FIRST_REPLICA_USER, type Testbed } from "./testbed.js";
 import type { Outcome } from "./types.js";
 
 // Performs one run of `trimast try`, which tests a controller with the user's shell steps. A baseline run has no faults,
@@ -86,7 +86,7 @@ export class Run {
   isPeriodic = false;
   readonly #testbed: Testbed;
   readonly #baseline: Baseline | undefined;
-  readonly #replica: ProgramReplica;
+  readonly #replica: ControllerReplica;
   readonly #executor: PlanExecutor;
   readonly #isExpectedOmission: (difference: Difference) => boolean;
   readonly #extendedWait: ExtendedWait;
@@ -108,9 +108,9 @@ export class Run {
     this.#idleThresholdMs = "plan" in mode ? testbed.config.scenario.quietMs : mode.idleThresholdMs;
     this.#isExpectedOmission = planRun === undefined ? () => false : createOmissionCheck(planRun.baseline, planRun.plan);
     this.#extendedWait = new ExtendedWait(testbed, (finding) => planRun?.isWorthWaiting?.(finding) === true);
-    this.#replica = new ProgramReplica(
+    this.#replica = new ControllerReplica(
       testbed,
-      PROGRAM,
+      FIRST_REPLICA_USER,
       planRun?.baseline.runs.flat().flatMap(({ events }) => events),
     );
     this.#executor = new PlanExecutor(testbed, this.#replica, planRun?.plan);
@@ -118,7 +118,7 @@ export class Run {
 
   /** Returns whether the controller made a request before the run ended. */
   get hasStarted(): boolean {
-    return this.#replica.hasMadeRequest || this.#replica.restarts > 0;
+    return this.#replica.hasFinishedStarting || this.#replica.restarts > 0;
   }
 
   async play(): Promise<Outcome> {
@@ -195,7 +195,7 @@ export class Run {
       ms: testbed.nowMs,
       realMs: performance.now(),
     };
-    testbed.resetPauseTracking();
+    testbed.resetIdleTracking();
   }
   async #endPhase(): Promise<void> {
     await this.#waitUntilIdle();
@@ -259,7 +259,7 @@ export class Run {
       return false;
     });
     if (command.hasSucceeded) this.#recordRecovery();
-    testbed.resetPauseTracking();
+    testbed.resetIdleTracking();
     return command;
   }
   /**
@@ -477,7 +477,7 @@ export class Run {
       if (finding !== undefined && !this.#isIgnored(finding)) this.#endWithFinding(finding);
       if (nowMs - this.#phaseStart.ms > this.#phaseMsMax)
         this.#fail("restless", `step ${this.#step} and its rest do not end by the plan's deadline`, undefined);
-      await this.#superviseProgram();
+      await this.#superviseController();
       const isReached = await isDone();
       if (this.#executor.inconclusiveReason !== undefined)
         throw new RunEnded({ kind: "inconclusive", why: this.#executor.inconclusiveReason });
@@ -489,21 +489,23 @@ export class Run {
     return kind === "state" && differences.length > 0 && differences.every((difference) => this.#baseline?.isIgnored(difference));
   }
 
-  async #superviseProgram(): Promise<void> {
+  async #superviseController(): Promise<void> {
     const replica = this.#replica;
     const { process, isRestarting } = replica;
     if (replica.isStartOverdue) this.#fail("died", `it made no request within ${formatShortDuration(START_MS_MAX)} of its start`, process);
     const { secondReplica, excusesExit } = this.#executor;
-    if (secondReplica?.hasMadeRequest && secondReplica.process?.hasEnded)
+    if (secondReplica?.hasFinishedStarting && secondReplica.process?.hasEnded)
       this.#fail("died", `its second copy ${secondReplica.process.exitDescription}`, secondReplica.process);
     if (process === undefined || isRestarting || replica.isDown || !process.hasEnded || secondReplica !== undefined) return;
     const { asPod = false, restarts } = this.#testbed.config.scenario;
-    const isJob = !asPod && (this.#baseline?.isJob ?? replica.hasMadeRequest);
+    const isJob = !asPod && (this.#baseline?.isJob ?? replica.hasFinishedStarting);
     if (process.hasSucceeded && isJob) return;
     // A controller may exit on purpose to be restarted, for example with the certificate that it has just made.
     const isRestarted =
-      this.#baseline === undefined ? asPod && (replica.hasMadeRequest || replica.restarts > 0) : isJob || excusesExit || restarts || asPod;
-    this.#executor.onProgramExit();
+      this.#baseline === undefined
+        ? asPod && (replica.hasFinishedStarting || replica.restarts > 0)
+        : isJob || excusesExit || restarts || asPod;
+    this.#executor.onControllerExit();
     if (isRestarted && replica.mayRestart)
       return replica.restart(process.exitDescription, { delayMs: asPod ? replica.nextBackoffMs() : 0 });
     this.#fail(

@@ -8,15 +8,15 @@ import {
   mayBeRace,
   type Plan,
 } from "../../faults/search/index.js";
-import { type AcceptedFindings, listSymptoms, toCauseKey } from "./ci/alarms.js";
-import { type CachedBaseline, fingerprintFinding, packBaseline, unpackBaseline } from "./ci/cached-reference.js";
+import { type CachedBaseline, fingerprintFinding, packBaseline, unpackBaseline } from "./ci/cached-baseline.js";
 import { describeFailedCall, type Evidence, listGroupingKeys } from "./ci/causes.js";
+import { type AcceptedFindings, listSymptoms, toCauseKey } from "./ci/symptoms.js";
 import { evidenceFilePaths, saveEvidence, saveLog } from "./evidence.js";
 import { CONFIRMATIONS_MAX } from "./limits.js";
 import { type PlanFile, serializePlanFile } from "./plan-file.js";
 import { type PlanRunInputs, type PlanRunOptions, runPlanOnce } from "./play.js";
 import type { PreparedSearch } from "./prepare.js";
-import type { Testbed } from "./stage.js";
+import type { Testbed } from "./testbed.js";
 import type { PlanResult, StoppedPlan } from "./types.js";
 
 // Runs the fault plans of `trimast try` against the controller under test, and decides each plan's verdict. A failure (a
@@ -194,8 +194,8 @@ class PlanJudge {
 
   #savePlan({ plan, verdict, files }: PlanResult, { finding, step }: Failure): void {
     if (files === undefined) return;
-    const { config, baseline: learnedBaseline, resources, setupState, containerEnvs } = this.#prepared;
-    const cached: CachedBaseline = { baseline: learnedBaseline, resources, alarm: fingerprintFinding(finding, step) };
+    const { config, baseline: recordedBaseline, resources, setupState, containerEnvs } = this.#prepared;
+    const cached: CachedBaseline = { baseline: recordedBaseline, resources, alarm: fingerprintFinding(finding, step) };
     const packedBaseline = verdict === "failed" || verdict === "late" ? packBaseline(cached, setupState, containerEnvs) : undefined;
     writeFileSync(files.plan, serializePlanFile({ scenario: config.scenario, plan, reference: packedBaseline }));
   }

@@ -91,7 +91,7 @@ async function recover(year: Year): Promise<void> {
   fleet.lan.setLink(home, "up");
   const text = await fleet.trimast(home, "recover", "--yes");
   const revision = Number(/up to revision (\d+)/.exec(text)?.[1]);
-  year.recovery = { revision, nextRevision: revision + CLUSTER_LIMITS.KUBERNETES_BUMP };
+  year.recovery = { revision, nextRevision: revision + CLUSTER_LIMITS.RESTORE_REVISION_BUMP };
   fleet.powerOn(home);
   await fleet.expectMembers(home, 1);
   for (const [at, name] of lost.entries()) {

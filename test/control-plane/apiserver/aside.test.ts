@@ -11,7 +11,7 @@ import { seededRandom } from "../../../src/lib/base/index.js";
 import { SILENT } from "../../../src/lib/host/index.js";
 import { createNodeClock } from "../../../src/lib/host/node/index.js";
 import { type MemoryMember, openInMemory } from "../../../src/master/memory/index.js";
-import { SharedAddressListener } from "../../../src/master/process/api/front.js";
+import { SharedAddressListener } from "../../../src/master/process/api/shared-address-listener.js";
 import type { EtcdApi } from "../../../src/store/etcd/api/index.js";
 import { IS_WINDOWS } from "../../kit/systems.js";
 import { until } from "../../kit/until.js";

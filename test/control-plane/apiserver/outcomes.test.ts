@@ -1,6 +1,6 @@
 // One request has one outcome, and its end ends its work. The store and the webhooks fail here exactly where a test says.
 import { afterAll, afterEach, beforeAll, describe, expect, test } from "vitest";
-import { DrainGate } from "../../../src/control-plane/apiserver/aside-gate.js";
+import { StepAsideGate } from "../../../src/control-plane/apiserver/step-aside-gate.js";
 import { type LoopbackHandle, loopbackTransport, loopbackUser } from "../../../src/kube/client/index.js";
 import type { Json, KubeObject } from "../../../src/kube/meta/index.js";
 import { utf8, utf8Text } from "../../../src/lib/base/index.js";
@@ -21,7 +21,7 @@ const TWICE = violation("one call is stored twice");
 const LATE = violation("a request that has ended is stored");
 
 const clock = new MovableClock();
-const gate = new DrainGate();
+const gate = new StepAsideGate();
 let store: MemoryMember;
 let at: SecureApi;
 type Txn = EtcdApi["txn"];

@@ -1,7 +1,7 @@
 // Needs Unix: Windows has no number for EDQUOT.
 import { constants } from "node:os";
 import { expect, test } from "vitest";
-import { writeFailureOf } from "../../../src/lib/host/folders/index.js";
+import { classifyWriteFailure } from "../../../src/lib/host/folders/index.js";
 
 test.each([
   { code: "ENOSPC", errno: -constants.errno.ENOSPC, is: "noRoom" },
@@ -10,5 +10,5 @@ test.each([
   { code: "EROFS", errno: -constants.errno.EROFS, is: "notWritable" },
   { code: "ENOENT", errno: -constants.errno.ENOENT, is: undefined },
 ])("$code", ({ is, ...error }) => {
-  expect(writeFailureOf(Object.assign(new Error("write"), error))).toBe(is);
+  expect(classifyWriteFailure(Object.assign(new Error("write"), error))).toBe(is);
 });

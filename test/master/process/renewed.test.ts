@@ -7,7 +7,7 @@ import { expect, test, vi } from "vitest";
 import { ensurePki, readPki } from "../../../src/cluster/pki/index.js";
 import { createNodeClock, createNodeLog } from "../../../src/lib/host/node/index.js";
 import { listen } from "../../../src/lib/http/index.js";
-import { ActiveKeys, reloadCertificatesPeriodically } from "../../../src/master/process/api/renewed.js";
+import { ActiveKeys, reloadCertificatesPeriodically } from "../../../src/master/process/api/active-keys.js";
 import { until } from "../../kit/until.js";
 import { ERRORS, LIMITS, textResponse } from "../../lib/http/field.js";
 

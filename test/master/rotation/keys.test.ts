@@ -6,7 +6,7 @@ import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import { ensurePki, installSharedKeys, KeyRing, sharedKeys } from "../../../src/cluster/pki/index.js";
 import { findIssuer, publicKeyHash, readBundle } from "../../../src/lib/pki/index.js";
 import { RotationStore } from "../../../src/master/rotation/record.js";
-import { syncRenewedCas } from "../../../src/master/rotation/renewed.js";
+import { syncRenewedCas } from "../../../src/master/rotation/renewed-cas.js";
 import { Recipient, seal } from "../../../src/master/rotation/sealed.js";
 import { startCluster } from "../../../src/testing/cluster/index.js";
 

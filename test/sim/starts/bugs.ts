@@ -7,7 +7,7 @@ import {
   HardStateFile,
   type HardStateRecord,
   readHardStateRecord,
-} from "../../../src/store/etcd/member/start/promise.js";
+} from "../../../src/store/etcd/member/start/hard-state-file.js";
 import { createRaft } from "../../../src/store/raft/index.js";
 import { type BugHooks, delegate } from "../bug-hooks.js";
 
@@ -76,7 +76,7 @@ const TABLE = {
     says: "a member is retired on the word of another founding",
     seed: 43,
     caughtAs: /the sound m\d is refused/,
-    member: ({ denials }) => void Object.assign(denials, { descentOf: () => "continues" }),
+    member: ({ denials }) => void Object.assign(denials, { compareBoot: () => "continues" }),
   },
   retirementNotStored: {
     says: "an old copy takes part as soon as its witness is away",
@@ -149,7 +149,7 @@ const TABLE = {
     guard: deciding((evidence) => {
       const standing = new Map([...evidence.replies.standing].map(([url, one]) => [url, one && { ...one, nextVoters: undefined }]));
       const { survey } = evidence;
-      const unchanging = survey?.kind === "used" ? { survey: { ...survey, isChanging: false } } : {};
+      const unchanging = survey?.kind === "used" ? { survey: { ...survey, hasUncommittedConfChange: false } } : {};
       return decideStart({ ...evidence, ...unchanging, replies: { ...evidence.replies, standing } });
     }),
   },

@@ -1,4 +1,4 @@
-import { NONCES_MAX } from "../../../src/store/etcd/member/start/promise.js";
+import { NONCES_MAX } from "../../../src/store/etcd/member/start/hard-state-file.js";
 import * as damage from "../damage.js";
 import { earlierRelease } from "../earlier-releases.js";
 import { TODAY } from "../release.js";

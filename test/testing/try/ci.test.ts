@@ -6,10 +6,10 @@ import { parseTryFlags } from "../../../src/cli/try/flags.js";
 import { TimeLimit } from "../../../src/cli/try/time-limit.js";
 import { buildBaseline, type Finding, findDifferences, type Item, idOf, type Plan } from "../../../src/faults/search/index.js";
 import { assertDefined } from "../../../src/lib/base/index.js";
-import { AcceptedFindings, listSymptoms, toAcceptanceLines, toCauseKey } from "../../../src/testing/try/ci/alarms.js";
-import { packBaseline, type SetupState, unpackBaseline } from "../../../src/testing/try/ci/cached-reference.js";
+import { packBaseline, type SetupState, unpackBaseline } from "../../../src/testing/try/ci/cached-baseline.js";
 import { listGroupingKeys } from "../../../src/testing/try/ci/causes.js";
 import { isIgnoredBy } from "../../../src/testing/try/ci/ignore.js";
+import { AcceptedFindings, listSymptoms, toAcceptanceLines, toCauseKey } from "../../../src/testing/try/ci/symptoms.js";
 
 test.each([
   ["dbs:status.attempts", "status.attempts", true],

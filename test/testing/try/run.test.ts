@@ -9,7 +9,13 @@ import { EXTENDED_WAIT_MS, POLL_MS, STEP_LIMIT_MS } from "../../../src/testing/t
 import { prepareSearch } from "../../../src/testing/try/prepare.js";
 import type { GroupProcess } from "../../../src/testing/try/process.js";
 import { Run } from "../../../src/testing/try/run.js";
-import { createUserSubject, PROGRAM, SECOND_REPLICA, type SearchConfig, Testbed } from "../../../src/testing/try/stage.js";
+import {
+  createUserAttributes,
+  FIRST_REPLICA_USER,
+  SECOND_REPLICA_USER,
+  type SearchConfig,
+  Testbed,
+} from "../../../src/testing/try/testbed.js";
 import type { RunEnvironment, Scenario } from "../../../src/testing/try/types.js";
 
 const QUIET_MS = 1_000;
@@ -45,14 +51,14 @@ interface Script {
 }
 
 const record = (stage: Testbed, subject: Partial<RequestAttributes>, happening: EventDetails): void =>
-  stage.injector.record({ ...createUserSubject(PROGRAM), resource: "secrets", ...subject }, happening);
+  stage.injector.record({ ...createUserAttributes(FIRST_REPLICA_USER), resource: "secrets", ...subject }, happening);
 const read = (stage: Testbed, user: string): void => record(stage, { user, verb: "list" }, { kind: "read", shown: [] });
 const write = (stage: Testbed, outcome: Outcome, subject: Partial<RequestAttributes> = {}): void =>
   record(stage, { verb: "create", ...subject }, { kind: "write", outcome, changed: [] });
 const lead = (stage: Testbed, user: string): void =>
   record(stage, { user, verb: "update", resource: LEASES, name: "lock" }, { kind: "write", outcome: "stored", changed: [], holder: user });
 
-const scriptedProcess = () => ({ hasEnded: false, hasSucceeded: false, lastLines: [], endText: "", kill: async () => {} });
+const scriptedProcess = () => ({ hasEnded: false, hasSucceeded: false, lastLines: [], exitDescription: "", kill: async () => {} });
 
 /** For all stages that open from now on. */
 function follow({ start = read, step = ({ endStep }) => endStep() }: Script): void {
@@ -103,7 +109,7 @@ const referenceOf = (script: Script): Promise<Baseline> =>
     expect(await run.play()).toEqual({ kind: "passed" });
     const learned = buildBaseline([run.phases]);
     if (learned.kind !== "agreed") throw new Error("one run differs from itself");
-    return { ...learned.baseline, lens: { isFixed: () => true, isMasked: () => true } };
+    return { ...learned.baseline, rules: { isStableId: () => true, isMasked: () => true } };
   });
 
 /** Of a program that does nothing. */
@@ -128,7 +134,7 @@ describe("a former leader", () => {
     ["acts well after its successor", QUIET_MS / 2, "stored"],
   ] as const)("is found if it %s", async (_, ms, outcome) => {
     const step = ({ stage, at, endStep }: Scene): void => {
-      write(stage, "stored", { user: SECOND_REPLICA });
+      write(stage, "stored", { user: SECOND_REPLICA_USER });
       at(ms, () => write(stage, outcome));
       endStep();
     };
@@ -265,7 +271,7 @@ test.each([
 describe("every plan ends", () => {
   test("although the program retries against a fault that lasts", async () => {
     const step = ({ stage, every, endStep }: Scene): void => {
-      every(500, () => stage.injector.take("write", createUserSubject(PROGRAM)));
+      every(500, () => stage.injector.take("write", createUserAttributes(FIRST_REPLICA_USER)));
       endStep();
     };
     const { endMs } = await play([{ before: 0, do: "set", fault: { kind: "write-error", side: "api" } }], { step });
@@ -284,7 +290,7 @@ test.each([
 ])("a step that fails while the program is killed is repeated, and %s", async (_, second, kind) => {
   const errors = ["refused", second];
   const step = ({ stage, at, endStep }: Scene): void => {
-    stage.injector.takeStored(createUserSubject(PROGRAM));
+    stage.injector.takeStored(createUserAttributes(FIRST_REPLICA_USER));
     at(100, () => endStep(errors.shift()));
   };
   const { outcome } = await play([{ before: 0, do: "set", fault: { kind: "kill", side: "api" } }], { step });
@@ -354,7 +360,7 @@ test("a watch that stays away after the last step is an alarm", async () => {
 test.each([POLL_MS, 200, 2 * QUIET_MS])("a watch that is tried every %i ms against its expiry gets the same alarm", async (ms) => {
   const checkpoints = idle.checkpoints.map((one) => ({ ...one, watches: [{ side: "api", resource: "pods" } as const] }));
   const step = ({ stage: { injector }, every, endStep }: Scene): void => {
-    const subject = { ...createUserSubject(PROGRAM), verb: "watch", resource: "pods", selection: "", after: 1 };
+    const subject = { ...createUserAttributes(FIRST_REPLICA_USER), verb: "watch", resource: "pods", selection: "", after: 1 };
     const controls = { end: () => {}, reset: () => {}, expire: () => {}, unreadBytes: () => 0 };
     const watch = (): void => injector.begin(injector.openWatch(subject, controls), {});
     watch();
@@ -373,9 +379,9 @@ test.each([
   [1, 500, false],
 ])("of %i objects and with the limit %i, a page fault's short page disturbs: %s", async (count, limit, disturbs) => {
   const disturbedMs = await onStage({}, async (stage) => {
-    const maps = stage.cluster.as(PROGRAM, ["system:masters"]).resource(RESOURCES.configMaps, "default");
+    const maps = stage.cluster.as(FIRST_REPLICA_USER, ["system:masters"]).resource(RESOURCES.configMaps, "default");
     for (let i = 0; i < count; i++) await maps.create({ metadata: { name: `map-${i}` } });
-    stage.injector.set({ kind: "page-error", side: "api", user: PROGRAM });
+    stage.injector.set({ kind: "page-error", side: "api", user: FIRST_REPLICA_USER });
     await maps.list({ limit });
     return stage.lastDisruptionMs;
   });
@@ -401,7 +407,7 @@ test("time in which the cluster is too busy to serve the program hardly counts",
 test("a stall of this process is no time for the cluster, whose masters would elect another leader", async () => {
   const faults = await onStage({}, async (stage) => {
     vi.restoreAllMocks();
-    stage.injector.set({ kind: "write-error", side: "api", user: PROGRAM, forMs: 1_000 });
+    stage.injector.set({ kind: "write-error", side: "api", user: FIRST_REPLICA_USER, forMs: 1_000 });
     stall(1_200);
     await stage.tick();
     return stage.injector.faults();

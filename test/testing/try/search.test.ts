@@ -7,7 +7,7 @@ import type { Finding } from "../../../src/faults/search/index.js";
 import { AcceptedFindings, type PreparedSearch, prepareSearch, runPlans } from "../../../src/testing/try/index.js";
 import { runPlanOnce } from "../../../src/testing/try/play.js";
 import { Run } from "../../../src/testing/try/run.js";
-import type { Testbed } from "../../../src/testing/try/stage.js";
+import type { Testbed } from "../../../src/testing/try/testbed.js";
 import type { Outcome } from "../../../src/testing/try/types.js";
 
 vi.mock("../../../src/testing/try/play.js");

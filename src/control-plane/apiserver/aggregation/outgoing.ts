@@ -6,10 +6,10 @@ import {
   forwardedFor,
   type Headers,
   type RequestWork,
+  removeTokenProtocol,
   textResponse,
   tunnel,
   type Upgrade,
-  withoutToken,
 } from "../chain/index.js";
 import type { User } from "../resources/index.js";
 import type { Place, Remote } from "./availability.js";
@@ -75,7 +75,7 @@ function fieldsOf(request: ApiRequest, user: User): readonly Field[] {
   const from = forwardedFor(request);
   const textIn = (name: string): string => {
     const value = request.header(name) ?? "";
-    return name === "sec-websocket-protocol" ? withoutToken(value) : value;
+    return name === "sec-websocket-protocol" ? removeTokenProtocol(value) : value;
   };
   return [
     ...own.map((name) => [name, textIn(name)] as const),

@@ -1,4 +1,4 @@
-import { placeOfUrl } from "../../../lib/base/index.js";
+import { parseHostAndPort } from "../../../lib/base/index.js";
 import { answerText, type HttpClient } from "../../../lib/http/index.js";
 import { ISSUER_BYTES_MAX, ISSUER_MS_MAX } from "./limits.js";
 
@@ -14,7 +14,7 @@ export async function readFromIssuer(client: HttpClient, { address, ca, accept, 
   const { protocol, pathname, search } = new URL(address);
   if (protocol !== "https:") throw new Error(`${address} is not https`);
   const { response } = await client.send({
-    target: { ...placeOfUrl(address), tls: ca === undefined ? {} : { ca } },
+    target: { ...parseHostAndPort(address), tls: ca === undefined ? {} : { ca } },
     method: "GET",
     path: `${pathname}${search}`,
     headers: ["Accept", accept, ...(token === undefined ? [] : ["Authorization", `Bearer ${token}`])],

@@ -1,7 +1,7 @@
 import { type KubeObject, parseApiVersion, StatusError, secondsText } from "../../../kube/meta/index.js";
 import { ownersAfterUpdate } from "../../../kube/patch/index.js";
 import { applyDefaults, toNormalForm } from "../../../kube/schema/index.js";
-import { MASTERS, userOf } from "../chain/index.js";
+import { SYSTEM_MASTERS_GROUP, userOf } from "../chain/index.js";
 import { keyOf, type NewObject, type Target, type Writer } from "../registry/index.js";
 import type { ServedVersion } from "../resources/index.js";
 import { apiAddressIn } from "../services/index.js";
@@ -152,7 +152,7 @@ export function targetOf(api: Api, object: KubeObject): Target | undefined {
   return { row, version, namespace: object.metadata.namespace ?? "", name: object.metadata.name ?? "", part: undefined };
 }
 const writerOf = (api: Api): Writer => ({
-  user: userOf("system:apiserver", [MASTERS]),
+  user: userOf("system:apiserver", [SYSTEM_MASTERS_GROUP]),
   fieldManager: MANAGER,
   dryRun: false,
   nowMs: api.clock.wallMs(),

@@ -2,16 +2,17 @@ import { failure, type StatusError } from "../../../kube/meta/index.js";
 import { type Soon, whenAvailable } from "../../../lib/host/index.js";
 import type { User } from "../resources/index.js";
 import type { Attributes, Authorizer, Decision, RequestInfo } from "./types.js";
-import { MASTERS } from "./users.js";
+import { SYSTEM_MASTERS_GROUP } from "./users.js";
 
 const ALWAYS_ALLOWED = new Set(["/healthz", "/livez", "/readyz"]);
 const NO_RULES = { resourceRules: [], nonResourceRules: [], incomplete: false, evaluationError: "" };
 
 /** system:masters has all permissions, and no rule can remove them. */
 export const masters: Authorizer = {
-  authorize: ({ user }): Decision => (user.groups.includes(MASTERS) ? { kind: "allow", reason: "" } : { kind: "none", reason: "" }),
+  authorize: ({ user }): Decision =>
+    user.groups.includes(SYSTEM_MASTERS_GROUP) ? { kind: "allow", reason: "" } : { kind: "none", reason: "" },
   rulesFor: (user) =>
-    user.groups.includes(MASTERS)
+    user.groups.includes(SYSTEM_MASTERS_GROUP)
       ? {
           ...NO_RULES,
           resourceRules: [{ verbs: ["*"], apiGroups: ["*"], resources: ["*"], resourceNames: [] }],
@@ -19,10 +20,10 @@ export const masters: Authorizer = {
         }
       : NO_RULES,
 };
-export const isOpenProbe = (path: string): boolean => ALWAYS_ALLOWED.has(path);
+export const isPublicHealthPath = (path: string): boolean => ALWAYS_ALLOWED.has(path);
 /** Probes need no credentials. */
 export const healthPaths: Authorizer = {
-  authorize: (a): Decision => (!a.isResource && isOpenProbe(a.path) ? { kind: "allow", reason: "" } : { kind: "none", reason: "" }),
+  authorize: (a): Decision => (!a.isResource && isPublicHealthPath(a.path) ? { kind: "allow", reason: "" } : { kind: "none", reason: "" }),
   rulesFor: () => NO_RULES,
 };
 

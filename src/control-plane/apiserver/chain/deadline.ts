@@ -2,8 +2,8 @@ import { badRequest, parseDuration } from "../../../kube/meta/index.js";
 import { Slots } from "../../../lib/base/index.js";
 import type { Clock, Timer } from "../../../lib/host/index.js";
 import { isLongRunning } from "./long-running.js";
+import { requestTimeoutError } from "./request-context.js";
 import type { ApiResponse, RequestInfo, RequestWork } from "./types.js";
-import { requestTimeoutError } from "./work.js";
 
 /** Kubernetes --request-timeout. */
 export const REQUEST_MS_MAX = 60_000;
@@ -32,7 +32,7 @@ export class Deadlines {
   async within(info: RequestInfo, work: RequestWork, answer: () => Promise<ApiResponse>): Promise<ApiResponse> {
     if (isLongRunning(info)) return answer();
     const nowMs = this.#clock.monotonicMs();
-    const dueMs = nowMs + (allowedMs(info.query) ?? refuseTimeout(info.query));
+    const dueMs = nowMs + (parseRequestTimeoutMs(info.query) ?? refuseTimeout(info.query));
     work.endAt(dueMs, this.#clock);
     return new Promise((resolve, reject) => {
       const giveUp = (): void => {
@@ -78,7 +78,7 @@ export class Deadlines {
 }
 
 /** A client's `timeout` can only shorten the server's limit, and zero means no timeout. Returns undefined for an invalid duration. */
-export function allowedMs(query: URLSearchParams): number | undefined {
+export function parseRequestTimeoutMs(query: URLSearchParams): number | undefined {
   const asked = query.get("timeout");
   if (asked === null || asked === "") return REQUEST_MS_MAX;
   const nanoseconds = parseDuration(asked);

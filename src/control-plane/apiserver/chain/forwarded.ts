@@ -3,7 +3,7 @@ import type { ApiRequest } from "./types.js";
 /** Prefix of the subprotocol that carries a browser's token. Source: Kubernetes' websocket protocol authenticator. */
 export const TOKEN_PROTOCOL = "base64url.bearer.authorization.k8s.io.";
 /** The protocols of a WebSocket request, without the client's token. */
-export function withoutToken(protocols: string): string {
+export function removeTokenProtocol(protocols: string): string {
   const all = protocols.split(",");
   const kept = all.filter((protocol) => !protocol.trim().startsWith(TOKEN_PROTOCOL));
   return kept.length === all.length ? protocols : kept.join(",").trim();

@@ -3,7 +3,7 @@ import type { User } from "../resources/index.js";
 import { attributesOf, decide, refusal } from "./authorize.js";
 import { type Wanted, wantedIdentity } from "./impersonation-headers.js";
 import type { ApiRequest, Attributes, Authorizer, RequestInfo } from "./types.js";
-import { ANONYMOUS, AUTHENTICATED, MASTERS, UNAUTHENTICATED } from "./users.js";
+import { ANONYMOUS, AUTHENTICATED, SYSTEM_MASTERS_GROUP, UNAUTHENTICATED } from "./users.js";
 
 // The ways to impersonate, as in Kubernetes 1.36. Four are constrained: they need a permission for the identity (`impersonate:MODE`) and one for the
 // action (`impersonate-on:MODE:VERB`). The last one, `impersonate`, is for every action.
@@ -109,7 +109,7 @@ function constrainedQuestions(mode: Constrained, wanted: Wanted, user: User): re
 /** No permission is enough for these, so that a right to some identities never makes an administrator. */
 function neverGranted({ resource, subresource, name }: Attributes): string | undefined {
   if (resource === "groups" && name === "") return "impersonating the empty string group is not allowed";
-  if (resource === "groups" && name === MASTERS) return "impersonating the system:masters group is not allowed";
+  if (resource === "groups" && name === SYSTEM_MASTERS_GROUP) return "impersonating the system:masters group is not allowed";
   if (resource !== "userextras") return undefined;
   if (!isQualifiedKey(subresource)) return `impersonating an invalid key in extra is not allowed: ${JSON.stringify(subresource)}`;
   return name === "" ? "impersonating the empty string value in extra is not allowed" : undefined;

@@ -1,8 +1,8 @@
 import { utf8 } from "../../../lib/base/index.js";
 import type { ApiRequest } from "./types.js";
-import { MASTERS, userOf } from "./users.js";
+import { SYSTEM_MASTERS_GROUP, userOf } from "./users.js";
 
-const SYSTEM = userOf("system:apiserver", [MASTERS]);
+const SYSTEM = userOf("system:apiserver", [SYSTEM_MASTERS_GROUP]);
 
 /** A request of the apiserver itself. It goes through the whole chain, as the same user as Kubernetes' own loopback client. */
 export function systemRequest(asked: {

@@ -2,7 +2,7 @@ import { type Soon, whenAvailable } from "../../../lib/host/index.js";
 import type { User } from "../resources/index.js";
 import type { ApiRequest, Authenticated, Authenticator } from "./types.js";
 
-export const MASTERS = "system:masters";
+export const SYSTEM_MASTERS_GROUP = "system:masters";
 export const AUTHENTICATED = "system:authenticated";
 export const UNAUTHENTICATED = "system:unauthenticated";
 export const ANONYMOUS: User = { name: "system:anonymous", uid: "", groups: [UNAUTHENTICATED], extra: new Map() };

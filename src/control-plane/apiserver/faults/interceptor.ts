@@ -6,9 +6,9 @@ import { type ApiRequest, type ApiResponse, isLongRunning, requestInfo, requestW
 import { prefixOf, storedObjects } from "../registry/index.js";
 import { RevisionCompacted, type StoredWrite } from "../storage/index.js";
 import type { Exchange, Interceptor } from "../verbs/index.js";
+import { includesConcurrentWrite, injectConcurrentWrite, touchObject, touchOwner } from "./concurrent-write.js";
+import { findOverwrittenVersion } from "./overwritten-version.js";
 import { acceptsPages, injectDiscoveryFaults, injectReadFaults, SHORT_PAGE_ITEMS, withShortPage } from "./reads.js";
-import { findReplacedVersion } from "./replaced.js";
-import { includesConcurrentWrite, injectConcurrentWrite, touchObject, touchOwner } from "./rival.js";
 import { describeRequiredRule, isFromCluster, objectNameFromKey, toScope, toSubject, toWatchSubject } from "./subjects.js";
 import { FaultInjectingSink, tooOldMessage } from "./watch.js";
 
@@ -183,7 +183,7 @@ export class FaultInterceptor implements Interceptor {
     const details = omitUndefined({
       holder,
       knowsRival: includesInjectedWrite,
-      replaced: isUnconditional && writes[0] !== undefined ? await findReplacedVersion(exchange, writes[0]) : undefined,
+      replaced: isUnconditional && writes[0] !== undefined ? await findOverwrittenVersion(exchange, writes[0]) : undefined,
     });
     const result = writes.length > 0 ? ({ outcome: "stored" } as const) : ({ outcome: "unchanged", ...describeAttempt() } as const);
     this.#injector.record(subject, { kind: "write", ...result, changed, ...details });

@@ -1,14 +1,14 @@
-import { acceptance, isWebSocket, reportBufferedBytes, WebSocketStream } from "../../../lib/wire/socket/index.js";
+import { buildHandshakeHeaders, isWebSocket, reportBufferedBytes, WebSocketStream } from "../../../lib/wire/socket/index.js";
 import { CLOSE } from "../../../lib/wire/websocket/index.js";
 import {
   type ApiRequest,
   type ApiResponse,
   type ByteSink,
+  removeTokenProtocol,
   requestInfo,
   type StreamHandlers,
   textResponse,
   type Upgrade,
-  withoutToken,
 } from "../chain/index.js";
 import { WATCH_SOCKET_LINGER_MS } from "./limits.js";
 import type { Handle } from "./types.js";
@@ -60,7 +60,7 @@ const HANDSHAKE_CHECKS: readonly HandshakeCheck[] = [
     message: "a watch over a WebSocket takes at most one subprotocol besides a bearer token",
   },
 ];
-const requestedProtocols = (request: ApiRequest): string => withoutToken(request.header("sec-websocket-protocol") ?? "").trim();
+const requestedProtocols = (request: ApiRequest): string => removeTokenProtocol(request.header("sec-websocket-protocol") ?? "").trim();
 
 const DISCARDING_SINK: ByteSink = { write: () => true, end: () => {}, queuedBytes: 0 };
 
@@ -71,7 +71,7 @@ function upgradeToWebSocket(request: ApiRequest, upgrade: Upgrade, watch: Stream
     watch.start(DISCARDING_SINK).closed();
     return textResponse(failedCheck.code, `${failedCheck.message}\n`, new Map(failedCheck.headers));
   }
-  const upgradeHeaders = Object.entries({ Connection: "Upgrade", ...acceptance(request, requestedProtocols(request)) });
+  const upgradeHeaders = Object.entries({ Connection: "Upgrade", ...buildHandshakeHeaders(request, requestedProtocols(request)) });
   const watchHeaders = [...watch.headers].filter(([name]) => name !== "content-type" && name !== "content-length");
   const framing = String(watch.headers.get("content-type")).includes("protobuf") ? "lengths" : "lines";
   const start = (): StreamHandlers => forwardEvents(watch, upgrade, framing);
@@ -82,24 +82,24 @@ function forwardEvents(watch: Stream, { socket, head }: Upgrade, framing: Framin
   const messages = new WebSocketStream(socket, head, { text: framing === "lines", lingerMs: WATCH_SOCKET_LINGER_MS });
   const splitter = new WatchEventSplitter(framing);
   let hasEnded = false;
-  const end = (code?: number): void => {
+  const closeSocket = (code?: number): void => {
     if (!hasEnded) messages.close(code);
     hasEnded = true;
   };
   /** Aborts the watch. The notification is deferred, because `watch.start` may not have returned yet. */
-  const abandon = (code?: number): void => {
+  const abortWatch = (code?: number): void => {
     if (!hasEnded) queueMicrotask(() => handlers.closed());
-    end(code);
+    closeSocket(code);
   };
   const handlers = watch.start({
     write: (bytes) => {
       const events = hasEnded ? [] : splitter.push(bytes);
-      if (events === "too large") abandon(CLOSE.tooLarge);
+      if (events === "too large") abortWatch(CLOSE.tooLarge);
       else for (const event of events) messages.write(event);
       reportBufferedBytes(socket);
       return !hasEnded && !messages.writableNeedDrain;
     },
-    end: () => end(),
+    end: () => closeSocket(),
     get queuedBytes() {
       return messages.writableLength;
     },
@@ -108,6 +108,6 @@ function forwardEvents(watch: Stream, { socket, head }: Upgrade, framing: Framin
     if (!hasEnded) handlers.drained();
   });
   // Messages from the client are ignored.
-  messages.resume().once("end", () => abandon());
-  return { drained: () => {}, closed: () => abandon() };
+  messages.resume().once("end", () => abortWatch());
+  return { drained: () => {}, closed: () => abortWatch() };
 }

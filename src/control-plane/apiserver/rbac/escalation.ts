@@ -1,6 +1,6 @@
 import { equalJson, forbidden, type Json, type JsonObject, type KubeObject, notFound } from "../../../kube/meta/index.js";
 import type { AdmissionPlugin, AdmissionRequest } from "../admission/types.js";
-import { type Authorizer, decide, MASTERS } from "../chain/index.js";
+import { type Authorizer, decide, SYSTEM_MASTERS_GROUP } from "../chain/index.js";
 import type { RbacAuthorizer } from "./authorizer.js";
 import { lackingRules } from "./coverage.js";
 import { effectiveRules, type PolicyRule } from "./rules.js";
@@ -17,7 +17,7 @@ export function escalationCheck(rbac: RbacAuthorizer, authorizers: readonly Auth
     concerns: ({ row }) => row.group === GROUP,
     validate: async (request) => {
       const { row, object, user, old } = request;
-      if (!object || row.group !== GROUP || user.groups.includes(MASTERS)) return;
+      if (!object || row.group !== GROUP || user.groups.includes(SYSTEM_MASTERS_GROUP)) return;
       if (old && isCleanup(object, old)) return;
       if (row.resource === "roles" || row.resource === "clusterroles") {
         // As for any right to create: the address names no object yet, so one for some names does not count.

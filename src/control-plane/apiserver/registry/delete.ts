@@ -2,12 +2,12 @@ import { type KubeObject, notFound } from "../../../kube/meta/index.js";
 import type { DeleteOptions } from "../resources/index.js";
 import { atRevision, type Stored } from "../storage/index.js";
 import { planDeletion } from "./deletion.js";
-import { readSoon, storedObjects, writeOptions } from "./objects.js";
+import { decodeAndConvert, storedObjects, writeOptions } from "./objects.js";
 import { groupResource } from "./refusals.js";
 import type { Registry } from "./registry.js";
-import { withWriteTally } from "./tally.js";
 import type { Deleted, Lost, Target, Writer } from "./types.js";
 import type { Admit } from "./write.js";
+import { withWriteTally } from "./write-tally.js";
 
 /** Deletes an object, or marks it as being deleted; repeated if it was changed in between. */
 export async function deleteObject(registry: Registry, target: Target, options: DeleteOptions, by: Writer, admit: Admit): Promise<Deleted> {
@@ -17,7 +17,7 @@ export async function deleteObject(registry: Registry, target: Target, options: 
     // A kubelet or controller that saw the mark may remove the object first, and even recreate it. This request still counts as deleting it.
     if (!found && marked) return { kind: "gone", object: marked };
     if (!found) throw notFound(groupResource(target), target.name);
-    const old = await readSoon(target.row, found);
+    const old = await decodeAndConvert(target.row, found);
     if (marked && old.metadata.uid !== marked.metadata.uid) return { kind: "gone", object: marked };
     // A rejection promises that nothing was stored, so none may follow the mark. The mark has also used up any version precondition.
     const plan = planDeletion(target, old, marked ? { ...options, preconditions: {} } : options, writer.nowMs);

@@ -2,7 +2,16 @@ export { deleteObject } from "./delete.js";
 export { checkPreconditions } from "./deletion.js";
 export { keyOf, prefixOf } from "./keys.js";
 export { randomSuffix, SYSTEM_IDENTIFIERS } from "./names.js";
-export { convertedAhead, fromStored, ordered, readSoon, showsStored, storedObject, storedObjects, toStored } from "./objects.js";
+export {
+  canServeStoredBytes,
+  convertedAhead,
+  decodeAndConvert,
+  fromStored,
+  ordered,
+  storedObject,
+  storedObjects,
+  toStored,
+} from "./objects.js";
 export { unknownVersion } from "./other-versions.js";
 export { quotaCharger } from "./quota.js";
 export { cachedReader } from "./reader.js";

@@ -180,7 +180,7 @@ export function storedObject({ row }: Pick<Target, "row">, stored: Stored): Kube
   return held.object(storedObjects(row).decode);
 }
 /** The same in the version of the row: at once, unless a webhook has to convert it. `isFresh`: as in `convertedAhead`. */
-export function readSoon(row: ResourceRow, stored: Stored, isFresh = false): Soon<KubeObject> {
+export function decodeAndConvert(row: ResourceRow, stored: Stored, isFresh = false): Soon<KubeObject> {
   const asked = convertedAhead(row, [stored], isFresh);
   return asked === undefined ? storedObject({ row }, stored) : asked.then(() => storedObject({ row }, stored));
 }
@@ -213,5 +213,5 @@ export function toStored(row: ResourceRow, version: ServedVersion, object: KubeO
   return renamed(object, apiVersionOf((row.stored as NonNullable<typeof row.stored>).schema().gvk));
 }
 /** The stored version's bytes can be handed out as they are. */
-export const showsStored = (row: ResourceRow, version: ServedVersion): boolean =>
+export const canServeStoredBytes = (row: ResourceRow, version: ServedVersion): boolean =>
   !version.conversion && row.stored?.convert === undefined && isStored(row, version);

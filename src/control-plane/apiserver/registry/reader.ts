@@ -2,7 +2,7 @@ import type { KubeObject } from "../../../kube/meta/index.js";
 import type { AdmissionReader } from "../admission/types.js";
 import type { ResourceTable } from "../resources/index.js";
 import type { Cacher, ObjectStore } from "../storage/index.js";
-import { convertedAhead, readSoon, storedObjects } from "./objects.js";
+import { convertedAhead, decodeAndConvert, storedObjects } from "./objects.js";
 
 /**
  * Reads for plugins and authorizers. If an object is not in the cache, the store is asked, because another master may have created it a
@@ -16,8 +16,8 @@ export function cachedReader(table: ResourceTable, cacher: Cacher, store: Object
       if (!row?.stored || name === "" || name.includes("/")) return undefined;
       const key = `${row.stored.prefix}${row.namespaced ? `${namespace}/` : ""}${name}`;
       const cached = cacher.get(key);
-      if (cached !== undefined) return readSoon(row, cached);
-      return store.get(key).then(({ found }) => found && readSoon(row, found));
+      if (cached !== undefined) return decodeAndConvert(row, cached);
+      return store.get(key).then(({ found }) => found && decodeAndConvert(row, found));
     },
     list: async (group, resource, namespace) => {
       const row = rowOf(group, resource);

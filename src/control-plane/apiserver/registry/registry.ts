@@ -6,13 +6,13 @@ import { SharedParts } from "./crowds.js";
 import { keyOf } from "./keys.js";
 import { GENERATE_NAME_ATTEMPTS_MAX, UPDATE_ATTEMPTS_MAX, UPDATE_MS_MAX } from "./limits.js";
 import { SYSTEM_IDENTIFIERS } from "./names.js";
-import { readSoon, storedObject, storedObjects } from "./objects.js";
+import { decodeAndConvert, storedObject, storedObjects } from "./objects.js";
 import { prepareNew } from "./prepare.js";
 import { groupResource, taken } from "./refusals.js";
-import type { TalliedWriter } from "./tally.js";
 import type { Lost, RowHooks, Saved, Target, Writer } from "./types.js";
 import { attempt, type Change, Write, type WriteParts } from "./write.js";
 import { WriteQueues } from "./write-queues.js";
+import type { TalliedWriter } from "./write-tally.js";
 
 type Recent = (key: string) => CachedObject | undefined;
 interface Outcome {
@@ -55,7 +55,7 @@ export class Registry {
   async get(target: Target): Promise<KubeObject> {
     const { found } = await this.store.get(keyOf(target));
     if (!found) throw notFound(groupResource(target), target.name);
-    return readSoon(target.row, found);
+    return decodeAndConvert(target.row, found);
   }
 
   /** Writes what the change makes of an object, again from what is stored then if another write was faster. */

@@ -4,11 +4,11 @@ import type { AdmissionRequest } from "../admission/types.js";
 import { atRevision, CachedObject, type Encoded, type ObjectStore, type Parent, type Stored, withoutRevision } from "../storage/index.js";
 import { checkChanged, checkNew } from "./checks.js";
 import { keyOf } from "./keys.js";
-import { fromStored, parseStored, readSoon, reusable, storedObjects, toStored, writeOptions } from "./objects.js";
+import { decodeAndConvert, fromStored, parseStored, reusable, storedObjects, toStored, writeOptions } from "./objects.js";
 import { diesWithUpdate, type NewParts, nameNew, prepareChanged, prepareNew } from "./prepare.js";
 import { checkRevision, echoed, groupResource, revisionOnCreate } from "./refusals.js";
-import { type TalliedWriter, withWriteTally } from "./tally.js";
 import type { Lost, Reservation, RowHooks, Saved, Target, Writer } from "./types.js";
+import { type TalliedWriter, withWriteTally } from "./write-tally.js";
 
 /** Validating admission, called with the complete object; throws a StatusError to refuse it. */
 export type Admit = (request: Pick<AdmissionRequest, "operation" | "object" | "old">) => Soon<void>;
@@ -61,7 +61,8 @@ export class Write {
 /** Ends the write, or returns undefined for the next stage. Throws a StatusError to refuse. */
 type Stage = (write: Write, parts: WriteParts) => Soon<Saved | Lost | undefined>;
 
-const live: Stage = (write) => whenAvailable(write.found && readSoon(write.target.row, write.found), (object) => show(write, object));
+const live: Stage = (write) =>
+  whenAvailable(write.found && decodeAndConvert(write.target.row, write.found), (object) => show(write, object));
 const show = (write: Write, object: KubeObject | undefined): Soon<undefined> => {
   const { target, change } = write;
   write.live = object;

@@ -5,6 +5,7 @@ import { CachedObject, type RetentionPolicy } from "./cached-object.js";
 import { RevisionCompacted } from "./errors.js";
 import type { Encoded } from "./handover.js";
 import { type CacheChange, History } from "./history.js";
+import { type FieldMatch, KEY_FIELD } from "./indexed-fields.js";
 import { Indexes } from "./indexes.js";
 import { ROOT, resourceOf, type Span, spanOf, spansBeside } from "./keys.js";
 import { LargeObjects } from "./large-objects.js";
@@ -17,7 +18,6 @@ import { before, EMPTY, type Snapshot } from "./snapshot.js";
 import { SortedObjects } from "./sorted-objects.js";
 import type { ObjectStore } from "./store.js";
 import { type Subscriber, Subscribers } from "./subscribers.js";
-import { type FieldMatch, KEY_FIELD } from "./terms.js";
 import type { Stored } from "./types.js";
 
 const ignore = (): void => {};

@@ -1,5 +1,5 @@
 import type { CacheChange } from "./history.js";
-import { type FieldMatch, type IndexedField, UNKNOWN } from "./terms.js";
+import { type FieldMatch, type IndexedField, UNKNOWN } from "./indexed-fields.js";
 
 /** Receives the changes of a resource in revision order. The methods are called from the store's watch, and must not throw. */
 export interface Subscriber {

@@ -1,7 +1,7 @@
 import type { IncomingMessage } from "node:http";
 import { badRequest, internalError } from "../../../kube/meta/index.js";
 import { type Bytes, concatBytes, utf8, utf8Text } from "../../../lib/base/index.js";
-import { acceptance, dialText, hostPort, isWebSocket, protocolOf, streamed, WebSocketStream } from "../../../lib/http/index.js";
+import { buildHandshakeHeaders, dialText, hostPort, isWebSocket, protocolOf, streamed, WebSocketStream } from "../../../lib/http/index.js";
 import { type ApiRequest, type ApiResponse, type StreamHandlers, textResponse, type Upgrade } from "../chain/index.js";
 import type { Exchange } from "../verbs/index.js";
 import { refusedBy, unnamed } from "./errors.js";
@@ -66,7 +66,7 @@ const PROTOCOLS = ["binary.k8s.io", BASE64];
 
 function asMessages(request: ApiRequest, upgrade: Upgrade, log: IncomingMessage): ApiResponse {
   const protocol = protocolOf(request, PROTOCOLS);
-  const accepted = acceptance(request, protocol ?? "");
+  const accepted = buildHandshakeHeaders(request, protocol ?? "");
   if (accepted === undefined || protocol === undefined) {
     log.destroy();
     return accepted === undefined ? textResponse(400, "", new Map([["sec-websocket-version", "13"]])) : textResponse(403, "");

@@ -2,7 +2,7 @@ import type { X509Certificate } from "node:crypto";
 import { createSecureContext } from "node:tls";
 import { type Answered, type ClientTls, type HttpClient, hopByHop, type OutgoingRequest } from "../../../lib/http/index.js";
 import { readBundle } from "../../../lib/pki/index.js";
-import { type ApiRequest, forwardedFor, type Headers, withoutToken } from "../chain/index.js";
+import { type ApiRequest, forwardedFor, type Headers, removeTokenProtocol } from "../chain/index.js";
 import { DIAL_MS_MAX } from "./limits.js";
 import type { Place } from "./location.js";
 import { nodeCertificateFault } from "./node-certificate.js";
@@ -87,7 +87,9 @@ export function withoutHops(headers: readonly string[]): readonly string[] {
   return headersWithout(headers, hopByHop(named.join()));
 }
 const withoutTokens = (headers: readonly string[]): readonly string[] =>
-  headers.map((value, i) => (i % 2 === 1 && headers[i - 1]?.toLowerCase() === "sec-websocket-protocol" ? withoutToken(value) : value));
+  headers.map((value, i) =>
+    i % 2 === 1 && headers[i - 1]?.toLowerCase() === "sec-websocket-protocol" ? removeTokenProtocol(value) : value,
+  );
 /** The client's headers as they go on: without its credentials, with its address. */
 export function forwarded(request: ApiRequest, keepsHops: boolean): readonly string[] {
   const raw = request.raw?.headers ?? request.headerNames().flatMap((name) => [name, request.header(name) ?? ""]);

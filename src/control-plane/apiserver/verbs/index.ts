@@ -10,7 +10,7 @@ export { fieldOwnership } from "./ownership.js";
 export { patchFormOf, patchVerb } from "./patch.js";
 export { getVerb } from "./read.js";
 export { deleteCollectionVerb, deleteVerb } from "./remove.js";
-export { kindOf, kindOutput, objectResponse, outputOf, shaped, valueResponse, warningHeaders } from "./respond.js";
+export { findKindSchema, kindOutput, objectResponse, outputOf, shaped, valueResponse, warningHeaders } from "./respond.js";
 export { type ScaleWrite, scaledBy } from "./scaled.js";
 export { selected } from "./selection.js";
 export { watchVerb } from "./watch.js";

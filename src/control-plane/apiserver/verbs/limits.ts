@@ -30,9 +30,9 @@ export const CUT_WARNING_RUNES = 256;
 export const OWNER_CONVERSIONS_MAX = 100;
 /** Objects that a selector looks at between two looks at the clock: a few milliseconds, where all have to be decoded. */
 export const SELECTED_AT_ONCE = 64;
-/** A list whose stored objects exceed this size is encoded as its client reads it, in pieces of `LIST_PIECE_BYTES`. */
+/** A list whose stored objects exceed this size is encoded as its client reads it, in pieces of `LIST_CHUNK_BYTES`. */
 export const WHOLE_LIST_BYTES_MAX = 256 * 1024;
-export const LIST_PIECE_BYTES = 64 * 1024;
+export const LIST_CHUNK_BYTES = 64 * 1024;
 /** YAML of at least this size is parsed in steps. Trimast chose it because smaller bodies take only a few milliseconds. */
 export const STEPPED_YAML_BYTES = 4 * 1024;
 /** Limits how many large YAML bodies are parsed at a time, at up to 150 MB each, and how many may wait. Further requests get 429. */

@@ -2,7 +2,7 @@ import { apiVersionOf, expired, failure, type Json, type KubeObject } from "../.
 import { TimeSlicer } from "../../../lib/host/index.js";
 import { type ApiResponse, type Headers, wantsPretty } from "../chain/index.js";
 import { printerOf } from "../printers/index.js";
-import { convertedAhead, fromStored, prefixOf, showsStored, storedObjects } from "../registry/index.js";
+import { canServeStoredBytes, convertedAhead, fromStored, prefixOf, storedObjects } from "../registry/index.js";
 import {
   CachedObject,
   decodeAhead,
@@ -17,10 +17,10 @@ import { convertAhead, isConverted } from "./ahead.js";
 import { decodeContinue, encodeContinue } from "./continue-token.js";
 import { type Exchange, targetOf } from "./exchange.js";
 import { LARGE_BODY_BYTES, SELECTED_AT_ONCE, WHOLE_LIST_BYTES_MAX } from "./limits.js";
-import { encodeListInChunks, type LazyList } from "./list-pieces.js";
+import { encodeListInChunks, type LazyList } from "./list-chunks.js";
 import { MEDIA_TYPES, type Output } from "./negotiation.js";
 import { type ListOptions, listOptions } from "./options.js";
-import { encodeValue, type ListMeta, outputOf, partial, shaped, tableRow, warningHeaders } from "./respond.js";
+import { encodeValue, type ListMeta, outputOf, shaped, tableRow, toPartialObjectMetadata, warningHeaders } from "./respond.js";
 import { badRevision, tooLarge } from "./revisions.js";
 import { type Filter, filterOf } from "./selection.js";
 
@@ -57,7 +57,7 @@ export async function listResponse(x: Exchange, listed: Listed, output: Output):
   }
   const plain = output.format === "json" && output.as === "object" && !wantsPretty(x.request.header("user-agent"), x.info.query);
   const { items } = listed;
-  const isJoined = plain && showsStored(row, version);
+  const isJoined = plain && canServeStoredBytes(row, version);
   const { decode } = storedObjects(row);
   await decodeAhead(isJoined ? items.filter((item) => !item.isEncoded(decode)) : items, decode, x.api.clock);
   const bytes = items.reduce((sum, item) => sum + item.size, 0);
@@ -65,7 +65,7 @@ export async function listResponse(x: Exchange, listed: Listed, output: Output):
   const shown = isJoined ? joinedList(x, items, meta) : await shownList(x, items, output, meta);
   if (isLarge) {
     // Only converted objects are held by this list. All others belong to the cache.
-    const heldBytes = showsStored(row, version) ? items.length * ITEM_REFERENCE_BYTES : bytes;
+    const heldBytes = canServeStoredBytes(row, version) ? items.length * ITEM_REFERENCE_BYTES : bytes;
     return { kind: "bytes", code: 200, headers, body: [], pieces: { ...encodeListInChunks(x, shown, output), heldBytes } };
   }
   const body = isJoined ? [...encodeListInChunks(x, shown, output)] : [await encodeValue(x, wholeOf(shown, output), output)];
@@ -108,7 +108,7 @@ async function shownList(x: Exchange, items: readonly CachedObject[], output: Ou
   const { decode } = storedObjects(row);
   const order = output.as === "Table" ? printerOf(row, version)?.order : undefined;
   let objects: readonly KubeObject[] | undefined;
-  if (!showsStored(row, version) || order !== undefined) {
+  if (!canServeStoredBytes(row, version) || order !== undefined) {
     objects = await fromStored(
       row,
       version,
@@ -121,7 +121,8 @@ async function shownList(x: Exchange, items: readonly CachedObject[], output: Ou
   const shared = { length: items.length, identity: (i: number): object => objects?.[i] ?? (items[i] as CachedObject) };
   if (output.as === "object") return { ...shared, envelope: listFrame(x, meta), element: (i) => asItem(x, object(i)) };
   const envelope = shaped(x, [], output, meta, true);
-  const element = output.as === "Table" ? tableRow(x, envelope.apiVersion) : (o: KubeObject) => partial(o, envelope.apiVersion) as Json;
+  const element =
+    output.as === "Table" ? tableRow(x, envelope.apiVersion) : (o: KubeObject) => toPartialObjectMetadata(o, envelope.apiVersion) as Json;
   return { ...shared, envelope, element: (i) => element(object(i)) };
 }
 

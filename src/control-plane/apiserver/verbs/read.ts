@@ -1,6 +1,6 @@
 import { type KubeObject, notFound } from "../../../kube/meta/index.js";
 import type { ApiResponse } from "../chain/index.js";
-import { fromStored, groupResource, keyOf, readSoon } from "../registry/index.js";
+import { decodeAndConvert, fromStored, groupResource, keyOf } from "../registry/index.js";
 import { CachedObject } from "../storage/index.js";
 import { type Exchange, targetOf } from "./exchange.js";
 import { objectResponse, outputOf, storedResponse } from "./respond.js";
@@ -14,7 +14,7 @@ export async function getVerb(x: Exchange): Promise<ApiResponse> {
   if (asStored) return asStored;
   const { row, version } = x.found;
   x.work.check();
-  const stored = await readSoon(row, found, !x.info.query.get("resourceVersion"));
+  const stored = await decodeAndConvert(row, found, !x.info.query.get("resourceVersion"));
   const [object] = await fromStored(row, version, [stored], x.work);
   return objectResponse(x, object as KubeObject, output);
 }

@@ -3,7 +3,7 @@ import { encodeJson, encodeProtobuf, encodeYaml, type KindSchema, kindSchema } f
 import { type Bytes, NO_BYTES, utf8 } from "../../../lib/base/index.js";
 import { type ApiResponse, bytesResponse, jsonText, wantsPretty } from "../chain/index.js";
 import { printerOf, SCALE } from "../printers/index.js";
-import { ordered, showsStored, storedObjects } from "../registry/index.js";
+import { canServeStoredBytes, ordered, storedObjects } from "../registry/index.js";
 import { type CachedObject, withoutRevision } from "../storage/index.js";
 import type { Exchange } from "./exchange.js";
 import { CUT_WARNING_RUNES, WARNING_RUNES_MAX } from "./limits.js";
@@ -49,7 +49,7 @@ const NEWLINE = Buffer.from("\n");
 /** What is stored is what the client wants: it goes out without being decoded. undefined: it is not. */
 export function storedResponse(x: Exchange, stored: CachedObject, output: Output, code = 200): ApiResponse | undefined {
   const { row, version } = x.found;
-  if (output.format !== "json" || output.as !== "object" || !showsStored(row, version)) return undefined;
+  if (output.format !== "json" || output.as !== "object" || !canServeStoredBytes(row, version)) return undefined;
   const headers = new Map<string, string | readonly string[]>([["content-type", MEDIA_TYPES.json], ...warningHeaders(x.warnings)]);
   const value = x.request.wantsValue && !x.request.unread ? stored.copy(storedObjects(row).decode) : undefined;
   if (value !== undefined) return { kind: "bytes", code, headers, body: [], value };
@@ -83,21 +83,21 @@ export async function valueResponse(x: Exchange, value: KubeObject | Json, outpu
 export async function encodeValue(x: Exchange, value: KubeObject | Json, output: Output): Promise<Bytes> {
   switch (output.format) {
     case "json":
-      return utf8(jsonOf(x, value));
+      return utf8(encodeResponseJson(x, value));
     case "yaml":
       return utf8(encodeYaml(value));
     case "protobuf":
-      return encodeProtobuf(value as KubeObject, kindOf(value as KubeObject));
+      return encodeProtobuf(value as KubeObject, findKindSchema(value as KubeObject));
   }
 }
-export function jsonOf(x: Exchange, value: KubeObject | Json): string {
+export function encodeResponseJson(x: Exchange, value: KubeObject | Json): string {
   if (wantsPretty(x.request.header("user-agent"), x.info.query)) return jsonText(value, true);
   const text = `${encodeJson(value)}\n`;
   return x.found.row.custom ? text.replace(/[<>&\u2028\u2029]/g, (c) => `\\u${c.charCodeAt(0).toString(16).padStart(4, "0")}`) : text;
 }
 
 /** By what the value says it is: an object, a list, metadata alone, a status. */
-export function kindOf(value: KubeObject): KindSchema {
+export function findKindSchema(value: KubeObject): KindSchema {
   const gv = parseApiVersion(value.apiVersion);
   const kind = gv && (kindSchema({ ...gv, kind: value.kind }) ?? kindSchema({ group: "meta.k8s.io", version: "v1", kind: value.kind }));
   if (!kind) throw failure("NotAcceptable", `${value.kind} has no protobuf form`, { details: {} });
@@ -114,12 +114,12 @@ export interface ListMeta {
 export function shaped(x: Exchange, objects: readonly KubeObject[], output: Output, meta: ListMeta, list = false): KubeObject {
   const apiVersion = apiVersionOf({ group: "meta.k8s.io", version: output.metaVersion });
   if (output.as === "Table") return table(x, objects, apiVersion, meta);
-  const items = objects.map((o) => partial(o, apiVersion));
+  const items = objects.map((o) => toPartialObjectMetadata(o, apiVersion));
   if (!list) return items[0] as KubeObject;
   return { kind: "PartialObjectMetadataList", apiVersion, metadata: meta, items } as unknown as KubeObject;
 }
 
-export const partial = (o: KubeObject, apiVersion: string): KubeObject => ({
+export const toPartialObjectMetadata = (o: KubeObject, apiVersion: string): KubeObject => ({
   kind: "PartialObjectMetadata",
   apiVersion,
   metadata: o.metadata,
@@ -163,7 +163,7 @@ function included(x: Exchange, o: KubeObject, apiVersion: string): Json {
     case "Object":
       return o as Json;
     default:
-      return partial(o, apiVersion) as Json;
+      return toPartialObjectMetadata(o, apiVersion) as Json;
   }
 }
 const INCLUDES = ["", "None", "Object", "Metadata"];

@@ -1,12 +1,12 @@
 import { apiVersionOf, type Json, type KubeObject } from "../../../kube/meta/index.js";
 import { encodeJson, encodeProtobuf, encodeWatchEvent } from "../../../kube/schema/index.js";
 import { type Bytes, concatBytes, listKey, utf8 } from "../../../lib/base/index.js";
-import { prefixOf, showsStored, storedObjects } from "../registry/index.js";
+import { canServeStoredBytes, prefixOf, storedObjects } from "../registry/index.js";
 import type { CacheChange, CachedObject } from "../storage/index.js";
 import { type Api, type Exchange, targetOf } from "./exchange.js";
 import type { Output } from "./negotiation.js";
 import type { ListOptions } from "./options.js";
-import { kindOf, partial, table } from "./respond.js";
+import { findKindSchema, table, toPartialObjectMetadata } from "./respond.js";
 import type { Filter } from "./selection.js";
 
 type EventType = "ADDED" | "MODIFIED" | "DELETED" | "BOOKMARK" | "ERROR";
@@ -121,32 +121,34 @@ export class WatchView {
   }
   #canSendStoredJson({ object, revision }: ViewEvent): boolean {
     const { row, version } = this.#exchange.found;
-    return this.#output.as === "object" && this.#output.format === "json" && showsStored(row, version) && revision === object.revision;
+    return (
+      this.#output.as === "object" && this.#output.format === "json" && canServeStoredBytes(row, version) && revision === object.revision
+    );
   }
   encodeTableEvent(event: ViewEvent, hasColumns: boolean): Bytes {
-    return this.encodeFrame(event.type, this.#table(this.#decodeForClient(event), hasColumns));
+    return this.encodeFrame(event.type, this.#toTable(this.#decodeForClient(event), hasColumns));
   }
   encodeBookmark(metadata: KubeObject["metadata"], hasColumns: boolean): Bytes {
     const { row, version } = this.#exchange.found;
     const object: KubeObject = { kind: row.kind, apiVersion: apiVersionOf({ group: row.group, version: version.name }), metadata };
-    return this.encodeFrame("BOOKMARK", this.#output.as === "Table" ? this.#table(object, hasColumns) : this.#inRequestedForm(object));
+    return this.encodeFrame("BOOKMARK", this.#output.as === "Table" ? this.#toTable(object, hasColumns) : this.#inRequestedForm(object));
   }
   toClientObject(event: ViewEvent): KubeObject {
     return this.#inRequestedForm(this.#decodeForClient(event));
   }
   encodeFrame(type: EventType, object: KubeObject | Json): Bytes {
     if (this.#output.format !== "protobuf") return utf8(eventText(type, encodeJson(object)));
-    return lengthPrefixed(encodeWatchEvent(type, encodeProtobuf(object as KubeObject, kindOf(object as KubeObject))));
+    return lengthPrefixed(encodeWatchEvent(type, encodeProtobuf(object as KubeObject, findKindSchema(object as KubeObject))));
   }
 
   /** Returns the object, or only its metadata if the client requested that. */
   #inRequestedForm(object: KubeObject): KubeObject {
-    return this.#output.as === "object" ? object : partial(object, this.#metaVersion());
+    return this.#output.as === "object" ? object : toPartialObjectMetadata(object, this.#metaVersion());
   }
   #metaVersion(): string {
     return apiVersionOf({ group: "meta.k8s.io", version: this.#output.metaVersion });
   }
-  #table(object: KubeObject, hasColumns: boolean): KubeObject {
+  #toTable(object: KubeObject, hasColumns: boolean): KubeObject {
     // Compute the table's ages from the current time, not from the start of the request.
     const exchangeNow = { ...this.#exchange, nowMs: this.#exchange.api.clock.wallMs() };
     return table(exchangeNow, [object], this.#metaVersion(), { resourceVersion: object.metadata.resourceVersion ?? "" }, hasColumns);

@@ -2,7 +2,7 @@ import { expired, internalError, type Json, StatusError } from "../../../kube/me
 import { type Bytes, concatBytes, utf8 } from "../../../lib/base/index.js";
 import type { Timer } from "../../../lib/host/index.js";
 import type { ApiResponse, ByteSink, StreamHandlers } from "../chain/index.js";
-import { prefixOf, showsStored, storedObjects } from "../registry/index.js";
+import { canServeStoredBytes, prefixOf, storedObjects } from "../registry/index.js";
 import type { CacheChange, CachedObject } from "../storage/index.js";
 import { ConversionGate, isConverted, readAhead, type Steps } from "./ahead.js";
 import { type Exchange, targetOf } from "./exchange.js";
@@ -115,7 +115,7 @@ class Watch {
     const { row, version } = x.found;
     const { as, format } = plan.output;
     this.#needsColumns = as === "Table";
-    this.#share = as !== "Table" && format === "json" && showsStored(row, version) ? this.#sink.share : undefined;
+    this.#share = as !== "Table" && format === "json" && canServeStoredBytes(row, version) ? this.#sink.share : undefined;
   }
 
   start(): StreamHandlers {

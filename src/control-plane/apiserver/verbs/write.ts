@@ -3,7 +3,7 @@ import { ownersProblem } from "../../../kube/patch/index.js";
 import { type Soon, whenAvailable } from "../../../lib/host/index.js";
 import type { ParentObject } from "../admission/types.js";
 import type { ApiResponse } from "../chain/index.js";
-import { type Change, fromStored, groupResource, prefixOf, readSoon, type Saved, type Target } from "../registry/index.js";
+import { type Change, decodeAndConvert, fromStored, groupResource, prefixOf, type Saved, type Target } from "../registry/index.js";
 import type { Abortable, AskedConversion, ResourceRow } from "../resources/index.js";
 import type { Parent } from "../storage/index.js";
 import { admitMutating, validating } from "./admit.js";
@@ -78,7 +78,7 @@ export function write(x: Exchange, options: WriteOptions, change: Pick<Change, "
 function storedParent(x: Exchange, { group, resource, name, revision, check }: ParentObject): Parent {
   const row = x.api.table.row(group, resource) as ResourceRow;
   const key = `${prefixOf({ row, namespace: "" })}${name}`;
-  return { key, revision, check: (current) => whenAvailable(current && readSoon(row, current), check) };
+  return { key, revision, check: (current) => whenAvailable(current && decodeAndConvert(row, current), check) };
 }
 
 export function saved(x: Exchange, result: Saved, output: ReturnType<typeof outputOf>): Soon<ApiResponse> {
@@ -97,7 +97,7 @@ function asReadBack({ found: { row }, work }: Exchange, { object, stored }: Save
   if (convert === undefined) return object;
   if (convert.asked === undefined) return convert.read(convert.write(copyJson(object as Json) as KubeObject));
   work.check();
-  return stored === undefined ? convertedBack(convert.asked, object, work) : readSoon(row, stored);
+  return stored === undefined ? convertedBack(convert.asked, object, work) : decodeAndConvert(row, stored);
 }
 /** Converts an object to the stored version and back, for a write that stored nothing. */
 async function convertedBack({ toStorage, toShown }: AskedConversion, object: KubeObject, work: Abortable): Promise<KubeObject> {

@@ -1,7 +1,7 @@
 import type { IncomingMessage } from "node:http";
 import { isHollowNode, isObject, type Json, unstructuredRefusal } from "../../../kube/meta/index.js";
 import { decodeStoredJson, encodeJson } from "../../../kube/schema/index.js";
-import { placeOfUrl, utf8 } from "../../../lib/base/index.js";
+import { parseHostAndPort, utf8 } from "../../../lib/base/index.js";
 import { answerText, type ClientTls, type Dial, dialText, HttpClient, type Target } from "../../../lib/http/index.js";
 import { type Place, reachService, type ServiceAt } from "../aggregation/index.js";
 import type { ObjectReader } from "../resources/index.js";
@@ -119,7 +119,7 @@ export class WebhookClient implements Webhooks {
 }
 
 async function loginFor({ service, url = "" }: ClientConfig, all: NamedCredentials): Promise<Login | undefined> {
-  const { host, port } = service === undefined && URL.canParse(url) ? placeOfUrl(new URL(url)) : { host: "", port: HTTPS };
+  const { host, port } = service === undefined && URL.canParse(url) ? parseHostAndPort(new URL(url)) : { host: "", port: HTTPS };
   const server = service === undefined ? `${host}:${port}` : `${service.name}.${service.namespace}.svc:${service.port ?? HTTPS}`;
   const found = credentialsFor(server, all);
   try {
@@ -142,7 +142,7 @@ function urlRoute(text: string, tls: ClientTls, query: string): Route {
   url.pathname = cleanPath(url.pathname);
   url.search = query;
   return {
-    target: { ...placeOfUrl(url), tls },
+    target: { ...parseHostAndPort(url), tls },
     path: `${url.pathname}${url.search}`,
     shown: url.href,
   };

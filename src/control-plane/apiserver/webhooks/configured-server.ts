@@ -1,4 +1,4 @@
-import { placeOfUrl, utf8 } from "../../../lib/base/index.js";
+import { parseHostAndPort, utf8 } from "../../../lib/base/index.js";
 import { answerText, type ClientTls, dialTcp, dialThrough, HttpClient, type Target } from "../../../lib/http/index.js";
 import { type Login, logIn } from "./login.js";
 import { cleanPath } from "./path.js";
@@ -76,7 +76,7 @@ export class ConfiguredServer {
   }
 
   #target({ cert, key }: Login): Target {
-    const place = placeOfUrl(this.#at.server);
+    const place = parseHostAndPort(this.#at.server);
     if (!this.#at.server.startsWith("https:")) return place;
     if (this.#tls === undefined || this.#tls.cert !== cert) this.#tls = { cert, options: tlsOf(this.#at, cert, key) };
     return { ...place, tls: this.#tls.options };

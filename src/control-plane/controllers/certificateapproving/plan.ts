@@ -1,5 +1,5 @@
 import type { CertificateSigningRequest, Node, Service } from "../../../kube/api/index.js";
-import { contains, formatIp, parseCidr, parseIp, plainBytes } from "../../../lib/base/ip/index.js";
+import { contains, formatIp, parseCidr, parseIp, unmappedBytes } from "../../../lib/base/ip/index.js";
 import { whyNotSigned } from "../certificatesigning/plan.js";
 import type { CertificateAsk } from "../framework/types.js";
 
@@ -53,7 +53,7 @@ const LOOPBACK = /^(127\.|0\.|::1?$)/;
 /** Gives equal addresses one spelling, because clients treat ::ffff:10.96.0.1 as 10.96.0.1. */
 function canonicalHost(host: string): string {
   const ip = parseIp(host);
-  return ip === undefined ? host.toLowerCase().replace(/\.$/, "") : formatIp(plainBytes(ip));
+  return ip === undefined ? host.toLowerCase().replace(/\.$/, "") : formatIp(unmappedBytes(ip));
 }
 
 /**

@@ -1,5 +1,5 @@
 import type { ApiRequest, ApiResponse } from "../../../control-plane/apiserver/index.js";
-import { acceptance, protocolOf, WebSocketStream } from "../../../lib/http/index.js";
+import { buildHandshakeHeaders, protocolOf, WebSocketStream } from "../../../lib/http/index.js";
 import type { HttpResponse, IncomingRequest } from "../../../lib/http/types.js";
 import { refusal } from "../answers.js";
 import type { Pass } from "../door/index.js";
@@ -32,7 +32,7 @@ export class Feeds {
 
   open(request: IncomingRequest, pass: Pass): HttpResponse {
     const upgrade = request.raw?.upgrade;
-    const headers = upgrade && protocolOf(request, [FEED_PROTOCOL]) ? acceptance(request, FEED_PROTOCOL) : undefined;
+    const headers = upgrade && protocolOf(request, [FEED_PROTOCOL]) ? buildHandshakeHeaders(request, FEED_PROTOCOL) : undefined;
     if (upgrade === undefined || headers === undefined) return refusal(400, `a WebSocket with the subprotocol ${FEED_PROTOCOL} is needed`);
     if (this.#open.size >= FEED_LIMITS.PAGES_MAX) return refusal(503, `${FEED_LIMITS.PAGES_MAX} pages are open here: close one`);
     return {

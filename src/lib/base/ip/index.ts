@@ -9,5 +9,5 @@ export {
   masked,
   parseCidr,
   parseIp,
-  plainBytes,
+  unmappedBytes,
 } from "./ip.js";

@@ -41,8 +41,8 @@ export const parseIp = (text: string): Ip | undefined => (text.includes(":") ? p
 export const isMapped = (ip: Ip): boolean =>
   ip.bytes.length === 16 && ip.bytes.slice(0, 10).every((b) => b === 0) && ip.bytes[10] === 255 && ip.bytes[11] === 255;
 /** The bytes that count: four for every IPv4 address, mapped ones too. */
-export const plainBytes = (ip: Ip): readonly number[] => (isMapped(ip) ? ip.bytes.slice(12) : ip.bytes);
-export const isV6 = (ip: Ip): boolean => plainBytes(ip).length === 16;
+export const unmappedBytes = (ip: Ip): readonly number[] => (isMapped(ip) ? ip.bytes.slice(12) : ip.bytes);
+export const isV6 = (ip: Ip): boolean => unmappedBytes(ip).length === 16;
 
 /** RFC 5952. */
 export function formatIp(bytes: readonly number[]): string {

@@ -19,7 +19,7 @@ const OTHER_CALLS: ReadonlySet<string> = new Set(["listen", "bind", "connect", "
 const NO_SOCKETS: ReadonlySet<string> = new Set(["EPERM", "ENOTSUP", "EOPNOTSUPP", "ENOSYS"]);
 
 /** undefined: the error is about something else. */
-export function writeFailureOf(error: unknown): WriteFailure | undefined {
+export function classifyWriteFailure(error: unknown): WriteFailure | undefined {
   const failure = (error ?? {}) as NodeJS.ErrnoException & { readonly address?: string };
   const { syscall = "", address = "" } = failure;
   const code = errnoName(failure);
@@ -44,5 +44,5 @@ export function freeBytesAt(path: string): number | undefined {
 
 /** Swallows only a full-disk error. Use it around a write whose failure must not stop the work that frees space. */
 export function ignoreFullDisk(error: unknown): undefined {
-  if (writeFailureOf(error) !== "noRoom") throw error;
+  if (classifyWriteFailure(error) !== "noRoom") throw error;
 }

@@ -7,12 +7,12 @@ export { openAtEachAddress } from "./name-addresses.js";
 export type { NetLimits, PeerPortCalls } from "./net.js";
 export { grpcNet } from "./net-lazily.js";
 export { createNodeRandom } from "./random.js";
-export { type AdmitSocket, type AllowedUsers, admitOwner } from "./socket-owner.js";
+export { type AdmitSocket, type AllowedUsers, createLocalUserFilter } from "./socket-owner.js";
 export {
-  askEtcdVersion,
   callPeerPort,
   type PeerQuestion,
   type PeerSecurity,
+  probeEtcdVersion,
   type WireNetOptions,
   wireNet,
 } from "./wire-net.js";

@@ -14,7 +14,7 @@ export type AllowedUsers = readonly (number | "*")[];
  * So is a connection whose user cannot be found. Returns undefined when all users are allowed, or on a system that does not name the
  * owners of sockets.
  */
-export function admitOwner(allowed: AllowedUsers, owners: SocketOwners = new SocketOwners()): AdmitSocket | undefined {
+export function createLocalUserFilter(allowed: AllowedUsers, owners: SocketOwners = new SocketOwners()): AdmitSocket | undefined {
   const me = process.getuid?.();
   if (process.platform !== "linux" || me === undefined || allowed.includes("*")) return undefined;
   return async (socket) => {

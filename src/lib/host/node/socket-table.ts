@@ -3,7 +3,7 @@
 import { open } from "node:fs/promises";
 import type { Socket } from "node:net";
 import { endianness } from "node:os";
-import { type Ip, parseIp, plainBytes } from "../../base/ip/index.js";
+import { type Ip, parseIp, unmappedBytes } from "../../base/ip/index.js";
 import { TABLE_PIECE_BYTES, TABLE_READ_BYTES } from "./limits.js";
 
 const TABLES = ["/proc/net/tcp", "/proc/net/tcp6"] as const;
@@ -89,10 +89,10 @@ export function toAddressPairs({ remoteAddress = "", remotePort = 0, localAddres
   const [remote, local] = [parseIpWithoutZone(remoteAddress), parseIpWithoutZone(localAddress)];
   if (remote === undefined || local === undefined) return [];
   const pairs = (prefix: readonly number[]): AddressPairs[number] => {
-    const formatAddress = (ip: Ip, port: number): string => `${hexAddress([...prefix, ...plainBytes(ip)])}:${hexPort(port)}`;
+    const formatAddress = (ip: Ip, port: number): string => `${hexAddress([...prefix, ...unmappedBytes(ip)])}:${hexPort(port)}`;
     return { client: formatAddress(remote, remotePort), server: formatAddress(local, localPort) };
   };
-  return plainBytes(remote).length === WORD_BYTES ? [pairs([]), pairs(MAPPED_PREFIX)] : [pairs([])];
+  return unmappedBytes(remote).length === WORD_BYTES ? [pairs([]), pairs(MAPPED_PREFIX)] : [pairs([])];
 }
 /** The tables omit IPv6 zones, such as %eth0 in fe80::1%eth0. */
 const parseIpWithoutZone = (address: string): Ip | undefined => parseIp(address.split("%", 1)[0] ?? "");

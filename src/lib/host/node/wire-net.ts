@@ -179,7 +179,7 @@ export interface PeerQuestion {
 }
 
 /** Returns the version of the etcd that listens at a peer address, if there is one. */
-export async function askEtcdVersion(
+export async function probeEtcdVersion(
   address: string,
   { security, timeoutMs }: Pick<PeerQuestion, "security" | "timeoutMs">,
 ): Promise<string | undefined> {

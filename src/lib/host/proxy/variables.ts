@@ -1,5 +1,5 @@
 import { networkInterfaces } from "node:os";
-import { contains, formatIp, type Ip, parseCidr, parseIp, plainBytes } from "../../base/ip/index.js";
+import { contains, formatIp, type Ip, parseCidr, parseIp, unmappedBytes } from "../../base/ip/index.js";
 
 // Interprets the environment variables HTTP_PROXY, HTTPS_PROXY and NO_PROXY, mostly as Go's net/http does.
 
@@ -56,8 +56,8 @@ const LOOPBACK = [parseCidr("127.0.0.0/8"), parseCidr("::1/128")];
 function isThisMachine(host: string): boolean {
   const ip = parseIp(host);
   if (ip === undefined) return /(^|\.)localhost\.?$/.test(host);
-  if (plainBytes(ip).every((byte) => byte === 0) || LOOPBACK.some((range) => range !== undefined && contains(range, ip))) return true;
-  return ownAddresses().some((localAddress) => formatIp(plainBytes(localAddress)) === formatIp(plainBytes(ip)));
+  if (unmappedBytes(ip).every((byte) => byte === 0) || LOOPBACK.some((range) => range !== undefined && contains(range, ip))) return true;
+  return ownAddresses().some((localAddress) => formatIp(unmappedBytes(localAddress)) === formatIp(unmappedBytes(ip)));
 }
 
 function ownAddresses(): readonly Ip[] {

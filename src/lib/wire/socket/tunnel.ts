@@ -1,7 +1,7 @@
 import { request } from "node:http";
 import { request as secureRequest } from "node:https";
 import type { Socket } from "node:net";
-import { placeOfUrl } from "../../base/index.js";
+import { parseHostAndPort } from "../../base/index.js";
 
 /** Why a proxy with this URL cannot be used; undefined: it can. */
 export function validateProxyUrl(url: string): string | undefined {
@@ -24,7 +24,7 @@ export function connectThrough(
   const login = Buffer.from(`${decodeURIComponent(username)}:${decodeURIComponent(password)}`).toString("base64");
   return new Promise((resolve, reject) => {
     const asked = (isSecure ? secureRequest : request)({
-      ...placeOfUrl(proxy),
+      ...parseHostAndPort(proxy),
       method: "CONNECT",
       path: to,
       headers: { host: to, ...(username === "" ? {} : { "proxy-authorization": `Basic ${login}` }) },

@@ -21,7 +21,7 @@ export function protocolOf(request: Asking, served: readonly string[]): string |
 }
 
 /** The headers of a response that opens a WebSocket; undefined if the request asks for none. */
-export function acceptance(request: Asking, protocol: string): Readonly<Record<string, string>> | undefined {
+export function buildHandshakeHeaders(request: Asking, protocol: string): Readonly<Record<string, string>> | undefined {
   const key = request.header("sec-websocket-key");
   if (key === undefined || request.header("sec-websocket-version") !== "13") return undefined;
   const accept = createHash("sha1").update(`${key}${WEBSOCKET_GUID}`).digest("base64");

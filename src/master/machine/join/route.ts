@@ -10,7 +10,7 @@ import { hexId, omitUndefined, utf8Text } from "../../../lib/base/index.js";
 import type { Log } from "../../../lib/host/index.js";
 import { type EtcdApi, EtcdError } from "../../../store/etcd/api/index.js";
 import { httpsUrl } from "../address.js";
-import { addJoiningMember, JoinRejectedError } from "../changes.js";
+import { addJoiningMember, JoinRejectedError } from "../membership-changes.js";
 import { deriveMasterSettings, readSettingsText } from "../settings.js";
 import { ignoreNotFound, isNameBound } from "./node-names.js";
 import {
@@ -95,7 +95,7 @@ async function throwIfNodeIsRunning(deps: JoinDependencies, { name, address }: J
 async function isStaleAfterRecovery({ client, etcd }: JoinDependencies, node: Node): Promise<boolean> {
   const lease = await client.resource(RESOURCES.leases, "kube-node-lease").get(node.metadata.name).catch(ignoreNotFound);
   const { header } = await etcd.status({});
-  return header.revision - Number((lease ?? node).metadata.resourceVersion) >= CLUSTER_LIMITS.KUBERNETES_BUMP;
+  return header.revision - Number((lease ?? node).metadata.resourceVersion) >= CLUSTER_LIMITS.RESTORE_REVISION_BUMP;
 }
 
 async function throwIfNameIsWorker(deps: JoinDependencies, request: MasterJoinRequest): Promise<void> {
@@ -149,8 +149,8 @@ type AdmissionResult = Pick<MasterJoinResponse, "isMember" | "hasReplaced" | "me
 async function admitMaster(deps: JoinDependencies, { request, secret, peerUrl }: MasterAdmission): Promise<AdmissionResult> {
   const { etcd, links, log } = deps;
   let isTokenConsumed = false;
-  const approve = async (hasNewName: boolean): Promise<void> => {
-    if (hasNewName) await throwIfNameIsWorker(deps, request);
+  const approve = async (isNewName: boolean): Promise<void> => {
+    if (isNewName) await throwIfNameIsWorker(deps, request);
     if (!isTokenConsumed) await consumeToken(deps, secret, request);
     isTokenConsumed = true;
   };

@@ -5,7 +5,7 @@ import { readKubeconfig, readUsers } from "../../../kube/client/index.js";
 import { readText } from "../../../lib/host/text/index.js";
 
 /** Files are named relative to the configuration. Throws if something in them is wrong. */
-export function admissionOf(settings: Partial<ClusterSpec>): Admission {
+export function readAdmissionConfig(settings: Partial<ClusterSpec>): Admission {
   const { admissionConfig: config, enableAdmissionPlugins: enabled = [], disableAdmissionPlugins: disabled = [] } = settings;
   const near = (path: string): string => resolve(dirname(config ?? ""), path);
   const file: AdmissionFile | undefined =

@@ -4,7 +4,7 @@ import { readKubeconfig } from "../../../kube/client/index.js";
 import type { Host } from "../../../lib/host/index.js";
 import { readText } from "../../../lib/host/text/index.js";
 import type { ApiConfig } from "../api-assembly/index.js";
-import { admissionOf } from "./admission.js";
+import { readAdmissionConfig } from "./admission.js";
 import { readFiles } from "./api-files.js";
 
 // This module turns a cluster's settings into the API server's configuration, by reading the files that they refer to
@@ -27,12 +27,12 @@ export function readSettingFiles(settings: ApiSettings) {
     files,
     tracing: tracingConfig === undefined ? undefined : parseTracing(readText(tracingConfig), tracingConfig),
     tokenReviewer: tokenWebhook === undefined ? undefined : readKubeconfig(tokenWebhook),
-    admission: admissionOf(settings),
+    admission: readAdmissionConfig(settings),
     audit: policy && { policy, webhook: auditWebhook && toAuditWebhook(auditWebhook) },
   };
 }
 
-export function readApiSettings(settings: ApiSettings, host: ApiHost, auditLog: string | undefined) {
+export function buildApiConfig(settings: ApiSettings, host: ApiHost, auditLog: string | undefined) {
   const { audit, ...fromFiles } = readSettingFiles(settings);
   return {
     ...fromFiles,

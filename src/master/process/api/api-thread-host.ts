@@ -93,12 +93,12 @@ export function startApiThread({ args, log, onLoaded, onFatal }: ApiThreadOption
   });
   // Avoid an unhandled rejection if the thread exits before `begin` awaits this promise.
   listening.promise.catch(() => {});
-  const watches: { stop(): void }[] = [];
+  const subscriptions: { stop(): void }[] = [];
   const listen = async ({ member, methods, nowMs }: StoreServices): Promise<void> => {
     // Calls run as root: the API server does its own authorization, and must keep working after `etcdctl auth enable`.
     serveThread({ port: mainPort, methods, nowMs, statusOf, user: "root" });
     sendCommand({ kind: "begin", paths: methods.map((m) => m.path), ...readLinkState(member) });
-    watches.push(...forwardMemberState(member, sendCommand));
+    subscriptions.push(...forwardMemberState(member, sendCommand));
     await listening.promise;
   };
   return {
@@ -112,7 +112,7 @@ export function startApiThread({ args, log, onLoaded, onFatal }: ApiThreadOption
     frontFd: () => frontFd,
     stop: async () => {
       isStopping = true;
-      for (const watch of watches.splice(0)) watch.stop();
+      for (const subscription of subscriptions.splice(0)) subscription.stop();
       sendCommand({ kind: "stop" });
       // Requests that are still pending after the timeout are cut off, so that the store can be closed in time.
       const stopTimer = setTimeout(stopped.resolve, STOP_TIMEOUT_MS);

@@ -9,7 +9,7 @@ import { getMemoryBudget, ThreadTotals } from "../../../lib/wire/socket/index.js
 import type { MemberHealth, Sickness } from "../../../store/etcd/member/index.js";
 import { EtcdStub } from "../../../store/etcd/rpc/stub/index.js";
 import { ThreadCalls } from "../../../store/etcd/thread/index.js";
-import { offsetClock, openTally } from "../../faults/index.js";
+import { offsetClock, openSharedCounters } from "../../faults/index.js";
 import { type ServeApiOptions, type ServedApi, serveApi } from "./api.js";
 import type { ApiArguments, ApiThreadCommand, ApiThreadEvent, LinkState } from "./api-messages.js";
 
@@ -77,15 +77,15 @@ class MirroredHealth implements MemberHealth {
   sickness: Sickness | undefined;
   isSlow = false;
 
-  onChange(run: () => void): { stop(): void } {
-    this.#observers.add(run);
-    return { stop: () => this.#observers.delete(run) };
+  onChange(listener: () => void): { stop(): void } {
+    this.#observers.add(listener);
+    return { stop: () => this.#observers.delete(listener) };
   }
-  changed({ sickness, isSlow }: Extract<ApiThreadCommand, { readonly kind: "health" }>): void {
+  update({ sickness, isSlow }: Extract<ApiThreadCommand, { readonly kind: "health" }>): void {
     this.isSlow = isSlow;
     if (sickness === this.sickness) return;
     this.sickness = sickness;
-    for (const run of this.#observers) run();
+    for (const listener of this.#observers) listener();
   }
 }
 
@@ -108,12 +108,12 @@ function reportFaults(): void {
 
 async function dispatchToInjector(request: InjectorRequest): Promise<InjectorResponse> {
   if (request.kind !== "set" || request.fault.target === undefined || targetsPath(request.fault.kind))
-    return handleInjectorRequest(injector, request, openTally);
+    return handleInjectorRequest(injector, request, openSharedCounters);
   // Only the API server can resolve a resource name, so wait for it if it has not started yet.
   const api = await (apiPromise ?? new Promise<ServedApi>((resolve) => waitingForBegin.push(resolve)));
   await api.ready;
   const target = await api.resourceNamed(request.fault.target, request.fault.name);
-  return handleInjectorRequest(injector, { ...request, fault: { ...request.fault, target } }, openTally);
+  return handleInjectorRequest(injector, { ...request, fault: { ...request.fault, target } }, openSharedCounters);
 }
 async function respondToInjectorRequest({ serial, request }: Extract<ApiThreadCommand, { readonly kind: "clients" }>): Promise<void> {
   const answer = await dispatchToInjector(request).catch((error: Error) => ({ refused: error.message }));
@@ -172,7 +172,7 @@ mainThread.on("message", (command: ApiThreadCommand) => {
     case "links":
       return links?.update(command);
     case "health":
-      return health.changed(command);
+      return health.update(command);
     case "clients":
       return void respondToInjectorRequest(command);
     case "keys":

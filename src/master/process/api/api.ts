@@ -17,14 +17,14 @@ import type { MemberHealth } from "../../../store/etcd/member/index.js";
 import { serveDashboard } from "../../dashboard/index.js";
 import { type RunningLoops, releaseLeases, startLoops } from "../../loops/index.js";
 import { type ApiConfig, assembleApi } from "../api-assembly/index.js";
+import { ActiveKeys, reloadCertificatesPeriodically } from "./active-keys.js";
 import type { ApiAddresses, ApiArguments } from "./api-messages.js";
-import { type ApiHost, type ApiSettings, readApiSettings } from "./api-settings.js";
-import { SharedAddressListener } from "./front.js";
-import { serveJoin } from "./join-page.js";
+import { type ApiHost, type ApiSettings, buildApiConfig } from "./api-settings.js";
+import { serveJoin } from "./join-endpoint.js";
 import { listReservedMasterNames } from "./master-names.js";
 import { OtherMasters } from "./other-masters.js";
-import { dialPods } from "./pods-door.js";
-import { ActiveKeys, reloadCertificatesPeriodically } from "./renewed.js";
+import { createPodDialer } from "./pods-door.js";
+import { SharedAddressListener } from "./shared-address-listener.js";
 import { StepAside } from "./step-aside.js";
 
 // This module assembles the Kubernetes API server of one master, with its dashboard and its control loops (controllers
@@ -64,8 +64,8 @@ export function configureClusterApi({ settings, spec, host, clusterDir, auditLog
   const { allowedHosts = [], allowedOrigins = [] } = settings.serving ?? {};
   const isReplay = clusterDir !== undefined && readClusterFile(clusterDir)?.recording !== undefined;
   return {
-    ...readApiSettings(settings, host, auditLog),
-    ...(clusterDir !== undefined && { dial: dialPods(clusterDir) }),
+    ...buildApiConfig(settings, host, auditLog),
+    ...(clusterDir !== undefined && { dial: createPodDialer(clusterDir) }),
     // A replayed recording has the RBAC bindings of another cluster, so only administrators are authorized.
     ...(isReplay && { dial: rejectDial, authorization: [] }),
     clock: host.clock,
@@ -98,7 +98,7 @@ export async function serveApi(options: ServeApiOptions, disposers: Disposers): 
   serveJoin(api, { etcd, links, dataDir: clusterDir, host });
   const key = (): string => pki.serviceAccountKey;
   disposers.use(dashboard && serveDashboard({ ...dashboard, name, api, etcd, host, version: VERSION, dataDir: clusterDir, key }));
-  const loops = disposers.use(startMasterLoops(options, api, pki));
+  const loops = disposers.use(startControlLoops(options, api, pki));
   const frontAddress = spec.front === undefined ? undefined : addressOf(spec.front);
   const front = disposers.use(
     new SharedAddressListener({
@@ -130,7 +130,7 @@ function extraListenAddresses({ settings: { tlsSan = [] }, spec: { url, front = 
   return [...hosts].filter((host) => isIP(host) !== 0 && ![url, front].map(urlHost).includes(host)).map((host) => ({ host, port }));
 }
 
-function startMasterLoops(
+function startControlLoops(
   { name, settings, spec, clusterDir, etcd, links, host }: ServeApiOptions,
   api: RunningApiServer,
   pki: ActiveKeys,

@@ -10,7 +10,7 @@ const DOOR = "node/pods.sock";
  * How masters reach pods and services, for aggregated APIs and proxies. An ordinary user's pods are in a network of their own, to which the node has a
  * door; all else is reached directly.
  */
-export function dialPods(clusterDir: string): Dial {
+export function createPodDialer(clusterDir: string): Dial {
   if (process.getuid?.() === 0) return dialTcp;
   const door = join(clusterDir, DOOR);
   return async (target, signal) => {

@@ -6,9 +6,9 @@ import { startOrUnwind } from "../../../lib/host/index.js";
 import { createNodeClock, createNodeLog, createNodeRandom } from "../../../lib/host/node/index.js";
 import type { RemoteTls } from "../../../store/etcd/rpc/client/index.js";
 import { assembleApi } from "../api-assembly/index.js";
+import { ActiveKeys, reloadCertificatesPeriodically } from "./active-keys.js";
 import { addressOf, configureClusterApi } from "./api.js";
 import type { ApiSettings } from "./api-settings.js";
-import { ActiveKeys, reloadCertificatesPeriodically } from "./renewed.js";
 import { connectStore } from "./store-wait.js";
 
 export interface ServeRemote {

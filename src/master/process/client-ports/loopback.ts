@@ -1,6 +1,6 @@
 import { DEFAULT_STORE } from "../../../cluster/settings/index.js";
 import { assertDefined } from "../../../lib/base/index.js";
-import { admitOwner } from "../../../lib/host/node/index.js";
+import { createLocalUserFilter } from "../../../lib/host/node/index.js";
 import type { EtcdApi } from "../../../store/etcd/api/index.js";
 import type { StoreMember } from "../../../store/etcd/member/index.js";
 import { type ClientPort, etcdMethods, GRPC_OVERHEAD_BYTES } from "../../../store/etcd/rpc/index.js";
@@ -24,6 +24,6 @@ export async function openLoopbackPort({ api, member, nowMs }: LoopbackStore): P
   const handle: HandleHttp = (request) => handleHttp({ member: member(), api, metrics })(request);
   const serving = { methods: etcdMethods(api), receiveBytesMax: DEFAULT_STORE.requestBytesMax + GRPC_OVERHEAD_BYTES, nowMs };
   const spec = { clientUrls: ["http://127.0.0.1:0"], advertiseClientUrls: [] };
-  const [port] = await openClientPorts(spec, {}, { admit: admitOwner([]), serving, handle });
+  const [port] = await openClientPorts(spec, {}, { admit: createLocalUserFilter([]), serving, handle });
   return assertDefined(port, "expected a listener for the client URL");
 }

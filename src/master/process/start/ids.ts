@@ -34,7 +34,7 @@ const lineageOf = (id: ClusterId): Buffer => sha1(`recovered from ${id.toString(
  */
 export const successorClusterId = (old: ClusterId): ClusterId =>
   clusterId(Buffer.concat([lineageOf(old), randomBytes(4)]).readBigUInt64BE(0));
-export const isSuccessor = (id: ClusterId, old: ClusterId): boolean => Number(id >> 32n) === lineageOf(old).readUInt32BE(0);
+export const isDerivedByRecovery = (id: ClusterId, old: ClusterId): boolean => Number(id >> 32n) === lineageOf(old).readUInt32BE(0);
 
 /** The members that a cluster is born with, the same list on each of them. */
 export function listBootstrapMembers({ masters, store }: ClusterSpec): readonly Member[] {

@@ -5,8 +5,8 @@ import { isSuccessorOf } from "../../../store/etcd/decision/index.js";
 import type { StartGuard } from "../../../store/etcd/guard/index.js";
 import { MemberApi, type StoreMember } from "../../../store/etcd/member/index.js";
 import { hostOf, type RecoveryRecord, toOldMasters, updateRecoveryRecord, withoutMembers } from "../../machine/index.js";
-import { readOwnRecovery, usesClusterKeys } from "./machine.js";
-import type { MasterStartContext } from "./start-place.js";
+import { readOwnRecovery, usesClusterKeys } from "./host-records.js";
+import type { MasterStartContext } from "./start-context.js";
 
 /** The interval is short because old masters that come back keep serving until they are notified. */
 const NOTIFY_INTERVAL_MS = 1_000;

@@ -1,5 +1,5 @@
 import { Readable } from "node:stream";
-import { type Bytes, placeOfUrl } from "../../../lib/base/index.js";
+import { type Bytes, parseHostAndPort } from "../../../lib/base/index.js";
 import { type ClientTls, type Dial, HttpClient } from "../../../lib/http/index.js";
 import { RegistryError, toNetworkError } from "./errors.js";
 import { CONNECT_TIMEOUT_MS, IDLE_TIMEOUT_MS, REDIRECTS_MAX, UPLOAD_IDLE_TIMEOUT_MS } from "./limits.js";
@@ -38,8 +38,8 @@ export function createExchange({ dial, tls = {}, signal, silenceMs }: Connection
     const credentials = authorization === undefined ? [] : ["authorization", authorization];
     try {
       const { response } = await http.send({
-        // `placeOfUrl` extracts the host and port.
-        target: { ...placeOfUrl(url), ...(url.protocol === "https:" ? { tls } : {}) },
+        // `parseHostAndPort` extracts the host and port.
+        target: { ...parseHostAndPort(url), ...(url.protocol === "https:" ? { tls } : {}) },
         method,
         path: `${url.pathname}${url.search}`,
         headers: ["host", url.host, "user-agent", "trimast", ...headers, ...credentials],

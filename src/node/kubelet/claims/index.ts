@@ -1,5 +1,5 @@
+export { hollowNodeBackend, nodeDiskBackend, type VolumeBackend } from "./backends.js";
 export { isFolderVolume, isHollowClass, resizedStatusPatch } from "./objects.js";
-export { hollowNodeBackend, nodeDiskBackend, type VolumeBackend } from "./places.js";
 export { type Provisioner, startProvisioner } from "./provisioner.js";
 export { remoteVolumeFolder } from "./remote.js";
 export { type VolumeFolder, volumeFolder } from "./volume-folder.js";

@@ -13,7 +13,8 @@ import {
 } from "../../../kube/client/index.js";
 import type { Random } from "../../../lib/base/index.js";
 import type { Clock, Log } from "../../../lib/host/index.js";
-import { expandVolume, needsExpansion } from "./growth.js";
+import type { VolumeBackend } from "./backends.js";
+import { expandVolume, needsExpansion } from "./expansion.js";
 import {
   getSelectedNode,
   HOLLOW_CLASS,
@@ -24,7 +25,6 @@ import {
   volumeFor,
   volumeNameOf,
 } from "./objects.js";
-import type { VolumeBackend } from "./places.js";
 
 export interface ProvisionerOptions {
   /** May write volumes and storage classes, which nodes may not. */

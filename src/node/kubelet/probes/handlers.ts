@@ -5,7 +5,7 @@ import type { Duplex, Readable } from "node:stream";
 import tls from "node:tls";
 import type { Container, GRPCAction, HTTPGetAction, Probe } from "../../../kube/api/index.js";
 import { KUBERNETES_RELEASE } from "../../../kube/meta/index.js";
-import { placeOfUrl, utf8Text } from "../../../lib/base/index.js";
+import { parseHostAndPort, utf8Text } from "../../../lib/base/index.js";
 import { type CriApi, CriError } from "../../cri/api/index.js";
 import { CONNECTION_MS_MAX, OUTPUT_BYTES_MAX, REDIRECTS_MAX } from "./limits.js";
 import { FINE, failed, type Outcome, unknown } from "./outcome.js";
@@ -189,7 +189,7 @@ function redirectOf({ code, location }: Answer, from: string): string | undefine
 
 /** One request. Errors have the kubelet's text. */
 async function request(target: Target, url: string, headers: Readonly<Record<string, string>>, untilMs: number): Promise<Answer | Error> {
-  const { host, port } = placeOfUrl(url);
+  const { host, port } = parseHostAndPort(url);
   const isSecure = new URL(url).protocol === "https:";
   const connect = bridgeTo(target, host);
   const bridge = connect && (await inTime(connect(host, port), untilMs - performance.now()).catch((error: Error) => error));

@@ -1,6 +1,13 @@
 import { PassThrough, type Readable, Writable } from "node:stream";
 import { type Bytes, utf8, utf8Text } from "../../../lib/base/index.js";
-import { acceptance, acceptStreams, protocolOf, type SpdyConnection, type SpdyStream, WebSocketStream } from "../../../lib/http/index.js";
+import {
+  acceptStreams,
+  buildHandshakeHeaders,
+  protocolOf,
+  type SpdyConnection,
+  type SpdyStream,
+  WebSocketStream,
+} from "../../../lib/http/index.js";
 import type { HttpResponse, IncomingRequest } from "../../../lib/http/types.js";
 import type { ProcessStreams } from "../../cri/api/index.js";
 import { LINGER_MS, STREAMS_MS_MAX } from "./limits.js";
@@ -166,7 +173,7 @@ function untagged(message: Bytes, isBase64: boolean): { readonly channel: number
 
 function overChannels({ request, socket, head }: Upgrading, wanted: Wanted): Opening {
   const protocol = protocolOf(request, WEBSOCKET_PROTOCOLS);
-  const headers = protocol === undefined ? undefined : acceptance(request, protocol);
+  const headers = protocol === undefined ? undefined : buildHandshakeHeaders(request, protocol);
   if (protocol === undefined || headers === undefined) return { kind: "refused", why: "unable to negotiate protocol" };
   const isBase64 = protocol.includes("base64");
   const open = async (): Promise<Opened> => {

@@ -1,6 +1,13 @@
 import { type Duplex, PassThrough, pipeline, Writable } from "node:stream";
 import { type Bytes, utf8 } from "../../../lib/base/index.js";
-import { acceptance, isWebSocket, protocolOf, SpdyConnection, type SpdyStream, WebSocketStream } from "../../../lib/http/index.js";
+import {
+  buildHandshakeHeaders,
+  isWebSocket,
+  protocolOf,
+  SpdyConnection,
+  type SpdyStream,
+  WebSocketStream,
+} from "../../../lib/http/index.js";
 import type { HttpResponse } from "../../../lib/http/types.js";
 import { spdyHeaders, spdyProtocolOf } from "./command.js";
 import { PORTS_MAX } from "./limits.js";
@@ -30,7 +37,7 @@ export function servePortForward(upgrading: Upgrading, ports: readonly number[],
     });
   }
   const protocol = protocolOf(request, PROTOCOLS);
-  const headers = protocol === undefined || protocol === "" ? undefined : acceptance(request, protocol);
+  const headers = protocol === undefined || protocol === "" ? undefined : buildHandshakeHeaders(request, protocol);
   if (headers === undefined) return refuse("unable to negotiate protocol");
   if (protocol === CHANNELS && (ports.length === 0 || ports.length > PORTS_MAX)) return refuse("ports are missing or too many");
   return switchProtocol(upgrading, headers, () => {

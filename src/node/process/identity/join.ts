@@ -1,7 +1,7 @@
 import { connect } from "node:net";
 import { RESOURCES } from "../../../kube/api/index.js";
 import { type ApiObject, readKubeconfig } from "../../../kube/client/index.js";
-import { placeOfUrl } from "../../../lib/base/index.js";
+import { parseHostAndPort } from "../../../lib/base/index.js";
 import { withClient } from "../with-client.js";
 
 /** How long the first connection to the API may take. */
@@ -26,7 +26,7 @@ export async function findPlace(kubeconfig: string): Promise<Place> {
 
 function ownAddress(server: URL): Promise<string | undefined> {
   return new Promise((resolve, reject) => {
-    const socket = connect(placeOfUrl(server));
+    const socket = connect(parseHostAndPort(server));
     socket.setTimeout(CONNECT_MS_MAX, () => socket.destroy(new Error(`${server.host} does not answer`)));
     socket.once("error", reject);
     socket.once("connect", () => {

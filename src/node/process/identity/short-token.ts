@@ -3,7 +3,7 @@ import { existsSync, mkdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { connect } from "node:tls";
 import { replaceFile } from "../../../cluster/directory/index.js";
-import { placeOfUrl } from "../../../lib/base/index.js";
+import { parseHostAndPort } from "../../../lib/base/index.js";
 import { presentedChain, publicKeyHash, verifyChain } from "../../../lib/pki/index.js";
 import { kubeconfigText } from "./token.js";
 
@@ -38,7 +38,7 @@ export async function kubeconfigFor(at: { readonly server: string; readonly toke
 /** What a server shows, itself first. */
 function certificatesOf(url: URL): Promise<readonly X509Certificate[]> {
   return new Promise((resolve, reject) => {
-    const socket = connect({ ...placeOfUrl(url), rejectUnauthorized: false });
+    const socket = connect({ ...parseHostAndPort(url), rejectUnauthorized: false });
     socket.setTimeout(CONNECT_MS_MAX, () => socket.destroy(new Error(`${url.host} does not answer`)));
     socket.once("error", reject);
     socket.once("secureConnect", () => {

@@ -1,6 +1,6 @@
 import { connect, type Socket } from "node:net";
 import type { ApiServers } from "../../../kube/client/index.js";
-import { placeOfUrl } from "../../../lib/base/index.js";
+import { parseHostAndPort } from "../../../lib/base/index.js";
 import { type Listener, type NodeNetwork, openRelay, relayTo } from "../../../networking/network/index.js";
 
 export const API_SERVICE = "default/kubernetes";
@@ -56,7 +56,7 @@ export async function openApiRelay({ network, address, servers }: ApiRelayOption
 }
 
 function addressOf(server: string): { readonly host: string; readonly port: number } {
-  const { host, port } = placeOfUrl(server);
+  const { host, port } = parseHostAndPort(server);
   return { host, port };
 }
 

@@ -28,9 +28,9 @@ import {
 import { secondMachineAddress } from "../../kubelet/index.js";
 import { API_SERVICE, openApiRelay } from "./api-relay.js";
 import { DNS_SERVICE, dnsServiceBeside, publishDns } from "./dns-service.js";
-import { type IngressAndBalancerContext, openIngressAndBalancers } from "./entrances.js";
 import { openExit } from "./exit.js";
 import { letPodsThrough } from "./forward-rules.js";
+import { type IngressAndBalancerContext, openIngressAndBalancers } from "./ingress-and-balancers.js";
 import { recordGateways } from "./leftovers.js";
 import { LinkMarks } from "./link-marks.js";
 import { machineServers } from "./machine-servers.js";

@@ -3,7 +3,7 @@ import { apiAddress, kubeconfigPath } from "../../../cluster/pki/index.js";
 import type { ClusterSpec } from "../../../cluster/settings/index.js";
 import { fixFor } from "../../../cluster/settings/index.js";
 import { findReady, type HttpsOptions, readKubeconfig } from "../../../kube/client/index.js";
-import { placeOfUrl } from "../../../lib/base/index.js";
+import { parseHostAndPort } from "../../../lib/base/index.js";
 import { OperationError } from "../../base/index.js";
 import { observeWholeCluster, requireClusterFile, throwIfOriginalIsRunning } from "../index.js";
 
@@ -20,7 +20,7 @@ export function getApiUrl({ masters }: ClusterSpec, { name, clientUrl }: MemberV
   const firstApiUrl = masters[0]?.apiUrl;
   return firstApiUrl === undefined || clientUrl === ""
     ? undefined
-    : `https://${new URL(clientUrl).hostname}:${placeOfUrl(firstApiUrl).port}`;
+    : `https://${new URL(clientUrl).hostname}:${parseHostAndPort(firstApiUrl).port}`;
 }
 
 export function readAdminClientOptions(dataDir: string): HttpsOptions {

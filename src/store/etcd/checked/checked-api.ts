@@ -1,8 +1,8 @@
 import type { AuthApi, CallContext, EtcdApi } from "../api/index.js";
 import type { Lifetime } from "./lifetime.js";
-import { integer, lease, member, text, type Validator } from "./readers.js";
 import * as requests from "./requests.js";
 import type { KvApi, KvAuthApi } from "./types.js";
+import { integer, lease, member, text, type Validator } from "./validators.js";
 import { checkedWatch } from "./watch.js";
 
 // Wraps the store's etcd API for programs that embed the store. Their calls bypass protobuf decoding, so the arguments

@@ -39,14 +39,14 @@ import {
   throwTypeError,
   type Validator,
   withDefault,
-} from "./readers.js";
+} from "./validators.js";
 
 // One validator for each request of the etcd API, for programs that embed the store. Each checks the caller's object
 // and fills in the defaults that protobuf decoding would supply.
 
 const falseByDefault = withDefault(flag, false);
 const zeroByDefault = withDefault(integer, 0);
-const optional = <T>(read: Validator<T>): Validator<T | undefined> => withDefault(read, undefined);
+const optional = <T>(validate: Validator<T>): Validator<T | undefined> => withDefault(validate, undefined);
 const kind = <const K extends string>(name: K): Validator<K> => withDefault(oneOf(name), name);
 const KEY_RANGE_FIELDS = { key: bytes, rangeEnd: withDefault(bytes, NO_BYTES) } as const;
 
@@ -137,9 +137,9 @@ const txnFields = record({
   failure: withDefault(listOf(unvalidated), []),
 });
 
-export const txn: Validator<TxnRequest> = (value, path) => readTxn(value, path, 1);
+export const txn: Validator<TxnRequest> = (value, path) => validateTxn(value, path, 1);
 /** The depth limit also stops the recursion for a transaction that contains itself. */
-function readTxn(value: unknown, path: string, depth: number): TxnRequest {
+function validateTxn(value: unknown, path: string, depth: number): TxnRequest {
   if (depth > TXN_DEPTH_MAX) throw new EtcdError("tooManyOps", { more: `transactions nest at most ${TXN_DEPTH_MAX} levels deep` });
   const fields = txnFields(value, path);
   const branches = { success: [] as RequestOp[], failure: [] as RequestOp[] };
@@ -147,7 +147,7 @@ function readTxn(value: unknown, path: string, depth: number): TxnRequest {
     for (const [index, op] of fields[branch].entries()) {
       const opPath = `${path}.${branch}[${index}]`;
       const name = opKind(requireObject(op, opPath)["kind"], `${opPath}.kind`);
-      branches[branch].push(name === "txn" ? readTxn(op, opPath, depth + 1) : NON_TXN_OPS[name](op, opPath));
+      branches[branch].push(name === "txn" ? validateTxn(op, opPath, depth + 1) : NON_TXN_OPS[name](op, opPath));
     }
   }
   return { kind: "txn", compare: fields.compare, ...branches };

@@ -1,8 +1,8 @@
 import type { EtcdApi, EtcdErrorLike, WatchSink, WatchStream } from "../api/index.js";
 import type { Lifetime } from "./lifetime.js";
-import { callback, id, requireObject } from "./readers.js";
 import * as requests from "./requests.js";
 import type { KvApi, KvWatchStream } from "./types.js";
+import { callback, id, requireObject } from "./validators.js";
 
 /**
  * Wraps `api.watch` for programs that embed the store, and validates its arguments. These methods return no promise, so

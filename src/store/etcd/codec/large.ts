@@ -3,7 +3,7 @@ import { KeyValue as PbKeyValue } from "../../../lib/wire/gen/etcd-kv.js";
 import * as pb from "../../../lib/wire/gen/etcd-rpc.js";
 import { bytesFieldSize, putBytesField, putVarint, varintSize } from "../../../lib/wire/index.js";
 import type { KeyValue, OpResult, TxnResult, WithHeader } from "../api/index.js";
-import { hasWritten } from "./responses.js";
+import { resultHasWrites } from "./responses.js";
 
 // Encodes large KV responses as protobuf in steps, so that one response does not block the event loop. A first pass computes the sizes,
 // and a second copies the bytes. The output is identical to that of the generated codecs.
@@ -58,7 +58,7 @@ const encodeKeyValue = (kv: KeyValue): Bytes => kv.encoded ?? PbKeyValue.bytes(k
 export function* encodeLargeResult(result: WithHeader<OpResult>): Steps<Bytes> {
   const meter = new WorkMeter(STEP_BYTES);
   const { header } = result;
-  const state = { meter, revision: header.revision - Number(hasWritten(result)), finalRevision: header.revision };
+  const state = { meter, revision: header.revision - Number(resultHasWrites(result)), finalRevision: header.revision };
   const { parts, size } = yield* layOutResult(result, header, state);
   const out = Buffer.allocUnsafe(size);
   let offset = 0;
@@ -111,7 +111,7 @@ function* layOutTxn(txn: TxnResult, header: pb.ResponseHeaderInit, state: Encodi
   const parts: Layout["parts"][number][] = [head];
   let size = head.length;
   for (const op of txn.responses) {
-    if (op.kind !== "txn" && hasWritten(op)) state.revision = state.finalRevision;
+    if (op.kind !== "txn" && resultHasWrites(op)) state.revision = state.finalRevision;
     const inner = yield* layOutResult(op, op.kind === "txn" ? {} : { revision: state.revision }, state);
     const response = wrapInField(TAG.responses, wrapInField(OP_TAG[op.kind], inner));
     for (const part of response.parts) parts.push(part);

@@ -63,8 +63,8 @@ export const toDeleteResult = (m: pb.DeleteRangeResponse): DeleteRangeResult => 
   prevKvs: m.prevKvs.map(toKeyValue),
 });
 
-export const hasWritten = (r: OpResult): boolean =>
-  r.kind === "put" || (r.kind === "deleteRange" && r.deleted > 0) || (r.kind === "txn" && r.responses.some(hasWritten));
+export const resultHasWrites = (r: OpResult): boolean =>
+  r.kind === "put" || (r.kind === "deleteRange" && r.deleted > 0) || (r.kind === "txn" && r.responses.some(resultHasWrites));
 
 /** Each answer inside a transaction carries a header with the revision alone: the one before the transaction until something was written, then
  *  its own. That of a nested transaction is empty. */
@@ -73,14 +73,14 @@ class TxnEncoder {
   readonly #own: number;
   constructor(r: TxnResult, own: number) {
     this.#own = own;
-    this.#revision = hasWritten(r) ? own - 1 : own;
+    this.#revision = resultHasWrites(r) ? own - 1 : own;
   }
   txn(r: TxnResult): pb.TxnResponseInit {
     return { succeeded: r.succeeded, responses: r.responses.map((op) => this.#op(op)) };
   }
   #op(r: OpResult): pb.ResponseOpInit {
     if (r.kind === "txn") return { responseTxn: { ...this.txn(r), header: {} } };
-    if (hasWritten(r)) this.#revision = this.#own;
+    if (resultHasWrites(r)) this.#revision = this.#own;
     const header = { revision: this.#revision };
     switch (r.kind) {
       case "range":

@@ -66,8 +66,8 @@ export function decideForceNewCluster(identity: Identity, evidence: Evidence): D
   if (quorumLists.length > 0) return rejectStart({ rule: "quorumNotLost", finding: "hasLeader", names: formatPeerNames(quorumLists) });
   // Warn that writes may be lost with the members being removed. Members whose removal was already committed (`gone`) are left out.
   const removed = uniqueById(storedMembers).filter(({ id }) => id !== identity.id && !survey.gone?.includes(id));
-  const silent = removed.filter(({ id }) => !lists.some(({ memberId }) => memberId === id));
-  return { kind: "force", identity, effects: removed.length > 0 ? [{ kind: "warnOfLoss", removed, silent }] : [] };
+  const unreachableMembers = removed.filter(({ id }) => !lists.some(({ memberId }) => memberId === id));
+  return { kind: "force", identity, effects: removed.length > 0 ? [{ kind: "warnOfLoss", removed, silent: unreachableMembers }] : [] };
 }
 
 /**

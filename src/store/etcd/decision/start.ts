@@ -75,14 +75,14 @@ function checkMissingLog(identity: Identity, evidence: Evidence): CheckResult {
   const { directory, survey } = evidence;
   // If the directory cannot be opened at all, the member reports that more specific error itself.
   if (directory.hasWal || survey?.kind !== "used" || survey.loss === undefined) return undefined;
-  const refusal = rejectStart({ rule: "logAbsent", id: identity.id });
+  const rejection = rejectStart({ rule: "logAbsent", id: identity.id });
   // If that disk is merely not mounted, the mount would hide the new log.
-  if (directory.hasSeparateWalDisk) return refusal;
+  if (directory.hasSeparateWalDisk) return rejection;
   const others = (survey.members ?? identity.members).filter(({ id }) => id !== identity.id);
-  if (others.every(({ isLearner }) => isLearner)) return survey.mayHaveLostEntries ? refusal : undefined;
-  const leader = checkLeaderAvailable(identity, evidence, survey);
-  if (leader !== "none") return leader;
-  return evidence.mayWait ? { kind: "wait", rule: "logAbsent" } : refusal;
+  if (others.every(({ isLearner }) => isLearner)) return survey.mayHaveLostEntries ? rejection : undefined;
+  const leaderCheck = checkLeaderAvailable(identity, evidence, survey);
+  if (leaderCheck !== "none") return leaderCheck;
+  return evidence.mayWait ? { kind: "wait", rule: "logAbsent" } : rejection;
 }
 
 /**

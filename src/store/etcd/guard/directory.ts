@@ -1,10 +1,17 @@
 import { clusterId, memberId } from "../../../lib/base/index.js";
 import { hasSegments, readIdentity, WalCorrupt, type WalIdentity } from "../../wal/index.js";
 import { classifyLoss, type DirectoryFacts, type DirectoryScan, type Identity, REMOVED_FILE, WAL_DIRECTORY } from "../decision/index.js";
-import { FORCED_FILE, loggedMembers, planStartup, readHardStateRecord, removedBy, scanMemberStorage } from "../member/index.js";
+import {
+  FORCED_FILE,
+  listMembersInEntries,
+  listRemovedMemberIds,
+  planStartup,
+  readHardStateRecord,
+  scanMemberStorage,
+} from "../member/index.js";
+import type { GuardDeps } from "./dependencies.js";
 import { readIdentityFile } from "./identity-file.js";
-import { readReplacedMarkers } from "./marks.js";
-import type { GuardDeps } from "./ports.js";
+import { readReplacedMarkers } from "./markers.js";
 
 // Reads a member's data directory for `decideStart`, which determines whether the member may start. `readDirectory` is
 // cheap and always runs. `scanDirectory` loads the WAL and the applied state, and runs only if the decision needs it.
@@ -64,10 +71,10 @@ export async function scanDirectory(deps: GuardDeps, identity: Identity): Promis
   const unappliedEntries = entries.filter(({ index }) => index > (state?.appliedIndex ?? 0));
   // With no applied state, the member replays the WAL, starting from the bootstrap membership.
   const initialMembers = state === undefined ? (bootstrapMembership?.list() ?? []) : [];
-  const usedDirectory = { kind: "used", members, logged: [...initialMembers, ...loggedMembers(unappliedEntries)] } as const;
+  const usedDirectory = { kind: "used", members, logged: [...initialMembers, ...listMembersInEntries(unappliedEntries)] } as const;
   if (plan.kind === "refuse") return { ...usedDirectory, loss: undefined, hasUncommittedConfChange: false, mayHaveLostEntries: true };
   const hasUncommittedConfChange = plan.entries.some(({ kind, index }) => kind === "membership" && index > plan.hardState.commit);
-  const removedMembers = removedBy(plan.entries.filter(({ index }) => index <= plan.hardState.commit));
+  const removedMembers = listRemovedMemberIds(plan.entries.filter(({ index }) => index <= plan.hardState.commit));
   // "snapshot" means that the state is lost and must come from the leader. `floor` is set if the WAL may have lost acknowledged entries.
   const hasState = plan.state !== "snapshot";
   return {

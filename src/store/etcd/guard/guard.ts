@@ -3,14 +3,14 @@ import { MemberListRequest, MemberListResponse } from "../../../lib/wire/gen/etc
 import { removeScratch } from "../../disposal/index.js";
 import { type Identity, REMOVED_FILE, type StartDecision } from "../decision/index.js";
 import { MemberApi, type StoreMember } from "../member/index.js";
-import { findMarkedIds, writeMarker } from "./marks.js";
-import { StoppableTimers } from "./pauses.js";
+import type { GuardDeps, GuardDepsWithIdentity } from "./dependencies.js";
+import { findMarkedIds, writeMarker } from "./markers.js";
 import { MEMBER_LIST_PATH, PEER_STATUS_PATH, PeerQueryClient } from "./peer-client.js";
-import { PeerMonitor } from "./peer-watch.js";
-import type { GuardDeps, GuardDepsWithIdentity } from "./ports.js";
+import { PeerMonitor } from "./peer-monitor.js";
 import { prepareStart } from "./prepare.js";
-import { FORCE_FLAG } from "./refusals.js";
-import { ReplacementDetector } from "./succession.js";
+import { ReplacementDetector } from "./replacement-detector.js";
+import { FORCE_FLAG } from "./startup-errors.js";
+import { StoppableTimers } from "./stoppable-timers.js";
 
 interface OpenedMember {
   readonly member: StoreMember;

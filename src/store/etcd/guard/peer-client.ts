@@ -11,7 +11,7 @@ import {
   type QueryTopic,
   type Replies,
 } from "../decision/index.js";
-import type { PeerRequest, PeerRequestSender } from "./ports.js";
+import type { PeerRequest, PeerRequestSender } from "./dependencies.js";
 
 export const MEMBER_LIST_PATH = ClusterService.memberList.path;
 

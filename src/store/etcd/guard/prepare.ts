@@ -2,12 +2,12 @@ import { unreachable } from "../../../lib/base/index.js";
 import type { Member } from "../api/index.js";
 import { decideStart, type Effect, type Evidence, type EvidenceRequest, NO_REPLIES, type StartDecision } from "../decision/index.js";
 import { updateForcedMarker } from "../member/index.js";
+import type { GuardDeps } from "./dependencies.js";
 import { readDirectory, scanDirectory } from "./directory.js";
 import { writeIdentity } from "./identity-file.js";
-import { writeMarker } from "./marks.js";
+import { writeMarker } from "./markers.js";
 import { PeerQueryClient } from "./peer-client.js";
-import type { GuardDeps } from "./ports.js";
-import { createStartupError, FORCE_FLAG } from "./refusals.js";
+import { createStartupError, FORCE_FLAG } from "./startup-errors.js";
 
 const RETRY_DELAY_MS = 200;
 const WAIT_MESSAGES = {

@@ -46,7 +46,7 @@ export interface TokenHandlers {
 export const NO_TOKENS: TokenHandlers = { assign: () => {}, forgetUser: () => {}, forgetAll: () => {} };
 
 /** Applies entries outside a running member: no request waits for them. */
-export function applySilently(state: State, entries: readonly Entry[]): void {
+export function applyEntriesOffline(state: State, entries: readonly Entry[]): void {
   const ignore = (): void => {};
   const handlers = { resolve: ignore, membershipApplied: ignore, membersChanged: ignore, termBegan: ignore, compacted: ignore };
   new Applier(0, state, { ...handlers, waiting: () => undefined, tokens: NO_TOKENS }).apply(entries);

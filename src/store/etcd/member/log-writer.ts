@@ -1,7 +1,7 @@
 import { check } from "../../../lib/base/index.js";
 import type { Effects, Entry, Floor, HardState, Message } from "../../raft/types.js";
 import type { Wal } from "../../wal/types.js";
-import type { HardStateFile } from "./start/promise.js";
+import type { HardStateFile } from "./start/hard-state-file.js";
 
 type Persist = NonNullable<Effects["persist"]>;
 

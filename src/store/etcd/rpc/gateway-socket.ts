@@ -1,7 +1,7 @@
 import type { IncomingMessage } from "node:http";
 import { judgePage, type PagePolicy } from "../../../lib/wire/http/index.js";
 import {
-  acceptance,
+  buildHandshakeHeaders,
   chargeConnectionMemory,
   headBytes,
   isWebSocket,
@@ -42,7 +42,7 @@ export function gatewayUpgrades(gateway: Serve, pages: PagePolicy, messageBytesM
     const verdict = judgePage({ host, origin, serverName: serverNameOf(socket) }, pages);
     if (verdict.kind === "refused") return refuse(`${verdict.status} Refused`, verdict.message);
     const protocol = header("sec-websocket-protocol") ?? "";
-    const accepted = acceptance({ header }, protocol.startsWith(BEARER) ? BEARER : "");
+    const accepted = buildHandshakeHeaders({ header }, protocol.startsWith(BEARER) ? BEARER : "");
     if (accepted === undefined) return refuse("400 Bad Request", "a WebSocket begins with Sec-WebSocket-Key and Sec-WebSocket-Version: 13");
     socket.write(headBytes("HTTP/1.1 101 Switching Protocols", [["Connection", "Upgrade"], ...Object.entries(accepted)]));
     const stream = new WebSocketStream(socket, head, { text: true, bytesMax: messageBytesMax });

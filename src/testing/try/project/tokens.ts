@@ -23,7 +23,7 @@ export class PodTokens {
   }
 
   /** Returns the name of the replica whose token authenticated this user. */
-  findCopy({ extra }: User): string | undefined {
+  findReplica({ extra }: User): string | undefined {
     return this.#replicaById.get(extra?.get(CREDENTIAL_ID)?.[0] ?? "");
   }
 

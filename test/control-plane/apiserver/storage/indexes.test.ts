@@ -1,9 +1,9 @@
 import { describe, expect, test } from "vitest";
 import { CachedObject } from "../../../../src/control-plane/apiserver/storage/cached-object.js";
+import { matchLabel, matchNodeName, UNKNOWN } from "../../../../src/control-plane/apiserver/storage/indexed-fields.js";
 import { Indexes } from "../../../../src/control-plane/apiserver/storage/indexes.js";
 import { INDEXED_AT_ONCE, INDEXES_MAX } from "../../../../src/control-plane/apiserver/storage/limits.js";
 import { Subscribers } from "../../../../src/control-plane/apiserver/storage/subscribers.js";
-import { matchLabel, matchNodeName, UNKNOWN } from "../../../../src/control-plane/apiserver/storage/terms.js";
 import { utf8 } from "../../../../src/lib/base/index.js";
 
 const PODS = "/registry/pods/";

@@ -7,8 +7,8 @@ const ALL = [1, 2, 3].map((n) => started(n));
 const NEW = [1, 2, 3].map((n) => unstarted(n));
 const OWN = { id: id(1), clusterId: OURS };
 const LATER = { id: id(7), clusterId: OURS };
-const USED = { owner: OWN, hasData: true, hasLog: true };
-const WITHOUT_LOG = { ...USED, hasLog: false };
+const USED = { owner: OWN, hasData: true, hasWal: true };
+const WITHOUT_LOG = { ...USED, hasWal: false };
 const RESTORED = { id: id(1), clusterId: OTHER, founders: OURS };
 const sibling = (clusterId: bigint) => ({ directory: "d/m2", clusterId, hasIdentityFile: false });
 const found = (more: Partial<DirectoryScan> = {}): DirectoryScan => ({

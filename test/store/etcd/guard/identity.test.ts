@@ -6,7 +6,7 @@ import { defaultClusterSpec } from "../../../../src/cluster/settings/index.js";
 import { assertDefined, hexId, index, NO_MEMBER, term } from "../../../../src/lib/base/index.js";
 import { type Disk, SILENT as log } from "../../../../src/lib/host/index.js";
 import { createNodeClock, createNodeDisk } from "../../../../src/lib/host/node/index.js";
-import { buildGuardDependencies } from "../../../../src/master/process/start/guard-parts.js";
+import { buildGuardDependencies } from "../../../../src/master/process/start/guard-dependencies.js";
 import { StartGuard } from "../../../../src/store/etcd/guard/index.js";
 import { createWal } from "../../../../src/store/wal/index.js";
 

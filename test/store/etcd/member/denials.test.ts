@@ -1,10 +1,10 @@
 import { expect, test } from "vitest";
-import { HandshakeRejectionHandler } from "../../../../src/store/etcd/member/start/denials.js";
+import { HandshakeRejectionHandler } from "../../../../src/store/etcd/member/start/handshake-rejection.js";
 
 const FOUNDERS = [{ id: 1n }, { id: 2n }];
 /** A founder that has applied its first entries, none of which was a client's. */
 const BLANK = {
-  isBirth: false,
+  isFirstBoot: false,
   hasState: true,
   floor: undefined,
   lastIndex: 3,
@@ -28,13 +28,13 @@ function holdsNothing(change: object): boolean {
       members: { list: () => at.members, removed: () => at.removed },
     },
   };
-  return new HandshakeRejectionHandler(member as never, { isBirth: at.isBirth } as never).hasNoClientWrites;
+  return new HandshakeRejectionHandler(member as never, { isFirstBoot: at.isFirstBoot } as never).hasNoClientWrites;
 }
 
 // A member that holds nothing is stopped on any witness's word, so each doubt must count as data.
 test.each([
   ["a founder without a client's write", {}, true],
-  ["one that has just been born, with entries on their way", { isBirth: true, lastIndex: 4 }, true],
+  ["one that has just been born, with entries on their way", { isFirstBoot: true, lastIndex: 4 }, true],
   ["a new member without a state or a log", { hasState: false, lastIndex: 0 }, true],
   ["one that has restarted, and has not applied its whole log", { lastIndex: 4 }, false],
   ["one that may have lost entries", { floor: {} }, false],

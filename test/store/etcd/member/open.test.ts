@@ -1,7 +1,7 @@
 import { describe, expect, test } from "vitest";
 import { index, memberId, NO_BYTES, NO_MEMBER, term } from "../../../../src/lib/base/index.js";
-import { type DiskContents, planStartup, type StateOnDisk, type WalOnDisk } from "../../../../src/store/etcd/member/start/open.js";
-import type { HardStateRecord } from "../../../../src/store/etcd/member/start/promise.js";
+import type { HardStateRecord } from "../../../../src/store/etcd/member/start/hard-state-file.js";
+import { type DiskContents, planStartup, type StateOnDisk, type WalOnDisk } from "../../../../src/store/etcd/member/start/startup-plan.js";
 import { UNKNOWN_INDEX } from "../../../../src/store/raft/index.js";
 
 // The usual member: its log starts after 10 and ends with 30, all of term 2; its state is at 20; it was killed in term 2.
@@ -39,7 +39,7 @@ const state = (checkpoint = at(20), hasPeers = true): StateOnDisk => ({ kind: "s
 const NO_LOG = { kind: "absent" } as const;
 const EMPTY = { kind: "empty" } as const;
 const BROKEN = { kind: "damaged", why: "a checksum fails" } as const;
-const ALONE = { record: record({ hasPeers: false }), state: state(at(20), false), hasConfiguredPeers: false };
+const ALONE = { hardStateRecord: record({ hasPeers: false }), state: state(at(20), false), hasConfiguredPeers: false };
 const FROM_BIRTH = sound({ start: at(1, 1) });
 const SHORT = { last: 24, position: { segment: 2, batch: 30 } };
 const USUAL: DiskContents = {

@@ -1,5 +1,5 @@
 import { invalid } from "../../../../kube/meta/index.js";
-import { formatCidr, formatIp, isMapped, isV6, masked, parseCidr, parseIp, plainBytes } from "../../../../lib/base/ip/index.js";
+import { formatCidr, formatIp, isMapped, isV6, masked, parseCidr, parseIp, unmappedBytes } from "../../../../lib/base/ip/index.js";
 import type { Errors } from "./rules.js";
 
 const IP_TEXT = "must be a valid IP address, (e.g. 10.9.8.7 or 2001:db8::ffff)";
@@ -18,7 +18,7 @@ export function canonicalIpErrors(path: string, value: string): Errors {
   const errors = ipErrors(path, value);
   const ip = parseIp(value);
   if (errors.length > 0 || ip === undefined) return errors;
-  const canonical = formatIp(plainBytes(ip));
+  const canonical = formatIp(unmappedBytes(ip));
   return value === canonical ? [] : [invalid(path, value, `must be in canonical form ("${canonical}")`)];
 }
 export function cidrErrors(path: string, value: string, old: readonly string[] = []): Errors {
@@ -42,7 +42,7 @@ export function canonicalCidrErrors(path: string, value: string): Errors {
 export function ipWarnings(path: string, value: string): readonly string[] {
   const ip = parseIp(value);
   if (ip === undefined) return [];
-  const plain = formatIp(plainBytes(ip));
+  const plain = formatIp(unmappedBytes(ip));
   if (ip.sloppy || isMapped(ip)) return [`${path}: non-standard IP address "${value}" is invalid: use "${plain}"`];
   return isV6(ip) && plain !== value ? [`${path}: IPv6 address "${value}" should be in RFC 5952 canonical format ("${plain}")`] : [];
 }
@@ -52,7 +52,7 @@ export function cidrWarnings(path: string, value: string): readonly string[] {
   const plain = formatCidr(cidr);
   const warnings: string[] = [];
   if (!masked(cidr).every((b, i) => b === cidr.ip.bytes[i])) {
-    const alone = `${formatIp(plainBytes(cidr.ip))}/${cidr.ip.bytes.length * 8}`;
+    const alone = `${formatIp(unmappedBytes(cidr.ip))}/${cidr.ip.bytes.length * 8}`;
     warnings.push(`${path}: CIDR value "${value}" is ambiguous in this context (should be "${plain}" or "${alone}"?)`);
   }
   if (cidr.sloppy || isMapped(cidr.ip)) warnings.push(`${path}: non-standard CIDR value "${value}" is invalid: use "${plain}"`);
@@ -66,6 +66,6 @@ export function interfaceAddressErrors(path: string, value: string): Errors {
   const cidr = parseCidr(value);
   if (cidr === undefined) return [invalid(path, value, "must be a valid address in CIDR form, (e.g. 10.9.8.7/24 or 2001:db8::1/64)")];
   const bits = isMapped(cidr.ip) && cidr.bits > 32 ? cidr.bits - 96 : cidr.bits;
-  const canonical = `${formatIp(plainBytes(cidr.ip))}/${bits}`;
+  const canonical = `${formatIp(unmappedBytes(cidr.ip))}/${bits}`;
   return value === canonical ? [] : [invalid(path, value, `must be in canonical form ("${canonical}")`)];
 }

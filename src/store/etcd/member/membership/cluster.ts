@@ -5,7 +5,7 @@ import type { Peers } from "../../peer/index.js";
 import { LEARNER_READY_RATIO } from "../limits.js";
 import type { MemberDeps } from "../options.js";
 import type { ClockPort, LeadershipPort, ProposePort, ReadPort, StatePort } from "../ports.js";
-import type { MemberTimeouts } from "../times.js";
+import type { MemberTimeouts } from "../timeouts.js";
 import { DEMOTION_VERSION } from "../versions.js";
 import { UpgradeRefused } from "./cluster-version.js";
 import { checkPeerUrls, membershipCommand } from "./membership.js";

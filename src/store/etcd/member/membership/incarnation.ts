@@ -3,7 +3,7 @@ import type { LineageInit, Lineage as StatedLineage } from "../../../../lib/wire
 import type { IncarnationChecker } from "../../peer/index.js";
 import type { MemberDeps } from "../options.js";
 import type { ClockPort, LeadershipPort, StatePort } from "../ports.js";
-import type { MemberTimeouts } from "../times.js";
+import type { MemberTimeouts } from "../timeouts.js";
 import { incarnationsSince, type Lineage, writeLineage } from "./lineage.js";
 
 export interface IncarnationDeps extends ClockPort, Pick<StatePort, "state">, Pick<LeadershipPort, "id"> {

@@ -182,8 +182,8 @@ const changesIn = (entries: readonly Entry[]) =>
   });
 
 /** Returns the members that these entries name, at the addresses that each entry gives. A removal counts too, because it may never commit. */
-export const loggedMembers = (entries: readonly Entry[]): readonly Member[] => changesIn(entries).map(({ member }) => member);
-export const removedBy = (entries: readonly Entry[]): readonly MemberId[] =>
+export const listMembersInEntries = (entries: readonly Entry[]): readonly Member[] => changesIn(entries).map(({ member }) => member);
+export const listRemovedMemberIds = (entries: readonly Entry[]): readonly MemberId[] =>
   changesIn(entries).flatMap(({ isRemoval, member }) => (isRemoval ? [member.id] : []));
 
 const EMPTY_MEMBER = { name: "", peerUrls: [], clientUrls: [], isLearner: false } as const;

@@ -1,7 +1,7 @@
 import type { MemberId } from "../../../../lib/base/index.js";
 import type { Backend } from "../../../backend/types.js";
 import type { Entry, HardState, LogPosition } from "../../../raft/types.js";
-import { applySilently, type State } from "../applier.js";
+import { applyEntriesOffline, type State } from "../applier.js";
 import { checkpointMeta } from "../snapshots/checkpoints.js";
 
 type IncarnationOrigin =
@@ -34,7 +34,7 @@ export async function beginIncarnation(
   target: IncarnationTarget,
 ): Promise<{ readonly base: LogPosition; readonly hardState: HardState }> {
   const { state, unappliedEntries, termAndVote } = source;
-  for await (const entry of unappliedEntries) applySilently(state, [entry]);
+  for await (const entry of unappliedEntries) applyEntriesOffline(state, [entry]);
   if (source.kind === "survivor") state.members.keepOnly(source.id);
   else for (const { memberId, alarm } of state.mvcc.alarms()) state.mvcc.apply({ kind: "alarm", action: "deactivate", memberId, alarm });
   await target.backend.checkpoint(checkpointMeta(state));

@@ -2,7 +2,7 @@ import type { LeaseId } from "../../../../lib/base/index.js";
 import { type CallContext, EtcdError, Later, type Listener } from "../../api/index.js";
 import type { Lessor } from "../lessor.js";
 import type { ClockPort, DecidePort, LeadershipPort, ReadPort, StatePort } from "../ports.js";
-import type { MemberTimeouts } from "../times.js";
+import type { MemberTimeouts } from "../timeouts.js";
 import type { Gate } from "./gate.js";
 import type { Reads } from "./reads.js";
 

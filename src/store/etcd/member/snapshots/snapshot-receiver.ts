@@ -41,7 +41,7 @@ export interface ReceiverOptions {
 
 /** The disk space that must stay free for the WAL while a snapshot is stored next to the old state. Small snapshots require less. */
 const requiredHeadroomBytes = (snapshotBytes: number): number => Math.min(snapshotBytes, FREE_DISK_BYTES_MIN);
-const megabytes = (receivedBytes: number): number => Math.ceil(receivedBytes / 1e6);
+const toMegabytes = (bytes: number): number => Math.ceil(bytes / 1e6);
 
 /**
  * Receives a snapshot from the leader, one chunk at a time and in order. An interrupted transfer can be resumed as long
@@ -128,7 +128,7 @@ export class SnapshotReceiver {
     this.#isOutOfSpace = missingBytes > 0;
     if (!this.#isOutOfSpace) return undefined;
     onRule?.("snapshotWithoutRoom");
-    const why = `the disk has no room for a snapshot of ${megabytes(sizeBytes)} MB: free ${megabytes(missingBytes)} MB more`;
+    const why = `the disk has no room for a snapshot of ${toMegabytes(sizeBytes)} MB: free ${toMegabytes(missingBytes)} MB more`;
     if (!isReported) log.warn("cannot receive a snapshot", { why });
     return why;
   }

@@ -13,7 +13,7 @@ import {
   SNAPSHOT_WINDOW_BYTES_MIN,
 } from "../limits.js";
 import type { MemberConfig } from "../options.js";
-import { deriveTimeouts } from "../times.js";
+import { deriveTimeouts } from "../timeouts.js";
 import { splitIntoChunks } from "./snapshot-chunks.js";
 
 export interface SenderOptions {
@@ -138,9 +138,9 @@ class Transfer {
       this.#unacknowledged.push({ chunk, bytes, sentAt: clock.monotonicMs() });
       this.#bytesInFlight += bytes;
       peers.sendSnapshotChunk(this.#to, chunk);
-      while (this.#bytesInFlight >= this.#congestionWindow.bytes) await this.#wait();
+      while (this.#bytesInFlight >= this.#congestionWindow.bytes) await this.#waitForResponse();
     }
-    while (!this.#isDone) await this.#wait();
+    while (!this.#isDone) await this.#waitForResponse();
   }
 
   onAnswer(response: SnapshotAnswer): void {
@@ -182,7 +182,7 @@ class Transfer {
   }
 
   /** Waits for the next response, or for an election timeout. Rejects if the transfer has failed. */
-  async #wait(): Promise<void> {
+  async #waitForResponse(): Promise<void> {
     if (this.#failure !== undefined) throw new Error(this.#failure);
     const { clock, config } = this.#options;
     await new Promise<void>((resolve) => {
@@ -200,9 +200,9 @@ class Transfer {
   #onResponseTimeout(): void {
     const { peers, clock, config } = this.#options;
     const now = clock.monotonicMs();
-    const stallMs = deriveTimeouts(config).snapshotStallMs + this.#bytesInFlight / SNAPSHOT_BYTES_PER_MS_MIN;
-    const isUnresponsive = now - Math.max(this.#lastPingResponseMs, this.#lastProgressMs) > stallMs;
-    if (isUnresponsive || now - this.#lastProgressMs > stallMs + SNAPSHOT_CHUNK_MS_MAX) this.#failure = "no answer";
+    const stallTimeoutMs = deriveTimeouts(config).snapshotStallMs + this.#bytesInFlight / SNAPSHOT_BYTES_PER_MS_MIN;
+    const isUnresponsive = now - Math.max(this.#lastPingResponseMs, this.#lastProgressMs) > stallTimeoutMs;
+    if (isUnresponsive || now - this.#lastProgressMs > stallTimeoutMs + SNAPSHOT_CHUNK_MS_MAX) this.#failure = "no answer";
     const stream = this.#newStream();
     this.#pendingEchoes.add(stream);
     if (!peers.sendSnapshotChunk(this.#to, { stream, sequence: 1 })) this.#failure ??= this.#linkFailureReason(now);

@@ -6,7 +6,7 @@ import type { MemberCounters } from "../counters.js";
 import type { Loop } from "../loop.js";
 import type { MemberDeps } from "../options.js";
 import { isCorruptionError, type StateStore } from "../state-store.js";
-import type { HardStateFile } from "./promise.js";
+import type { HardStateFile } from "./hard-state-file.js";
 import { CannotRecover } from "./refusals.js";
 
 export interface RepairDeps {
@@ -34,9 +34,9 @@ export class Repair {
   #mayHaveDamagedFiles = true;
   #isCleaning = false;
 
-  constructor(parts: RepairDeps) {
-    this.#deps = parts;
-    this.#commitAtStart = parts.raft.status().commit;
+  constructor(deps: RepairDeps) {
+    this.#deps = deps;
+    this.#commitAtStart = deps.raft.status().commit;
   }
 
   /** Handles every error from the stored state. Corruption is repaired if there are other members. Any other error is fatal. */

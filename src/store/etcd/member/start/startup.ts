@@ -15,12 +15,12 @@ import type { MemberDeps } from "../options.js";
 import { checkpointMeta } from "../snapshots/checkpoints.js";
 import type { StateStore } from "../state-store.js";
 import { REPLICATED_LIMITS_VERSION, SUPPORTED_CLUSTER_VERSION } from "../versions.js";
-import { writeInitialMembers } from "./founders.js";
+import { HardStateFile, type HardStateRecord, NONCES_MAX } from "./hard-state-file.js";
+import { writeInitialMembers } from "./initial-members.js";
 import { loadState, type StateHooks } from "./load.js";
-import { BOOTSTRAP_SNAPSHOT, type DiskContents, EMPTY_LOG_POSITION, planStartup, type ResumePlan } from "./open.js";
-import { HardStateFile, type HardStateRecord, NONCES_MAX } from "./promise.js";
 import { CannotRecover } from "./refusals.js";
-import { hasOtherVoters, legacyRebuildMarkerPath, type MemberScan, scanMemberStorage } from "./survey.js";
+import { hasOtherVoters, legacyRebuildMarkerPath, type MemberScan, scanMemberStorage } from "./scan.js";
+import { BOOTSTRAP_SNAPSHOT, type DiskContents, EMPTY_LOG_POSITION, planStartup, type ResumePlan } from "./startup-plan.js";
 
 // Opens a member's storage, repairs it if necessary, and creates its Raft instance.
 
@@ -45,10 +45,10 @@ export interface OpenedStorage extends StartedStorage {
 export async function openStorage(deps: MemberDeps): Promise<OpenedStorage> {
   const hooks: StateHooks = { onQuotaExceeded: () => {} };
   // The scan opens the WAL, whose callback for new segments needs the `Startup` object, which in turn needs the scan.
-  const deferred: { startup?: Startup } = {};
-  const scan = await scanMemberStorage(deps, { hooks, onSegment: async (position) => deferred.startup?.onSegment(position) });
+  const lateBinding: { startup?: Startup } = {};
+  const scan = await scanMemberStorage(deps, { hooks, onSegment: async (position) => lateBinding.startup?.onSegment(position) });
   const startup = new Startup(deps, scan, hooks);
-  deferred.startup = startup;
+  lateBinding.startup = startup;
   try {
     const plan = planStartup(scan.onDisk);
     if (plan.kind === "refuse") throw new CannotRecover(plan.refusal, plan.why, deps.config);

@@ -6,7 +6,7 @@ import { HASH_ASK_MS } from "../limits.js";
 import type { MemberDeps } from "../options.js";
 import { type HashPort, hashHere } from "../peer-calls.js";
 import type { ClockPort, LeadershipPort, ProposePort, StatePort } from "../ports.js";
-import type { MemberTimeouts } from "../times.js";
+import type { MemberTimeouts } from "../timeouts.js";
 
 export interface ComparePort extends HashPort, StatePort, ClockPort, Pick<LeadershipPort, "id"> {
   readonly peers: Pick<Peers, "call">;

@@ -6,7 +6,7 @@ import type { Peers } from "../../peer/index.js";
 import { FREE_DISK_BYTES_ENOUGH, FREE_DISK_BYTES_MIN } from "../limits.js";
 import type { MemberDeps } from "../options.js";
 import type { LeadershipPort, ProposePort, ReadPort, StatePort } from "../ports.js";
-import type { HardStateFile } from "../start/promise.js";
+import type { HardStateFile } from "../start/hard-state-file.js";
 import { hasNoSpaceAlarm } from "./quota-alarm.js";
 
 export interface DiskSpaceDeps extends StatePort, Pick<LeadershipPort, "id" | "isLeader">, ProposePort, ReadPort {

@@ -5,7 +5,7 @@ import type { EtcdCode } from "../../api/index.js";
 import { SWEEP_MS } from "../limits.js";
 import type { LogWriter } from "../log-writer.js";
 import type { ClockPort, LeadershipPort, ReadPort, StatePort } from "../ports.js";
-import type { MemberTimeouts } from "../times.js";
+import type { MemberTimeouts } from "../timeouts.js";
 
 /** The reason why a running member may serve worse than its peers. */
 export type Sickness =

@@ -35,7 +35,7 @@ export class SpotCheck {
   #isRunning = false;
   /** The applied index of the last round in which all members responded. */
   #lastCompleteIndex = -1;
-  #agreedRevision = 0;
+  #lastAgreedRevision = 0;
   #undecidedRounds = 0;
 
   /** `onDiverged` is called in every round while this member's data differs from the majority's. */
@@ -65,9 +65,9 @@ export class SpotCheck {
     try {
       const revision = mvcc.revision();
       // With an active alarm, compare all data, because the difference may be in an older record.
-      const results = [...(this.#hasOwnCorruptAlarm() ? await compareAllData(member) : await this.#compareNewest()).values()];
+      const results = [...(this.#hasOwnCorruptAlarm() ? await compareAllData(member) : await this.#compareNewestRecords()).values()];
       if (member.stopped || !member.hasState || member.mvcc !== mvcc) return;
-      if (results.every((result) => result === "same")) this.#agreedRevision = revision;
+      if (results.every((result) => result === "same")) this.#lastAgreedRevision = revision;
       const hasMajority = await this.#actOnResults(results);
       if (hasMajority && !results.includes("unknown")) this.#lastCompleteIndex = appliedIndex;
     } finally {
@@ -80,13 +80,13 @@ export class SpotCheck {
     return mvcc.alarms().some(({ memberId, alarm }) => memberId === id && alarm === "corrupt");
   }
 
-  async #compareNewest(): Promise<ReadonlyMap<MemberId, ComparisonResult>> {
+  async #compareNewestRecords(): Promise<ReadonlyMap<MemberId, ComparisonResult>> {
     const member = this.#member;
     const { state, mvcc } = member;
     const others = state.members.list().filter(({ id }) => id !== member.id);
     if (others.length === 0) return new Map();
     const revision = mvcc.revision();
-    const afterRevision = Math.min(revision, Math.max(this.#agreedRevision, revision - SPOT_CHECK_REVISIONS, mvcc.compactRevision()));
+    const afterRevision = Math.min(revision, Math.max(this.#lastAgreedRevision, revision - SPOT_CHECK_REVISIONS, mvcc.compactRevision()));
     const call = { kind: CallKind.SPOT_CHECK, index: state.appliedIndex, afterRevision, revision };
     const [hash, countersHash] = [
       mvcc.hashRevisions({ after: afterRevision, upTo: revision, bytesMax: SPOT_CHECK_BYTES }),

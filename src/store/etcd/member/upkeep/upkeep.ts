@@ -4,7 +4,7 @@ import { CLUSTER_VERSION_CHECK_MS, FREE_DISK_CHECK_MS, LEASE_SCAN_MS, REPAIR_CHE
 import type { LimitsReplicator } from "../membership/cluster-version.js";
 import type { MemberDeps } from "../options.js";
 import type { DecidePort, LeadershipPort, ProposePort, ReadPort, StatePort } from "../ports.js";
-import type { HardStateFile } from "../start/promise.js";
+import type { HardStateFile } from "../start/hard-state-file.js";
 import type { Repair } from "../start/repair.js";
 import { AutoCompaction, type AutoCompactionPort } from "./auto-compaction.js";
 import type { Chores } from "./chores.js";

@@ -1,3 +1,3 @@
 export { type Calls, type ClientMethod, type Duplex, errorOf, type StreamEnds } from "./calls.js";
-export { CancellationMonitor } from "./request-ends.js";
+export { CancellationMonitor } from "./cancellation-monitor.js";
 export { EtcdStub } from "./stub.js";

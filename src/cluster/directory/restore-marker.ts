@@ -1,0 +1,107 @@
+import { closeSync, existsSync, fsyncSync, openSync, readFileSync, writeFileSync } from "node:fs";
+import { basename, dirname, join, resolve } from "node:path";
+import type { ProcessRef } from "../../lib/host/process/index.js";
+import { FILE_MODE } from "../limits/index.js";
+import { replaceFile, syncDirectory } from "./durable-file.js";
+import { RESTORE_MARKER_FILE, STAGING_FOLDER } from "./paths.js";
+import { isAlive } from "./process-state.js";
+import { StartRefused } from "./start-failures.js";
+
+/**
+ * The contents of the marker file `restoring`. A restore, import or replay creates it before it writes to a data
+ * directory, and removes it when it has finished. Members refuse to start while it exists, because their data may be
+ * incomplete.
+ */
+export interface RestoreMarker {
+  /** The command line with which to retry the restore. It is absent if the restore was started through the library API. */
+  readonly command?: string;
+  /** The process that performs the restore. */
+  readonly owner?: ProcessRef;
+  /** The members' directories, relative to the directory of the marker file. */
+  readonly members: readonly string[];
+  /** For each member, a fingerprint of the WAL that was moved into place. */
+  readonly logs: Readonly<Record<string, string>>;
+  /** A fingerprint of each volume that was moved into place, keyed by its relative path. */
+  readonly volumes: Readonly<Record<string, string>>;
+}
+export const EMPTY_MARKER: RestoreMarker = { members: [], logs: {}, volumes: {} };
+
+export const markerPath = (directory: string): string => join(directory, RESTORE_MARKER_FILE);
+
+export function readMarker(directory: string): RestoreMarker | "absent" | "unreadable" {
+  let text: string;
+  try {
+    text = readFileSync(markerPath(directory), "utf8");
+  } catch (error) {
+    // The marker is always a file, so ignore a directory with the same name.
+    if (["ENOENT", "ENOTDIR", "EISDIR"].includes((error as NodeJS.ErrnoException).code ?? "")) return "absent";
+    throw error;
+  }
+  // An empty or zero-filled marker means that the restore crashed while creating it, before writing anything else.
+  return text.replaceAll("\0", "") === "" ? EMPTY_MARKER : parseMarker(text);
+}
+
+function parseMarker(text: string): RestoreMarker | "unreadable" {
+  try {
+    const marker = JSON.parse(text) as RestoreMarker;
+    const isValid =
+      marker.members.every(isSinglePathSegment) && [marker.logs, marker.volumes].every((map) => typeof map === "object" && map !== null);
+    return isValid ? marker : "unreadable";
+  } catch {
+    return "unreadable";
+  }
+}
+const isSinglePathSegment = (name: string): boolean => name !== ".." && name === basename(name);
+
+/**
+ * Creates the marker in place with O_EXCL, so that it takes effect immediately and only one of two concurrent restores
+ * succeeds.
+ */
+export function createMarker(directory: string, marker: RestoreMarker): void {
+  const fd = openSync(markerPath(directory), "wx", FILE_MODE);
+  try {
+    writeFileSync(fd, JSON.stringify(marker));
+    fsyncSync(fd);
+  } finally {
+    closeSync(fd);
+  }
+  syncDirectory(directory);
+}
+
+export const replaceMarker = (directory: string, marker: RestoreMarker): void => replaceFile(markerPath(directory), JSON.stringify(marker));
+
+export const isInProgress = ({ owner }: RestoreMarker): boolean => owner !== undefined && isAlive(owner);
+
+/** Throws StartRefused if a restore into this cluster directory or member directory has not finished. */
+export function throwIfRestoreUnfinished(directory: string): void {
+  const ownMarker = readMarker(directory);
+  if (ownMarker !== "absent") throw unfinishedRestoreError(directory, ownMarker === "unreadable" ? EMPTY_MARKER : ownMarker);
+  const parentMarker = readParentMarker(directory);
+  if (parentMarker !== undefined) throw unfinishedRestoreError(dirname(resolve(directory)), parentMarker);
+  // The cluster directory may not be the parent, if the member directory is a symlink or a mount. So check for staged
+  // files too.
+  if (existsSync(join(directory, STAGING_FOLDER))) throw unfinishedRestoreError(directory, EMPTY_MARKER);
+}
+
+/** The parent directory may be unrelated, so its marker counts only if it lists this member. */
+function readParentMarker(memberDirectory: string): RestoreMarker | undefined {
+  const path = resolve(memberDirectory);
+  try {
+    const marker = readMarker(dirname(path));
+    return typeof marker === "object" && marker.members.includes(basename(path)) ? marker : undefined;
+  } catch (error) {
+    if ((error as NodeJS.ErrnoException).code === "EACCES") return undefined;
+    throw error;
+  }
+}
+
+function unfinishedRestoreError(directory: string, marker: RestoreMarker): StartRefused {
+  const retryAdvice = marker.command ?? "repeat the restore, import or replay that wrote this directory";
+  if (isInProgress(marker))
+    return new StartRefused({
+      reason: "restoring",
+      what: `process ${marker.owner?.pid} is restoring ${directory}`,
+      fix: "wait until it has finished",
+    });
+  return new StartRefused({ reason: "restoring", what: `a restore into ${directory} did not finish`, fix: retryAdvice });
+}

@@ -1,0 +1,39 @@
+import { equalJson, type Json } from "../../../kube/meta/index.js";
+import { type Bytes, utf8 } from "../../../lib/base/index.js";
+import { type KeyValue, rangeRequest } from "../../../store/etcd/api/index.js";
+import { storedObjects } from "../registry/index.js";
+import type { StoredWrite } from "../storage/index.js";
+import type { Exchange } from "../verbs/index.js";
+
+/** At most this many versions are read to find the revision at which the content first appeared. */
+const VERSIONS_MAX = 16;
+
+/**
+ * Looks up the object version that an unconditional update or delete has overwritten, so that fault tests can detect a
+ * client that overwrote a change it never saw. Returns the object's creation revision and the revision of the
+ * overwritten version. For an update, that is the last revision that changed anything other than status and metadata,
+ * which other controllers modify all the time. Returns undefined if the store's history does not reach back far enough.
+ */
+export async function findOverwrittenVersion(
+  exchange: Exchange,
+  { key, from: previousRevision }: StoredWrite,
+): Promise<{ readonly revision: number; readonly createdAt: number } | undefined> {
+  const readVersionAt = (revision: number): Promise<KeyValue | undefined> =>
+    exchange.api.registry.store.etcd.range({}, rangeRequest({ key: utf8(key), revision })).then(
+      ({ kvs }) => kvs[0],
+      () => undefined,
+    );
+  const extractContent = (value: Bytes): Json => {
+    const { metadata: _metadata, status: _status, ...content } = storedObjects(exchange.found.row).decode(value);
+    return content as Json;
+  };
+  let version = previousRevision === 0 ? undefined : await readVersionAt(previousRevision);
+  for (let count = 0; version !== undefined && count < VERSIONS_MAX; count++) {
+    const revisions = { revision: version.modRevision, createdAt: version.createRevision };
+    if (exchange.info.verb !== "update" || revisions.revision === revisions.createdAt) return revisions;
+    const previous = await readVersionAt(revisions.revision - 1);
+    if (previous !== undefined && !equalJson(extractContent(previous.value), extractContent(version.value))) return revisions;
+    version = previous;
+  }
+  return undefined;
+}

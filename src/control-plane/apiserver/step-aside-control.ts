@@ -1,0 +1,56 @@
+import type { ApiAddresses } from "./bootstrap/index.js";
+import type { Listener } from "./listener/index.js";
+import type { StepAsideGate } from "./step-aside-gate.js";
+
+/**
+ * Makes an API server step aside, which means that it stops serving so that its clients move to another API server. The
+ * process that hosts the server does this while its store member is unhealthy.
+ */
+export interface StepAsideControl {
+  /** Closes connections and watches, rejects requests, and removes this server from the `kubernetes` Service's endpoints. */
+  stepAside(reason: string): void;
+  /** Undoes `stepAside`, so that the server serves clients again. */
+  comeBack(): void;
+  /** Asks clients to reconnect (with GOAWAY on HTTP/2), but keeps serving. */
+  sendAway(options: { readonly endsWatches: boolean }): void;
+}
+
+/** Adds a listener that was opened later to `listeners`, until it is closed. */
+export function registerListener(listener: Listener, listeners: Listener[], gate: StepAsideGate): Listener {
+  // `leaving` is the listener's connection drainer. While its `isLasting` flag is set, it closes every connection after the
+  // next request.
+  listener.leaving.isLasting = gate.hasSteppedAside;
+  listeners.push(listener);
+  const close = (): Promise<void> => {
+    if (listeners.includes(listener)) listeners.splice(listeners.indexOf(listener), 1);
+    return listener.close();
+  };
+  return { ...listener, close };
+}
+
+export function createStepAsideControl(gate: StepAsideGate, listeners: readonly Listener[], addresses: ApiAddresses): StepAsideControl {
+  const setSteppedAside = (hasSteppedAside: boolean): void => {
+    for (const { leaving: connectionDrainer } of listeners) connectionDrainer.isLasting = hasSteppedAside;
+    // Remove this server's address from the `kubernetes` Service's endpoints, or add it again.
+    addresses.setAside(hasSteppedAside);
+  };
+  // Send GOAWAY before ending a watch, or the client would resume on the same connection.
+  const askClientsToReconnect = (): void => {
+    for (const { leaving: connectionDrainer } of listeners) connectionDrainer.sendAway();
+  };
+  return {
+    stepAside: (reason) => {
+      setSteppedAside(true);
+      askClientsToReconnect();
+      gate.stepAside(reason);
+    },
+    comeBack: () => {
+      setSteppedAside(false);
+      gate.comeBack();
+    },
+    sendAway: ({ endsWatches }) => {
+      askClientsToReconnect();
+      if (endsWatches) gate.endWatches();
+    },
+  };
+}

@@ -1,0 +1,133 @@
+import { failure, type StatusError, tooManyRequests } from "../../kube/meta/index.js";
+import { Slots } from "../../lib/base/index.js";
+import {
+  type ApiRequest,
+  type ApiResponse,
+  type ByteSink,
+  EndingSink,
+  isLongRunning,
+  RequestContext,
+  type RequestInfo,
+  type RequestWork,
+  requestInfo,
+} from "./chain/index.js";
+import { buildErrorResponse } from "./refused.js";
+import { withUnknownOutcome } from "./store-error.js";
+
+/** This header makes Trimast's clients retry on another API server immediately. It is only set for requests that stored nothing. */
+const RETRY_ELSEWHERE_HEADERS = new Map([["trimast-aside", "true"]]);
+const RETRY_SECONDS = 1;
+const DISCARDING_SINK: ByteSink = { write: () => true, end: () => {}, queuedBytes: 0 };
+
+type Stream = Extract<ApiResponse, { readonly kind: "stream" }>;
+interface PendingRequest {
+  readonly request: ApiRequest;
+  /** The cancellation context of the request. Ending it cancels the request. */
+  readonly work: RequestWork;
+  readonly resolve: (response: ApiResponse) => void;
+  isRejected: boolean;
+}
+
+/**
+ * Turns clients away from an API server that has stepped aside. A server steps aside (stops serving resources) while its
+ * local store member is unhealthy and another API server is healthy. The gate then fails pending and new resource requests
+ * and closes watches, so that clients move to the other server. Probes, metrics and discovery are still served. In-process
+ * clients bypass the gate.
+ */
+export class StepAsideGate {
+  readonly #pending = new Slots<PendingRequest>();
+  readonly #watchTerminators = new Set<() => void>();
+  #stepAsideReason: string | undefined;
+
+  get hasSteppedAside(): boolean {
+    return this.#stepAsideReason !== undefined;
+  }
+  /** Fails the pending resource requests, ends all watches, and rejects new resource requests until `comeBack` is called. */
+  stepAside(reason: string): void {
+    this.#stepAsideReason = reason;
+    for (const pending of this.#pending) {
+      const info = parseRequestInfo(pending.request);
+      // Logs, exec and proxies wait for a node or a pod, not for the store.
+      if (pending.isRejected || !info.isResource || (isLongRunning(info) && info.verb !== "watch")) continue;
+      const { request, work } = pending;
+      const error = createRetryableError(info, reason);
+      pending.isRejected = true;
+      work.end(error);
+      pending.resolve(
+        work.mayHaveStored
+          ? buildErrorResponse(request, info, withUnknownOutcome(error))
+          : buildErrorResponse(request, info, error, RETRY_ELSEWHERE_HEADERS),
+      );
+    }
+    this.endWatches();
+  }
+  /** Accepts requests again after `stepAside`. */
+  comeBack(): void {
+    this.#stepAsideReason = undefined;
+  }
+  /** Ends all watches without an error, as at their timeout, so that clients resume from their resourceVersion and do not relist. */
+  endWatches(): void {
+    for (const terminateWatch of [...this.#watchTerminators]) terminateWatch();
+  }
+
+  handleRequest(request: ApiRequest, handle: (request: ApiRequest) => Promise<ApiResponse>): Promise<ApiResponse> {
+    if (this.#stepAsideReason !== undefined) {
+      const info = parseRequestInfo(request);
+      if (info.isResource)
+        return Promise.resolve(
+          buildErrorResponse(request, info, createRetryableError(info, this.#stepAsideReason), RETRY_ELSEWHERE_HEADERS),
+        );
+    }
+    return new Promise((resolve, reject) => {
+      // The request's cancellation context also tracks whether anything may have been written to the store.
+      const work = new RequestContext(request);
+      request.work = work;
+      const pending: PendingRequest = { request, work, resolve, isRejected: false };
+      const slot = this.#pending.add(pending);
+      handle(request).then(
+        (response) => {
+          this.#pending.remove(slot);
+          if (response.kind !== "stream") resolve(response);
+          // A stream releases its resources only when it is closed, so start it and close it at once.
+          else if (pending.isRejected) response.start(DISCARDING_SINK).closed();
+          else resolve(parseRequestInfo(request).verb === "watch" ? this.#trackWatch(request, response) : response);
+        },
+        (error: unknown) => {
+          this.#pending.remove(slot);
+          reject(error);
+        },
+      );
+    });
+  }
+
+  #trackWatch(request: ApiRequest, response: Stream): Stream {
+    const start: Stream["start"] = (sink) => {
+      const releaseWatch = (): boolean => {
+        const wasOpen = this.#watchTerminators.delete(terminateWatch);
+        if (wasOpen) handlers.closed();
+        return wasOpen;
+      };
+      const terminateWatch = (): void => {
+        request.isEndedByServer = true;
+        if (releaseWatch()) sink.end();
+      };
+      this.#watchTerminators.add(terminateWatch);
+      const onStreamEnd = (): void => {
+        const wasOpen = this.#watchTerminators.delete(terminateWatch);
+        if (wasOpen) sink.end();
+      };
+      const handlers = response.start(new EndingSink(sink, onStreamEnd));
+      return { drained: () => handlers.drained(), closed: releaseWatch };
+    };
+    return { ...response, start };
+  }
+}
+
+const parseRequestInfo = ({ method, url }: ApiRequest): RequestInfo => requestInfo(method, url);
+
+/** client-go retries both errors. If the retries fail, its reflector relists after any watch error except 429. */
+function createRetryableError(info: RequestInfo, reason: string): StatusError {
+  const message = `the store has no quorum or no leader at the moment for this master (${reason}); another master is ready`;
+  const details = { retryAfterSeconds: RETRY_SECONDS };
+  return info.verb === "watch" ? tooManyRequests(message, RETRY_SECONDS) : failure("ServiceUnavailable", message, { details });
+}

@@ -1,0 +1,122 @@
+import type { Json, KubeObject } from "../../../kube/meta/index.js";
+import { encodeListFrame, encodeListItem, encodeYaml, type KindSchema } from "../../../kube/schema/index.js";
+import { type Bytes, concatBytes, NO_BYTES, utf8 } from "../../../lib/base/index.js";
+import { wantsPretty } from "../chain/index.js";
+import type { Exchange } from "./exchange.js";
+import { LIST_CHUNK_BYTES } from "./limits.js";
+import type { Output } from "./negotiation.js";
+import { encodeResponseJson, findKindSchema } from "./respond.js";
+
+// Encodes a list response as JSON, YAML or protobuf in chunks, so that a large list neither blocks the event loop nor
+// is held in memory at once.
+
+/** A list or table whose elements are built only when they are encoded. */
+export interface LazyList {
+  /** The list without its elements. Its last field, `items` or `rows`, is an empty array. */
+  readonly envelope: KubeObject;
+  readonly length: number;
+  element(index: number): Json;
+  /** Returns the element's JSON if the cache has it. */
+  readonly encoded?: (index: number) => string | readonly Bytes[] | undefined;
+  /** Returns an object that identifies this element across all lists that contain it. */
+  identity(index: number): object;
+}
+
+/** Yields the same bytes as `encodeValue` for the whole list. Throws immediately if the list cannot be encoded in this format. */
+export function encodeListInChunks(exchange: Exchange, list: LazyList, { format }: Output): Iterable<Bytes> {
+  if (format === "protobuf") {
+    const kind = findKindSchema(list.envelope);
+    return { [Symbol.iterator]: () => protobufChunks(list, kind) };
+  }
+  return { [Symbol.iterator]: () => (format === "json" ? jsonChunks(exchange, list) : yamlChunks(list)) };
+}
+
+/** Collects small parts into a chunk. Strings are joined first: converting each one to bytes takes four times as long. */
+class ChunkBuffer {
+  #parts: Bytes[] = [];
+  #text = "";
+  size = 0;
+
+  add(part: string | Bytes): void {
+    this.size += part.length;
+    if (typeof part === "string") this.#text += part;
+    else this.#parts.push(this.#takeText(), part);
+  }
+  take(): Bytes {
+    const bytes = this.#parts.length === 0 ? this.#takeText() : concatBytes([...this.#parts, this.#takeText()]);
+    this.#parts = [];
+    this.size = 0;
+    return bytes;
+  }
+  #takeText(): Bytes {
+    const text = this.#text;
+    this.#text = "";
+    return text === "" ? NO_BYTES : utf8(text);
+  }
+}
+
+const ELEMENT_INDENT = "\n    ";
+
+function* jsonChunks(exchange: Exchange, list: LazyList): Generator<Bytes> {
+  const isPretty = wantsPretty(exchange.request.header("user-agent"), exchange.info.query);
+  const envelope = encodeResponseJson(exchange, list.envelope);
+  const itemsOffset = envelope.lastIndexOf("[]") + 1;
+  const chunk = new ChunkBuffer();
+  chunk.add(envelope.slice(0, itemsOffset));
+  for (let i = 0; i < list.length; i++) {
+    if (i > 0) chunk.add(",");
+    const json = list.encoded?.(i) ?? encodeResponseJson(exchange, list.element(i)).trimEnd();
+    if (typeof json !== "string") for (const part of json) chunk.add(part);
+    else chunk.add(isPretty ? ELEMENT_INDENT + json.replaceAll("\n", ELEMENT_INDENT) : json);
+    if (chunk.size >= LIST_CHUNK_BYTES) yield chunk.take();
+  }
+  chunk.add(`${isPretty && list.length > 0 ? "\n  " : ""}${envelope.slice(itemsOffset)}`);
+  yield chunk.take();
+}
+
+/** The YAML library is slow, so each element is its own chunk. Sequences are not indented, so an element encodes the same on its own. */
+function* yamlChunks(list: LazyList): Generator<Bytes> {
+  const envelope = encodeYaml(list.envelope);
+  const empty = " []\n";
+  const itemsOffset = envelope.lastIndexOf(empty);
+  yield utf8(`${envelope.slice(0, itemsOffset)}${list.length === 0 ? empty : "\n"}`);
+  for (let i = 0; i < list.length; i++) yield utf8(encodeYaml([list.element(i)]));
+  yield utf8(envelope.slice(itemsOffset + empty.length));
+}
+
+/** Caches the sizes of encoded items for each kind of list, so that only the first list encodes them twice. */
+const ITEM_SIZES = new WeakMap<KindSchema, WeakMap<object, number>>();
+/** Looking up a cached size counts as this many bytes of work. */
+const LOOKUP_BYTES = 16;
+
+/** The protobuf envelope begins with the total size of the items, so they are measured first, as kube-apiserver does. */
+function* protobufChunks(list: LazyList, kind: KindSchema): Generator<Bytes> {
+  const sizes = ITEM_SIZES.get(kind) ?? new WeakMap<object, number>();
+  ITEM_SIZES.set(kind, sizes);
+  let declaredBytes = 0;
+  for (let i = 0, work = 0; i < list.length; i++) {
+    const cachedSize = sizes.get(list.identity(i));
+    const size = cachedSize ?? encodeListItem(list.element(i), kind).length;
+    if (cachedSize === undefined) sizes.set(list.identity(i), size);
+    declaredBytes += size;
+    work += cachedSize === undefined ? size : LOOKUP_BYTES;
+    if (work < LIST_CHUNK_BYTES) continue;
+    work = 0;
+    // An empty chunk lets the caller yield to the event loop.
+    yield NO_BYTES;
+  }
+  const [head, tail] = encodeListFrame(list.envelope, kind, declaredBytes);
+  const chunk = new ChunkBuffer();
+  chunk.add(head);
+  for (let i = 0; i < list.length; i++) {
+    const item = encodeListItem(list.element(i), kind);
+    sizes.set(list.identity(i), item.length);
+    declaredBytes -= item.length;
+    chunk.add(item);
+    if (chunk.size >= LIST_CHUNK_BYTES) yield chunk.take();
+  }
+  // An object's encoding may have changed since its size was cached, if its schema changed. The cache is now updated, so a retry succeeds.
+  if (declaredBytes !== 0) throw new Error("the items of a list changed their size");
+  chunk.add(tail);
+  yield chunk.take();
+}

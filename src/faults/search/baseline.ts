@@ -1,0 +1,174 @@
+import { type ClientEvent, isLeaseOrEvent, isSameResource } from "../table/index.js";
+import { ABSENT, type ComparisonRules, findDifferences } from "./compare.js";
+import { isBookkeeping } from "./fields.js";
+import { findRaces, hasEnumValues, type Race } from "./races.js";
+import { learnRelations, type Relations } from "./relations.js";
+import { type Difference, idOf, type Phase, type Plan, type WatchTarget } from "./types.js";
+
+// Builds the baseline for `trimast try`, which tests a controller by injecting faults. The user's test steps first run
+// several times without faults; the part of a run that belongs to one step is a phase. The state on which these runs
+// agree is expected after a fault too, and fields that vary between them are masked (excluded from comparisons).
+
+export type Write = Extract<ClientEvent, { readonly kind: "write" }>;
+
+/** The state that a run with a fault must reach at the end of one phase. */
+export interface Checkpoint extends Pick<Phase, "snapshot" | "watches" | "longestPauseMs" | "hasExited"> {
+  /** This is true if the controller wrote during this phase in every run. */
+  readonly hasWritten: boolean;
+}
+
+/** The behavior on which the runs without faults agree. */
+export interface Baseline {
+  readonly runs: readonly (readonly Phase[])[];
+  readonly checkpoints: readonly Checkpoint[];
+  readonly rules: ComparisonRules;
+  /** Returns whether a difference should not raise a failure. */
+  readonly isIgnored: (difference: Difference) => boolean;
+  /** The fields that differ between the runs, as "OBJECT PATH". */
+  readonly masked: readonly string[];
+  /** Lists the masked fields whose values are neither timestamps nor random. */
+  readonly races: readonly Race[];
+  readonly relations: Relations;
+  /** Holds the leader locks that are not Leases. Writes to them do not count as the controller's work. */
+  readonly locks: ReadonlySet<string>;
+  /** Whether the controller exits when its work is done. It is then restarted after a failure, like a Job. */
+  readonly isJob: boolean;
+}
+/** The result is `differ` if the runs do not even produce the same objects, so that there is no baseline. */
+export type BaselineResult =
+  | { readonly kind: "agreed"; readonly baseline: Baseline }
+  | { readonly kind: "differ"; readonly phase: number; readonly differences: readonly Difference[] };
+
+export const isSameWatch = (one: WatchTarget, other: WatchTarget): boolean =>
+  one.side === other.side && isSameResource(one.side, one.resource, other.resource);
+/** Returns the snapshot ID of an object or key that the write changed. */
+export const toSnapshotId = ({ side, resource }: Write, name: string): string => idOf({ resource: side === "api" ? resource : "", name });
+
+/** Returns the writes that changed something, except for leader election and Events. */
+export const selectReconcileWrites = (events: readonly ClientEvent[], locks: ReadonlySet<string>): readonly Write[] =>
+  events
+    .filter((event) => event.kind === "write")
+    .filter(
+      (write) =>
+        write.outcome === "stored" && !isLeaseOrEvent(write) && !write.changed.some(({ name }) => locks.has(toSnapshotId(write, name))),
+    );
+
+export function buildBaseline(runs: readonly (readonly Phase[])[], isIgnored: Baseline["isIgnored"] = () => false): BaselineResult {
+  const [first = []] = runs;
+  const idsOf = (run: readonly Phase[]) =>
+    new Set(run.flatMap(({ snapshot, changes }) => [...snapshot.keys(), ...changes.map(({ item }) => idOf(item))]));
+  const ids = runs.map(idsOf);
+  const masks = new Map<string, Set<string>>();
+  const races = new Map<string, Race>();
+  const rules: ComparisonRules = {
+    isStableId: (id) => ids.every((runIds) => runIds.has(id)),
+    isMasked: (object, path, value) =>
+      races.get(`${object} ${path}`)?.values.some((seen) => seen === (value ?? seen)) ||
+      [...(masks.get(object) ?? [])].some((mask) => path === mask || path.startsWith(`${mask}.`) || path.startsWith(`${mask}[`)),
+  };
+  for (const [phase, { snapshot }] of first.entries()) {
+    const byRun = runs
+      .slice(1)
+      .map((run) => findDifferences(snapshot, run[phase]?.snapshot ?? new Map(), rules).filter((one) => !isIgnored(one)));
+    const runDifferences = byRun.flat();
+    const objects = runDifferences.filter(({ path }) => path === "");
+    if (objects.length > 0) return { kind: "differ", phase, differences: objects };
+    const racing = findRaces(byRun);
+    for (const { object, path, values } of racing) {
+      const earlier = races.get(`${object} ${path}`)?.values ?? [];
+      races.set(`${object} ${path}`, { object, path, values: [...new Set([...earlier, ...values])].sort() });
+    }
+    const enumFields = new Set(racing.filter(hasEnumValues).map(({ object, path }) => `${object} ${path}`));
+    for (const difference of runDifferences.filter(({ object, path }) => !enumFields.has(`${object} ${path}`)))
+      masks.set(difference.object, (masks.get(difference.object) ?? new Set<string>()).add(choosePathToMask(difference)));
+  }
+  const locks = new Set(
+    runs.flat().flatMap(({ changes }) => changes.filter(({ item }) => isBookkeeping(item)).map(({ item }) => idOf(item))),
+  );
+  const checkpoints = first.map((phase, i) =>
+    buildCheckpoint(
+      { ...phase, watches: phase.watches.map((watch) => withStableResource(watch, rules)) },
+      runs.flatMap((run) => run[i] ?? []),
+      locks,
+    ),
+  );
+  const enumRaceFields = [...races].filter(([, race]) => hasEnumValues(race)).map(([field]) => field);
+  const masked = [
+    ...new Set([...[...masks].flatMap(([object, paths]) => [...paths].map((path) => `${object} ${path}`)), ...enumRaceFields]),
+  ];
+  const isJob = runs.some((run) => run.at(-1)?.hasExited);
+  return {
+    kind: "agreed",
+    baseline: {
+      runs,
+      checkpoints,
+      rules,
+      isIgnored,
+      masked,
+      races: [...races.values()],
+      relations: learnRelations(runs, isIgnored),
+      locks,
+      isJob,
+    },
+  };
+}
+
+/**
+ * Returns the key's prefix up to and including the last slash. It identifies keys that end in a random part, such as a
+ * lock's key.
+ */
+export const keyPrefixOf = (key: string): string => key.slice(0, key.lastIndexOf("/") + 1);
+const withStableResource = ({ side, resource }: WatchTarget, rules: ComparisonRules): WatchTarget => ({
+  side,
+  resource: side === "api" || resource.endsWith("*") || rules.isStableId(resource) ? resource : `${keyPrefixOf(resource)}*`,
+});
+
+/** Masks the parent of a field that only some runs have, because its name may be random and differ again in the next run. */
+function choosePathToMask({ path, expected, actual }: Difference): string {
+  const parentEnd = path.includes("[") ? path.indexOf("[") : path.lastIndexOf(".");
+  return (expected === ABSENT || actual === ABSENT) && parentEnd > 0 ? path.slice(0, parentEnd) : path;
+}
+
+const buildCheckpoint = ({ snapshot, watches }: Phase, all: readonly Phase[], locks: ReadonlySet<string>): Checkpoint => ({
+  snapshot,
+  watches: watches.filter((watch) => all.every((phase) => phase.watches.some((other) => isSameWatch(watch, other)))),
+  longestPauseMs: Math.max(...all.map((phase) => phase.longestPauseMs)),
+  hasExited: all.every((phase) => phase.hasExited),
+  hasWritten: all.every((phase) => selectReconcileWrites(phase.events, locks).length > 0),
+});
+
+/**
+ * Returns a function that checks whether a difference is only an object that the controller had no reason to create. If
+ * the plan hides a step from the controller, such as a scale-up that a later step reverts, that step's objects (a
+ * replica's PVC) may be missing.
+ */
+export function createOmissionCheck({ runs: [run = []] }: Baseline, { actions }: Plan): (difference: Difference) => boolean {
+  const [from = 0] = actions.flatMap((action) =>
+    (action.do === "hold" || action.do === "stop") && "before" in action ? [action.before] : [],
+  );
+  const [to = 0] = actions.flatMap((action) =>
+    (action.do === "release" || action.do === "start") && "after" in action ? [action.after] : [],
+  );
+  const before = run[from - 1]?.snapshot;
+  const created = run.slice(from, to).flatMap(({ snapshot }) => [...snapshot].filter(([id]) => !before?.has(id)));
+  const prefixes = [...new Set(created.map(([, { resource, name }]) => (resource === "" ? keyPrefixOf(name) : `${resource}/`)))];
+  return ({ object, isMissing }) => isMissing === true && prefixes.some((prefix) => object.startsWith(prefix));
+}
+
+/**
+ * Returns the watches that must be open after the last step. `processEvents` holds the events of the current process. A watch that it
+ * never had is not required: it may be opened on demand, and after a fault another candidate may wait for a lock.
+ */
+export function requiredWatches({ checkpoints }: Baseline, processEvents: readonly ClientEvent[]): readonly WatchTarget[] {
+  const last = checkpoints.at(-1);
+  const expectedWatches = [
+    ...(checkpoints[0]?.watches ?? []),
+    ...processEvents.filter((event) => event.kind === "watch ended" && event.how !== "by the client"),
+  ];
+  const leased = [...(last?.snapshot.values() ?? [])].filter(({ isLeased }) => isLeased);
+  return (last?.watches ?? []).filter(
+    (watch) =>
+      expectedWatches.some((other) => isSameWatch(watch, other)) &&
+      !leased.some(({ name }) => isSameWatch(watch, { side: "store", resource: name })),
+  );
+}

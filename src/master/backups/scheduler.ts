@@ -1,0 +1,177 @@
+import type { BackupStatus } from "../../cluster/control/index.js";
+import { readClusterFile } from "../../cluster/directory/index.js";
+import { type BackupSettings, type ClusterSpec, VERSION } from "../../cluster/settings/index.js";
+import { omitUndefined } from "../../lib/base/index.js";
+import { DelayedTask, type Host } from "../../lib/host/index.js";
+import { BackupFailed, toBackupFailed } from "./failure.js";
+import { readBackups, removeUnfinished, resolveBackupFolder } from "./folder.js";
+import { OVERDUE_MS, RETRY_MS, SCAN_INTERVAL_MS, STOP_MS_MAX } from "./limits.js";
+import { type BackupReason, findLatestBackup, type NextBackup, planNextBackup, type SizedBackup } from "./plan.js";
+import { saveBackup } from "./save.js";
+import type { SnapshotChunks } from "./write.js";
+
+/** The store member that runs in this process. */
+export interface BackupSource {
+  snapshot(): SnapshotChunks;
+  /**
+   * Returns why the member's data is suspect (for example, it is under repair), or undefined. Suspect data is not
+   * backed up, because it would displace good backups.
+   */
+  suspectDataReason(): string | undefined;
+}
+
+export interface BackupSchedulerOptions {
+  /** The cluster's directory. */
+  readonly dataDir: string;
+  readonly name: string;
+  /** The cluster's spec as it was when the master started. */
+  readonly cluster: ClusterSpec;
+  readonly settings: BackupSettings;
+  readonly source: BackupSource;
+  readonly host: Pick<Host, "clock" | "log">;
+}
+
+/**
+ * Saves periodic snapshots of the store for one running master (control-plane process), and further ones on request,
+ * such as before an upgrade. Failures are logged, retried, and shown by `trimast status`.
+ */
+export class BackupScheduler {
+  readonly #options: BackupSchedulerOptions;
+  readonly #task: DelayedTask;
+  readonly #startedAtMonotonicMs: number;
+  /** The backups found by the last scan of the folder, newest first. */
+  #backups: readonly SizedBackup[] = [];
+  #failure: BackupFailed | undefined;
+  /** The last failure to read the folder. A successful read clears it, whereas other failures are cleared only by the next backup. */
+  #folderReadFailure: BackupFailed | undefined;
+  #failureCount = 0;
+  /** Serializes access to the folder. */
+  #queue: Promise<unknown> = Promise.resolve();
+  /** Concurrent requests with the same reason share one backup, which bounds the queue. */
+  readonly #pendingByReason = new Map<BackupReason, Promise<{ readonly path: string }>>();
+  #isStopped = false;
+
+  constructor(options: BackupSchedulerOptions) {
+    this.#options = options;
+    const { clock } = options.host;
+    this.#startedAtMonotonicMs = clock.monotonicMs();
+    // The failure has already been logged and recorded in the status.
+    const ignoreFailure = (): void => {};
+    this.#task = new DelayedTask({
+      clock,
+      failed: ignoreFailure,
+      againMs: Math.min(RETRY_MS, options.settings.intervalMs),
+      run: () => this.#backUpIfDue(),
+    });
+  }
+
+  start(): void {
+    this.#task.after(0);
+  }
+  async stop(): Promise<void> {
+    this.#isStopped = true;
+    this.#task.stop();
+    await new Promise<void>((resolve) => {
+      const timeout = this.#options.host.clock.after(STOP_MS_MAX, resolve);
+      void this.#queue.then(() => {
+        timeout.cancel();
+        resolve();
+      });
+    });
+  }
+
+  /** Saves a backup now, or after the one in progress. Rejects with BackupFailed. */
+  save(reason: BackupReason): Promise<{ readonly path: string }> {
+    const saved =
+      this.#pendingByReason.get(reason) ?? this.#enqueue(() => this.#save(reason)).finally(() => this.#pendingByReason.delete(reason));
+    this.#pendingByReason.set(reason, saved);
+    return saved;
+  }
+
+  get status(): BackupStatus {
+    const nowMs = this.#options.host.clock.wallMs();
+    const last = findLatestBackup(this.#backups, nowMs);
+    return {
+      isOverdue: nowMs - this.#planNext().atMs > OVERDUE_MS,
+      failures: this.#failureCount,
+      ...omitUndefined({
+        last: last && {
+          path: last.path,
+          time: last.time.toISOString(),
+          ageMs: Math.round(nowMs - last.time.getTime()),
+          reason: last.reason,
+          bytes: last.bytes,
+        },
+        failure: this.#failure && { why: this.#failure.message, fix: this.#failure.fix },
+        doubt: this.#options.source.suspectDataReason(),
+      }),
+    };
+  }
+
+  #planNext(): NextBackup {
+    const { host, settings } = this.#options;
+    const nowMs = host.clock.wallMs();
+    const startedMs = nowMs - (host.clock.monotonicMs() - this.#startedAtMonotonicMs);
+    return planNextBackup({ backups: this.#backups, release: VERSION, intervalMs: settings.intervalMs, startedMs, nowMs });
+  }
+
+  /** The body of the periodic task. It schedules its own next run, and returns true to indicate that no retry is needed. */
+  async #backUpIfDue(): Promise<boolean> {
+    const { host, source, settings } = this.#options;
+    await this.#enqueue(() => this.#readFolder()).catch((failure: BackupFailed) => {
+      this.#folderReadFailure = failure;
+      throw failure;
+    });
+    if (this.#failure === this.#folderReadFailure) this.#failure = undefined;
+    const { reason, atMs } = this.#planNext();
+    const waitMs = atMs - host.clock.wallMs();
+    if (waitMs <= 0 && source.suspectDataReason() === undefined) await this.save(reason);
+    this.#task.after(Math.min(waitMs > 0 ? waitMs : settings.intervalMs, SCAN_INTERVAL_MS));
+    return true;
+  }
+
+  #enqueue<T>(work: () => Promise<T>): Promise<T> {
+    const done = this.#queue.then(work).catch((error: unknown) => Promise.reject(this.#recordFailure(toBackupFailed(error))));
+    this.#queue = done.catch(() => {});
+    return done;
+  }
+  #recordFailure(failure: BackupFailed): BackupFailed {
+    if (this.#isStopped) return failure;
+    this.#failure = failure;
+    this.#failureCount++;
+    this.#options.host.log.warn("backup failed", { why: failure.message, fix: failure.fix });
+    return failure;
+  }
+
+  async #readFolder(): Promise<void> {
+    const { dataDir, name, settings } = this.#options;
+    const folder = resolveBackupFolder({ dataDir, name, spec: { backups: settings } });
+    await removeUnfinished(folder, name);
+    this.#backups = await readBackups(folder, name);
+  }
+
+  async #save(reason: BackupReason): Promise<{ readonly path: string }> {
+    const { dataDir, name, cluster, settings, host } = this.#options;
+    this.#throwIfCannotSave();
+    // Read the cluster file again, because it includes the masters and nodes that were added since the start.
+    const { spec, addedNodes = [] } = readClusterFile(dataDir) ?? { spec: cluster };
+    const file = { spec: { ...spec, ...((cluster.backups ?? spec.backups) && { backups: settings }) }, addedNodes };
+    const saved = await saveBackup({ dataDir, name, reason, file, chunks: this.#readChunks(), time: new Date(host.clock.wallMs()) });
+    await this.#readFolder();
+    this.#failure = undefined;
+    host.log.info("backup saved", { path: saved.path, reason });
+    return saved;
+  }
+
+  async *#readChunks(): SnapshotChunks {
+    for await (const chunk of this.#options.source.snapshot()) {
+      this.#throwIfCannotSave();
+      yield chunk;
+    }
+  }
+  #throwIfCannotSave(): void {
+    if (this.#isStopped) throw new BackupFailed("the master is stopping", "start it again");
+    const suspectReason = this.#options.source.suspectDataReason();
+    if (suspectReason !== undefined) throw new BackupFailed(suspectReason, "trimast status shows the state of its data");
+  }
+}

@@ -1,0 +1,88 @@
+import { closeSync, openSync, readSync, writeSync } from "node:fs";
+import type { FaultCounters, SharedCountersLocation } from "../../faults/injector/index.js";
+
+// An injected client fault may be limited to a number of hits (affected requests) across all masters on a machine. The masters count
+// them in a shared file, in which each byte is one of the following markers.
+
+/** A matching write was committed. This count is used by faults that trigger only after a number of writes. */
+const STORED_MARKER = 0;
+/** The fault hit watches that were already open. All such markers together count as one hit. */
+const OPEN_WATCHES_MARKER = 1;
+/** A master claims a hit by writing this value plus its index (`seat`). */
+const FIRST_MASTER_MARKER = 2;
+
+const OWNER_ONLY = 0o600;
+const READ_BYTES = 4_096;
+/** An unlimited fault stays active after this many hits, but further hits are not counted. */
+const COUNTED_HITS_MAX = 10_000_000;
+
+/**
+ * A file to which each master appends one byte per event. The kernel orders the appends, so all masters agree on which one got the last
+ * hit. That needs neither a quorum nor a lock that a paused master could hold.
+ */
+class FileCounters implements FaultCounters {
+  readonly isShared = true;
+  readonly #ownMarker: number;
+  readonly #buffer = new Uint8Array(READ_BYTES);
+  #fd: number | undefined;
+  #offset = 0;
+  #hits = 0;
+  #stored = 0;
+  #hasOpenWatches = false;
+  /** The position of this master's latest claim among the claims of all masters. */
+  #lastClaimPosition = 0;
+
+  constructor({ file, seat }: SharedCountersLocation) {
+    this.#fd = openSync(file, "a+", OWNER_ONLY);
+    this.#ownMarker = FIRST_MASTER_MARKER + seat;
+  }
+
+  get hits(): number {
+    this.#readNewMarkers();
+    return this.#hits;
+  }
+  get stored(): number {
+    this.#readNewMarkers();
+    return this.#stored;
+  }
+  claimHit(max: number): boolean {
+    if (max === Number.POSITIVE_INFINITY && this.#hits >= COUNTED_HITS_MAX) return true;
+    this.#append(this.#ownMarker);
+    return this.#lastClaimPosition <= max;
+  }
+  countOpenWatches(): void {
+    this.#append(OPEN_WATCHES_MARKER);
+  }
+  countStored(): void {
+    this.#append(STORED_MARKER);
+  }
+  close(): void {
+    if (this.#fd !== undefined) closeSync(this.#fd);
+    this.#fd = undefined;
+  }
+
+  #append(marker: number): void {
+    if (this.#fd === undefined) return this.#count(marker);
+    try {
+      writeSync(this.#fd, Uint8Array.of(marker));
+    } catch {
+      // If the disk is full, this master counts locally.
+      this.#count(marker);
+    }
+    this.#readNewMarkers();
+  }
+  #readNewMarkers(): void {
+    for (let length = READ_BYTES; this.#fd !== undefined && length === READ_BYTES; this.#offset += length) {
+      length = readSync(this.#fd, this.#buffer, 0, READ_BYTES, this.#offset);
+      for (const marker of this.#buffer.subarray(0, length)) this.#count(marker);
+    }
+  }
+  #count(marker: number): void {
+    if (marker === STORED_MARKER) this.#stored++;
+    else if (marker !== OPEN_WATCHES_MARKER || !this.#hasOpenWatches) this.#hits++;
+    if (marker === OPEN_WATCHES_MARKER) this.#hasOpenWatches = true;
+    if (marker === this.#ownMarker) this.#lastClaimPosition = this.#hits;
+  }
+}
+
+export const openSharedCounters = (location: SharedCountersLocation): FaultCounters => new FileCounters(location);

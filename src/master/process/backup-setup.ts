@@ -1,0 +1,40 @@
+import { DEFAULT_BACKUPS, type MasterArguments } from "../../cluster/settings/index.js";
+import type { Host } from "../../lib/host/index.js";
+import type { MemberApi, StoreMember } from "../../store/etcd/member/index.js";
+import { BackupScheduler } from "../backups/index.js";
+import type { Metrics } from "./metrics.js";
+import type { LaunchMode } from "./start/launch-mode.js";
+
+interface BackupDependencies {
+  readonly member: StoreMember;
+  readonly api: MemberApi;
+  readonly metrics: Metrics;
+  readonly host: Host;
+}
+
+/**
+ * Creates the scheduler of a master's automatic store backups, which does nothing until its `start` is called. Returns
+ * undefined if backups are disabled. They are enabled by default only for masters that run as a service.
+ */
+export function createBackupScheduler(
+  { cluster, name, start }: Pick<MasterArguments, "cluster" | "name"> & { readonly start: LaunchMode },
+  { member, api, metrics, host }: BackupDependencies,
+): BackupScheduler | undefined {
+  const settings = cluster.backups ?? (start.kind === "service" ? DEFAULT_BACKUPS : undefined);
+  if (start.clusterDir === undefined || settings?.enabled !== true) return undefined;
+  const source = { snapshot: () => api.snapshot({ user: "root" }), suspectDataReason: () => findDataProblem(member) };
+  const scheduler = new BackupScheduler({ dataDir: start.clusterDir, name, cluster, settings, source, host });
+  metrics.backups = () => scheduler.status;
+  return scheduler;
+}
+
+/** Returns why the member's data should not be backed up now, or undefined if it is safe to back up. */
+function findDataProblem(member: StoreMember): string | undefined {
+  if (member.repairing !== undefined || !member.hasState || member.state.appliedIndex === 0)
+    return "it is getting its data from the others";
+  // As in etcd, a CORRUPT alarm for member ID 0 applies to all members: no majority agrees on the data's hash.
+  const hasCorruptAlarm = member.mvcc
+    .alarms()
+    .some(({ alarm, memberId }) => alarm === "corrupt" && (memberId === member.id || memberId === 0n));
+  return hasCorruptAlarm || member.outOfService !== undefined ? "its data differs from the others'" : undefined;
+}

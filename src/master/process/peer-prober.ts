@@ -1,0 +1,133 @@
+import type { LinkState } from "../../cluster/control/index.js";
+import * as CLUSTER_LIMITS from "../../cluster/limits/index.js";
+import { hexId, type MemberId, omitUndefined } from "../../lib/base/index.js";
+import type { Timer } from "../../lib/host/index.js";
+import { type Ping, pingPeer, type StoreMember } from "../../store/etcd/member/index.js";
+
+/**
+ * A link counts as broken after this many probe rounds without a frame or without a connection. A round lasts half an
+ * election timeout.
+ */
+const BROKEN_ROUNDS = 4;
+/** A link counts as slow after this many consecutive slow round trips, because a single one may have waited for a busy process. */
+const SLOW_PING_COUNT = 3;
+
+interface LinkStats {
+  receivedFrames: number;
+  silentRounds: number;
+  downRounds: number;
+  roundTripsMs: readonly number[];
+  /** The problem that was last logged for this link. */
+  loggedProblem: string | undefined;
+  clockAheadMs?: number | undefined;
+}
+
+function describeProblem({ cannotConnect, isSilent, isSlow }: LinkState): string | undefined {
+  if (cannotConnect) return "no connection";
+  if (isSilent) return "silent";
+  return isSlow ? "slow" : undefined;
+}
+
+/** Returns how far a peer's clock is ahead, if that exceeds the limit. If the round trip was too slow to measure it, returns `previousMs`. */
+export function estimateClockDrift({ roundTripMs, wallMs }: Ping, ownWallMs: number, previousMs: number | undefined): number | undefined {
+  if (wallMs === undefined) return undefined;
+  const errorMs = roundTripMs / 2;
+  const aheadMs = Math.round(wallMs + errorMs - ownWallMs);
+  const excessMs = Math.abs(aheadMs) - CLUSTER_LIMITS.CLOCK_DRIFT_MS_MAX;
+  if (Math.abs(excessMs) <= errorMs) return previousMs;
+  return excessMs > 0 ? aheadMs : undefined;
+}
+
+/**
+ * Monitors a member's peer connections (links), like etcd's prober, for the log and for `trimast status`. It pings
+ * every peer, because followers send each other nothing until they need to vote. Both ends ping, so the direction of a
+ * broken link can be shown. Time is counted in rounds, so that a stall of this process is not mistaken for a silent
+ * peer.
+ */
+export class PeerProber {
+  readonly #member: StoreMember;
+  readonly #links = new Map<MemberId, LinkStats>();
+  readonly #roundMs: number;
+  #timer: Timer | undefined;
+  #rounds = 0;
+
+  constructor(member: StoreMember) {
+    this.#member = member;
+    this.#roundMs = member.parts.config.electionMs / 2;
+    this.#timer = member.parts.host.clock.after(this.#roundMs, () => this.#runRound());
+  }
+
+  /** False during the first few rounds after startup, when peers may not have reconnected yet. */
+  get isWarmedUp(): boolean {
+    return this.#rounds >= BROKEN_ROUNDS;
+  }
+
+  /** Returns the state of the link to a peer. `heardFrames` is the total number of frames received from that peer so far. */
+  stateOf({ id, up, heardFrames }: { readonly id: MemberId; readonly up: boolean; readonly heardFrames: number }): LinkState {
+    const link = this.#links.get(id);
+    const fastestTripMs = link?.roundTripsMs.length === SLOW_PING_COUNT ? Math.round(Math.min(...link.roundTripsMs)) : undefined;
+    return {
+      isSilent: link !== undefined && link.silentRounds >= BROKEN_ROUNDS && link.receivedFrames === heardFrames,
+      cannotConnect: link !== undefined && link.downRounds >= BROKEN_ROUNDS && !up,
+      ...(fastestTripMs === undefined ? {} : { roundTripMs: fastestTripMs, isSlow: fastestTripMs > this.#roundMs }),
+      ...omitUndefined({ clockAheadMs: link?.clockAheadMs }),
+    };
+  }
+
+  /** Discards all measurements. Those taken under injected faults are meaningless once the faults have ended. */
+  reset(): void {
+    this.#links.clear();
+  }
+  stop(): void {
+    this.#timer?.cancel();
+  }
+
+  #runRound(): void {
+    const member = this.#member;
+    if (member.stopped) return;
+    this.#rounds++;
+    const views = member.peers.views();
+    for (const id of this.#links.keys()) if (!views.some((view) => view.id === id)) this.#links.delete(id);
+    for (const view of views) {
+      const link = this.#links.get(view.id) ?? {
+        receivedFrames: 0,
+        silentRounds: 0,
+        downRounds: 0,
+        roundTripsMs: [],
+        loggedProblem: undefined,
+      };
+      this.#links.set(view.id, link);
+      link.silentRounds = view.heardFrames === link.receivedFrames ? link.silentRounds + 1 : 0;
+      link.downRounds = view.up ? 0 : link.downRounds + 1;
+      link.receivedFrames = view.heardFrames;
+      this.#logChange(view.id, link, this.stateOf(view));
+      void pingPeer(member, view.id).then((ping) => this.#recordPing(view.id, link, ping));
+    }
+    this.#timer = member.parts.host.clock.after(this.#roundMs, () => this.#runRound());
+  }
+
+  #recordPing(id: MemberId, link: LinkStats, ping: Ping | undefined): void {
+    const { clock, log } = this.#member.parts.host;
+    const previousMs = link.clockAheadMs;
+    link.roundTripsMs = ping === undefined ? [] : [...link.roundTripsMs, ping.roundTripMs].slice(-SLOW_PING_COUNT);
+    link.clockAheadMs = ping && estimateClockDrift(ping, clock.wallMs(), previousMs);
+    const hadDrift = previousMs !== undefined;
+    const hasDrift = link.clockAheadMs !== undefined;
+    if (ping === undefined || hadDrift === hasDrift) return;
+    if (link.clockAheadMs === undefined) log.info("clock drift has ended", { peer: hexId(id) });
+    else log.warn("prober found high clock drift", { peer: hexId(id), peerAheadMs: link.clockAheadMs });
+  }
+
+  #logChange(id: MemberId, link: LinkStats, state: LinkState): void {
+    const problem = describeProblem(state);
+    if (problem === link.loggedProblem) return;
+    link.loggedProblem = problem;
+    const { log } = this.#member.parts.host;
+    const peer = hexId(id);
+    // The messages start like etcd's, because operators search for those.
+    if (problem === undefined) log.info("peer became active", { peer });
+    else if (problem === "slow")
+      log.warn("prober found high round-trip time", { peer, roundTripMs: state.roundTripMs, expectedMs: this.#roundMs });
+    else log.warn("peer became inactive", { peer, why: problem });
+  }
+}

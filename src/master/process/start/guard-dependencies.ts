@@ -1,0 +1,100 @@
+import { basename, dirname, join, resolve } from "node:path";
+import { lostDataError, readClusterFile } from "../../../cluster/directory/index.js";
+import { shellQuote } from "../../../cluster/settings/index.js";
+import type { Host } from "../../../lib/host/index.js";
+import { callPeerPort, type PeerSecurity, probeEtcdVersion } from "../../../lib/host/node/index.js";
+import { openLevelBackend } from "../../../store/backend/index.js";
+import { type StartRefused, type StartupFlags, WAL_DIRECTORY } from "../../../store/etcd/decision/index.js";
+import type { GuardDeps, MessageContext } from "../../../store/etcd/guard/index.js";
+import { deriveTimeouts } from "../../../store/etcd/member/index.js";
+import { beginLoad, MVCC_FROM, MVCC_TO } from "../../../store/mvcc/index.js";
+import { openWal } from "../../../store/wal/index.js";
+import { createHostRecords } from "./host-records.js";
+import { clusterIdOf, listBootstrapMembers, memberIdOf } from "./ids.js";
+import type { LaunchMode } from "./launch-mode.js";
+import { enclosingClusterDir, type MasterStartContext, suggestFixForMaster } from "./start-context.js";
+
+// The start guard checks a member's data directory against its configuration and its peers before the member may serve,
+// so that lost data or another cluster's data cannot cause a split brain. The guard does no I/O itself, so that it can
+// run in simulation. This module builds its production dependencies: disk, network and error messages.
+
+export interface GuardOptions extends Pick<GuardDeps, "fatal" | "removed"> {
+  readonly initialState: "new" | "existing";
+  readonly start: LaunchMode;
+  readonly forceNewCluster?: boolean;
+}
+
+export interface GuardHost extends Pick<Host, "clock" | "disk" | "log"> {
+  readonly security: PeerSecurity | undefined;
+}
+
+/** Builds the start guard's dependencies for a real machine. */
+export function buildGuardDependencies(context: MasterStartContext, options: GuardOptions, host: GuardHost): GuardDeps {
+  const { cluster, dataDir } = context;
+  const { disk, log, security } = host;
+  return {
+    host,
+    flags: buildGuardFlags(context, options),
+    times: deriveTimeouts(cluster.store),
+    peerRequests: {
+      request: (url, call) => callPeerPort(url, { ...call, security }),
+      fetchEtcdVersion: (url, timeoutMs) => probeEtcdVersion(url, { security, timeoutMs }),
+    },
+    machine: createHostRecords(context),
+    messageContext: buildGuardMessages(context),
+    // The guard uses these dependencies to inspect the member's WAL and backend without starting the member.
+    createScanDeps: ({ id, clusterId, members: seeds, isInitialMember }) => ({
+      host,
+      // `isInitialMember` is true for a member of the initial bootstrap, as opposed to one that joined later.
+      config: { ...cluster.store, id, clusterId, seeds, initialMembers: isInitialMember ? seeds : [], forceNewCluster: false },
+      walDirectory: WAL_DIRECTORY,
+      openWal,
+      openBackend: () => openLevelBackend({ log, disk, directory: "backend", nativeDirectory: join(dataDir, "backend") }),
+      discardBackend: () => Promise.reject(new Error("the backend must not be discarded during inspection")),
+      beginLoad,
+      mvccRange: { from: MVCC_FROM, to: MVCC_TO },
+    }),
+    fatal: options.fatal,
+    removed: options.removed,
+  };
+}
+
+function buildGuardFlags(context: MasterStartContext, { initialState, start, forceNewCluster = false }: GuardOptions): StartupFlags {
+  // These are the members of the initial bootstrap, as in etcd's --initial-cluster.
+  const members = listBootstrapMembers(context.cluster);
+  const peerUrls = context.spec.advertisePeerUrls;
+  return {
+    id: memberIdOf(peerUrls, context.cluster.store.token),
+    clusterId: clusterIdOf(members.map((m) => m.id)),
+    members,
+    peerUrls,
+    initialState,
+    identityFromData: start.identityFromData,
+    forceNewCluster,
+    // Reject a leftover --force-new-cluster flag that an earlier startup has already applied.
+    rejectsRepeatedForce: enclosingClusterDir(context) !== undefined,
+  };
+}
+
+/** Returns the names and the suggested commands that the guard uses in its error messages. */
+function buildGuardMessages(context: MasterStartContext): MessageContext {
+  const { spec, dataDir } = context;
+  return {
+    name: spec.name,
+    dataDir,
+    pathOf: (file) => shellQuote(join(dataDir, file)),
+    rejoinFix: suggestFixForMaster("memberLost", context),
+    forceFix: suggestFixForMaster("majorityLost", context),
+    ranBefore: () => missingDataError(context),
+  };
+}
+
+/**
+ * Builds the error for a member that has run before but has no data now. `trimast etcd` and the library API know only
+ * the member's own directory, so in those cases the cluster spec is read from the parent directory.
+ */
+function missingDataError({ dataDir, clusterDir, cluster, advice }: MasterStartContext): StartRefused {
+  const parent = dirname(resolve(dataDir));
+  const enclosingSpec = clusterDir === undefined ? readClusterFile(parent)?.spec : undefined;
+  return lostDataError(parent, enclosingSpec ?? cluster, basename(resolve(dataDir)), advice?.config);
+}

@@ -1,0 +1,37 @@
+import { utf8, utf8Text } from "../../../lib/base/index.js";
+import type { Disk } from "../../../lib/host/index.js";
+import type { ReplacedMarker } from "../decision/index.js";
+import type { GuardDeps } from "./dependencies.js";
+
+// --force-new-cluster and `trimast recover` create a new cluster that replaces the old one. A member of the old cluster
+// must remember this even while the new one is unreachable, so it writes a marker file named after the new cluster's
+// ID. `replaced-<id>` prevents the member from starting, and `overruled-<id>` lets it run anyway.
+
+const MARKER_PATTERNS = { replaced: /^replaced-([0-9a-f]{1,16})$/, overruled: /^overruled-([0-9a-f]{1,16})$/ } as const;
+type MarkerKind = keyof typeof MARKER_PATTERNS;
+
+export const findMarkedIds = (fileNames: readonly string[], kind: MarkerKind): readonly string[] =>
+  fileNames.flatMap((name) => MARKER_PATTERNS[kind].exec(name)?.[1] ?? []);
+
+/** Reads the `replaced-` markers that are not overruled. Each file has the reason on its first line, followed by the peers' URLs. */
+export function readReplacedMarkers(disk: Disk, fileNames: readonly string[]): Promise<readonly ReplacedMarker[]> {
+  const overruled = findMarkedIds(fileNames, "overruled");
+  const read = async (id: string): Promise<ReplacedMarker> => {
+    const [reason = "", ...lines] = utf8Text((await disk.readFile(`replaced-${id}`)) ?? new Uint8Array()).split("\n");
+    return { id, what: reason, urls: lines.filter((line) => URL.canParse(line)) };
+  };
+  return Promise.all(findMarkedIds(fileNames, "replaced").flatMap((id) => (overruled.includes(id) ? [] : [read(id)])));
+}
+
+/** Never rejects, because a full disk must not change the decision. */
+export async function writeMarker(
+  { disk, log }: GuardDeps["host"],
+  name: `${MarkerKind}-${string}`,
+  lines: readonly string[],
+): Promise<void> {
+  try {
+    await disk.replaceFile(name, utf8(`${lines.join("\n")}\n`));
+  } catch (error) {
+    log.error("cannot record the decision about another cluster: the next start decides again", { file: name, why: String(error) });
+  }
+}

@@ -1,0 +1,202 @@
+import { hexId, type MemberId } from "../../../lib/base/index.js";
+import type { Member } from "../api/index.js";
+import {
+  collectMemberLists,
+  collectPeerUrls,
+  type DisconnectedVotersInput,
+  decideOnDisconnectedVoters,
+  formatPeerNames,
+  hasStarted,
+  includesMember,
+  isRemovalProven,
+  NO_REPLIES,
+  type PeerMemberList,
+  queriesForUrls,
+  StartRefused,
+} from "../decision/index.js";
+import type { StoreMember } from "../member/index.js";
+import type { GuardDepsWithIdentity } from "./dependencies.js";
+import type { PeerQueryClient } from "./peer-client.js";
+import type { ReplacementDetector } from "./replacement-detector.js";
+import type { StoppableTimers } from "./stoppable-timers.js";
+
+/** How long unresponsive peers may delay a start. Later checks wait longer. */
+const START_CHECK_TIMEOUT_MS = 2_000;
+const FIRST_DIALS_POLL_MS = 10;
+const CHECK_EVERY_MS = 2_000;
+const REMOVAL_CHECK_EVERY_MS = 1_000;
+/** A member whose removal a peer has reported stops after this many checks in a row without a leader. One election takes fewer. */
+const LEADERLESS_CHECKS_MAX = 5;
+
+export interface PeerMonitorDeps {
+  readonly member: StoreMember;
+  readonly replacementDetector: ReplacementDetector;
+  readonly peerClient: PeerQueryClient;
+  readonly timers: StoppableTimers;
+}
+
+/**
+ * Finds out why voters are not connected to this member, at startup and then periodically. They may belong to another
+ * cluster now, or may have removed this member. In both cases this member may have to stop. In messages, a "master" is a
+ * control-plane process, which contains one store member.
+ */
+export class PeerMonitor {
+  readonly #guardDeps: GuardDepsWithIdentity;
+  readonly #deps: PeerMonitorDeps;
+  /** Addresses and cluster IDs that have already been logged. */
+  readonly #loggedPeers = new Set<string>();
+  /** The peers that appeared to come from a second bootstrap of this cluster at the previous check. */
+  #suspects: readonly MemberId[] = [];
+
+  constructor(guardDeps: GuardDepsWithIdentity, deps: PeerMonitorDeps) {
+    this.#guardDeps = guardDeps;
+    this.#deps = deps;
+  }
+
+  /** Runs before clients are served. Rejects with StartRefused. */
+  async checkAtStart(): Promise<void> {
+    const { member, timers } = this.#deps;
+    const deadlineMs = member.nowMs() + START_CHECK_TIMEOUT_MS;
+    // Wait for the first handshakes, in which peers report a --force-new-cluster or this member's removal.
+    const isDialling = (): boolean => member.peers.views().some(({ state, dials }) => state === "dialling" && dials === 1);
+    while (isDialling() && member.nowMs() < deadlineMs) await timers.wait(FIRST_DIALS_POLL_MS);
+    await this.#check({ isStarting: true, listMs: Math.max(deadlineMs - member.nowMs(), FIRST_DIALS_POLL_MS) });
+  }
+
+  /** Resolves when the member has stopped. Rejects with StartRefused. */
+  async keepChecking(): Promise<void> {
+    for (;;) {
+      await this.#deps.timers.wait(CHECK_EVERY_MS);
+      if (this.#deps.member.stopped) return;
+      this.#reportSecondBootstrap();
+      await this.#check({ isStarting: false });
+    }
+  }
+
+  /**
+   * Called after a peer has reported this member's removal. Resolves when the member should stop, with true if the
+   * removal is proven. A removal by --force-new-cluster is left to `ReplacementDetector`.
+   */
+  async awaitRemoval(): Promise<boolean> {
+    const { member, replacementDetector, timers } = this.#deps;
+    const { host, messageContext } = this.#guardDeps;
+    let isReported = false;
+    for (let leaderlessChecks = 0; leaderlessChecks < LEADERLESS_CHECKS_MAX; await timers.wait(REMOVAL_CHECK_EVERY_MS)) {
+      if (member.stopped) return false;
+      const isForced = replacementDetector.detectForceNewCluster();
+      if (member.state.members.wasRemoved(member.id) || isRemovalProven(this.#collectRemovalReports())) return true;
+      if (isForced) continue;
+      leaderlessChecks = member.status.leader === 0n ? leaderlessChecks + 1 : 0;
+      if (leaderlessChecks > 0 || isReported) continue;
+      isReported = true;
+      host.log.error("a peer has removed this member, but the other members have not: the cluster may be split, keep this data directory", {
+        fix: "stop the master that was started with --force-new-cluster, and add it to this cluster again",
+      });
+    }
+    const why = `a peer has removed ${messageContext.name}, and there is no leader`;
+    host.log.warn(`stopping: ${why}. No majority confirms the removal, so the next start checks again`, {});
+    return false;
+  }
+
+  #voters(): readonly Member[] {
+    return this.#deps.member.state.members.list().filter(({ isLearner }) => !isLearner);
+  }
+
+  #collectRemovalReports(): Pick<DisconnectedVotersInput, "voters" | "removedBy"> {
+    const voters = this.#voters();
+    const views = this.#deps.member.peers.views();
+    return { voters, removedBy: voters.flatMap(({ id }) => (views.some((view) => view.id === id && view.saysRemoved) ? [id] : [])) };
+  }
+
+  async #check({ isStarting, listMs: listTimeoutMs }: { readonly isStarting: boolean; readonly listMs?: number }): Promise<void> {
+    const { member, replacementDetector, peerClient } = this.#deps;
+    const { identity } = this.#guardDeps;
+    const connected = new Set(member.peers.views().flatMap((view) => (view.up ? [view.id] : [])));
+    const disconnected = this.#voters().filter(({ id }) => id !== member.id && !connected.has(id));
+    let replies = await peerClient.queryAll(NO_REPLIES, queriesForUrls(collectPeerUrls(disconnected), "members"), listTimeoutMs);
+    // Old members that come back after --force-new-cluster or a recovery may form a majority, and must not continue as a second cluster.
+    replacementDetector.detectForceNewCluster();
+    const lists = collectMemberLists(replies, "members", disconnected);
+    const listsWithoutSelf = lists.filter((list) => list.clusterId !== identity.clusterId || !includesMember(list, identity.id));
+    await Promise.all(listsWithoutSelf.map((list) => replacementDetector.exchangeStatus(list)));
+    for (;;) {
+      // One handshake reports both the --force-new-cluster and the removal, and it can arrive during any await, so read the two together.
+      const [isForceKnown, removal] = [replacementDetector.detectForceNewCluster(), this.#collectRemovalReports()];
+      await replacementDetector.waitForDecisions();
+      const hasNoUniqueData = member.denials.hasNoClientWrites || this.#isFreshlyRestored();
+      const decision = decideOnDisconnectedVoters({
+        ...removal,
+        identity,
+        hasNoUniqueData,
+        isStarting: isStarting && !isForceKnown,
+        replies,
+      });
+      // "goOn" means that the member keeps running, and "ask" that more replies from peers are needed. Any other decision
+      // stops the member.
+      if (decision.kind === "goOn") return this.#logPeersOfOtherClusters(decision.foreign);
+      if (decision.kind === "ask") {
+        replies = await peerClient.queryAll(replies, decision.queries);
+        continue;
+      }
+      this.#guardDeps.onRule?.(decision.rule);
+      throw decision.rule === "leftBehind"
+        ? this.#removedByPeersError(decision.by)
+        : this.#otherClusterError(decision.foreign, decision.working);
+    }
+  }
+
+  #isFreshlyRestored(): boolean {
+    const { identity } = this.#guardDeps;
+    return identity.isRestored && !hasStarted(this.#deps.member.state.members.get(identity.id));
+  }
+
+  #removedByPeersError(removingPeers: readonly PeerMemberList[]): StartRefused {
+    const { name, rejoinFix } = this.#guardDeps.messageContext;
+    return new StartRefused({
+      reason: "otherCluster",
+      what: `${formatPeerNames(removingPeers)} went on without ${name}: it was removed, or --force-new-cluster was used there`,
+      fix: `${rejoinFix}. If the force was a mistake, stop ${formatPeerNames(removingPeers)} and start this master again`,
+    });
+  }
+
+  #otherClusterError(foreign: readonly PeerMemberList[], peerWithLeader: PeerMemberList): StartRefused {
+    const { identity, messageContext } = this.#guardDeps;
+    const clusters = `${formatPeerNames(foreign)}: cluster ${hexId(peerWithLeader.clusterId)}; ${messageContext.dataDir}: cluster ${hexId(identity.clusterId)}`;
+    if (this.#isFreshlyRestored()) {
+      const what = `this master was restored, and the others run another cluster (${clusters})`;
+      const fix = `stop them and restore the same backup there, with the same flags; or, to keep their data instead: ${messageContext.rejoinFix}`;
+      return new StartRefused({ reason: "otherCluster", what, fix });
+    }
+    const what = `this master's data is from before a restore, or it bootstrapped a separate cluster by mistake (${clusters})`;
+    return new StartRefused({ reason: "otherCluster", what, fix: messageContext.rejoinFix });
+  }
+
+  #logPeersOfOtherClusters(foreign: readonly PeerMemberList[]): void {
+    const { identity, flags, messageContext, host } = this.#guardDeps;
+    for (const { name, url, clusterId, members } of foreign) {
+      const key = `${url} ${clusterId}`;
+      if (this.#loggedPeers.has(key)) continue;
+      this.#loggedPeers.add(key);
+      const listsThisMember = members.some((m) => m.peerUrls.some((peerUrl) => flags.peerUrls.includes(peerUrl)) && hasStarted(m));
+      const isOtherClusterOlder = !identity.isRestored && !listsThisMember && members.some(hasStarted);
+      const fix = isOtherClusterOlder
+        ? `if that cluster is the right one, ${messageContext.dataDir} holds a second one, or data from before a restore. Stop this master, then: ${messageContext.rejoinFix}`
+        : "if that peer has data from before a restore, or bootstrapped a cluster by mistake, stop it and add it to this cluster again";
+      const clusters = { "its-cluster": hexId(clusterId), "our-cluster": hexId(identity.clusterId) };
+      host.log.error("a peer belongs to another cluster", { peer: name, url, ...clusters, fix });
+    }
+  }
+
+  /**
+   * Reports peers that come from a second bootstrap with the same cluster ID. A peer with a wiped or stale directory
+   * stops as soon as its handshake is rejected, so only a peer that is rejected at two consecutive checks is reported.
+   */
+  #reportSecondBootstrap(): void {
+    const { member, replacementDetector } = this.#deps;
+    const denied = member.peers.views().flatMap(({ id, isDenied }) => (isDenied ? [id] : []));
+    const suspects = [...new Set([...denied, ...member.denials.peersFromOtherBootstrap])];
+    for (const id of suspects.filter((suspectId) => this.#suspects.includes(suspectId)))
+      replacementDetector.report({ kind: "founding", at: member.state.members.get(id)?.name || hexId(id) });
+    this.#suspects = suspects;
+  }
+}

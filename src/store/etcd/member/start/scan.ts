@@ -1,0 +1,165 @@
+import { hexId, type Index, index, type MemberId, utf8Text } from "../../../../lib/base/index.js";
+import type { Disk } from "../../../../lib/host/index.js";
+import { UNKNOWN_INDEX } from "../../../raft/index.js";
+import { readIdentity, salvageWal } from "../../../wal/index.js";
+import { type Wal, WalCorrupt, type WalIdentity, type WalOptions } from "../../../wal/types.js";
+import type { State } from "../applier.js";
+import { hasForceTakenEffect } from "../membership/force.js";
+import { type LineageCopies, readLineage } from "../membership/lineage.js";
+import { ClusterMembers } from "../membership/membership.js";
+import type { MemberConfig, MemberDeps } from "../options.js";
+import { isCorruptionError, StateStore } from "../state-store.js";
+import { readHardStateRecord, type StoredCopies } from "./hard-state-file.js";
+import { readInitialMembers } from "./initial-members.js";
+import { type LoadDeps, loadState, type StateHooks } from "./load.js";
+import { WrongDirectory } from "./refusals.js";
+import type { DiskContents, StateOnDisk, WalOnDisk } from "./startup-plan.js";
+
+// Reads a member's data directory without repairing anything, so that its startup can be planned. It reads the WAL, the
+// applied state, the hard state record (term and vote), the initial members and the history of --force-new-cluster (the
+// lineage).
+
+export interface ScanDeps extends LoadDeps, Pick<MemberDeps, "walDirectory" | "openWal" | "openBackend" | "discardBackend"> {
+  readonly host: Pick<MemberDeps["host"], "disk" | "log">;
+  readonly config: LoadDeps["config"] & Pick<MemberConfig, "id" | "clusterId" | "initialMembers" | "seeds" | "forceNewCluster">;
+}
+
+/** The contents of a data directory. The caller must close `wal` and `store`. */
+export interface MemberScan {
+  readonly onDisk: DiskContents;
+  readonly hardStateCopies: StoredCopies;
+  /** The open WAL, if it is intact. Nothing has been written to it. */
+  readonly wal: Wal | undefined;
+  readonly store: StateStore;
+  /** The loaded state, if it is intact. */
+  readonly state: State | undefined;
+  readonly initialMembers: ClusterMembers | undefined;
+  readonly lineage: LineageCopies;
+  readonly wasForceNewClusterApplied: boolean;
+}
+
+export interface ScanOptions {
+  readonly hooks: StateHooks;
+  readonly onSegment?: WalOptions["onSegment"];
+}
+
+/** Returns the IDs of the member that a directory belongs to, or undefined if no file in it has them. */
+export async function readMemberIdentity(disk: Disk, walDirectory: string): Promise<WalIdentity | undefined> {
+  const { record } = await readHardStateRecord(disk);
+  return typeof record === "string" ? readIdentity(disk, walDirectory) : record.identity;
+}
+
+/** Reads the hard state record, the WAL and the state. I/O errors are thrown, whereas corruption is reported in the result. */
+export async function scanMemberStorage(deps: ScanDeps, options: ScanOptions): Promise<MemberScan> {
+  const { host, config, walDirectory } = deps;
+  const hardStateCopies = await readHardStateRecord(host.disk);
+  if (typeof hardStateCopies.record !== "string") checkIdentity(config, hardStateCopies.record.identity);
+  const storedInitialMembers = await readInitialMembers(host.disk, walDirectory);
+  const legacyRebuildIndex = await readLegacyRebuildMarker(host.disk, walDirectory);
+  const [lineage, wasForceNewClusterApplied] = await Promise.all([readLineage(host.disk), hasForceTakenEffect(host.disk)]);
+  const { log, wal } = await retryOnceIfDamaged(
+    () => readLog(deps, options),
+    ({ log }) => log.kind === "damaged",
+  );
+  const { finding, store, state } = await retryOnceIfDamaged(
+    () => readState(deps, options.hooks),
+    ({ finding }) => finding.kind === "damaged",
+  );
+  const configured = config.initialMembers.length > 0 ? new ClusterMembers(config.clusterId, config.initialMembers) : undefined;
+  const initialMembers = storedInitialMembers?.clusterId === config.clusterId ? storedInitialMembers : configured;
+  const initialMembersSource = initialMembers === storedInitialMembers ? "stored" : "configured";
+  const onDisk: DiskContents = {
+    hardStateRecord: hardStateCopies.record,
+    log,
+    state: finding,
+    initialMembersSource: initialMembers === undefined ? "unknown" : initialMembersSource,
+    legacyRebuildIndex,
+    hasConfiguredPeers: config.seeds.some((m) => m.id !== config.id),
+    isLineageDamaged: lineage.lineage === "damaged",
+    isForced: config.forceNewCluster && !wasForceNewClusterApplied,
+  };
+  return { onDisk, hardStateCopies, wal, store, state, initialMembers, lineage, wasForceNewClusterApplied };
+}
+
+/** Reads a second time after damage, because a checksum may also fail from a transient error between disk and memory. */
+async function retryOnceIfDamaged<T>(read: () => Promise<T>, isDamaged: (result: T) => boolean): Promise<T> {
+  const first = await read();
+  return isDamaged(first) ? read() : first;
+}
+
+function checkIdentity(config: ScanDeps["config"], owner: Partial<WalIdentity> & Pick<WalIdentity, "clusterId">): void {
+  const fix = "use another data directory, or the configuration it was made with";
+  if (owner.clusterId !== config.clusterId) {
+    throw new WrongDirectory(`the data directory belongs to cluster ${hexId(owner.clusterId)}, not ${hexId(config.clusterId)}: ${fix}`);
+  }
+  if (owner.memberId !== undefined && owner.memberId !== config.id) {
+    throw new WrongDirectory(`the data directory belongs to member ${hexId(owner.memberId)}, not ${hexId(config.id)}: ${fix}`);
+  }
+}
+
+async function readLog(deps: ScanDeps, { onSegment }: ScanOptions): Promise<{ readonly log: WalOnDisk; readonly wal?: Wal }> {
+  const { host, config, walDirectory: directory } = deps;
+  try {
+    const opened = await deps.openWal({ disk: host.disk, directory, log: host.log, deferRepair: true, onSegment });
+    if (opened === "absent") return { log: { kind: "absent" } };
+    const { wal, contents } = opened;
+    const { start, entries, hardState, isTailInDoubt = false } = contents;
+    checkIdentity(config, contents.identity);
+    const runs = [{ before: start, entries, hardState }];
+    return { wal, log: { kind: "sound", start, runs, isEndKnown: true, isTailInDoubt, position: wal.position() } };
+  } catch (error) {
+    if (!(error instanceof WalCorrupt)) throw error;
+    await checkOwnerOfDamagedLog(deps);
+    const salvaged = await salvageWal({ disk: host.disk, directory }, { clusterId: config.clusterId, memberId: config.id });
+    return { log: { kind: "damaged", why: `the log is damaged: ${error.message}`, ...salvaged } };
+  }
+}
+
+async function checkOwnerOfDamagedLog({ host, config, walDirectory }: ScanDeps): Promise<void> {
+  try {
+    const owner = await readIdentity(host.disk, walDirectory);
+    if (owner !== undefined) checkIdentity(config, owner);
+  } catch (error) {
+    // No header can be read. Batches are checksummed with their owner's ids, so those of another member will not be salvaged.
+    if (!(error instanceof WalCorrupt)) throw error;
+  }
+}
+
+interface StateReadResult {
+  readonly finding: StateOnDisk;
+  readonly store: StateStore;
+  readonly state?: State;
+}
+
+async function readState(deps: ScanDeps, hooks: StateHooks): Promise<StateReadResult> {
+  let store: StateStore | undefined;
+  try {
+    store = new StateStore(deps, await deps.openBackend());
+    const meta = store.checkpointed;
+    if (meta === undefined) return { finding: { kind: "empty" }, store };
+    const members = ClusterMembers.decode(meta.state);
+    checkIdentity(deps.config, members);
+    const checkpoint = { index: meta.appliedIndex, term: meta.appliedTerm };
+    const state = await loadState(deps, { store, hooks, members, applied: checkpoint });
+    return { finding: { kind: "sound", checkpoint, hasPeers: hasOtherVoters(members, deps.config.id) }, store, state };
+  } catch (error) {
+    // Close the store, or this process could not open the directory again.
+    await store?.close();
+    if (!isCorruptionError(error)) throw error;
+    return { finding: { kind: "damaged", why: `the stored state is damaged: ${error.message}` }, store: StateStore.damaged(deps) };
+  }
+}
+
+export const hasOtherVoters = (members: ClusterMembers, self: MemberId): boolean =>
+  members.list().some((m) => m.id !== self && !m.isLearner);
+
+/** Versions before 0.4.0 wrote this file while they rebuilt a member. It holds the index that the rebuild had to reach. */
+export const legacyRebuildMarkerPath = (walDirectory: string): string => `${walDirectory}/rebuilding`;
+
+async function readLegacyRebuildMarker(disk: Disk, walDirectory: string): Promise<Index | undefined> {
+  const bytes = await disk.readFile(legacyRebuildMarkerPath(walDirectory));
+  if (bytes === undefined) return undefined;
+  // The marker still counts if it is unreadable, or if a second rebuild lowered it to 0.
+  const value = Number(utf8Text(bytes));
+  return Number.isSafeInteger(value) && value > 0 ? index(value) : UNKNOWN_INDEX;
+}

@@ -1,0 +1,261 @@
+import { type Index, index, memberId, NO_MEMBER, term } from "../../../../lib/base/index.js";
+import { raiseFloor, reaches, UNKNOWN_INDEX } from "../../../raft/index.js";
+import type { Entry, Floor, HardState, LogPosition } from "../../../raft/types.js";
+import type { SalvagedWal, WalPosition, WalRun } from "../../../wal/types.js";
+import type { HardStateRecord } from "./hard-state-file.js";
+
+// Pure functions that plan a member's startup from the contents of its disk: the WAL, the applied state, and the hard state
+// record. That record is a separate file with the term, the vote and the WAL's last known end, so that a truncated WAL can
+// be detected. Its files are named `promise.*`, and messages call it the promise record.
+
+/**
+ * A cluster is bootstrapped as if from a snapshot at index 1 that contains its members. A member that joins later does
+ * not have that snapshot, so it gets the membership in a snapshot from the leader.
+ */
+export const BOOTSTRAP_SNAPSHOT: LogPosition = { index: index(1), term: term(1) };
+export const EMPTY_LOG_POSITION: LogPosition = { index: index(0), term: term(0) };
+
+export type WalOnDisk =
+  | { readonly kind: "absent" }
+  /** An intact WAL is one contiguous run of entries. A damaged one may consist of several runs. */
+  | ({ readonly kind: "sound"; readonly isTailInDoubt: boolean } & SalvagedWal)
+  | ({ readonly kind: "damaged"; readonly why: string } & SalvagedWal);
+
+export type StateOnDisk =
+  /** There is no checkpoint. */
+  | { readonly kind: "empty" }
+  | { readonly kind: "damaged"; readonly why: string }
+  | { readonly kind: "sound"; readonly checkpoint: LogPosition; readonly hasPeers: boolean };
+
+export interface DiskContents {
+  readonly hardStateRecord: HardStateRecord | "absent" | "damaged";
+  readonly log: WalOnDisk;
+  readonly state: StateOnDisk;
+  /** The source of the cluster's initial members. "configured" means that the configured members' IDs yield the cluster's ID. */
+  readonly initialMembersSource: "stored" | "configured" | "unknown";
+  /** If a version before 0.4.0 left a rebuild unfinished, this is the index that the rebuild had to reach. */
+  readonly legacyRebuildIndex: Index | undefined;
+  readonly hasConfiguredPeers: boolean;
+  /** Both copies of the lineage, the history of --force-new-cluster, are damaged. */
+  readonly isLineageDamaged?: boolean;
+  /** True if --force-new-cluster applies to this startup. */
+  readonly isForced: boolean;
+}
+
+/** The reasons why a member must not start from its data directory. */
+export type Refusal =
+  /** Term and vote are unknown, so this member could vote twice in one term. */
+  | "votesUnknown"
+  /** The directory is a stale copy: a peer has seen this member run with newer data. */
+  | "oldCopy"
+  /** --force-new-cluster was used at some point, and this member cannot determine which generation of the cluster it belongs to. */
+  | "lineageUnknown"
+  /** The log is missing but may come back, for example if its disk is not mounted yet. */
+  | "logAbsent"
+  /** Entries that may have been acknowledged are missing, and no other member has them. */
+  | "onlyLogLost"
+  /** The state is damaged, and neither the log nor another member can replace it. */
+  | "onlyStateLost";
+
+export interface ResumePlan {
+  readonly kind: "resume";
+  /** Whether to "load" the checkpoint, "replay" the log from the beginning, or wait for a "snapshot". */
+  readonly state: "load" | "replay" | "snapshot";
+  /** "keep" the files, "reset" them because the state is ahead, or "rewrite" them from what is readable. */
+  readonly log: "keep" | "reset" | "rewrite";
+  /** The position of the state, or the log's start if there is no state. */
+  readonly base: LogPosition;
+  /** The entries after `base`. */
+  readonly entries: readonly Entry[];
+  readonly hardState: HardState;
+  /** Set if the member may have lost acknowledged entries: the log position that it must regain before it votes normally. */
+  readonly floor: Floor | undefined;
+  readonly hasPeers: boolean;
+  /** Describes the damage to the stored state, if there is any. */
+  readonly stateDamage: string | undefined;
+  /** Describes the damage to the log, if there is any. */
+  readonly logDamage: string | undefined;
+}
+
+export type StartupPlan =
+  | { readonly kind: "bootstrap" }
+  | { readonly kind: "refuse"; readonly refusal: Refusal; readonly why: string }
+  | ResumePlan;
+
+export function planStartup(onDisk: DiskContents): StartupPlan {
+  const { hardStateRecord, log, isForced } = onDisk;
+  if (hardStateRecord === "absent" && log.kind === "absent" && onDisk.state.kind === "empty") return { kind: "bootstrap" };
+  const state = markDamagedIfGap(onDisk.state, log);
+  const base = state.kind === "sound" ? state.checkpoint : ((log.kind === "absent" ? undefined : log.start) ?? EMPTY_LOG_POSITION);
+  const hasPeers = peersExist(onDisk, state);
+  const end = determineLogEnd(onDisk, base);
+  const usableRun = findUsableRun(onDisk, base, end);
+  const hardState = recoverHardState(onDisk, base, usableRun);
+  const last = usableRun?.entries.at(-1) ?? base;
+  const floor = computeFloor(onDisk, { end, last, hardState, hasPeers });
+  const stateDamage = state.kind === "damaged" ? state.why : undefined;
+  const logDamage = log.kind === "damaged" ? log.why : end.why;
+  const source = chooseStateSource(onDisk, state, { base, hasPeers });
+  const refuse = (refusal: Refusal, why: string): StartupPlan => ({ kind: "refuse", refusal, why });
+
+  if (source === undefined) return refuse("onlyStateLost", stateDamage ?? "the stored state is missing");
+  if (!isForced) {
+    if (typeof hardStateRecord !== "string" && hardStateRecord.isRetired)
+      return refuse("oldCopy", "another member has seen a later start of this directory");
+    if (onDisk.isLineageDamaged) return refuse("lineageUnknown", "both copies of the cluster's lineage are damaged");
+    if (hasPeers && hardStateRecord === "damaged") return refuse("votesUnknown", "both copies of the promise record are damaged");
+    if (hasPeers && !areVotesKnown(onDisk, base, end)) return refuse("votesUnknown", logDamage ?? "the log is missing");
+    if (!hasPeers && floor?.isProven) return refuse("onlyLogLost", logDamage ?? "an earlier start found entries missing");
+  }
+  const soundLogAction = usableRun === undefined ? "reset" : "keep";
+  const logAction = log.kind === "sound" ? soundLogAction : "rewrite";
+  const entries = usableRun?.entries ?? [];
+  return { kind: "resume", state: source, log: logAction, base, entries, hardState, floor, hasPeers, stateDamage, logDamage };
+}
+
+const isSamePosition = (a: LogPosition | undefined, b: LogPosition): boolean => a?.index === b.index && a.term === b.term;
+const intactRecord = ({ hardStateRecord }: DiskContents): HardStateRecord | undefined =>
+  typeof hardStateRecord === "string" ? undefined : hardStateRecord;
+
+/** After damage to its own journal, LevelDB silently falls back to an older checkpoint. The entries in between may be gone. */
+function markDamagedIfGap(state: StateOnDisk, log: WalOnDisk): StateOnDisk {
+  const start = log.kind === "absent" ? undefined : log.start;
+  if (state.kind !== "sound" || start === undefined || state.checkpoint.index >= start.index) return state;
+  return { kind: "damaged", why: `the stored state ends at index ${state.checkpoint.index}, and the log begins after ${start.index}` };
+}
+
+/** Whether the cluster has other voters. The flags may be out of date, so they are the last resort. */
+function peersExist(onDisk: DiskContents, state: StateOnDisk): boolean {
+  return state.kind === "sound" ? state.hasPeers : (intactRecord(onDisk)?.hasPeers ?? onDisk.hasConfiguredPeers);
+}
+
+function chooseStateSource(
+  { initialMembersSource, log, isForced }: DiskContents,
+  state: StateOnDisk,
+  { base, hasPeers }: { readonly base: LogPosition; readonly hasPeers: boolean },
+): ResumePlan["state"] | undefined {
+  if (state.kind === "sound") return "load";
+  const canFetch = hasPeers && !isForced;
+  // Older clusters applied their first entries under the settings of that time. A snapshot reflects those, but a replay may not.
+  const prefersSnapshot = canFetch && initialMembersSource !== "stored" && state.kind === "damaged";
+  if (isSamePosition(base, BOOTSTRAP_SNAPSHOT) && initialMembersSource !== "unknown" && !prefersSnapshot) return "replay";
+  // A joining member starts with an empty log, regardless of which peers its flags list.
+  const isJoining = log.kind === "sound" && base.index === 0 && state.kind === "empty" && !isForced;
+  return canFetch || isJoining ? "snapshot" : undefined;
+}
+
+interface LogEnd {
+  /** The last entry that the log ever had, if that is known. */
+  readonly lastEntry: LogPosition | undefined;
+  /** True if the files end where they should. */
+  readonly isIntact: boolean;
+  /** True if one more batch may have been acknowledged. */
+  readonly isInDoubt: boolean;
+  /** The evidence that the files are shorter than they were. */
+  readonly why: string | undefined;
+}
+
+function determineLogEnd(onDisk: DiskContents, base: LogPosition): LogEnd {
+  const { log } = onDisk;
+  const hardStateRecord = intactRecord(onDisk);
+  // `cleanEnd` is the last entry at a clean shutdown. Older versions do not update it, so ignore it if the log or the
+  // state has advanced since.
+  const isRecordStale =
+    (log.kind !== "absent" && log.position.batch > (hardStateRecord?.position.batch ?? 0)) ||
+    base.index > (hardStateRecord?.cleanEnd?.index ?? 0);
+  const cleanEnd = isRecordStale ? undefined : hardStateRecord?.cleanEnd;
+  if (log.kind === "absent") return { lastEntry: cleanEnd, isIntact: false, isInDoubt: false, why: "the log is missing" };
+  const lastRun = log.runs.at(-1);
+  const last = log.isEndKnown ? (lastRun?.entries.at(-1) ?? lastRun?.before) : undefined;
+  // An installed snapshot supersedes the log's contents.
+  const isInstalling =
+    onDisk.state.kind === "sound" && isSamePosition(hardStateRecord?.installing, base) && !log.runs.some((run) => entriesAfter(run, base));
+  const why =
+    describeTruncation(log.position, hardStateRecord?.position) ?? (isInstalling ? undefined : describeLogBehindState(last, base));
+  if (last === undefined || why !== undefined) return { lastEntry: cleanEnd, isIntact: false, isInDoubt: false, why };
+  const isInDoubt = log.kind === "sound" && log.isTailInDoubt && cleanEnd === undefined;
+  const isReplaced = isInstalling && log.kind === "sound";
+  const lastEntry = isReplaced ? base : { term: last.term, index: last.index };
+  return { lastEntry, isIntact: true, isInDoubt, why: isInDoubt ? "the last batch of the log is incomplete" : undefined };
+}
+
+function describeTruncation(actual: WalPosition, recorded: WalPosition | undefined): string | undefined {
+  if (recorded === undefined) return undefined;
+  if (actual.segment < recorded.segment) return `the log ends with segment ${actual.segment}, and had reached segment ${recorded.segment}`;
+  return actual.batch < recorded.batch
+    ? `the log ends before batch ${actual.batch}, and had reached batch ${recorded.batch - 1}`
+    : undefined;
+}
+
+/** Only durable entries are applied, so a state that is ahead of the log proves a loss. */
+function describeLogBehindState(last: LogPosition | undefined, base: LogPosition): string | undefined {
+  if (last === undefined || last.index >= base.index) return undefined;
+  return `the log ends at index ${last.index}, and the stored state is at ${base.index}`;
+}
+
+/** Returns the run's entries after `base`, if the run contains that entry. The term must match too: the index alone may be another leader's. */
+function entriesAfter(run: WalRun, base: LogPosition): readonly Entry[] | undefined {
+  if (isSamePosition(run.before, base)) return run.entries;
+  const baseOffset = base.index - (run.entries[0]?.index ?? 0);
+  return isSamePosition(run.entries[baseOffset], base) ? run.entries.slice(baseOffset + 1) : undefined;
+}
+
+/** Returns the newest run of entries that continues from `base`. Every run is a valid log that this member once had. */
+function findUsableRun({ log }: DiskContents, base: LogPosition, end: LogEnd): Pick<WalRun, "entries" | "hardState"> | undefined {
+  if (log.kind === "absent") return undefined;
+  for (const run of log.runs.toReversed()) {
+    const [first] = run.entries;
+    // Entries of the last run were never replaced, so they follow the committed entry before them.
+    const isFinal = end.isIntact && run === log.runs.at(-1) && run.before === undefined && !isSamePosition(end.lastEntry, base);
+    const entries = isFinal && first?.index === base.index + 1 && first.term >= base.term ? run.entries : entriesAfter(run, base);
+    if (entries !== undefined) return { entries, hardState: run.hardState };
+  }
+  return undefined;
+}
+
+/** Term and vote are written to the record and to the log at the same time, so either may be the newer one. */
+function recoverHardState(
+  onDisk: DiskContents,
+  base: LogPosition,
+  usableRun: Pick<WalRun, "entries" | "hardState"> | undefined,
+): HardState {
+  const hardStateRecord = intactRecord(onDisk);
+  const walHardStates = onDisk.log.kind === "absent" ? [] : onDisk.log.runs.map((run) => run.hardState);
+  const hardStates = [...walHardStates, ...(hardStateRecord === undefined ? [] : [hardStateRecord])];
+  const newestTerm = Math.max(base.term, ...hardStates.map((each) => each.term));
+  const vote = hardStates.find((each) => each.term === newestTerm && each.vote !== NO_MEMBER)?.vote ?? NO_MEMBER;
+  const commit = Math.min(usableRun?.hardState.commit ?? 0, usableRun?.entries.at(-1)?.index ?? 0);
+  return { term: term(newestTerm), vote: memberId(vote), commit: index(Math.max(commit, base.index)) };
+}
+
+function areVotesKnown(onDisk: DiskContents, base: LogPosition, end: LogEnd): boolean {
+  const hardStateRecord = intactRecord(onDisk);
+  const { log } = onDisk;
+  if (end.isIntact || (hardStateRecord !== undefined && hardStateRecord.term >= base.term)) return true;
+  // The record is missing or stale because an older version ran last, so only the WAL has the votes. It must not be
+  // older than the state, as it can be after a crash during a snapshot installation.
+  return log.kind === "sound" && log.runs.every((run) => run.hardState.term >= base.term);
+}
+
+interface FloorFacts {
+  readonly end: LogEnd;
+  /** The last entry that is kept. */
+  readonly last: LogPosition;
+  readonly hardState: HardState;
+  readonly hasPeers: boolean;
+}
+
+/** Returns the highest log position that the member may have acknowledged but no longer has, or undefined if nothing is lost. */
+function computeFloor(onDisk: DiskContents, { end, last, hardState, hasPeers }: FloorFacts): Floor | undefined {
+  const unknownPosition = { term: hardState.term, index: UNKNOWN_INDEX };
+  const isRebuilding = hasPeers && (onDisk.legacyRebuildIndex ?? 0) > hardState.commit;
+  const losses = [
+    intactRecord(onDisk)?.floor,
+    { ...(end.lastEntry ?? unknownPosition), isProven: true },
+    end.isInDoubt ? { ...unknownPosition, isProven: false } : undefined,
+    isRebuilding ? { ...unknownPosition, isProven: true } : undefined,
+  ];
+  let floor: Floor | undefined;
+  for (const loss of losses) if (loss !== undefined && !reaches(last, loss)) floor = raiseFloor(floor, loss);
+  return floor;
+}

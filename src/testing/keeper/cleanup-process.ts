@@ -1,0 +1,85 @@
+import { join } from "node:path";
+import { bundled } from "../../cluster/processes/index.js";
+import { refOf } from "../../lib/host/process/index.js";
+import { type Child, startChild, waitForEnd } from "../../lib/host/programs/index.js";
+import { OperationError, type Report, type Warning } from "../../operations/base/index.js";
+import { CLUSTER_FOLDER, type CleanupEvent, type CleanupRequest, type ProcessToKill, type StartFailure } from "./messages.js";
+
+export interface CleanupOptions<Code> {
+  /** An "output" event is a line that was written to standard error while the cluster started. */
+  readonly report: Report<Warning | Extract<CleanupEvent<Code>, { readonly kind: "output" }>>;
+  readonly toError: (failure: StartFailure<Code>) => Error;
+}
+
+/**
+ * Starts and controls the cleanup process of `trimast run` and `trimast try`. It owns their temporary directory and
+ * cluster, and outlives this process just long enough to remove them, even after SIGKILL. Its code is in
+ * `cleanup-main.ts`, and is bundled as cleanup-process.js.
+ */
+export class CleanupProcess<Flags, Code> {
+  readonly #child: Child;
+  readonly #options: CleanupOptions<Code>;
+  readonly #processesToKill = new Set<ProcessToKill>();
+  #directory = "";
+
+  private constructor(options: CleanupOptions<Code>) {
+    this.#options = options;
+    // Use a separate process group, so that a signal to this process's group does not kill the cleanup process.
+    const spawn = { stdio: ["ignore", "ignore", "ignore", "ipc"], detached: true, windowsHide: true } as const;
+    this.#child = startChild(process.execPath, [bundled("cleanup-process.js")], { ...spawn, stdio: [...spawn.stdio] });
+    this.#child.on("message", (event: CleanupEvent<Code>) => {
+      if (event.kind === "output") options.report(event);
+    });
+  }
+  static async start<Flags, Code>(options: CleanupOptions<Code>): Promise<CleanupProcess<Flags, Code>> {
+    const cleanup = new CleanupProcess<Flags, Code>(options);
+    cleanup.#directory = (await cleanup.#waitForEvent("directory")).path;
+    return cleanup;
+  }
+
+  /** The directory is temporary, and only this user can access it. */
+  get directory(): string {
+    return this.#directory;
+  }
+  /** Starts a cluster in the directory, and returns its data directory when its nodes have joined. */
+  async up(flags: Flags, env: NodeJS.ProcessEnv = {}): Promise<string> {
+    this.#send({ kind: "up", flags, env });
+    await this.#waitForEvent("ready");
+    return join(this.#directory, CLUSTER_FOLDER);
+  }
+  /** Ensures that the child is killed if this process exits first. */
+  guard(child: Child, isGroup: boolean): void {
+    if (child.pid === undefined) return;
+    const target = { ...refOf(child.pid), isGroup };
+    const sendProcessList = (): void => this.#send({ kind: "guard", processes: [...this.#processesToKill] });
+    this.#processesToKill.add(target);
+    sendProcessList();
+    child.once("exit", () => {
+      if (this.#processesToKill.delete(target)) sendProcessList();
+    });
+  }
+  /** Resolves when the cleanup is complete. */
+  async end(): Promise<void> {
+    this.#send({ kind: "done" });
+    if (this.#child.connected) this.#child.disconnect();
+    await waitForEnd(this.#child);
+    if (this.#child.exitCode === 0 || this.#directory === "") return;
+    this.#options.report({ kind: "warning", text: `${this.#directory} could not be removed; a later run tries again` });
+  }
+
+  #send(request: CleanupRequest<Flags>): void {
+    if (this.#child.connected) this.#child.send(request, () => {});
+  }
+  #waitForEvent<Kind extends CleanupEvent<Code>["kind"]>(kind: Kind): Promise<Extract<CleanupEvent<Code>, { readonly kind: Kind }>> {
+    return new Promise((resolve, reject) => {
+      this.#child.on("message", (event: CleanupEvent<Code>) => {
+        if (event.kind === kind) resolve(event as Extract<CleanupEvent<Code>, { readonly kind: Kind }>);
+        if (event.kind === "failed") reject(this.#options.toError(event.failure));
+      });
+      const fix = "check that the temporary directory (TMPDIR) exists, can be written to, and has room";
+      void waitForEnd(this.#child).then(() =>
+        reject(new OperationError("keeperEnded", "the process that manages the temporary directory has exited", { fix })),
+      );
+    });
+  }
+}

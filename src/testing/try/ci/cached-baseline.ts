@@ -1,0 +1,160 @@
+// When `trimast try` finds a controller bug, it saves the faults that caused it in a plan file that users can commit and
+// replay. This file packs the baseline (the recorded runs without faults) into that plan file, so that a replay need not
+// repeat those runs. It is only a cache: an outdated baseline is recorded again.
+import { createHash } from "node:crypto";
+import { brotliCompressSync, brotliDecompressSync, constants } from "node:zlib";
+import { VERSION } from "../../../cluster/settings/index.js";
+import {
+  type Baseline,
+  buildBaseline,
+  type Difference,
+  type Finding,
+  type Item,
+  idOf,
+  type Phase,
+  type Snapshot,
+} from "../../../faults/search/index.js";
+import { BASELINE_JSON_BYTES_MAX, PACKED_BASELINE_BYTES_MAX } from "../limits.js";
+import type { Scenario } from "../types.js";
+import { isIgnoredBy } from "./ignore.js";
+import { listSymptoms } from "./symptoms.js";
+
+/**
+ * The cluster's state after the user's setup commands. Every invocation repeats the setup, with new UIDs and a new CA,
+ * so only the differences from this state are stored.
+ */
+export interface SetupState {
+  readonly scenario: Scenario;
+  /** The cluster's objects and keys at the start of each run. */
+  readonly initialState: Snapshot;
+  readonly ca: string;
+}
+export interface CachedBaseline {
+  readonly baseline: Baseline;
+  /** The user's CEL invariants are compiled against these API resources. */
+  readonly resources: readonly string[];
+  /** Identifies the failure that this plan caused when the file was written (see `fingerprintFinding`). */
+  readonly alarm: string;
+}
+
+/** The record of one test step. It holds only the objects that changed (`items`) or were deleted (`gone`) since the setup. */
+type PackedPhase = Omit<Phase, "snapshot"> & { readonly items: readonly Item[]; readonly gone: readonly string[] };
+/**
+ * The serialized form. `relations` (which random values equal each other) is stored too, because it cannot be recomputed
+ * once Secret data is hashed.
+ */
+type Packed = Pick<CachedBaseline, "resources" | "alarm"> &
+  Pick<Baseline, "relations"> & { readonly runs: readonly (readonly PackedPhase[])[] };
+interface ObjectBody {
+  readonly metadata?: { readonly uid?: string; readonly annotations?: Record<string, string>; managedFields?: undefined };
+  readonly data?: Record<string, string>;
+}
+
+/** The digest is valid base64, because it replaces the data of Secrets. */
+const computeDigest = (text: string): string => `sha256${createHash("sha256").update(text).digest("hex").slice(0, 26)}`;
+/**
+ * Returns whether the expected value is the hash of the actual one. For objects with random names, each side is a
+ * sorted, comma-separated list of values.
+ */
+const matchesDigest = ({ expected, actual }: Difference): boolean =>
+  expected === computeDigest(actual) || expected === actual.split(", ").map(computeDigest).sort().join(", ");
+
+export const fingerprintFinding = (finding: Finding, step: number): string =>
+  computeDigest(JSON.stringify([step, listSymptoms(finding), finding.differences.map(({ actual }) => actual)]));
+
+/** Ties the data to the Trimast version and the test settings that it was recorded with, and detects corruption. */
+const computeChecksum = (scenario: Scenario, data: string): string =>
+  computeDigest(JSON.stringify([VERSION, { ...scenario, patienceMs: 0 }, data]));
+
+function redactItem(item: Item): Item {
+  // An item without a resource is a plain etcd key.
+  if (item.resource === "") return item;
+  const body = JSON.parse(item.text) as ObjectBody;
+  const { metadata = {}, data = {} } = body;
+  metadata.managedFields = undefined;
+  if (item.resource === "secrets") {
+    const { annotations = {} } = metadata;
+    for (const [key, value] of Object.entries(data)) data[key] = computeDigest(value);
+    // kubectl and kopf keep a copy of the object in an annotation.
+    for (const [key, value] of Object.entries(annotations)) if (value.startsWith("{")) annotations[key] = computeDigest(value);
+  }
+  return { ...item, text: JSON.stringify(body) };
+}
+
+const escapeJson = (text: string): string => JSON.stringify(text).slice(1, -1);
+
+/** Pairs each value that changes with every setup with a stable placeholder. Both are spelled as in the packed JSON. */
+function listPlaceholders({ initialState, ca }: SetupState): readonly (readonly [string, string])[] {
+  const uids = [...initialState].flatMap(([id, { resource, text }]) => {
+    const uid = resource === "" ? undefined : (JSON.parse(text) as ObjectBody).metadata?.uid;
+    return uid ? [[uid, `<uid ${computeDigest(id)}>`] as const] : [];
+  });
+  return [[escapeJson(escapeJson(ca)), "<the cluster's CA>"], ...uids];
+}
+
+const CREDENTIAL_NAME = /pass|secret|token|key|credential/i;
+/** Shorter values would match by chance. */
+const CREDENTIAL_CHARS_MIN = 8;
+
+/**
+ * Returns whether the JSON contains a password from the environment or from a Secret. The controller may have copied
+ * one into any object, and no reviewer or secret scanner would notice it after compression.
+ */
+function hasCredential(json: string, { runs }: Baseline, envs: readonly NodeJS.ProcessEnv[]): boolean {
+  const items = runs.flat().flatMap(({ snapshot, changes }) => [...snapshot.values(), ...changes.map(({ item }) => item)]);
+  const secretEntries = [...new Set(items.filter(({ resource }) => resource === "secrets").map(({ text }) => text))]
+    .flatMap((text) => Object.entries((JSON.parse(text) as ObjectBody).data ?? {}))
+    .map(([key, value]) => [key, Buffer.from(value, "base64").toString()] as const);
+  return [...envs.flatMap((env) => Object.entries(env)), ...secretEntries]
+    .flatMap(([name, value = ""]) => (CREDENTIAL_NAME.test(name) && value.trim().length >= CREDENTIAL_CHARS_MIN ? [value.trim()] : []))
+    .flatMap((value) => [escapeJson(value), escapeJson(escapeJson(value)), Buffer.from(value).toString("base64")])
+    .some((spelling) => json.includes(spelling));
+}
+
+/**
+ * Returns undefined if the result is unfit to be committed, because it is too large or contains a credential. `envs`
+ * holds the variables that the controller received in addition to this process's environment.
+ */
+export function packBaseline(
+  { baseline, ...rest }: CachedBaseline,
+  setup: SetupState,
+  envs: readonly NodeJS.ProcessEnv[],
+): string | undefined {
+  const { initialState, scenario } = setup;
+  const packPhase = ({ snapshot, changes, ...phase }: Phase): PackedPhase => ({
+    ...phase,
+    changes: changes.filter(({ item }) => item.resource !== "events").map((change) => ({ ...change, item: redactItem(change.item) })),
+    items: [...snapshot.values()]
+      .filter((item) => item.resource !== "events" && initialState.get(idOf(item))?.text !== item.text)
+      .map(redactItem),
+    gone: [...initialState.keys()].filter((id) => !snapshot.has(id)),
+  });
+  const packed: Packed = { ...rest, relations: baseline.relations, runs: baseline.runs.map((run) => run.map(packPhase)) };
+  const json = JSON.stringify(packed);
+  if (Buffer.byteLength(json) > BASELINE_JSON_BYTES_MAX || hasCredential(json, baseline, [process.env, ...envs])) return undefined;
+  const text = listPlaceholders(setup).reduce((result, [value, name]) => result.replaceAll(value, name), json);
+  // The default quality would stall the clusters of the other jobs for seconds.
+  const data = brotliCompressSync(text, { params: { [constants.BROTLI_PARAM_QUALITY]: 5 } }).toString("base64");
+  // The checksum comes first, so that an outdated baseline is rejected without decompressing it.
+  return data.length > PACKED_BASELINE_BYTES_MAX ? undefined : `${computeChecksum(scenario, data)}:${data}`;
+}
+
+/** Returns undefined if the data is corrupt, or belongs to another version or other test settings. */
+export function unpackBaseline(encoded: string, setup: SetupState): CachedBaseline | undefined {
+  const { initialState, scenario } = setup;
+  const [checksum, data = ""] = encoded.split(":");
+  if (checksum !== computeChecksum(scenario, data)) return undefined;
+  const text = brotliDecompressSync(Buffer.from(data, "base64"), { maxOutputLength: 2 * BASELINE_JSON_BYTES_MAX }).toString();
+  const { runs, relations, ...rest } = JSON.parse(
+    listPlaceholders(setup).reduce((result, [value, name]) => result.replaceAll(name, value), text),
+  ) as Packed;
+  const unpackPhase = ({ items, gone, ...phase }: PackedPhase): Phase => ({
+    ...phase,
+    snapshot: new Map([...[...initialState].filter(([id]) => !gone.includes(id)), ...items.map((item) => [idOf(item), item] as const)]),
+  });
+  const learned = buildBaseline(
+    runs.map((run) => run.map(unpackPhase)),
+    (difference) => matchesDigest(difference) || isIgnoredBy(scenario.ignore ?? [], difference),
+  );
+  return learned.kind === "agreed" ? { ...rest, baseline: { ...learned.baseline, relations } } : undefined;
+}

@@ -1,0 +1,59 @@
+import type { Finding } from "../../faults/search/index.js";
+import { EXTENDED_WAIT_MS } from "./limits.js";
+import type { Testbed } from "./testbed.js";
+import type { LateOutcome } from "./types.js";
+
+// In `trimast try`, the controller under test must reach the expected state within a recovery timeout after each
+// injected fault. If it does not, the run may wait once more, for much longer. A controller that recovers in that time
+// is reported as late rather than broken.
+
+/** Distinguishes a controller that is slow to recover from one that never does, by waiting beyond the recovery timeout. */
+export class ExtendedWait {
+  /** The first failure in this run from which the controller recovered during an extended wait. */
+  late: LateOutcome | undefined;
+  /** The run's deadlines are extended by this much. */
+  totalExtensionMs = 0;
+  readonly #testbed: Testbed;
+  readonly #isWorthWaiting: (finding: Finding) => boolean;
+  #currentWait: { readonly finding: Finding; readonly untilMs: number } | undefined;
+
+  constructor(testbed: Testbed, isWorthWaiting: (finding: Finding) => boolean) {
+    this.#testbed = testbed;
+    this.#isWorthWaiting = isWorthWaiting;
+  }
+
+  get isRunning(): boolean {
+    return this.#currentWait !== undefined && this.#testbed.nowMs <= this.#currentWait.untilMs;
+  }
+  /** Returns the extra time that the current failure has had beyond the recovery timeout. It is valid once the wait is over. */
+  get currentExtensionMs(): number {
+    return this.#currentWait === undefined ? 0 : EXTENDED_WAIT_MS;
+  }
+
+  /**
+   * Starts an extended wait for a new failure (`finding`) if `isWorthWaiting` allows it. From then on, the overall time
+   * limit no longer aborts the run. Returns whether the caller should keep waiting.
+   */
+  startOrContinue(finding: Finding): boolean {
+    // The extended wait has expired, so record that this failure is permanent.
+    if (this.#currentWait !== undefined && !this.isRunning) this.#testbed.persistentFinding = this.#currentWait.finding;
+    if (this.#currentWait !== undefined || !this.#isWorthWaiting(finding)) return this.isRunning;
+    this.#currentWait = { finding, untilMs: this.#testbed.nowMs + EXTENDED_WAIT_MS };
+    this.totalExtensionMs += EXTENDED_WAIT_MS;
+    this.#testbed.isStoppable = false;
+    this.#testbed.log.add("alarm", `${finding.text}\nwaiting for it to heal`);
+    return true;
+  }
+  /**
+   * Call this when the expected state has been reached. `delay` gives the test step and the real time at which the fault
+   * occurred. If it is undefined, the recovery is not reported as late.
+   */
+  recordRecovery(delay: { readonly step: number; readonly sinceMs: number } | undefined): void {
+    if (this.#currentWait === undefined) return;
+    const { finding } = this.#currentWait;
+    if (delay !== undefined)
+      this.late ??= { kind: "late", finding, step: delay.step, healedMs: Math.round(performance.now() - delay.sinceMs) };
+    this.#currentWait = undefined;
+    this.#testbed.log.add("alarm", "it has healed");
+  }
+}

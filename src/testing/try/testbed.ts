@@ -1,0 +1,425 @@
+import { mkdirSync, mkdtempSync } from "node:fs";
+import { rm } from "node:fs/promises";
+import { join } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
+import { type Misconduct, MisuseDetector } from "../../faults/conduct/index.js";
+import type { Injector } from "../../faults/injector/index.js";
+import {
+  type Finding,
+  InvariantChecker,
+  type Invariants,
+  isBookkeeping,
+  isSameWatch,
+  type Snapshot,
+  UnresolvedFailures,
+  type WatchTarget,
+} from "../../faults/search/index.js";
+import {
+  type ClientEvent,
+  formatFault,
+  isLeaseOrEvent,
+  isOwnComponent,
+  isResourceRequest,
+  type ObjectVersion,
+  type RequestAttributes,
+} from "../../faults/table/index.js";
+import { omitUndefined } from "../../lib/base/index.js";
+import { type Dial, dialTcp } from "../../lib/http/index.js";
+import {
+  type ClusterSnapshot,
+  followStore,
+  type Keys,
+  realWorld,
+  type StartedCluster,
+  startInWorld,
+  type World,
+} from "../cluster/inside/index.js";
+import { History } from "./history.js";
+import {
+  BUSY_TIME_FACTOR,
+  DENIALS_MAX,
+  EVENTS_MAX,
+  IDLE_MS_MIN,
+  POLL_ELAPSED_MS_MAX,
+  POLL_MS,
+  POLLS_PER_BUSY_CHECK,
+  TIMEOUT_RESETS_MAX,
+} from "./limits.js";
+import { NetworkNamespaces, readServerUrl } from "./networks.js";
+import { type Command, GroupProcess, RunLog } from "./process.js";
+import { clientNameOf } from "./project/credentials.js";
+import type { Account, Workload } from "./project/installed.js";
+import { PodEmulator } from "./project/pod-emulator.js";
+import { hasEndpointsFlag, StepShell } from "./shell.js";
+import { SteadyClock } from "./steady-clock.js";
+import { shellFor } from "./steps.js";
+import type { RunEnvironment, Scenario } from "./types.js";
+
+// A `Testbed` is the environment of one run of `trimast try`, which tests a controller by injecting faults: a new
+// in-process cluster, the child processes, and a record of the controller's requests. It also keeps the run's clock,
+// which decides when the controller counts as idle and when its time to recover from a fault has run out.
+
+/** The controller's replicas authenticate as these users. */
+export const FIRST_REPLICA_USER = "program";
+export const SECOND_REPLICA_USER = "program-2";
+const isControllerUser = (user: string): boolean => user === FIRST_REPLICA_USER || user === SECOND_REPLICA_USER;
+export const createUserAttributes = (user: string): RequestAttributes => ({
+  side: "api",
+  user,
+  verb: "",
+  resource: "",
+  subresource: "",
+  name: "",
+});
+
+/**
+ * Converts the real duration of one poll interval to the run's time (`nowMs`). `busyMs` is the part in which the
+ * controller or this process was using the CPU, and counts for less.
+ */
+function toRunTimeMs({ idleMs, busyMs }: { readonly idleMs: number; readonly busyMs: number }): number {
+  return (idleMs + busyMs * BUSY_TIME_FACTOR) * Math.min(1, POLL_ELAPSED_MS_MAX / (idleMs + busyMs));
+}
+
+/** All runs of a search share these inputs. */
+export interface SearchConfig extends RunEnvironment {
+  readonly scenario: Scenario;
+  readonly keys: Keys;
+  /** The store's content after the setup. It is undefined while the setup itself runs. */
+  readonly setupSnapshot: ClusterSnapshot | undefined;
+  readonly workload?: Workload | undefined;
+  readonly account?: Account | undefined;
+  /** This is true if the workload's volumes can be mounted at their real paths. */
+  readonly hasMounts?: boolean;
+}
+
+/** Holds the cluster of one run, and everything that is observed in it. */
+export class Testbed {
+  readonly config: SearchConfig;
+  readonly cluster: StartedCluster["cluster"];
+  readonly injector: Injector;
+  readonly history: History;
+  readonly initialState: Snapshot;
+  readonly log = new RunLog();
+  /** Holds the events of the controller's replicas. */
+  readonly events: ClientEvent[] = [];
+  /** Holds the controller's requests that RBAC denied. */
+  readonly deniedRequests = new Set<string>();
+  /**
+   * Holds the ports on which a webhook call during a test step could not connect to the controller. A port is removed
+   * once a connection succeeds.
+   */
+  readonly closedPorts = new Set<number>();
+  readonly failures = new UnresolvedFailures();
+  /** Holds the variables that `--for` added to the controller's environment. */
+  containerEnv: NodeJS.ProcessEnv = {};
+  /** The time of the current step's first read, write or watch. Until then the step is starting, or busy outside the cluster. */
+  stepFirstRequestMs: number | undefined;
+  /** The run's own time, in which idleness and timeouts are measured. On a busy machine it is slower than the real one. */
+  nowMs = 0;
+  /** The time of the last activity other than leader election and Events. */
+  lastActivityMs = 0;
+  /** The time at which a fault last hit or the controller was last restarted. */
+  lastDisruptionMs: number | undefined;
+  /** The same instant as `lastDisruptionMs`, in real time. */
+  lastDisruptionRealMs = 0;
+  /** The search's time limit. It ends the run unless `isStoppable` has been cleared. */
+  stop: AbortSignal | undefined;
+  isStoppable = true;
+  /** A failure that the controller did not correct even when it was given extra time (see `ExtendedWait`). */
+  persistentFinding: Finding | undefined;
+  /** The verb and resource of the controller's first request that a fault hit. */
+  failedCall: string | undefined;
+  /** The longest time between two activities since `resetIdleTracking` was last called. */
+  longestPauseMs = 0;
+  /** This is set before the controller starts if the plan has connection faults. */
+  hasOutages = false;
+  /** This rule for client behavior is not enforced, because the plan makes it impossible to follow. */
+  waivedRule: Misconduct["rule"] | undefined;
+  /** Counts all requests on the API server's socket, from any user. */
+  requestCount = 0;
+  readonly #startedCluster: StartedCluster & { readonly clock: SteadyClock };
+  readonly #networks = new NetworkNamespaces();
+  readonly #misuseDetector = new MisuseDetector();
+  /** Holds the watches whose last attempt hit a fault that no longer resets the recovery timeout. */
+  readonly #repeatedlyFailingWatches = new Set<string>();
+  readonly #invariantChecker: InvariantChecker | undefined;
+  readonly #processes: (GroupProcess | StepShell)[] = [];
+  readonly #envs = new Map<string | undefined, Promise<NodeJS.ProcessEnv>>();
+  readonly #subscriptions: { stop(): void }[];
+  #shell: StepShell | undefined;
+  #directory: string | undefined;
+  readonly #podEmulator: PodEmulator | undefined;
+  readonly #replicas: GroupProcess[] = [];
+  #checkedChangeCount = 0;
+  #polls = 0;
+  #shortenedPageCount = 0;
+  /** This is undefined when a new busy check is due. */
+  #isBusy: boolean | undefined;
+  #finding: Finding | undefined;
+
+  private constructor(
+    config: SearchConfig,
+    started: StartedCluster & { readonly clock: SteadyClock },
+    history: History,
+    invariants: Invariants | undefined,
+  ) {
+    this.config = config;
+    this.#startedCluster = started;
+    this.cluster = started.cluster;
+    this.injector = started.injector;
+    this.history = history;
+    this.initialState = new Map(history.currentState);
+    this.#podEmulator = config.workload && config.account && new PodEmulator(config.workload, config.account, history, started.cluster);
+    this.injector.clientNameOf = (user) => this.#podEmulator?.tokens.findReplica(user) ?? clientNameOf(user);
+    this.injector.onDenied = (user, request) => {
+      if (isControllerUser(user)) this.#recordDenial(request);
+    };
+    this.#invariantChecker = invariants && new InvariantChecker(invariants, this.initialState);
+    const world = { ...realWorld(config.keys), clock: started.clock };
+    const storeWatch = followStore(this.cluster.etcd, world, history.revision, (events) => {
+      const isActivity = history.add(events);
+      if (isActivity) this.recordActivity();
+    });
+    this.#subscriptions = [storeWatch, this.injector.listen((event) => this.#onEvent(event))];
+  }
+  /**
+   * Always starts three masters, because a cluster restored from a snapshot must have as many as the original, and some
+   * plans kill the leader.
+   */
+  static async open(config: SearchConfig, invariants?: Invariants): Promise<Testbed> {
+    const { scenario, keys, setupSnapshot, tempDir } = config;
+    const options = { masters: 3, loops: scenario.controllers, nodes: scenario.nodes };
+    let testbed: Testbed | undefined;
+    const onApiRequest = (): void => {
+      if (testbed !== undefined) testbed.requestCount++;
+    };
+    const dial: Dial = (target, signal) => (testbed === undefined ? dialTcp : testbed.#dialWebhook)(target, signal);
+    const localWebhook: NonNullable<World["localWebhook"]> = (service) => {
+      const port = testbed === undefined ? undefined : testbed.#podEmulator?.targetPortFor(service);
+      return port === undefined ? undefined : { port, caPem: keys.ca };
+    };
+    const real = realWorld(keys);
+    const world = { ...real, clock: new SteadyClock(real.clock), tempDir, dial, localWebhook, onApiRequest, ownsStore: true };
+    try {
+      const started = await startInWorld(world, options, setupSnapshot);
+      const history = await History.read(started.cluster.etcd, () => started.masters.serving?.api?.storedResources() ?? new Map());
+      testbed = new Testbed(config, { ...started, clock: world.clock }, history, invariants);
+      return testbed;
+    } catch (error) {
+      world.clock.stop();
+      throw error;
+    }
+  }
+
+  takeSnapshot(): Promise<ClusterSnapshot> {
+    return this.#startedCluster.image();
+  }
+  /** Waits for one poll interval and advances the run's time. Rejects if the command was interrupted. */
+  async tick(): Promise<void> {
+    const before = { load: performance.eventLoopUtilization(), traffic: this.requestCount + this.events.length };
+    await sleep(POLL_MS);
+    this.config.signal.throwIfAborted();
+    if (this.isStoppable) this.stop?.throwIfAborted();
+    this.#podEmulator?.refreshFiles();
+    const { idle, active } = performance.eventLoopUtilization(before.load);
+    // A response or an event wakes the controller, which invalidates the last busy check.
+    const isDue = this.#polls % POLLS_PER_BUSY_CHECK === 0 || this.requestCount + this.events.length > before.traffic;
+    this.#polls++;
+    if (isDue) this.#isBusy = undefined;
+    // The check only decides how idle time counts, so skip it if many jobs leave this process no idle time.
+    if (idle >= IDLE_MS_MIN) this.#isBusy ??= this.#processes.some((child) => child.isRunnable);
+    this.nowMs += toRunTimeMs(this.#isBusy !== false ? { idleMs: 0, busyMs: idle + active } : { idleMs: idle, busyMs: active });
+  }
+  isQuietFor(ms: number): boolean {
+    return this.nowMs - this.lastActivityMs >= ms;
+  }
+  recordActivity(): void {
+    this.longestPauseMs = Math.max(this.longestPauseMs, this.nowMs - this.lastActivityMs);
+    this.lastActivityMs = this.nowMs;
+  }
+  /**
+   * Restarts the idle timer and forgets the longest pause. Call it once the controller has started or a test step has
+   * ended, because the time before that is not idle time.
+   */
+  resetIdleTracking(): void {
+    this.lastActivityMs = this.nowMs;
+    this.longestPauseMs = 0;
+  }
+  /** Logs a fault or another intervention, which restarts the quiet period and the recovery timeout. */
+  recordDisruption(description: string): void {
+    this.log.add("fault", description);
+    this.recordActivity();
+    this.lastDisruptionMs = this.lastActivityMs;
+    this.lastDisruptionRealMs = performance.now();
+  }
+
+  /** Returns a finding that needs no comparison of states, such as a misuse of the API ("conduct") or a violated invariant. */
+  get finding(): Finding | undefined {
+    const { changes } = this.history;
+    this.#finding ??= this.#invariantChecker?.check(changes.slice(this.#checkedChangeCount));
+    this.#checkedChangeCount = changes.length;
+    if (this.events.length + changes.length > EVENTS_MAX)
+      this.#finding ??= { kind: "restless", text: `it made more than ${EVENTS_MAX} requests`, differences: [] };
+    return this.#finding;
+  }
+  /** Returns the controller's open watches, without duplicates. */
+  get watches(): readonly WatchTarget[] {
+    const all = this.injector
+      .openWatches()
+      .filter(({ user }) => isControllerUser(user))
+      .map(({ side, resource }) => ({ side, resource }));
+    return all.filter((watch, i) => all.findIndex((other) => isSameWatch(watch, other)) === i);
+  }
+
+  /** Opens the controller's ports, which must exist before a connection fault is set. */
+  async openPorts(): Promise<void> {
+    await this.#buildEnv(FIRST_REPLICA_USER);
+  }
+  /** Starts a replica of the controller with its own credentials and its own store port. */
+  async startCopy(user: string): Promise<GroupProcess> {
+    const { command, scenario, keys, hasMounts } = this.config;
+    const env = await this.#buildEnv(user);
+    const container = await this.#podEmulator?.ensureContainer(
+      user,
+      this.#ensureRunDirectory(),
+      hasMounts ? { ca: keys.ca, server: readServerUrl(env) } : undefined,
+    );
+    this.containerEnv = container?.env ?? {};
+    const argv = container?.buildCommand(command, { takesArgs: scenario.asPod === true }) ?? command;
+    const replica = await this.#spawn(user, argv, { ...env, ...this.containerEnv });
+    this.#replicas.push(replica);
+    return replica;
+  }
+  /** A failed step can be started again, because the shell returns to its state before the step. */
+  async startStep(step: string, name: string): Promise<Command> {
+    const { scenario, setupSnapshot, guard } = this.config;
+    const shell = setupSnapshot === undefined ? scenario.setupShell : scenario.stepsShell;
+    if (shell === undefined) return this.startCommand(step, name);
+    const options = { env: await this.#buildEnv(undefined), log: this.log, guard };
+    if (this.#shell === undefined) {
+      const prefix = await this.#namespacePrefix(shell, options.env);
+      const file = setupSnapshot === undefined ? scenario.setupFile : scenario.stepsFile;
+      this.#shell = new StepShell(
+        { name: shell, file, directory: this.#ensureRunDirectory() },
+        this.log,
+        (command, onOutput) => new GroupProcess(shell, [...prefix, ...command], { ...options, onOutput }),
+      );
+      this.#processes.push(this.#shell);
+    }
+    this.log.add(name, `$ ${step}`);
+    return this.#shell.start(step, name);
+  }
+  /** Runs a command as the administrator, in a separate shell. */
+  async startCommand(text: string, name: string): Promise<Command> {
+    const env = await this.#buildEnv(undefined);
+    const etcdctlEnv = hasEndpointsFlag(text) ? {} : { ETCDCTL_ENDPOINTS: env["ETCD_ENDPOINTS"] };
+    this.log.add(name, `$ ${text}`);
+    const shell = shellFor(text);
+    const command = shell === undefined ? ["cmd", "/d", "/s", "/c", `"${text}"`] : [shell, "-c", text];
+    return this.#spawn(name, command, { ...env, ...etcdctlEnv }, { isVerbatim: shell === undefined });
+  }
+  async stopProcesses(): Promise<void> {
+    await Promise.all(this.#processes.map((child) => child.kill()));
+  }
+  async close(): Promise<void> {
+    await this.stopProcesses();
+    await this.#networks.close();
+    for (const { stop } of this.#subscriptions) stop();
+    await this.cluster.stop().finally(() => this.#startedCluster.clock.stop());
+    // Files that cannot be removed now are left to the cleanup process, which reports them.
+    if (this.#directory !== undefined) await rm(this.#directory, { recursive: true, force: true }).catch(() => {});
+  }
+
+  async #buildEnv(user: string | undefined): Promise<NodeJS.ProcessEnv> {
+    const credentials =
+      user === undefined ? {} : omitUndefined({ user, outages: this.hasOutages, endpoints: this.config.scenario.endpoints });
+    const env = this.#envs.get(user) ?? this.cluster.env(credentials);
+    this.#envs.set(user, env);
+    // The cluster removes its own directory synchronously, which with kubectl's many files would stall the other jobs.
+    const directory = this.#ensureRunDirectory();
+    return { ...(await env), KUBECACHEDIR: join(directory, "kubectl"), TRIMAST_TRY_DIR: join(directory, "files") };
+  }
+  #ensureRunDirectory(): string {
+    this.#directory ??= mkdtempSync(join(this.config.tempDir, "run-"));
+    mkdirSync(join(this.#directory, "files"), { recursive: true });
+    return this.#directory;
+  }
+  /**
+   * Retries until the webhook's timeout, because a controller may be idle before its port is open, and that race must
+   * not fail a step.
+   */
+  readonly #dialWebhook: Dial = async (target, signal) => {
+    for (; ; await sleep(POLL_MS, undefined, { signal })) {
+      try {
+        const socket = await this.#networks.dial(target, signal);
+        this.closedPorts.delete(target.port);
+        return socket;
+      } catch (error) {
+        const mayOpen = this.#shell?.isInStep && this.#replicas.some((replica) => !replica.hasEnded);
+        if (mayOpen) this.closedPorts.add(target.port);
+        if (!mayOpen || (error as NodeJS.ErrnoException).code !== "ECONNREFUSED") throw error;
+      }
+    }
+  };
+  #recordDenial(request: string): void {
+    if (this.deniedRequests.has(request) || this.deniedRequests.size >= DENIALS_MAX) return;
+    this.deniedRequests.add(request);
+    this.log.add("rbac", `denied: ${request}`);
+    this.config.onDenied?.(request);
+  }
+  /** The setup is never isolated: it may have to download a chart. */
+  async #namespacePrefix(name: string, env: NodeJS.ProcessEnv): Promise<readonly string[]> {
+    const { scenario, setupSnapshot } = this.config;
+    return scenario.isolates && setupSnapshot !== undefined
+      ? this.#networks.enter(name === SECOND_REPLICA_USER ? "second" : "first", env)
+      : [];
+  }
+  async #spawn(name: string, command: readonly string[], env: NodeJS.ProcessEnv, { isVerbatim = false } = {}): Promise<GroupProcess> {
+    const options = { env, log: this.log, guard: this.config.guard, isVerbatim };
+    const started = new GroupProcess(name, [...(await this.#namespacePrefix(name, env)), ...command], options);
+    this.#processes.push(started);
+    return started;
+  }
+
+  #isLeaderElectionEvent(event: ClientEvent): boolean {
+    const isLock = ({ name }: ObjectVersion): boolean => {
+      const item = this.history.currentState.get(`${event.resource}/${name}`);
+      return item !== undefined && isBookkeeping(item);
+    };
+    return isLeaseOrEvent(event) || (event.kind === "sent" && event.shown.every(isLock));
+  }
+
+  #onOtherUserEvent(event: ClientEvent): void {
+    if (!isOwnComponent(event.user) && isResourceRequest(event)) this.stepFirstRequestMs ??= this.nowMs;
+  }
+  #onEvent(event: ClientEvent): void {
+    if (!isControllerUser(event.user)) return this.#onOtherUserEvent(event);
+    this.events.push(event);
+    this.failures.add(event, this.nowMs);
+    const misuse = this.#misuseDetector.check(event);
+    if (misuse !== undefined && misuse.rule !== this.waivedRule)
+      this.#finding ??= { kind: "conduct", text: `it ${misuse.text}`, differences: [] };
+    // Only watch deliveries ("sent") and newly opened watches count as activity here. Reads and no-op writes do not,
+    // because a controller may poll. Endless retries of a failing watch do not count either, or the result would depend
+    // on their rate.
+    const isActivity =
+      event.kind === "sent" || (event.kind === "watch opened" && !this.#repeatedlyFailingWatches.delete(toWatchKey(event)));
+    if (isActivity && !this.#isLeaderElectionEvent(event)) this.recordActivity();
+    if (event.kind === "fault") this.#onFaultHit(event);
+    // A paging fault has shortened this list response. Count that as a disruption, because a controller that mistakes
+    // it for the whole list never requests the next page, which would fail.
+    if (event.kind !== "read" || !event.isShortened) return;
+    this.#shortenedPageCount++;
+    if (this.#shortenedPageCount <= TIMEOUT_RESETS_MAX) this.recordDisruption(`"list ${event.resource}" gets a short page`);
+  }
+  #onFaultHit(event: Extract<ClientEvent, { readonly kind: "fault" }>): void {
+    const fault = this.injector.faults().find(({ id }) => id === event.fault);
+    const request = [event.verb, event.resource, event.name].filter(Boolean).join(" ");
+    this.failedCall ??= [event.verb, event.resource, event.subresource].filter(Boolean).join(" ");
+    if ((fault?.hits ?? 0) <= TIMEOUT_RESETS_MAX)
+      this.recordDisruption(`${fault === undefined ? event.fault : formatFault(fault)} hits "${request}"`);
+    else if (event.verb === "watch") this.#repeatedlyFailingWatches.add(toWatchKey(event));
+  }
+}
+
+const toWatchKey = ({ user, side, resource }: RequestAttributes): string => [user, side, resource].join(" ");
