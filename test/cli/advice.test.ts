@@ -2,7 +2,7 @@ import { afterAll, expect, test } from "vitest";
 import { ERRORS } from "../../src/cli/errors.js";
 import { typedKind } from "../../src/cli/hints.js";
 import { advise, CLUSTER_KINDS, type ClusterKind, PROBLEMS, resolveFix } from "../../src/cluster/settings/advice.js";
-import { shippedCluster } from "../../src/cluster/settings/index.js";
+import { defaultClusterSpec } from "../../src/cluster/settings/index.js";
 import { Workshop } from "../kit/command-line.js";
 
 /** Commands that found a second cluster, or are refused, in any other kind. */
@@ -21,7 +21,7 @@ test.each(CLUSTER_KINDS)("no error and no problem advises a command of another k
 
 const at = new Workshop();
 afterAll(() => at.close());
-const cluster = { formatVersion: 1, spec: shippedCluster(1), origin: "", masters: [{ name: "m1", pid: 0 }] };
+const cluster = { formatVersion: 1, spec: defaultClusterSpec(1), origin: "", masters: [{ name: "m1", pid: 0 }] };
 const machine = { formatVersion: 1, phase: { kind: "ready" }, name: "a", address: "127.0.0.1" };
 
 test.each<[string, ClusterKind, Record<string, object>]>([
@@ -33,7 +33,7 @@ test.each<[string, ClusterKind, Record<string, object>]>([
   [
     "no data of the other masters",
     "master",
-    { "cluster.json": { ...cluster, spec: shippedCluster(3), masters: [] }, "m1/identity.json": {} },
+    { "cluster.json": { ...cluster, spec: defaultClusterSpec(3), masters: [] }, "m1/identity.json": {} },
   ],
   ["a machine's master", "init", { "cluster.json": cluster, "machine.json": { ...machine, role: "master" } }],
   ["a worker", "worker", { "machine.json": { ...machine, role: "worker" } }],

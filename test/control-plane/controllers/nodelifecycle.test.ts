@@ -1,8 +1,8 @@
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { staleInMs } from "../../../src/control-plane/controllers/disruption/stale.js";
-import { evictionRate, zoneOf } from "../../../src/control-plane/controllers/nodelifecycle/plan.js";
+import { evictionRate, heartbeatFactor, zoneOf } from "../../../src/control-plane/controllers/nodelifecycle/plan.js";
 import { nodeLifecycleRow } from "../../../src/control-plane/controllers/nodelifecycle/reconcile.js";
-import type { Node, Pod } from "../../../src/kube/api/index.js";
+import type { Lease, Node, Pod } from "../../../src/kube/api/index.js";
 import { RESOURCES, startCluster, type TestCluster } from "../../../src/testing/cluster/index.js";
 import { stored } from "../../kit/stored.js";
 import { OneLoop } from "./one-loop.js";
@@ -51,4 +51,12 @@ test("a new leader marks the pods of a silent node that the last one did not com
   await loop.turn();
   expect((await pods.get("p")).status?.conditions).toMatchObject([{ type: "Ready", status: "False" }]);
   await loop.stop();
+});
+
+test("only a hollow node's longer Lease extends its grace period", () => {
+  const lease = stored<Lease>({ metadata: { name: "n" }, spec: { leaseDurationSeconds: 200 } });
+  const hollow = node("n", "True", { "trimast.dev/hollow": "true" });
+  expect([heartbeatFactor(hollow, lease), heartbeatFactor(hollow, undefined), heartbeatFactor(node("n", "True"), lease)]).toEqual([
+    5, 1, 1,
+  ]);
 });

@@ -54,6 +54,7 @@ function candidate(
   events: string[],
   own: Transport = server,
   gone: ReadonlySet<string> = new Set(),
+  alive: ReadonlySet<string> = new Set(),
 ): LeaseElection {
   const election = new LeaseElection({
     client: new RestClient({ transport: own, clock, userAgent: "test/1" }),
@@ -64,6 +65,7 @@ function candidate(
     name: "loop",
     identity,
     isGone: (who) => gone.has(who),
+    isAlive: (who) => alive.has(who),
     lead: (fence: Fence, signal) => {
       events.push(`${identity} leads ${fence.key};${fence.acquisition}`);
       signal.addEventListener("abort", () => events.push(`${identity} ends`));
@@ -189,6 +191,22 @@ describe("a Lease election", () => {
     b.nudge();
     await clock.advance(10);
     expect(events).toEqual(["b leads kube-system/loop;u/5/b"]);
+  });
+
+  test("a holder that is known to run leads for 30 s without a renewal, and is replaced after 60", async () => {
+    const server = new LeaseServer();
+    const [events, alive, link] = [[] as string[], new Set(["a"]), { isDown: false }];
+    const own: Transport = { close: () => {}, request: (r) => (link.isDown ? Promise.reject(new Error("late")) : server.request(r)) };
+    candidate(server, "a", events, own, new Set(), alive);
+    await clock.advance(10);
+    candidate(server, "b", events, server, new Set(), alive);
+    link.isDown = true;
+    const counts: number[] = [];
+    for (const ms of [28_000, 5_000, 25_000, 10_000]) {
+      await clock.advance(ms);
+      counts.push(events.length);
+    }
+    expect(counts).toEqual([1, 2, 2, 3]);
   });
 
   test("who cannot renew in time stops leading though nobody else took over", async () => {

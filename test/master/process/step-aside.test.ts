@@ -60,7 +60,7 @@ test.each([
 ] as const)("while the others are slow too, a master that is %s at first does %j", async (sickness, expected) => {
   const { acts, world, become, clock } = master("ready");
   world.areSlow = true;
-  await become(sickness, EQUALLY_SLOW_MS - 1_000);
+  await become(sickness, (EQUALLY_SLOW_MS[sickness] ?? 2_000) - 1_000);
   expect(acts).toEqual(expected);
   await clock.advance(2_000);
   expect(acts.at(-1)).toBe(`aside ${sickness}`);

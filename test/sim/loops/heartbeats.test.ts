@@ -9,7 +9,9 @@ import { inWorld } from "./run.js";
 
 const FACTORS = { usual: 1, slow: 3 };
 
-test("slower heartbeats are rarer, and their node is found dead as much later", { timeout: 900_000 }, async () => {
+test("slower heartbeats are rarer, and their node answers a false alarm at once but is found dead later", {
+  timeout: 900_000,
+}, async () => {
   const renewals = { usual: 0, slow: 0 };
   const readiness: string[] = [];
   const world = await inWorld({ seed: 1, members: 1 }, async (stage) => {
@@ -33,12 +35,15 @@ test("slower heartbeats are rarer, and their node is found dead as much later", 
       readiness.push(items.flatMap((node) => (isReady(node) ? [node.metadata.name] : [])).join(" "));
     };
     await recordAfter(90);
+    const conditions = [{ type: "Ready", status: "Unknown" }];
+    await nodes.patch("slow", "strategic", { status: { conditions } }, { subresource: "status" });
+    await recordAfter(1);
     clock.die();
     await recordAfter(65);
     await recordAfter(100);
   });
   expect(world.violation).toBeUndefined();
-  expect(readiness).toEqual(["slow usual", "slow", ""]);
+  expect(readiness).toEqual(["slow usual", "slow usual", "slow", ""]);
   expect(renewals.usual).toBeGreaterThanOrEqual(8);
-  expect(renewals.slow).toBeLessThanOrEqual(5);
+  expect(renewals.slow).toBeLessThanOrEqual(6);
 });

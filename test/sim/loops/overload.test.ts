@@ -73,3 +73,30 @@ test.each([900, 1_200, 2_500])("no master steps aside or hands over while all di
   });
   expect(outcome).toEqual({ takeovers: 0, steppedAside: 0, elections: 0 });
 });
+
+/** Sets the latency of the leader's disk and of the two others. The renewals of Leases keep them busy. */
+const withDisks = (leader: (node: Node) => void, followersMs: readonly number[]) => async (stage: Stage) => {
+  const first = assertDefined(stage.leader, "a leader");
+  const followers = stage.nodes.filter((node) => node !== first);
+  for (const [i, node] of followers.entries()) node.latency.slow(followersMs[i] ?? 0);
+  await stage.sleep(3_000);
+  leader(first);
+  await stage.sleep(9_000);
+  expect(stage.leader === first, "the leader stayed").toBe(false);
+  for (const node of stage.nodes) node.latency.heal();
+};
+
+test("a leader whose disk hangs leaves its roles to masters that are only slow", REAL, async () => {
+  const { steppedAside } = await play(
+    1,
+    withDisks((leader) => leader.latency.hang(), [600, 600]),
+  );
+  expect(steppedAside).toBeGreaterThan(0);
+});
+
+test("a leader with a slow disk finds the one follower with a fast disk", REAL, async () => {
+  await play(
+    1,
+    withDisks((leader) => leader.latency.slow(3_000), [800, 0]),
+  );
+});

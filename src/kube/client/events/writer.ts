@@ -54,6 +54,7 @@ export class EventWriter {
   offer(key: string, write: () => Promise<void>): boolean {
     if (this.#isStopping) return false;
     if (this.#waiting >= EVENT_QUEUE_MAX) {
+      if (this.#dropped === 0) this.#o.log.warn("dropping new events: too many are queued", { queued: this.#waiting });
       this.#dropped++;
       return false;
     }
@@ -72,7 +73,7 @@ export class EventWriter {
       else void this.#all(next);
     }
     if (this.#waiting === 0 && this.#dropped > 0) {
-      this.#o.log.warn("events were dropped: too many were queued", { count: this.#dropped });
+      this.#o.log.info("the event queue is empty again", { dropped: this.#dropped });
       this.#dropped = 0;
     }
     if (this.#busy.size === 0) this.#idle();

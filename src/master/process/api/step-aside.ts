@@ -15,8 +15,11 @@ export const UNKNOWN_WATCH_MS = 5_000;
  */
 export const NO_QUORUM_WATCH_MS = 30_000;
 
-/** A master that is only slow hands its clients to an equally slow one after it has been sick for this long without a break. */
-export const EQUALLY_SLOW_MS = 30_000;
+/**
+ * A master that is only slow accepts an equally slow replacement once it has had the same sickness for this long. A disk that stays
+ * stalled is in a single write, so it hangs.
+ */
+export const EQUALLY_SLOW_MS: Readonly<Partial<Record<Sickness, number>>> = { behind: 30_000, diskStalled: 4_000 };
 
 /** The state of the other masters. `none` means that each is down or not ready, and `alone` that there are no others. */
 export type OtherMastersState = "ready" | "none" | "unknown" | "alone";
@@ -42,7 +45,8 @@ export class StepAside {
   readonly #probeTask: DelayedTask;
   readonly #observer: { stop(): void };
   /** The state of the current period of bad health, or undefined while the member is healthy. */
-  #outage: { readonly sinceMs: number; watchesEndedMs: number; goaway: Timer | undefined } | undefined;
+  #outage: { watchesEndedMs: number; goaway: Timer | undefined } | undefined;
+  #healthChangedMs = 0;
   #isAside = false;
 
   constructor(options: StepAsideOptions) {
@@ -66,8 +70,8 @@ export class StepAside {
       this.#resumeServing("this master is healthy");
       return;
     }
-    const nowMs = host.clock.monotonicMs();
-    this.#outage ??= { sinceMs: nowMs, watchesEndedMs: nowMs, goaway: undefined };
+    this.#healthChangedMs = host.clock.monotonicMs();
+    this.#outage ??= { watchesEndedMs: this.#healthChangedMs, goaway: undefined };
     this.#probeTask.after(health.sickness === "diskStalled" ? DISK_GRACE_MS : 0);
   }
   #endOutage(): void {
@@ -81,7 +85,7 @@ export class StepAside {
     const outage = this.#outage;
     if (outage === undefined) return true;
     outage.goaway ??= host.clock.after(GOAWAY_MS, () => promptReconnect({ endsWatches: false }));
-    const others = await probeOtherMasters(this.#needsFastMaster(outage.sinceMs) ? "/readyz?unlessSlow" : "/readyz");
+    const others = await probeOtherMasters(this.#needsFastMaster() ? "/readyz?unlessSlow" : "/readyz");
     if (outage !== this.#outage || health.sickness === undefined) return true;
     if (others !== "unknown") outage.goaway.cancel();
     if (others === "alone") return true;
@@ -100,10 +104,10 @@ export class StepAside {
   }
 
   /** Under overload all masters are near the limit, and one of them is always ready by chance. Moving clients there would only add work. */
-  #needsFastMaster(sickSinceMs: number): boolean {
+  #needsFastMaster(): boolean {
     const { health, host } = this.#options;
-    const isOnlySlow = health.sickness === "behind" || health.sickness === "diskStalled";
-    return isOnlySlow && !this.#isAside && host.clock.monotonicMs() - sickSinceMs < EQUALLY_SLOW_MS;
+    const patienceMs = (health.sickness && EQUALLY_SLOW_MS[health.sickness]) ?? 0;
+    return !this.#isAside && host.clock.monotonicMs() - this.#healthChangedMs < patienceMs;
   }
 
   #stepAside(why: Sickness): void {

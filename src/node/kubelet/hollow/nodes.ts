@@ -4,6 +4,7 @@ import {
   InformerFactory,
   isAlreadyExists,
   isNotFound,
+  type Lister,
   microTimeText,
   type RestClient,
   runWorkers,
@@ -79,6 +80,7 @@ export class HollowNodes {
   readonly #workers: Promise<void>[] = [];
   readonly #ips: PodAddresses;
   readonly #taint: HollowTaint;
+  #nodeLister: Lister<Node> | undefined;
   #onRegistered: (() => void)[] = [];
   #timers = new Set<Timer>();
 
@@ -171,7 +173,9 @@ export class HollowNodes {
     const now = this.#o.clock.monotonicMs();
     const factor = this.#heartbeatFactor;
     const isFirst = known.lease === undefined;
-    const wasSilent = now - known.renewedMs > LEASE_SECONDS * 1_000 * factor || this.#isMarked(name);
+    // The node controller learns of slower heartbeats from the Lease, so a node without one has a kubelet's grace period.
+    const leaseMs = LEASE_SECONDS * 1_000 * (isFirst ? 1 : factor);
+    const wasSilent = now - known.renewedMs > leaseMs || isMarkedSilent(this.#watchNodes().get(name));
     if (wasSilent || now - known.statusMs >= NODE_STATUS_MS * factor) {
       // Another component may have marked it as not ready meanwhile.
       if (wasSilent) known.since = this.#facts().now;
@@ -197,10 +201,16 @@ export class HollowNodes {
     const delayMs = periodMs - earlierMs + jitterMs + RENEW_TOGETHER_MS / 2;
     return delayMs - ((clock.monotonicMs() + delayMs) % RENEW_TOGETHER_MS);
   }
-  /** The controller found it silent. Nodes are watched from the first renewal on: those that join have enough to do. */
-  #isMarked(name: string): boolean {
-    const node = this.#informers.of<Node>(RESOURCES.nodes, { labelSelector: "trimast.dev/hollow=true" }).lister.get(name);
-    return node?.status?.conditions?.some(({ type, status }) => type === "Ready" && status === "Unknown") === true;
+  /** Nodes are watched from the first renewal on, because joining is work enough. One that is marked as silent reports at once. */
+  #watchNodes(): Lister<Node> {
+    if (this.#nodeLister !== undefined) return this.#nodeLister;
+    const informer = this.#informers.of<Node>(RESOURCES.nodes, { labelSelector: "trimast.dev/hollow=true" });
+    const reportIfMarked = (node: Node): void => {
+      if (isMarkedSilent(node) && this.#registered.has(node.metadata.name)) this.#nodes.add(node.metadata.name);
+    };
+    informer.addHandlers({ add: reportIfMarked, update: (_old, node) => reportIfMarked(node) });
+    this.#nodeLister = informer.lister;
+    return informer.lister;
   }
   #client() {
     return this.#o.client.resource<Node>(RESOURCES.nodes);
@@ -308,3 +318,6 @@ const unlessGone = <T>(answer: Promise<T>): Promise<T | undefined> =>
     if (!isNotFound(error)) throw error;
     return undefined;
   });
+
+const isMarkedSilent = (node: Node | undefined): boolean =>
+  node?.status?.conditions?.some(({ type, status }) => type === "Ready" && status === "Unknown") === true;

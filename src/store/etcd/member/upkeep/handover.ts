@@ -25,7 +25,7 @@ export class LeaderTransferMonitor {
   readonly #loop: Pick<Loop, "enqueue">;
   #isDiskStalled = false;
   #stalledSinceMs = 0;
-  #isAskingTransferee = false;
+  #isAskingCandidates = false;
   #slowChecks = 0;
   #nextSearchMs = 0;
 
@@ -37,10 +37,13 @@ export class LeaderTransferMonitor {
 
   /** Returns the voter with the most complete log among those that keep up. */
   pickTransferee(): MemberId | undefined {
+    return this.#listCandidates()[0];
+  }
+  #listCandidates(): readonly MemberId[] {
     const { raft } = this.#member;
     const { voters } = raft.membership();
     const candidates = [...raft.progress()].filter(([id, p]) => voters.includes(id) && p.recentlyActive && p.kind === "replicate");
-    return candidates.sort(([, a], [, b]) => b.match - a.match)[0]?.[0];
+    return candidates.sort(([, a], [, b]) => b.match - a.match).map(([id]) => id);
   }
 
   /** Called periodically. */
@@ -60,17 +63,21 @@ export class LeaderTransferMonitor {
   /** If all disks are slow, the leader stays, because an election needs several syncs within its timeout and might never end. */
   async #transferToFasterDisk(): Promise<void> {
     const member = this.#member;
-    const transferee = this.pickTransferee();
-    if (transferee === undefined || this.#isAskingTransferee) return;
     const isHanging = member.nowMs() - this.#stalledSinceMs > HANGING_DISK_ELECTIONS * member.parts.config.electionMs;
-    if (!isHanging) {
-      this.#isAskingTransferee = true;
-      const response = await member.peers.call(transferee, { kind: CallKind.MAJORITY_ROUND_TRIP });
-      this.#isAskingTransferee = false;
-      // Members of early releases do not know the call, and answer with another error.
-      if (response === "unreachable" || response.error === ETCD_ERRORS.unhealthy.text) return;
-    }
-    if (member.isLeader && this.#health.isDiskStalled) this.#transferTo(transferee, "the disk stalls");
+    if (isHanging) return this.#transferTo(this.pickTransferee(), "the disk stalls");
+    if (this.#isAskingCandidates) return;
+    this.#isAskingCandidates = true;
+    let isChosen = false;
+    const considerVoter = async (id: MemberId): Promise<void> => {
+      const response = await member.peers.call(id, { kind: CallKind.MAJORITY_ROUND_TRIP });
+      // A voter with a slow disk responds with this error. Members of early releases do not know the call, and respond with another one.
+      const isFit = response !== "unreachable" && response.error !== ETCD_ERRORS.unhealthy.text;
+      if (!isFit || isChosen || !member.isLeader || !this.#health.isDiskStalled) return;
+      isChosen = true;
+      this.#transferTo(id, "the disk stalls");
+    };
+    await Promise.all(this.#listCandidates().map(considerVoter));
+    this.#isAskingCandidates = false;
   }
 
   /** Transfers leadership to the first voter that reports a much shorter round trip to a majority. If there is none, the leader stays. */
