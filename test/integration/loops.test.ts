@@ -94,8 +94,12 @@ describe("loops of three masters", () => {
     const machine = { metadata: { name: "machine" }, status: { nodeInfo: { containerRuntimeVersion: "containerd://2.0.0" } } };
     expect((await api.request("POST", "/api/v1/nodes", machine)).code).toBe(201);
     await until("all carry the taint", async () => (await tainted()).join() === "node-1,node-2,node-3");
-    await api.trimast("node", "add", "--hollow", "1");
+    await api.trimast("node", "add", "--hollow", "1", "--heartbeat-factor", "5");
     expect(await tainted()).toContain("node-4");
+    const lease = "/apis/coordination.k8s.io/v1/namespaces/kube-node-lease/leases/node-4";
+    await until("its Lease lasts five times as long", async () =>
+      (await api.request("GET", lease)).text.includes('"leaseDurationSeconds":200'),
+    );
     await api.request("DELETE", "/api/v1/nodes/machine");
     await until("none does", async () => (await tainted()).length === 0);
     expect((await read<Node>("/api/v1/nodes/node-1")).spec.taints).toEqual([own]);

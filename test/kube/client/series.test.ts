@@ -1,5 +1,6 @@
 import { expect, test } from "vitest";
 import { RestClient, SeriesEventRecorder, type TransportRequest } from "../../../src/kube/client/index.js";
+import { EVENT_QUEUE_MAX } from "../../../src/kube/client/limits.js";
 import { seededRandom } from "../../../src/lib/base/index.js";
 import { ManualClock, settle } from "./manual-clock.js";
 
@@ -53,4 +54,14 @@ test("what happened once is forgotten when nothing else happens, and no timer is
   expect(sent.map((s) => s.method)).toEqual(Array(101).fill("POST"));
   await recorder.stop();
   expect(clock.pending).toEqual([]);
+});
+
+test("an event that was dropped starts no series", async () => {
+  const { recorder, sent, tell } = begin();
+  for (let i = 0; i < 2 * EVENT_QUEUE_MAX; i++) tell(`${i}`);
+  tell("dropped");
+  await recorder.flush();
+  tell("dropped");
+  await recorder.flush();
+  expect(sent.filter(({ body }) => JSON.stringify(body).includes("dropped")).map(({ method }) => method)).toEqual(["POST"]);
 });
