@@ -26,7 +26,7 @@ export class CleanupProcess<Flags, Code> {
     this.#options = options;
     // Use a separate process group, so that a signal to this process's group does not kill the cleanup process.
     const spawn = { stdio: ["ignore", "ignore", "ignore", "ipc"], detached: true, windowsHide: true } as const;
-    this.#child = startChild(process.execPath, [bundled("cleanup-process.js")], { ...spawn, stdio: [...spawn.stdio] });
+    this.#child = startChild(process.execPath, [bundled("keeper.js")], { ...spawn, stdio: [...spawn.stdio] });
     this.#child.on("message", (event: CleanupEvent<Code>) => {
       if (event.kind === "output") options.report(event);
     });
