@@ -25,6 +25,8 @@ interface ConnectionState {
   isDraining: boolean;
 }
 
+const RESPONSIVE: Pick<ConnectionState, "checksWithoutData" | "isUnresponsive"> = { checksWithoutData: 0, isUnresponsive: false };
+
 const isStillUnresponsive = (socket: Socket, { isUnresponsive, bytesRead }: ConnectionState): boolean =>
   isUnresponsive && socket.bytesRead === bytesRead;
 
@@ -62,7 +64,7 @@ export class ConnectionMonitor {
   }
   onConnected(socket: Socket, session: HttpClientSession): void {
     const state = this.#connections.get(socket);
-    if (state !== undefined) Object.assign(state, { session, silentChecks: 0, isSilent: false });
+    if (state !== undefined) Object.assign(state, { session, ...RESPONSIVE });
   }
   /** Called when the client closes its own connections, so that this is not blamed on the server. */
   onClientClosing(): void {
@@ -79,7 +81,7 @@ export class ConnectionMonitor {
   #checkAll(): void {
     let isBusy = false;
     for (const [socket, state] of this.#connections) {
-      if (state.session?.connection.streamCount === 0) Object.assign(state, { silentChecks: 0, isSilent: false });
+      if (state.session?.connection.streamCount === 0) Object.assign(state, { ...RESPONSIVE });
       else {
         isBusy = true;
         this.#checkConnection(socket, state);
@@ -98,7 +100,7 @@ export class ConnectionMonitor {
       this.#options.reportSuspect("leaving");
     }
     if (socket.bytesRead !== state.bytesRead) {
-      Object.assign(state, { bytesRead: socket.bytesRead, bytesWritten: socket.bytesWritten, silentChecks: 0, isSilent: false });
+      Object.assign(state, { bytesRead: socket.bytesRead, bytesWritten: socket.bytesWritten, ...RESPONSIVE });
       return;
     }
     state.checksWithoutData++;

@@ -1,0 +1,24 @@
+import { afterEach, beforeEach, expect, test, vi } from "vitest";
+import { ConnectionMonitor } from "../../../src/kube/client/connection-monitor.js";
+import { CONNECTION_CHECK_MS, SILENT_AFTER_CHECKS } from "../../../src/kube/client/limits.js";
+
+beforeEach(() => void vi.useFakeTimers());
+afterEach(() => void vi.useRealTimers());
+
+test("a quiet watch is suspect only once the server stops answering its PINGs", () => {
+  const suspicions: string[] = [];
+  const server = { answers: true };
+  const socket = { bytesRead: 0, bytesWritten: 0, once: () => {} };
+  const ping = (): void => {
+    if (server.answers) socket.bytesRead++;
+  };
+  const servers = { onChosen: () => ({ stop: () => {} }) };
+  const monitor = new ConnectionMonitor({ server: "a", servers, reportSuspect: (reason) => suspicions.push(reason) });
+  monitor.add(socket as never);
+  monitor.onConnected(socket as never, { connection: { streamCount: 1, canOpen: true, ping } } as never);
+  vi.advanceTimersByTime(10 * SILENT_AFTER_CHECKS * CONNECTION_CHECK_MS);
+  expect(suspicions).toEqual([]);
+  server.answers = false;
+  vi.advanceTimersByTime(2 * SILENT_AFTER_CHECKS * CONNECTION_CHECK_MS);
+  expect(suspicions[0]).toBe("silent");
+});
