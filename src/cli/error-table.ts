@@ -7,6 +7,7 @@ import { advise, type Fix, fixFor } from "../cluster/settings/index.js";
 export const EXIT = { done: 0, failed: 1, usage: 2, notReady: 3, quorumLost: 4, locked: 5, stayDown: 78, interrupted: 130 } as const;
 export type ExitCode = (typeof EXIT)[keyof typeof EXIT];
 
+/** Advises replacing a master that lost its data if other masters exist, and restoring a backup otherwise. */
 const replaceOrRestore: Fix = (kind, name) =>
   `with other masters: ${advise("memberLost", kind, { name })}; without: ${advise("allDataLost", kind)}`;
 
@@ -144,6 +145,7 @@ export const ERRORS = {
     "It removes all other members, and drops writes that only they have. Use it only if the quorum is permanently lost. It takes effect only once.",
     "start without the flag",
   ),
+  // The "front" is the address that clients use to reach the API servers. Here it is a virtual IP.
   TE0130: defineError(
     EXIT.usage,
     "this machine cannot hold the front's address",
@@ -181,6 +183,7 @@ export const ERRORS = {
     "The command would remove files that running masters use.",
     (kind) => `${advise("running", kind)}, then again`,
   ),
+  // `trimast up` is "attached" if it runs in the foreground, without --detach.
   TE0207: defineError(
     EXIT.failed,
     "the masters belong to another release",
@@ -317,6 +320,7 @@ export const ERRORS = {
     "docker, podman, nerdctl or buildah builds it, whichever is there. buildah needs neither root nor a daemon.",
     "apt-get install -y --no-install-recommends buildah",
   ),
+  // In TE0901 and TE0902, the "program" is the user's client or controller that `trimast run` or `trimast try` tests.
   TE0901: defineError(
     EXIT.usage,
     "the program does not start",

@@ -33,6 +33,7 @@ const EXAMPLES = {
   grpcServer: "wire",
   nodes: "3",
   runtime: "containers",
+  // This counts the nodes that run real containers, whereas `nodes` counts simulated ones.
   containerNodes: "3",
   images: "FILE",
   dualStack: "",
@@ -60,7 +61,10 @@ export function readSettingFlags(flags: SettingFlags, keys = ALL_FLAGS, env = pr
     const name = flagName(key);
     const variable = flags[key] !== undefined || FLAGS_WITHOUT_VARIABLE.includes(key) ? undefined : readFlagOrEnv(undefined, name, env);
     const rawValue = flags[key] ?? variable?.value;
+    // `CLUSTER_WIDE` defines the settings that all masters share. `grpcServer` is set for each master, so it is not
+    // there.
     const type = key === "grpcServer" ? oneOf(...GRPC_ADAPTERS) : CLUSTER_WIDE[key].type;
+    // Only the type of a single value has a `read` method, which parses it. A nested section has none.
     if (rawValue === undefined || !("read" in type)) return [];
     // `read` resolves relative paths against the directory of the given file. Pass a dummy file in the working
     // directory.

@@ -30,6 +30,8 @@ export const printStartEvents =
         return out.print("    the masters are still connecting");
       case "componentReady":
         return out.print(ok(out.style, event.text));
+      // This is the last event. If there is still no quorum, suggest a command that suits the way the cluster was
+      // started.
       case "startsDone": {
         const { view } = event;
         for (const line of quorumLines(out.style, view)) out.print(line);

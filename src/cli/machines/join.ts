@@ -29,6 +29,7 @@ export interface JoinFlags extends MachineSetupFlags {
  */
 export async function join(flags: JoinFlags, out: Out): Promise<ExitCode> {
   const member = flags.token === undefined && flags.tokenFile === undefined ? readMachineFile(resolveMachineDir(flags)) : undefined;
+  // The phase "ready" means that an earlier `init` or `join` has finished setting up this machine.
   if (member?.phase.kind === "ready") {
     const options = readOptions(flags);
     printReconnected(await reconnectMachine(options, member), { name: member.name, server: options.server }, out);
@@ -54,7 +55,7 @@ function readToken(flags: JoinFlags): JoinToken {
   if (token === undefined) throw new CliError("TE0002", `the token is ${text === undefined ? "missing" : "incomplete"}`, { fix });
   if (flags.worker && !flags.node)
     throw new CliError("TE0002", "--worker cannot be combined with --no-node, because a worker runs only a node");
-  // Only a token for masters has a `proof` part.
+  // Only a token for masters has a `proof` part, an HMAC which shows that the token was created on a master.
   if (!flags.worker && token.proof === undefined)
     throw new CliError("TE0002", "this token is for workers", { fix: `add --worker; for a master: ${fix}` });
   return token;
@@ -77,6 +78,7 @@ function printEvent(event: JoinEvent, dataDir: string, out: Out): void {
       print(`${event.machine.name} at ${event.machine.address} ${JOINED_AS[event.as]}   data ${dataDir}`);
       if (event.setAside !== undefined) print(`its earlier data is kept in ${event.setAside}`);
       return;
+    // The masters have promoted or demoted themselves to keep the number of Raft voters odd.
     case "votersSettled":
       return printVoters(event.view, out);
     default:
@@ -86,6 +88,7 @@ function printEvent(event: JoinEvent, dataDir: string, out: Out): void {
 
 function printReconnected(result: ReconnectResult, { name, server }: { readonly name: string; readonly server: string }, out: Out): void {
   const print = (line: string): void => out.print(ok(out.style, line));
+  // "ownAddress" means that the given address is this machine's. Otherwise the kind is this machine's role.
   if (result.kind === "ownAddress") return print(`${name} is the master at ${result.host}: run this command on the other machines`);
   if (result.kind === "master")
     return print(`${name} is connected to ${result.peer} at ${result.host}, and learns the other masters' addresses from it`);

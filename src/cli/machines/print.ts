@@ -27,6 +27,7 @@ export function printSetupEvent(event: Warning | LaunchEvent, dataDir: string, o
     case "unitStarted":
       out.print(ok(out.style, `${UNIT} is started, and starts with the machine`));
       return printWarnings(unitWarnings(process.execPath, process.env), out);
+    // No systemd unit was started, so the user has to run the service.
     case "serviceNeeded":
       return out.print(
         warn(
@@ -53,6 +54,7 @@ export function printJoinCommands(dataDir: string, joinCommands: readonly JoinCo
 /** Prints how many master failures the cluster tolerates, and which masters are non-voting learners. */
 export function printVoters(view: ClusterView, out: Out): void {
   for (const line of quorumLines(out.style, view)) out.print(line);
+  // As in etcd, a member that was added but has never started has an empty name.
   const learners = (clusterMembers(view.members) ?? []).filter((m) => m.isLearner && m.name !== "").map((m) => m.name);
   if (learners.length > 0) out.print(`    without a vote, since an even number of voters adds no fault tolerance: ${learners.join(", ")}`);
 }

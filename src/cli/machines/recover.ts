@@ -34,6 +34,7 @@ export async function recover(flags: RecoverFlags, out: Out): Promise<ExitCode> 
     return confirmDestructiveAction(flags, "recover", out);
   };
   const recovered = await recoverMachine(options, confirm, (event) => printEvent(event, options.dataDir, out)).catch(rethrowStartError);
+  // There is no result if the user declined the confirmation.
   if (recovered === undefined) return EXIT.failed;
   printJoinCommands(options.dataDir, recovered.invitations, out);
   printOldMasters(recovered, out);
@@ -71,6 +72,7 @@ function describeLosses({ name, others, backup, bump }: RecoveryPlan): readonly 
 function printEvent(event: RecoverEvent, dataDir: string, out: Out): void {
   const print = (line: string): void => out.print(ok(out.style, line));
   if (event.kind === "ownDataSaved") return print(`saved a snapshot of ${event.name}'s data: ${event.path}`);
+  // "replaced" means that the new cluster's data has taken the place of this master's old data.
   if (event.kind !== "replaced") return printSetupEvent(event, dataDir, out);
   print(
     `${event.name} goes on alone as cluster ${event.clusterId}, with all writes up to revision ${event.keptRevision}; later ones are lost`,

@@ -28,6 +28,7 @@ export async function remove(name: string, flags: RemoveFlags, out: Out): Promis
 
 function printEvent(event: RemoveEvent, out: Out): void {
   if (event.kind === "warning") return printWarnings([event.text], out);
+  // "votersSettled" follows when the remaining masters have adjusted the number of Raft voters to keep it odd.
   if (event.kind === "votersSettled") return printVoters(event.view, out);
   const { name } = event;
   const lines = {

@@ -46,6 +46,7 @@ function parseTtl({ ttl }: TokenFlags): number | undefined {
 }
 
 function warnIfLocal(dataDir: string, server: string, out: Out): void {
+  // `complain` prints to standard error, and `advise` returns the fix that suits the way the cluster was started.
   if (isLoopback(hostOf(server)))
     out.complain(
       addDataDirToHint(`other machines cannot reach this address: ${advise("loopbackOnly", detectClusterKind(dataDir))}`, dataDir),

@@ -31,10 +31,12 @@ export async function uninstall(flags: UninstallFlags, out: Out): Promise<ExitCo
     { dataDir, keepData: flags.keepData === true, confirm, deleteFiles: (deletion) => deleteCluster(dataDir, deletion, out) },
     () => print(`removed ${UNIT}`),
   );
+  // "noMachine" means that `init` or `join` has not set up this directory. A systemd unit may still have existed.
   if (result.kind === "noMachine")
     print(result.hadUnit ? `removed ${UNIT}; ${dataDir} holds no data of it` : `nothing is installed in ${dataDir}`);
   if (result.kind === "dataKept")
     print(`${result.name} is stopped, data kept in ${dataDir}. To start it again, repeat the command that set it up`);
+  // `mayBeListed` is true if the cluster may still list this machine as a member or a node.
   if (result.kind === "deleted" && result.mayBeListed)
     out.print(`    next, if not done already: trimast remove ${result.name}, on a master`);
   return result.kind === "declined" ? EXIT.failed : EXIT.done;

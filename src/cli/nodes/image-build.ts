@@ -28,6 +28,7 @@ export async function imageBuild(args: readonly string[], flags: BuildFlags): Pr
 
 function checkName(tag: string): void {
   try {
+    // Expanding the name to its full form throws if it is not a valid image reference.
     fullName(tag);
   } catch (error) {
     throw new CliError("TE0002", `-t ${tag}: ${(error as Error).message}`, { fix: "trimast image build -t shop:1 ." });

@@ -78,6 +78,7 @@ function addTryCommand(program: Command, out: Out, setExitCode: SetExitCode): vo
     .option("--quiet <duration>", "the program counts as idle after this long without a change (default: 1s)")
     .option("--patience <duration>", "how long a wrong state may last before it fails (default: it is late after 20s, and wrong after 90s)")
     .option("--step-limit <duration>", "how long a step may run while nothing changes (default: 1m, or --patience if longer)")
+    // As in Kubemark, hollow nodes simulate pods without running containers.
     .option("--nodes <n>", "hollow nodes (default: 3)")
     .option("--endpoints <n>", "URLs in the program's ETCD_ENDPOINTS: 1, or 3 to try its failover (default: 1)")
     .option("--no-controllers", "do not run the built-in scheduler and controllers")

@@ -1,7 +1,8 @@
 import type { Command } from "commander";
 
 // Holds the descriptions and examples that `trimast --help` prints, and attaches them to the commands. The commands'
-// flags are declared in the other files of this directory.
+// flags are declared in the other files of this directory. A "master" is a control-plane process with a store member, and
+// a "container node" is a node that runs real containers, unlike a simulated (hollow) one.
 
 /** A command's description, then its examples without the leading `trimast`. */
 type Entry = readonly [description: string, ...examples: string[]];

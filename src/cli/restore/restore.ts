@@ -37,6 +37,7 @@ export async function restore(file: string, flags: RestoreFlags, out: Out): Prom
   for (const [name, member] of restored.members)
     out.print(ok(out.style, `${name} restored at revision ${member.revision}: ${describeMember(member)}`));
   const bumpNotice = `Kubernetes data: revision raised by ${restored.bumpRevision} and marked compacted, so that its clients list again (off: --bump-revision 0)`;
+  // Without --bump-revision, a snapshot that holds Kubernetes data is bumped by default, so tell the user.
   if (restored.bumpRevision !== requestedBump) out.print(ok(out.style, bumpNotice));
   return printRestored(restored, flags, out);
 }
@@ -59,6 +60,7 @@ const resolveDestination = async (flags: RestoreFlags): Promise<RestoreDestinati
   dataDir: flags.dataDir,
   from: flags.from,
   member: flags.name,
+  // With `--ports auto`, the restored cluster gets free ports.
   wantsAuto: isAutoPorts(readFlagOrEnv(flags.ports, "ports", {})),
   cluster: selectsCluster(flags) ? await readRequestedCluster(flags) : undefined,
   command: formatCommandLine(),
@@ -71,7 +73,7 @@ const resolveDestination = async (flags: RestoreFlags): Promise<RestoreDestinati
 export const formatCommandLine = (): string =>
   `cd ${shellQuote(process.cwd())} && trimast ${process.argv.slice(2).map(shellQuote).join(" ")}`;
 
-const describeMember = ({ pairs, clusterId }: Restored): string => `${pairs} pairs, cluster ${clusterId}`;
+const describeMember = ({ pairs: keyValuePairs, clusterId }: Restored): string => `${keyValuePairs} pairs, cluster ${clusterId}`;
 
 function printRestored(restored: RestoredCluster, flags: RestoreFlags, out: Out): ExitCode {
   const { dataDir } = flags;

@@ -12,7 +12,11 @@ export interface SaveFlags extends KvFlags {
   readonly volumes?: boolean;
 }
 
-/** Implements `trimast snapshot save`, which saves a backup of the running store, like `etcdctl snapshot save`. */
+/**
+ * Implements `trimast snapshot save`, which saves a backup of the running store, like `etcdctl snapshot save`. For a
+ * local cluster it also writes `clusterFile`, with the cluster's components (roles), nodes and private keys, and with
+ * --volumes an archive of the persistent volumes.
+ */
 export const save = (file: string, flags: SaveFlags, out: Out): Promise<ExitCode> =>
   withStore(flags, async ({ api }) => {
     const saved = await saveBackup({ store: api, file, dataDir: dataDirOfCluster(flags), withVolumes: flags.volumes === true });

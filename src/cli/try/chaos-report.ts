@@ -45,6 +45,7 @@ function faultLines(style: Style, report: ChaosReport): readonly string[] {
   ];
 }
 
+/** Returns one fault's last three columns. A gap is the time for which the command got no response, or no watch event. */
 function clientCells({ client: { requestGaps, watches }, faults, journalProblem }: ChaosReport, index: number): readonly string[] {
   if (journalProblem !== undefined) return ["unknown", "unknown", "unknown"];
   const fault = faults[index];
@@ -91,6 +92,8 @@ function watchLines(style: Style, report: ChaosReport): readonly string[] {
   const interrupted = isComplete ? [] : [warn(style, "watches: the last resumptions were not judged, because the check was interrupted")];
   if (opened === 0) return [];
   if (ended === 0) return isComplete ? [warn(style, "watches: no fault ended one, so no resumption was judged")] : interrupted;
+  // A `repeated` watch received some events twice, which is harmless. "would skip" is an unsafe resumption that happened
+  // to miss no event.
   const parts = [
     [verdicts.fine + verdicts.repeated, "resumed without a skip"],
     [verdicts.skipped, "resumed with skipped events"],
@@ -138,6 +141,7 @@ function formatFinding(
   }
 }
 
+/** Formats the `audit`, which checks that every acknowledged write is in the masters' history. */
 function lossLines(style: Style, { audit, client, journalProblem }: ChaosReport): readonly string[] {
   const unknown = [...(journalProblem === undefined ? [] : [journalProblem]), ...audit.unknown];
   if (audit.lost > 0) {

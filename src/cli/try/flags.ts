@@ -30,10 +30,13 @@ export interface TryFlags {
   readonly plan?: string;
   readonly invariant?: readonly string[];
   readonly nodes?: string;
+  /** The number of URLs in the controller's ETCD_ENDPOINTS. */
   readonly endpoints?: string;
   readonly controllers?: boolean;
   readonly restart?: boolean;
+  /** How long nothing must change before the controller counts as idle. */
   readonly quiet?: string;
+  /** The recovery timeout: how long a wrong state may last. */
   readonly patience?: string;
   readonly stepLimit?: string;
   readonly only?: string;
@@ -41,9 +44,12 @@ export interface TryFlags {
   readonly timeLimit?: string;
   readonly failFast?: boolean;
   readonly jobs?: string;
+  /** The Deployment whose service account, environment and volumes the controller gets. */
   readonly for?: string;
+  /** The service account that the controller runs as. */
   readonly as?: string;
   readonly asPod?: boolean;
+  /** Gives each run its own network namespace. */
   readonly isolate?: boolean;
   readonly shard?: string;
   readonly ignore?: readonly string[];

@@ -26,7 +26,9 @@ function reportFailure(error: unknown): void {
 
 runCleanupProcess<UpFlags>({
   up: async (flags, dataDir, signal) => {
+    // `context: false` keeps the temporary cluster out of the user's kubeconfig.
     const upFlags = { ...flags, dataDir, ports: "auto", context: false, json: true };
+    // `up` calls this once the masters are serving. `nodes` resolves when the nodes have joined too.
     const onNodesJoining = (nodes: Promise<void>): void => void nodes.then(() => sendToParent({ kind: "ready" }), reportFailure);
     await (await import("../up/up.js")).up(upFlags, out, { signal, joined: onNodesJoining }).catch(reportFailure);
   },

@@ -30,6 +30,7 @@ export interface TryReport {
   readonly plans: number;
   /** The number of plans, including those that flags excluded. */
   readonly allPlans: number;
+  /** The plans that were aborted before they had a result. */
   readonly stopped: readonly StoppedPlan[];
   readonly results: readonly PlanResult[];
   readonly tookMs: number;
@@ -45,6 +46,7 @@ const withVerdict = ({ results }: Pick<TryReport, "results">, verdict: PlanResul
   results.filter((result) => result.verdict === verdict);
 
 function summarizeBaseline(baseline: Baseline) {
+  // Writes to leader election `locks` are not counted. `masked` lists the fields that differ between the baseline runs.
   const { runs, locks, masked } = baseline;
   const writes = selectReconcileWrites(
     (runs[0] ?? []).flatMap(({ events }) => events),
@@ -85,7 +87,10 @@ function findingLines({ outcome }: PlanResult, shown: number): readonly string[]
   return [...text.split("\n"), ...differences.slice(0, shown).flatMap(differenceLines), ...more];
 }
 
-/** Returns whether the controller might have recovered from this failure, given more time. */
+/**
+ * Returns whether the controller might have recovered from this failure, given more time. That applies if the state was
+ * wrong, the controller stopped reacting ("deaf"), --check failed, or the controller never became idle ("restless").
+ */
 const mayBeLate = ({ outcome }: PlanResult): boolean =>
   "finding" in outcome && ["state", "deaf", "check", "restless"].includes(outcome.finding.kind);
 
@@ -108,6 +113,7 @@ export function resultText(
   const { number, plan, verdict, files } = result;
   const { command, plans } = report;
   const note = verdictText(result, report.hasDeadline);
+  // `sameAs` is the number of an earlier plan with the same verdict and cause. The summary lists such duplicates.
   if (note === undefined || result.sameAs !== undefined) return undefined;
   const head = `plan ${number} of ${plans}: ${plan.text}${note}`;
   const nextSteps = files && [
@@ -118,6 +124,7 @@ export function resultText(
   return [(verdict === "failed" ? bad : warn)(style, head), ...lines.map((line) => `      ${line}`)].join("\n");
 }
 
+/** A plan is cut short if it failed once and the search ended before a second run could confirm that. */
 const countCompletedPlans = ({ results }: TryReport): number => results.filter(({ isCutShort }) => !isCutShort).length;
 const isPartial = (report: TryReport): boolean => countCompletedPlans(report) < report.allPlans;
 function partialRunText(report: TryReport): string {
@@ -166,6 +173,7 @@ function raceLines(style: Style, report: TryReport): readonly string[] {
   return [...races.slice(0, FIELDS_SHOWN).map(formatRace), ...more];
 }
 
+/** Returns the hints below the summary. They call a detected failure an "alarm", and running a plan "playing" it. */
 function noteLines(report: TryReport): readonly string[] {
   const { scenario, findingsFile, unusedAccepted } = report;
   const outside = `effects outside the cluster${scenario.check === undefined ? "" : " that --check does not test"}`;

@@ -40,6 +40,7 @@ export async function run(
   try {
     const dataDir = await cleanup.up(flags, chaos?.prepareMasters(cleanup.directory));
     const { spec } = requireClusterFile(dataDir);
+    // `complain` prints to standard error, which leaves standard output to the user's command.
     out.complain(ok(out.errorStyle, readyText(spec)));
     const env = { ...buildCommandEnv(spec, dataDir, cleanup.directory), ...chaos?.prepareCommand(spec, dataDir, cleanup.directory) };
     // The cluster stays until the command has exited, also after a signal, so that the command can clean up.

@@ -107,6 +107,7 @@ async function search(context: SearchContext): Promise<TryReport> {
     prepareSearch(scenario, {
       command,
       tempDir: cleanup.directory,
+      // The cleanup process kills the child's process group if this process exits first.
       guard: (child) => cleanup.guard(child, true),
       signal: AbortSignal.any([signal, limit.signal]),
       referenceFiles: baselineBasePath,
@@ -134,6 +135,7 @@ async function search(context: SearchContext): Promise<TryReport> {
     return { ...progress, ...outcome, scenario, denied: [...denied], findingsFile, unusedAccepted, tookMs: performance.now() - startMs };
   };
 
+  // `saved` is the file given with --plan. If its stored baseline can be used, the runs without faults are skipped.
   const cachedRun = saved && (await runWithCachedBaseline(prepared, saved, options));
   if (cachedRun !== undefined) {
     printer.print(SAVED_BASELINE_LINE);

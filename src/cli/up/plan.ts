@@ -43,7 +43,8 @@ export interface UpPlan extends ResolvedSettings {
 export async function planUp(dataDir: string, previous: ClusterFile | undefined, flags: UpFlags): Promise<UpPlan> {
   const resolved = await resolveUpSettings(flags, previous);
   const useAutoPorts = isAutoPorts(readFlagOrEnv(flags.ports, "ports", process.env));
-  const needsFreePorts = previous?.spec.masters[0]?.apiUrl === undefined && (useAutoPorts || resolved.ports === "auto");
+  const hasStoredApiPorts = previous?.spec.masters[0]?.apiUrl !== undefined;
+  const needsFreePorts = !hasStoredApiPorts && (useAutoPorts || resolved.ports === "auto");
   const specWithPorts = needsFreePorts ? await (previous === undefined ? withFreePorts : withFreeApiPorts)(resolved.spec) : resolved.spec;
   const specWithListen = withListen(specWithPorts, flags);
   const spec = previous !== undefined && useAutoPorts ? await withoutTakenPorts(specWithListen) : specWithListen;
@@ -51,7 +52,8 @@ export async function planUp(dataDir: string, previous: ClusterFile | undefined,
   const nonLoopbackUrl = offLoopback(spec.masters).find((url) => !offLoopback(previous?.spec.masters ?? []).includes(url));
   if (nonLoopbackUrl !== undefined)
     throw new OperationError("notLoopback", `${stripHttpScheme(nonLoopbackUrl)} in ${resolved.origin} is not a loopback address`);
-  // Throw if the requested number of container nodes is invalid for this data directory.
+  // Only a cluster with an API has nodes. Throw if nodes that run containers are requested without a runtime, or if
+  // lowering their number would drop a node that has volumes.
   if (spec.front !== undefined) validateContainerNodes(dataDir, spec);
   if (flags.images !== undefined && spec.runtime === undefined)
     throw new OperationError("wrongValue", "--images is for nodes that run containers", { fix: "add --runtime containers" });
@@ -69,6 +71,7 @@ export async function planUp(dataDir: string, previous: ClusterFile | undefined,
     dataDir,
     spec,
     warnings,
+    // `origins` records where each setting came from. If --listen changed `front`, that is a flag.
     origins: { ...resolved.origins, ...(specWithListen !== specWithPorts && { front: "flag" }) },
   };
 }
@@ -92,6 +95,7 @@ export async function assertPortsAvailable({ spec }: UpPlan, previous: ClusterFi
   const portInUse = (await findPortsInUse(spec.masters))[0] ?? (await frontTaken(spec));
   if (portInUse === undefined) return;
   const error = portError(portInUse, previous !== undefined);
+  // `copiedFrom` is set if the data directory is a copy of another, whose cluster may be the one that uses the port.
   throw previous?.copiedFrom === undefined ? error : copiedDirectoryError(error.reason, error.message, previous.copiedFrom);
 }
 

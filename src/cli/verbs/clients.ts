@@ -22,13 +22,14 @@ export async function clients(flags: ClientsFlags, out: Out): Promise<ExitCode> 
   return EXIT.done;
 }
 
-function formatClients(style: Style, { clients: all, sinceMs = Date.now(), unknown }: ClientsView): string {
+function formatClients(style: Style, { clients: all, sinceMs = Date.now(), unknown: mastersWithoutReport }: ClientsView): string {
+  // The column "OF" shows what the user is a client of: the Kubernetes API, the store, or both.
   const head = ["USER", "OF", "WATCHES", "LAG", "READS", "WRITES", "FAILED"];
   const notes = all.flatMap(({ user, faults, conduct }) => [
     ...faults.map((fault) => warn(style, describeClientFault(fault))),
     ...conduct.map(({ text, count }) => bad(style, `${user} ${text}${count > 1 ? ` (${count} times)` : ""}`)),
   ]);
-  if (unknown.length > 0) notes.push(warn(style, `conduct is unknown: no report from ${unknown.join(",")}`));
+  if (mastersWithoutReport.length > 0) notes.push(warn(style, `conduct is unknown: no report from ${mastersWithoutReport.join(",")}`));
   return [
     all.length === 0 ? "  no client has an open watch, or has made a request since counting began" : table([head, ...all.map(toTableRow)]),
     "",

@@ -59,7 +59,8 @@ export async function fault(args: readonly string[], flags: ClientFaultFlags, ou
   const skippedMasters = view.members.filter(({ state }) => state !== "running" && state !== "removed").map(({ name }) => name);
   if (skippedMasters.length > 0)
     out.print(warn(out.style, `not on ${skippedMasters.join(",")}: the fault is set only on masters that are running on this machine`));
-  if (activeFault.side === "api" && activeFault.user === ADMINISTRATOR && (view.file.nodes ?? []).length > 0)
+  const hasLocalNodes = (view.file.nodes ?? []).length > 0;
+  if (activeFault.side === "api" && activeFault.user === ADMINISTRATOR && hasLocalNodes)
     out.print(
       warn(
         out.style,
@@ -78,6 +79,8 @@ function listFaults(flags: ClientFaultFlags, out: Out): ExitCode {
   if (setFlag !== undefined)
     throw new CliError("TE0001", `--${setFlag} requires a fault as an argument`, { fix: "trimast fault   lists the faults" });
   const rows = FAULT_KINDS.map((kind) => {
+    // `api` and `store` describe the fault for a client of the Kubernetes API and of the etcd store (its two "sides"),
+    // and are absent where it does not apply. `at` is the point at which it is injected.
     const { api, store, needs, at } = getFaultDefinition(kind);
     const sides = [api && "API", store && "store"].filter(Boolean).join(", ");
     return [needs === "delay" ? `${kind} DELAY` : kind, sides, `${api ?? store}${at === "connection" ? " (only in try and tests)" : ""}`];

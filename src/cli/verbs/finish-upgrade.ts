@@ -31,6 +31,7 @@ export async function finishUpgrade(flags: FinishUpgradeFlags, out: Out): Promis
     members,
     timeoutMs,
     confirm: async () => flags.yes === true || askForConfirmation(),
+    // Every event other than a warning reports a backup that a member has saved.
     report: (event) => {
       if (event.kind === "warning") out.complain(warn(out.errorStyle, event.text));
       else if (flags.output !== "json") out.print(ok(out.style, `${event.name} saved ${event.path}`));

@@ -25,6 +25,7 @@ export async function kubeApiserver(args: readonly string[], out: Out): Promise<
 
 async function serve(flags: Flags): Promise<void> {
   const { serveKubeApiserver } = await import("../../compat/kube-apiserver/index.js");
+  // TRIMAST_CONTROLLERS lists built-in controllers to run as well, which a real kube-apiserver does not have.
   const controllers = (process.env["TRIMAST_CONTROLLERS"] ?? "").split(",").map((name) => name.trim());
   const running = await serveKubeApiserver(
     flags,

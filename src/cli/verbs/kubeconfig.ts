@@ -59,6 +59,7 @@ export async function kubeconfig(flags: KubeconfigFlags, out: Out): Promise<Exit
   const clientCert = issue(authority, { commonName: user, organizations: [group], usages: ["client"], notBefore, days });
   const expiresAt = new Date(expiresMs).toISOString();
   await createRoleBinding({ ...flags, dataDir, group, binding, until: expiresAt });
+  // The field `admin` holds the kubeconfig's client certificate, which here is the user's.
   out.print(
     kubeconfigText({ ...access, server: flags.server ?? access.server, admin: clientCert, name: `${user}@${access.name}` }).trimEnd(),
   );
@@ -66,6 +67,7 @@ export async function kubeconfig(flags: KubeconfigFlags, out: Out): Promise<Exit
   const bindingRef = namespace === undefined ? `clusterrolebinding ${binding}` : `rolebinding -n ${namespace} ${binding}`;
   out.complain(ok(out.errorStyle, `${user} is ${role} in ${namespace ?? "all namespaces"} until ${expiresAt}`));
   out.complain(`    to revoke it: kubectl delete ${bindingRef}`);
+  // During a rotation, ca.key holds both the old and the new key.
   if (privateKeyPems(authority.keyPem).length > 1)
     out.complain(warn(out.errorStyle, "the CA is being rotated: create this kubeconfig again when that has finished"));
   return EXIT.done;

@@ -44,6 +44,7 @@ export async function rejoin(name: string, flags: RejoinFlags, out: Out): Promis
 }
 
 function printEvent(event: RejoinEvent, { name, dataDir }: { readonly name: string; readonly dataDir: string }, out: Out): void {
+  // "otherStarted" means that another stopped master was started first.
   if (event.kind === "otherStarted") out.print(ok(out.style, `${event.name} started`));
   else if (event.kind === "rejoined") {
     if (event.removedId !== undefined) out.print(ok(out.style, `removed member ${event.removedId}`));

@@ -92,6 +92,7 @@ function describeWait(wait: WaitReason): { readonly what: string; readonly fix: 
   const names = `${shown.join(", ")}${pending.length > shown.length ? ` and ${pending.length - shown.length} more` : ""}`;
   const first = pending.length === 1 ? pending[0]?.name : "NAME";
   const plural = pending.length > 1 ? "s" : "";
+  // The rotation waits for masters, for nodes, or for API objects such as Secrets that still have old tokens.
   if (on === "objects") return { what: names, fix: "the controllers replace tokens in Secrets: check that they run" };
   if (on === "masters")
     return { what: `master${plural} ${names}`, fix: `start it with this release, or if it is gone for good: trimast remove ${first}` };

@@ -18,6 +18,7 @@ export function watchForDirectoryRemoval(dataDir: string, onGone: () => void, po
       if (current === undefined) return true;
       const isReplaced = original !== undefined && (current.ino !== original.ino || current.dev !== original.dev);
       if (isReplaced) return true;
+      // The directory counts as emptied if both cluster.json and `run`, the folder for runtime files, are missing.
       return !exists(clusterFilePath(dataDir)) && !exists(join(dataDir, "run"));
     } catch {
       return false;

@@ -17,6 +17,7 @@ import { argumentsPath, DEFAULT_DATA_DIR, masterDirectory } from "./paths.js";
 export function detectClusterKind(dataDir: string | undefined, fallback: ClusterKind = "up"): ClusterKind {
   if (dataDir === undefined) return fallback;
   try {
+    // A machine directory was set up by `trimast init` or `trimast join`. Its master has the kind "init" in both cases.
     if (isMachineDirectory(dataDir)) return readMachineFile(dataDir)?.role === "worker" ? "worker" : "init";
     const file = readClusterFile(dataDir);
     if (file !== undefined) return file.startedBy ?? inferKind(dataDir, file);
@@ -32,6 +33,7 @@ export function detectClusterKind(dataDir: string | undefined, fallback: Cluster
  */
 function inferKind(dataDir: string, { spec, masters }: ClusterFile): ClusterKind {
   if (spec.masters.some(({ name }) => existsSync(argumentsPath(dataDir, name)))) return "up";
+  // `spec.masters` lists the configured masters, and `masters` the processes that were started in this directory.
   const areAllMastersLocal = spec.masters.every(({ name }) => existsSync(masterDirectory(dataDir, name)));
   const runsMastersSeparately = masters.length > 0 || !areAllMastersLocal || isNetworkedCluster(spec);
   return runsMastersSeparately ? "master" : "up";

@@ -37,8 +37,8 @@ export type NodeSettings = Pick<ClusterSpec, "seccompDefault" | "podLogsDir" | "
 export type MachinePhase =
   | { readonly kind: "ready" | "founding" | "joining" | "uninstalling" }
   /**
-   * `backup` is the path of the backup being restored, set once it has been saved. After that the member's directory
-   * may be partly overwritten, so the old cluster's ID is saved in `replaces`.
+   * `backup` is the path of the backup being restored, and is set as soon as that file exists. From then on the member's
+   * directory may be partly overwritten, so the old cluster's ID is kept in `replaces`.
    */
   | { readonly kind: "recovering"; readonly backup?: string; readonly replaces?: string };
 
@@ -107,6 +107,7 @@ const COMMAND_BY_PHASE = { founding: "init", joining: "join", recovering: "recov
 export function findUnfinishedSetup(dataDir: string): { readonly what: string; readonly fix: string } | undefined {
   const machine = readMachineFile(dataDir);
   if (machine === undefined || machine.phase.kind === "ready") return undefined;
+  // `trimast recover` also passes through the phase "founding", while it bootstraps the new cluster.
   const phase = machine.phase.kind === "founding" && machine.recovery !== undefined ? "recovering" : machine.phase.kind;
   return {
     what: `${machine.name} is ${phase}`,

@@ -121,6 +121,7 @@ export class RestoreTransaction {
     }
   }
 
+  /** Deletes the restored files of each member. The marker's `logs` has a WAL fingerprint once `publish` has begun. */
   #discardMembers(): void {
     for (const member of this.#marker.members) {
       const directory = join(this.#root, member);
@@ -168,8 +169,8 @@ function throwIfHoldsData(directory: string, walFingerprint: string | undefined)
 }
 
 /**
- * Restored files may be deleted only if no member has written to the WAL since. That is possible because versions
- * before 0.4.0 ignore the marker.
+ * Restored files may be deleted only if no member has written to the WAL since the restore. A member may have done so
+ * despite the marker, because versions before 0.4.0 ignore it.
  */
 const isWalUnchanged = (directory: string, walFingerprint: string): boolean =>
   !existsSync(join(directory, WAL_DIRECTORY)) || fingerprintWal(directory) === walFingerprint;

@@ -99,6 +99,7 @@ export function lostDataError(dataDir: string, spec: ClusterSpec, name: string, 
   const hasOtherCopies =
     (master !== undefined && hasRemoteMasters(spec, master)) || spec.masters.some((m) => hasTrimastWal(masterDirectory(dataDir, m.name)));
   const kind = detectClusterKind(dataDir, "master");
+  // `kind` is the command that started the cluster. `advise` returns the fix for a situation that suits that command.
   const newClusterAdvice = kind === "init" ? "" : `; for a new, empty cluster delete ${shellQuote(dirname(startRecordPath(directory)))}`;
   const restoreAdvice = `${advise("allDataLost", kind, { dataDir })}${newClusterAdvice}`;
   return new StartRefused({
