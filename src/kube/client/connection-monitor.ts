@@ -8,8 +8,9 @@ const PING_PAYLOAD = Buffer.from("trimast!");
 
 export interface ConnectionMonitorOptions {
   readonly server: string;
+  /** Tells the monitor which server a search has chosen. That may be the same server again. */
   readonly servers: Pick<ApiServers, "onChosen">;
-  /** Reports that the server is suspect, which starts a search for a ready one. */
+  /** Starts a search for a ready server, because this one is unresponsive ("silent") or accepts no new streams ("leaving"). */
   readonly reportSuspect: (reason: SuspicionReason) => void;
 }
 interface ConnectionState {
@@ -32,7 +33,7 @@ const isStillUnresponsive = (socket: Socket, { isUnresponsive, bytesRead }: Conn
 
 /**
  * Detects an unresponsive API server, by checking that its busy HTTP/2 connections receive data and sending a PING if
- * they do not. Once another route is known to work, it closes the unresponsive connections, or all of them if the
+ * they do not. Once a search has chosen a server, it closes the unresponsive connections, or all of them if the
  * client has switched servers.
  */
 export class ConnectionMonitor {
@@ -115,6 +116,7 @@ export class ConnectionMonitor {
     for (const [socket, state] of this.#connections) {
       if (chosen === this.#options.server && !isStillUnresponsive(socket, state)) continue;
       this.closedCount++;
+      // `lost` fails the open streams. A "master" is a control plane machine, which runs an API server.
       state.session?.connection.lost("another master is ready");
       socket.destroy(new TransportError("ETIMEDOUT", "no connection, while another master is ready"));
     }

@@ -8,7 +8,7 @@ import { findReady } from "./readiness.js";
 import { ApiServers, type SuspicionReason } from "./servers.js";
 import { type Transport, TransportError, type TransportRequest, type TransportResponse } from "./transport.js";
 
-/** An unhealthy API server adds this header to its error response if it knows that another one is ready. */
+/** An unhealthy API server "steps aside" if it knows that another one is ready: it adds this header to its error responses. */
 const RETRY_ELSEWHERE_HEADER = "trimast-aside";
 
 interface ServerConnections {
@@ -47,7 +47,7 @@ export class FailoverTransport implements Transport {
       const { closedCount: closedCountBefore } = monitor;
       try {
         const response = (await http2?.request(request)) ?? (await http1.request(request));
-        // Fail over only once. If there is no other server, the caller gets the error and waits for Retry-After.
+        // The header is followed only on the first attempt. After that, the caller gets the error and waits for Retry-After.
         if (failovers > 0 || response.header(RETRY_ELSEWHERE_HEADER) === undefined) return response;
         await response.bytes().catch(() => {});
         await this.#suspectServer(server, "aside");
@@ -62,6 +62,7 @@ export class FailoverTransport implements Transport {
     }
   }
 
+  /** Searches for a ready server and switches to it, if `server` is the one in use. The reason "silent" means that it stopped responding. */
   #suspectServer(server: string, reason: SuspicionReason): Promise<void> {
     return this.#servers.doubt(server, reason, async (servers) => {
       const readiness = await findReady(servers, this.#options);

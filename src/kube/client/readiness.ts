@@ -17,8 +17,8 @@ export interface Readiness {
 
 /**
  * Requests /readyz from all servers concurrently. It uses new connections, so that a load balancer can pick a healthy backend.
- * While any server is silent, the unready ones are polled again: the silent one may be a leader that lost power, and the others are
- * electing.
+ * While any server is silent, the unready ones are polled again: the silent one may be the store's leader and have lost power,
+ * in which case the others become ready once they have elected a new one.
  */
 export async function findReady(servers: readonly string[], access: Omit<HttpsOptions, "server">, path = "/readyz"): Promise<Readiness> {
   const done = new AbortController();

@@ -18,8 +18,8 @@ export const serversOf = ({ endpoints, ports }: EndpointSlice): readonly string[
     .map((ip) => `https://${ip.includes(":") ? `[${ip}]` : ip}:${ports?.[0]?.port ?? HTTPS_PORT}`);
 
 /**
- * Tracks the addresses of one cluster's API, and the one in use. Clients stay with it until it is suspect and another one is ready, so a
- * cluster that is slow everywhere loses no connection. All clients of a process may share one instance.
+ * Tracks the addresses of one cluster's API servers, and which one is in use. Clients switch only if that server is suspect and another
+ * one is ready, so no connection is dropped when all servers are slow. All clients of a process may share one instance.
  */
 export class ApiServers {
   readonly #first: string;

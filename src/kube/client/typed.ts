@@ -59,6 +59,7 @@ type PartlyTyped<O, T> = O & NoInfer<CheckedAgainst<O, Sendable<T>>>;
  */
 type UpdateArgument<O extends Named, T> = O &
   NoInfer<O extends unknown ? (IsOnlyNamed<O> extends true ? NamedObject<T> : CheckedAgainst<O, Sendable<T>>) : never>;
+/** True if `O` has no fields besides `metadata.name`, which is the case when it was not inferred from an argument. */
 type IsOnlyNamed<O extends Named> = [keyof O, keyof O["metadata"]] extends ["metadata", "name"] ? true : false;
 
 /** The verbs of a resource whose type is known. The compiler also checks the objects that are written. */
@@ -74,7 +75,10 @@ export interface TypedResourceClient<T extends ApiObject> extends ResourceClient
   updateStatus<O extends Named>(object: T | NamedObject<T> | UpdateArgument<O, T>, options?: WriteOptions): Promise<T>;
 }
 
-/** The result type: the resource's own type (`~type`) if that is at least as specific as the caller's `T`, and otherwise `T`. */
+/**
+ * The result type: the resource's object type if that is at least as specific as the caller's `T`, and otherwise `T`.
+ * `~type` is a property that exists only for the compiler, and carries that object type.
+ */
 export type Declared<R extends TypedResource<ApiObject>, T extends ApiObject> = R["~type"] extends T ? R["~type"] : T;
 
 export interface CustomObject<Spec, Status> extends ApiObject {

@@ -17,11 +17,11 @@ export const INGRESS_CLASS = "trimast";
 export interface PortReport {
   /** The machine's addresses, IPv4 first. */
   readonly addresses: readonly string[];
-  /** True if the packet filter handles load balancer traffic, which preserves the clients' source addresses. */
+  /** True if the kernel's packet filter (nftables) handles load balancer traffic, which preserves the clients' source addresses. */
   readonly hasFilter: boolean;
   /** The port that is open on the machine, by Service UID and then by `portKey`. On a rootless node it can differ from the Service's port. */
   readonly balancers: Readonly<Record<string, Readonly<Record<string, number>>>>;
-  /** The ports for HTTP and HTTPS; empty while they are closed. */
+  /** The ports on which Ingresses are served over HTTP and HTTPS; empty while they are closed. */
   readonly ingress: readonly number[];
   /** Ports of Gateways' listeners; absent if the node may not read the Gateway API. */
   readonly gateways?: readonly number[] | undefined;

@@ -20,6 +20,7 @@ export const NODE_BINDINGS = { namespace: "kube-system", prefix: "trimast-node."
 export const CURRENT_KEY_ANNOTATION = "trimast.dev/current-key";
 
 export const bindingName = (node: string): string => `${NODE_BINDINGS.prefix}${node}`;
+/** False if the node's name would not give a valid ConfigMap name, for example because it is too long. */
 export const canBind = (node: string): boolean => dnsSubdomainErrors(bindingName(node), false).length === 0;
 
 export function readBinding(configMap: object | undefined): NodeBinding {

@@ -4,7 +4,7 @@
 /** The ConfigMap whose CA bundle nodes watch. Every node may read it, and only administrators write in its namespace. */
 export const NODE_TRUST = { namespace: "kube-system", name: "kube-root-ca.crt" } as const;
 
-/** On the NODE_TRUST ConfigMap, this holds a `RotationRequest` as JSON. On a Node, it holds the last `step` that the node has confirmed. */
+/** On the CA bundle's ConfigMap, this holds a `RotationRequest` as JSON. On a Node, it holds the last `step` that the node has confirmed. */
 export const ROTATION_ANNOTATION = "trimast.dev/rotation";
 /** On a Node, this holds the reason why the node cannot confirm the step. */
 export const ROTATION_PROBLEM_ANNOTATION = "trimast.dev/rotation-problem";
@@ -19,6 +19,7 @@ export const tokenFingerprint = (token: string): string => token.slice(-FINGERPR
 
 /** The request that `trimast rotate` publishes for nodes. */
 export interface RotationRequest {
+  /** Identifies the step. A node confirms it by copying this value into its own ROTATION_ANNOTATION. */
   readonly step: string;
   /** In "trust" the new key is accepted too, in "sign" it is used for signing, and in "drop" the old key is removed. */
   readonly phase: "trust" | "sign" | "drop";

@@ -6,7 +6,7 @@ import type { Clock } from "./clock.js";
  * because a write to the store needs several iterations.
  */
 const BUDGET_MS = 2;
-/** The same budget as a number of steps, for clocks that do not advance within a turn, such as the simulator's. */
+/** The same budget as a number of steps, for clocks that do not advance within an iteration, such as the simulated clock of tests. */
 const BUDGET_STEPS = 32;
 
 /**
@@ -52,6 +52,7 @@ export class RoundRobin {
   #schedule(): void {
     if (this.#isScheduled || this.#jobs.size === 0) return;
     this.#isScheduled = true;
+    // `soon` works like `setImmediate`.
     this.#clock.soon(this.#run);
   }
   readonly #run = (): void => {

@@ -12,6 +12,7 @@ type Pems = string | readonly string[];
 /** Size of the cache of verified certificates. Verifying a chain takes longer than the handshake, and most clients reconnect. */
 const CERTIFICATE_CACHE_MAX = 1_000;
 
+/** `fromMs` and `untilMs` bound the time in which a certificate and its chains are valid. `authorities` identifies the CAs that it chains to. */
 const CERTIFICATES = new WeakMap<Socket, ClientCertificateInfo>();
 const REVERIFIERS = new WeakMap<Socket, () => void>();
 /** Returns the client's certificate, if it presented one. The caller must check its validity period on each request. */

@@ -10,7 +10,7 @@ export class ConnectionDrainer {
   readonly #http2 = new Set<HttpServerSession>();
   /** The latest response of each HTTP/1.1 connection; undefined once it is sent. */
   readonly #http1 = new Map<Socket, ServerResponse | undefined>();
-  /** While this is true, every connection is closed after its next request. */
+  /** Makes the draining last, unlike a single `sendAway`: while this is true, every connection is closed after its next request. */
   isLasting = false;
 
   /** Starts tracking the server's HTTP/1.1 connections. */

@@ -30,9 +30,11 @@ export class ChunkedResponseWriter implements StreamHandlers {
     this.drained();
   }
 
+  /** Called when the sink accepts data again. */
   drained(): void {
     ROUND_ROBIN.add(this.#step);
   }
+  /** Called when the client is gone, or the response has ended. */
   closed(): void {
     this.#chunks = undefined;
     clearTimeout(this.#stallTimer);

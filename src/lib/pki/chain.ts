@@ -27,7 +27,8 @@ const ANY_PURPOSE = "2.5.29.37.0";
 /**
  * Returns all chains from the first certificate in `presented` to one in `trusted`. The other presented certificates
  * may be in any order. Unlike in Go, a chain may continue past a trusted certificate, because one bundle holds the CAs
- * of both users and front proxies. Name constraints, policies and key strength are checked by the TLS handshake.
+ * of both users and authenticating proxies (--requestheader-client-ca-file).
+ * Name constraints, policies and key strength are checked by the TLS handshake.
  */
 export function verifyChains(
   presented: readonly X509Certificate[],

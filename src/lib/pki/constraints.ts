@@ -4,7 +4,7 @@ import { elementsIn, OBJECT_IDS, TAG } from "./codec/index.js";
 
 /** The constraints in a certificate's extensions that limit what it may sign. node:crypto does not expose them. */
 export interface Constraints {
-  /** An "old root" has no basic constraints. It may end a chain, but not continue one. */
+  /** An "old root" has no basic constraints extension. It may be the root of a chain, but not an intermediate. */
   readonly role: "CA" | "old root" | "leaf";
   /** How many intermediates may be below it. */
   readonly pathLengthMax: number;

@@ -2,8 +2,8 @@ import type { Member } from "../../store/etcd/api/index.js";
 import { type ResolvedOpenOptions, SINGLE_MEMBER_NAME } from "./kv-options.js";
 
 // When a program embeds a store member with `open()` of `trimast/kv`, these checks compare its `name` and `peers`
-// options with the member list in the existing data directory. On a mismatch, `why` describes what the directory holds,
-// and how to open it. `cluster.masters` lists the members that `peers` configures.
+// options with the member list in the existing data directory. On a mismatch, `why` completes the sentence
+// "DIRECTORY belongs to ...". `cluster.masters` lists the members that `peers` configures.
 
 type ListedMember = Pick<Member, "name" | "peerUrls">;
 

@@ -62,7 +62,7 @@ function readPeers(value: unknown, path: string): ReadonlyMap<string, string> {
   return peers;
 }
 
-/** The first versions had only these options. */
+/** The first releases of `trimast/kv` had only these options. */
 const ORIGINAL_FIELDS = {
   dataDir: (value: unknown, path: string) => text(value, path) || throwTypeError(path, "the path of a directory", value),
   listen: optional((value, path) =>
@@ -83,12 +83,14 @@ type Options = ReturnType<typeof readAll>;
 /** If only `dataDir` and `listen` are used, an unknown field causes just a warning, as in earlier versions. */
 function readOptions(options: unknown): Options {
   const usesOnlyOriginalFields = Object.keys(requireObject(options, OPTIONS_PATH)).every((field) => !Object.hasOwn(NEWER_FIELDS, field));
+  // `record` tolerates unknown fields, whereas `optionsObject` rejects them.
   return readAll(usesOnlyOriginalFields ? record(ORIGINAL_FIELDS)(options, OPTIONS_PATH) : options, OPTIONS_PATH);
 }
 
 const insecureUrlMessage = (url: string): string =>
   `open: ${url.replace("http://", "")} is not a loopback address, and without TLS anybody on the network could read and change everything: add tls: { certFile, keyFile, trustedCaFile }`;
 
+/** Builds the settings of each store member. The cluster configuration calls a member a "master". */
 function buildMasterSpecs({ name, peers, listen, tls, join }: Options): readonly MasterSpec[] {
   const scheme = tls === undefined ? "http" : "https";
   const clientUrls = listen === undefined ? [] : [`${scheme}://${listen}`];

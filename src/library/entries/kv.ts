@@ -23,7 +23,7 @@ import { type OpenOptions, parseOpenOptions, type ResolvedOpenOptions } from "./
 
 // This is the entry point `trimast/kv`. `open` embeds an etcd-compatible store member in this process, and `connect`
 // connects to a remote store or to etcd. Both offer etcd's API and a higher-level handle with keys, watches, leases,
-// locks and elections.
+// locks and elections. A "master" is a store member together with its listeners.
 
 export { DirectoryLocked, StartRefused } from "../../cluster/directory/index.js";
 export type {
@@ -126,6 +126,7 @@ export async function open(options?: OpenOptions): Promise<EmbeddedStore & Kv> {
       limit.detach();
       throw error;
     });
+  // The `...Soon` methods were fast paths in version 0.1.0. They remain for compatibility, and always return undefined.
   const { rangeSoon, putSoon, leaseKeepAliveSoon } = master.api;
   const api = Object.assign(checkedApi(master.api, lifetime), { rangeSoon, putSoon, leaseKeepAliveSoon });
   return { ...createHandle({ api: master.api, stop }, lifetime), api, clientPorts: master.clientPorts.map((p) => p.port) };
@@ -171,13 +172,13 @@ async function start(
   // A joining member waits inside startMaster, until it has received the store's state from its peers or is stopped.
   let abort = (): void => {};
   const waiting: MasterOptions["waiting"] = async (member) => {
+    // `transfer: false` stops the member without first handing over Raft leadership.
     abort = () => void member.stop({ transfer: false }).catch(onFatalError);
     if (signal?.aborted) abort();
     else signal?.addEventListener("abort", abort);
   };
   try {
-    // A "master" is the process-level wrapper of a store member. With `dataDecides`, the stored member list takes
-    // precedence over `peers`.
+    // With `dataDecides`, the stored member list takes precedence over `peers`.
     const master = await startMaster({ ...config, advice, log, fatal: onFatalError, waiting, removed, inspect, dataDecides: true });
     disposers.defer(() => master.stop({ transfer: false }));
     await awaitMajority(master, signal);
@@ -193,7 +194,10 @@ async function start(
 
 type MemberConfig = Omit<ResolvedOpenOptions, "signal">;
 
-/** After a crash, the last membership change may be only in the log. A single member commits its whole log by itself. */
+/**
+ * Reports a mismatch only once the Raft log has been replayed, because after a crash the last membership change may be only there.
+ * The replay ends at the commit index, or at the last entry for a single member, which commits its whole log by itself.
+ */
 async function checkPeersAfterReplay(config: MemberConfig, member: StoreMember): Promise<PeersCheck> {
   const { commit, lastIndex } = member.raft.status();
   for (const endMs = member.nowMs() + REPLAY_MS_MAX; ; await sleep(REPLAY_POLL_MS)) {
@@ -260,6 +264,7 @@ export interface RemoteStore extends KvApi {
 export function connect(options: RemoteOptions): RemoteStore {
   const checked = readRemoteOptions(options, "connect: options");
   const remote = new RemoteEtcd(checked);
+  // `moveTo` replaces the list of endpoints.
   const moveTo = (endpoints: unknown): boolean => remote.moveTo(listOf(text)(endpoints, "moveTo: endpoints"));
   const session = createSession(remote, checked.nowMs);
   const close = (): void => {

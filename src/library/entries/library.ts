@@ -1,4 +1,6 @@
-// This is the package's main entry point. It exports low-level functions for programs. Every name is permanent public API, so the command line imports the modules directly.
+// This is the package's main entry point. It exports low-level functions for programs. Every name here is permanent public API,
+// so nothing is exported just for the CLI, which imports the modules directly. A "master" is one instance of the control plane: a
+// member of the etcd-compatible store, usually with an API server.
 
 import * as kubeApiserver from "../../compat/kube-apiserver/index.js";
 import * as faults from "../../master/faults/index.js";
@@ -13,6 +15,7 @@ export type { ProxyOptions } from "../../compat/grpc-proxy/index.js";
 export { startProxy } from "../../compat/grpc-proxy/index.js";
 export { BackupUnreadable } from "../../master/backups/index.js";
 export type { RunningMaster, ServeRemote } from "../../master/process/index.js";
+// `StoreAway` is the error for a store that did not accept a call in time.
 export { clusterIdOf, failureOf, memberIdOf, runMaster, StoreAway, serveRemote, startFailureOf } from "../../master/process/index.js";
 export type {
   BackupFacts,
@@ -34,7 +37,7 @@ export { recordCluster } from "../../testing/recorder/index.js";
 export interface MasterOptions extends Omit<internal.MasterOptions, "faults" | "opened"> {
   /** Lets the caller slow this master's disk, shift its clock and cut its links. It must come from `new MasterFaults()`. */
   readonly faults?: ReleasedMasterFaults;
-  /** Called when the member is open. Startup continues afterwards, and may still fail. */
+  /** Called when the store member is open, with the objects that report its status. Startup continues afterwards, and may still fail. */
   readonly opened?: (watched: Omit<WatchedMember, "faults"> & { readonly faults: ReleasedMasterFaults }) => void;
 }
 /** Starts a master in this process. If startup fails, nothing is left open, so the caller may try again. */

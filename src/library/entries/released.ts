@@ -15,7 +15,7 @@ interface Report extends Omit<table.ClientsReport, "faults" | "events"> {
   readonly events: readonly Event[];
 }
 
-/** A fault that is currently set. */
+/** A fault that is currently set. A "hit" is a request that it affects. It is "spent" with no hits left, and "useless" once it can be removed. */
 interface ReleasedActiveFault
   extends Pick<ActiveFault, "id" | "hits" | "skipped" | "isSpent" | "isUseless" | "isDue" | "whenEnded" | "ended" | "end"> {
   readonly fault: Fault;
@@ -28,6 +28,7 @@ interface Gate extends Omit<WatchGate, "apply" | "id" | "noteProgress"> {
 }
 
 type UnchangedMethods = "isActive" | "end" | "heal" | "stop" | "observe" | "openWatches" | "observes" | "record";
+/** Injects faults into the requests of the store's clients. `take` returns the fault that hits a request, if any, and `heal` ends all faults. */
 interface StoreInjector extends Pick<Injector, UnchangedMethods> {
   set(fault: Fault, id?: string): ReleasedActiveFault;
   listen(listener: (event: Event) => void): { stop(): void };
@@ -62,6 +63,10 @@ interface ClientFaults {
   answer(request: Request): Promise<InjectorResult>;
 }
 
+/**
+ * The faults of one master (an instance of the control plane). `brake` slows or hangs its disk, and `own` describes the faults
+ * of the master itself, as opposed to those of its links and clients.
+ */
 export interface ReleasedMasterFaults
   extends Pick<MasterFaults, "brake" | "clockOffsetMs" | "own" | "setDisk" | "setClock" | "setLink" | "heal"> {
   readonly clients: ClientFaults;

@@ -38,6 +38,7 @@ export const readTtl: Read<number> = (value, path) => {
 const signal = readSignal;
 const prefix = withDefault(flag, false);
 const ifRevision = optional(atLeast(0));
+/** `ifHeld` makes a write conditional on a lock or a leadership. `fence` is its fencing token: the create revision of its key. */
 const ifHeld = optional((value, path) => {
   const { key, fence } = requireObject(value, path);
   return { key: readName(key, `${path}.key`), fence: atLeast(1)(fence, `${path}.fence`) };

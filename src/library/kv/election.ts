@@ -32,6 +32,7 @@ async function* leaderChanges(name: string, batches: Batches): AsyncGenerator<En
   let lastReported: string | undefined;
   for await (const batch of batches)
     for (const [index, change] of batch.entries()) {
+      // A reset lists all current keys, which replace the known ones.
       if (change.type === "reset") {
         candidates.clear();
         for (const entry of change.entries) candidates.set(entry.key, entry);
@@ -62,6 +63,7 @@ export function createElection(session: Session, name: string): Election {
         const lockEntry = await acquire(session, lockRequest);
         const leadership = toLeadership(session, lockEntry);
         const outcome = await runWhileHeld(session, lockEntry, lockRequest.signal, (signal) => work(signal, { ...leadership, signal }));
+        // If the leadership was lost before `work` finished, campaign again.
         if (outcome.kind === "done") return outcome.value;
       }
     },

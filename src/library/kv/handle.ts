@@ -76,6 +76,7 @@ function lockMethods(session: Session): Pick<Kv, "lock" | "tryLock"> {
     const work = callback<(hold: Hold) => unknown>(workOrOptions, "lock: work");
     const lockRequest = readLockRequest("lock", name, lockOptions);
     const lockEntry = await acquire(session, lockRequest);
+    // `fence` is the lock's fencing token: the create revision of its key.
     const outcome = await runWhileHeld(session, lockEntry, lockRequest.signal, (signal) =>
       work({ key: lockEntry.key, fence: lockEntry.fence, signal }),
     );

@@ -88,6 +88,7 @@ export async function readRange(session: Session, range: KeyRange, readOptions: 
 
 interface Conditions {
   readonly ifRevision?: number | undefined;
+  /** The write requires that this lock is still held. `fence` is the create revision of the lock's key. */
   readonly ifHeld?: Pick<Hold, "key" | "fence"> | undefined;
   readonly signal?: AbortSignal | undefined;
 }

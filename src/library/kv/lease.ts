@@ -39,8 +39,8 @@ export async function grantLease(session: Session, { ttl, ...call }: GrantOption
 }
 
 /**
- * Renews a lease until it is released or lost. `signal` aborts in both cases, and before the store could expire the
- * lease if renewals fail.
+ * Renews a lease until it is released or lost. `signal` aborts in both cases. If renewals fail, it aborts before the
+ * store can expire the lease.
  */
 export class RenewingLease {
   readonly id: LeaseId;

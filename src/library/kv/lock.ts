@@ -36,7 +36,10 @@ export function assertHasLease(name: string, entry: Entry): Entry {
   );
 }
 
-/** Resolves when the key that was created at `createRevision` is gone. */
+/**
+ * Resolves when the key that was created at `createRevision` is gone, watching from the revision `after`. A "reset" is a new
+ * listing, which the watch delivers in place of changes that it has missed.
+ */
 async function awaitDeletion(session: Session, key: Bytes, position: { createRevision: number; after: number }, signal: AbortSignal) {
   for await (const batch of followChanges(session, oneKey(key), position.after, signal))
     for (const change of batch)

@@ -41,14 +41,14 @@ interface YamlOptions
     Pick<SchemaOptions, "schema"> {
   /** How to treat documents after the first. Default: "refused". */
   readonly further?: "ignored" | "refused";
-  /** If set, a CR without LF does not end a line, for compatibility with versions up to 0.3.0. */
+  /** If set, a CR without LF does not end a line, for compatibility with Trimast 0.3.0 and earlier. */
   readonly keepsLoneCr?: boolean;
 }
 
 /** Parses one document, with bounded stack use. */
 export const readYaml = (text: string, options: YamlOptions = {}): YamlRead => runAll(readYamlSteps(text, options));
 
-/** Like `readYaml`, but in steps. */
+/** Like `readYaml`, but as a generator that yields regularly, so that the caller can let the event loop run. */
 export function* readYamlSteps(text: string, { keepsLoneCr = false, ...options }: YamlOptions = {}): Steps<YamlRead> {
   const parsed = yield* parseTokens(keepsLoneCr ? text : normalizeLoneCr(text), 1);
   return parsed.kind === "fault" ? parsed : withoutStackTraces(() => composeFirst(parsed, options));
@@ -78,7 +78,7 @@ interface Tokens {
 /** A lone CR also ends a line (YAML 1.2, section 5.4), which the library does not implement. */
 const normalizeLoneCr = (text: string): string => text.replace(/\r(?!\n)/g, "\n");
 
-/** Works like the library's `Parser.parse`, which keeps open collections in a list and does not recurse. Stops one document after `documentsMax`. */
+/** Works like the library's `Parser.parse`, which keeps open collections in a list and does not recurse. It reads one document more than `documentsMax`, to detect an excess. */
 function* parseTokens(text: string, documentsMax: number): Steps<Tokens | YamlFault> {
   const lines = new LineCounter();
   const parser = new Parser(lines.addNewLine);

@@ -52,6 +52,7 @@ async function listen(endpoint: Endpoint, options: PeerPortOptions): Promise<Pee
       resolve();
     });
   });
+  // This must follow `listen`, because only proofs that were made after the port was bound may be accepted.
   if (admit !== undefined) admit = admitByProof(admit);
   return {
     close: async () => {

@@ -37,6 +37,7 @@ export type AddressPairs = readonly { readonly client: string; readonly server: 
 export interface ClientRow {
   /** The connection's index in the list that was searched for. */
   readonly index: number;
+  /** The UID of the socket's owner. */
   readonly user: number;
   readonly inode: string;
 }

@@ -8,7 +8,7 @@ export const LINGER_MS = 2_000;
 export const WEBSOCKET_LINGER_MS = 5_000;
 /** Memory limit for all connections of a process together. It covers incomplete requests and unsent responses. */
 export const CONNECTIONS_BYTES_MAX = 512 * 1024 * 1024;
-/** Checks for idle connections per keep-alive interval or timeout, whichever is shorter. */
+/** How many times idle connections are checked in one period, which is the keep-alive interval or timeout, whichever is shorter. */
 export const KEEPALIVE_CHECKS_PER_PERIOD = 4;
 /** If a keep-alive check is late by more than this many periods, the process is assumed to have been suspended. */
 export const LATE_PERIODS_MAX = 2;
@@ -16,7 +16,7 @@ export const LATE_PERIODS_MAX = 2;
 export const FLUSH_THRESHOLD_BYTES = 4 * 1024;
 /** The number of file descriptors that are reserved for the WAL, the database and peer connections. etcd reserves the same number. */
 export const DESCRIPTORS_RESERVED = 150;
-/** A request body is read only when this many times its size is free in the memory budget, or half of the budget is. */
+/** A request body is read only when this many times its size is free in the memory budget, or when half of the budget is free. */
 export const UPLOAD_HEADROOM_FACTOR = 64;
 /** How often waiting uploads are checked, and how long until one starts anyway. The connection that uses the most memory may then be closed. */
 export const MEMORY_POLL_MS = 50;

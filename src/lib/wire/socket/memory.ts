@@ -73,8 +73,8 @@ export class ConnectionMemoryBudget {
     return this.#total + (this.#threads?.otherBytes ?? 0);
   }
   /**
-   * A thread closes connections only if it uses more than half of the limit, so that a flood on one port does not
-   * disconnect clients of the other.
+   * A thread closes connections only if it uses more than half of the limit, so that a flood of requests to the API
+   * server's thread does not disconnect the clients of the store's thread, or the reverse.
    */
   get #isOverLimit(): boolean {
     return this.#total > this.#limitBytes / 2 && this.#processTotal > this.#limitBytes;

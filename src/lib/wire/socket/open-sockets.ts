@@ -4,7 +4,8 @@ import { DESCRIPTORS_RESERVED } from "./limits.js";
 
 /**
  * Tracks the connections of one listener, and enforces its connection limit and the process's file descriptor limit. At
- * a limit, the oldest connection that has sent nothing is closed to make room.
+ * a limit, the oldest connection that has sent nothing is closed to make room. The highest descriptors are reserved
+ * for the store's files and peer connections.
  */
 export class OpenSockets implements Iterable<Socket> {
   readonly #max: number;
