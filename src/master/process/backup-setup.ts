@@ -13,8 +13,9 @@ interface BackupDependencies {
 }
 
 /**
- * Creates the scheduler of a master's automatic store backups, which does nothing until its `start` is called. Returns
+ * Creates the scheduler of a master's automatic store backups, which does nothing until it is started. Returns
  * undefined if backups are disabled. They are enabled by default only for masters that run as a service.
+ * `start` in the first argument says how the master was launched.
  */
 export function createBackupScheduler(
   { cluster, name, start }: Pick<MasterArguments, "cluster" | "name"> & { readonly start: LaunchMode },
@@ -30,11 +31,12 @@ export function createBackupScheduler(
 
 /** Returns why the member's data should not be backed up now, or undefined if it is safe to back up. */
 function findDataProblem(member: StoreMember): string | undefined {
-  if (member.repairing !== undefined || !member.hasState || member.state.appliedIndex === 0)
-    return "it is getting its data from the others";
+  const isDataIncomplete = member.repairing !== undefined || !member.hasState || member.state.appliedIndex === 0;
+  if (isDataIncomplete) return "it is getting its data from the others";
   // As in etcd, a CORRUPT alarm for member ID 0 applies to all members: no majority agrees on the data's hash.
   const hasCorruptAlarm = member.mvcc
     .alarms()
     .some(({ alarm, memberId }) => alarm === "corrupt" && (memberId === member.id || memberId === 0n));
+  // At this point, `outOfService` is set only if the member has found by itself that its data differs from its peers'.
   return hasCorruptAlarm || member.outOfService !== undefined ? "its data differs from the others'" : undefined;
 }

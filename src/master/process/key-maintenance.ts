@@ -14,7 +14,9 @@ export interface KeyMaintenanceOptions {
   readonly cluster: ClusterSpec;
   readonly member: StoreMember;
   readonly api: EtcdApi;
+  /** The worker thread of the Kubernetes API server, if this master has one. */
   readonly thread: ApiThread | undefined;
+  /** The TLS configuration of the store's client and peer ports. */
   readonly security: Security;
   readonly backups: BackupScheduler | undefined;
   readonly host: Pick<Host, "clock" | "log">;
@@ -50,7 +52,7 @@ export function startKeyMaintenance(
       reissue: () => prepareOwnCertificates(dataDir, cluster),
       reload: async () => thread?.reloadKeys(),
       onOldCasDropped: () => security.closeUntrusted?.(),
-      // Save a backup, because all earlier ones have the old keys. A failure is logged and shown in the status.
+      // Save a backup, because all earlier ones contain the old keys. A failure is logged and shown in the status.
       onFinished: () => void backups?.save("scheduled").catch(() => {}),
     }),
   );

@@ -57,7 +57,7 @@ import { capRequestSize, checkPublishLimits, publishWhenPossible } from "./start
 // A master is one control-plane process: a Raft store member with its etcd client ports and, optionally, a Kubernetes API
 // server on a worker thread. This module starts a master and wires its components together. A `StartGuard` first verifies
 // that the data directory belongs to this cluster and is safe to start from. The "front" is the API address that all masters
-// share.
+// share. With `holdFront` it is a virtual IP (VIP), which one master at a time assigns to its machine.
 
 /**
  * Builds the error for a locked data directory. `heldBy` is the owner's pid (0 if unknown), and `doubtful` is set if
@@ -170,7 +170,7 @@ interface StartResources {
   readonly frontAddress: VipAssignment | undefined;
 }
 
-/** Returns the manager of the virtual IP, or undefined if this master has no API server or the cluster uses no virtual IP. */
+/** Returns undefined if this master has no API server or the cluster uses no virtual IP. `place` is the IP and its network interface. */
 function createVipManager(
   { thread, frontAddress: vip }: StartResources,
   holderOptions: Omit<VipManagerOptions, "place" | "isListening">,
@@ -178,7 +178,10 @@ function createVipManager(
   return vip && thread && new VipManager({ ...holderOptions, place: vip, isListening: () => thread.frontFd() !== undefined });
 }
 
-/** Sets up TLS and the peer network, and runs the startup safety checks, before the member is opened. */
+/**
+ * Sets up TLS and the peer network, and runs the startup safety checks, before the member is opened. In the result,
+ * `admit` filters local connections by their Unix user, and `place` has the master's configuration and directories.
+ */
 async function prepareMember(options: StartOptions, spec: MasterSpec, disk: Host["disk"]) {
   const { dataDir, start } = options;
   const clock = offsetClock(createNodeClock(), options.faults.clockOffsetMs);
@@ -199,10 +202,15 @@ async function prepareMember(options: StartOptions, spec: MasterSpec, disk: Host
   const location = { ...options, clusterDir: start.clusterDir, spec, log };
   const guardDependencies = buildGuardDependencies(location, options, { ...host, security: security.peer });
   guard = await StartGuard.check(guardDependencies);
+  // Error messages include this advice on how to rejoin the cluster, or how to force a new one.
   const { rejoinFix, forceFix } = guardDependencies.messageContext;
   return { host, security, admit, place: location, guard, config: { ...memberConfig(options, spec, guard.identity), rejoinFix, forceFix } };
 }
 
+/**
+ * Opens the store member, and starts the client ports, the API server and the background tasks. Once startup has
+ * succeeded, stopping transfers leadership by default. `statusSources` holds the components that `trimast status` reports on.
+ */
 async function runMaster(options: StartOptions, spec: MasterSpec, resources: StartResources): Promise<RunningMaster> {
   const { cluster, start, faults } = options;
   const { disposers, thread } = resources;
@@ -354,6 +362,7 @@ export async function openMember(
 const defaultDashboardUrl = ({ dashboard = DASHBOARD_URL }: ClusterSpec): string | undefined =>
   dashboard === "off" ? undefined : dashboard;
 
+/** Returns the URL at which other machines reach this master's API server, and the URLs of the other masters' API servers. */
 function apiAddresses({ masters }: ClusterSpec, name: string): Pick<ApiArguments["spec"], "reachedAt" | "others"> {
   const apiUrlsFor = (selected: readonly MasterSpec[]): readonly string[] => selected.flatMap((master) => apiAddress({}, master) ?? []);
   const [reachedAt] = apiUrlsFor(masters.filter((master) => master.name === name));
@@ -371,11 +380,13 @@ function apiArguments(options: StartOptions, { apiUrl, serving }: MasterSpec): A
       url: apiUrl,
       ...omitUndefined({ front: cluster.front }),
       ...apiAddresses(cluster, name),
+      // Under `trimast serve`, further masters may join while this one runs.
       mayGrow: getServiceCommand(start) === "serve",
     },
     clusterDir: start.clusterDir ?? dataDir,
     auditLog: join(dataDir, "audit.log"),
     dashboard: dashboard === undefined ? undefined : { url: dashboard, fd: options.dashboardFd },
+    // The descriptors are inherited listening sockets. `joinsFront` means that other masters already serve the front.
     ...omitUndefined({ frontFd, joinsFront, apiFd }),
   };
 }
@@ -391,12 +402,15 @@ export function memberConfig(
     id: identity.id,
     clusterId: identity.clusterId,
     initialMembers: identity.isInitialMember ? identity.members : [],
+    // The seeds are the peers to contact until the Raft log provides the member list.
     seeds: identity.members,
     clientUrls: spec.advertiseClientUrls,
     peerListenUrls: spec.peerUrls,
     advertisePeerUrls: spec.advertisePeerUrls,
     forceNewCluster: options.forceNewCluster ?? false,
+    // Under `trimast serve` the seeds' IDs are unknown, so a member without data waits for its peers to dial it.
     waitsForPeers: getServiceCommand(options.start) === "serve",
+    // A peer that connects from a new address is dialed there, even before the Raft log records that address.
     followsMoves: options.start.kind === "service",
   };
 }

@@ -34,6 +34,7 @@ export function estimateClockDrift({ roundTripMs, wallMs }: Ping, ownWallMs: num
   const errorMs = roundTripMs / 2;
   const aheadMs = Math.round(wallMs + errorMs - ownWallMs);
   const excessMs = Math.abs(aheadMs) - CLUSTER_LIMITS.CLOCK_DRIFT_MS_MAX;
+  // The measurement is too imprecise to tell on which side of the limit the drift lies.
   if (Math.abs(excessMs) <= errorMs) return previousMs;
   return excessMs > 0 ? aheadMs : undefined;
 }

@@ -15,7 +15,7 @@ export interface KeyRotationAgentOptions {
   /** This master's member ID in hexadecimal. */
   readonly memberId: string;
   readonly etcd: EtcdApi;
-  /** Returns a value that changes whenever a rotation key changes in the local store, or "" if there are no such keys. */
+  /** Returns a value that changes whenever the rotation's entries in the local store change, or "" if there are no such entries. */
   readonly recordStamp: () => string;
   readonly clock: Clock;
   readonly log: Log;
@@ -43,7 +43,7 @@ export class KeyRotationAgent {
   /** The versions of the key files and of the rotation record at the last successful poll. */
   #lastVersions = { files: "", record: "" };
   #lastFailure = "";
-  /** The phase that this process has applied last. */
+  /** The phase that this process has applied last, as ROTATION_ID/PHASE, or "" if there is none. */
   #appliedPhase = "";
 
   constructor(options: KeyRotationAgentOptions) {
@@ -58,6 +58,7 @@ export class KeyRotationAgent {
       if (!isUnavailable(error) && message !== this.#lastFailure) log.warn("cannot apply the cluster's key changes", { why: message });
       this.#lastFailure = message;
     };
+    // A `DelayedTask` runs again after `againMs` as long as `run` resolves to false or fails.
     this.#task = new DelayedTask({ clock, failed: logFailure, againMs: POLL_MS, run: () => this.#poll().then(() => false) });
     this.#task.after(POLL_MS);
   }
@@ -71,7 +72,8 @@ export class KeyRotationAgent {
     const files = String(statSync(pkiDirectory(dataDir), { throwIfNoEntry: false })?.mtimeMs ?? "");
     const versions = { files, record: recordStamp() };
     if (versions.files === this.#lastVersions.files && versions.record === this.#lastVersions.record) return;
-    const state = versions.record === "" && !hasRenewedCa(dataDir) ? undefined : await this.#rotationStore.read();
+    const hasNothingToSync = versions.record === "" && !hasRenewedCa(dataDir);
+    const state = hasNothingToSync ? undefined : await this.#rotationStore.read();
     if (state !== undefined && (await syncRenewedCas(dataDir, this.#rotationStore, state))) reissue();
     if (state?.rotation === undefined) await reload();
     else await this.#applyAndReport(state, state.rotation);

@@ -4,7 +4,7 @@ import { type CallContext, type EtcdApi, prefixEnd, putRequest, type RequestOp, 
 import type { Phase, RotationKind } from "./phases.js";
 import type { Sealed } from "./sealed.js";
 
-// `trimast rotate` and the masters coordinate a key rotation through keys in the store. The command writes the current
+// `trimast rotate` and the masters coordinate a key rotation through entries in the store. The command writes the current
 // phase, and each master writes a status report. A master that does not have the new private keys publishes a temporary
 // public key, and the command responds with a delivery: the new keys, encrypted for that master.
 
@@ -14,7 +14,7 @@ export interface Rotation {
   readonly cluster: string;
   readonly kind: RotationKind;
   readonly phase: Phase;
-  /** Hashes of the new public keys. */
+  /** Hashes of the new public keys, by the name of their key files (a `RingName`, such as "ca" or "sa"). */
   readonly next: Readonly<Partial<Record<RingName, string>>>;
 }
 /** The new keys by file name. They are encrypted separately for each master. */
@@ -27,7 +27,7 @@ export type Report = { readonly phase: Phase } & (
   | { readonly kind: "failed"; readonly problem: string }
 );
 
-/** The rotation's keys in the store, as read at one revision. */
+/** The rotation's entries in the store, as read at one revision. */
 export interface RotationState {
   readonly cluster: string;
   readonly rotation: Rotation | undefined;
@@ -40,7 +40,7 @@ export interface RotationState {
   readonly renewed: ReadonlyMap<string, string>;
 }
 
-/** The prefix is outside /registry, so these keys are not Kubernetes resources. */
+/** The prefix is outside /registry, so these entries are not Kubernetes resources. */
 export const KEYS_PREFIX = "/trimast.dev/keys/";
 const ROTATION_KEY = `${KEYS_PREFIX}rotation`;
 const ROTATION_CHILDREN_PREFIX = `${ROTATION_KEY}/`;

@@ -13,11 +13,13 @@ function isNewer(candidate: X509Certificate, other: X509Certificate): boolean {
   return laterMs === 0 ? candidate.fingerprint256 > other.fingerprint256 : laterMs > 0;
 }
 
+/** Returns this master's CA certificates, each with the `KeyRing` that manages the files of its CA. */
 const listCaCertificates = (dataDir: string) =>
   KEYS_BY_ROTATION_KIND.authority.flatMap((name) => {
     const ring = new KeyRing(dataDir, name);
     return ring.certificates().map((certificate) => ({ ring, certificate }));
   });
+/** Returns true for a CA certificate that comes from a renewal and has not expired. */
 const isValidRenewedCa = (certificate: X509Certificate): boolean => isRenewedCa(certificate) && isValidForAtLeast(certificate, 0);
 export const hasRenewedCa = (dataDir: string): boolean =>
   listCaCertificates(dataDir).some(({ certificate }) => isValidRenewedCa(certificate));

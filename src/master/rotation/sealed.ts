@@ -42,7 +42,10 @@ export function seal(plaintext: string, to: string): Sealed {
   return { to, from, text, tag: cipher.getAuthTag().toString("base64") };
 }
 
-/** The private key exists only in memory, so the store's history, backups and recordings never reveal what was sealed for it. */
+/**
+ * A temporary key pair that opens the messages sealed for it. Its private key exists only in memory, so no copy of the
+ * store's data, such as its history or a backup, reveals them.
+ */
 export class Recipient {
   readonly #pair = generateKeyPairSync("x25519");
   readonly publicKey = encodePublicKey(this.#pair.publicKey);

@@ -12,7 +12,7 @@ export interface BackendSelectorOptions {
   readonly clock: Clock;
   readonly random: Random;
   readonly informers: InformerFactory;
-  /** The Services that this node serves itself. */
+  /** The built-in Services that every node answers itself, instead of forwarding them to pods. */
   readonly ownServices: OwnServices;
   /** Returns this node's topology, for routing. The result is compared by identity, so it must be the same object until it changes. */
   nodeTopology(): NodeTopology;

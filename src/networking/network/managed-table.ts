@@ -22,7 +22,7 @@ export class ManagedNftTable {
   readonly #serial = new SerialQueue();
   #desired: DesiredTable | undefined;
   #isMissing = false;
-  /** The ruleset's `foreignTransactions` when the table was last replaced or verified. */
+  /** The count of other programs' nftables transactions when the table was last replaced or verified. */
   #verifiedForeignCount: number | undefined;
 
   constructor(network: NodeNetwork, id: string) {
@@ -35,7 +35,10 @@ export class ManagedNftTable {
   get isMissing(): boolean {
     return this.#isMissing;
   }
-  /** `changes` is the difference from the previous call's table. Without it, or if the kernel rejects it, the table is replaced. */
+  /**
+   * Sets the desired table, which `commands` creates as a whole. `changes` has the nft commands that lead there from the
+   * previous call's table. Without them, or if the kernel rejects them, the whole table is replaced.
+   */
   write(commands: () => string, changes?: string): Promise<void> {
     return this.#serial.run(async () => {
       const canApplyDelta = changes !== undefined && this.#desired !== undefined && !this.#isMissing;

@@ -21,8 +21,8 @@ function listFlows({ clusterIp, externalIps, balancerIps, port, nodePort, servin
   return servingBackends.flatMap((backend) => frontends.map((frontend) => ({ ...frontend, backend })));
 }
 /**
- * Returns the flows that may have begun before the Service had the address, and so were never NATed. There are none for
- * a cluster IP, because packets to unassigned cluster IPs are dropped.
+ * Returns the flows that may have begun before the Service had the address. They were never NATed, so their backend is
+ * that address itself. There are none for a cluster IP, because packets to unassigned cluster IPs are dropped.
  */
 function listUntranslatedFlows({ externalIps, balancerIps, port, nodePort }: ServiceRule, nodeAddress: string): readonly Flow[] {
   const frontends = [
@@ -42,8 +42,8 @@ function flowsMissingFrom(rules: Rules, others: Rules, getFlows: (rule: ServiceR
 }
 
 /**
- * Returns the flows that a change of the rules makes stale. kube-proxy compares the whole conntrack table with its endpoints, but here the
- * table also has the flows of other nodes and clusters on the machine, with the same Service addresses.
+ * Returns the flows that a change of the rules makes stale. kube-proxy instead compares the whole conntrack table with its
+ * endpoints. That would also delete the flows of other nodes and clusters on this machine, which use the same Service addresses.
  */
 export const findStaleFlows = (before: Rules, current: Rules, nodeAddress: string): readonly Flow[] => [
   ...flowsMissingFrom(before, current, listFlows),

@@ -12,9 +12,10 @@ import {
   stopNodesKeepingPods,
 } from "../../cluster/processes/index.js";
 
-// Starts, stops, kills and restarts the container nodes of a cluster that `trimast up` runs on this machine. Each node is
-// one process, and its containers keep running if only that process dies. `file` is the content of cluster.json, which
-// records the cluster's processes. The supervisor is the `trimast up` process, which may restart processes that exit.
+// Starts, stops, kills and restarts the container nodes (those that run real containers rather than simulate them) of a
+// cluster that `trimast up` runs on this machine. Each node is one process, and its containers keep running if only that
+// process dies. `file` is the content of cluster.json, whose `nodes` lists all of the cluster's processes except the masters.
+// The supervisor is the `trimast up` process, which may restart processes that exit.
 
 /** Returns the launch settings of the node's process. */
 function findProcessPlan(file: ClusterFile, node: ContainerNode): ProcessPlan {

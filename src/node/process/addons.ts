@@ -24,6 +24,7 @@ export class NodeAddons {
   readonly #options: NodeAddonsOptions;
   readonly #task: DelayedTask;
   readonly #stopped = new AbortController();
+  /** `balancers` has the open ports of LoadBalancer Services, and `hasFilter` is true if nftables handles their traffic. */
   #ports: PortReport = { addresses: [], hasFilter: false, balancers: {}, ingress: [] };
   #isComplete = false;
   #lastWrittenJson = "";

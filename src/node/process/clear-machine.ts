@@ -20,7 +20,7 @@ export async function cleanUpStoppedNodes(root: string): Promise<void> {
     // A running node listens on the socket of its image service.
     if (await isSocketListening(imageSocket(runtime)))
       throw new Error(`the node ${nodeName} still runs in ${root}: stop its process first`);
-    // Stop and remove all of the node's pods.
+    // The node uses the machine's own network, so there is no separate network namespace to pass.
     await killNodePods(folder, undefined);
     // `linkGroup` is the Linux interface group of the node's pods, which also identifies its nftables tables.
     await removeNodeNetworking(machineNetwork(), { folder, linkGroup: linkGroup(join(folder, "runtime")) });

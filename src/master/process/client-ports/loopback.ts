@@ -24,6 +24,7 @@ export async function openLoopbackPort({ api, member, nowMs }: LoopbackStore): P
   const handle: HandleHttp = (request) => handleHttp({ member: member(), api, metrics })(request);
   const serving = { methods: etcdMethods(api), receiveBytesMax: DEFAULT_STORE.requestBytesMax + GRPC_OVERHEAD_BYTES, nowMs };
   const spec = { clientUrls: ["http://127.0.0.1:0"], advertiseClientUrls: [] };
+  // The port has no TLS (`{}`), and admits no users besides the current one (`[]`).
   const [port] = await openClientPorts(spec, {}, { admit: createLocalUserFilter([]), serving, handle });
   return assertDefined(port, "expected a listener for the client URL");
 }

@@ -45,7 +45,8 @@ export function buildGuardDependencies(context: MasterStartContext, options: Gua
     // The guard uses these dependencies to inspect the member's WAL and backend without starting the member.
     createScanDeps: ({ id, clusterId, members: seeds, isInitialMember }) => ({
       host,
-      // `isInitialMember` is true for a member of the initial bootstrap, as opposed to one that joined later.
+      // `seeds` are the peers to contact until the Raft log provides the member list. `isInitialMember` is true for a
+      // member of the initial bootstrap, as opposed to one that joined later.
       config: { ...cluster.store, id, clusterId, seeds, initialMembers: isInitialMember ? seeds : [], forceNewCluster: false },
       walDirectory: WAL_DIRECTORY,
       openWal,
@@ -92,6 +93,7 @@ function buildGuardMessages(context: MasterStartContext): MessageContext {
 /**
  * Builds the error for a member that has run before but has no data now. `trimast etcd` and the library API know only
  * the member's own directory, so in those cases the cluster spec is read from the parent directory.
+ * `advice` has details for the suggested fix that the directory does not record.
  */
 function missingDataError({ dataDir, clusterDir, cluster, advice }: MasterStartContext): StartRefused {
   const parent = dirname(resolve(dataDir));

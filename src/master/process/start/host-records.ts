@@ -48,8 +48,8 @@ export function createHostRecords(context: MasterStartContext): HostRecords {
     },
     recordRemoval: () => recordRemoval(dataDir),
     readRecovery: (member) => readOwnRecovery(context, member),
-    // Whether to believe a peer that claims to have replaced this cluster through `trimast recover`. Do not while this
-    // machine's own setup is unfinished (phase "founding"), because its own recovery record is not stored yet.
+    // Returns whether to believe a peer that claims to have replaced this cluster through `trimast recover`. Such claims are
+    // ignored while this machine is still creating its cluster (phase "founding"), because its own recovery record is not stored yet.
     trustsRecoveries: () =>
       usesClusterKeys(context) && (clusterDir === undefined || readMachineFile(clusterDir)?.phase.kind !== "founding"),
     isRecoveredId: isDerivedByRecovery,
@@ -57,8 +57,8 @@ export function createHostRecords(context: MasterStartContext): HostRecords {
 }
 
 /**
- * Outside a cluster directory, a file at the record's path may belong to another program, so it counts only if it
- * contains a cluster ID.
+ * Returns the record that this master has run before. Outside a cluster directory, a file at the record's path may belong to
+ * another program, so it counts only if it contains a cluster ID.
  */
 function findStartRecord(context: MasterStartContext): StartRecord | undefined {
   const record = readStartRecord(context.dataDir);

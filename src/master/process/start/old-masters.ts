@@ -25,7 +25,7 @@ export class OldMasterNotifier {
   readonly #inFlightUrls = new Set<string>();
   /**
    * The addresses from the first round that have not been contacted yet. Addresses discovered later are not added,
-   * because that would make this cluster give up its virtual IP again.
+   * because `isContested` would then become true again, and this cluster would give up its virtual IP.
    */
   #uncontactedUrls: Set<string> | undefined;
   /** The old masters, or undefined until the recovery record has been read. */
@@ -40,8 +40,8 @@ export class OldMasterNotifier {
   }
 
   /**
-   * The masters of other running clusters with the same origin, for `trimast status`. `at` is the name of a master. Old
-   * masters with the override count even if they are unreachable now.
+   * The masters of other running clusters that this one replaced ("predecessor") or was replaced by ("successor"), for
+   * `trimast status`. `at` is the master's name. An old master that has `goesOn` is listed even if it is unreachable now.
    */
   get rivals(): readonly RivalStatus[] {
     const serving = (this.#oldMasters ?? []).filter((m) => m.goesOn);
@@ -95,17 +95,17 @@ export class OldMasterNotifier {
     // Exchange ancestry with the peer (the IDs of the clusters that each side replaced), to determine which cluster is
     // the newer one.
     const peerAncestry = await replacementDetector.exchangeStatus({ ...memberList, name, url: peerUrl });
-    // `overruled` lists the successor clusters that the peer ignores, so that it keeps serving.
     if (peerAncestry === undefined) {
       // The peer runs an older version, which cannot be stopped from here. Report it if its cluster still has a quorum.
       const hasQuorum = (await peerClient.fetchMemberList(peerUrl, "quorum")) !== undefined;
       if (hasQuorum) replacementDetector.report({ kind: "predecessor", at: name });
-    } else if (peerAncestry.overruled.includes(record.clusterId))
+    } else if (peerAncestry.overruled.includes(record.clusterId)) {
+      // An operator has told the peer to ignore this recovery and keep serving.
       await this.#updateRecord(record, (masters) => masters.map((m) => (m.peerUrl === peerUrl ? { ...m, goesOn: true } : m)));
-    // The peer has accepted the recovery. Add its members, because some may have joined or moved after the backup was
-    // taken.
-    else if (isSuccessorOf(await replacementDetector.buildStatus(), peerAncestry))
+    } else if (isSuccessorOf(await replacementDetector.buildStatus(), peerAncestry)) {
+      // The peer has accepted the recovery. Add its members, because some may have joined or moved after the backup was taken.
       await this.#updateRecord(record, (masters) => [...masters, ...toOldMasters(memberList.members)]);
+    }
   }
 
   /** Updates the record, and drops the addresses that have rejoined this cluster. */
@@ -117,8 +117,8 @@ export class OldMasterNotifier {
   }
 
   /**
-   * Returns the peer URLs of the members that have started. A member without a name has not, so an old master may still
-   * be at its address.
+   * Returns the peer URLs of the members that have started. A member without a name has not started yet, so an old
+   * master may still be at its address.
    */
   #memberUrls(): readonly string[] {
     return this.#member.state.members.list().flatMap(({ name, peerUrls }) => (name === "" ? [] : peerUrls));

@@ -56,6 +56,7 @@ export async function publishWhenPossible(member: StoreMember, spec: MasterSpec)
   const internalApi = new MemberApi(member, member.parts.config);
   await retryWhileRunning(member, "cannot become a voter, retrying", async () => {
     const identity = await readIdentityFile(member.parts.host.disk);
+    // Only `trimast rejoin` sets `wantsVote`. Other learners wait for someone to promote them.
     if (typeof identity === "object" && identity.wantsVote && member.isLearner)
       await internalApi.memberPromote({ user: "root" }, member.id);
   });

@@ -3,7 +3,10 @@ import { detectClusterKind } from "../../../cluster/directory/index.js";
 import { advise, type ClusterSpec, type MasterArguments, type MasterSpec, type Problem } from "../../../cluster/settings/index.js";
 import type { Log } from "../../../lib/host/index.js";
 
-/** The configuration and directories of a master that is starting. */
+/**
+ * The configuration and directories of a master that is starting. `advice` has details for the fixes that error messages
+ * suggest, if the directory does not record them.
+ */
 export interface MasterStartContext extends Pick<MasterArguments, "advice"> {
   readonly cluster: ClusterSpec;
   readonly spec: MasterSpec;

@@ -1,3 +1,4 @@
+/** "notFound" also covers other responses that a retry would not fix, such as a bad redirect or an oversized body. */
 export type RegistryCode = "notFound" | "unauthorized" | "unavailable";
 export interface RegistryErrorOptions extends ErrorOptions {
   readonly status?: number | undefined;

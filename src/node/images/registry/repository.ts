@@ -13,6 +13,7 @@ export interface PullOptions extends RegistryClientOptions {
   /** Mirrors, which are tried before the registry itself. */
   readonly mirrors?: (registry: string) => readonly Mirror[];
 }
+/** An endpoint that serves a registry's images: a mirror or, with `isRegistry`, the registry itself. */
 export interface Mirror {
   /** The mirror's base URL, without a path. */
   readonly url: string;

@@ -20,6 +20,7 @@ export interface RegistryRequest {
   /** Default: GET. */
   readonly method?: "GET" | "HEAD" | "POST" | "PUT";
   readonly url: URL;
+  /** Names and values alternate, as in Node.js's `rawHeaders`. */
   readonly headers: readonly string[];
   /** Creates the request body. It is called for each attempt, because a stream can be read only once. */
   readonly body?: () => Readable | Bytes;
@@ -38,7 +39,6 @@ export function createExchange({ dial, tls = {}, signal, silenceMs }: Connection
     const credentials = authorization === undefined ? [] : ["authorization", authorization];
     try {
       const { response } = await http.send({
-        // `parseHostAndPort` extracts the host and port.
         target: { ...parseHostAndPort(url), ...(url.protocol === "https:" ? { tls } : {}) },
         method,
         path: `${url.pathname}${url.search}`,

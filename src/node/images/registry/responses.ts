@@ -36,7 +36,7 @@ export function parseFields(bytes: Bytes): Readonly<Record<string, unknown>> {
   }
 }
 
-/** containerd retries the same statuses except 502, which a proxy returns while the registry behind it restarts. */
+/** These are the statuses that containerd retries, plus 502, which a proxy returns while the registry behind it restarts. */
 const TRANSIENT_STATUSES: ReadonlySet<number> = new Set([408, 429, 500, 502, 503, 504]);
 
 /** Consumes a registry's error response. */

@@ -25,13 +25,13 @@ export interface VolumeBackend {
   /** Grows the volume to at least `bytes`. No disk space is reserved. */
   grow(volume: PersistentVolume, bytes: bigint): Promise<void>;
   remove(volume: PersistentVolume): Promise<void>;
-  /** Writes the metadata file that links a volume to its PVC, which older versions did not create. */
+  /** Adds the metadata file that links a volume to its PVC. Volumes that older Trimast versions created have none. */
   recordClaim(volume: PersistentVolume): Promise<void>;
 }
 
 /**
- * Returns the backend for real nodes. `findFolder` returns undefined for a node that has no volume folder or is
- * unreachable.
+ * Returns the backend for real nodes. `findFolder` returns the client that manages the volumes on a node's disk, or
+ * undefined if the node provides no volumes or is unreachable.
  */
 export function nodeDiskBackend(findFolder: (nodeName: string) => VolumeFolder | undefined): VolumeBackend {
   const requireFolder = (nodeName: string): VolumeFolder => {

@@ -53,8 +53,8 @@ export async function expandVolume(context: ResizeContext, claim: PersistentVolu
 }
 
 /**
- * Like `markFailed`, this skips the write if nothing changed, because each write requeues the PVC and would defeat the
- * retry backoff.
+ * Records in the PVC's status that it is being resized. Like `markFailed`, it skips the write if nothing changed, because
+ * each write requeues the PVC and would defeat the retry backoff.
  */
 async function markResizing(
   context: ResizeContext,

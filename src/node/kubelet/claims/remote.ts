@@ -5,8 +5,8 @@ import { isVolumeName, isVolumePath } from "./folder/index.js";
 import type { CreateVolumeResult, VolumeFolder } from "./volume-folder.js";
 
 // The volume provisioner runs in the control plane, but a local volume's folder is on a node. This module has both ends
-// of the HTTP calls between them, which go through the API server's node proxy. The actions "make" and "note" create a
-// volume and record its PVC. `impossible` in a response is the reason why the node can never provide the volume.
+// of the HTTP calls between them, which go through the API server's node proxy. The action "make" creates a volume (a
+// block device if `isDisk`), and "note" records its PVC. `impossible` in a response says why the node can never provide it.
 
 /** Deleting a large volume may exceed this timeout. The node keeps deleting, so a retry has less to do. */
 const CALL_TIMEOUT_MS = 30_000;

@@ -15,7 +15,7 @@ export interface VolumeFolder {
   create(name: string, request: { readonly claim: string; readonly bytes: bigint; readonly isDisk: boolean }): Promise<CreateVolumeResult>;
   /** Grows a block volume to at least `bytes`. It does not apply to directories, which have no size of their own. */
   grow(name: string, bytes: bigint): Promise<void>;
-  /** Writes the metadata file that links a volume to its PVC, which older versions did not create. */
+  /** Adds the metadata file that links a volume to its PVC. Volumes that older Trimast versions created have none. */
   recordClaim(name: string, claim: string): Promise<void>;
   remove(name: string): Promise<void>;
 }

@@ -14,7 +14,7 @@ export class StageError extends Error {
 
 export const API_VERSION = "trimast.dev/v1alpha1";
 export const EXIT_CODE_MAX = 255;
-/** Maps each key of `spec.next` to the keys that it may contain. */
+/** Maps each key of `spec.next` to the keys that it may contain. With `stays`, the pod remains in its current state. */
 const NEXT_KEYS = { running: ["notReady"], waiting: ["reason", "message"], exited: ["code", "reason"], stays: [] } as const;
 export const NEXT_KINDS = ["running", "waiting", "exited", "stays"] as const;
 /** Matches the value of `stays: true`, including YAML 1.1's spellings. */

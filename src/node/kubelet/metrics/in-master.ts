@@ -35,8 +35,9 @@ export function createMetricsHandler(deps: {
   };
 }
 /**
- * Returns whether to scrape the node's kubelet. Trimast's nodes can disable metrics, and upstream kubelets are scraped
- * too. Nodes that are not ready are skipped, because every response would wait for their timeout.
+ * Returns whether to scrape the node's kubelet. A Trimast node reports its optional features (add-ons), which must include
+ * "metrics". An upstream kubelet reports none, and is scraped unless a label disables that. Nodes that are not ready are
+ * skipped, because every response would wait for their timeout.
  */
 const shouldScrape = (node: Node): boolean =>
   !isHollowNode(node) && isNodeReady(node) && (reportsAddons(node) ? hasAddon(node, "metrics") : !isAddonDisabled(node, "metrics"));

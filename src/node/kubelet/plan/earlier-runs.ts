@@ -13,9 +13,7 @@ const REPORTED_RUNS = 2;
 
 /**
  * Merges the container runs (executions) from the pod's status into those observed in the runtime. After a reboot the
- * runtime may have lost earlier runs, and a container that must run only once would otherwise run again. The crash
- * count of runs outside the current sandbox is reset, because upstream keeps the back-off in memory, so a reboot clears
- * it.
+ * runtime may have lost earlier runs, and a container that must run only once would otherwise run again.
  */
 export function restoreRunsFromStatus(pod: Pod, observed: Observed): Observed {
   const { initContainerStatuses = [], containerStatuses = [], ephemeralContainerStatuses = [] } = pod.status ?? {};
@@ -23,6 +21,7 @@ export function restoreRunsFromStatus(pod: Pod, observed: Observed): Observed {
   const sandboxId = observed.sandbox?.isReady ? observed.sandbox.id : undefined;
   const runs = new Map(observed.runs);
   for (const { name, image = "" } of allContainersOf(pod)) {
+    // Reset the crash back-off of runs from earlier sandboxes. The upstream kubelet keeps it in memory, so a reboot clears it.
     const runtimeRuns = (runs.get(name) ?? []).map((run) => (run.sandboxId === sandboxId ? run : { ...run, crashes: 0 }));
     const status = statuses.find((candidate) => candidate.name === name);
     const mergedRuns = mergeRuns(runtimeRuns, status === undefined ? [] : reportedRuns(status, image));
@@ -32,8 +31,8 @@ export function restoreRunsFromStatus(pod: Pod, observed: Observed): Observed {
 }
 
 /**
- * Merges runs, newest first. The runtime's data takes precedence over the status, and a running container is always the
- * latest run.
+ * Merges runs, newest first. A run from the status is added only if the runtime does not know it, and if it is older than
+ * any run that has not exited yet.
  */
 function mergeRuns(runtimeRuns: readonly ContainerRun[], reported: readonly ContainerRun[]): readonly ContainerRun[] {
   const isMissingFromRuntime = ({ id, attempt }: ContainerRun): boolean =>

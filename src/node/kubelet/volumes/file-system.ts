@@ -17,6 +17,7 @@ export interface Disk {
 export interface DiskOptions {
   readonly fsType: string | undefined;
   readonly isReadOnly: boolean;
+  /** The mount options, as for `mount -o`. */
   readonly flags: readonly string[];
 }
 interface FileSystem {

@@ -6,7 +6,7 @@ import { runProgram } from "../../../lib/host/programs/index.js";
 
 const [KIB, MIB, GIB] = [2 ** 10, 2 ** 20, 2 ** 30];
 const READ_BYTES = 128;
-/** Layouts with 2 up to this many allocation groups are tried. */
+/** The number of XFS allocation groups is unknown, so every count from 2 up to this one is tried. */
 const XFS_GROUPS_MAX = 64;
 const XFS_GROUP_BLOCKS_MAX = 2 ** 28 - 1;
 

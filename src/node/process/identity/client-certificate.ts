@@ -30,6 +30,7 @@ export async function requestClientCertificate(
     names: nodeSubject(name),
     purpose: "client auth",
     key: currentKey ?? PENDING_CERT_FILES.readKey(directory) ?? PENDING_CERT_FILES.createKey(directory),
+    // The annotation names the key with which the node authenticates this request.
     annotations: credentials.key === undefined ? {} : { [CURRENT_KEY_ANNOTATION]: publicKeyHash(credentials.key) },
     waitMs: ISSUE_TIMEOUT_MS,
   } as const;

@@ -45,8 +45,8 @@ export async function loadNodeCredentials(options: NodeCredentialsOptions): Prom
   const remainingFraction = savedCert === undefined ? 0 : remainingLifetimeFraction(savedCert.cert);
   const isSignedByOtherCa =
     savedCert !== undefined && findIssuer(new X509Certificate(savedCert.cert), readBundle(configured.ca ?? "")) === undefined;
-  // Either the node missed a CA rotation and was given a new token, or the cluster has a separate client CA. In the
-  // second case the token may have expired, so ignore a failure.
+  // If another CA signed the certificate, either the node missed a CA rotation and was given a new token, or the cluster
+  // has a separate client CA. In the second case the token may have expired, so ignore a failure.
   const newCert = isSignedByOtherCa ? await requestWithToken(configured, options).catch(() => undefined) : undefined;
   if (newCert !== undefined) return { ...server, ...newCert };
   const certCredentials = savedCert !== undefined && remainingFraction > 0 ? { ...server, ...savedCert } : undefined;
@@ -159,8 +159,8 @@ export function watchKubeconfig(
     againMs: pollMs,
     run: async () => {
       const text = readFileSync(kubeconfig, "utf8");
-      // If `credentials` is set, the kubeconfig refers to separate certificate files, which may have changed even if it
-      // has not.
+      // If `clientOptions.credentials` is set, the kubeconfig refers to separate certificate files. Those may have changed
+      // even if the kubeconfig itself has not.
       if (text === lastRead.text && clientOptions.credentials === undefined) return false;
       const { cert, key, ca } = readKubeconfig(kubeconfig);
       if (cert !== undefined && key !== undefined) Object.assign(clientOptions, { cert, key });

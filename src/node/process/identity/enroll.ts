@@ -9,6 +9,7 @@ import { loadNodeCredentials } from "./credentials.js";
  */
 export function enrollNode({ kubeconfig, root, name }: Readonly<Record<"kubeconfig" | "root" | "name", string>>): Promise<HttpsOptions> {
   const directory = resolve(root, name);
+  // Create the directory, or verify that an existing one may be used for a node.
   claimNodeDirectory(directory);
   return loadNodeCredentials({ kubeconfig, name, directory, isJoining: true });
 }

@@ -16,7 +16,7 @@ const QUIET_ATTEMPTS = 3;
 const CONCURRENT_PATCHES = 20;
 
 export interface NodeKeyRotatorOptions extends InformerFactoryOptions {
-  /** The options that `client` uses. Their CA bundle and certificate are replaced in place. */
+  /** The connection options of the API client. Their CA bundle and certificate are replaced in place. */
   readonly access: HttpsOptions;
   readonly kubeconfig: string;
   /** The Nodes on whose behalf this process confirms a rotation. */
@@ -27,6 +27,7 @@ export interface NodeKeyRotatorOptions extends InformerFactoryOptions {
   readonly realNode?: {
     readonly name: string;
     readonly directory: string;
+    /** The kubelet's serving certificate. `issued` is the current one, and `replace` requests a new one. */
     readonly serving: Pick<ServingCertificate, "issued" | "replace">;
     /** Resolves when all pods have new tokens and the current CA bundle. */
     readonly renewVolumes: () => Promise<void>;
@@ -84,6 +85,7 @@ export class NodeKeyRotator {
       this.#failures++;
       if (this.#failures === QUIET_ATTEMPTS) log.warn("cannot apply the cluster's key changes", { why: message });
       if (this.#failures >= QUIET_ATTEMPTS && requested !== undefined)
+        // One Node is enough to report the problem, even if this process simulates many.
         await this.#annotate(names.slice(0, 1), { [ROTATION_PROBLEM_ANNOTATION]: message });
     }
     return true;
