@@ -17,7 +17,7 @@ export class DeferredRange implements RangeResult {
 
   constructor(store: Store, request: RangeRequest) {
     const revision = revisionToRead(store, request);
-    // The range sees the transaction's earlier writes, but not its later ones.
+    // The range sees the transaction's earlier writes, but not its later ones. `pendingSubs` counts the writes so far.
     const visibleWrites = revision > store.current ? store.pendingSubs : undefined;
     this.steps = () => longRange(store, request, revision, new WorkMeter(LONG_STEP_WORK), visibleWrites);
   }

@@ -27,6 +27,7 @@ export function* longRange(
   const span = keySpan(request);
   if (span.kind === "point") return pointRange(store, request, revision);
   const steps = new RangeReader(store, request, { at: revision, subs: visibleSubRevisions }, meter).result(span.from, span.to);
+  // A read that sees only some writes of its revision also needs the state before that revision.
   const oldestNeeded = visibleSubRevisions === ALL_SUB_REVISIONS ? revision : revision - 1;
   for (;;) {
     if (oldestNeeded < store.compactRevision) throw new EtcdError("compacted");
@@ -36,7 +37,7 @@ export function* longRange(
   }
 }
 
-/** Up to this many records are read in the order of their keys. */
+/** Up to this many records are read in key order. More are first sorted into the order in which they were written. */
 const UNORDERED_READS_MAX = 32;
 
 /**
@@ -80,6 +81,7 @@ class RangeReader {
   /** Returns the position of the key's record that this read sees, or NONE if the key did not exist then. */
   #visiblePosition(slot: number): number {
     const { table, log } = this.#store;
+    // Start at the key's newest record, and go back through its older ones.
     let pos = table.head[slot] as number;
     while (
       pos !== NONE &&
@@ -106,6 +108,7 @@ class RangeReader {
   }
 
   *#count(from: string, to: string | undefined): Steps<number> {
+    // The quick count corrects the current count with the records since the revision. It gives up if they are too many.
     const loggedCount = this.#visibleSubRevisions === ALL_SUB_REVISIONS ? countFromLog(this.#store, from, to, this.#revision) : undefined;
     if (loggedCount !== undefined) return loggedCount;
     let count = 0;
@@ -137,6 +140,7 @@ class RangeReader {
 
   /** Equal elements stay in key order, in both directions. */
   *#sort(slots: number[]): Steps<number[]> {
+    // The slots are already in ascending key order, so a sort by key is only needed for the descending order.
     if (this.#request.sortTarget === "key") return slots.reverse();
     const order = yield* sortedIndexes(slots.length, yield* this.#createOrdering(slots), this.#meter);
     const sorted: number[] = [];
@@ -190,6 +194,7 @@ class RangeReader {
   }
 }
 
+/** The cost of reading a key's data from the index alone, in the units of the WorkMeter. */
 const INDEX_READ_WORK = RECORD_WORK / 8;
 /** Comparing values costs more, because it calls into Node's native code. */
 const COMPARE_BYTES_WORK = 4;

@@ -7,9 +7,9 @@ import { buildKeyValue, countFromLog, NO_KVS, pointRange, recordReadCost } from 
 import type { Store } from "./store.js";
 import { hasRevisionFilters, isSorted, keySpan, validateRange } from "./validate.js";
 
-// The fast path for etcd's Range requests: reads that fit in one step of work are served here, and longer ones by
-// long-range.ts. In the in-memory index, a "slot" identifies a key, and a position (`pos`) identifies one record of the
-// revision log.
+// The fast path for etcd's Range requests. Reads that fit in one step, which is the work allowed without yielding to the
+// event loop (READ_STEP_WORK), are served here, and longer ones by long-range.ts. In the in-memory index, a "slot"
+// identifies a key, and a position (`pos`) identifies one record of the revision log.
 
 /** Serves a range from the present state, including the writes of a running transaction. Throws EtcdError. */
 export const range = (store: Store, request: RangeRequest): RangeResult =>

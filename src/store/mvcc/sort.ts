@@ -16,6 +16,7 @@ export function* sortedIndexes(length: number, ordering: Ordering, meter: WorkMe
   while (!merge.isDone) if (meter.spend(merge.advance(batchSize) * ordering.work)) yield;
   return merge.source;
 }
+/** The amount of work between two checks of the meter. */
 const BATCH_WORK = 1_024;
 
 /** The state of a bottom-up merge sort. The loop is outside the generator, where V8 optimizes it better. */

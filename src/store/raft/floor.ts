@@ -23,7 +23,10 @@ export function raiseFloor(existing: Floor | undefined, loss: Floor): Floor {
   return { ...(reaches(loss, existing) ? loss : existing), isProven: existing.isProven || loss.isProven };
 }
 
-/** Returns this member's objection to a candidate whose log ends at `candidate`, or undefined if it has none. */
+/**
+ * Returns this member's objection to a candidate whose log ends at `candidate`, or undefined if it has none. It is "loss"
+ * if entries were certainly lost (`isProven`), and "doubt" if the missing bytes may be a torn, unacknowledged write.
+ */
 export function floorObjection(
   state: State,
   candidate: LogPosition & { readonly hasWholeTerm?: boolean | undefined },
@@ -38,13 +41,17 @@ export function floorObjection(
   return state.floor.isProven ? "loss" : "doubt";
 }
 
-/** True if this process led the last term of its log, and the log still ends where it did then. */
+/** True if this process was the leader of its log's last term, and the log still ends where it did then (`ledUpTo`). */
 export function hasWholeTerm({ ledUpTo, log, floor, faults }: State): boolean {
+  // `faults` are deliberate bugs that only tests switch on.
   if (faults.anyCandidateHasWholeTerm === true) return true;
   return floor === undefined && ledUpTo?.term === log.lastTerm && ledUpTo.index === log.last;
 }
 
-/** Runs at the end of each step. Entries that are not durable yet do not count: a crash would lose them again. */
+/**
+ * Runs at the end of each Raft step, but does nothing while a snapshot is being installed. Entries that are not durable
+ * yet do not count: a crash would lose them again.
+ */
 export function clearReachedFloor(state: State): void {
   if (state.floor === undefined || state.installing !== null) return;
   const { persisted } = state.log;
@@ -68,9 +75,9 @@ export function checkAcknowledged(state: State, acknowledged: Index): void {
 }
 
 /**
- * Asks the leader for its last index if the floor's index is unknown. Otherwise no entry of the current term could
- * reach the floor. This member cannot have acknowledged anything beyond that index. The request is a ReadIndex with a
- * random context, so that a response from before a restart is not mistaken for the answer.
+ * While the floor's index is unknown, no entry of the current term can reach it. This therefore asks the leader for its
+ * last index, beyond which this member cannot have acknowledged anything. The request is a ReadIndex with a random
+ * context, so that a response from before a restart is not mistaken for the answer.
  */
 export function requestFloorIndex(state: State): void {
   if (state.floor?.index !== UNKNOWN_INDEX || state.floor.term !== state.term || state.now < state.floorRequest.notBefore) return;

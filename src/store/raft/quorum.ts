@@ -25,7 +25,9 @@ export type Outcome = "won" | "lost" | "pending";
  */
 export function decideElection({ voters, next }: Electorate, votes: ReadonlyMap<MemberId, Ballot>): Outcome {
   if (next === undefined) return tallyVotes(voters, votes);
-  const currentOutcome = tallyVotes(voters, votes, voters.length - majority(voters.length) + 1);
+  const lossesThatBreakMajority = voters.length - majority(voters.length) + 1;
+  const currentOutcome = tallyVotes(voters, votes, lossesThatBreakMajority);
+  // `next` is "unknown" if several changes are unapplied, so that its votes cannot be counted.
   if (currentOutcome === "won" || next === "unknown") return currentOutcome;
   const outcomes = [tallyVotes(voters, votes), tallyVotes(next, votes)];
   if (outcomes.every((outcome) => outcome === "won")) return "won";
@@ -48,6 +50,7 @@ export function tallyVotes(
   const needed = majority(voters.length);
   if (count(true) >= needed) return "won";
   const mayBeUnanimous = count(false) === 0 && count("loss") < lossesMax;
+  // A voter that has not responded yet has no ballot (undefined).
   if (count(undefined) === 0) return mayBeUnanimous ? "won" : "lost";
   return mayBeUnanimous || count(true) + count(undefined) >= needed ? "pending" : "lost";
 }

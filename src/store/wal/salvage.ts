@@ -54,7 +54,10 @@ function readValidHeader(bytes: Bytes, sequence: number, identity: WalIdentity):
   return hasSameIdentity && header.sequence === sequence ? header : undefined;
 }
 
-/** Scans every sector. The salt is derived from the file name, so batches can be found even without the segment's header. */
+/**
+ * Scans every sector. The salt of the checksums can be derived from the log's identity and the file name, so batches can
+ * be found even without the segment's header.
+ */
 function scanSegment({ sequence, bytes, header }: Segment, identity: WalIdentity, runs: RunCollector): void {
   const seed = saltSeed(header?.salt ?? saltOf(identity, sequence));
   runs.beginSegment(header);
@@ -102,11 +105,14 @@ function isUnwritten(trailingBytes: Bytes, { fresh }: SegmentHeader, expected: E
 /** Sorts batches into runs: a run ends where the next readable batch is not the successor of the last one. */
 class RunCollector {
   readonly #finished: WalRun[] = [];
+  /** The open run. `replay` collects its entries, and `before` is the entry that precedes them, if that is known. */
   #current: { readonly replay: Replay; readonly before: WalStart | undefined } | undefined;
+  /** The newest record of where the log starts. Every segment and batch header has one. */
   #start: WalStart | undefined;
   expectedBatch: ExpectedBatch | undefined;
   /** One more than the highest number of a complete batch. */
   nextBatch = 0;
+  /** True if nothing was written after the last readable batch. */
   isEndKnown = false;
 
   beginSegment(header: SegmentHeader | undefined): void {
@@ -123,12 +129,14 @@ class RunCollector {
 
   add(batch: ReadBatch): void {
     const { header } = batch;
+    // `replay.add` returns a description of the problem if the batch does not fit the run.
     if (!this.#isExpected(header) || this.#current?.replay.add(batch) !== undefined) {
       this.#finishRun();
       this.#current = { replay: new Replay({ ...header, last: header.start }), before: undefined };
       this.#current.replay.add(batch);
     }
     this.#start = header.start;
+    // A hint does not advance the chain: the next batch has the same number and predecessor.
     this.#expectNext(header.hint ? header : { sequence: header.sequence + 1, previousCrc: header.headerCrc });
   }
 

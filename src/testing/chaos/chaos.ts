@@ -57,7 +57,8 @@ export async function runChaos({ dataDir, journals, seed, commandExited, interru
       if (entry.kind === "write") audit.add(entry.changed.map((change) => ({ ...change, side: entry.side, resource: entry.resource })));
     }
   };
-  // As in Jepsen, the nemesis injects the faults, one at a time. `attacks` lists the kinds of fault that it may choose.
+  // As in Jepsen, the nemesis injects the faults, one at a time. `attacks` lists the kinds of fault that it may choose,
+  // `harmMs` is the base duration of a fault, and `calmMs` is the pause after it.
   const nemesis = new Nemesis({
     masters,
     attacks: MINORITY_ATTACKS,
@@ -91,6 +92,7 @@ export async function runChaos({ dataDir, journals, seed, commandExited, interru
     await clientStats.evaluateRemainingWatches(endMs);
     return [];
   };
+  // The audit lists whatever it could not verify under `unknown`, which includes an interrupted final check.
   const unchecked = await Promise.race([runFinalCheck(), interrupted.then(() => ["the last check was interrupted"])]);
   masters.stopHealing();
   if (masters.exitedUnexpectedly.size > 0)

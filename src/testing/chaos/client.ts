@@ -11,7 +11,7 @@ import { type CountEvents, WatchStats, type WatchSummary } from "./watches.js";
 // each fault. It also collects the command's API misuse (`conduct`), such as retrying without backoff. The input is the
 // masters' request logs (journals).
 
-/** The command authenticates as a separate user, so that faults which it injects for itself do not affect the cluster's nodes. */
+/** The command has its own user, so that faults that it injects into its own requests do not hit those of the cluster's nodes. */
 const COMMAND_USER = "trimast-run";
 const VIOLATIONS_MAX = 10_000;
 
@@ -67,7 +67,8 @@ export class ClientStats {
     const { tracker } = this.#watches;
     if (entry.kind === "response") return this.#addResponse(entry);
     if (entry.kind === "journal ended") {
-      // End these watches, or the misuse detector would attribute their resumptions to other watches.
+      // The journal's master has stopped, and its watches with it. Report their end, or the misuse detector would
+      // attribute their resumptions to other watches.
       for (const watch of tracker.endSource(entry)) this.#checkMisuse({ ...watch, kind: "watch ended", how: "reset" });
       return;
     }
@@ -75,6 +76,7 @@ export class ClientStats {
     // Skip the requests of the cluster's own masters and nodes.
     if (entry.isOwn) return;
     if (entry.kind === "write") this.#counts.writes += entry.changed.length;
+    // "sent" means that a watch delivered events.
     if (entry.kind === "sent") this.#counts.lastServedMs = entry.atMs;
     this.#checkMisuse(entry);
     tracker.add(entry, entry.source);

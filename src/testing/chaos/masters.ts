@@ -46,6 +46,7 @@ export class ClusterMasters implements Masters {
     const others = this.names.filter((name) => !side.includes(name));
     for (const name of this.names) await this.#setLinks(name, { peers: side.includes(name) ? others : side, drop: true });
   }
+  /** Delays the traffic between this master and all others. */
   slow(name: string, delayMs: number): Promise<void> {
     return this.#setLinks(name, { peers: "all", delayMs });
   }
@@ -57,7 +58,9 @@ export class ClusterMasters implements Masters {
    * up with the leader.
    */
   async matchingEvents(queries: readonly EventsQuery[]): Promise<readonly MatchingEvents[]> {
-    return this.#post(listLiveMasters(this.#readClusterFile())[0]?.name ?? "every master", "/matching-events", { queries });
+    // Without a live master, the placeholder name produces the error "every master is down".
+    const name = listLiveMasters(this.#readClusterFile())[0]?.name ?? "every master";
+    return this.#post(name, "/matching-events", { queries });
   }
 
   async heal(): Promise<void> {

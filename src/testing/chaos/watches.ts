@@ -23,6 +23,7 @@ export interface WatchFinding {
   readonly events: number;
 }
 
+/** Counts the watches that one fault ended, and how many of them were resumed. */
 export interface FaultWatches {
   readonly ended: number;
   readonly resumed: number;
@@ -118,6 +119,7 @@ export class WatchStats {
         resumedAfterMs: Math.max(resumedAfterMs, (resumedMs ?? endedMs) - endedMs),
       });
     }
+    // `side` says whether the watch used the Kubernetes API or the etcd API.
     const key = JSON.stringify([watch.user, watch.side, watch.resource, watch.selection, verdict.kind, "why" in verdict && verdict.why]);
     if (verdict.kind === "fine") return;
     if (!this.#findings.has(key) && this.#verdicts[verdict.kind] > FINDINGS_MAX) return;

@@ -91,6 +91,7 @@ async function assemble(
     new RestClient({ transport, clock: clientClock, userAgent: "trimast-testing" });
   const as = (identity: LoopbackUser): RestClient => createClient(withTimeAdvance(loopbackTransport({ handle, identity }), world));
   const client = as(ADMIN);
+  // The nodes get a clock of their own, so that stopping the cluster cancels all their timers.
   const nodesClock = new KillableClock(clock);
   let stopping: Promise<void> | undefined;
   disposers.defer(() => nodesClock.kill());
@@ -107,6 +108,7 @@ async function assemble(
   const cluster: StartedCluster["cluster"] = {
     client,
     as: (user, groups) => as(loopbackUser(user, groups)),
+    // With `ownsStore`, this client keeps its access even if another client enables etcd's authentication.
     etcd: world.ownsStore ? asRoot(etcd) : etcd,
     https: (credentials) => ports.https(credentials),
     grpc: (credentials) => ports.grpc(credentials),

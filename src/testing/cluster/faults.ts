@@ -42,11 +42,13 @@ export async function setFault(options: FaultOptions, injector: Injector, master
   // injection point.
   const { api, needs, at } = isFaultKind(options.kind) ? getFaultDefinition(options.kind) : { api: "", needs: undefined, at: undefined };
   const side = store || api === undefined ? "store" : "api";
+  // Connection faults are injected at relays: TCP proxies that serve only this client, one for each of its endpoints.
   const [relaysNeeded, option] = fields.kind === "endpoint-down" ? [3, "endpoints: 3"] : [1, "outages: true"];
   if (at === "connection" && ports.countRelays(side, fields.user) < relaysNeeded)
     throw new FaultRefused(`${fields.kind} needs ports for this client alone: first call env, https or grpc with { user, ${option} }`);
   const { serving } = masters;
   if (serving === undefined) throw new Error("no master is running");
+  // For API faults, `target` is a resource name that must be resolved, unless this kind of fault takes a URL path.
   const target =
     side === "api" && fields.target !== undefined && !targetsPath(fields.kind)
       ? await (await serving.ready()).resourceNamed(fields.target, name)

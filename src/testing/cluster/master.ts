@@ -51,6 +51,7 @@ export class MasterInstance {
   /** Each function aborts one in-flight request or stream of a client. */
   readonly #abortCallbacks = new Set<() => void>();
   #starting: Promise<RunningApiServer> | undefined;
+  /** The API server from the moment it is created, whereas `api` is set only once it is ready. */
   #assembled: RunningApiServer | undefined;
   #loops: RunningLoops | undefined;
 
@@ -62,6 +63,7 @@ export class MasterInstance {
   }
 
   get isHealthy(): boolean {
+    // `sickness` is the reason why the store member is unhealthy.
     return this.store.member.health.sickness === undefined;
   }
   /** Registers a call to abort if this master dies or another one takes over. Returns a function that unregisters the call. */
@@ -93,6 +95,7 @@ export class MasterInstance {
   /** Calls `fail` if the API server takes too long to start. Cancel the returned timer when it is ready. */
   onStartTimeout(fail: () => void): Timer {
     let timer = this.#clock.after(LOAD_MS_MAX, () => {
+      // A server that already answers requests has loaded, and gets more time to become ready.
       if (this.#assembled?.isAnswering()) timer = this.#clock.after(READY_MS_MAX, fail);
       else fail();
     });
@@ -146,6 +149,7 @@ export class MasterInstance {
     const { world, loops, injector, dial, isFailover } = this.#shared;
     const { keys, ids } = world;
     return {
+      // With `ownsStore`, the API server keeps its access even if a client enables etcd's authentication.
       etcd: world.ownsStore ? asRoot(this.store.api) : this.store.api,
       clock: this.#clock,
       dial,

@@ -206,7 +206,7 @@ export class Masters {
     this.#chooseServing();
     if (!this.#hasQuorum || this.#isStopped) return;
     const serving = assertDefined(this.#serving, "a serving master, since there is a quorum");
-    // Also stop waiting if this master is killed meanwhile, or is the partitioned one.
+    // Also stop waiting if this master is killed meanwhile, or another one takes over because it is partitioned.
     await new Promise<unknown>((resolve, reject) => {
       const untrack = serving.trackCall(() => resolve(undefined));
       serving.serve().then(resolve, reject).finally(untrack);

@@ -2,7 +2,8 @@ import { isMastersCount, LOOPS } from "../../cluster/settings/index.js";
 import { nearest } from "../../lib/base/index.js";
 import type { ClusterOptions } from "./types.js";
 
-// Validates the options that a test passes to `startCluster`.
+// Validates the options that a test passes to `startCluster`. `loops` selects the built-in controllers and the scheduler,
+// and `stages` are the rules by which the pods of simulated nodes change state.
 
 const OPTIONS = ["masters", "loops", "nodes", "stages", "apply"] as const satisfies readonly (keyof ClusterOptions)[];
 const VIRTUAL_TIME_OPTIONS = ["time", "seed", "startsAt"];
@@ -24,7 +25,7 @@ export function checkOptions(options: ClusterOptions): void {
 }
 
 /**
- * Programs written for 0.3.0 pass `Number(process.env.N)` or `n / 2`. As in that version, NaN means no nodes and a
+ * Programs written for Trimast 0.3.0 may pass `Number(process.env.N)` or `n / 2`. As in that version, NaN means no nodes and a
  * fraction is rounded down.
  */
 function checkNodes(nodes: number): void {

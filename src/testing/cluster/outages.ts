@@ -32,8 +32,8 @@ async function assemble(server: Port, { injector, side, user, endpoints }: Clien
   const subject: RequestAttributes = { side, user, verb: "connect", resource: "", subresource: "", name: "" };
   const relays: Relay[] = [];
   /**
-   * Holds the faults that were set while the client had no connection. They are injected when it connects, because an
-   * attempt that is refused would go unnoticed and could not be counted.
+   * Holds the faults that were set while the client had no connection. They are injected only when it connects: a relay
+   * that already refused connections would not see the attempt, and could not report that the fault hit the client.
    */
   const pendingFaults = new Set<ActiveFault>();
   let lastUsedRelay: Relay | undefined;
@@ -41,6 +41,7 @@ async function assemble(server: Port, { injector, side, user, endpoints }: Clien
     const { kind } = activeFault.fault;
     pendingFaults.delete(activeFault);
     if (kind === "goaway") server.sendAway();
+    // "server-away" takes down all endpoints, and "endpoint-down" keeps only the last used one from accepting connections.
     for (const relay of relays) {
       if (kind === "connection-dead") activeFault.whenEnded(relay.silence());
       if (kind === "server-away" || (kind === "endpoint-down" && relay === lastUsedRelay)) activeFault.whenEnded(relay.refuse());

@@ -76,7 +76,7 @@ export class Ports {
     return [3, 1].find((relays) => this.#opened.has(toEndpointsKey(side, user, relays))) ?? 0;
   }
 
-  /** Returns this process's environment without the variables that would point a client to another cluster. */
+  /** Returns this process's environment with variables that point clients to this cluster, and none that point to another. */
   async env(credentials: Credentials = {}): Promise<NodeJS.ProcessEnv> {
     const [{ kubeconfig }, endpoint] = await Promise.all([this.https(credentials), this.grpc(credentials)]);
     this.#throwIfClosed();
@@ -96,6 +96,7 @@ export class Ports {
   #throwIfClosed(): void {
     if (this.#isClosed) throw new Error("the cluster is stopped");
   }
+  /** With 0 `relays`, clients connect to the server's port directly. The user "" stands for the API port that all users share. */
   #open(side: Side, user: string, relays: number): Promise<Endpoints> {
     this.#throwIfClosed();
     const open = async (): Promise<Endpoints> => {
@@ -124,7 +125,8 @@ export class Ports {
       if (masters.serving === undefined) throw new EtcdError("stopped");
       return masters.serving.store.member;
     };
-    // The gate resolves auth tokens to user names. While it is off, callers are identified by their port.
+    // While etcd's authentication is on, the gate resolves tokens to user names. Otherwise, and always with `ownsStore`,
+    // faults identify a caller by its port.
     const gate = {
       get on() {
         return !world.ownsStore && masters.serving?.store.member.gate.on === true;

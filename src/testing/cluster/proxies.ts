@@ -66,6 +66,7 @@ export function createStoreProxy(masters: Masters, { during }: World): EtcdApi {
     new Proxy(overrides as T, {
       get: (target, name) => {
         if (name in target) return Reflect.get(target, name);
+        // A `then` method would make `await` mistake the proxy for a promise.
         if (typeof name === "symbol" || name === "then") return undefined;
         return (...args: readonly unknown[]) =>
           during(unary((instance) => Reflect.apply(Reflect.get(pick(instance), name) as () => unknown, pick(instance), args)));

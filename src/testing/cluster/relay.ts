@@ -7,7 +7,7 @@ const CONNECTIONS_MAX = 4_096;
 
 interface RelayOptions {
   readonly serverPort: number;
-  /** The server sees only this process as its client, so the relay checks the connecting user instead. */
+  /** Checks the OS user of a connecting client. The server cannot do that, because it sees only the relay as its client. */
   readonly admit: AdmitSocket | undefined;
   /** Called when a client connects or sends data. */
   readonly onActivity: (relay: Relay) => void;
@@ -26,6 +26,7 @@ export class Relay {
   readonly #upstreams = new Map<Socket, Socket | undefined>();
   /** Both ends of a connection to the relay itself. They keep the OS from giving the port to another server while the relay is not listening. */
   #placeholder: readonly Socket[] = [];
+  /** The number of `refuse` calls that are still in effect. */
   #refusals = 0;
   #failure: Error | undefined;
 

@@ -12,7 +12,7 @@ import type { MemberDeps } from "./options.js";
  */
 export const isCorruptionError = (error: unknown): error is Error => error instanceof BackendDamaged || error instanceof StoreContradiction;
 
-/** Damage affects only this member, so clients get an error that makes them try another one. */
+/** Corruption affects only this member, so clients get an error that makes them try another one. */
 export const toClientError = (error: unknown): unknown => (isCorruptionError(error) ? new EtcdError("unhealthy", { cause: error }) : error);
 
 /** These read errors are transient, and do not indicate a problem with the disk. */
@@ -41,7 +41,7 @@ export class StateStore implements Backend {
   #isClosed = false;
   /** Incremented whenever the contents are replaced or lost, so that an MVCC index that was built earlier cannot read the new contents. */
   #generation = 0;
-  /** Called for damage and failed reads, before the caller sees the error. */
+  /** Called for corrupt (damaged) data and for disk errors, before the caller sees the error. */
   onFailure: (error: Error) => void = () => {};
 
   constructor(deps: Pick<MemberDeps, "openBackend" | "discardBackend">, backend: Backend) {
@@ -84,8 +84,10 @@ export class StateStore implements Backend {
   async quarantineIfDamaged(): Promise<void> {
     if (!this.#isDamaged) return;
     await this.closeIfDamaged();
+    // `discardBackend` does the renaming.
     if (!this.#isQuarantined) await this.#deps.discardBackend();
     const empty = await this.#deps.openBackend().catch((error: unknown) => {
+      // If the new files are corrupt too, the next attempt must rename them as well.
       this.#isQuarantined = !isCorruptionError(error);
       throw error;
     });

@@ -16,8 +16,8 @@ export interface MemberTimeouts {
   /** A member that was not connected for this long does not count as healthy when a membership change is checked. etcd uses 5 s. */
   readonly memberHealthyMs: number;
   /**
-   * Before it renews a lease, the leader confirms its leadership with a heartbeat round. The renewal is granted only if
-   * that round started at most this long ago. A new leader extends every lease by the same amount.
+   * How long a confirmation of leadership stays valid for lease renewals. The leader confirms it with a heartbeat round,
+   * and grants a renewal only if that round started at most this long ago. A new leader extends every lease by as much.
    */
   readonly leaseWordMs: number;
   /**
@@ -25,7 +25,7 @@ export interface MemberTimeouts {
    * may thus renew an already revoked lease for this long, but no lease expires early. etcd allows three heartbeats.
    */
   readonly leaseFreshMs: number;
-  /** Delay before an unconfirmed revoke is proposed again. etcd uses 3 s. */
+  /** Delay before the revocation of an expired lease is proposed again, if it has not been applied. etcd uses 3 s. */
   readonly leaseRetryMs: number;
   /** A member is unhealthy after this long without its leader, or lagging behind it. A healthy majority has elected a new leader by then. */
   readonly sickMs: number;

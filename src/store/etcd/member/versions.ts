@@ -10,7 +10,7 @@ export const STORAGE_VERSION = "3.7.0";
 export const SUPPORTED_CLUSTER_VERSION = 2;
 /**
  * From this cluster version on, the quota and the minimum lease TTL come from the Raft log instead of local flags.
- * Binaries that do not support this can no longer join.
+ * Binaries that support only older cluster versions can then no longer join.
  */
 export const REPLICATED_LIMITS_VERSION = 2;
 /** From this cluster version on, a voter can become a learner. */

@@ -26,7 +26,7 @@ export interface BootRecords {
   /** False if the boot conflicts with the one that is recorded for that member. */
   isCurrent(id: MemberId, start: Start): boolean;
   record(id: MemberId, start: Start): void;
-  /** Returns the part of that member's recorded nonce that identifies its data directory. */
+  /** Returns that member's directory tag: the part of its recorded nonce that identifies its data directory. */
   seenTag(id: MemberId): number | undefined;
 }
 
@@ -43,7 +43,7 @@ export interface HelloOptions {
   readonly speaks: number;
   /** The cluster's version. A peer that supports only older versions is rejected. */
   readonly clusterVersion: () => number;
-  /** This member's own settings. */
+  /** This member's configured limits, such as its storage quota. */
   readonly limits: Readonly<Limits>;
   /** This member's current boot, and the recorded boots of its peers. */
   readonly starts: BootRecords;
@@ -93,7 +93,7 @@ export function checkIncomingHello(options: HelloOptions, hello: Hello, { isMemb
   );
 }
 
-/** True if the handshake rejects this member's current boot. */
+/** True if the handshake rejects this member's current boot. `hello.denied` is the boot that its sender rejects. */
 export const rejectsOwnBoot = ({ starts, clusterId, self, wasRemoved }: HelloOptions, hello: Hello): boolean =>
   hello.denied !== undefined &&
   !areDifferentBoots(hello.denied, starts.own) &&
@@ -118,12 +118,13 @@ export const readRejectionReport = ({ start, seenTag }: Hello): RejectionReport 
 });
 
 export interface HelloResponseCheck {
+  /** The reason why either side rejects the connection, or an empty string if both accept it. */
   readonly why: string;
   /** The peer's boot, if it conflicts with the recorded one. The peer is then running on a different data directory than before. */
   readonly denied?: Start | undefined;
 }
 
-/** Checks the response to this member's own hello. */
+/** Checks the response to this member's own hello. `hello.refused` is the peer's reason for rejecting it, if any. */
 export function checkHelloResponse(options: HelloOptions, hello: Hello, expected: MemberId): HelloResponseCheck {
   if (hello.clusterId !== options.clusterId) return { why: hello.refused || "cluster ID mismatch" };
   // Check this even if the peer has rejected the handshake, because that is how a member learns of a --force-new-cluster.

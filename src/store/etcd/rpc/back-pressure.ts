@@ -5,7 +5,7 @@ import { LONG_READS_WAITING_MAX } from "./limits.js";
 // Keeps a client that reads its responses slowly from filling the server's memory. Large range reads wait in a queue
 // while earlier responses are unread.
 
-/** True if the operation reads a range of keys. Single keys skip `withBackPressure`, which costs as much as reading one. */
+/** True if the operation reads a range of keys. Reads of a single key skip `withBackPressure`, which would double their cost. */
 export function readsKeyRange(op: RequestOp): boolean {
   if (op.kind === "txn") return op.success.some(readsKeyRange) || op.failure.some(readsKeyRange);
   return op.kind === "range" && op.rangeEnd.length > 0;

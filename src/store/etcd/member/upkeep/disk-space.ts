@@ -10,6 +10,7 @@ import type { HardStateFile } from "../start/hard-state-file.js";
 import { hasNoSpaceAlarm } from "./quota-alarm.js";
 
 export interface DiskSpaceDeps extends StatePort, Pick<LeadershipPort, "id" | "isLeader">, ProposePort, ReadPort {
+  /** What the member was created with. `onRule` tells tests which case occurred; "room" in its events means disk space. */
   readonly parts: Pick<MemberDeps, "host" | "walDirectory" | "onRule">;
   readonly peers: Pick<Peers, "call">;
   readonly stopped: boolean;
@@ -24,6 +25,7 @@ export class DiskSpaceMonitor {
   readonly #member: DiskSpaceDeps;
   #isChecking = false;
   #lastWarning = "";
+  /** The file with Raft's term and vote. Its flag `raisedNoSpace` records that this member raised the alarm. */
   readonly #hardStateFile: Pick<HardStateFile, "record" | "update">;
   constructor(member: DiskSpaceDeps, hardStateFile: Pick<HardStateFile, "record" | "update">) {
     this.#hardStateFile = hardStateFile;
@@ -62,13 +64,14 @@ export class DiskSpaceMonitor {
     if (majorityMayHaveSpace) return;
     // This file is overwritten in place, so the update works on a full disk.
     await this.#hardStateFile.update({ raisedNoSpace: true });
+    // `isForDiskRoom` marks the cause as low disk space. Alarms for an exceeded quota are not cleared automatically.
     await member.propose({ kind: "alarm", action: "activate", memberId: member.id, alarm: "nospace", isForDiskRoom: true }, {});
     onRule?.("roomAlarmRaised");
   }
 
   /**
-   * Clears the alarms for low disk space once a majority has enough again. The leader also clears those of other members
-   * (`shortOfRoom`), because the member that raised one may be dead.
+   * Clears the alarms for low disk space once a majority has enough again. `shortOfRoom` lists the members that raised one.
+   * The leader clears all of them, because such a member may be dead.
    */
   async #clearAlarms(): Promise<void> {
     const member = this.#member;

@@ -12,6 +12,7 @@ import { majorityRoundTripMs, type RoundTripDeps } from "./round-trips.js";
 export interface LeaderTransferDeps extends RoundTripDeps, LeadershipPort, Pick<StatePort, "state"> {
   readonly parts: Pick<MemberDeps, "host" | "config">;
   readonly raft: Pick<Raft, "membership" | "progress" | "status">;
+  /** With `isEager`, the transferee is told to campaign once it has been sent the whole log, even before it acknowledges it. */
   transferLeadership(to: MemberId, how?: { readonly isEager: boolean }): void;
 }
 
@@ -26,6 +27,7 @@ export class LeaderTransferMonitor {
   #isDiskStalled = false;
   #stalledSinceMs = 0;
   #isAskingCandidates = false;
+  /** The number of consecutive checks in which this leader's health probes (linearizable reads) were slow. */
   #slowChecks = 0;
   #nextSearchMs = 0;
 
@@ -60,7 +62,10 @@ export class LeaderTransferMonitor {
     if (member.isLeader && isStalled && member.raft.status().commit > member.state.appliedIndex) void this.#transferToFasterDisk();
   }
 
-  /** If all disks are slow, the leader stays, because an election needs several syncs within its timeout and might never end. */
+  /**
+   * If all disks are slow, the leader stays, because an election needs several syncs within its timeout and might never
+   * end. After a very long stall it transfers its leadership regardless.
+   */
   async #transferToFasterDisk(): Promise<void> {
     const member = this.#member;
     const isHanging = member.nowMs() - this.#stalledSinceMs > HANGING_DISK_ELECTIONS * member.parts.config.electionMs;
@@ -70,7 +75,8 @@ export class LeaderTransferMonitor {
     let isChosen = false;
     const considerVoter = async (id: MemberId): Promise<void> => {
       const response = await member.peers.call(id, { kind: CallKind.MAJORITY_ROUND_TRIP });
-      // A voter with a slow disk responds with this error. Members of early releases do not know the call, and respond with another one.
+      // Only the error matters here: a voter with a slow disk responds with "unhealthy". Any other error is accepted,
+      // because members of early releases do not know this call.
       const isFit = response !== "unreachable" && response.error !== ETCD_ERRORS.unhealthy.text;
       if (!isFit || isChosen || !member.isLeader || !this.#health.isDiskStalled) return;
       isChosen = true;

@@ -17,12 +17,13 @@ export type Sickness =
   | "diskStalled"
   /** The member is fetching its state or its log from its peers. */
   | "repairing"
+  /** The member's data differs from that of the majority. */
   | "dataDiffers";
 
 /** The single definition of health, used by readiness, the cluster's load balancer, `require-leader` and `status`. */
 export interface MemberHealth {
   readonly sickness: Sickness | undefined;
-  /** True if a log write, a probe or a stall of the process recently took at least half as long as would make the member sick. */
+  /** True if a log write, a linearizable read or a stall of the process recently exceeded half of the limit for being unhealthy. */
   readonly isSlow?: boolean;
   /** Called after each change of `sickness`, until `stop` is called. */
   onChange(run: () => void): { stop(): void };
@@ -31,6 +32,7 @@ export interface MemberHealth {
 export interface HealthPort extends ClockPort, LeadershipPort, ReadPort, Pick<StatePort, "state"> {
   readonly times: MemberTimeouts;
   readonly raft: Pick<Raft, "status" | "membership" | "floor">;
+  /** The error with which the member refuses clients, or undefined while it serves them. */
   readonly outOfService: EtcdCode | undefined;
   /** True while requests are pending or a snapshot is arriving. */
   readonly isBusy: boolean;
@@ -46,7 +48,7 @@ interface Probe {
 
 /**
  * Decides whether this member is healthy, from the messages of its peers, the duration of log writes, and probes.
- * `sickness` is the reason why it is not, and undefined while it is.
+ * `sickness` is the reason why it is unhealthy ("sick"), and `sickMs` is how long silence or a probe may last before that.
  */
 export class Health implements MemberHealth {
   readonly #member: HealthPort;
@@ -89,7 +91,10 @@ export class Health implements MemberHealth {
   get hasSlowDisk(): boolean {
     return this.#isRecent(this.#lastSlowWriteMs);
   }
-  /** True if the member has caught up since its start and is not known to lag again. It misses pauses, and is kept only for programs of 0.5.0. */
+  /**
+   * True if the member has caught up since its start and is not known to lag again. It can be wrong after the process was
+   * paused, and is kept only for programs that were written for Trimast 0.5.0.
+   */
   get isCurrent(): boolean {
     return this.#hasCaughtUp && !this.#needsSuccessfulProbe;
   }
@@ -125,7 +130,7 @@ export class Health implements MemberHealth {
     this.#heardMs.set(from, this.#nowMs());
   }
 
-  /** Called every SWEEP_MS. */
+  /** Called every SWEEP_MS. A call that comes much later shows that the process was stalled. */
   check(): void {
     const stallMs = this.#member.nowMs() - this.#checkedMs - SWEEP_MS;
     this.#checkedMs = this.#member.nowMs();
@@ -137,6 +142,7 @@ export class Health implements MemberHealth {
     if (stallMs <= SWEEP_MS) this.#setUnhealthyReason(this.#diagnose());
   }
 
+  /** A clock that stands still while the process is stalled. */
   #nowMs(): number {
     return this.#member.nowMs() - this.#totalStallMs;
   }
@@ -180,13 +186,14 @@ export class Health implements MemberHealth {
     const { appliedIndex } = member.state;
     const isApplying = appliedIndex !== this.#appliedIndex || member.raft.status().commit > appliedIndex;
     this.#appliedIndex = appliedIndex;
-    // Probes overlap while entries arrive: a member that falls further behind would otherwise be found a whole probe later.
-    // They also overlap while the leader is silent: the pending probe may have left before the link became slow, and then ends in time.
+    // While entries arrive, a new probe starts even if one is pending, so that growing lag is noticed sooner. The same
+    // holds while the leader is silent: a probe that was sent before the link became slow would not reveal the problem.
     const isLeaderSilent = this.#sickness === undefined && this.#leader !== NO_MEMBER && this.#nowMs() - this.#lastContactMs > SWEEP_MS;
     const isProbeNeeded = this.#probes.size > 0 ? isLeaderSilent : this.#needsSuccessfulProbe || member.isBusy;
     if (!isApplying && !isProbeNeeded) return;
     const probe = { sinceMs: this.#nowMs() };
     this.#probes.add(probe);
+    // `readable` starts the linearizable read, and `tell` registers its callbacks.
     member.readable({}).tell({
       done: () => {
         this.#probes.delete(probe);
@@ -211,6 +218,7 @@ export class Health implements MemberHealth {
     const { isDiskStalled } = this;
     this.#needsSuccessfulProbe ||= isSilent || isLate || (isDiskStalled && raft.status().commit > state.appliedIndex);
     if (outOfService === "corrupt") return "dataDiffers";
+    // Raft sets a proven `floor` while this member lacks log entries that it is known to have lost.
     if (outOfService !== undefined || raft.floor()?.isProven === true) return "repairing";
     if (isDiskStalled) return "diskStalled";
     if (isSilent) return "noLeader";

@@ -49,8 +49,8 @@ export function majorityRoundTripMs(member: RoundTripDeps): Promise<number> {
 }
 
 /**
- * Reports the round-trip time to a majority to Raft. It uses the minimum of recent samples, so that a load spike does not delay the next
- * failover.
+ * Tells Raft, through the member's event queue (`loop`), how long a round trip to a majority takes. It uses the minimum
+ * of recent samples, so that a load spike does not delay the next failover.
  */
 export class RoundTripMonitor {
   readonly #member: RoundTripDeps;

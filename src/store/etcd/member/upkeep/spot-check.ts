@@ -108,10 +108,12 @@ export class SpotCheck {
   async #actOnResults(results: readonly ComparisonResult[]): Promise<boolean> {
     const member = this.#member;
     const count = (result: ComparisonResult): number => results.filter((each) => each === result).length;
+    // `results` covers only the other members, so the cluster has one more.
     const isMajority = (members: number): boolean => members * 2 > results.length + 1;
     const isUndecided = !isMajority(count("same") + 1) && !isMajority(count("different"));
     this.#undecidedRounds = isUndecided && count("different") > 0 ? this.#undecidedRounds + 1 : 0;
     if (isUndecided) {
+      // No single member can be blamed, so the alarm is raised for the whole cluster.
       if (this.#undecidedRounds >= SPOT_CHECK_UNDECIDED_MAX)
         await this.#raiseCorruptAlarm(ALL_MEMBERS, "members' data differ, and no majority agrees");
       return false;

@@ -22,6 +22,7 @@ export interface RemoteOptions {
   readonly user?: Credentials;
   /** Connects directly. Otherwise endpoints on other machines follow `HTTPS_PROXY` and `NO_PROXY`, as with etcdctl. */
   readonly ignoreProxy?: boolean;
+  /** The clock to which the deadlines of calls refer. It defaults to `performance.now`. */
   readonly nowMs?: () => number;
 }
 
@@ -55,7 +56,7 @@ export class RemoteEtcd extends EtcdStub {
       : this.#connection.resumesMax;
   }
 
-  /** Renewals are idempotent, so they can be retried. */
+  /** Renewals are idempotent, so they can be retried as often as a stream may be reopened. */
   override async leaseKeepAlive(context: CallContext, id: LeaseId): Promise<WithHeader<LeaseKeepAliveResult>> {
     for (let retries = 0; ; retries++) {
       try {

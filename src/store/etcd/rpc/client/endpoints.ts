@@ -99,7 +99,10 @@ export class Endpoints<Channel extends { close(): void }> {
     return probingSinceMs === undefined ? 0 : this.#nowMs() - probingSinceMs;
   }
 
-  /** Holds a write while the endpoint may be unresponsive, because a write cannot be retried. Calls `send` once, possibly immediately. */
+  /**
+   * Holds a write while the endpoint may be unresponsive, because a write cannot be retried. If all endpoints are known
+   * to be unhealthy, waiting would not help. Calls `send` once, possibly immediately.
+   */
   whenSafeToWrite(send: () => void): void {
     if (this.#isSafeToWrite()) return send();
     const release = (): void => {

@@ -1,5 +1,5 @@
 // Timing of the etcd client's failover. With several endpoints, the client probes the one in use with a linearizable read, and switches
-// if it fails while another passes. These times add up to a failover of about 2 s, or until an election ends.
+// if it fails while another passes. With these values a failover takes about 2 s, unless it has to wait for an election.
 
 /** Probe interval for an endpoint that has open calls or streams. */
 export const PROBE_EVERY_MS = 500;

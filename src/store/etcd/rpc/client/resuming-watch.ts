@@ -18,6 +18,7 @@ interface Watcher {
   /** The ID that the caller knows. Each server assigns its own. */
   readonly id: bigint;
   readonly request: WatchCreateRequest;
+  /** True if the caller chose an ID that is in use. The request is still sent, so that its rejection is delivered in order. */
   readonly isDuplicate: boolean;
   /** The first revision that the caller has not seen; without a start revision it is 0 until the server confirms the watcher. */
   nextRevision: number;

@@ -120,6 +120,7 @@ export class UnaryCall<Channel extends { close(): void }, A> {
     this.#isSettled = true;
     this.#deadline?.cancel();
     for (const stop of [...this.#runningAttempts]) stop();
+    // Mark a write that never reached a server, so that the caller knows that it is safe to retry.
     const isUnsent = "error" in outcome && !this.#options.isIdempotent && this.#unsentAttempts === this.#attempts;
     this.#settle(isUnsent ? { error: asUnsent(outcome.error) } : outcome);
   }
