@@ -51,12 +51,14 @@ export function describeClientFault(fault: FaultView): string {
 /** Sets the fault on all masters that run on this machine, or on none. */
 export async function setClientFault(view: ClusterView, requested: ClientFault): Promise<FaultView> {
   const revision = Math.max(1, ...view.members.map(({ status }) => status?.revision ?? 0));
+  // Some faults, such as an expired watch, refer to a revision. It defaults to the current one.
   const needsRevision = isFaultKind(requested.kind) && getFaultDefinition(requested.kind).needs === "revision";
   const fault = needsRevision ? { revision, ...requested } : requested;
   const problem = validateFault(fault) ?? ((fault.revision ?? 0) > revision ? `the store is only at revision ${revision}` : undefined);
   if (problem !== undefined) throw new ClientFaultError(problem);
   if (getFaultDefinition(fault.kind).at === "connection")
     throw new ClientFaultError(`${fault.kind} is only in trimast try and trimast/testing: ${CONNECTION_ADVICE[fault.kind]}`);
+  // A fault's `side` says whether it targets clients of the store or of the Kubernetes API, which not every master serves.
   const servesFaultTarget = ({ name }: MemberView): boolean =>
     fault.side === "store" || view.file.spec.masters.some((m) => m.name === name && m.apiUrl !== undefined);
   const masters = runningMembers(view).filter(servesFaultTarget);
@@ -89,6 +91,7 @@ export async function setClientFault(view: ClusterView, requested: ClientFault):
 function describeInjectorError(master: string, error: unknown): string {
   const { message } = error as Error;
   if (!(error instanceof ControlRefused)) return `${master} does not answer: ${message}`;
+  // The control socket responds with "no POST ..." if it does not know the path.
   return message.startsWith("no POST") ? `${master} runs an older version that does not support this fault` : message;
 }
 

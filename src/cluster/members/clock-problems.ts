@@ -15,7 +15,7 @@ export function findClockProblems({ members, certificatesBegin, untimelyUrls = [
   const certificateProblems = members
     .filter(({ clientUrl }) => untimelyUrls.includes(clientUrl))
     .map(({ name }) => `the certificate of ${name} is not valid by the clock of this machine`);
-  // An injected clock fault is reported separately.
+  // `ownFaults` lists the faults that were injected into a member. An injected clock offset is reported separately.
   const withoutClockFault = members.filter(({ status }) => status?.ownFaults?.clockOffsetMs === undefined);
   const drifts = withoutClockFault.flatMap((member, index) =>
     withoutClockFault.slice(index + 1).flatMap((other) => describeDrift(member, other) ?? describeDrift(other, member) ?? []),

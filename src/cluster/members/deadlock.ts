@@ -4,9 +4,9 @@ import type { ClusterProblem, ClusterView } from "./view.js";
 
 // An election is deadlocked if the running members cannot elect a leader among themselves, for example because some of
 // them have lost data. Members report this in their status, with the voters that they wait for, and `trimast status`
-// prints it with a fix.
+// prints it with a fix. `advise` returns the commands that suit the way in which the cluster was started (`ClusterKind`).
 
-/** Returns the report of the member that is in contact with the most peers. */
+/** Returns the report that waits for the fewest voters, because its member is in contact with the most peers. */
 function selectDeadlockReport({ quorum, members }: ClusterView) {
   const reports = quorum.leader === null ? members.flatMap(({ status }) => status?.deadlock ?? []) : [];
   return reports.sort((a, b) => a.waitsFor.length - b.waitsFor.length)[0];

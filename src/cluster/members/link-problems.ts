@@ -19,6 +19,7 @@ const findPeerStatus = (observer: MemberView, other: MemberView) => observer.sta
  * member is down or starting, because that is reported separately.
  */
 export function diagnoseLink(from: MemberView, to: MemberView): LinkProblem["kind"] | undefined {
+  // A live member has the state "running" if it is on this machine, and "connected" if it is on another.
   if ([from, to].some((m) => m.status?.isStarting === true || (m.state !== "running" && m.state !== "connected"))) return undefined;
   if (findPeerStatus(from, to)?.cannotConnect) return "noConnection";
   return findPeerStatus(to, from)?.isSilent ? "silent" : undefined;
@@ -40,13 +41,14 @@ export function findLinkProblems(members: readonly MemberView[]): readonly LinkP
 const isLocal = ({ peerUrl }: MemberView): boolean =>
   peerUrl.startsWith("unix") || (URL.canParse(peerUrl) && isLoopback(new URL(peerUrl).hostname.replace("[", "").replace("]", "")));
 
-/** Returns one line for each master and kind of broken link, and one for each slow pair. */
+/** Returns one line for each member and kind of broken link, and one for each slow pair. */
 export function describeLinkProblems(
   linkProblems: readonly LinkProblem[],
   members: readonly MemberView[],
 ): readonly { readonly what: string; readonly fix: string }[] {
   return linkProblems.flatMap((link) => {
     const sameKind = link.kind === "slow" ? [link] : linkProblems.filter(({ from, kind }) => from === link.from && kind === link.kind);
+    // The first link of each group produces the line for the whole group.
     if (sameKind[0] !== link) return [];
     const names = sameKind.map(({ to }) => to);
     const to = names.join(", ");

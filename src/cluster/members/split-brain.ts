@@ -9,8 +9,8 @@ const KEEP_ONE_CLUSTER_FIX = "unless this is a drill, stop the masters of one cl
 const STOP_EMPTY_MASTERS_FIX = "stop the masters that started with an empty directory; then mount their disks, or add them as new members";
 
 /**
- * Returns the problems for `trimast status` to print. All masters report the same rivals, so only the first master gets
- * a line.
+ * Returns the problems for `trimast status` to print. The rivals that any master reports are merged, and are returned only
+ * for the first master that reports one, so that they are printed once.
  */
 export function findSplitBrainProblems(
   member: MemberView,
@@ -22,8 +22,9 @@ export function findSplitBrainProblems(
   const listRivals = (kind: RivalStatus["kind"] | "founding"): string =>
     [...new Set(rivals.flatMap((r) => ((r.isSecondFounding ? "founding" : r.kind) === kind ? [r.at] : [])))].sort().join(", ");
   const [successors, predecessors, duplicateBootstraps] = [listRivals("successor"), listRivals("predecessor"), listRivals("founding")];
+  // A rival with an `address` is an old master that is reported until it joins again or is removed.
   const address = rivals.find((rival) => rival.address !== undefined)?.address;
-  // The front is the cluster's load-balanced API address, which only one of the two clusters can hold.
+  // `status.front` describes the cluster's load-balanced API address, which only one of the two clusters can hold.
   const frontNote = member.status?.front === undefined ? "" : ", and keeps the shared API address";
   const fix =
     address === undefined

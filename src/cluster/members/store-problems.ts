@@ -35,7 +35,7 @@ export function findStoreProblems(
 export const replicationLag = ({ status }: MemberView, { members }: Pick<ClusterView, "members">): number | undefined =>
   status && Math.max(0, ...members.map((m) => (m.status?.commitIndex ?? 0) - status.appliedIndex));
 
-/** An injected disk fault is reported separately, so it is left out here. */
+/** `sickness` is the reason why a member reports itself as unhealthy. An injected disk fault (`ownFaults`) is reported separately. */
 function findDiskProblems({ name, status }: MemberView): readonly ClusterProblem[] {
   const { syncMs = 0, sickness, ownFaults } = status ?? {};
   const fix = "check that disk, and what else writes to it";
@@ -60,10 +60,12 @@ function findHealthProblems(member: MemberView, view: ClusterView): readonly Clu
   return lag > LAG_ENTRIES_MAX ? [{ what: `${name} lags by ${lag} entries`, fix }] : [];
 }
 
+/** `advise(problem, kind)` returns the command that suits the way in which the cluster was started. */
 function repairAdvice({ quorum, members, dataDir }: ClusterView): string {
   if (quorum.leader !== null) return "none needed";
   if (members.some((m) => m.status?.deadlock !== undefined)) return "clears when a leader is elected";
   const kind = detectClusterKind(dataDir);
   if (members.some((m) => m.state === "down")) return advise("mastersDown", kind);
-  return `if no leader is elected: ${advise("running", kind)}, then trimast verify`;
+  const stopClusterAdvice = advise("running", kind);
+  return `if no leader is elected: ${stopClusterAdvice}, then trimast verify`;
 }

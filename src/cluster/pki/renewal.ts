@@ -67,8 +67,8 @@ export function futureNotBefore(dataDir: string): Date | undefined {
 export const SET_CLOCK_ADVICE = "set the clock: timedatectl set-ntp true";
 
 /**
- * Waits for the clock to reach the certificates' validity, without changing anything on disk. A machine without a clock battery boots in
- * the past until NTP corrects it.
+ * Waits, for a limited time, until the certificates become valid. It changes nothing on disk. A machine without a clock
+ * battery boots with a date in the past, until NTP corrects it.
  */
 export async function waitForClock(
   { dataDir, clock, log }: Omit<CertificateRenewalOptions, "cluster">,
@@ -82,6 +82,7 @@ export async function waitForClock(
     if (signal?.aborted) return;
     if (futureNotBefore(dataDir) === undefined) return log.info("the clock has reached the certificates");
   }
+  // The caller reissues them with a validity that covers both the clock's current date and their original period.
   log.warn("the clock was not set: reissuing the certificates for both dates", { validFrom, fix: SET_CLOCK_ADVICE });
 }
 

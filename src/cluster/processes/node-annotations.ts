@@ -8,7 +8,7 @@ export const NODE_ANNOTATIONS = {
    * it as the runtime version.
    */
   release: "trimast.dev/release",
-  /** A random ID of the running node process. It is set only on workers, where the service restarts the process when it exits. */
+  /** A random ID of the running node process. It is set only on workers, where the system service restarts the process when it exits. */
   run: "trimast.dev/run",
   /**
    * `trimast restart` copies the `run` ID here to make that process exit. The next process has a new ID, so it ignores
@@ -18,7 +18,7 @@ export const NODE_ANNOTATIONS = {
 } as const;
 
 /**
- * The worker's service sets this environment variable for the node process that it spawns. It indicates that the node
- * may send an IPC message to make the service exit and be restarted.
+ * On a worker machine, a system service spawns the node process and sets this environment variable for it. It tells the
+ * node that it may ask the service, by an IPC message, to exit and be restarted.
  */
 export const WORKER_VARIABLE = "TRIMAST_NODE_OF_WORKER";

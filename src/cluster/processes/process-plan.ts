@@ -10,7 +10,7 @@ export interface ProcessArguments {
   readonly kubeconfig: string;
   /** True if the process exits when its parent does. */
   readonly attached: boolean;
-  /** The path of a socket used to detect pid reuse. It is absent if the operating system offers another way to do so. */
+  /** The path of a socket that tells this process from a later one with the same pid. Absent if the operating system can tell them apart. */
   readonly socket?: string;
 }
 

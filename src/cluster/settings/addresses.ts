@@ -11,6 +11,7 @@ import type { ClusterSpec, MasterSpec } from "./spec.js";
 export const formatPeerAddresses = ({ masters }: ClusterSpec): string =>
   masters.map((m) => `${m.name} ${m.advertisePeerUrls.join().replaceAll("http://", "")}`).join(", ");
 
+/** `ports` records how the ports were chosen: "auto" (free ports), "fixed" (as configured), or undefined if that is unknown. */
 export interface Addresses extends Pick<Provenance, "ports"> {
   readonly masters: readonly MasterSpec[];
 }
@@ -25,6 +26,7 @@ interface RestartRequest extends Pick<Provenance, "ports"> {
 
 export const hasSecurePeers = ({ masters }: ClusterSpec): boolean => masters.some((m) => m.peerUrls.some(isSecure));
 
+/** The reason "identity" marks errors about settings that identify the Raft members. The last argument is the suggested fix. */
 const peerTlsChangeError = (hadTls: boolean): SettingsRefused =>
   new SettingsRefused(
     "identity",

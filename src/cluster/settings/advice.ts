@@ -32,6 +32,7 @@ const ON_A_MASTER = "repeat the command on a master; for this machine: systemctl
 const ADVICE = {
   stopped: () => ({ up: "trimast up", ...forSystemdMachines("systemctl start trimast"), other: START_AGAIN }),
   running: () => ({ up: "trimast down", ...forSystemdMachines("systemctl stop trimast"), other: "stop its service or process" }),
+  /** One master or node is down. */
   down: ({ name = "NAME" }) => ({
     up: `trimast start ${name}`,
     ...forSystemdMachines("systemctl start trimast; journalctl -u trimast shows the cause"),
@@ -73,11 +74,13 @@ const ADVICE = {
     ...forSystemdMachines("stop the other process"),
     other: "stop the other process, or configure another port",
   }),
+  /** The data directory's file system lacks locks or Unix sockets, as a network file system may. */
   unfitDisk: () => ({
     up: "use a directory on a local disk: trimast up --data-dir /var/tmp/$(id -un)/trimast",
     run: "set TMPDIR to a folder on a disk of this machine",
     other: "move the data directory to a disk of this machine",
   }),
+  /** The data directory was created with other master names or peer addresses. */
   otherMasters: () => ({
     up: "trimast up --data-dir OTHER, or trimast reset to start afresh",
     other: "use the configuration that it was made with, or another --data-dir",
@@ -87,6 +90,7 @@ const ADVICE = {
     ...forSystemdMachines("systemctl restart trimast; the service writes the file again"),
     other: "repeat the command that starts the cluster, with its --config FILE: it writes the file again",
   }),
+  /** The command needs a local node that runs containers, and there is none. */
   noNode: () => ({
     up: "trimast up --runtime containers",
     other: "repeat the command on a machine that runs pods, or specify its node's --root-dir",

@@ -36,6 +36,7 @@ function listKeys(keys: Keys, values: Values, prefix: string): readonly Effectiv
     if (value === undefined)
       return [{ key, value: definition.default ?? definition.assumed ?? null, isDefault: true, note: definition.defaultNote }];
     if ("keys" in type) return listKeys(type.keys, value as Values, `${key}.`);
+    // A default is written in the file's syntax, so parse it before comparing.
     if (definition.default !== undefined && type.read(definition.default, "") === value)
       return [{ key, value: definition.default, isDefault: true }];
     return [{ key, value: type.schema === duration.schema ? formatDuration(value as number) : value, isDefault: false }];
@@ -80,7 +81,7 @@ export function effectiveKeys(spec: ClusterSpec): readonly EffectiveKey[] {
   return [{ key: "name", value: spec.name, isDefault: false }, ...spec.masters.flatMap(masterKeys), ...listKeys(SPEC, values, "")];
 }
 
-/** Returns the keys of `after` that have a different value in `before`. */
+/** Returns the keys of `after` whose value has changed. A new key counts if it is not at its default, or if it is a section that is now unset. */
 export function changedKeys(before: ClusterSpec, after: ClusterSpec): readonly EffectiveKey[] {
   const oldKeys = effectiveKeys(before);
   const values = new Map(oldKeys.map(({ key, value }) => [key, value]));

@@ -11,11 +11,13 @@ import { deriveRoles } from "./spec.js";
 
 /**
  * The settings from one source. They are flat, so that one source can override another key by key. Master names, store
- * addresses and TLS settings are not layered.
+ * addresses and TLS settings are not layered. Nor are `loops` (whether the controllers and the scheduler run), which
+ * follows from the roles, and `unset` (the keys that a configuration file explicitly clears).
  */
 export interface Layer extends Partial<Omit<ClusterSpec, "name" | "masters" | "loops" | "unset">> {
   /** These are in the order of the masters, with null for a master without an API. */
   readonly apiUrls?: readonly (string | null)[];
+  /** The settings of the masters' listeners, such as the allowed users, hosts and origins. */
   readonly serving?: ServingSettings;
   readonly grpcServer?: GrpcAdapter;
 }
@@ -47,6 +49,7 @@ export function storedLayer(spec: ClusterSpec): Layer {
 
 export function layerToSpec({ name, masters }: Pick<ClusterSpec, "name" | "masters">, layer: Layer): ClusterSpec {
   const { roles = [], front, apiUrls = [], serving, grpcServer, store = DEFAULT_STORE, ...settings } = layer;
+  // `front` is the API address that all masters share. It and `loops` apply only if the masters serve the API.
   const hasApi = roles.includes("apiserver");
   return {
     name,

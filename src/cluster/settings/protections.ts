@@ -63,7 +63,7 @@ export const PROTECTIONS: Readonly<Record<string, Protection>> = {
   },
   authorizationConfig: { isWeakened: weakenedIfRemoved((s) => s.authorizationConfig), consequence: "would stop calling its authorizers" },
   seccompDefault: {
-    // `up` sets this key on every cluster, so its absence is no loss for a cluster that runs no containers.
+    // `trimast up` enables this even if a cluster runs no containers. For such a cluster, only an explicit false is a weakening.
     isWeakened: (previous, next) => {
       const runsContainers = (previous.runtime ?? next.runtime) !== undefined;
       return previous.seccompDefault === true && (runsContainers ? !next.seccompDefault : next.seccompDefault === false);
@@ -117,7 +117,7 @@ export function assertNotWeakened({ previous, next, file }: SettingsChange): rea
 
 /**
  * Returns the cluster-wide protections of `spec`, to be carried over to a cluster that gets its other settings from
- * elsewhere.
+ * elsewhere. `disableAdmissionPlugins` is left out, because setting it weakens a cluster.
  */
 export const pickSecuritySettings = (spec: ClusterSpec): Partial<ClusterSpec> =>
   Object.fromEntries(Object.entries(spec).filter(([key, value]) => key in PROTECTIONS && key !== "disableAdmissionPlugins" && value));

@@ -49,6 +49,7 @@ export interface SpecSources {
   /** The settings of the last start in the data directory. */
   readonly stored?: { readonly spec: ClusterSpec; readonly provenance?: Provenance | undefined } | undefined;
 }
+/** `origins` gives the source of each setting, and `ports` says whether the ports are "auto", "fixed" or of unknown origin (undefined). */
 export interface Resolution extends Pick<Provenance, "ports"> {
   /** If the cluster needs new automatic ports, they are not chosen yet in this specification. */
   readonly spec: ClusterSpec;
@@ -68,6 +69,7 @@ export function resolveSpec(input: SpecSources): Resolution {
   const sources: SpecSources = { ...input, requested: preserveLegacyToken(input) };
   const { command, requested, isFromFile, flags = {}, wantsAuto: autoPorts = false, inherited = {}, stored } = sources;
   const { masters, ports } = resolveAddresses(sources);
+  // The file's API addresses apply only if the cluster has fixed ports.
   const ignoresAddresses = autoPorts || ports !== "fixed";
   const file = isFromFile ? filterLayer(specToLayer(requested), (key) => !(ignoresAddresses && isAddress(key))) : {};
   const previousLayer = stored ? storedLayer(stored.spec) : {};
@@ -98,6 +100,7 @@ export function resolveSpec(input: SpecSources): Resolution {
     if (key in flags) return "flag";
     if (key in file) return "file";
     if (key in retained) return previousOrigin(key);
+    // "chosen" means that the value was settled earlier, when the cluster was created or restored.
     return key in explicit ? "chosen" : "default";
   };
   const hasUnknownOrigin = (key: LayerKey): boolean =>
@@ -151,7 +154,8 @@ const newClusterDefaults = ({ requested }: SpecSources, { runtime }: Layer): Lay
  */
 function defaultsFor(sources: SpecSources, explicit: Layer, previousLayer: Layer): Layer {
   const { command, requested, flags, stored, inherited } = sources;
-  if (command === "master") return { roles: explicit.apiUrls?.includes(null) === false ? ROLES : ["store"] };
+  const allMastersHaveApiUrl = explicit.apiUrls?.includes(null) === false;
+  if (command === "master") return { roles: allMastersHaveApiUrl ? ROLES : ["store"] };
   const usesDefaultNodeCount = "nodes" in previousLayer ? (flags?.roles ?? requested.roles) === undefined : explicit.roles === undefined;
   const applies: Partial<Record<LayerKey, boolean>> = {
     front: "front" in previousLayer || !("apiUrls" in previousLayer),
@@ -194,6 +198,7 @@ function changeWarnings(
 /** Warns about settings that have no effect. They are not errors, because older versions accepted them. */
 function unusedWarnings(command: "up" | "master", explicit: Layer, { roles = [] }: Layer): readonly string[] {
   return COMPONENTS.flatMap((component) => {
+    // `component.config` lists the settings that a component uses. Components outside the masters, such as nodes, need the API.
     const role = component.runsOn === "master" ? component.name : "apiserver";
     const unused = component.config.filter(
       (key) => key !== "front" && explicit[key] && (!roles.includes(role) || (command !== "up" && UP_ONLY_KEYS.includes(key))),
@@ -202,6 +207,7 @@ function unusedWarnings(command: "up" | "master", explicit: Layer, { roles = [] 
     return unused.length === 0 ? [] : [`these settings have no effect, because ${why}: ${unused.map(nameInFile).join(", ")}`];
   });
 }
+/** These set the number of simulated nodes, the container runtime, and the number of nodes that run real containers. */
 const UP_ONLY_KEYS: readonly LayerKey[] = ["nodes", "runtime", "containerNodes"];
 
 function addressWarnings({ command, requested }: SpecSources, spec: ClusterSpec, ports: Provenance["ports"]): readonly string[] {

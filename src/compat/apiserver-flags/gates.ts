@@ -1,5 +1,6 @@
 // Decides how `trimast kube-apiserver` treats `--feature-gates`. Trimast behaves like Kubernetes 1.36 with the default
-// gates, and cannot change them: enabling a further gate only logs a warning, and disabling one is an error.
+// gates, and cannot change them: enabling a gate that is off only logs a warning (except for `SECURITY_GATES`), and
+// disabling a gate that is on is an error.
 
 /**
  * These are the feature gates of Kubernetes 1.36, by their defaults. The source is kube_features.go of Kubernetes and
@@ -75,7 +76,7 @@ export type ToggleResult =
 export const SECURITY_GATES: ReadonlyMap<string, string> = new Map([
   ["ManifestBasedAdmissionControlConfig", "policies and webhooks from files would not be enforced"],
 ]);
-/** These names enable many gates. Those among them that restrict access also need a configuration, which is rejected. */
+/** These names enable many gates at once. That is safe to ignore: a security gate acts only on extra configuration, which is rejected. */
 const GROUPS: ReadonlyMap<string, string> = new Map([
   ["AllAlpha", "alpha gates"],
   ["AllBeta", "beta gates that are off by default"],

@@ -11,6 +11,7 @@ const SECTIONS: Readonly<Record<FlagDefinition["fate"], string>> = {
 
 function describe(row: FlagDefinition): string {
   if (row.fate === "effect" && row.byDefault !== "") return `${row.text} (default: ${row.byDefault})`;
+  // `except` lists the values that are allowed although the flag is otherwise rejected.
   const allowed = row.fate === "refused" ? row.except.filter((value) => value !== "") : [];
   return allowed.length === 0 ? row.text : `${row.text} (allowed: ${allowed.join(", ")})`;
 }

@@ -104,6 +104,7 @@ function checkFlag(name: string, definition: FlagDefinition, values: readonly st
   const invalid = values.find((value) => !isValid(value) && !(name === "version" && value === "raw"));
   if (invalid !== undefined) throw new FlagError(`invalid argument ${JSON.stringify(invalid)} for "--${name}" flag: expected ${expected}`);
   if (definition.fate !== "refused") return;
+  // A rejected flag still allows the values in `except`, which match what Trimast does anyway.
   // For a flag that is not a list, only the last value counts.
   for (const value of definition.type === "strings" || definition.type === "stringArray" ? values : values.slice(-1))
     if (!definition.except.includes(definition.type === "bool" ? String(readBoolean(value)) : value))

@@ -1,10 +1,11 @@
 import type { MasterStatus } from "../../cluster/control/index.js";
 import type { Log } from "../../lib/host/index.js";
 
-/** This delay also lets a member apply a change of the cluster version that it missed while it was down. */
+/** The first check waits this long too, so that a member can first apply a cluster version change that it missed while it was down. */
 const CHECK_EVERY_MS = 5_000;
 
 interface MemberVersionInfo {
+  /** False while the member's applied state is lost or being replaced. */
   readonly hasState: boolean;
   readonly versions: NonNullable<MasterStatus["versions"]>;
 }

@@ -91,6 +91,7 @@ function readTokenSettings(flags: Flags): TokenTerms {
     audiences: audiences.length === 0 ? issuers : audiences,
     publicKeys: attributeToFlag("service-account-key-file", () => flags.list("service-account-key-file").flatMap(readPublicKeys)),
     secondsMax: isLimited ? Math.floor(readMaxLifetimeMs() / 1_000) : undefined,
+    // If true, tokens that are injected into pods stay valid for a year.
     extendsInjected: flags.isOn("service-account-extend-token-expiration"),
   };
 }
@@ -136,7 +137,7 @@ function buildOidcConfig(flags: Flags): AuthenticationConfig | undefined {
   return { ...config, issuers: config.issuers.map((issuer) => ({ ...issuer, algorithms })) };
 }
 
-/** Other header names are rejected, because only these are removed from a client's request before it goes to an aggregated server. */
+/** The headers in which an authenticating proxy passes the user. Other names are rejected: only these are stripped before aggregation. */
 const HEADERS = [
   { part: "user", flag: "requestheader-username-headers", header: "X-Remote-User" },
   { part: "uid", flag: "requestheader-uid-headers", header: "X-Remote-Uid" },

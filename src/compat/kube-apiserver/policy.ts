@@ -51,8 +51,10 @@ function buildWebhookAuthorizer(flags: Flags): Configured {
     at: attributeToFlag("authorization-webhook-config-file", () => readKubeconfig(kubeconfig)),
     reviewVersion: readChoice(flags, "authorization-webhook-version", ["v1", "v1beta1"]),
     timeoutMs: WEBHOOK_MS_MAX,
+    // These say how long an allowed and a denied decision are cached.
     allowedMs: flags.number("authorization-webhook-cache-authorized-ttl"),
     refusedMs: flags.number("authorization-webhook-cache-unauthorized-ttl"),
+    // This is `failurePolicy: NoOpinion`: if the webhook fails, the next authorizer decides.
     deniesWithoutAnswer: false,
     conditions: [],
   };

@@ -101,10 +101,12 @@ function configure(flags: Flags, host: ApiHost) {
     refusesAnonymous: allowsAll || !flags.isOn("anonymous-auth"),
     admission: buildAdmission(flags),
     files,
+    // If true, the encryption configuration is reloaded when its file changes.
     followsEncryption: flags.isOn("encryption-provider-config-automatic-reload"),
     tracing: readFileFlag(flags, "tracing-config-file", (path) => parseTracing(readText(path), path)),
     serviceCidrs: readServiceCidrs(flags),
     nodePorts: readNodePortRange(flags),
+    // This is how long old revisions are kept before they are compacted.
     historyMs: readNumberInRange(flags, "etcd-compaction-interval", 0),
     eventTtlMs: readNumberInRange(flags, "event-ttl", EVENT_TTL_MS_MIN, Number.MAX_SAFE_INTEGER),
     // These are the hosts and origins from which browsers may call the API.

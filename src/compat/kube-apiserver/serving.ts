@@ -28,7 +28,8 @@ export function readAddresses(flags: Flags) {
   );
   if (isIP(defaultAdvertise.ip) === 6)
     throw new FlagError(`${defaultAdvertise.ip} cannot be advertised, since Services are IPv4 first: set --advertise-address`);
-  // A server that listens on all addresses advertises this machine's address.
+  // A server that listens on all addresses advertises this machine's address. The `scope` of an advertised address is
+  // "own" if pods can reach this server at it, and "none" if it is only a placeholder, as for a server on loopback.
   const bindsAllAddresses = ["0.0.0.0", "::"].includes(listenAddress.host) && flags.text("advertise-address") === "";
   const advertise: Advertised = bindsAllAddresses ? { ...defaultAdvertise, scope: "own" } : defaultAdvertise;
   const host = flags.text("external-hostname") || (advertise.scope === "none" ? listenAddress.host : advertise.ip);
@@ -84,7 +85,7 @@ export function readTlsProtocol(flags: Flags): NonNullable<ApiServerOptions["tls
   return { minVersion, ...(suites.length === 0 ? {} : { ciphers: opensslCiphers(suites) }) };
 }
 
-/** Returns a reader of the serving certificate. Without one, a self-signed certificate is written to --cert-dir first. */
+/** Returns a function that reads the serving certificate. If there is no certificate, a self-signed one is first written to --cert-dir. */
 export function servingCertificate(flags: Flags, hosts: readonly string[], serviceCidrs: readonly string[]): () => KeyPair {
   const readConfiguredPair = () => readKeyPairFlags(flags, "tls-cert-file", "tls-private-key-file");
   if (readConfiguredPair() !== undefined) return () => readConfiguredPair() as KeyPair;

@@ -28,7 +28,7 @@ export function readChoice<const T extends string>(flags: Flags, name: FlagName,
   return value;
 }
 
-/** This is the longest delay of a timer, and more than any count needs. */
+/** The default upper limit for numeric flags. It is the longest delay that a Node.js timer supports, in milliseconds. */
 const NUMBER_MAX = 2 ** 31 - 1;
 
 export function readNumberInRange(flags: Flags, name: FlagName, min: number, max = NUMBER_MAX): number {

@@ -17,6 +17,7 @@ export interface LocalGroup {
 /** Local groups get the same discovery priority as metrics-server's APIService. */
 const PRIORITY = 100;
 
+/** Discovery lists a local group like an aggregated (remote) one. `isCurrent` reports its freshness as "Current". */
 export const toDiscoveryGroup = ({ group, version, resources }: LocalGroup): RemoteGroup => ({
   name: group,
   priority: PRIORITY,

@@ -6,6 +6,7 @@ import type { ApiRequest, RequestWork } from "./types.js";
 type Client = Pick<ApiRequest, "signal" | "isGone">;
 type MonotonicClock = Pick<Clock, "monotonicMs">;
 
+/** `Terminated` marks a request that the server aborted to protect itself. */
 export const requestTimeoutError = (): StatusError => new Terminated(timeout("request did not complete within the allotted timeout"));
 /** Only logs and metrics see this error. They show 504, as in Kubernetes. */
 const clientGoneError = (): StatusError => timeout("the client went away before its request was complete");

@@ -16,8 +16,8 @@ export const createTerminatingCrdPlugin = (crds: Definitions): AdmissionPlugin =
     const crd = crds.stateOf(group, resource);
     if (crd === undefined) throw notFoundError();
     if (crd.isTerminating) throw terminatingError();
-    // The cached CRD may be stale, so the write is made conditional on its revision. `check` runs if the CRD has
-    // changed.
+    // The cached CRD may be stale, so `createWithin` makes the write conditional on the CRD's revision. `check` runs if
+    // the CRD has changed.
     request.createWithin?.({
       ...DEFINITIONS,
       name: crd.name,

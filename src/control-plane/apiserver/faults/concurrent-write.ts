@@ -7,14 +7,14 @@ import { type Api, type Exchange, targetOf } from "../verbs/index.js";
 
 // Fault injection that simulates a concurrent writer, which changes an object just before the client under test does.
 // This provokes conflicts, and reveals clients that overwrite the changes of others. `COMPETING_WRITER` holds the annotation key
-// and the field manager of the simulated writer.
+// and the field manager of the simulated writer. An `Exchange` is an authorized request.
 
 /** Gives the request's object a new resourceVersion without changing its content. */
 export const touchObject = (exchange: Exchange): Promise<void> => bumpResourceVersion(exchange.api, keyOf(targetOf(exchange)));
 
 /**
- * Like `touchObject`, but also adds an annotation. It bypasses admission, because the blocked client may itself be the
- * admission webhook. If a real writer gets there first, there is no retry, because that write has the same effect.
+ * Like `touchObject`, but also adds an annotation. It bypasses admission, because the client whose request is waiting may itself
+ * be the admission webhook. If a real writer gets there first, there is no retry, because that write has the same effect.
  */
 export async function injectConcurrentWrite(exchange: Exchange): Promise<void> {
   // `row` describes the requested resource.
@@ -23,6 +23,7 @@ export async function injectConcurrentWrite(exchange: Exchange): Promise<void> {
   if (stored === undefined) return;
   const object = await decodeAndConvert(row, stored);
   const { annotations, uid = "", managedFields = [] } = object.metadata;
+  // If the object already has the annotation from an earlier injection, only its resourceVersion changes.
   if (annotations?.[COMPETING_WRITER.annotation] === uid) return touchObject(exchange);
   const fieldsV1 = { "f:metadata": { "f:annotations": { [`f:${COMPETING_WRITER.annotation}`]: {} } } };
   const managedFieldsEntry = {
@@ -56,6 +57,7 @@ export async function touchOwner(exchange: Exchange, value: Bytes): Promise<void
   const { ownerReferences = [], namespace = "" } = storedObjects(exchange.found.row).decode(value).metadata;
   const owner = ownerReferences.find(({ controller }) => controller) ?? ownerReferences[0];
   const row = owner && exchange.api.table.byKind(parseApiVersion(owner.apiVersion)?.group ?? "", owner.kind);
+  // `row.stored` is set if the owner's resource is persisted in the store.
   if (owner !== undefined && row?.stored !== undefined)
     await bumpResourceVersion(exchange.api, `${prefixOf({ row, namespace })}${owner.name}`);
 }

@@ -74,6 +74,7 @@ export class FaultInterceptor implements Interceptor {
     if (exchange.info.query.get("sendInitialEvents") === "true")
       injectReadFaults(this.#injector, { ...subject, verb: "list" }, exchange.info);
     // The fault "watch-gone" simulates a compaction, so a watch from an older resourceVersion fails with 410 Expired.
+    // `expiredFor` only looks the fault up, and `hit` counts it as triggered.
     const activeFault = this.#injector.expiredFor(subject, exchange.api.cacher.revision);
     if (activeFault?.fault.kind !== "watch-gone") return serve(exchange);
     this.#injector.hit(activeFault, subject);
@@ -88,7 +89,8 @@ export class FaultInterceptor implements Interceptor {
       wasDelivered = !isServerError(httpStatusOf(error));
       throw error;
     } finally {
-      // The cache's version is at least as new as the one that the client received.
+      // Record the version that the client saw (`shown`) and the key range that it read (`covers`). The version comes from
+      // the cache, so it is at least as new as the one that the client received.
       const { cacher } = exchange.api;
       const cached = cacher.get(`${prefixOf({ row: exchange.found.row, namespace: exchange.info.namespace })}${exchange.info.name}`);
       const receivedVersion: ObjectVersion = cached
@@ -159,6 +161,7 @@ export class FaultInterceptor implements Interceptor {
       response = await serve({
         ...exchange,
         request: requestWith(exchange.request, { noteObject: onRequestObject }),
+        // These hooks are called with each stored write, and with the options of a deletion.
         wrote: (write) => {
           if (write.key.startsWith(resourcePrefix)) writes.push(write);
         },
@@ -187,6 +190,7 @@ export class FaultInterceptor implements Interceptor {
     });
     const result = writes.length > 0 ? ({ outcome: "stored" } as const) : ({ outcome: "unchanged", ...describeAttempt() } as const);
     this.#injector.record(subject, { kind: "write", ...result, changed, ...details });
+    // "echo-late" delays the watch event for this write. Touching the owner makes the client reconcile before that event arrives.
     if (faultBeforeWrite?.fault.kind === "echo-late" && lastValue !== undefined) await touchOwner(exchange, lastValue);
     if (writes.length > 0) await this.#injectAfterWrite(exchange, subject);
     return response;
@@ -212,8 +216,8 @@ export class FaultInterceptor implements Interceptor {
     if (createError !== undefined) throw createError();
     // Simulate another client that changes the object just before this write.
     if (kind === "write-rival") await injectConcurrentWrite(exchange);
-    // `echo-late` delays the watch event for the client's own write. Only a patch also gets a concurrent write: an
-    // update would be rejected with a conflict, leaving no event to delay.
+    // `echo-late` delays the watch event for the client's own write. It also bumps the resourceVersion before a patch,
+    // but not before an update, which would then fail with a conflict and leave no event to delay.
     if (kind === "write-conflict" || (kind === "echo-late" && verb === "patch")) await touchObject(exchange);
     if (kind === "echo-late" && delayMs !== undefined) {
       this.#injector.set(

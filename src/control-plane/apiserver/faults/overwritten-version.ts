@@ -13,6 +13,7 @@ const VERSIONS_MAX = 16;
  * client that overwrote a change it never saw. Returns the object's creation revision and the revision of the
  * overwritten version. For an update, that is the last revision that changed anything other than status and metadata,
  * which other controllers modify all the time. Returns undefined if the store's history does not reach back far enough.
+ * `exchange` is the request that made the write.
  */
 export async function findOverwrittenVersion(
   exchange: Exchange,

@@ -5,6 +5,7 @@ import type { RequestInfo } from "../chain/index.js";
 
 // Injects faults into gets, lists and discovery requests, to test how clients cope. The injector holds the faults that
 // a test has set, and returns one if it matches the request's user, verb, resource and name (the `subject`).
+// `take(point, subject)` also counts the fault as triggered, and `observes(user)` is true for a client under test.
 
 /** Throws if a fault rejects the read. */
 export function injectReadFaults(injector: Injector, subject: RequestAttributes, { query }: RequestInfo): void {

@@ -8,7 +8,7 @@ import type { Exchange } from "../verbs/index.js";
 
 // Describes API requests for the fault injector, which matches faults against a request's user, verb, resource and name (its
 // subject) and tracks the key range and selectors that a read covers (its `Scope`). An `Exchange` is an authorized request,
-// and its `found.row` describes the requested resource.
+// and its `found.row` describes the requested resource. `row.stored` is set if that resource is persisted.
 
 /** Extracts "namespace/name" or "name" from a key of the request's resource. */
 export const objectNameFromKey = ({ found: resolved }: Exchange, key: string): string =>
@@ -33,6 +33,7 @@ export function toSubject({ api, info, found: resolved, user, request }: Exchang
     resource: groupResourceText(resolved.row),
     subresource,
     name: objectName,
+    // `isOwn` marks a request from one of the cluster's own components.
     ...(isFromCluster(request) && { isOwn: true }),
   };
 }
@@ -47,6 +48,7 @@ export function describeRequiredRule(info: Exchange["info"]): string {
 export function toWatchSubject(exchange: Exchange): WatchSubject {
   const { namespace, query } = exchange.info;
   const selection = [namespace, query.get("labelSelector"), query.get("fieldSelector")].filter(Boolean).join(" ");
+  // `after` is the revision after which the watch starts. It is left out if the watch starts at the current revision.
   const after = query.get("sendInitialEvents") === "true" ? 0 : Number(query.get("resourceVersion"));
   return { ...toSubject(exchange), selection, ...(after > 0 && { after }) };
 }

@@ -39,7 +39,7 @@ interface HandshakeCheck {
 }
 /**
  * The checks are in the same order as in golang.org/x/net/websocket. That package sends no message for the last two, so
- * those are Trimast's own.
+ * their messages are Trimast's own.
  */
 const HANDSHAKE_CHECKS: readonly HandshakeCheck[] = [
   { fails: (request) => !request.header("sec-websocket-key"), code: 400, message: "mismatch challenge/response" },
