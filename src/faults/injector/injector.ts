@@ -40,7 +40,7 @@ export class FaultRefused extends Error {
 
 /** Holds the faults that target clients, the open watches that they can hit, and a journal of client activity. */
 export class Injector {
-  /** This is false if no fault is set and observation is off. A request then checks nothing else. */
+  /** This is false if no fault is set and nothing records or listens to events. A request then checks nothing else. */
   isActive = false;
   /** Returns the name of an API user in faults and events. A test may override it to distinguish clients that share an account. */
   clientNameOf = (user: ApiUser): string => user.name;
@@ -50,6 +50,7 @@ export class Injector {
   onResponse: ((response: Response) => void) | undefined;
   readonly #clock: Clock;
   readonly #activeFaults = new Map<string, ActiveFault>();
+  /** Each open watch has a gate, through which its events pass so that faults can delay them or end the watch. */
   readonly #gates = new Set<WatchGate>();
   readonly #journal: Journal;
   readonly #listeners = new Set<(event: ClientEvent) => void>();
@@ -166,7 +167,10 @@ export class Injector {
   awaits(at: InjectionPoint, subject: RequestAttributes): boolean {
     return this.#dueFaults(at, subject).length > 0;
   }
-  /** Like `take`, for a write that changed something. The write is also counted by faults that skip their first matches. */
+  /**
+   * Like `take`, for a write that changed something. It also counts the write for each fault that lets its first `skip`
+   * matching writes pass.
+   */
   takeStored(subject: RequestAttributes): ActiveFault | undefined {
     const hitFault = this.take("stored write", subject);
     for (const activeFault of this.#activeFaults.values())
@@ -196,7 +200,10 @@ export class Injector {
     return () => void this.#setListeners.delete(listener);
   }
 
-  /** Every watch has a gate from its start, because a fault may be set while it is open. Call `begin` when `controls` can be used. */
+  /**
+   * Creates a watch's gate. Every watch needs one from its start, because a fault may be set while it is open.
+   * `controls` lets a fault end the watch; call `begin` as soon as they can be used.
+   */
   openWatch(subject: WatchSubject, controls: WatchControls): WatchGate {
     const gate = new WatchGate(++this.#lastWatchId, subject, controls, this.#gateHost);
     this.#gates.add(gate);
@@ -217,9 +224,12 @@ export class Injector {
       ...start,
       ...omitUndefined({ after, acceptsFragments: acceptsFragments || undefined }),
     });
-    // An etcd watch may start at a future revision, so the current revision limits the expiry only for API watches.
+    // An etcd watch may start at a future revision, so the current revision (`start.present`) limits the
+    // simulated compaction only for API watches.
     const expired = this.expiredFor(subject, subject.side === "api" ? start.present : undefined);
+    // A fault at the injection point "call" hits every kind of call, including watches.
     for (const activeFault of [...this.#dueFaults("watch", subject), ...this.#dueFaults("call", subject)]) {
+      // A fault with a `revision` simulates a compaction, and applies only if it is the one that expires this watch.
       const expiresOtherHistory = activeFault.fault.revision !== undefined && activeFault !== expired;
       if (gate.isOver || expiresOtherHistory) continue;
       if (!activeFault.claimHit()) continue;
@@ -234,12 +244,13 @@ export class Injector {
       at === "watch" || at === "call" ? [...this.#gates].filter(({ subject }) => matchesRequest(activeFault.fault, subject)) : [];
     for (const gate of gates) gate.apply(activeFault);
     if (gates[0] === undefined) return;
+    // All watches that are already open count as one hit together.
     activeFault.tally.countOpenWatches();
     this.#reportHit(activeFault, gates[0].subject);
   }
   #reportHit(activeFault: ActiveFault, subject: RequestAttributes): void {
     this.record(subject, { kind: "fault", fault: activeFault.id });
-    // Remove a fault that has no hits left and withholds nothing.
+    // A fault is useless once it has no hits left, unless its kind holds back events or responses.
     if (activeFault.isUseless) this.end(activeFault.id);
     this.#onChange();
   }

@@ -2,7 +2,7 @@ import type { Clock, Timer } from "../../lib/host/index.js";
 import { type ClientEvent, type ClientsReport, isOwnComponent } from "../table/index.js";
 import { JOURNAL_EVENTS_MAX, JOURNAL_NAMES_MAX, OBSERVE_MS } from "./limits.js";
 
-/** Counts the objects that an event refers to, as an estimate of its memory use. */
+/** Counts the objects that the client received (`shown`) or wrote (`changed`), as an estimate of the event's memory use. */
 function countObjects(event: ClientEvent): number {
   if ("shown" in event) return event.shown.length;
   return "changed" in event ? event.changed.length : 0;
@@ -20,6 +20,7 @@ export class Journal {
   readonly #observedComponents = new Set<string>();
   #events: ClientEvent[] = [];
   #objectCount = 0;
+  /** The recorded events are complete from this time on. It is undefined while recording is off. */
   #sinceMs: number | undefined;
   #stopTimer: Timer | undefined;
 

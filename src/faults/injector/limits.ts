@@ -12,14 +12,14 @@ export const JOURNAL_EVENTS_MAX = 10_000;
 export const OBJECTS_PER_EVENT_MAX = 500;
 /** Limits the total number of object names in a journal's events. */
 export const JOURNAL_NAMES_MAX = 100_000;
-/** A fault holds back at most this much of one watch. Beyond that the watch is reset, as for a client that does not read. */
+/** A fault delays at most this many bytes of one watch's events. Beyond that, the watch is reset like a slow client's. */
 export const BUFFERED_BYTES_MAX = 16 * 1024 * 1024;
 /** A report lists at most this many open watches. */
 export const REPORTED_WATCHES_MAX = 2_000;
 /** Client activity is recorded for this long after a fault was set or a report was requested. */
 export const OBSERVE_MS = 600_000;
 /**
- * A master polls this often for requests that a fault hit on other masters, to report them and to end a fault that has
- * reached its limit.
+ * The masters share a counter of the requests that each fault has affected. A master polls it this often, to report the
+ * count and to end a fault that has reached its limit.
  */
 export const SHARED_COUNTERS_POLL_MS = 50;

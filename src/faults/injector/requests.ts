@@ -15,7 +15,7 @@ export type InjectorRequest =
   | { readonly kind: "report" };
 
 export interface InjectorResponse {
-  /** Shows the fault just after it hit the open watches. It may have ended since. */
+  /** For a "set" request, this is the fault's state just after it was applied to the open watches. It may have ended since. */
   readonly set?: FaultView;
   readonly reports: readonly ClientsReport[];
 }

@@ -13,7 +13,7 @@ const NEWLINE = 0x0a;
 interface Cursor {
   readonly writer: ProcessRef;
   offset: number;
-  /** Buffers an incomplete line. If the master died while writing it, no response was sent. */
+  /** Buffers an incomplete line. If the master died while writing it, the client got no response, so it can be dropped. */
   partial: Buffer;
   /** The latest time at which the writer is known to have been alive. */
   aliveMs: number;
@@ -36,6 +36,7 @@ export class JournalReader {
   read(beforeMs: number): readonly JournalEntry[] {
     this.#catchProblem(() => {
       for (const name of readdirSync(this.#folder)) {
+        // A master adds this suffix to its file after a failed write.
         if (name.endsWith(BROKEN_SUFFIX)) this.problem ??= "a master's journal, or its disk, was full";
         else if (!this.#cursors.has(name))
           this.#cursors.set(name, { writer: refOf(Number.parseInt(name, 10)), offset: 0, partial: Buffer.alloc(0), aliveMs: 0 });

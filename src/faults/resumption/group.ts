@@ -6,6 +6,7 @@ import { type EndedWatch, isEndedByFault, type Watch, type WatchOpening } from "
 // correctly. The protocols do not link the two, so they are matched by user, watched keys (the scope), revision and
 // time.
 
+/** A get, list or range request for the watched keys. It is partial if it may have returned only some of them. */
 export interface Read extends Pick<ReadCoverage, "revision" | "isPartial"> {
   readonly atMs: number;
 }
@@ -22,8 +23,9 @@ export interface ResumptionPair {
 const OTHER_CLIENT_RANK = 6;
 
 /**
- * Ranks a new watch that starts after revision `after`. `sent` is the old watch's last event, and `position` also
- * includes its bookmarks. Returns 0 if the new watch continues exactly there, 1 if it repeats events, and otherwise 2.
+ * Ranks a new watch that starts after revision `after`. `sent` is the revision of the old watch's last event, and
+ * `position` that of its last event or bookmark. Returns 0 if the new watch continues at either, 1 if it starts at
+ * another revision before `position`, and otherwise 2.
  */
 function rankRevision(after: number | undefined, sent: number | undefined, position: number): number {
   if (after === undefined || after > position) return 2;
@@ -50,9 +52,10 @@ function findBestPredecessor(candidates: readonly EndedWatch[], next: Watch): En
   return best?.watch;
 }
 
+/** Returns whether the same client software continued at exactly the revision that the old watch had reached. */
 const isExactMatch = (ended: EndedWatch, next: Watch): boolean => rankMatch(ended, next) < 2;
 
-/** Holds the watches of one user with one scope. They are indistinguishable, so ends and openings are matched by count. */
+/** Holds the watches of one user with one scope. They have no identity, so each opening is paired with the likeliest end. */
 export class WatchGroup {
   /** The group's first opening, which identifies the user and the scope. */
   readonly firstOpening: WatchOpening;
@@ -60,9 +63,9 @@ export class WatchGroup {
   awaitingSuccessor: EndedWatch[] = [];
   /** Holds the latest reads of the group's keys. */
   readonly reads: Read[] = [];
-  /** Reads up to this time were dropped. */
+  /** Reads up to this time were removed from `reads` to limit its size. */
   readsDroppedUntilMs = Number.NEGATIVE_INFINITY;
-  /** The last time at which a watch was opened that does not resume an earlier one. */
+  /** The last time at which a watch was opened whose predecessor is absent or uncertain. */
   unrelatedOpeningMs = Number.NEGATIVE_INFINITY;
   /** The time of the latest read that looks like polling: it came long after the last opening, while a watch was open. */
   polledMs = Number.NEGATIVE_INFINITY;
@@ -125,6 +128,7 @@ export class WatchGroup {
   #match(next: Watch): void {
     const { atMs } = next.opening;
     this.#dropAbandoned(atMs);
+    // `end.fromMs` is the earliest time at which the client may have given up the old watch.
     const candidates = this.awaitingSuccessor.filter((watch) => watch !== next && watch.end.fromMs <= atMs && watch.opening.atMs <= atMs);
     const ended = findBestPredecessor(candidates, next);
     if (ended === undefined) {
@@ -135,6 +139,7 @@ export class WatchGroup {
       }
       return;
     }
+    // Another candidate matters only if it disagrees with the best one on whether a fault ended the watch.
     const hasOtherCandidate = candidates.some((other) => other.end.atMs < atMs && isEndedByFault(other) !== isEndedByFault(ended));
     if (hasOtherCandidate) this.unrelatedOpeningMs = atMs;
     if (ended.end.how === "by the client" && ended.end.fault === undefined) this.reopensWatchesRoutinely = true;

@@ -15,7 +15,7 @@ export const REOPEN_WITHOUT_FAULT_MS = 5_000;
  */
 export const CLOSE_DELAY_MS = 200;
 /**
- * Peers and clients notice a fault's end up to this long after the masters accept writes again. It must be shorter than
+ * Other masters and clients notice a fault's end up to this long after the masters accept writes again. It must be shorter than
  * the pause between two faults.
  */
 export const FAULT_AFTERMATH_MS = 500;
@@ -38,7 +38,7 @@ export const REOPEN_TIMEOUT_AFTER_BACKOFF_MS = 90_000;
 export const DELIVERY_PAUSE_MS = 200;
 /** At most this many pauses are remembered for each watch. */
 export const DELIVERY_PAUSES_MAX = 16;
-/** At most this many reads and openings are remembered for each user and scope. */
+/** At most this many reads are remembered for each user and scope. */
 export const RECENT_MAX = 2_000;
 /** At most this many pairs of user and scope are tracked. Further watches are not checked. */
 export const GROUPS_MAX = 100_000;

@@ -32,7 +32,10 @@ interface StoredEvent {
 
 /** This exceeds the length of any scope's bounds, so that a truncated key compares like the whole key. */
 const COMPARED_BYTES_MAX = KEY_BYTES_MAX * 4;
-/** An absent value of these fields is selected as the empty string. Other fields have defaults or other names in the stored object. */
+/**
+ * A field selector treats these fields as empty strings if they are absent. That cannot be assumed for other fields,
+ * which may have a default or another name in the stored object.
+ */
 const EMPTY_BY_DEFAULT_FIELDS = ["metadata.namespace", "spec.nodeName"];
 
 const valueAt = (object: unknown, path: string): unknown =>
@@ -51,12 +54,13 @@ export class EventCounter {
     this.#fields = parseFieldSelector(scope.fields ?? "");
   }
 
-  /** With selectors, events need their previous value. */
+  /** Returns whether the scope has selectors, which can only be applied to an event's current and previous values. */
   get needsValues(): boolean {
     return this.#labels.length + this.#fields.length > 0;
   }
 
   add({ type, kv, prevKv }: StoredEvent): void {
+    // `omits` lists the event types that the watch filters out.
     if (!hasKey(this.#scope, latin1(kv.key.subarray(0, COMPARED_BYTES_MAX))) || this.#scope.omits?.includes(type)) return;
     const isSelected = type === "put" && this.#matchesSelectors(kv.value);
     const wasSelected = (type === "delete" || kv.version > 1) && this.#matchesSelectors(prevKv?.value);

@@ -39,17 +39,18 @@ function decideVerdict(kind: "repeated" | "skipped" | "deaf", events: EventCount
 /** Returns the reads that may belong to a resumption: from the end of one watch until shortly after the opening of the next. */
 export function findRelatedReads({ reads }: WatchGroup, { ended, next }: ResumptionPair): readonly Read[] {
   // Opening a watch needs no Raft leader, but a read waits for one. So the window for the read starts only when the
-  // fault is healed.
+  // fault is healed. `end.span` is the fault's period, and `end.fromMs` the earliest time at which the client may have
+  // given up the old watch.
   const untilMs = Math.max(next.opening.atMs, ended.end.span?.healedMs ?? 0) + READ_AFTER_OPEN_MS;
   return reads.filter(({ atMs, revision }) => atMs <= untilMs && (atMs >= ended.end.fromMs || revision === next.opening.after));
 }
 
-/** Evaluates a watch that the client reopened. `ended` is the old watch and `next` the new one. The strongest rules are applied first. */
+/** Evaluates a watch that the client reopened. `ended` is the old watch and `next` the new one. The first rule that applies decides. */
 export function evaluateResumption(group: WatchGroup, pair: ResumptionPair): PendingVerdict {
   const { ended, next } = pair;
   const { after, initial, atMs } = next.opening;
-  // The new watch starts after revision `after`. The old one's last event was `sent`, and it was complete up to
-  // `position`.
+  // The new watch starts after revision `after`, which is undefined if the client gave none. The old watch's last event
+  // had revision `sent`, and the client had missed nothing up to revision `position`.
   const { sent, position } = ended.progressAt(atMs);
   const fixedVerdict = (verdict: Verdict): PendingVerdict => ({ after: position, through: next.startRevision, decide: () => verdict });
   const reads = findRelatedReads(group, pair);
@@ -65,7 +66,7 @@ export function evaluateResumption(group: WatchGroup, pair: ResumptionPair): Pen
   const mayHaveLostReads = group.readsDroppedUntilMs >= ended.end.fromMs;
   const mayBePolling = reads.length > 0 && group.polledMs > ended.opening.atMs;
   if (mayHaveLostReads || mayBePolling) return fixedVerdict(AMBIGUOUS_CLIENT);
-  // Without a revision, only a read after the opening is certain to close the gap.
+  // If the new watch requested no revision, only a read after its opening is certain to cover the gap between the watches.
   const closesGap = (read: Read): boolean => read.revision >= next.startRevision && (after !== undefined || read.atMs >= atMs);
   if (completeReads.some(closesGap)) return fixedVerdict(FINE);
   if (reads.length > completeReads.length) return fixedVerdict(notJudged("it read only a part of its keys again"));
@@ -76,6 +77,7 @@ export function evaluateResumption(group: WatchGroup, pair: ResumptionPair): Pen
   return {
     after: knownRevision,
     through: next.startRevision,
+    // An "unmarked" watch first sends the whole state without a closing bookmark, so it can only miss deletions.
     decide: (events) => decideVerdict("skipped", initial === "unmarked" ? events.deletions : events.all, events, fallback),
   };
 }
@@ -93,6 +95,7 @@ export function evaluateUnresumed(group: WatchGroup, ended: EndedWatch, runEnd: 
   const fixedVerdict = (verdict: Verdict): PendingVerdict => ({ after: position, through: position, decide: () => verdict });
   const hasRead =
     group.readsDroppedUntilMs >= fromMs || group.reads.some((read) => read.atMs >= fromMs && read.atMs < atMs + ended.reopenTimeoutMs);
+  // The user has since opened another watch with overlapping keys, which may have replaced this one.
   if (ended.mayBeContinued) return fixedVerdict(AMBIGUOUS_CLIENT);
   if (runEnd.endMs - atMs < ended.reopenTimeoutMs) return fixedVerdict(notJudged("the command ended before it came back"));
   if (hasRead) return fixedVerdict(notJudged("it read again, and opened no new watch"));

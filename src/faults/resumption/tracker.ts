@@ -49,7 +49,7 @@ class UserGroups {
     if (scope !== undefined && isSingleKey(scope))
       this.#bySingleKey.set(scope.start, [...(this.#bySingleKey.get(scope.start) ?? []), group]);
   }
-  /** A watch that was not reopened may have been replaced by one with other keys or selectors. */
+  /** Marks the watches without a successor that may have been replaced by a watch with overlapping keys or other selectors. */
   markPossiblyContinued(): void {
     const groups = [...this.all.values()];
     for (const watch of groups.flatMap(({ awaitingSuccessor }) => awaitingSuccessor)) {
@@ -108,6 +108,7 @@ export class WatchResumptionTracker {
     const [watch, group] = this.#open.get(source)?.get(event.watch) ?? [];
     if (watch === undefined) return;
     if (event.kind === "progress") watch.advance(event.revision, event.atMs, false);
+    // A "sent" event lists the delivered object versions in `shown`. Those of a watch's initial state are not changes.
     if (event.kind === "sent" && !event.isInitial) this.#addDelivery(watch, event);
     if (event.kind !== "watch ended") return;
     this.#open.get(source)?.delete(event.watch);
@@ -206,7 +207,8 @@ export class WatchResumptionTracker {
     const span = this.#faults()[fault ?? -1];
     const { startMs = 0, isPause = false } = span ?? {};
     const endMs = Math.max(atMs, startMs);
-    // This is the earliest time at which the client may have opened a successor.
+    // This is the earliest time at which the client may have opened a successor. A paused master notices late that its
+    // client has left, so in that case it is the start of the pause.
     let fromMs = endMs;
     if (how !== "killed") fromMs = isPause ? startMs : endMs - CLOSE_DELAY_MS;
     const ended = Object.assign(watch, { end: { how, fault, span, fromMs, atMs: endMs } });
@@ -219,6 +221,7 @@ export class WatchResumptionTracker {
     if (fromMs > toMs) return;
     for (const fault of this.#faultsDuring(fromMs, toMs)) gapsMs.set(fault, Math.max(gapsMs.get(fault) ?? 0, toMs - fromMs));
   }
+  /** Merges a watch's delivery gaps into the totals, except for a fault during which its client had already reconnected. */
   #countGaps({ gapsMs, end, successor }: Watch): void {
     const faultDuringWhichClientLeft =
       end !== undefined && successor !== undefined && successor.opening.atMs < end.atMs ? end.fault : undefined;
@@ -232,11 +235,13 @@ export class WatchResumptionTracker {
     const { position } = ended.progressAt(next.opening.atMs);
     const pending = evaluateResumption(group, pair);
     const reads = findRelatedReads(group, pair).filter(({ isPartial }) => !isPartial);
+    // Remember the revision up to which the client had already received everything before the new watch.
     if (!pair.isAmbiguous) next.priorPosition = Math.max(position, ...reads.map(({ revision }) => revision));
     if (ended.end.fault === undefined && ended.end.how !== "killed") return undefined;
     return createPendingResumption(ended, pending, ({ all: { first } }) => {
       if (pair.isAmbiguous) return;
-      // After a new read or a skip, the watch is up to date from its opening. Otherwise its first delivery contains the missed events.
+      // Measure the delivery gap of the first missed event. If the new watch starts beyond the old one's position, the gap
+      // ends when it is opened. Otherwise it ends with the new watch's first delivery.
       const missed = next.startRevision > position ? first && { ...first, atMs: next.opening.atMs } : next.firstEvent;
       if (missed !== undefined)
         this.#recordGap(this.gapsMs, this.#commits.estimateCommitMs(Math.max(missed.revision, position + 1)), missed.atMs);

@@ -19,6 +19,7 @@ export interface FaultSpan {
 
 export interface WatchTermination {
   readonly atMs: number;
+  /** Says how the server or the client ended the watch. "killed" means that its master died. */
   readonly how: WatchEnd | "killed";
   /** The index of the fault that may have ended the watch. */
   readonly fault: number | undefined;
@@ -44,7 +45,10 @@ export class Watch {
   /** This watch has no successor, but its user has since opened a watch with overlapping keys that does not resume an earlier one. */
   mayBeContinued = false;
   firstEvent: { readonly revision: number; readonly atMs: number } | undefined;
-  /** The revision up to which the client had everything before this watch. A master that lags may begin the watch earlier. */
+  /**
+   * The client had received everything up to this revision before it opened this watch. On a master that lags, the
+   * watch may start at an earlier revision.
+   */
   priorPosition = 0;
   /** Maps each fault's index to the longest time from an event's commit to its delivery. */
   readonly gapsMs = new Map<number, number>();
@@ -58,7 +62,7 @@ export class Watch {
     this.#lastDeliveryMs = opening.atMs;
   }
 
-  /** The watch's events come after this revision. */
+  /** The watch's events come after this revision: the one that the client requested, or else the master's current one. */
   get startRevision(): number {
     return this.opening.after ?? this.opening.present ?? 0;
   }

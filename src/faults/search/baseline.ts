@@ -29,7 +29,10 @@ export interface Baseline {
   /** Lists the masked fields whose values are neither timestamps nor random. */
   readonly races: readonly Race[];
   readonly relations: Relations;
-  /** Holds the leader locks that are not Leases. Writes to them do not count as the controller's work. */
+  /**
+   * Holds the IDs of bookkeeping objects, notably ConfigMaps and Endpoints that serve as leader locks. Writes to them
+   * do not count as the controller's work.
+   */
   readonly locks: ReadonlySet<string>;
   /** Whether the controller exits when its work is done. It is then restarted after a failure, like a Job. */
   readonly isJob: boolean;
@@ -63,7 +66,8 @@ export function buildBaseline(runs: readonly (readonly Phase[])[], isIgnored: Ba
   const rules: ComparisonRules = {
     isStableId: (id) => ids.every((runIds) => runIds.has(id)),
     isMasked: (object, path, value) =>
-      races.get(`${object} ${path}`)?.values.some((seen) => seen === (value ?? seen)) ||
+      // A field with a race is masked for the values that the baseline runs produced, or if no value is given.
+      races.get(`${object} ${path}`)?.values.some((seen) => value === undefined || seen === value) ||
       [...(masks.get(object) ?? [])].some((mask) => path === mask || path.startsWith(`${mask}.`) || path.startsWith(`${mask}[`)),
   };
   for (const [phase, { snapshot }] of first.entries()) {
@@ -71,6 +75,7 @@ export function buildBaseline(runs: readonly (readonly Phase[])[], isIgnored: Ba
       .slice(1)
       .map((run) => findDifferences(snapshot, run[phase]?.snapshot ?? new Map(), rules).filter((one) => !isIgnored(one)));
     const runDifferences = byRun.flat();
+    // An empty path means that a whole object is missing or surplus.
     const objects = runDifferences.filter(({ path }) => path === "");
     if (objects.length > 0) return { kind: "differ", phase, differences: objects };
     const racing = findRaces(byRun);
@@ -118,6 +123,7 @@ export function buildBaseline(runs: readonly (readonly Phase[])[], isIgnored: Ba
  * lock's key.
  */
 export const keyPrefixOf = (key: string): string => key.slice(0, key.lastIndexOf("/") + 1);
+/** Replaces a watched etcd key that differs between runs with a pattern for its prefix. */
 const withStableResource = ({ side, resource }: WatchTarget, rules: ComparisonRules): WatchTarget => ({
   side,
   resource: side === "api" || resource.endsWith("*") || rules.isStableId(resource) ? resource : `${keyPrefixOf(resource)}*`,
@@ -143,6 +149,8 @@ const buildCheckpoint = ({ snapshot, watches }: Phase, all: readonly Phase[], lo
  * replica's PVC) may be missing.
  */
 export function createOmissionCheck({ runs: [run = []] }: Baseline, { actions }: Plan): (difference: Difference) => boolean {
+  // Steps are hidden while a watch's events are withheld (`hold` to `release`) or the controller is down (`stop` to
+  // `start`).
   const [from = 0] = actions.flatMap((action) =>
     (action.do === "hold" || action.do === "stop") && "before" in action ? [action.before] : [],
   );
@@ -156,8 +164,9 @@ export function createOmissionCheck({ runs: [run = []] }: Baseline, { actions }:
 }
 
 /**
- * Returns the watches that must be open after the last step. `processEvents` holds the events of the current process. A watch that it
- * never had is not required: it may be opened on demand, and after a fault another candidate may wait for a lock.
+ * Returns the watches that must be open after the last step: those that the baseline has at that point, if they date
+ * from startup or the server ended them in the current process (`processEvents`). Others may be opened only on demand.
+ * Watches of leased keys are excluded too, because after a fault another candidate may be waiting for the lock.
  */
 export function requiredWatches({ checkpoints }: Baseline, processEvents: readonly ClientEvent[]): readonly WatchTarget[] {
   const last = checkpoints.at(-1);

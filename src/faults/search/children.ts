@@ -14,6 +14,7 @@ interface ObjectBody {
   readonly spec?: { readonly replicas?: unknown };
   readonly data?: Readonly<Record<string, string>>;
 }
+/** Parses an API object. An item without a resource is a plain etcd key, which has none of these fields. */
 export const parseBody = (item: Item): ObjectBody => (item.resource === "" ? {} : (parseItem(item) as ObjectBody));
 
 /** Objects commonly report readiness with these fields and values. */
@@ -27,7 +28,7 @@ const READY_VALUES: Readonly<Record<string, readonly string[]>> = {
 const findReadyField = (item: Item): readonly [string, string] | undefined =>
   [...flattenFields(item, (uid) => uid)].find(([path, value]) => path.startsWith("status.") && READY_VALUES[path]?.includes(value));
 
-/** These are not expected to be replaced: a volume's data cannot be recreated, and a Job has already run. */
+/** A controller need not recreate these: a volume's data is lost, and a Job has already run. Pods have their own plans. */
 const NOT_REPLACED = ["persistentvolumeclaims", "jobs.batch", "pods"];
 const OWNER_DEPTH_MAX = 5;
 
@@ -133,6 +134,7 @@ function pendingPodsPlan({ runs: [run = []], rules, locks }: Baseline, step: num
   const candidates = [...written].filter(
     (id) => rules.isStableId(id) && !createdIds.has(id) && (areFirstPods ? becameReady(id) : reportsAllPodsReady(snapshot.get(id))),
   );
+  // Check the objects that own the new pods. A single candidate is assumed to own them even without an owner reference.
   const owners = candidates.filter((id) => candidates.length === 1 || ownerIds.includes(id));
   return {
     kind: "pod-unready",
@@ -153,6 +155,7 @@ function podPlans(baseline: Baseline): readonly Plan[] {
   const unready = [...run.keys()].flatMap((stepIndex) => pendingPodsPlan(baseline, stepIndex) ?? []);
   const createdIds = idsCreatedBy(phase.events, phase.snapshot);
   const watchesPods = baseline.checkpoints[step]?.watches.some(({ resource }) => resource === "pods");
+  // A controller that creates pods directly but does not watch them cannot notice that one has failed.
   if (findRunningPods(phase.events, phase.snapshot).some((pod) => createdIds.has(idOf(pod))) && !watchesPods) return unready;
   return [
     ...unready,
@@ -161,6 +164,7 @@ function podPlans(baseline: Baseline): readonly Plan[] {
   ];
 }
 
+/** Returns no plans for a controller that exits when its work is done (`isJob`), because it is not there to repair anything. */
 export const childPlans = (baseline: Baseline): readonly Plan[] => (baseline.isJob ? [] : [...podPlans(baseline), ...driftPlans(baseline)]);
 
 /** Checks that none of these owners reports readiness while fewer than `pods` of the controller's pods are running. */

@@ -22,7 +22,10 @@ const LEASED_SUFFIX = " with a lease";
 
 /** Returns the label under which all leased keys with this prefix are counted together, such as "locks/* with a lease". */
 export const formatLeasedKeysLabel = (keyPrefix: string): string => `${keyPrefix}*${LEASED_SUFFIX}`;
-/** Returns whether a key prefix has more leased keys than in the runs without faults, which suggests that a lock has two holders. */
+/**
+ * Returns whether a key prefix has more leased keys than in the runs without faults, which suggests that a lock has two
+ * holders. An empty `path` means that the number of items differs, rather than a field.
+ */
 export const isExtraLeasedKey = ({ object, path, expected, isMissing }: Difference): boolean =>
   object.endsWith(LEASED_SUFFIX) && path === "" && expected !== ABSENT && !isMissing;
 
@@ -57,6 +60,7 @@ class NormalizedSnapshot {
     const groups = new Map<string, Item[]>();
     for (const [id, item] of this.#snapshot) {
       const counterpart = other.get(id);
+      // Bookkeeping items, such as Events and leader locks, are never compared.
       if ((counterpart?.text === item.text && counterpart.isLeased === item.isLeased) || isBookkeeping(item)) continue;
       if (counterpart !== undefined && isBookkeeping(counterpart)) continue;
       const name = this.#stableName(item);
@@ -126,6 +130,7 @@ export function findAllDifferences(expected: Snapshot, actual: Snapshot, rules: 
       (path) =>
         expectedFields.get(path) !== actualFields.get(path) &&
         !rules.isMasked(object, path, actualFields.get(path) ?? ABSENT) &&
+        // An observedGeneration is compared only if it is up to date in the expected state.
         !isGenerationUnchecked(path, expectedFields.get(path)),
     );
     return paths.map((path) => ({ object, path, expected: expectedFields.get(path) ?? ABSENT, actual: actualFields.get(path) ?? ABSENT }));

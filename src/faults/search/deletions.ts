@@ -9,6 +9,7 @@ import type { Change, Difference, Finding } from "./types.js";
 /** Recreating these resources has no side effects. Any other object or key may trigger work, which would then be done twice. */
 const TEMPORARY_RESOURCES = ["configmaps", "secrets"];
 
+/** Counts the controller's deletions of each object or key, except for the leader locks in `locks`. */
 function countDeletions(events: readonly ClientEvent[], locks: ReadonlySet<string>): ReadonlyMap<string, number> {
   const counts = new Map<string, number>();
   for (const write of selectReconcileWrites(events, locks)) {
@@ -34,6 +35,7 @@ function isOwnLock(id: string, events: readonly ClientEvent[], changes: readonly
       side === "store" ? changed.map(({ revision }) => revision) : [],
     ),
   );
+  // An item without a resource is a plain etcd key.
   const keyChanges = changes.filter(({ item }) => item.resource === "" && item.name === id);
   const replaced = keyChanges.flatMap(({ isGone, revision }, i) => (isGone && ownRevisions.has(revision) ? [keyChanges[i - 1]] : []));
   return replaced.length > 0 && replaced.every((put) => put?.item.isLeased && ownRevisions.has(put.revision));
@@ -63,6 +65,7 @@ export function findExtraDeletions(
   const extraDeletions = [...countDeletions(events, locks)].flatMap(([object, count]): readonly Difference[] => {
     const allowedCount = Math.max(...allowed.map((counts) => counts.get(object) ?? 0));
     const difference = { object, path: "", expected: formatDeletionCount(allowedCount), actual: formatDeletionCount(count) };
+    // Only an object whose name is the same in every run can be compared with the baseline.
     return rules.isStableId(object) && count > allowedCount && !isIgnored(difference) ? [difference] : [];
   });
   const trace = extraDeletions.filter(({ object }) => isOwnLock(object, events, changes) || isTemporaryObject(object, baseline));

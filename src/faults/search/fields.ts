@@ -61,7 +61,7 @@ function withSortedKeys(text: string): string {
 
 const OBSERVED_GENERATION = "observedGeneration";
 const CURRENT = "equal to metadata.generation";
-/** An observedGeneration must be current after a fault only if it is current without faults. */
+/** Returns whether the field is an observedGeneration that lags even without faults, and so need not be compared. */
 export const isGenerationUnchecked = (path: string, expected: string | undefined): boolean =>
   path.endsWith(`.${OBSERVED_GENERATION}`) && expected !== CURRENT;
 
@@ -73,7 +73,8 @@ export function flattenFields(item: Item, nameOfUid: (uid: string) => string): R
   const visit = (value: unknown, path: string): void => {
     if (Array.isArray(value)) for (const [key, inner] of keyElements(value, path)) visit(inner, `${path}[${key}]`);
     else if (isRecord(value)) {
-      // Elsewhere in a status it may be another object's generation.
+      // An observedGeneration refers to this object only at the top of its status or in a condition. The string
+      // "onditions" matches both `conditions` and names such as `nodeConditions`.
       const isOwnStatus = path === "status" || (path.startsWith("status.") && path.includes("onditions["));
       if (isOwnStatus && generation !== undefined && OBSERVED_GENERATION in value)
         fields.set(`${path}.${OBSERVED_GENERATION}`, value[OBSERVED_GENERATION] === generation ? CURRENT : "behind metadata.generation");
@@ -81,8 +82,9 @@ export function flattenFields(item: Item, nameOfUid: (uid: string) => string): R
         if (!CLUSTER_ASSIGNED_FIELDS.has(key)) visit(inner, path === "" ? key : `${path}.${key}`);
     } else fields.set(path || "value", withSortedKeys(String(value)).replace(TIME, "<time>").replace(UUID, nameOfUid));
   };
-  // After a fault, any of several candidates may hold a leased key.
+  // The value of a leased key is not compared, because after a fault any of several candidates may hold it.
   if (!item.isLeased && !COUNT_ONLY_RESOURCES.has(item.resource)) visit(body, "");
+  // API objects (items with a resource) are matched by name beforehand, and their names and UIDs may be random.
   if (item.resource !== "") for (const identityField of ["metadata.name", "metadata.uid"]) fields.delete(identityField);
   return fields;
 }

@@ -6,7 +6,7 @@ import { type Change, type Finding, type Item, idOf, type Snapshot } from "./typ
 // Checks the user's invariants in `trimast try`, which tests a controller by injecting faults. An invariant is a CEL
 // expression over the cluster's objects and keys that must be true at every revision.
 
-/** This CEL variable holds the store's own keys and their values. */
+/** This CEL variable maps the etcd keys that are not API objects to their values. Their resource is the empty string. */
 const KEYS_VARIABLE = "keys";
 
 export interface Invariants {

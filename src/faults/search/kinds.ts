@@ -65,7 +65,10 @@ export const PLAN_KINDS = { ...SERVER_FAULT_KINDS, ...RUNNER_FAULT_KINDS };
 export type PlanKind = keyof typeof PLAN_KINDS;
 export const isPlanKind = (text: string): text is PlanKind => Object.hasOwn(PLAN_KINDS, text);
 
-/** Kubernetes documents this fault, but kube-apiserver does not cause it. So its plans run only if they are requested by name. */
+/**
+ * `watch-gone` rejects a resumed watch with HTTP status 410. Kubernetes documents that, but kube-apiserver never does
+ * it, so these plans run only if they are requested by name.
+ */
 export const OPT_IN_KINDS: readonly PlanKind[] = ["watch-gone"];
 
 /** Expands the name of a kind or of a family to its kinds. */

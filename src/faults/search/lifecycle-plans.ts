@@ -30,19 +30,22 @@ function firstWritesPerStep(baseline: Baseline): readonly (WriteTarget & { reado
 
 /**
  * Pauses the leader in the middle of a step and resumes it after the next one, so that its remaining work is outdated.
- * Each plan waits for the Lease to expire, so a step gets only one.
+ * Each plan has to wait for the Lease to expire, so there is at most one plan per step.
  */
 function pausePlans(baseline: Baseline): readonly Plan[] {
   const [run = []] = baseline.runs;
   const leaderStep = run.findIndex(({ events }) =>
     events.some((event) => event.kind === "write" && event.resource === LEASES && event.holder),
   );
+  // A write is intermediate if more writes follow in the same step.
   return firstWritesPerStep(baseline)
     .filter(({ step, isIntermediate }) => leaderStep >= 0 && step > leaderStep && isIntermediate)
     .map(({ step, trigger, text }) => ({
       kind: "pause",
       text: `it is paused at its ${text}, until a second copy has taken over and acted`,
       actions: [
+        // The `kill` fault only selects the write. The `pause` action then sends SIGSTOP instead of killing the
+        // process.
         { before: 0, do: "pause", fault: { kind: "kill", ...trigger, times: 1 } },
         { before: Math.min(step + 2, run.length), do: "resume" },
       ],
@@ -53,8 +56,8 @@ const readLeaseDurationSeconds = (lease: Item): number =>
   (parseItem(lease) as { readonly spec?: { readonly leaseDurationSeconds?: number } }).spec?.leaseDurationSeconds ?? 0;
 
 /**
- * Returns a plan that restarts the controller while its old locks still exist. Other plans release those locks for it.
- * Waiting for them to expire is slow, so there is at most one such plan.
+ * Returns a plan that restarts the controller while its old locks still exist. Waiting for them to expire is slow,
+ * so there is only one such plan, and in the other plans the test runner releases the locks.
  */
 function quickRestartPlans({ runs: [run = []], checkpoints }: Baseline): readonly Plan[] {
   const holdsLock = ({ events, snapshot }: Phase): boolean =>
@@ -77,6 +80,7 @@ export function lifecyclePlans(baseline: Baseline): readonly Plan[] {
     checkpoints,
     isJob,
   } = baseline;
+  // These plans do not apply to a controller that exits when its work is done.
   if (isJob) return [];
   const watches = listWatches(baseline);
   const eventSteps = watches.flatMap((watch) => stepsWithEvents(watch, baseline));
@@ -111,6 +115,8 @@ export function recoveryPlans(baseline: Baseline): readonly Plan[] {
             text: `its watch of ${watch.resource} misses step ${step} and ${first === "watch-end" ? "ends" : "expires"}; the next one ends before its first event`,
             actions: [
               { before: step, do: "hold", watch },
+              // `hold` withholds the watch's events. `release` ends the watch with `fault`, and the next one with
+              // `again`.
               { after: step, do: "release", fault: createWatchFault(first, watch), again: createWatchFault("watch-end", watch) },
             ],
           }),

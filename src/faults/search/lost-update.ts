@@ -7,6 +7,7 @@ import { type Change, type Finding, type Item, idOf } from "./types.js";
 // a competing writer: it annotates an object just before the controller updates it. A correct controller handles the
 // conflict and keeps the annotation.
 
+/** The annotation's value is the object's UID, so a copy of it on another object does not count. Plain etcd keys have none. */
 function hasCompetingAnnotation(item: Item): boolean {
   if (item.resource === "" || !item.text.includes(COMPETING_WRITER.annotation)) return false;
   const { metadata } = parseItem(item) as {
@@ -15,7 +16,7 @@ function hasCompetingAnnotation(item: Item): boolean {
   return metadata.annotations?.[COMPETING_WRITER.annotation] === metadata.uid;
 }
 
-/** The verdict is `open` until the controller writes the object again. */
+/** The verdict is `open`, which means undecided, until the controller writes the object again. */
 export type LostUpdateVerdict = { readonly kind: "open" | "passed" } | { readonly kind: "lost"; readonly finding: Finding };
 
 /**
@@ -33,6 +34,8 @@ export function checkLostUpdate(changes: readonly Change[], events: readonly Cli
   const findWrite = (change: Change) => writes.find(({ changed }) => changed.some(({ revision }) => revision === change.revision));
   const laterChanges = changes.filter(({ item, revision }) => revision > competingChange.revision && idOf(item) === object);
   const removal = laterChanges.find(({ item, isGone }) => isGone || !hasCompetingAnnotation(item));
+  // The annotation has survived. That proves something only if the controller has since written the object itself,
+  // rather than a subresource.
   if (removal === undefined) return { kind: laterChanges.some((change) => findWrite(change)?.subresource === "") ? "passed" : "open" };
   const write = findWrite(removal);
   const isCreatedByController = writes.some(({ verb }) => verb === "create");

@@ -15,8 +15,8 @@ const LONG_OUTAGE = { forMs: 35_000, graceMs: 60_000 };
 const DEAD_GRACE_MS = 75_000;
 
 /**
- * Returns the first step in which the controller uses this server. If there is none, returns the index after the last
- * step, provided that the controller still has a watch open then.
+ * Returns the first step after startup in which the controller uses this server, preferring one in which it writes. If
+ * there is none, returns the index after the last step, provided that the controller still has a watch open then.
  */
 function firstActiveStep(side: Side, { runs: [run = []], checkpoints }: Baseline): number | undefined {
   const steps = [...run.keys()].filter((step) => step > 0 && run[step]?.events.some((event) => event.side === side));
@@ -59,7 +59,7 @@ function plansForServer(side: Side, baseline: Baseline, endpointCount: number): 
     ...endpointDownPlans(step),
     ...endpointDownPlans(0),
     createPlan("goaway", step, `${server} sends GOAWAY`),
-    // A leader is right to exit if it cannot renew its Lease.
+    // `excusesExit` allows the controller to exit, as a leader should if it cannot renew its Lease.
     { ...createPlan("connection-dead", step, `its connections to ${server} go dead`), graceMs: DEAD_GRACE_MS, excusesExit: true },
     ...(events.some(({ kind }) => kind === "new token") ? [createPlan("token-expire", step, "its token expires")] : []),
   ];

@@ -26,11 +26,14 @@ const LEASES_MAX = 8;
 function staleListPlans({ runs: [run = []], locks }: Baseline): readonly Plan[] {
   const events = run.flatMap((phase) => phase.events);
   if (!events.some((event) => event.kind === "read" && event.acceptsStale)) return [];
+  // `side` says whether a request went to the Kubernetes API or to the etcd store.
   const deletions = selectReconcileWrites(events, locks).filter(({ side, verb }) => side === "api" && verb === "delete");
   return deletions.map(({ resource, name }, i) => ({
     kind: "stale-list",
     text: `it restarts at the end, and its lists show the moment before it deleted ${resource}/${name}`,
     actions: [
+      // The "time travel" action restarts the controller and serves it lists from before its `nth` deletion of this
+      // resource.
       { before: run.length, do: "time travel", resource, nth: deletions.slice(0, i).filter((one) => one.resource === resource).length },
     ],
   }));
@@ -62,7 +65,8 @@ function storePlans({ runs: [run = []] }: Baseline): readonly Plan[] {
   const noLeaderPlans = activeSteps.map((step): Plan => {
     const text = `its member has no leader for ${formatShortDuration(NO_LEADER_MS)} ${step === 0 ? "at its start" : `during step ${step}`}`;
     const fault = { kind: "no-leader", side: "store" } as const;
-    // At the start the time counts from the first call: a controller that starts slowly would miss the fault.
+    // During startup, count the duration from the controller's first call (`lastsMs`) instead of from the injection
+    // (`forMs`). Otherwise a controller that starts slowly would miss the fault.
     const timed = step === 0 ? { fault, lastsMs: NO_LEADER_MS } : { fault: { ...fault, forMs: NO_LEADER_MS } };
     return { kind: fault.kind, text, actions: [{ before: step, do: "set", ...timed }] };
   });
@@ -72,7 +76,10 @@ function storePlans({ runs: [run = []] }: Baseline): readonly Plan[] {
   return [...leases, ...noLeaderPlans, ...(acceptsFragments ? [fragmentsPlan] : [])];
 }
 
-/** Returns the distinct plans that the baseline suggests: first one of each family, then the others, the most promising first. */
+/**
+ * Returns the distinct plans that the baseline suggests, the most promising first. The list starts with one plan from
+ * each family of related faults, such as watches or writes.
+ */
 export function generatePlans(baseline: Baseline, endpointCount = 1): readonly Plan[] {
   const all = [
     ...writePlans(baseline),
@@ -86,6 +93,7 @@ export function generatePlans(baseline: Baseline, endpointCount = 1): readonly P
   ];
   // These plans would show nothing for a controller that neither writes nor watches.
   if (all.length > 0) all.push(...readPlans(baseline), ...outagePlans(baseline, endpointCount));
+  // The n-th plan of a kind gets the rank n * `spacing`, so kinds with a small spacing run earlier and more often.
   const counts = new Map<PlanKind, number>();
   const ranked = [...new Map(all.map((plan) => [JSON.stringify(plan.actions), plan])).values()].map((plan) => {
     counts.set(plan.kind, (counts.get(plan.kind) ?? 0) + 1);

@@ -10,7 +10,10 @@ export interface Race {
   readonly values: readonly string[];
 }
 
-/** Shorter values with a digit are small numbers or sizes, unless they have as many digits as a port or a process ID. */
+/**
+ * A value with a digit looks random from this length on. A shorter one is taken for a small number or a size, unless it
+ * starts with four digits, like a port or a process ID.
+ */
 const RANDOM_CHARS_MIN = 6;
 const GENERATED_SUFFIX = /-[bcdfghj-np-tv-z2-9]{5}\b/;
 const looksRandom = (text: string): boolean =>

@@ -30,10 +30,13 @@ function uniqueBy<T>(all: readonly T[], keyOf: (one: T) => string): readonly T[]
   return [...firsts.values()];
 }
 const formatStep = (step: number): string => (step === 0 ? "at its start" : `in step ${step}`);
+/** Returns whether the read found anything. `shown` lists the objects in the response, and `isGone` marks one as not found. */
 const hasResults = ({ event }: Read): boolean => event.shown.some(({ isGone }) => !isGone);
 
 function describeRead(event: ReadEvent, step: number, { rules }: Baseline): Read {
   const { side, verb, resource } = event;
+  // For the etcd store, `resource` is a key or a prefix pattern. A key or name that differs between runs cannot be
+  // targeted, so the fault then selects the key's prefix or the whole resource.
   const target = side === "api" || resource.endsWith("*") || rules.isStableId(resource) ? resource : keyPrefixOf(resource);
   const name = side === "api" && rules.isStableId(idOf(event)) ? event.name : undefined;
   const selector = omitUndefined({ target: target || undefined, verb: side === "api" ? verb : undefined, name });
@@ -58,6 +61,7 @@ function findCommonReads(baseline: Baseline): readonly Read[] {
   );
 }
 
+/** During startup the controller may exit on the error (`excusesExit`), and gets extra time to recover (`graceMs`). */
 const failOnce = (fault: PlannedFault, step: number, description: string): Plan => ({
   kind: fault.kind,
   text: `${description} ${formatStep(step)}`,
@@ -80,6 +84,7 @@ function failAfterRestart(fault: PlannedFault, description: string, minObjects: 
   const counts = checkpoints.map(({ snapshot }) => [...snapshot.keys()].filter((id) => id.startsWith(prefix)).length);
   const maxCount = Math.max(...counts);
   const step = counts.lastIndexOf(maxCount);
+  // `isJob` means that the controller exits when its work is done, so there is no process to restart.
   if (isJob || step === 0 || maxCount < minObjects) return [];
   const actions: Plan["actions"] = [
     { before: step + 1, do: "stop" },

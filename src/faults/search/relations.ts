@@ -42,6 +42,7 @@ function valueAt(snapshot: Snapshot | undefined, { object, path }: FieldRef): st
   return item && decodeFields(item).get(path);
 }
 const parseObject = (item: Item) =>
+  // An item without a resource is a plain etcd key.
   (item.resource === "" ? {} : parseItem(item)) as {
     readonly metadata?: { readonly uid?: string };
     readonly spec?: { readonly holderIdentity?: string };
@@ -63,6 +64,7 @@ function randomFields(snapshots: readonly Snapshot[]): readonly (FieldRef & { re
     .filter(Boolean);
   const isRandom = (value: string): boolean =>
     value.length >= RANDOM_CHARS_MIN && !mayBeTime(value) && !names.some((name) => value.includes(name));
+  // Bookkeeping items, such as Events and leader locks, are never compared.
   return changed
     .filter((item) => second !== undefined && !isBookkeeping(item))
     .flatMap((item) => [...decodeFields(item).keys()].map((path) => ({ object: idOf(item), path })))

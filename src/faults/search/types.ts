@@ -26,6 +26,7 @@ export interface Change {
 }
 
 export interface WatchTarget {
+  /** Says whether the watch is on the Kubernetes API or on the etcd store. */
   readonly side: Side;
   readonly resource: string;
 }
@@ -40,6 +41,7 @@ export interface Phase {
   readonly watches: readonly WatchTarget[];
   /** The longest idle time that was followed by more activity. */
   readonly longestPauseMs: number;
+  /** The duration of the whole phase. */
   readonly tookMs?: number;
   /** The controller had exited with 0. */
   readonly hasExited: boolean;
@@ -49,7 +51,7 @@ export interface Phase {
 export type PlannedFault = Omit<ClientFault, "user" | "revision">;
 
 export type Action =
-  /** With `lastsMs`, the fault ends that long after its first hit. */
+  /** Injects the fault. With `lastsMs`, it ends that long after it first affects a request. */
   | { readonly do: "set"; readonly fault: PlannedFault; readonly lastsMs?: number }
   /** Withholds the watch's events until a `release` action. No state is compared meanwhile. */
   | { readonly do: "hold"; readonly watch: WatchTarget }
@@ -68,13 +70,14 @@ export type Action =
   | { readonly do: "pause"; readonly fault: PlannedFault }
   /**
    * These four actions damage an object that the controller created. They end the run when the controller has repaired
-   * the damage. `path` is a field and a key in it.
+   * the damage. `path` is the field to edit, such as ["spec", "replicas"].
    */
   | { readonly do: "delete child"; readonly id: string }
   | { readonly do: "edit child"; readonly id: string; readonly path: readonly [string, string]; readonly value: string | number }
   | { readonly do: "fail pod" | "evict pod" }
   /** Restarts the controller, whose lists then show the moment before its deletion number `nth` (from 0) of that resource. */
   | { readonly do: "time travel"; readonly resource: string; readonly nth: number }
+  /** Blocks the controller's Lease renewals and starts a second replica, which should take over. */
   | { readonly do: "second copy" }
   /** Ends the `nth` store lease (from 0) that the controller was granted. */
   | { readonly do: "end lease"; readonly nth: number };

@@ -22,6 +22,7 @@ export const createWatchFault = (kind: FaultKind, { side, resource }: WatchTarge
   side,
   ...(resource !== "*" && { target: resource }),
 });
+/** Returns the object versions that this watch delivered during a phase, which is one step of a run. */
 const findSentEvents = (phase: Phase | undefined, watch: WatchTarget): readonly ObjectVersion[] =>
   (phase?.events ?? []).flatMap((event) => (event.kind === "sent" && isSameWatch(event, watch) ? event.shown : []));
 
@@ -93,10 +94,12 @@ function plansForWatch(watch: WatchTarget, baseline: Baseline): readonly Plan[] 
     ...breakPlans(watch, 0),
     ...steps.filter((step) => (checkpoints[step - 1]?.watches.length ?? 0) > 1).map(delayPlan),
   ].filter(({ actions }) =>
+    // Keep only the faults that exist for this watch's server (`side`), which is the Kubernetes API or the etcd store.
     actions.every((action) => !("fault" in action) || getFaultDefinition(action.fault.kind)[watch.side] !== undefined),
   );
 }
 
+/** Returns the distinct watches that every baseline run had open at the end of some step (a checkpoint). */
 export function listWatches({ checkpoints }: Baseline): readonly WatchTarget[] {
   const all = checkpoints.flatMap(({ watches }) => watches);
   return all.filter((watch, i) => all.findIndex((other) => isSameWatch(watch, other)) === i);

@@ -38,6 +38,10 @@ const PLAN_TEXTS: Partial<Record<FaultKind, (write: string) => string>> = {
   "kill-leader": (write) => `the leader is killed at its ${write}`,
 };
 
+/**
+ * Returns the filters with which a fault selects this write to the Kubernetes API or the etcd store (its `side`). A
+ * name or key that differs between runs is not stable, and is left out or reduced to its prefix.
+ */
 function createTrigger(write: Write, { rules }: Baseline): Trigger {
   const { side, verb, resource, subresource, name } = write;
   if (side === "api")
@@ -61,9 +65,11 @@ export function findWriteTargets(baseline: Baseline): readonly WriteTarget[] {
   const phases = (runs[0] ?? []).map(({ events }) => selectReconcileWrites(events, locks));
   return phases.flat().flatMap((write, i) => {
     const trigger = createTrigger(write, baseline);
+    // `matchesRequest` needs a complete fault, but ignores its kind.
     const matching = stored.map((events) =>
       events.filter((event) => matchesRequest({ ...trigger, kind: "kill", user: event.user }, event)),
     );
+    // The fault has to let this many matching writes pass before it reaches this one.
     const skip = matching[0]?.indexOf(write) ?? 0;
     if (matching.some((events) => events.length <= skip)) return [];
     const object =
@@ -80,6 +86,7 @@ function appliesToWrite(kind: FaultKind, { write }: WriteTarget, { checkpoints }
   if (getFaultDefinition(kind)[write.side] === undefined) return false;
   if (kind === "write-rival") return write.verb === "update" && write.subresource === "";
   if (kind === "write-conflict") return write.verb === "update" || write.verb === "patch" || write.comparesVersion === true;
+  // `echo-late` delays the watch event for the controller's own write, so the controller must watch what it wrote.
   return kind !== "echo-late" || checkpoints.some(({ watches }) => watches.some((watch) => isSameWatch(watch, write)));
 }
 

@@ -56,6 +56,7 @@ export function withClientFaults(deps: StoreFaultDependencies): EtcdApi {
     leaseRevoke: (context, id) => {
       const user = findObservedUser(context);
       if (user === undefined) return api.leaseRevoke(context, id);
+      // `admit` applies the faults that precede any call: an expired token and a missing leader.
       const revocation = calls.admit(describeStoreCall(user, "revoke"), context).then(() => api.leaseRevoke(context, id));
       return responses.track(context, true, revocation);
     },
@@ -76,6 +77,7 @@ function openKeepAlive(deps: StoreFaultDependencies, context: CallContext, end: 
   const { api, injector } = deps;
   if (!context.requireLeader) return api.openKeepAlive?.(context, end);
   const user = identifyUser(deps, context);
+  // `take` returns the `no-leader` fault that applies to this call, if any, and counts it as used.
   if (injector.isActive && injector.take("call", describeStoreCall(user, "renew"))) throw new EtcdError("noLeader");
   const monitor = api.openKeepAlive?.(context, end);
   const stopListening = onNoLeader(deps, user, () => end(new EtcdError("noLeader")));

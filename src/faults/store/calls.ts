@@ -36,7 +36,7 @@ export interface StoreFaultDependencies {
   readonly api: EtcdApi;
   readonly injector: Injector;
   readonly clock: Clock;
-  /** The member's authentication gate, which resolves tokens to users. */
+  /** The member's authentication, which resolves tokens to users. `on` says whether it is enabled. */
   readonly gate: { readonly on: boolean; identify(context: CallContext): Soon<{ readonly user: string } | undefined> };
   /** The user of calls without credentials. It defaults to system:anonymous. */
   readonly portUser?: string;
@@ -82,6 +82,7 @@ export class FaultInjectingCalls {
     const { injector } = this.#deps;
     this.#checkToken(subject, context);
     if (!request.serializable) await this.#injectNoLeader(subject, context);
+    // Clients request the later pages of a list with a limit and the first page's revision.
     const isPaged = request.limit > 0 && request.revision > 0;
     const activeFault = injector.take("read", subject) ?? (isPaged ? injector.take("page", subject) : undefined);
     if (activeFault !== undefined) throw new EtcdError(activeFault.fault.kind === "page-expire" ? "compacted" : "timeout");
@@ -135,6 +136,7 @@ export class FaultInjectingCalls {
     });
     const activeFault = changed.length > 0 ? injector.takeStored(subject) : undefined;
     if (activeFault?.fault.kind === "write-timeout") throw new EtcdError("timeout");
+    // The other faults at this point kill the client or the leader, so the response is withheld until the fault ends.
     if (activeFault !== undefined) await this.#waitForFaultEnd(activeFault, context);
     return result;
   }
@@ -181,12 +183,14 @@ export class FaultInjectingCalls {
     if (write === undefined) return;
     const comparison = findVersionComparison(write);
     const activeFault = this.#deps.injector.take("write", subject, (kind) => kind !== "write-conflict" || comparison !== undefined);
+    // `kill-before` holds the write back while the client is being killed, and then rejects it.
     if (activeFault?.fault.kind === "kill-before") await this.#waitForFaultEnd(activeFault, context);
     const errorCode = activeFault && ERROR_CODES[activeFault.fault.kind];
     if (errorCode !== undefined) throw new EtcdError(errorCode);
     if (activeFault === undefined || comparison === undefined) return;
     // Cause a conflict by rewriting the compared key with its current value and lease, using the client's own
     // permissions. Ignore errors: if the key is gone, the comparison fails anyway.
+    // `encoded` holds the bytes of the client's request, and must not be reused for this one.
     const { encoded: _, ...credentials } = context;
     const conflictingPut = putRequest({ key: comparison.key, value: NO_BYTES, ignoreValue: true, ignoreLease: true });
     await this.#deps.api.put(credentials, conflictingPut).catch(() => undefined);

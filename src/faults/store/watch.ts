@@ -115,7 +115,8 @@ export class FaultInjectingWatchStream implements WatchStream {
     if (!this.#deps.injector.isActive) return this.#sink.deliver(response);
     const watcher = this.#watchers.get(response.watchId);
     if (watcher !== undefined) return this.#sendThroughGate(watcher, response);
-    // A progress notification for the whole stream would promise that no older event follows.
+    // Drop late responses for an expired watcher. Also drop a progress notification for the whole stream while a gate
+    // holds events back, because it would promise that no older event follows.
     const isBehind = this.#expired.has(response.watchId) || [...this.#watchers.values()].some(({ gate }) => gate.isHolding);
     if (isBehind) return;
     if (response.events.length === 0) for (const { gate } of this.#watchers.values()) gate.noteProgress(response.header.revision);
@@ -129,6 +130,8 @@ export class FaultInjectingWatchStream implements WatchStream {
     injector.onResponse?.({ kind: "response", isWrite: false, isError: false });
     if (pending === undefined || response.canceled || this.#isClosed) return;
     const gate = injector.openWatch(pending.subject, {
+      // The client gets etcd's "server stopped" error either way. The second argument only says how the end is
+      // recorded.
       end: () => this.#fail("stopped", "cleanly"),
       reset: () => this.#fail("stopped", "reset"),
       expire: (revision) => this.#expire(response, revision),

@@ -48,9 +48,9 @@ export interface WatchStart {
   readonly scope?: Scope;
   /** Identifies the client software by the request's headers. Different values mean different clients, even for the same user. */
   readonly client?: string;
-  /** The master's revision at that moment. */
+  /** The master's current revision when the watch was opened. */
   readonly present?: number;
-  /** The watch first sends the current state, with or without a bookmark that marks its end. */
+  /** If set, the watch first sends the current state. "marked" means that a bookmark marks the end of that state. */
   readonly initial?: "marked" | "unmarked";
   readonly acceptsFragments?: true;
 }
@@ -63,7 +63,7 @@ export interface Response {
 }
 
 export interface WatchSubject extends RequestAttributes {
-  /** Namespace and selectors, or the end of a range: watches with the same resource and selection get the same events. */
+  /** Holds the namespace and selectors of an API watch, or the event filters of a store watch. */
   readonly selection: string;
   /** The watch starts after this revision, or at the current one if this is absent. */
   readonly after?: number;
@@ -85,15 +85,15 @@ export type EventDetails =
       readonly isShortened?: true;
       readonly covers?: ReadCoverage;
     }
-  /** For a discovery request, `resource` is the path. */
+  /** The client read a discovery document, whose path is in `resource`, or used a different auth token than the previous call. */
   | { readonly kind: "discovered" | "new token" }
   | {
       readonly kind: "write";
       readonly outcome: Outcome;
       readonly changed: readonly ObjectVersion[];
       /**
-       * For a deletion or an update without a resourceVersion, this holds the first revision of the replaced content and the revision that
-       * created the object.
+       * For a deletion or an update without a resourceVersion, this describes the overwritten object: `revision` is
+       * when it got the content that it last had, and `createdAt` is the revision at which it was created.
        */
       readonly replaced?: { readonly revision: number; readonly createdAt: number };
       /** This is set for a transaction that a competing write would make fail. */
@@ -128,6 +128,7 @@ export type EventDetails =
       /** The watch reached the timeout that the client had requested. */
       readonly isTimeout?: true;
     }
+  /** The fault with this ID affected the request. */
   | { readonly kind: "fault"; readonly fault: string }
   /** The client's process restarted, and has lost everything that it was sent. */
   | { readonly kind: "restarted" };

@@ -24,7 +24,7 @@ export interface RequestAttributes {
   readonly isOwn?: true;
 }
 
-/** A fault, targeting the calls of one user. Each optional field narrows it. */
+/** A fault that targets the calls of one user. `target`, `verb`, `subresource` and `name` narrow down which calls it hits. */
 export interface ClientFault {
   readonly kind: FaultKind;
   readonly side: Side;
@@ -38,8 +38,11 @@ export interface ClientFault {
   readonly skip?: number;
   /** How often the fault hits. All watches that are open when it is set count as one hit. */
   readonly times?: number;
+  /** How long watch events are delayed, for the kinds that delay them. */
   readonly delayMs?: number;
+  /** The revision of a simulated compaction or a stale list. */
   readonly revision?: number;
+  /** The fault ends after this time. Otherwise it lasts until its hits are used up or it is healed (ended by the user). */
   readonly forMs?: number;
 }
 
@@ -105,6 +108,7 @@ export function validateFault(fault: ClientFault): string | undefined {
 
 function validateFilters({ kind, side, target, verb, subresource, name, skip }: ClientFault): string | undefined {
   const { at } = getFaultDefinition(kind);
+  // `at` is the point in the handling of a request at which this kind of fault hits.
   const isWrite = at === "write" || at === "stored write";
   const isNamedRead = at === "read" && side === "api" && skip === undefined;
   if (!isWrite && !isNamedRead && (verb ?? subresource ?? name ?? skip) !== undefined)

@@ -5,7 +5,11 @@
 /** A fault is injected either into the Kubernetes API or into the store's gRPC API. */
 export type Side = "api" | "store";
 
-/** The point at which a fault hits. A `write` is hit before it is executed, and a `stored write` after it has changed something. */
+/**
+ * The point at which a fault hits. A `write` is hit before it is executed, and a `stored write` after it has changed
+ * something. `call` is any call to the store, `page` a later page of a list, `renewal` the renewal of a lease, and
+ * `token` the check of an auth token.
+ */
 export type InjectionPoint =
   | "write"
   | "stored write"
@@ -26,11 +30,11 @@ export interface FaultDefinition {
   readonly store?: string;
   /** Describes the bugs that the fault is designed to find. */
   readonly finds: string;
-  /** A `delay` is required. A `revision` defaults to the store's revision when the fault is set. */
+  /** Names the fault's extra parameter. A `delay` must be given, while a `revision` defaults to the store's current one. */
   readonly needs?: "delay" | "revision";
   /** The fault hits once, unless a count or a duration is given. */
   readonly isOnce?: true;
-  /** The fault withholds the response or the watch events that it hit until it ends. */
+  /** Until the fault ends, it withholds the response or the watch events that it hit. */
   readonly holds?: true;
 }
 

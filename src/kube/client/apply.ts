@@ -48,6 +48,7 @@ function readManifests(input: unknown): readonly Manifest[] {
 interface Discovery {
   readonly resources?: readonly { readonly name: string; readonly kind: string; readonly namespaced: boolean }[];
 }
+/** Returns the resource of this kind, from the built-in table or from discovery, or undefined if the server has none. */
 async function findResource(client: RestClient, { apiVersion, kind }: Pick<Manifest, "apiVersion" | "kind">, signal?: AbortSignal) {
   const builtIn = Object.values<Resource>(RESOURCES).find((row) => row.kind === kind && apiVersionOf(row) === apiVersion);
   if (builtIn !== undefined) return builtIn;
