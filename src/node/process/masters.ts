@@ -11,7 +11,7 @@ const CACHE_FILE = "masters.json";
 
 /**
  * Tracks the API server addresses that a node can fail over to: the one in its kubeconfig, those of the live masters,
- * and the cluster's load-balanced address (`FRONT_ANNOTATION`), which stays valid when masters are replaced.
+ * and the address that all masters share (`FRONT_ANNOTATION`: a virtual IP or a load balancer), which outlives them.
  */
 export class ApiServerTracker {
   readonly servers: ApiServers;

@@ -16,8 +16,8 @@ interface AnnotatorOptions extends InformerFactoryOptions {
 /**
  * Keeps two annotations on this process's Node up to date: `release` holds its Trimast version, which `trimast status`
  * shows, and `run` holds a random instance ID. To restart a remote worker, `trimast restart` copies the instance ID
- * into the `restart` annotation. When this process sees its own ID there, it sends a restart request to its parent, the
- * worker's service.
+ * into the `restart` annotation. When this process sees its own ID there, it sends a restart request to its parent,
+ * the `trimast serve` process that supervises the node on a worker machine.
  */
 export function startProcessAnnotations(
   { client, clock, log, informers, nodeName }: AnnotatorOptions,

@@ -49,6 +49,7 @@ export function hasPushedImages(dataDir: string): boolean {
   });
 }
 
+/** Rethrows a failure to read or archive the volumes as an OperationError, and any other error unchanged. */
 export async function throwVolumesError(error: unknown): Promise<never> {
   const { VolumesUnreadable } = await import("../../node/containers/index.js");
   if (error instanceof VolumesUnreadable || error instanceof ProgramError)

@@ -13,6 +13,7 @@ export type Reason =
   | "portInUse"
   | "cannotRepair"
   | "cannotListen"
+  /** The directory contains files that Trimast did not create. */
   | "foreignFiles"
   | "etcdData"
   | "apiUnreachable"
@@ -40,6 +41,7 @@ export type Reason =
   | "clusterFileBroken"
   | "noQuorum"
   | "notReady"
+  /** The store or the API server did not serve a request in time. */
   | "notServed"
   | "processEnded"
   | "noEndpoint"

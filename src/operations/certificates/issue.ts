@@ -19,6 +19,7 @@ export interface IssuedCertificates {
   /** The masters that got their first certificates from existing CAs. They may not have joined the cluster yet. */
   readonly added: readonly string[];
   readonly kubeconfig: string | undefined;
+  /** The paths of the TLS files for an etcd client such as etcdctl. */
   readonly storeClient: { readonly ca: string; readonly cert: string; readonly key: string } | undefined;
 }
 

@@ -19,8 +19,8 @@ export interface LocalNode {
 }
 
 /**
- * Returns the nodes on this machine, with a running one first. It scans directories, so it still works after the host
- * name has changed.
+ * Returns the nodes on this machine, with a running one first. A node's directory is named after the host, so this
+ * scans for the directories in case the host name has changed.
  */
 export async function findNodes(location: NodeLocation): Promise<readonly LocalNode[]> {
   const roots =

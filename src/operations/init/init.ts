@@ -48,8 +48,10 @@ export interface InitOptions extends MachineSetupOptions {
 export type InitEvent = Warning | LaunchEvent | { readonly kind: "founded" | "foundedEarlier"; readonly machine: MachineFile };
 
 const NEW_CLUSTER_SETTINGS: MasterSettings = {
+  // `loops` lists the control loops that the masters run, such as the scheduler and the controllers.
   cluster: { name: "trimast", loops: LOOPS, seccompDefault: true, store: DEFAULT_STORE },
   ports: MACHINE_LIMITS.PORTS,
+  // The kind "cluster" means that the certificates are issued by the cluster's own CAs.
   tls: { client: { kind: "cluster" }, peer: { kind: "cluster" } },
 };
 
@@ -82,6 +84,7 @@ async function createMachineFile(options: InitOptions): Promise<MachineFile> {
   const settings = { ...NEW_CLUSTER_SETTINGS, cluster };
   const text = options.config === undefined ? undefined : await readPortableSettings(options.config, dataDir);
   const effective = await withSettingsFile(settings, options.config ?? settingsPath(dataDir));
+  // `front` is the API address that all masters share. `holdFront` makes it a virtual IP that they assign themselves.
   if (options.front !== undefined && (effective.cluster.front !== settings.cluster.front || !effective.cluster.holdFront))
     throw new OperationError("wrongValue", `--front and ${options.config} both set the shared address`, { fix: "leave one of them out" });
   if (options.tlsSan !== undefined && !isDeepStrictEqual(effective.cluster.tlsSan, settings.cluster.tlsSan))
@@ -119,7 +122,9 @@ async function checkRepeatedInit(machine: MachineFile, options: InitOptions, rep
   if (phase.kind === "recovering")
     throw new OperationError("wrongMachineState", `the recovery of ${name} has not finished`, { fix: "trimast recover" });
   throwIfUninstalling(machine);
-  if (token !== undefined && token.id !== "" && phase.kind !== "founding")
+  // The token ID is empty if this machine created the cluster, and a later `trimast join` on it was never accepted.
+  const hasUsedJoinToken = token !== undefined && token.id !== "";
+  if (hasUsedJoinToken && phase.kind !== "founding")
     throw new OperationError(
       "wrongMachineState",
       `this machine ${phase.kind === "ready" ? "has joined" : "is joining"} a cluster as the ${role} ${name}`,
@@ -134,7 +139,7 @@ async function checkRepeatedInit(machine: MachineFile, options: InitOptions, rep
       fix: `edit ${settingsPath(dataDir)} on each master, then: trimast restart --rolling`,
     });
   await runPreflightChecks(dataDir, machine, options.unit);
-  // Validate settings.yaml again, because it may have been edited after the interrupted run stored objects.
+  // The interrupted run may have stored objects already, so check that settings.yaml has not been weakened since.
   if (phase.kind === "founding") for (const text of await checkSettings(dataDir, machine)) report({ kind: "warning", text });
   return machine;
 }

@@ -69,6 +69,7 @@ export async function joinAsWorker({ dataDir, machine, endpoint }: JoinContext, 
   return writeMachineFile(dataDir, { ...machine, phase: { kind: "ready" }, node: { ...settings, images: node?.images ?? [] } });
 }
 
+/** Obtains the node's client certificate if it has none yet, and returns the options for connecting with it. */
 export const enrollWorker = (dataDir: string, { name }: MachineFile): Promise<HttpsOptions> =>
   enrollNode({ kubeconfig: joinKubeconfigPath(dataDir), root: nodeRoot(dataDir), name }).catch((error: Error) => {
     throw new OperationError("cannotJoin", `${name} cannot get a certificate: ${error.message}`, { cause: error });
@@ -90,11 +91,13 @@ export async function joinAsMaster(
   const effectiveSpec = current?.spec ?? (previous?.settings && readLastSpec(dataDir));
 
   // 1. Save `token.claim`, the random secret that lets this machine retry with the same token, before sending it. An
-  // existing master keeps its phase, so it keeps running until the cluster has responded.
+  // existing master keeps its setup phase, so it keeps running until the cluster has responded. It also keeps its old
+  // token ID ("" if it never had one), so that a rerun does not mistake this join for a finished one.
   writeMachineFile(
     dataDir,
     previous?.settings === undefined ? machine : { ...previous, token: { ...machine.token, id: previous.token?.id ?? "" } },
   );
+  // `proof` is an HMAC in the token, which shows that the token was created on a master.
   const request = { role: "master", name, address, proof: token.proof ?? "", claim: machine.token.claim } as const;
   const response = await sendJoinRequest<MasterJoinResponse>(endpoint, { ...request, ...omitUndefined({ memberId }) });
   const warnings = [...(current?.warnings ?? []), ...(await checkSecuritySettingsForJoin(dataDir, response, effectiveSpec))];
@@ -121,6 +124,7 @@ export async function joinAsMaster(
 async function findUsableMemberId(directory: string): Promise<string | undefined> {
   const ids = await (await import("../member-data/index.js")).storedIds(directory);
   if (ids === undefined) return undefined;
+  // The start record is kept outside the member's directory, and shows that a member with this ID once had a WAL.
   const hasLostWal = !hasTrimastWal(directory) && readStartRecord(directory)?.id === hexId(ids.id);
   return hasLostWal ? undefined : hexId(ids.id);
 }

@@ -51,6 +51,7 @@ export async function joinMachine(options: JoinOptions, report: Report<JoinEvent
   const machine = hasAlreadyJoined ? existing : await joinInRole(await prepareJoin(options, existing), report);
   if (hasAlreadyJoined) report({ kind: "joinedEarlier", name: machine.name });
   if (machine.role === "master") await deleteUsedToken(options, report);
+  // `enrollWorker` returns the credentials of the worker's node, and first requests a certificate if necessary.
   const clientOptions = machine.role === "worker" ? await enrollWorker(dataDir, machine) : undefined;
   const isServiceUp = await launchService({ dataDir, machine, unit, ...omitUndefined({ access: clientOptions }) }, report);
   if (isServiceUp && machine.role === "master") report({ kind: "votersSettled", view: await waitForVoters(dataDir) });
@@ -91,6 +92,7 @@ async function prepareJoin(options: JoinOptions, existing: MachineFile | undefin
     role,
     ...setup,
     ...omitUndefined({ settings: existing?.settings, node: existing?.node }),
+    // `claim` is a random secret that lets this machine, and no other, retry with the same token.
     token: { id: token.id, claim: previousToken?.claim ?? randomUUID() },
   } as const;
   return { dataDir, machine, token, endpoint };

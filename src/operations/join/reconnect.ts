@@ -15,7 +15,8 @@ import type { JoinOptions } from "./join.js";
 /** The timeout for each step. It is generous because both services may be restarting with their new addresses. */
 const STEP_MS_MAX = 20_000;
 const POLL_MS = 300;
-const JOIN_WITH_TOKEN_HINT = "after trimast recover, remove or a missed rotation, join with a token: trimast token create, on a master";
+const JOIN_WITH_TOKEN_HINT =
+  "after trimast recover, trimast remove or a missed CA rotation, join with a token: trimast token create, on a master";
 
 export type ReconnectResult =
   /** The address is this machine's own, so there was nothing to do. */
@@ -32,6 +33,7 @@ export async function reconnectMachine(options: Omit<JoinOptions, "token">, mach
   if (options.role === "worker" && machine.role !== "worker") throw alreadySetUpError(machine, "--worker");
   throwIfSetupDiffers(options, machine);
   const target = { dataDir: options.dataDir, name: machine.name, server: options.server };
+  // Only masters have `settings`.
   return machine.settings === undefined ? reconnectWorker(target) : reconnectMaster(target, machine.settings);
 }
 
@@ -52,6 +54,7 @@ async function reconnectMaster({ dataDir, name, server }: ReconnectTarget, { por
   if (peerStatus.name === name) return { kind: "ownAddress", host };
   const request: PeerAddressRequest = { id: peerStatus.id, url: httpsUrl(host, ports.peer) };
   const tryConnect = async (): Promise<true | undefined> => {
+    // Tell the local master, through its control socket, at which URL it now finds that peer.
     await controlPost(socket, "/peer-address", request).catch((error: unknown) => {
       if (error instanceof ControlRefused)
         throw new OperationError("cannotJoin", `${name} rejected the address of ${peerStatus.name}: ${error.message}`, {

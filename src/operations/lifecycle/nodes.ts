@@ -6,8 +6,8 @@ import { restartNode, startNode } from "../../node/lifecycle/index.js";
 import { OperationError, type Report } from "../base/index.js";
 import { requireClusterFile } from "../observe/index.js";
 
-// `trimast start` and `trimast restart` accept the names of masters and of local nodes that run containers. This module
-// handles the nodes.
+// `trimast start` and `trimast restart` accept the names of masters and of container nodes, which are the local nodes
+// that run real containers rather than simulate them. This module handles the nodes.
 
 /**
  * Splits names, which may be comma-separated, into container nodes and masters. Unknown names are returned as masters,

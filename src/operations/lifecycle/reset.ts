@@ -32,6 +32,7 @@ export interface ResetOptions extends Pick<DeleteOptions, "dataDir" | "removeCon
   readonly confirm: (volumes: readonly LocalVolume[]) => Promise<boolean>;
 }
 
+/** `stopped` counts the masters that were running, and `kept` lists the files that were not deleted. */
 export type ResetResult =
   | { readonly kind: "noCluster" }
   | { readonly kind: "declined" }
@@ -56,11 +57,13 @@ export async function resetCluster({ dataDir, confirm, removeContext }: ResetOpt
  */
 export async function deleteClusterFiles({ dataDir, names, lastFile, removeContext }: DeleteOptions): Promise<readonly string[]> {
   await removeNode(dataDir);
+  // Remove the volumes that an interrupted restore has left in its staging folder.
   await discardVolumes(dataDir, {});
   await removeContext();
   // Free the name that `--name` registered for this cluster.
   unregisterClusterName(dataDir);
   // Remove the control sockets explicitly, because one with a very long path is created outside the directory.
+  // The socket "run" belongs to the supervisor, a foreground `trimast up`.
   for (const name of [...names, "run"]) rmSync(controlSocketPath(dataDir, name), { force: true });
   const expectedLayout = clusterFolder(names);
   const remaining = removeTrimastFiles(dataDir, expectedLayout, lastFile);
@@ -69,8 +72,8 @@ export async function deleteClusterFiles({ dataDir, names, lastFile, removeConte
 }
 
 /**
- * Removes the local container node. It retries, because the node needs some time to stop its pods after the masters
- * have exited.
+ * Removes the files of the nodes that run containers on this machine. It retries, because a node needs some time to
+ * stop its pods after the masters have exited.
  */
 async function removeNode(dataDir: string): Promise<void> {
   const root = join(dataDir, "node");
@@ -110,5 +113,6 @@ function readMasterNames(dataDir: string): readonly string[] | undefined {
  */
 function readRestoringMasterNames(dataDir: string): readonly string[] | undefined {
   const marker = readMarker(dataDir);
+  // The entry "." means that the directory is that of a single member, and not of a cluster.
   return typeof marker === "object" && !marker.members.includes(".") ? marker.members : undefined;
 }

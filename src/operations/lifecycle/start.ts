@@ -41,6 +41,7 @@ export interface StartOptions {
  */
 export async function startCluster({ dataDir, names, all, report }: StartOptions): Promise<void> {
   throwIfRestoreUnfinished(dataDir);
+  // If this directory is a copy of another cluster's, that cluster must not be running.
   throwIfOriginalIsRunning(dataDir);
   const file = requireClusterFile(dataDir);
   const runningNames = new Set(listLiveMasters(file).map((m) => m.name));
@@ -111,6 +112,7 @@ export async function startStoppedComponents(dataDir: string, started: StartedPr
   const file = requireClusterFile(dataDir);
   if (findLiveSupervisor(file) !== undefined) return;
   const running = new Set(listLiveProcesses(file).map(({ name }) => name));
+  // A plan describes how to launch one such process, and `plan.ready` is the text to show once it is up.
   for (const plan of processPlans(file).filter(({ name }) => !running.has(name))) {
     const component = startProcess({ dataDir, plan, attached: false });
     started.add(plan.name);
@@ -118,6 +120,7 @@ export async function startStoppedComponents(dataDir: string, started: StartedPr
       () => report({ kind: "componentReady", text: plan.ready }),
       (error: Error) => {
         report({ kind: "warning", text: `${plan.component}: ${error.message}` });
+        // A process that is only slow to become ready has not failed.
         if (!(error instanceof ProcessLate)) started.addFailed(plan.name);
       },
     );

@@ -50,6 +50,7 @@ export async function stopAll(dataDir: string): Promise<number> {
     if (!hasExited) signal(supervisor, "SIGKILL");
   }
   const remaining = masters.filter((m) => processState(m) !== "gone");
+  // All masters stop, so the leader does not transfer its leadership first.
   await wrapMasterError(dataDir, stopMasterProcesses(dataDir, remaining, { transfer: false }));
   await processesStopped;
   // Clear the process list in cluster.json. This is skipped if the disk is full.

@@ -26,6 +26,8 @@ export async function bootstrapCluster(dataDir: string, { recovery, ...machine }
   recordSpec(dataDir, spec);
   const { startMaster } = await import("../../master/process/index.js");
   let fail: (error: unknown) => void = () => {};
+  // This short run needs no shared API address (`front`, `holdFront`), no scheduled backups, and no controllers or
+  // scheduler (`loops`).
   const { front: _front, holdFront: _held, backups: _backups, ...bootstrapSpec } = spec;
   const runningMaster = await startMaster({
     cluster: { ...bootstrapSpec, loops: [], dashboard: "off" },
@@ -45,12 +47,14 @@ export async function bootstrapCluster(dataDir: string, { recovery, ...machine }
       setTimeout(reject, API_READY_TIMEOUT_MS, new OperationError("notReady", `the API of ${name} did not become ready`)).unref();
       runningMaster.serving?.then(resolve, reject);
     });
+    // After `trimast recover`, save the information about the replaced clusters in the new store.
     const record = recovery && { ...recovery, clusterId: hexId(runningMaster.member.parts.config.clusterId) };
     if (record !== undefined)
       await retryMembershipChange((context) => updateRecoveryRecord(runningMaster.api, { ...context, user: "root" }, () => record));
     const clientOptions = { ...readKubeconfig(kubeconfigPath(dataDir)), server };
     while (joinTokens.length < INITIAL_TOKEN_COUNT) joinTokens.push(await createJoinTokenWithRetry(dataDir, clientOptions));
   } finally {
+    // There is no other member to transfer the leadership to.
     await runningMaster.stop({ transfer: false });
   }
   writeMachineFile(dataDir, { ...machine, phase: { kind: "ready" } });

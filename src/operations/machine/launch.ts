@@ -23,6 +23,7 @@ export type LaunchEvent =
 export interface LaunchOptions {
   readonly dataDir: string;
   readonly machine: MachineFile;
+  /** The command of the systemd unit. If it is undefined, no unit is installed. */
   readonly unit: UnitCommand | undefined;
   /** The credentials for reading the Node object. A master defaults to the administrator's. */
   readonly access?: HttpsOptions;

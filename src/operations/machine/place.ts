@@ -31,6 +31,7 @@ export interface MachineSetupOptions {
   readonly unit: UnitCommand | undefined;
 }
 export type UnitCommand = Omit<UnitOptions, "dataDir">;
+/** `link` is the network interface that has the address. `node` is absent if the machine runs no pods. */
 export type MachineSetup = Pick<MachineFile, "name" | "address" | "link" | "node">;
 
 /** Chooses the name, address and node of a new machine. An address in the options takes precedence over `detectedAddress`. */

@@ -22,6 +22,7 @@ import { checkNewSettings, readSchedulerWarnings, readStoredCluster } from "../s
 
 /** Throws if this machine cannot assign the cluster's virtual IP, or if a file that the settings refer to is missing. */
 export function throwIfSettingsUnusable(spec: ClusterSpec): void {
+  // `holdFront` means that the API's shared address (`front`) is a virtual IP that the masters assign themselves.
   if (spec.holdFront) checkVip(spec);
   const missing = listReferencedFiles(spec).find((file) => !existsSync(file));
   if (missing !== undefined)
@@ -74,6 +75,7 @@ export async function checkSettings(dataDir: string, machine: MachineFile): Prom
 export async function checkCanRestart(dataDir: string, machine: MachineFile): Promise<void> {
   const { spec } = await resolveCheckedSettings(dataDir, machine);
   throwIfSettingsUnusable(spec);
+  // Without previous settings to compare with, every file counts as new and is checked.
   await checkNewSettings(spec, undefined);
   if (spec.loops?.includes("scheduler")) await readSchedulerWarnings(spec.schedulerConfig);
 }

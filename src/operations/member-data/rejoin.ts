@@ -52,6 +52,7 @@ type MemberEntry = MemberAndClusterId & { readonly replaced?: Member | undefined
 async function findUnusedEntry({ api, master, dataDir, timeoutMs }: RejoinOptions): Promise<MemberEntry | undefined> {
   const { header, members } = await api.memberList({ deadlineMonotonicMs: performance.now() + timeoutMs }, { linearizable: false });
   const entry = members.find((m) => hasPeerUrl(m, master.advertisePeerUrls));
+  // As in etcd, a member has no name until it has started. The start record holds the ID that last ran here.
   if (entry?.name !== "" || readStartRecord(dataDir)?.id === hexId(entry.id)) return undefined;
   return (await mayHaveWalOf(dataDir, entry)) ? undefined : { id: entry.id, clusterId: header.clusterId };
 }

@@ -63,6 +63,7 @@ export async function storedIds(memberDirectory: string): Promise<MemberAndClust
   const walIdentity = await readMemberIdentity(disk, WAL_DIRECTORY).catch(() => undefined);
   if (walIdentity !== undefined) return { id: memberId(walIdentity.memberId), clusterId: clusterId(walIdentity.clusterId) };
   const file = await readIdentityFile(disk);
+  // A string says why the file could not be read.
   return typeof file === "string" ? undefined : file;
 }
 
@@ -122,6 +123,7 @@ export function snapshotAlone<T>(stoppedMaster: StoppedMaster, save: (chunks: As
       fail = reject;
       save(new MemberApi(member).snapshot({ user: "root" })).then(resolve, reject);
     });
+    // There is no other member to transfer the leadership to.
     return saved.finally(() => member.stop({ transfer: false }));
   };
   return whileLocked(directory, () => inScratchDirectory(stoppedMaster.dataDir, "old", copyAndSave));
@@ -151,6 +153,7 @@ export function recoverMember(
     // Move the WAL last, because a directory with a WAL is treated as a complete member directory.
     for (const name of ["backend", IDENTITY_FILE, WAL_DIRECTORY]) renameSync(join(staged, name), join(directory, name));
     syncDirectory(directory);
+    // Record that this member has had a WAL, so that a later loss of its directory is detected.
     writeStartRecord(directory, { id: restored.memberId, clusterId: hexId(newId) });
     return { ...restored, setAside: setAsideDir };
   };

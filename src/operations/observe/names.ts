@@ -1,6 +1,7 @@
 import type { ClusterSpec } from "../../cluster/settings/index.js";
 import { nearest } from "../../lib/base/index.js";
 import { OperationError } from "../base/index.js";
+
 /**
  * Validates a master's name from the command line, and returns it. For an unknown name it throws, and suggests the most
  * similar valid name. `nodes` are further names to list in the error.
@@ -13,6 +14,7 @@ export function requireMasterName(
   const masters = spec.masters.map((m) => m.name);
   if (masters.includes(name)) return name;
   const names = [...masters, ...nodes];
+  // Some commands accept "leader" in place of a master's name.
   const suggestion = nearest(name, [...names, "leader"]);
   throw new OperationError(
     "noSuchMaster",

@@ -98,6 +98,7 @@ export const observeWholeCluster = async (dataDir: string): Promise<ClusterView>
 /** Returns the process of a member that runs on this machine, or throws an error that explains why there is none. */
 export const requireLocalProcess = (m: MemberView): ProcessRef & { readonly socket: string } => {
   if (m.state === "removed") throw new OperationError("wrongMasterState", `${m.name} was removed from the cluster`);
+  // Only a member on another machine has the state "connected".
   if (m.state === "connected" || (m.state === "unreachable" && m.process === undefined))
     throw new OperationError("wrongMasterState", `${m.name} runs on another machine`, { fix: "repeat the command there" });
   if (!m.process) throw new OperationError("wrongMasterState", `${m.name} is down`, { fix: fixFor("down", m.name) });

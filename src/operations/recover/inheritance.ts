@@ -8,7 +8,9 @@ import { type BackupInfo, readBackupInfo } from "../member-data/index.js";
 interface BackupScanInput {
   readonly dataDir: string;
   readonly localMaster: LocalMaster;
+  /** What is known so far about the clusters being replaced: their IDs and their masters. */
   readonly facts: RecoveryInfo;
+  /** The backup that is being restored. */
   readonly source: BackupInfo;
 }
 
@@ -30,6 +32,7 @@ export async function collectRecoveryInfoFromBackups(
   const [latest = source] = [...backupInfos, source].sort((a, b) => b.revision - a.revision);
   // Use only the latest backup and the source. Other backups may list masters that have since been removed.
   const oldMasters = [...facts.oldMasters, ...toOldMasters([...latest.members, ...source.members])];
+  // If the old cluster itself came from a recovery, its backups also record the clusters that it replaced.
   const earlierRecoveries = [latest, source].flatMap(({ recovery }) => recovery ?? []);
   return {
     revision: latest.revision,

@@ -94,6 +94,7 @@ export async function compareSecurityWithBackup(
 ): Promise<readonly string[]> {
   if (backupSpec === undefined) return [];
   const path = settingsPath(dataDir);
+  // The file's `unset` list names the security settings that are dropped on purpose.
   const file = await readUnset(path);
   try {
     return assertNotWeakened({ previous: backupSpec, next, file }).map(
@@ -142,6 +143,7 @@ function prepareNewMachine(options: RecoverOptions, source: SourceBackup | undef
       fix: "copy both files of the backup",
     });
   const settings = deriveMasterSettings(source.cluster.spec);
+  // A string is the reason why the settings cannot be used.
   if (typeof settings === "string")
     throw new OperationError("wrongMachineState", `the backup's cluster cannot be recovered here: ${settings}`, {
       fix: `trimast snapshot restore ${shellQuote(source.path)} --data-dir DIR`,
@@ -158,6 +160,8 @@ function withVirtualIp(machine: MachineFile, { front }: RecoverOptions): Machine
 }
 
 function validateRecoverySettings(options: RecoverOptions, machine: MachineFile, { spec }: LocalMaster): void {
+  // `front` is the API address that all masters share, and `holdFront` makes it a virtual IP that they assign
+  // themselves. `spec` has settings.yaml applied, which must not override --front or --no-front.
   const isOverridden = spec.front !== machine.settings?.cluster.front || (options.front !== false && !spec.holdFront);
   if (options.front !== undefined && isOverridden)
     throw new OperationError("wrongValue", `a flag and ${settingsPath(options.dataDir)} both set the shared address`, {

@@ -14,7 +14,10 @@ export interface RecoveryPlan {
   readonly others: readonly string[];
   /** How far the revision is raised, so that clients' cached revisions become invalid. */
   readonly bump: number;
-  /** The source backup, or undefined if the master continues with its own data. */
+  /**
+   * The source backup, or undefined if the master continues with its own data. `hasOtherKeys` is true if the backup's
+   * keys differ from this machine's.
+   */
   readonly backup: { readonly revision: number; readonly savedAt: string | undefined; readonly hasOtherKeys: boolean } | undefined;
 }
 

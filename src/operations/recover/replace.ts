@@ -112,6 +112,7 @@ function collectKnownState(
     knownRevision: Math.max(machine.knownRevision ?? 0, ...statuses.map(({ revision }) => revision)),
     recovery: {
       beganWallMs: Date.now(),
+      // These are the IDs of all replaced clusters, newest first.
       ancestors: oldClusterId === undefined ? ancestors : [oldClusterId, ...ancestors],
       oldMasters: [...toOldMasters(listedMasters), ...oldMasters],
     },

@@ -101,6 +101,7 @@ async function promoteLearner(api: RemoteEtcd, id: string, report: Report<Rejoin
 
 async function resolveTarget({ dataDir, name, configured, timeoutMs }: RejoinOptions): Promise<RejoinTarget> {
   throwIfRestoreUnfinished(dataDir);
+  // If this directory is a copy of another cluster's, that cluster must not be running.
   throwIfOriginalIsRunning(dataDir);
   const spec = configured ?? requireClusterFile(dataDir).spec;
   requireMasterName(spec, name);
@@ -226,6 +227,7 @@ async function toRejoinError({ dataDir, master, timeoutMs }: RejoinTarget, clien
       fix: "start them, or run trimast status on their machines; then repeat the command",
       cause: error,
     });
+  // `advise` returns the advice for a situation, worded for the way in which this cluster was set up.
   const forceAdvice = advise("majorityLost", detectClusterKind(dataDir, "master"), { dataDir });
   return new OperationError("noQuorum", `the other masters have no quorum: ${error.message}`, {
     fix: `start them. If a majority is lost for good, ${forceAdvice} for the one with the newest data, then ${advise("memberLost", "master", { name: master.name, dataDir })}`,

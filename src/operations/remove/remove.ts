@@ -106,9 +106,10 @@ async function runRemoval(removal: RemovalContext, report: Report<RemoveEvent>):
   report({ kind: "nodeDeleted", name });
 }
 
-/** Lists the names of the masters and nodes that `trimast up` starts from this directory. */
+/** Lists the names of the masters, the nodes with real containers and the simulated nodes that `trimast up` starts here. */
 const namesStartedByUp = (dataDir: string, { file, members }: ClusterView): readonly string[] => [
   ...[...members, ...containerNodes(dataDir, file.spec)].map(({ name }) => name),
+  // These are the simulated nodes, which are numbered.
   ...nodeGroupsOf(file).flatMap(({ first, count }) => Array.from({ length: count }, (_, i) => `node-${first + i}`)),
 ];
 
@@ -130,6 +131,7 @@ function checkClusterAllowsRemoval(dataDir: string, view: ClusterView, name: str
 const isVoter = ({ status }: MemberView): boolean => status !== undefined && status.role !== "learner";
 
 function throwIfQuorumWouldBeLost({ members, quorum }: ClusterView, leaving: MemberView): void {
+  // `quorum.members` is the number of voters.
   if (!isVoter(leaving)) return;
   const healthy = members.filter((m) => m !== leaving && isHealthy(m.status));
   if (quorum.members === 1 && healthy.length === 0)

@@ -22,6 +22,7 @@ export interface RestartedEvent {
   readonly tookMs: number;
 }
 
+/** The process is back with this Trimast version or, for a worker, its Node was deleted during the restart. */
 type RestartOutcome = "deleted" | { readonly release: string | null };
 
 /** A process that can be restarted, by this command or by the service that runs it. */
@@ -36,8 +37,8 @@ export interface Restartable {
 }
 
 interface RestartContext {
-  /** If true, a member is stopped only while the others have a quorum. */
   readonly dataDir: string;
+  /** If true, a member is stopped only while the others have a quorum. */
   readonly preservesQuorum: boolean;
   readonly started: StartedProcesses;
   readonly report: Report<RestartedEvent | Warning>;

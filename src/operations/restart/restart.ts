@@ -184,6 +184,7 @@ function toRestartError(name: string, error: Error): OperationError {
 }
 
 async function restartLocalMasters(dataDir: string, names: readonly string[], started: StartedProcesses): Promise<void> {
+  // If this directory is a copy of another cluster's, that cluster must not be running.
   throwIfOriginalIsRunning(dataDir);
   await wrapMasterError(dataDir, restartMasters(dataDir, await readStartSettings(dataDir, requireClusterFile(dataDir)), names));
   started.add(...names);
@@ -213,7 +214,7 @@ async function throwIfVersionDiffers(dataDir: string, names: readonly string[], 
 async function restartNodeProcesses(dataDir: string, started: StartedProcesses, report: Report<RestartEvent>): Promise<void> {
   const file = requireClusterFile(dataDir);
   if (findLiveSupervisor(file) !== undefined) return;
-  // Stop them in a way that leaves their containers running for the new processes to adopt.
+  // Kill them, because a graceful stop would shut their pods down. The new processes adopt the running containers.
   await stopNodesKeepingPods(file);
   await startStoppedComponents(dataDir, started, report);
 }

@@ -40,6 +40,7 @@ export async function findWorkers(
   const { items } = await withClient(admin, "trimast", (client) =>
     client.resource<Node>(RESOURCES.nodes).listAll({ labelSelector: REAL_NODES_SELECTOR }),
   );
+  // `nodes` are this machine's own. A master under `trimast serve` is restarted together with its machine's node.
   const restartedWithMasters = [...nodes, ...members.filter(({ status }) => status?.service === "serve")].map(({ name }) => name);
   const workers: Restartable[] = [];
   for (const node of items.filter(({ metadata }) => !restartedWithMasters.includes(metadata.name))) {
@@ -50,7 +51,10 @@ export async function findWorkers(
   return workers;
 }
 
-/** This grants no new power: it needs permission to patch the Node, which already allows evicting its pods. */
+/**
+ * Restarts a worker by annotating its Node. This is no security risk: whoever may patch a Node can already evict its
+ * pods.
+ */
 function restartableByAnnotation(admin: HttpsOptions, originalNode: Node): Restartable {
   const { name } = originalNode.metadata;
   const patch = { metadata: { annotations: { [NODE_ANNOTATIONS.restart]: readInstanceId(originalNode) } } };
@@ -63,6 +67,7 @@ function restartableByAnnotation(admin: HttpsOptions, originalNode: Node): Resta
         if (!isNotFound(error)) throw error;
       }),
     progress: async () => {
+      // If the request fails for another reason than a deleted Node, treat the Node as unchanged and poll again.
       const node = await withClient(admin, "trimast", (client) => client.resource<Node>(RESOURCES.nodes).get(name)).catch(
         (error: unknown) => (isNotFound(error) ? undefined : originalNode),
       );

@@ -23,6 +23,7 @@ import { omitUndefined } from "../../lib/base/index.js";
 /** The settings stored in a data directory or a backup. */
 export interface RecordedSettings {
   readonly spec: ClusterSpec;
+  /** Records where the settings came from. */
   readonly provenance?: Provenance | undefined;
   /** The path of the file that they come from, for use in messages. */
   readonly origin: string;
@@ -154,7 +155,7 @@ function resolveSettings(
       ...resolveSpec({ command: "up", requested: previous.spec, isFromFile: false, wantsAuto: autoPorts, stored: previous }),
       origin: previous.origin,
     };
-  // Do not pass `stored`, because unlike a restart, a restore may change the masters, their addresses and their TLS.
+  // Passing `stored` would hold the cluster to its previous masters, addresses and TLS, which a restore may change.
   const targetSpec = isFromFile ? requestedSpec : withInheritedTls(previous.spec, requestedSpec);
   return {
     ...resolveSpec({ command: "up", requested: targetSpec, isFromFile, wantsAuto: autoPorts, inherited: inheritedSettings(previous.spec) }),

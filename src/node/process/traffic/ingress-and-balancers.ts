@@ -7,6 +7,7 @@ import type { TrafficOptions } from "./options.js";
 // Trimast's node has a built-in Ingress controller and serves Services of type LoadBalancer. This module starts both,
 // if they are enabled as add-ons.
 
+/** `ownServices` are the Services that this node serves itself. */
 export interface IngressAndBalancerContext extends Pick<IngressOptions, "ownServices" | "nodeTopology"> {
   /** The machine's address as pods can reach it. */
   readonly address: string;
@@ -28,6 +29,7 @@ export async function openIngressAndBalancers(options: TrafficOptions, context: 
   const { addons, nodeName, runtime } = options;
   const { address, ipv6Address, hasFilter, closeWithNode } = context;
   const addresses = (): readonly string[] => [options.address, ipv6Address()].filter((ip) => ip !== undefined);
+  // Each `report` call adds to what the node publishes about its addresses and open ports on its Node object.
   addons.report({ addresses: addresses(), hasFilter });
   // Start the Ingress controller first. Otherwise new load balancers could take the ports that it had before a restart.
   if (addons.has("ingress")) await openIngress(options, context);

@@ -32,6 +32,7 @@ export async function removeNodeNetworking(
 ): Promise<void> {
   await removeTables(network, linkGroup);
   await removeForwardRules(network, tableName(linkGroup));
+  // `network.try` runs a command and tolerates its failure, for example if there is nothing to delete.
   for (const family of ["-4", "-6"]) await network.try(["ip", family, "route", "flush", "proto", ROUTE_PROTOCOL]);
   await network.try(["ip", "link", "delete", DEVICE]);
   for (const address of readGateways(folder))

@@ -13,10 +13,12 @@ export interface TrafficOptions {
   readonly log: Log;
   /** The caller must stop these informers before it shuts the networking down. */
   readonly informers: InformerFactory;
+  /** The part of the container runtime that concerns the pods' network interfaces. */
   readonly runtime: PodsNetwork;
   readonly nodeName: string;
   /** The node's state directory. */
   readonly folder: string;
+  /** Tells which add-ons are enabled, and publishes the ports that they open on the Node object. */
   readonly addons: Pick<NodeAddons, "has" | "report" | "markReportComplete">;
   /** The machine's address. */
   readonly address: string;
@@ -30,8 +32,9 @@ export interface TrafficOptions {
   /** Returns the DNS search path of the local pod that has this address. */
   dnsSearchPath(address: string): readonly string[];
   /**
-   * Settings for the built-in replacement for a cloud provider, which exposes Service ports on the host if the nodes
-   * run on the same machine as the masters. Nodes with the same `key` run only one instance between them.
+   * Settings for the built-in replacement for a cloud provider, which is used if the nodes run on the same machine
+   * as the masters. Nodes with the same `key` run only one instance between them. `isFormer` returns whether a node
+   * name is one that this machine had before it was renamed.
    */
   readonly cloud: (Pick<LocalCloudOptions, "isFormer"> & { readonly key: string }) | undefined;
 }

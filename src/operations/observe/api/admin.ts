@@ -26,6 +26,7 @@ export function getApiUrl({ masters }: ClusterSpec, { name, clientUrl }: MemberV
 export function readAdminClientOptions(dataDir: string): HttpsOptions {
   if (requireClusterFile(dataDir).spec.masters.every((m) => m.apiUrl === undefined))
     throw new OperationError("usage", `no API is served in ${dataDir}`, { fix: fixFor("noApi") });
+  // In a copied data directory, the kubeconfig would reach the cluster that it was copied from.
   throwIfOriginalIsRunning(dataDir);
   return readKubeconfig(kubeconfigPath(dataDir));
 }
